@@ -68,6 +68,8 @@ export interface SetOptions extends Conditions {
   readonly ttlMs?: number;
   /** The values are bytes in base64. */
   readonly encoding?: "base64";
+  /** A number from 0 to 2^64 - 1 in decimal, which is stored with the values. */
+  readonly flags?: string;
 }
 
 /** Pairs in any form; for an object, its own enumerable fields. */
@@ -175,8 +177,15 @@ export class HttpKv implements KvClient {
       typeof first === "string"
         ? ([[[first, second as string]], third] as const)
         : ([pairsOf(first), (second as SetOptions | undefined) ?? {}] as const);
-    const { ifAbsent, lease, ttlMs: ttl, encoding } = options;
-    const query = { ...conditionsOf(options), ifAbsent: ifAbsent === true ? 1 : undefined, lease, ttl, encoding };
+    const { ifAbsent, lease, ttlMs: ttl, encoding, flags } = options;
+    const query = {
+      ...conditionsOf(options),
+      ifAbsent: ifAbsent === true ? 1 : undefined,
+      lease,
+      ttl,
+      encoding,
+      flags,
+    };
     return this.#write({ method: "POST", body: bodyOf(pairs), query }, options);
   }
 

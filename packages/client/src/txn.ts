@@ -24,6 +24,7 @@ export type Operation =
       readonly key: string;
       readonly value: string;
       readonly encoding?: "base64";
+      readonly flags?: string;
       readonly lease?: LogId;
     }
   | { readonly op: "delete"; readonly key: string }

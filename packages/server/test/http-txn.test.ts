@@ -20,6 +20,15 @@ const call = async (method: string, path: string, body?: unknown, at = 0) => {
   return { status, ...reply };
 };
 
+it("flags of a key keep all 64 bits, until the next write", async () => {
+  const flags = "18446744073709551615";
+  await call("POST", `/kv?flags=${flags}`, { flagged: "a" });
+  expect((await call("GET", "/kv?k=flagged&meta=1", undefined, 1)).data).toMatchObject({ flags });
+  expect(await call("POST", "/kv?flags=18446744073709551616", { flagged: "a" })).toMatchObject({ status: 400 });
+  await call("POST", "/kv", { flagged: "b" });
+  expect((await call("GET", "/kv?k=flagged&meta=1")).data).not.toHaveProperty("flags");
+});
+
 describe("conditions of POST /kv and DELETE /kv", () => {
   it("ifAbsent writes a key only once", async () => {
     expect(await call("POST", "/kv?ifAbsent=1", { once: "a" })).toMatchObject({ status: 200 });

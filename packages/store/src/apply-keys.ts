@@ -17,15 +17,16 @@ export class KeyApplier {
     this.#events = parts.events;
   }
 
-  put(key: string, value: string, { encoding, lease }: Pick<PutOperation, "encoding" | "lease"> = {}): void {
+  put(key: string, value: string, attributes?: Pick<PutOperation, "encoding" | "lease" | "flags">): void {
     const { index: modifyIndex } = this.#state.applied;
     const old = this.#state.keys.get(key);
     const { createIndex = modifyIndex, version = 0 } = old ?? {};
     const record: KvRecord = { key, value, createIndex, modifyIndex, version: version + 1 };
-    if (encoding === undefined && lease === undefined) this.#replace(key, record, old);
+    if (attributes === undefined) this.#replace(key, record, old);
     else {
-      const attributes = { ...(encoding && { encoding }), ...(lease && { lease }) };
-      this.#replace(key, { ...record, ...attributes }, old);
+      const { encoding, lease, flags = "0" } = attributes;
+      const given = { ...(encoding && { encoding }), ...(lease && { lease }), ...(flags !== "0" && { flags }) };
+      this.#replace(key, { ...record, ...given }, old);
     }
   }
 

@@ -84,7 +84,7 @@ const GOLDEN: readonly [name: string, hex: string, command: Command][] = [
   ],
   [
     "txn",
-    `02 09 ${TIME} 02 7231  01 00 01 61 00 01 31  03 00 01 6b 01 76 01 01 03 01 6b 04 01 6c 07 01 61 00 01  01 02 00  e807`,
+    `02 09 ${TIME} 02 7231  01 00 01 61 00 01 31  03 00 01 6b 01 76 01 01 00 03 01 6b 04 01 6c 07 01 61 00 01  01 02 00  e807`,
     {
       type: "txn",
       compare: [{ field: "value", name: "a", is: "=", to: "1" }],

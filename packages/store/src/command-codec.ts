@@ -42,6 +42,7 @@ const REACHABLE = 3;
 
 /** A UTF-16 code unit has at most three bytes in UTF-8. */
 const REQUEST_ID_BYTES_MAX = LIMITS.requestIdCharsMax * 3;
+const FLAGS_BYTES_MAX = 20;
 const NAME_BYTES_MAX = LIMITS.nameCharsMax * 3;
 const ID_BYTES_MAX = LIMITS.instanceIdCharsMax * 3;
 /** Instances in one command: enough for the results of one round of checks of the largest service. */
@@ -213,6 +214,7 @@ function writeOperation(out: ByteWriter, operation: TxnOperation): void {
       writeChoice(out, ENCODINGS, operation.encoding);
       // The number 0 is a lease too, see `NEW_LEASE`.
       out.varint(operation.lease === undefined ? 0 : operation.lease + 1);
+      out.text(checkFlags(operation.flags ?? ""));
       break;
     case "delete":
     case "get":
@@ -241,7 +243,9 @@ function readOperation(read: ByteReader): TxnOperation {
     case "put": {
       const [key, value] = [readText(read, 1, LIMITS.keyBytesMax), read.text(LIMITS.valueBytesMax)];
       const [encoding, lease] = [readChoice(read, ENCODINGS), read.varint()];
-      return { type, key, value, ...(encoding && { encoding }), ...(lease > 0 && { lease: lease - 1 }) };
+      const flags = checkFlags(read.text(FLAGS_BYTES_MAX));
+      const attributes = { ...(encoding && { encoding }), ...(lease > 0 && { lease: lease - 1 }) };
+      return { type, key, value, ...attributes, ...(flags && { flags }) };
     }
     case "delete":
     case "get":
@@ -311,6 +315,11 @@ function writeModeChange(out: ByteWriter, change: ModeChange): void {
 
 function readModeChange(read: ByteReader): ModeChange {
   return { ...readInstance(read), mode: readChoice(read, INSTANCE_MODES) };
+}
+
+function checkFlags(flags: string): string {
+  if (!/^(?:0?|[1-9]\d{0,19})$/.test(flags)) throw new BytesError("invalid flags");
+  return flags;
 }
 
 function checkRequestId(requestId: string): string {

@@ -1,12 +1,13 @@
 import { crc32 } from "node:zlib";
 import type { KvRecord, Lease } from "@dister/types";
 import { checkpointWal, type Database, type Statement } from "./database.ts";
+import { attributesText } from "./key-attributes.ts";
 import type { LockRow, Positions, RequestRow, ServiceRow, VersionRow } from "./rows.ts";
 
 // This module runs in a worker thread too: it must not import code of other packages.
 
 const STATEMENTS = {
-  kvPut: "INSERT OR REPLACE INTO kv VALUES (?, ?, ?, ?, ?, ?, ?, ?)",
+  kvPut: "INSERT OR REPLACE INTO kv VALUES (?, ?, ?, ?, ?, ?, ?)",
   kvDelete: "DELETE FROM kv WHERE key = ?",
   servicePut: "INSERT OR REPLACE INTO service VALUES (?, ?, ?, ?)",
   serviceStatePut: "INSERT OR REPLACE INTO service_state VALUES (?, ?, ?, ?)",
@@ -82,8 +83,8 @@ export function checksumOf(values: readonly Cell[]): number {
 }
 
 export function keyPut(record: KvRecord): RowChange {
-  const { key, value, createIndex, modifyIndex, version, encoding, lease = 0 } = record;
-  return ["kvPut", key, value, createIndex, modifyIndex, version, encoding === undefined ? 0 : 1, lease];
+  const { key, value, createIndex, modifyIndex, version } = record;
+  return ["kvPut", key, value, createIndex, modifyIndex, version, attributesText(record)];
 }
 
 export function versionPut({ key, versions }: VersionRow): RowChange {

@@ -18,8 +18,7 @@ const TABLES = `
     create_index INTEGER NOT NULL,
     modify_index INTEGER NOT NULL,
     version INTEGER NOT NULL,
-    is_base64 INTEGER NOT NULL,
-    lease INTEGER NOT NULL,
+    attributes TEXT NOT NULL,
     checksum INTEGER NOT NULL
   ) STRICT, WITHOUT ROWID;
 

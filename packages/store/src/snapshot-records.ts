@@ -1,7 +1,7 @@
 import { type KvRecord, LIMITS, type LogId, type LogPosition } from "@dister/types";
 import { ByteReader, BytesError, ByteWriter } from "./bytes.ts";
+import { ATTRIBUTES_BYTES_MAX, attributesOf, attributesText } from "./key-attributes.ts";
 import type { LeaseRow, LockRow, RequestRow, ServiceRow, VersionRow } from "./rows.ts";
-import { attributesOf } from "./tables.ts";
 
 //  byte 0       1                    5
 // +------------+--------------------+-----------------------+
@@ -107,8 +107,7 @@ function writeFields(out: ByteWriter, record: SnapshotRecord): void {
       out.text(record.row.key);
       out.text(record.row.value);
       for (const number of [record.row.createIndex, record.row.modifyIndex, record.row.version]) out.varint(number);
-      out.varint(record.row.encoding === undefined ? 0 : 1);
-      out.varint(record.row.lease ?? 0);
+      out.text(attributesText(record.row));
       break;
     case "version":
       out.text(record.row.key);
@@ -148,7 +147,7 @@ function readFields(read: ByteReader, type: number): SnapshotRecord {
     case RECORD_TYPE.kv: {
       const [key, value] = [read.text(LIMITS.keyBytesMax), read.text(LIMITS.valueBytesMax)];
       const [createIndex, modifyIndex, version] = [read.varint(), read.varint(), read.varint()];
-      const attributes = attributesOf(read.varint(1), read.varint());
+      const attributes = attributesOf(read.text(ATTRIBUTES_BYTES_MAX));
       return { type: "kv", row: { key, value, createIndex, modifyIndex, version, ...attributes } };
     }
     case RECORD_TYPE.version:

@@ -1,5 +1,6 @@
 import { crc32 } from "node:zlib";
 import type { KvRecord, LogEntry, Service, StateDigest } from "@dister/types";
+import { attributesText } from "./key-attributes.ts";
 import { rowOfService } from "./service-row.ts";
 import { bytesOfState, type State } from "./state.ts";
 import { TurnBudget } from "./turn-budget.ts";
@@ -56,8 +57,9 @@ export class StateDigests {
     const turns = new TurnBudget();
     // A sum, because the order of the rows differs between members.
     let hash = 0;
-    for (const { key, value, createIndex, modifyIndex, version, encoding, lease } of keys) {
-      hash = (hash + crc32([key, value, createIndex, modifyIndex, version, encoding, lease].join("\0"))) >>> 0;
+    for (const record of keys) {
+      const { key, value, createIndex, modifyIndex, version } = record;
+      hash = (hash + crc32([key, value, createIndex, modifyIndex, version, attributesText(record)].join("\0"))) >>> 0;
       if (turns.isOver(value.length)) await turns.next();
     }
     for (const service of services) {

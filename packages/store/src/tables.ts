@@ -1,6 +1,7 @@
 import type { KvRecord } from "@dister/types";
 import { BytesError } from "./bytes.ts";
 import type { Database } from "./database.ts";
+import { attributesOf } from "./key-attributes.ts";
 import { type Cell, checksumOf } from "./row-writer.ts";
 import type { LeaseRow, LockRow, Positions, RequestRow, ServiceRow, VersionRow } from "./rows.ts";
 
@@ -30,11 +31,11 @@ export class Tables {
 
   /** Iterates over all keys in order; the connection is busy until the end of the iteration. */
   *everyKv(): Generator<KvRecord> {
-    const columns = "key, value, create_index, modify_index, version, is_base64, lease";
+    const columns = "key, value, create_index, modify_index, version, attributes";
     const rows = this.#rows<KvRow>(`SELECT ${columns}, checksum FROM kv ORDER BY key`);
-    for (const [key, value, createIndex, modifyIndex, version, isBase64, lease] of rows) {
+    for (const [key, value, createIndex, modifyIndex, version, attributes] of rows) {
       const record = { key, value, createIndex, modifyIndex, version };
-      yield isBase64 === 0 && lease === 0 ? record : { ...record, ...attributesOf(isBase64, lease) };
+      yield attributes === "" ? record : { ...record, ...attributesOf(attributes) };
     }
   }
 
@@ -85,11 +86,6 @@ export class Tables {
   }
 }
 
-type KvRow = [string, string, number, number, number, number, number];
-
-/** @param lease - 0: none. */
-export function attributesOf(isBase64: number, lease: number): Pick<KvRecord, "encoding" | "lease"> {
-  return { ...(isBase64 === 1 && { encoding: "base64" }), ...(lease > 0 && { lease }) };
-}
+type KvRow = [string, string, number, number, number, string];
 
 const NO_POSITION = [0, 0, 0, 0, 0, 0, 0];

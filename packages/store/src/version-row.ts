@@ -1,20 +1,18 @@
 import type { KeyVersion } from "@dister/types";
 import { BytesError } from "./bytes.ts";
+import { attributesOf, attributesText } from "./key-attributes.ts";
 import type { VersionRow } from "./rows.ts";
-import { attributesOf } from "./tables.ts";
 
 type Packed = readonly [
-  ...[value: string, createIndex: number, modifyIndex: number, version: number],
-  ...[isBase64: number, lease: number, untilIndex: number, untilMs: number],
+  ...[value: string, attributes: string, createIndex: number, modifyIndex: number, version: number],
+  ...[untilIndex: number, untilMs: number],
 ];
 
 export function rowOfVersions(key: string, versions: readonly KeyVersion[]): VersionRow {
-  const packed = versions.map(
-    ({ value, createIndex, modifyIndex, version, encoding, lease = 0, untilIndex, untilMs }): Packed => [
-      ...([value, createIndex, modifyIndex, version] as const),
-      ...([encoding === undefined ? 0 : 1, lease, untilIndex, untilMs] as const),
-    ],
-  );
+  const packed = versions.map((one): Packed => {
+    const { value, createIndex, modifyIndex, version, untilIndex, untilMs } = one;
+    return [value, attributesText(one), createIndex, modifyIndex, version, untilIndex, untilMs];
+  });
   return { key, versions: JSON.stringify(packed) };
 }
 
@@ -32,13 +30,13 @@ export function versionsOf({ key, versions: json }: VersionRow): KeyVersion[] {
   if (!Array.isArray(packed) || packed.length === 0 || !packed.every(isPacked)) {
     throw new BytesError("invalid versions of a key");
   }
-  return packed.map(([value, createIndex, modifyIndex, version, isBase64, lease, untilIndex, untilMs]) => ({
-    ...{ key, value, createIndex, modifyIndex, version, ...attributesOf(isBase64, lease) },
+  return packed.map(([value, attributes, createIndex, modifyIndex, version, untilIndex, untilMs]) => ({
+    ...{ key, value, createIndex, modifyIndex, version, ...attributesOf(attributes) },
     ...{ untilIndex, untilMs },
   }));
 }
 
 function isPacked(one: unknown): one is Packed {
-  if (!Array.isArray(one) || one.length !== 8 || typeof one[0] !== "string") return false;
-  return one.slice(1).every((value) => Number.isSafeInteger(value) && value >= 0);
+  if (!Array.isArray(one) || one.length !== 7 || typeof one[0] !== "string" || typeof one[1] !== "string") return false;
+  return one.slice(2).every((value) => Number.isSafeInteger(value) && value >= 0);
 }

@@ -92,6 +92,7 @@ const lockName = fc.constantFrom("l1", "l2");
 const operation: fc.Arbitrary<TxnOperation> = fc.oneof(
   fc.record({ type: fc.constant("put" as const), key, value }),
   fc.record({ type: fc.constant("put" as const), key, value, encoding: fc.constant("base64" as const), lease }),
+  fc.record({ type: fc.constant("put" as const), key, value, flags: fc.constantFrom("0", "18446744073709551615") }),
   fc.record({ type: fc.constant("delete" as const), key }),
   fc.record({ type: fc.constant("deletePrefix" as const), prefix: fc.constantFrom("a/", "_", "") }),
   fc.record({ type: fc.constant("get" as const), key }),

@@ -168,9 +168,10 @@ export class NaiveState {
   #operate(operation: Exclude<TxnOperation, { type: "get" }>): number {
     switch (operation.type) {
       case "put": {
-        const { key, value, encoding, lease } = operation;
+        const { key, value, encoding, lease, flags } = operation;
         const attributes = {
           ...(encoding && { encoding }),
+          ...(flags && flags !== "0" && { flags }),
           ...(lease !== undefined && { lease: lease || this.#appliedLogId }),
         };
         this.#kvSet(key, value, attributes);
@@ -280,7 +281,7 @@ export class NaiveState {
     }
   }
 
-  #kvSet(key: string, value: string, attributes: Pick<KvRecord, "encoding" | "lease"> = {}): void {
+  #kvSet(key: string, value: string, attributes: Pick<KvRecord, "encoding" | "lease" | "flags"> = {}): void {
     const { index } = this.#applied;
     const previous = this.#kv.get(key) ?? null;
     const { createIndex, version } = previous ?? { createIndex: index, version: 0 };

@@ -5,11 +5,11 @@ import { commandEntry, drain, membershipEntry, open, setEntry, TIME_MS, textOf, 
 
 // Written by hand according to docs/formats/snapshot.md, which has the same bytes: one key, one request, no service.
 const GOLDEN = [
-  "00000080 00000000 1076b1b5",
+  "0000007f 00000000 26fe96d2",
   "01 00000026  03 01 01 954e 00 8094ebdc03  14 7b2276223a312c226d656d62657273223a5b5d7d  00 00 01 00 00 01",
-  "02 00000009  01 61  01 31  01 01 01  00 00",
+  "02 00000008  01 61  01 31  01 01 01  00",
   "04 00000017  02 7231  8094ebdc03  01  0d 5b5b302c31303030352c315d5d",
-  "05 00000026  00 00 01 00 00 01  456c74adca1d7e9449634d608bb4e81ce18593c4f7947596698e515812b4debf",
+  "05 00000026  00 00 01 00 00 01  615195946422d93b76bba09dd5fca579a4730fffd8916952c8360292413a07e3",
 ]
   .join("")
   .replaceAll(" ", "");

@@ -39,6 +39,7 @@ export interface PutOperation {
   readonly key: string;
   readonly value: string;
   readonly encoding?: KvRecord["encoding"];
+  readonly flags?: KvRecord["flags"];
   /** Lease that deletes the key when it ends; without one, the key is permanent, even if it had a lease before. */
   readonly lease?: LeaseId;
 }

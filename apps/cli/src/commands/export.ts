@@ -72,7 +72,9 @@ class ExportLines {
       const records = page.filter(({ lease }) => lease === undefined);
       this.keys += records.length;
       this.omitted += page.length - records.length;
-      yield records.map(({ key, value, encoding }) => `${JSON.stringify({ key, value, encoding })}\n`).join("");
+      yield records
+        .map(({ key, value, encoding, flags }) => `${JSON.stringify({ key, value, encoding, flags })}\n`)
+        .join("");
     }
   }
 }

@@ -35,10 +35,10 @@ export async function rollBack(
   write: WriteOptions,
 ): Promise<Reply> {
   const { current, versions } = await historyOf(client, key);
-  const { value, encoding } = versionAt(versions, key, index);
+  const { value, encoding, flags } = versionAt(versions, key, index);
   const condition = current === null ? { ifAbsent: true } : { ifModifyIndex: current.modifyIndex };
   return done(
-    await client.kv.set(key, value, { ...write, ...condition, ...(encoding === undefined ? {} : { encoding }) }),
+    await client.kv.set(key, value, { ...write, ...condition, ...(encoding && { encoding }), ...(flags && { flags }) }),
   );
 }
 

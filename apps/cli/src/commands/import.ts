@@ -2,7 +2,7 @@ import { isUtf8 } from "node:buffer";
 import { stat } from "node:fs/promises";
 import type { Client, Operation } from "@dister/client";
 import { DisterError, LIMITS } from "@dister/types";
-import { isBase64, KeySchema, parseOrThrow, ValueSchema } from "@dister/types/schemas";
+import { FlagsSchema, isBase64, KeySchema, parseOrThrow, ValueSchema } from "@dister/types/schemas";
 import type { Io } from "../io.ts";
 import { readJson } from "../json-text.ts";
 import type { Reply } from "../output.ts";
@@ -16,7 +16,7 @@ const PORTION_BYTES = 1024 * 1024;
 /** Leaves room for the rest of the request. */
 const LINE_BYTES_MAX = LIMITS.httpBodyBytesMax - 1024;
 const NEWLINE = 10;
-const FIELDS = new Set(["key", "value", "encoding"]);
+const FIELDS = new Set(["key", "value", "encoding", "flags"]);
 
 type Put = Extract<Operation, { op: "put" }>;
 
@@ -91,15 +91,16 @@ function putOf(line: Buffer, where: string): Put {
   if (typeof read.value !== "object" || read.value === null || Array.isArray(read.value)) {
     throw invalid(where, "another JSON value");
   }
-  const { key, value, encoding } = read.value as Readonly<Record<string, unknown>>;
+  const { key, value, encoding, flags } = read.value as Readonly<Record<string, unknown>>;
   const unknown = Object.keys(read.value).find((field) => !FIELDS.has(field));
   if (unknown !== undefined) throw invalid(where, `the field ${JSON.stringify(unknown.slice(0, 80))}`);
   const pair = {
     key: parseOrThrow(KeySchema, key, `key (${where})`),
     value: parseOrThrow(ValueSchema, value, `value (${where})`),
   };
-  if (encoding === undefined) return { op: "put", ...pair };
-  if (encoding === "base64" && isBase64(pair.value)) return { op: "put", ...pair, encoding };
+  const more = flags === undefined ? {} : { flags: parseOrThrow(FlagsSchema, flags, `flags (${where})`) };
+  if (encoding === undefined) return { op: "put", ...pair, ...more };
+  if (encoding === "base64" && isBase64(pair.value)) return { op: "put", ...pair, ...more, encoding };
   const got = encoding === "base64" ? "a value that is not base64" : JSON.stringify(encoding).slice(0, 80);
   throw new DisterError("DISTER_ERR_INVALID", { field: `encoding (${where})`, got, allowed: "base64" });
 }

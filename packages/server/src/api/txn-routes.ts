@@ -19,9 +19,13 @@ export function txnRoutes(server: Routes, { writes }: Pick<ApiNode, "writes">): 
 
 /** Command that sets pairs, under conditions and with a lease if the query has them. */
 export function setCommandOf(pairs: readonly (readonly [string, string])[], query: KvWriteQuery): Command {
-  const { ttl: ttlMs, lease = ttlMs === undefined ? undefined : NEW_LEASE, encoding, ...conditions } = query;
+  const { ttl: ttlMs, lease = ttlMs === undefined ? undefined : NEW_LEASE, encoding, flags, ...conditions } = query;
   if (Object.keys(query).length === 0) return { type: "kvSet", pairs };
-  const attributes = { ...(lease === undefined ? {} : { lease }), ...(encoding === undefined ? {} : { encoding }) };
+  const attributes = {
+    ...(lease === undefined ? {} : { lease }),
+    ...(encoding && { encoding }),
+    ...(flags && { flags }),
+  };
   const then = [...new Map(pairs)].map(([key, value]) => {
     if (encoding !== undefined && !isBase64(value)) {
       throw new DisterError("DISTER_ERR_INVALID", { field: `value of ${key}`, got: "other text", allowed: "base64" });

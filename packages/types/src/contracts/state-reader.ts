@@ -11,6 +11,8 @@ export interface KvRecord {
   readonly encoding?: "base64";
   /** Lease that deletes the key when it ends. */
   readonly lease?: LeaseId;
+  /** A number for the application, 1 to 2^64 - 1 in decimal; absent for 0. */
+  readonly flags?: string;
   /** Entry that created the key; a deleted key starts again. */
   readonly createIndex: number;
   /** Entry that last wrote the key. */

@@ -46,6 +46,7 @@ export { ErrorReplySchema, REPLIES } from "./replies.ts";
 export { ServiceConfigSchema } from "./service.ts";
 export { type SocketCall, SocketCallSchema } from "./socket.ts";
 export {
+  FlagsSchema,
   isBase64,
   type KvConditions,
   KvConditionsSchema,

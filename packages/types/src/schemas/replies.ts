@@ -40,6 +40,7 @@ const KeyRecordSchema = z
     value: z.string(),
     encoding: z.literal("base64").optional().describe("The value is bytes in base64."),
     lease: count.optional().describe("Lease that deletes the key when it ends."),
+    flags: z.string().optional().describe("A number from 1 to 2^64 - 1."),
     createIndex: count,
     modifyIndex: count,
     version: count.describe("Number of writes since the key was created."),

@@ -15,6 +15,14 @@ export const TtlSchema = z
   .max(LIMITS.leaseTtlMsMax)
   .describe("Milliseconds after the last renewal at which the new lease expires.");
 
+/** Text, because the numbers of JSON lose digits above 2^53. */
+export const FlagsSchema = z
+  .string()
+  .refine((text) => /^(?:0|[1-9]\d{0,19})$/.test(text) && BigInt(text) < 2n ** 64n, {
+    error: "a number from 0 to 18446744073709551615, as text",
+  })
+  .describe("A number from 0 to 2^64 - 1 that is stored with the value.");
+
 const number = z.int().min(0).optional();
 const is = z.enum(["=", "!=", "<", ">"]).default("=");
 
@@ -61,6 +69,7 @@ const OperationSchema = z.discriminatedUnion(
         value: ValueSchema,
         encoding: z.literal("base64").optional().describe("The value is bytes in base64."),
         lease: LeaseIdSchema.optional(),
+        flags: FlagsSchema.optional(),
       })
       .refine(({ encoding, value }) => encoding === undefined || isBase64(value), { path: ["value"], error: "base64" }),
     z.strictObject({ op: z.literal("delete"), key: KeySchema }),
@@ -119,6 +128,7 @@ export const KvWriteQuerySchema = KvConditionsSchema.extend({
     .describe("Creates a lease that deletes the keys this many milliseconds after its last renewal."),
   lease: integerText(1).optional().describe("Lease that deletes the keys when it ends."),
   encoding: z.literal("base64").optional().describe("The values are bytes in base64."),
+  flags: FlagsSchema.optional(),
 });
 export type KvWriteQuery = z.output<typeof KvWriteQuerySchema>;
 

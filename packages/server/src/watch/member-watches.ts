@@ -37,7 +37,7 @@ export class MemberWatches implements Watches {
 
   constructor(parts: MemberWatchesParts) {
     this.#parts = parts;
-    this.#waiting = new WaitingWatches(parts.clock);
+    this.#waiting = new WaitingWatches(parts.clock, () => parts.state.appliedLogId());
     parts.state.onChange((event) => this.#waiting.changed(event));
     parts.state.onReset((logId) => this.#waiting.wakeAll(logId));
   }
@@ -45,13 +45,14 @@ export class MemberWatches implements Watches {
   async changes(query: WatchQuery, from: LogId, waitMs: number): Promise<WatchChanges> {
     const found = this.#since(query, from);
     if (found.compacted || found.events.length > 0 || waitMs === 0) return found;
-    const changedAt = await this.#waiting.next(query.target, waitMs);
-    // All changes of the target up to this one are known: nothing else can be compacted.
-    if (changedAt !== undefined) return this.#since(query, Math.max(found.logid, changedAt - 1));
+    // The target has not changed up to this log id, so it does not matter whether the history still has that part.
+    const unchanged = await this.#waiting.next(query.target, waitMs);
+    const next = this.#since(query, Math.max(found.logid, unchanged));
+    if (next.compacted || next.events.length > 0) return next;
     // Without a leader, this node may have missed changes.
     const { raft, gateway } = this.#parts.member.services;
     if (raft.leader === null) await gateway.readBarrier();
-    return this.#since(query, found.logid);
+    return next;
   }
 
   async state({ target }: WatchQuery, after?: string): Promise<WatchState> {

@@ -1,10 +1,11 @@
 import { type ChangeEvent, type Clock, DisterError, type LogId, type WatchTarget } from "@dister/types";
 
-type Wake = (logId: LogId) => void;
+type Wake = (unchangedThrough: LogId) => void;
 
 /** Watches that wait for the next change of their target. A change only costs time for the watches that follow it. */
 export class WaitingWatches {
   readonly #clock: Pick<Clock, "setTimer">;
+  readonly #applied: () => LogId;
   /** By type and name of the target. */
   readonly #byTarget: Readonly<Record<WatchTarget["type"], Map<string, Set<Wake>>>> = {
     ...{ key: new Map(), prefix: new Map(), service: new Map(), services: new Map(), lock: new Map() },
@@ -15,12 +16,13 @@ export class WaitingWatches {
   readonly #cancels = new Set<() => void>();
   #isStopped = false;
 
-  constructor(clock: Pick<Clock, "setTimer">) {
+  constructor(clock: Pick<Clock, "setTimer">, applied: () => LogId) {
+    this.#applied = applied;
     this.#clock = clock;
   }
 
-  /** Resolves with the log id of the next change, or with undefined after `waitMs`. */
-  next(target: WatchTarget, waitMs: number): Promise<LogId | undefined> {
+  /** Resolves at the next change or after `waitMs`, with a log id up to which the target has not changed. */
+  next(target: WatchTarget, waitMs: number): Promise<LogId> {
     const name = "name" in target ? target.name : "";
     return new Promise((resolve, reject) => {
       if (this.#isStopped) return reject(stopped());
@@ -29,7 +31,7 @@ export class WaitingWatches {
         this.#remove(target.type, name, wake);
         this.#cancels.delete(cancel);
       };
-      const wake = (logId: LogId | undefined): void => {
+      const wake = (logId: LogId): void => {
         end();
         resolve(logId);
       };
@@ -37,7 +39,7 @@ export class WaitingWatches {
         end();
         reject(stopped());
       };
-      const timer = this.#clock.setTimer(waitMs, () => wake(undefined));
+      const timer = this.#clock.setTimer(waitMs, () => wake(this.#applied()));
       this.#cancels.add(cancel);
       this.#add(target.type, name, wake);
     });
@@ -97,7 +99,7 @@ export class WaitingWatches {
 }
 
 function wakeEach(watches: ReadonlySet<Wake> | undefined, logId: LogId): void {
-  if (watches !== undefined) for (const wake of [...watches]) wake(logId);
+  if (watches !== undefined) for (const wake of [...watches]) wake(logId - 1);
 }
 
 function stopped(): DisterError {

@@ -5,7 +5,7 @@ import { FORWARDED_HEADER } from "../client-node/forwarded.ts";
 import type { Answer } from "./api-node.ts";
 
 /** Wait of a long poll, and its idle time in addition to that. */
-const WAIT_MS = 60_000;
+export const WAIT_MS = 60_000;
 const HELD_IDLE_MS = 30_000;
 
 /** Parameters of a read that waits for a state. */

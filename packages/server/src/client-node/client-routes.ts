@@ -8,7 +8,7 @@ import { SERVICES_BODY } from "../api/json-body.ts";
 import { keyReply } from "../api/kv-routes.ts";
 import type { Routes } from "../api/routes.ts";
 import { serviceReadRoutes } from "../api/service-routes.ts";
-import { fresh, holdOpen } from "../api/waiting-read.ts";
+import { fresh, holdOpen, WAIT_MS } from "../api/waiting-read.ts";
 import { watchRoutes } from "../api/watch-routes.ts";
 import type { Forwarder } from "./forwarder.ts";
 
@@ -57,8 +57,9 @@ export function clientRoutes(server: Routes, node: ClientRoutesNode, forwarder: 
   server.all("/*", { ...takesAnything, schema: { querystring: AnyQuerySchema } }, forward);
 }
 
-/** The `wait` parameter in milliseconds, 0 if missing or invalid. */
+/** Milliseconds for which a server can hold the request. */
 function waitOf(url: string): number {
-  const wait = Number(new URLSearchParams(url.split("?")[1]).get("wait"));
+  const query = new URLSearchParams(url.slice(url.indexOf("?")));
+  const wait = Number(query.get("wait") ?? (query.has("index") ? WAIT_MS : 0));
   return Number.isFinite(wait) && wait > 0 ? wait : 0;
 }

@@ -1,3 +1,5 @@
+import { once } from "node:events";
+import { connect } from "node:net";
 import { LIMITS } from "@dister/types";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { MemoryCluster, ready, request, type TestClient, type TestNode, until } from "./memory-cluster.ts";
@@ -143,4 +145,18 @@ describe("a WebSocket", () => {
     await until(() => socket.closed !== undefined);
     expect(socket.closed?.code).toBe(1001);
   });
+});
+
+it("a connection that is reset after a refused upgrade does not end the node", async () => {
+  const socket = connect({ port: Number(new URL(nodes[0]!.url).port), host: "127.0.0.1", allowHalfOpen: true });
+  socket.write("GET /other HTTP/1.1\r\nhost: localhost\r\nconnection: upgrade\r\nupgrade: websocket\r\n\r\n", () =>
+    socket.resetAndDestroy(),
+  );
+  await once(socket, "close");
+  expect((await request(nodes[0]!, "GET", "/health")).status).toBe(200);
+});
+
+it("a long poll without `wait` at a client node outlasts the time limit of other requests", async () => {
+  const { body } = await request<{ logid: number }>(client, "POST", "/kv?ttl=3000", { polled: "1" });
+  expect((await request(client, "GET", `/kv?k=polled&index=${body.data.logid}`)).status).toBe(404);
 });

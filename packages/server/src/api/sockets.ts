@@ -45,7 +45,8 @@ export class Sockets {
       allowedOrigin({ headers: request.headers, url }, this.#options);
     } catch (error) {
       if (!isDisterError(error)) throw error;
-      socket.end(rawRefusal(error));
+      // After an upgrade request, Node.js neither handles errors of the connection nor closes it.
+      socket.on("error", () => undefined).end(rawRefusal(error), () => socket.destroy());
       return false;
     }
     this.#server.handleUpgrade(request, socket, head, (webSocket) =>

@@ -56,7 +56,10 @@ function startStream(reply: FastifyReply): ServerResponse {
 /** Waits for a slow client. @returns false if it has disconnected. */
 async function send(response: ServerResponse, batch: WatchBatch): Promise<boolean> {
   if (response.destroyed) return false;
-  if (!response.write(textOf(batch))) await Promise.race([once(response, "drain"), once(response, "close")]);
+  if (response.write(textOf(batch))) return true;
+  const waiting = new AbortController();
+  await Promise.race(["drain", "close"].map((event) => once(response, event, { signal: waiting.signal })));
+  waiting.abort();
   return !response.destroyed;
 }
 

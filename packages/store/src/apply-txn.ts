@@ -5,6 +5,7 @@ import {
   compareText,
   DisterError,
   type KvRecord,
+  type Lease,
   type LeaseEndCommand,
   type LeaseId,
   LIMITS,
@@ -45,14 +46,17 @@ export class TxnApplier {
     this.#services = parts.services;
   }
 
-  /** @throws DisterError of the catalog before any change. */
-  run(command: TxnCommand): TxnResult {
+  /**
+   * @param owner - of a new lease.
+   * @throws DisterError of the catalog before any change.
+   */
+  run(command: TxnCommand, owner: string | undefined): TxnResult {
     const failed = command.compare.findIndex((comparison) => !this.#isTrue(comparison));
     const operations = failed < 0 ? command.then : command.else;
     const ttlMs = failed < 0 ? command.ttlMs : undefined;
     this.#check(operations, ttlMs);
     const { appliedLogId: id } = this.#state;
-    if (ttlMs !== undefined) this.#setLease(id, { id, ttlMs });
+    if (ttlMs !== undefined) this.#setLease(id, { id, ttlMs, ...(owner && { owner }) });
     const records: (KvRecord | null)[] = [];
     let changed = ttlMs === undefined ? 0 : 1;
     for (const operation of operations) {
@@ -188,7 +192,7 @@ export class TxnApplier {
     return { logId: this.#state.appliedLogId, timeMs: this.#state.logTimeMs };
   }
 
-  #setLease(id: LeaseId, lease: { readonly id: LeaseId; readonly ttlMs: number } | null): void {
+  #setLease(id: LeaseId, lease: Lease | null): void {
     if (lease === null) this.#state.leases.delete(id);
     else this.#state.leases.set(id, lease);
     this.#rows.leases.set(id, lease);

@@ -1,6 +1,6 @@
 import {
+  type AccessCommand,
   type ChangeEvent,
-  type Command,
   type CommandOutcome,
   decodeMembership,
   ENTRY_KIND,
@@ -12,7 +12,9 @@ import {
   parseRequestId,
   readEntry,
   type StampedCommand,
+  storedRequestId,
 } from "@dister/types";
+import { assertAuthorized, changedAccess } from "./apply-access.ts";
 import { KeyApplier } from "./apply-keys.ts";
 import { ServiceApplier } from "./apply-services.ts";
 import { TxnApplier } from "./apply-txn.ts";
@@ -58,6 +60,9 @@ const REFUSALS: ReadonlySet<ErrorCode> = new Set<ErrorCode>([
   "DISTER_ERR_TOO_LARGE",
   "DISTER_ERR_INSTANCE_NOT_FOUND",
   "DISTER_ERR_LEASE_NOT_FOUND",
+  "DISTER_ERR_CONFLICT",
+  "DISTER_ERR_TOKEN",
+  "DISTER_ERR_RULES_CHANGED",
 ]);
 
 /** Stored characters of a rejection, which can contain long names. */
@@ -91,7 +96,9 @@ class EntryApplier {
     return command && this.#command(command);
   }
 
-  #command({ requestId, timeMs, wallMs, command }: StampedCommand): CommandOutcome {
+  #command(stamped: StampedCommand): CommandOutcome {
+    const { timeMs, wallMs, authorization } = stamped;
+    const requestId = storedRequestId(stamped.requestId, authorization);
     const { requests } = this.#state;
     const request = parseRequestId(requestId);
     // Log time never decreases, so that a new leader cannot make old request ids valid again.
@@ -103,9 +110,10 @@ class EntryApplier {
 
     let isAcceptable = false;
     const outcome = this.#outcomeOf(() => {
+      if (authorization !== undefined) assertAuthorized(this.#state.access, authorization, wallMs);
       requests.assertAcceptable(request);
       isAcceptable = true;
-      return this.#run(command, wallMs);
+      return this.#run(stamped);
     });
     if (isAcceptable) {
       this.#rows.requests.set(request.session, requests.add(request, outcome, this.#state.logTimeMs));
@@ -127,19 +135,31 @@ class EntryApplier {
   }
 
   /** @returns the number of changed records, or more for a transaction. */
-  #run(command: Command, wallMs: number): number | Omit<CommandOutcome, "logId"> {
+  #run({ command, wallMs, authorization }: StampedCommand): number | Omit<CommandOutcome, "logId"> {
     switch (command.type) {
       case "kvSet":
         return this.#kvSet(command.pairs);
       case "kvDelete":
         return command.keys.filter((key) => this.#keys.delete(key)).length;
       case "txn":
-        return this.#txns.run(command);
+        return this.#txns.run(command, authorization && this.#state.access.tokens.get(authorization.token)?.name);
       case "leaseEnd":
         return this.#txns.endLeases(command, wallMs);
+      case "tokenAdd":
+      case "tokenDelete":
+      case "roleSet":
+      case "roleDelete":
+        return this.#access(command);
       default:
         return this.#services.run(command, wallMs);
     }
+  }
+
+  #access(command: AccessCommand): number {
+    const [access, changed] = changedAccess(this.#state.access, command, this.#state.applied.index);
+    this.#state.access = access;
+    if (changed > 0) this.#rows.access = access;
+    return changed;
   }
 
   #kvSet(pairs: readonly (readonly [string, string])[]): number {

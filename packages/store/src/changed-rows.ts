@@ -1,4 +1,5 @@
-import type { KvRecord, Lease, LeaseId, Lock, Membership, Service } from "@dister/types";
+import type { Access, KvRecord, Lease, LeaseId, Lock, Membership, Service } from "@dister/types";
+import { accessText } from "./access-codec.ts";
 import type { ChangedVersions } from "./key-versions.ts";
 import { rowOfLock } from "./lock-row.ts";
 import { membershipJson } from "./membership-json.ts";
@@ -28,6 +29,7 @@ export class ChangedRows {
   readonly leases = new Map<LeaseId, Lease | null>();
   readonly locks = new Map<string, Lock | null>();
   readonly requests = new Map<string, Session | null>();
+  access: Access | undefined;
   membership: Membership | undefined;
   readonly #services = new Map<string, { readonly service: Service | null; readonly isDefined: boolean }>();
 
@@ -59,6 +61,7 @@ export class ChangedRows {
     for (const [name, lock] of this.locks) yield lock === null ? ["lockDelete", name] : lockPut(rowOfLock(lock));
     for (const [id, session] of this.requests)
       yield session === null ? ["requestDelete", id] : requestPut(rowOfSession(session));
+    if (this.access !== undefined) yield ["accessPut", accessText(this.access)];
     if (this.membership !== undefined) yield ["membershipPut", membershipJson(this.membership)];
     yield positionPut(positions);
   }

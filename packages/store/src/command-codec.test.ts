@@ -129,7 +129,7 @@ describe("decodeCommand", () => {
 
   test("decodeCommand rejects an unknown type", () => {
     expect(refused(`02 00 ${TIME} 02 7231 00`)).toThrow(refusal("unknown type 0"));
-    expect(refused(`02 0b ${TIME} 02 7231 00`)).toThrow(refusal("unknown type 11"));
+    expect(refused(`02 7f ${TIME} 02 7231 00`)).toThrow(refusal("unknown type 127"));
   });
 
   test("decodeCommand rejects bytes after the last field", () => {

@@ -1,4 +1,5 @@
 import {
+  type AccessCommand,
   type Command,
   type Comparison,
   DisterError,
@@ -11,14 +12,18 @@ import {
   type StatusChange,
   type TxnOperation,
 } from "@dister/types";
+import { readRole, readTexts, readToken, writeRole, writeTexts, writeToken } from "./access-codec.ts";
 import { ByteReader, BytesError, ByteWriter } from "./bytes.ts";
 import { parseDefinition, stringifyDefinition } from "./service-definition.ts";
 
 //  byte 0     1      2          8           14
-// +---------+------+----------+------------+------------+--------------------+
-// | VERSION | TYPE | LOG TIME | WALL CLOCK | REQUEST ID | fields of the type |   docs/formats/command.md
-// +---------+------+----------+------------+------------+--------------------+
+// +---------+------+----------+------------+------------+-----------------+--------------------+
+// | VERSION | TYPE | LOG TIME | WALL CLOCK | REQUEST ID | (AUTHORIZATION) | fields of the type |   docs/formats/command.md
+// +---------+------+----------+------------+------------+-----------------+--------------------+
 const VERSION = 2;
+/** Bit of TYPE: the command has an AUTHORIZATION. */
+const AUTHORIZED = 0x80;
+const TOKEN_ID_BYTES = 16;
 
 const TYPE = Object.freeze({
   kvSet: 1,
@@ -31,6 +36,10 @@ const TYPE = Object.freeze({
   instanceMode: 8,
   txn: 9,
   leaseEnd: 10,
+  tokenAdd: 11,
+  tokenDelete: 12,
+  roleSet: 13,
+  roleDelete: 14,
 } as const);
 const FIELDS = ["value", "version", "createIndex", "modifyIndex", "lease", "token"] as const;
 const RELATIONS = ["=", "!=", "<", ">"] as const;
@@ -57,13 +66,17 @@ const INSTANCES_MAX = LIMITS.serviceNodesMax;
  */
 export function encodeCommand(stamped: StampedCommand): Uint8Array {
   return refusing(() => {
-    const { command, requestId, timeMs, wallMs } = stamped;
+    const { command, requestId, timeMs, wallMs, authorization } = stamped;
     const out = new ByteWriter();
     out.byte(VERSION);
-    out.byte(TYPE[command.type]);
+    out.byte(TYPE[command.type] | (authorization === undefined ? 0 : AUTHORIZED));
     out.time(timeMs);
     out.time(wallMs);
     out.text(checkRequestId(requestId));
+    if (authorization !== undefined) {
+      writeText(out, authorization.token, 0, TOKEN_ID_BYTES);
+      out.varint(authorization.rulesIndex);
+    }
     writeFields(out, command);
     if (out.length > LIMITS.entryPayloadBytesMax) {
       const [bytes, allowed] = [out.length, LIMITS.entryPayloadBytesMax];
@@ -88,9 +101,11 @@ export function decodeCommand(payload: Uint8Array): StampedCommand {
     const timeMs = read.time();
     const wallMs = read.time();
     const requestId = checkRequestId(read.text(REQUEST_ID_BYTES_MAX));
-    const command = readFields(read, type);
+    const authorization =
+      type < AUTHORIZED ? undefined : { token: read.text(TOKEN_ID_BYTES), rulesIndex: read.varint() };
+    const command = readFields(read, type & ~AUTHORIZED);
     read.end();
-    return { requestId, timeMs, wallMs, command };
+    return { requestId, timeMs, wallMs, authorization, command };
   });
 }
 
@@ -142,7 +157,17 @@ function writeFields(out: ByteWriter, command: Command): void {
       for (const lease of command.leases) out.varint(lease);
       out.varint(command.isExpiry ? 1 : 0);
       break;
+    default:
+      writeAccessFields(out, command);
   }
+}
+
+function writeAccessFields(out: ByteWriter, command: AccessCommand): void {
+  if (command.type === "tokenAdd") {
+    writeToken(out, command.token);
+    out.varint(command.isFirst ? 1 : 0);
+  } else if (command.type === "roleSet") writeRole(out, command.role);
+  else writeTexts(out, command.type === "tokenDelete" ? command.ids : command.names);
 }
 
 function readFields(read: ByteReader, type: number): Command {
@@ -185,6 +210,14 @@ function readFields(read: ByteReader, type: number): Command {
       const leases = readMany(read, LIMITS.leasesPerWriteMax, () => read.varint());
       return { type: "leaseEnd", leases, isExpiry: read.varint(1) === 1 };
     }
+    case TYPE.tokenAdd:
+      return { type: "tokenAdd", token: readToken(read), isFirst: read.varint(1) === 1 };
+    case TYPE.tokenDelete:
+      return { type: "tokenDelete", ids: readTexts(read) };
+    case TYPE.roleSet:
+      return { type: "roleSet", role: readRole(read) };
+    case TYPE.roleDelete:
+      return { type: "roleDelete", names: readTexts(read) };
     default:
       throw new BytesError(`unknown type ${type}`);
   }

@@ -15,12 +15,13 @@ const STATEMENTS = {
   serviceStateDelete: "DELETE FROM service_state WHERE name = ?",
   versionPut: "INSERT OR REPLACE INTO version VALUES (?, ?, ?)",
   versionDelete: "DELETE FROM version WHERE key = ?",
-  leasePut: "INSERT OR REPLACE INTO lease VALUES (?, ?, ?)",
+  leasePut: "INSERT OR REPLACE INTO lease VALUES (?, ?, ?, ?)",
   leaseDelete: "DELETE FROM lease WHERE id = ?",
   lockPut: "INSERT OR REPLACE INTO lock VALUES (?, ?, ?, ?)",
   lockDelete: "DELETE FROM lock WHERE name = ?",
   requestPut: "INSERT OR REPLACE INTO request VALUES (?, ?, ?, ?, ?)",
   requestDelete: "DELETE FROM request WHERE session = ?",
+  accessPut: "INSERT OR REPLACE INTO access VALUES (1, ?, ?)",
   membershipPut: "INSERT OR REPLACE INTO membership VALUES (1, ?, ?)",
   positionPut: "INSERT OR REPLACE INTO position VALUES (1, ?, ?, ?, ?, ?, ?, ?, ?)",
 } as const;
@@ -91,8 +92,8 @@ export function versionPut({ key, versions }: VersionRow): RowChange {
   return ["versionPut", key, versions];
 }
 
-export function leasePut({ id, ttlMs }: Lease): RowChange {
-  return ["leasePut", id, ttlMs];
+export function leasePut({ id, ttlMs, owner = "" }: Lease): RowChange {
+  return ["leasePut", id, ttlMs, owner];
 }
 
 export function lockPut(row: LockRow): RowChange {

@@ -16,12 +16,6 @@ export interface VersionRow {
   readonly versions: string;
 }
 
-/** A row of `lease`. */
-export interface LeaseRow {
-  readonly id: number;
-  readonly ttl_ms: number;
-}
-
 /** A row of `lock`. */
 export interface LockRow {
   readonly name: string;

@@ -45,6 +45,7 @@ const TABLES = `
   CREATE TABLE lease (
     id INTEGER PRIMARY KEY,
     ttl_ms INTEGER NOT NULL,
+    owner TEXT NOT NULL,
     checksum INTEGER NOT NULL
   ) STRICT;
 
@@ -72,6 +73,12 @@ const TABLES = `
     log_time_ms INTEGER NOT NULL,
     restored_index INTEGER NOT NULL,
     restored_term INTEGER NOT NULL,
+    checksum INTEGER NOT NULL
+  ) STRICT;
+
+  CREATE TABLE access (
+    one INTEGER PRIMARY KEY CHECK (one = 1),
+    text TEXT NOT NULL,
     checksum INTEGER NOT NULL
   ) STRICT;
 

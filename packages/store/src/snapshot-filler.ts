@@ -88,7 +88,11 @@ export class SnapshotFiller {
     switch (record.type) {
       case "lease":
         this.#state.lease(record.row);
-        this.#rows.write(leasePut({ id: record.row.id, ttlMs: record.row.ttl_ms }));
+        this.#rows.write(leasePut(record.row));
+        break;
+      case "access":
+        this.#state.access(record.row);
+        this.#rows.write(["accessPut", record.row]);
         break;
       case "lock":
         this.#state.lock(record.row);

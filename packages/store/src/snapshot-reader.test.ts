@@ -92,7 +92,7 @@ describe("invalid snapshots", () => {
     refused(chunksOf([header(), service(), kv(), request()]), /type kv out of order/);
     refused(chunksOf([header(), kv(), request(), service()]), /type service out of order/);
     for (const [bytes, reason] of [
-      ["09 00000000", /unknown record type 9/],
+      ["7f 00000000", /unknown record type 127/],
       ["02 7fffffff", /invalid record length 2147483647/],
       ["02 0000000a 01 61 01 31 01 01 01 00 00 00", /unexpected bytes/],
       ["02 00000006 01 61 01 31 01 01", /incomplete data/],

@@ -130,6 +130,7 @@ function isPlausible({ type, row }: RowRecord, index: number, timeMs: number): b
       return row.time_ms <= timeMs;
     case "lease":
       return logIdIndex(row.id) <= index;
+    case "access":
     case "lock":
     case "version":
       return true;

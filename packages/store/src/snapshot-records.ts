@@ -1,7 +1,7 @@
-import { type KvRecord, LIMITS, type LogId, type LogPosition } from "@dister/types";
+import { type KvRecord, type Lease, LIMITS, type LogId, type LogPosition } from "@dister/types";
 import { ByteReader, BytesError, ByteWriter } from "./bytes.ts";
 import { ATTRIBUTES_BYTES_MAX, attributesOf, attributesText } from "./key-attributes.ts";
-import type { LeaseRow, LockRow, RequestRow, ServiceRow, VersionRow } from "./rows.ts";
+import type { LockRow, RequestRow, ServiceRow, VersionRow } from "./rows.ts";
 
 //  byte 0       1                    5
 // +------------+--------------------+-----------------------+
@@ -21,6 +21,7 @@ export const RECORD_TYPE = Object.freeze({
   lease: 6,
   lock: 7,
   version: 8,
+  access: 9,
 } as const);
 
 const HASH_BYTES = 32;
@@ -34,11 +35,11 @@ const RECORD_BYTES_MAX = DEFINITION_BYTES_MAX + STATE_BYTES_MAX + 64 * 1024;
 export type RowCounts = Readonly<Record<RowType, number>>;
 
 /** Types of the records with rows, in their order: keys, locks, and services depend on leases. */
-export const ROW_TYPES = ["lease", "lock", "kv", "version", "service", "request"] as const;
+export const ROW_TYPES = ["lease", "lock", "kv", "version", "service", "request", "access"] as const;
 export type RowType = (typeof ROW_TYPES)[number];
 
 export function noRows(): Record<RowType, number> {
-  return { lease: 0, lock: 0, kv: 0, version: 0, service: 0, request: 0 };
+  return { lease: 0, lock: 0, kv: 0, version: 0, service: 0, request: 0, access: 0 };
 }
 
 export interface SnapshotHead {
@@ -54,7 +55,8 @@ export type SnapshotRecord =
   | ({ readonly type: "header" } & SnapshotHead)
   | { readonly type: "kv"; readonly row: KvRecord }
   | { readonly type: "version"; readonly row: VersionRow }
-  | { readonly type: "lease"; readonly row: LeaseRow }
+  | { readonly type: "lease"; readonly row: Lease }
+  | { readonly type: "access"; readonly row: string }
   | { readonly type: "lock"; readonly row: LockRow }
   | { readonly type: "service"; readonly row: ServiceRow }
   | { readonly type: "request"; readonly row: RequestRow }
@@ -114,7 +116,11 @@ function writeFields(out: ByteWriter, record: SnapshotRecord): void {
       out.text(record.row.versions);
       break;
     case "lease":
-      for (const number of [record.row.id, record.row.ttl_ms]) out.varint(number);
+      for (const number of [record.row.id, record.row.ttlMs]) out.varint(number);
+      out.text(record.row.owner ?? "");
+      break;
+    case "access":
+      out.text(record.row);
       break;
     case "lock":
       out.text(record.row.name);
@@ -152,8 +158,12 @@ function readFields(read: ByteReader, type: number): SnapshotRecord {
     }
     case RECORD_TYPE.version:
       return { type: "version", row: { key: read.text(LIMITS.keyBytesMax), versions: read.text(RECORD_BYTES_MAX) } };
-    case RECORD_TYPE.lease:
-      return { type: "lease", row: { id: read.varint(), ttl_ms: read.varint() } };
+    case RECORD_TYPE.lease: {
+      const [id, ttlMs, owner] = [read.varint(), read.varint(), read.text(RECORD_BYTES_MAX)];
+      return { type: "lease", row: { id, ttlMs, ...(owner && { owner }) } };
+    }
+    case RECORD_TYPE.access:
+      return { type: "access", row: read.text(LIMITS.accessBytesMax) };
     case RECORD_TYPE.lock: {
       const [name, delayed_until_ms] = [read.text(LIMITS.keyBytesMax), read.varint()];
       return { type: "lock", row: { name, delayed_until_ms, claims: read.text(RECORD_BYTES_MAX) } };
@@ -164,7 +174,7 @@ function readFields(read: ByteReader, type: number): SnapshotRecord {
       return { type: "service", row: { name, definition, defined_index, state, modify_index } };
     }
     case RECORD_TYPE.request: {
-      const session = read.text(LIMITS.requestIdCharsMax * 3);
+      const session = read.text(RECORD_BYTES_MAX);
       const [time_ms, open_from, outcomes] = [read.varint(), read.varint(), read.text(RECORD_BYTES_MAX)];
       return { type: "request", row: { session, time_ms, open_from, outcomes } };
     }

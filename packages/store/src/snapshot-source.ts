@@ -4,7 +4,7 @@ import { membershipJson } from "./membership-json.ts";
 import { ChunkCutter, refusal } from "./snapshot-chunks.ts";
 import type { RowRecord } from "./snapshot-reader.ts";
 import { encodeRecord, noRows, ROW_TYPES, type RowCounts, type SnapshotHead } from "./snapshot-records.ts";
-import { readable } from "./state.ts";
+import { readable, type State } from "./state.ts";
 import { Tables } from "./tables.ts";
 import { TurnBudget } from "./turn-budget.ts";
 
@@ -13,6 +13,15 @@ export interface SavedState {
   readonly applied: LogPosition;
   readonly membership: Membership | undefined;
   readonly rows: RowCounts;
+}
+
+export function savedStateOf(state: State): SavedState {
+  const { applied, membership, leases, locks, keys, versions, services, requests } = state;
+  const rows = {
+    ...{ lease: leases.size, lock: locks.size, kv: keys.size, version: versions.size },
+    ...{ service: services.size, request: requests.size, access: state.access.rulesIndex === 0 ? 0 : 1 },
+  };
+  return { applied, membership, rows };
 }
 
 /** A snapshot of the state at the start of its read transaction. */
@@ -105,4 +114,5 @@ function* recordsOf(tables: Tables): Generator<RowRecord> {
   for (const row of tables.everyVersion()) yield { type: "version", row };
   for (const row of tables.everyService()) yield { type: "service", row };
   for (const row of tables.everyRequest()) yield { type: "request", row };
+  for (const row of tables.everyAccess()) yield { type: "access", row };
 }

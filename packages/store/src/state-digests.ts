@@ -1,5 +1,6 @@
 import { crc32 } from "node:zlib";
 import type { KvRecord, LogEntry, Service, StateDigest } from "@dister/types";
+import { accessText } from "./access-codec.ts";
 import { attributesText } from "./key-attributes.ts";
 import { rowOfService } from "./service-row.ts";
 import { bytesOfState, type State } from "./state.ts";
@@ -17,7 +18,7 @@ const BYTES_PER_ENTRY = 256;
 const KEPT = 64;
 
 /**
- * Digests of the keys and services at certain log indexes, which depend only on the state, so that members can compare
+ * Digests of the keys, services, and tokens at certain log indexes, which depend only on the state, so that members can compare
  * them. They find differences that the checksums of rows do not, such as a flipped bit in memory.
  */
 export class StateDigests {
@@ -45,18 +46,25 @@ export class StateDigests {
   applied(state: State): void {
     const { keys, services } = state;
     const { index } = state.applied;
-    const entries = Math.max((keys.size + services.size) * ENTRIES_PER_ROW, bytesOfState(state) / BYTES_PER_ENTRY);
+    const entries = Math.max(
+      (keys.size + services.size + state.access.tokens.size) * ENTRIES_PER_ROW,
+      bytesOfState(state) / BYTES_PER_ENTRY,
+    );
     let interval = ENTRIES_MIN;
     while (interval < entries) interval *= 2;
     if (index % interval !== 0 || this.#isRunning) return;
     this.#isRunning = true;
-    void this.#compute(index, keys.frozen(), services.frozen());
+    void this.#compute(state, keys.frozen(), services.frozen());
   }
 
-  async #compute(index: number, keys: Iterable<KvRecord>, services: Iterable<Service>): Promise<void> {
+  async #compute(
+    { applied: { index }, access }: State,
+    keys: Iterable<KvRecord>,
+    services: Iterable<Service>,
+  ): Promise<void> {
     const turns = new TurnBudget();
     // A sum, because the order of the rows differs between members.
-    let hash = 0;
+    let hash = crc32(accessText(access));
     for (const record of keys) {
       const { key, value, createIndex, modifyIndex, version } = record;
       hash = (hash + crc32([key, value, createIndex, modifyIndex, version, attributesText(record)].join("\0"))) >>> 0;

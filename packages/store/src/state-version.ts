@@ -19,6 +19,10 @@ const SINCE: Readonly<Record<Command["type"], number>> = {
   instanceSet: 1,
   instanceDelete: 1,
   instanceMode: 1,
+  tokenAdd: 1,
+  tokenDelete: 1,
+  roleSet: 1,
+  roleDelete: 1,
 };
 
 /** Returns the minimum active state version for proposing a command. */

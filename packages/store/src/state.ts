@@ -1,4 +1,5 @@
 import {
+  type Access,
   DisterError,
   decodeMembership,
   isDisterError,
@@ -8,14 +9,16 @@ import {
   type LogId,
   type LogPosition,
   type Membership,
+  NO_ACCESS_CONTROL,
 } from "@dister/types";
+import { accessOf } from "./access-codec.ts";
 import { Attachments } from "./attachments.ts";
 import { BytesError } from "./bytes.ts";
 import { KeyVersions } from "./key-versions.ts";
 import { lockOf } from "./lock-row.ts";
 import { Locks } from "./locks.ts";
 import { RequestIds } from "./request-ids.ts";
-import type { LeaseRow, LockRow, Positions, RequestRow, ServiceRow, VersionRow } from "./rows.ts";
+import type { LockRow, Positions, RequestRow, ServiceRow, VersionRow } from "./rows.ts";
 import { serviceOf } from "./service-row.ts";
 import { Services } from "./services.ts";
 import { sessionOf } from "./session-row.ts";
@@ -35,6 +38,7 @@ export interface State {
   logTimeMs: number;
   restoredFrom: LogPosition;
   membership: Membership | undefined;
+  access: Access;
   readonly keys: SortedMap<KvRecord>;
   /** Approximate memory of the keys. */
   keyBytes: number;
@@ -75,6 +79,7 @@ export function loadState(tables: Tables): State {
     for (const row of tables.everyVersion()) builder.versions(row);
     for (const row of tables.everyService()) builder.service(row);
     for (const row of tables.everyRequest()) builder.request(row);
+    for (const text of tables.everyAccess()) builder.access(text);
     return builder.finish(tables.positions(), tables.membershipJson());
   });
 }
@@ -89,10 +94,15 @@ export class StateBuilder {
   readonly #leasedKeys = new Attachments();
   readonly #locks = new Locks();
   #keyBytes = 0;
+  #access = NO_ACCESS_CONTROL;
 
-  lease({ id, ttl_ms: ttlMs }: LeaseRow): void {
-    if (this.#leases.has(id)) throw new BytesError("duplicate lease");
-    this.#leases.set(id, { id, ttlMs });
+  access(text: string): void {
+    this.#access = accessOf(text);
+  }
+
+  lease(lease: Lease): void {
+    if (this.#leases.has(lease.id)) throw new BytesError("duplicate lease");
+    this.#leases.set(lease.id, lease);
   }
 
   lock(row: LockRow): void {
@@ -133,7 +143,7 @@ export class StateBuilder {
     const parts = { keys: this.#keys, keyBytes: this.#keyBytes, services: this.#services, requests: this.#requests };
     this.#versions.restored();
     const leases = { versions: this.#versions, leases: this.#leases, leasedKeys: this.#leasedKeys, locks: this.#locks };
-    return { ...positions, membership, ...parts, ...leases };
+    return { ...positions, membership, access: this.#access, ...parts, ...leases };
   }
 
   #assertLease(id: LeaseId): void {

@@ -1,4 +1,5 @@
 import {
+  type Access,
   type ChangeEvent,
   type Changes,
   type CommandOutcome,
@@ -40,7 +41,7 @@ import type { RowChange } from "./row-writer.ts";
 import { refusal } from "./snapshot-chunks.ts";
 import type { Filled } from "./snapshot-filler.ts";
 import { StoreSnapshotSink } from "./snapshot-sink.ts";
-import { type SavedState, StoreSnapshotSource } from "./snapshot-source.ts";
+import { type SavedState, StoreSnapshotSource, savedStateOf } from "./snapshot-source.ts";
 import { bytesOfState, type State } from "./state.ts";
 import { StateDigests } from "./state-digests.ts";
 import { TurnBudget } from "./turn-budget.ts";
@@ -395,6 +396,10 @@ export class Store implements StateMachine<CommandOutcome>, StateReader {
     return this.#state.locks.get(name);
   }
 
+  access(): Access {
+    return this.#state.access;
+  }
+
   outcome(requestId: string): CommandOutcome | undefined {
     return this.#state.requests.outcome(parseRequestId(requestId));
   }
@@ -482,15 +487,6 @@ export class Store implements StateMachine<CommandOutcome>, StateReader {
   #assertOpen(): void {
     if (this.#closed) throw new DisterError("DISTER_ERR_STOPPED", { what: "the store" });
   }
-}
-
-function savedStateOf(state: State): SavedState {
-  const { applied, membership, leases, locks, keys, versions, services, requests } = state;
-  const rows = {
-    ...{ lease: leases.size, lock: locks.size, kv: keys.size, version: versions.size },
-    ...{ service: services.size, request: requests.size },
-  };
-  return { applied, membership, rows };
 }
 
 /** Approximate number of characters. */

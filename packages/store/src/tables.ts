@@ -1,9 +1,9 @@
-import type { KvRecord } from "@dister/types";
+import type { KvRecord, Lease } from "@dister/types";
 import { BytesError } from "./bytes.ts";
 import type { Database } from "./database.ts";
 import { attributesOf } from "./key-attributes.ts";
 import { type Cell, checksumOf } from "./row-writer.ts";
-import type { LeaseRow, LockRow, Positions, RequestRow, ServiceRow, VersionRow } from "./rows.ts";
+import type { LockRow, Positions, RequestRow, ServiceRow, VersionRow } from "./rows.ts";
 
 /** Reads the tables of one connection, and verifies the checksum of each row. Call it inside `readable`. */
 export class Tables {
@@ -44,9 +44,14 @@ export class Tables {
     for (const [key, versions] of rows) yield { key, versions };
   }
 
-  *everyLease(): Generator<LeaseRow> {
-    const rows = this.#rows<[number, number]>("SELECT id, ttl_ms, checksum FROM lease ORDER BY id");
-    for (const [id, ttl_ms] of rows) yield { id, ttl_ms };
+  *everyLease(): Generator<Lease> {
+    const rows = this.#rows<[number, number, string]>("SELECT id, ttl_ms, owner, checksum FROM lease ORDER BY id");
+    for (const [id, ttlMs, owner] of rows) yield { id, ttlMs, ...(owner && { owner }) };
+  }
+
+  /** At most one row. */
+  *everyAccess(): Generator<string> {
+    for (const [text] of this.#rows<[string]>("SELECT text, checksum FROM access")) yield text;
   }
 
   *everyLock(): Generator<LockRow> {

@@ -278,6 +278,8 @@ export class NaiveState {
           if (!isKnown) throw new DisterError("DISTER_ERR_INSTANCE_NOT_FOUND", { name, id });
         }
         return this.#change(command.changes, (old, { mode }) => (old.mode === mode ? old : { ...old, mode }));
+      default:
+        throw new Error(`the model has no ${command.type}`);
     }
   }
 

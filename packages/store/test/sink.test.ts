@@ -24,7 +24,7 @@ const request = (session: string, outcomes = "[[0,5,1]]"): SnapshotRecord => ({
   row: { session, time_ms: 1, open_from: 1, outcomes },
 });
 
-const lease: SnapshotRecord = { type: "lease", row: { id: 1, ttl_ms: 1_000 } };
+const lease: SnapshotRecord = { type: "lease", row: { id: 1, ttlMs: 1_000 } };
 const lock = (claims = "[]"): SnapshotRecord => ({ type: "lock", row: { name: "l", delayed_until_ms: 9, claims } });
 
 /** A snapshot with valid chunks, order, counts, and hash, and any rows. */

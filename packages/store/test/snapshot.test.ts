@@ -5,11 +5,11 @@ import { commandEntry, drain, membershipEntry, open, setEntry, TIME_MS, textOf, 
 
 // Written by hand according to docs/formats/snapshot.md, which has the same bytes: one key, one request, no service.
 const GOLDEN = [
-  "0000007f 00000000 26fe96d2",
-  "01 00000026  03 01 01 954e 00 8094ebdc03  14 7b2276223a312c226d656d62657273223a5b5d7d  00 00 01 00 00 01",
+  "00000081 00000000 781b3141",
+  "01 00000027  03 01 01 954e 00 8094ebdc03  14 7b2276223a312c226d656d62657273223a5b5d7d  00 00 01 00 00 01 00",
   "02 00000008  01 61  01 31  01 01 01  00",
   "04 00000017  02 7231  8094ebdc03  01  0d 5b5b302c31303030352c315d5d",
-  "05 00000026  00 00 01 00 00 01  615195946422d93b76bba09dd5fca579a4730fffd8916952c8360292413a07e3",
+  "05 00000027  00 00 01 00 00 01 00  10cc9ea778e05999e09a391e2ade3fb763b9a4f0c6b25682e291acff9b02dd4e",
 ]
   .join("")
   .replaceAll(" ", "");

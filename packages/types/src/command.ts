@@ -1,3 +1,4 @@
+import type { AccessRole, Authorization, Token } from "./access.ts";
 import type { KvRecord } from "./contracts/state-reader.ts";
 import type { ErrorCode } from "./errors.ts";
 import type { LogId } from "./ids.ts";
@@ -159,8 +160,17 @@ export type ServiceCommand =
   | InstanceDeleteCommand
   | InstanceModeCommand;
 
+/** Commands for tokens and roles. Each is rejected if it would leave tokens, but none with the right `admin`. */
+export type AccessCommand =
+  /** @param isFirst - rejects the command if the cluster already has another token. */
+  | { readonly type: "tokenAdd"; readonly token: Token; readonly isFirst: boolean }
+  | { readonly type: "tokenDelete"; readonly ids: readonly string[] }
+  | { readonly type: "roleSet"; readonly role: AccessRole }
+  /** Rejected while a token has one of the roles. */
+  | { readonly type: "roleDelete"; readonly names: readonly string[] };
+
 /** All commands of the state machine. */
-export type Command = KvSetCommand | KvDeleteCommand | TxnCommand | LeaseEndCommand | ServiceCommand;
+export type Command = KvSetCommand | KvDeleteCommand | TxnCommand | LeaseEndCommand | ServiceCommand | AccessCommand;
 
 /** A command as stored in the log, with the values that must be equal on every node. */
 export interface StampedCommand {
@@ -171,8 +181,10 @@ export interface StampedCommand {
   readonly requestId: string;
   /** Log time: milliseconds since founding, the only clock of the state machine. */
   readonly timeMs: number;
-  /** Wall clock of the leader, in milliseconds since 1970. For people; it never decides anything. */
+  /** Wall clock of the leader, in milliseconds since 1970. It decides nothing but the expiry of tokens. */
   readonly wallMs: number;
+  /** Absent for commands of the cluster itself. */
+  readonly authorization?: Authorization | undefined;
   readonly command: Command;
 }
 

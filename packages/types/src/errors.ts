@@ -20,6 +20,9 @@ export const ERRORS = Object.freeze({
   DISTER_ERR_METHOD: kind(405, "invalid method: got {method}, expected {allowed} for {path}"),
   DISTER_ERR_MEDIA_TYPE: kind(415, "invalid content-type: got {got}, expected {allowed}"),
   DISTER_ERR_FORBIDDEN: kind(403, "refused: {reason}"),
+  DISTER_ERR_TOKEN: kind(401, "invalid token: got {got}, expected a valid token in the header Authorization: Bearer"),
+  DISTER_ERR_DENIED: kind(403, "permission denied: {caller} lacks {need}"),
+  DISTER_ERR_RULES_CHANGED: kind(503, "access rules changed during the request", true),
 
   DISTER_ERR_KEY_NOT_FOUND: kind(404, "data not found"),
   DISTER_ERR_TOO_MANY_KEYS: kind(400, "too large data size, need a key, a prefix or a page to search"),

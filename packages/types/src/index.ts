@@ -1,7 +1,25 @@
+export {
+  type Access,
+  type AccessRole,
+  ANONYMOUS,
+  type Authorization,
+  isExpired,
+  type Need,
+  NO_ACCESS_CONTROL,
+  PREFIX_RIGHTS,
+  RIGHTS,
+  type Right,
+  type Rule,
+  rulesOf,
+  storedRequestId,
+  type Token,
+  type TokenView,
+} from "./access.ts";
 export { BACKUP } from "./backup.ts";
 export type { BalanceCandidate, BalanceExplanation, BalancePolicy } from "./balance.ts";
 export type { InstanceChecks, ObserverChecks, ServiceChecks } from "./checks.ts";
 export {
+  type AccessCommand,
   type Command,
   type CommandOutcome,
   type Comparison,
@@ -85,6 +103,7 @@ export {
   type LogPosition,
   readEntry,
 } from "./log-entry.ts";
+export { isLoopback } from "./loopback.ts";
 export {
   decodeMembership,
   encodeMembership,

@@ -27,6 +27,10 @@ export const LIMITS = Object.freeze({
   /** All retained records of transactions. */
   txnRecordsBytesMax: 64 * MIB,
   leasesMax: 100_000,
+  /** All tokens and roles as stored, which is about 5,000 tokens. Each change copies them. */
+  accessBytesMax: MIB,
+  /** Rules or roles of a token, rules of a role, and tokens or roles in one request. */
+  rulesMax: 100,
   /** Leases that one command ends. */
   leasesPerWriteMax: 1_000,
   /** Claims for one lock, and for all locks. */

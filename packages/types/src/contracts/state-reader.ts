@@ -1,3 +1,4 @@
+import type { Access } from "../access.ts";
 import type { CommandOutcome, LeaseId } from "../command.ts";
 import type { LogId } from "../ids.ts";
 import type { Membership } from "../membership.ts";
@@ -32,6 +33,8 @@ export interface Lease {
   readonly id: LeaseId;
   /** Time after the last renewal at which the lease expires. */
   readonly ttlMs: number;
+  /** Name of the token that created it; absent without one. */
+  readonly owner?: string;
 }
 
 /** A lease that holds a lock or waits for it. */
@@ -127,6 +130,8 @@ export interface StateReader {
   /** Sorted by name. */
   locks(): Lock[];
   lock(name: string): Lock | undefined;
+  /** Tokens and roles: the same object until they change. */
+  access(): Access;
   /** Outcome of an applied request, as long as its id is retained. */
   outcome(requestId: string): CommandOutcome | undefined;
 

@@ -222,6 +222,7 @@ export const TransferSchema = z
 export const ServiceQuerySchema = z
   .strictObject({
     name: z.string().optional(),
+    prefix: z.string().optional().describe("Only services whose names have this prefix."),
     limit: pageLimit.describe("Services in one page."),
     after: z.string().optional().describe("Only services after this name: the last one of the previous page."),
     consistency: z.enum(["linearizable", "local"]).optional(),

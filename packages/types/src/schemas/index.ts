@@ -1,4 +1,5 @@
 /** Schemas for validation, types, and documentation. Loads zod; the main entry does not. */
+export { NewTokenSchema, RoleNamesSchema, RoleSchema, TokenIdsSchema } from "./access.ts";
 export {
   AnyQuerySchema,
   type ApiReply,

@@ -58,7 +58,13 @@ const WrittenSchema = z.object({
   lease: count.optional().describe("With `ttl`: id of the new lease."),
 });
 
-const LeaseSchema = z.object({ id: count, ttl: count.describe("Milliseconds.") }).meta({ id: "Lease" });
+const LeaseSchema = z
+  .object({
+    id: count,
+    ttl: count.describe("Milliseconds."),
+    owner: z.string().optional().describe("Name of the token that created it."),
+  })
+  .meta({ id: "Lease" });
 const token = count.describe("Fencing token, higher than that of every earlier holder.");
 const LockSchema = z
   .object({
@@ -114,6 +120,9 @@ const ExplanationSchema = z.object({
   draws: z.array(z.string()),
 });
 
+const rules = z.array(z.string());
+const TokenSchema = z.object({ id: name, name, rules, roles: z.array(name), expires: name.nullable() });
+
 /**
  * Replies of the HTTP API, for its OpenAPI document. New versions can add fields. The tests validate the replies of real
  * nodes.
@@ -166,6 +175,10 @@ export const REPLIES = {
   checks: replyOf(z.object({ name, type: name, protected: z.boolean(), instances: z.array(InstanceChecksSchema) })),
   balance: replyOf(z.union([ServiceNodeSchema, z.array(ServiceNodeSchema), ExplanationSchema])),
   nodes: replyOf(z.array(NodeSchema)),
+  tokens: replyOf(z.array(TokenSchema)),
+  newToken: replyOf(TokenSchema.extend({ secret: z.string().describe("The token itself; only in this reply.") })),
+  caller: replyOf(z.object({ id: name.nullable(), name, rules: rules.describe("Including those of its roles.") })),
+  roles: replyOf(z.array(z.object({ name, rules }))),
   live: replyOf(z.object({ live: z.literal(true) })),
   health: replyOf(
     z.object({ live: z.literal(true), ready: z.boolean(), leader: name.nullable(), reason: name.nullable() }),

@@ -17,7 +17,10 @@ export const SocketCallSchema = z.discriminatedUnion(
       requestId: RequestIdSchema.optional().describe("As the header `x-request-id`."),
     }),
     z.strictObject({ id, method: z.literal("CANCEL") }).describe("Ends the watch with this id."),
+    z
+      .strictObject({ id, method: z.literal("AUTH"), token: z.string().max(1_000) })
+      .describe("Sets the token of all later calls."),
   ],
-  { error: "GET, POST, PUT, DELETE, or CANCEL" },
+  { error: "GET, POST, PUT, DELETE, AUTH, or CANCEL" },
 );
-export type SocketCall = Exclude<z.output<typeof SocketCallSchema>, { method: "CANCEL" }>;
+export type SocketCall = Exclude<z.output<typeof SocketCallSchema>, { method: "AUTH" | "CANCEL" }>;

@@ -1,0 +1,92 @@
+import type { Authorization, Command, Token } from "@dister/types";
+import { expect, test } from "vitest";
+import { decodeCommand, encodeCommand, type Store } from "../src/index.ts";
+import { commandEntry, drain, open } from "./harness.ts";
+import { temporaryFolder } from "./temporary-folder.ts";
+
+const add = (id: string, more: Partial<Token> = {}, isFirst = false): Command => ({
+  ...{ type: "tokenAdd", isFirst },
+  token: { id, hash: "h", name: `user-${id}`, rules: ["admin"], roles: [], expiresMs: 0, ...more },
+});
+const SET: Command = { type: "kvSet", pairs: [["k", "v"]] };
+const ROLE: Command = { type: "roleSet", role: { name: "r", rules: ["kv:read"] } };
+
+/** Applies a command at the wall clock 1000, and returns the number of changes or the code of its error. */
+async function run(store: Store, command: Command, authorization?: Authorization, id?: string) {
+  const index = store.applied().index + 1;
+  const payload = encodeCommand({ requestId: id ?? `r${index}`, timeMs: 0, wallMs: 1_000, authorization, command });
+  const [outcome] = await store.apply([{ ...commandEntry(index, command), payload }]);
+  return outcome!.error?.code ?? outcome!.changed;
+}
+
+test.each<[string, Command, Authorization?]>([
+  [
+    "02 0b 000005265c00 01a0c4506c00 02 7231  01 69 01 68 01 6e  01 05 61646d696e  01 01 72  07  01",
+    add("i", { name: "n", roles: ["r"], expiresMs: 7 }, true),
+  ],
+  [
+    "02 8e 000005265c00 01a0c4506c00 02 7231  01 69 05  01 01 72",
+    { type: "roleDelete", names: ["r"] },
+    { token: "i", rulesIndex: 5 },
+  ],
+])("the vector %s of docs/formats/command.md is its command", (hex, command, authorization = undefined) => {
+  const bytes = Buffer.from(hex.replaceAll(" ", ""), "hex");
+  const stamped = { requestId: "r1", timeMs: 86_400_000, wallMs: 1_790_000_000_000, authorization, command };
+  expect([encodeCommand(stamped), decodeCommand(bytes)]).toEqual([bytes, stamped]);
+});
+
+test("a command does nothing if its token was revoked or has expired before its place in the log", async () => {
+  const store = await open();
+  for (const command of [add("a"), add("b"), add("c", { expiresMs: 1_000 })]) await run(store, command);
+  await run(store, { type: "tokenDelete", ids: ["b"] });
+  for (const token of ["b", "c"]) expect(await run(store, SET, { token, rulesIndex: 1 })).toBe("DISTER_ERR_TOKEN");
+  expect(store.kv("k")).toBeUndefined();
+  expect(await run(store, SET, { token: "a", rulesIndex: 1 })).toBe(1);
+});
+
+test("a command that was allowed by older rules does nothing, and can be repeated with its id", async () => {
+  const store = await open();
+  await run(store, add("a"));
+  expect(await run(store, SET, { token: "", rulesIndex: 0 })).toBe("DISTER_ERR_RULES_CHANGED");
+  await run(store, ROLE);
+  expect(await run(store, SET, { token: "a", rulesIndex: 1 }, "same")).toBe("DISTER_ERR_RULES_CHANGED");
+  expect(store.kv("k")).toBeUndefined();
+  expect(await run(store, SET, { token: "a", rulesIndex: 3 }, "same")).toBe(1);
+});
+
+test("each token has its own request ids", async () => {
+  const store = await open();
+  for (const id of ["a", "b"]) await run(store, add(id));
+  for (const token of ["a", "b", "a", "b"]) await run(store, SET, { token, rulesIndex: 1 }, "same");
+  expect(store.kv("k")!.version).toBe(2);
+});
+
+test.each<[string, Command]>([
+  ["a second first token", add("b", {}, true)],
+  ["a token with a missing role", add("b", { roles: ["missing"] })],
+  ["deleting a role in use", { type: "roleDelete", names: ["r"] }],
+  ["deleting the last token with admin", { type: "tokenDelete", ids: ["a"] }],
+])("%s is rejected", async (_name, command) => {
+  const store = await open();
+  for (const before of [ROLE, add("a", { roles: ["r"] })]) await run(store, before);
+  const access = store.access();
+  expect(await run(store, command)).toBe("DISTER_ERR_CONFLICT");
+  expect(store.access()).toBe(access);
+});
+
+test("tokens, roles, and the owners of leases survive a restart and a snapshot", async () => {
+  const path = temporaryFolder().file("state.db");
+  const store = await open(path);
+  for (const command of [ROLE, add("a", { roles: ["r"] })]) await run(store, command);
+  await run(store, { type: "txn", compare: [], then: [], else: [], ttlMs: 5_000 }, { token: "a", rulesIndex: 2 });
+  const source = await store.snapshot();
+  const restored = await open(`${path}2`);
+  const sink = await restored.restore(source.position, source.membership);
+  for (const chunk of await drain(source)) await sink.write(chunk);
+  await sink.commit();
+  await Promise.all([store.close(), restored.close()]);
+  for (const copy of [restored, await open(path), await open(`${path}2`)]) {
+    expect(copy.access()).toEqual(store.access());
+    expect([...copy.leases()]).toMatchObject([{ owner: "user-a" }]);
+  }
+});

@@ -1,0 +1,78 @@
+import type { LeaseId } from "./command.ts";
+
+/** Rights that a rule can limit to names with a prefix. Locks count as keys of the same name. */
+export const PREFIX_RIGHTS = Object.freeze(["kv:read", "kv:write", "service:read", "service:write"] as const);
+/** All rights. None includes another one. */
+export const RIGHTS = Object.freeze([...PREFIX_RIGHTS, "checks", "operate", "admin"] as const);
+export type Right = (typeof RIGHTS)[number];
+
+/** A right, optionally with a space and a prefix: `kv:read app/`. */
+export type Rule = Right | `${(typeof PREFIX_RIGHTS)[number]} ${string}`;
+
+/** Name of callers without a token, and of the role with their rules. */
+export const ANONYMOUS = "anonymous";
+
+/** A token as the cluster stores it. It never changes. */
+export interface Token {
+  /** Public, 16 hexadecimal digits. */
+  readonly id: string;
+  /** SHA-256 of the secret in hexadecimal. */
+  readonly hash: string;
+  /** Tokens with the same name share their leases, so that one can replace the other. */
+  readonly name: string;
+  readonly rules: readonly Rule[];
+  readonly roles: readonly string[];
+  /** End of validity in milliseconds since 1970, by the wall clock like that of a certificate; 0: never. */
+  readonly expiresMs: number;
+}
+
+/** A token in replies. */
+export interface TokenView extends Omit<Token, "hash" | "expiresMs"> {
+  /** ISO 8601 in UTC; null: never. */
+  readonly expires: string | null;
+}
+
+/** A name for a list of rules. */
+export interface AccessRole {
+  readonly name: string;
+  readonly rules: readonly Rule[];
+}
+
+/** Tokens and roles. Access control is on if there is a token. A change replaces the whole object. */
+export interface Access {
+  /** Index of the last entry that changed the rules of existing callers; 0 for none. */
+  readonly rulesIndex: number;
+  /** By id, oldest first. */
+  readonly tokens: ReadonlyMap<string, Token>;
+  readonly roles: ReadonlyMap<string, AccessRole>;
+}
+
+export const NO_ACCESS_CONTROL: Access = Object.freeze({ rulesIndex: 0, tokens: new Map(), roles: new Map() });
+
+/** The basis on which a node has allowed a command. The state machine refuses the command if it no longer holds. */
+export interface Authorization {
+  /** Id of the token; empty without one. */
+  readonly token: string;
+  readonly rulesIndex: number;
+}
+
+/** What a call requires of its caller. */
+export type Need =
+  /** @param name - a name, or a prefix of names; default: all. */
+  | { readonly right: Right; readonly name?: string }
+  /** Ownership of a lease; without an id, the right to create one. */
+  | { readonly right: "lease"; readonly id?: LeaseId };
+
+export function isExpired({ expiresMs }: Token, wallMs: number): boolean {
+  return expiresMs !== 0 && wallMs >= expiresMs;
+}
+
+/** Rules of a token, including those of its roles. */
+export function rulesOf({ rules, roles }: Pick<Token, "rules" | "roles">, access: Pick<Access, "roles">): Rule[] {
+  return [...rules, ...roles.flatMap((name) => access.roles.get(name)?.rules ?? [])];
+}
+
+/** The id under which the outcome of a request is stored: a token can neither read nor block the outcomes of another. */
+export function storedRequestId(requestId: string, authorization: Authorization | undefined): string {
+  return authorization?.token ? `${authorization.token} ${requestId}` : requestId;
+}

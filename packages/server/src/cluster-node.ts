@@ -1,7 +1,9 @@
 import { COMPACTION_DEFAULTS, type CoreStatus, RaftNode } from "@dister/raft";
 import { decodeCommand } from "@dister/store";
 import {
+  type Access,
   type Clock,
+  type Command,
   type CommandOutcome,
   DisterError,
   hexIdOf,
@@ -16,9 +18,19 @@ import {
   stateVersionOf,
   voterIds,
 } from "@dister/types";
+import { type Authority, MemberAuthority } from "./access/authority.ts";
 import { Api } from "./api/api.ts";
-import type { ApiNode, Backups, Latencies, Leases, Members, Operations, Reads, Writes } from "./api/api-node.ts";
-import { DirectKv } from "./api/direct-kv.ts";
+import type {
+  ApiNode,
+  Backups,
+  Latencies,
+  Leases,
+  Members,
+  Operations,
+  Reads,
+  WriteSource,
+  Writes,
+} from "./api/api-node.ts";
 import { MemberBackups } from "./api/member-backups.ts";
 import { memberRoutes } from "./api/member-routes.ts";
 import { MemberLatencies } from "./balance/member-latencies.ts";
@@ -72,6 +84,7 @@ export class ClusterNode implements ApiNode {
   readonly latencies: Latencies;
   readonly backups: Backups;
   readonly writes: Writes;
+  readonly authority: Authority;
   readonly leases: Leases;
   readonly watches: MemberWatches;
   readonly members: Members;
@@ -105,6 +118,7 @@ export class ClusterNode implements ApiNode {
       rpc: new PeerCalls(parts.rpc, {
         ended: (method, outcome) => this.metrics.call(method, outcome),
         isMember: (id) => this.#member.services.raft.membership.members.some((member) => member.id === id),
+        hasTokens: () => this.authority.isOn,
       }),
     };
     this.components = components;
@@ -138,10 +152,11 @@ export class ClusterNode implements ApiNode {
     this.reads = new MemberReads(shared);
     this.latencies = new MemberLatencies(shared);
     this.backups = new MemberBackups(shared, options.secret);
-    this.writes = {
-      write: async (command, { address, requestId }) =>
-        member.services.gateway.write(withCheckingMember(command, this.#memberAt(address)), requestId),
-    };
+    this.authority = new MemberAuthority({
+      ...components,
+      readBarrier: async () => member.services.gateway.readBarrier(),
+    });
+    this.writes = { write: (command, from) => this.#write(command, from) };
     this.watches = new MemberWatches({ ...shared, reads: this.reads });
     this.leases = new MemberLeases({ ...shared, writes: this.writes, watches: this.watches });
     this.members = new MemberList(shared);
@@ -149,7 +164,7 @@ export class ClusterNode implements ApiNode {
       components,
       reads: this.reads,
       member: () => member.services,
-      answer: (request, address) => this.#api.answer(request, address),
+      answer: (request, address) => this.#api.answer(request, { address, channel: "peer" }),
     });
     const { changes } = this.clients;
     const propagation = new PropagationTracker({
@@ -159,7 +174,11 @@ export class ClusterNode implements ApiNode {
       },
     });
     this.operations = new MemberOperations({ ...shared, changes, propagation });
-    const node = { watches: this.watches, kv: this, direct: new DirectKv(this, logger) };
+    const node = {
+      watchesOf: () => this.watches,
+      kv: { reads: this.reads, writes: this.writes },
+      authority: this.authority,
+    };
     this.#api = new Api({ metrics, clock, logger }, options.api, (server) => memberRoutes(server, this, logger), node);
     json.serve<null, NodeInfo>("node.info", () => self.info());
     rpc.serve(PROPOSE_METHOD, (_from, body) => member.services.gateway.proposeForPeer(body));
@@ -187,6 +206,18 @@ export class ClusterNode implements ApiNode {
 
   async applied(logId: LogId): Promise<void> {
     await this.#member.services.gateway.applied(logIdIndex(logId), Number.POSITIVE_INFINITY);
+  }
+
+  async readAccess(): Promise<Access> {
+    await this.authority.refresh();
+    return this.components.state.access();
+  }
+
+  async #write(given: Command, { address, requestId, permit }: WriteSource): Promise<CommandOutcome> {
+    const { gateway } = this.#member.services;
+    const command = withCheckingMember(given, this.#memberAt(address));
+    if (permit === undefined) return gateway.write(command, requestId);
+    return permit.write((authorization) => gateway.write(command, requestId, authorization));
   }
 
   /** Returns the member that runs on the machine of a client. */

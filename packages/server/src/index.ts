@@ -1,3 +1,5 @@
+export type { AuditRecord } from "./access/permit.ts";
+export { newToken } from "./access/token-secret.ts";
 export type { ApiOptions } from "./api/api.ts";
 export type {
   Answer,

@@ -1,5 +1,6 @@
 import { NO_LOGGER } from "@dister/types";
 import { Ajv2020, type ValidateFunction } from "ajv/dist/2020.js";
+import { clientAuthority } from "../src/access/authority.ts";
 import { Api } from "../src/api/api.ts";
 import type { ApiNode } from "../src/api/api-node.ts";
 import { memberRoutes } from "../src/api/member-routes.ts";
@@ -29,8 +30,14 @@ async function apiDocument(): Promise<ApiDocument> {
   const node = { version: "0.0.0", reads: { onServiceChanged: () => undefined } } as unknown as ApiNode;
   const parts = { metrics: { request: () => undefined }, clock: new SteadyClock(), logger: NO_LOGGER };
   const options = { host: "127.0.0.1", port: 0, hosts: [], origins: [] };
-  const api = new Api(parts, options, (server) => memberRoutes(server, node, NO_LOGGER), { watches: node.watches });
-  const reply = await api.answer({ method: "GET", url: "/openapi.json", headers: {}, body: new Uint8Array(0) }, "");
+  const api = new Api(parts, options, (server) => memberRoutes(server, node, NO_LOGGER), {
+    watchesOf: () => node.watches,
+    authority: clientAuthority(false),
+  });
+  const reply = await api.answer(
+    { method: "GET", url: "/openapi.json", headers: {}, body: new Uint8Array(0) },
+    { address: "", channel: "peer" },
+  );
   await api.close();
   return JSON.parse(Buffer.from(reply.body).toString("utf8")) as ApiDocument;
 }

@@ -4,6 +4,7 @@ import { LIMITS } from "@dister/types";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { MemoryCluster, ready, request, type TestClient, type TestNode, until } from "./memory-cluster.ts";
 import { exchange } from "./raw-http.ts";
+import { Connection } from "./socket-connection.ts";
 
 let cluster: MemoryCluster;
 let nodes: TestNode[];
@@ -15,44 +16,6 @@ beforeAll(async () => {
   await ready(client);
 });
 afterAll(() => cluster.close());
-
-type Message = Record<string, unknown> & { id: unknown };
-
-/** A connection that collects all messages. */
-class Connection {
-  readonly messages: Message[] = [];
-  readonly #socket: WebSocket;
-  closed: CloseEvent | undefined;
-
-  static async open(url: string): Promise<Connection> {
-    const socket = new WebSocket(`${url.replace("http", "ws")}/ws`);
-    await new Promise((resolve, reject) => {
-      socket.onopen = resolve;
-      socket.onerror = reject;
-    });
-    return new Connection(socket);
-  }
-
-  private constructor(socket: WebSocket) {
-    this.#socket = socket;
-    socket.onmessage = ({ data }) => this.messages.push(JSON.parse(String(data)));
-    socket.onclose = (event) => (this.closed = event);
-  }
-
-  send(message: unknown): void {
-    this.#socket.send(typeof message === "string" ? message : JSON.stringify(message));
-  }
-
-  async of(id: unknown, count = 1): Promise<Message[]> {
-    const found = (): Message[] => this.messages.filter((message) => message.id === id);
-    await until(() => found().length >= count, `${count} messages of ${String(id)}`);
-    return found();
-  }
-
-  close(): void {
-    this.#socket.close();
-  }
-}
 
 for (const role of ["member", "client node"]) {
   describe(`a WebSocket of a ${role}`, () => {

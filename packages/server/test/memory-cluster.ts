@@ -13,9 +13,9 @@ import {
 import { systemRng } from "@dister/types/system";
 import { MemoryFileSystem, MemoryLogStore, MemoryNetwork, type MemoryPeer, SeededRng } from "@dister/types/testing";
 import { Api } from "../src/api/api.ts";
-import { DirectKv } from "../src/api/direct-kv.ts";
 import { memberRoutes } from "../src/api/member-routes.ts";
 import {
+  type AuditRecord,
   type CleanupPolicy,
   ClientNode,
   ClusterNode,
@@ -93,6 +93,8 @@ export class MemoryCluster {
   readonly #stores: Store[] = [];
   #wiped = 0;
   readonly nodes = new Map<number, TestNode>();
+  /** The audit trails of all members. */
+  readonly audit: AuditRecord[] = [];
   readonly #clients = new Set<TestClient>();
 
   constructor(parts: Partial<MemoryClusterParts> = {}) {
@@ -156,6 +158,7 @@ export class MemoryCluster {
       peers: peers.map((one) => ({ host: this.#ipOf(one), raftPort: 10_000 + one })),
       api: {
         ...{ host: "127.0.0.1", port: 0, hosts: ["api.test"], origins: ["http://console.test"] },
+        audit: (record) => this.audit.push(record),
         ...(options.consoleFolder === undefined ? {} : { consoleFolder: options.consoleFolder }),
       },
       raft: { heartbeatMs: 30, electionTimeoutMs: 220, compareMs: 15 },
@@ -354,7 +357,8 @@ export function apiOf({ node }: TestNode, idleMs: number): Api {
   const options = { host: "127.0.0.1", port: 0, hosts: [], origins: [], idleMs };
   const parts = { metrics: node.metrics, clock: node.clock, logger: NO_LOGGER };
   return new Api(parts, options, (server) => memberRoutes(server, node, NO_LOGGER), {
-    watches: node.watches,
-    direct: new DirectKv(node, NO_LOGGER),
+    watchesOf: () => node.watches,
+    kv: node,
+    authority: node.authority,
   });
 }

@@ -1,4 +1,5 @@
 import type {
+  Access,
   Clock,
   Command,
   CommandOutcome,
@@ -19,6 +20,8 @@ import type {
   Watches,
 } from "@dister/types";
 import type { LockRequest, ServiceReport } from "@dister/types/schemas";
+import type { Caller } from "../access/caller.ts";
+import type { Permit } from "../access/permit.ts";
 import type { HelloAddress } from "../cluster/peer-address.ts";
 import type { AcquiredLock, LockClient } from "../lease/member-leases.ts";
 import type { Metrics } from "../observe/metrics.ts";
@@ -96,6 +99,8 @@ export interface WriteSource {
   /** Source address of the request; it replaces loopback addresses in checks. */
   readonly address: string;
   readonly requestId: string | undefined;
+  /** Absent for writes of the node itself. */
+  readonly permit?: Permit;
 }
 
 /** A node in `GET /node`: the fields of the original system and its replication state. */
@@ -129,7 +134,7 @@ export interface Health {
 export interface Operations {
   health(): Health;
   /** Status for people; new versions can add fields. */
-  status(): Promise<object> | object;
+  status(caller: Caller): Promise<object> | object;
   /**
    * Sends status reports of applications to the leader, which accepts all or none. They are valid until the leader changes.
    * @throws DisterError `DISTER_ERR_SERVICE_NOT_FOUND`, `DISTER_ERR_INVALID` for an unknown instance,
@@ -187,6 +192,8 @@ export interface ApiNode {
   readonly watches: Watches;
   /** Resolves when the state of this node includes a log id. */
   applied(logId: LogId): Promise<void>;
+  /** Returns the tokens and roles, including every acknowledged change. */
+  readAccess(): Promise<Access>;
   readonly members: Members;
   readonly operations: Operations;
   readonly backups: Backups;

@@ -1,17 +1,23 @@
 import { createServer, type RequestListener } from "node:http";
 import type { Readable } from "node:stream";
+import type { SecureContext } from "node:tls";
 import { type Clock, DisterError, LIMITS, type Logger } from "@dister/types";
 import Fastify, { type FastifyInstance, type FastifyReply, type FastifyRequest } from "fastify";
+import type { Authority } from "../access/authority.ts";
+import type { Caller } from "../access/caller.ts";
+import type { AccessControl } from "../access/permit.ts";
 import { FORWARDED_HEADER, type ForwardedReply, type ForwardedRequest } from "../client-node/forwarded.ts";
 import type { Metrics } from "../observe/metrics.ts";
 import { consoleRoutes } from "./console-routes.ts";
-import type { DirectKv } from "./direct-kv.ts";
+import { DirectKv } from "./direct-kv.ts";
 import { asDisterError, headersOf, mediaTypeError, REPLY_HEADERS, refusalOf, refuseConnection } from "./errors.ts";
 import { EventLoopYielder } from "./event-loop-yielder.ts";
 import { type GuardOptions, guard } from "./guard.ts";
 import { JsonBodies, SMALL_BODY } from "./json-body.ts";
 import { LargeReplies } from "./large-replies.ts";
 import { OpenConnections } from "./open-connections.ts";
+import { acceptTls } from "./optional-tls.ts";
+import { controlAccess } from "./route-access.ts";
 import { type Routes, RouteTable } from "./routes.ts";
 import type { SocketNode } from "./socket-calls.ts";
 import { Sockets } from "./sockets.ts";
@@ -28,9 +34,18 @@ const KEEP_ALIVE_MS = 72_000;
 /** Maximum size of a reply to a client node, which is sent in one frame. */
 const REPLY_BYTES_MAX = LIMITS.frameBytesMax - 64 * 1024;
 /** Headers that a client node copies from a forwarded reply. */
-const FORWARDED_HEADERS = ["content-type", "x-dister-logid", "retry-after", "allow"];
+const FORWARDED_HEADERS = [
+  "content-type",
+  "x-dister-logid",
+  "retry-after",
+  "allow",
+  "www-authenticate",
+  "cache-control",
+];
 
-export interface ApiOptions extends GuardOptions {
+export interface ApiOptions extends GuardOptions, Pick<AccessControl, "audit" | "insecure"> {
+  /** Returns the current certificate. With it, the port also accepts TLS. */
+  readonly tls?: (() => SecureContext) | undefined;
   /** Address to listen on. */
   readonly host: string;
   /** Port to listen on; 0 selects a free one. */
@@ -54,15 +69,12 @@ export class Api {
   readonly #sockets: Sockets;
   #closing = false;
 
-  /**
-   * @param declareRoutes - adds all routes except those of the console.
-   * @param node.direct - handles frequent requests before the routes.
-   */
+  /** @param declareRoutes - adds all routes except those of the console. */
   constructor(
     { metrics, clock, logger }: { metrics: Pick<Metrics, "request">; clock: Clock; logger: Logger },
     options: ApiOptions,
     declareRoutes: (server: Routes) => void,
-    node: SocketNode & { readonly direct?: DirectKv },
+    node: SocketNode & { readonly authority: Authority },
   ) {
     this.#options = options;
     this.#logger = logger;
@@ -70,8 +82,10 @@ export class Api {
     this.#connections = new OpenConnections(clock, options.openFilesMax);
     this.#bodies = new JsonBodies(yielder);
     this.#replies = new LargeReplies({ clock, yielder });
+    const control = { authority: node.authority, clock, audit: options.audit, insecure: options.insecure };
+    const direct = node.kv && new DirectKv({ ...node.kv, metrics, control }, logger);
     this.#sockets = new Sockets(
-      { node, answer: (request, address) => this.answer(request, address), clock, logger },
+      { node, control, answer: (request, from) => this.answer(request, from), clock, logger },
       options,
     );
     this.#server = Fastify({
@@ -80,11 +94,13 @@ export class Api {
       // Errors before routing have the same format: a malformed path, a missing Host header, bytes that are not HTTP.
       frameworkErrors: (error, request, reply) => void this.#sendError(error, request, reply),
       clientErrorHandler: refuseConnection,
-      serverFactory: (listener) => this.#httpServer(this.#directOr(node.direct, listener as RequestListener)),
+      serverFactory: (listener) => this.#httpServer(this.#directOr(direct, listener as RequestListener)),
       return503OnClosing: false,
       routerOptions: { ignoreTrailingSlash: true },
     });
     this.#readBodies();
+    const routes = new RouteTable(this.#server);
+    controlAccess(this.#server, control);
     this.#server.addHook("onRequest", async (request, reply) => this.#admit(request, reply));
     this.#server.addHook("onResponse", async (request, reply) => {
       const route = request.routeOptions.url ?? "unknown";
@@ -96,7 +112,6 @@ export class Api {
       this.#replies.encode(payload, reply.raw),
     );
     this.#server.setErrorHandler((error, request, reply) => this.#sendError(error, request, reply));
-    const routes = new RouteTable(this.#server);
     this.#server.setNotFoundHandler((request) => {
       throw routes.notFound(request.method, pathOf(request));
     });
@@ -117,16 +132,16 @@ export class Api {
     });
   }
 
-  /** Handles a request that a client node forwarded. @param address - source address of the request. */
+  /** Handles a request of a client node or a WebSocket. */
   async answer(
     { method, url, headers, body }: Omit<ForwardedRequest, "minLogId">,
-    address: string,
+    { address, channel }: Omit<Caller, "secret">,
   ): Promise<ForwardedReply> {
     // Fastify has no reply for requests after its end.
     if (this.#closing) return forwardedRefusal(new DisterError("DISTER_ERR_STOPPED", { what: "the node" }));
     const reply = await this.#server.inject({
       ...{ method: method as "GET", url, remoteAddress: address },
-      headers: { ...headers, host: "localhost", [FORWARDED_HEADER]: "1" },
+      headers: { ...headers, host: "localhost", [FORWARDED_HEADER]: channel },
       ...(body.length === 0 ? {} : { payload: Buffer.from(body) }),
       payloadAsStream: true,
     });
@@ -166,6 +181,8 @@ export class Api {
     server.on("upgrade", (request, socket, head) => {
       if (this.#sockets.upgrade(request, socket, head)) this.#connections.upgraded(request);
     });
+    const { tls } = this.#options;
+    if (tls !== undefined) acceptTls(server, tls, (plain, secure) => this.#connections.wrapped(plain, secure));
     return this.#connections.attach(server.setTimeout(this.#options.idleMs ?? IDLE_MS));
   }
 
@@ -190,6 +207,7 @@ export class Api {
 
   #sendError(error: unknown, request: FastifyRequest, reply: FastifyReply): FastifyReply {
     const known = asDisterError(error, request);
+    request.outcome = known.code;
     if (known.code === "DISTER_ERR_INTERNAL") this.#logger.error("request failed", { path: pathOf(request), error });
     // Closes the connection only if the client is still sending. Fastify would also close it after a complete body.
     if (this.#closing || !request.raw.complete) reply.header("connection", "close");

@@ -36,7 +36,7 @@ export function nodeStateRoutes(server: Routes, { operations, metrics }: NodeSta
   );
 
   const status = { summary: "Returns the state of this node", reply: REPLIES.status };
-  server.get("/cluster/status", { schema: status }, async () => ok(await operations.status()));
+  server.get("/cluster/status", { schema: status }, async ({ permit }) => ok(await operations.status(permit.caller)));
 }
 
 /** `/cluster/transfer`: leadership transfer. */

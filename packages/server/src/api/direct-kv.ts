@@ -1,20 +1,24 @@
 import type { IncomingHttpHeaders, IncomingMessage, ServerResponse } from "node:http";
 import { DisterError, isDisterError, type Logger } from "@dister/types";
 import type { ApiReply } from "@dister/types/schemas";
-import type { ApiNode, Consistency } from "./api-node.ts";
+import { callerOf } from "../access/caller.ts";
+import { type AccessControl, Permit } from "../access/permit.ts";
+import type { ApiNode } from "./api-node.ts";
 import { headersOf, REPLY_HEADERS, refusalOf } from "./errors.ts";
 import { isLocalHost } from "./guard.ts";
 import { KEYS_BODY, parseSmallBody } from "./json-body.ts";
 import { pairsOf } from "./kv-routes.ts";
 import { ok, valueReply } from "./reply.ts";
-import { requestIdOf } from "./written.ts";
+import { readKey, SIMPLE_READ, type SimpleKv, writePairs } from "./simple-kv.ts";
+import { sourceOf } from "./written.ts";
 
-/** A read of one key without escapes. */
-export const SIMPLE_READ = /^\/kv\?k=([\w./:-]+)(?:&consistency=(linearizable|local))?$/;
 /** Larger bodies and values are processed in pieces by the routes. */
 const SMALL_BYTES = 16 * 1024;
 
-type Direct = Pick<ApiNode, "reads" | "writes" | "metrics">;
+interface Direct extends SimpleKv {
+  readonly metrics: Pick<ApiNode["metrics"], "request">;
+  readonly control: AccessControl;
+}
 
 /**
  * Handles the most frequent requests, reads and writes of single small keys by programs, without the hooks of Fastify: this
@@ -37,9 +41,9 @@ export class DirectKv {
     const { method, url = "", headers } = request;
     if (!isOfProgram(headers)) return false;
     if (method === "GET") {
-      const [, key, consistency = "linearizable"] = SIMPLE_READ.exec(url) ?? [];
-      if (key === undefined) return false;
-      void this.#answer(request, response, () => this.#read(key, consistency as Consistency, { response, otherwise }));
+      const read = SIMPLE_READ.exec(url);
+      if (read === null) return false;
+      void this.#answer(request, response, (permit) => this.#read(permit, read, { response, otherwise }));
       return true;
     }
     const isWrite = (method === "POST" || method === "PUT") && url === "/kv";
@@ -50,16 +54,16 @@ export class DirectKv {
     request.on("data", (chunk: Buffer) => {
       bytes += chunk.copy(body, bytes);
     });
-    request.on("end", () => void this.#answer(request, response, () => this.#write(request, response, body)));
+    request.on("end", () => void this.#answer(request, response, (permit) => this.#write(permit, response, body)));
     return true;
   }
 
   async #read(
-    key: string,
-    consistency: Consistency,
+    permit: Permit,
+    read: RegExpExecArray,
     { response, otherwise }: { readonly response: ServerResponse; readonly otherwise: () => void },
   ): Promise<ApiReply<string> | undefined> {
-    const answer = await this.#node.reads.kv(key, consistency);
+    const answer = await readKey(this.#node, permit, read);
     if (answer.value !== undefined && answer.value.value.length > SMALL_BYTES) {
       otherwise();
       return undefined;
@@ -68,29 +72,31 @@ export class DirectKv {
     return valueReply(answer);
   }
 
-  async #write(request: IncomingMessage, response: ServerResponse, body: Buffer): Promise<ApiReply<object>> {
+  async #write(permit: Permit, response: ServerResponse, body: Buffer): Promise<ApiReply<object>> {
+    await permit.require([]);
     const pairs = pairsOf(parseSmallBody(body, { ...KEYS_BODY, isTextFields: true }));
-    const from = { address: request.socket.remoteAddress ?? "", requestId: requestIdOf(request.headers) };
-    const { logId, changed } = await this.#node.writes.write({ type: "kvSet", pairs }, from);
-    response.setHeader("x-dister-logid", logId);
-    return ok({ logid: logId, changed });
+    const written = await writePairs(this.#node, pairs, sourceOf({ permit, headers: response.req.headers }));
+    response.setHeader("x-dister-logid", written.logid);
+    return ok(written);
   }
 
   /** Sends the reply, unless it is undefined. */
   async #answer(
     request: IncomingMessage,
     response: ServerResponse,
-    run: () => Promise<ApiReply<unknown> | undefined>,
+    run: (permit: Permit) => Promise<ApiReply<unknown> | undefined>,
   ): Promise<void> {
     const startMs = performance.now();
+    const permit = new Permit(this.#node.control, callerOf(request), `${request.method} /kv`);
     let reply: ApiReply<unknown> | undefined;
     let failure: DisterError | undefined;
     try {
-      reply = await run();
+      reply = await run(permit);
       if (reply === undefined) return;
     } catch (error) {
       if (!isDisterError(error)) this.#logger.error("request failed", { path: "/kv", error });
       failure = isDisterError(error) ? error : new DisterError("DISTER_ERR_INTERNAL");
+      permit.end(failure.code);
       reply = refusalOf(failure);
     }
     const body = JSON.stringify(reply);

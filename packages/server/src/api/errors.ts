@@ -18,6 +18,7 @@ export function refusalOf(error: DisterError): ApiReply<null> {
 /** Additional headers of an error. */
 export function headersOf({ status, code, details }: DisterError): Record<string, string> {
   if (code === "DISTER_ERR_METHOD") return { allow: String(details["allowed"]) };
+  if (status === 401) return { "www-authenticate": 'Bearer realm="dister"' };
   return status === 503 ? { "retry-after": "1" } : {};
 }
 

@@ -51,7 +51,7 @@ export function guard(request: FastifyRequest, reply: FastifyReply, options: Gua
   if (request.method !== "OPTIONS" || request.headers["access-control-request-method"] === undefined) return undefined;
   reply.headers({
     "access-control-allow-methods": METHODS,
-    "access-control-allow-headers": "content-type, x-request-id",
+    "access-control-allow-headers": "authorization, content-type, x-request-id",
     "access-control-max-age": "600",
   });
   return reply.status(204).send();
@@ -70,7 +70,7 @@ function assertOwnSite({ headers, url }: Pick<FastifyRequest, "headers" | "url">
 
 /** True for requests of the console, which has the same origin as the API. */
 function isOwnOrigin(origin: string, host: string): boolean {
-  return origin.toLowerCase() === `http://${host.toLowerCase()}`;
+  return ["http", "https"].some((scheme) => origin.toLowerCase() === `${scheme}://${host.toLowerCase()}`);
 }
 
 /** True for an address or localhost, with or without a port. */

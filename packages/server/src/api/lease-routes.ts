@@ -1,4 +1,4 @@
-import { DisterError } from "@dister/types";
+import { DisterError, type Lease } from "@dister/types";
 import {
   LeaseIdsSchema,
   LeaseQuerySchema,
@@ -14,7 +14,7 @@ import type { ApiNode } from "./api-node.ts";
 import { ok } from "./reply.ts";
 import type { Routes } from "./routes.ts";
 import { holdOpen } from "./waiting-read.ts";
-import { requestIdOf, written } from "./written.ts";
+import { sourceOf, written } from "./written.ts";
 
 /** `/lease` and `/lock`: keys and locks that end with their owner. */
 export function leaseRoutes(server: Routes, { writes, leases }: Pick<ApiNode, "writes" | "leases">): void {
@@ -59,7 +59,7 @@ export function leaseRoutes(server: Routes, { writes, leases }: Pick<ApiNode, "w
     const { body: asked, query } = request;
     const { wait, keep } = query;
     if (wait > 0) holdOpen(request, wait);
-    const from = { address: request.ip, requestId: requestIdOf(request.headers) };
+    const from = sourceOf(request);
     const isGone = (): boolean => request.raw.socket?.destroyed === true;
     const acquired = await leases.acquire(asked, wait, { from, isGone, isKept: keep !== undefined });
     reply.header("x-dister-logid", acquired.logid);
@@ -72,6 +72,6 @@ export function leaseRoutes(server: Routes, { writes, leases }: Pick<ApiNode, "w
   });
 }
 
-function viewLease({ id, ttlMs }: { readonly id: number; readonly ttlMs: number }): { id: number; ttl: number } {
-  return { id, ttl: ttlMs };
+function viewLease({ id, ttlMs: ttl, owner }: Lease) {
+  return { id, ttl, ...(owner && { owner }) };
 }

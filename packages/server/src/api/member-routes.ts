@@ -9,6 +9,7 @@ import { openApiRoutes } from "./openapi-routes.ts";
 import type { Routes } from "./routes.ts";
 import { serviceReadRoutes, serviceRoutes } from "./service-routes.ts";
 import { snapshotRoutes } from "./snapshot-routes.ts";
+import { roleRoutes, tokenRoutes } from "./token-routes.ts";
 import { txnRoutes } from "./txn-routes.ts";
 import { watchRoutes } from "./watch-routes.ts";
 
@@ -18,12 +19,14 @@ export function memberRoutes(server: Routes, node: ApiNode, logger: Logger): voi
   kvRoutes(server, node);
   txnRoutes(server, node);
   leaseRoutes(server, node);
-  watchRoutes(server, node, logger);
-  serviceReadRoutes(server, node);
+  watchRoutes(server, () => node.watches, logger);
+  serviceReadRoutes(server, node.reads, node);
   serviceRoutes(server, node);
   balanceRoutes(server, node);
   nodeRoutes(server, node);
   nodeStateRoutes(server, node);
   clusterRoutes(server, node);
   snapshotRoutes(server, node, logger);
+  tokenRoutes(server, node);
+  roleRoutes(server, node);
 }

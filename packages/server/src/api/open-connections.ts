@@ -63,6 +63,12 @@ export class OpenConnections {
     if (connection !== undefined) connection.current = { request, sinceMs: this.#clock.nowMs() };
   }
 
+  /** Continues a connection with its TLS socket. */
+  wrapped(plain: Socket, secure: Socket): void {
+    this.#forget(plain);
+    this.#accept(secure);
+  }
+
   #accept(socket: Socket): void {
     const address = socket.remoteAddress ?? "";
     const ofAddress = this.#countOf.get(address) ?? 0;

@@ -8,6 +8,7 @@ import {
   RequestIdSchema,
 } from "@dister/types/schemas";
 import type { RouteOptions } from "fastify";
+import { callOf, rightOf } from "../access/route-rights.ts";
 import type { ApiNode } from "./api-node.ts";
 import type { CustomBody, Routes, Schema } from "./routes.ts";
 
@@ -52,19 +53,27 @@ class OpenApi {
       openapi: "3.1.1",
       info: { title: "dister", version, license: { name: "MIT", identifier: "MIT" } },
       servers: [{ url: "/" }],
+      // No token is necessary until the cluster has one.
+      security: [{ token: [] }, {}],
       paths,
-      components: { schemas: this.#schemas, responses: { Error: error }, parameters: { RequestId: requestId } },
+      components: {
+        schemas: this.#schemas,
+        responses: { Error: error },
+        parameters: { RequestId: requestId },
+        securitySchemes: { token: { type: "http", scheme: "bearer" } },
+      },
     };
     return JSON.stringify(document).replaceAll("#/$defs/", "#/components/schemas/");
   }
 
-  #operation({ schema = {}, config }: RouteOptions, method: string, path: string): object {
+  #operation({ schema = {}, config, url }: RouteOptions, method: string, path: string): object {
     const { summary, reply, otherTypes = [] } = schema;
     const words = path.split(/\W+/).filter((word) => word !== "");
     const name = words.map((word) => word[0]!.toUpperCase() + word.slice(1)).join("");
     const body = schema.body as Schema | CustomBody | undefined;
     return {
       ...{ operationId: method.toLowerCase() + name, summary, tags: [words[0]] },
+      ...(rightOf(callOf(method, url)) === "public" && { security: [] }),
       parameters: [
         ...(path.includes("{key}")
           ? [{ name: "key", in: "path", required: true, schema: this.#schemaOf(KeySchema) }]

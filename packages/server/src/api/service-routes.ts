@@ -29,6 +29,7 @@ const SERVICES = { schema: ServiceListSchema, validate: (body: unknown) => parse
 const INSTANCES = { schema: ServiceListSchema, validate: (body: unknown) => parseServices(InstancesSchema, body) };
 
 interface ServiceFilter {
+  readonly prefix?: string | undefined;
   readonly passing?: string | undefined;
   readonly tag?: string | undefined;
   readonly maxStale?: number | undefined;
@@ -36,13 +37,16 @@ interface ServiceFilter {
 
 type ServiceNode = Pick<ApiNode, "writes" | "operations">;
 
-/** `GET /service`: services and their instances. */
-export function serviceReadRoutes(server: Routes, node: WaitingReadNode & { readonly reads: ServiceReads }): void {
+/**
+ * `GET /service`: services and their instances.
+ * @param waiting - absent on a client node, which forwards reads that wait.
+ */
+export function serviceReadRoutes(server: Routes, all: ServiceReads, waiting?: WaitingReadNode): void {
   const schema = { summary: "Returns services", querystring: ServiceQuerySchema, reply: REPLIES.services };
   server.get("/service", { schema }, async (request, reply) => {
     const { name, limit, after, consistency, format } = request.query;
-    await waitForState(node, name ? { type: "service", name } : { type: "services" }, request);
-    const reads = readsOf(node.reads, request.query);
+    if (waiting) await waitForState(waiting, name ? { type: "service", name } : { type: "services" }, request);
+    const reads = readsOf(all, request.query);
     if (format === "prometheus-sd") return targetsReply(reply, await targetedServices(reads, name, consistency));
     if (name === undefined || name === "") {
       const { value: services, metadata } = withLogId(reply, await reads.services(consistency));
@@ -61,7 +65,7 @@ export function serviceReadRoutes(server: Routes, node: WaitingReadNode & { read
 /** Reads of services, by default with all of their instances. */
 function readsOf(
   reads: ServiceReads,
-  { passing, tag, maxStale }: ServiceFilter,
+  { prefix = "", passing, tag, maxStale }: ServiceFilter,
 ): Pick<ServiceReads, "service" | "services"> {
   const isChosen = (instance: ServiceInstance): boolean =>
     (passing === undefined || isServed(instance)) && (tag === undefined || instance.tags?.includes(tag) === true);
@@ -75,7 +79,7 @@ function readsOf(
     },
     services: async (consistency) => {
       const answer = fresh(await reads.services(consistency), maxStale);
-      return hasAll ? answer : { ...answer, value: answer.value.map(chosen) };
+      return { ...answer, value: answer.value.filter(({ name }) => name.startsWith(prefix)).map(chosen) };
     },
   };
 }

@@ -7,26 +7,29 @@ import {
   WatchQuerySchema,
 } from "@dister/types/schemas";
 import type { WebSocket } from "ws";
+import { type Caller, tokenHeader } from "../access/caller.ts";
+import { watchNeeds } from "../access/needs.ts";
+import { type AccessControl, Permit } from "../access/permit.ts";
 import type { ForwardedReply, ForwardedRequest } from "../client-node/forwarded.ts";
-import type { Consistency, Reads, Writes } from "./api-node.ts";
-import { SIMPLE_READ } from "./direct-kv.ts";
 import { refusalOf } from "./errors.ts";
 import { KEYS_BODY, parseSmallBody } from "./json-body.ts";
 import { pairsOf } from "./kv-routes.ts";
 import { ok, valueReply } from "./reply.ts";
+import { readKey, SIMPLE_READ, type SimpleKv, writePairs } from "./simple-kv.ts";
 
 /** Unsent bytes above which a socket is not read, and its watches wait. */
 const BUFFERED_BYTES_MAX = 1024 * 1024;
 
 export interface SocketNode {
-  readonly watches: Watches;
+  readonly watchesOf: (caller: Caller) => Watches;
   /** Reads and writes of single keys without the routes; a client node forwards these calls. */
-  readonly kv?: { readonly reads: Pick<Reads, "kv">; readonly writes: Writes };
+  readonly kv?: SimpleKv;
 }
 
 interface SocketCallsParts {
   readonly node: SocketNode;
-  readonly answer: (request: Omit<ForwardedRequest, "minLogId">) => Promise<ForwardedReply>;
+  readonly answer: (request: Omit<ForwardedRequest, "minLogId">, from: Caller) => Promise<ForwardedReply>;
+  readonly control: AccessControl;
   /** Number of open calls of all sockets. */
   readonly count: { open: number };
   readonly logger: Logger;
@@ -39,9 +42,11 @@ export class SocketCalls {
   /** Unanswered calls and watches by id. */
   readonly #open = new Map<SocketCall["id"], SocketCall>();
   #drained: (() => void)[] = [];
+  #caller: Caller;
   #isEnded = false;
 
-  constructor(parts: SocketCallsParts, socket: WebSocket) {
+  constructor(parts: SocketCallsParts, socket: WebSocket, caller: Caller) {
+    this.#caller = caller;
     this.#parts = parts;
     this.#socket = socket;
   }
@@ -51,11 +56,14 @@ export class SocketCalls {
     try {
       const message = parseSmallBody(data, KEYS_BODY);
       ({ id } = message as SocketCall);
-      const call = parseOrThrow(SocketCallSchema, message, "message");
-      if (call.method === "CANCEL") {
-        this.#open.delete(call.id);
+      const parsed = parseOrThrow(SocketCallSchema, message, "message");
+      if (parsed.method === "CANCEL") {
+        this.#open.delete(parsed.id);
         return;
       }
+      if (parsed.method === "AUTH") this.#caller = { ...this.#caller, secret: parsed.token || undefined };
+      const call: SocketCall =
+        parsed.method === "AUTH" ? { id: parsed.id, method: "GET", path: "/token/self" } : parsed;
       if (this.#open.has(call.id)) {
         throw new DisterError("DISTER_ERR_INVALID", { field: "id", got: String(call.id), allowed: "an unused id" });
       }
@@ -79,33 +87,39 @@ export class SocketCalls {
 
   async #run(call: SocketCall): Promise<void> {
     this.#parts.count.open++;
+    // Only for calls that skip the routes.
+    const permit = new Permit(this.#parts.control, this.#caller, `${call.method} ${call.path.split("?", 1)[0]}`);
     try {
       if (call.method === "GET" && call.path.startsWith("/watch?") && !/[?&]wait=/.test(call.path)) {
-        await this.#watch(call);
-      } else await this.#call(call);
+        await this.#watch(call, permit);
+      } else await this.#call(call, permit);
     } catch (error) {
-      this.#fail(call.id, error);
+      permit.end(this.#fail(call.id, error).code);
     }
     this.#parts.count.open--;
     if (this.#open.get(call.id) === call) this.#open.delete(call.id);
   }
 
-  async #call(call: SocketCall): Promise<void> {
+  async #call(call: SocketCall, permit: Permit): Promise<void> {
     const { id, method, path, body, requestId } = call;
-    const direct = this.#direct(call);
+    const direct = this.#direct(call, permit);
     if (direct !== undefined) {
       const { logId: logid, reply } = await direct;
       this.#send(JSON.stringify({ id, status: 200, logid, ...reply }));
       return;
     }
-    const reply = await this.#parts.answer({
-      ...{ method, url: path },
-      headers: {
-        ...(body === undefined ? {} : { "content-type": "application/json" }),
-        ...(requestId === undefined ? {} : { "x-request-id": requestId }),
+    const reply = await this.#parts.answer(
+      {
+        ...{ method, url: path },
+        headers: {
+          ...tokenHeader(permit.caller),
+          ...(body === undefined ? {} : { "content-type": "application/json" }),
+          ...(requestId === undefined ? {} : { "x-request-id": requestId }),
+        },
+        body: body === undefined ? new Uint8Array(0) : Buffer.from(JSON.stringify(body)),
       },
-      body: body === undefined ? new Uint8Array(0) : Buffer.from(JSON.stringify(body)),
-    });
+      permit.caller,
+    );
     const text = Buffer.from(reply.body).toString("utf8");
     if (!reply.headers["content-type"]?.startsWith("application/json") || text[0] !== "{") {
       throw new DisterError("DISTER_ERR_INVALID", { field: "path", got: path, allowed: "a call with a JSON reply" });
@@ -116,26 +130,30 @@ export class SocketCalls {
   }
 
   /** Handles the most frequent calls without the routes. */
-  #direct({ method, path, body, requestId }: SocketCall): Promise<{ logId: number; reply: ApiReply }> | undefined {
+  #direct(
+    { method, path, body, requestId }: SocketCall,
+    permit: Permit,
+  ): Promise<{ logId: number; reply: ApiReply }> | undefined {
     const { kv } = this.#parts.node;
     if (kv === undefined) return undefined;
     if (method === "GET") {
-      const [, key, consistency = "linearizable"] = SIMPLE_READ.exec(path) ?? [];
-      if (key === undefined) return undefined;
-      const read = kv.reads.kv(key, consistency as Consistency);
-      return read.then((answer) => ({ logId: answer.logId, reply: valueReply(answer) }));
+      const read = SIMPLE_READ.exec(path);
+      if (read === null) return undefined;
+      return readKey(kv, permit, read).then((answer) => ({ logId: answer.logId, reply: valueReply(answer) }));
     }
     if (path !== "/kv" || method === "DELETE") return undefined;
-    const written = kv.writes.write({ type: "kvSet", pairs: pairsOf(body) }, { address: "", requestId });
-    return written.then(({ logId, changed }) => ({ logId, reply: ok({ logid: logId, changed }) }));
+    const writing = writePairs(kv, pairsOf(body), { address: permit.caller.address, requestId, permit });
+    return writing.then((written) => ({ logId: written.logid, reply: ok(written) }));
   }
 
-  async #watch(call: SocketCall): Promise<void> {
+  async #watch(call: SocketCall, permit: Permit): Promise<void> {
     const { id, path } = call;
     const parameters = Object.fromEntries(new URLSearchParams(path.slice(path.indexOf("?"))));
     const { from, ...query } = parseOrThrow(WatchQuerySchema, parameters, "query");
-    for await (const { events, logid } of follow(this.#parts.node.watches, query, from)) {
+    await permit.require(watchNeeds(query.target));
+    for await (const { events, logid } of follow(this.#parts.node.watchesOf(permit.caller), query, from)) {
       if (this.#open.get(id) !== call) return;
+      permit.confirm();
       this.#send(JSON.stringify({ id, events, logid }));
       // A slow client gets later changes when it has received these.
       while (this.#isFull) await new Promise<void>((resolve) => this.#drained.push(resolve));
@@ -146,10 +164,11 @@ export class SocketCalls {
     return !this.#isEnded && this.#socket.bufferedAmount > BUFFERED_BYTES_MAX;
   }
 
-  #fail(id: SocketCall["id"] | null, error: unknown): void {
+  #fail(id: SocketCall["id"] | null, error: unknown): DisterError {
     if (!isDisterError(error)) this.#parts.logger.error("request failed", { path: "/ws", error });
     const known = isDisterError(error) ? error : new DisterError("DISTER_ERR_INTERNAL");
     this.#send(JSON.stringify({ id, status: known.status, ...refusalOf(known) }));
+    return known;
   }
 
   #send(text: string): void {

@@ -2,6 +2,8 @@ import type { IncomingMessage } from "node:http";
 import type { Duplex } from "node:stream";
 import { type Clock, DisterError, isDisterError, LIMITS, type Logger, type Timer } from "@dister/types";
 import { type WebSocket, WebSocketServer } from "ws";
+import { type Caller, callerOf } from "../access/caller.ts";
+import { type AccessControl, Permit } from "../access/permit.ts";
 import type { ForwardedReply, ForwardedRequest } from "../client-node/forwarded.ts";
 import { rawRefusal } from "./errors.ts";
 import { allowedOrigin, type GuardOptions } from "./guard.ts";
@@ -13,7 +15,8 @@ const PING_MS = 20_000;
 interface SocketParts {
   readonly node: SocketNode;
   /** Answers a request like the HTTP API. */
-  readonly answer: (request: Omit<ForwardedRequest, "minLogId">, address: string) => Promise<ForwardedReply>;
+  readonly answer: (request: Omit<ForwardedRequest, "minLogId">, from: Caller) => Promise<ForwardedReply>;
+  readonly control: AccessControl;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -45,22 +48,18 @@ export class Sockets {
       allowedOrigin({ headers: request.headers, url }, this.#options);
     } catch (error) {
       if (!isDisterError(error)) throw error;
+      new Permit(this.#parts.control, callerOf(request), "GET /ws").end(error.code);
       // After an upgrade request, Node.js neither handles errors of the connection nor closes it.
       socket.on("error", () => undefined).end(rawRefusal(error), () => socket.destroy());
       return false;
     }
-    this.#server.handleUpgrade(request, socket, head, (webSocket) =>
-      this.#accept(webSocket, request.socket.remoteAddress ?? ""),
-    );
+    this.#server.handleUpgrade(request, socket, head, (webSocket) => this.#accept(webSocket, callerOf(request)));
     return true;
   }
 
-  #accept(socket: WebSocket, address: string): void {
-    const { node, answer, logger } = this.#parts;
-    const calls = new SocketCalls(
-      { node, answer: (request) => answer(request, address), count: this.#count, logger },
-      socket,
-    );
+  #accept(socket: WebSocket, caller: Caller): void {
+    const { logger } = this.#parts;
+    const calls = new SocketCalls({ ...this.#parts, count: this.#count }, socket, caller);
     this.#alive.add(socket);
     this.#timer ??= this.#parts.clock.setTimer(PING_MS, () => this.#ping());
     socket.on("pong", () => this.#alive.add(socket));

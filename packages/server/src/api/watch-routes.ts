@@ -3,6 +3,7 @@ import type { ServerResponse } from "node:http";
 import { DisterError, follow, type Logger, type WatchBatch, type Watches } from "@dister/types";
 import { REPLIES, WatchQuerySchema } from "@dister/types/schemas";
 import type { FastifyReply } from "fastify";
+import type { Caller } from "../access/caller.ts";
 import { FORWARDED_HEADER } from "../client-node/forwarded.ts";
 import { asDisterError, refusalOf } from "./errors.ts";
 import { ok } from "./reply.ts";
@@ -10,13 +11,15 @@ import type { Routes } from "./routes.ts";
 import { holdOpen } from "./waiting-read.ts";
 
 /** `/watch`: changes as server-sent events, or with `wait` as JSON. */
-export function watchRoutes(server: Routes, { watches }: { readonly watches: Watches }, logger: Logger): void {
+export function watchRoutes(server: Routes, watchesOf: (caller: Caller) => Watches, logger: Logger): void {
   const schema = {
     ...{ summary: "Follows keys, services, a lock, or the members", querystring: WatchQuerySchema },
     ...{ reply: REPLIES.events, otherTypes: ["text/event-stream"] },
   };
   server.get("/watch", { schema }, async (request, reply) => {
     const { wait, from, after, ...query } = request.query;
+    const { permit } = request;
+    const watches = watchesOf(permit.caller);
     if (wait !== undefined) {
       holdOpen(request, wait);
       if (from === undefined) return ok(await watches.state(query, after));
@@ -29,14 +32,20 @@ export function watchRoutes(server: Routes, { watches }: { readonly watches: Wat
     // A browser repeats the URL with the id of the last event when it reconnects.
     const resumed = typeof last === "string" && /^\d{1,16}$/.test(last) ? Number(last) : from;
     const batches = follow(watches, query, resumed);
+    const next = async (): Promise<WatchBatch> => {
+      const { value } = await batches.next();
+      permit.confirm();
+      return value;
+    };
     // The first batch decides about the status of the reply.
-    const first = await batches.next();
+    const first = await next();
     const response = startStream(reply);
     try {
-      for (let { value } = first; await send(response, value); { value } = await batches.next());
+      for (let batch = first; await send(response, batch); batch = await next());
     } catch (error) {
       const known = asDisterError(error, request);
       if (known.code === "DISTER_ERR_INTERNAL") logger.error("watch failed", { error });
+      permit.end(known.code);
       response.write(`event: error\ndata: ${JSON.stringify(refusalOf(known))}\n\n`);
     }
     response.end();

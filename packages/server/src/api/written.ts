@@ -2,7 +2,7 @@ import type { IncomingHttpHeaders } from "node:http";
 import type { Command, CommandOutcome, LogId } from "@dister/types";
 import { parseOrThrow, RequestIdSchema } from "@dister/types/schemas";
 import type { FastifyReply, FastifyRequest } from "fastify";
-import type { Writes } from "./api-node.ts";
+import type { WriteSource, Writes } from "./api-node.ts";
 
 /** A request with its reply. */
 export interface Exchange {
@@ -19,7 +19,7 @@ export async function outcomeOf(
   command: Command,
   { request, reply }: Exchange,
 ): Promise<CommandOutcome> {
-  const outcome = await writes.write(command, { address: request.ip, requestId: requestIdOf(request.headers) });
+  const outcome = await writes.write(command, sourceOf(request));
   reply.header("x-dister-logid", outcome.logId);
   return outcome;
 }
@@ -34,8 +34,12 @@ export async function written(
   return { logid, changed };
 }
 
+export function sourceOf({ permit, headers }: Pick<FastifyRequest, "permit" | "headers">): Required<WriteSource> {
+  return { address: permit.caller.address, requestId: requestIdOf(headers), permit };
+}
+
 /** @throws DisterError `DISTER_ERR_INVALID`. */
-export function requestIdOf(headers: IncomingHttpHeaders): string | undefined {
+function requestIdOf(headers: IncomingHttpHeaders): string | undefined {
   const id = headers["x-request-id"];
   return id === undefined ? undefined : parseOrThrow(RequestIdSchema, id, "x-request-id");
 }

@@ -1,5 +1,5 @@
 import type { Clock, Logger, LogId, NodeId, Service } from "@dister/types";
-import { sleep } from "@dister/types";
+import { isDisterError, sleep } from "@dister/types";
 import {
   CLIENT_ATTEMPT_MS,
   CLIENT_CALL,
@@ -48,6 +48,7 @@ export class ChangeFollower {
   #leader: NodeId | null = null;
   /** Newest log id at which a service was read; later reads must not be older. */
   #newestLogId: LogId = 0;
+  #hasTokens = false;
 
   constructor(parts: { servers: FollowedServers; cache: KeyCache; registry: Registry; clock: Clock; logger: Logger }) {
     this.#servers = parts.servers;
@@ -70,10 +71,16 @@ export class ChangeFollower {
     this.#loading = null;
     this.#throughLogId = 0;
     this.#newestLogId = 0;
+    this.#hasTokens = false;
     this.#confirmedMs = Number.NEGATIVE_INFINITY;
     this.#polledMs = Number.NEGATIVE_INFINITY;
     this.#following = null;
     this.#leader = null;
+  }
+
+  /** True if the cluster has tokens. This node has no rights of its own, so it then keeps neither keys nor services. */
+  get hasTokens(): boolean {
+    return this.#hasTokens;
   }
 
   /** Id of the followed server, null for none. */
@@ -114,6 +121,10 @@ export class ChangeFollower {
         await this.#follow(server);
         await sleep(this.#clock, FOLLOW_REST_MS);
       } catch (error) {
+        if (isDisterError(error, "DISTER_ERR_TOKEN")) {
+          this.#dropData();
+          continue;
+        }
         this.#servers.avoid(server);
         this.#disconnected((error as Error).message);
         await sleep(this.#clock, RETRY_MS);
@@ -137,6 +148,7 @@ export class ChangeFollower {
       { after },
       FOLLOW_TIMEOUT_MS,
     );
+    if (!reply.compacted && reply.hasTokens && !this.#hasTokens) this.#dropData();
     if (reply.compacted) {
       this.#logger.info("missed changes, reloading the cache and the services", { server, after });
       this.#after = null;
@@ -147,6 +159,12 @@ export class ChangeFollower {
     await this.#reload(server, reply.services);
     this.#polledMs = polledMs;
     this.#confirm(server, reply.throughLogId, reply.leader);
+  }
+
+  #dropData(): void {
+    this.reset();
+    this.#hasTokens = true;
+    this.#after = 0;
   }
 
   #confirm(server: NodeId, throughLogId: LogId, leader: NodeId): void {

@@ -1,4 +1,6 @@
 import { type Clock, hexIdOf, type NodeInfo, type ObservedAddress, type Rng, type Timer } from "@dister/types";
+import { clientAuthority } from "../access/authority.ts";
+import { type Caller, tokenHeader } from "../access/caller.ts";
 import { Api, type ApiOptions } from "../api/api.ts";
 import type { Latencies } from "../api/api-node.ts";
 import { AskedLatencies, LATENCIES_CALL_MS, LATENCIES_METHOD } from "../balance/asked-latencies.ts";
@@ -32,6 +34,8 @@ export interface ClientNodeOptions {
   readonly cacheBytes: number;
   /** Time for which a request waits for an available server; default: 4,000 ms. */
   readonly holdMs?: number;
+  /** True if the connections to servers cross a network without TLS: requests with a token are then refused. */
+  readonly isUnencrypted?: boolean;
 }
 
 /** Milliseconds between two refreshes of the known servers: normally, and while none or a new one is connected. */
@@ -78,6 +82,7 @@ export class ClientNode {
     const rpc = new PeerCalls(components.rpc, {
       ended: (method, outcome) => this.metrics.call(method, outcome),
       isMember: () => false,
+      hasTokens: () => false,
     });
     // A client node has no own cluster; `Servers` selects the one to follow.
     this.directory = new PeerDirectory({ self: self.id, transport, others: { take: () => false }, clock });
@@ -124,16 +129,12 @@ export class ClientNode {
     const { latencies, metrics } = this;
     const operations = {
       health: () => this.operations.health(),
-      status: async () => ({ ...this.operations.view, members: await membersOf(forwarder) }),
+      status: async (caller: Caller) => ({ ...this.operations.view, members: await membersOf(forwarder, caller) }),
     };
-    const watches = new ForwardedWatches(forwarder);
-    this.#api = new Api(
-      { metrics, clock, logger },
-      options.api,
-      (server) =>
-        clientRoutes(server, { reads, latencies, operations, metrics, rng, clock, watches, logger }, forwarder),
-      { watches },
-    );
+    const watchesOf = (caller: Caller) => new ForwardedWatches(forwarder, caller);
+    const node = { reads, latencies, operations, metrics, rng, clock, watchesOf, logger, follower };
+    const authority = clientAuthority(options.isUnencrypted === true);
+    this.#api = new Api(node, options.api, (server) => clientRoutes(server, node, forwarder), { watchesOf, authority });
   }
 
   /**
@@ -183,8 +184,14 @@ export class ClientNode {
 }
 
 /** The members according to a server; empty if no server answers soon. */
-async function membersOf(forwarder: Forwarder): Promise<unknown> {
-  const request = { method: "GET", url: "/node", headers: {}, body: new Uint8Array(0), holdMs: MEMBERS_HOLD_MS };
+async function membersOf(forwarder: Forwarder, caller: Caller): Promise<unknown> {
+  const request = {
+    method: "GET",
+    url: "/node",
+    headers: tokenHeader(caller),
+    body: new Uint8Array(0),
+    holdMs: MEMBERS_HOLD_MS,
+  };
   const reply = await forwarder.send(request).catch(() => undefined);
   return reply?.status === 200 ? dataOf(reply) : [];
 }

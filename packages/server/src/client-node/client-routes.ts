@@ -1,6 +1,7 @@
 import type { Logger, Watches } from "@dister/types";
 import { AnyQuerySchema, KvQuerySchema } from "@dister/types/schemas";
 import type { FastifyReply, FastifyRequest } from "fastify";
+import { type Caller, tokenHeader } from "../access/caller.ts";
 import type { ApiNode, KeyReads, Operations, ServiceReads } from "../api/api-node.ts";
 import { balanceRoutes } from "../api/balance-routes.ts";
 import { nodeStateRoutes } from "../api/cluster-routes.ts";
@@ -10,14 +11,20 @@ import type { Routes } from "../api/routes.ts";
 import { serviceReadRoutes } from "../api/service-routes.ts";
 import { fresh, holdOpen, WAIT_MS } from "../api/waiting-read.ts";
 import { watchRoutes } from "../api/watch-routes.ts";
-import type { Forwarder } from "./forwarder.ts";
+import { errorOf, type Forwarder } from "./forwarder.ts";
 
 interface ClientRoutesNode extends Pick<ApiNode, "rng" | "clock" | "latencies" | "metrics"> {
   readonly reads: KeyReads & ServiceReads & { answered(logId: number): void };
   readonly operations: Pick<Operations, "health" | "status">;
-  readonly watches: Watches;
+  readonly watchesOf: (caller: Caller) => Watches;
+  readonly follower: { readonly hasTokens: boolean };
   readonly logger: Logger;
 }
+
+/** Routes that this node can answer from its copy of the data. */
+const CACHED: ReadonlySet<string | undefined> = new Set(["/kv", "/service", "/balance"]);
+/** Routes with the state of this node itself. */
+const OWN: ReadonlySet<string | undefined> = new Set(["/metrics", "/cluster/status"]);
 
 /**
  * The API of a client node. The node answers requests for its own state and for known keys and services, and forwards
@@ -31,23 +38,34 @@ export function clientRoutes(server: Routes, node: ClientRoutesNode, forwarder: 
     const waitMs = waitOf(url);
     if (waitMs > 0) holdOpen(request, waitMs);
     const answer = await forwarder.send({
-      ...{ method, url, waitMs, headers: Object.fromEntries(passed) as Record<string, string> },
+      ...{
+        method,
+        url,
+        waitMs,
+        headers: { ...(Object.fromEntries(passed) as Record<string, string>), ...tokenHeader(request.permit.caller) },
+      },
       body: (request.body as Uint8Array | undefined) ?? new Uint8Array(0),
     });
     const logId = answer.headers["x-dister-logid"];
     if (logId !== undefined) reads.answered(Number(logId));
     return reply.status(answer.status).headers(answer.headers).send(answer.body);
   };
-  // This node has only keys that it has read, and services without their log ids.
   server.addHook("preHandler", async (request, reply) => {
-    const query = request.query as Record<string, unknown>;
-    const isWaiting = query["index"] !== undefined || query["minIndex"] !== undefined;
-    if (isWaiting && request.method === "GET") await forward(request, reply);
+    const {
+      permit: { caller },
+      routeOptions: { url },
+    } = request;
+    const needsServer = caller.secret !== undefined || node.follower.hasTokens;
+    if (OWN.has(url) && needsServer) return assertOperator(forwarder, caller);
+    // This node has only keys that it has read, and services without their log ids.
+    const { index, minIndex } = request.query as Record<string, unknown>;
+    if (CACHED.has(url) && (needsServer || (index ?? minIndex) !== undefined)) return forward(request, reply);
+    return undefined;
   });
   nodeStateRoutes(server, node);
-  serviceReadRoutes(server, { ...node, applied: async () => undefined });
+  serviceReadRoutes(server, node.reads);
   balanceRoutes(server, node);
-  watchRoutes(server, node, node.logger);
+  watchRoutes(server, node.watchesOf, node.logger);
   server.get("/kv", { schema: { querystring: KvQuerySchema } }, async (request, reply) => {
     const { k, meta, consistency, maxStale, history } = request.query;
     if (k === undefined || history !== undefined) return forward(request, reply);
@@ -55,6 +73,14 @@ export function clientRoutes(server: Routes, node: ClientRoutesNode, forwarder: 
   });
   const takesAnything = { config: { body: { ...SERVICES_BODY, isRaw: true } as const } };
   server.all("/*", { ...takesAnything, schema: { querystring: AnyQuerySchema } }, forward);
+}
+
+/** Lets a server verify the right `operate`, by a read that needs it. */
+async function assertOperator(forwarder: Pick<Forwarder, "send">, caller: Caller): Promise<void> {
+  const error = errorOf(
+    await forwarder.send({ method: "GET", url: "/node", headers: tokenHeader(caller), body: new Uint8Array(0) }),
+  );
+  if (error !== undefined) throw error;
 }
 
 /** Milliseconds for which a server can hold the request. */

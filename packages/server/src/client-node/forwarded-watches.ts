@@ -6,13 +6,16 @@ import {
   type WatchState,
   watchParameters,
 } from "@dister/types";
+import { type Caller, tokenHeader } from "../access/caller.ts";
 import { dataOf, errorOf, type Forwarder } from "./forwarder.ts";
 
 /** Watches of a client node, continued at any server. */
 export class ForwardedWatches implements Watches {
   readonly #forwarder: Pick<Forwarder, "send">;
+  readonly #caller: Caller;
 
-  constructor(forwarder: Pick<Forwarder, "send">) {
+  constructor(forwarder: Pick<Forwarder, "send">, caller: Caller) {
+    this.#caller = caller;
     this.#forwarder = forwarder;
   }
 
@@ -27,7 +30,13 @@ export class ForwardedWatches implements Watches {
   async #get<T>({ target, previous }: WatchQuery, more: Record<string, string>, waitMs: number): Promise<T> {
     const parameters = { ...watchParameters(target), ...(previous ? { previous: "1" } : {}), ...more };
     const url = `/watch?${new URLSearchParams({ ...parameters, wait: String(waitMs) }).toString()}`;
-    const reply = await this.#forwarder.send({ method: "GET", url, headers: {}, body: new Uint8Array(0), waitMs });
+    const reply = await this.#forwarder.send({
+      method: "GET",
+      url,
+      headers: tokenHeader(this.#caller),
+      body: new Uint8Array(0),
+      waitMs,
+    });
     const error = errorOf(reply);
     if (error !== undefined) throw error;
     return dataOf(reply) as T;

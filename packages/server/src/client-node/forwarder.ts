@@ -21,7 +21,7 @@ const SINGLE_ATTEMPT_MS = 6_000;
 
 const READS = new Set(["GET", "HEAD"]);
 /** Writes with a request id, which the state machine applies only once however often they are sent. */
-const REPEATABLE = /^\/(?:kv|service|txn|lease|lock)(?:[/?]|$)/;
+const REPEATABLE = /^\/(?:kv|service|txn|lease|lock|role)(?:[/?]|$)/;
 
 type Request = Omit<ForwardedRequest, "minLogId"> & { readonly waitMs?: number; readonly holdMs?: number };
 

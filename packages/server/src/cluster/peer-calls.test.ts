@@ -18,6 +18,7 @@ it.each([
   const rpc = new PeerCalls(failing(code), {
     ended: (method, how) => ended.push(`${method} ${how}`),
     isMember: () => false,
+    hasTokens: () => false,
   });
   await expect(rpc.call("A", "propose", new Uint8Array(0), { timeoutMs: 1 })).rejects.toBeDefined();
   await expect(rpc.hello({ host: "h", raftPort: 1 })).rejects.toBeDefined();
@@ -30,6 +31,7 @@ it("a call with an answer is counted as ok", async () => {
   const rpc = new PeerCalls(answering, {
     ended: (method, how) => ended.push(`${method} ${how}`),
     isMember: () => false,
+    hasTokens: () => false,
   });
   expect(await rpc.call("A", "peers", new Uint8Array(0), { timeoutMs: 1 })).toEqual(Uint8Array.of(7));
   expect(ended).toEqual(["peers ok"]);

@@ -26,6 +26,8 @@ export type PeerCaller = "node" | "server" | "member";
 
 interface PeerCallRule {
   readonly from: PeerCaller;
+  /** The reply has data that needs a token, so a client node only gets it while the cluster has no tokens. */
+  readonly hasData?: true;
   /** Schema of a JSON body that affects decisions or data. */
   readonly question?: Parameters<typeof parseOrThrow>[0];
 }
@@ -36,10 +38,12 @@ interface PeerCallRule {
  */
 export const PEER_CALLS = Object.freeze({
   peers: { from: "node" },
-  "balance.latencies": { from: "node" },
+  "balance.latencies": { from: "node", hasData: true },
+  // With the rights of the token in the request.
   "client.request": { from: "node" },
-  "client.service": { from: "node" },
-  "client.services": { from: "node" },
+  "client.service": { from: "node", hasData: true },
+  "client.services": { from: "node", hasData: true },
+  // Without names in a cluster with tokens.
   "client.follow": { from: "node" },
 
   "node.info": { from: "server" },
@@ -77,6 +81,7 @@ export interface PeerCallsOptions {
   readonly ended: (method: string, outcome: CallOutcome) => void;
   /** @throws DisterError `DISTER_ERR_NOT_FORMED` while this node belongs to no cluster. */
   readonly isMember: (id: NodeId) => boolean;
+  readonly hasTokens: () => boolean;
 }
 
 /** Checks the permission of incoming calls and counts outgoing ones. */
@@ -90,13 +95,18 @@ export class PeerCalls implements PeerRpc {
   }
 
   serve(method: string, handler: RpcHandler): void {
-    const { from: allowed } = ruleOf(method);
+    const { from: allowed, hasData } = ruleOf(method);
     this.#rpc.serve(method, async (from, body) => {
       if (!this.#isAllowed(from, allowed)) {
         const caller = allowed === "member" ? `${roleName(from.role)} that is not a member` : roleName(from.role);
         throw new DisterError("DISTER_ERR_PEER_FORBIDDEN", { method, caller, allowed });
       }
-      return handler(from, body);
+      const reply = await handler(from, body);
+      // After the read, whose state can be newer than the one before it.
+      if (hasData && from.role === ROLE.client && this.#options.hasTokens()) {
+        throw new DisterError("DISTER_ERR_TOKEN", { got: "none" });
+      }
+      return reply;
     });
   }
 

@@ -64,7 +64,8 @@ export class MemberLeases implements Leases {
    * Claims a lock and waits for it; claims are served in order.
    * @throws DisterError `DISTER_ERR_LOCK_HELD` after the wait, `DISTER_ERR_LEASE_NOT_FOUND`.
    */
-  async acquire(request: LockRequest, waitMs: number, { from, isGone, isKept }: LockClient): Promise<AcquiredLock> {
+  async acquire(request: LockRequest, waitMs: number, client: LockClient): Promise<AcquiredLock> {
+    const { from, isGone, isKept } = client;
     const { name, ttl, value, delay: delayMs } = request;
     const { clock, writes } = this.#parts;
     const deadlineMs = clock.nowMs() + waitMs;
@@ -72,7 +73,7 @@ export class MemberLeases implements Leases {
     const ttlMs = ttl === undefined ? {} : { ttlMs: ttl };
     const { logId } = await writes.write({ type: "txn", compare: [], then: [claim], else: [], ...ttlMs }, from);
     const lease = request.lease ?? logId;
-    const token = await this.#wait({ name, lease, ttl }, deadlineMs, isGone).catch(async (error: unknown) => {
+    const token = await this.#wait({ name, lease, ttl }, deadlineMs, client).catch(async (error: unknown) => {
       // Otherwise the client can repeat the request at another node, which continues the claim.
       const isOver = isDisterError(error, "DISTER_ERR_LOCK_HELD") && !isKept && !isGone();
       const granted = isOver ? await this.#giveUp(name, lease, ttl !== undefined) : undefined;
@@ -85,7 +86,7 @@ export class MemberLeases implements Leases {
   async #wait(
     { name, lease, ttl }: { name: string; lease: LeaseId; ttl: number | undefined },
     deadlineMs: number,
-    isGone: () => boolean,
+    { from, isGone }: LockClient,
   ): Promise<LogId> {
     const { state, watches, clock } = this.#parts;
     const query = { target: { type: "lock", name }, previous: false } as const;
@@ -97,6 +98,7 @@ export class MemberLeases implements Leases {
       const leftMs = deadlineMs - clock.nowMs();
       if (claim === undefined || leftMs <= 0 || isGone()) throw new DisterError("DISTER_ERR_LOCK_HELD", { name });
       await watches.changes(query, logId, Math.min(leftMs, (ttl ?? Number.POSITIVE_INFINITY) / RENEWALS, GONE_MS));
+      from.permit?.confirm();
       if (ttl !== undefined) await this.renew([lease]);
     }
   }

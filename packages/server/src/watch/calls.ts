@@ -79,4 +79,6 @@ export type FollowReply =
       /** The reply is complete up to this log id. */
       readonly throughLogId: LogId;
       readonly leader: NodeId;
+      /** Present if the cluster has tokens: the reply then has no names. */
+      readonly hasTokens?: true;
     };

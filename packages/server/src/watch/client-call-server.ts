@@ -50,9 +50,15 @@ export class ClientCallServer {
     node.components.rpc.serve(CLIENT_CALL.request, (from, body) => this.#request(from, body));
     json.serve<ServiceCall, ServiceReply>(CLIENT_CALL.service, (_from, call) => this.#service(call));
     json.serve<ServicesCall, ServicesReply>(CLIENT_CALL.services, (_from, call) => this.#services(call));
-    json.serve<FollowCall, FollowReply>(CLIENT_CALL.follow, (from, call) =>
-      this.changes.follow(from, call.after, () => this.#leader()),
-    );
+    json.serve<FollowCall, FollowReply>(CLIENT_CALL.follow, (from, call) => this.#follow(from, call));
+  }
+
+  async #follow(from: NodeInfo, { after }: FollowCall): Promise<FollowReply> {
+    const reply = await this.changes.follow(from, after, () => this.#leader());
+    const { state } = this.#node.components;
+    if (state.access().tokens.size === 0) return reply;
+    const throughLogId = Math.max(after, state.appliedLogId());
+    return { compacted: false, keys: [], services: [], throughLogId, leader: this.#leader(), hasTokens: true };
   }
 
   async #request(from: NodeInfo, body: Uint8Array): Promise<Uint8Array> {

@@ -1,0 +1,68 @@
+import {
+  type InstanceConfig,
+  instanceAddress,
+  type LeaseId,
+  NEW_LEASE,
+  type Need,
+  type Right,
+  type ServiceConfig,
+  type TxnCommand,
+  type TxnOperation,
+  type WatchTarget,
+} from "@dister/types";
+import type { KvWriteQuery } from "@dister/types/schemas";
+
+/** The same right for each name. */
+export function each(right: Right, names: readonly string[]): Need[] {
+  return names.map((name) => ({ right, name }));
+}
+
+export function leaseNeeds(id: LeaseId | undefined): Need[] {
+  return id === undefined || id === NEW_LEASE ? [] : [{ right: "lease", id }];
+}
+
+/** A condition reveals something about its key or lock, so it counts as a read. */
+export function keyWriteNeeds(keys: readonly string[], query: KvWriteQuery): Need[] {
+  const { ifVersion, ifModifyIndex, ifAbsent, fence, lease } = query;
+  const compared = (ifVersion ?? ifModifyIndex ?? ifAbsent) === undefined ? [] : keys;
+  return [...each("kv:write", keys), ...each("kv:read", compared.concat(fence?.lock ?? [])), ...leaseNeeds(lease)];
+}
+
+/** Both branches count, whichever runs. */
+export function txnNeeds({ compare, then, else: otherwise, ttlMs }: TxnCommand): Need[] {
+  return [
+    ...compare.map(({ name }): Need => ({ right: "kv:read", name })),
+    ...[...then, ...otherwise].flatMap(operationNeeds),
+    ...(ttlMs === undefined ? [] : [{ right: "lease" } as const]),
+  ];
+}
+
+function operationNeeds(operation: TxnOperation): Need[] {
+  const name = "key" in operation ? operation.key : "prefix" in operation ? operation.prefix : operation.name;
+  const lease = "lease" in operation ? operation.lease : undefined;
+  return [{ right: operation.type === "get" ? "kv:read" : "kv:write", name }, ...leaseNeeds(lease)];
+}
+
+export function watchNeeds(target: WatchTarget): Need[] {
+  if (target.type === "members") return [{ right: "operate" }];
+  if (target.type === "services") return [{ right: "service:read" }];
+  return [{ right: target.type === "service" ? "service:read" : "kv:read", name: target.name }];
+}
+
+export function registrationNeeds(services: readonly ServiceConfig[]): Need[] {
+  return services.flatMap((service): Need[] => [
+    { right: "service:write", name: service.name },
+    ...service.node.flatMap(({ lease }) => leaseNeeds(lease === undefined ? undefined : Number(lease))),
+    ...(service.node.every((instance) => checksOnlyItself(service, instance)) ? [] : [{ right: "checks" } as const]),
+  ]);
+}
+
+/** True if the checks run no program, and connect to nothing but the address that the users of the instance get. */
+function checksOnlyItself({ type }: ServiceConfig, instance: InstanceConfig): boolean {
+  if (type === "ttl" || type === "custom") return type === "ttl";
+  const [own, checked] = [
+    instanceAddress(instance),
+    instanceAddress(type === "web" ? { url: instance.url } : instance),
+  ];
+  return own.host === checked.host && own.port === checked.port;
+}

@@ -1,0 +1,170 @@
+import { PREFIX_RIGHTS, RIGHTS, type Rule } from "@dister/types";
+import fc from "fast-check";
+import { afterAll, expect, test } from "vitest";
+import { ROUTE_RIGHTS } from "../src/access/route-rights.ts";
+import { bearer, securedCluster, type TestToken } from "./secured-cluster.ts";
+import { Connection } from "./socket-connection.ts";
+
+/** The model: each need has a rule of its right whose prefix starts its name. `|` separates alternatives, `*` is any prefix. */
+function isAllowed(rules: readonly string[], needs: readonly string[]): boolean {
+  const covers = (rule: string, need: string): boolean => {
+    const [[right, prefix = ""], [needed, name = ""]] = [rule.split(" "), need.split(" ")];
+    return right === needed && (name === "*" || name.startsWith(prefix));
+  };
+  return needs.every((need) => need.split("|").some((one) => rules.some((rule) => covers(rule, one))));
+}
+
+const { cluster, nodes, client, asRoot, tokenWith } = await securedCluster();
+afterAll(() => cluster.close());
+
+type Row = readonly [call: string, needs: readonly string[], body?: unknown];
+
+/** Requests for the names `x` and `y` and the lease of another owner, each with what the documentation says that it needs. */
+function keyRows(x: string, y: string, lease: number): Row[] {
+  const [read, write] = [`kv:read ${x}`, `kv:write ${x}`];
+  return [
+    ...["k", "meta=1&k", "history=2&k", "prefix", `prefix=${y}&k`, "index=1&wait=1&k"].map(
+      (name): Row => [`GET /kv?${name}=${x}`, [read]],
+    ),
+    ...["k", "prefix", "lock"].map((name): Row => [`GET /watch?${name}=${x}`, [read]]),
+    [`GET /kv?k=${x}&consistency=local`, [read]],
+    [`GET /watch?prefix=${x}&wait=0`, [read]],
+    [`GET /kv?after=${x}`, ["kv:read"]],
+    [`GET /kv/${x}`, [read]],
+    ["POST /kv", [write, `kv:write ${y}`], { [x]: "", [y]: "" }],
+    ["PUT /kv?ifAbsent=1", [write, read], { [x]: "" }],
+    [`POST /kv?fence=${y}:1`, [write, `kv:read ${y}`], { [x]: "" }],
+    [`POST /kv?lease=${lease}`, [write, "admin"], { [x]: "" }],
+    ["DELETE /kv", [write, `kv:write ${y}`], [x, y]],
+    [`PUT /kv/${x}`, [write], "v"],
+    [`DELETE /kv/${x}?ifVersion=0`, [write, read]],
+    ["POST /txn", [read, `kv:write ${y}`], { compare: [{ key: x, exists: true }], else: [{ op: "delete", key: y }] }],
+    [
+      "POST /txn",
+      [read, `kv:write ${y}`],
+      {
+        then: [
+          { op: "get", key: x },
+          { op: "deletePrefix", prefix: y },
+        ],
+      },
+    ],
+    ["POST /txn", [write, "admin"], { then: [{ op: "put", key: x, value: "", lease }] }],
+    ["POST /txn", ["kv:write *|service:write *"], { ttl: 1_000 }],
+    ["POST /lease", ["kv:write *|service:write *"], { ttl: 1_000 }],
+    ["GET /lease", ["operate"]],
+    [`GET /lease?id=${lease}`, ["admin"]],
+    ["POST /lease/renew", ["admin"], [lease]],
+    ["DELETE /lease", ["admin"], [lease + 1e12]],
+    ["GET /lock", ["kv:read"]],
+    [`GET /lock?name=${x}`, [read]],
+    ["POST /lock", [write], { name: x, ttl: 1_000 }],
+    ["POST /lock", [write, "admin"], { name: x, lease }],
+    ["DELETE /lock", [write], [{ name: x, lease }]],
+  ];
+}
+
+function serviceRows(x: string, y: string, lease: number): Row[] {
+  const [read, write] = [`service:read ${x}`, `service:write ${x}`];
+  const service = (type: string, more: object = {}, name = x) => ({
+    name,
+    type,
+    node: [{ host: "127.0.0.1", port: 1, ...more }],
+  });
+  const reads = ["/service?name", "/service?prefix", "/service/checks?name", "/balance?name", "/watch?service"];
+  return [
+    ...reads.map((path): Row => [`GET ${path}=${x}`, [read]]),
+    ...["/service", "/service?name=", "/watch?service=*"].map((path): Row => [`GET ${path}`, ["service:read"]]),
+    ["POST /service", [write, `service:write ${y}2`], [service("tcp"), service("ttl", { ttl: 9_000 }, `${y}2`)]],
+    ["PUT /service", [write], [service("web", { url: "http://127.0.0.1:1/up" })]],
+    ["PUT /service", [write, "checks"], [service("web", { url: "http://127.0.0.1:2/up" })]],
+    ["POST /service/instance", [write, "checks"], [service("custom", { script: "/bin/true" })]],
+    ["PUT /service/instance", [write, "admin"], [service("tcp", { lease })]],
+    ["DELETE /service", [write, `service:write ${y}`], [x, y]],
+    ["DELETE /service/instance", [write], [{ name: x, id: y }]],
+    ["POST /service/mode", [write], [{ name: x, id: y, mode: "active" }]],
+    ["POST /service/report", [write], [{ name: x, id: y, status: 1 }]],
+  ];
+}
+
+const OTHER_ROWS: readonly Row[] = [
+  ...["/metrics", "/cluster/status", "/node", "/watch?members=1"].map((path): Row => [`GET ${path}`, ["operate"]]),
+  ["POST /cluster/transfer", ["operate"], { to: "missing" }],
+  ["POST /node", ["operate"], ["127.0.0.1:1"]],
+  ["DELETE /node", ["operate"], ["missing"]],
+  ...["/cluster/snapshot", "/token", "/role"].map((path): Row => [`GET ${path}`, ["admin"]]),
+  ["GET /token/self", []],
+  ["POST /token", ["admin"], { name: "more", rules: ["operate"] }],
+  ["DELETE /token", ["admin"], ["0000000000000000"]],
+  ["POST /role", ["admin"], { name: "more", rules: [] }],
+  ["DELETE /role", ["admin"], ["more"]],
+];
+
+const rowsOf = (x: string, y: string, lease: number) => [
+  ...keyRows(x, y, lease),
+  ...serviceRows(x, y, lease),
+  ...OTHER_ROWS,
+];
+
+/** Sends all requests to a node, and returns their statuses. */
+async function send(rows: readonly Row[], url: string, isSocket: boolean, token?: TestToken): Promise<number[]> {
+  const calls = rows.map(([call, , body], id) => ({
+    id,
+    method: call.split(" ")[0]!,
+    path: call.split(" ")[1]!,
+    body,
+  }));
+  if (isSocket) {
+    const socket = await Connection.open(url);
+    if (token) socket.send({ id: "auth", method: "AUTH", token: token.secret });
+    for (const call of calls) socket.send(call);
+    const replies = await Promise.all(calls.map(({ id }) => socket.of(id)));
+    socket.close();
+    return replies.map(([reply]) => Number(reply!["status"] ?? 200));
+  }
+  return Promise.all(
+    calls.map(async ({ method, path, body }) => {
+      const headers = {
+        ...(token && bearer(token)),
+        ...(body !== undefined && { "content-type": "application/json" }),
+      };
+      const response = await fetch(url + path, { method, headers, body: JSON.stringify(body) });
+      await response.body?.cancel();
+      return response.status;
+    }),
+  );
+}
+
+const ways = [...nodes, client].flatMap(({ url }) => [false, true].map((isSocket) => [url, isSocket] as const));
+
+test("the table of this test has every route that is not public", () => {
+  const routes = rowsOf("*", "", 1).map(([call]) => call.split("?")[0]);
+  expect(new Set(routes)).toEqual(new Set(Object.keys(ROUTE_RIGHTS).filter((call) => ROUTE_RIGHTS[call] !== "public")));
+});
+
+test("no request passes without a token, or with a wrong secret for a known id", async () => {
+  const { id, secret } = await tokenWith(RIGHTS);
+  const rows = rowsOf("a", "b", 1);
+  for (const token of [{ id, secret: `${secret.slice(0, -8)}AAAAAAAA` }, undefined]) {
+    for (const way of ways) expect(await send(rows, ...way, token)).toEqual(rows.map(() => 401));
+  }
+});
+
+test("exactly the requests that the model allows pass, by HTTP and WebSocket, at every member and at a client node", async () => {
+  const lease = (await asRoot<{ id: number }>("POST", "/lease", { ttl: 3_600_000 })).body.data.id;
+  const name = fc.constantFrom("a", "ab", "abc", "b");
+  const limited = fc.tuple(fc.constantFrom(...PREFIX_RIGHTS), name).map((parts) => parts.join(" ") as Rule);
+  const rules = fc.array(fc.oneof(fc.constantFrom<Rule>(...RIGHTS), limited), { maxLength: 5 });
+  let run = 0;
+  const property = fc.asyncProperty(rules, rules, name, name, async (own, ofRole, x, y) => {
+    await asRoot("POST", "/role", { name: "random", rules: ofRole });
+    const token = await tokenWith(own, { roles: ["random"] });
+    const rows = rowsOf(x, y, lease);
+    const statuses = await send(rows, ...ways[run++ % ways.length]!, token);
+    expect(statuses).not.toContain(401);
+    expect(rows.filter(([, needs], at) => isAllowed([...own, ...ofRole], needs) === (statuses[at] === 403))).toEqual(
+      [],
+    );
+  });
+  await fc.assert(property, { numRuns: 8 * ways.length, endOnFailure: true });
+});

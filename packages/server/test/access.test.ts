@@ -1,0 +1,175 @@
+import { NO_LOGGER } from "@dister/types";
+import { afterAll, describe, expect, it, onTestFinished, vi } from "vitest";
+import { Api } from "../src/api/api.ts";
+import { MemoryCluster, ready, request, until } from "./memory-cluster.ts";
+import { bearer, securedCluster, type TestToken } from "./secured-cluster.ts";
+import { Connection } from "./socket-connection.ts";
+
+const { cluster, nodes, client, root, asRoot, tokenWith } = await securedCluster();
+afterAll(() => cluster.close());
+
+const follower = () => nodes.find((one) => one !== cluster.leader)!;
+const statusOf = async (token: TestToken, method: string, path: string, body?: unknown) =>
+  (await request(follower(), method, path, body, bearer(token))).status;
+
+/** Lets a member decide once more by its current tokens after a change, like one that lags behind. */
+async function laggingBehind(change: () => Promise<unknown>, upTo: "write" | "read") {
+  const member = follower();
+  await member.node.readAccess();
+  const old = vi.spyOn(member.state, "access").mockReturnValue(member.state.access());
+  onTestFinished(() => old.mockRestore());
+  await change();
+  // It has caught up when it reads the key, or the outcome of the write.
+  const method = upTo === "read" ? "kv" : "refusal";
+  const read = vi.spyOn(member.state, method).mockImplementation((name) => {
+    for (const spy of [old, read]) spy.mockRestore();
+    return member.state[method](name) as never;
+  });
+  return member;
+}
+
+it("a route without a declared right prevents the start", () => {
+  const { node } = nodes[0]!;
+  const parts = { metrics: node.metrics, clock: node.clock, logger: NO_LOGGER };
+  const options = { host: "127.0.0.1", port: 0, hosts: [], origins: [] };
+  const rest = { watchesOf: () => node.watches, authority: node.authority };
+  expect(() => new Api(parts, options, (server) => server.get("/new", () => ""), rest)).toThrow(
+    "no right for route GET /new",
+  );
+});
+
+it("the first token is created once, at a server, and ends the cache of a client node", async () => {
+  const open = new MemoryCluster();
+  onTestFinished(() => open.close());
+  const [server] = await open.found(1);
+  const cache = await open.startClient(9, { peers: [1] });
+  await ready(cache);
+  await request(cache, "POST", "/kv", { k: "v" });
+  await request(cache, "GET", "/kv?k=k");
+  expect((await request(cache, "POST", "/token/bootstrap", {}, { "x-dister-forwarded": "loopback" })).status).toBe(403);
+  expect((await request(cache, "POST", "/token", { name: "first", rules: ["admin"] })).status).toBe(403);
+  const attempts = await Promise.all([1, 2, 3].map(() => request(server!, "POST", "/token/bootstrap")));
+  expect(attempts.filter(({ status }) => status === 200)).toHaveLength(1);
+  await until(async () => (await request(cache, "GET", "/kv?k=k&consistency=local")).status === 401);
+  expect(cache.node.operations.view.client.cache.keys).toBe(0);
+});
+
+it("a client node is ready, but receives no services by itself", async () => {
+  await asRoot("POST", "/service", [{ name: "hidden", type: "ttl", node: [{ host: "127.0.0.1", ttl: 60_000 }] }]);
+  const late = await cluster.startClient(8, { peers: [1] });
+  await ready(late);
+  for (const { node } of [client, late]) expect(node.operations.view.services).toBe(0);
+  expect((await request(late, "GET", "/service?name=hidden", undefined, bearer(root))).status).toBe(200);
+});
+
+describe("a revoked token", () => {
+  it("writes nothing through a member that has not received the revocation", async () => {
+    const token = await tokenWith(["kv:write"]);
+    const member = await laggingBehind(() => asRoot("DELETE", "/token", [token.id]), "write");
+    expect((await request(member, "POST", "/kv", { late: "1" }, bearer(token))).status).toBe(401);
+    expect((await asRoot("GET", "/kv?k=late")).status).toBe(404);
+  });
+
+  it.each(["/kv?k=k", "/kv/k?raw=1", "/kv/missing"])("gets nothing from %s at such a member", async (path) => {
+    const token = await tokenWith(["kv:read"]);
+    await asRoot("POST", "/kv", { k: "v" });
+    const member = await laggingBehind(() => asRoot("DELETE", "/token", [token.id]), "read");
+    expect((await request(member, "GET", path, undefined, bearer(token))).status).toBe(401);
+  });
+
+  it.each([0, 1])("gets no further change from its watches (node %i)", async (at) => {
+    const { url } = at === 0 ? follower() : client;
+    const token = await tokenWith(["kv:read"]);
+    const stream = await fetch(`${url}/watch?k=w${at}`, { headers: bearer(token) });
+    const socket = await Connection.open(url);
+    socket.send({ id: 0, method: "AUTH", token: token.secret });
+    socket.send({ id: 1, method: "GET", path: `/watch?k=w${at}` });
+    await socket.of(1);
+    await asRoot("DELETE", "/token", [token.id]);
+    await asRoot("POST", "/kv", { [`w${at}`]: "unseen" });
+    for (const text of [await stream.text(), JSON.stringify(await socket.of(1, 2))]) {
+      expect(text).toContain("DISTER_ERR_TOKEN");
+      expect(text).not.toContain("unseen");
+    }
+    socket.close();
+  });
+});
+
+it.each([
+  ["kv:write", 200],
+  ["kv:read", 403],
+])("a write during the change of its role to %s gets status %i", async (rule, status) => {
+  await asRoot("POST", "/role", { name: "changing", rules: ["kv:write"] });
+  const token = await tokenWith([], { roles: ["changing"] });
+  const member = await laggingBehind(() => asRoot("POST", "/role", { name: "changing", rules: [rule] }), "write");
+  expect((await request(member, "POST", "/kv", { k: "v" }, bearer(token))).status).toBe(status);
+});
+
+it("a token expires", async () => {
+  const token = await tokenWith(["operate"], { ttl: 1_000 });
+  await until(async () => (await statusOf(token, "GET", "/node")) === 401);
+});
+
+it("a lease belongs to all tokens with the name of its creator", async () => {
+  const [first, second] = [await tokenWith(["kv:write a/"]), await tokenWith(["kv:write a/"])];
+  const other = await tokenWith(["kv:write"], { name: "other" });
+  const { lease } = (await request<{ lease: number }>(client, "POST", "/kv?ttl=600000", { "a/1": "" }, bearer(first)))
+    .body.data;
+  await asRoot("DELETE", "/token", [first.id]);
+  expect(await statusOf(other, "DELETE", "/lease", [lease])).toBe(403);
+  expect(await statusOf(second, "POST", "/lease/renew", [lease])).toBe(200);
+  expect(await statusOf(second, "DELETE", "/lease", [lease])).toBe(200);
+  expect(await statusOf(second, "POST", "/lease/renew", [lease])).toBe(404);
+});
+
+it("a list with a prefix has only what the prefix allows", async () => {
+  const token = await tokenWith(["kv:read m", "service:read m"]);
+  await asRoot("POST", "/kv", { "l-other": "", mine: "", "n-other": "" });
+  const node = [{ host: "127.0.0.1", port: 1, ttl: 60_000, start: "passing" }];
+  await asRoot(
+    "POST",
+    "/service",
+    ["mine", "other"].map((name) => ({ name, type: "ttl", node })),
+  );
+  for (const path of ["/kv?after=a", "/watch?wait=0&after=a", "/service?limit=9", "/service?format=prometheus-sd"]) {
+    const text = JSON.stringify(
+      (await request(cluster.leader!, "GET", `${path}&prefix=m`, undefined, bearer(token))).body,
+    );
+    expect([path, text.includes("mine"), text.includes("other")]).toEqual([path, true, false]);
+  }
+});
+
+it("the role anonymous has the rules of requests without a token", async () => {
+  expect((await asRoot("POST", "/role", { name: "anonymous", rules: ["admin"] })).status).toBe(400);
+  await asRoot("POST", "/role", { name: "anonymous", rules: ["kv:write old/"] });
+  await Promise.all(nodes.map(({ node }) => node.readAccess()));
+  expect((await request(client, "POST", "/kv", { "old/a": "" })).status).toBe(200);
+  expect((await request(client, "POST", "/kv", { "new/a": "" })).status).toBe(403);
+  await asRoot("DELETE", "/role", ["anonymous"]);
+  expect((await request(client, "POST", "/kv", { "old/a": "" })).status).toBe(401);
+});
+
+it("the audit trail has each write, refusal, and administrative call once, and neither values nor secrets", async () => {
+  const from = cluster.audit.length;
+  const token = await tokenWith(["kv:write a/", "kv:read a/"]);
+  await statusOf(token, "POST", "/kv", { "a/1": "confidential" });
+  await statusOf(token, "GET", "/kv?k=a/1");
+  await statusOf(token, "GET", "/kv?k=b");
+  await statusOf(token, "POST", "/kv?ifAbsent=1", { "a/1": "confidential" });
+  await request(client, "DELETE", "/kv", ["a/1"], bearer(token));
+  await request(follower(), "GET", "/node");
+  const backup = await (await fetch(`${follower().url}/cluster/snapshot`, { headers: bearer(root) })).text();
+  const records = cluster.audit.slice(from);
+  expect(records.map((one) => [one.token, one.call, one.names, one.outcome])).toEqual([
+    [root.id, "POST /token", ["team", token.id], "ok"],
+    [token.id, "POST /kv", ["a/1"], "ok"],
+    [token.id, "GET /kv", ["b"], "DISTER_ERR_DENIED"],
+    [token.id, "POST /kv", ["a/1"], "DISTER_ERR_CONFLICT"],
+    [token.id, "DELETE /kv", ["a/1"], "ok"],
+    [null, "GET /node", [], "DISTER_ERR_TOKEN"],
+    [root.id, "GET /cluster/snapshot", [], "ok"],
+  ]);
+  expect(JSON.stringify(records)).not.toContain("confidential");
+  const stored = [...follower().state.access().tokens.values()];
+  expect(JSON.stringify([records, stored, backup])).not.toContain(token.secret.slice(-20));
+});

@@ -1,0 +1,23 @@
+import type { Rule } from "@dister/types";
+import { MemoryCluster, type Reply, ready, request } from "./memory-cluster.ts";
+
+export interface TestToken {
+  readonly id: string;
+  readonly secret: string;
+}
+
+export const bearer = ({ secret }: Pick<TestToken, "secret">) => ({ authorization: `Bearer ${secret}` });
+
+/** Three members and a client node, with access control. */
+export async function securedCluster() {
+  const cluster = new MemoryCluster();
+  const nodes = await cluster.found(3);
+  const client = await cluster.startClient(9, { peers: [1, 2, 3] });
+  await ready(client);
+  const root = (await request<TestToken>(nodes[0]!, "POST", "/token/bootstrap")).body.data;
+  const asRoot = <T>(method: string, path: string, body?: unknown): Promise<Reply<T>> =>
+    request<T>(cluster.leader ?? nodes[0]!, method, path, body, bearer(root));
+  const tokenWith = async (rules: readonly Rule[], more: object = {}): Promise<TestToken> =>
+    (await asRoot<TestToken>("POST", "/token", { name: "team", rules, ...more })).body.data;
+  return { cluster, nodes, client, root, asRoot, tokenWith };
+}

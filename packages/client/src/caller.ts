@@ -142,6 +142,7 @@ export class Caller {
   ): Promise<Outcome> {
     const { signal, timeoutMs, requestId, readResponse = textOutcome } = limits;
     signal?.throwIfAborted();
+    const authorization = this.#settings.authorization();
     const controller = new AbortController();
     const timer = this.#settings.clock.setTimer(timeoutMs, () => controller.abort(TIME_OVER));
     const abort = (): void => controller.abort(signal?.reason);
@@ -151,6 +152,7 @@ export class Caller {
         method: call.method,
         headers: {
           accept: "application/json",
+          ...authorization,
           ...(call.body === undefined ? {} : { "content-type": "application/json" }),
           ...(requestId === undefined ? {} : { "x-request-id": requestId }),
         },

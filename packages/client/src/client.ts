@@ -1,4 +1,5 @@
 import type { BalanceExplanation, BalancePolicy, InstanceView, WatchEvent } from "@dister/types";
+import { accessClients, type RolesClient, type TokensClient } from "./access.ts";
 import { Caller, type CallOptions, type MetadataOptions, type WriteOptions } from "./caller.ts";
 import { type Config, type ConfigOptions, openConfig, type StandardSchema } from "./config.ts";
 import { HttpKv, type KvClient } from "./kv.ts";
@@ -48,6 +49,8 @@ export interface Client {
   readonly kv: KvClient;
   readonly nodes: NodesClient;
   readonly services: ServicesClient;
+  readonly tokens: TokensClient;
+  readonly roles: RolesClient;
   /** Compares keys, and then runs one of two lists of operations atomically. */
   txn(transaction: Transaction, options?: WriteOptions): Promise<TransactionResult>;
   /** Creates a lease that renews itself. */
@@ -134,6 +137,7 @@ export function createClient(options: ClientOptions = {}, components: ClientComp
   const follow: Client["watch"] = (watched, call) => watch(parts, watched, call);
   return {
     ...{ kv, services, nodes: new HttpNodes(caller), watch: follow },
+    ...accessClients(caller),
     join: (service, call) => joinService({ ...parts, services }, service, call),
     config: (key, schema, call) => openConfig({ kv, watch: follow }, key, schema, call),
     txn: (transaction, call) => runTransaction(caller, transaction, call),

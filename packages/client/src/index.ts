@@ -1,5 +1,6 @@
 /** Client for the HTTP API. Requires only fetch, not Node.js. */
 export type { KvRecord, LockView, Propagation, ReplyMetadata, WatchEvent } from "@dister/types";
+export type { NewToken, RolesClient, TokenRequest, TokensClient } from "./access.ts";
 export type { CallOptions, MetadataOptions, WriteOptions } from "./caller.ts";
 export {
   type BalanceOptions,
@@ -37,5 +38,6 @@ export type {
 } from "./services.ts";
 export type { ClientComponents, ClientOptions } from "./settings.ts";
 export type { SnapshotDownload, SnapshotOptions } from "./snapshot.ts";
+export { type TokenSource, tokenFromEnvironment } from "./token-source.ts";
 export type { Condition, Operation, Transaction, TransactionResult } from "./txn.ts";
 export type { Watched, WatchOptions } from "./watch.ts";

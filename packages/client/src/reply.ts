@@ -62,6 +62,7 @@ export function networkOutcome(url: string, thrown: unknown): Outcome {
   // Without a connection, nothing was sent. Browsers do not report this, so there the write may have been applied.
   const connected =
     !isBadPort &&
+    !/CERT|^UNABLE_TO_VERIFY/.test(code ?? "") &&
     leaf["syscall"] !== "connect" &&
     leaf["syscall"] !== "getaddrinfo" &&
     code !== "UND_ERR_CONNECT_TIMEOUT";

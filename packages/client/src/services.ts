@@ -138,8 +138,8 @@ export interface ServiceReport {
 
 /** Services. Reads are local by default, see {@link ReadOptions.consistency}. */
 export interface ServicesClient {
-  /** Returns all services with their instances and states, without passwords. */
-  list(options?: ReadOptions): Promise<ServiceView[]>;
+  /** Returns all services, or those with a prefix, with their instances and states, without passwords. */
+  list(options?: ReadOptions & { readonly prefix?: string }): Promise<ServiceView[]>;
   /** Returns one service, or undefined if it does not exist. */
   get(name: string, options?: ReadOptions): Promise<ServiceView | undefined>;
   /**
@@ -183,8 +183,8 @@ export class HttpServices implements ServicesClient {
     this.#caller = caller;
   }
 
-  async list(options: ReadOptions = {}): Promise<ServiceView[]> {
-    const query = { consistency: options.consistency };
+  async list(options: ReadOptions & { readonly prefix?: string } = {}): Promise<ServiceView[]> {
+    const query = { prefix: options.prefix || undefined, consistency: options.consistency };
     const data = await this.#caller.read({ method: "GET", path: "/service", query }, options);
     return Object.values(objectOf<Record<string, ServiceView>>(data, "GET /service"));
   }

@@ -1,4 +1,5 @@
-import { type Clock, DEFAULT_PORTS, DisterError, type Rng } from "@dister/types";
+import { type Clock, DEFAULT_PORTS, DisterError, isLoopback, type Rng } from "@dister/types";
+import { type TokenSource, tokenFromEnvironment } from "./token-source.ts";
 
 /** Options for the connection to a cluster. */
 export interface ClientOptions {
@@ -15,6 +16,10 @@ export interface ClientOptions {
   readonly timeoutMs?: number;
   /** Number of retries, default 8; 0: one attempt at one node. */
   readonly retries?: number;
+  /** The token, or a function that returns the current one; empty: none. Default: {@link tokenFromEnvironment}. */
+  readonly token?: string | TokenSource;
+  /** Sends the token to other machines even without https; default: false. */
+  readonly insecure?: boolean;
   /** Replaces the fetch function of the platform. */
   readonly fetch?: typeof globalThis.fetch;
 }
@@ -30,6 +35,8 @@ export interface Settings {
   readonly urls: readonly string[];
   readonly timeoutMs: number;
   readonly retries: number;
+  /** @throws DisterError `DISTER_ERR_INVALID` if the token cannot be sent safely. */
+  readonly authorization: () => Readonly<Record<string, string>>;
   readonly fetch: typeof globalThis.fetch;
   readonly clock: Pick<Clock, "nowMs" | "setTimer">;
   readonly rng: Pick<Rng, "next">;
@@ -63,14 +70,30 @@ export function settingsOf(options: ClientOptions, components: ClientComponents)
   if (!Number.isSafeInteger(retries) || retries < 0) {
     throw invalid("retries", String(retries), "an integer from 0");
   }
+  const bases = urls.map((url, position) => baseOf(url, `urls.${position}`));
   return {
-    urls: urls.map((url, position) => baseOf(url, `urls.${position}`)),
+    urls: bases,
+    authorization: authorizationOf(options, bases),
     timeoutMs: checkedTimeout(options.timeoutMs ?? DEFAULTS.timeoutMs),
     retries,
     // Resolve fetch at each call, and call it without a receiver, as browsers require.
     fetch: options.fetch ?? ((input, init) => globalThis.fetch(input, init)),
     clock: components.clock ?? platform.clock,
     rng: components.rng ?? platform.rng,
+  };
+}
+
+function authorizationOf(
+  { token = tokenFromEnvironment(), insecure }: ClientOptions,
+  urls: readonly string[],
+): Settings["authorization"] {
+  const exposed = urls.find((url) => !insecure && url.startsWith("http:") && !isLoopback(new URL(url).hostname));
+  return () => {
+    const secret = typeof token === "string" ? token : token();
+    if (secret === "") return {};
+    if (!/^[\x21-\x7e]{1,200}$/.test(secret)) throw invalid("token", "[redacted]", "text that starts with dister_");
+    if (exposed !== undefined) throw invalid("address", exposed, "https or a loopback address, to send a token");
+    return { authorization: `Bearer ${secret}` };
   };
 }
 

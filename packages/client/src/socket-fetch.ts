@@ -31,6 +31,7 @@ export class SocketFetch {
     init.signal?.throwIfAborted();
     const connection = await unlessAborted(this.#connect(url.origin), init.signal);
     const headers = new Headers(init.headers);
+    connection.authenticate(headers.get("authorization")?.slice("Bearer ".length) ?? "");
     return connection.call(
       {
         ...{ method: init.method ?? "GET", path: url.pathname + url.search },
@@ -78,6 +79,7 @@ class Connection {
   readonly #socket: WebSocket;
   readonly #pending = new Map<number, Pending>();
   #lastId = 0;
+  #token = "";
 
   /** @param onClose - called when the connection cannot be used any more. */
   static open(url: string, onClose: () => void): Promise<Connection> {
@@ -97,6 +99,12 @@ class Connection {
   private constructor(socket: WebSocket) {
     this.#socket = socket;
     socket.addEventListener("message", ({ data }) => this.#take(String(data)));
+  }
+
+  /** Sets the token of all later calls. They report an invalid one, so the reply is ignored. */
+  authenticate(token: string): void {
+    if (token !== this.#token) this.#socket.send(JSON.stringify({ id: ++this.#lastId, method: "AUTH", token }));
+    this.#token = token;
   }
 
   call(

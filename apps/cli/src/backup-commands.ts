@@ -4,7 +4,7 @@ import { examples } from "./help.ts";
 import type { Session } from "./session.ts";
 
 /** Further arguments of commands on stopped nodes are passed to `disterd`. */
-const DAEMON_FLAGS = "Flags of disterd, for example --SavePath or --cfg";
+export const DAEMON_FLAGS = "Flags of disterd, for example --SavePath or --cfg";
 
 /** Adds the commands for backups, and for the data folders of stopped nodes. */
 export function addBackups(program: Command, node: Command, session: Session): void {
@@ -68,6 +68,7 @@ export function addBackups(program: Command, node: Command, session: Session): v
     });
 }
 
-function forDaemon(command: Command): Command {
+/** Lets a command accept the flags of `disterd`. */
+export function forDaemon(command: Command): Command {
   return command.allowUnknownOption().allowExcessArguments();
 }

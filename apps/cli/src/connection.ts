@@ -1,4 +1,4 @@
-import { type Client, createClient, type WriteOptions } from "@dister/client";
+import { type Client, createClient, tokenFromEnvironment, type WriteOptions } from "@dister/client";
 import { DEFAULT_PORTS } from "@dister/types";
 import { InvalidArgumentError } from "commander";
 import { listOf } from "./arguments.ts";
@@ -37,14 +37,16 @@ export function urlsOf(options: GlobalOptions, io: Io): readonly string[] {
 }
 
 export function connect(
-  options: GlobalOptions,
+  options: GlobalOptions & Pick<Io, "env">,
   urls: readonly string[],
   retries: number = ROUNDS * urls.length - 1,
 ): Connection {
-  const { timeout, requestId } = options;
+  const { timeout, requestId, env } = options;
   const client = createClient({
     urls,
     retries,
+    token: tokenFromEnvironment(env),
+    insecure: env["DISTER_INSECURE"] === "true",
     ...(timeout === undefined ? {} : { timeoutMs: timeout }),
   });
   return { client, write: requestId === undefined ? {} : { requestId } };

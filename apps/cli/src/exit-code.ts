@@ -18,6 +18,8 @@ export const EXIT = Object.freeze({
   notPropagated: 7,
   /** A condition is false: nothing was written, or `txn` ran its `else` list. Or another owner holds the lock. */
   conflict: 8,
+  /** The token is missing or invalid, or lacks a right. */
+  denied: 9,
   /** `lock`: the lock was lost, and the command was ended. High, because `lock` also returns the codes of commands. */
   lockLost: 125,
 } as const);

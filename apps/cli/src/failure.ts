@@ -29,6 +29,11 @@ export interface RequestContext {
   readonly change: boolean;
 }
 
+const HINTS: Partial<Record<ErrorCode, string>> = {
+  DISTER_ERR_UNKNOWN_OUTCOME: "\nTo find out, repeat the command with this id as --request-id.",
+  DISTER_ERR_TOKEN: "\nThe token comes from DISTER_TOKEN_FILE or DISTER_TOKEN.",
+};
+
 /** Maps an error to its message and exit code. */
 export function failureOf(error: unknown, request: RequestContext): Failure {
   if (error instanceof CommanderError) return usageFailure(error.message.replace(/^error: /, "").replaceAll("\n", " "));
@@ -41,10 +46,7 @@ export function failureOf(error: unknown, request: RequestContext): Failure {
   }
   if (error.code === "DISTER_ERR_PEER_UNREACHABLE" && isLocal(error)) return unreachableFailure(error, request.urls);
   const exitCode = request.change && mayBeApplied(error) ? EXIT.unknown : exitCodeOf(error);
-  const hint =
-    error.code === "DISTER_ERR_UNKNOWN_OUTCOME"
-      ? "\nTo find out, repeat the command with this id as --request-id."
-      : "";
+  const hint = HINTS[error.code] ?? "";
   return { message: error.message, code: error.code, exitCode, text: `ERROR: ${error.message}${hint}` };
 }
 
@@ -70,6 +72,9 @@ function exitCodeOf(error: DisterError): ExitCode {
     case "DISTER_ERR_CONFLICT":
     case "DISTER_ERR_LOCK_HELD":
       return EXIT.conflict;
+    case "DISTER_ERR_TOKEN":
+    case "DISTER_ERR_DENIED":
+      return EXIT.denied;
     case "DISTER_ERR_UNKNOWN_OUTCOME":
       return EXIT.unknown;
     case "DISTER_ERR_INVALID":

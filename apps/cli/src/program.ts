@@ -1,5 +1,6 @@
 import { LIMITS } from "@dister/types";
 import { Argument, Command, CommanderError } from "commander";
+import { addRole, addToken } from "./access-commands.ts";
 import { filled, readInteger, readList, readMilliseconds } from "./arguments.ts";
 import { addBackups } from "./backup-commands.ts";
 import { addCert } from "./cert/program.ts";
@@ -49,6 +50,9 @@ export function buildProgram(session: Session, prepare: (program: Command) => vo
   program.commandsGroup("Cluster:");
   addCluster(program, session);
   const node = addNode(program, session);
+  program.commandsGroup("Access control:");
+  addToken(program, session);
+  addRole(program, session);
   program.commandsGroup("Backup and recovery:");
   addBackups(program, node, session);
   program.commandsGroup("Other commands:");

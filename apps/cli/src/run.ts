@@ -37,7 +37,7 @@ export async function run(argv: readonly string[], io: Io, options: RunOptions =
       async run(work, { timeout, retries } = {}) {
         request.urls = urlsOf(globals(), io);
         const defaults = timeout === undefined ? {} : { timeout };
-        exitCode = await work(connect({ ...defaults, ...globals() }, request.urls, retries));
+        exitCode = await work(connect({ ...defaults, ...globals(), env: io.env }, request.urls, retries));
       },
       read(work) {
         return this.run(async (connection) => {

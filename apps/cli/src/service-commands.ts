@@ -33,11 +33,12 @@ function addReadCommands(service: Command, session: Session): void {
   service
     .command("ls")
     .description("List services with the number of instances in each state")
+    .option("--prefix <prefix>", "Only services with this prefix", "")
     .option(...WATCH)
     .addHelpText("after", examples("dister service ls --watch"))
-    .action(({ watch }: Watched) => {
-      if (watch !== true) return session.read(async ({ client }) => replyOf(await serviceTable(client)));
-      return session.watch(({ client }, signal) => serviceTable(client, { signal, consistency: "local" }));
+    .action(({ watch, prefix }: Watched & { prefix: string }) => {
+      if (watch !== true) return session.read(async ({ client }) => replyOf(await serviceTable(client, { prefix })));
+      return session.watch(({ client }, signal) => serviceTable(client, { prefix, signal, consistency: "local" }));
     });
   service
     .command("get")

@@ -21,7 +21,7 @@ const COLUMNS: readonly Column[] = [
 const COUNTED: readonly InstanceState[] = ["passing", "critical", "unknown", "draining", "maintenance"];
 
 /** All services, with the number of instances in each state and the start of the protection. */
-export async function serviceTable(client: Client, options: ReadOptions = {}): Promise<View> {
+export async function serviceTable(client: Client, options: ReadOptions & { prefix?: string } = {}): Promise<View> {
   const { value: services, metadata } = await withMetadata((onMetadata) =>
     client.services.list({ ...options, onMetadata }),
   );

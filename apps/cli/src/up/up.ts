@@ -159,7 +159,7 @@ function readable(line: string): string {
 
 /** Waits until every node is ready. @returns the name of the leader, if known. */
 async function untilReady(nodes: readonly LocalNode[], signal: AbortSignal): Promise<string | undefined> {
-  const clients = nodes.map(({ url }) => createClient({ urls: url, timeoutMs: 1_000, retries: 0 }));
+  const clients = nodes.map(({ url }) => createClient({ urls: url, timeoutMs: 1_000, retries: 0, token: "" }));
   for (const [at, node] of nodes.entries()) {
     const isReady = async (): Promise<boolean> =>
       node.isStarted && (await clients[at]!.health().catch(() => undefined))?.ready === true;

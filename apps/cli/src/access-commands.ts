@@ -1,0 +1,123 @@
+import type { NewToken } from "@dister/client";
+import { DisterError, type Rule } from "@dister/types";
+import type { Command } from "commander";
+import { readInteger, readList } from "./arguments.ts";
+import { DAEMON_FLAGS, forDaemon } from "./backup-commands.ts";
+import { sinceText } from "./commands/units.ts";
+import { examples } from "./help.ts";
+import { done, type Reply } from "./output.ts";
+import type { Session } from "./session.ts";
+import { tableOf } from "./table.ts";
+
+const RULES = "kv:read, kv:write, service:read, service:write, each optionally with a prefix; checks, operate, admin";
+const DAY_MS = 86_400_000;
+
+export function addToken(program: Command, session: Session): void {
+  const token = program.command("token").description("Create, list, and revoke tokens");
+  token
+    .command("bootstrap")
+    .description("Print the first token and turn access control on; once, on a server")
+    .addHelpText("after", examples("dister token bootstrap > root.token"))
+    .action(() => session.write(async ({ client }) => created(await client.tokens.bootstrap())));
+  token
+    .command("create")
+    .description("Print a new token")
+    .argument("<name>", "Its user; tokens with the same name share their leases")
+    .argument("[rule...]", RULES)
+    .option("--roles <names>", "Roles, comma-separated", readList)
+    .option("--days <count>", "Days until it expires (default: never)", (text) => readInteger(text, 1, 3_650))
+    .addHelpText("after", examples("dister token create shop 'kv:read shop/' 'kv:write shop/' > shop.token"))
+    .action((name: string, rules: Rule[], { roles = [], days }: { roles?: string[]; days?: number }) =>
+      session.write(async ({ client }) =>
+        created(await client.tokens.create({ name, rules, roles, ...(days && { ttl: days * DAY_MS }) })),
+      ),
+    );
+  token
+    .command("ls")
+    .description("List the tokens")
+    .addHelpText("after", examples("dister token ls"))
+    .action(() =>
+      session.read(async ({ client }) => {
+        const data = await client.tokens.list();
+        const rows = data.map((one) => [one.id, one.name, sinceText(one.expires ?? undefined), one.roles, one.rules]);
+        return { data, text: table(["Id", "Name", "Expires", "Roles", "Rules"], rows) };
+      }),
+    );
+  token
+    .command("self")
+    .description("Show the rules of the token in use")
+    .addHelpText("after", examples("DISTER_TOKEN_FILE=shop.token dister token self"))
+    .action(() =>
+      session.read(async ({ client }) => {
+        const data = await client.tokens.self();
+        return { data, text: table(["Id", "Name", "Rules"], [[data.id ?? "", data.name, data.rules]]) };
+      }),
+    );
+  token
+    .command("rm")
+    .description("Revoke a token")
+    .argument("<id>")
+    .addHelpText("after", examples("dister token rm 3F2A9C0D41B7E865"))
+    .action((id: string) =>
+      session.write(async ({ client, write }) => removed("token", id, await client.tokens.revoke([id], write))),
+    );
+  forDaemon(token.command("reset").description("Print a new token with all rights, on a stopped server"))
+    .argument("[flags...]", DAEMON_FLAGS)
+    .addHelpText("after", examples("dister token reset --SavePath=/var/lib/dister > root.token"))
+    .action((flags: string[]) => session.daemon(["token-reset", ...flags]));
+}
+
+export function addRole(program: Command, session: Session): void {
+  const role = program.command("role").description("Manage names for lists of rules");
+  role
+    .command("set")
+    .description("Create or replace a role")
+    .argument("<name>", "anonymous: the rules of local requests without a token")
+    .argument("<rule...>", RULES)
+    .addHelpText("after", examples("dister role set shop 'kv:read shop/' 'service:write shop-'"))
+    .action((name: string, rules: Rule[]) =>
+      session.write(async ({ client, write }) => done(await client.roles.set({ name, rules }, write))),
+    );
+  role
+    .command("ls")
+    .description("List the roles")
+    .addHelpText("after", examples("dister role ls"))
+    .action(() =>
+      session.read(async ({ client }) => {
+        const data = await client.roles.list();
+        return {
+          data,
+          text: table(
+            ["Name", "Rules"],
+            data.map(({ name, rules }) => [name, rules]),
+          ),
+        };
+      }),
+    );
+  role
+    .command("rm")
+    .description("Remove a role that no token has")
+    .argument("<name>")
+    .addHelpText("after", examples("dister role rm anonymous"))
+    .action((name: string) =>
+      session.write(async ({ client, write }) => removed("role", name, await client.roles.remove([name], write))),
+    );
+}
+
+/** Only the secret goes to standard output, so that it can be redirected to a file. */
+function created(data: NewToken): Reply {
+  return { data, text: data.secret, note: `created token ${data.id} for ${data.name}; it is not shown again` };
+}
+
+/** A mistyped name must not look like a successful revocation. */
+function removed(field: string, got: string, result: { readonly changed: number }): Reply {
+  if (result.changed > 0) return done(result);
+  throw new DisterError("DISTER_ERR_INVALID", { field, got, allowed: `one of dister ${field} ls` });
+}
+
+function table(titles: readonly string[], rows: readonly (readonly (string | readonly string[])[])[]): string {
+  return tableOf(
+    titles.map((title) => ({ title })),
+    rows.map((row) => row.map((cell) => [cell].flat().join(", ") || "-")),
+  );
+}

@@ -1,4 +1,5 @@
 import { connect, type Socket } from "node:net";
+import { TLSSocket } from "node:tls";
 import { DisterError, LIMITS, type NodeId } from "@dister/types";
 import { Connection } from "./connection.ts";
 import { dialHandshake, type HandshakeResult, type HandshakeSide } from "./handshake.ts";
@@ -29,7 +30,8 @@ export interface Dialing {
 /** Connects and performs the handshake. */
 export function dial(target: DialTarget, side: HandshakeSide): Dialing {
   const { host, port } = target;
-  const { tls, group } = side;
+  const { group } = side;
+  const tls = side.tlsMode === "accept" ? undefined : side.tls;
   const socket = tls === undefined ? connect({ host, port }) : connectTls({ host, port }, { tls, group });
   const connection = new Connection(socket);
   return { connection, done: finishDial(socket, connection, target, side) };
@@ -46,7 +48,7 @@ async function finishDial(
   const { withinMs = LIMITS.handshakeTimeoutMs } = target;
   const timer = side.clock.setTimer(withinMs, () => connection.close("no reply"));
   try {
-    await connected(socket, connection, { peer, encrypted: side.tls !== undefined });
+    await connected(socket, connection, { peer, encrypted: socket instanceof TLSSocket });
   } finally {
     timer.cancel();
   }

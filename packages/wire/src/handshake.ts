@@ -32,6 +32,14 @@ import {
   type Transcript,
 } from "./preface.ts";
 
+/**
+ * Step in enabling a secret or TLS. Nodes at adjacent steps can connect, so each step is a rolling restart.
+ * - `accept`: dials without it, and accepts peers with and without it.
+ * - `use`: dials with it, and accepts peers with and without it.
+ * - `require`: dials with it, and accepts only peers with it.
+ */
+export type CredentialMode = "accept" | "use" | "require";
+
 /** Configuration of this side of a handshake. */
 export interface HandshakeSide {
   readonly clock: Clock;
@@ -39,18 +47,20 @@ export interface HandshakeSide {
   readonly logger: Logger;
   readonly group: string;
   readonly secrets: Secrets;
+  readonly secretMode: CredentialMode;
   readonly tls: PeerTls | undefined;
+  readonly tlsMode: CredentialMode;
   /** Called for every handshake. */
   readonly self: () => NodeInfo;
 }
 
 /**
  * Secrets of a node. A client node has only the client secret. A server with a secret accepts client nodes only if it
- * has both.
+ * has both. A node dials with the first secret of a list and accepts all of them.
  */
 export interface Secrets {
-  readonly server?: Secret | undefined;
-  readonly client?: Secret | undefined;
+  readonly server: readonly Secret[];
+  readonly client: readonly Secret[];
 }
 
 /**
@@ -97,8 +107,9 @@ export function dialHandshake(
   options: { readonly purpose: Purpose; readonly expected?: NodeId | undefined; readonly withinMs?: number },
 ): Promise<HandshakeResult> {
   return bounded({ connection, side, peer, withinMs: options.withinMs }, async () => {
-    const secret = side.secrets.server ?? side.secrets.client;
-    const transcript = await exchangeAsDialer(connection, side, peer, options.purpose);
+    const credential = side.secretMode === "accept" ? "none" : credentialOf(side.secrets);
+    const secret = credential === "none" ? undefined : side.secrets[credential][0];
+    const transcript = await exchangeAsDialer(connection, side, peer, { purpose: options.purpose, credential });
     if (secret !== undefined) {
       connection.send(encodeFrame({ kind: FRAME_KIND.proof }, secret.prove("dialer", transcript)));
       const proof = await readKind(connection, FRAME_KIND.proof);
@@ -131,10 +142,11 @@ export function acceptHandshake(
   const peer = connection.remoteAddress;
   return bounded({ connection, side, peer, withinMs: options.withinMs }, async () => {
     const { transcript, purpose, credential } = await exchangeAsListener(connection, side, peer, options.purposes);
-    const secret = credential === "none" ? undefined : side.secrets[credential];
-    if (secret !== undefined) {
+    let secret: Secret | undefined;
+    if (credential !== "none") {
       const proof = await readKind(connection, FRAME_KIND.proof);
-      if (!secret.accepts(proof, "dialer", transcript)) throw refused(peer, "its proof of the secret is wrong");
+      secret = side.secrets[credential].find((one) => one.accepts(proof, "dialer", transcript));
+      if (secret === undefined) throw refused(peer, "its proof of the secret is wrong");
       connection.send(encodeFrame({ kind: FRAME_KIND.proof }, secret.prove("listener", transcript)));
     }
     const parties = { connection, side, peer, transcript, secret };
@@ -162,14 +174,9 @@ async function exchangeAsDialer(
   connection: Connection,
   side: HandshakeSide,
   peer: string,
-  purpose: Purpose,
+  { purpose, credential }: Pick<Preface, "purpose" | "credential">,
 ): Promise<Transcript> {
-  const own: Preface = {
-    ...NEWEST,
-    purpose,
-    credential: credentialOf(side.secrets),
-    nonce: side.rng.bytes(NONCE_BYTES),
-  };
+  const own: Preface = { ...NEWEST, purpose, credential, nonce: side.rng.bytes(NONCE_BYTES) };
   const dialer = encodePreface(own);
   connection.send(encodeFrame({ kind: FRAME_KIND.preface }, dialer));
   const listener = await readKind(connection, FRAME_KIND.preface);
@@ -190,8 +197,8 @@ async function exchangeAsListener(
   const theirs = decodePreface(dialer);
   const { purpose, credential } = theirs;
   if (!purposes.includes(purpose)) throw refused(peer, `this port does not accept ${purpose} connections`);
-  const accepted =
-    credential === "none" ? credentialOf(side.secrets) === "none" : side.secrets[credential] !== undefined;
+  const isOptional = side.secretMode !== "require" || credentialOf(side.secrets) === "none";
+  const accepted = credential === "none" ? isOptional : side.secrets[credential].length > 0;
   if (!accepted) throw refused(peer, secretReason(credential));
   const own: Preface = { ...NEWEST, purpose, credential, nonce: side.rng.bytes(NONCE_BYTES) };
   const listener = encodePreface(own);
@@ -208,12 +215,13 @@ async function exchangeAsListener(
 
 /** Credential that a node uses when it dials. */
 function credentialOf({ server, client }: Secrets): Credential {
-  return server !== undefined ? "server" : client !== undefined ? "client" : "none";
+  return server.length > 0 ? "server" : client.length > 0 ? "client" : "none";
 }
 
 /** True if the peer has the secret or the certificate of a client node. */
 function hasClientCredentials(connection: Connection, side: HandshakeSide, credential: Credential): boolean {
-  const isClient = side.tls !== undefined && isClientCertificate(connection.certificateNames, side.group);
+  const isEncrypted = connection.channel.length > 0;
+  const isClient = isEncrypted && isClientCertificate(connection.certificateNames, side.group);
   return isClient || credential === "client";
 }
 

@@ -85,7 +85,17 @@ class Recorder implements TransportReceiver {
 
 function sideOf(id: NodeId): HandshakeSide {
   const self = () => infoOf(id);
-  return { clock: systemClock, rng: systemRng, logger: NO_LOGGER, group: "g", secrets: {}, tls: undefined, self };
+  return {
+    clock: systemClock,
+    rng: systemRng,
+    logger: NO_LOGGER,
+    group: "g",
+    secrets: { server: [], client: [] },
+    secretMode: "require" as const,
+    tlsMode: "require" as const,
+    tls: undefined,
+    self,
+  };
 }
 
 /** Opens a connection in the name of a node, which performs only the handshake. */

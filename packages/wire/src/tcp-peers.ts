@@ -25,7 +25,7 @@ import { CallServer } from "./call-server.ts";
 import type { Connection } from "./connection.ts";
 import { dial } from "./dial.ts";
 import { encodeFrame, FRAME_KIND, type Frame } from "./frame.ts";
-import { CLOSED, type HandshakeResult, type HandshakeSide, isOrdinary } from "./handshake.ts";
+import { CLOSED, type CredentialMode, type HandshakeResult, type HandshakeSide, isOrdinary } from "./handshake.ts";
 import { Peer } from "./peer.ts";
 import { CONNECTIONS_MAX, PeerServer } from "./peer-server.ts";
 import type { PeerTls } from "./peer-tls.ts";
@@ -52,17 +52,21 @@ export interface TcpPeersOptions {
   readonly group: string;
   /**
    * Shared secret of the servers and monitors in the group. With it, nothing is read from a peer that has not proven
-   * the secret. It must be long and random.
+   * the secret. It must be long and random. With a list, the node dials with the first and accepts all.
    */
-  readonly secret?: string | Uint8Array | undefined;
+  readonly secret?: string | Uint8Array | readonly string[] | undefined;
   /**
    * Shared secret of the client nodes, and the only one that a client node has. A peer that proves it gets the rights
    * of a client, see {@link HandshakeResult}. A server with a `secret` accepts client nodes only if it has this one
    * too.
    */
-  readonly clientSecret?: string | Uint8Array | undefined;
+  readonly clientSecret?: TcpPeersOptions["secret"];
+  /** Step in enabling both secrets; default: `require`. */
+  readonly secretMode?: CredentialMode;
   /** Certificates for both ports. With them, all connections use TLS, and plain ones are rejected. */
   readonly tls?: PeerTls | undefined;
+  /** Step in enabling `tls`; default: `require`. */
+  readonly tlsMode?: CredentialMode;
   /** Node info of this node; called for every handshake. Ports of 0 are replaced by the bound ones. */
   readonly self: () => NodeInfo;
   /** Called after every handshake, incoming or outgoing, with the info and the observed address of the peer. */
@@ -92,10 +96,11 @@ export class TcpPeers implements Transport, PeerRpc {
   #closed = false;
 
   private constructor({ clock, rng, logger }: TcpPeersComponents, options: TcpPeersOptions) {
-    const secretOf = (key: string | Uint8Array | undefined) => (key === undefined ? undefined : new Secret(key));
-    const secrets = { server: secretOf(options.secret), client: secretOf(options.clientSecret) };
+    const { group, tls, secretMode = "require", tlsMode = "require" } = options;
+    const secretsOf = (keys: TcpPeersOptions["secret"] = []) => [keys].flat().map((key) => new Secret(key));
+    const secrets = { server: secretsOf(options.secret), client: secretsOf(options.clientSecret) };
     const self = (): NodeInfo => this.#selfWithPorts(options.self());
-    this.#side = { clock, rng, logger, group: options.group, secrets, tls: options.tls, self };
+    this.#side = { clock, rng, logger, group, secrets, secretMode, tls, tlsMode, self };
     this.#onInfo = options.onInfo ?? (() => {});
     this.#calls = new CallServer(logger);
   }

@@ -28,7 +28,18 @@ test("a command accepts its own flags and configuration flags, in any case and w
   );
 });
 
+test("a boolean flag without a value is true", () => {
+  const { config } = parseCommandLine(["--Insecure", "--RaftPort", "5200", "--Scan", "false", "--TlsStrictHosts"]);
+  expect(Object.fromEntries(config)).toEqual({
+    insecure: "true",
+    raftport: "5200",
+    scan: "false",
+    tlsstricthosts: "true",
+  });
+});
+
 test.each([
+  [["--Secret", "--MinNode=3"], "invalid --Secret: got nothing, expected a value"],
   [["recove"], "invalid recove: got an unknown command, expected --key=value, or restore, inspect"],
   [["reset", "--yes=no"], "invalid --yes: got a value, expected no value"],
   [["reset", "--accept-damage"], "invalid --accept-damage: got an unknown flag"],

@@ -1,5 +1,5 @@
 import { DisterError } from "@dister/types";
-import { CONFIG_FLAGS } from "./config.ts";
+import { CONFIG_FLAGS, isBooleanFlag } from "./config.ts";
 import { nearest } from "./nearest.ts";
 
 /** Commands for a stopped node or a backup, with their flags; true for flags with a value. */
@@ -38,11 +38,12 @@ export function parseCommandLine(argv: readonly string[]): CommandLine {
   const options = new Map<string, string>();
   const config = new Map<string, string>();
   const words = argv.slice(command === undefined ? 0 : 1);
-  for (let at = 0; at < words.length; at++) {
-    const [, name, inline] = /^--?([\w-]+)(?:=([\s\S]*))?$/.exec(words[at]!) ?? [];
+  while (words.length > 0) {
+    const word = words.shift()!;
+    const [, name, inline] = /^--?([\w-]+)(?:=([\s\S]*))?$/.exec(word) ?? [];
     if (name === undefined) {
       throw invalid(
-        words[at]!,
+        word,
         "an unknown command",
         `--key=value, or ${Object.keys(COMMANDS).join(", ")} as the first argument`,
       );
@@ -54,11 +55,17 @@ export function parseCommandLine(argv: readonly string[]): CommandLine {
       throw invalid(`--${name}`, "an unknown flag", close === undefined ? "a flag of disterd --help" : `--${close}`);
     }
     if (!takesValue && inline !== undefined) throw invalid(`--${name}`, "a value", "no value");
-    const value = takesValue ? (inline ?? words[++at]) : "";
+    const value = takesValue ? (inline ?? takeValue(key, words)) : "";
     if (value === undefined) throw invalid(`--${name}`, "nothing", "a value");
     (CONFIG_FLAGS.includes(key) ? config : options).set(key, value);
   }
   return { command, options, config };
+}
+
+/** Removes and returns the next word unless it is a flag. A boolean flag without a value is true. */
+function takeValue(flag: string, words: string[]): string | undefined {
+  if (words[0] !== undefined && !words[0].startsWith("--")) return words.shift();
+  return isBooleanFlag(flag) ? "true" : undefined;
 }
 
 function invalid(key: string, got: string, allowed: string): DisterError {

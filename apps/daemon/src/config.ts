@@ -60,6 +60,14 @@ export const CONFIG_FLAGS: readonly string[] = [
   ...SHORT_FLAGS.keys(),
 ];
 
+/** True for a flag of {@link CONFIG_FLAGS} whose key is true or false. */
+export function isBooleanFlag(flag: string): boolean {
+  const child = (tree: unknown, name: string): unknown => (tree as Tree)[keyOf(name, tree as Tree, "")];
+  return (
+    CONFIG_FLAGS.includes(flag) && typeof (SHORT_FLAGS.get(flag) ?? [flag]).reduce(child, CONFIG_DEFAULTS) === "boolean"
+  );
+}
+
 /**
  * Loads the configuration from the file, the environment, and the flags. Keys are case-insensitive, so that a file of the
  * system of 2018 loads unchanged.

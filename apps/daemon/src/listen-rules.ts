@@ -3,7 +3,7 @@ import { type HostNetwork, parsePeerAddress } from "@dister/server";
 import { DisterError, type Logger, ROLE } from "@dister/types";
 import type { Config } from "@dister/types/schemas";
 import { isLoopback } from "./loopback.ts";
-import { SECRET_KEYS } from "./secrets.ts";
+import { requiresCredentials } from "./secrets.ts";
 
 /**
  * Checks that peers can connect to this node. Client nodes accept no connections.
@@ -38,8 +38,10 @@ export function warnIfNoIpv4({ Listen, Role }: Config, network: Pick<HostNetwork
 /** @throws DisterError `DISTER_ERR_CONFIG` if the peer ports would be open to the network. */
 export function assertSecured(config: Config): void {
   const { Listen, Tls, Insecure } = config;
-  const isSecret = SECRET_KEYS.some((key) => config[key] !== "" || config[`${key}File`] !== "");
-  if (isLoopback(Listen) || isSecret || Tls.cert !== "" || Insecure) return;
+  if (isLoopback(Listen) || requiresCredentials(config) || Insecure) return;
+  if (config.SecretMode !== "require" || Tls.mode !== "require") {
+    throw refuse(`${Listen} with optional credentials`, "Insecure: true until Secret or Tls has the mode require");
+  }
   throw refuse(`${Listen} without Secret or Tls`, "a loopback address, Secret, Tls, or Insecure: true");
 }
 

@@ -27,7 +27,7 @@ import { warnIfNoIpv4 } from "./listen-rules.ts";
 import { machineNetwork } from "./machine-network.ts";
 import { assertFinished, dataFolders, LOCK_NAME } from "./offline/data-folders.ts";
 import { rateLimitedLogger } from "./rate-limited-logger.ts";
-import { withSecretFiles } from "./secrets.ts";
+import { secretList, withSecretFiles } from "./secrets.ts";
 import { warnInsecureConfig } from "./security-warnings.ts";
 import { TlsFiles } from "./tls-files.ts";
 import { VERSION } from "./version.ts";
@@ -111,6 +111,8 @@ async function compose(config: Config, logger: Logger, closers: (() => unknown)[
       group: config.Group,
       secret: config.Secret || undefined,
       clientSecret: config.ClientSecret || undefined,
+      secretMode: config.SecretMode,
+      tlsMode: config.Tls.mode,
       tls: tls && { credentials: () => tls.current, strictHosts: config.Tls.strictHosts },
       self: () => self.info(),
       onInfo: (info, sighting) => observer.node?.observe(info, sighting),
@@ -158,7 +160,7 @@ async function compose(config: Config, logger: Logger, closers: (() => unknown)[
       raft: { heartbeatMs: config.Election.heartbeatMs, electionTimeoutMs: config.Election.timeoutMs },
       cleanup: config.Cleanup,
       checks: checkOptions(config),
-      secret: config.Secret,
+      secret: secretList(config.Secret)[0] ?? "",
       gateway: { stateBytesMax: config.State.bytesMax || getHeapStatistics().heap_size_limit / 2 },
       onFatal: (error) => fail(error),
     },

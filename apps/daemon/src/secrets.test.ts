@@ -4,7 +4,9 @@ import { join } from "node:path";
 import { type LogFields, type Logger, NO_LOGGER } from "@dister/types";
 import { CONFIG_DEFAULTS } from "@dister/types/schemas";
 import { afterAll, beforeEach, describe, expect, it } from "vitest";
+import { assertSecured } from "./listen-rules.ts";
 import { warnSecretFlags, withSecretFiles } from "./secrets.ts";
+import { warnInsecureConfig } from "./security-warnings.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "dister-secrets-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -22,8 +24,13 @@ beforeEach(() => {
 
 describe("SecretFile", () => {
   it("sets Secret, without surrounding white space", () => {
-    expect(withSecretFiles(config, logger)).toEqual({ ...config, Secret: "a long and random text" });
+    expect(withSecretFiles(config, logger)).toEqual({ ...config, Secret: ["a long and random text"] });
     expect(warnings).toEqual([]);
+  });
+
+  it("has one key per line", () => {
+    writeFileSync(path, "new, key \r\n\n old\n");
+    expect(withSecretFiles(config, logger).Secret).toEqual(["new, key", "old"]);
   });
 
   it("causes a warning if all users can read it", () => {
@@ -48,7 +55,7 @@ describe("SecretFile", () => {
 });
 
 describe("ClientSecret", () => {
-  const read = (Role: 0 | 1, Secret: string, ClientSecret: string) => () =>
+  const read = (Role: 0 | 1, Secret: string | string[], ClientSecret: string | string[]) => () =>
     withSecretFiles({ ...CONFIG_DEFAULTS, Role, Secret, ClientSecret }, logger);
 
   it("is allowed with Secret on a server, and without it on a client node", () => {
@@ -58,6 +65,7 @@ describe("ClientSecret", () => {
 
   it("is rejected if it equals Secret, or if servers have no Secret", () => {
     expect(read(0, "a", "a")).toThrow("invalid ClientSecret: got the value of Secret, expected a different value");
+    expect(read(0, ["a", "b"], ["c", "b"])).toThrow("invalid ClientSecret: got the value of Secret");
     expect(read(0, "", "b")).toThrow("invalid ClientSecret: got a value without Secret");
     expect(read(1, "a", "b")).toThrow("invalid ClientSecret: got a value in addition to Secret");
   });
@@ -67,4 +75,21 @@ it("a secret on the command line causes a warning without its value", () => {
   warnSecretFlags(new Map([["secret", "hunter2"]]), logger);
   warnSecretFlags(new Map([["secretfile", path]]), logger);
   expect(warnings).toEqual([{ flag: "--Secret", allowed: "SecretFile, the configuration file, or the environment" }]);
+});
+
+it("a short key in a list causes a warning", () => {
+  warnInsecureConfig({ ...CONFIG_DEFAULTS, Secret: ["a long and random text", "short"] }, logger);
+  expect(warnings).toEqual([{ key: "Secret", allowed: "at least 16 characters" }]);
+});
+
+it.each(["accept", "use"] as const)("the mode %s needs Insecure unless the other credential is required", (mode) => {
+  const start = (changed: object) => () => assertSecured({ ...CONFIG_DEFAULTS, Listen: "0.0.0.0", ...changed });
+  const secret = { Secret: "s", SecretMode: mode };
+  const tls = { Tls: { cert: "c", mode } };
+  for (const optional of [secret, tls, { ...secret, ...tls }]) {
+    expect(start(optional)).toThrow("with optional credentials, expected Insecure: true");
+    expect(start({ ...optional, Insecure: true })).not.toThrow();
+  }
+  expect(start({ ...tls, Secret: "s" })).not.toThrow();
+  expect(start({ ...secret, Tls: { cert: "c", mode: "require" } })).not.toThrow();
 });

@@ -1,12 +1,21 @@
 import { readFileSync } from "node:fs";
 import { DisterError, type Logger, ROLE } from "@dister/types";
-import type { Config } from "@dister/types/schemas";
+import { type Config, ConfigSchema } from "@dister/types/schemas";
 import { warnIfReadable } from "./tls-files.ts";
 
 /** Keys with a secret. For each one, there is a key with the suffix `File` for the path of a file with the secret. */
 export const SECRET_KEYS = ["Secret", "ClientSecret"] as const;
 
-const SECRET_CHARS_MAX = 1_024;
+/** The keys in a `Secret` or `ClientSecret`. */
+export function secretList(value: Config["Secret"]): readonly string[] {
+  return value === "" ? [] : [value].flat();
+}
+
+/** True if the node refuses peers that have neither a secret nor a certificate. */
+export function requiresCredentials(config: Config): boolean {
+  const hasSecret = SECRET_KEYS.some((key) => config[key] !== "" || config[`${key}File`] !== "");
+  return (hasSecret && config.SecretMode === "require") || (config.Tls.cert !== "" && config.Tls.mode === "require");
+}
 
 /**
  * Reads the secret files and sets the corresponding keys.
@@ -20,11 +29,15 @@ export function withSecretFiles(config: Config, logger: Logger): Config {
       new DisterError("DISTER_ERR_CONFIG", { key: name, got, allowed }, { cause });
     if (config[key] !== "") throw refuse(`${path} in addition to ${key}`, "only one of them");
     const text = textOf(path, refuse);
-    if (text === "" || text.length > SECRET_CHARS_MAX) {
-      throw refuse(`${path} with ${text.length} characters`, `a file with 1 to ${SECRET_CHARS_MAX} characters`);
+    const lines = text
+      .split("\n")
+      .map((line) => line.trim())
+      .filter((line) => line !== "");
+    if (!ConfigSchema.shape[key].safeParse(lines).success) {
+      throw refuse(`${path} with ${text.length} characters`, "a file with 1 to 8 lines of at most 1024 characters");
     }
     warnIfReadable(path, name, logger);
-    return [key, text] as const;
+    return [key, lines] as const;
   });
   const read = { ...config, ...Object.fromEntries(secrets) };
   assertSeparate(read);
@@ -33,7 +46,8 @@ export function withSecretFiles(config: Config, logger: Logger): Config {
 
 /** The secret of client nodes must not give access to the connections between servers. */
 function assertSeparate({ Role, Secret, ClientSecret }: Config): void {
-  if (ClientSecret === "" || (Role === ROLE.client ? Secret === "" : Secret !== "" && Secret !== ClientSecret)) return;
+  const isShared = secretList(ClientSecret).some((one) => secretList(Secret).includes(one));
+  if (ClientSecret === "" || (Role === ROLE.client ? Secret === "" : Secret !== "" && !isShared)) return;
   const [got, allowed] =
     Role === ROLE.client
       ? ["a value in addition to Secret", "only one of them on a client node"]

@@ -1,23 +1,26 @@
 import type { Logger } from "@dister/types";
 import type { Config } from "@dister/types/schemas";
 import { isLoopback } from "./loopback.ts";
-import { SECRET_KEYS } from "./secrets.ts";
+import { requiresCredentials, SECRET_KEYS, secretList } from "./secrets.ts";
 
 /** Shorter secrets can be guessed: every host that a node connects to can try them offline. */
 const SECRET_CHARS_MIN = 16;
 
 /** Warns about open ports and weak secrets. Without Secret and Tls, every host that can connect can join the cluster. */
 export function warnInsecureConfig(config: Config, logger: Logger): void {
-  if (!isLoopback(config.Listen) && config.Tls.cert === "") {
+  if (!isLoopback(config.Listen) && (config.Tls.cert === "" || config.Tls.mode !== "require")) {
     const fields = { Listen: config.Listen };
-    if (SECRET_KEYS.every((key) => config[key] === "")) {
+    if (!requiresCredentials(config)) {
       logger.warn("peer ports are open without Secret and Tls", fields);
     } else {
       logger.warn("peer connections are not encrypted", fields);
     }
   }
+  for (const [key, mode] of Object.entries({ SecretMode: config.SecretMode, "Tls.mode": config.Tls.mode })) {
+    if (mode !== "require") logger.warn("peer credentials are optional", { key, mode, allowed: "require" });
+  }
   for (const key of SECRET_KEYS) {
-    if (config[key] === "" || config[key].length >= SECRET_CHARS_MIN) continue;
+    if (secretList(config[key]).every((secret) => secret.length >= SECRET_CHARS_MIN)) continue;
     logger.warn("secret is too short", { key, allowed: `at least ${SECRET_CHARS_MIN} characters` });
   }
   if (!isLoopback(config.Api.host)) logger.warn("API is open without access control", { host: config.Api.host });

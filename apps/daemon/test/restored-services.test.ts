@@ -41,7 +41,7 @@ async function backupOf(commands: readonly Command[]): Promise<string> {
     ...(config.Secret === "" ? { secrets: "none" as const } : { secrets: "encrypted" as const, salt: "5a".repeat(16) }),
   };
   const parts: Uint8Array[] = [];
-  for await (const part of backupStream(await store.snapshot(), facts, config.Secret)) parts.push(part);
+  for await (const part of backupStream(await store.snapshot(), facts, "s3cret")) parts.push(part);
   const path = join(folder, "backup");
   writeFileSync(path, Buffer.concat(parts));
   await store.close();
@@ -136,8 +136,8 @@ it("a restore of unchecked instances adds no status commands", async () => {
   expect([services.length, commands]).toEqual([1, 0]);
 });
 
-it("a password is restored with the Secret of the old cluster, or omitted on request", async () => {
-  config.Secret = "s3cret";
+it("a password is restored with any key in Secret, or omitted on request", async () => {
+  config.Secret = ["newer", "s3cret", "older"];
   const database = ServiceConfigSchema.parse({
     ...{ name: "db", type: "mysql", node: [{ host: "127.0.0.1", port: 1, user: "u", pass: "hunter2" }] },
   });

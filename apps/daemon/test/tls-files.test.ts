@@ -52,7 +52,13 @@ function certificate(...argv: string[]): void {
 }
 
 function opened(): TlsFiles {
-  const Tls = { cert: path("n.pem"), key: path("n-key.pem"), ca: path("ca.pem"), strictHosts: false };
+  const Tls = {
+    cert: path("n.pem"),
+    key: path("n-key.pem"),
+    ca: path("ca.pem"),
+    strictHosts: false,
+    mode: "require",
+  } as const;
   files = TlsFiles.open({ ...CONFIG_DEFAULTS, Tls }, { clock, logger: lines });
   return files!;
 }

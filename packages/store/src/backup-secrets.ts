@@ -45,35 +45,38 @@ export async function secretsEncryption(secret: string, salt: Uint8Array): Promi
 /**
  * Reverses {@link secretsEncryption}, in the same order. Throws `DISTER_ERR_CONFIG` for a wrong secret, or if the
  * definition was changed after the encryption.
- * @param secret - undefined: removes the secrets.
+ * @param candidates - tried in order; none: removes the secrets.
  */
-export async function secretsDecryption(secret: string | undefined, salt: Uint8Array): Promise<RewriteDefinition> {
-  const key = secret === undefined ? undefined : await deriveKey(secret, salt, KEY_BYTES, SCRYPT);
+export async function secretsDecryption(candidates: readonly string[], salt: Uint8Array): Promise<RewriteDefinition> {
+  const keys = await Promise.all(candidates.map((secret) => deriveKey(secret, salt, KEY_BYTES, SCRYPT)));
   let count = 0;
   return (text) => {
     const { secrets: encrypted, ...definition } = parseEncrypted(text);
     if (encrypted === undefined) return text;
-    if (key === undefined) return replaceFields(definition, (_field, value) => value ?? undefined);
+    if (keys.length === 0) return replaceFields(definition, (_field, value) => value ?? undefined);
     const nonce = nonceOf(count++);
-    const secrets = decrypt({ key, nonce, encrypted, definition });
+    const secrets = decrypt({ keys, nonce, encrypted, definition });
     return replaceFields(definition, (_field, value) => value ?? secrets.shift());
   };
 }
 
-function decrypt(parts: { key: Buffer; nonce: Buffer; encrypted: string; definition: ServiceConfig }): unknown[] {
-  const { key, nonce, encrypted, definition } = parts;
+function decrypt(parts: { keys: Buffer[]; nonce: Buffer; encrypted: string; definition: ServiceConfig }): unknown[] {
+  const { keys, nonce, encrypted, definition } = parts;
   const bytes = Buffer.from(encrypted, "base64");
   if (bytes.length < TAG_BYTES) throw refusal(`incomplete secrets of service ${definition.name}`);
-  const decipher = createDecipheriv(CIPHER, key, nonce, { authTagLength: TAG_BYTES })
-    .setAAD(Buffer.from(stringifyDefinition(definition)))
-    .setAuthTag(bytes.subarray(-TAG_BYTES));
-  try {
-    return JSON.parse(decipher.update(bytes.subarray(0, -TAG_BYTES), undefined, "utf8") + decipher.final("utf8"));
-  } catch (cause) {
-    const got = `a key that does not decrypt the passwords of service ${definition.name}`;
-    const allowed = "the Secret of the cluster at the time of the backup, or --without-passwords";
-    throw new DisterError("DISTER_ERR_CONFIG", { key: "Secret", got, allowed }, { cause });
+  for (const key of keys) {
+    const decipher = createDecipheriv(CIPHER, key, nonce, { authTagLength: TAG_BYTES })
+      .setAAD(Buffer.from(stringifyDefinition(definition)))
+      .setAuthTag(bytes.subarray(-TAG_BYTES));
+    try {
+      return JSON.parse(decipher.update(bytes.subarray(0, -TAG_BYTES), undefined, "utf8") + decipher.final("utf8"));
+    } catch {
+      // The next key may match.
+    }
   }
+  const got = `a key that does not decrypt the passwords of service ${definition.name}`;
+  const allowed = "the Secret of the cluster at the time of the backup, or --without-passwords";
+  throw new DisterError("DISTER_ERR_CONFIG", { key: "Secret", got, allowed });
 }
 
 function nonceOf(count: number): Buffer {

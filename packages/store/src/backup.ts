@@ -25,14 +25,14 @@ type ChunkWriter = Pick<SnapshotSink, "write">;
 /**
  * Restores a complete backup into a state machine; the state is in use when the promise resolves.
  * @param pieces - the file in any division.
- * @param secret - decrypts the secrets of checks; without it, encrypted secrets are removed.
+ * @param secrets - one of them decrypts the secrets of checks; without any, encrypted secrets are removed.
  * @throws DisterError `DISTER_ERR_SNAPSHOT` with position and reason, `DISTER_ERR_CONFIG` for a wrong secret; the
  *   target is then unchanged. Errors of the target.
  */
 export async function restoreBackup(
   pieces: AsyncIterable<Uint8Array>,
   target: BackupTarget,
-  secret?: string,
+  secrets: readonly string[] = [],
 ): Promise<VerifiedBackup> {
   let sink: SnapshotSink | undefined;
   let rewriter: SnapshotRewriter | undefined;
@@ -41,7 +41,7 @@ export async function restoreBackup(
       const made = await target.restore({ index, term }, membership);
       sink = made;
       if (salt === undefined) return made;
-      rewriter = new SnapshotRewriter(await secretsDecryption(secret, Buffer.from(salt, "hex")));
+      rewriter = new SnapshotRewriter(await secretsDecryption(secrets, Buffer.from(salt, "hex")));
       return { write: async (chunk) => writeAll(made, rewriter!.write(chunk)) };
     });
     await writeAll(sink!, rewriter?.end() ?? []);

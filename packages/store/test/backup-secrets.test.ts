@@ -42,7 +42,7 @@ async function* pieces(bytes: Uint8Array): AsyncGenerator<Uint8Array> {
 
 async function restored(bytes: Uint8Array, secret?: string): Promise<Store> {
   const store = await open();
-  await restoreBackup(pieces(bytes), store, secret);
+  await restoreBackup(pieces(bytes), store, secret === undefined ? [] : [secret]);
   return store;
 }
 
@@ -60,7 +60,7 @@ describe("the secrets of checks in a backup", SLOW, () => {
   test("a backup with encrypted secrets is rejected with a wrong secret, and the current state remains", async () => {
     const bytes = await backupOf(await storeOf(SERVICES), ENCRYPTED, "s3cret");
     const target = await storeOf([]);
-    await expect(restoreBackup(pieces(bytes), target, "another")).rejects.toMatchObject({
+    await expect(restoreBackup(pieces(bytes), target, ["another", "a third"])).rejects.toMatchObject({
       code: "DISTER_ERR_CONFIG",
       message: expect.stringContaining("does not decrypt the passwords of service cache"),
     });
@@ -98,9 +98,9 @@ describe("the secrets of checks in a backup", SLOW, () => {
     const salt = Buffer.from(SALT, "hex");
     const definition = JSON.stringify({ name: "db", type: "mysql", node: [instance("a", { pass: "hunter2" })] });
     const encrypted = (await secretsEncryption("s3cret", salt))(definition);
-    expect((await secretsDecryption("s3cret", salt))(encrypted)).toBe(definition);
+    expect((await secretsDecryption(["s3cret"], salt))(encrypted)).toBe(definition);
     const moved = encrypted.replace("127.0.0.1", "127.0.0.2");
-    const decrypt = await secretsDecryption("s3cret", salt);
+    const decrypt = await secretsDecryption(["s3cret"], salt);
     expect(() => decrypt(moved)).toThrow(DisterError);
   });
 });

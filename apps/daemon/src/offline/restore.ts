@@ -11,6 +11,7 @@ import {
   type StatusChange,
 } from "@dister/types";
 import type { BackupHead, Config } from "@dister/types/schemas";
+import { secretList } from "../secrets.ts";
 import { dataFolders, hasData, moveFolder, prepareFolder, unusable } from "./data-folders.ts";
 import { forceConfiguration, onlyVoter } from "./forced-configuration.ts";
 import type { OfflineParts } from "./offline-parts.ts";
@@ -134,8 +135,8 @@ async function fillState(
 ): Promise<{ services: readonly Service[]; inState: Membership; verified: VerifiedBackup }> {
   const store = await parts.openStore(path);
   try {
-    const secret = withoutPasswords ? undefined : config.Secret;
-    const verified = await restoreBackup(parts.readFile(from), store, secret);
+    const secrets = withoutPasswords ? [] : secretList(config.Secret);
+    const verified = await restoreBackup(parts.readFile(from), store, secrets);
     return { services: store.services(), inState: store.membership() ?? NO_MEMBERSHIP, verified };
   } finally {
     await store.close();

@@ -94,6 +94,12 @@ const ChecksSchema = z.strictObject({
 });
 
 const file = z.string().max(4_096).default("");
+const mode = z.enum(["accept", "use", "require"], { error: "accept, use or require" }).default("require");
+const secret = z.string().max(1_024);
+/** A list has no empty forms, so that a missing value in a template cannot disable authentication. */
+const secrets = z
+  .union([secret, z.array(secret.min(1)).min(1).max(8)], { error: "a text or a list of texts" })
+  .default("");
 
 /** Certificates for the connections between nodes: all three files or none. */
 const TlsSchema = z
@@ -107,6 +113,7 @@ const TlsSchema = z
       .describe(
         "Also verify the host name in the certificate. By default only the group is verified, so that addresses can change.",
       ),
+    mode: mode.describe("Step in enabling `Tls` in a running cluster: accept, use, then require."),
   })
   .superRefine((tls, context) => {
     const names = ["cert", "key", "ca"] as const;
@@ -189,18 +196,17 @@ export const ConfigSchema = z.strictObject({
         .describe("Web origins with access to the API from a browser."),
     })
     .prefault({}),
-  Secret: z
-    .string()
-    .max(1_024)
-    .default("")
-    .describe("Key of the group. Peers authenticate with it before any other data is read; empty: none."),
-  SecretFile: file.describe("File with the `Secret`; surrounding white space is ignored."),
-  ClientSecret: z
-    .string()
-    .max(1_024)
-    .default("")
-    .describe("Key for client nodes, which have it instead of `Secret`. Servers need both keys to accept them."),
+  Secret: secrets.describe(
+    "Key of the group, or a list of keys: the node connects with the first and accepts all; empty: none.",
+  ),
+  SecretFile: file.describe("File with the `Secret`, one key per line; surrounding white space is ignored."),
+  ClientSecret: secrets.describe(
+    "Key or list of keys for client nodes, which have it instead of `Secret`. Servers need both.",
+  ),
   ClientSecretFile: file.describe("File with the `ClientSecret`."),
+  SecretMode: mode.describe(
+    "Step in enabling `Secret` and `ClientSecret` in a running cluster: accept, use, then require.",
+  ),
   Insecure: z
     .boolean()
     .default(false)

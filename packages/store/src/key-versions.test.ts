@@ -29,7 +29,7 @@ test("beyond the limits of all keys, the oldest entries are forgotten first, als
   }
 });
 
-test("a database is told only of removed versions that it has", () => {
+test("a database is notified only of removed versions that it has", () => {
   const versions = new KeyVersions();
   const changes = () => new Map(versions.takeChanges());
   versions.add(version("stored", 1));

@@ -8,6 +8,7 @@ const COMMANDS = {
   inspect: { from: true, json: false },
   recover: { yes: false, acceptdamage: false, json: false },
   reset: { yes: false, delete: false, json: false },
+  "token-reset": { json: false },
 } as const;
 const SHORT: Readonly<Record<string, string>> = { h: "help", v: "version" };
 

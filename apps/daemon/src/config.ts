@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { DisterError, ROLE } from "@dister/types";
 import { CONFIG_DEFAULTS, type Config, ConfigSchema, firstProblem } from "@dister/types/schemas";
 import { type ParseError, parse, printParseErrorCode } from "jsonc-parser";
-import { assertReachable, assertSecured } from "./listen-rules.ts";
+import { assertApiSecured, assertReachable, assertSecured } from "./listen-rules.ts";
 import { nearest } from "./nearest.ts";
 import { SECRET_KEYS } from "./secrets.ts";
 
@@ -21,7 +21,7 @@ type Tree = { [key: string]: unknown };
  * Environment variables that are not configuration keys: `DISTER_URL`, `DISTER_CFG`, and those that Kubernetes sets for a
  * service named `dister`.
  */
-const OTHER_VARIABLES = /^DISTER_(URL|CFG|PORT|PORT_.*|SERVICE_HOST|SERVICE_PORT.*)$/;
+const OTHER_VARIABLES = /^DISTER_(URL|TOKEN|TOKEN_FILE|CFG|PORT|PORT_.*|SERVICE_HOST|SERVICE_PORT.*)$/;
 
 const PREFIX = "DISTER_";
 
@@ -210,6 +210,7 @@ function fromText(text: string, fallback: unknown): unknown {
 export function assertPossible(config: Config): void {
   assertReachable(config);
   assertSecured(config);
+  assertApiSecured(config);
   if (config.Role !== ROLE.client || config.Peers.length > 0 || config.Scan) return;
   const allowed = "at least one server address, or Scan";
   throw new DisterError("DISTER_ERR_CONFIG", { key: "Peers", got: "nothing with Role client", allowed });

@@ -14,6 +14,7 @@ export function helpText(): string {
     "  inspect --from FILE                Verify a backup and show its contents",
     "  recover [--yes] [--accept-damage]  Create a new cluster after the majority is lost",
     "  reset [--yes] [--delete]           Move the data aside, or delete it",
+    "  token-reset                        Print a new token with all rights",
     "",
     "Options:",
     "  --cfg FILE  Configuration file, JSON with comments (default: dister.json, if it exists)",

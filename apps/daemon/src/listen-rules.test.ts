@@ -1,7 +1,7 @@
 import { type LogFields, type Logger, NO_LOGGER } from "@dister/types";
 import { CONFIG_DEFAULTS } from "@dister/types/schemas";
 import { expect, it } from "vitest";
-import { assertReachable, warnIfNoIpv4 } from "./listen-rules.ts";
+import { assertApiSecured, assertReachable, dialsUnencrypted, warnIfNoIpv4 } from "./listen-rules.ts";
 
 it("a Listen address that peers cannot reach is rejected, with a suggestion of the same IP version", () => {
   const refusal = (peer: string) => () => assertReachable({ ...CONFIG_DEFAULTS, Peers: ["localhost", peer] });
@@ -28,4 +28,23 @@ it("a node that listens on IPv4 logs a warning on a machine with only IPv6", () 
   // Without other addresses, the network may not be up yet.
   expect(warnings("0.0.0.0", loopback)).toEqual([]);
   expect(warnings("::", loopback, ipv6)).toEqual([]);
+});
+
+const Tls = { ...CONFIG_DEFAULTS.Tls, cert: "node.pem" };
+
+it("an API beyond loopback needs Tls or Insecure", () => {
+  const open = { ...CONFIG_DEFAULTS, Api: { ...CONFIG_DEFAULTS.Api, host: "0.0.0.0" } };
+  expect(() => assertApiSecured(open)).toThrow("invalid Api.host: got 0.0.0.0 without Tls");
+  for (const more of [{ Tls }, { Insecure: true }]) expect(() => assertApiSecured({ ...open, ...more })).not.toThrow();
+});
+
+it("connections to other machines are unencrypted until a node dials with TLS", () => {
+  const remote = { ...CONFIG_DEFAULTS, Peers: ["server.invalid"] };
+  const configs = [
+    remote,
+    { ...remote, Tls: { ...Tls, mode: "accept" as const } },
+    { ...remote, Tls },
+    CONFIG_DEFAULTS,
+  ];
+  expect(configs.map(dialsUnencrypted)).toEqual([true, true, false, false]);
 });

@@ -1,8 +1,7 @@
 import { isIP, isIPv4, isIPv6 } from "node:net";
 import { type HostNetwork, parsePeerAddress } from "@dister/server";
-import { DisterError, type Logger, ROLE } from "@dister/types";
+import { DisterError, isLoopback, type Logger, ROLE } from "@dister/types";
 import type { Config } from "@dister/types/schemas";
-import { isLoopback } from "./loopback.ts";
 import { requiresCredentials } from "./secrets.ts";
 
 /**
@@ -43,6 +42,22 @@ export function assertSecured(config: Config): void {
     throw refuse(`${Listen} with optional credentials`, "Insecure: true until Secret or Tls has the mode require");
   }
   throw refuse(`${Listen} without Secret or Tls`, "a loopback address, Secret, Tls, or Insecure: true");
+}
+
+/**
+ * A node cannot verify that its cluster has tokens before it has joined. With TLS, it refuses other machines until then.
+ * @throws DisterError `DISTER_ERR_CONFIG` if the API would be open to the network without TLS.
+ */
+export function assertApiSecured({ Api, Tls, Insecure }: Config): void {
+  if (isLoopback(Api.host) || Tls.cert !== "" || Insecure) return;
+  const allowed = "a loopback address, Tls and tokens (dister token bootstrap), or Insecure: true";
+  throw new DisterError("DISTER_ERR_CONFIG", { key: "Api.host", got: `${Api.host} without Tls`, allowed });
+}
+
+/** True if the connections that this node opens can be read on a network. */
+export function dialsUnencrypted({ Tls, Scan, Peers }: Config): boolean {
+  if (Tls.cert !== "" && Tls.mode !== "accept") return false;
+  return Scan || Peers.some((peer) => !isLoopback(parsePeerAddress(peer, "Peers").host));
 }
 
 function refuse(got: string, allowed: string): DisterError {

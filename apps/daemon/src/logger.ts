@@ -20,10 +20,12 @@ export interface LoggerOptions {
   readonly filesMax?: number;
 }
 
+type OutputOptions = Pick<LoggerOptions, "folder" | "bytesMax" | "filesMax">;
+
 /** Buffer for a slow reader of standard output, in bytes. Lines beyond it are lost, so that the node does not block. */
 const BUFFER_BYTES_MAX = 1024 * 1024;
 
-interface Output {
+export interface Output {
   write(line: string): void;
   close(): void;
 }
@@ -34,7 +36,7 @@ interface Output {
  * @throws DisterError `DISTER_ERR_CONFIG` if the folder cannot be written.
  */
 export function openLogger(options: LoggerOptions): OpenLogger {
-  const output = options.folder === "" ? standardOutput() : logFiles(options);
+  const output = openOutput("disterd", options);
   const root = pino(
     {
       level: options.level,
@@ -46,6 +48,14 @@ export function openLogger(options: LoggerOptions): OpenLogger {
     output,
   );
   return { logger: adapt(root), close: () => output.close() };
+}
+
+/**
+ * Opens files with this name, or standard output without a folder.
+ * @throws DisterError `DISTER_ERR_CONFIG` if the folder cannot be written.
+ */
+export function openOutput(name: string, options: OutputOptions): Output {
+  return options.folder === "" ? standardOutput() : logFiles(name, options);
 }
 
 function report(text: string): void {
@@ -62,9 +72,9 @@ function standardOutput(): Output {
   return { write: (line) => void stream.write(line), close: () => {} };
 }
 
-function logFiles({ folder, bytesMax = 20_000_000, filesMax = 10 }: LoggerOptions): Output {
+function logFiles(name: string, { folder, bytesMax = 20_000_000, filesMax = 10 }: OutputOptions): Output {
   try {
-    return new RollingFile({ folder, name: "disterd", bytesMax, filesMax }, { report, nowMs: () => performance.now() });
+    return new RollingFile({ folder, name, bytesMax, filesMax }, { report, nowMs: () => performance.now() });
   } catch (cause) {
     const allowed = `a writable folder: ${(cause as Error).message}`;
     throw new DisterError("DISTER_ERR_CONFIG", { key: "LogPath", got: folder, allowed }, { cause });

@@ -1,4 +1,5 @@
 import { isDisterError } from "@dister/types";
+import { AuditLog } from "./audit-log.ts";
 import { parseCommandLine } from "./command-line.ts";
 import { fileWithSecret, loadConfig, unknownVariables } from "./config.ts";
 import { EXIT, exitCodeOf, stoppedCodeOf } from "./exit-code.ts";
@@ -35,7 +36,8 @@ async function main(): Promise<void> {
   warnSecretFlags(flags, log.logger);
   const withSecret = fileWithSecret(sources);
   if (withSecret !== undefined) warnIfReadable(withSecret, "Secret", log.logger);
-  let running = await createNode({ config, logger: log.logger });
+  const nodeOptions = { config, logger: log.logger, audit: new AuditLog(config.LogPath).add };
+  let running = await createNode(nodeOptions);
   // Without certificates, SIGHUP ends the process, as is the default.
   if (config.Tls.cert !== "") process.on("SIGHUP", () => running.reload());
   stopOnSignals(() => running.stop(), log);
@@ -53,7 +55,7 @@ async function main(): Promise<void> {
       confirm: async () => {},
     });
     log.logger.error("data directory moved aside, joining as a new member", { reason: error.message, aside });
-    running = await createNode({ config, logger: log.logger });
+    running = await createNode(nodeOptions);
   }
 }
 

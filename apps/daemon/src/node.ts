@@ -23,9 +23,10 @@ import { checkOptions } from "./check-options.ts";
 import { assertPossible } from "./config.ts";
 import { FileWatch } from "./file-watch.ts";
 import { hostStats, openFilesMax } from "./host-stats.ts";
-import { warnIfNoIpv4 } from "./listen-rules.ts";
+import { dialsUnencrypted, warnIfNoIpv4 } from "./listen-rules.ts";
 import { machineNetwork } from "./machine-network.ts";
 import { assertFinished, dataFolders, LOCK_NAME } from "./offline/data-folders.ts";
+import { addPendingToken } from "./offline/token-reset.ts";
 import { rateLimitedLogger } from "./rate-limited-logger.ts";
 import { secretList, withSecretFiles } from "./secrets.ts";
 import { warnInsecureConfig } from "./security-warnings.ts";
@@ -53,6 +54,8 @@ export interface CreateNodeOptions {
   readonly config?: Partial<Config>;
   /** Default: no log. */
   readonly logger?: Logger;
+  /** Receives the audit trail; default: none. */
+  readonly audit?: ApiOptions["audit"];
 }
 
 /**
@@ -67,7 +70,7 @@ export async function createNode(options: CreateNodeOptions = {}): Promise<Runni
   const logger = rateLimitedLogger(options.logger ?? NO_LOGGER, clock);
   const closers: (() => unknown)[] = [];
   try {
-    return await compose(withSecretFiles(config, logger), logger, closers);
+    return await compose(withSecretFiles(config, logger), { logger, audit: options.audit }, closers);
   } catch (error) {
     await closeAll(closers);
     throw error;
@@ -84,7 +87,11 @@ async function closeAll(closers: (() => unknown)[]): Promise<void> {
   if (failures.length > 0) throw failures[0];
 }
 
-async function compose(config: Config, logger: Logger, closers: (() => unknown)[]): Promise<RunningNode> {
+async function compose(
+  config: Config,
+  { logger, audit }: { logger: Logger; audit: ApiOptions["audit"] },
+  closers: (() => unknown)[],
+): Promise<RunningNode> {
   const tls = TlsFiles.open(config, { clock, logger: logger.child({ part: "tls" }) });
   closers.push(() => tls?.close());
   const fileSystem: FileSystem = new NodeFileSystem(takeFileLock);
@@ -120,9 +127,10 @@ async function compose(config: Config, logger: Logger, closers: (() => unknown)[
   });
   closers.push(() => peers.close());
   const host = hostStats(folder, () => peers.connections());
+  const parts = { identity, self, transport: peers, rpc: peers, network: machineNetwork, clock, rng, logger, host };
+  const api = { ...apiOptions(config), audit, tls: tls && (() => tls.current.context) };
   if (role === ROLE.client) {
-    const parts = { identity, self, transport: peers, rpc: peers, network: machineNetwork, clock, rng, logger, host };
-    const node = clientNode(config, parts);
+    const node = clientNode(config, parts, api);
     observer.node = node;
     closers.push(() => node.stop());
     const url = await node.start();
@@ -139,24 +147,12 @@ async function compose(config: Config, logger: Logger, closers: (() => unknown)[
   });
   failed.catch(() => undefined);
   const node = new ClusterNode(
-    {
-      identity,
-      self,
-      log,
-      state: store,
-      transport: peers,
-      rpc: peers,
-      network: machineNetwork,
-      clock,
-      rng,
-      logger,
-      host,
-    },
+    { ...parts, log, state: store },
     {
       minNode: config.MinNode,
       peers: helloAddresses(config),
       scan: config.Scan,
-      api: apiOptions(config),
+      api,
       raft: { heartbeatMs: config.Election.heartbeatMs, electionTimeoutMs: config.Election.timeoutMs },
       cleanup: config.Cleanup,
       checks: checkOptions(config),
@@ -175,6 +171,9 @@ async function compose(config: Config, logger: Logger, closers: (() => unknown)[
     setImmediate(() => void closeAll(closers).catch(() => undefined));
   });
   closers.push(() => watch.close());
+  const running = new AbortController();
+  closers.push(() => running.abort());
+  void addPendingToken({ fileSystem, writes: node.writes, clock, logger }, folder, running.signal);
   logger.info("node started", { node: nodeId, name, group: config.Group, cluster: clusterId || null, api: url });
   return { url, id: nodeId, node, failed, reload: () => tls?.reload(), stop: () => closeAll(closers) };
 }
@@ -215,18 +214,19 @@ function watchData(folder: string, store: Store, onLost: (error: DisterError) =>
   return watch;
 }
 
-function clientNode(config: Config, components: ClientComponents): ClientNode {
+function clientNode(config: Config, components: ClientComponents, api: ApiOptions): ClientNode {
   const cacheBytes = config.Cache.bytes;
   const peers = helloAddresses(config);
-  return new ClientNode(components, { peers, scan: config.Scan, api: apiOptions(config), cacheBytes });
+  const isUnencrypted = dialsUnencrypted(config) && !config.Insecure;
+  return new ClientNode(components, { peers, scan: config.Scan, api, cacheBytes, isUnencrypted });
 }
 
 function helloAddresses({ Peers }: Config): HelloAddress[] {
   return Peers.map((peer, position) => parsePeerAddress(peer, `Peers.${position}`));
 }
 
-function apiOptions({ Api, Ports }: Config): ApiOptions {
-  return { ...Api, port: Ports.api, consoleFolder: consoleFolder(), openFilesMax: openFilesMax() };
+function apiOptions({ Api, Ports, Insecure: insecure }: Config): ApiOptions {
+  return { ...Api, insecure, port: Ports.api, consoleFolder: consoleFolder(), openFilesMax: openFilesMax() };
 }
 
 /** A member that restarts as a client node would forget its votes and its acknowledged entries. */

@@ -1,6 +1,5 @@
-import type { Logger } from "@dister/types";
+import { isLoopback, type Logger } from "@dister/types";
 import type { Config } from "@dister/types/schemas";
-import { isLoopback } from "./loopback.ts";
 import { requiresCredentials, SECRET_KEYS, secretList } from "./secrets.ts";
 
 /** Shorter secrets can be guessed: every host that a node connects to can try them offline. */
@@ -23,5 +22,6 @@ export function warnInsecureConfig(config: Config, logger: Logger): void {
     if (secretList(config[key]).every((secret) => secret.length >= SECRET_CHARS_MIN)) continue;
     logger.warn("secret is too short", { key, allowed: `at least ${SECRET_CHARS_MIN} characters` });
   }
-  if (!isLoopback(config.Api.host)) logger.warn("API is open without access control", { host: config.Api.host });
+  if (config.Insecure && !isLoopback(config.Api.host))
+    logger.warn("API accepts other machines without TLS", { host: config.Api.host });
 }

@@ -1,3 +1,7 @@
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { connect, tokenFromEnvironment } from "@dister/client";
 import { NO_LOGGER } from "@dister/types";
 import { afterAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import { Api } from "../src/api/api.ts";
@@ -103,6 +107,19 @@ it.each([
   const token = await tokenWith([], { roles: ["changing"] });
   const member = await laggingBehind(() => asRoot("POST", "/role", { name: "changing", rules: [rule] }), "write");
   expect((await request(member, "POST", "/kv", { k: "v" }, bearer(token))).status).toBe(status);
+});
+
+it("a connected client continues with the new token in its file", async () => {
+  const folder = mkdtempSync(join(tmpdir(), "dister-token-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const file = join(folder, "token");
+  const connected = connect({ urls: follower().url, token: tokenFromEnvironment({ DISTER_TOKEN_FILE: file }) });
+  await expect(connected.tokens.self()).rejects.toThrow("invalid DISTER_TOKEN_FILE");
+  for (const { id, secret } of [await tokenWith(["operate"]), await tokenWith(["operate"])]) {
+    writeFileSync(file, `${secret}\n`);
+    await until(async () => (await connected.tokens.self()).id === id);
+  }
+  connected.close();
 });
 
 it("a token expires", async () => {

@@ -10,6 +10,7 @@ import { reset } from "./reset.ts";
 import { restore } from "./restore.ts";
 import { openTerminal, type Terminal } from "./terminal.ts";
 import { backupLines, recoveredLines, recoverLines, resetDoneLines, resetLines, restoredLines } from "./texts.ts";
+import { resetToken } from "./token-reset.ts";
 
 /** Exit codes: 0 for success, 1 for a failure, 78 for invalid flags or configuration. */
 const EXIT = { done: 0, failed: 1, config: 78 } as const;
@@ -72,6 +73,11 @@ const RUN: Readonly<Record<OfflineCommand, Run>> = {
       },
     });
     terminal.reply(done, resetDoneLines(done));
+  },
+  async "token-reset"(line, terminal) {
+    const token = resetToken(offlineParts(), configOf(line).SavePath);
+    terminal.print([`created token ${token.id}; it is valid when this node runs again and has a leader`]);
+    terminal.reply(token, [token.secret]);
   },
 };
 

@@ -24,6 +24,8 @@ export interface AuditRecord {
   /** Keys, prefixes, services, locks, leases, members, tokens, or roles. */
   readonly names: readonly string[];
   readonly outcome: "ok" | ErrorCode;
+  /** True if access control has refused the call. */
+  readonly isRefused: boolean;
   readonly logid?: LogId;
 }
 
@@ -107,7 +109,7 @@ export class Permit {
     const names = [...new Set([...named, this.created])].filter((name) => name !== undefined);
     audit({
       ...{ wallMs: clock.wallMs(), token: tokenIdOf(secret) ?? null, address, call: this.#call },
-      ...{ names: isRefused ? names.slice(0, REFUSED_NAMES_MAX) : names, outcome, ...(logid && { logid }) },
+      ...{ names: isRefused ? names.slice(0, REFUSED_NAMES_MAX) : names, outcome, isRefused, ...(logid && { logid }) },
     });
   }
 

@@ -104,7 +104,9 @@ const secrets = z
 /** Certificates for the connections between nodes: all three files or none. */
 const TlsSchema = z
   .strictObject({
-    cert: file.describe("PEM file of this node's certificate; with it, everything between nodes is encrypted."),
+    cert: file.describe(
+      "PEM file of this node's certificate; with it, everything between nodes is encrypted, and the API accepts https.",
+    ),
     key: file.describe("PEM file of its private key, without a passphrase."),
     ca: file.describe("PEM file of the CA that signed the certificates of all nodes of the group."),
     strictHosts: z
@@ -156,7 +158,7 @@ export const ConfigSchema = z.strictObject({
     .default("")
     .transform((v) => v || "./")
     .describe("Parent directory of dister.db/, which contains the data."),
-  LogPath: z.string().default("").describe("Directory for log files; empty: standard output."),
+  LogPath: z.string().default("").describe("Directory for log files and the audit trail; empty: standard output."),
   LogLevel: z
     .enum(["debug", "info", "warn", "error"], { error: "debug, info, warn or error" })
     .default("info")
@@ -185,7 +187,12 @@ export const ConfigSchema = z.strictObject({
     .refine((ports) => new Set(Object.values(ports)).size === 3, { error: "three different ports" }),
   Api: z
     .strictObject({
-      host: z.string().min(1).max(255).default("127.0.0.1").describe("Listen address of the API."),
+      host: z
+        .string()
+        .min(1)
+        .max(255)
+        .default("127.0.0.1")
+        .describe("Listen address of the API; other than loopback only with `Tls` or `Insecure`."),
       hosts: z
         .array(z.string().min(1).max(255))
         .default([])
@@ -210,7 +217,7 @@ export const ConfigSchema = z.strictObject({
   Insecure: z
     .boolean()
     .default(false)
-    .describe("Start without authentication: every machine that reaches the peer ports can join, read, and write."),
+    .describe("Allow other machines on the peer ports without `Secret` or `Tls`, and on the API without TLS."),
   Tls: TlsSchema.prefault({}),
   Election: ElectionSchema.prefault({}),
   Cleanup: CleanupSchema.prefault({}),

@@ -1,0 +1,63 @@
+import { join } from "node:path";
+import { IdentityFile, newToken, type Writes } from "@dister/server";
+import { decodeCommand, encodeCommand } from "@dister/store";
+import { type Clock, type Command, type FileSystem, isDisterError, type Logger, sleep } from "@dister/types";
+import { dataFolders, LOCK_NAME, unusable } from "./data-folders.ts";
+import type { OfflineParts } from "./offline-parts.ts";
+
+/** A command that adds a token. Changing the state of one member directly would let it differ from the others. */
+const FILE_NAME = "token-reset";
+const RETRY_MS = 200;
+
+/**
+ * Creates a token with all rights, which the stopped member adds to its cluster after the next start. Other tokens remain valid.
+ * @throws DisterError `DISTER_ERR_LOCKED` while the node runs, `DISTER_ERR_IDENTITY` without the data of a member.
+ */
+export function resetToken({ fileSystem, rng }: OfflineParts, savePath: string): { id: string; secret: string } {
+  const { folder } = dataFolders(savePath);
+  if (!IdentityFile.read(fileSystem, folder)?.clusterId) throw unusable(`${folder} has no data of a member`);
+  const unlock = fileSystem.lock(join(folder, LOCK_NAME));
+  try {
+    const { token, secret } = newToken(rng);
+    const command: Command = { type: "tokenAdd", token, isFirst: false };
+    const path = join(folder, FILE_NAME);
+    if (fileSystem.exists(path)) fileSystem.remove(path);
+    const file = fileSystem.open(path, "create");
+    file.writeAt([encodeCommand({ requestId: token.id, timeMs: 0, wallMs: 0, command })], 0);
+    file.datasyncNow();
+    file.close();
+    fileSystem.syncDirectory(folder);
+    return { id: token.id, secret };
+  } finally {
+    unlock();
+  }
+}
+
+interface PendingTokenParts {
+  readonly fileSystem: FileSystem;
+  readonly writes: Writes;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+/** Adds the token of {@link resetToken}, if there is one, as soon as the cluster has a leader. Never rejects. */
+export async function addPendingToken(parts: PendingTokenParts, folder: string, signal: AbortSignal): Promise<void> {
+  const { fileSystem, writes, clock, logger } = parts;
+  const path = join(folder, FILE_NAME);
+  while (!signal.aborted && fileSystem.exists(path)) {
+    try {
+      const file = fileSystem.open(path, "read");
+      const bytes = new Uint8Array(file.size());
+      file.readAt(bytes, 0);
+      file.close();
+      const { command, requestId } = decodeCommand(bytes);
+      await writes.write(command, { address: "", requestId: undefined });
+      fileSystem.remove(path);
+      fileSystem.syncDirectory(folder);
+      logger.warn("token added by a reset", { token: requestId });
+    } catch (error) {
+      if (!isDisterError(error) || !error.retryable) return logger.error("token reset failed", { path, error });
+      await sleep(clock, RETRY_MS, signal);
+    }
+  }
+}

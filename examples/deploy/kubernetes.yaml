@@ -21,7 +21,7 @@ spec:
   ports:
     - { name: api, port: 4168 }
 ---
-# The API has no access control: only pods with the label `dister-api: allowed` can connect. Requires a network plugin that
+# The API has no TLS here: only pods with the label `dister-api: allowed` can connect. Requires a network plugin that
 # enforces policies, such as Calico or Cilium.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
@@ -81,6 +81,7 @@ spec:
           env:
             - { name: DISTER_MINNODE, value: "3" }
             - { name: DISTER_PEERS, value: dister-peers }
+            - { name: DISTER_INSECURE, value: "true" }
             - { name: DISTER_API_HOSTS, value: dister-api }
             - name: DISTER_NAME
               valueFrom: { fieldRef: { fieldPath: metadata.name } }

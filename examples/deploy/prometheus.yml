@@ -1,5 +1,5 @@
-# Scrapes a dister cluster. Use addresses, or add host names to Api.hosts of the nodes. The API listens on loopback unless you
-# set Api.host.
+# Scrapes a dister cluster. Use addresses, or add host names to Api.hosts of the nodes. Other machines need TLS and a token:
+# docs/guides/securing.md has the three lines to add.
 global:
   scrape_interval: 15s
 

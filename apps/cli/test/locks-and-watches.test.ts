@@ -70,6 +70,15 @@ const isRunning = (pid: number): boolean => {
   }
 };
 
+test("elect runs the command of a candidate, and prints the leader meanwhile", async () => {
+  const candidate = start("elect", "boss", "--value", "first", "--", "sh", "-c", "echo elected; exec sleep 60");
+  await candidate.output.seen(/elected/);
+  expect(await dister("elect", "boss")).toMatchObject({ code: 0, out: "first\n" });
+  candidate.child.kill("SIGTERM");
+  await candidate.ended;
+  expect(await dister("elect", "boss")).toMatchObject({ code: 4 });
+});
+
 describe("lock", () => {
   test("runs a command with its token, and exits with its status", async () => {
     const script = 'echo "$DISTER_LOCK_TOKEN $DISTER_LOCK_FENCE"; exit 42';

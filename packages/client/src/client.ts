@@ -1,4 +1,4 @@
-import type { BalanceExplanation, BalancePolicy, InstanceView, WatchEvent } from "@dister/types";
+import type { BalanceExplanation, BalancePolicy, InstanceView, LockView, WatchEvent } from "@dister/types";
 import { accessClients, type RolesClient, type TokensClient } from "./access.ts";
 import { Caller, type CallOptions, type MetadataOptions, type WriteOptions } from "./caller.ts";
 import { type Config, type ConfigOptions, openConfig, type StandardSchema } from "./config.ts";
@@ -61,6 +61,8 @@ export interface Client {
    * @throws DisterError `DISTER_ERR_LOCK_HELD` after `waitMs`.
    */
   lock(name: string, options?: LockOptions): Promise<Lock>;
+  /** Returns the holder of a lock, which is the leader of an election; null for none. */
+  holder(name: string, options?: CallOptions): Promise<LockView["holder"]>;
   /**
    * Registers an instance that remains until `leave`, or until this process ends.
    * @param options.ttlMs - time after a crash until the instance is removed, default 15,000 ms.
@@ -143,6 +145,10 @@ export function createClient(options: ClientOptions = {}, components: ClientComp
     txn: (transaction, call) => runTransaction(caller, transaction, call),
     lease: (call) => acquireLease(parts, call),
     lock: (name, call) => acquireLock(parts, name, call),
+    async holder(name, call) {
+      const data = await caller.read({ method: "GET", path: "/lock", query: { name: checkedName(name) } }, call);
+      return objectOf<LockView>(data, "GET /lock").holder;
+    },
     async balance(name, options = {}) {
       const query = balanceQuery(name, options);
       return objectOf(await caller.read({ method: "GET", path: "/balance", query }, options), "GET /balance");

@@ -6,6 +6,7 @@ import type { Client, Lock } from "@dister/client";
 import { EXIT } from "../exit-code.ts";
 import { Refusal } from "../failure.ts";
 import type { Io } from "../io.ts";
+import type { Reply } from "../output.ts";
 
 export interface LockRequest {
   readonly name: string;
@@ -48,6 +49,13 @@ export async function runWithLock(client: Client, request: LockRequest, io: Io):
   } finally {
     endListening();
   }
+}
+
+/** The value of the holder of a lock. */
+export async function showLeader(client: Client, name: string): Promise<Reply> {
+  const data = await client.holder(name);
+  if (data === null) throw new Refusal("DISTER_ERR_KEY_NOT_FOUND", `${name} has no leader`, EXIT.notFound);
+  return { data, text: data.value };
 }
 
 function acquire(client: Client, request: LockRequest, signal: AbortSignal): Promise<Lock> {

@@ -118,8 +118,8 @@ describe("a state that differs from that of the other members", () => {
     await api(three.url(leader), "POST", "/kv", { key: "right" });
     await three.kill(different, "SIGTERM");
     const db = new DatabaseSync(join(three.slots[different]!.folder, "dister.db", "state.db"));
-    const row = ["key", "wrong", 1, 1, 1, 0, 0];
-    db.prepare("REPLACE INTO kv VALUES (?, ?, ?, ?, ?, ?, ?, ?)").run(...row, crc32(row.join("\0")));
+    const row = ["key", "wrong", 1, 1, 1, ""];
+    db.prepare("REPLACE INTO kv VALUES (?, ?, ?, ?, ?, ?, ?)").run(...row, crc32(row.join("\0")));
     db.close();
     three.run(different);
     await three.ready([different]);

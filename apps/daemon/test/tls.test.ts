@@ -203,15 +203,15 @@ describe("a start with an insecure configuration logs a warning", { timeout: 60_
 
   it("X5: for peer ports without Secret and Tls, unencrypted connections, and a short secret", async () => {
     // A loopback address that the node does not recognize as one, so that no port is open to the network.
-    const bare = await started("--Listen=::ffff:127.0.0.1", "--Insecure=true");
+    const bare = await started("--Listen=::ffff:7f00:1", "--Insecure=true");
     expect(bare).toContain("peer ports are open without Secret and Tls");
-    const weak = await started("--Listen=::ffff:127.0.0.1", "--Secret=hunter2");
+    const weak = await started("--Listen=::ffff:7f00:1", "--Secret=hunter2");
     expect(weak).toContain("peer connections are not encrypted");
     expect(weak).toContain("secret is too short");
     expect(weak).not.toContain("hunter2");
     expect(weak).toContain("secret on the command line is visible");
     writeFileSync(path("secret"), `${SECRET}\n`, { mode: 0o600 });
-    const quiet = await started("--Listen=::ffff:127.0.0.1", ...tlsArgs("node1"), `--SecretFile=${path("secret")}`);
+    const quiet = await started("--Listen=::ffff:7f00:1", ...tlsArgs("node1"), `--SecretFile=${path("secret")}`);
     // A checkout that was not built has no console.
     const warnings = quiet.split("\n").filter((line) => line.includes('"level":"warn"') && !line.includes("console"));
     expect(warnings).toEqual([]);

@@ -18,7 +18,7 @@ const METHODS = "GET, HEAD, POST, PUT, DELETE";
  * @throws DisterError `DISTER_ERR_FORBIDDEN`.
  */
 export function allowedOrigin(
-  { headers, url }: Pick<FastifyRequest, "headers" | "url">,
+  { headers, url, socket }: Pick<FastifyRequest, "headers" | "url" | "socket">,
   options: GuardOptions,
 ): string | undefined {
   // Prevents DNS rebinding: a page whose name resolves to 127.0.0.1 sends that name as host.
@@ -28,7 +28,7 @@ export function allowedOrigin(
       reason: `host ${JSON.stringify(hostName(host))} is not in Api.hosts`,
     });
   }
-  if (origin === undefined || isOwnOrigin(origin, host)) {
+  if (origin === undefined || isOwnOrigin(origin, host, "encrypted" in socket)) {
     assertOwnSite({ headers, url });
     return undefined;
   }
@@ -69,8 +69,8 @@ function assertOwnSite({ headers, url }: Pick<FastifyRequest, "headers" | "url">
 }
 
 /** True for requests of the console, which has the same origin as the API. */
-function isOwnOrigin(origin: string, host: string): boolean {
-  return ["http", "https"].some((scheme) => origin.toLowerCase() === `${scheme}://${host.toLowerCase()}`);
+function isOwnOrigin(origin: string, host: string, isTls: boolean): boolean {
+  return origin.toLowerCase() === `${isTls ? "https" : "http"}://${host.toLowerCase()}`;
 }
 
 /** True for an address or localhost, with or without a port. */

@@ -45,7 +45,7 @@ export class Sockets {
       const url = request.url ?? "";
       if (this.#isClosed) throw new DisterError("DISTER_ERR_STOPPED", { what: "the node" });
       if (url !== "/ws") throw new DisterError("DISTER_ERR_ROUTE", { method: "upgrade of", path: url.slice(0, 200) });
-      allowedOrigin({ headers: request.headers, url }, this.#options);
+      allowedOrigin({ headers: request.headers, url, socket: request.socket }, this.#options);
     } catch (error) {
       if (!isDisterError(error)) throw error;
       new Permit(this.#parts.control, callerOf(request), "GET /ws").end(error.code);

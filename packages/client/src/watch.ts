@@ -31,8 +31,10 @@ export interface WatchOptions {
   readonly signal?: AbortSignal;
   /** Only changes after this log id; default: first the current state as `put` events. */
   readonly from?: LogId;
-  /** Whether events of keys have the record before the change as `previous`. */
+  /** Whether events of keys, services, and instances have the value before the change as `previous`. */
   readonly previous?: boolean;
+  /** For `service` and `services`: an `instance` event for each changed instance, in place of whole services. */
+  readonly instances?: boolean;
 }
 
 /** Delay after a failure of all nodes, in milliseconds. */
@@ -46,9 +48,9 @@ const RETRY_MS = 1_000;
 export async function* watch(
   { caller, settings }: { readonly caller: Caller; readonly settings: Settings },
   watched: Watched,
-  { signal, from, previous = false }: WatchOptions = {},
+  { signal, from, previous = false, instances = false }: WatchOptions = {},
 ): AsyncGenerator<WatchEvent, void> {
-  const query = { target: targetOf(watched), previous };
+  const query = { target: targetOf(watched), previous, instances };
   try {
     for await (const { events } of follow(new HttpWatches(caller, settings, signal), query, from)) yield* events;
   } catch (error) {
@@ -76,11 +78,11 @@ class HttpWatches implements Watches {
   }
 
   async #get<T extends object>(
-    { target, previous }: WatchQuery,
+    watched: WatchQuery,
     more: Readonly<Record<string, string | number | undefined>>,
     waitMs: number,
   ): Promise<T> {
-    const query = { ...watchParameters(target), previous: previous ? 1 : undefined, ...more, wait: waitMs };
+    const query = { ...watchParameters(watched), ...more, wait: waitMs };
     const signal = this.#signal === undefined ? {} : { signal: this.#signal };
     for (;;) {
       try {

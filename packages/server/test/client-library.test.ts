@@ -32,6 +32,32 @@ for (const transport of ["HTTP", "a WebSocket"]) {
     });
     afterAll(() => close());
 
+    it("watches only the instances that change, with their previous values", async () => {
+      const service = `watched-${name}`;
+      const instance = (id: string, priority = 1) => ({ id, host: "a.invalid", ttl: 86_400_000, priority });
+      const register = (...node: object[]) => client.services.register({ name: service, type: "ttl", node });
+      const { logid: from } = await register(instance("a"), instance("b"));
+      const events = client.watch({ service }, { instances: true, previous: true });
+      const expectNext = async (event: object) => expect((await events.next()).value).toMatchObject(event);
+      for (const id of ["a", "b"]) await expectNext({ type: "instance", name: service, id, instance: { id } });
+      await expectNext({ type: "progress" });
+
+      await register(instance("b"), instance("a"));
+      await register(instance("a"), instance("b", 2), instance("c"));
+      await client.services.removeInstances({ name: service, id: "a" });
+      await client.services.setMode({ name: service, id: "c", mode: "draining" });
+      await client.services.remove(service);
+      await expectNext({ id: "b", instance: { priority: 2 }, previous: { priority: 1 } });
+      await expectNext({ id: "c", previous: null });
+      await expectNext({ id: "a", instance: null, previous: { id: "a" } });
+      await expectNext({ id: "c", instance: { state: "draining" }, previous: { state: "unknown" } });
+      for (const id of ["b", "c"]) await expectNext({ id, instance: null });
+
+      const { value } = await client.watch({ service }, { from, previous: true }).next();
+      expect(value).toMatchObject({ type: "service", previous: { node: [{ id: "a" }, { id: "b" }] } });
+      await expect(client.watch({ key: "k" }, { instances: true }).next()).rejects.toThrow("invalid instances");
+    });
+
     it("reads, writes, and compares keys", async () => {
       await client.kv.set(`${name}/a`, "1", { ifAbsent: true });
       await expect(client.kv.set(`${name}/a`, "2", { ifAbsent: true })).rejects.toMatchObject({

@@ -11,7 +11,8 @@ export class OneService {
 
   put(service: Service): void {
     this.service = service;
-    for (const listener of this.#listeners) listener({ type: "service", logId: 1, name: service.name, service });
+    for (const listener of this.#listeners)
+      listener({ type: "service", logId: 1, name: service.name, service, previous: null });
   }
 
   get reader(): Pick<StateReader, "services" | "service" | "onChange" | "onReset"> {

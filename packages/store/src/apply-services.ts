@@ -111,9 +111,10 @@ export class ServiceApplier {
   #serviceDelete(names: readonly string[]): number {
     let changed = 0;
     for (const name of names) {
-      if (!this.#state.services.delete(name)) continue;
-      this.#rows.deleteService(name);
+      if (this.#state.services.get(name) === undefined) continue;
       this.#serviceEvent(name, null);
+      this.#state.services.delete(name);
+      this.#rows.deleteService(name);
       changed++;
     }
     return changed;
@@ -196,14 +197,16 @@ export class ServiceApplier {
 
   /** @param definition - if the definition has changed, not only the state of the instances. */
   #put(service: Service, definition?: string): void {
+    this.#serviceEvent(service.name, service);
     this.#state.services.set(service, definition);
     this.#rows.setService(service, definition !== undefined);
-    this.#serviceEvent(service.name, service);
   }
 
+  /** Call this before the state changes. */
   #serviceEvent(name: string, service: Service | null): void {
+    const previous = this.#state.services.get(name) ?? null;
     this.#state.serviceLogId = this.#state.appliedLogId;
-    this.#events.push({ type: "service", logId: this.#state.appliedLogId, name, service });
+    this.#events.push({ type: "service", logId: this.#state.appliedLogId, name, service, previous });
   }
 }
 

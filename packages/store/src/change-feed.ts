@@ -156,5 +156,5 @@ function weightOf(event: ChangeEvent): number {
   if (event.type === "lease" || event.type === "members") return 0;
   if (event.type === "lock") return event.name.length + (event.lock?.claims.length ?? 0) * 100;
   // Approximate size of an instance; an event shares its instances with the state and with other events.
-  return event.name.length + (event.service?.node.length ?? 0) * 100;
+  return event.name.length + Math.max(event.service?.node.length ?? 0, event.previous?.node.length ?? 0) * 100;
 }

@@ -42,6 +42,8 @@ export class NaiveState {
   #membership: Membership | undefined;
   readonly #kv = new Map<string, KvRecord>();
   #services = new Map<string, Service>();
+  /** Each service in its last event. */
+  readonly #published = new Map<string, Service | null>();
   readonly #sessions = new Map<string, { lastMs: number; openFrom: number; outcomes: Map<number, CommandOutcome> }>();
   /** Log time. */
   #nowMs = 0;
@@ -130,7 +132,9 @@ export class NaiveState {
     for (const name of this.#changed) {
       this.#serviceLogId = this.#appliedLogId;
       const service = this.#services.get(name) ?? null;
-      this.events.push({ type: "service", logId: this.#appliedLogId, name, service });
+      const previous = this.#published.get(name) ?? null;
+      this.#published.set(name, service);
+      this.events.push({ type: "service", logId: this.#appliedLogId, name, service, previous });
     }
     this.#changed = new Set();
   }

@@ -184,13 +184,12 @@ export {
   viewService as showService,
 } from "./service.ts";
 export { sleep } from "./sleep.ts";
-export { type LockView, type WatchEvent, type WatchTarget, watchParameters } from "./watch.ts";
+export { type LockView, type WatchEvent, type WatchQuery, type WatchTarget, watchParameters } from "./watch.ts";
 export {
   follow,
   type WatchBatch,
   type WatchChanges,
   type Watches,
-  type WatchQuery,
   type WatchState,
 } from "./watches.ts";
 export { CHECK_HEADERS_MAX, parseCheckHeaders, parseExpectedStatus } from "./web-check.ts";

@@ -1,7 +1,7 @@
 import type { KvRecord, LockClaim } from "./contracts/state-reader.ts";
 import type { LogId } from "./ids.ts";
 import type { Member } from "./membership.ts";
-import type { ServiceView } from "./service.ts";
+import type { InstanceView, ServiceView } from "./service.ts";
 
 /** What a watch follows. */
 export type WatchTarget =
@@ -12,6 +12,14 @@ export type WatchTarget =
   | { readonly type: "services" }
   | { readonly type: "lock"; readonly name: string }
   | { readonly type: "members" };
+
+export interface WatchQuery {
+  readonly target: WatchTarget;
+  /** Whether events of keys, services, and instances include the value before the change. */
+  readonly previous: boolean;
+  /** Whether services are sent as `instance` events. */
+  readonly instances?: boolean;
+}
 
 /** A lock in replies. */
 export interface LockView {
@@ -32,7 +40,22 @@ export type WatchEvent =
       readonly key: string;
       readonly previous?: KvRecord | null;
     }
-  | { readonly type: "service"; readonly logid: LogId; readonly name: string; readonly service: ServiceView | null }
+  | {
+      readonly type: "service";
+      readonly logid: LogId;
+      readonly name: string;
+      readonly service: ServiceView | null;
+      readonly previous?: ServiceView | null;
+    }
+  /** `name` is that of the service. */
+  | {
+      readonly type: "instance";
+      readonly logid: LogId;
+      readonly name: string;
+      readonly id: string;
+      readonly instance: InstanceView | null;
+      readonly previous?: InstanceView | null;
+    }
   | { readonly type: "lock"; readonly logid: LogId; readonly name: string; readonly lock: LockView | null }
   | { readonly type: "members"; readonly logid: LogId; readonly members: readonly Member[] }
   /** All changes up to this log id have been sent. A watch can be resumed from here at any node. */
@@ -40,8 +63,12 @@ export type WatchEvent =
   /** Changes may be missing: discard everything. The current state follows, and then a `progress`. */
   | { readonly type: "compacted"; readonly logid: LogId };
 
-/** Parameters of `GET /watch` for a target. */
-export function watchParameters(target: WatchTarget): Record<string, string> {
+/** Parameters of `GET /watch`. */
+export function watchParameters({ target, previous, instances }: WatchQuery): Record<string, string> {
+  return { ...targetParameters(target), ...(previous && { previous: "1" }), ...(instances && { instances: "1" }) };
+}
+
+function targetParameters(target: WatchTarget): Record<string, string> {
   switch (target.type) {
     case "key":
       return { k: target.name };

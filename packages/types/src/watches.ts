@@ -1,12 +1,6 @@
 import { compareText } from "./compare-text.ts";
 import type { LogId } from "./ids.ts";
-import type { WatchEvent, WatchTarget } from "./watch.ts";
-
-export interface WatchQuery {
-  readonly target: WatchTarget;
-  /** Whether events of keys include the record before the change. */
-  readonly previous: boolean;
-}
+import type { WatchEvent, WatchQuery } from "./watch.ts";
 
 /** Changes of a target. */
 export type WatchChanges =

@@ -1,6 +1,6 @@
 import type { LockView, WatchEvent } from "@dister/client";
 import { type Member, ROLE, roleName } from "@dister/types";
-import { serviceText } from "../commands/instance-table.ts";
+import { serviceText, stateText } from "../commands/instance-table.ts";
 import { pairText } from "../commands/kv.ts";
 import { printable } from "../table.ts";
 
@@ -14,6 +14,8 @@ export function eventText(event: WatchEvent): string | undefined {
       return printable(`${event.type} ${event.key}`);
     case "service":
       return printable(event.service === null ? `delete ${event.name}` : serviceText(event.service));
+    case "instance":
+      return printable(`${event.name} ${event.id}: ${event.instance === null ? "removed" : stateText(event.instance)}`);
     case "lock":
       return printable(`${event.name}: ${lockText(event.lock)}`);
     case "members":

@@ -27,8 +27,8 @@ export class ForwardedWatches implements Watches {
     return this.#get(query, after === undefined ? {} : { after }, 0);
   }
 
-  async #get<T>({ target, previous }: WatchQuery, more: Record<string, string>, waitMs: number): Promise<T> {
-    const parameters = { ...watchParameters(target), ...(previous ? { previous: "1" } : {}), ...more };
+  async #get<T>(query: WatchQuery, more: Record<string, string>, waitMs: number): Promise<T> {
+    const parameters = { ...watchParameters(query), ...more };
     const url = `/watch?${new URLSearchParams({ ...parameters, wait: String(waitMs) }).toString()}`;
     const reply = await this.#forwarder.send({
       method: "GET",

@@ -1,4 +1,5 @@
 import {
+  type ChangeEvent,
   type Clock,
   compareText,
   LIMITS,
@@ -15,7 +16,7 @@ import {
 import type { Reads } from "../api/api-node.ts";
 import type { MemberState } from "../member-state.ts";
 import { WaitingWatches } from "./waiting-watches.ts";
-import { isWatched, putEvent, watchEventOf } from "./watch-events.ts";
+import { isWatched, putEvent, watchEventOf, watchEventsOf } from "./watch-events.ts";
 
 /** Changes that are searched at once. */
 const SEARCHED_MAX = 1_000;
@@ -55,7 +56,8 @@ export class MemberWatches implements Watches {
     return next;
   }
 
-  async state({ target }: WatchQuery, after?: string): Promise<WatchState> {
+  async state(query: WatchQuery, after?: string): Promise<WatchState> {
+    const { target } = query;
     const { reads, state } = this.#parts;
     if (target.type === "prefix") {
       const page = { prefix: target.name, after: after ?? "", limit: PAGE_KEYS };
@@ -64,8 +66,8 @@ export class MemberWatches implements Watches {
       return { events, logid, next: value.more ? value.records.at(-1)!.key : null };
     }
     if (after === undefined) await this.#parts.member.services.gateway.readBarrier();
-    if (target.type === "services") return this.#services(after ?? "");
-    return { events: this.#current(target), logid: state.appliedLogId(), next: null };
+    if (target.type === "services") return this.#services(query, after ?? "");
+    return { events: this.#current(target, query), logid: state.appliedLogId(), next: null };
   }
 
   /** Ends all waits. */
@@ -74,7 +76,7 @@ export class MemberWatches implements Watches {
   }
 
   /** A part of the services after a name, because all of them can have many thousands of instances. */
-  #services(after: string): WatchState {
+  #services(query: WatchQuery, after: string): WatchState {
     const { state } = this.#parts;
     const logId = state.appliedLogId();
     const events: WatchEvent[] = [];
@@ -82,14 +84,14 @@ export class MemberWatches implements Watches {
     for (const service of state.services()) {
       if (compareText(service.name, after) <= 0) continue;
       if (instances >= LIMITS.pageInstancesMax) return { events, logid: logId, next: after };
-      events.push(serviceEvent(service, logId));
+      events.push(...serviceEvents(service, logId, query));
       instances += service.node.length;
       after = service.name;
     }
     return { events, logid: logId, next: null };
   }
 
-  #current(target: Exclude<WatchTarget, { type: "prefix" | "services" }>): WatchEvent[] {
+  #current(target: Exclude<WatchTarget, { type: "prefix" | "services" }>, query: WatchQuery): WatchEvent[] {
     const { state, member } = this.#parts;
     const logId = state.appliedLogId();
     switch (target.type) {
@@ -99,7 +101,7 @@ export class MemberWatches implements Watches {
       }
       case "service": {
         const service = state.service(target.name);
-        return service === undefined ? [] : [serviceEvent(service, logId)];
+        return service === undefined ? [] : serviceEvents(service, logId, query);
       }
       case "lock": {
         const lock = state.lock(target.name) ?? null;
@@ -110,7 +112,7 @@ export class MemberWatches implements Watches {
     }
   }
 
-  #since({ target, previous }: WatchQuery, from: LogId): WatchChanges {
+  #since(query: WatchQuery, from: LogId): WatchChanges {
     const { state } = this.#parts;
     const events: WatchEvent[] = [];
     let logid = from;
@@ -119,12 +121,11 @@ export class MemberWatches implements Watches {
       const changes = state.changesSince(logid, SEARCHED_MAX);
       if (changes.compacted) return { compacted: true, logid: state.appliedLogId() };
       for (const event of changes.events) {
-        if (chars > CHARS_MAX && event.logId > logid) return { compacted: false, events, logid };
+        if (chars > CHARS_MAX && events.length > 0 && event.logId > logid) return { compacted: false, events, logid };
         logid = event.logId;
-        if (!isWatched(target, event)) continue;
-        events.push(watchEventOf(event, previous));
-        if (event.type === "kv")
-          chars += (event.record?.value.length ?? 0) + (previous ? (event.previous?.value.length ?? 0) : 0);
+        if (!isWatched(query.target, event)) continue;
+        events.push(...watchEventsOf(event, query));
+        chars += charsOf(event, query);
       }
       logid = changes.throughLogId;
       if (events.length > 0 || changes.events.length === 0) return { compacted: false, events, logid };
@@ -132,6 +133,15 @@ export class MemberWatches implements Watches {
   }
 }
 
-function serviceEvent(service: Service, logId: LogId): WatchEvent {
-  return watchEventOf({ type: "service", logId, name: service.name, service });
+/** Approximate size of a change; for instances, the work of finding the changed ones. */
+function charsOf(event: ChangeEvent, { previous, instances }: WatchQuery): number {
+  if (event.type === "service") return ((event.service ?? event.previous)?.node.length ?? 0) * (instances ? 10 : 200);
+  if (event.type !== "kv") return 0;
+  return (event.record?.value.length ?? 0) + (previous ? (event.previous?.value.length ?? 0) : 0);
+}
+
+/** A service as a part of the current state. */
+function serviceEvents(service: Service, logId: LogId, query: WatchQuery): WatchEvent[] {
+  const event = { type: "service", logId, name: service.name, service, previous: null } as const;
+  return watchEventsOf(event, { ...query, previous: false });
 }

@@ -1,11 +1,16 @@
+import { isDeepStrictEqual } from "node:util";
 import {
   type ChangeEvent,
   type KvRecord,
   type Lock,
   type LockView,
   type LogId,
+  type Service,
+  type ServiceInstance,
+  showInstance,
   showService,
   type WatchEvent,
+  type WatchQuery,
   type WatchTarget,
 } from "@dister/types";
 
@@ -28,6 +33,30 @@ export function isWatched(target: WatchTarget, event: ChangeEvent): event is Wat
   }
 }
 
+/** The events that a watch receives for a change. */
+export function watchEventsOf(event: WatchedEvent, { previous, instances }: WatchQuery): WatchEvent[] {
+  return instances && event.type === "service" ? instanceEvents(event, previous) : [watchEventOf(event, previous)];
+}
+
+/** An event for each instance that differs in replies. */
+function instanceEvents(event: Extract<ChangeEvent, { type: "service" }>, withPrevious: boolean): WatchEvent[] {
+  const { name, logId: logid } = event;
+  const before = instancesNotIn(event.previous, event.service);
+  const after = instancesNotIn(event.service, event.previous);
+  return [...new Set([...after.keys(), ...before.keys()])].flatMap((id): WatchEvent[] => {
+    const [previous = null, instance = null] = [before.get(id), after.get(id)].map((one) => one && showInstance(one));
+    if (isDeepStrictEqual(previous, instance)) return [];
+    return [{ type: "instance", name, id, instance, ...(withPrevious && { previous }), logid }];
+  });
+}
+
+/** Instances by id, without the objects that another version of the service shares, which are usually nearly all. */
+function instancesNotIn(service: Service | null, other: Service | null): Map<string, ServiceInstance> {
+  const moved = new Set(other?.node.filter((one, at) => one !== service?.node[at]));
+  const own = service?.node.filter((one, at) => one !== other?.node[at] && !moved.has(one));
+  return new Map(own?.map((one) => [one.id, one]));
+}
+
 /** Converts a change for people and programs. */
 export function watchEventOf(event: WatchedEvent, withPrevious = false): WatchEvent {
   const { logId: logid } = event;
@@ -38,8 +67,11 @@ export function watchEventOf(event: WatchedEvent, withPrevious = false): WatchEv
       if (record !== null) return putEvent(record, logid, more);
       return { type: event.isExpiry ? "expire" : "delete", key, ...more, logid };
     }
-    case "service":
-      return { type: "service", name: event.name, service: event.service && showService(event.service), logid };
+    case "service": {
+      const { name, service, previous } = event;
+      const more = withPrevious ? { previous: previous && showService(previous) } : {};
+      return { type: "service", name, service: service && showService(service), ...more, logid };
+    }
     case "lock":
       return { type: "lock", name: event.name, lock: event.lock && viewLock(event.lock), logid };
     case "members":

@@ -69,7 +69,13 @@ export type ChangeEvent =
   | { readonly type: "lock"; readonly logId: LogId; readonly name: string; readonly lock: Lock | null }
   | { readonly type: "members"; readonly logId: LogId; readonly membership: Membership }
   | { readonly type: "lease"; readonly logId: LogId; readonly id: LeaseId; readonly lease: Lease | null }
-  | { readonly type: "service"; readonly logId: LogId; readonly name: string; readonly service: Service | null };
+  | {
+      readonly type: "service";
+      readonly logId: LogId;
+      readonly name: string;
+      readonly service: Service | null;
+      readonly previous: Service | null;
+    };
 
 /** Changes after a log id. */
 export type Changes =

@@ -77,11 +77,14 @@ const LockSchema = z
 const name = z.string();
 const previous = KeyRecordSchema.nullable().optional().describe("With `previous=1`: the record before the change.");
 const MemberSchema = z.object({ id: name, name, role: count, voter: z.boolean(), stateVersion: count.optional() });
+const service = ServiceConfigSchema.nullable();
+const instance = ServiceNodeSchema.nullable();
 const EventSchema = z
   .discriminatedUnion("type", [
     KeyRecordSchema.extend({ type: z.literal("put"), logid, previous }),
     z.object({ type: z.enum(["delete", "expire"]), logid, key: name, previous }),
-    z.object({ type: z.literal("service"), logid, name, service: ServiceConfigSchema.nullable() }),
+    z.object({ type: z.literal("service"), logid, name, service, previous: service.optional() }),
+    z.object({ type: z.literal("instance"), logid, name, id: name, instance, previous: instance.optional() }),
     z.object({ type: z.literal("lock"), logid, name, lock: LockSchema.nullable() }),
     z.object({ type: z.literal("members"), logid, members: z.array(MemberSchema) }),
     z.object({ type: z.enum(["progress", "compacted"]), logid }),

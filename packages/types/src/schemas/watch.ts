@@ -12,13 +12,17 @@ export const WatchQuerySchema = z
     lock: z.string().min(1).optional().describe("Follows a lock."),
     members: z.literal("1").optional().describe("1: follows the members of the cluster."),
     from: integerText(0).optional().describe("Only changes after this log id; default: first the current state."),
-    previous: z.literal("1").optional().describe("1: includes the record before each change of a key."),
+    previous: z
+      .literal("1")
+      .optional()
+      .describe("1: includes the value before each change of a key, service, or instance."),
+    instances: z.literal("1").optional().describe("1, with `service`: only the changed instances."),
     wait: waitText
       .optional()
       .describe("Returns the next changes as JSON instead of a stream, after at most this many milliseconds."),
     after: z.string().optional().describe("With `wait`, without `from`: continues the state after `next`."),
   })
-  .transform(({ k, prefix, service, lock, members, previous, ...rest }, context) => {
+  .transform(({ k, prefix, service, lock, members, previous, instances, ...rest }, context) => {
     const targets: WatchTarget[] = [
       ...(k === undefined ? [] : [{ type: "key", name: k } as const]),
       ...(prefix === undefined ? [] : [{ type: "prefix", name: prefix } as const]),
@@ -30,7 +34,10 @@ export const WatchQuerySchema = z
       context.addIssue("exactly one of k, prefix, service, lock, members");
       return z.NEVER;
     }
-    return { target: targets[0]!, previous: previous !== undefined, ...rest };
+    if (instances !== undefined && service === undefined) {
+      context.addIssue({ code: "custom", path: ["instances"], message: "no value without service" });
+    }
+    return { target: targets[0]!, previous: previous !== undefined, instances: instances !== undefined, ...rest };
   });
 
 const SERVICES: WatchTarget = { type: "services" };

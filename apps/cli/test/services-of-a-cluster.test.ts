@@ -158,6 +158,18 @@ describe("service commands on a running cluster", () => {
     expect(await dister(["service", "get", "web"])).toMatchObject({ code: 4, err: "ERROR: no service named 'web'\n" });
   });
 
+  test("service checks has a row for each check of an instance", async () => {
+    const listed = join(folder, "listed.json");
+    const node = [
+      { ...instanceAt(servers[0]!, "a"), checks: [{ type: "tcp" }, { id: "app", type: "ttl", ttl: 600_000 }] },
+      { id: "b", checks: [] },
+    ];
+    writeFileSync(listed, JSON.stringify({ name: "listed", node }));
+    await dister(["service", "add", listed]);
+    const { out } = await dister(["service", "checks", "listed"]);
+    expect(out).toMatch(/^listed\n\nId .*\na 1 \(tcp\) .*\na app \(ttl\) .*not checked yet\nb +passing .*no checks\n$/);
+  });
+
   test("errors name the missing service or instance, or the invalid field", async () => {
     const wrong = join(folder, "wrong.json");
     writeFileSync(wrong, JSON.stringify({ name: "web", type: "tcp", node: [{ id: "a", host: "h", port: "http" }] }));

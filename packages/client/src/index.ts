@@ -27,6 +27,7 @@ export type { Lease, LeaseOptions, Lock, LockOptions } from "./lease.ts";
 export type { NodesClient, NodeView } from "./nodes.ts";
 export type { OwnService, Registration } from "./registration.ts";
 export type {
+  CheckDefinition,
   InstanceModeChange,
   InstanceName,
   ModeOptions,

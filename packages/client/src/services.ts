@@ -67,6 +67,8 @@ export interface ServiceNodeDefinition {
   readonly fall?: number | string | undefined;
   /** Maximum random delay of each check, in percent of the interval, 0 to 50, default 10. */
   readonly jitter?: number | string | undefined;
+  /** Up to 8 checks in place of the one of the type of the service; without any, the instance is always passing. */
+  readonly checks?: readonly CheckDefinition[] | undefined;
   /** Status before the first check result, default `critical`. */
   readonly start?: "critical" | "passing" | undefined;
   /** Ignored, because checks and modes determine them. Allowed, so that a reply can be registered again. */
@@ -75,10 +77,20 @@ export interface ServiceNodeDefinition {
   readonly since?: string | undefined;
 }
 
+type InstanceField = "tags" | "meta" | "lease" | "priority" | "checks" | "start" | "status" | "state" | "since";
+
+/** A check of an instance. Address and timing default to those of the instance. */
+export interface CheckDefinition extends Omit<ServiceNodeDefinition, InstanceField> {
+  /** Identifies the check within its instance; default: its position, from 1. */
+  readonly id?: string | undefined;
+  readonly type: ServiceType;
+}
+
 /** Definition of a service. */
 export interface ServiceDefinition {
   readonly name: string;
-  readonly type: ServiceType;
+  /** Type of the check of instances without `checks`. */
+  readonly type?: ServiceType | undefined;
   /**
    * Mass-failure protection: `off`, or its settings. It starts if more than `percent` (50) fail within `window` ms
    * (60,000), and ends after at most `limit` ms (300,000) if some are passing.
@@ -133,6 +145,8 @@ export interface ServiceReport {
   readonly id?: string;
   readonly host?: string;
   readonly port?: number | string;
+  /** Id of the check; required if the instance has several of type `ttl`. */
+  readonly check?: string;
   readonly status?: 0 | 1;
 }
 
@@ -168,7 +182,7 @@ export interface ServicesClient {
    */
   checks(name: string, options?: MetadataOptions): Promise<ServiceChecks>;
   /**
-   * Reports the status of an instance of a `ttl` service. A report is valid for the `ttl` of the instance, so repeat it
+   * Reports the status of an instance with a `ttl` check. A report is valid for the `ttl` of the instance, so repeat it
    * several times within this time.
    */
   report(report: ServiceReport | readonly ServiceReport[], options?: WriteOptions): Promise<void>;

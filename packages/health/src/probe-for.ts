@@ -1,4 +1,4 @@
-import { DisterError, type ServiceNode, type ServiceType } from "@dister/types";
+import { type Check, DisterError, type ServiceType } from "@dister/types";
 import { type CustomChecks, customProbe } from "./custom-probe.ts";
 import { grpcProbe } from "./grpc-probe.ts";
 import { mysqlProbe } from "./mysql-probe.ts";
@@ -18,11 +18,11 @@ export interface ProbeSettings extends ProbeComponents, Pick<ProbeOptions, "allo
 }
 
 /**
- * Returns the probe of one instance of a service, with the timeout of the instance.
+ * Returns the probe of a check, with its timeout.
  * @param settings - replacements for the defaults.
  * @throws DisterError `DISTER_ERR_INVALID` with the name of a required field that the instance does not have.
  */
-export function probeFor(type: ProbedType, node: ServiceNode, settings: ProbeSettings = {}): Probe {
+export function probeFor(type: ProbedType, node: Omit<Check, "id" | "type">, settings: ProbeSettings = {}): Probe {
   const { allow, secureContext, custom = "off", ...components } = settings;
   const timeoutMs = Number(node.timeout);
   const required = (field: TextField): string => requiredField(type, field, node[field]);

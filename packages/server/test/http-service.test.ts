@@ -73,7 +73,7 @@ describe("POST /service/report", () => {
     await register([{ name: "probed", type: "tcp", node: [dead] }]);
     const { body } = await report([{ name: "probed", host: dead.host, port: dead.port }]);
     expect(body.message).toBe(
-      "invalid 0.host: got an instance of type tcp, expected an instance of a service of type ttl, as registered",
+      "invalid 0.host: got an instance of type tcp, expected an instance with a check of type ttl, as registered",
     );
     await request(follower, "DELETE", "/service", ["probed", "workers"]);
   });
@@ -237,7 +237,7 @@ describe("an invalid service prevents the complete write", () => {
     [
       "too many instances",
       Array.from({ length: 3 }, () => ({ ...good, node: Array.from({ length: 3_334 }, () => 1) })),
-      /^invalid body: .* at most 10000 nodes in all services together$/,
+      /^invalid body: .* at most 10000 nodes in all services together, and as many checks$/,
     ],
   ])("%s", async (_name, body, message) => {
     const reply = await register(body, leader);

@@ -89,18 +89,26 @@ function isSecret(field: string): boolean {
   return SECRET_NODE_FIELDS.some((secret) => secret === field);
 }
 
-/** Replaces fields of all instances in a definition; undefined removes a field. */
+/** Replaces fields of all instances and their checks in a definition; undefined removes a field. */
 function replaceFields(definition: ServiceConfig, replace: (field: string, value: unknown) => unknown): string {
-  const node = definition.node.map((instance) =>
-    Object.fromEntries(Object.entries(instance).map(([field, value]) => [field, replace(field, value)])),
-  );
+  const replaced = (fields: object): object =>
+    Object.fromEntries(
+      Object.entries(fields).map(([field, value]) => [
+        field,
+        field === "checks" && Array.isArray(value) ? value.map(replaced) : replace(field, value),
+      ]),
+    );
+  const node = definition.node.map(replaced);
   return stringifyDefinition({ ...definition, node: node as ServiceConfig["node"] });
 }
 
 /** Validates only the shape required for decryption: the definition is validated when it is stored. */
 function parseEncrypted(text: string): ServiceConfig & { secrets?: string } {
   const read = JSON.parse(text);
-  const isInstance = (one: unknown): boolean => typeof one === "object" && one !== null;
+  const isInstance = (one: unknown): boolean =>
+    typeof one === "object" &&
+    one !== null &&
+    (!("checks" in one) || (Array.isArray(one.checks) && one.checks.every(isInstance)));
   if (
     !Array.isArray(read?.node) ||
     !read.node.every(isInstance) ||

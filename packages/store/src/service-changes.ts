@@ -1,4 +1,6 @@
 import {
+  type Check,
+  checksOf,
   DisterError,
   type InstanceConfig,
   type InstanceMode,
@@ -30,7 +32,9 @@ export function registered(given: ServiceConfig, old: Service | undefined, momen
  */
 export function withInstances(given: ServiceConfig, old: Service | undefined, moment: Moment): Service {
   if (old === undefined) return registered(given, old, moment);
-  if (old.type !== given.type) throw refusal(`service ${given.name}, type`, given.type, `${old.type}, as registered`);
+  if (given.type !== undefined && old.type !== given.type && old.node.some(({ checks }) => checks === undefined)) {
+    throw refusal(`service ${given.name}, type`, given.type, `${old.type}, as registered`);
+  }
   const { node: added, ...settings } = given;
   const instances = instancesOf({ forget: old.forget, ...given }, added, old, moment);
   const byId = new Map(instances.map((instance) => [instance.id, instance]));
@@ -88,50 +92,48 @@ function instancesOf(
   const known = new Map(old?.node.map((instance) => [instance.id, instance]));
   return configs.map((given) => {
     const before = known.get(given.id);
-    const config = withSecrets(given, before, { name, sameAudience: isSameAudience(type, given, old?.type, before) });
+    const config = withSecrets(given, before, { name, type, oldType: old?.type });
     if (before === undefined) return { ...config, ...unchecked(config), definedIndex: index, mode: "active" };
     const { status, checked, sinceMs, failedAtMs, mode, retained } = before;
     // An instance that registers again gets the time to pass its checks.
     const statusChangedAtMs = forget !== undefined && status === 0 ? timeMs : before.statusChangedAtMs;
     // The known state of an id remains valid until the new checks have a result; before any check, `start` applies.
-    const found = checked ? { status, checked, statusChangedAtMs, sinceMs, failedAtMs, retained } : unchecked(config);
-    const isSame = old?.type === type && nodeIdentity(config) === nodeIdentity(before);
+    const hasResult = checked && config.checks?.length !== 0;
+    const found = hasResult ? { status, checked, statusChangedAtMs, sinceMs, failedAtMs, retained } : unchecked(config);
+    const isSame = nodeIdentity({ type }, config) === nodeIdentity({ type: old?.type }, before);
     return { ...config, ...found, definedIndex: isSame ? before.definedIndex : index, mode };
   });
 }
 
-function unchecked({ start }: InstanceConfig) {
-  const status: Status = start === "passing" ? 1 : 0;
+function unchecked({ start, checks }: InstanceConfig) {
+  const status: Status = start === "passing" || checks?.length === 0 ? 1 : 0;
   return { status, checked: false, statusChangedAtMs: 0, sinceMs: 0, failedAtMs: 0, retained: false };
-}
-
-function isSameAudience(
-  type: ServiceConfig["type"],
-  given: InstanceConfig,
-  oldType: ServiceConfig["type"] | undefined,
-  before: InstanceConfig | undefined,
-): boolean {
-  if (oldType === undefined || before === undefined) return false;
-  return secretAudience(type, given) === secretAudience(oldType, before);
 }
 
 /** Replaces the stars of a registered reply with the stored secret, but only if the secret has the same audience. */
 function withSecrets(
   given: InstanceConfig,
   before: InstanceConfig | undefined,
-  { name, sameAudience }: { name: string; sameAudience: boolean },
+  { name, type, oldType }: Pick<ServiceConfig, "name" | "type"> & { oldType: ServiceConfig["type"] },
 ): InstanceConfig {
-  let config = given;
-  for (const field of SECRET_NODE_FIELDS) {
-    if (given[field] !== REDACTED) continue;
-    const stored = sameAudience ? before?.[field] : undefined;
-    if (stored === undefined) {
+  const audienceOf = (check: Check, { member }: InstanceConfig) => secretAudience(check.type, { ...check, member });
+  const storedOf = (check: Check): Check | undefined =>
+    before &&
+    checksOf({ type: oldType }, before).find(
+      (old) => old.id === check.id && audienceOf(old, before) === audienceOf(check, given),
+    );
+  const secrets = checksOf({ type }, given).map((check) => {
+    const entries = SECRET_NODE_FIELDS.filter((field) => check[field] === REDACTED).map((field) => {
+      const stored = storedOf(check)?.[field];
+      if (stored !== undefined) return [field, stored] as const;
       const allowed = `the actual value: ${REDACTED} requires a stored value for the same id, address, and user`;
-      throw refusal(`service ${name}, instance ${given.id}, ${field}`, REDACTED, allowed);
-    }
-    config = { ...config, [field]: stored };
-  }
-  return config;
+      const owner = given.checks === undefined ? given.id : `${given.id}, check ${check.id}`;
+      throw refusal(`service ${name}, instance ${owner}, ${field}`, REDACTED, allowed);
+    });
+    return Object.fromEntries(entries);
+  });
+  if (given.checks === undefined) return { ...given, ...secrets[0] };
+  return { ...given, checks: given.checks.map((check, at) => ({ ...check, ...secrets[at] })) };
 }
 
 function defined(

@@ -29,7 +29,7 @@ function isDefinition(read: unknown): read is ServiceConfig {
   if (!isRecord(read) || !Object.keys(read).every((field) => FIELDS.has(field))) return false;
   const { name, type, protect, slowstart, forget, node } = read;
   if (typeof name !== "string" || name.length === 0 || name.length > LIMITS.nameCharsMax) return false;
-  if (!name.isWellFormed() || typeof type !== "string") return false;
+  if (!name.isWellFormed() || !["string", "undefined"].includes(typeof type)) return false;
   if (protect !== undefined && protect !== "off" && !isTexts(protect)) return false;
   if (!isTexts(Object.fromEntries(Object.entries({ slowstart, forget }).filter(([, value]) => value !== undefined))))
     return false;
@@ -38,11 +38,12 @@ function isDefinition(read: unknown): read is ServiceConfig {
 
 function isInstance(read: unknown): read is { id: string } {
   if (!isRecord(read) || (read["status"] !== 0 && read["status"] !== 1)) return false;
-  const { id, status: _status, tags, meta, ...texts } = read;
+  const { id, status: _status, tags, meta, checks = [], ...texts } = read;
   if (typeof id !== "string" || id.length === 0 || id.length > LIMITS.instanceIdCharsMax) return false;
   // These names are reserved for the state of an instance, which is stored separately.
   if (!id.isWellFormed() || INSTANCE_STATE_FIELDS.some((field) => Object.hasOwn(texts, field))) return false;
   if (tags !== undefined && !(Array.isArray(tags) && tags.every((tag) => typeof tag === "string"))) return false;
+  if (!Array.isArray(checks) || !checks.every(isTexts)) return false;
   return (meta === undefined || isTexts(meta)) && isTexts(texts);
 }
 

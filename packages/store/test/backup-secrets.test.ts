@@ -16,6 +16,17 @@ const instance = (id: string, secrets: object): InstanceConfig => ({
 const SERVICES: readonly ServiceConfig[] = [
   { name: "cache", type: "redis", node: [instance("a", { pass: "first" }), instance("b", {})] },
   { name: "db", type: "mysql", node: [instance("a", { pass: "hunter2", meta: { pass: "no secret" } })] },
+  {
+    name: "list",
+    node: [
+      instance("a", {
+        checks: [
+          { type: "redis", pass: "hunter2" },
+          { type: "web", headers: "a: first" },
+        ],
+      }),
+    ],
+  },
   { name: "page", type: "web", node: [instance("a", { headers: "authorization: Bearer hunter2" })] },
   { name: "plain", type: "tcp", node: [instance("a", {})] },
 ];
@@ -73,6 +84,7 @@ describe("the secrets of checks in a backup", SLOW, () => {
     expect(to.services()).toHaveLength(SERVICES.length);
     expect(to.service("db")!.node[0]).toMatchObject({ user: "u", meta: { pass: "no secret" } });
     expect(to.service("db")!.node[0]).not.toHaveProperty("pass");
+    expect(to.service("list")!.node[0]!.checks).toEqual([{ type: "redis" }, { type: "web" }]);
     expect(to.service("page")!.node[0]).not.toHaveProperty("headers");
   });
 

@@ -25,6 +25,14 @@ const id = fc.constantFrom(...IDS);
 const CHECKS = { interval: "2000", timeout: "2000", rise: "1", fall: "2" };
 const value = fc.constantFrom("", "1", "zwei", "\u{1F600}");
 
+const check = fc.constantFrom<object>(
+  ...[{ type: "tcp" }, { type: "tcp", rise: "2" }, { type: "tcp", id: "x" }, { type: "tcp", host: "g", pass: "p" }],
+  ...[
+    { type: "redis", pass: "p" },
+    { type: "redis", pass: REDACTED },
+  ],
+);
+
 /** Definitions that are equal, or differ in check settings or in the target; some with secrets. */
 const instance = fc
   .record(
@@ -42,12 +50,13 @@ const instance = fc
       start: fc.constantFrom("passing", "critical"),
       pass: fc.constantFrom("p", "q", REDACTED),
       tags: fc.constantFrom<string[]>(["a"], ["a", "b"]),
+      checks: fc.array(check, { maxLength: 2 }),
       lease: fc.constantFrom("1", "2", "3"),
       meta: fc.constantFrom<Record<string, string>>({ a: "x" }, { b: "c" }),
     },
     { requiredKeys: ["id", "status", "host", "interval", "timeout", "rise", "fall"], noNullPrototype: true },
   )
-  .map((fields) => fields as InstanceConfig);
+  .map(({ pass, ...fields }) => (pass === undefined || fields.checks ? fields : { ...fields, pass }) as InstanceConfig);
 const instances = fc.uniqueArray(instance, { maxLength: 6, selector: (one) => one.id });
 const protect = fc.constantFrom(
   ...["off" as const, {}, { percent: "29" }, { percent: "1", limit: "1000" }, { window: "1000", limit: "30000" }],
@@ -64,7 +73,10 @@ const varied = fc
     },
     { requiredKeys: ["name", "type", "node"], noNullPrototype: true },
   )
-  .map((fields) => fields as ServiceConfig);
+  .map(
+    ({ type, ...fields }) =>
+      (fields.node.every(({ checks }) => checks) ? fields : { type, ...fields }) as ServiceConfig,
+  );
 /** Large enough for protection, with only few differences between registrations. */
 const forget = fc.constantFrom({}, { forget: "60000" });
 const usual = fc.record({ ids: fc.subarray(IDS, { minLength: 3 }), protect, forget }).map(

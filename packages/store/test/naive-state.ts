@@ -315,7 +315,7 @@ export class NaiveState {
 
   #instanceSet(given: ServiceConfig): void {
     const old = this.#services.get(given.name);
-    if (old !== undefined && old.type !== given.type) {
+    if (given.type && old?.node.some(({ checks }) => !checks) && old.type !== given.type) {
       throw refusal(`service ${given.name}, type`, given.type, `${old.type}, as registered`);
     }
     const node = [...(old?.node ?? [])];
@@ -386,21 +386,25 @@ export class NaiveState {
   #registered({ name, type, forget }: ServiceConfig, given: InstanceConfig): ServiceInstance {
     const service = this.#services.get(name);
     const old = service?.node.find(({ id }) => id === given.id);
-    let config = given;
-    if (given.pass === REDACTED) {
-      if (old?.pass === undefined || old.host !== given.host || service?.type !== type) {
-        const allowed = `the actual value: ${REDACTED} requires a stored value for the same id, address, and user`;
-        throw refusal(`service ${name}, instance ${given.id}, pass`, REDACTED, allowed);
-      }
-      config = { ...given, pass: old.pass };
+    const oldTargets = old === undefined ? [] : targetsOf(service?.type, old);
+    const config = structuredClone(given);
+    for (const [at, { id, audience, pass }] of targetsOf(type, given).entries()) {
+      if (pass !== REDACTED) continue;
+      const stored = oldTargets.find((one) => one.id === id && one.audience === audience)?.pass;
+      const allowed = `the actual value: ${REDACTED} requires a stored value for the same id, address, and user`;
+      const field = `service ${name}, instance ${given.id}, ${given.checks ? `check ${id}, ` : ""}pass`;
+      if (stored === undefined) throw refusal(field, REDACTED, allowed);
+      (config.checks?.[at] ?? config).pass = stored;
     }
     const { index } = this.#applied;
     if (old === undefined) return { ...config, ...unchecked(config), mode: "active", definedIndex: index };
     const { mode, status, checked, sinceMs, failedAtMs, retained } = old;
     const statusChangedAtMs = forget !== undefined && status === 0 ? this.#nowMs : old.statusChangedAtMs;
-    const found = checked ? { status, checked, statusChangedAtMs, sinceMs, failedAtMs, retained } : unchecked(config);
-    // Of the fields that vary in the histories, these define the target.
-    const isSame = service?.type === type && old.host === config.host && old.pass === config.pass;
+    const found =
+      checked && given.checks?.length !== 0
+        ? { status, checked, statusChangedAtMs, sinceMs, failedAtMs, retained }
+        : unchecked(config);
+    const isSame = old.host === config.host && JSON.stringify(oldTargets) === JSON.stringify(targetsOf(type, config));
     return { ...config, ...found, mode, definedIndex: isSame ? old.definedIndex : index };
   }
 
@@ -462,8 +466,17 @@ function reviewed(service: Service, nowMs: number, wallMs: number): Service {
   };
 }
 
-function unchecked({ start }: InstanceConfig) {
-  const status: Status = start === "passing" ? 1 : 0;
+/** Of the fields that vary in the histories, these define the targets. */
+function targetsOf(type: ServiceConfig["type"], { checks, host, pass }: InstanceConfig) {
+  return (checks ?? [{ id: "1", type, host, pass }]).map((one, at) => ({
+    id: one.id ?? `${at + 1}`,
+    audience: `${one.type} ${one.host ?? host}`,
+    pass: one.pass,
+  }));
+}
+
+function unchecked({ start, checks }: InstanceConfig) {
+  const status: Status = start === "passing" || checks?.length === 0 ? 1 : 0;
   return { status, checked: false, statusChangedAtMs: 0, sinceMs: 0, failedAtMs: 0, retained: false };
 }
 

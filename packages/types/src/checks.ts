@@ -15,6 +15,15 @@ export interface ObserverChecks {
   readonly checks: number;
 }
 
+/** Results of one of the `checks` of an instance. */
+export interface CheckResults {
+  readonly id: string;
+  readonly type: ServiceType;
+  /** Decision of its observers. */
+  readonly state: ObserverChecks["state"];
+  readonly observers: readonly ObserverChecks[];
+}
+
 /** An instance with its check results: an element of the reply of `GET /service/checks`. */
 export interface InstanceChecks {
   readonly id: string;
@@ -27,11 +36,13 @@ export interface InstanceChecks {
   readonly retained: boolean;
   /** Observers that have reported; a majority of all assigned observers decides. */
   readonly observers: readonly ObserverChecks[];
+  /** For an instance with `checks`; its own `observers` are then empty. */
+  readonly checks?: readonly CheckResults[];
 }
 
 export interface ServiceChecks {
   readonly name: string;
-  readonly type: ServiceType;
+  readonly type?: ServiceType | undefined;
   /** True during a mass failure that is attributed to the network, see docs/guides/health-checks.md. */
   readonly protected: boolean;
   readonly instances: readonly InstanceChecks[];

@@ -105,7 +105,7 @@ export interface ServiceDeleteCommand {
 /** Registers or replaces instances atomically; other instances of their services do not change. */
 export interface InstanceSetCommand {
   readonly type: "instanceSet";
-  /** Missing services are created; an existing service must have the same type. */
+  /** Missing services are created; the type of a service cannot change while instances use it. */
   readonly services: readonly ServiceConfig[];
 }
 

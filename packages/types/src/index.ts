@@ -17,7 +17,7 @@ export {
 } from "./access.ts";
 export { BACKUP } from "./backup.ts";
 export type { BalanceCandidate, BalanceExplanation, BalancePolicy } from "./balance.ts";
-export type { InstanceChecks, ObserverChecks, ServiceChecks } from "./checks.ts";
+export type { CheckResults, InstanceChecks, ObserverChecks, ServiceChecks } from "./checks.ts";
 export {
   type AccessCommand,
   type Command,
@@ -90,6 +90,7 @@ export {
   logIdOf,
   type NodeId,
 } from "./ids.ts";
+export { type Check, checksOf, INSTANCE_STATE_FIELDS, nodeIdentity } from "./instance-checks.ts";
 export { instanceAddress, instanceIds, writtenAddress } from "./instance-id.ts";
 export { LIMITS } from "./limits.ts";
 export {
@@ -158,7 +159,6 @@ export type { Propagation, ReplyMetadata } from "./reply.ts";
 export { type OpenRequest, parseRequestId, type RequestIdParts, RequestNumbers } from "./request-id.ts";
 export {
   INSTANCE_MODES,
-  INSTANCE_STATE_FIELDS,
   type InstanceConfig,
   type InstanceMode,
   type InstanceState,
@@ -166,7 +166,6 @@ export {
   isAvailable as isServed,
   isForgotten,
   isProtectionOver,
-  nodeIdentity,
   PROTECTED_INSTANCES_MIN,
   type Protection,
   protectionOf,

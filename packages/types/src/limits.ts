@@ -61,7 +61,7 @@ export const LIMITS = Object.freeze({
   httpDiscardedBytesMax: 64 * MIB,
   /** Large replies that clients have not received yet, on all connections. */
   httpRepliesBytesMax: 64 * MIB,
-  /** Nesting levels of a JSON body: services need 5. */
+  /** Nesting levels of a JSON body: services need 6. */
   jsonDepthMax: 16,
   /** HTTP connections, if the process can open enough files; each uses about 50 KB. */
   httpConnectionsMax: 1_024,
@@ -124,6 +124,7 @@ export const LIMITS = Object.freeze({
   serviceBytesMax: 7 * MIB,
   /** Id of an instance, in characters: enough for host, port, and a suffix. */
   instanceIdCharsMax: 300,
+  instanceChecksMax: 8,
   instanceTagsMax: 50,
   /** Longest wait for a change or a lock. */
   watchWaitMsMax: 600_000,

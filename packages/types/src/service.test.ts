@@ -1,11 +1,11 @@
 import { describe, expect, it } from "vitest";
+import { nodeIdentity } from "./instance-checks.ts";
 import { REDACTED } from "./redacted.ts";
 import { type ServiceConfig, ServiceConfigSchema } from "./schemas/service.ts";
 import {
   INSTANCE_MODES,
   isAvailable,
   isProtectionOver,
-  nodeIdentity,
   protectionOf,
   type Service,
   type ServiceInstance,
@@ -139,10 +139,10 @@ describe("the identity of an instance", () => {
     const checks = { interval: "1", timeout: "1", rise: "1", fall: "1", jitter: "1" };
     const found = stored(FULL).node[0]!;
     for (const same of [{ ...instance, ...others, ...checks }, found]) {
-      expect(nodeIdentity(same)).toBe(nodeIdentity(instance));
+      expect(nodeIdentity({ type: "web" }, same)).toBe(nodeIdentity({ type: "web" }, instance));
     }
     const backwards = Object.fromEntries(Object.entries(instance).reverse()) as typeof instance;
-    expect(nodeIdentity(backwards)).toBe(nodeIdentity(instance));
+    expect(nodeIdentity({ type: "web" }, backwards)).toBe(nodeIdentity({ type: "web" }, instance));
   });
 
   it.each([
@@ -161,11 +161,13 @@ describe("the identity of an instance", () => {
     "script",
     "ttl",
   ])("the identity of an instance includes its %s", (field) => {
-    expect(nodeIdentity({ ...instance, [field]: "another" })).not.toBe(nodeIdentity(instance));
+    expect(nodeIdentity({ type: "web" }, { ...instance, [field]: "another" })).not.toBe(
+      nodeIdentity({ type: "web" }, instance),
+    );
   });
 
   it("the identity of an instance distinguishes values from names and supports a field named __proto__", () => {
-    const odd = (json: string) => nodeIdentity(JSON.parse(json));
+    const odd = (json: string) => nodeIdentity({ type: "web" }, JSON.parse(json));
     expect(odd(`{"host":"a,port"}`)).not.toBe(odd(`{"host":"a","port":""}`));
     expect(odd(`{"__proto__":"x"}`)).not.toBe(odd("{}"));
   });

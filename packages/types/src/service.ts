@@ -1,6 +1,6 @@
 import type { Status } from "./node-info.ts";
 import { REDACTED } from "./redacted.ts";
-import type { InstanceConfig, ServiceConfig, ServiceNode, ServiceType } from "./schemas/service.ts";
+import type { CheckConfig, InstanceConfig, ServiceConfig, ServiceNode, ServiceType } from "./schemas/service.ts";
 
 export type { InstanceConfig, ServiceConfig, ServiceNode, ServiceType } from "./schemas/service.ts";
 
@@ -46,9 +46,9 @@ export interface Service extends Omit<ServiceConfig, "node"> {
   readonly protectedSinceMs: number;
 }
 
-export function stateOf({ mode, checked, status }: ServiceInstance): InstanceState {
+export function stateOf({ mode, checked, status, checks }: ServiceInstance): InstanceState {
   if (mode !== "active") return mode;
-  if (!checked) return "unknown";
+  if (!checked) return checks?.length === 0 ? "passing" : "unknown";
   return status === 1 ? "passing" : "critical";
 }
 
@@ -108,45 +108,26 @@ export function isForgotten(
   return nowMs - statusChangedAtMs >= Number(forget);
 }
 
-/** Fields of an instance that replies, events, and log lines never include. */
+/** Fields of an instance or a check that replies, events, and log lines never include. */
 export const SECRET_NODE_FIELDS = Object.freeze(["pass", "headers"] as const);
-
-/**
- * Fields that define how an instance is identified, checked, and chosen, but not its target: if only these change, the
- * instance keeps its check results.
- */
-const SETTINGS: readonly string[] = [
-  ...(["id", "tags", "meta", "status", "start", "lease", "priority", "member"] as const),
-  ...(["interval", "timeout", "rise", "fall", "jitter"] as const),
-] satisfies (keyof InstanceConfig)[];
-
-/** Fields with the state of an instance, which its definition does not have. */
-export const INSTANCE_STATE_FIELDS = Object.freeze([
-  ...(["definedIndex", "checked", "statusChangedAtMs", "sinceMs", "failedAtMs", "mode", "retained"] as const),
-] satisfies (keyof ServiceInstance)[]);
-
-const NO_IDENTITY: ReadonlySet<string> = new Set([...SETTINGS, ...INSTANCE_STATE_FIELDS]);
-
-/**
- * Identifies the target of an instance: equal for definitions with the same target, independent of the order of fields.
- */
-export function nodeIdentity(node: ServiceNode): string {
-  const fields = Object.entries(node).filter(([field, value]) => !NO_IDENTITY.has(field) && value !== undefined);
-  return JSON.stringify(fields.sort(([a], [b]) => (a < b ? -1 : 1)));
-}
 
 /**
  * The target that receives the secrets of a check. A stored secret can only replace a redacted one for the same target.
  * Loopback addresses are different targets on each member.
  */
-export function secretAudience(type: ServiceType, node: ServiceNode): string {
+export function secretAudience(type: ServiceType, node: Partial<ServiceNode>): string {
   const { host, port, url, user, script, tls, member } = node;
   return JSON.stringify([type, host, port, url, user, script, tls, member]);
 }
 
 /** Copies the definition of an instance without its secrets. */
 export function redactNode<T extends ServiceNode>(node: T): T {
-  const shown: Record<string, unknown> = { ...node };
+  const shown = redacted(node);
+  return node.checks === undefined ? shown : { ...shown, checks: node.checks.map(redacted) };
+}
+
+function redacted<T extends object>(fields: T): T {
+  const shown = { ...fields } as Record<string, unknown>;
   for (const field of SECRET_NODE_FIELDS) if (shown[field] !== undefined) shown[field] = REDACTED;
   return shown as T;
 }
@@ -165,7 +146,8 @@ type WithNumbers<T> = {
 };
 
 /** An instance in replies: the definition without secrets, and the state. */
-export interface InstanceView extends WithNumbers<InstanceConfig> {
+export interface InstanceView extends WithNumbers<Omit<InstanceConfig, "checks">> {
+  readonly checks?: readonly WithNumbers<CheckConfig>[];
   /** 1: can be chosen. */
   readonly status: Status;
   readonly state: InstanceState;
@@ -195,10 +177,12 @@ export function viewInstance(instance: ServiceInstance): InstanceView {
     failedAtMs: _fell,
     mode: _mode,
     retained: _kept,
+    checks,
     ...node
-  } = instance;
+  } = redactNode(instance);
   return {
-    ...withNumbers(redactNode(node)),
+    ...withNumbers(node),
+    ...(checks && { checks: checks.map(withNumbers) }),
     status: isAvailable(instance) ? 1 : 0,
     state: stateOf(instance),
     ...(sinceMs === 0 ? {} : { since: new Date(sinceMs).toISOString() }),

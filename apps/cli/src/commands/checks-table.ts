@@ -2,7 +2,7 @@ import type { CallOptions, Client } from "@dister/client";
 import type { InstanceChecks, NodeId, ObserverChecks, ServiceChecks } from "@dister/types";
 import type { Column } from "../table.ts";
 import type { Row, View } from "../view.ts";
-import { protectedText, stateText } from "./instance-table.ts";
+import { protectedText, stateText, titleText } from "./instance-table.ts";
 import { sinceText } from "./units.ts";
 import { withMetadata } from "./with-metadata.ts";
 
@@ -27,20 +27,21 @@ export class ChecksTable {
   }
 
   /**
-   * The check results of a service, with a row per instance and observer.
+   * The check results of a service, with a row per check and observer.
    * @throws DisterError `DISTER_ERR_SERVICE_NOT_FOUND`.
    */
   async load(name: string, options: CallOptions = {}): Promise<View> {
     const { value: checks, metadata } = await withMetadata((onMetadata) =>
       this.#client.services.checks(name, { ...options, onMetadata }),
     );
-    const observers = checks.instances.flatMap((instance) => instance.observers.map(({ node }) => node));
+    const instances = checks.instances.flatMap(perCheck);
+    const observers = instances.flatMap((instance) => instance.observers.map(({ node }) => node));
     if (observers.some((node) => !this.#names.has(node))) await this.#loadNames(options);
     return {
       data: checks,
       heading: headingOf(checks),
       columns: COLUMNS,
-      rows: checks.instances.flatMap((instance) => this.#rowsOf(instance)),
+      rows: instances.flatMap((instance) => this.#rowsOf(instance)),
       metadata,
     };
   }
@@ -54,7 +55,8 @@ export class ChecksTable {
   #rowsOf(instance: InstanceChecks): Row[] {
     const { id, observers } = instance;
     if (observers.length === 0) {
-      return [{ key: JSON.stringify([id]), cells: [...factsOf(instance), "-", "-", "-", "-", "not checked yet"] }];
+      const output = instance.checks?.length === 0 ? "no checks" : "not checked yet";
+      return [{ key: JSON.stringify([id]), cells: [...factsOf(instance), "-", "-", "-", "-", output] }];
     }
     return observers.map((observer) => this.#rowOf(instance, observer));
   }
@@ -72,6 +74,16 @@ export class ChecksTable {
   }
 }
 
+/** Repeats an instance for each of its `checks`, with the check in its id. */
+function perCheck(instance: InstanceChecks): InstanceChecks[] {
+  if (!instance.checks?.length) return [instance];
+  return instance.checks.map(({ id, type, observers }) => ({
+    ...instance,
+    id: `${instance.id} ${titleText(id, type)}`,
+    observers,
+  }));
+}
+
 /** The cells that all rows of an instance share. */
 function factsOf(instance: InstanceChecks): readonly string[] {
   return [instance.id, stateText(instance), sinceText(instance.since)];
@@ -79,5 +91,5 @@ function factsOf(instance: InstanceChecks): readonly string[] {
 
 function headingOf({ name, type, protected: isProtected, instances }: ServiceChecks): string {
   const retained = instances.filter((instance) => instance.retained).map(({ id }) => id);
-  return isProtected ? `${name} (${type}); ${protectedText(retained)}` : `${name} (${type})`;
+  return isProtected ? `${titleText(name, type)}; ${protectedText(retained)}` : titleText(name, type);
 }

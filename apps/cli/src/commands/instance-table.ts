@@ -35,10 +35,15 @@ export function protectedText(retained: readonly string[], since?: string): stri
   return `mass-failure protection active${start}${instances}`;
 }
 
+/** The name of a service, with its type if it has one. */
+export function titleText(name: string, type: string | undefined): string {
+  return type === undefined ? name : `${name} (${type})`;
+}
+
 /** A service in one line. */
 export function serviceText({ name, type, node, protection }: ServiceView): string {
   const eligible = node.filter(({ status, priority }) => status === STATUS.alive && priority > 0).length;
-  const summary = `${name} (${type}): ${eligible} of ${node.length} eligible`;
+  const summary = `${titleText(name, type)}: ${eligible} of ${node.length} eligible`;
   return protection === undefined ? summary : `${summary}; ${protectedText(protection.retained, protection.since)}`;
 }
 

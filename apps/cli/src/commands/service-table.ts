@@ -37,5 +37,5 @@ export async function serviceTable(client: Client, options: ReadOptions & { pref
 function rowOf({ name, type, node, protection }: ServiceView): Row {
   const counts = COUNTED.map((state) => String(node.filter((instance) => instance.state === state).length));
   const since = protection === undefined ? "-" : `since ${timeText(protection.since)}`;
-  return { key: name, cells: [name, type, String(node.length), ...counts, since] };
+  return { key: name, cells: [name, type ?? "-", String(node.length), ...counts, since] };
 }

@@ -42,13 +42,14 @@ export function servicesView(part: Part<readonly ServiceView[]>): Tree {
 }
 
 function rowOf(service: ServiceView, node: InstanceView): Cell[] {
+  const checks = node.checks ?? [{ type: service.type, interval: node.interval }];
   return [
     foreignText(service.name),
-    service.type,
+    checks.map(({ type }) => type).join(", ") || "-",
     foreignText(node.id),
     foreignText(addressOf(node)),
     String(node.priority),
-    `${node.interval} ms`,
+    checks.map(({ interval = node.interval }) => `${interval} ms`).join(", ") || "-",
     badge(BADGES[node.state], stateText(node)),
   ];
 }

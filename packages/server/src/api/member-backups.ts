@@ -1,5 +1,5 @@
 import { type BackupFacts, backupStream } from "@dister/store";
-import { DisterError, LIMITS, SECRET_NODE_FIELDS, type Service, type SnapshotSource } from "@dister/types";
+import { checksOf, DisterError, LIMITS, SECRET_NODE_FIELDS, type Service, type SnapshotSource } from "@dister/types";
 import type { MemberState } from "../member-state.ts";
 import type { NodeComponents } from "../node-components.ts";
 import type { Backup, Backups, Consistency } from "./api-node.ts";
@@ -62,6 +62,7 @@ export class MemberBackups implements Backups {
   }
 }
 
-function hasSecrets({ node }: Service): boolean {
-  return node.some((instance) => SECRET_NODE_FIELDS.some((field) => instance[field] !== undefined));
+function hasSecrets(service: Service): boolean {
+  const checks = service.node.flatMap((instance) => checksOf(service, instance));
+  return checks.some((check) => SECRET_NODE_FIELDS.some((field) => check[field] !== undefined));
 }

@@ -1,4 +1,11 @@
-import { instanceAddress, type Service, type ServiceInstance, showInstance, writtenAddress } from "@dister/types";
+import {
+  checksOf,
+  instanceAddress,
+  type Service,
+  type ServiceInstance,
+  showInstance,
+  writtenAddress,
+} from "@dister/types";
 
 /** One item of the Prometheus HTTP service discovery format. */
 export interface TargetGroup {
@@ -20,10 +27,12 @@ export function* prometheusTargets(services: readonly Service[]): Generator<Targ
 }
 
 function labelsOf({ name, type }: Service, instance: ServiceInstance): Record<string, string> {
-  const { id, status, state, priority, url: checkUrl, tags, meta } = showInstance(instance);
+  const { id, status, state, priority, tags, meta } = showInstance(instance);
+  const checks = checksOf({ type }, instance);
+  const checkUrl = checks.find(({ url }) => url !== undefined)?.url;
   const labels: Record<string, string> = {
     __meta_dister_service: name,
-    __meta_dister_type: type,
+    __meta_dister_type: checks[0]?.type ?? "",
     __meta_dister_id: id,
     __meta_dister_state: state,
     __meta_dister_status: String(status),

@@ -1,4 +1,4 @@
-import { type Clock, isServed, type Service, type ServiceInstance, STATUS } from "@dister/types";
+import { type Clock, checksOf, isServed, type Service, type ServiceInstance, STATUS } from "@dister/types";
 
 /** Monotonic time of the last recovery by instance id. Instances that never failed are missing. */
 export type BackSinceMs = ReadonlyMap<string, number>;
@@ -67,12 +67,12 @@ export class RecoveryTimes {
     return next;
   }
 
-  #put({ backSinceMs, protectedUntilMs }: Known, instance: ServiceInstance, before: Before): void {
+  #put({ service, backSinceMs, protectedUntilMs }: Known, instance: ServiceInstance, before: Before): void {
     const { id } = instance;
     backSinceMs.delete(id);
     protectedUntilMs.delete(id);
     if (isPassing(instance)) {
-      const backMs = this.#backMs(instance, before);
+      const backMs = this.#backMs(service, instance, before);
       if (backMs !== undefined) backSinceMs.set(id, backMs);
     } else if (instance.mode === "active" && !instance.retained && instance.definedIndex === before.old?.definedIndex) {
       const untilMs = before.old.retained ? this.#clock.nowMs() : before.protectedMs;
@@ -80,14 +80,14 @@ export class RecoveryTimes {
     }
   }
 
-  #backMs(instance: ServiceInstance, { old, backMs, protectedMs }: Before): number | undefined {
+  #backMs(service: Service, instance: ServiceInstance, { old, backMs, protectedMs }: Before): number | undefined {
     const { statusChangedAtMs, sinceMs } = instance;
     const nowMs = this.#clock.nowMs();
     // Without an earlier state, the wall clock of the leader is the best estimate, limited to the past.
     if (old === undefined) return nowMs - Math.max(0, this.#clock.wallMs() - sinceMs);
     if (isPassing(old)) return old.statusChangedAtMs === statusChangedAtMs ? backMs : nowMs;
     const usedMs = isServed(old) ? nowMs : protectedMs;
-    return usedMs !== undefined && nowMs - usedMs <= detectedWithinMs(instance) ? undefined : nowMs;
+    return usedMs !== undefined && nowMs - usedMs <= detectedWithinMs(service, instance) ? undefined : nowMs;
   }
 }
 
@@ -104,8 +104,11 @@ function before(known: Known | undefined, id: string, old: ServiceInstance | und
 }
 
 /** Maximum time until the recovery of an instance is published: its checks with maximum jitter, and the publishing delay. */
-function detectedWithinMs({ interval, rise, timeout }: ServiceInstance): number {
-  return 1.5 * Number(interval) * Number(rise) + Number(timeout) + PUBLISHED_WITHIN_MS;
+function detectedWithinMs(service: Service, instance: ServiceInstance): number {
+  const checksMs = checksOf(service, instance).map(
+    ({ interval, rise, timeout }) => 1.5 * Number(interval) * Number(rise) + Number(timeout),
+  );
+  return Math.max(0, ...checksMs) + PUBLISHED_WITHIN_MS;
 }
 
 function startsSlowly({ slowstart }: Service): boolean {

@@ -12,7 +12,7 @@ import {
   type TtlReports,
 } from "@dister/health";
 import type { Clock, Logger, Rng } from "@dister/types";
-import { type KnownInstance, publishedStatus } from "./instances.ts";
+import { type KnownCheck, publishedStatus } from "./instances.ts";
 import type { ObserverReport } from "./observer-reports.ts";
 
 /** Settings for the checks of this node. */
@@ -30,7 +30,7 @@ export interface CheckerOptions {
 }
 
 interface Target extends CheckTarget {
-  readonly known: KnownInstance;
+  readonly known: KnownCheck;
 }
 
 /** Runs the checks that are assigned to this node and keeps their results. */
@@ -42,7 +42,7 @@ export class Checker {
 
   /**
    * @param parts.reports - reports of applications about themselves.
-   * @param parts.onState - called when the result for an instance has changed.
+   * @param parts.onState - called when the result of a check has changed.
    */
   constructor(
     parts: {
@@ -69,24 +69,24 @@ export class Checker {
     );
   }
 
-  /** Replaces the checked instances; those with an unchanged definition keep their counters. */
-  update(instances: Iterable<KnownInstance>): void {
+  /** Replaces the checks; those with an unchanged definition keep their counters. */
+  update(checks: Iterable<KnownCheck>): void {
     this.#targets.clear();
-    for (const known of instances) this.#targets.set(known.key, targetOf(known));
+    for (const known of checks) this.#targets.set(known.key, targetOf(known));
     this.#scheduler.update([...this.#targets.values()]);
   }
 
   /** Sets the published status, from which checks without a result continue. */
-  setPublished({ key, instance }: KnownInstance): void {
+  setPublished({ key, instance }: KnownCheck): void {
     this.#scheduler.setCurrentStatus(key, publishedStatus(instance));
   }
 
-  /** Keys of the instances that this node checks. */
+  /** Keys of the checks that this node runs. */
   keys(): IterableIterator<string> {
     return this.#targets.keys();
   }
 
-  /** This node's report about an instance; undefined before its first check or if it is not checked here. */
+  /** This node's report about a check; undefined before its first run or if it does not run here. */
   vote(key: string): ObserverReport | undefined {
     const target = this.#targets.get(key);
     const report = this.#scheduler.report(key);
@@ -105,22 +105,22 @@ export class Checker {
     this.#scheduler.stop();
   }
 
-  async #check({ key, known: { type, instance } }: Target, signal: AbortSignal): Promise<ProbeResult | null> {
-    if (type === "ttl") return this.#reports.check({ key, ttlMs: Number(instance.ttl) });
-    return probeFor(type, instance, this.#settings)(signal);
+  async #check({ key, known: { type, definition } }: Target, signal: AbortSignal): Promise<ProbeResult | null> {
+    if (type === "ttl") return this.#reports.check({ key, ttlMs: Number(definition.ttl) });
+    return probeFor(type, definition, this.#settings)(signal);
   }
 }
 
-function targetOf(known: KnownInstance): Target {
-  const { key, instance } = known;
+function targetOf(known: KnownCheck): Target {
+  const { key, instance, definition } = known;
   return {
     key,
     definedIndex: instance.definedIndex,
-    intervalMs: Number(instance.interval),
-    timeoutMs: Number(instance.timeout),
-    rise: Number(instance.rise),
-    fall: Number(instance.fall),
-    jitter: instance.jitter === undefined ? undefined : Number(instance.jitter) / 100,
+    intervalMs: Number(definition.interval),
+    timeoutMs: Number(definition.timeout),
+    rise: Number(definition.rise),
+    fall: Number(definition.fall),
+    jitter: definition.jitter === undefined ? undefined : Number(definition.jitter) / 100,
     isProcess: known.type === "custom",
     status: publishedStatus(instance),
     known,

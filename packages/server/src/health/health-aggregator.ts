@@ -3,7 +3,7 @@ import type { PeerProgress } from "@dister/raft";
 import { type Clock, type Logger, type NodeId, type Service, STATUS, type Timer } from "@dister/types";
 import type { Gateway } from "../gateway/gateway.ts";
 import type { Checker } from "./checker.ts";
-import type { Instances, KnownInstance } from "./instances.ts";
+import { type Instances, instanceKeyOf, type KnownCheck, type KnownInstance } from "./instances.ts";
 import { majorityStatus, type NamedReport, type ObserverReport, ObserverReports } from "./observer-reports.ts";
 import { ProtectionWatch } from "./protection-watch.ts";
 import { type Decision, StatusPublisher } from "./status-publisher.ts";
@@ -23,8 +23,8 @@ export interface HealthAggregatorParts {
   readonly logger: Logger;
   readonly instances: Instances;
   readonly checker: Pick<Checker, "vote">;
-  /** Observers of an instance. */
-  readonly observersOf: (known: KnownInstance) => readonly NodeId[];
+  /** Observers of a check. */
+  readonly observersOf: (known: KnownCheck) => readonly NodeId[];
   /** Silence of the other members. */
   readonly peers: () => readonly Pick<PeerProgress, "id" | "silentMs">[];
   /** Current state version. */
@@ -51,7 +51,7 @@ export class HealthAggregator {
 
   /** Schedules a decision after a change of an instance's status or check result. */
   schedule(key: string): void {
-    this.#publisher.schedule(key);
+    this.#publisher.schedule(instanceKeyOf(key));
   }
 
   serviceChanged(name: string, service: Service | null): void {
@@ -62,7 +62,7 @@ export class HealthAggregator {
   assignmentChanged(): void {
     const { instances, observersOf } = this.#parts;
     this.#reports.keep((key) => {
-      const known = instances.get(key);
+      const known = instances.check(key);
       return known === undefined ? [] : observersOf(known);
     });
     this.#publisher.keep((key) => instances.get(key) !== undefined);
@@ -79,13 +79,13 @@ export class HealthAggregator {
     this.#reportedMs.set(observer, this.#parts.clock.nowMs());
     for (const vote of votes) {
       this.#reports.record(observer, vote);
-      this.#publisher.schedule(vote.key);
+      this.schedule(vote.key);
     }
     return isNew;
   }
 
-  /** The known reports of the observers of an instance. */
-  votesOf(known: KnownInstance): NamedReport[] {
+  /** The known reports of the observers of a check. */
+  votesOf(known: KnownCheck): NamedReport[] {
     return this.#votesOf(known, this.#parts.observersOf(known));
   }
 
@@ -95,14 +95,24 @@ export class HealthAggregator {
     this.#protection.stop();
   }
 
-  #votesOf(known: KnownInstance, observers: readonly NodeId[]): NamedReport[] {
+  #votesOf(known: KnownCheck, observers: readonly NodeId[]): NamedReport[] {
     const { self, checker } = this.#parts;
     const own = checker.vote(known.key);
     if (own !== undefined) this.#reports.record(self, own);
     return this.#reports.of(known, observers);
   }
 
-  #decide(known: KnownInstance): Decision | null {
+  /** The worst result of the checks of an instance; null without checks. */
+  #decide({ instance, checks }: KnownInstance): Decision | null {
+    const results = checks.map((check) => ({ id: check.definition.id, decision: this.decisionOf(check) }));
+    const [worst] = results.sort((a, b) => severityOf(b.decision) - severityOf(a.decision));
+    if (!worst?.decision) return null;
+    const { id, decision } = worst;
+    return instance.checks === undefined ? decision : { ...decision, output: `check ${id}: ${decision.output}` };
+  }
+
+  /** Result of a check by the majority of its observers; null while undecided. */
+  decisionOf(known: KnownCheck): Decision | null {
     const observers = this.#parts.observersOf(known);
     const votes = this.#votesOf(known, observers);
     const status = majorityStatus(votes, observers.length);
@@ -149,9 +159,16 @@ export class HealthAggregator {
     const { instances, observersOf } = this.#parts;
     const silent = this.#silentPeers();
     if (silent.size === 0) return;
-    for (const known of instances.all()) {
+    for (const known of instances.checks()) {
       const [observer, ...others] = observersOf(known);
-      if (others.length === 0 && observer !== undefined && silent.has(observer)) this.#publisher.schedule(known.key);
+      if (others.length === 0 && observer !== undefined && silent.has(observer)) this.schedule(known.key);
     }
   }
+}
+
+/** One failure decides, even while other checks have no result. A response proves that the network is not its cause. */
+function severityOf(decision: Decision | null): number {
+  if (decision === null) return 2;
+  if (decision.status === STATUS.dead) return decision.reachable ? 4 : 3;
+  return 0;
 }

@@ -1,6 +1,7 @@
 import { type TtlReport, TtlReports } from "@dister/health";
 import type { CoreStatus } from "@dister/raft";
 import {
+  type CheckResults,
   type Clock,
   DisterError,
   type InstanceChecks,
@@ -22,8 +23,8 @@ import type { JsonRpc } from "../cluster/json-rpc.ts";
 import type { Gateway } from "../gateway/gateway.ts";
 import { Checker, type CheckerOptions } from "./checker.ts";
 import { HealthAggregator, VOTES_EVERY_MS } from "./health-aggregator.ts";
-import { Instances, instanceKey, type KnownInstance } from "./instances.ts";
-import { meanLatencyMs } from "./observer-reports.ts";
+import { Instances, instanceKey, type KnownCheck } from "./instances.ts";
+import { meanLatencyMs, type ObserverReport } from "./observer-reports.ts";
 import { isRanked, isSamePool, type ObserverPool, observersOf, poolOf } from "./observers.ts";
 import { ReportSender, type ReportsCall, type ReportsReply, VOTES_METHOD } from "./report-sender.ts";
 
@@ -75,7 +76,7 @@ export class HealthMonitor {
   readonly #sender: ReportSender;
   #aggregator: HealthAggregator | null = null;
   #pool: ObserverPool;
-  /** Cached observers per instance key. They are the same for all instances with one key. */
+  /** Cached observers per check key. They are the same for all checks with one key. */
   readonly #ranked = new Map<string, readonly NodeId[]>();
   readonly #stopListening: (() => void)[] = [];
   #redefining: Timer | null = null;
@@ -156,11 +157,12 @@ export class HealthMonitor {
     for (const [at, key] of keys.entries()) this.#reports.report(key, reports[at]!.status === 1);
   }
 
-  /** Latencies of the checks of a service, as known by this node. */
+  /** Latency of the first probe of each instance of a service, as known by this node. */
   latenciesOf(service: Service): LatenciesMs {
     const aggregator = this.#aggregator;
     return service.node.map(({ id }) => {
-      const known = this.#instances.get(instanceKey(service.name, id));
+      const checks = this.#instances.get(instanceKey(service.name, id))?.checks ?? [];
+      const known = checks.find(({ type }) => type !== "ttl") ?? checks[0];
       return aggregator === null || known === undefined ? undefined : meanLatencyMs(aggregator.votesOf(known));
     });
   }
@@ -174,13 +176,10 @@ export class HealthMonitor {
     const checks = node.map((instance): InstanceChecks => {
       const known = this.#instances.get(instanceKey(name, instance.id));
       const { id, state, status, since } = showInstance(instance);
-      const votes = known === undefined ? [] : aggregator.votesOf(known);
-      const observers = votes.map(([observer, { status: found, output, latencyMs, checks }]) => {
-        const observed = found === null ? "unknown" : found === 1 ? "passing" : "critical";
-        const shownMs = latencyMs === null ? null : Math.round(latencyMs * 1_000) / 1_000;
-        return { node: observer, state: observed, output, latencyMs: shownMs, checks } as const;
-      });
-      return { id, state, status, ...(since === undefined ? {} : { since }), retained: instance.retained, observers };
+      const results = known?.checks.map((check) => resultsOf(check, aggregator)) ?? [];
+      const details =
+        instance.checks === undefined ? { observers: results[0]?.observers ?? [] } : { observers: [], checks: results };
+      return { id, state, status, ...(since === undefined ? {} : { since }), retained: instance.retained, ...details };
     });
     return { name, type, protected: protectedMs > 0, instances: checks };
   }
@@ -229,7 +228,7 @@ export class HealthMonitor {
   #serviceChanged(name: string, service: Service | null): void {
     const { redefined, changed } = this.#instances.update(name, service);
     for (const known of changed) {
-      if (!redefined) this.#checker.setPublished(known);
+      if (!redefined) for (const check of known.checks) this.#checker.setPublished(check);
       this.#aggregator?.schedule(known.key);
     }
     this.#aggregator?.serviceChanged(name, service);
@@ -239,7 +238,7 @@ export class HealthMonitor {
   #redefine(): void {
     this.#redefining ??= this.#parts.clock.setTimer(REDEFINE_MS, () => {
       this.#redefining = null;
-      for (const key of this.#ranked.keys()) if (this.#instances.get(key) === undefined) this.#ranked.delete(key);
+      for (const key of this.#ranked.keys()) if (this.#instances.check(key) === undefined) this.#ranked.delete(key);
       this.#assign();
     });
   }
@@ -247,12 +246,12 @@ export class HealthMonitor {
   /** Starts and stops checks according to the current assignment. */
   #assign(): void {
     const { self } = this.#parts;
-    this.#checker.update([...this.#instances.all()].filter((known) => this.#observersOf(known).includes(self)));
-    this.#reports.keep((key) => this.#instances.get(key)?.type === "ttl");
+    this.#checker.update([...this.#instances.checks()].filter((known) => this.#observersOf(known).includes(self)));
+    this.#reports.keep((key) => this.#instances.check(key)?.type === "ttl");
     this.#aggregator?.assignmentChanged();
   }
 
-  #observersOf(known: KnownInstance): readonly NodeId[] {
+  #observersOf(known: KnownCheck): readonly NodeId[] {
     if (!isRanked(known, this.#pool)) return observersOf(known, this.#pool);
     const cached = this.#ranked.get(known.key);
     if (cached !== undefined) return cached;
@@ -279,16 +278,36 @@ export class HealthMonitor {
     });
   }
 
-  #reportedKey({ name, id, host, port }: ServiceReport, position: number): string {
+  #reportedKey({ name, id, host, port, check }: ServiceReport, position: number): string {
     const service = this.#parts.state.service(name);
     if (service === undefined) throw new DisterError("DISTER_ERR_SERVICE_NOT_FOUND", { name });
     const found = service.node.find((instance) =>
       id === undefined ? instance.host === host && (instance.port ?? "") === (port ?? "") : instance.id === id,
     );
-    if (service.type === "ttl" && found !== undefined) return instanceKey(name, found.id);
+    const checks = (found && this.#instances.get(instanceKey(name, found.id))?.checks) ?? [];
+    const reported = checks.filter(({ type }) => type === "ttl");
+    const named = reported.filter(({ definition }) => check === undefined || definition.id === check);
+    if (named.length === 1) return named[0]!.key;
+    if (reported.length > 0) {
+      const allowed = `one of ${reported.map(({ definition }) => definition.id).join(", ")}`;
+      throw new DisterError("DISTER_ERR_INVALID", { field: `${position}.check`, got: check ?? "nothing", allowed });
+    }
     const field = `${position}.${id === undefined ? "host" : "id"}`;
-    const got = service.type === "ttl" ? `no instance of ${name}` : `an instance of type ${service.type}`;
-    const allowed = "an instance of a service of type ttl, as registered";
+    const got = found === undefined ? `no instance of ${name}` : `an instance of type ${checks[0]?.type ?? "none"}`;
+    const allowed = "an instance with a check of type ttl, as registered";
     throw new DisterError("DISTER_ERR_INVALID", { field, got, allowed });
   }
+}
+
+function resultsOf(check: KnownCheck, aggregator: HealthAggregator): CheckResults {
+  const observers = aggregator.votesOf(check).map(([node, vote]) => {
+    const latencyMs = vote.latencyMs === null ? null : Math.round(vote.latencyMs * 1_000) / 1_000;
+    return { node, state: resultState(vote), output: vote.output, latencyMs, checks: vote.checks };
+  });
+  return { id: check.definition.id, type: check.type, state: resultState(aggregator.decisionOf(check)), observers };
+}
+
+function resultState(result: Pick<ObserverReport, "status"> | null): CheckResults["state"] {
+  if (result === null || result.status === null) return "unknown";
+  return result.status === 0 ? "critical" : "passing";
 }

@@ -1,13 +1,35 @@
-import type { Clock, Service, ServiceInstance, ServiceType, Status } from "@dister/types";
+import {
+  type Check,
+  type Clock,
+  checksOf,
+  type Service,
+  type ServiceInstance,
+  type ServiceType,
+  type Status,
+} from "@dister/types";
 
 /** An instance of a service and the time of its last change. */
 export interface KnownInstance {
   readonly key: string;
   readonly service: string;
-  readonly type: ServiceType;
+  readonly checks: readonly KnownCheck[];
   readonly instance: ServiceInstance;
   /** Time of the last status change by its checks, in this node's monotonic time; -Infinity before the first. */
   readonly changedMs: number;
+}
+
+/** A check of an instance. Each has its own observers and results. */
+export interface KnownCheck {
+  /** Key of the instance; for one of its `checks`, followed by a space and the id of the check. */
+  readonly key: string;
+  readonly type: ServiceType;
+  readonly definition: Check;
+  readonly instance: ServiceInstance;
+}
+
+/** Key of the instance of a check: names and ids contain no spaces. */
+export function instanceKeyOf(checkKey: string): string {
+  return checkKey.split(" ", 1)[0]!;
 }
 
 /** Unique key of an instance among all services: names of services contain no slash. */
@@ -60,6 +82,14 @@ export class Instances {
     return this.#byKey.get(key);
   }
 
+  check(key: string): KnownCheck | undefined {
+    return this.get(instanceKeyOf(key))?.checks.find((check) => check.key === key);
+  }
+
+  *checks(): Generator<KnownCheck> {
+    for (const { checks } of this.all()) yield* checks;
+  }
+
   all(): IterableIterator<KnownInstance> {
     return this.#byKey.values();
   }
@@ -104,7 +134,8 @@ export class Instances {
     const isOther = before !== undefined && before.instance.definedIndex !== instance.definedIndex;
     const decidedMs = isUnchanged ? before.changedMs : changedMs;
     const statusChangedAtMs = instance.checked && !isOther ? decidedMs : Number.NEGATIVE_INFINITY;
-    const known: KnownInstance = { key, service: name, type, instance, changedMs: statusChangedAtMs };
+    const checks = before?.instance === instance ? before.checks : knownChecks(key, type, instance);
+    const known: KnownInstance = { key, service: name, checks, instance, changedMs: statusChangedAtMs };
     this.#byKey.set(key, known);
     return known;
   }
@@ -116,6 +147,15 @@ export class Instances {
   #estimateChangeMs({ sinceMs }: ServiceInstance): number {
     return this.#clock.nowMs() - Math.max(0, this.#clock.wallMs() - sinceMs);
   }
+}
+
+function knownChecks(key: string, type: Service["type"], instance: ServiceInstance): KnownCheck[] {
+  return checksOf({ type }, instance).map((definition) => ({
+    key: instance.checks === undefined ? key : `${key} ${definition.id}`,
+    type: definition.type,
+    definition,
+    instance,
+  }));
 }
 
 /**

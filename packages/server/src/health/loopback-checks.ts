@@ -1,10 +1,11 @@
 import { BlockList, isIP } from "node:net";
 import {
+  type Check,
   type Command,
+  checksOf,
   DisterError,
   type InstanceConfig,
   type NodeId,
-  type ServiceType,
   writtenAddress,
 } from "@dister/types";
 
@@ -25,8 +26,10 @@ export function withCheckingMember(command: Command, member: NodeId | undefined)
   if (command.type !== "serviceSet" && command.type !== "instanceSet") return command;
   const services = command.services.map((service) => {
     const node = service.node.map(({ member: given, ...instance }): InstanceConfig => {
-      const host = checkedHost(service.type, instance);
-      if (host === undefined || !isLoopback(host)) return instance;
+      const host = checksOf(service, instance)
+        .map(checkedHost)
+        .find((one) => one !== undefined && isLoopback(one));
+      if (host === undefined) return instance;
       const checking = given ?? member;
       if (checking === undefined) throw invalidAddress(`service ${service.name}, instance ${instance.id}`, host);
       return { ...instance, member: checking };
@@ -37,7 +40,7 @@ export function withCheckingMember(command: Command, member: NodeId | undefined)
 }
 
 /** Host of the check; for a script, that of its instance. */
-function checkedHost(type: ServiceType, { host, url }: InstanceConfig): string | undefined {
+function checkedHost({ type, host, url }: Check): string | undefined {
   if (type === "ttl") return undefined;
   return type === "web" ? URL.parse(url ?? "")?.hostname : host;
 }

@@ -7,7 +7,7 @@ import { majorityStatus, meanLatencyMs, type ObserverReport, ObserverReports } f
 function known(definedIndex = 5): KnownInstance {
   const node = [{ id: "a", host: "h", port: 1 }];
   const [instance] = serviceOf({ name: "web", type: "tcp", node }, { definedIndex }).node;
-  return { key: "web/a", service: "web", type: "tcp", instance: instance!, changedMs: 0 };
+  return { key: "web/a", service: "web", checks: [], instance: instance!, changedMs: 0 };
 }
 function vote(status: Status | null, more: Partial<ObserverReport> = {}): ObserverReport {
   return { key: "web/a", definedIndex: 5, status, output: "", latencyMs: null, checks: 1, ...more };

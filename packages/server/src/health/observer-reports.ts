@@ -1,7 +1,7 @@
 import { type NodeId, STATUS, type Status } from "@dister/types";
-import type { KnownInstance } from "./instances.ts";
+import type { KnownCheck } from "./instances.ts";
 
-/** Result of one observer's checks of an instance. */
+/** Result of a check at one observer. */
 export interface ObserverReport {
   readonly key: string;
   /** `definedIndex` of the checked instance. */
@@ -43,7 +43,7 @@ export class ObserverReports {
   }
 
   /** Reports of the given observers about the current definition of an instance, in their order. */
-  of({ key, instance }: KnownInstance, observers: readonly NodeId[]): NamedReport[] {
+  of({ key, instance }: Pick<KnownCheck, "key" | "instance">, observers: readonly NodeId[]): NamedReport[] {
     const votes = this.#votes.get(key);
     const reports = observers.map((observer): [NodeId, ObserverReport | undefined] => [observer, votes?.get(observer)]);
     return reports.filter((pair): pair is [NodeId, ObserverReport] => pair[1]?.definedIndex === instance.definedIndex);

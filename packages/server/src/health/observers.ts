@@ -1,6 +1,6 @@
 import { rankByKey } from "@dister/balance";
 import { type Membership, type NodeId, voterIds } from "@dister/types";
-import type { KnownInstance } from "./instances.ts";
+import type { KnownCheck } from "./instances.ts";
 
 /** The possible observers. */
 export interface ObserverPool {
@@ -16,8 +16,8 @@ export interface ObserverPool {
   readonly machines: ReadonlySet<NodeId> | null;
 }
 
-type CheckedInstance = Pick<KnownInstance, "key" | "type"> & {
-  readonly instance: Pick<KnownInstance["instance"], "member">;
+type CheckedInstance = Pick<KnownCheck, "key" | "type"> & {
+  readonly instance: Pick<KnownCheck["instance"], "member">;
 };
 
 /** Members with the same address are assumed to be on one machine. */
@@ -34,7 +34,7 @@ export function isSamePool(a: ObserverPool, b: ObserverPool): boolean {
 }
 
 /**
- * True if an instance has its own observers. Applications report about themselves to the leader, which is their only
+ * True if a check has its own observers. Applications report about themselves to the leader, which is their only
  * observer.
  */
 export function isRanked(
@@ -45,14 +45,14 @@ export function isRanked(
 }
 
 /**
- * Selects the observers of an instance: the leader, or the configured number of members by rendezvous hashing, which
+ * Selects the observers of a check: the leader, or the configured number of members by rendezvous hashing, which
  * has the same result on all members with the same list, whichever node is the leader. A loopback address is checked by
  * the member at which it was registered, which is on the same machine, or by none if that member was removed.
  */
 export function observersOf(checked: CheckedInstance, pool: ObserverPool): NodeId[] {
   const { members, leader, observers, machines } = pool;
   const { member } = checked.instance;
-  if (machines !== null && member !== undefined) return machines.has(member) ? [member] : [];
+  if (machines !== null && member !== undefined && checked.type !== "ttl") return machines.has(member) ? [member] : [];
   if (!isRanked(checked, pool)) return leader === null ? [] : [leader];
   return rankByKey(checked.key, members, (id) => id).slice(0, observers);
 }

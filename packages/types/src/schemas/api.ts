@@ -81,10 +81,11 @@ export const KeyQuerySchema = KvQuerySchema.omit({ k: true, prefix: true, limit:
   raw: z.literal("1").optional().describe("1: returns only the value."),
 });
 
-/** Number of nodes in a list of unvalidated services. */
+/** Number of nodes in a list of unvalidated services; one with several checks counts for each. */
 function nodeCount(services: readonly unknown[]): number {
   const nodes = services.map((service) => (service as { node?: unknown } | null)?.node);
-  return nodes.reduce<number>((count, node) => count + (Array.isArray(node) ? node.length : 0), 0);
+  const all: ({ checks?: unknown } | null)[] = nodes.filter(Array.isArray).flat();
+  return all.reduce((count, one) => count + ((Array.isArray(one?.checks) && one.checks.length) || 1), 0);
 }
 
 /** A list of services. */
@@ -96,7 +97,7 @@ const DefinitionsSchema = z
   .min(1)
   .max(LIMITS.servicesPerWriteMax)
   .refine((services) => nodeCount(services) <= LIMITS.serviceNodesPerWriteMax, {
-    error: `at most ${LIMITS.serviceNodesPerWriteMax} nodes in all services together`,
+    error: `at most ${LIMITS.serviceNodesPerWriteMax} nodes in all services together, and as many checks`,
   })
   .pipe(ServiceListSchema);
 
@@ -189,6 +190,7 @@ export const ServiceReportsSchema = z
     z.strictObject({
       name: serviceName.describe("Name of the service."),
       id: instanceId.optional().describe("Id of the instance; alternatively host and port."),
+      check: instanceId.optional().describe("Id of the check; required if the instance has several of type `ttl`."),
       host: z.string().min(1).max(255).optional().describe("Registered host of the instance."),
       port: z
         .union([z.string().max(5), z.int()], { error: "the registered port of the instance" })

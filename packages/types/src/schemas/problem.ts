@@ -12,6 +12,8 @@ export interface Problem {
 
 /** Fields with secrets, including common misspellings. */
 const SECRET = /pass|pwd|secret|token|headers|\bauth|cred|api.?key/i;
+/** Text in place of checks can be their JSON, with secrets. */
+const WHOLE_CHECK = /\.checks(?:\.\d+)?$/;
 const SHOWN_CHARS_MAX = 80;
 const FIELD_CHARS_MAX = 200;
 
@@ -67,7 +69,7 @@ export function firstProblem(error: z.ZodError, input: unknown, whole: string): 
   const field = path.length === 0 ? whole : path.map(String).join(".");
   // An invalid name is reported itself, not the value under it.
   const came = issue.code === "invalid_key" ? String(path.at(-1)) : at(input, path);
-  const got = SECRET.test(field) ? "[redacted]" : shown(came);
+  const got = SECRET.test(field) || (typeof came === "string" && WHOLE_CHECK.test(field)) ? "[redacted]" : shown(came);
   return { field: shortened(field, FIELD_CHARS_MAX), got, allowed: allowedBy(issue) };
 }
 

@@ -107,6 +107,7 @@ const ObserverSchema = z.object({
 const InstanceChecksSchema = z.object({
   ...{ id: name, state, since, status: count, retained: z.boolean() },
   observers: z.array(ObserverSchema),
+  checks: z.array(z.object({ id: name, type: name, state, observers: z.array(ObserverSchema) })).optional(),
 });
 
 const CandidateSchema = z.object({
@@ -175,7 +176,9 @@ export const REPLIES = {
     }),
   ),
   reported: replyOf(z.object({ taken: count.describe("Number of reports.") })),
-  checks: replyOf(z.object({ name, type: name, protected: z.boolean(), instances: z.array(InstanceChecksSchema) })),
+  checks: replyOf(
+    z.object({ name, type: name.optional(), protected: z.boolean(), instances: z.array(InstanceChecksSchema) }),
+  ),
   balance: replyOf(z.union([ServiceNodeSchema, z.array(ServiceNodeSchema), ExplanationSchema])),
   nodes: replyOf(z.array(NodeSchema)),
   tokens: replyOf(z.array(TokenSchema)),

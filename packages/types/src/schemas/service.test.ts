@@ -170,6 +170,11 @@ describe("the type of a service", () => {
     expect(ServiceConfigSchema.parse({ name: "s", type: "redis", node: [node] }).node[0]!.tls).toBe(kept);
   });
 
+  it("redactNode hides the secrets in a list of checks, which client nodes must not receive", () => {
+    const listed = ServiceNodeSchema.parse({ checks: [{ type: "redis", pass: "p" }] });
+    expect(redactNode(listed).checks).toEqual([{ type: "redis", pass: REDACTED }]);
+  });
+
   it("redactNode hides the headers of a check, which can contain a key (X11)", () => {
     const node = ServiceNodeSchema.parse({ url: "http://h/", headers: "authorization: Bearer s3cret" });
     const shown = redactNode(node);

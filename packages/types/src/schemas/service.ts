@@ -1,5 +1,6 @@
 import { z } from "zod";
 import { isHexId } from "../ids.ts";
+import { checksOf } from "../instance-checks.ts";
 import { instanceIds } from "../instance-id.ts";
 import { LIMITS } from "../limits.ts";
 import { WEB_CHECK_FIELDS } from "./web-check.ts";
@@ -84,15 +85,74 @@ function withoutEmpty(node: unknown, context: z.RefinementCtx): unknown {
   return Object.fromEntries(entries);
 }
 
+const idText = z
+  .string()
+  .max(LIMITS.instanceIdCharsMax)
+  .regex(/^[^\s\p{Cc}]+$/u, { error: "text without spaces and control characters" })
+  .refine((value) => value.isWellFormed(), { error: "well-formed text" });
+
+const typeName = z
+  .string()
+  .transform((value) => value.toLowerCase())
+  .pipe(ServiceTypeSchema)
+  .describe(ServiceTypeSchema.options.join(", "));
+
+const ADDRESS_FIELDS = {
+  host: hostName.optional().describe("Host name or address."),
+  port: numeric("a port", 1, 65_535).optional().describe("TCP port."),
+};
+
+/** What a check sends and expects. */
+const TARGET_FIELDS = {
+  user: sentText(255).optional().describe("User for checks with a login."),
+  pass: sentText(1_024)
+    .optional()
+    .describe("Password for checks with a login; never returned. `******` keeps the stored one."),
+  database: sentText(255).optional().describe("Database for checks with a login."),
+  tls: z
+    .union([z.literal(true), hostName], { error: "true, or the name in the certificate" })
+    .transform(String)
+    .optional()
+    .describe("true: the check uses TLS. A name: also expects this name in the certificate instead of `host`."),
+  url: webUrl.optional().describe("URL of a `web` check."),
+  ...WEB_CHECK_FIELDS,
+  service: sentText(255).optional().describe("Service name in a `grpc` check; default: the server as a whole."),
+  script: text(1_024).optional().describe("Command of a `custom` check."),
+  ttl: numeric("milliseconds", LIMITS.checkIntervalMsMin, LIMITS.checkIntervalMsMax)
+    .optional()
+    .describe("Milliseconds for which a report of a `ttl` instance is valid."),
+};
+
+const TIMING_FIELDS = {
+  interval: numeric("milliseconds", LIMITS.checkIntervalMsMin, LIMITS.checkIntervalMsMax).describe(
+    "Milliseconds between two checks.",
+  ),
+  timeout: numeric("milliseconds", 10, 60_000).describe("Timeout of a check in milliseconds."),
+  rise: numeric("a count", 1, 100).describe("Consecutive successes until an instance is alive."),
+  fall: numeric("a count", 1, 100).describe("Consecutive failures until an instance is dead."),
+  jitter: numeric("percent of the interval", 0, 50).describe(
+    "Maximum random delay of each check, in percent of the interval; default: 10.",
+  ),
+};
+
+const CheckSchema = z
+  .preprocess(
+    withoutEmpty,
+    z.strictObject({
+      id: idText.optional().describe("Identifies the check within its instance; default: its position, from 1."),
+      type: typeName,
+      ...ADDRESS_FIELDS,
+      ...TARGET_FIELDS,
+      ...z.object(TIMING_FIELDS).partial().shape,
+    }),
+  )
+  .meta({ id: "Check", description: "Address and timing default to those of the instance." });
+/** An element of `checks` as stored. */
+export type CheckConfig = z.infer<typeof CheckSchema>;
+
 const InstanceFieldsSchema = z
   .strictObject({
-    id: z
-      .string()
-      .max(LIMITS.instanceIdCharsMax)
-      .regex(/^[^\s\p{Cc}]+$/u, { error: "text without spaces and control characters" })
-      .refine((value) => value.isWellFormed(), { error: "well-formed text" })
-      .optional()
-      .describe("Identifies the instance within its service; default: its address."),
+    id: idText.optional().describe("Identifies the instance within its service; default: its address."),
     tags: z
       .array(text(128).regex(/^[^\s,\p{Cc}]+$/u, { error: "text without spaces and commas" }))
       .max(LIMITS.instanceTagsMax)
@@ -106,25 +166,8 @@ const InstanceFieldsSchema = z
       })
       .optional()
       .describe("Custom metadata by name."),
-    host: hostName.optional().describe("Host name or address."),
-    port: numeric("a port", 1, 65_535).optional().describe("TCP port."),
-    user: sentText(255).optional().describe("User for checks with a login."),
-    pass: sentText(1_024)
-      .optional()
-      .describe("Password for checks with a login; never returned. `******` keeps the stored one."),
-    database: sentText(255).optional().describe("Database for checks with a login."),
-    tls: z
-      .union([z.literal(true), hostName], { error: "true, or the name in the certificate" })
-      .transform(String)
-      .optional()
-      .describe("true: the check uses TLS. A name: also expects this name in the certificate instead of `host`."),
-    url: webUrl.optional().describe("URL of a `web` check."),
-    ...WEB_CHECK_FIELDS,
-    service: sentText(255).optional().describe("Service name in a `grpc` check; default: the server as a whole."),
-    script: text(1_024).optional().describe("Command of a `custom` check."),
-    ttl: numeric("milliseconds", LIMITS.checkIntervalMsMin, LIMITS.checkIntervalMsMax)
-      .optional()
-      .describe("Milliseconds for which a report of a `ttl` instance is valid."),
+    ...ADDRESS_FIELDS,
+    ...TARGET_FIELDS,
     member: z
       .string()
       .refine(isHexId, { error: "the id of a member, 16 hexadecimal digits" })
@@ -137,15 +180,16 @@ const InstanceFieldsSchema = z
       .optional()
       .describe("Lease that removes the instance when it ends."),
     priority: numeric("a weight", 0, 1_000_000).default("100").describe("Weight for balancing; 0 is never chosen."),
-    interval: numeric("milliseconds", LIMITS.checkIntervalMsMin, LIMITS.checkIntervalMsMax)
-      .default("2000")
-      .describe("Milliseconds between two checks."),
-    timeout: numeric("milliseconds", 10, 60_000).default("2000").describe("Timeout of a check in milliseconds."),
-    rise: numeric("a count", 1, 100).default("1").describe("Consecutive successes until an instance is alive."),
-    fall: numeric("a count", 1, 100).default("2").describe("Consecutive failures until an instance is dead."),
-    jitter: numeric("percent of the interval", 0, 50)
+    interval: TIMING_FIELDS.interval.default("2000"),
+    timeout: TIMING_FIELDS.timeout.default("2000"),
+    rise: TIMING_FIELDS.rise.default("1"),
+    fall: TIMING_FIELDS.fall.default("2"),
+    jitter: TIMING_FIELDS.jitter.optional(),
+    checks: z
+      .array(CheckSchema)
+      .max(LIMITS.instanceChecksMax)
       .optional()
-      .describe("Maximum random delay of each check, in percent of the interval; default: 10."),
+      .describe("Checks in place of the one of the service's type; without any, the instance is always passing."),
     start: z
       .enum(["critical", "passing"], { error: "critical or passing" })
       .optional()
@@ -172,6 +216,24 @@ const InstanceFieldsSchema = z
 export const ServiceNodeSchema = z.preprocess(withoutEmpty, InstanceFieldsSchema).meta({ id: "Instance" });
 export type ServiceNode = z.infer<typeof ServiceNodeSchema>;
 
+type Reject = (path: (string | number)[], expected: string) => void;
+
+function validateChecks(type: ServiceType | undefined, node: ServiceNode, reject: Reject): void {
+  const unused = node.checks && Object.keys(TARGET_FIELDS).find((field) => field in node);
+  if (unused !== undefined) reject([unused], "no value next to checks: move it into a check");
+  checksOf({ type }, node).forEach((check, at, all) => {
+    const path = node.checks === undefined ? [] : ["checks", at];
+    for (const field of NEEDED[check.type]) {
+      if (!check[field]) reject([...path, field], `a value, required by type ${check.type}`);
+    }
+    if (check.tls !== undefined && !TLS_TYPES.has(check.type)) {
+      const types = [...TLS_TYPES].join(", ");
+      reject([...path, "tls"], `for a service of type ${types}; a web check uses TLS with an https address`);
+    }
+    if (all.findIndex(({ id }) => id === check.id) < at) reject([...path, "id"], "a unique id");
+  });
+}
+
 /** Mass-failure protection of a service, see docs/guides/health-checks.md. */
 const ProtectSchema = z.union(
   [
@@ -189,11 +251,7 @@ const ProtectSchema = z.union(
 export const ServiceConfigSchema = z
   .strictObject({
     name: text(LIMITS.nameCharsMax).regex(/^[\w.:-]+$/, { error: "letters, digits and _ . : -" }),
-    type: z
-      .string()
-      .transform((value) => value.toLowerCase())
-      .pipe(ServiceTypeSchema)
-      .describe(ServiceTypeSchema.options.join(", ")),
+    type: typeName.optional(),
     protect: ProtectSchema.optional().describe(
       "Mass-failure protection: off, or its settings. It starts if more than `percent` (50) fail within `window` ms (60000) and " +
         "ends after at most `limit` ms (300000) if some are passing.",
@@ -212,20 +270,14 @@ export const ServiceConfigSchema = z
     node: z.array(ServiceNodeSchema).min(1).max(LIMITS.serviceNodesMax),
   })
   .superRefine((service, context) => {
+    if (service.type === undefined && service.node.some(({ checks }) => checks === undefined)) {
+      context.addIssue({ code: "custom", path: ["type"], message: "a type, unless all instances have checks" });
+    }
     const ids = new Set<string>();
     service.node.forEach((node, position) => {
-      for (const field of NEEDED[service.type]) {
-        if (node[field] !== undefined && node[field] !== "") continue;
-        context.addIssue({
-          code: "custom",
-          path: ["node", position, field],
-          message: `a value, required by type ${service.type}`,
-        });
-      }
-      if (node.tls !== undefined && !TLS_TYPES.has(service.type)) {
-        const message = `for a service of type ${[...TLS_TYPES].join(", ")}; a web check uses TLS with an https address`;
-        context.addIssue({ code: "custom", path: ["node", position, "tls"], message });
-      }
+      validateChecks(service.type, node, (path, message) =>
+        context.addIssue({ code: "custom", path: ["node", position, ...path], message }),
+      );
       if (node.id === undefined) return;
       if (ids.has(node.id)) {
         context.addIssue({ code: "custom", path: ["node", position, "id"], message: "a unique id" });

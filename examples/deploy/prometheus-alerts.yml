@@ -63,7 +63,7 @@ groups:
   - name: dister-checks
     rules:
       - alert: DisterServiceDown
-        expr: max by (cluster, service) (dister_service_instances{state="passing"} and on (instance) dister_raft_has_leader == 1) == 0
+        expr: max by (cluster, service) (dister_service_instances{state=~"passing|warning"} and on (instance) dister_raft_has_leader == 1) == 0
         for: 1m
         labels: { severity: page }
         annotations:

@@ -147,7 +147,7 @@ export interface ServiceReport {
   readonly port?: number | string;
   /** Id of the check; required if the instance has several of type `ttl`. */
   readonly check?: string;
-  readonly status?: 0 | 1;
+  readonly status?: 0 | 1 | "warning";
 }
 
 /** Services. Reads are local by default, see {@link ReadOptions.consistency}. */

@@ -58,6 +58,8 @@ interface Check<T> {
   waitingSinceMs: number;
   /** True if the last check succeeded, or failed within `LIMITS.checkSlotMs`; false before the first. */
   answered: boolean;
+  /** True if the last success had a warning. */
+  warning: boolean;
   readonly latency: LatencyAverage;
   /** Number of completed checks, and the output of the last one. */
   checks: number;
@@ -67,7 +69,7 @@ interface Check<T> {
 }
 
 /** Result of a check; without a latency if the check did not end by itself. */
-type CheckResult = Pick<ProbeResult, "ok" | "output"> & Partial<Pick<ProbeResult, "latencyMs">>;
+type CheckResult = Pick<ProbeResult, "ok" | "output" | "warning"> & Partial<Pick<ProbeResult, "latencyMs">>;
 
 /** A running probe. */
 interface Run {
@@ -124,10 +126,8 @@ export class CheckScheduler<T extends CheckTarget = CheckTarget> {
   report(key: string): CheckReport | undefined {
     const check = this.#checks.get(key);
     if (check === undefined) return undefined;
-    const { checks, output, latency, riseFall } = check;
-    const { found } = riseFall;
-    const state = found === null ? "unknown" : found === STATUS.alive ? "alive" : "dead";
-    return { state, output, latencyMs: latency.ms, checks };
+    const { checks, output, latency } = check;
+    return { state: stateOf(check), output, latencyMs: latency.ms, checks };
   }
 
   /**
@@ -182,6 +182,7 @@ export class CheckScheduler<T extends CheckTarget = CheckTarget> {
       timer: clock.setTimer(delayMs, () => this.#tick(check)),
       waitingSinceMs: dueMs,
       answered: false,
+      warning: false,
       latency: new LatencyAverage(),
       checks: 0,
       output: undefined,
@@ -297,17 +298,19 @@ export class CheckScheduler<T extends CheckTarget = CheckTarget> {
     this.#startWaiting(this.#queueOf(check));
   }
 
-  #observe(check: Check<T>, { ok, output, latencyMs }: CheckResult): void {
+  #observe(check: Check<T>, { ok, output, latencyMs, warning = false }: CheckResult): void {
     const { logger } = this.#components;
     const { key } = check.target;
     check.checks += 1;
     check.output = output;
-    if (ok && latencyMs !== undefined) check.latency.observe(latencyMs);
-    const before = check.riseFall.found;
+    // An overloaded target rejects requests quickly, which must not attract more of them.
+    if (ok && !warning && latencyMs !== undefined) check.latency.observe(latencyMs);
+    const before = stateOf(check);
+    if (ok) check.warning = warning;
     const changed = check.riseFall.observe(ok);
     if (changed !== undefined) logger.debug("check status changed", { key, status: changed, output });
     try {
-      if (check.riseFall.found !== before || check.checks === 1) this.#components.onState?.(key);
+      if (stateOf(check) !== before || check.checks === 1) this.#components.onState?.(key);
       this.#reportChange(check, output);
     } catch (error) {
       logger.error("listener for check results failed", { key, error });
@@ -330,4 +333,9 @@ export class CheckScheduler<T extends CheckTarget = CheckTarget> {
     check.reported = { status, atMs: nowMs };
     return false;
   }
+}
+
+function stateOf({ riseFall: { found }, warning }: Check<unknown>): CheckReport["state"] {
+  if (found === STATUS.alive) return warning ? "warning" : "alive";
+  return found === null ? "unknown" : "dead";
 }

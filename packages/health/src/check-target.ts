@@ -29,9 +29,9 @@ export interface CheckTarget {
 export interface CheckReport {
   /**
    * `unknown` until the checks decide a status or confirm the current one, then the status that they found. A first
-   * failure of a target that counts as alive does neither.
+   * failure of a target that counts as alive does neither. `warning`: alive, and the last success had a warning.
    */
-  readonly state: "unknown" | "alive" | "dead";
+  readonly state: "unknown" | "alive" | "warning" | "dead";
   /** Output of the last check; undefined before the first. */
   readonly output: string | undefined;
   /** Moving average of the successful checks, in milliseconds; undefined before the first success. */

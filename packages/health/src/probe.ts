@@ -6,6 +6,8 @@ import type { AllowAddress, NameLookup } from "./address-guard.ts";
 /** Result of a probe. */
 export interface ProbeResult {
   readonly ok: boolean;
+  /** With `ok`: the target works, but reports a problem. */
+  readonly warning?: boolean;
   /** Milliseconds from the call to the result, with fractions. */
   readonly latencyMs: number;
   /**
@@ -45,7 +47,7 @@ export const OUTPUT_CHARS_MAX = 120;
 const TIMER_MS_MAX = 2_147_483_647;
 
 /** Ends a probe. Only the first call counts. */
-export type Finish = (ok: boolean, output: string) => void;
+export type Finish = (ok: boolean | "warning", output: string) => void;
 
 /**
  * Runs a probe within its limits. The promise settles within `timeoutMs`, immediately on abort, and never rejects
@@ -67,7 +69,12 @@ export async function runProbe(
   const startMs = clock.nowMs();
   let cleanUp = (): void => {};
   const { promise, resolve } = Promise.withResolvers<ProbeResult>();
-  const finish: Finish = (ok, output) => resolve({ ok, latencyMs: clock.nowMs() - startMs, output: oneLine(output) });
+  const finish: Finish = (ok, output) =>
+    resolve({
+      ...(ok === "warning" ? { ok: true, warning: true } : { ok }),
+      latencyMs: clock.nowMs() - startMs,
+      output: oneLine(output),
+    });
   const abort = (): void => finish(false, "aborted");
 
   if (signal?.aborted === true) return { ok: false, latencyMs: 0, output: "aborted" };

@@ -13,7 +13,7 @@ export interface TtlQuestion {
 export interface TtlReport {
   readonly key: string;
   /** Null if there is no report since the first check. */
-  readonly ok: boolean | null;
+  readonly ok: boolean | "warning" | null;
   /** Milliseconds since the report or, without one, since the first check. */
   readonly ageMs: number;
 }
@@ -28,7 +28,7 @@ const HANDED_OVER_MS_MAX = 10_000;
  */
 export class TtlReports {
   readonly #clock: Pick<Clock, "nowMs">;
-  readonly #reports = new Map<string, { readonly ok: boolean | null; readonly atMs: number }>();
+  readonly #reports = new Map<string, { readonly ok: TtlReport["ok"]; readonly atMs: number }>();
   /** Time when the reports were last complete; null while this node receives them itself. */
   #completeMs: number | null = null;
 
@@ -37,7 +37,7 @@ export class TtlReports {
   }
 
   /** Stores a report; only the last one of a target counts. */
-  report(key: string, ok: boolean): void {
+  report(key: string, ok: boolean | "warning"): void {
     this.#reports.set(key, { ok, atMs: this.#clock.nowMs() });
   }
 
@@ -49,6 +49,7 @@ export class TtlReports {
     const isOver = nowMs - atMs > ttlMs;
     if (isOver)
       return { ok: false, latencyMs: 0, output: ok === null ? "no report yet" : `no report within ${ttlMs} ms` };
+    if (ok === "warning") return { ok: true, warning: true, latencyMs: 0, output: "reported a warning" };
     return ok === null ? null : { ok, latencyMs: 0, output: ok ? "reported alive" : "reported dead" };
   }
 

@@ -13,7 +13,7 @@ export interface WebProbeOptions extends ProbeOptions {
   readonly method?: "GET" | "HEAD" | "OPTIONS" | undefined;
   /** One `name: value` per line. */
   readonly headers?: string | undefined;
-  /** Accepted statuses, separated by commas, with inclusive ranges: `200-299,401`; default: 200. */
+  /** Accepted statuses, separated by commas, with inclusive ranges: `200-299,401`; default: 200, and 429 as a warning. */
   readonly expect?: string | undefined;
   /** Text that the first {@link BODY_BYTES_MAX} bytes of the body must contain. */
   readonly contains?: string | undefined;
@@ -147,6 +147,8 @@ function invalidUrlReason(url: URL | null): string | undefined {
 
 /** Conditions for a response. */
 interface Expectation {
+  /** Status that is a warning, with any body. */
+  readonly warningStatus: number | null;
   readonly statuses: readonly (readonly [first: number, last: number])[];
   /** Returns why a body does not match; undefined if it does. `complete` is false if only its start was read. */
   readonly mismatch: (body: () => Buffer, complete: boolean) => string | undefined;
@@ -160,7 +162,7 @@ function expectationOf({ expect, contains, equals }: WebProbeOptions): Expectati
     if (equals === undefined || (complete && body().toString("utf8").trim() === equals.trim())) return undefined;
     return "the body is not the expected one";
   };
-  return { statuses, mismatch };
+  return { statuses, mismatch, warningStatus: expect === undefined ? 429 : null };
 }
 
 function read<T>(field: "headers" | "expect", text: string, parse: (text: string) => T | undefined): T {
@@ -179,11 +181,11 @@ function limitBytes(socket: Socket, finish: Finish): void {
 }
 
 /** Finishes as soon as the result is certain. */
-function evaluate(response: IncomingMessage, { statuses, mismatch }: Expectation, finish: Finish): void {
+function evaluate(response: IncomingMessage, { statuses, mismatch, warningStatus }: Expectation, finish: Finish): void {
   const status = response.statusCode ?? 0;
   const output = `status ${status}`;
   if (!statuses.some(([first, last]) => status >= first && status <= last)) {
-    finish(false, output);
+    finish(status === warningStatus ? "warning" : false, output);
     return;
   }
   const chunks: Buffer[] = [];

@@ -1,12 +1,13 @@
 import { createServer, type Server } from "node:net";
 
-const REPLY = "HTTP/1.1 200 OK\r\ncontent-length: 0\r\nconnection: close\r\n\r\n";
+const HEADERS = "content-length: 0\r\nconnection: close\r\n\r\n";
 
-/** A server that can be closed and opened again on its port. It responds to every HTTP request with 200. */
+/** A server that can be closed and opened again on its port. It responds to every HTTP request with `status`. */
 export class Backend {
   static readonly #all = new Set<Backend>();
   #server: Server | null = null;
   port = 0;
+  status = 200;
   /** Accepts connections without responding, so that requests time out as in a network partition. */
   hangs = false;
 
@@ -30,7 +31,7 @@ export class Backend {
   async open(): Promise<void> {
     const server = createServer((socket) => {
       socket.on("error", () => undefined);
-      socket.on("data", () => !this.hangs && socket.end(REPLY));
+      socket.on("data", () => !this.hangs && socket.end(`HTTP/1.1 ${this.status} OK\r\n${HEADERS}`));
     });
     await new Promise<void>((resolve, reject) => {
       server.once("error", reject).listen(this.port, "127.0.0.1", resolve);

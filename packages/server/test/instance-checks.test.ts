@@ -109,3 +109,28 @@ it("secrets of checks remain on the members, and stars keep them only for the sa
   expect(body.data.events[1]).toMatchObject({ instance: { checks: stars }, previous: { checks: stars } });
   expect(inspect(lines.all, { depth: null, maxArrayLength: null })).not.toContain("hunter2");
 });
+
+it("a reported warning keeps an instance in use, and is not a status change", async () => {
+  const name = "warned";
+  await register(name, { checks: [TTL, TTL] });
+  await client.services.report(["1", "2"].map((check) => ({ name, id: "a", check })));
+  await becomes(name, "passing");
+  const before = await client.balance(name);
+  await client.services.report({ name, id: "a", check: "2", status: "warning" });
+  await becomes(name, "warning");
+  expect(await client.balance(name)).toEqual({ ...before, state: "warning" });
+  expect(await resultsOf(name)).toMatchObject([{ state: "passing" }, { state: "warning" }]);
+  await client.services.report({ name, id: "a", check: "2" });
+  await becomes(name, "passing");
+});
+
+it.each([
+  ["warning", undefined],
+  ["critical", "200"],
+  ["passing", "200,429"],
+])("status 429 is %s with expect %s", async (state, statuses) => {
+  const backend = await Backend.open();
+  backend.status = 429;
+  await register(state, { checks: [{ type: "web", url: `http://127.0.0.1:${backend.port}/`, expect: statuses }] });
+  await becomes(state, state);
+});

@@ -15,7 +15,7 @@ import {
 } from "@dister/types";
 import type { ChangedRows } from "./changed-rows.ts";
 import { type Moment, protectedService } from "./protection.ts";
-import { registered, withInstances, withMode, withoutInstances, withStatus } from "./service-changes.ts";
+import { registered, withInstances, withMode, withoutInstances, withResult } from "./service-changes.ts";
 import { rowOfService } from "./service-row.ts";
 import type { State } from "./state.ts";
 
@@ -123,7 +123,7 @@ export class ServiceApplier {
   #serviceStatus(changes: readonly StatusChange[]): number {
     const timed = this.#state.services.timedNames();
     const changed = this.#changeInstances(changes, (instance, change) =>
-      instance.definedIndex === change.definedIndex ? withStatus(instance, change, this.#moment) : undefined,
+      instance.definedIndex === change.definedIndex ? withResult(instance, change, this.#moment) : undefined,
     );
     // Log time has advanced for all services.
     if (changes.length === 0) for (const name of timed) this.#forget(name);

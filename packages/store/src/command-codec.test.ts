@@ -168,7 +168,7 @@ describe("decodeCommand", () => {
   });
 
   test("decodeCommand rejects an unknown status and an unknown mode", () => {
-    expect(refused(`02 05 ${TIME} 02 7231 01 01 61 01 61 00 04`)).toThrow(refusal("got 4, expected at most 3"));
+    expect(refused(`02 05 ${TIME} 02 7231 01 01 61 01 61 00 05`)).toThrow(refusal("got 5, expected at most 4"));
     expect(refused(`02 08 ${TIME} 02 7231 01 01 61 01 61 03`)).toThrow(refusal("got 3, expected at most 2"));
   });
 

@@ -45,9 +45,10 @@ const FIELDS = ["value", "version", "createIndex", "modifyIndex", "lease", "toke
 const RELATIONS = ["=", "!=", "<", ">"] as const;
 const OPERATIONS = ["put", "delete", "deletePrefix", "get", "lock", "unlock"] as const;
 const ENCODINGS = [undefined, "base64"] as const;
-/** Additional values of a status: unchecked; critical and reachable. */
+/** Additional values of a status: unchecked; critical and reachable; warning. */
 const UNCHECKED = 2;
 const REACHABLE = 3;
+const WARNING = 4;
 
 /** A UTF-16 code unit has at most three bytes in UTF-8. */
 const REQUEST_ID_BYTES_MAX = LIMITS.requestIdCharsMax * 3;
@@ -327,16 +328,18 @@ function readInstance(read: ByteReader): InstanceName {
 function writeStatusChange(out: ByteWriter, change: StatusChange): void {
   writeInstance(out, change);
   out.varint(change.definedIndex);
-  const { status, reachable } = change;
+  const { status, reachable, warning } = change;
   if (status !== null && status !== 0 && status !== 1) throw new BytesError(`invalid status ${String(status)}`);
   if (reachable && status !== 0) throw new BytesError(`invalid status ${String(status)} of a reachable instance`);
-  out.varint(reachable ? REACHABLE : (status ?? UNCHECKED));
+  if (warning && status !== 1) throw new BytesError(`invalid status ${String(status)} with a warning`);
+  out.varint(warning ? WARNING : reachable ? REACHABLE : (status ?? UNCHECKED));
 }
 
 function readStatusChange(read: ByteReader): StatusChange {
   const instance = readInstance(read);
   const definedIndex = read.varint();
-  const status = read.varint(REACHABLE);
+  const status = read.varint(WARNING);
+  if (status === WARNING) return { ...instance, definedIndex, status: 1, warning: true };
   if (status === REACHABLE) return { ...instance, definedIndex, status: 0, reachable: true };
   return { ...instance, definedIndex, status: status === UNCHECKED ? null : status === 1 ? 1 : 0 };
 }

@@ -55,7 +55,17 @@ export function withoutInstances(old: Service, ids: ReadonlySet<string>, moment:
 }
 
 /** Returns an instance after a check result; null makes it unchecked. Undefined if nothing changes. */
-export function withStatus(
+export function withResult(
+  instance: ServiceInstance,
+  result: StatusChange,
+  moment: Moment,
+): ServiceInstance | undefined {
+  const { warning, ...old } = instance;
+  const next = withStatus(old, result, moment) ?? (warning === result.warning ? undefined : old);
+  return next && result.warning ? { ...next, warning: true } : next;
+}
+
+function withStatus(
   old: ServiceInstance,
   { status, reachable }: Pick<StatusChange, "status" | "reachable">,
   { timeMs, wallMs }: Moment,
@@ -94,12 +104,14 @@ function instancesOf(
     const before = known.get(given.id);
     const config = withSecrets(given, before, { name, type, oldType: old?.type });
     if (before === undefined) return { ...config, ...unchecked(config), definedIndex: index, mode: "active" };
-    const { status, checked, sinceMs, failedAtMs, mode, retained } = before;
+    const { status, checked, sinceMs, failedAtMs, mode, retained, warning } = before;
     // An instance that registers again gets the time to pass its checks.
     const statusChangedAtMs = forget !== undefined && status === 0 ? timeMs : before.statusChangedAtMs;
     // The known state of an id remains valid until the new checks have a result; before any check, `start` applies.
     const hasResult = checked && config.checks?.length !== 0;
-    const found = hasResult ? { status, checked, statusChangedAtMs, sinceMs, failedAtMs, retained } : unchecked(config);
+    const found = hasResult
+      ? { status, checked, statusChangedAtMs, sinceMs, failedAtMs, retained, ...(warning && { warning }) }
+      : unchecked(config);
     const isSame = nodeIdentity({ type }, config) === nodeIdentity({ type: old?.type }, before);
     return { ...config, ...found, definedIndex: isSame ? before.definedIndex : index, mode };
   });

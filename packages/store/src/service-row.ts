@@ -4,8 +4,8 @@ import type { ServiceRow } from "./rows.ts";
 import { parseDefinition, stringifyDefinition } from "./service-definition.ts";
 
 /** Bits of the state of an instance (docs/formats/snapshot.md). */
-const BIT = Object.freeze({ status: 1, checked: 2, retained: 4, draining: 8, maintenance: 16 } as const);
-const BITS_MAX = 31;
+const BIT = Object.freeze({ status: 1, checked: 2, retained: 4, draining: 8, maintenance: 16, warning: 32 } as const);
+const BITS_MAX = 63;
 
 /** Creates the row of a service. */
 export function rowOfService(service: Service): ServiceRow {
@@ -20,6 +20,7 @@ export function rowOfService(service: Service): ServiceRow {
       failedAtMs: _f,
       mode: _m,
       retained: _k,
+      warning: _warning,
       ...config
     }) => ({
       ...config,
@@ -71,6 +72,7 @@ function packState({
   status,
   checked,
   retained,
+  warning,
   mode,
   statusChangedAtMs,
   sinceMs,
@@ -79,6 +81,7 @@ function packState({
   const bits =
     (status === 1 ? BIT.status : 0) |
     (checked ? BIT.checked : 0) |
+    (warning ? BIT.warning : 0) |
     (retained ? BIT.retained : 0) |
     (mode === "active" ? 0 : BIT[mode]);
   return [definedIndex, bits, statusChangedAtMs, sinceMs, failedAtMs];
@@ -96,6 +99,7 @@ function unpackState([definedIndex, bits, statusChangedAtMs, sinceMs, failedAtMs
     failedAtMs,
     mode,
     retained: (bits & BIT.retained) > 0,
+    ...((bits & BIT.warning) > 0 && { warning: true as const }),
   };
 }
 

@@ -93,6 +93,7 @@ const finding = fc.record({
   ids: fc.subarray(IDS, { minLength: 1 }),
   status: fc.oneof({ weight: 9, arbitrary: fc.constantFrom(0 as const, 1 as const) }, fc.constant(null)),
   isReachable: fc.oneof({ weight: 3, arbitrary: fc.constant(false) }, fc.constant(true)),
+  isWarning: fc.boolean(),
   isStale: fc.oneof({ weight: 9, arbitrary: fc.constant(false) }, fc.constant(true)),
 });
 type Finding = typeof finding extends fc.Arbitrary<infer T> ? T : never;
@@ -239,10 +240,11 @@ function resolved(described: Described, state: NaiveState): Command {
     return { ...described, services };
   }
   if (described.type !== "serviceStatus") return described;
-  const changes = described.findings.flatMap(({ service: of, ids, status, isReachable, isStale }) =>
+  const changes = described.findings.flatMap(({ service: of, ids, status, isReachable, isStale, isWarning }) =>
     ids.map((its): StatusChange => {
       const known = state.service(of)?.node.find((one) => one.id === its);
       const change = { service: of, id: its, status, definedIndex: (known?.definedIndex ?? 1) + (isStale ? 1 : 0) };
+      if (isWarning && status === 1) return { ...change, warning: true };
       return isReachable && status === 0 ? { ...change, reachable: true } : change;
     }),
   );

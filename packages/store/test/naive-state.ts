@@ -340,7 +340,7 @@ export class NaiveState {
   }
 
   #serviceStatus(changes: readonly StatusChange[]): number {
-    const changed = this.#change(changes, (old, { definedIndex, status, reachable }) => {
+    const changed = this.#change(changes, (old, { definedIndex, status, reachable, warning }) => {
       if (old.definedIndex !== definedIndex) return old;
       let next = old;
       if (status === null && old.checked) next = { ...old, ...unchecked(old) };
@@ -350,6 +350,8 @@ export class NaiveState {
         const failedAtMs = status === 1 ? 0 : hasFallen ? this.#nowMs : old.failedAtMs;
         next = { ...old, status, checked: true, statusChangedAtMs: this.#nowMs, sinceMs: this.#wallMs, failedAtMs };
       }
+      const { warning: hadWarning, ...rest } = next;
+      if (hadWarning !== warning) next = warning ? { ...rest, warning } : rest;
       return reachable && next.failedAtMs > 0 ? { ...next, failedAtMs: 0 } : next;
     });
     for (const service of changes.length > 0 ? [] : this.services()) {
@@ -398,11 +400,11 @@ export class NaiveState {
     }
     const { index } = this.#applied;
     if (old === undefined) return { ...config, ...unchecked(config), mode: "active", definedIndex: index };
-    const { mode, status, checked, sinceMs, failedAtMs, retained } = old;
+    const { mode, status, checked, sinceMs, failedAtMs, retained, warning } = old;
     const statusChangedAtMs = forget !== undefined && status === 0 ? this.#nowMs : old.statusChangedAtMs;
     const found =
       checked && given.checks?.length !== 0
-        ? { status, checked, statusChangedAtMs, sinceMs, failedAtMs, retained }
+        ? { status, checked, statusChangedAtMs, sinceMs, failedAtMs, retained, ...(warning && { warning }) }
         : unchecked(config);
     const isSame = old.host === config.host && JSON.stringify(oldTargets) === JSON.stringify(targetsOf(type, config));
     return { ...config, ...found, mode, definedIndex: isSame ? old.definedIndex : index };

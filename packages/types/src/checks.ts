@@ -6,7 +6,7 @@ import type { InstanceState, ServiceType } from "./service.ts";
 export interface ObserverChecks {
   /** The observer. */
   readonly node: NodeId;
-  readonly state: "passing" | "critical" | "unknown";
+  readonly state: "passing" | "warning" | "critical" | "unknown";
   /** Reason for the result of the last check: one line; of the target's reply it contains at most the status code. */
   readonly output: string;
   /** Smoothed duration of the successful checks in milliseconds; null before the first success. */

@@ -142,6 +142,8 @@ export interface StatusChange extends InstanceName {
    * network or the observer, so mass-failure protection does not retain the instance. Requires state version 2.
    */
   readonly reachable?: true;
+  /** With status 1: a check has a warning. */
+  readonly warning?: true;
 }
 
 /** Changes the status of instances and reevaluates every protected service, including those without a change. Without any

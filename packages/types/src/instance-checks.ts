@@ -5,8 +5,15 @@ export type Check = CheckConfig & Pick<ServiceNode, "interval" | "timeout" | "ri
 
 /** Fields with the state of an instance, which its definition does not have. */
 export const INSTANCE_STATE_FIELDS = Object.freeze([
-  ...(["definedIndex", "checked", "statusChangedAtMs", "sinceMs", "failedAtMs", "mode", "retained"] as const),
-]);
+  "definedIndex",
+  "checked",
+  "warning",
+  "statusChangedAtMs",
+  "sinceMs",
+  "failedAtMs",
+  "mode",
+  "retained",
+] as const);
 
 /** Fields of an instance that are not part of its checks. */
 const OWN_FIELDS: ReadonlySet<string> = new Set([

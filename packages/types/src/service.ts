@@ -9,12 +9,14 @@ export const INSTANCE_MODES = Object.freeze(["active", "draining", "maintenance"
 export type InstanceMode = (typeof INSTANCE_MODES)[number];
 
 /** State of an instance for its users: the mode if it is not `active`, otherwise the check result. */
-export type InstanceState = "passing" | "critical" | "unknown" | "draining" | "maintenance";
+export type InstanceState = "passing" | "warning" | "critical" | "unknown" | "draining" | "maintenance";
 
 /** An instance in the state machine: its definition and its state. */
 export interface ServiceInstance extends InstanceConfig {
   /** Check result; before the first one, the configured start status. */
   readonly status: Status;
+  /** With status 1: a check has a warning. Setting or clearing it is not a status change. */
+  readonly warning?: true;
   /** Index of the entry that defined the checked target; results for other definitions are ignored. */
   readonly definedIndex: number;
   /** False until the first check result. */
@@ -46,9 +48,10 @@ export interface Service extends Omit<ServiceConfig, "node"> {
   readonly protectedSinceMs: number;
 }
 
-export function stateOf({ mode, checked, status, checks }: ServiceInstance): InstanceState {
+export function stateOf({ mode, checked, status, checks, warning }: ServiceInstance): InstanceState {
   if (mode !== "active") return mode;
   if (!checked) return checks?.length === 0 ? "passing" : "unknown";
+  if (warning) return "warning";
   return status === 1 ? "passing" : "critical";
 }
 
@@ -177,6 +180,7 @@ export function viewInstance(instance: ServiceInstance): InstanceView {
     failedAtMs: _fell,
     mode: _mode,
     retained: _kept,
+    warning: _warning,
     checks,
     ...node
   } = redactNode(instance);

@@ -11,6 +11,7 @@ const COLUMNS: readonly Column[] = [
   { title: "Type" },
   { title: "Instances", align: "right" },
   { title: "Passing", align: "right" },
+  { title: "Warning", align: "right" },
   { title: "Critical", align: "right" },
   { title: "Unknown", align: "right" },
   { title: "Draining", align: "right" },
@@ -18,7 +19,7 @@ const COLUMNS: readonly Column[] = [
   { title: "Protected" },
 ];
 
-const COUNTED: readonly InstanceState[] = ["passing", "critical", "unknown", "draining", "maintenance"];
+const COUNTED: readonly InstanceState[] = ["passing", "warning", "critical", "unknown", "draining", "maintenance"];
 
 /** All services, with the number of instances in each state and the start of the protection. */
 export async function serviceTable(client: Client, options: ReadOptions & { prefix?: string } = {}): Promise<View> {

@@ -20,6 +20,7 @@ export const INSTANCES_SHOWN_MAX = 500;
 /** Color of each state. */
 const BADGES: Readonly<Record<InstanceState, "good" | "warn" | "bad" | "plain">> = {
   passing: "good",
+  warning: "warn",
   critical: "bad",
   unknown: "plain",
   draining: "warn",

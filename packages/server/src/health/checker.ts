@@ -92,8 +92,9 @@ export class Checker {
     const report = this.#scheduler.report(key);
     if (target === undefined || report === undefined || report.checks === 0) return undefined;
     const { state, output = "", latencyMs = null, checks } = report;
-    const status = state === "unknown" ? null : state === "alive" ? 1 : 0;
-    return { key, definedIndex: target.definedIndex, status, output, latencyMs, checks };
+    const status = state === "unknown" ? null : state === "dead" ? 0 : 1;
+    const warning = state === "warning" && { warning: true };
+    return { key, definedIndex: target.definedIndex, status, ...warning, output, latencyMs, checks };
   }
 
   /** Number of started and late checks, and the largest delay in milliseconds. */

@@ -272,3 +272,14 @@ describe("HealthAggregator with a critical instance", () => {
     expect(bench.writes).toHaveLength(length);
   });
 });
+
+it("a warning needs a majority of observers with a warning or a failure", async () => {
+  const bench = new Bench();
+  bench.checkHere("1", 1);
+  bench.aggregator.record("B", [{ ...bench.vote("1", 1), warning: true }]);
+  await bench.pass(100);
+  expect(bench.writes).toEqual([]);
+  bench.aggregator.record("C", [bench.vote("1", 0)]);
+  await bench.pass(100);
+  expect(bench.writes[0]).toEqual([{ service: "web", id: "1", definedIndex: 1, status: 1, warning: true }]);
+});

@@ -117,13 +117,15 @@ export class HealthAggregator {
     const votes = this.#votesOf(known, observers);
     const status = majorityStatus(votes, observers.length);
     if (status === null) return this.#uncheckedOf(observers);
-    const agreeing = votes.filter(([, vote]) => vote.status === status);
+    const notPassing = votes.filter(([, vote]) => vote.warning || vote.status === STATUS.dead);
+    const warning = status === STATUS.alive && 2 * notPassing.length > observers.length;
+    const agreeing = votes.filter(([, vote]) => vote.status === status && (vote.warning ?? false) === warning);
     const output = agreeing[0]?.[1].output ?? "";
     const answers = status === STATUS.alive ? [] : agreeing.filter(([, vote]) => isReachable(vote.output));
     const reachable = 2 * answers.length > observers.length && this.#parts.stateVersion() >= REACHABLE_STATE_VERSION;
-    if (observers.length === 1) return { status, output, reachable };
-    const state = status === STATUS.alive ? "passing" : "critical";
-    return { status, output: `${output} (${state} for ${agreeing.length} of ${observers.length})`, reachable };
+    if (observers.length === 1) return { status, output, reachable, warning };
+    const state = warning ? "warning" : status === STATUS.alive ? "passing" : "critical";
+    return { status, output: `${output} (${state} for ${agreeing.length} of ${observers.length})`, reachable, warning };
   }
 
   /**
@@ -170,5 +172,5 @@ export class HealthAggregator {
 function severityOf(decision: Decision | null): number {
   if (decision === null) return 2;
   if (decision.status === STATUS.dead) return decision.reachable ? 4 : 3;
-  return 0;
+  return decision.warning ? 1 : 0;
 }

@@ -154,7 +154,10 @@ export class HealthMonitor {
   report(reports: readonly ServiceReport[]): void {
     this.#leader();
     const keys = reports.map((report, position) => this.#reportedKey(report, position));
-    for (const [at, key] of keys.entries()) this.#reports.report(key, reports[at]!.status === 1);
+    for (const [at, key] of keys.entries()) {
+      const { status } = reports[at]!;
+      this.#reports.report(key, status === "warning" ? status : status === 1);
+    }
   }
 
   /** Latency of the first probe of each instance of a service, as known by this node. */
@@ -307,7 +310,8 @@ function resultsOf(check: KnownCheck, aggregator: HealthAggregator): CheckResult
   return { id: check.definition.id, type: check.type, state: resultState(aggregator.decisionOf(check)), observers };
 }
 
-function resultState(result: Pick<ObserverReport, "status"> | null): CheckResults["state"] {
+function resultState(result: Pick<ObserverReport, "status" | "warning"> | null): CheckResults["state"] {
   if (result === null || result.status === null) return "unknown";
+  if (result.warning) return "warning";
   return result.status === 0 ? "critical" : "passing";
 }

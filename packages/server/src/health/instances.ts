@@ -163,6 +163,6 @@ function knownChecks(key: string, type: Service["type"], instance: ServiceInstan
  * results on its own. A first result is no change if it equals the initial status.
  */
 function isSameChoice(before: ServiceInstance, after: ServiceInstance): boolean {
-  if (before.status !== after.status) return false;
+  if (before.status !== after.status || before.warning !== after.warning) return false;
   return before.checked ? after.checked && before.statusChangedAtMs === after.statusChangedAtMs : true;
 }

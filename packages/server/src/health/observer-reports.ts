@@ -8,6 +8,8 @@ export interface ObserverReport {
   readonly definedIndex: number;
   /** Null before the checks have a result. */
   readonly status: Status | null;
+  /** With status 1: its last success had a warning. */
+  readonly warning?: boolean;
   /** Output of its last check. */
   readonly output: string;
   /** Average latency of its successful checks in milliseconds, smoothed; null before the first. */

@@ -26,6 +26,8 @@ export interface Decision {
   readonly output: string;
   /** The instance is critical but reachable, so that protection does not retain it. */
   readonly reachable?: boolean;
+  /** The instance is in use, but a check has a warning. */
+  readonly warning?: boolean;
 }
 
 export interface PublisherParts {
@@ -112,9 +114,16 @@ export class StatusPublisher {
       if (changes.length === CHANGES_MAX) break;
       const { service, instance } = known;
       const { id, definedIndex } = instance;
-      const { status, reachable } = decision;
-      if (status !== publishedStatus(instance)) this.#pending.set(key, { ...decision, definedIndex });
-      changes.push({ service, id, definedIndex, status, ...(reachable ? { reachable } : {}) });
+      const { status, reachable, warning } = decision;
+      if (!hasResult(instance, decision)) this.#pending.set(key, { ...decision, definedIndex });
+      changes.push({
+        service,
+        id,
+        definedIndex,
+        status,
+        ...(reachable ? { reachable } : {}),
+        ...(warning && { warning }),
+      });
     }
     return changes;
   }
@@ -131,11 +140,17 @@ export class StatusPublisher {
   #report({ key, service, instance }: KnownInstance): void {
     const written = this.#pending.get(key);
     if (written === undefined) return;
-    const { definedIndex, status, output } = written;
-    if (definedIndex === instance.definedIndex && status !== publishedStatus(instance)) return;
+    const { definedIndex, status, output, warning } = written;
+    if (definedIndex === instance.definedIndex && !hasResult(instance, written)) return;
     this.#pending.delete(key);
     if (definedIndex !== instance.definedIndex) return;
-    this.#parts.logger.info("instance changed", { service, instance: instance.id, status, output });
+    this.#parts.logger.info("instance changed", {
+      service,
+      instance: instance.id,
+      status,
+      ...(warning && { warning }),
+      output,
+    });
   }
 }
 
@@ -143,6 +158,10 @@ export class StatusPublisher {
  * True if the decision is published. Protection can retain an instance that was unreachable when it failed; this must
  * end when it is reachable.
  */
-function isPublished({ status, reachable }: Decision, instance: ServiceInstance): boolean {
-  return status === publishedStatus(instance) && !(reachable && instance.failedAtMs > 0);
+function isPublished(decision: Decision, instance: ServiceInstance): boolean {
+  return hasResult(instance, decision) && !(decision.reachable && instance.failedAtMs > 0);
+}
+
+function hasResult(instance: ServiceInstance, { status, warning = false }: Decision): boolean {
+  return status === publishedStatus(instance) && warning === (instance.warning ?? false);
 }

@@ -33,6 +33,7 @@ const SERVICES_PER_TURN = 100;
 /** Every state has a series, also without instances, because alerts cannot compare a missing series. */
 const NO_INSTANCES: Readonly<Record<InstanceState, number>> = {
   passing: 0,
+  warning: 0,
   critical: 0,
   unknown: 0,
   draining: 0,

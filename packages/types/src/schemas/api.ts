@@ -197,10 +197,12 @@ export const ServiceReportsSchema = z
         .transform((port) => String(port).trim())
         .optional(),
       status: z
-        .union([z.literal(0), z.literal(1), z.literal("0"), z.literal("1")], { error: "0 or 1" })
-        .transform((status) => Number(status) as 0 | 1)
+        .union([z.literal(0), z.literal(1), z.literal("0"), z.literal("1"), z.literal("warning")], {
+          error: "0, 1, or warning",
+        })
+        .transform((status) => (status === "warning" ? status : (Number(status) as 0 | 1)))
         .default(1)
-        .describe("1 alive, 0 dead."),
+        .describe("1 alive, 0 dead; warning: alive with a problem."),
     }),
   )
   .min(1)

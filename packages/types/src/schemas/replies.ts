@@ -98,7 +98,7 @@ const NodeSchema = NodeInfoSchema.extend({
   mark: z.enum(["damaged", "lost data"]).nullable().describe("Damage of its log."),
 }).meta({ id: "Node" });
 
-const state = z.enum(["passing", "critical", "unknown", "draining", "maintenance"]);
+const state = z.enum(["passing", "warning", "critical", "unknown", "draining", "maintenance"]);
 const since = z.string().optional().describe("Time of the last status change by checks.");
 const ObserverSchema = z.object({
   ...{ node: name, state, output: z.string(), checks: count },

@@ -1,4 +1,4 @@
-import { type InstanceMode, LIMITS } from "@dister/types";
+import { type InstanceMode, LIMITS, splitTags } from "@dister/types";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { filled, readInteger, readList, readNonEmpty } from "./arguments.ts";
 import { type BalanceRequest, balance, explainBalance } from "./commands/balance.ts";
@@ -155,7 +155,9 @@ function addBalance(program: Command, session: Session): void {
     )
     .addOption(new Option("--key <key>", "Key for policy hash: equal keys get the same instance"))
     .addOption(
-      new Option("--tags <tags>", "Comma-separated tags in order of preference, for policy first").argParser(readList),
+      new Option("--tags <tags>", "Comma-separated tags in order of preference, for policy first").argParser((text) =>
+        readList(text).flatMap(splitTags),
+      ),
     )
     .addOption(
       new Option("--count <n>", "Return up to n distinct instances").argParser((text) =>

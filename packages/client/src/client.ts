@@ -1,4 +1,11 @@
-import type { BalanceExplanation, BalancePolicy, InstanceView, LockView, WatchEvent } from "@dister/types";
+import {
+  type BalanceExplanation,
+  type BalancePolicy,
+  type InstanceView,
+  joinTags,
+  type LockView,
+  type WatchEvent,
+} from "@dister/types";
 import { accessClients, type RolesClient, type TokensClient } from "./access.ts";
 import { Caller, type CallOptions, type MetadataOptions, type WriteOptions } from "./caller.ts";
 import { type Config, type ConfigOptions, openConfig, type StandardSchema } from "./config.ts";
@@ -7,7 +14,7 @@ import { acquireLease, acquireLock, type Lease, type LeaseOptions, type Lock, ty
 import { HttpNodes, type NodesClient } from "./nodes.ts";
 import { joinService, type OwnService, type Registration } from "./registration.ts";
 import { HttpServices, type ServicesClient } from "./services.ts";
-import { type ClientComponents, type ClientOptions, checkedName, invalid, settingsOf } from "./settings.ts";
+import { type ClientComponents, type ClientOptions, checkedName, settingsOf } from "./settings.ts";
 import { objectOf } from "./shape.ts";
 import { downloadSnapshot, type SnapshotDownload, type SnapshotOptions } from "./snapshot.ts";
 import { SocketFetch } from "./socket-fetch.ts";
@@ -181,13 +188,10 @@ export function createClient(options: ClientOptions = {}, components: ClientComp
 }
 
 function balanceQuery(name: string, { policy, key, tags }: BalanceOptions) {
-  return { name: checkedName(name), policy, key, tags: tags === undefined ? undefined : tagList(tags) };
-}
-
-/** Joins tags with commas; a tag with a comma would become two. */
-function tagList(tags: readonly string[]): string {
-  for (const tag of tags) {
-    if (tag.includes(",")) throw invalid("tags", JSON.stringify(tag.slice(0, 80)), "text without commas");
-  }
-  return checkedName(tags.join(","), "tags");
+  return {
+    name: checkedName(name),
+    policy,
+    key,
+    tags: tags === undefined ? undefined : checkedName(joinTags(tags), "tags"),
+  };
 }

@@ -17,7 +17,7 @@ import { objectOf } from "./shape.ts";
 export interface ServiceNodeDefinition {
   /** Identifies the instance within its service; default: its address. */
   readonly id?: string | undefined;
-  /** Tags for the policy `first` and for Prometheus; without spaces and commas. */
+  /** Tags for the policy `first` and for Prometheus; without control characters. */
   readonly tags?: readonly string[] | undefined;
   /** Custom metadata by name. */
   readonly meta?: Readonly<Record<string, string>> | undefined;

@@ -86,11 +86,10 @@ describe("instances of services", () => {
     expect(JSON.parse(node.requests[0]!.body)).toEqual([{ name: "worker", id: "w1", status: 0 }]);
   });
 
-  test("balanceMany sends tags in order and rejects a tag with a comma", async () => {
+  test("balanceMany sends tags in order and rejects an empty list", async () => {
     const { node, client } = await scene({ data: [] });
     await client.balanceMany("web", 2, { policy: "first", tags: ["blue", "a b"] });
     expect(node.requests[0]!.url).toBe("/balance?name=web&policy=first&tags=blue%2Ca%20b&count=2");
-    await expect(client.balance("web", { policy: "first", tags: ["a,b"] })).rejects.toThrow(/^invalid tags: got "a,b"/);
     await expect(client.balance("web", { policy: "first", tags: [] })).rejects.toThrow(/^invalid tags: got ""/);
     expect(node.requests).toHaveLength(1);
   });

@@ -246,3 +246,18 @@ describe("an instance that joins a service", () => {
     });
   });
 });
+
+it("a tag with commas and spaces is one tag for the policy first, for filters, and for Prometheus", async () => {
+  const { url } = nodes[0]!;
+  const client = createClient({ urls: url });
+  const tags = ["a", "a, b", "a%2C b"];
+  await client.services.register({
+    name: "tagged",
+    node: tags.map((tag, at) => ({ host: "127.0.0.1", port: at + 1, tags: [tag], checks: [] })),
+  });
+  const first = async (...order: string[]) => (await client.balance("tagged", { policy: "first", tags: order })).tags;
+  expect(await first("a", " b")).toEqual(["a"]);
+  for (const tag of tags) expect(await first(tag)).toEqual([tag]);
+  const targets = await fetch(`${url}/service?name=tagged&format=prometheus-sd&tag=a,%20b`);
+  expect(await targets.json()).toMatchObject([{ labels: { __meta_dister_tags: ",a%2C b," } }]);
+});

@@ -183,6 +183,7 @@ export {
   viewService as showService,
 } from "./service.ts";
 export { sleep } from "./sleep.ts";
+export { joinTags, splitTags } from "./tags.ts";
 export { type LockView, type WatchEvent, type WatchQuery, type WatchTarget, watchParameters } from "./watch.ts";
 export {
   follow,

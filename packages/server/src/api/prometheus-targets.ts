@@ -1,6 +1,7 @@
 import {
   checksOf,
   instanceAddress,
+  joinTags,
   type Service,
   type ServiceInstance,
   showInstance,
@@ -39,7 +40,7 @@ function labelsOf({ name, type }: Service, instance: ServiceInstance): Record<st
     __meta_dister_priority: String(priority),
   };
   // A comma at both ends lets `.*,blue,.*` match a tag at any position.
-  if (tags !== undefined && tags.length > 0) labels["__meta_dister_tags"] = `,${tags.join(",")},`;
+  if (tags !== undefined && tags.length > 0) labels["__meta_dister_tags"] = `,${joinTags(tags)},`;
   for (const [key, value] of Object.entries(meta ?? {})) {
     labels[`__meta_dister_meta_${key.replaceAll(/\W/g, "_")}`] = value;
   }

@@ -87,7 +87,7 @@ export class ServiceBalancers {
 
 /** Cache key. Tags have no spaces and no commas. */
 function keyOf({ policy, tagOrder }: BalanceRequest): string {
-  return tagOrder === undefined ? policy : `${policy} ${tagOrder.join()}`;
+  return tagOrder === undefined ? policy : `${policy} ${JSON.stringify(tagOrder)}`;
 }
 
 /** Removes the oldest tag order at the limit. Policy `first` has no state, so nothing is lost. */

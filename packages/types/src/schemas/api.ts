@@ -2,6 +2,7 @@ import { z } from "zod";
 import { LIMITS } from "../limits.ts";
 import type { ReplyMetadata } from "../reply.ts";
 import { INSTANCE_MODES } from "../service.ts";
+import { splitTags } from "../tags.ts";
 import { integerText } from "./integer-text.ts";
 import { ServiceConfigSchema } from "./service.ts";
 
@@ -289,9 +290,9 @@ export const BalanceQuerySchema = z
       .refine((tags) => tags !== "" && tags.length <= TAG_ORDER_CHARS_MAX, {
         error: `comma-separated tags, 1 to ${TAG_ORDER_CHARS_MAX} characters`,
       })
-      .transform((tags) => tags.split(","))
+      .transform(splitTags)
       .optional()
-      .describe("With policy first: comma-separated tags in order of preference."),
+      .describe("With policy first: comma-separated tags in order of preference; `%2C` is a comma within a tag."),
     explain: z.enum(["0", "1"]).optional().describe("1: include all candidates and the reasons."),
   })
   .superRefine(({ policy, key, tags }, context) => {

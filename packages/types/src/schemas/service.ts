@@ -154,7 +154,7 @@ const InstanceFieldsSchema = z
   .strictObject({
     id: idText.optional().describe("Identifies the instance within its service; default: its address."),
     tags: z
-      .array(text(128).regex(/^[^\s,\p{Cc}]+$/u, { error: "text without spaces and commas" }))
+      .array(sentText(128).min(1))
       .max(LIMITS.instanceTagsMax)
       .transform((tags) => [...new Set(tags)])
       .optional()

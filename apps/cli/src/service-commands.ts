@@ -90,7 +90,7 @@ function addRegistration(service: Command, session: Session): void {
     .addOption(
       new Option(
         "--instance <id>",
-        "Remove only this instance, repeatable; removing the last one removes the service",
+        "Remove only this instance, repeatable; a service without settings ends with its last one",
       ).argParser(readIds),
     )
     .addHelpText("after", examples("dister service rm web", "dister service rm web --instance web-1"))

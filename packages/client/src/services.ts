@@ -169,7 +169,7 @@ export interface ServicesClient {
     services: ServiceDefinition | readonly ServiceDefinition[],
     options?: WriteOptions,
   ): Promise<WriteResult>;
-  /** Removes instances atomically; missing instances are ignored. Removing the last instance removes the service. */
+  /** Removes instances atomically; missing instances are ignored. A service without settings ends with its last instance. */
   removeInstances(instances: InstanceName | readonly InstanceName[], options?: WriteOptions): Promise<WriteResult>;
   /**
    * Sets the mode of instances atomically. The mode persists across registrations.

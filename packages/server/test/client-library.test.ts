@@ -261,3 +261,19 @@ it("a tag with commas and spaces is one tag for the policy first, for filters, a
   const targets = await fetch(`${url}/service?name=tagged&format=prometheus-sd&tag=a,%20b`);
   expect(await targets.json()).toMatchObject([{ labels: { __meta_dister_tags: ",a%2C b," } }]);
 });
+
+it("the settings of a service outlive its last instance, until it is removed by name", async () => {
+  const client = createClient({ urls: nodes[0]!.url });
+  const { services } = client;
+  const [name, node] = ["settings", [{ id: "a", host: "127.0.0.1", port: 1, ttl: 600_000 }]];
+  await services.register({ name, type: "tcp", slowstart: 1_000, node });
+  await services.removeInstances({ name, id: "a" });
+  const empty = await services.get(name);
+  expect(empty).toEqual({ name, type: "tcp", slowstart: 1_000, node: [] });
+  expect((await fetch(`${nodes[0]!.url}/balance?name=${name}`)).status).toBe(503);
+  await services.register(empty!);
+  await services.registerInstances({ name, type: "ttl", node });
+  expect(await services.get(name)).toMatchObject({ type: "ttl", slowstart: 1_000, node });
+  await services.remove(name);
+  expect(await services.get(name)).toBeUndefined();
+});

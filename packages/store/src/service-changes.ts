@@ -2,6 +2,7 @@ import {
   type Check,
   checksOf,
   DisterError,
+  hasSettings,
   type InstanceConfig,
   type InstanceMode,
   LIMITS,
@@ -48,10 +49,10 @@ export function withInstances(given: ServiceConfig, old: Service | undefined, mo
   return defined({ ...config, ...settings, node }, old, moment);
 }
 
-/** Returns a service without some of its instances; undefined if none remains. */
+/** Returns a service without some of its instances; undefined if none remains and it has no settings. */
 export function withoutInstances(old: Service, ids: ReadonlySet<string>, moment: Moment): Service | undefined {
   const node = old.node.filter(({ id }) => !ids.has(id));
-  return node.length === 0 ? undefined : defined({ ...old, node }, old, moment);
+  return node.length === 0 && !hasSettings(old) ? undefined : defined({ ...old, node }, old, moment);
 }
 
 /** Returns an instance after a check result; null makes it unchecked. Undefined if nothing changes. */

@@ -72,8 +72,9 @@ export class StateDigests {
     }
     for (const service of services) {
       // One instance at a time, because a service can have thousands.
-      for (const [position, instance] of service.node.entries()) {
-        const { definition, state } = rowOfService({ ...service, node: [instance] });
+      const parts = service.node.length === 0 ? [[]] : service.node.map((instance) => [instance]);
+      for (const [position, node] of parts.entries()) {
+        const { definition, state } = rowOfService({ ...service, node });
         hash = (hash + crc32(definition + state, position)) >>> 0;
         if (turns.isOver(definition.length)) await turns.next();
       }

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { open, setEntry, transfer } from "./harness.ts";
+import { commandEntry, open, setEntry, transfer } from "./harness.ts";
 
 const entries = Array.from({ length: 1_100 }, (_, at) => setEntry(at + 1, [`k${at % 90}`, String(at)]));
 
@@ -17,4 +17,14 @@ test("digests are equal for any batches, also after a restore, and depend on the
   expect(other.digests()).toEqual(one.digests());
   expect(restored.digests()).toEqual(one.digests().slice(1));
   expect(different.digests()[0]!.hash).not.toBe(one.digests()[0]!.hash);
+});
+
+test("digests depend on the settings of a service without instances", async () => {
+  const stores = [await open(), await open()];
+  for (const [at, store] of stores.entries()) {
+    const services = [{ name: "web", slowstart: String(at), node: [] }];
+    await store.apply([commandEntry(1, { type: "serviceSet", services }), ...entries.slice(1, 600)]);
+    await expect.poll(() => store.digests()).toHaveLength(1);
+  }
+  expect(stores[0]!.digests()).not.toEqual(stores[1]!.digests());
 });

@@ -333,7 +333,7 @@ export class NaiveState {
       const node = old?.node.filter(({ id }) => !instances.some((gone) => gone.service === name && gone.id === id));
       if (old === undefined || node === undefined || node.length === old.node.length) continue;
       changed += old.node.length - node.length;
-      if (node.length > 0) this.#define({ ...old, node });
+      if (node.length > 0 || old.protect || old.slowstart || old.forget) this.#define({ ...old, node });
       else this.#delete(name);
     }
     return changed;

@@ -115,7 +115,7 @@ export interface InstanceName {
   readonly id: string;
 }
 
-/** Removes instances atomically; missing instances are ignored. Removing the last instance removes the service. */
+/** Removes instances atomically; missing instances are ignored. A service without settings ends with its last instance. */
 export interface InstanceDeleteCommand {
   readonly type: "instanceDelete";
   readonly instances: readonly InstanceName[];

@@ -158,6 +158,7 @@ export { REDACTED } from "./redacted.ts";
 export type { Propagation, ReplyMetadata } from "./reply.ts";
 export { type OpenRequest, parseRequestId, type RequestIdParts, RequestNumbers } from "./request-id.ts";
 export {
+  hasSettings,
   INSTANCE_MODES,
   type InstanceConfig,
   type InstanceMode,

@@ -48,6 +48,15 @@ export interface Service extends Omit<ServiceConfig, "node"> {
   readonly protectedSinceMs: number;
 }
 
+/** Whether a service has settings, which keep it registered without instances. */
+export function hasSettings({
+  protect,
+  slowstart,
+  forget,
+}: Partial<Record<"protect" | "slowstart" | "forget", unknown>>): boolean {
+  return (protect ?? slowstart ?? forget) !== undefined;
+}
+
 export function stateOf({ mode, checked, status, checks, warning }: ServiceInstance): InstanceState {
   if (mode !== "active") return mode;
   if (!checked) return checks?.length === 0 ? "passing" : "unknown";

@@ -85,7 +85,7 @@ export class MemberWatches implements Watches {
       if (compareText(service.name, after) <= 0) continue;
       if (instances >= LIMITS.pageInstancesMax) return { events, logid: logId, next: after };
       events.push(...serviceEvents(service, logId, query));
-      instances += service.node.length;
+      instances += service.node.length || 1;
       after = service.name;
     }
     return { events, logid: logId, next: null };

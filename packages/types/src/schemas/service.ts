@@ -3,6 +3,7 @@ import { isHexId } from "../ids.ts";
 import { checksOf } from "../instance-checks.ts";
 import { instanceIds } from "../instance-id.ts";
 import { LIMITS } from "../limits.ts";
+import { hasSettings } from "../service.ts";
 import { WEB_CHECK_FIELDS } from "./web-check.ts";
 
 /** A number or numeric text. Stored as text, as in the original; replies have numbers. */
@@ -267,11 +268,14 @@ export const ServiceConfigSchema = z
       .transform(() => undefined)
       .optional()
       .meta({ type: "object", description: "Active protection in replies; ignored in a registration." }),
-    node: z.array(ServiceNodeSchema).min(1).max(LIMITS.serviceNodesMax),
+    node: z.array(ServiceNodeSchema).max(LIMITS.serviceNodesMax),
   })
   .superRefine((service, context) => {
     if (service.type === undefined && service.node.some(({ checks }) => checks === undefined)) {
       context.addIssue({ code: "custom", path: ["type"], message: "a type, unless all instances have checks" });
+    }
+    if (service.node.length === 0 && !hasSettings(service)) {
+      context.addIssue({ code: "custom", path: ["node"], message: "an instance, or protect, slowstart, or forget" });
     }
     const ids = new Set<string>();
     service.node.forEach((node, position) => {

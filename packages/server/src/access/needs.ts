@@ -1,4 +1,5 @@
 import {
+  checksOf,
   type InstanceConfig,
   instanceAddress,
   type LeaseId,
@@ -58,11 +59,11 @@ export function registrationNeeds(services: readonly ServiceConfig[]): Need[] {
 }
 
 /** True if the checks run no program, and connect to nothing but the address that the users of the instance get. */
-function checksOnlyItself({ type }: ServiceConfig, instance: InstanceConfig): boolean {
-  if (type === "ttl" || type === "custom") return type === "ttl";
-  const [own, checked] = [
-    instanceAddress(instance),
-    instanceAddress(type === "web" ? { url: instance.url } : instance),
-  ];
-  return own.host === checked.host && own.port === checked.port;
+function checksOnlyItself(service: ServiceConfig, instance: InstanceConfig): boolean {
+  const own = instanceAddress(instance);
+  return checksOf(service, instance).every(({ type, url, host, port }) => {
+    if (type === "ttl" || type === "custom") return type === "ttl";
+    const checked = instanceAddress(type === "web" ? { url } : { host, port });
+    return own.host === checked.host && own.port === checked.port;
+  });
 }

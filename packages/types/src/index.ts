@@ -158,7 +158,6 @@ export { REDACTED } from "./redacted.ts";
 export type { Propagation, ReplyMetadata } from "./reply.ts";
 export { type OpenRequest, parseRequestId, type RequestIdParts, RequestNumbers } from "./request-id.ts";
 export {
-  hasSettings,
   INSTANCE_MODES,
   type InstanceConfig,
   type InstanceMode,
@@ -183,6 +182,7 @@ export {
   viewInstance as showInstance,
   viewService as showService,
 } from "./service.ts";
+export { hasSettings } from "./service-settings.ts";
 export { sleep } from "./sleep.ts";
 export { joinTags, splitTags } from "./tags.ts";
 export { type LockView, type WatchEvent, type WatchQuery, type WatchTarget, watchParameters } from "./watch.ts";

@@ -1,4 +1,4 @@
-import type { CheckConfig, ServiceNode, ServiceType } from "./schemas/service.ts";
+import type { CheckConfig, ServiceNode, ServiceType } from "./schemas/instance.ts";
 
 /** A check with all defaults. Its target is `url` for `web`, `script` for `custom`, none for `ttl`, otherwise `host` and `port`. */
 export type Check = CheckConfig & Pick<ServiceNode, "interval" | "timeout" | "rise" | "fall"> & { id: string };
@@ -32,9 +32,14 @@ interface Typed {
  * the instance are their defaults.
  */
 export function checksOf({ type }: Typed, instance: ServiceNode): Check[] {
-  const defaults = Object.fromEntries(Object.entries(instance).filter(([field]) => !OWN_FIELDS.has(field)));
   const checks = instance.checks ?? (type === undefined ? [] : [{ type }]);
-  return checks.map((check, at) => ({ id: String(at + 1), ...defaults, ...check }) as Check);
+  const fields = Object.keys(instance).filter((field) => !OWN_FIELDS.has(field)) as (keyof ServiceNode)[];
+  return checks.map((check, at) => {
+    // A loop, because this runs for thousands of instances while one command is applied.
+    const defaults: Record<string, unknown> = Object.setPrototypeOf({ id: String(at + 1) }, null);
+    for (const field of fields) defaults[field] = instance[field];
+    return Object.assign(defaults, check) as Check;
+  });
 }
 
 /** Identifies what is checked, independent of timing and of the order of fields: while it is equal, results remain valid. */

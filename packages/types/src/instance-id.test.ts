@@ -1,7 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { instanceAddress, instanceIds } from "./instance-id.ts";
 import { LIMITS } from "./limits.ts";
-import { ServiceConfigSchema, type ServiceType } from "./schemas/service.ts";
+import type { ServiceType } from "./schemas/instance.ts";
+import { ServiceConfigSchema } from "./schemas/service.ts";
 
 const read = (type: ServiceType, node: object[]) => ServiceConfigSchema.safeParse({ name: "s", type, node });
 const ids = (type: ServiceType, ...node: object[]) => read(type, node).data?.node.map(({ id }) => id);

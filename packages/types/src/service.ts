@@ -1,8 +1,10 @@
 import type { Status } from "./node-info.ts";
 import { REDACTED } from "./redacted.ts";
-import type { CheckConfig, InstanceConfig, ServiceConfig, ServiceNode, ServiceType } from "./schemas/service.ts";
+import type { CheckConfig, ServiceNode, ServiceType } from "./schemas/instance.ts";
+import type { InstanceConfig, ServiceConfig } from "./schemas/service.ts";
 
-export type { InstanceConfig, ServiceConfig, ServiceNode, ServiceType } from "./schemas/service.ts";
+export type { ServiceNode, ServiceType } from "./schemas/instance.ts";
+export type { InstanceConfig, ServiceConfig } from "./schemas/service.ts";
 
 /** Modes that an operator sets; only `active` instances can be chosen. */
 export const INSTANCE_MODES = Object.freeze(["active", "draining", "maintenance"] as const);
@@ -46,15 +48,6 @@ export interface Service extends Omit<ServiceConfig, "node"> {
   readonly protectedMs: number;
   /** The same time by the wall clock, milliseconds since 1970; 0 if it is not active. */
   readonly protectedSinceMs: number;
-}
-
-/** Whether a service has settings, which keep it registered without instances. */
-export function hasSettings({
-  protect,
-  slowstart,
-  forget,
-}: Partial<Record<"protect" | "slowstart" | "forget", unknown>>): boolean {
-  return (protect ?? slowstart ?? forget) !== undefined;
 }
 
 export function stateOf({ mode, checked, status, checks, warning }: ServiceInstance): InstanceState {

@@ -1,7 +1,8 @@
 import { z } from "zod";
 import { ERRORS, type ErrorCode } from "../errors.ts";
+import { ServiceNodeSchema } from "./instance.ts";
 import { NodeInfoSchema } from "./peer.ts";
-import { ServiceConfigSchema, ServiceNodeSchema } from "./service.ts";
+import { ServiceConfigSchema } from "./service.ts";
 
 const count = z.int().min(0);
 const logid = count.describe("Log id of the state or the write.");

@@ -1,7 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { REDACTED } from "../redacted.ts";
 import { redactNode } from "../service.ts";
-import { ServiceConfigSchema, type ServiceNode, ServiceNodeSchema } from "./service.ts";
+import { type ServiceNode, ServiceNodeSchema } from "./instance.ts";
+import { ServiceConfigSchema } from "./service.ts";
 
 const node = (more: object = {}): unknown => ({ host: "h", port: 1, ...more });
 const reads = (more: object): boolean => ServiceNodeSchema.safeParse(node(more)).success;

@@ -19,7 +19,7 @@ afterAll(() => cluster.close());
 
 type Row = readonly [call: string, needs: readonly string[], body?: unknown];
 
-/** Requests for the names `x` and `y` and the lease of another owner, each with what the documentation says that it needs. */
+/** Requests for the names `x` and `y` and the lease of another owner, each with its documented needs. */
 function keyRows(x: string, y: string, lease: number): Row[] {
   const [read, write] = [`kv:read ${x}`, `kv:write ${x}`];
   return [

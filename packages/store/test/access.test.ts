@@ -29,7 +29,7 @@ test.each<[string, Command, Authorization?]>([
     { type: "roleDelete", names: ["r"] },
     { token: "i", rulesIndex: 5 },
   ],
-])("the vector %s of docs/formats/command.md is its command", (hex, command, authorization = undefined) => {
+])("the vector %s of docs/formats/command.md is its command", (hex, command, authorization?: Authorization) => {
   const bytes = Buffer.from(hex.replaceAll(" ", ""), "hex");
   const stamped = { requestId: "r1", timeMs: 86_400_000, wallMs: 1_790_000_000_000, authorization, command };
   expect([encodeCommand(stamped), decodeCommand(bytes)]).toEqual([bytes, stamped]);

@@ -111,7 +111,7 @@ describe("the first problem of an input", () => {
   });
 
   it.each<[string, z.ZodType, unknown]>([
-    ["in its field", ConfigSchema, { Secret: ["hunter2"] }],
+    ["in its field", ConfigSchema, { Secret: ["hunter2", 1] }],
     [
       "in the field of a service",
       ServicesSchema,

@@ -22,14 +22,16 @@ export function open(port: number): Promise<Socket> {
 /** Sends one HTTP/1.1 request at a time to dister. */
 export class HttpClient implements BenchClient {
   readonly #socket: Socket;
+  readonly #headers: string;
   #received = "";
   #pending: Pending | undefined;
 
-  static async connect(port: number): Promise<HttpClient> {
-    return new HttpClient(await open(port));
+  static async connect(port: number, token = ""): Promise<HttpClient> {
+    return new HttpClient(await open(port), token);
   }
 
-  private constructor(socket: Socket) {
+  private constructor(socket: Socket, token: string) {
+    this.#headers = `host: localhost${token && `\r\nauthorization: Bearer ${token}`}`;
     this.#socket = socket;
     socket.setEncoding("latin1").on("data", (text: string) => this.#take(text));
     socket.on("close", () => this.#pending?.reject(new Error("connection closed")));
@@ -37,12 +39,12 @@ export class HttpClient implements BenchClient {
 
   put(key: string, value: string): Promise<void> {
     const body = `{"${key}":"${value}"}`;
-    const head = `POST /kv HTTP/1.1\r\nhost: localhost\r\ncontent-type: application/json\r\ncontent-length: ${body.length}`;
+    const head = `POST /kv HTTP/1.1\r\n${this.#headers}\r\ncontent-type: application/json\r\ncontent-length: ${body.length}`;
     return this.#send(`${head}\r\n\r\n${body}`);
   }
 
   get(key: string, isLocal: boolean): Promise<void> {
-    return this.#send(`GET /kv?k=${key}${isLocal ? "&consistency=local" : ""} HTTP/1.1\r\nhost: localhost\r\n\r\n`);
+    return this.#send(`GET /kv?k=${key}${isLocal ? "&consistency=local" : ""} HTTP/1.1\r\n${this.#headers}\r\n\r\n`);
   }
 
   close(): void {

@@ -1,5 +1,5 @@
 import type { BenchClient } from "./client.ts";
-import type { System } from "./systems.ts";
+import { KEYS, type System } from "./systems.ts";
 
 export const KINDS = ["put", "get", "local-get"] as const;
 export type Kind = (typeof KINDS)[number];
@@ -15,13 +15,13 @@ export interface Measured {
   readonly rssMib: number;
 }
 
-export const KEYS = 100_000;
+const BATCH_KEYS = 2_000;
 export const VALUE = "v".repeat(128);
 export const keyAt = (number: number): string => `k${String(number).padStart(6, "0")}`;
 
 /** Runs requests on this many connections to all nodes in turn, each after the reply to the previous one. */
 export async function load(system: System, kind: Kind, connections: number, seconds: number): Promise<Measured> {
-  const { ports } = system;
+  const { ports, keys } = system;
   const opened = Array.from({ length: connections }, (_, at) => system.connect(ports[at % ports.length]!));
   const clients = await Promise.all(opened);
   const latencies: number[] = [];
@@ -33,8 +33,8 @@ export async function load(system: System, kind: Kind, connections: number, seco
     for (let number = from * 7_919; performance.now() < endMs; number += 104_729) {
       const sentMs = performance.now();
       await (kind === "put"
-        ? client.put(keyAt(number % KEYS), VALUE)
-        : client.get(keyAt(number % KEYS), kind === "local-get"));
+        ? client.put(keyAt(number % keys), VALUE)
+        : client.get(keyAt(number % keys), kind === "local-get"));
       latencies.push(performance.now() - sentMs);
     }
   };
@@ -54,15 +54,22 @@ export function percentile(sorted: readonly number[], share: number): number {
   return sorted[Math.min(sorted.length - 1, Math.floor(sorted.length * share))]!;
 }
 
-/** Writes every key once. */
+export const median = (numbers: readonly number[]): number => numbers.toSorted((a, b) => a - b)[numbers.length >> 1]!;
+
+/** Writes every key once, which also warms up the code. Keys beyond the usual number are written in batches, for dister only. */
 export async function fill(system: System, keys = KEYS): Promise<void> {
   const { ports } = system;
+  system.keys = keys;
+  for (let from = KEYS; from < keys; from += BATCH_KEYS) {
+    const pairs = Array.from({ length: Math.min(BATCH_KEYS, keys - from) }, (_, at) => [keyAt(from + at), VALUE]);
+    await system.call("/kv", Object.fromEntries(pairs));
+  }
   const opened = Array.from({ length: 192 }, (_, at) => system.connect(ports[at % ports.length]!));
   const clients = await Promise.all(opened);
   let next = 0;
   await Promise.all(
     clients.map(async (client) => {
-      while (next < keys) await client.put(keyAt(next++), VALUE);
+      while (next < Math.min(keys, KEYS)) await client.put(keyAt(next++), VALUE);
       client.close();
     }),
   );

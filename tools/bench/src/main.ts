@@ -3,11 +3,11 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
-import { fill, KINDS, type Kind, load, type Measured } from "./load.ts";
+import { fill, KINDS, type Kind, load, type Measured, median } from "./load.ts";
 import { SocketClient } from "./socket-client.ts";
 import { System } from "./systems.ts";
 
-const USAGE = `pnpm bench:cluster [--against etcd|socket|COMMIT] [--kinds ${KINDS.join(",")}] [--connections 1,64,256]
+const USAGE = `pnpm bench:cluster [--against etcd|socket|token|million|COMMIT] [--kinds ${KINDS.join(",")}] [--connections 1,64,256]
                    [--rounds 5] [--seconds 3] [--empty]`;
 
 const { values } = parseArgs({
@@ -30,8 +30,6 @@ function checkOut(commit: string): string {
   return folder;
 }
 
-const median = (numbers: readonly number[]): number => numbers.toSorted((a, b) => a - b)[numbers.length >> 1]!;
-
 function row(name: string, results: readonly Measured[], ratio = ""): string {
   const of = (key: keyof Measured, digits = 0): string => median(results.map((one) => one[key])).toFixed(digits);
   const cells = [of("perSecond"), of("p50", 2), of("p99", 1), of("p999", 1), of("cpuUs"), of("rssMib"), ratio];
@@ -41,7 +39,8 @@ function row(name: string, results: readonly Measured[], ratio = ""): string {
 async function main(): Promise<void> {
   if (values.help) return console.log(USAGE);
   const { against } = values;
-  const checkout = against === undefined || ["etcd", "socket"].includes(against) ? undefined : checkOut(against);
+  const checkout =
+    against === undefined || ["etcd", "socket", "token", "million"].includes(against) ? undefined : checkOut(against);
   const systems: System[] = [];
   try {
     systems.push(await System.dister("dister"));
@@ -49,8 +48,11 @@ async function main(): Promise<void> {
     if (against === "socket") {
       systems.push(await System.dister("dister by WebSocket", { connect: (port) => SocketClient.connect(port) }));
     }
+    if (against === "token") systems.push(await System.withTokens());
+    if (against === "million") systems.push(await System.dister("million"));
     if (checkout !== undefined) systems.push(await System.dister(against!, { root: checkout }));
-    if (!values.empty) for (const system of systems) await fill(system);
+    if (!values.empty)
+      for (const system of systems) await fill(system, system.name === "million" ? 1_000_000 : undefined);
     console.log(
       `${"".padEnd(28)}${["ops/s", "p50 ms", "p99 ms", "p99.9", "CPU us", "RSS MiB", "ratio"].map((title) => title.padStart(9)).join("")}`,
     );

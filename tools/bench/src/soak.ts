@@ -1,6 +1,6 @@
 import { parseArgs } from "node:util";
-import { KEYS, keyAt, percentile, VALUE } from "./load.ts";
-import { System } from "./systems.ts";
+import { keyAt, percentile, VALUE } from "./load.ts";
+import { KEYS, System } from "./systems.ts";
 
 /** Writes at a fixed rate and prints one line a minute: memory, disk, and latencies must not grow. */
 const { values } = parseArgs({

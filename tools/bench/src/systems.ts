@@ -9,6 +9,7 @@ import { EtcdClient } from "./etcd-client.ts";
 
 const ROOT = resolve(import.meta.dirname, "../../..");
 const NODES = 3;
+export const KEYS = 100_000;
 const READY_MS = 30_000;
 
 type Command = (node: number, folder: string) => readonly [program: string, ...args: string[]];
@@ -19,6 +20,8 @@ export class System {
   readonly connect: (port: number) => Promise<BenchClient>;
   /** Ports of the clients. */
   readonly ports: readonly number[];
+  /** Number of keys over which a load is spread. */
+  keys = KEYS;
   readonly #folder: string;
   readonly #command: Command;
   readonly #processes: ChildProcess[] = [];
@@ -77,6 +80,14 @@ export class System {
     );
   }
 
+  /** A cluster with access control, whose clients have a token. */
+  static async withTokens(): Promise<System> {
+    let token = "";
+    const system = await System.dister("with a token", { connect: (port) => HttpClient.connect(port, token) });
+    token = (JSON.parse(await system.call("/token/bootstrap", {})) as { data: { secret: string } }).data.secret;
+    return system;
+  }
+
   static async etcd(): Promise<System> {
     const ports = await freePorts(2 * NODES);
     const url = (at: number): string => `http://127.0.0.1:${ports[at]}`;
@@ -125,6 +136,15 @@ export class System {
     } catch {
       return false;
     }
+  }
+
+  /** Calls the API of the first node of dister: POST with a body, otherwise GET. */
+  async call(path: string, body?: unknown): Promise<string> {
+    const post = { method: "POST", headers: { "content-type": "application/json" }, body: JSON.stringify(body) };
+    const response = await fetch(`http://127.0.0.1:${this.ports[0]}${path}`, body === undefined ? {} : post);
+    const text = await response.text();
+    if (!response.ok) throw new Error(text);
+    return text;
   }
 
   /** CPU time of all nodes in microseconds. */

@@ -42,8 +42,12 @@ export function onAppend(s: CoreState, from: NodeId, request: AppendRequest): vo
   const fresh = entries.findIndex((entry) => s.log.termAt(entry.index) !== entry.term);
   // Only a conflict truncates the log: a delayed or duplicate request must not.
   if (fresh >= 0) appendEntries(s, entries.slice(fresh));
+  const { commit } = s;
   advanceCommit(s, Math.min(request.commit, last));
-  replyAppend(s, from, last, request.commit);
+  // Only a new commit index for entries of this leader, which were acknowledged when they arrived. If that reply was lost, the
+  // leader sends the entries again.
+  const isNotice = entries.length === 0 && prev.term === s.term && s.commit > commit && s.repair === null;
+  if (!isNotice) replyAppend(s, from, last, request.commit);
 }
 
 function appendEntries(s: CoreState, entries: readonly LogEntry[]): void {

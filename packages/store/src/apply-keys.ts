@@ -1,5 +1,6 @@
-import type { ChangeEvent, KvRecord, PutOperation } from "@dister/types";
+import type { ChangeEvent, KeyVersion, KvRecord, PutOperation } from "@dister/types";
 import type { ChangedRows } from "./changed-rows.ts";
+import { attributesText } from "./key-attributes.ts";
 import { bytesOfKey, type State } from "./state.ts";
 
 /** Changes keys. */
@@ -41,10 +42,7 @@ export class KeyApplier {
   #replace(key: string, record: KvRecord | null, old: KvRecord | undefined, isExpiry = false): void {
     const { keys, leasedKeys, appliedLogId: logId } = this.#state;
     this.#state.keyBytes += bytesOfKey(record) - bytesOfKey(old);
-    if (old !== undefined) {
-      const until = { untilIndex: this.#state.applied.index, untilMs: this.wallMs };
-      this.#state.versions.add({ ...old, ...until });
-    }
+    if (old !== undefined) this.#state.versions.add(versionOf(old, this.#state.applied.index, this.wallMs));
     if (old?.lease !== undefined) leasedKeys.delete(old.lease, key);
     if (record?.lease !== undefined) leasedKeys.add(record.lease, key);
     if (record === null) keys.delete(key);
@@ -53,4 +51,11 @@ export class KeyApplier {
     const event = { type: "kv", logId, key, record, previous: old ?? null } as const;
     this.#events.push(isExpiry ? { ...event, isExpiry } : event);
   }
+}
+
+function versionOf(record: KvRecord, untilIndex: number, untilMs: number): KeyVersion {
+  if (attributesText(record) !== "") return { ...record, untilIndex, untilMs };
+  // Adding fields to a spread takes 2 % of the time of a put.
+  const { key, value, createIndex, modifyIndex, version } = record;
+  return { key, value, createIndex, modifyIndex, version, untilIndex, untilMs };
 }

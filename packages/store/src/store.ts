@@ -76,8 +76,8 @@ export async function openStore(given: { components: StoreComponents; options: S
   return store;
 }
 
-/** Size of the pieces in which a checkpoint is passed to the writer, which limits its memory. */
-const PERSIST_BYTES = 1024 * 1024;
+/** Size of the pieces in which a checkpoint is passed to the writer, which limits its memory and the time to copy one. */
+const PERSIST_BYTES = 256 * 1024;
 
 /**
  * The state machine of a node. Entries are applied in memory only; `checkpoint` writes the changed rows to SQLite. After

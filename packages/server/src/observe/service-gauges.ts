@@ -88,11 +88,12 @@ export function latencyGauges(registry: Registry, source: ServiceMetricsSource):
     help: "Smoothed time of the successful checks of an instance, on the leader.",
     labelNames: ["service", "instance"],
     registers,
-    collect() {
+    async collect() {
       this.reset();
       let shown = 0;
       omitted = 0;
-      for (const service of source.services()) {
+      for (const [at, service] of source.services().entries()) {
+        if ((at + 1) % SERVICES_PER_TURN === 0) await setImmediate();
         // Omitted instances are only counted. Reading the latencies of ten thousand would block the event loop.
         const latenciesMs = shown < LIMITS.metricInstancesMax ? source.latenciesMs(service) : null;
         service.node.forEach(({ id }, position) => {

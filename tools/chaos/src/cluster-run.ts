@@ -8,6 +8,7 @@ import type { NetworkKind } from "./network/peer-network.ts";
 import { type PhaseResult, runPhase, type Violation } from "./phase-run.ts";
 import { type Phase, scheduleOf } from "./schedule.ts";
 import type { DiskKind } from "./small-disk.ts";
+import type { Rates } from "./workload/workloads.ts";
 
 /** The results of one cluster. */
 export interface ClusterResult {
@@ -31,6 +32,7 @@ export interface ClusterRunOptions {
   readonly diskKind: DiskKind;
   readonly networkKind: NetworkKind;
   readonly seed: number;
+  readonly rates?: Rates;
   readonly totalMs: number;
   readonly nemeses: readonly string[];
   /** Copies the data of the nodes even if there is no violation. */
@@ -64,13 +66,13 @@ export async function runCluster(options: ClusterRunOptions): Promise<ClusterRes
 async function runPhases(
   cluster: Cluster,
   schedule: readonly Phase[],
-  { signal, onPhase }: ClusterRunOptions,
+  { signal, onPhase, rates = {} }: ClusterRunOptions,
 ): Promise<FinishedPhase[]> {
   const phases: FinishedPhase[] = [];
   let leaders = readNodeLogs(cluster.nodes).leaders.size;
   for (const phase of schedule) {
     if (signal.aborted) break;
-    const result = await runPhase(cluster, phase, signal);
+    const result = await runPhase(cluster, phase, signal, rates);
     const findings = readNodeLogs(cluster.nodes);
     const finished = { ...result, leaderChanges: findings.leaders.size - leaders };
     leaders = findings.leaders.size;

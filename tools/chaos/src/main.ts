@@ -46,6 +46,7 @@ async function run(options: Options): Promise<number> {
       seed: options.seed + size,
       totalMs: (options.minutes * 60_000) / options.nodes.length,
       nemeses: options.nemeses,
+      rates: options.rates,
       signal: ending.signal,
       keep: options.keep,
       onPhase: (phase, of) => console.log(phaseLine({ size, of, sinceMs: performance.now() - startedMs }, phase)),
@@ -62,9 +63,13 @@ async function run(options: Options): Promise<number> {
   return passed ? 0 : 1;
 }
 
-function commandOf({ minutes, nodes, seed, nemeses, network }: Options): string {
+function commandOf({ minutes, nodes, seed, nemeses, network, rates }: Options): string {
   const what = `--minutes ${minutes} --nodes ${nodes.join(",")} --nemesis ${nemeses.join(",")}`;
-  return `pnpm chaos --seed ${seed} --network ${network} ${what}`;
+  const faster = [
+    rates.compareAndSet && `--cas-rate ${rates.compareAndSet}`,
+    rates.watch && `--watch-rate ${rates.watch}`,
+  ];
+  return [`pnpm chaos --seed ${seed} --network ${network} ${what}`, ...faster.filter(Boolean)].join(" ");
 }
 
 const code = await main().catch((error: unknown) => {

@@ -1,6 +1,7 @@
 import { parseArgs } from "node:util";
 import { NEMESES } from "./nemesis/nemeses.ts";
 import type { NetworkKind } from "./network/peer-network.ts";
+import type { Rates } from "./workload/workloads.ts";
 
 /** Command line options of a run. */
 export interface Options {
@@ -10,6 +11,7 @@ export interface Options {
   readonly seed: number;
   /** Names of the enabled nemeses. */
   readonly nemeses: readonly string[];
+  readonly rates: Rates;
   readonly network: NetworkKind;
   /** Parent folder for the data of the run; the system's temporary folder by default. */
   readonly folder: string | undefined;
@@ -17,7 +19,7 @@ export interface Options {
   readonly keep: boolean;
 }
 
-export const USAGE = `pnpm chaos [--minutes 10] [--nodes 3,5] [--seed N] [--nemesis ${[...NEMESES.keys()].join(",")}] [--network proxy|namespaces] [--folder PATH] [--keep]`;
+export const USAGE = `pnpm chaos [--minutes 10] [--nodes 3,5] [--seed N] [--nemesis ${[...NEMESES.keys()].join(",")}] [--cas-rate N] [--watch-rate N] [--network proxy|namespaces] [--folder PATH] [--keep]`;
 
 /** @throws Error with a message of one line. */
 export function optionsOf(argv: readonly string[], randomSeed: () => number): Options {
@@ -29,6 +31,8 @@ export function optionsOf(argv: readonly string[], randomSeed: () => number): Op
       nodes: { type: "string", default: "3,5" },
       seed: { type: "string" },
       nemesis: { type: "string" },
+      "cas-rate": { type: "string" },
+      "watch-rate": { type: "string" },
       network: { type: "string", default: "proxy" },
       folder: { type: "string" },
       keep: { type: "boolean", default: false },
@@ -38,11 +42,14 @@ export function optionsOf(argv: readonly string[], randomSeed: () => number): Op
   const unknown = nemeses.find((name) => !NEMESES.has(name));
   if (unknown !== undefined)
     throw new Error(`unknown nemesis ${unknown}, expected one of ${[...NEMESES.keys()].join(", ")}`);
+  const rateOf = (name: "cas-rate" | "watch-rate"): number | undefined =>
+    values[name] === undefined ? undefined : integerOf(name, values[name], { low: 1, high: 100_000 });
   return {
     minutes: numberOf("minutes", values.minutes, { low: 0.1, high: 10_000 }),
     nodes: values.nodes.split(",").map((text) => integerOf("nodes", text, { low: 1, high: 9 })),
     seed: values.seed === undefined ? randomSeed() : integerOf("seed", values.seed, { low: 0, high: 2 ** 31 - 1 }),
     nemeses,
+    rates: { compareAndSet: rateOf("cas-rate"), watch: rateOf("watch-rate") },
     network: networkOf(values.network),
     folder: values.folder,
     keep: values.keep,

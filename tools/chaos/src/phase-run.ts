@@ -10,7 +10,7 @@ import { waitFor } from "./wait-for.ts";
 import { Load } from "./workload/load.ts";
 import { type Counts, Tally } from "./workload/tally.ts";
 import type { Workload } from "./workload/workload.ts";
-import { type PhaseWorkloads, workloadsOf } from "./workload/workloads.ts";
+import { type PhaseWorkloads, type Rates, workloadsOf } from "./workload/workloads.ts";
 
 /** Time under load after the recovery: healed nodes must also serve requests. */
 const CALM_MS = 1_500;
@@ -44,12 +44,17 @@ export interface PhaseResult {
 }
 
 /** Injects faults under load, heals the cluster, reads everything, and checks it. The signal ends the phase early. */
-export async function runPhase(cluster: Cluster, phase: Phase, signal: AbortSignal): Promise<PhaseResult> {
+export async function runPhase(
+  cluster: Cluster,
+  phase: Phase,
+  signal: AbortSignal,
+  rates: Rates,
+): Promise<PhaseResult> {
   const delays = monitorEventLoopDelay({ resolution: 10 });
   delays.enable();
   const chance = new Chance(phase.seed);
   const tally = new Tally();
-  const set = workloadsOf({ cluster, chance: chance.fork("workloads"), tally, prefix: `phase${phase.number}/` });
+  const set = workloadsOf({ cluster, chance: chance.fork("workloads"), tally, rates, prefix: `phase${phase.number}/` });
   const violations: Violation[] = [];
   const load = new Load(set.all, tally);
   await sleep(systemClock, LEAD_MS, signal);

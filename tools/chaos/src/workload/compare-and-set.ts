@@ -23,7 +23,7 @@ interface Written {
  */
 export class CompareAndSetWorkload implements Workload {
   readonly name = "compare-and-set";
-  readonly perSecond = 40;
+  readonly perSecond: number;
   readonly #history = new History(registerModel);
   readonly #parts: WorkloadParts;
   readonly #calls: SdkCalls;
@@ -33,13 +33,14 @@ export class CompareAndSetWorkload implements Workload {
   readonly #known = new Map<string, Known>();
   #values = 0;
 
-  constructor(parts: WorkloadParts) {
+  constructor(parts: WorkloadParts, perSecond = 40) {
+    this.perSecond = perSecond;
     this.#parts = parts;
     this.#calls = new SdkCalls(this.name, parts.tally);
     const nodes = Array.from({ length: parts.api.nodeCount }, (_, node) => node);
     this.#sockets = nodes.map((node) => parts.connectSocket(node));
     this.#clients = [...nodes.map((node) => parts.connect(node)), ...this.#sockets];
-    this.#keys = new Generations({ prefix: parts.prefix, atOnce: 4, uses: 150 });
+    this.#keys = new Generations({ prefix: parts.prefix, atOnce: Math.max(4, Math.ceil(perSecond / 100)), uses: 150 });
   }
 
   get evidence(): readonly object[] {

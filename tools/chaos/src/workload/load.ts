@@ -1,8 +1,9 @@
 import type { Tally } from "./tally.ts";
 import type { Workload } from "./workload.ts";
 
-/** Maximum number of concurrent operations per workload. */
+/** Maximum number of concurrent operations per workload; for a fast one, as many as it starts in `CONCURRENT_MS`. */
 const CONCURRENT_MAX = 24;
+const CONCURRENT_MS = 50;
 const TICK_MS = 10;
 
 /** Runs workloads at their rates, regardless of the speed of the cluster. */
@@ -28,8 +29,9 @@ export class Load {
     const elapsedMs = performance.now() - this.#startedMs;
     for (const lane of this.#lanes) {
       const due = Math.floor((elapsedMs * lane.workload.perSecond) / 1_000);
+      const concurrent = Math.max(CONCURRENT_MAX, (lane.workload.perSecond * CONCURRENT_MS) / 1_000);
       for (; lane.started < due; lane.started++) {
-        if (lane.pending.size >= CONCURRENT_MAX) this.#tally.of(lane.workload.name).heldBack++;
+        if (lane.pending.size >= concurrent) this.#tally.of(lane.workload.name).heldBack++;
         else this.#start(lane);
       }
     }

@@ -41,7 +41,7 @@ interface Stream extends WatchStream {
  */
 export class WatchWorkload implements Workload {
   readonly name = "watch";
-  readonly perSecond = 50;
+  readonly perSecond: number;
   readonly #parts: WorkloadParts;
   readonly #client: Client;
   /** Half of the watches use them. */
@@ -56,7 +56,8 @@ export class WatchWorkload implements Workload {
   /** From then on, watches continue until they have received everything. */
   #isSettling = false;
 
-  constructor(parts: WorkloadParts) {
+  constructor(parts: WorkloadParts, perSecond = 50) {
+    this.perSecond = perSecond;
     this.#parts = parts;
     this.#client = new Client(this.name, parts);
     this.#sockets = Array.from({ length: parts.api.nodeCount }, (_, node) => parts.connectSocket(node));

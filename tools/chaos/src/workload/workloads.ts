@@ -12,6 +12,9 @@ import type { Tally } from "./tally.ts";
 import { WatchWorkload } from "./watch.ts";
 import type { Workload, WorkloadParts } from "./workload.ts";
 
+/** Operations per second of some workloads, instead of their defaults. */
+export type Rates = Partial<Record<"compareAndSet" | "watch", number | undefined>>;
+
 /** The workloads of one phase. */
 export interface PhaseWorkloads {
   readonly all: readonly Workload[];
@@ -24,8 +27,9 @@ export function workloadsOf(options: {
   chance: Chance;
   tally: Tally;
   prefix: string;
+  rates: Rates;
 }): PhaseWorkloads {
-  const { cluster, chance, tally, prefix } = options;
+  const { cluster, chance, tally, prefix, rates } = options;
   const partsFor = (name: string): WorkloadParts => ({
     api: cluster.api,
     connect: (node, options, components) => createClient({ urls: cluster.api.urlsFrom(node), ...options }, components),
@@ -42,8 +46,8 @@ export function workloadsOf(options: {
     append,
     new MultiKeyWorkload(partsFor("multi-key")),
     new LocalReadWorkload(partsFor("local-read")),
-    new CompareAndSetWorkload(partsFor("compare-and-set")),
-    new WatchWorkload(partsFor("watch")),
+    new CompareAndSetWorkload(partsFor("compare-and-set"), rates.compareAndSet),
+    new WatchWorkload(partsFor("watch"), rates.watch),
     new LockWorkload(partsFor("lock")),
   ];
   return { all, append };

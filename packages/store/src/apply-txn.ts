@@ -18,7 +18,6 @@ import type { KeyApplier } from "./apply-keys.ts";
 import type { ServiceApplier } from "./apply-services.ts";
 import type { ChangedRows } from "./changed-rows.ts";
 import { rangeOf } from "./key-range.ts";
-import { recordsBytes } from "./request-ids.ts";
 import type { State } from "./state.ts";
 
 type TxnResult = Pick<CommandOutcome, "changed" | "failed" | "records">;
@@ -105,8 +104,8 @@ export class TxnApplier {
       throw busy("the number of leases", LIMITS.leasesMax);
     const written = new Map<string, string>();
     const leased = new Map<LeaseId, number>();
-    let deleted = 0;
-    const read: Pick<KvRecord, "key" | "value">[] = [];
+    let deletable: number = LIMITS.keysPerWriteMax;
+    let bytes = 0;
     for (const operation of operations) {
       if ("lease" in operation && operation.lease !== undefined) this.#checkLease(operation.lease, ttlMs);
       if (operation.type === "put") {
@@ -118,14 +117,18 @@ export class TxnApplier {
         leased.set(lease, count);
       } else if (operation.type === "get") {
         const { key } = operation;
-        read.push({ key, value: written.get(key) ?? this.#state.keys.get(key)?.value ?? "" });
-      } else if (operation.type === "deletePrefix") deleted += this.#keysOf(operation.prefix).length;
-      else if (operation.type === "lock") this.#state.locks.assertRoom(operation.name);
+        bytes += Buffer.byteLength(key) + Buffer.byteLength(written.get(key) ?? this.#state.keys.get(key)?.value ?? "");
+        this.#checkResult(bytes);
+      } else if (operation.type === "deletePrefix") {
+        deletable -= this.#keysOf(operation.prefix, deletable).length;
+      } else if (operation.type === "lock") this.#state.locks.assertRoom(operation.name);
     }
-    if (deleted > LIMITS.keysPerWriteMax) throw tooManyKeys(`${deleted} keys`);
-    const [bytes, allowed] = [recordsBytes(read), LIMITS.txnReadBytesMax];
+  }
+
+  #checkResult(bytes: number): void {
+    const allowed = LIMITS.txnReadBytesMax;
     if (bytes > allowed) throw new DisterError("DISTER_ERR_TOO_LARGE", { field: "result", bytes, allowed });
-    if (bytes > 0 && this.#state.requests.recordBytes + bytes > LIMITS.txnRecordsBytesMax) {
+    if (this.#state.requests.recordBytes + bytes > LIMITS.txnRecordsBytesMax) {
       throw busy("the size of all retained results of transactions", LIMITS.txnRecordsBytesMax);
     }
   }
@@ -166,12 +169,12 @@ export class TxnApplier {
     return delayedUntilMs > this.#state.logTimeMs;
   }
 
-  /** @throws DisterError `DISTER_ERR_INVALID` for too many keys. */
-  #keysOf(prefix: string): string[] {
+  /** @throws DisterError `DISTER_ERR_INVALID` for more than `max` keys. */
+  #keysOf(prefix: string, max = Number.POSITIVE_INFINITY): string[] {
     const keys: string[] = [];
     for (const { key } of this.#state.keys.range(rangeOf(prefix, ""))) {
       keys.push(key);
-      if (keys.length <= LIMITS.keysPerWriteMax) continue;
+      if (keys.length <= max) continue;
       throw tooManyKeys(prefix);
     }
     return keys;

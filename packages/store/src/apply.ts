@@ -1,6 +1,7 @@
 import {
   type AccessCommand,
   type ChangeEvent,
+  type Command,
   type CommandOutcome,
   decodeMembership,
   ENTRY_KIND,
@@ -51,6 +52,10 @@ function decodeEntry(entry: LogEntry): DecodedEntry {
   if (entry.kind === ENTRY_KIND.command) return { entry, command: readEntry(entry, decodeCommand) };
   if (entry.kind === ENTRY_KIND.membership) return { entry, membership: readEntry(entry, decodeMembership) };
   return { entry };
+}
+
+function returnsRecords(command: Command): boolean {
+  return command.type === "txn" && [...command.then, ...command.else].some(({ type }) => type === "get");
 }
 
 /** Rejections by the state machine that cannot be detected before the proposal. */
@@ -112,6 +117,7 @@ class EntryApplier {
     const outcome = this.#outcomeOf(() => {
       if (authorization !== undefined) assertAuthorized(this.#state.access, authorization, wallMs);
       requests.assertAcceptable(request);
+      if (returnsRecords(stamped.command)) requests.assertRoomForRecords(request);
       isAcceptable = true;
       return this.#run(stamped);
     });

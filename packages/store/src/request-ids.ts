@@ -1,4 +1,4 @@
-import { type CommandOutcome, DisterError, type KvRecord, LIMITS, type RequestIdParts } from "@dister/types";
+import { type CommandOutcome, DisterError, LIMITS, type RequestIdParts } from "@dister/types";
 
 /** The retained outcomes of a session. A request id without a number has the number 0 in a session of its own. */
 export interface Session {
@@ -15,7 +15,7 @@ interface MutableSession extends Session {
   timeMs: number;
   openFrom: number;
   readonly outcomes: Map<number, CommandOutcome>;
-  /** Size of the records in the outcomes. */
+  /** Size of the records in the outcomes, as JSON. */
   recordBytes: number;
   /** True if a checkpoint is writing it: it is then copied before the next change. */
   isFrozen: boolean;
@@ -38,6 +38,7 @@ export class RequestIds {
   /** Number of request ids without a number. */
   #plain = 0;
   #recordBytes = 0;
+  readonly #sizes = new WeakMap<object, number>();
   /** The newest refusals. They are no part of the state, because refused requests are not remembered. */
   readonly #refusals = new Map<string, CommandOutcome>();
 
@@ -85,6 +86,16 @@ export class RequestIds {
     }
   }
 
+  /**
+   * Rejects a request that returns records while its session retains too many. The lowest open one always passes, so that the
+   * client can confirm the others.
+   * @throws DisterError `DISTER_ERR_BUSY`.
+   */
+  assertRoomForRecords({ session: id, number, openFrom }: RequestIdParts): void {
+    if (number === openFrom || (this.#sessions.get(id)?.recordBytes ?? 0) < LIMITS.sessionRecordsBytesMax) return;
+    throw busy("the size of the unconfirmed results of a session", LIMITS.sessionRecordsBytesMax);
+  }
+
   /** Remembers the outcome of a new request and forgets those that its client has confirmed. */
   add({ session: id, number, openFrom }: RequestIdParts, outcome: CommandOutcome, timeMs: number): Session {
     const session = this.#toChange(id, timeMs);
@@ -99,7 +110,11 @@ export class RequestIds {
   #countRecords(session: MutableSession): void {
     this.#recordBytes -= session.recordBytes;
     session.recordBytes = 0;
-    for (const { records = [] } of session.outcomes.values()) session.recordBytes += recordsBytes(records);
+    for (const { records } of session.outcomes.values()) {
+      if (records === undefined) continue;
+      if (!this.#sizes.has(records)) this.#sizes.set(records, Buffer.byteLength(JSON.stringify(records)));
+      session.recordBytes += this.#sizes.get(records)!;
+    }
     this.#recordBytes += session.recordBytes;
   }
 
@@ -176,14 +191,6 @@ export class RequestIds {
 export function freeze(session: Session): Session {
   (session as MutableSession).isFrozen = true;
   return session;
-}
-
-/** Size of keys and values in UTF-8. */
-export function recordsBytes(records: readonly (Pick<KvRecord, "key" | "value"> | null)[]): number {
-  return records.reduce(
-    (sum, one) => sum + (one === null ? 0 : Buffer.byteLength(one.key) + Buffer.byteLength(one.value)),
-    0,
-  );
 }
 
 function secondOf({ timeMs }: Session): number {

@@ -26,6 +26,8 @@ export const LIMITS = Object.freeze({
   txnReadBytesMax: 64 * KIB,
   /** All retained records of transactions. */
   txnRecordsBytesMax: 64 * MIB,
+  /** Those of one session as JSON: with its rejections, they must fit into a record of a snapshot. */
+  sessionRecordsBytesMax: 2 * MIB,
   leasesMax: 100_000,
   /** All tokens and roles as stored, which is about 5,000 tokens. Each change copies them. */
   accessBytesMax: MIB,

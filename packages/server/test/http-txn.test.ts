@@ -29,6 +29,19 @@ it("flags of a key keep all 64 bits, until the next write", async () => {
   expect((await call("GET", "/kv?k=flagged&meta=1")).data).not.toHaveProperty("flags");
 });
 
+it("parameters that would have no effect are rejected", async () => {
+  expect((await call("POST", "/txn", { compare: [{ key: "k", exists: true, is: "!=" }] })).status).toBe(400);
+  expect((await call("GET", "/kv/k?history=1")).status).toBe(400);
+});
+
+it("an instance ends with its lease, however the id is written", async () => {
+  const { id } = (await request<{ id: number }>(nodes[0]!, "POST", "/lease", { ttl: 60_000 })).body.data;
+  await call("POST", "/service", [{ name: "leased", node: [{ id: "a", checks: [], lease: `0${id}` }] }]);
+  expect((await call("GET", "/service?name=leased")).status).toBe(200);
+  await call("DELETE", "/lease", [id]);
+  expect((await call("GET", "/service?name=leased")).status).toBe(404);
+});
+
 describe("conditions of POST /kv and DELETE /kv", () => {
   it("ifAbsent writes a key only once", async () => {
     expect(await call("POST", "/kv?ifAbsent=1", { once: "a" })).toMatchObject({ status: 200 });

@@ -31,7 +31,10 @@ export interface GatewayOptions {
 }
 
 function writesKeys(command: Command): boolean {
-  return command.type === "kvSet" || (command.type === "txn" && command.then.some(({ type }) => type === "put"));
+  return (
+    command.type === "kvSet" ||
+    (command.type === "txn" && [...command.then, ...command.else].some(({ type }) => type === "put"))
+  );
 }
 
 /** Registrations continue when keys have used all memory, because services depend on them. */

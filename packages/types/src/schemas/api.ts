@@ -78,7 +78,13 @@ export const KvQuerySchema = z.strictObject({
 });
 
 /** Query of `GET /kv/<key>`. */
-export const KeyQuerySchema = KvQuerySchema.omit({ k: true, prefix: true, limit: true, after: true }).extend({
+export const KeyQuerySchema = KvQuerySchema.omit({
+  k: true,
+  prefix: true,
+  limit: true,
+  after: true,
+  history: true,
+}).extend({
   raw: z.literal("1").optional().describe("1: returns only the value."),
 });
 

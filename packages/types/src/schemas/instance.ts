@@ -158,7 +158,7 @@ const InstanceFieldsSchema = z
       .describe("Member that checks a loopback address; default: the node that receives the registration."),
     lease: z
       .union([z.string(), z.number()], { error: "the id of a lease" })
-      .transform(String)
+      .transform((id) => String(Number(id)))
       .refine((id) => Number.isSafeInteger(Number(id)) && Number(id) > 0, { error: "the id of a lease" })
       .optional()
       .describe("Lease that removes the instance when it ends."),

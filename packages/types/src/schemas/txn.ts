@@ -45,6 +45,7 @@ const KeyComparisonSchema = z
       context.addIssue("exactly one of value, version, createIndex, modifyIndex, lease, exists");
       return z.NEVER;
     }
+    if (exists !== undefined && relation !== "=") context.addIssue("exists without is");
     return { field: field as Comparison["field"], name, is: exists === true ? "!=" : relation, to };
   });
 

@@ -173,7 +173,7 @@ async function compose(
   closers.push(() => watch.close());
   const running = new AbortController();
   closers.push(() => running.abort());
-  void addPendingToken({ fileSystem, writes: node.writes, clock, logger }, folder, running.signal);
+  void addPendingToken({ fileSystem, writes: node.writes, clock, logger, audit }, folder, running.signal);
   logger.info("node started", { node: nodeId, name, group: config.Group, cluster: clusterId || null, api: url });
   return { url, id: nodeId, node, failed, reload: () => tls?.reload(), stop: () => closeAll(closers) };
 }

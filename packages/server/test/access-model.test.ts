@@ -51,6 +51,7 @@ function keyRows(x: string, y: string, lease: number): Row[] {
     ],
     ["POST /txn", [write, "admin"], { then: [{ op: "put", key: x, value: "", lease }] }],
     ["POST /txn", ["kv:write *|service:write *"], { ttl: 1_000 }],
+    ["POST /txn", ["kv:write *|service:write *"], {}],
     ["POST /lease", ["kv:write *|service:write *"], { ttl: 1_000 }],
     ["GET /lease", ["operate"]],
     [`GET /lease?id=${lease}`, ["admin"]],
@@ -60,7 +61,7 @@ function keyRows(x: string, y: string, lease: number): Row[] {
     [`GET /lock?name=${x}`, [read]],
     ["POST /lock", [write], { name: x, ttl: 1_000 }],
     ["POST /lock", [write, "admin"], { name: x, lease }],
-    ["DELETE /lock", [write], [{ name: x, lease }]],
+    ["DELETE /lock", [write, "admin"], [{ name: x, lease }]],
   ];
 }
 

@@ -5,7 +5,7 @@ import { connect, tokenFromEnvironment } from "@dister/client";
 import { NO_LOGGER } from "@dister/types";
 import { afterAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import { Api } from "../src/api/api.ts";
-import { MemoryCluster, ready, request, until } from "./memory-cluster.ts";
+import { apiOf, MemoryCluster, ready, request, until } from "./memory-cluster.ts";
 import { bearer, securedCluster, type TestToken } from "./secured-cluster.ts";
 import { Connection } from "./socket-connection.ts";
 
@@ -52,6 +52,9 @@ it("the first token is created once, at a server, and ends the cache of a client
   await request(cache, "GET", "/kv?k=k");
   expect((await request(cache, "POST", "/token/bootstrap", {}, { "x-dister-forwarded": "loopback" })).status).toBe(403);
   expect((await request(cache, "POST", "/token", { name: "first", rules: ["admin"] })).status).toBe(403);
+  const headers = { "x-dister-forwarded": "", "X-Dister-Forwarded": "loopback" };
+  const forged = { method: "POST", url: "/token/bootstrap", headers, body: new Uint8Array(0) };
+  expect((await apiOf(server!, 1_000).answer(forged, { address: "", channel: "peer" })).status).toBe(403);
   const attempts = await Promise.all([1, 2, 3].map(() => request(server!, "POST", "/token/bootstrap")));
   expect(attempts.filter(({ status }) => status === 200)).toHaveLength(1);
   await until(async () => (await request(cache, "GET", "/kv?k=k&consistency=local")).status === 401);
@@ -189,4 +192,14 @@ it("the audit trail has each write, refusal, and administrative call once, and n
   expect(JSON.stringify(records)).not.toContain("confidential");
   const stored = [...follower().state.access().tokens.values()];
   expect(JSON.stringify([records, stored, backup])).not.toContain(token.secret.slice(-20));
+});
+
+it("a line of the audit trail is short, even for a large request", async () => {
+  await asRoot(
+    "DELETE",
+    "/kv",
+    Array.from({ length: 500 }, (_, at) => String(at).padEnd(1_000, "x")),
+  );
+  expect(cluster.audit.at(-1)).toMatchObject({ call: "DELETE /kv", omitted: 480 });
+  expect(JSON.stringify(cluster.audit.at(-1)).length).toBeLessThan(5_000);
 });

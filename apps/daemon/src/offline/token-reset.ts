@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { IdentityFile, newToken, type Writes } from "@dister/server";
+import { type ApiOptions, IdentityFile, newToken, type Writes } from "@dister/server";
 import { decodeCommand, encodeCommand } from "@dister/store";
 import { type Clock, type Command, type FileSystem, isDisterError, type Logger, sleep } from "@dister/types";
 import { dataFolders, LOCK_NAME, unusable } from "./data-folders.ts";
@@ -38,11 +38,12 @@ interface PendingTokenParts {
   readonly writes: Writes;
   readonly clock: Clock;
   readonly logger: Logger;
+  readonly audit: ApiOptions["audit"];
 }
 
 /** Adds the token of {@link resetToken}, if there is one, as soon as the cluster has a leader. Never rejects. */
 export async function addPendingToken(parts: PendingTokenParts, folder: string, signal: AbortSignal): Promise<void> {
-  const { fileSystem, writes, clock, logger } = parts;
+  const { fileSystem, writes, clock, logger, audit } = parts;
   const path = join(folder, FILE_NAME);
   while (!signal.aborted && fileSystem.exists(path)) {
     try {
@@ -52,6 +53,8 @@ export async function addPendingToken(parts: PendingTokenParts, folder: string, 
       file.close();
       const { command, requestId } = decodeCommand(bytes);
       await writes.write(command, { address: "", requestId: undefined });
+      const source = { wallMs: clock.wallMs(), token: null, address: "", call: "token reset" };
+      audit?.({ ...source, names: [requestId], outcome: "ok", isRefused: false });
       fileSystem.remove(path);
       fileSystem.syncDirectory(folder);
       logger.warn("token added by a reset", { token: requestId });

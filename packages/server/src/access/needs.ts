@@ -31,11 +31,12 @@ export function keyWriteNeeds(keys: readonly string[], query: KvWriteQuery): Nee
 
 /** Both branches count, whichever runs. */
 export function txnNeeds({ compare, then, else: otherwise, ttlMs }: TxnCommand): Need[] {
-  return [
+  const needs = [
     ...compare.map(({ name }): Need => ({ right: "kv:read", name })),
     ...[...then, ...otherwise].flatMap(operationNeeds),
-    ...(ttlMs === undefined ? [] : [{ right: "lease" } as const]),
   ];
+  // An empty transaction is still an entry of the log, like the one that creates a lease.
+  return ttlMs === undefined && needs.length > 0 ? needs : [...needs, { right: "lease" }];
 }
 
 function operationNeeds(operation: TxnOperation): Need[] {

@@ -23,6 +23,8 @@ export interface AuditRecord {
   readonly call: string;
   /** Keys, prefixes, services, locks, leases, members, tokens, or roles. */
   readonly names: readonly string[];
+  /** Number of further names. */
+  readonly omitted?: number;
   readonly outcome: "ok" | ErrorCode;
   /** True if access control has refused the call. */
   readonly isRefused: boolean;
@@ -39,8 +41,9 @@ export interface AccessControl {
 }
 
 const REFUSALS: ReadonlySet<string> = new Set(["DISTER_ERR_TOKEN", "DISTER_ERR_DENIED", "DISTER_ERR_FORBIDDEN"]);
-/** Names in the record of a refusal, which any caller can cause. */
-const REFUSED_NAMES_MAX = 10;
+/** Limits of a record, so that a few large requests cannot displace the whole trail. */
+const NAMES_MAX = 20;
+const NAME_CHARS_MAX = 200;
 
 /** The access control of one call, from its start to its line in the audit trail. */
 export class Permit {
@@ -109,7 +112,11 @@ export class Permit {
     const names = [...new Set([...named, this.created])].filter((name) => name !== undefined);
     audit({
       ...{ wallMs: clock.wallMs(), token: tokenIdOf(secret) ?? null, address, call: this.#call },
-      ...{ names: isRefused ? names.slice(0, REFUSED_NAMES_MAX) : names, outcome, isRefused, ...(logid && { logid }) },
+      ...{
+        names: names.slice(0, NAMES_MAX).map((name) => name.slice(0, NAME_CHARS_MAX)),
+        ...(names.length > NAMES_MAX && { omitted: names.length - NAMES_MAX }),
+      },
+      ...{ outcome, isRefused, ...(logid && { logid }) },
     });
   }
 

@@ -43,6 +43,8 @@ const writesPairs = ({ body, query }: Call<[string, string][]>) =>
   );
 const writesPath = ({ params, query }: Call) => keyWriteNeeds([params["*"]], query);
 const registers = ({ body }: Call<ServiceConfig[]>) => registrationNeeds(body);
+const locks = ({ body }: Call<LockRequest | LockRequest[]>) =>
+  [body].flat().flatMap(({ name, lease }) => [...each("kv:write", [name]), ...leaseNeeds(lease)]);
 const ownsLeases = ({ body }: Call<LeaseId[]>) => body.flatMap(leaseNeeds);
 
 /** Every route and what it needs. A node does not start with a route that is missing here. */
@@ -73,8 +75,8 @@ export const ROUTE_RIGHTS: Readonly<Record<string, RouteRight>> = Object.freeze(
   "POST /lease/renew": ownsLeases,
   "DELETE /lease": ownsLeases,
   "GET /lock": readsNamed("kv:read"),
-  "POST /lock": ({ body }: Call<LockRequest>) => [...each("kv:write", [body.name]), ...leaseNeeds(body.lease)],
-  "DELETE /lock": forNamed("kv:write"),
+  "POST /lock": locks,
+  "DELETE /lock": locks,
 
   "GET /service": readsNamed("service:read"),
   "GET /service/checks": readsNamed("service:read"),

@@ -1,4 +1,4 @@
-import { createServer, type RequestListener } from "node:http";
+import { createServer, type IncomingMessage, type RequestListener } from "node:http";
 import type { Readable } from "node:stream";
 import type { SecureContext } from "node:tls";
 import { type Clock, DisterError, LIMITS, type Logger } from "@dister/types";
@@ -6,7 +6,13 @@ import Fastify, { type FastifyInstance, type FastifyReply, type FastifyRequest }
 import type { Authority } from "../access/authority.ts";
 import type { Caller } from "../access/caller.ts";
 import type { AccessControl } from "../access/permit.ts";
-import { FORWARDED_HEADER, type ForwardedReply, type ForwardedRequest } from "../client-node/forwarded.ts";
+import {
+  FORWARDED_HEADER,
+  type ForwardedReply,
+  type ForwardedRequest,
+  pickHeaders,
+  REQUEST_HEADERS,
+} from "../client-node/forwarded.ts";
 import type { Metrics } from "../observe/metrics.ts";
 import { consoleRoutes } from "./console-routes.ts";
 import { DirectKv } from "./direct-kv.ts";
@@ -139,9 +145,11 @@ export class Api {
   ): Promise<ForwardedReply> {
     // Fastify has no reply for requests after its end.
     if (this.#closing) return forwardedRefusal(new DisterError("DISTER_ERR_STOPPED", { what: "the node" }));
+    if (!URL.canParse(url, "http://localhost"))
+      return forwardedRefusal(new DisterError("DISTER_ERR_ROUTE", { method, path: url.slice(0, 200) }));
     const reply = await this.#server.inject({
       ...{ method: method as "GET", url, remoteAddress: address },
-      headers: { ...headers, host: "localhost", [FORWARDED_HEADER]: channel },
+      headers: { ...pickHeaders(headers, REQUEST_HEADERS), host: "localhost", [FORWARDED_HEADER]: channel },
       ...(body.length === 0 ? {} : { payload: Buffer.from(body) }),
       payloadAsStream: true,
     });
@@ -154,7 +162,11 @@ export class Api {
       }
       chunks.push(chunk);
     }
-    return { status: reply.statusCode, headers: forwardedHeaders(reply.headers), body: Buffer.concat(chunks) };
+    return {
+      status: reply.statusCode,
+      headers: pickHeaders(reply.headers, FORWARDED_HEADERS),
+      body: Buffer.concat(chunks),
+    };
   }
 
   /** Completes active requests and rejects new ones. */
@@ -175,7 +187,13 @@ export class Api {
   }
 
   #httpServer(listener: RequestListener) {
-    const server = createServer({ requireHostHeader: false }, this.#connections.inTurn(listener));
+    // Java and `curl --http2` offer an upgrade to HTTP/2 with ordinary requests.
+    const shouldUpgradeCallback = ({ headers }: IncomingMessage): boolean =>
+      headers.upgrade?.toLowerCase() === "websocket";
+    const server = createServer(
+      { requireHostHeader: false, shouldUpgradeCallback },
+      this.#connections.inTurn(listener),
+    );
     server.requestTimeout = REQUEST_MS;
     server.keepAliveTimeout = KEEP_ALIVE_MS;
     server.on("upgrade", (request, socket, head) => {
@@ -227,9 +245,4 @@ function pathOf(request: FastifyRequest): string {
 function forwardedRefusal(error: DisterError): ForwardedReply {
   const headers = { "content-type": "application/json" };
   return { status: error.status, headers, body: Buffer.from(JSON.stringify(refusalOf(error))) };
-}
-
-function forwardedHeaders(headers: Readonly<Record<string, unknown>>): Record<string, string> {
-  const named = FORWARDED_HEADERS.filter((name) => headers[name] !== undefined);
-  return Object.fromEntries(named.map((name) => [name, String(headers[name])]));
 }

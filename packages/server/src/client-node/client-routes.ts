@@ -11,6 +11,7 @@ import type { Routes } from "../api/routes.ts";
 import { serviceReadRoutes } from "../api/service-routes.ts";
 import { fresh, holdOpen, WAIT_MS } from "../api/waiting-read.ts";
 import { watchRoutes } from "../api/watch-routes.ts";
+import { pickHeaders } from "./forwarded.ts";
 import { errorOf, type Forwarder } from "./forwarder.ts";
 
 interface ClientRoutesNode extends Pick<ApiNode, "rng" | "clock" | "latencies" | "metrics"> {
@@ -34,7 +35,6 @@ export function clientRoutes(server: Routes, node: ClientRoutesNode, forwarder: 
   const { reads } = node;
   const forward = async (request: FastifyRequest, reply: FastifyReply): Promise<FastifyReply> => {
     const { method, url, headers } = request;
-    const passed = Object.entries(headers).filter(([name]) => name === "content-type" || name === "x-request-id");
     const waitMs = waitOf(url);
     if (waitMs > 0) holdOpen(request, waitMs);
     const answer = await forwarder.send({
@@ -42,7 +42,7 @@ export function clientRoutes(server: Routes, node: ClientRoutesNode, forwarder: 
         method,
         url,
         waitMs,
-        headers: { ...(Object.fromEntries(passed) as Record<string, string>), ...tokenHeader(request.permit.caller) },
+        headers: { ...pickHeaders(headers, ["content-type", "x-request-id"]), ...tokenHeader(request.permit.caller) },
       },
       body: (request.body as Uint8Array | undefined) ?? new Uint8Array(0),
     });
@@ -71,6 +71,7 @@ export function clientRoutes(server: Routes, node: ClientRoutesNode, forwarder: 
     if (k === undefined || history !== undefined) return forward(request, reply);
     return keyReply(reply, fresh(await reads.kv(k, consistency), maxStale), meta);
   });
+  server.get("/openapi.json", forward);
   const takesAnything = { config: { body: { ...SERVICES_BODY, isRaw: true } as const } };
   server.all("/*", { ...takesAnything, schema: { querystring: AnyQuerySchema } }, forward);
 }

@@ -21,6 +21,17 @@ export interface ForwardedReply {
 
 export const FORWARDED_HEADER = "x-dister-forwarded";
 
+/** The headers of a request that are forwarded. */
+export const REQUEST_HEADERS = ["authorization", "content-type", "x-request-id"];
+
+export function pickHeaders(
+  headers: Readonly<Record<string, unknown>>,
+  names: readonly string[],
+): Record<string, string> {
+  const present = names.filter((name) => headers[name] !== undefined);
+  return Object.fromEntries(present.map((name) => [name, String(headers[name])]));
+}
+
 const HEAD_LENGTH_BYTES = 4;
 
 /** Format: length of the head (4 bytes), head as JSON, body. */

@@ -110,7 +110,8 @@ export class Forwarder {
 /** Error in a reply of the API, undefined for none. */
 export function errorOf({ status, body }: ForwardedReply): DisterError | undefined {
   if (status < 400) return undefined;
-  const { code, message } = JSON.parse(Buffer.from(body).toString("utf8")) as ApiReply;
+  // The reply to HEAD has no body.
+  const { code, message } = JSON.parse(Buffer.from(body).toString("utf8") || "{}") as ApiReply;
   // A stopping server has certainly not executed the request, so another one can.
   const known = code === "DISTER_ERR_STOPPED" ? "DISTER_ERR_NO_SERVER" : ((code ?? "DISTER_ERR_INTERNAL") as ErrorCode);
   return new DisterError(known, {}, { message });

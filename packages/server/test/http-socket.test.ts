@@ -1,7 +1,8 @@
 import { once } from "node:events";
 import { connect } from "node:net";
 import { LIMITS } from "@dister/types";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
+import { WebSocket as NodeSocket } from "ws";
 import { MemoryCluster, ready, request, type TestClient, type TestNode, until } from "./memory-cluster.ts";
 import { exchange } from "./raw-http.ts";
 import { Connection } from "./socket-connection.ts";
@@ -122,4 +123,23 @@ it("a connection that is reset after a refused upgrade does not end the node", a
 it("a long poll without `wait` at a client node outlasts the time limit of other requests", async () => {
   const { body } = await request<{ logid: number }>(client, "POST", "/kv?ttl=3000", { polled: "1" });
   expect((await request(client, "GET", `/kv?k=polled&index=${body.data.logid}`)).status).toBe(404);
+});
+
+it("a request that offers an upgrade to HTTP/2 gets its ordinary reply", async () => {
+  const lines = ["GET /health HTTP/1.1", "host: localhost", "connection: upgrade, close", "upgrade: h2c", "", ""];
+  expect((await exchange(nodes[0]!.url, lines)).status).toBe(200);
+});
+
+it("calls on a WebSocket do not start while its client receives nothing", async () => {
+  const started = vi.spyOn(nodes[1]!.node.metrics, "request");
+  const socket = new NodeSocket(`${nodes[1]!.url}/ws`);
+  await once(socket, "open");
+  socket.pause();
+  for (let id = 0; id < 800; id++) socket.send(JSON.stringify({ id, method: "GET", path: "/openapi.json" }));
+  await until(() => started.mock.calls.length > 0);
+  for (let turn = 0; turn < 2_000; turn++) await new Promise(setImmediate);
+  expect(started.mock.calls.length).toBeLessThan(600);
+  socket.resume();
+  await until(() => started.mock.calls.length >= 800);
+  socket.close();
 });

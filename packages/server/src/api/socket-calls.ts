@@ -1,3 +1,4 @@
+import { setImmediate } from "node:timers/promises";
 import { DisterError, follow, isDisterError, LIMITS, type Logger, type Watches } from "@dister/types";
 import {
   type ApiReply,
@@ -19,6 +20,8 @@ import { readKey, SIMPLE_READ, type SimpleKv, writePairs } from "./simple-kv.ts"
 
 /** Unsent bytes above which a socket is not read, and its watches wait. */
 const BUFFERED_BYTES_MAX = 1024 * 1024;
+/** Unsent bytes at which a socket is closed: replies of calls that had already started. */
+const OVERFLOW_BYTES = 32 * 1024 * 1024;
 
 export interface SocketNode {
   readonly watchesOf: (caller: Caller) => Watches;
@@ -43,6 +46,8 @@ export class SocketCalls {
   readonly #open = new Map<SocketCall["id"], SocketCall>();
   #drained: (() => void)[] = [];
   #caller: Caller;
+  /** Resolves when the newest call of a route can start. */
+  #turn: Promise<void> = Promise.resolve();
   #isEnded = false;
 
   constructor(parts: SocketCallsParts, socket: WebSocket, caller: Caller) {
@@ -105,9 +110,14 @@ export class SocketCalls {
     const direct = this.#direct(call, permit);
     if (direct !== undefined) {
       const { logId: logid, reply } = await direct;
+      if (this.#isEnded) return;
       this.#send(JSON.stringify({ id, status: 200, logid, ...reply }));
       return;
     }
+    // One per turn of the event loop, and none while replies pile up: a single packet can have a thousand calls.
+    this.#turn = this.#turn.then(() => setImmediate()).then(() => this.#whenSent());
+    await this.#turn;
+    if (this.#isEnded) return;
     const reply = await this.#parts.answer(
       {
         ...{ method, url: path },
@@ -156,8 +166,12 @@ export class SocketCalls {
       permit.confirm();
       this.#send(JSON.stringify({ id, events, logid }));
       // A slow client gets later changes when it has received these.
-      while (this.#isFull) await new Promise<void>((resolve) => this.#drained.push(resolve));
+      await this.#whenSent();
     }
+  }
+
+  async #whenSent(): Promise<void> {
+    while (this.#isFull) await new Promise<void>((resolve) => this.#drained.push(resolve));
   }
 
   get #isFull(): boolean {
@@ -175,6 +189,9 @@ export class SocketCalls {
     if (this.#isEnded) return;
     this.#socket.send(text, () => this.#release());
     if (this.#isFull && !this.#socket.isPaused) this.#socket.pause();
+    if (this.#socket.bufferedAmount <= OVERFLOW_BYTES) return;
+    this.end();
+    this.#socket.terminate();
   }
 
   /** Continues when the client has received enough. */

@@ -2,6 +2,7 @@ import { DisterError, isDisterError, LIMITS, type LogId, type Timer } from "@dis
 import type { Caller, CallOptions, WriteOptions } from "./caller.ts";
 import { checkedName, invalid, type Settings } from "./settings.ts";
 import { objectOf } from "./shape.ts";
+import { watch } from "./watch.ts";
 
 export interface LeaseOptions extends CallOptions {
   /**
@@ -32,7 +33,7 @@ export interface LockOptions extends LeaseOptions {
   readonly delayMs?: number;
 }
 
-/** A held lock. */
+/** A held lock. Its signal also aborts as soon as another program releases it. */
 export interface Lock extends Lease {
   readonly name: string;
   /** Fencing token: higher than that of every earlier holder. Pass it on with each write that the lock protects. */
@@ -96,7 +97,10 @@ async function claimLock(parts: LeaseParts, name: string, options: LockOptions):
         const query = { wait, keep: isLast ? undefined : 1 };
         const call = { method: "POST", path: "/lock", body, query, holdMs: wait } as const;
         const { token } = objectOf<{ token: LogId }>(await parts.caller.write(call, { signal: both }), "POST /lock");
-        return new HeldLock(lease, name, token);
+        const lock = new HeldLock(lease, name, token);
+        // If the watch fails, the next renewal still detects the end of the lease.
+        endWhenLost(parts, lock, lease).catch(() => undefined);
+        return lock;
       } catch (error) {
         if (isLast || !isDisterError(error, "DISTER_ERR_LOCK_HELD")) throw error;
       }
@@ -105,6 +109,16 @@ async function claimLock(parts: LeaseParts, name: string, options: LockOptions):
     // Otherwise the claim ends with the lease.
     await lease.release().catch(() => undefined);
     throw error;
+  }
+}
+
+async function endWhenLost(parts: LeaseParts, { name, token, signal }: Lock, lease: RenewedLease): Promise<void> {
+  let isHeld = false;
+  for await (const event of watch(parts, { lock: name }, { signal })) {
+    if (event.type === "lock") isHeld = event.lock?.holder?.token === token;
+    // The current state follows, which has no event for a free lock.
+    if (event.type === "compacted") isHeld = false;
+    else if (!isHeld) return lease.lost();
   }
 }
 
@@ -159,7 +173,12 @@ export class RenewedLease implements Lease {
   #checkExpiry(): void {
     const leftMs = this.#expiresMs - this.#parts.settings.clock.nowMs();
     if (leftMs > 0) this.#expiry = this.#after(leftMs, () => this.#checkExpiry());
-    else this.#end(new DisterError("DISTER_ERR_LEASE_NOT_FOUND", { id: this.id }));
+    else this.lost();
+  }
+
+  /** Aborts the signal and ends the renewals. */
+  lost(): void {
+    this.#end(new DisterError("DISTER_ERR_LEASE_NOT_FOUND", { id: this.id }));
   }
 
   #after(delayMs: number, run: () => void): Timer {

@@ -48,6 +48,15 @@ const DEFAULTS = Object.freeze({
   retries: 8,
 });
 
+const OPTIONS: readonly string[] = [
+  "urls",
+  "token",
+  "insecure",
+  "timeoutMs",
+  "retries",
+  "fetch",
+] satisfies (keyof ClientOptions)[];
+
 const TIMER_MS_MAX = 2_147_483_647;
 
 /** Clock and random numbers for every platform with fetch; those of `@dister/types/system` require Node.js. */
@@ -64,6 +73,8 @@ const platform: Required<ClientComponents> = {
 
 /** @throws DisterError `DISTER_ERR_INVALID` with the name of the option. */
 export function settingsOf(options: ClientOptions, components: ClientComponents): Settings {
+  const unknown = Object.keys(options).find((name) => !OPTIONS.includes(name));
+  if (unknown !== undefined) throw invalid("option", unknown, `one of ${OPTIONS.join(", ")}`);
   const urls = [options.urls ?? DEFAULTS.urls].flat();
   if (urls.length === 0) throw invalid("urls", "an empty list", "at least one address");
   const retries = options.retries ?? DEFAULTS.retries;

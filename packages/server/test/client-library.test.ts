@@ -1,7 +1,8 @@
+import { once } from "node:events";
 import { type Client, connect, createClient, type StandardSchema, type WatchEvent } from "@dister/client";
 import { balanceLocally } from "@dister/client/balance";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { MemoryCluster, ready, type TestNode, until } from "./memory-cluster.ts";
+import { MemoryCluster, ready, request, type TestNode, until } from "./memory-cluster.ts";
 
 let cluster: MemoryCluster;
 let nodes: TestNode[];
@@ -276,4 +277,15 @@ it("the settings of a service outlive its last instance, until it is removed by 
   expect(await services.get(name)).toMatchObject({ type: "ttl", slowstart: 1_000, node });
   await services.remove(name);
   expect(await services.get(name)).toBeUndefined();
+});
+
+it("the signal of a lock aborts when another program releases it, long before the next renewal", async () => {
+  const lock = await createClient({ urls: nodes[0]!.url }).lock("taken", { ttlMs: 3_600_000 });
+  const aborted = once(lock.signal, "abort");
+  await request(nodes[1]!, "DELETE", "/lock", [{ name: "taken", lease: lock.id }]);
+  await aborted;
+});
+
+it("an unknown option is rejected instead of connecting to the default address", () => {
+  expect(() => connect({ endpoints: [] } as object)).toThrow("got endpoints, expected one of urls");
 });

@@ -1,4 +1,5 @@
 import type { ReplyMetadata } from "@dister/client";
+import { colored } from "./colors.ts";
 import { durationText } from "./commands/units.ts";
 import type { ExitCode } from "./exit-code.ts";
 import type { Failure } from "./failure.ts";
@@ -10,6 +11,8 @@ export interface Reply {
   readonly data: unknown;
   /** For people, without the newline at the end. */
   readonly text: string;
+  /** True if the text has states of members or instances, which a terminal shows in color. */
+  readonly hasStates?: boolean;
   /** Metadata of the reply, such as the age of the data. */
   readonly metadata?: ReplyMetadata;
   /** A line for standard error, for a result that cannot contain it. */
@@ -37,7 +40,8 @@ export function withMetadataText(reply: Reply, metadata: ReplyMetadata): Reply {
 /** Prints a result: with `json`, exactly one document in one line. */
 export function showReply(io: Io, json: boolean, reply: Reply): void {
   const document = { result: 1, message: "ok", data: reply.data, ...reply.metadata };
-  io.stdout.write(json ? `${JSON.stringify(document)}\n` : `${reply.text}\n`);
+  const text = reply.hasStates ? colored(reply.text, io.stdout, io.env) : reply.text;
+  io.stdout.write(json ? `${JSON.stringify(document)}\n` : `${text}\n`);
   if (!json && reply.note !== undefined) io.stderr.write(`${reply.note}\n`);
 }
 
@@ -51,5 +55,5 @@ export function staleText({ stale, ageMs }: ReplyMetadata): string | undefined {
 /** Prints an error: with `json` on standard output, so that programs always read one document there. */
 export function showFailure(io: Io, json: boolean, { message, code, text }: Failure): void {
   if (json) io.stdout.write(`${JSON.stringify({ result: 0, message, code })}\n`);
-  else io.stderr.write(`${text}\n`);
+  else io.stderr.write(`${colored(text, io.stderr, io.env)}\n`);
 }

@@ -34,7 +34,7 @@ export interface Row {
 export function replyOf(view: View): Reply {
   const { data, exitCode, metadata = {} } = view;
   const text = viewText(view);
-  return { data, text, metadata, ...(exitCode === undefined ? {} : { exitCode }) };
+  return { data, text, metadata, hasStates: true, ...(exitCode === undefined ? {} : { exitCode }) };
 }
 
 /** Formats a view, without a final newline. */

@@ -12,7 +12,7 @@ export async function showStatus(client: Client): Promise<Reply> {
   const { node, raft, waitingFor, client: asClient } = report;
   const leader = raft?.leader ?? asClient?.leader ?? null;
   const exitCode = leader === null ? EXIT.noLeader : EXIT.done;
-  if (raft !== null) return { data: report, text: statusText(report), exitCode };
+  if (raft !== null) return { data: report, text: statusText(report), hasStates: true, exitCode };
   if (asClient !== undefined) return { data: report, text: clientText(report, asClient), exitCode };
   const text = printable(`${node.name} (${node.id}) belongs to no cluster yet: ${waitingFor ?? "starting"}`);
   return { data: report, text, exitCode };

@@ -31,6 +31,7 @@ export async function listMembers(client: Client): Promise<Reply> {
   const leader = nodes.find(({ raft, status }) => raft === RAFT_ROLE.leader && status === STATUS.alive)?.id ?? null;
   return {
     data: nodes,
+    hasStates: true,
     text: tableOf(
       MEMBER_COLUMNS,
       nodes.map((node) => memberRow(node, leader)),

@@ -1,3 +1,4 @@
+import { colored } from "../colors.ts";
 import type { Failure } from "../failure.ts";
 import type { Io } from "../io.ts";
 import { lengthOf, printable } from "../table.ts";
@@ -55,7 +56,9 @@ export class Screen implements Presenter {
     if (frame === this.#drawn?.frame && columns === this.#drawn.columns) return;
     const first = this.#drawn === undefined ? CLEAR : "";
     this.#drawn = { frame, columns };
-    this.#io.stdout.write(`${first}${CUT}${HOME}${frame}${TO_LINE_END}\n${TO_SCREEN_END}${WRAP}`);
+    this.#io.stdout.write(
+      `${first}${CUT}${HOME}${colored(frame, this.#io.stdout, this.#io.env)}${TO_LINE_END}\n${TO_SCREEN_END}${WRAP}`,
+    );
   }
 
   #lines(): string[] {

@@ -1,0 +1,15 @@
+import { styleText } from "node:util";
+import type { Io, TextOutput } from "./io.ts";
+
+const COLORS = {
+  ...{ passing: "green", alive: "green", critical: "red", dead: "red", damaged: "red", "ERROR:": "red" },
+  ...{ warning: "yellow", draining: "yellow", maintenance: "yellow", leader: "cyan" },
+} as const;
+/** At the start of a line or of a cell. */
+const WORDS = new RegExp(`(?<=^| {2})(?:${Object.keys(COLORS).join("|")})(?![\\w.:-])`, "gm");
+
+/** Colors states and errors for a terminal, unless `NO_COLOR` is set. */
+export function colored(text: string, { isTTY }: TextOutput, env: Io["env"]): string {
+  if (!isTTY || env["NO_COLOR"] || (env["TERM"] ?? "dumb") === "dumb") return text;
+  return text.replace(WORDS, (word) => styleText(COLORS[word as keyof typeof COLORS], word, { validateStream: false }));
+}

@@ -1,5 +1,5 @@
 import { readFile } from "node:fs/promises";
-import { Validator } from "@seriousme/openapi-schema-validator";
+import { createConfig, lintFromString } from "@redocly/openapi-core";
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from "vitest";
 import { type ApiDocument, assertDocumented } from "./api-document.ts";
 import { MemoryCluster, ready, request, type TestNode, until } from "./memory-cluster.ts";
@@ -19,8 +19,12 @@ async function documentOf({ url }: { readonly url: string }): Promise<ApiDocumen
 }
 
 describe("/openapi.json", () => {
-  it("is a valid OpenAPI document", async () => {
-    expect(await new Validator().validate({ ...(await documentOf(node)) })).toEqual({ valid: true });
+  it("passes the recommended rules of Redocly's linter", async () => {
+    const config = await createConfig({ extends: ["recommended"] });
+    const problems = await lintFromString({ source: JSON.stringify(await documentOf(node)), config });
+    expect(problems.map(({ ruleId, message, location }) => `${ruleId}: ${message} ${location[0]?.pointer}`)).toEqual(
+      [],
+    );
   });
 
   it("has the calls of docs/reference/http-api.md", async () => {

@@ -88,7 +88,8 @@ class OpenApi {
           description: "Success",
           content: { ...this.#json(reply), ...Object.fromEntries(otherTypes.map((type) => [type, {}])) },
         },
-        default: ERROR,
+        "4XX": ERROR,
+        "5XX": ERROR,
       },
     };
   }

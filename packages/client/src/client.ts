@@ -1,4 +1,5 @@
 import {
+  type AuditView,
   type BalanceExplanation,
   type BalancePolicy,
   type InstanceView,
@@ -10,7 +11,15 @@ import { accessClients, type RolesClient, type TokensClient } from "./access.ts"
 import { Caller, type CallOptions, type MetadataOptions, type WriteOptions } from "./caller.ts";
 import { type Config, type ConfigOptions, openConfig, type StandardSchema } from "./config.ts";
 import { HttpKv, type KvClient } from "./kv.ts";
-import { acquireLease, acquireLock, type Lease, type LeaseOptions, type Lock, type LockOptions } from "./lease.ts";
+import {
+  acquireLease,
+  acquireLock,
+  type Lease,
+  type LeaseOptions,
+  type LeaseView,
+  type Lock,
+  type LockOptions,
+} from "./lease.ts";
 import { HttpNodes, type NodesClient } from "./nodes.ts";
 import { joinService, type OwnService, type Registration } from "./registration.ts";
 import { HttpServices, type ServicesClient } from "./services.ts";
@@ -70,6 +79,12 @@ export interface Client {
   lock(name: string, options?: LockOptions): Promise<Lock>;
   /** Returns the holder of a lock, which is the leader of an election; null for none. */
   holder(name: string, options?: CallOptions): Promise<LockView["holder"]>;
+  /** Returns the locks that are in use: all, or those with a prefix. */
+  locks(options?: CallOptions & { readonly prefix?: string }): Promise<LockView[]>;
+  /** Returns all leases; needs the right `operate`. */
+  leases(options?: CallOptions): Promise<LeaseView[]>;
+  /** Returns the newest audit records of one server, newest first; needs the right `admin`. */
+  audit(options?: CallOptions): Promise<AuditView[]>;
   /**
    * Registers an instance that remains until `leave`, or until this process ends.
    * @param options.ttlMs - time after a crash until the instance is removed, default 15,000 ms.
@@ -156,6 +171,12 @@ export function createClient(options: ClientOptions = {}, components: ClientComp
       const data = await caller.read({ method: "GET", path: "/lock", query: { name: checkedName(name) } }, call);
       return objectOf<LockView>(data, "GET /lock").holder;
     },
+    async locks(call) {
+      const query = { prefix: call?.prefix || undefined };
+      return objectOf(await caller.read({ method: "GET", path: "/lock", query }, call), "GET /lock");
+    },
+    leases: async (call) => objectOf(await caller.read({ method: "GET", path: "/lease" }, call), "GET /lease"),
+    audit: async (call) => objectOf(await caller.read({ method: "GET", path: "/audit" }, call), "GET /audit"),
     async balance(name, options = {}) {
       const query = balanceQuery(name, options);
       return objectOf(await caller.read({ method: "GET", path: "/balance", query }, options), "GET /balance");

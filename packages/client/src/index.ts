@@ -1,5 +1,5 @@
 /** Client for the HTTP API. Requires only fetch, not Node.js. */
-export type { KvRecord, LockView, Propagation, ReplyMetadata, WatchEvent } from "@dister/types";
+export type { AuditView, KvRecord, LockView, Propagation, ReplyMetadata, WatchEvent } from "@dister/types";
 export type { NewToken, RolesClient, TokenRequest, TokensClient } from "./access.ts";
 export type { CallOptions, MetadataOptions, WriteOptions } from "./caller.ts";
 export {
@@ -23,7 +23,7 @@ export type {
   SetOptions,
   WriteResult,
 } from "./kv.ts";
-export type { Lease, LeaseOptions, Lock, LockOptions } from "./lease.ts";
+export type { Lease, LeaseOptions, LeaseView, Lock, LockOptions } from "./lease.ts";
 export type { NodesClient, NodeView } from "./nodes.ts";
 export type { OwnService, Registration } from "./registration.ts";
 export type {

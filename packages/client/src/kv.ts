@@ -18,11 +18,15 @@ export interface PageOptions extends ReadOptions {
   readonly limit?: number;
   /** Only keys after this one: `next` of the previous page. */
   readonly after?: string;
+  /** Groups the keys that have this text after the prefix into `folders`. */
+  readonly separator?: string;
 }
 
 /** A page of keys, sorted by their UTF-8 bytes. */
 export interface Page<Item> {
   readonly items: readonly Item[];
+  /** With `separator`: prefixes that end with it. Each counts as one key for `limit`. */
+  readonly folders?: readonly string[];
   /** Value of `after` for the next page; null at the end. */
   readonly next: string | null;
 }
@@ -155,6 +159,7 @@ export class HttpKv implements KvClient {
       prefix: optional(prefix, "prefix"),
       limit,
       after: optional(after, "after"),
+      separator: optional(options.separator, "separator"),
       meta: meta === true ? 1 : undefined,
       consistency,
     };

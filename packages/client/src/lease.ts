@@ -24,6 +24,15 @@ export interface Lease extends AsyncDisposable {
   release(): Promise<void>;
 }
 
+/** A lease in replies. */
+export interface LeaseView {
+  readonly id: LogId;
+  /** Milliseconds. */
+  readonly ttl: number;
+  /** Name of the token that created it. */
+  readonly owner?: string;
+}
+
 export interface LockOptions extends LeaseOptions {
   /** Text that others see, for example the address of an elected leader. */
   readonly value?: string;

@@ -179,7 +179,12 @@ export class ClusterNode implements ApiNode {
       kv: { reads: this.reads, writes: this.writes },
       authority: this.authority,
     };
-    this.#api = new Api({ metrics, clock, logger }, options.api, (server) => memberRoutes(server, this, logger), node);
+    this.#api = new Api(
+      { metrics, clock, logger },
+      options.api,
+      (server, audit) => memberRoutes(server, this, logger, audit),
+      node,
+    );
     json.serve<null, NodeInfo>("node.info", () => self.info());
     rpc.serve(PROPOSE_METHOD, (_from, body) => member.services.gateway.proposeForPeer(body));
     self.attach(components.log, components.state);

@@ -23,7 +23,7 @@ type Row = readonly [call: string, needs: readonly string[], body?: unknown];
 function keyRows(x: string, y: string, lease: number): Row[] {
   const [read, write] = [`kv:read ${x}`, `kv:write ${x}`];
   return [
-    ...["k", "meta=1&k", "history=2&k", "prefix", `prefix=${y}&k`, "index=1&wait=1&k"].map(
+    ...["k", "meta=1&k", "history=2&k", "prefix", "separator=/&prefix", `prefix=${y}&k`, "index=1&wait=1&k"].map(
       (name): Row => [`GET /kv?${name}=${x}`, [read]],
     ),
     ...["k", "prefix", "lock"].map((name): Row => [`GET /watch?${name}=${x}`, [read]]),
@@ -57,6 +57,8 @@ function keyRows(x: string, y: string, lease: number): Row[] {
     [`GET /lease?id=${lease}`, ["admin"]],
     ["POST /lease/renew", ["admin"], [lease]],
     ["DELETE /lease", ["admin"], [lease + 1e12]],
+    [`GET /lock?prefix=${x}`, [read]],
+    [`GET /lock?prefix=${y}&name=${x}`, [read]],
     ["GET /lock", ["kv:read"]],
     [`GET /lock?name=${x}`, [read]],
     ["POST /lock", [write], { name: x, ttl: 1_000 }],
@@ -96,7 +98,7 @@ const OTHER_ROWS: readonly Row[] = [
   ["POST /cluster/transfer", ["operate"], { to: "missing" }],
   ["POST /node", ["operate"], ["127.0.0.1:1"]],
   ["DELETE /node", ["operate"], ["missing"]],
-  ...["/cluster/snapshot", "/token", "/role"].map((path): Row => [`GET ${path}`, ["admin"]]),
+  ...["/cluster/snapshot", "/token", "/role", "/audit"].map((path): Row => [`GET ${path}`, ["admin"]]),
   ["GET /token/self", []],
   ["POST /token", ["admin"], { name: "more", rules: ["operate"] }],
   ["DELETE /token", ["admin"], ["0000000000000000"]],

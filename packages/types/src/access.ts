@@ -76,3 +76,19 @@ export function rulesOf({ rules, roles }: Pick<Token, "rules" | "roles">, access
 export function storedRequestId(requestId: string, authorization: Authorization | undefined): string {
   return authorization?.token ? `${authorization.token} ${requestId}` : requestId;
 }
+
+/** A record of the audit trail in replies. */
+export interface AuditView {
+  /** ISO 8601 in UTC. */
+  readonly time: string;
+  /** Id of the token that the caller has sent, valid or not. */
+  readonly token: string | null;
+  readonly address: string;
+  readonly call: string;
+  /** The first names, each truncated. */
+  readonly names: readonly string[];
+  /** Number of names that are not in `names`. */
+  readonly omitted: number;
+  /** `ok`, or the code of the error. */
+  readonly outcome: string;
+}

@@ -2,6 +2,7 @@ export {
   type Access,
   type AccessRole,
   ANONYMOUS,
+  type AuditView,
   type Authorization,
   isExpired,
   type Need,

@@ -98,6 +98,7 @@ export const ROUTE_RIGHTS: Readonly<Record<string, RouteRight>> = Object.freeze(
   "DELETE /node": forNames("operate"),
 
   "GET /cluster/snapshot": only("admin"),
+  "GET /audit": only("admin"),
   "GET /token": only("admin"),
   "POST /token": forNamed("admin"),
   "DELETE /token": forNames("admin"),

@@ -44,6 +44,8 @@ export interface KvPageQuery {
   readonly after: string;
   /** Maximum number of keys. A page with large values is shorter (`LIMITS.pageBytesMax`). */
   readonly limit: number;
+  /** Of the keys with this text after the prefix, the page has only the first of each folder. */
+  readonly separator?: string | undefined;
 }
 
 /** Keys, sorted by their UTF-8 bytes. */

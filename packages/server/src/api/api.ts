@@ -5,7 +5,8 @@ import { type Clock, DisterError, LIMITS, type Logger } from "@dister/types";
 import Fastify, { type FastifyInstance, type FastifyReply, type FastifyRequest } from "fastify";
 import type { Authority } from "../access/authority.ts";
 import type { Caller } from "../access/caller.ts";
-import type { AccessControl } from "../access/permit.ts";
+import type { AccessControl, AuditRecord } from "../access/permit.ts";
+import { RecentAudit } from "../access/recent-audit.ts";
 import {
   FORWARDED_HEADER,
   type ForwardedReply,
@@ -79,7 +80,7 @@ export class Api {
   constructor(
     { metrics, clock, logger }: { metrics: Pick<Metrics, "request">; clock: Clock; logger: Logger },
     options: ApiOptions,
-    declareRoutes: (server: Routes) => void,
+    declareRoutes: (server: Routes, recentAudit: RecentAudit) => void,
     node: SocketNode & { readonly authority: Authority },
   ) {
     this.#options = options;
@@ -88,7 +89,12 @@ export class Api {
     this.#connections = new OpenConnections(clock, options.openFilesMax);
     this.#bodies = new JsonBodies(yielder);
     this.#replies = new LargeReplies({ clock, yielder });
-    const control = { authority: node.authority, clock, audit: options.audit, insecure: options.insecure };
+    const recentAudit = new RecentAudit();
+    const audit = (record: AuditRecord): void => {
+      recentAudit.add(record);
+      options.audit?.(record);
+    };
+    const control = { authority: node.authority, clock, audit, insecure: options.insecure };
     const direct = node.kv && new DirectKv({ ...node.kv, metrics, control }, logger);
     this.#sockets = new Sockets(
       { node, control, answer: (request, from) => this.answer(request, from), clock, logger },
@@ -121,7 +127,7 @@ export class Api {
     this.#server.setNotFoundHandler((request) => {
       throw routes.notFound(request.method, pathOf(request));
     });
-    declareRoutes(this.#server);
+    declareRoutes(this.#server, recentAudit);
     if (options.consoleFolder !== undefined) consoleRoutes(this.#server, options.consoleFolder, logger);
   }
 

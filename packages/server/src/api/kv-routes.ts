@@ -14,7 +14,8 @@ import {
   ValueSchema,
 } from "@dister/types/schemas";
 import type { FastifyReply, FastifyRequest } from "fastify";
-import type { Answer, ApiNode } from "./api-node.ts";
+import { folderOf } from "../gateway/folder-page.ts";
+import type { Answer, ApiNode, KvPage, KvPageQuery } from "./api-node.ts";
 import { KEYS_BODY, RAW_BODY } from "./json-body.ts";
 import { ok, valueReply, withLogId } from "./reply.ts";
 import type { Routes } from "./routes.ts";
@@ -37,7 +38,7 @@ export function kvRoutes(server: Routes, node: Pick<ApiNode, "reads" | "writes" 
     reply: REPLIES.keys,
   };
   server.get("/kv", { schema: readsKeys }, async (request, reply) => {
-    const { k, prefix, after, limit, meta, consistency, maxStale, history } = request.query;
+    const { k, prefix, after, limit, separator, meta, consistency, maxStale, history } = request.query;
     const target = k === undefined ? { type: "prefix", name: prefix ?? "" } : { type: "key", name: k };
     await waitForState(node, target as WatchTarget, request);
     if (k !== undefined && history !== undefined) {
@@ -45,11 +46,12 @@ export function kvRoutes(server: Routes, node: Pick<ApiNode, "reads" | "writes" 
       return ok({ current: current ?? null, versions: versions.slice(-history).reverse().map(viewVersion) });
     }
     if (k !== undefined) return keyReply(reply, fresh(await reads.kv(k, consistency), maxStale), meta);
-    const paged = prefix !== undefined || limit !== undefined || after !== undefined || meta === "1";
+    const paged = (prefix ?? limit ?? after ?? separator) !== undefined || meta === "1";
     const most = paged ? (limit ?? LIMITS.pageKeysMax) : LIMITS.keysListedMax;
-    const read = reads.kvPage({ prefix: prefix ?? "", after: after ?? "", limit: most }, consistency);
+    const page = { prefix: prefix ?? "", after: after ?? "", limit: most, separator };
+    const read = reads.kvPage(page, consistency);
     const { records, more } = fresh(withLogId(reply, await read), maxStale).value;
-    if (paged) return ok({ items: itemsOf(records, meta), next: more ? records.at(-1)!.key : null });
+    if (paged) return ok(viewPage({ records, more }, page, meta));
     if (more) throw new DisterError("DISTER_ERR_TOO_MANY_KEYS");
     return ok(Object.fromEntries(records.map(({ key, value }) => [key, value])));
   });
@@ -122,6 +124,13 @@ export function keyReply(
 ): ApiReply<string | KvRecord> {
   const { value: record, metadata } = withLogId(reply, answer);
   return meta === "1" && record !== undefined ? ok(record, metadata) : valueReply(answer);
+}
+
+function viewPage({ records, more }: KvPage, query: KvPageQuery, meta: string | undefined) {
+  const next = more ? records.at(-1)!.key : null;
+  if (query.separator === undefined) return { items: itemsOf(records, meta), next };
+  const own = records.filter(({ key }) => folderOf(key, query) === undefined);
+  return { items: itemsOf(own, meta), folders: records.flatMap(({ key }) => folderOf(key, query) ?? []), next };
 }
 
 function itemsOf(records: readonly KvRecord[], meta: string | undefined): readonly KvItem[] {

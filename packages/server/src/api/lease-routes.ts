@@ -47,9 +47,15 @@ export function leaseRoutes(server: Routes, { writes, leases }: Pick<ApiNode, "w
 
   const readsLocks = { summary: "Returns locks", querystring: LockQuerySchema, reply: REPLIES.locks };
   server.get("/lock", { schema: readsLocks }, async (request) => {
-    const { name } = request.query;
+    const { name, prefix = "" } = request.query;
     const state = await leases.read();
-    if (name === undefined) return ok(state.locks().map(viewLock));
+    if (name === undefined)
+      return ok(
+        state
+          .locks()
+          .filter((lock) => lock.name.startsWith(prefix))
+          .map(viewLock),
+      );
     return ok(viewLock(state.lock(name) ?? { name, claims: [], delayedUntilMs: 0 }));
   });
   const acquiresLock = {

@@ -1,4 +1,5 @@
 import type { Logger } from "@dister/types";
+import { RecentAudit } from "../access/recent-audit.ts";
 import type { ApiNode } from "./api-node.ts";
 import { balanceRoutes } from "./balance-routes.ts";
 import { clusterRoutes, nodeStateRoutes } from "./cluster-routes.ts";
@@ -9,12 +10,12 @@ import { openApiRoutes } from "./openapi-routes.ts";
 import type { Routes } from "./routes.ts";
 import { serviceReadRoutes, serviceRoutes } from "./service-routes.ts";
 import { snapshotRoutes } from "./snapshot-routes.ts";
-import { roleRoutes, tokenRoutes } from "./token-routes.ts";
+import { auditRoutes, roleRoutes, tokenRoutes } from "./token-routes.ts";
 import { txnRoutes } from "./txn-routes.ts";
 import { watchRoutes } from "./watch-routes.ts";
 
 /** Every route of a member. A client node answers some of them itself and forwards the rest, whatever they are. */
-export function memberRoutes(server: Routes, node: ApiNode, logger: Logger): void {
+export function memberRoutes(server: Routes, node: ApiNode, logger: Logger, audit = new RecentAudit()): void {
   openApiRoutes(server, node);
   kvRoutes(server, node);
   txnRoutes(server, node);
@@ -29,4 +30,5 @@ export function memberRoutes(server: Routes, node: ApiNode, logger: Logger): voi
   snapshotRoutes(server, node, logger);
   tokenRoutes(server, node);
   roleRoutes(server, node);
+  auditRoutes(server, audit);
 }

@@ -1,5 +1,6 @@
 import { ANONYMOUS, DisterError, type Token, type TokenView } from "@dister/types";
 import { NewTokenSchema, REPLIES, RoleNamesSchema, RoleSchema, TokenIdsSchema } from "@dister/types/schemas";
+import type { RecentAudit } from "../access/recent-audit.ts";
 import { newToken } from "../access/token-secret.ts";
 import type { ApiNode } from "./api-node.ts";
 import { ok } from "./reply.ts";
@@ -71,6 +72,12 @@ export function roleRoutes(server: Routes, node: TokenNode): void {
   server.delete("/role", { schema: removes }, async (request, reply) =>
     ok(await written(node.writes, { type: "roleDelete", names: request.body }, { request, reply })),
   );
+}
+
+/** `/audit`: the end of the audit trail of this node. */
+export function auditRoutes(server: Routes, audit: RecentAudit): void {
+  const schema = { summary: "Returns the newest audit records of this node", reply: REPLIES.audit };
+  server.get("/audit", { schema }, async () => ok(audit.newestFirst()));
 }
 
 function viewToken({ id, name, rules, roles, expiresMs }: Token): TokenView {

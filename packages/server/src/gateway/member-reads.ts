@@ -4,6 +4,7 @@ import { EventLoopYielder } from "../api/event-loop-yielder.ts";
 import type { MemberState } from "../member-state.ts";
 import type { NodeComponents } from "../node-components.ts";
 import type { LeaderHistory } from "../observe/leader-history.ts";
+import { folderPage } from "./folder-page.ts";
 
 interface MemberReadsParts extends Pick<NodeComponents, "state" | "clock"> {
   readonly member: MemberState;
@@ -36,6 +37,7 @@ export class MemberReads implements Reads {
     await this.#ready(consistency);
     // Many reads become ready together, and each takes some milliseconds if its values are large.
     await this.#yielder.next();
+    if (query.separator !== undefined) return this.#answer(folderPage(this.#state, query), consistency);
     const records = this.#state.kvPage({ ...query, bytesMax: LIMITS.pageBytesMax });
     const last = records.at(-1);
     const more = last !== undefined && this.#state.kvHasMore({ prefix: query.prefix, after: last.key });

@@ -71,6 +71,12 @@ export const KvQuerySchema = z.strictObject({
   prefix: z.string().optional().describe("Only keys with this prefix."),
   limit: pageLimit.describe("Keys in one page."),
   after: z.string().optional().describe("Only keys after this one: the last key of the previous page."),
+  separator: z
+    .string()
+    .min(1)
+    .max(16)
+    .optional()
+    .describe("Groups keys with this text after the prefix into `folders`."),
   history: integerText(1, LIMITS.keyVersionsMax).optional().describe("With `k`: number of earlier versions to return."),
   meta: z.enum(["0", "1"]).optional().describe("1: include createIndex, modifyIndex, and version."),
   consistency: z.enum(["linearizable", "local"]).default("linearizable"),
@@ -84,6 +90,7 @@ export const KeyQuerySchema = KvQuerySchema.omit({
   limit: true,
   after: true,
   history: true,
+  separator: true,
 }).extend({
   raw: z.literal("1").optional().describe("1: returns only the value."),
 });

@@ -14,7 +14,7 @@ export const LeaseIdsSchema = z.array(LeaseIdSchema).min(1).max(LIMITS.leasesPer
 export const LeaseQuerySchema = z.strictObject({ id: integerText(1).optional() });
 
 /** Query of `GET /lock`. */
-export const LockQuerySchema = z.strictObject({ name: z.string().optional() });
+export const LockQuerySchema = z.strictObject({ name: z.string().optional(), prefix: z.string().optional() });
 
 const bytesMax = LIMITS.lockValueBytesMax;
 

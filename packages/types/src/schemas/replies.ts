@@ -126,6 +126,15 @@ const ExplanationSchema = z.object({
 });
 
 const rules = z.array(z.string());
+const AuditSchema = z.object({
+  time: z.string(),
+  token: name.nullable(),
+  address: z.string(),
+  call: z.string(),
+  names: z.array(z.string()),
+  omitted: count.describe("Number of names that are not in `names`."),
+  outcome: z.string().describe("`ok`, or the code of the error."),
+});
 const TokenSchema = z.object({ id: name, name, rules, roles: z.array(name), expires: name.nullable() });
 
 /**
@@ -140,7 +149,7 @@ export const REPLIES = {
       z.string(),
       KeyRecordSchema,
       z.object({ current: KeyRecordSchema.nullable(), versions: z.array(KeyVersionSchema) }),
-      z.object({ items: z.array(KeyItemSchema), next }),
+      z.object({ items: z.array(KeyItemSchema), folders: z.array(z.string()).optional(), next }),
       z.record(z.string(), z.string()),
     ]),
   ),
@@ -185,6 +194,7 @@ export const REPLIES = {
   tokens: replyOf(z.array(TokenSchema)),
   newToken: replyOf(TokenSchema.extend({ secret: z.string().describe("The token itself; only in this reply.") })),
   caller: replyOf(z.object({ id: name.nullable(), name, rules: rules.describe("Including those of its roles.") })),
+  audit: replyOf(z.array(AuditSchema)),
   roles: replyOf(z.array(z.object({ name, rules }))),
   live: replyOf(z.object({ live: z.literal(true) })),
   health: replyOf(

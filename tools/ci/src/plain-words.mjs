@@ -12,7 +12,7 @@ const paths = process.argv.slice(2);
 const files = execFileSync("git", ["ls-files", "-z", "--", ...paths], { encoding: "utf8" }).split("\0");
 let found = 0;
 for (const file of files) {
-  if (!/\.(?:ts|mjs|js|md|html|css)$/.test(file) || file.endsWith("plain-words.mjs")) continue;
+  if (!/\.(?:tsx?|mjs|js|md|html|css)$/.test(file) || file.endsWith("plain-words.mjs")) continue;
   for (const [index, line] of readFileSync(file, "utf8").split("\n").entries()) {
     const words = line
       .replace(/([a-z\d])([A-Z])/g, "$1 $2")

@@ -1,0 +1,25 @@
+import type { DiffLine } from "../model/diff.ts";
+
+export interface Field {
+  readonly label: string;
+  readonly initial?: string;
+  readonly isMultiline?: boolean;
+  readonly isOptional?: boolean;
+}
+
+/** Something that an operator does, after a confirmation. `values` are those of the `fields`, in order. */
+export interface Action {
+  /** Text of its buttons. */
+  readonly verb: string;
+  readonly title: string;
+  readonly effect: string;
+  /** Why it is not available. */
+  readonly refusal: string | undefined;
+  readonly isDestructive?: boolean;
+  readonly fields?: readonly Field[];
+  diff?(): DiffLine[];
+  warning?(values: readonly string[]): string | undefined;
+  command(values: readonly string[]): string;
+  /** Resolves to a message, or to a secret that is shown once. */
+  run(values: readonly string[]): Promise<string | { readonly secret: string }>;
+}

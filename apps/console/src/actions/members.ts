@@ -1,0 +1,54 @@
+import type { NodeView } from "@dister/client";
+import { client, denied, health } from "../live/session.ts";
+import { commandLine } from "../model/command-line.ts";
+import { bytesText } from "../model/format.ts";
+import type { Status } from "../model/status.ts";
+import type { Action } from "./action.ts";
+
+export function transferLeadership({ id, name }: NodeView): Action {
+  return {
+    verb: "Make leader",
+    title: `Transfer leadership to ${name}?`,
+    effect: "Writes wait until the transfer is complete.",
+    refusal: denied("operate"),
+    command: () => commandLine("leader transfer", id),
+    run: () => client.transferLeadership(id).then(() => `Started the transfer to ${name}`),
+  };
+}
+
+export function removeMember({ id, name }: NodeView): Action {
+  return {
+    verb: "Remove",
+    title: `Remove ${name} from the cluster?`,
+    effect: "It stops serving, and can join again only after a reset of its data.",
+    refusal: denied("operate"),
+    isDestructive: true,
+    command: () => commandLine("node rm", id),
+    run: () => client.nodes.remove(id).then(() => `Removed ${name}`),
+  };
+}
+
+export function saveBackup(status: Status | undefined): Action {
+  const consistency = health.value?.ready ? "linearizable" : "local";
+  const file = `dister-${new Date().toISOString().slice(0, 10)}.backup`;
+  return {
+    verb: "Save backup",
+    title: "Save a backup?",
+    effect:
+      consistency === "local"
+        ? "Downloads the state of this node, which can lack the newest writes."
+        : "Downloads the state of the cluster with all values. Writes continue meanwhile.",
+    refusal: denied("admin") ?? (status && "client" in status ? "Needs the console of a server" : undefined),
+    command: () => commandLine(`snapshot save${consistency === "local" ? " --consistency local" : ""}`, file),
+    async run() {
+      const { pieces } = await client.snapshot({ consistency });
+      const parts: BlobPart[] = [];
+      for await (const piece of pieces) parts.push(piece as Uint8Array<ArrayBuffer>);
+      const blob = new Blob(parts);
+      const href = URL.createObjectURL(blob);
+      Object.assign(document.createElement("a"), { href, download: file }).click();
+      setTimeout(() => URL.revokeObjectURL(href), 60_000);
+      return `Downloaded ${file} (${bytesText(blob.size)})`;
+    },
+  };
+}

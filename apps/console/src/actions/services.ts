@@ -1,0 +1,67 @@
+import type { InstanceView, ServiceView } from "@dister/types";
+import { client, denied, prefixes } from "../live/session.ts";
+import { commandLine, quoted } from "../model/command-line.ts";
+import { countText } from "../model/format.ts";
+import type { Action } from "./action.ts";
+
+/** Drains an instance, or puts it back. */
+export function toggleDrain({ name, node }: ServiceView, { id, state }: InstanceView): Action {
+  const isOut = state === "draining" || state === "maintenance";
+  const [verb, mode] = isOut ? (["Resume", "active"] as const) : (["Drain", "draining"] as const);
+  const others = countText(node.filter((one) => one.status === 1 && one.id !== id).length, "instance");
+  return {
+    verb,
+    title: `${verb} ${id}?`,
+    effect: isOut
+      ? "It is chosen again while its checks pass."
+      : `It is no longer chosen, which leaves ${name} with ${others} in use. Its checks continue.`,
+    refusal: denied("service:write", name),
+    command: () => commandLine(isOut ? "service drain --off" : "service drain", name, id),
+    async run() {
+      const { propagation } = await client.services.setMode({ name, id, mode }, { waitMs: 5_000 });
+      const { acknowledged, pending } = propagation!;
+      return `${id} is ${mode} (acknowledged by ${acknowledged} of ${countText(acknowledged + pending.length, "node")})`;
+    },
+  };
+}
+
+export function register(service?: ServiceView): Action {
+  const name = service?.name ?? `${prefixes("service:write")[0] ?? ""}web`;
+  const example = { name, node: [{ host: "127.0.0.1", port: 8080, checks: [{ type: "tcp" }] }] };
+  return {
+    verb: "Register",
+    title: "Register instances",
+    effect: "Adds these instances, or replaces those with the same id. All others remain.",
+    refusal: denied("service:write", service?.name),
+    fields: [{ label: "Definition", initial: JSON.stringify(example, null, 2), isMultiline: true }],
+    command: ([json = ""]) => `printf %s ${quoted(json.replace(/\n\s*/g, ""))} | dister service add /dev/stdin`,
+    async run([json = ""]) {
+      const { changed } = await client.services.registerInstances(JSON.parse(json));
+      return `Registered ${countText(changed, "instance")}`;
+    },
+  };
+}
+
+export function removeInstance({ name }: ServiceView, { id }: InstanceView): Action {
+  return {
+    verb: "Remove",
+    title: `Remove ${id} from ${name}?`,
+    effect: "Its definition and checks are deleted. To take it out of use for a while, drain it.",
+    refusal: denied("service:write", name),
+    isDestructive: true,
+    command: () => commandLine(`service rm --instance=${quoted(id)}`, name),
+    run: () => client.services.removeInstances({ name, id }).then(() => `Removed ${id}`),
+  };
+}
+
+export function removeService({ name, node }: ServiceView): Action {
+  return {
+    verb: "Remove service",
+    title: `Remove ${name}?`,
+    effect: `Deletes its settings and ${countText(node.length, "instance")}. This cannot be undone.`,
+    refusal: denied("service:write", name),
+    isDestructive: true,
+    command: () => commandLine("service rm", name),
+    run: () => client.services.remove(name).then(() => `Removed ${name}`),
+  };
+}

@@ -1,0 +1,42 @@
+import type { Rule, TokenView } from "@dister/types";
+import { caller, client, denied } from "../live/session.ts";
+import { commandLine, quoted } from "../model/command-line.ts";
+import type { Action } from "./action.ts";
+
+const DAY_MS = 86_400_000;
+
+export function createToken(): Action {
+  const rulesOf = (text = "") =>
+    text
+      .split("\n")
+      .map((line) => line.trim())
+      .filter(Boolean) as Rule[];
+  return {
+    verb: "Create token",
+    title: "Create a token",
+    effect:
+      "Rules are kv:read, kv:write, service:read, and service:write with an optional prefix; checks, operate, and admin.",
+    refusal: denied("admin") ?? (caller.value?.id ? undefined : "Needs a token: run dister token bootstrap"),
+    fields: [
+      { label: "Name" },
+      { label: "Rules, one per line", isMultiline: true },
+      { label: "Days until it expires (optional)", isOptional: true },
+    ],
+    command: ([name = "", rules, days]) =>
+      commandLine(`token create${days ? ` --days ${quoted(days)}` : ""}`, name, ...rulesOf(rules)),
+    run: ([name = "", rules, days]) =>
+      client.tokens.create({ name, rules: rulesOf(rules), ...(days && { ttl: Number(days) * DAY_MS }) }),
+  };
+}
+
+export function revokeToken({ id, name }: TokenView): Action {
+  return {
+    verb: "Revoke",
+    title: `Revoke the token ${name}?`,
+    effect: `${id === caller.value?.id ? "You are signed in with it. " : ""}Its users lose access at once. This cannot be undone.`,
+    refusal: denied("admin"),
+    isDestructive: true,
+    command: () => commandLine("token rm", id),
+    run: () => client.tokens.revoke([id]).then(() => `Revoked ${name}`),
+  };
+}

@@ -1,0 +1,54 @@
+import { connect, type HealthReport } from "@dister/client";
+import { ANONYMOUS, isDisterError, RIGHTS, type Right, type Rule } from "@dister/types";
+import { signal } from "@preact/signals";
+import { prefixesOf, refusalOf } from "../model/rights.ts";
+
+const TOKEN_ITEM = "dister-token";
+let token = sessionStorage.getItem(TOKEN_ITEM) ?? "";
+
+/** `insecure`: over plain HTTP from another machine, only a node with `Insecure` gets as far as the token prompt. */
+export const client = connect({ urls: location.origin, token: () => token, retries: 2, insecure: true });
+
+export const caller = signal<{ id: string | null; name: string; rules: readonly Rule[] }>();
+export const health = signal<HealthReport>();
+/** Set while a token is needed: why the last one was refused, or empty. */
+export const tokenPrompt = signal<string>();
+
+export const denied = (right: Right, name?: string) => refusalOf(caller.value?.rules ?? [], right, name);
+export const prefixes = (right: Right) => prefixesOf(caller.value?.rules ?? [], right);
+
+/** Reads the readiness of the node and the rules of the token. Rejects if the node is unreachable or refuses this page. */
+export async function refreshSession(): Promise<void> {
+  health.value = await client.health({ timeoutMs: 5_000 });
+  try {
+    const self = await client.tokens.self({ timeoutMs: 5_000 });
+    if (JSON.stringify(self) !== JSON.stringify(caller.value)) caller.value = self;
+  } catch (error) {
+    if (isDisterError(error, "DISTER_ERR_TOKEN")) return promptForToken(token && error.message);
+    if (health.value.ready || isDisterError(error, "DISTER_ERR_FORBIDDEN")) throw error;
+    // A client node without a server has no rules, but can have cached data. It refuses what is not allowed.
+    caller.value ??= { id: null, name: ANONYMOUS, rules: RIGHTS };
+  }
+}
+
+export function promptForToken(reason = ""): void {
+  token = "";
+  sessionStorage.removeItem(TOKEN_ITEM);
+  tokenPrompt.value = reason;
+}
+
+export async function signIn(secret: string): Promise<void> {
+  token = secret;
+  try {
+    caller.value = await client.tokens.self();
+    sessionStorage.setItem(TOKEN_ITEM, secret);
+    tokenPrompt.value = undefined;
+  } catch (error) {
+    promptForToken((error as Error).message);
+  }
+}
+
+export function signOut(): void {
+  sessionStorage.removeItem(TOKEN_ITEM);
+  location.reload();
+}

@@ -1,0 +1,29 @@
+import { useEffect, useState } from "preact/hooks";
+import { problemsOf } from "../model/problems.ts";
+import { type Sample, withSample } from "../model/samples.ts";
+import type { Status } from "../model/status.ts";
+import { client, denied, health } from "./session.ts";
+import { REFRESH_MS, useRead } from "./use-read.ts";
+import { useServices } from "./use-services.ts";
+import { useChanges } from "./use-watches.ts";
+
+export type Cluster = ReturnType<typeof useCluster>;
+
+/** Follows what all pages share. */
+export function useCluster() {
+  const isOperator = !denied("operate");
+  const services = useServices();
+  const status = useRead(
+    async () => (isOperator ? ((await client.status()) as unknown as Status) : undefined),
+    [],
+    REFRESH_MS,
+  );
+  useChanges(isOperator ? [{ members: true }] : [], status.refresh);
+  const [samples, setSamples] = useState<Sample[]>([]);
+  useEffect(() => {
+    setSamples((earlier) =>
+      withSample(earlier, Date.now(), status.data, denied("service:read") ? undefined : services.data),
+    );
+  }, [status.data ?? health.value]);
+  return { services, status, samples, problems: problemsOf(health.value, status.data, services.data ?? []) };
+}

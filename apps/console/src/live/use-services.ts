@@ -1,0 +1,51 @@
+import type { Watched } from "@dister/client";
+import type { ServiceView } from "@dister/types";
+import { signal } from "@preact/signals";
+import { useMemo } from "preact/hooks";
+import { ALL, InstanceMirror, mergeServices } from "../model/instance-mirror.ts";
+import { client, health, prefixes } from "./session.ts";
+import { type Reading, useRead } from "./use-read.ts";
+import { useWatches } from "./use-watches.ts";
+
+const BATCH_MS = 100;
+
+/** Follows the readable services. Watches deliver instances; a list adds settings, and the new services of a prefix. */
+export function useServices(): Reading<ServiceView[]> {
+  const readable = prefixes("service:read");
+  const hasAll = readable.includes("");
+  const list = async () => (await Promise.all(readable.map((prefix) => client.services.list({ prefix })))).flat();
+  const { data: listed, error } = useRead(list, [], hasAll && health.value?.ready ? 60_000 : 10_000);
+  const { mirrors, version, follow } = useMemo(mirrorSet, []);
+  useWatches(hasAll ? [{ services: true }] : (listed ?? []).map(({ name }) => ({ service: name })), follow);
+  const isWatched = mirrors.get(ALL)?.complete !== undefined;
+  const data = useMemo(
+    () => (listed || isWatched ? mergeServices(listed ?? [], mirrors) : undefined),
+    [listed, version.value],
+  );
+  return { data, error: isWatched ? undefined : error };
+}
+
+function mirrorSet() {
+  const mirrors = new Map<string, InstanceMirror>();
+  const version = signal(0);
+  let isScheduled = false;
+  const publish = (): void => {
+    isScheduled = false;
+    version.value++;
+  };
+  const follow = async (target: Watched, signal: AbortSignal): Promise<void> => {
+    const name = "service" in target ? target.service : ALL;
+    const mirror = new InstanceMirror();
+    mirrors.set(name, mirror);
+    try {
+      for await (const event of client.watch(target, { signal, instances: true })) {
+        mirror.apply(event);
+        if (!isScheduled) setTimeout(publish, BATCH_MS);
+        isScheduled = true;
+      }
+    } finally {
+      mirrors.delete(name);
+    }
+  };
+  return { mirrors, version, follow };
+}

@@ -1,0 +1,57 @@
+import type { Watched } from "@dister/client";
+import { useEffect, useMemo } from "preact/hooks";
+import { client } from "./session.ts";
+
+const PAUSE_MS = 500;
+const RETRY_MS = 5_000;
+
+/** Repeats `follow` for each target while it is in the list. A new `follow` starts all of them again. */
+export function useWatches(
+  targets: readonly Watched[],
+  follow: (target: Watched, signal: AbortSignal) => Promise<void>,
+): void {
+  const running = useMemo(() => new Map<string, AbortController>(), [follow]);
+  const update = (wanted: ReadonlyMap<string, Watched>): void => {
+    for (const [id, controller] of running) {
+      if (wanted.has(id)) continue;
+      controller.abort();
+      running.delete(id);
+    }
+    for (const [id, target] of wanted) {
+      if (running.has(id)) continue;
+      const controller = new AbortController();
+      running.set(id, controller);
+      void repeat(() => follow(target, controller.signal), controller.signal);
+    }
+  };
+  useEffect(() => update(new Map(targets.map((target) => [JSON.stringify(target), target]))));
+  useEffect(() => () => update(new Map()), [running]);
+}
+
+/** Calls `onChange` after changes, at most twice per second and target. Skips the changes in between, however many. */
+export function useChanges(targets: readonly Watched[], onChange: () => void): void {
+  const follow = async (target: Watched, signal: AbortSignal): Promise<void> => {
+    // The state of a prefix can be huge. That of one key has the same log id.
+    const start = await client.watch("prefix" in target ? { key: target.prefix || "/" } : target, { signal }).next();
+    if (start.done) return;
+    onChange();
+    for await (const { type } of client.watch(target, { signal, from: start.value.logid })) {
+      if (type !== "progress") return;
+    }
+  };
+  useWatches(
+    targets,
+    useMemo(() => follow, [onChange]),
+  );
+}
+
+/** The client library bridges outages. Other errors are refusals, which the session reports. */
+async function repeat(task: () => Promise<void>, signal: AbortSignal): Promise<void> {
+  while (!signal.aborted) {
+    const pauseMs = await task().then(
+      () => PAUSE_MS,
+      () => RETRY_MS,
+    );
+    await new Promise((resolve) => setTimeout(resolve, pauseMs));
+  }
+}

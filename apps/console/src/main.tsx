@@ -1,0 +1,30 @@
+import { render } from "preact";
+import { caller, refreshSession, tokenPrompt } from "./live/session.ts";
+import { REFRESH_MS, useRead } from "./live/use-read.ts";
+import { SignInPage } from "./pages/sign-in.tsx";
+import { Notice } from "./parts/layout.tsx";
+import { Shell } from "./shell.tsx";
+
+function App() {
+  return tokenPrompt.value === undefined ? <Session /> : <SignInPage />;
+}
+
+function Session() {
+  const { error } = useRead(refreshSession, [], REFRESH_MS);
+  // Other rules discard all data, and start all reads and watches again.
+  if (caller.value) return <Shell key={JSON.stringify(caller.value)} isOffline={error !== undefined} />;
+  return (
+    <main class="centered stack">
+      <h1>Connecting…</h1>
+      <Notice text={error?.message} />
+    </main>
+  );
+}
+
+addEventListener("keydown", (event) => {
+  if (event.key !== "/" || (event.target as Element).closest("input, textarea, select, dialog")) return;
+  event.preventDefault();
+  document.querySelector<HTMLElement>("input[type=search]")?.focus();
+});
+
+render(<App />, document.getElementById("app")!);

@@ -1,0 +1,90 @@
+import { execFileSync } from "node:child_process";
+import type { InstanceView } from "@dister/types";
+import fc from "fast-check";
+import { expect, test } from "vitest";
+import { hrefOf, parseAddress } from "./address.ts";
+import { commandLine } from "./command-line.ts";
+import { diffLines } from "./diff.ts";
+import { visible } from "./format.ts";
+import { ALL, InstanceMirror, mergeServices } from "./instance-mirror.ts";
+import { problemsOf } from "./problems.ts";
+import { prefixesOf, refusalOf } from "./rights.ts";
+import type { Status } from "./status.ts";
+import { displayOf } from "./value.ts";
+
+const instance = (id: string, state = "passing") => ({ id, state, status: 1 }) as InstanceView;
+
+test("an address preserves any key", () => {
+  fc.assert(
+    fc.property(
+      fc.string({ unit: "binary", minLength: 1 }),
+      (key) => parseAddress(hrefOf("keys", { key })).query["key"] === key,
+    ),
+  );
+});
+
+test("a shell passes on the arguments of a command line unchanged", () => {
+  const args = ["--api", "it's $(id) `id`;\n*", "", "~"];
+  const script = `dister() { printf '%s|' "$@"; }; ${commandLine("kv", ...args)}`;
+  expect(execFileSync("sh", ["-c", script], { encoding: "utf8" })).toBe(`kv|--|${args.join("|")}|`);
+});
+
+test("a difference has the changed lines with their context", () => {
+  const lines = diffLines("abcdefghij".split(""), "abcXefgYhij".split(""));
+  expect(lines.map(({ sign, text }) => sign + text).join("")).toBe(" ⋯ b c-d+X e f g+Y h i ⋯");
+});
+
+test("JSON is indented without a change of its numbers or texts, and bytes are a hex dump", () => {
+  expect(displayOf({ value: '{"a, \\"":12345678901234567890, "1":[]}' }).text).toBe(
+    '{\n  "a, \\"": 12345678901234567890,\n  "1": []\n}',
+  );
+  expect(displayOf({ value: btoa("A\n\xff"), encoding: "base64" }).text).toMatch(/^00000 {2}41 0a ff +A\.\.$/);
+});
+
+test("characters that hide or reorder text are shown as code points", () => {
+  expect(visible("a\u202Eb\n")).toBe("a‹U+202E›b\n");
+});
+
+test("rules grant a right for their prefixes only", () => {
+  const rules = ["kv:read a/b", "kv:read a/", "kv:read c d", "admin"] as const;
+  expect(prefixesOf(rules, "kv:read")).toEqual(["a/", "c d"]);
+  expect([undefined, "a/x", "a", ""].map((name) => !refusalOf(rules, "kv:read", name))).toEqual([
+    true,
+    true,
+    false,
+    false,
+  ]);
+  expect(refusalOf(rules, "kv:write", "a/")).toBe("Needs the right kv:write for a/");
+});
+
+test("the state of a watch replaces earlier services only when it is complete", () => {
+  const mirror = new InstanceMirror();
+  const names = () =>
+    mergeServices([{ name: "listed", node: [instance("1")] }], new Map([[ALL, mirror]])).map(({ name }) => name);
+  for (const [before, name] of [
+    ["listed", "first"],
+    ["first", "second"],
+  ] as const) {
+    mirror.apply({ type: "instance", name, id: "1", instance: instance("1"), logid: 1 });
+    expect(names()).toEqual([before]);
+    mirror.apply({ type: "progress", logid: 1 });
+    expect(names()).toEqual([name]);
+    mirror.apply({ type: "compacted", logid: 1 });
+  }
+});
+
+test("problems include protection, disk, and lag, with critical ones first", () => {
+  const status = {
+    node: { name: "a" },
+    disk: { freeBytes: 1, totalBytes: 20 },
+    members: [{ name: "b", status: 1, lag: 5_000 }],
+  };
+  const problems = problemsOf(undefined, status as unknown as Status, [
+    { name: "web", node: [instance("1", "critical")] },
+  ]);
+  expect(problems.map(({ title }) => title)).toEqual([
+    "web is protected after a mass failure",
+    "The disk of a is almost full",
+    "b lags",
+  ]);
+});

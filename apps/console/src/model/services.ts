@@ -1,0 +1,55 @@
+import { type InstanceView, instanceAddress, type ServiceView, writtenAddress } from "@dister/types";
+
+/** Most urgent first. */
+export const STATES = ["critical", "warning", "unknown", "draining", "maintenance", "passing"] as const;
+
+export interface Filter {
+  readonly search?: string | undefined;
+  readonly state?: string | undefined;
+  readonly tag?: string | undefined;
+}
+
+/** Returns the states that occur, most urgent first. */
+export function stateCounts(instances: readonly InstanceView[]) {
+  const counts = STATES.map((state) => ({ state, count: instances.filter((one) => one.state === state).length }));
+  return counts.filter(({ count }) => count > 0);
+}
+
+/** True while critical instances remain in use after a mass failure. */
+export function isProtected({ node }: ServiceView): boolean {
+  return node.some(({ state, status }) => state === "critical" && status === 1);
+}
+
+export function addressOf(instance: InstanceView): string {
+  const { host, port } = instanceAddress({ host: instance.host, url: instance.url, port: instance.port?.toString() });
+  return host === null ? "" : writtenAddress(host, port);
+}
+
+export function tagsOf(instances: readonly InstanceView[]): string[] {
+  return [...new Set(instances.flatMap(({ tags }) => tags ?? []))].sort();
+}
+
+/** Returns the matching instances, most urgent first. */
+export function filterInstances({ name, node }: ServiceView, { search, state, tag }: Filter): InstanceView[] {
+  return node
+    .filter((one) => (!state || one.state === state) && (!tag || one.tags?.includes(tag)))
+    .filter((one) => !search || contains([name, one.id, addressOf(one), ...(one.tags ?? [])].join(" "), search))
+    .sort((a, b) => rankOf(a) - rankOf(b));
+}
+
+/** Returns the matching services, most urgent first. */
+export function filterServices(services: readonly ServiceView[], filter: Filter): ServiceView[] {
+  return services
+    .map((service) => ({ service, name: service.name, node: filterInstances(service, filter) }))
+    .filter(({ name, node }) => node.length > 0 || (!filter.state && !filter.tag && contains(name, filter.search)))
+    .sort((a, b) => rankOf(a.node[0]) - rankOf(b.node[0]) || a.name.localeCompare(b.name))
+    .map(({ service }) => service);
+}
+
+function rankOf(instance: InstanceView | undefined): number {
+  return instance === undefined ? STATES.length : STATES.indexOf(instance.state);
+}
+
+function contains(text: string, search = ""): boolean {
+  return text.toLowerCase().includes(search.toLowerCase());
+}

@@ -1,0 +1,119 @@
+import type { AuditView, TokenView } from "@dister/types";
+import { createToken, revokeToken } from "../actions/tokens.ts";
+import { route } from "../live/route.ts";
+import { caller, client, denied } from "../live/session.ts";
+import { useRead } from "../live/use-read.ts";
+import { visible } from "../model/format.ts";
+import { ActionButton } from "../parts/action-dialog.tsx";
+import { Search } from "../parts/filters.tsx";
+import { Ago, Badge, Tags } from "../parts/labels.tsx";
+import { Card, Facts, Loaded, Page } from "../parts/layout.tsx";
+import { Table } from "../parts/table.tsx";
+
+export function AccessPage() {
+  const refusal = denied("admin");
+  // No timer: each of these reads adds a record to the audit trail.
+  const access = useRead(() => (refusal ? undefined : Promise.all([client.tokens.list(), client.roles.list()])), []);
+  const [tokens, roles = []] = access.data ?? [];
+  return (
+    <Page
+      title="Tokens and audit"
+      note={
+        <>
+          Your rules: <Tags tags={caller.value?.rules} />
+        </>
+      }
+      tools={<ActionButton action={createToken()} />}
+    >
+      <Card title="Tokens" note={tokens?.length}>
+        <Loaded from={access} refusal={refusal}>
+          {([rows]) => (
+            <Table
+              label="Tokens"
+              isWide
+              rows={rows}
+              idOf={({ id }) => id}
+              empty="Access control is off. To turn it on, run: dister token bootstrap"
+              columns={[
+                ["Name", ({ name }) => <strong>{visible(name)}</strong>],
+                ["Id", ({ id }) => <code class="muted">{id}</code>],
+                [
+                  "Rules",
+                  (token) => <Tags tags={[...token.roles.map((role) => `role ${role}`), ...token.rules]} />,
+                  "broad",
+                ],
+                ["Expires", ({ expires }) => expires?.slice(0, 10) ?? "never"],
+                ["Action", (token) => <ActionButton action={revokeToken(token)} />, "actions"],
+              ]}
+            />
+          )}
+        </Loaded>
+      </Card>
+      {roles.length > 0 && (
+        <Card title="Roles">
+          <div class="part">
+            <Facts of={Object.fromEntries(roles.map(({ name, rules }) => [name, <Tags key={name} tags={rules} />]))} />
+          </div>
+        </Card>
+      )}
+      {!refusal && <Audit tokens={tokens ?? []} />}
+    </Page>
+  );
+}
+
+function Audit({ tokens }: { tokens: readonly TokenView[] }) {
+  const audit = useRead(() => client.audit(), []);
+  const { search = "" } = route.value.query;
+  const nameOf = ({ token }: AuditView) => tokens.find(({ id }) => id === token)?.name ?? token ?? "none";
+  const matches = (one: AuditView) =>
+    [nameOf(one), one.token, one.call, one.address, one.outcome, ...one.names]
+      .join(" ")
+      .toLowerCase()
+      .includes(search.toLowerCase());
+  const tools = (
+    <>
+      <Search label="Search records" />
+      <button type="button" onClick={audit.refresh}>
+        Refresh
+      </button>
+    </>
+  );
+  return (
+    <Card title="Audit trail" note="newest records of one server" tools={tools}>
+      <Loaded from={audit}>
+        {(records) => (
+          <Table
+            label="Audit trail"
+            isWide
+            rows={records.filter(matches)}
+            empty="No records."
+            columns={[
+              ["Time", ({ time }) => <Ago time={time} />, "narrow"],
+              ["Token", (record) => visible(nameOf(record))],
+              [
+                "Call",
+                ({ call, names, omitted }) => (
+                  <>
+                    <code>{call}</code> <Tags tags={omitted > 0 ? [...names, `${omitted} more`] : names} />
+                  </>
+                ),
+                "broad",
+              ],
+              ["Address", ({ address }) => address],
+              [
+                "Outcome",
+                ({ outcome }) => (
+                  <Badge
+                    state={outcome === "ok" ? "passing" : "critical"}
+                    text={outcome.replace("DISTER_ERR_", "").toLowerCase()}
+                  />
+                ),
+                "narrow",
+              ],
+            ]}
+          />
+        )}
+      </Loaded>
+    </Card>
+  );
+}

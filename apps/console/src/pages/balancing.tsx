@@ -1,0 +1,68 @@
+import type { BalancePolicy, ServiceView } from "@dister/types";
+import { useEffect } from "preact/hooks";
+import { route } from "../live/route.ts";
+import { client } from "../live/session.ts";
+import { useRead } from "../live/use-read.ts";
+import { numberText, visible } from "../model/format.ts";
+import { Choice, Search } from "../parts/filters.tsx";
+import { Badge } from "../parts/labels.tsx";
+import { Card, Loaded } from "../parts/layout.tsx";
+import { Table } from "../parts/table.tsx";
+
+/** Larger services are explained on request only, because the reply has all instances. */
+const FOLLOWED_INSTANCES_MAX = 1_000;
+
+/** Explains a choice. It is a real one and advances `round-robin`, so no timer repeats it. */
+export function Balancing({ service: { name, node } }: { service: ServiceView }) {
+  const { policy = "priority", key = "example" } = route.value.query;
+  const options = { policy: policy as BalancePolicy, ...(policy === "hash" && { key }) };
+  const explanation = useRead(() => client.explainBalance(name, options), [name, policy, key]);
+  const states =
+    node.length <= FOLLOWED_INSTANCES_MAX &&
+    node.map((one) => [one.id, one.state, one.status, one.priority].join()).join();
+  useEffect(() => {
+    if (explanation.data || explanation.error) explanation.refresh();
+  }, [states]);
+  const tools = (
+    <>
+      {policy === "hash" && <Search name="key" label="Key (default: example)" />}
+      <Choice name="policy" unset="priority" options={["round-robin", "hash", "latency", "first"]} />
+      <button type="button" onClick={explanation.refresh}>
+        Choose again
+      </button>
+    </>
+  );
+  return (
+    <Card title="Balancing" tools={tools}>
+      <Loaded from={explanation}>
+        {({ candidates, draws, totalWeight }) => (
+          <>
+            <Table
+              label="Candidates"
+              rows={candidates}
+              empty="No candidates."
+              columns={[
+                ["Instance", ({ id }) => visible(id)],
+                [
+                  "Weight",
+                  ({ effectiveWeight }) => `${numberText((100 * effectiveWeight) / (totalWeight || 1))} %`,
+                  "narrow optional",
+                ],
+                [
+                  "Reason",
+                  ({ summary, chosen }) => (
+                    <span class="muted" title={summary}>
+                      {chosen && <Badge state="leader" text="chosen" />} {summary.replace("; chosen", "")}
+                    </span>
+                  ),
+                  "broad",
+                ],
+              ]}
+            />
+            <p class="part muted">{visible(draws.join(" "))}</p>
+          </>
+        )}
+      </Loaded>
+    </Card>
+  );
+}

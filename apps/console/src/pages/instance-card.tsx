@@ -1,0 +1,62 @@
+import type { InstanceChecks, InstanceView, ServiceView } from "@dister/types";
+import { removeInstance, toggleDrain } from "../actions/services.ts";
+import { countText, numberText, visible } from "../model/format.ts";
+import { addressOf } from "../model/services.ts";
+import type { Status } from "../model/status.ts";
+import { ActionButton } from "../parts/action-dialog.tsx";
+import { Ago, Badge, Tags } from "../parts/labels.tsx";
+import { Card, Facts } from "../parts/layout.tsx";
+
+interface InstanceProps {
+  service: ServiceView;
+  instance: InstanceView;
+  results: InstanceChecks | undefined;
+  status: Status | undefined;
+}
+
+export function InstanceCard({ service, instance, results, status }: InstanceProps) {
+  const { id, state, since, tags, meta } = instance;
+  const checks = results?.checks ?? (results ? [{ id: "", type: service.type, observers: results.observers }] : []);
+  const nameOf = (member: string) => status?.members.find((one) => one.id === member)?.name ?? member;
+  const tools = (
+    <>
+      <ActionButton action={toggleDrain(service, instance)} />
+      <ActionButton action={removeInstance(service, instance)} />
+    </>
+  );
+  return (
+    <Card title={id} note={<Badge state={state} />} tools={tools}>
+      {checks.map((check) => (
+        <div key={check.id} class="part stack">
+          <h3>
+            {visible(check.id)} <Tags tags={check.type && [`${check.type} check`]} />
+          </h3>
+          {check.observers.length === 0 && <p class="muted">No result yet.</p>}
+          {check.observers.map((report) => (
+            <div key={report.node}>
+              <samp class={report.state}>{visible(report.output) || "No result yet."}</samp>
+              <small class="muted">
+                {report.state} · {countText(report.checks, "check")} by {nameOf(report.node)}
+                {report.latencyMs !== null && ` · ${numberText(report.latencyMs)} ms`}
+              </small>
+            </div>
+          ))}
+        </div>
+      ))}
+      <div class="part">
+        <Facts
+          of={{
+            Address: visible(instance.url ?? addressOf(instance)),
+            "In use": instance.status === 1 ? "yes" : "no",
+            "Last change": since && <Ago time={since} />,
+            Checks: instance.checks?.length === 0 && "none",
+            Weight: instance.priority,
+            Lease: instance.lease,
+            Tags: tags && <Tags tags={tags} />,
+            Meta: meta && <Tags tags={Object.entries(meta).map((pair) => pair.join(": "))} />,
+          }}
+        />
+      </div>
+    </Card>
+  );
+}

@@ -1,0 +1,100 @@
+import type { NodeView } from "@dister/client";
+import { writtenAddress } from "@dister/types";
+import { removeMember, saveBackup, transferLeadership } from "../actions/members.ts";
+import { denied, health } from "../live/session.ts";
+import type { Cluster } from "../live/use-cluster.ts";
+import { countText, durationText, numberText, visible } from "../model/format.ts";
+import { type Leadership, roleOf } from "../model/status.ts";
+import { ActionButton } from "../parts/action-dialog.tsx";
+import { Ago, Badge, MemberState, Tags } from "../parts/labels.tsx";
+import { Card, Facts, Loaded, Page } from "../parts/layout.tsx";
+import { Table } from "../parts/table.tsx";
+
+export function MembersPage({ status }: Cluster) {
+  const voters = status.data?.members.filter(({ voter }) => voter).length;
+  const note = voters ? `${countText(voters, "voter")} · quorum ${Math.floor(voters / 2) + 1}` : "";
+  return (
+    <Page title="Members" note={note} tools={<ActionButton action={saveBackup(status.data)} />}>
+      <Loaded from={status} refusal={denied("operate")}>
+        {({ members, leaders, clients = [], node }) => (
+          <>
+            <div class="members">
+              {members
+                .toSorted((a, b) => a.name.localeCompare(b.name))
+                .map((member) => (
+                  <Member key={member.id} member={member} />
+                ))}
+            </div>
+            <Card title="Elections" note={leaders && `since the start of ${node.name}`}>
+              {leaders?.length ? (
+                <Elections leaders={leaders} />
+              ) : (
+                <p class="empty">{leaders ? "No elections yet." : "Only servers record elections."}</p>
+              )}
+            </Card>
+            {clients.length > 0 && (
+              <Card title="Client nodes" note={`that follow ${node.name}`}>
+                <Table
+                  label="Client nodes"
+                  rows={clients}
+                  empty=""
+                  columns={[
+                    ["Name", ({ name }) => visible(name)],
+                    ["Address", ({ ip }) => ip],
+                    ["Version", ({ version }) => version],
+                  ]}
+                />
+              </Card>
+            )}
+          </>
+        )}
+      </Loaded>
+    </Page>
+  );
+}
+
+function Member({ member }: { member: NodeView }) {
+  const { id, name, ip, ports, lag, silentMs, version, status } = member;
+  const role = roleOf(member, health.value?.leader);
+  return (
+    <Card title={name} note={role === "leader" ? <Badge state={role} /> : role} tools={<MemberState {...member} />}>
+      <div class="part">
+        <Facts
+          of={{
+            Address: writtenAddress(ip, ports.api),
+            "Lag in entries": lag === null ? "unknown" : numberText(lag),
+            "Last contact": silentMs === null ? "unknown" : `${durationText(silentMs)} ago`,
+            Version: version || "unknown",
+            Id: <code>{id}</code>,
+          }}
+        />
+      </div>
+      <div class="part row end">
+        {role === "voter" && status === 1 && <ActionButton action={transferLeadership(member)} />}
+        <ActionButton action={removeMember(member)} />
+      </div>
+    </Card>
+  );
+}
+
+function Elections({ leaders }: { leaders: readonly Leadership[] }) {
+  return (
+    <ol class="part timeline">
+      {leaders.map(({ term, leader, name, since, reason, ended }) => (
+        <li key={`${term} ${since}`} class={ended ? "unknown" : "leader"}>
+          <div class="row">
+            <strong>{visible(name ?? leader)}</strong>
+            <Tags tags={[`term ${term}`]} />
+            <Ago time={since} />
+          </div>
+          <p class="muted">Elected: {reason}</p>
+          {ended && (
+            <p class="muted">
+              Ended after {durationText(Date.parse(ended.until) - Date.parse(since))}: {ended.reason}
+            </p>
+          )}
+        </li>
+      ))}
+    </ol>
+  );
+}

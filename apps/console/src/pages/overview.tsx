@@ -1,0 +1,78 @@
+import { denied, health } from "../live/session.ts";
+import type { Cluster } from "../live/use-cluster.ts";
+import { hrefOf } from "../model/address.ts";
+import { bytesText, countText, visible } from "../model/format.ts";
+import { roleOf } from "../model/status.ts";
+import { Chart } from "../parts/chart.tsx";
+import { Badge, MemberState } from "../parts/labels.tsx";
+import { Card, Loaded, Page } from "../parts/layout.tsx";
+
+const PROBLEMS_MAX = 12;
+
+export function OverviewPage({ problems, samples, services, status }: Cluster) {
+  const members = status.data?.members;
+  const leader = members?.find(({ id }) => id === health.value?.leader);
+  const summary = [
+    members && `${members.filter((one) => one.status === 1).length} of ${countText(members.length, "member")} alive`,
+    leader && `leader ${leader.name}`,
+    services.data && countText(services.data.length, "service"),
+  ];
+  const isLimited = denied("operate") || denied("service:read", "");
+  const isComplete = services.data && (status.data || denied("operate"));
+  const found = {
+    data: isComplete || problems.length > 0 ? problems : undefined,
+    error: status.error ?? services.error,
+  };
+  return (
+    <Page title="Overview" note={summary.filter(Boolean).join(" · ")}>
+      <Card title="Needs attention" note={isLimited && "within the rights of your token"}>
+        <Loaded from={found}>
+          {() => (
+            <ul class="problems">
+              {problems.slice(0, PROBLEMS_MAX).map(({ level, title, detail, href }) => (
+                <li key={title}>
+                  <a href={href}>
+                    <Badge state={level} />
+                    <strong>{visible(title)}</strong>
+                    <span class="muted">{detail}</span>
+                  </a>
+                </li>
+              ))}
+              {problems.length > PROBLEMS_MAX && (
+                <li>
+                  <a href={hrefOf("services")}>{countText(problems.length - PROBLEMS_MAX, "more problem")}</a>
+                </li>
+              )}
+              {problems.length === 0 && (
+                <li class="empty">
+                  <Badge state="passing" text="No problems" />
+                </li>
+              )}
+            </ul>
+          )}
+        </Loaded>
+      </Card>
+      <div class="charts">
+        <Chart title="Instances in use" samples={samples} figure="inUse" tone="passing" />
+        <Chart title="Critical instances" samples={samples} figure="critical" tone="critical" />
+        <Chart title="Log entries / s" samples={samples} figure="entriesPerSecond" />
+        <Chart title="Lag in entries" samples={samples} figure="lag" />
+        <Chart title="Keys" samples={samples} figure="keys" />
+        <Chart title="Data on disk" samples={samples} figure="diskBytes" format={bytesText} />
+      </div>
+      <div class="members">
+        {members
+          ?.toSorted((a, b) => a.name.localeCompare(b.name))
+          .map((member) => (
+            <a key={member.id} class="card part row between" href={hrefOf("members")}>
+              <span class="row">
+                <strong>{visible(member.name)}</strong>
+                <span class="muted">{roleOf(member, leader?.id)}</span>
+              </span>
+              <MemberState {...member} />
+            </a>
+          ))}
+      </div>
+    </Page>
+  );
+}

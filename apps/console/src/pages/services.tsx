@@ -1,0 +1,68 @@
+import type { ServiceView } from "@dister/types";
+import { register } from "../actions/services.ts";
+import { route } from "../live/route.ts";
+import { denied } from "../live/session.ts";
+import type { Cluster } from "../live/use-cluster.ts";
+import { hrefOf } from "../model/address.ts";
+import { countText, numberText } from "../model/format.ts";
+import { filterServices, isProtected, stateCounts, tagsOf } from "../model/services.ts";
+import { ActionButton } from "../parts/action-dialog.tsx";
+import { InstanceFilters } from "../parts/filters.tsx";
+import { Badge, Tags } from "../parts/labels.tsx";
+import { Loaded, Page } from "../parts/layout.tsx";
+import { Table } from "../parts/table.tsx";
+
+export function ServicesPage({ services }: Cluster) {
+  const { query } = route.value;
+  const all = services.data ?? [];
+  const instances = all.flatMap(({ node }) => node);
+  return (
+    <Page
+      title="Services"
+      note={`${countText(all.length, "service")} · ${countText(instances.length, "instance")}`}
+      tools={<ActionButton action={register()} />}
+    >
+      <InstanceFilters instances={instances} />
+      <div class="card">
+        <Loaded from={services} refusal={denied("service:read")}>
+          {() => (
+            <Table
+              label="Services"
+              rows={filterServices(all, query)}
+              idOf={({ name }) => name}
+              empty={all.length > 0 ? "No service matches." : "No services yet. Register the first one."}
+              columns={[
+                ["Service", ({ name }) => <a href={hrefOf(`services/${name}`, query)}>{name}</a>],
+                ["Instances", (service) => <Counts {...service} />, "broad"],
+                ["Health", (service) => <HealthBar {...service} />, "optional"],
+                ["Tags", ({ node }) => <Tags tags={tagsOf(node)} />, "optional"],
+              ]}
+            />
+          )}
+        </Loaded>
+      </div>
+    </Page>
+  );
+}
+
+function Counts(service: ServiceView) {
+  if (service.node.length === 0) return <span class="muted">No instances</span>;
+  return (
+    <>
+      {isProtected(service) && <Badge state="warning" text="protected" />}
+      {stateCounts(service.node).map(({ state, count }) => (
+        <Badge key={state} state={state} text={`${numberText(count)} ${state}`} />
+      ))}
+    </>
+  );
+}
+
+function HealthBar({ node }: ServiceView) {
+  return (
+    <span class="bar">
+      {stateCounts(node).map(({ state, count }) => (
+        <span key={state} class={state} style={{ flexGrow: count }} />
+      ))}
+    </span>
+  );
+}

@@ -1,0 +1,127 @@
+import { signal } from "@preact/signals";
+import { useEffect, useId, useLayoutEffect, useRef, useState } from "preact/hooks";
+import type { Action, Field } from "../actions/action.ts";
+import { actionCount } from "../live/use-read.ts";
+import { visible } from "../model/format.ts";
+import { Copyable, Diff } from "./code.tsx";
+import { Notice } from "./layout.tsx";
+
+const TOAST_MS = 8_000;
+
+/** The action as it was at the click: later changes of the cluster do not change what is confirmed. */
+const pending = signal<Action>();
+const toast = signal("");
+
+/** A refused action remains focusable, so that its reason is available by keyboard and touch. */
+export function ActionButton({ action, label = action.verb }: { action: Action; label?: string }) {
+  const { refusal, isDestructive } = action;
+  const open = (): void => {
+    if (refusal) toast.value = refusal;
+    else pending.value = action;
+  };
+  return (
+    <button
+      type="button"
+      class={isDestructive ? "destructive" : ""}
+      aria-disabled={!!refusal}
+      title={refusal}
+      onClick={open}
+    >
+      {label}
+    </button>
+  );
+}
+
+/** The place of the confirmation and of the outcome. */
+export function ActionOutlet() {
+  useEffect(() => close, []);
+  useEffect(() => {
+    const timer = setTimeout(() => {
+      toast.value = "";
+    }, TOAST_MS);
+    return () => clearTimeout(timer);
+  }, [toast.value]);
+  return (
+    <>
+      {pending.value && <Confirmation action={pending.value} />}
+      <div role="status">{toast.value && <p class="toast">{visible(toast.value)}</p>}</div>
+    </>
+  );
+}
+
+function close(): void {
+  pending.value = undefined;
+}
+
+function Confirmation({ action }: { action: Action }) {
+  const { fields = [] } = action;
+  const dialog = useRef<HTMLDialogElement>(null);
+  const [values, setValues] = useState(fields.map(({ initial = "" }) => initial));
+  const [{ isRunning, error, secret }, setProgress] = useState<{ isRunning?: true; error?: string; secret?: string }>(
+    {},
+  );
+  useLayoutEffect(() => dialog.current?.showModal(), []);
+  const run = async (event: Event): Promise<void> => {
+    event.preventDefault();
+    if (isRunning) return;
+    setProgress({ isRunning: true });
+    try {
+      const outcome = await action.run(values);
+      actionCount.value++;
+      if (typeof outcome !== "string") return setProgress({ secret: outcome.secret });
+      toast.value = outcome;
+      dialog.current?.close();
+    } catch (thrown) {
+      const { message } = thrown as Error;
+      if (dialog.current?.open) setProgress({ error: message });
+      else toast.value = message;
+    }
+  };
+  return (
+    <dialog ref={dialog} aria-labelledby="action-title" onClose={close}>
+      <form class="stack" onSubmit={(event) => void run(event)}>
+        <h2 id="action-title">{visible(action.title)}</h2>
+        {secret ? (
+          <Copyable label="Copy the token now. It is shown only once." text={secret} />
+        ) : (
+          <>
+            <p class="muted">{action.effect}</p>
+            {fields.map((field, at) => (
+              <Input
+                key={field.label}
+                field={field}
+                value={values[at]!}
+                onChange={(value) => setValues(values.with(at, value))}
+              />
+            ))}
+            {action.diff && <Diff lines={action.diff()} />}
+            <Notice level="warning" text={action.warning?.(values)} />
+            <Copyable label="On the command line" text={action.command(values)} />
+          </>
+        )}
+        <Notice text={error} />
+        <div class="row end">
+          <button type="button" autofocus={fields.length === 0} onClick={() => dialog.current?.close()}>
+            {secret || isRunning ? "Close" : "Cancel"}
+          </button>
+          {!secret && (
+            <button type="submit" class={action.isDestructive ? "destructive" : ""} aria-disabled={!!isRunning}>
+              {action.verb}
+            </button>
+          )}
+        </div>
+      </form>
+    </dialog>
+  );
+}
+
+function Input({ field, value, onChange }: { field: Field; value: string; onChange: (value: string) => void }) {
+  const onInput = (event: Event): void => onChange((event.target as HTMLInputElement).value);
+  const props = { id: useId(), value, onInput, required: !field.isOptional, spellcheck: false };
+  return (
+    <label for={props.id}>
+      {field.label}
+      {field.isMultiline ? <textarea rows={8} {...props} /> : <input {...props} />}
+    </label>
+  );
+}

@@ -1,0 +1,42 @@
+import type { NodeView } from "@dister/client";
+import { signal } from "@preact/signals";
+import { durationText, visible } from "../model/format.ts";
+
+const TAGS_MAX = 50;
+
+const nowMs = signal(Date.now());
+setInterval(() => {
+  nowMs.value = Date.now();
+}, 1_000);
+
+export function Badge({ state, text = state }: { state: string; text?: string }) {
+  return <span class={`badge ${state}`}>{text}</span>;
+}
+
+export function MemberState({ status, mark }: NodeView) {
+  const problem = status === 0 ? "dead" : mark;
+  return <Badge state={problem ? "critical" : "passing"} text={problem ?? "alive"} />;
+}
+
+export function Tags({ tags = [] }: { tags: readonly string[] | undefined }) {
+  const shown = tags.slice(0, TAGS_MAX).map(visible);
+  return (
+    <span title={shown.join(", ")}>
+      {shown.map((tag) => (
+        <span key={tag} class="tag">
+          {tag}
+        </span>
+      ))}
+      {tags.length > TAGS_MAX && "…"}
+    </span>
+  );
+}
+
+export function Ago({ time }: { time: string | undefined }) {
+  if (time === undefined) return null;
+  return (
+    <time class="muted" dateTime={time} title={new Date(time).toLocaleString()}>
+      {durationText(nowMs.value - Date.parse(time))} ago
+    </time>
+  );
+}

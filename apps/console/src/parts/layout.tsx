@@ -1,0 +1,91 @@
+import { isDisterError } from "@dister/types";
+import type { ComponentChildren } from "preact";
+import type { Reading } from "../live/use-read.ts";
+import { visible } from "../model/format.ts";
+
+interface Titled {
+  title: string;
+  note?: ComponentChildren;
+  tools?: ComponentChildren;
+  children?: ComponentChildren;
+}
+
+export function Page({ title, note, tools, children }: Titled) {
+  return (
+    <>
+      <div class="row between heading">
+        <div>
+          <h1>{visible(title)}</h1>
+          <p class="muted">{note}</p>
+        </div>
+        <div class="row">{tools}</div>
+      </div>
+      {children}
+    </>
+  );
+}
+
+export function Card({ title, note, tools, children }: Titled) {
+  return (
+    <section class="card">
+      <header class="row between">
+        <div class="row">
+          <h2>{visible(title)}</h2>
+          <span class="muted">{note}</span>
+        </div>
+        <div class="row">{tools}</div>
+      </header>
+      {children}
+    </section>
+  );
+}
+
+export function Notice({
+  text,
+  level = "critical",
+}: {
+  text: string | false | undefined;
+  level?: "critical" | "warning";
+}) {
+  return text ? (
+    <p role="alert" class={`notice ${level}`}>
+      {visible(text)}
+    </p>
+  ) : null;
+}
+
+/** Shows the result of a read, or why there is none. */
+export function Loaded<T>({
+  from: { data, error },
+  refusal,
+  children,
+}: {
+  from: Reading<T>;
+  refusal?: string | undefined;
+  children: (data: T) => ComponentChildren;
+}) {
+  if (refusal) return <p class="empty">{visible(refusal)}.</p>;
+  // The shell reports a lost connection.
+  const isReported = data !== undefined && isDisterError(error, "DISTER_ERR_PEER_UNREACHABLE");
+  return (
+    <>
+      <Notice text={!isReported && error?.message} />
+      {data === undefined ? !error && <p class="empty">Loading…</p> : children(data)}
+    </>
+  );
+}
+
+/** Names with their values; omits missing ones. */
+export function Facts({ of }: { of: Readonly<Record<string, ComponentChildren>> }) {
+  const facts = Object.entries(of).filter(([, value]) => value || value === 0);
+  return (
+    <dl>
+      {facts.map(([name, value]) => (
+        <div key={name}>
+          <dt>{name}</dt>
+          <dd>{value}</dd>
+        </div>
+      ))}
+    </dl>
+  );
+}

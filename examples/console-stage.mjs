@@ -1,0 +1,129 @@
+// A staged cluster and a browser, for the pictures and the tests of the console.
+import { execFileSync } from "node:child_process";
+import { once } from "node:events";
+import { mkdtempSync, rmSync } from "node:fs";
+import { createServer } from "node:http";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { createClient } from "@dister/client";
+import { createNode } from "@dister/daemon";
+import { chromium } from "playwright-core";
+import { freePorts } from "./free-ports.mjs";
+import { until } from "./until.mjs";
+
+/** Every page with its address, and a text that it has when the shop is loaded. */
+export const PAGES = [
+  { name: "overview", hash: "#/", text: "checkout has 1 critical instance" },
+  { name: "services", hash: "#/services", text: "No instances" },
+  { name: "service", hash: "#/services/checkout", text: "status 503" },
+  { name: "keys", hash: "#/keys?prefix=shop/&key=shop/checkout", text: "Version 1" },
+  { name: "members", hash: "#/members", text: "Elected" },
+  { name: "locks", hash: "#/locks", text: "worker-2" },
+  { name: "access", hash: "#/access", text: "POST /" },
+];
+
+export function launchBrowser() {
+  const executablePath = execFileSync("sh", ["-c", "command -v chromium"], { encoding: "utf8" }).trim();
+  const args = [
+    "--disable-background-networking",
+    "--disable-gpu",
+    "--no-proxy-server",
+    "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1",
+  ];
+  return chromium.launch({ executablePath, args });
+}
+
+/** Starts servers in this process, numbered from 0. `start(count)` adds a client node. */
+export async function startCluster(count) {
+  const folder = mkdtempSync(join(tmpdir(), "dister-console-"));
+  const ports = await freePorts(3 * (count + 1));
+  const Peers = Array.from({ length: count }, (_, n) => `127.0.0.1:${ports[3 * n]}`);
+  const running = new Map();
+  const url = (n) => `http://127.0.0.1:${ports[3 * n + 2]}`;
+  const start = async (n) => {
+    const [raft, repl, api] = ports.slice(3 * n);
+    const own = {
+      Name: `node${n + 1}`,
+      Role: n < count ? "server" : "client",
+      SavePath: join(folder, `${n}`),
+      Ports: { raft, repl, api },
+    };
+    const config = { Group: "shop", Ip: "127.0.0.1", Listen: "127.0.0.1", MinNode: count, Peers, ...own };
+    running.set(n, await createNode({ config }));
+    await until("a leader", async () => (await fetch(`${url(n)}/health`)).ok);
+  };
+  const stop = async (n) => {
+    await running.get(n).stop();
+    running.delete(n);
+  };
+  const end = async () => {
+    await Promise.all([...running.keys()].map(stop));
+    rmSync(folder, { recursive: true, force: true });
+  };
+  await Promise.all(Peers.map((_, n) => start(n)));
+  return { url, start, stop, end };
+}
+
+/** Starts three servers with tokens, services in every state, keys with a history, and locks. */
+export async function startShop() {
+  const cluster = await startCluster(3);
+  const { secret } = await createClient({ urls: cluster.url(0) }).tokens.bootstrap();
+  const client = createClient({ urls: cluster.url(0), token: secret, timeoutMs: 60_000 });
+  // The path of a request is the status of its response.
+  const backend = createServer(({ url }, response) => response.writeHead(Number(url.slice(1))).end());
+  await once(backend.listen(0, "127.0.0.1"), "listening");
+  await registerServices(client, backend.address().port);
+  await client.kv.set({
+    "shop/currency": "EUR",
+    "shop/banner": "Free shipping until Sunday",
+    "shop/flags/new-cart": "on",
+    "shop/limits/cart": "50",
+    "billing/vat": "19",
+  });
+  await client.kv.set("shop/logo", "iVBORw0KGgoAAAANSUhEUg==", { encoding: "base64" });
+  for (const timeoutMs of [2_000, 3_000, 30]) {
+    await client.kv.set("shop/checkout", JSON.stringify({ provider: "acme-pay", timeoutMs, retries: 3 }));
+  }
+  await client.roles.set({ name: "monitoring", rules: ["operate", "service:read"] });
+  await client.tokens.create({ name: "prometheus", roles: ["monitoring"], ttl: 90 * 86_400_000 });
+  const locks = [
+    await client.lock("shop/scheduler", { value: "worker-2", ttlMs: 120_000 }),
+    await client.lock("billing/export", { value: "batch-1", ttlMs: 300_000 }),
+  ];
+  const releaseLocks = () => Promise.allSettled(locks.splice(0).map((lock) => lock.release()));
+  const end = async () => {
+    await releaseLocks();
+    await cluster.end();
+    backend.close();
+  };
+  return { ...cluster, client, secret, releaseLocks, end };
+}
+
+async function registerServices(client, port) {
+  const target = { host: "127.0.0.1", port, timeout: 30_000 };
+  const service = (name, version, statuses) => ({
+    name,
+    node: statuses.map((status, n) => ({
+      id: `${name}-${n + 1}`,
+      host: `127.0.1.${n + 1}`,
+      port: 8080,
+      tags: [n % 2 ? "us" : "eu", version],
+      meta: { rack: `r${n + 1}` },
+      checks: [
+        { id: "ready", type: "web", url: `http://127.0.0.1:${port}/${status}`, fall: 1, ...target },
+        { id: "port", type: "tcp", ...target },
+      ],
+    })),
+  });
+  await client.services.register([
+    service("checkout", "v2.4", [200, 200, 503, 200]),
+    service("search", "v1.9", [200, 429, 200]),
+    service("storefront", "v7.0", [200, 200, 200]),
+    { name: "orders-db", type: "tcp", node: [{ id: "db-1", tags: ["primary"], ...target }] },
+    { name: "reports", slowstart: 30_000, node: [] },
+  ]);
+  await client.services.setMode({ name: "storefront", id: "storefront-3", mode: "draining" });
+  await until("the first checks", async () =>
+    (await client.services.list()).every(({ node }) => node.every(({ state }) => state !== "unknown")),
+  );
+}

@@ -39,7 +39,7 @@ export function AccessPage() {
                 ["Id", ({ id }) => <code class="muted">{id}</code>],
                 [
                   "Rules",
-                  (token) => <Tags tags={[...token.roles.map((role) => `role ${role}`), ...token.rules]} />,
+                  (token) => <Tags tags={[...token.roles.map((role) => `role ${role}`), ...token.rules.toSorted()]} />,
                   "broad",
                 ],
                 ["Expires", ({ expires }) => expires?.slice(0, 10) ?? "never"],

@@ -1,4 +1,4 @@
-import type { LeaseId } from "./command.ts";
+import type { LogId } from "./ids.ts";
 
 /** Rights that a rule can limit to names with a prefix. Locks count as keys of the same name. */
 export const PREFIX_RIGHTS = Object.freeze(["kv:read", "kv:write", "service:read", "service:write"] as const);
@@ -61,7 +61,7 @@ export type Need =
   /** @param name - a name, or a prefix of names; default: all. */
   | { readonly right: Right; readonly name?: string }
   /** Ownership of a lease; without an id, the right to create one. */
-  | { readonly right: "lease"; readonly id?: LeaseId };
+  | { readonly right: "lease"; readonly id?: LogId };
 
 export function isExpired({ expiresMs }: Token, wallMs: number): boolean {
   return expiresMs !== 0 && wallMs >= expiresMs;

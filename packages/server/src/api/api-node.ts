@@ -23,7 +23,6 @@ import type { LockRequest, ServiceReport } from "@dister/types/schemas";
 import type { Caller } from "../access/caller.ts";
 import type { Permit } from "../access/permit.ts";
 import type { HelloAddress } from "../cluster/peer-address.ts";
-import type { AcquiredLock, LockClient } from "../lease/member-leases.ts";
 import type { Metrics } from "../observe/metrics.ts";
 
 /** `linearizable` includes every acknowledged write, `local` what this node has applied. */
@@ -171,6 +170,23 @@ export interface Backup {
 export interface Backups {
   /** @throws DisterError `DISTER_ERR_BUSY` beyond `LIMITS.backupsAtOnceMax`, and the errors of reads. */
   open(consistency: Consistency): Promise<Backup>;
+}
+
+/** A lock that a request has acquired. */
+export interface AcquiredLock {
+  readonly lease: LeaseId;
+  /** Fencing token: higher than that of every earlier holder. */
+  readonly token: LogId;
+  readonly logid: LogId;
+}
+
+/** The client that requests a lock. */
+export interface LockClient {
+  readonly from: WriteSource;
+  /** Whether it has disconnected. It can continue to wait at another node. */
+  readonly isGone: () => boolean;
+  /** Whether its claim remains when the wait is over. */
+  readonly isKept: boolean;
 }
 
 /** Leases and locks. */

@@ -10,30 +10,13 @@ import {
   type StateReader,
 } from "@dister/types";
 import type { LockRequest } from "@dister/types/schemas";
-import type { Leases, WriteSource, Writes } from "../api/api-node.ts";
+import type { AcquiredLock, Leases, LockClient, Writes } from "../api/api-node.ts";
 import type { MemberState } from "../member-state.ts";
-
-/** A lock that a request has acquired. */
-export interface AcquiredLock {
-  readonly lease: LeaseId;
-  /** Fencing token: higher than that of every earlier holder. */
-  readonly token: LogId;
-  readonly logid: LogId;
-}
 
 /** The lease of a waiting client is renewed this many times per TTL. */
 const RENEWALS = 3;
 /** Interval in which a disconnected client is detected. */
 const GONE_MS = 5_000;
-
-/** The client that requests a lock. */
-export interface LockClient {
-  readonly from: WriteSource;
-  /** Whether it has disconnected. It can continue to wait at another node. */
-  readonly isGone: () => boolean;
-  /** Whether its claim remains when the wait is over. */
-  readonly isKept: boolean;
-}
 
 interface MemberLeasesParts {
   readonly state: StateReader;

@@ -1,5 +1,3 @@
-import { readlinkSync } from "node:fs";
-import { setPriority } from "node:os";
 import { parentPort, workerData } from "node:worker_threads";
 import { type Database, openForWriting, useWriteAheadLog } from "./database.ts";
 import type { PersistReply } from "./persister.ts";
@@ -27,8 +25,6 @@ function handle(message: RowChange[] | "commit" | "close"): boolean {
   return false;
 }
 
-lowerPriority();
-
 parentPort!.on("message", (message: RowChange[] | "commit" | "close") => {
   const startMs = performance.now();
   let reply: PersistReply;
@@ -43,12 +39,3 @@ parentPort!.on("message", (message: RowChange[] | "commit" | "close") => {
   else parentPort!.postMessage(reply);
   if (message === "close") parentPort!.close();
 });
-
-/** Lets the main threads of all nodes on this machine run first. Only Linux has priorities per thread. */
-function lowerPriority(): void {
-  try {
-    setPriority(Number(readlinkSync("/proc/thread-self").split("/").at(-1)), 10);
-  } catch {
-    // Only checkpoints take less time from other threads with it.
-  }
-}

@@ -80,7 +80,7 @@ const counts = async (): Promise<string> => (await dister(["service", "ls"])).ou
 describe("service commands on a running cluster", () => {
   test("an added instance becomes passing after its checks succeed", async () => {
     expect(await dister(["service", "add", file], 1)).toMatchObject({ code: 0, out: "ok\n" });
-    await vi.waitFor(async () => expect(await counts()).toBe("web tcp 3 3 0 0 0 0 -"), 30_000);
+    await vi.waitFor(async () => expect(await counts()).toBe("web tcp 3 3 0 0 0 0 0 -"), 30_000);
     const { out } = await dister(["service", "checks", "web"], 2);
     expect(out).toMatch(/^a +passing +\S+Z +node\d +passing +\d+\.\d\d ms +\d+ +connected$/m);
   });
@@ -100,7 +100,7 @@ describe("service commands on a running cluster", () => {
       const { out: picked } = await dister(["balance", "web", "--explain", "--count", "3"], node);
       expect(picked).toMatch(/^b +127\.0\.0\.1:\d+ +100 +0 +excluded: draining$/m);
     }
-    expect(await counts()).toBe("web tcp 3 2 0 0 1 0 -");
+    expect(await counts()).toBe("web tcp 3 2 0 0 0 1 0 -");
 
     await watches[0]!.io.seen(/Z now b +127\.0\.0\.1:\d+ +draining/);
     await watches[1]!.io.seen(/"state":"draining"/);
@@ -115,12 +115,12 @@ describe("service commands on a running cluster", () => {
     const shown = join(folder, "shown.json");
     writeFileSync(shown, (await dister(["service", "get", "web"])).out);
     expect(await dister(["service", "add", shown])).toMatchObject({ code: 0 });
-    expect(await counts()).toBe("web tcp 3 2 0 0 1 0 -");
+    expect(await counts()).toBe("web tcp 3 2 0 0 0 1 0 -");
     expect(await dister(["service", "drain", "web", "b", "--maintenance", "--wait", "0"])).toMatchObject({ code: 0 });
-    expect(await counts()).toBe("web tcp 3 2 0 0 0 1 -");
+    expect(await counts()).toBe("web tcp 3 2 0 0 0 0 1 -");
     const back = await dister(["service", "drain", "web", "b", "--off", "--wait", "20000"]);
     expect(back).toMatchObject({ code: 0, out: expect.stringContaining("b of web is back in service") });
-    expect(await counts()).toBe("web tcp 3 3 0 0 0 0 -");
+    expect(await counts()).toBe("web tcp 3 3 0 0 0 0 0 -");
   });
 
   test("drain lists a suspended node as pending, and a watch reports its timeout", async () => {

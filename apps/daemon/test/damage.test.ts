@@ -115,7 +115,8 @@ describe("a state that differs from that of the other members", () => {
     cluster = three;
     const leader = await three.leader();
     const different = (leader + 1) % 3;
-    await api(three.url(leader), "POST", "/kv", { key: "right" });
+    // At this node, so that it has applied the write and does not repeat it after the restart.
+    await api(three.url(different), "POST", "/kv", { key: "right" });
     await three.kill(different, "SIGTERM");
     const db = new DatabaseSync(join(three.slots[different]!.folder, "dister.db", "state.db"));
     const row = ["key", "wrong", 1, 1, 1, ""];

@@ -24,6 +24,8 @@ export class SocketFetch {
   }
 
   readonly fetch: typeof globalThis.fetch = async (input, init = {}) => {
+    // Node.js 20 has no WebSockets.
+    if (typeof WebSocket === "undefined") return this.#fetch(input, init);
     const url = new URL(input instanceof Request ? input.url : input);
     const body = init.body as string | undefined;
     if (url.pathname.endsWith("/cluster/snapshot") || (body?.length ?? 0) > BODY_CHARS_MAX)

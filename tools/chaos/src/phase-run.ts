@@ -17,7 +17,7 @@ const CALM_MS = 1_500;
 /** Time under load before the first fault. */
 const LEAD_MS = 500;
 /** Additional time for a nemesis that has not acted yet. */
-const FIRST_ACT_MS = 12_000;
+const FIRST_ACT_MS = 30_000;
 const NOTHING_TO_DO_MS = 100;
 
 /** A broken promise, and the check that has found it. */
@@ -63,6 +63,7 @@ export async function runPhase(
     report: (message) => violations.push({ check: "nemesis", message }),
   });
   await sleep(systemClock, phase.faultsMs, signal);
+  faults.isOvertime = true;
   await waitFor(() => faults.hasActed, FIRST_ACT_MS, signal);
   await faults.end();
 
@@ -115,6 +116,8 @@ async function finalReads(cluster: Cluster, { all }: PhaseWorkloads): Promise<Vi
 /** Runs the nemeses of a phase repeatedly, less often if there are several, so that some requests still succeed. */
 class FaultInjection {
   readonly acts = new Map<string, Map<string, number>>();
+  /** Only nemeses that have not acted continue: the others can keep all nodes busy. */
+  isOvertime = false;
   readonly #ending = new AbortController();
   readonly #loops: readonly Promise<void>[];
   readonly #parts: { cluster: Cluster; chance: Chance; report: (violation: string) => void };
@@ -143,7 +146,7 @@ class FaultInjection {
     const { signal } = this.#ending;
     const chance = this.#parts.chance.fork(name);
     const acts = this.acts.get(name)!;
-    while (!signal.aborted) {
+    while (!signal.aborted && !(this.isOvertime && acts.size > 0)) {
       const what = await NEMESES.get(name)!.act({ cluster, chance, signal, report });
       if (what !== undefined) acts.set(what, (acts.get(what) ?? 0) + 1);
       await sleep(

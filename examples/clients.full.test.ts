@@ -21,7 +21,7 @@ beforeAll(async () => {
   const origin = `http://127.0.0.1:${(pageServer.address() as AddressInfo).port}`;
   const [raft, repl, api] = await freePorts(3);
   const Ports = { raft, repl, api };
-  const Api = { host: "127.0.0.1", hosts: [], origins: [origin] };
+  const Api = { host: "127.0.0.1", hosts: [], origins: [origin], insecure: false };
   node = await createNode({
     config: { SavePath: folder, MinNode: 1, Ip: "127.0.0.1", Listen: "127.0.0.1", Ports, Api },
   });

@@ -22,7 +22,7 @@ x-environment: &environment
   DISTER_MINNODE: "3"
   DISTER_PEERS: one,two,three
   # The API has no TLS here.
-  DISTER_INSECURE: "true"
+  DISTER_API_INSECURE: "true"
   # Host names of the API.
   DISTER_API_HOSTS: one,two,three
   DISTER_SECRET: ${DISTER_SECRET:?set it to a long random text, the same for all nodes}

@@ -81,7 +81,7 @@ spec:
           env:
             - { name: DISTER_MINNODE, value: "3" }
             - { name: DISTER_PEERS, value: dister-peers }
-            - { name: DISTER_INSECURE, value: "true" }
+            - { name: DISTER_API_INSECURE, value: "true" }
             - { name: DISTER_API_HOSTS, value: dister-api }
             - name: DISTER_NAME
               valueFrom: { fieldRef: { fieldPath: metadata.name } }

@@ -49,7 +49,7 @@ export function assertSecured(config: Config): void {
  * @throws DisterError `DISTER_ERR_CONFIG` if the API would be open to the network without TLS.
  */
 export function assertApiSecured({ Api, Tls, Insecure }: Config): void {
-  if (isLoopback(Api.host) || Tls.cert !== "" || Insecure) return;
+  if (isLoopback(Api.host) || Tls.cert !== "" || Insecure || Api.insecure) return;
   const allowed = "a loopback address, Tls and tokens (dister token bootstrap), or Insecure: true";
   throw new DisterError("DISTER_ERR_CONFIG", { key: "Api.host", got: `${Api.host} without Tls`, allowed });
 }

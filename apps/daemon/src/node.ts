@@ -225,8 +225,14 @@ function helloAddresses({ Peers }: Config): HelloAddress[] {
   return Peers.map((peer, position) => parsePeerAddress(peer, `Peers.${position}`));
 }
 
-function apiOptions({ Api, Ports, Insecure: insecure }: Config): ApiOptions {
-  return { ...Api, insecure, port: Ports.api, consoleFolder: consoleFolder(), openFilesMax: openFilesMax() };
+function apiOptions({ Api, Ports, Insecure }: Config): ApiOptions {
+  return {
+    ...Api,
+    insecure: Insecure || Api.insecure,
+    port: Ports.api,
+    consoleFolder: consoleFolder(),
+    openFilesMax: openFilesMax(),
+  };
 }
 
 /** A member that restarts as a client node would forget its votes and its acknowledged entries. */

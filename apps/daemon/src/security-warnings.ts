@@ -22,6 +22,6 @@ export function warnInsecureConfig(config: Config, logger: Logger): void {
     if (secretList(config[key]).every((secret) => secret.length >= SECRET_CHARS_MIN)) continue;
     logger.warn("secret is too short", { key, allowed: `at least ${SECRET_CHARS_MIN} characters` });
   }
-  if (config.Insecure && !isLoopback(config.Api.host))
+  if ((config.Insecure || config.Api.insecure) && !isLoopback(config.Api.host))
     logger.warn("API accepts other machines without TLS", { host: config.Api.host });
 }

@@ -201,6 +201,10 @@ export const ConfigSchema = z.strictObject({
         .array(z.string().min(1).max(255))
         .default([])
         .describe("Web origins with access to the API from a browser."),
+      insecure: z
+        .boolean()
+        .default(false)
+        .describe("As `Insecure`, but only for the API: for example behind a proxy that terminates TLS."),
     })
     .prefault({}),
   Secret: secrets.describe(

@@ -65,12 +65,21 @@ class FollowedBalancer implements LocalBalancer {
 
   follow(client: Pick<Client, "watch">, name: string): Promise<void> {
     return new Promise((resolve, reject) => {
+      let isStarted = false;
+      // Later, the last instances remain in use until the token is valid again.
+      const onRefused = (error: DisterError): void => {
+        if (!isStarted) throw error;
+      };
       const run = async (): Promise<void> => {
-        for await (const event of client.watch({ service: name }, { signal: this.#closed.signal })) {
-          if (event.type === "service") this.#instances = event.service?.node ?? [];
-          if (event.type === "compacted") this.#instances = [];
+        let latest: readonly InstanceView[] = [];
+        for await (const event of client.watch({ service: name }, { signal: this.#closed.signal, onRefused })) {
+          if (event.type !== "progress") latest = (event.type === "service" && event.service?.node) || [];
+          // The current state follows.
+          if (event.type === "compacted") continue;
+          this.#instances = latest;
           this.#update();
-          if (event.type === "progress") resolve();
+          isStarted = true;
+          resolve();
         }
       };
       run().catch(reject);

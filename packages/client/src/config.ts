@@ -21,7 +21,7 @@ type SchemaResult<T> =
 export interface ConfigOptions<T> extends CallOptions {
   /** Value while the key does not exist; default: {@link openConfig} rejects. */
   readonly initial?: T;
-  /** Called when the key has an invalid value: the last valid one remains in use. */
+  /** Called when the key has an invalid value, or the token is refused: the last valid value remains in use. */
   readonly onInvalid?: (error: DisterError) => void;
 }
 
@@ -130,7 +130,7 @@ class FollowedConfig<T> implements Config<T> {
 
   async #follow(): Promise<void> {
     const { key, schema, initial, onInvalid } = this.#source;
-    for await (const event of this.#parts.watch({ key }, { signal: this.#closed.signal })) {
+    for await (const event of this.#parts.watch({ key }, { signal: this.#closed.signal, onRefused: onInvalid })) {
       // After an accidental deletion, the last value remains in use.
       if (event.type !== "put" && !(event.type === "delete" && initial !== undefined)) continue;
       try {

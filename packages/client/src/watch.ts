@@ -1,4 +1,5 @@
 import {
+  type DisterError,
   follow,
   isDisterError,
   LIMITS,
@@ -35,6 +36,8 @@ export interface WatchOptions {
   readonly previous?: boolean;
   /** For `service` and `services`: an `instance` event for each changed instance, in place of whole services. */
   readonly instances?: boolean;
+  /** Receives errors that would end the watch, such as an expired token. Unless it throws, the watch tries again. */
+  readonly onRefused?: (error: DisterError) => void;
 }
 
 /** Delay after a failure of all nodes, in milliseconds. */
@@ -48,11 +51,12 @@ const RETRY_MS = 1_000;
 export async function* watch(
   { caller, settings }: { readonly caller: Caller; readonly settings: Settings },
   watched: Watched,
-  { signal, from, previous = false, instances = false }: WatchOptions = {},
+  { signal, from, previous = false, instances = false, onRefused }: WatchOptions = {},
 ): AsyncGenerator<WatchEvent, void> {
   const query = { target: targetOf(watched), previous, instances };
   try {
-    for await (const { events } of follow(new HttpWatches(caller, settings, signal), query, from)) yield* events;
+    for await (const { events } of follow(new HttpWatches(caller, settings, signal, onRefused), query, from))
+      yield* events;
   } catch (error) {
     if (signal?.aborted !== true) throw error;
   }
@@ -62,8 +66,15 @@ class HttpWatches implements Watches {
   readonly #caller: Caller;
   readonly #settings: Settings;
   readonly #signal: AbortSignal | undefined;
+  readonly #onRefused: WatchOptions["onRefused"];
 
-  constructor(caller: Caller, settings: Settings, signal: AbortSignal | undefined) {
+  constructor(
+    caller: Caller,
+    settings: Settings,
+    signal: AbortSignal | undefined,
+    onRefused: WatchOptions["onRefused"],
+  ) {
+    this.#onRefused = onRefused;
     this.#caller = caller;
     this.#settings = settings;
     this.#signal = signal;
@@ -84,16 +95,27 @@ class HttpWatches implements Watches {
   ): Promise<T> {
     const query = { ...watchParameters(watched), ...more, wait: waitMs };
     const signal = this.#signal === undefined ? {} : { signal: this.#signal };
+    const token = () => this.#settings.authorization()["authorization"];
     for (;;) {
+      const sent = token();
       try {
         const data = await this.#caller.read({ method: "GET", path: "/watch", query, holdMs: waitMs }, signal);
         return objectOf<T>(data, "GET /watch");
       } catch (error) {
         this.#signal?.throwIfAborted();
-        if (!isDisterError(error) || !error.retryable) throw error;
+        // The token can be replaced and revoked while a request waits.
+        if (token() !== sent) continue;
+        this.#assertRepeatable(error);
         await sleep(this.#settings.clock, RETRY_MS, this.#signal);
       }
     }
+  }
+
+  #assertRepeatable(error: unknown): void {
+    if (!isDisterError(error)) throw error;
+    if (error.retryable) return;
+    if (this.#onRefused === undefined) throw error;
+    this.#onRefused(error);
   }
 }
 

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { connect, tokenFromEnvironment } from "@dister/client";
+import { connect, createClient, tokenFromEnvironment } from "@dister/client";
 import { NO_LOGGER } from "@dister/types";
 import { afterAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import { Api } from "../src/api/api.ts";
@@ -123,6 +123,28 @@ it("a connected client continues with the new token in its file", async () => {
     await until(async () => (await connected.tokens.self()).id === id);
   }
   connected.close();
+});
+
+it("a watch survives the replacement of its token, and a configuration also a time without a valid one", async () => {
+  let token = await tokenWith(["kv:read"]);
+  const sdk = createClient({ urls: follower().url, token: () => token.secret });
+  const events = sdk.watch({ key: "rotated" });
+  await events.next();
+  const [waiting, old] = [events.next(), token];
+  token = await tokenWith(["kv:read"]);
+  await asRoot("DELETE", "/token", [old.id]);
+  await asRoot("POST", "/kv", { rotated: "1" });
+  expect((await waiting).value).toMatchObject({ value: "1" });
+
+  const onInvalid = vi.fn();
+  const schema = { "~standard": { version: 1, vendor: "test", validate: (value: unknown) => ({ value }) } } as const;
+  using config = await sdk.config("rotated", schema, { onInvalid });
+  await asRoot("DELETE", "/token", [token.id]);
+  await asRoot("POST", "/kv", { rotated: "2" });
+  await until(() => onInvalid.mock.calls.length > 0);
+  expect(config.value).toBe(1);
+  token = await tokenWith(["kv:read"]);
+  await until(() => config.value === 2);
 });
 
 it("a token expires", async () => {

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { NodeFileSystem, openLog } from "@dister/log";
 import { backupStream, encodeCommand, openStore } from "@dister/store";
-import { type Command, ENTRY_KIND, isServed, type LogEntry, NO_LOGGER, stateOf } from "@dister/types";
+import { type Command, ENTRY_KIND, isAvailable, type LogEntry, NO_LOGGER, stateOf } from "@dister/types";
 import { CONFIG_DEFAULTS, type Config, ServiceConfigSchema } from "@dister/types/schemas";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { offlineParts } from "../src/offline/offline-parts.ts";
@@ -105,7 +105,7 @@ it("restored instances are unchecked and not retained, and keep start and mode",
   ]);
   const [restored] = services;
   expect(restored!.protectedMs).toBe(0);
-  expect(restored!.node.map((one) => [one.id, stateOf(one), isServed(one), one.retained])).toEqual([
+  expect(restored!.node.map((one) => [one.id, stateOf(one), isAvailable(one), one.retained])).toEqual([
     ["was-passing", "unknown", false, false],
     ["was-critical", "unknown", false, false],
     ["starts-passing-was-critical", "unknown", true, false],

@@ -1,4 +1,4 @@
-import { type Command, type InstanceMode, isServed, type ServiceConfig } from "@dister/types";
+import { type Command, type InstanceMode, isAvailable, type ServiceConfig } from "@dister/types";
 import { describe, expect } from "vitest";
 import type { Store } from "../src/index.ts";
 import { check, type EntryMaker, someNode, someService } from "./check.ts";
@@ -76,7 +76,7 @@ class Scenario {
   expectState(expected: { served: number[]; retained: number[]; since: number | null }, when: string): void {
     const { node, protectedMs } = this.#store.service("s")!;
     const numbers = (some: typeof node) => some.map(({ id }) => Number(id));
-    const served = numbers(node.filter(isServed));
+    const served = numbers(node.filter(isAvailable));
     const retained = numbers(node.filter((instance) => instance.retained));
     const since = protectedMs === 0 ? null : (protectedMs - this.#startMs) / 1_000;
     expect({ served, retained, since }, when).toEqual(expected);

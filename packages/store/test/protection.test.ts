@@ -1,4 +1,4 @@
-import { type Command, isServed, protectionOf, type Service, type ServiceConfig } from "@dister/types";
+import { type Command, isAvailable, protectionOf, type Service, type ServiceConfig } from "@dister/types";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { protectedService } from "../src/protection.ts";
@@ -87,7 +87,7 @@ test("protection: without removals, mode changes, and new definitions, a service
               .map(({ id, definedIndex }) => ({ service: "s", id, definedIndex, status }));
             await apply({ type: "serviceStatus", changes });
           }
-          const isAnyServed = store.service("s")!.node.some(isServed);
+          const isAnyServed = store.service("s")!.node.some(isAvailable);
           expect(wasServed && !isAnyServed).toBe(false);
           wasServed = isAnyServed;
         }

@@ -164,7 +164,7 @@ export {
   type InstanceMode,
   type InstanceState,
   type InstanceView,
-  isAvailable as isServed,
+  isAvailable,
   isForgotten,
   isProtectionOver,
   PROTECTED_INSTANCES_MIN,
@@ -180,8 +180,8 @@ export {
   type ServiceView,
   secretAudience,
   stateOf,
-  viewInstance as showInstance,
-  viewService as showService,
+  viewInstance,
+  viewService,
 } from "./service.ts";
 export { hasSettings } from "./service-settings.ts";
 export { sleep } from "./sleep.ts";

@@ -5,8 +5,8 @@ import {
   DisterError,
   type Service,
   type ServiceInstance,
-  showInstance,
   stateOf,
+  viewInstance,
 } from "@dister/types";
 import { BalanceQuerySchema, REPLIES } from "@dister/types/schemas";
 import type { LatenciesMs } from "../balance/asked-latencies.ts";
@@ -41,7 +41,7 @@ export function balanceRoutes(server: Routes, { reads, rng, clock, latencies }: 
     if (explain === "1") return ok(shown(balancer.explain(count, key)), metadata);
     const chosen = count === undefined ? oneOf(balancer.pick(key)) : balancer.pickMany(count, key);
     if (chosen.length === 0) throw new DisterError("DISTER_ERR_NO_HEALTHY_NODE");
-    const nodes = chosen.map(({ instance }) => showInstance(instance));
+    const nodes = chosen.map(({ instance }) => viewInstance(instance));
     return ok(count === undefined ? nodes[0] : nodes, metadata);
   });
 }
@@ -64,7 +64,7 @@ function oneOf(choice: Choice | undefined): readonly Choice[] {
 function shown({ policy, chosen, candidates, totalWeight, draws }: Explanation<Choice>): BalanceExplanation {
   return {
     policy,
-    chosen: chosen.map(({ instance }) => showInstance(instance)),
+    chosen: chosen.map(({ instance }) => viewInstance(instance)),
     candidates: candidates.map(({ candidate, weight, effectiveWeight, excluded, chosen, summary }) => {
       const { id, host, port, instance } = candidate;
       return {

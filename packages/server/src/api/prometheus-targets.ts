@@ -4,7 +4,7 @@ import {
   joinTags,
   type Service,
   type ServiceInstance,
-  showInstance,
+  viewInstance,
   writtenAddress,
 } from "@dister/types";
 
@@ -28,7 +28,7 @@ export function* prometheusTargets(services: readonly Service[]): Generator<Targ
 }
 
 function labelsOf({ name, type }: Service, instance: ServiceInstance): Record<string, string> {
-  const { id, status, state, priority, tags, meta } = showInstance(instance);
+  const { id, status, state, priority, tags, meta } = viewInstance(instance);
   const checks = checksOf({ type }, instance);
   const checkUrl = checks.find(({ url }) => url !== undefined)?.url;
   const labels: Record<string, string> = {

@@ -6,8 +6,8 @@ import {
   type Service,
   type ServiceInstance,
   type ServiceView,
-  showInstance,
-  showService,
+  viewInstance,
+  viewService,
 } from "@dister/types";
 import type { ApiReply } from "@dister/types/schemas";
 import type { FastifyReply } from "fastify";
@@ -47,13 +47,13 @@ export function foundService(name: string, { value, metadata }: Answer<Service |
 
 /** Service in replies. Long instance lists are converted during encoding. */
 export function shownService(service: Service): Omit<ServiceView, "node"> & { node: Iterable<InstanceView> } {
-  if (service.node.length <= FEW_INSTANCES) return showService(service);
+  if (service.node.length <= FEW_INSTANCES) return viewService(service);
   const retained = service.node.filter((instance) => instance.retained);
-  return { ...showService({ ...service, node: retained }), node: shownInstances(service.node) };
+  return { ...viewService({ ...service, node: retained }), node: shownInstances(service.node) };
 }
 
 function* shownInstances(instances: readonly ServiceInstance[]): Generator<InstanceView> {
-  for (const instance of instances) yield showInstance(instance);
+  for (const instance of instances) yield viewInstance(instance);
 }
 
 /** Marks replies about services that keep critical instances in use. */

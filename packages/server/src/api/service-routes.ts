@@ -1,4 +1,4 @@
-import { type Command, isServed, LIMITS, type Service, type ServiceInstance } from "@dister/types";
+import { type Command, isAvailable, LIMITS, type Service, type ServiceInstance } from "@dister/types";
 import {
   ChecksQuerySchema,
   InstanceNamesSchema,
@@ -68,7 +68,7 @@ function readsOf(
   { prefix = "", passing, tag, maxStale }: ServiceFilter,
 ): Pick<ServiceReads, "service" | "services"> {
   const isChosen = (instance: ServiceInstance): boolean =>
-    (passing === undefined || isServed(instance)) && (tag === undefined || instance.tags?.includes(tag) === true);
+    (passing === undefined || isAvailable(instance)) && (tag === undefined || instance.tags?.includes(tag) === true);
   const hasAll = passing === undefined && tag === undefined;
   const chosen = (service: Service): Service =>
     hasAll ? service : { ...service, node: service.node.filter(isChosen) };

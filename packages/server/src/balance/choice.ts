@@ -1,5 +1,12 @@
 import type { Candidate } from "@dister/balance";
-import { instanceAddress, isServed, type Service, type ServiceInstance, STATUS, writtenAddress } from "@dister/types";
+import {
+  instanceAddress,
+  isAvailable,
+  type Service,
+  type ServiceInstance,
+  STATUS,
+  writtenAddress,
+} from "@dister/types";
 import type { LatenciesMs } from "./asked-latencies.ts";
 import type { BackSinceMs } from "./recovery-times.ts";
 
@@ -53,7 +60,7 @@ function newestByAddress(instances: readonly ServiceInstance[]): ReadonlyMap<str
 }
 
 function canBeChosen(instance: ServiceInstance): boolean {
-  return isServed(instance) && Number(instance.priority) > 0;
+  return isAvailable(instance) && Number(instance.priority) > 0;
 }
 
 /** Host and port, or the URL, because one server can have several; null for an instance without an address. */

@@ -1,4 +1,4 @@
-import { type Clock, checksOf, isServed, type Service, type ServiceInstance, STATUS } from "@dister/types";
+import { type Clock, checksOf, isAvailable, type Service, type ServiceInstance, STATUS } from "@dister/types";
 
 /** Monotonic time of the last recovery by instance id. Instances that never failed are missing. */
 export type BackSinceMs = ReadonlyMap<string, number>;
@@ -86,7 +86,7 @@ export class RecoveryTimes {
     // Without an earlier state, the wall clock of the leader is the best estimate, limited to the past.
     if (old === undefined) return nowMs - Math.max(0, this.#clock.wallMs() - sinceMs);
     if (isPassing(old)) return old.statusChangedAtMs === statusChangedAtMs ? backMs : nowMs;
-    const usedMs = isServed(old) ? nowMs : protectedMs;
+    const usedMs = isAvailable(old) ? nowMs : protectedMs;
     return usedMs !== undefined && nowMs - usedMs <= detectedWithinMs(service, instance) ? undefined : nowMs;
   }
 }

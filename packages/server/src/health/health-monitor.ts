@@ -13,9 +13,9 @@ import {
   type Service,
   type ServiceChecks,
   type StateReader,
-  showInstance,
   stateVersionOf,
   type Timer,
+  viewInstance,
 } from "@dister/types";
 import type { ServiceReport } from "@dister/types/schemas";
 import type { LatenciesMs } from "../balance/asked-latencies.ts";
@@ -178,7 +178,7 @@ export class HealthMonitor {
     const aggregator = this.#leader();
     const checks = node.map((instance): InstanceChecks => {
       const known = this.#instances.get(instanceKey(name, instance.id));
-      const { id, state, status, since } = showInstance(instance);
+      const { id, state, status, since } = viewInstance(instance);
       const results = known?.checks.map((check) => resultsOf(check, aggregator)) ?? [];
       const details =
         instance.checks === undefined ? { observers: results[0]?.observers ?? [] } : { observers: [], checks: results };

@@ -7,8 +7,8 @@ import {
   type LogId,
   type Service,
   type ServiceInstance,
-  showInstance,
-  showService,
+  viewInstance,
+  viewService,
   type WatchEvent,
   type WatchQuery,
   type WatchTarget,
@@ -44,7 +44,7 @@ function instanceEvents(event: Extract<ChangeEvent, { type: "service" }>, withPr
   const before = instancesNotIn(event.previous, event.service);
   const after = instancesNotIn(event.service, event.previous);
   return [...new Set([...after.keys(), ...before.keys()])].flatMap((id): WatchEvent[] => {
-    const [previous = null, instance = null] = [before.get(id), after.get(id)].map((one) => one && showInstance(one));
+    const [previous = null, instance = null] = [before.get(id), after.get(id)].map((one) => one && viewInstance(one));
     if (isDeepStrictEqual(previous, instance)) return [];
     return [{ type: "instance", name, id, instance, ...(withPrevious && { previous }), logid }];
   });
@@ -69,8 +69,8 @@ export function watchEventOf(event: WatchedEvent, withPrevious = false): WatchEv
     }
     case "service": {
       const { name, service, previous } = event;
-      const more = withPrevious ? { previous: previous && showService(previous) } : {};
-      return { type: "service", name, service: service && showService(service), ...more, logid };
+      const more = withPrevious ? { previous: previous && viewService(previous) } : {};
+      return { type: "service", name, service: service && viewService(service), ...more, logid };
     }
     case "lock":
       return { type: "lock", name: event.name, lock: event.lock && viewLock(event.lock), logid };

@@ -164,6 +164,12 @@ export class CheckScheduler<T extends CheckTarget = CheckTarget> {
     check.riseFall = new RiseFall({ rise, fall, initial: status });
   }
 
+  /** Checks a target in addition to its schedule, unless it is unknown or its check runs or waits. */
+  checkNow(key: string): void {
+    const check = this.#checks.get(key);
+    if (check !== undefined && !this.#runs.has(key)) this.#enqueue(check, this.#components.clock.nowMs());
+  }
+
   /** Aborts all probes. `onChange` is not called afterwards. */
   stop(): void {
     this.#stopped = true;
@@ -221,14 +227,17 @@ export class CheckScheduler<T extends CheckTarget = CheckTarget> {
     if (run?.overdue === true || (run?.dropped === true && queue.has(check))) {
       // A prober that ignores the abort signal must not keep its target alive forever.
       this.#observe(check, { ok: false, output: "the previous check is still running" });
-    } else if (run === undefined || run.dropped) {
-      // A check that already waits keeps its position and its planned start.
-      if (!queue.has(check)) {
-        check.waitingSinceMs = plannedMs;
-        queue.add(check);
-      }
-      this.#startWaiting(queue);
+    } else if (run === undefined || run.dropped) this.#enqueue(check, plannedMs);
+  }
+
+  #enqueue(check: Check<T>, plannedMs: number): void {
+    const queue = this.#queueOf(check);
+    // A check that already waits keeps its position and its planned start.
+    if (!queue.has(check)) {
+      check.waitingSinceMs = plannedMs;
+      queue.add(check);
     }
+    this.#startWaiting(queue);
   }
 
   #queueOf({ target }: Check<T>): CheckQueue<Check<T>> {

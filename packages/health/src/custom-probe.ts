@@ -9,6 +9,8 @@ export interface CustomProbeOptions extends ProbeOptions {
   /** The executable and its arguments: words separated by blanks, or a JSON list of strings. No shell is used. */
   readonly script: string;
   readonly allowed: CustomChecks;
+  /** The convention of Nagios and Consul: the exit code 0 is ok, 1 a warning, and the output is ignored. */
+  readonly result?: "exit-code" | undefined;
 }
 
 /** Limit of the output of a script, which is expected to print one character. */
@@ -18,7 +20,7 @@ export const SCRIPT_OUTPUT_CHARS_MAX = 1_024;
 const ENVIRONMENT = Object.freeze({ PATH: "/usr/local/bin:/usr/bin:/bin", LANG: "C.UTF-8" });
 
 /**
- * Runs an allowed executable: ok if it prints `1` and only white space around it; the exit code is ignored. It runs as
+ * Runs an allowed executable: ok if it prints `1` and only white space around it, unless `result` is set. It runs as
  * the user of this process, in `/`, without input. At its end or timeout, the rest of its process group is killed.
  */
 export function customProbe(options: CustomProbeOptions, components: ProbeComponents = {}): Promise<ProbeResult> {
@@ -34,7 +36,7 @@ export function customProbe(options: CustomProbeOptions, components: ProbeCompon
       env: ENVIRONMENT,
       shell: false,
       detached: true,
-      stdio: ["ignore", "pipe", "ignore"],
+      stdio: ["ignore", options.result === undefined ? "pipe" : "ignore", "ignore"],
     });
     let exited = false;
     child.on("exit", () => {
@@ -42,7 +44,9 @@ export function customProbe(options: CustomProbeOptions, components: ProbeCompon
       // Immediately, because the id of the group can be reused later. The output is still read.
       killGroup(child);
     });
-    readOutput(child, finish);
+    child.on("error", (error) => finish(false, reasonOf({ code: (error as { code?: unknown }).code })));
+    if (options.result === undefined) readOutput(child, finish);
+    else child.on("close", (code, signal) => finish(code === 1 ? "warning" : code === 0, endOf(code, signal)));
     return () => {
       if (!exited) killGroup(child);
       // A process that has left the group may hold the other end and continue to print.
@@ -75,11 +79,14 @@ function readOutput(child: ChildProcess, finish: Finish): void {
     output += chunk.toString("latin1");
     if (output.length > SCRIPT_OUTPUT_CHARS_MAX) finish(false, `printed more than ${SCRIPT_OUTPUT_CHARS_MAX} bytes`);
   });
-  child.on("error", (error) => finish(false, reasonOf({ code: (error as { code?: unknown }).code })));
   child.on("close", (code, signal) => {
     if (output.trim() === "1") return finish(true, "printed 1");
-    finish(false, `did not print 1, ended with ${signal ?? `exit code ${code}`}`);
+    finish(false, `did not print 1, ${endOf(code, signal)}`);
   });
+}
+
+function endOf(code: number | null, signal: string | null): string {
+  return `ended with ${signal ?? `exit code ${code}`}`;
 }
 
 /** The id of the group is the pid of its first process. The group exists while any of its processes runs. */

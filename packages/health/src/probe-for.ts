@@ -47,7 +47,11 @@ export function probeFor(type: ProbedType, node: Omit<Check, "id" | "type">, set
     case "grpc":
       return run({ ...address(), service: node.service }, grpcProbe, components);
     case "custom":
-      return run({ script: required("script"), allowed: custom, timeoutMs }, customProbe, components);
+      return run(
+        { script: required("script"), allowed: custom, result: node.result, timeoutMs },
+        customProbe,
+        components,
+      );
     default: {
       const unknown: never = type;
       const allowed = "tcp, web, mysql, pgsql, redis, grpc or custom";

@@ -16,6 +16,8 @@ export interface TtlReport {
   readonly ok: boolean | "warning" | null;
   /** Milliseconds since the report or, without one, since the first check. */
   readonly ageMs: number;
+  /** Reason from the application. */
+  readonly output?: string;
 }
 
 /** Reports that were transferred longer ago than this can lack too many newer ones. */
@@ -28,7 +30,7 @@ const HANDED_OVER_MS_MAX = 10_000;
  */
 export class TtlReports {
   readonly #clock: Pick<Clock, "nowMs">;
-  readonly #reports = new Map<string, { readonly ok: TtlReport["ok"]; readonly atMs: number }>();
+  readonly #reports = new Map<string, Pick<TtlReport, "ok" | "output"> & { readonly atMs: number }>();
   /** Time when the reports were last complete; null while this node receives them itself. */
   #completeMs: number | null = null;
 
@@ -36,34 +38,40 @@ export class TtlReports {
     this.#clock = clock;
   }
 
-  /** Stores a report; only the last one of a target counts. */
-  report(key: string, ok: boolean | "warning"): void {
-    this.#reports.set(key, { ok, atMs: this.#clock.nowMs() });
+  /**
+   * Stores a report; only the last one of a target counts.
+   * @returns true if its status differs from that of the previous one.
+   */
+  report(key: string, ok: boolean | "warning", output = ""): boolean {
+    const isChange = this.#reports.get(key)?.ok !== ok;
+    this.#reports.set(key, { ok, ...(output && { output }), atMs: this.#clock.nowMs() });
+    return isChange;
   }
 
   /** Returns ok if the last report is valid and positive, and null until the first report is due. */
   check({ key, ttlMs }: TtlQuestion): ProbeResult | null {
     const nowMs = this.#clock.nowMs();
-    const { ok, atMs } = this.#reports.get(key) ?? { ok: null, atMs: nowMs };
+    const { ok, atMs, output } = this.#reports.get(key) ?? { ok: null, atMs: nowMs };
     if (ok === null) this.#reports.set(key, { ok, atMs });
     const isOver = nowMs - atMs > ttlMs;
     if (isOver)
       return { ok: false, latencyMs: 0, output: ok === null ? "no report yet" : `no report within ${ttlMs} ms` };
-    if (ok === "warning") return { ok: true, warning: true, latencyMs: 0, output: "reported a warning" };
-    return ok === null ? null : { ok, latencyMs: 0, output: ok ? "reported alive" : "reported dead" };
+    const reason = output === undefined ? "" : `: ${output}`;
+    if (ok === "warning") return { ok: true, warning: true, latencyMs: 0, output: `reported a warning${reason}` };
+    return ok === null ? null : { ok, latencyMs: 0, output: `reported ${ok ? "alive" : "dead"}${reason}` };
   }
 
   /** The last report of each target. */
   all(): TtlReport[] {
     const nowMs = this.#clock.nowMs();
-    return [...this.#reports].map(([key, { ok, atMs }]) => ({ key, ok, ageMs: nowMs - atMs }));
+    return [...this.#reports].map(([key, { atMs, ...report }]) => ({ key, ...report, ageMs: nowMs - atMs }));
   }
 
   /** Replaces all reports with those of the node that receives them. */
   replace(reports: readonly TtlReport[]): void {
     const nowMs = this.#clock.nowMs();
     this.#reports.clear();
-    for (const { key, ok, ageMs } of reports) this.#reports.set(key, { ok, atMs: nowMs - ageMs });
+    for (const { key, ageMs, ...report } of reports) this.#reports.set(key, { ...report, atMs: nowMs - ageMs });
     this.#completeMs = nowMs;
   }
 
@@ -73,7 +81,7 @@ export class TtlReports {
     const gapMs = this.#clock.nowMs() - this.#completeMs;
     this.#completeMs = null;
     if (gapMs > HANDED_OVER_MS_MAX) this.#reports.clear();
-    for (const [key, { ok, atMs }] of this.#reports) this.#reports.set(key, { ok, atMs: atMs + gapMs });
+    for (const [key, report] of this.#reports) this.#reports.set(key, { ...report, atMs: report.atMs + gapMs });
   }
 
   /** Another node receives the reports from now on. */

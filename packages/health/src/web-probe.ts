@@ -13,7 +13,7 @@ export interface WebProbeOptions extends ProbeOptions {
   readonly method?: "GET" | "HEAD" | "OPTIONS" | undefined;
   /** One `name: value` per line. */
   readonly headers?: string | undefined;
-  /** Accepted statuses, separated by commas, with inclusive ranges: `200-299,401`; default: 200, and 429 as a warning. */
+  /** Accepted statuses and inclusive ranges: `200-299,401`; default: 200. With the default and with `2xx`, 429 is a warning. */
   readonly expect?: string | undefined;
   /** Text that the first {@link BODY_BYTES_MAX} bytes of the body must contain. */
   readonly contains?: string | undefined;
@@ -162,7 +162,7 @@ function expectationOf({ expect, contains, equals }: WebProbeOptions): Expectati
     if (equals === undefined || (complete && body().toString("utf8").trim() === equals.trim())) return undefined;
     return "the body is not the expected one";
   };
-  return { statuses, mismatch, warningStatus: expect === undefined ? 429 : null };
+  return { statuses, mismatch, warningStatus: expect === undefined || expect === "2xx" ? 429 : null };
 }
 
 function read<T>(field: "headers" | "expect", text: string, parse: (text: string) => T | undefined): T {

@@ -18,16 +18,16 @@ export class KeyApplier {
     this.#events = parts.events;
   }
 
-  put(key: string, value: string, attributes?: Pick<PutOperation, "encoding" | "lease" | "flags">): void {
+  put(key: string, value: string, attributes?: Pick<PutOperation, "encoding" | "lease" | "flags" | "lockIndex">): void {
     const { index: modifyIndex } = this.#state.applied;
     const old = this.#state.keys.get(key);
     const { createIndex = modifyIndex, version = 0 } = old ?? {};
     const record: KvRecord = { key, value, createIndex, modifyIndex, version: version + 1 };
     if (attributes === undefined) this.#replace(key, record, old);
     else {
-      const { encoding, lease, flags = "0" } = attributes;
+      const { encoding, lease, flags = "0", lockIndex } = attributes;
       const given = { ...(encoding && { encoding }), ...(lease && { lease }), ...(flags !== "0" && { flags }) };
-      this.#replace(key, { ...record, ...given }, old);
+      this.#replace(key, { ...record, ...given, ...(lockIndex && { lockIndex }) }, old);
     }
   }
 

@@ -8,6 +8,7 @@ import {
   type Lease,
   type LeaseEndCommand,
   type LeaseId,
+  type LeaseOptions,
   LIMITS,
   type Lock,
   NEW_LEASE,
@@ -54,15 +55,21 @@ export class TxnApplier {
     const operations = failed < 0 ? command.then : command.else;
     const ttlMs = failed < 0 ? command.ttlMs : undefined;
     this.#check(operations, ttlMs);
-    const { appliedLogId: id } = this.#state;
-    if (ttlMs !== undefined) this.#setLease(id, { id, ttlMs, ...(owner && { owner }) });
     const records: (KvRecord | null)[] = [];
-    let changed = ttlMs === undefined ? 0 : 1;
+    let changed = ttlMs === undefined ? 0 : this.addLease({ ttlMs }, owner);
     for (const operation of operations) {
       if (operation.type === "get") records.push(this.#state.keys.get(operation.key) ?? null);
       else changed += this.#change(operation);
     }
     return { changed, ...(failed < 0 ? {} : { failed }), ...(records.length === 0 ? {} : { records }) };
+  }
+
+  /** @throws DisterError `DISTER_ERR_BUSY`. */
+  addLease(options: LeaseOptions, owner: string | undefined): 1 {
+    const { leases, appliedLogId: id } = this.#state;
+    if (leases.size >= LIMITS.leasesMax) throw busy("the number of leases", LIMITS.leasesMax);
+    this.#setLease(id, { id, ...options, ...(owner && { owner }) });
+    return 1;
   }
 
   /** @returns the number of ended leases and granted locks. */
@@ -74,8 +81,9 @@ export class TxnApplier {
     }
     let changed = 0;
     for (const id of leases) {
-      if (!this.#state.leases.has(id)) continue;
-      for (const key of this.#state.leasedKeys.of(id).sort(compareText)) this.#keys.delete(key, isExpiry);
+      const lease = this.#state.leases.get(id);
+      if (lease === undefined) continue;
+      for (const key of this.#state.leasedKeys.of(id).sort(compareText)) this.#detach(key, lease, isExpiry);
       for (const name of this.#state.locks.ofLease(id).sort(compareText)) this.#release(name, id, isExpiry);
       this.#services.endLease(id, wallMs);
       this.#setLease(id, null);
@@ -88,20 +96,32 @@ export class TxnApplier {
     return changed;
   }
 
+  #detach(key: string, { keepsKeys, lockDelayMs }: Lease, isExpiry: boolean): void {
+    const { keys, locks, logTimeMs } = this.#state;
+    const { value, lease: _ended, ...attributes } = keys.get(key)!;
+    if (keepsKeys) this.#keys.put(key, value, attributes);
+    else this.#keys.delete(key, isExpiry);
+    if (lockDelayMs) this.#lockChanged(key, locks.delay(key, logTimeMs + lockDelayMs));
+  }
+
   #isTrue({ field, name, is, to }: Comparison): boolean {
+    if (field !== "value") return holds(this.#numberOf(field, name, Number(to)) - Number(to), is);
     const record = this.#state.keys.get(name);
-    if (field === "value") {
-      if (record === undefined) return is === "!=";
-      return holds(compareText(record.value, String(to)), is);
-    }
-    const [holder] = field === "token" ? (this.#state.locks.get(name)?.claims ?? []) : [];
-    const actual = field === "token" ? holder?.token : record?.[field];
-    return holds((actual ?? 0) - Number(to), is);
+    return record === undefined ? is === "!=" : holds(compareText(record.value, String(to)), is);
+  }
+
+  /** @param expected - counting stops above it. */
+  #numberOf(field: Exclude<Comparison["field"], "value">, name: string, expected: number): number {
+    const { keys, locks, logTimeMs } = this.#state;
+    if (field === "token") return locks.get(name)?.claims[0]?.token ?? 0;
+    if (field === "delay") return Math.max(0, (locks.get(name)?.delayedUntilMs ?? 0) - logTimeMs);
+    if (field !== "count") return keys.get(name)?.[field] ?? 0;
+    let count = 0;
+    for (const _ of keys.range(rangeOf(name, ""))) if (++count > expected) break;
+    return count;
   }
 
   #check(operations: readonly TxnOperation[], ttlMs: number | undefined): void {
-    if (ttlMs !== undefined && this.#state.leases.size >= LIMITS.leasesMax)
-      throw busy("the number of leases", LIMITS.leasesMax);
     const written = new Map<string, string>();
     const leased = new Map<LeaseId, number>();
     let deletable: number = LIMITS.keysPerWriteMax;

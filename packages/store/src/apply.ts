@@ -148,7 +148,9 @@ class EntryApplier {
       case "kvDelete":
         return command.keys.filter((key) => this.#keys.delete(key)).length;
       case "txn":
-        return this.#txns.run(command, authorization && this.#state.access.tokens.get(authorization.token)?.name);
+        return this.#txns.run(command, this.#ownerOf(authorization));
+      case "leaseAdd":
+        return this.#txns.addLease(command.lease, this.#ownerOf(authorization));
       case "leaseEnd":
         return this.#txns.endLeases(command, wallMs);
       case "tokenAdd":
@@ -159,6 +161,10 @@ class EntryApplier {
       default:
         return this.#services.run(command, wallMs);
     }
+  }
+
+  #ownerOf(authorization: StampedCommand["authorization"]): string | undefined {
+    return authorization && this.#state.access.tokens.get(authorization.token)?.name;
   }
 
   #access(command: AccessCommand): number {

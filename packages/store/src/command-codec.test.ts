@@ -84,7 +84,7 @@ const GOLDEN: readonly [name: string, hex: string, command: Command][] = [
   ],
   [
     "txn",
-    `02 09 ${TIME} 02 7231  01 00 01 61 00 01 31  03 00 01 6b 01 76 01 01 00 03 01 6b 04 01 6c 07 01 61 00 01  01 02 00  e807`,
+    `02 09 ${TIME} 02 7231  01 00 01 61 00 01 31  03 00 01 6b 01 76 01 01 00 00 03 01 6b 04 01 6c 07 01 61 00 01  01 02 00  e807`,
     {
       type: "txn",
       compare: [{ field: "value", name: "a", is: "=", to: "1" }],
@@ -96,6 +96,11 @@ const GOLDEN: readonly [name: string, hex: string, command: Command][] = [
       else: [{ type: "deletePrefix", prefix: "" }],
       ttlMs: 1_000,
     },
+  ],
+  [
+    "leaseAdd",
+    `02 0f ${TIME} 02 7231  e807  0c 7b226e616d65223a226e227d`,
+    { type: "leaseAdd", lease: { ttlMs: 1_000, name: "n" } },
   ],
   ["leaseEnd", `02 0a ${TIME} 02 7231  02 07 08 01`, { type: "leaseEnd", leases: [7, 8], isExpiry: true }],
 ];

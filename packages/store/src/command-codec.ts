@@ -5,6 +5,7 @@ import {
   DisterError,
   INSTANCE_MODES,
   type InstanceName,
+  type LeaseOptions,
   LIMITS,
   type ModeChange,
   type ServiceConfig,
@@ -14,6 +15,7 @@ import {
 } from "@dister/types";
 import { readRole, readTexts, readToken, writeRole, writeTexts, writeToken } from "./access-codec.ts";
 import { ByteReader, BytesError, ByteWriter } from "./bytes.ts";
+import { LEASE_ATTRIBUTES_BYTES_MAX, leaseAttributesOf, leaseAttributesText } from "./lease-attributes.ts";
 import { parseDefinition, stringifyDefinition } from "./service-definition.ts";
 
 //  byte 0     1      2          8           14
@@ -40,8 +42,19 @@ const TYPE = Object.freeze({
   tokenDelete: 12,
   roleSet: 13,
   roleDelete: 14,
+  leaseAdd: 15,
 } as const);
-const FIELDS = ["value", "version", "createIndex", "modifyIndex", "lease", "token"] as const;
+const FIELDS = [
+  "value",
+  "version",
+  "createIndex",
+  "modifyIndex",
+  "lease",
+  "token",
+  "lockIndex",
+  "delay",
+  "count",
+] as const;
 const RELATIONS = ["=", "!=", "<", ">"] as const;
 const OPERATIONS = ["put", "delete", "deletePrefix", "get", "lock", "unlock"] as const;
 const ENCODINGS = [undefined, "base64"] as const;
@@ -153,6 +166,9 @@ function writeFields(out: ByteWriter, command: Command): void {
       }
       out.varint(command.ttlMs ?? 0);
       break;
+    case "leaseAdd":
+      writeLease(out, command.lease);
+      break;
     case "leaseEnd":
       writeCount(out, command.leases.length, LIMITS.leasesPerWriteMax);
       for (const lease of command.leases) out.varint(lease);
@@ -207,6 +223,11 @@ function readFields(read: ByteReader, type: number): Command {
       const ttlMs = read.varint(LIMITS.leaseTtlMsMax);
       return { type: "txn", ...parts, ...(ttlMs > 0 && { ttlMs }) };
     }
+    case TYPE.leaseAdd:
+      return {
+        type: "leaseAdd",
+        lease: { ttlMs: read.varint(), ...leaseAttributesOf(read.text(LEASE_ATTRIBUTES_BYTES_MAX)) },
+      };
     case TYPE.leaseEnd: {
       const leases = readMany(read, LIMITS.leasesPerWriteMax, () => read.varint());
       return { type: "leaseEnd", leases, isExpiry: read.varint(1) === 1 };
@@ -224,9 +245,16 @@ function readFields(read: ByteReader, type: number): Command {
   }
 }
 
+function writeLease(out: ByteWriter, lease: LeaseOptions): void {
+  const attributes = leaseAttributesText(lease);
+  leaseAttributesOf(attributes);
+  out.varint(lease.ttlMs);
+  writeText(out, attributes, 0, LEASE_ATTRIBUTES_BYTES_MAX);
+}
+
 function writeComparison(out: ByteWriter, { field, name, is, to }: Comparison): void {
   writeChoice(out, FIELDS, field);
-  writeText(out, name, 1, LIMITS.keyBytesMax);
+  writeText(out, name, field === "count" ? 0 : 1, LIMITS.keyBytesMax);
   writeChoice(out, RELATIONS, is);
   if (field === "value") writeText(out, String(to), 0, LIMITS.valueBytesMax);
   else out.varint(Number(to));
@@ -234,7 +262,7 @@ function writeComparison(out: ByteWriter, { field, name, is, to }: Comparison): 
 
 function readComparison(read: ByteReader): Comparison {
   const field = readChoice(read, FIELDS);
-  const name = readText(read, 1, LIMITS.keyBytesMax);
+  const name = readText(read, field === "count" ? 0 : 1, LIMITS.keyBytesMax);
   const is = readChoice(read, RELATIONS);
   return { field, name, is, to: field === "value" ? read.text(LIMITS.valueBytesMax) : read.varint() };
 }
@@ -249,6 +277,7 @@ function writeOperation(out: ByteWriter, operation: TxnOperation): void {
       // The number 0 is a lease too, see `NEW_LEASE`.
       out.varint(operation.lease === undefined ? 0 : operation.lease + 1);
       out.text(checkFlags(operation.flags ?? ""));
+      out.varint(operation.lockIndex ?? 0);
       break;
     case "delete":
     case "get":
@@ -277,9 +306,9 @@ function readOperation(read: ByteReader): TxnOperation {
     case "put": {
       const [key, value] = [readText(read, 1, LIMITS.keyBytesMax), read.text(LIMITS.valueBytesMax)];
       const [encoding, lease] = [readChoice(read, ENCODINGS), read.varint()];
-      const flags = checkFlags(read.text(FLAGS_BYTES_MAX));
+      const [flags, lockIndex] = [checkFlags(read.text(FLAGS_BYTES_MAX)), read.varint()];
       const attributes = { ...(encoding && { encoding }), ...(lease > 0 && { lease: lease - 1 }) };
-      return { type, key, value, ...attributes, ...(flags && { flags }) };
+      return { type, key, value, ...attributes, ...(flags && { flags }), ...(lockIndex > 0 && { lockIndex }) };
     }
     case "delete":
     case "get":

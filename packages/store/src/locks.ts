@@ -84,6 +84,12 @@ export class Locks {
     return this.#put(granted({ ...lock, claims: lock.claims.filter((one) => one !== claim), delayedUntilMs }, moment));
   }
 
+  /** Grants a lock to no further claim before a log time; a holder keeps it. */
+  delay(name: string, untilMs: number): Lock {
+    const { claims = [], delayedUntilMs = 0 } = this.get(name) ?? {};
+    return this.#put({ name, claims, delayedUntilMs: Math.max(delayedUntilMs, untilMs) })!;
+  }
+
   /** Ends the delay of a lock if it is over. @returns as {@link release}. */
   endDelay(name: string, moment: Moment): Lock | null {
     return this.#put(granted(this.get(name)!, moment));

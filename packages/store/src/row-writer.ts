@@ -2,6 +2,7 @@ import { crc32 } from "node:zlib";
 import type { KvRecord, Lease } from "@dister/types";
 import { checkpointWal, type Database, type Statement } from "./database.ts";
 import { attributesText } from "./key-attributes.ts";
+import { leaseAttributesText } from "./lease-attributes.ts";
 import type { LockRow, Positions, RequestRow, ServiceRow, VersionRow } from "./rows.ts";
 
 // This module runs in a worker thread too: it must not import code of other packages.
@@ -92,8 +93,8 @@ export function versionPut({ key, versions }: VersionRow): RowChange {
   return ["versionPut", key, versions];
 }
 
-export function leasePut({ id, ttlMs, owner = "" }: Lease): RowChange {
-  return ["leasePut", id, ttlMs, owner];
+export function leasePut(lease: Lease): RowChange {
+  return ["leasePut", lease.id, lease.ttlMs, leaseAttributesText(lease)];
 }
 
 export function lockPut(row: LockRow): RowChange {

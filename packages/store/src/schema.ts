@@ -45,7 +45,7 @@ const TABLES = `
   CREATE TABLE lease (
     id INTEGER PRIMARY KEY,
     ttl_ms INTEGER NOT NULL,
-    owner TEXT NOT NULL,
+    attributes TEXT NOT NULL,
     checksum INTEGER NOT NULL
   ) STRICT;
 

@@ -107,7 +107,8 @@ function instancesOf(
     if (before === undefined) return { ...config, ...unchecked(config), definedIndex: index, mode: "active" };
     const { status, checked, sinceMs, failedAtMs, mode, retained, warning } = before;
     // An instance that registers again gets the time to pass its checks.
-    const statusChangedAtMs = forget !== undefined && status === 0 ? timeMs : before.statusChangedAtMs;
+    const statusChangedAtMs =
+      (given.forget ?? forget) !== undefined && status === 0 ? timeMs : before.statusChangedAtMs;
     // The known state of an id remains valid until the new checks have a result; before any check, `start` applies.
     const hasResult = checked && config.checks?.length !== 0;
     const found = hasResult
@@ -119,7 +120,7 @@ function instancesOf(
 }
 
 function unchecked({ start, checks }: InstanceConfig) {
-  const status: Status = start === "passing" || checks?.length === 0 ? 1 : 0;
+  const status: Status = start === "passing" || (start === undefined && checks?.length === 0) ? 1 : 0;
   return { status, checked: false, statusChangedAtMs: 0, sinceMs: 0, failedAtMs: 0, retained: false };
 }
 

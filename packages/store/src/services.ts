@@ -1,4 +1,4 @@
-import { compareText, type LeaseId, type Service } from "@dister/types";
+import { compareText, forgets, type LeaseId, type Service } from "@dister/types";
 import { Attachments } from "./attachments.ts";
 import { SortedMap } from "./sorted-map.ts";
 
@@ -28,11 +28,10 @@ export class Services {
 
   /** @param definition - its JSON, unless only the state of the instances has changed. */
   set(service: Service, definition?: string): void {
-    const { name, protectedMs, forget } = service;
+    const { name, protectedMs } = service;
     if (definition !== undefined) this.#attach(service);
     this.#byName.set(name, service);
-    const isTimed = protectedMs > 0 || (forget !== undefined && service.node.some(({ status }) => status === 0));
-    if (isTimed) this.#timed.add(name);
+    if (protectedMs > 0 || forgets(service)) this.#timed.add(name);
     else this.#timed.delete(name);
     if (definition === undefined) return;
     const bytes = Buffer.byteLength(definition) * DEFINITION_FACTOR;

@@ -1,6 +1,7 @@
 import { type KvRecord, type Lease, LIMITS, type LogId, type LogPosition } from "@dister/types";
 import { ByteReader, BytesError, ByteWriter } from "./bytes.ts";
 import { ATTRIBUTES_BYTES_MAX, attributesOf, attributesText } from "./key-attributes.ts";
+import { leaseAttributesOf, leaseAttributesText } from "./lease-attributes.ts";
 import type { LockRow, RequestRow, ServiceRow, VersionRow } from "./rows.ts";
 
 //  byte 0       1                    5
@@ -117,7 +118,7 @@ function writeFields(out: ByteWriter, record: SnapshotRecord): void {
       break;
     case "lease":
       for (const number of [record.row.id, record.row.ttlMs]) out.varint(number);
-      out.text(record.row.owner ?? "");
+      out.text(leaseAttributesText(record.row));
       break;
     case "access":
       out.text(record.row);
@@ -159,8 +160,8 @@ function readFields(read: ByteReader, type: number): SnapshotRecord {
     case RECORD_TYPE.version:
       return { type: "version", row: { key: read.text(LIMITS.keyBytesMax), versions: read.text(RECORD_BYTES_MAX) } };
     case RECORD_TYPE.lease: {
-      const [id, ttlMs, owner] = [read.varint(), read.varint(), read.text(RECORD_BYTES_MAX)];
-      return { type: "lease", row: { id, ttlMs, ...(owner && { owner }) } };
+      const [id, ttlMs, attributes] = [read.varint(), read.varint(), read.text(RECORD_BYTES_MAX)];
+      return { type: "lease", row: { id, ttlMs, ...leaseAttributesOf(attributes) } };
     }
     case RECORD_TYPE.access:
       return { type: "access", row: read.text(LIMITS.accessBytesMax) };

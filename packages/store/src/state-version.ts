@@ -12,6 +12,7 @@ const SINCE: Readonly<Record<Command["type"], number>> = {
   kvSet: 1,
   kvDelete: 1,
   txn: 1,
+  leaseAdd: 1,
   leaseEnd: 1,
   serviceSet: 1,
   serviceDelete: 1,

@@ -2,6 +2,7 @@ import type { KvRecord, Lease } from "@dister/types";
 import { BytesError } from "./bytes.ts";
 import type { Database } from "./database.ts";
 import { attributesOf } from "./key-attributes.ts";
+import { leaseAttributesOf } from "./lease-attributes.ts";
 import { type Cell, checksumOf } from "./row-writer.ts";
 import type { LockRow, Positions, RequestRow, ServiceRow, VersionRow } from "./rows.ts";
 
@@ -45,8 +46,8 @@ export class Tables {
   }
 
   *everyLease(): Generator<Lease> {
-    const rows = this.#rows<[number, number, string]>("SELECT id, ttl_ms, owner, checksum FROM lease ORDER BY id");
-    for (const [id, ttlMs, owner] of rows) yield { id, ttlMs, ...(owner && { owner }) };
+    const rows = this.#rows<[number, number, string]>("SELECT id, ttl_ms, attributes, checksum FROM lease ORDER BY id");
+    for (const [id, ttlMs, attributes] of rows) yield { id, ttlMs, ...leaseAttributesOf(attributes) };
   }
 
   /** At most one row. */

@@ -3,6 +3,7 @@ import {
   type Comparison,
   INSTANCE_MODES,
   type InstanceConfig,
+  type LeaseOptions,
   LIMITS,
   type LogEntry,
   REDACTED,
@@ -106,6 +107,13 @@ const operation: fc.Arbitrary<TxnOperation> = fc.oneof(
   fc.record({ type: fc.constant("put" as const), key, value }),
   fc.record({ type: fc.constant("put" as const), key, value, encoding: fc.constant("base64" as const), lease }),
   fc.record({ type: fc.constant("put" as const), key, value, flags: fc.constantFrom("0", "18446744073709551615") }),
+  fc.record({
+    type: fc.constant("put" as const),
+    key: lockName,
+    value,
+    lease,
+    lockIndex: fc.integer({ min: 1, max: 2 }),
+  }),
   fc.record({ type: fc.constant("delete" as const), key }),
   fc.record({ type: fc.constant("deletePrefix" as const), prefix: fc.constantFrom("a/", "_", "") }),
   fc.record({ type: fc.constant("get" as const), key }),
@@ -122,6 +130,8 @@ const comparison: fc.Arbitrary<Comparison> = fc.oneof(
     field: fc.constantFrom("version" as const, "createIndex" as const, "modifyIndex" as const, "lease" as const),
     ...{ name: key, is, to: fc.nat(5) },
   }),
+  fc.record({ field: fc.constantFrom("lockIndex" as const, "delay" as const), name: lockName, is, to: fc.nat(2) }),
+  fc.record({ field: fc.constant("count" as const), name: fc.constantFrom("a/", ""), is, to: fc.nat(3) }),
   fc.record({ field: fc.constant("token" as const), name: lockName, is, to: fc.constantFrom(0, 100_000) }),
 );
 
@@ -137,6 +147,10 @@ export const txn = fc.record(
   },
   { requiredKeys: ["type", "compare", "then", "else"], noNullPrototype: true },
 );
+const leaseOptions = fc.constantFrom<LeaseOptions>(
+  { ttlMs: 0, name: "é", keepsKeys: true, lockDelayMs: 5_000 },
+  { ttlMs: 1_000, lockDelayMs: 1, member: "A", instances: [{ service: "web", id: "a" }] },
+);
 const command = fc.oneof(
   weighted(
     2,
@@ -147,6 +161,7 @@ const command = fc.oneof(
     few(key, 4).map((keys) => ({ type: "kvDelete", keys })),
   ),
   weighted(8, txn),
+  weighted(2, fc.record({ type: fc.constant("leaseAdd" as const), lease: leaseOptions })),
   weighted(3, fc.record({ type: fc.constant("leaseEnd" as const), leases: few(lease, 2), isExpiry: fc.boolean() })),
   weighted(
     4,

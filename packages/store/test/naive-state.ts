@@ -11,6 +11,7 @@ import {
   isDisterError,
   type KeyVersion,
   type KvRecord,
+  type Lease,
   type LeaseId,
   LIMITS,
   LOG_START,
@@ -49,13 +50,12 @@ export class NaiveState {
   #nowMs = 0;
   #wallMs = 0;
   #changed = new Set<string>();
-  /** TTL of each lease. */
-  readonly #leases = new Map<LeaseId, number>();
+  readonly #leases = new Map<LeaseId, Lease>();
   readonly #versions = new Map<string, KeyVersion[]>();
   readonly #locks = new Map<string, { claims: LockClaim[]; delayedUntilMs: number }>();
 
   kvVersions = (key: string) => this.#versions.get(key) ?? [];
-  leases = () => [...this.#leases].map(([id, ttlMs]) => ({ id, ttlMs }));
+  leases = () => [...this.#leases.values()];
   locks(): Lock[] {
     const locks = [...this.#locks].map(([name, lock]) => ({ name, ...lock }));
     return locks.sort((a, b) => compareBytes(a.name, b.name));
@@ -144,7 +144,9 @@ export class NaiveState {
       const record = this.#kv.get(name);
       if (field === "value" && record === undefined) return is !== "!=";
       const token = this.#locks.get(name)?.claims[0]?.token;
-      const actual = (field === "token" ? token : record?.[field]) ?? 0;
+      const delay = Math.max(0, (this.#locks.get(name)?.delayedUntilMs ?? 0) - this.#nowMs);
+      const count = [...this.#kv.keys()].filter((key) => key.startsWith(name)).length;
+      const actual = { ...record, token, delay, count }[field] ?? 0;
       const order = field === "value" ? compareBytes(String(actual), String(to)) : Number(actual) - Number(to);
       return !{ "=": order === 0, "!=": order !== 0, "<": order < 0, ">": order > 0 }[is];
     });
@@ -156,10 +158,7 @@ export class NaiveState {
       const isKnown = lease === undefined || (lease === 0 ? isNew : this.#leases.has(lease));
       if (!isKnown) throw new DisterError("DISTER_ERR_LEASE_NOT_FOUND", { id: lease });
     }
-    if (isNew) {
-      this.#leases.set(id, ttlMs);
-      this.events.push({ type: "lease", logId: id, id, lease: { id, ttlMs } });
-    }
+    if (isNew) this.#addLease({ id, ttlMs });
     const records: (KvRecord | null)[] = [];
     let changed = isNew ? 1 : 0;
     for (const operation of operations) {
@@ -169,12 +168,19 @@ export class NaiveState {
     return { changed, ...(failed >= 0 && { failed }), ...(records.length > 0 && { records }) };
   }
 
+  #addLease(lease: Lease): number {
+    this.#leases.set(lease.id, lease);
+    this.events.push({ type: "lease", logId: lease.id, id: lease.id, lease });
+    return 1;
+  }
+
   #operate(operation: Exclude<TxnOperation, { type: "get" }>): number {
     switch (operation.type) {
       case "put": {
-        const { key, value, encoding, lease, flags } = operation;
+        const { key, value, encoding, lease, flags, lockIndex } = operation;
         const attributes = {
           ...(encoding && { encoding }),
+          ...(lockIndex && { lockIndex }),
           ...(flags && flags !== "0" && { flags }),
           ...(lease !== undefined && { lease: lease || this.#appliedLogId }),
         };
@@ -228,10 +234,16 @@ export class NaiveState {
   #endLeases(leases: readonly LeaseId[], isExpiry: boolean): number {
     let changed = 0;
     for (const id of leases) {
+      const { keepsKeys, lockDelayMs } = this.#leases.get(id) ?? {};
       if (!this.#leases.delete(id)) continue;
       changed++;
-      for (const { key, lease } of this.kvPage({ prefix: "", after: "", limit: 1_000 })) {
-        if (lease === id) this.#kvDelete(key, isExpiry);
+      for (const record of this.kvPage({ prefix: "", after: "", limit: 1_000 })) {
+        const { key, value, lease, createIndex: _c, modifyIndex: _m, version: _v, ...attributes } = record;
+        if (lease !== id) continue;
+        if (keepsKeys) this.#kvSet(key, value, attributes);
+        else this.#kvDelete(key, isExpiry);
+        const { claims = [], delayedUntilMs = 0 } = this.#locks.get(key) ?? {};
+        if (lockDelayMs) this.#grant(key, claims, Math.max(delayedUntilMs, this.#nowMs + lockDelayMs));
       }
       for (const { name } of this.locks()) this.#unlock(name, id, isExpiry);
       for (const { name: service, node } of this.services()) {
@@ -258,6 +270,8 @@ export class NaiveState {
       }
       case "kvDelete":
         return command.keys.filter((key) => this.#kvDelete(key)).length;
+      case "leaseAdd":
+        return this.#addLease({ id: this.#appliedLogId, ...command.lease });
       case "leaseEnd":
         return this.#endLeases(command.leases, command.isExpiry);
       case "serviceSet": {
@@ -478,7 +492,7 @@ function targetsOf(type: ServiceConfig["type"], { checks, host, pass }: Instance
 }
 
 function unchecked({ start, checks }: InstanceConfig) {
-  const status: Status = start === "passing" || checks?.length === 0 ? 1 : 0;
+  const status: Status = start === "passing" || (!start && checks?.length === 0) ? 1 : 0;
   return { status, checked: false, statusChangedAtMs: 0, sinceMs: 0, failedAtMs: 0, retained: false };
 }
 

@@ -1,5 +1,5 @@
 import type { AccessRole, Authorization, Token } from "./access.ts";
-import type { KvRecord } from "./contracts/state-reader.ts";
+import type { KvRecord, LeaseOptions } from "./contracts/state-reader.ts";
 import type { ErrorCode } from "./errors.ts";
 import type { LogId } from "./ids.ts";
 import type { Status } from "./node-info.ts";
@@ -26,9 +26,21 @@ export const NEW_LEASE: LeaseId = 0;
 
 /** A condition. A missing key or lock has the number 0, and its value is different from every text. */
 export interface Comparison {
-  /** A field of a key; `token`: the fencing token of a lock. */
-  readonly field: "value" | "version" | "createIndex" | "modifyIndex" | "lease" | "token";
-  /** The key or the lock. */
+  /**
+   * A field of a key; `token`: the fencing token of a lock; `delay`: the remaining delay of a lock in milliseconds; `count`:
+   * the number of keys with a prefix.
+   */
+  readonly field:
+    | "value"
+    | "version"
+    | "createIndex"
+    | "modifyIndex"
+    | "lease"
+    | "lockIndex"
+    | "token"
+    | "delay"
+    | "count";
+  /** The key, the lock, or the prefix. */
   readonly name: string;
   readonly is: "=" | "!=" | "<" | ">";
   /** A text for `value`, otherwise a number. */
@@ -41,6 +53,7 @@ export interface PutOperation {
   readonly value: string;
   readonly encoding?: KvRecord["encoding"];
   readonly flags?: KvRecord["flags"];
+  readonly lockIndex?: KvRecord["lockIndex"];
   /** Lease that deletes the key when it ends; without one, the key is permanent, even if it had a lease before. */
   readonly lease?: LeaseId;
 }
@@ -77,6 +90,12 @@ export interface TxnCommand {
   readonly else: readonly TxnOperation[];
   /** With `then`: creates a lease, {@link NEW_LEASE} in the operations. Its id is the log id of the command. */
   readonly ttlMs?: number;
+}
+
+/** Creates a lease, whose id is the log id of the command. */
+export interface LeaseAddCommand {
+  readonly type: "leaseAdd";
+  readonly lease: LeaseOptions;
 }
 
 /**
@@ -172,7 +191,14 @@ export type AccessCommand =
   | { readonly type: "roleDelete"; readonly names: readonly string[] };
 
 /** All commands of the state machine. */
-export type Command = KvSetCommand | KvDeleteCommand | TxnCommand | LeaseEndCommand | ServiceCommand | AccessCommand;
+export type Command =
+  | KvSetCommand
+  | KvDeleteCommand
+  | TxnCommand
+  | LeaseAddCommand
+  | LeaseEndCommand
+  | ServiceCommand
+  | AccessCommand;
 
 /** A command as stored in the log, with the values that must be equal on every node. */
 export interface StampedCommand {

@@ -30,6 +30,7 @@ export {
   type InstanceSetCommand,
   type KvDeleteCommand,
   type KvSetCommand,
+  type LeaseAddCommand,
   type LeaseEndCommand,
   type LeaseId,
   type LockOperation,
@@ -65,6 +66,7 @@ export type {
   KeyVersion,
   KvRecord,
   Lease,
+  LeaseOptions,
   Lock,
   LockClaim,
   StateDigest,
@@ -159,6 +161,7 @@ export { REDACTED } from "./redacted.ts";
 export type { Propagation, ReplyMetadata } from "./reply.ts";
 export { type OpenRequest, parseRequestId, type RequestIdParts, RequestNumbers } from "./request-id.ts";
 export {
+  forgets,
   INSTANCE_MODES,
   type InstanceConfig,
   type InstanceMode,

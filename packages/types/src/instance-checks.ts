@@ -17,7 +17,7 @@ export const INSTANCE_STATE_FIELDS = Object.freeze([
 
 /** Fields of an instance that are not part of its checks. */
 const OWN_FIELDS: ReadonlySet<string> = new Set([
-  ...["id", "tags", "meta", "status", "start", "lease", "priority", "member", "checks"],
+  ...["id", "tags", "meta", "status", "start", "lease", "priority", "forget", "member", "checks"],
   ...INSTANCE_STATE_FIELDS,
 ]);
 

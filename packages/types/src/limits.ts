@@ -67,6 +67,8 @@ export const LIMITS = Object.freeze({
   jsonDepthMax: 16,
   /** HTTP connections, if the process can open enough files; each uses about 50 KB. */
   httpConnectionsMax: 1_024,
+  /** The same for the Consul API, whose clients have one for each blocking query. */
+  adapterConnectionsMax: 8_192,
   /** Pipelined requests on one HTTP connection that wait for earlier replies. */
   httpPipelinedMax: 32,
   /** Payload of one log entry; with its header it must fit the 23-bit length of an index item (8,388,607). */
@@ -127,7 +129,11 @@ export const LIMITS = Object.freeze({
   /** Id of an instance, in characters: enough for host, port, and a suffix. */
   instanceIdCharsMax: 300,
   instanceChecksMax: 8,
-  instanceTagsMax: 50,
+  instanceTagsMax: 100,
+  /** Traefik has its routing rules in tags. */
+  tagCharsMax: 1_024,
+  /** Text in a report of an application. */
+  reportOutputCharsMax: 256,
   /** Longest wait for a change or a lock. */
   watchWaitMsMax: 600_000,
   /** Watches and unanswered calls on one WebSocket, and on all of them. */
@@ -137,7 +143,7 @@ export const LIMITS = Object.freeze({
   socketMessageBytesMax: 256 * KIB,
   /** Longest wait for the propagation of a mode change. */
   propagationWaitMsMax: 60_000,
-  instanceMetaMax: 50,
+  instanceMetaMax: 100,
   /** Instances that one `GET /balance` chooses: each draw scans all instances, about 0.5 ms for 10,000. */
   balanceCountMax: 100,
   /** Services, and instances of all services, with their own metrics: each has several time series. */

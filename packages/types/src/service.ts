@@ -52,7 +52,7 @@ export interface Service extends Omit<ServiceConfig, "node"> {
 
 export function stateOf({ mode, checked, status, checks, warning }: ServiceInstance): InstanceState {
   if (mode !== "active") return mode;
-  if (!checked) return checks?.length === 0 ? "passing" : "unknown";
+  if (!checked && checks?.length !== 0) return "unknown";
   if (warning) return "warning";
   return status === 1 ? "passing" : "critical";
 }
@@ -100,17 +100,23 @@ export function isProtectionOver({ protectedMs, node }: Service, settings: Prote
 }
 
 /**
- * Whether an instance has been critical for as long as `forget` of its service allows. Not during mass-failure protection,
+ * Whether an instance has been critical for as long as `forget` allows. Not during mass-failure protection,
  * and not in maintenance.
  * @param nowMs - log time.
  */
 export function isForgotten(
-  { checked, status, mode, statusChangedAtMs }: ServiceInstance,
-  { forget, protectedMs }: Pick<Service, "forget" | "protectedMs">,
+  { checked, status, mode, statusChangedAtMs, forget: own }: ServiceInstance,
+  { forget: ofService, protectedMs }: Pick<Service, "forget" | "protectedMs">,
   nowMs: number,
 ): boolean {
+  const forget = own ?? ofService;
   if (forget === undefined || protectedMs > 0 || !checked || status === 1 || mode === "maintenance") return false;
   return nowMs - statusChangedAtMs >= Number(forget);
+}
+
+/** Whether a service has instances that {@link isForgotten} can select later. */
+export function forgets({ forget, node }: Service): boolean {
+  return node.some((instance) => instance.status === 0 && (instance.forget ?? forget) !== undefined);
 }
 
 /** Fields of an instance or a check that replies, events, and log lines never include. */

@@ -28,6 +28,7 @@ export function parseCheckHeaders(text: string): [name: string, value: string][]
  * invalid.
  */
 export function parseExpectedStatus(text: string): [first: number, last: number][] | undefined {
+  if (text === "2xx") return [[200, 299]];
   const ranges: [number, number][] = [];
   for (const part of text.split(",")) {
     const [, from, to] = /^\s*([1-5]\d\d)(?:-([1-5]\d\d))?\s*$/.exec(part) ?? [];

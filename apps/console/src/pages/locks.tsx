@@ -52,7 +52,7 @@ export function LocksPage() {
                   ({ id }) => <Tags tags={all.filter(({ holder }) => holder?.lease === id).map(({ name }) => name)} />,
                   "optional",
                 ],
-                ["TTL", ({ ttl }) => durationText(ttl), "number"],
+                ["TTL", ({ ttl }) => (ttl === 0 ? "none" : durationText(ttl)), "number"],
               ]}
             />
           )}

@@ -64,6 +64,6 @@ export async function conflictOf(command: Command, failed: number, reads: Pick<R
     return new DisterError("DISTER_ERR_CONFLICT", { reason: `lock '${name}' is not held with token ${to}` });
   }
   const { value: record } = await reads.kv(name, "local");
-  const reason = `key '${name}' has ${field} ${record?.[field] ?? 0}, expected ${to}`;
+  const reason = `key '${name}' has ${field} ${record?.[field as "version" | "modifyIndex"] ?? 0}, expected ${to}`;
   return new DisterError("DISTER_ERR_CONFLICT", { reason });
 }

@@ -65,6 +65,7 @@ export const PEER_CALLS = Object.freeze({
   "health.votes": { from: "member" },
   "health.report": { from: "member", question: ServiceReportsSchema },
   "health.checks": { from: "member" },
+  "health.ttlChanges": { from: "member" },
   "health.ttlReports": { from: "member" },
   "watchers.acknowledged": { from: "member" },
 } as const satisfies Record<string, PeerCallRule>);

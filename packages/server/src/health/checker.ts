@@ -81,6 +81,10 @@ export class Checker {
     this.#scheduler.setCurrentStatus(key, publishedStatus(instance));
   }
 
+  checkNow(key: string): void {
+    this.#scheduler.checkNow(key);
+  }
+
   /** Keys of the checks that this node runs. */
   keys(): IterableIterator<string> {
     return this.#targets.keys();

@@ -20,6 +20,7 @@ import {
 import type { ServiceReport } from "@dister/types/schemas";
 import type { LatenciesMs } from "../balance/asked-latencies.ts";
 import type { JsonRpc } from "../cluster/json-rpc.ts";
+import type { PeerCall } from "../cluster/peer-calls.ts";
 import type { Gateway } from "../gateway/gateway.ts";
 import { Checker, type CheckerOptions } from "./checker.ts";
 import { HealthAggregator, VOTES_EVERY_MS } from "./health-aggregator.ts";
@@ -33,6 +34,10 @@ const REDEFINE_MS = 50;
 
 /** Call that replicates the reports of applications, so that the next leader continues from them. */
 const TTL_REPORTS_METHOD = "health.ttlReports";
+/** The same for reports with a new status, at once: an application may report a failure only once. */
+const TTL_CHANGES_METHOD = "health.ttlChanges";
+
+type TtlChange = Parameters<TtlReports["report"]>;
 
 /** Settings for the health checks of services. */
 export interface HealthOptions extends CheckerOptions {
@@ -101,6 +106,10 @@ export class HealthMonitor {
       if (from.id === this.#pool.leader) this.#reports.replace(reports);
       return null;
     });
+    json.serve<readonly TtlChange[], null>(TTL_CHANGES_METHOD, (from, changes) => {
+      if (from.id === this.#pool.leader) for (const change of changes) this.#reports.report(...change);
+      return null;
+    });
   }
 
   start(): void {
@@ -147,17 +156,19 @@ export class HealthMonitor {
   }
 
   /**
-   * Records reports of applications about themselves, all or none. The next check of each instance uses them.
+   * Records reports of applications about themselves, all or none. A new status is checked at once.
    * @throws DisterError `DISTER_ERR_NOT_LEADER`, `DISTER_ERR_SERVICE_NOT_FOUND`, or `DISTER_ERR_INVALID` if it is not
    *   an instance of type `ttl`.
    */
   report(reports: readonly ServiceReport[]): void {
     this.#leader();
-    const keys = reports.map((report, position) => this.#reportedKey(report, position));
-    for (const [at, key] of keys.entries()) {
-      const { status } = reports[at]!;
-      this.#reports.report(key, status === "warning" ? status : status === 1);
-    }
+    const all = reports.map((report, position): TtlChange => {
+      const { status, output = "" } = report;
+      return [this.#reportedKey(report, position), status === "warning" ? status : status === 1, output];
+    });
+    const changes = all.filter((report) => this.#reports.report(...report));
+    for (const [key] of changes) this.#checker.checkNow(key);
+    this.#broadcast(TTL_CHANGES_METHOD, changes);
   }
 
   /** Latency of the first probe of each instance of a service, as known by this node. */
@@ -218,13 +229,16 @@ export class HealthMonitor {
 
   /** Sends the reports of applications to all other members periodically; the next call compensates for lost ones. */
   #forward(): void {
-    const { self, json, clock, raft } = this.#parts;
-    this.#forwarding = clock.setTimer(VOTES_EVERY_MS, () => this.#forward());
-    const reports = this.#reports.all();
+    this.#forwarding = this.#parts.clock.setTimer(VOTES_EVERY_MS, () => this.#forward());
+    this.#broadcast(TTL_REPORTS_METHOD, this.#reports.all());
+  }
+
+  #broadcast(method: PeerCall, reports: readonly unknown[]): void {
+    const { self, json, raft } = this.#parts;
     if (reports.length === 0) return;
     for (const { id } of raft.status().membership.members) {
       if (id === self) continue;
-      json.call(id, TTL_REPORTS_METHOD, reports, VOTES_EVERY_MS).catch(() => undefined);
+      json.call(id, method, reports, VOTES_EVERY_MS).catch(() => undefined);
     }
   }
 

@@ -1,5 +1,6 @@
 import {
   type Clock,
+  forgets,
   isForgotten,
   isProtectionOver,
   type Logger,
@@ -41,7 +42,7 @@ export class ProtectionWatch {
 
   serviceChanged(name: string, service: Service | null): void {
     const { logger } = this.#parts;
-    if (service?.forget === undefined) this.#forgetting.delete(name);
+    if (service === null || !forgets(service)) this.#forgetting.delete(name);
     else this.#forgetting.set(name, service);
     const was = this.#protected.get(name);
     if (service === null || service.protectedMs === 0) {

@@ -21,10 +21,16 @@ const SEARCH_MS = 100;
 /** Keys after which the other expired leases end later: deleting this many takes about 2 ms. */
 const KEYS_MAX = 1_000;
 
+/** Expiry of a lease that has lost its member or an instance. */
+const ORPHANED = Number.NEGATIVE_INFINITY;
+
 export interface LeaseKeeperParts {
   readonly self: NodeId;
-  readonly raft: { status(): Pick<CoreStatus, "role" | "leader" | "term"> };
-  readonly state: Pick<StateReader, "lease" | "leases" | "leaseKeyCount" | "locks" | "onChange" | "onReset">;
+  readonly raft: { status(): Pick<CoreStatus, "role" | "leader" | "term" | "membership"> };
+  readonly state: Pick<
+    StateReader,
+    "lease" | "leases" | "leaseKeyCount" | "locks" | "service" | "onChange" | "onReset"
+  >;
   readonly gateway: Pick<Gateway, "writeAsLeader" | "readBarrier" | "logTimeMs">;
   readonly json: JsonRpc;
   readonly clock: Clock;
@@ -32,8 +38,9 @@ export interface LeaseKeeperParts {
 }
 
 /**
- * Ends leases that are not renewed in time, and the delays of locks. Only the leader does this. Renewals are not in the log: a
- * new leader restarts the time of every lease, so that a change of leaders never shortens one.
+ * Ends leases that are not renewed in time or have lost their member or an instance, and the delays of locks. Only the leader
+ * does this. Renewals are not in the log: a new leader restarts the time of every lease, so that a change of leaders never
+ * shortens one.
  */
 export class LeaseKeeper {
   readonly #parts: LeaseKeeperParts;
@@ -41,6 +48,8 @@ export class LeaseKeeper {
   #expiresMs: Map<LeaseId, number> | null = null;
   /** Log time at which the delay of each lock is over. */
   readonly #delays = new Map<string, number>();
+  /** Leases that depend on instances. */
+  readonly #dependent = new Map<LeaseId, Lease>();
   /** Leases whose end is being written: they cannot be renewed any more. */
   readonly #ending = new Set<LeaseId>();
   #timer: Timer | null = null;
@@ -59,6 +68,8 @@ export class LeaseKeeper {
         if (this.#expiresMs === null) return;
         if (event.type === "lease") this.#leaseChanged(event.id, event.lease);
         if (event.type === "lock") this.#lockChanged(event.name, event.lock?.delayedUntilMs ?? 0);
+        if (event.type === "members") for (const lease of state.leases()) this.#endIfOrphaned(lease);
+        if (event.type === "service") this.#serviceChanged(event.name);
       }),
       state.onReset(() => this.#load()),
     );
@@ -106,7 +117,8 @@ export class LeaseKeeper {
       throw new DisterError("DISTER_ERR_NOT_LEADER", { leader: "" });
     const leases = ids.map((id) => {
       const lease = state.lease(id);
-      if (lease === undefined || this.#ending.has(id)) throw new DisterError("DISTER_ERR_LEASE_NOT_FOUND", { id });
+      const isEnding = this.#ending.has(id) || expiresMs.get(id) === ORPHANED;
+      if (lease === undefined || isEnding) throw new DisterError("DISTER_ERR_LEASE_NOT_FOUND", { id });
       return lease;
     });
     for (const { id, ttlMs } of leases) expiresMs.set(id, Math.max(expiresMs.get(id) ?? 0, startMs + ttlMs));
@@ -117,6 +129,7 @@ export class LeaseKeeper {
     this.#timer?.cancel();
     this.#dueMs = Number.POSITIVE_INFINITY;
     this.#delays.clear();
+    this.#dependent.clear();
     if (this.#expiresMs === null) return;
     this.#expiresMs.clear();
     const { state } = this.#parts;
@@ -125,12 +138,34 @@ export class LeaseKeeper {
   }
 
   #leaseChanged(id: LeaseId, lease: Lease | null): void {
-    const expiresMs = this.#parts.clock.nowMs() + (lease?.ttlMs ?? 0);
-    if (lease === null) this.#expiresMs!.delete(id);
-    else {
-      this.#expiresMs!.set(id, expiresMs);
-      this.#schedule(expiresMs);
+    if (lease === null) {
+      this.#expiresMs!.delete(id);
+      this.#dependent.delete(id);
+      return;
     }
+    if (lease.instances !== undefined) this.#dependent.set(id, lease);
+    this.#expire(id, this.#parts.clock.nowMs() + (lease.ttlMs || Number.POSITIVE_INFINITY));
+    this.#endIfOrphaned(lease);
+  }
+
+  #serviceChanged(name: string): void {
+    for (const lease of this.#dependent.values()) {
+      if (lease.instances!.some(({ service }) => service === name)) this.#endIfOrphaned(lease);
+    }
+  }
+
+  #endIfOrphaned({ id, member, instances = [] }: Lease): void {
+    const { raft, state } = this.#parts;
+    const hasMember = member === undefined || raft.status().membership.members.some((one) => one.id === member);
+    const hasInstances = instances.every((name) =>
+      state.service(name.service)?.node.some((one) => one.id === name.id && (one.status === 1 || one.retained)),
+    );
+    if (!hasMember || !hasInstances) this.#expire(id, ORPHANED);
+  }
+
+  #expire(id: LeaseId, atMs: number): void {
+    this.#expiresMs!.set(id, atMs);
+    this.#schedule(atMs);
   }
 
   #lockChanged(name: string, delayedUntilMs: number): void {

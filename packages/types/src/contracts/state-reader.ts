@@ -1,6 +1,6 @@
 import type { Access } from "../access.ts";
-import type { CommandOutcome, LeaseId } from "../command.ts";
-import type { LogId } from "../ids.ts";
+import type { CommandOutcome, InstanceName, LeaseId } from "../command.ts";
+import type { LogId, NodeId } from "../ids.ts";
 import type { Membership } from "../membership.ts";
 import type { Service } from "../service.ts";
 
@@ -10,10 +10,12 @@ export interface KvRecord {
   readonly value: string;
   /** Present for bytes, whose value is their base64 text. */
   readonly encoding?: "base64";
-  /** Lease that deletes the key when it ends. */
+  /** Lease that deletes or releases the key when it ends. */
   readonly lease?: LeaseId;
   /** A number for the application, 1 to 2^64 - 1 in decimal; absent for 0. */
   readonly flags?: string;
+  /** How often sessions of the Consul API have acquired the key; absent for 0. */
+  readonly lockIndex?: number;
   /** Entry that created the key; a deleted key starts again. */
   readonly createIndex: number;
   /** Entry that last wrote the key. */
@@ -29,10 +31,23 @@ export interface KeyVersion extends KvRecord {
   readonly untilMs: number;
 }
 
-export interface Lease {
-  readonly id: LeaseId;
-  /** Time after the last renewal at which the lease expires. */
+/** What the creator of a lease determines. */
+export interface LeaseOptions {
+  /** Time after the last renewal at which the lease expires; 0: never. */
   readonly ttlMs: number;
+  readonly name?: string;
+  /** Its keys remain without a lease when it ends. */
+  readonly keepsKeys?: true;
+  /** When it ends, the locks with the names of its keys are delayed by this time. */
+  readonly lockDelayMs?: number;
+  /** It expires when this member is removed. */
+  readonly member?: NodeId;
+  /** It expires when one of these is removed or critical. */
+  readonly instances?: readonly InstanceName[];
+}
+
+export interface Lease extends LeaseOptions {
+  readonly id: LeaseId;
   /** Name of the token that created it; absent without one. */
   readonly owner?: string;
 }

@@ -217,6 +217,12 @@ export const ServiceReportsSchema = z
         .transform((status) => (status === "warning" ? status : (Number(status) as 0 | 1)))
         .default(1)
         .describe("1 alive, 0 dead; warning: alive with a problem."),
+      output: z
+        .string()
+        .max(LIMITS.reportOutputCharsMax)
+        .regex(/^\P{Cc}*$/u, { error: "text without control characters" })
+        .optional()
+        .describe("Reason for the status, shown with the check results."),
     }),
   )
   .min(1)

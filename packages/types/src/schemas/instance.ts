@@ -80,6 +80,8 @@ export const typeName = z
   .pipe(ServiceTypeSchema)
   .describe(ServiceTypeSchema.options.join(", "));
 
+export const forgetTime = numeric("milliseconds", 60_000, 31_536_000_000).optional();
+
 const ADDRESS_FIELDS = {
   host: hostName.optional().describe("Host name or address."),
   port: numeric("a port", 1, 65_535).optional().describe("TCP port."),
@@ -101,6 +103,10 @@ export const TARGET_FIELDS = {
   ...WEB_CHECK_FIELDS,
   service: sentText(255).optional().describe("Service name in a `grpc` check; default: the server as a whole."),
   script: text(1_024).optional().describe("Command of a `custom` check."),
+  result: z
+    .literal("exit-code")
+    .optional()
+    .describe("The exit code of a `custom` check decides instead of its output: 0 is passing, 1 a warning."),
   ttl: numeric("milliseconds", LIMITS.checkIntervalMsMin, LIMITS.checkIntervalMsMax)
     .optional()
     .describe("Milliseconds for which a report of a `ttl` instance is valid."),
@@ -124,6 +130,8 @@ const CheckSchema = z
     z.strictObject({
       id: idText.optional().describe("Identifies the check within its instance; default: its position, from 1."),
       type: typeName,
+      name: text(255).optional().describe("Name for people."),
+      notes: text(1_024).optional().describe("Description for people."),
       ...ADDRESS_FIELDS,
       ...TARGET_FIELDS,
       ...z.object(TIMING_FIELDS).partial().shape,
@@ -137,7 +145,7 @@ const InstanceFieldsSchema = z
   .strictObject({
     id: idText.optional().describe("Identifies the instance within its service; default: its address."),
     tags: z
-      .array(sentText(128).min(1))
+      .array(sentText(LIMITS.tagCharsMax).min(1))
       .max(LIMITS.instanceTagsMax)
       .transform((tags) => [...new Set(tags)])
       .optional()
@@ -168,15 +176,16 @@ const InstanceFieldsSchema = z
     rise: TIMING_FIELDS.rise.default("1"),
     fall: TIMING_FIELDS.fall.default("2"),
     jitter: TIMING_FIELDS.jitter.optional(),
+    forget: forgetTime.describe("Milliseconds as critical after which it is removed; default: as its service."),
     checks: z
       .array(CheckSchema)
       .max(LIMITS.instanceChecksMax)
       .optional()
-      .describe("Checks in place of the one of the service's type; without any, the instance is always passing."),
+      .describe("Checks in place of the one of the service's type; without any, `start` is the status for good."),
     start: z
       .enum(["critical", "passing"], { error: "critical or passing" })
       .optional()
-      .describe("Status before the first check result; default: critical."),
+      .describe("Status before the first check result; default: critical, and passing without checks."),
     status: z
       .union([z.literal(0), z.literal(1), z.literal("0"), z.literal("1")], { error: "0 or 1" })
       .transform((value) => Number(value) as 0 | 1)

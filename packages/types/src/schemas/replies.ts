@@ -40,8 +40,9 @@ const KeyRecordSchema = z
     key: z.string(),
     value: z.string(),
     encoding: z.literal("base64").optional().describe("The value is bytes in base64."),
-    lease: count.optional().describe("Lease that deletes the key when it ends."),
+    lease: count.optional().describe("Lease that deletes or releases the key when it ends."),
     flags: z.string().optional().describe("A number from 1 to 2^64 - 1."),
+    lockIndex: count.optional().describe("How often sessions of the Consul API have acquired the key."),
     createIndex: count,
     modifyIndex: count,
     version: count.describe("Number of writes since the key was created."),
@@ -62,7 +63,7 @@ const WrittenSchema = z.object({
 const LeaseSchema = z
   .object({
     id: count,
-    ttl: count.describe("Milliseconds."),
+    ttl: count.describe("Milliseconds; 0 for a session of the Consul API without a TTL."),
     owner: z.string().optional().describe("Name of the token that created it."),
   })
   .meta({ id: "Lease" });

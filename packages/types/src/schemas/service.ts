@@ -4,6 +4,7 @@ import { instanceIds } from "../instance-id.ts";
 import { LIMITS } from "../limits.ts";
 import { hasSettings } from "../service-settings.ts";
 import {
+  forgetTime,
   numeric,
   type ServiceNode,
   ServiceNodeSchema,
@@ -71,9 +72,7 @@ export const ServiceConfigSchema = z
     slowstart: numeric("milliseconds", 0, 3_600_000)
       .optional()
       .describe("Milliseconds in which the weight of a recovered instance grows to its full value; default: at once."),
-    forget: numeric("milliseconds", 60_000, 31_536_000_000)
-      .optional()
-      .describe("Milliseconds after which a critical instance is removed; default: never."),
+    forget: forgetTime.describe("Milliseconds after which a critical instance is removed; default: never."),
     protection: z
       .unknown()
       .transform(() => undefined)

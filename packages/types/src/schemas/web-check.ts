@@ -25,7 +25,7 @@ export const WEB_CHECK_FIELDS = {
       error: "comma-separated statuses and ranges, for example 200 or 200-299,401",
     })
     .optional()
-    .describe("Expected statuses of a `web` check; default: 200, and 429 as a warning."),
+    .describe("Expected statuses of a `web` check; default: 200. With the default and with `2xx`, 429 is a warning."),
   contains: z
     .string()
     .min(1)

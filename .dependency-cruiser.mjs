@@ -7,12 +7,14 @@ const MAY = {
   store: ["types"],
   balance: ["types"],
   health: ["types"],
+  consul: ["types"],
+  dns: ["types"],
   client: ["types", "balance"],
   server: ["types", "raft", "store", "balance", "health"],
 };
 const APPS = {
-  daemon: ["types", "wire", "log", "store", "server", "console"],
-  cli: ["types", "client"],
+  daemon: ["types", "wire", "log", "store", "server", "consul", "dns", "console"],
+  cli: ["types", "client", "consul"],
   console: ["types", "client"],
 };
 const folder = (names) => names.map((name) => (name in APPS ? `^apps/${name}/` : `^packages/${name}/`));

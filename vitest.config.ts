@@ -22,7 +22,9 @@ export default defineConfig({
   ssr: { resolve: { conditions: ["@dister/source"] } },
   test: {
     projects: [
-      ...["types", "wire", "raft", "log", "balance", "client"].map((name) => project(`packages/${name}`, shared)),
+      ...["types", "wire", "raft", "log", "balance", "client", "consul", "dns"].map((name) =>
+        project(`packages/${name}`, shared),
+      ),
       project("tools/linearizability", shared),
       project("tools/simulator", shared),
       project("tools/release", shared),

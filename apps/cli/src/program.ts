@@ -151,6 +151,7 @@ function addCluster(program: Command, session: Session): void {
       4166,
     )
     .option("--host <address>", "Address of this machine on which all nodes listen", "127.0.0.1")
+    .option("--consul", "Also open the Consul API (ports 8500, 8501, …) and DNS (8600, 8601, …)")
     .addHelpText("after", examples("dister up --nodes 5 --data /tmp/cluster"))
     .action((options: UpOptions) => session.up(options));
 }

@@ -3,6 +3,7 @@ import { type Command, InvalidArgumentError, Option } from "commander";
 import { filled, readInteger, readList, readNonEmpty } from "./arguments.ts";
 import { type BalanceRequest, balance, explainBalance } from "./commands/balance.ts";
 import { ChecksTable } from "./commands/checks-table.ts";
+import { type ImportOptions, importConsulServices } from "./commands/consul-import.ts";
 import { instanceTable } from "./commands/instance-table.ts";
 import { addInstances, removeInstances, setMode } from "./commands/instances.ts";
 import { serviceTable } from "./commands/service-table.ts";
@@ -82,6 +83,19 @@ function addRegistration(service: Command, session: Session): void {
       session.write(({ client, write }) =>
         replace === true ? replaceServices(client, file, write) : addInstances(client, file, write),
       ),
+    );
+  service
+    .command("import")
+    .description("Register the services of a Consul file; print their definition and what was not taken over")
+    .addArgument(filled("<file>"))
+    .option(
+      "--address <host>",
+      "Address of the machine of the file: for services without one, and for checks of localhost",
+    )
+    .option("--dry-run", "Only print")
+    .addHelpText("after", examples("dister service import /etc/consul.d/web.json --address web1.example.com"))
+    .action((file: string, options: ImportOptions) =>
+      session.write((connection) => importConsulServices(connection, { file, ...options }, session.io)),
     );
   service
     .command("rm")

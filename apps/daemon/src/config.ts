@@ -48,6 +48,10 @@ const SHORT_FLAGS: ReadonlyMap<string, readonly string[]> = new Map([
   ["cachebytes", ["Cache", "bytes"]],
   ["deadafterms", ["Cleanup", "deadAfterMs"]],
   ["minvoters", ["Cleanup", "minVoters"]],
+  ["consulport", ["Consul", "port"]],
+  ["consulhost", ["Consul", "host"]],
+  ["dnsport", ["Dns", "port"]],
+  ["dnshost", ["Dns", "host"]],
 ]);
 
 /** All environment variables that set a key. */
@@ -211,6 +215,11 @@ export function assertPossible(config: Config): void {
   assertReachable(config);
   assertSecured(config);
   assertApiSecured(config);
+  for (const key of ["Consul", "Dns"] as const) {
+    if (config.Role !== ROLE.client || config[key].port === 0) continue;
+    const got = `${config[key].port} with Role client`;
+    throw new DisterError("DISTER_ERR_CONFIG", { key: `${key}.port`, got, allowed: "Role server or monitor" });
+  }
   if (config.Role !== ROLE.client || config.Peers.length > 0 || config.Scan) return;
   const allowed = "at least one server address, or Scan";
   throw new DisterError("DISTER_ERR_CONFIG", { key: "Peers", got: "nothing with Role client", allowed });

@@ -48,10 +48,18 @@ export function assertSecured(config: Config): void {
  * A node cannot verify that its cluster has tokens before it has joined. With TLS, it refuses other machines until then.
  * @throws DisterError `DISTER_ERR_CONFIG` if the API would be open to the network without TLS.
  */
-export function assertApiSecured({ Api, Tls, Insecure }: Config): void {
-  if (isLoopback(Api.host) || Tls.cert !== "" || Insecure || Api.insecure) return;
+export function assertApiSecured(config: Config): void {
+  const { Api, Tls, Insecure } = config;
+  const [key] = exposedApis(config);
+  if (key === undefined || Tls.cert !== "" || Insecure || Api.insecure) return;
   const allowed = "a loopback address, Tls and tokens (dister token bootstrap), or Insecure: true";
-  throw new DisterError("DISTER_ERR_CONFIG", { key: "Api.host", got: `${Api.host} without Tls`, allowed });
+  throw new DisterError("DISTER_ERR_CONFIG", { key: `${key}.host`, got: `${config[key].host} without Tls`, allowed });
+}
+
+/** The HTTP APIs that other machines can reach. */
+export function exposedApis(config: Config): ("Api" | "Consul")[] {
+  const keys = config.Consul.port === 0 ? (["Api"] as const) : (["Api", "Consul"] as const);
+  return keys.filter((key) => !isLoopback(config[key].host));
 }
 
 /** True if the connections that this node opens can be read on a network. */

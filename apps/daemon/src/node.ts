@@ -19,6 +19,7 @@ import type { Config } from "@dister/types/schemas";
 import { CONFIG_DEFAULTS, ConfigSchema, parseOrThrow } from "@dister/types/schemas";
 import { assertNodeVersion, systemClock as clock, systemRng as rng } from "@dister/types/system";
 import { TcpPeers } from "@dister/wire";
+import { openAdapters } from "./adapters.ts";
 import { checkOptions } from "./check-options.ts";
 import { assertPossible } from "./config.ts";
 import { FileWatch } from "./file-watch.ts";
@@ -171,6 +172,7 @@ async function compose(
     setImmediate(() => void closeAll(closers).catch(() => undefined));
   });
   closers.push(() => watch.close());
+  await openAdapters({ backend: node.backend, clock, rng, logger }, { config, api }, closers);
   const running = new AbortController();
   closers.push(() => running.abort());
   void addPendingToken({ fileSystem, writes: node.writes, clock, logger, audit }, folder, running.signal);

@@ -1,5 +1,6 @@
 import { isLoopback, type Logger } from "@dister/types";
 import type { Config } from "@dister/types/schemas";
+import { exposedApis } from "./listen-rules.ts";
 import { requiresCredentials, SECRET_KEYS, secretList } from "./secrets.ts";
 
 /** Shorter secrets can be guessed: every host that a node connects to can try them offline. */
@@ -22,6 +23,7 @@ export function warnInsecureConfig(config: Config, logger: Logger): void {
     if (secretList(config[key]).every((secret) => secret.length >= SECRET_CHARS_MIN)) continue;
     logger.warn("secret is too short", { key, allowed: `at least ${SECRET_CHARS_MIN} characters` });
   }
-  if ((config.Insecure || config.Api.insecure) && !isLoopback(config.Api.host))
-    logger.warn("API accepts other machines without TLS", { host: config.Api.host });
+  if (!config.Insecure && !config.Api.insecure) return;
+  for (const key of exposedApis(config))
+    logger.warn("API accepts other machines without TLS", { host: config[key].host });
 }

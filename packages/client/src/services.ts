@@ -53,6 +53,10 @@ export interface ServiceNodeDefinition {
   readonly ttl?: number | string | undefined;
   /** Executable of a `custom` check with its arguments; each server must allow it in its configuration. */
   readonly script?: string | undefined;
+  /** The exit code of a `custom` check decides instead of its output: 0 is passing, 1 a warning. */
+  readonly result?: "exit-code" | undefined;
+  /** Milliseconds as critical after which the instance is removed; default: as its service. */
+  readonly forget?: number | string | undefined;
   /** Lease that removes the instance when it ends. */
   readonly lease?: number | string | undefined;
   /** Weight for balancing, 0 to 1,000,000, default 100; 0 is never chosen. */
@@ -67,9 +71,9 @@ export interface ServiceNodeDefinition {
   readonly fall?: number | string | undefined;
   /** Maximum random delay of each check, in percent of the interval, 0 to 50, default 10. */
   readonly jitter?: number | string | undefined;
-  /** Up to 8 checks in place of the one of the type of the service; without any, the instance is always passing. */
+  /** Up to 8 checks in place of the one of the type of the service; without any, `start` is the status for good. */
   readonly checks?: readonly CheckDefinition[] | undefined;
-  /** Status before the first check result, default `critical`. */
+  /** Status before the first check result, default `critical`, and `passing` without checks. */
   readonly start?: "critical" | "passing" | undefined;
   /** Ignored, because checks and modes determine them. Allowed, so that a reply can be registered again. */
   readonly status?: InstanceView["status"] | undefined;
@@ -77,13 +81,26 @@ export interface ServiceNodeDefinition {
   readonly since?: string | undefined;
 }
 
-type InstanceField = "tags" | "meta" | "lease" | "priority" | "checks" | "start" | "status" | "state" | "since";
+type InstanceField =
+  | "tags"
+  | "meta"
+  | "lease"
+  | "priority"
+  | "forget"
+  | "checks"
+  | "start"
+  | "status"
+  | "state"
+  | "since";
 
 /** A check of an instance. Address and timing default to those of the instance. */
 export interface CheckDefinition extends Omit<ServiceNodeDefinition, InstanceField> {
   /** Identifies the check within its instance; default: its position, from 1. */
   readonly id?: string | undefined;
   readonly type: ServiceType;
+  /** For people. */
+  readonly name?: string | undefined;
+  readonly notes?: string | undefined;
 }
 
 /** Definition of a service. */

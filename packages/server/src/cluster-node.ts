@@ -2,6 +2,7 @@ import { COMPACTION_DEFAULTS, type CoreStatus, RaftNode } from "@dister/raft";
 import { decodeCommand } from "@dister/store";
 import {
   type Access,
+  type Backend,
   type Clock,
   type Command,
   type CommandOutcome,
@@ -48,6 +49,7 @@ import { PeerDirectory } from "./cluster/peer-directory.ts";
 import { StateComparison } from "./cluster/state-comparison.ts";
 import { TransferTarget } from "./cluster/transfer-target.ts";
 import { Gateway } from "./gateway/gateway.ts";
+import { MemberBackend } from "./gateway/member-backend.ts";
 import { MemberReads } from "./gateway/member-reads.ts";
 import { PROPOSE_METHOD } from "./gateway/write-forwarder.ts";
 import { HealthMonitor } from "./health/health-monitor.ts";
@@ -90,6 +92,8 @@ export class ClusterNode implements ApiNode {
   readonly members: Members;
   readonly operations: Operations;
   readonly clients: ClientCallServer;
+  /** For `@dister/consul` and `@dister/dns`. */
+  readonly backend: Backend;
   readonly #options: NodeOptions;
   readonly #formation: Formation;
   readonly #api: Api;
@@ -185,6 +189,12 @@ export class ClusterNode implements ApiNode {
       (server, audit) => memberRoutes(server, this, logger, audit),
       node,
     );
+    this.backend = new MemberBackend({
+      ...shared,
+      control: this.#api.control,
+      writes: this.writes,
+      operations: this.operations,
+    });
     json.serve<null, NodeInfo>("node.info", () => self.info());
     rpc.serve(PROPOSE_METHOD, (_from, body) => member.services.gateway.proposeForPeer(body));
     self.attach(components.log, components.state);

@@ -1,13 +1,12 @@
 export type { AuditRecord } from "./access/permit.ts";
 export { newToken } from "./access/token-secret.ts";
+export { AdapterServer } from "./api/adapter-server.ts";
 export type { ApiOptions } from "./api/api.ts";
 export type {
   Answer,
   ApiNode,
   Consistency,
   Health,
-  KvPage,
-  KvPageQuery,
   Members,
   NodeView,
   Operations,

@@ -18,6 +18,15 @@ export {
 } from "./access.ts";
 export { BACKUP } from "./backup.ts";
 export type { BalanceCandidate, BalanceExplanation, BalancePolicy } from "./balance.ts";
+export {
+  CATALOG_META,
+  type CatalogNode,
+  CatalogNodes,
+  NODES_SERVICE,
+  nodeNameOf,
+  publicMeta,
+  weightsOf,
+} from "./catalog.ts";
 export type { CheckResults, InstanceChecks, ObserverChecks, ServiceChecks } from "./checks.ts";
 export {
   type AccessCommand,
@@ -47,8 +56,10 @@ export {
   type TxnOperation,
 } from "./command.ts";
 export { compareText } from "./compare-text.ts";
+export type { Backend, BackendCall, BackendState, Caller } from "./contracts/backend.ts";
 export type { Clock, Timer } from "./contracts/clock.ts";
 export type { FileHandle, FileSystem } from "./contracts/file-system.ts";
+export type { AdapterReply, AdapterRequest, HttpAdapter } from "./contracts/http-adapter.ts";
 export type { LogCheck, LogRecovery, LogStore, LogWrite } from "./contracts/log-store.ts";
 export { type LogFields, type Logger, NO_LOGGER } from "./contracts/logger.ts";
 export type { PeerRpc, RpcHandler } from "./contracts/peer-rpc.ts";
@@ -82,6 +93,7 @@ export {
   invariant,
   isDisterError,
 } from "./errors.ts";
+export { folderOf, folderPage, type KvPage, type KvPageQuery } from "./folder-page.ts";
 export { groupUri } from "./group-uri.ts";
 export {
   type ClusterId,
@@ -122,6 +134,7 @@ export {
   withMembers,
 } from "./membership.ts";
 export { MSG_HEAD, type Msg } from "./msg.ts";
+export { leaseNeeds, registrationNeeds } from "./needs.ts";
 export {
   DEFAULT_PORTS,
   type NodeInfo,
@@ -167,6 +180,7 @@ export {
   type InstanceMode,
   type InstanceState,
   type InstanceView,
+  instancesNotIn,
   isAvailable,
   isForgotten,
   isProtectionOver,
@@ -186,9 +200,11 @@ export {
   viewInstance,
   viewService,
 } from "./service.ts";
+export { ServiceIndex } from "./service-index.ts";
 export { hasSettings } from "./service-settings.ts";
 export { sleep } from "./sleep.ts";
 export { joinTags, splitTags } from "./tags.ts";
+export { WaitingWatches, type WaitTarget } from "./waiting-watches.ts";
 export { type LockView, type WatchEvent, type WatchQuery, type WatchTarget, watchParameters } from "./watch.ts";
 export {
   follow,

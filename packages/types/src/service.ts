@@ -62,6 +62,12 @@ export function isAvailable({ mode, status, retained }: ServiceInstance): boolea
   return mode === "active" && (status === 1 || retained);
 }
 
+/** The instances that one version of a service does not share with another, which are usually few. */
+export function instancesNotIn(service: Service | null, other: Service | null): ServiceInstance[] {
+  const moved = new Set(other?.node.filter((one, at) => one !== service?.node[at]));
+  return service?.node.filter((one, at) => one !== other?.node[at] && !moved.has(one)) ?? [];
+}
+
 /** Settings of mass-failure protection with defaults; null if it is off. */
 export interface Protection {
   /**

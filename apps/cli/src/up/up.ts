@@ -16,6 +16,8 @@ export interface UpOptions {
   readonly data: string;
   readonly basePort: number;
   readonly host: string;
+  /** Also open the Consul API and DNS, the first node on their usual ports. */
+  readonly consul?: boolean;
   /** Print the nodes as one JSON document; all other lines then go to standard error. */
   readonly json?: boolean;
 }
@@ -82,7 +84,7 @@ export async function up(options: UpOptions, io: Io, daemon?: string): Promise<E
   }
 }
 
-function nodesOf({ nodes, data, basePort, host }: UpOptions): LocalNode[] {
+function nodesOf({ nodes, data, basePort, host, consul }: UpOptions): LocalNode[] {
   const basePortMax = 65_535 - PORT_STEP * (nodes - 1) - 2;
   if (basePort > basePortMax) {
     const allowed = `at most ${basePortMax} for ${nodes} nodes`;
@@ -99,9 +101,14 @@ function nodesOf({ nodes, data, basePort, host }: UpOptions): LocalNode[] {
       ...[`--Name=${name}`, "--Group=default.group.dister", `--SavePath=${folder}`, "--LogPath="],
       ...[`--MinNode=${nodes}`, `--Peers=${peers}`, `--Ip=${host}`, `--Listen=${host}`, `--ApiHost=${host}`],
       ...[`--RaftPort=${ports.raft}`, `--ReplPort=${ports.repl}`, `--ApiPort=${ports.api}`],
+      ...(consul ? adapterArgs(host, i) : []),
     ];
     return { name, folder, url: `http://${address}:${ports.api}`, ports, args, pid: 0, isStarted: false };
   });
+}
+
+function adapterArgs(host: string, offset: number): string[] {
+  return [`--ConsulHost=${host}`, `--ConsulPort=${8500 + offset}`, `--DnsHost=${host}`, `--DnsPort=${8600 + offset}`];
 }
 
 interface DaemonContext {

@@ -1,16 +1,7 @@
 import type { IncomingMessage } from "node:http";
 import { Socket } from "node:net";
-import { isLoopback } from "@dister/types";
+import { type Caller, isLoopback } from "@dister/types";
 import { FORWARDED_HEADER } from "../client-node/forwarded.ts";
-
-/** The sender of a request. */
-export interface Caller {
-  /** Its token, unverified. */
-  readonly secret: string | undefined;
-  readonly address: string;
-  /** `tls` and `plain` are from other machines; `peer`: a client node has verified the channel and forwarded the request. */
-  readonly channel: "loopback" | "tls" | "plain" | "peer";
-}
 
 const BEARER = /^bearer +/i;
 

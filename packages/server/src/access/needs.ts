@@ -1,25 +1,9 @@
-import {
-  checksOf,
-  type InstanceConfig,
-  instanceAddress,
-  type LeaseId,
-  NEW_LEASE,
-  type Need,
-  type Right,
-  type ServiceConfig,
-  type TxnCommand,
-  type TxnOperation,
-  type WatchTarget,
-} from "@dister/types";
+import { leaseNeeds, type Need, type Right, type TxnCommand, type TxnOperation, type WatchTarget } from "@dister/types";
 import type { KvWriteQuery } from "@dister/types/schemas";
 
 /** The same right for each name. */
 export function each(right: Right, names: readonly string[]): Need[] {
   return names.map((name) => ({ right, name }));
-}
-
-export function leaseNeeds(id: LeaseId | undefined): Need[] {
-  return id === undefined || id === NEW_LEASE ? [] : [{ right: "lease", id }];
 }
 
 /** A condition reveals something about its key or lock, so it counts as a read. */
@@ -49,22 +33,4 @@ export function watchNeeds(target: WatchTarget): Need[] {
   if (target.type === "members") return [{ right: "operate" }];
   if (target.type === "services") return [{ right: "service:read" }];
   return [{ right: target.type === "service" ? "service:read" : "kv:read", name: target.name }];
-}
-
-export function registrationNeeds(services: readonly ServiceConfig[]): Need[] {
-  return services.flatMap((service): Need[] => [
-    { right: "service:write", name: service.name },
-    ...service.node.flatMap(({ lease }) => leaseNeeds(lease === undefined ? undefined : Number(lease))),
-    ...(service.node.every((instance) => checksOnlyItself(service, instance)) ? [] : [{ right: "checks" } as const]),
-  ]);
-}
-
-/** True if the checks run no program, and connect to nothing but the address that the users of the instance get. */
-function checksOnlyItself(service: ServiceConfig, instance: InstanceConfig): boolean {
-  const own = instanceAddress(instance);
-  return checksOf(service, instance).every(({ type, url, host, port }) => {
-    if (type === "ttl" || type === "custom") return type === "ttl";
-    const checked = instanceAddress(type === "web" ? { url } : { host, port });
-    return own.host === checked.host && own.port === checked.port;
-  });
 }

@@ -1,5 +1,6 @@
 import {
   type Authorization,
+  type Caller,
   type Clock,
   DisterError,
   type ErrorCode,
@@ -8,7 +9,6 @@ import {
   type Need,
 } from "@dister/types";
 import type { Authority } from "./authority.ts";
-import type { Caller } from "./caller.ts";
 import type { Grant } from "./grant.ts";
 import { tokenIdOf } from "./token-secret.ts";
 

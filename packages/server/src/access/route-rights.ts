@@ -1,14 +1,16 @@
 import {
   invariant,
   type LeaseId,
+  leaseNeeds,
   type Need,
   type Right,
+  registrationNeeds,
   type ServiceConfig,
   type TxnCommand,
   type WatchTarget,
 } from "@dister/types";
 import type { KvWriteQuery, LockRequest } from "@dister/types/schemas";
-import { each, keyWriteNeeds, leaseNeeds, registrationNeeds, txnNeeds, watchNeeds } from "./needs.ts";
+import { each, keyWriteNeeds, txnNeeds, watchNeeds } from "./needs.ts";
 
 /** A request after its validation. */
 interface Call<Body = unknown, Query = KvWriteQuery> {

@@ -1,10 +1,13 @@
 import type {
   Access,
+  Caller,
   Clock,
   Command,
   CommandOutcome,
   ErrorCode,
   KeyVersion,
+  KvPage,
+  KvPageQuery,
   KvRecord,
   Lease,
   LeaseId,
@@ -20,7 +23,6 @@ import type {
   Watches,
 } from "@dister/types";
 import type { LockRequest, ServiceReport } from "@dister/types/schemas";
-import type { Caller } from "../access/caller.ts";
 import type { Permit } from "../access/permit.ts";
 import type { HelloAddress } from "../cluster/peer-address.ts";
 import type { Metrics } from "../observe/metrics.ts";
@@ -35,23 +37,6 @@ export interface Answer<T> {
   readonly logId: LogId;
   /** Source and age of the value; absent if this node is up to date. */
   readonly metadata?: ReplyMetadata;
-}
-
-/** Selects the keys with a prefix that sort after `after`. */
-export interface KvPageQuery {
-  readonly prefix: string;
-  readonly after: string;
-  /** Maximum number of keys. A page with large values is shorter (`LIMITS.pageBytesMax`). */
-  readonly limit: number;
-  /** Of the keys with this text after the prefix, the page has only the first of each folder. */
-  readonly separator?: string | undefined;
-}
-
-/** Keys, sorted by their UTF-8 bytes. */
-export interface KvPage {
-  readonly records: readonly KvRecord[];
-  /** True if more keys follow. */
-  readonly more: boolean;
 }
 
 export interface KeyHistory {

@@ -1,10 +1,9 @@
-import { createServer, type IncomingMessage, type RequestListener } from "node:http";
+import type { RequestListener } from "node:http";
 import type { Readable } from "node:stream";
 import type { SecureContext } from "node:tls";
-import { type Clock, DisterError, LIMITS, type Logger } from "@dister/types";
+import { type Caller, type Clock, DisterError, LIMITS, type Logger } from "@dister/types";
 import Fastify, { type FastifyInstance, type FastifyReply, type FastifyRequest } from "fastify";
 import type { Authority } from "../access/authority.ts";
-import type { Caller } from "../access/caller.ts";
 import type { AccessControl, AuditRecord } from "../access/permit.ts";
 import { RecentAudit } from "../access/recent-audit.ts";
 import {
@@ -20,21 +19,17 @@ import { DirectKv } from "./direct-kv.ts";
 import { asDisterError, headersOf, mediaTypeError, REPLY_HEADERS, refusalOf, refuseConnection } from "./errors.ts";
 import { EventLoopYielder } from "./event-loop-yielder.ts";
 import { type GuardOptions, guard } from "./guard.ts";
+import { ANSWER_MS, httpServer } from "./http-server.ts";
 import { JsonBodies, SMALL_BODY } from "./json-body.ts";
 import { LargeReplies } from "./large-replies.ts";
 import { OpenConnections } from "./open-connections.ts";
-import { acceptTls } from "./optional-tls.ts";
 import { controlAccess } from "./route-access.ts";
 import { type Routes, RouteTable } from "./routes.ts";
 import type { SocketNode } from "./socket-calls.ts";
 import { Sockets } from "./sockets.ts";
 
-/** Time limit for active requests when the node stops. */
-const ANSWER_MS = 4_000;
 /** A connection with an active request is closed after this time without traffic. */
 const IDLE_MS = 30_000;
-/** Time limit to receive a complete request. */
-const REQUEST_MS = 30_000;
 /** Keep-alive time. Longer than that of common proxies, so that they never reuse a connection that is being closed. */
 const KEEP_ALIVE_MS = 72_000;
 
@@ -67,6 +62,7 @@ export interface ApiOptions extends GuardOptions, Pick<AccessControl, "audit" | 
 
 /** The HTTP API. Every reply is `{result, message, data}`; errors also have a `code`. */
 export class Api {
+  readonly control: AccessControl;
   readonly #server: FastifyInstance;
   readonly #options: ApiOptions;
   readonly #logger: Logger;
@@ -95,6 +91,7 @@ export class Api {
       options.audit?.(record);
     };
     const control = { authority: node.authority, clock, audit, insecure: options.insecure };
+    this.control = control;
     const direct = node.kv && new DirectKv({ ...node.kv, metrics, control }, logger);
     this.#sockets = new Sockets(
       { node, control, answer: (request, from) => this.answer(request, from), clock, logger },
@@ -193,21 +190,11 @@ export class Api {
   }
 
   #httpServer(listener: RequestListener) {
-    // Java and `curl --http2` offer an upgrade to HTTP/2 with ordinary requests.
-    const shouldUpgradeCallback = ({ headers }: IncomingMessage): boolean =>
-      headers.upgrade?.toLowerCase() === "websocket";
-    const server = createServer(
-      { requireHostHeader: false, shouldUpgradeCallback },
-      this.#connections.inTurn(listener),
-    );
-    server.requestTimeout = REQUEST_MS;
-    server.keepAliveTimeout = KEEP_ALIVE_MS;
-    server.on("upgrade", (request, socket, head) => {
+    const { tls, idleMs = IDLE_MS } = this.#options;
+    const server = httpServer(listener, this.#connections, { tls, idleMs, keepAliveMs: KEEP_ALIVE_MS });
+    return server.on("upgrade", (request, socket, head) => {
       if (this.#sockets.upgrade(request, socket, head)) this.#connections.upgraded(request);
     });
-    const { tls } = this.#options;
-    if (tls !== undefined) acceptTls(server, tls, (plain, secure) => this.#connections.wrapped(plain, secure));
-    return this.#connections.attach(server.setTimeout(this.#options.idleMs ?? IDLE_MS));
   }
 
   #readBodies(): void {

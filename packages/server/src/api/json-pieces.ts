@@ -18,9 +18,14 @@ export class LazyFields {
  * Encodes a value lazily in pieces, with the result of `JSON.stringify`. `toJSON` is not supported. Only the last piece is
  * shorter than `PIECE_CHARS`.
  */
-export function* jsonPieces(value: unknown): Generator<string, void> {
+export function jsonPieces(value: unknown): Generator<string, void> {
+  return piecesOf(fragments(value));
+}
+
+/** Joins texts lazily. Only the last piece is shorter than `PIECE_CHARS`. */
+export function* piecesOf(texts: Iterable<string>): Generator<string, void> {
   let piece = "";
-  for (const text of fragments(value)) {
+  for (const text of texts) {
     piece += text;
     if (piece.length < PIECE_CHARS) continue;
     yield piece;

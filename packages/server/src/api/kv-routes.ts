@@ -1,5 +1,15 @@
 import { isUtf8 } from "node:buffer";
-import { type Command, DisterError, type KeyVersion, type KvRecord, LIMITS, type WatchTarget } from "@dister/types";
+import {
+  type Command,
+  DisterError,
+  folderOf,
+  type KeyVersion,
+  type KvPage,
+  type KvPageQuery,
+  type KvRecord,
+  LIMITS,
+  type WatchTarget,
+} from "@dister/types";
 import type { ApiReply } from "@dister/types/schemas";
 import {
   KeyQuerySchema,
@@ -14,8 +24,7 @@ import {
   ValueSchema,
 } from "@dister/types/schemas";
 import type { FastifyReply, FastifyRequest } from "fastify";
-import { folderOf } from "../gateway/folder-page.ts";
-import type { Answer, ApiNode, KvPage, KvPageQuery } from "./api-node.ts";
+import type { Answer, ApiNode } from "./api-node.ts";
 import { KEYS_BODY, RAW_BODY } from "./json-body.ts";
 import { ok, valueReply, withLogId } from "./reply.ts";
 import type { Routes } from "./routes.ts";

@@ -1,7 +1,7 @@
 import { Readable } from "node:stream";
 import { type Clock, DisterError, LIMITS } from "@dister/types";
 import type { EventLoopYielder } from "./event-loop-yielder.ts";
-import { charsOf, jsonPieces, PIECE_CHARS } from "./json-pieces.ts";
+import { charsOf, jsonPieces, PIECE_CHARS, piecesOf } from "./json-pieces.ts";
 
 /** A reply without progress for this time is aborted if a new one needs its memory. */
 const STALLED_MS = 1_000;
@@ -43,10 +43,18 @@ export class LargeReplies {
    * @throws DisterError `DISTER_ERR_BUSY` if there is not enough memory for a large one.
    */
   encode(value: unknown, response: Response): string | Readable {
-    const pieces = jsonPieces(value);
+    return this.#send(jsonPieces(value), response, () => charsOf(value));
+  }
+
+  /** As {@link encode}, for the parts of a text. */
+  join(texts: Iterable<string>, response: Response): string | Readable {
+    return this.#send(piecesOf(texts), response, (first) => first.length);
+  }
+
+  #send(pieces: Iterator<string, void>, response: Response, bytesOf: (first: string) => number): string | Readable {
     const first = pieces.next().value ?? "";
     if (first.length < PIECE_CHARS) return first;
-    const reply = this.#reserve(response, charsOf(value) + BUFFER_BYTES);
+    const reply = this.#reserve(response, bytesOf(first) + BUFFER_BYTES);
     const stream = Readable.from(this.#spread(first, pieces, reply), { objectMode: false });
     // The generator does not run at all if the client disconnects before the first piece.
     return stream.once("close", () => this.#release(reply));

@@ -29,15 +29,24 @@ interface Connection {
 export class OpenConnections {
   readonly #clock: Pick<Clock, "nowMs">;
   readonly #max: number;
+  readonly #isSilent: boolean;
   /** Least recently used first. */
   readonly #connections = new Map<Socket, Connection>();
   readonly #countOf = new Map<string, number>();
   #ending = false;
 
-  /** @param openFilesMax - file descriptor limit of the process, if known. */
-  constructor(clock: Pick<Clock, "nowMs">, openFilesMax = Number.POSITIVE_INFINITY) {
+  /**
+   * @param openFilesMax - file descriptor limit of the process, if known.
+   * @param limit.isSilent - closes a connection beyond the limit without a reply.
+   */
+  constructor(
+    clock: Pick<Clock, "nowMs">,
+    openFilesMax = Number.POSITIVE_INFINITY,
+    limit: { max: number; isSilent: boolean } = { max: LIMITS.httpConnectionsMax, isSilent: false },
+  ) {
     this.#clock = clock;
-    this.#max = Math.max(1, Math.min(LIMITS.httpConnectionsMax, Math.floor(openFilesMax * OPEN_FILES_PART)));
+    this.#max = Math.max(1, Math.min(limit.max, Math.floor(openFilesMax * OPEN_FILES_PART)));
+    this.#isSilent = limit.isSilent;
   }
 
   /** Manages the connections of a server. */
@@ -74,7 +83,8 @@ export class OpenConnections {
     const ofAddress = this.#countOf.get(address) ?? 0;
     const isCrowded = ofAddress >= Math.ceil(this.#max / 2);
     if ((isCrowded || this.#connections.size >= this.#max) && !this.#evict(isCrowded ? address : undefined)) {
-      refuse(socket, this.#max);
+      if (this.#isSilent) socket.destroy();
+      else refuse(socket, this.#max);
       return;
     }
     this.#connections.set(socket, { socket, address, current: null, waiting: [], isUsed: false });

@@ -1,5 +1,5 @@
 import { setImmediate } from "node:timers/promises";
-import { DisterError, follow, isDisterError, LIMITS, type Logger, type Watches } from "@dister/types";
+import { type Caller, DisterError, follow, isDisterError, LIMITS, type Logger, type Watches } from "@dister/types";
 import {
   type ApiReply,
   parseOrThrow,
@@ -8,7 +8,7 @@ import {
   WatchQuerySchema,
 } from "@dister/types/schemas";
 import type { WebSocket } from "ws";
-import { type Caller, tokenHeader } from "../access/caller.ts";
+import { tokenHeader } from "../access/caller.ts";
 import { watchNeeds } from "../access/needs.ts";
 import { type AccessControl, Permit } from "../access/permit.ts";
 import type { ForwardedReply, ForwardedRequest } from "../client-node/forwarded.ts";

@@ -1,8 +1,8 @@
 import type { IncomingMessage } from "node:http";
 import type { Duplex } from "node:stream";
-import { type Clock, DisterError, isDisterError, LIMITS, type Logger, type Timer } from "@dister/types";
+import { type Caller, type Clock, DisterError, isDisterError, LIMITS, type Logger, type Timer } from "@dister/types";
 import { type WebSocket, WebSocketServer } from "ws";
-import { type Caller, callerOf } from "../access/caller.ts";
+import { callerOf } from "../access/caller.ts";
 import { type AccessControl, Permit } from "../access/permit.ts";
 import type { ForwardedReply, ForwardedRequest } from "../client-node/forwarded.ts";
 import { rawRefusal } from "./errors.ts";

@@ -1,9 +1,8 @@
 import { once } from "node:events";
 import type { ServerResponse } from "node:http";
-import { DisterError, follow, type Logger, type WatchBatch, type Watches } from "@dister/types";
+import { type Caller, DisterError, follow, type Logger, type WatchBatch, type Watches } from "@dister/types";
 import { REPLIES, WatchQuerySchema } from "@dister/types/schemas";
 import type { FastifyReply } from "fastify";
-import type { Caller } from "../access/caller.ts";
 import { FORWARDED_HEADER } from "../client-node/forwarded.ts";
 import { asDisterError, refusalOf } from "./errors.ts";
 import { ok } from "./reply.ts";

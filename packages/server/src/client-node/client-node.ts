@@ -1,6 +1,14 @@
-import { type Clock, hexIdOf, type NodeInfo, type ObservedAddress, type Rng, type Timer } from "@dister/types";
+import {
+  type Caller,
+  type Clock,
+  hexIdOf,
+  type NodeInfo,
+  type ObservedAddress,
+  type Rng,
+  type Timer,
+} from "@dister/types";
 import { clientAuthority } from "../access/authority.ts";
-import { type Caller, tokenHeader } from "../access/caller.ts";
+import { tokenHeader } from "../access/caller.ts";
 import { Api, type ApiOptions } from "../api/api.ts";
 import type { Latencies } from "../api/api-node.ts";
 import { AskedLatencies, LATENCIES_CALL_MS, LATENCIES_METHOD } from "../balance/asked-latencies.ts";

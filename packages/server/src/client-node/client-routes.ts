@@ -1,7 +1,7 @@
-import type { Logger, Watches } from "@dister/types";
+import type { Caller, Logger, Watches } from "@dister/types";
 import { AnyQuerySchema, KvQuerySchema } from "@dister/types/schemas";
 import type { FastifyReply, FastifyRequest } from "fastify";
-import { type Caller, tokenHeader } from "../access/caller.ts";
+import { tokenHeader } from "../access/caller.ts";
 import type { ApiNode, KeyReads, Operations, ServiceReads } from "../api/api-node.ts";
 import { balanceRoutes } from "../api/balance-routes.ts";
 import { nodeStateRoutes } from "../api/cluster-routes.ts";

@@ -1,4 +1,5 @@
 import {
+  type Caller,
   type LogId,
   type WatchChanges,
   type Watches,
@@ -6,7 +7,7 @@ import {
   type WatchState,
   watchParameters,
 } from "@dister/types";
-import { type Caller, tokenHeader } from "../access/caller.ts";
+import { tokenHeader } from "../access/caller.ts";
 import { dataOf, errorOf, type Forwarder } from "./forwarder.ts";
 
 /** Watches of a client node, continued at any server. */

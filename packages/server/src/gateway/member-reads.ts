@@ -1,10 +1,18 @@
-import { DisterError, type KvRecord, LIMITS, type ReplyMetadata, type Service } from "@dister/types";
-import type { Answer, Consistency, KeyHistory, KvPage, KvPageQuery, Reads } from "../api/api-node.ts";
+import {
+  DisterError,
+  folderPage,
+  type KvPage,
+  type KvPageQuery,
+  type KvRecord,
+  LIMITS,
+  type ReplyMetadata,
+  type Service,
+} from "@dister/types";
+import type { Answer, Consistency, KeyHistory, Reads } from "../api/api-node.ts";
 import { EventLoopYielder } from "../api/event-loop-yielder.ts";
 import type { MemberState } from "../member-state.ts";
 import type { NodeComponents } from "../node-components.ts";
 import type { LeaderHistory } from "../observe/leader-history.ts";
-import { folderPage } from "./folder-page.ts";
 
 interface MemberReadsParts extends Pick<NodeComponents, "state" | "clock"> {
   readonly member: MemberState;

@@ -6,6 +6,7 @@ import {
   type LogId,
   type Service,
   type StateReader,
+  WaitingWatches,
   type WatchChanges,
   type WatchEvent,
   type Watches,
@@ -15,7 +16,6 @@ import {
 } from "@dister/types";
 import type { Reads } from "../api/api-node.ts";
 import type { MemberState } from "../member-state.ts";
-import { WaitingWatches } from "./waiting-watches.ts";
 import { isWatched, putEvent, watchEventOf, watchEventsOf } from "./watch-events.ts";
 
 /** Changes that are searched at once. */
@@ -47,7 +47,7 @@ export class MemberWatches implements Watches {
     const found = this.#since(query, from);
     if (found.compacted || found.events.length > 0 || waitMs === 0) return found;
     // The target has not changed up to this log id, so it does not matter whether the history still has that part.
-    const unchanged = await this.#waiting.next(query.target, waitMs);
+    const unchanged = await this.#waiting.next([query.target], waitMs);
     const next = this.#since(query, Math.max(found.logid, unchanged));
     if (next.compacted || next.events.length > 0) return next;
     // Without a leader, this node may have missed changes.

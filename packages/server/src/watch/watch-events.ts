@@ -1,11 +1,11 @@
 import { isDeepStrictEqual } from "node:util";
 import {
   type ChangeEvent,
+  instancesNotIn,
   type KvRecord,
   type Lock,
   type LockView,
   type LogId,
-  type Service,
   type ServiceInstance,
   viewInstance,
   viewService,
@@ -41,8 +41,8 @@ export function watchEventsOf(event: WatchedEvent, { previous, instances }: Watc
 /** An event for each instance that differs in replies. */
 function instanceEvents(event: Extract<ChangeEvent, { type: "service" }>, withPrevious: boolean): WatchEvent[] {
   const { name, logId: logid } = event;
-  const before = instancesNotIn(event.previous, event.service);
-  const after = instancesNotIn(event.service, event.previous);
+  const before = byId(instancesNotIn(event.previous, event.service));
+  const after = byId(instancesNotIn(event.service, event.previous));
   return [...new Set([...after.keys(), ...before.keys()])].flatMap((id): WatchEvent[] => {
     const [previous = null, instance = null] = [before.get(id), after.get(id)].map((one) => one && viewInstance(one));
     if (isDeepStrictEqual(previous, instance)) return [];
@@ -50,11 +50,8 @@ function instanceEvents(event: Extract<ChangeEvent, { type: "service" }>, withPr
   });
 }
 
-/** Instances by id, without the objects that another version of the service shares, which are usually nearly all. */
-function instancesNotIn(service: Service | null, other: Service | null): Map<string, ServiceInstance> {
-  const moved = new Set(other?.node.filter((one, at) => one !== service?.node[at]));
-  const own = service?.node.filter((one, at) => one !== other?.node[at] && !moved.has(one));
-  return new Map(own?.map((one) => [one.id, one]));
+function byId(instances: readonly ServiceInstance[]): Map<string, ServiceInstance> {
+  return new Map(instances.map((one) => [one.id, one]));
 }
 
 /** Converts a change for people and programs. */

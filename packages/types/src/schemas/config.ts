@@ -129,6 +129,46 @@ const TlsSchema = z
     });
   });
 
+const optionalPort = z.int().min(0).max(65_535).default(0);
+const listenHost = z.string().min(1).max(255).default("127.0.0.1");
+
+/** The HTTP API of Consul. `Api.hosts`, `Api.insecure`, and `Tls` apply to it too. */
+const ConsulSchema = z.strictObject({
+  port: optionalPort.describe("TCP port of the Consul API, usually 8500; 0: off."),
+  host: listenHost.describe("Its listen address; other than loopback only with `Tls` or `Api.insecure`."),
+  legacyGet: z
+    .boolean()
+    .default(false)
+    .describe("Accept GET to deregister and to report checks, as Consul before 1.0."),
+});
+
+const DnsSchema = z.strictObject({
+  port: optionalPort.describe("UDP and TCP port for DNS, usually 8600; 0: off."),
+  host: listenHost.describe("Its listen address."),
+  domains: z
+    .array(
+      z
+        .string()
+        .max(100)
+        .regex(/^(?:[\w-]{1,63}(?:\.|$))+$/, { error: "a domain name" }),
+    )
+    .min(1)
+    .default(["consul", "dister"])
+    .describe("Domains of the names; reverse lookups return the first."),
+  ttls: z
+    .array(
+      z.string().regex(/^(?:[\w.:-]+|[\w.:-]*\*)=\d{1,5}$/, { error: "a service, = and seconds: web=5, db-*=10, *=1" }),
+    )
+    .default([])
+    .describe(
+      "Seconds for which resolvers can cache a service: web=5, db-*=10, *=1. The first match counts; without one, 0.",
+    ),
+  plainWeights: z
+    .boolean()
+    .default(false)
+    .describe("Weights of SRV records as registered, instead of scaled to 65535 for HAProxy."),
+});
+
 /** The configuration of a node with its defaults, described in docs/reference/configuration.md. */
 export const ConfigSchema = z.strictObject({
   Group: z
@@ -187,12 +227,7 @@ export const ConfigSchema = z.strictObject({
     .refine((ports) => new Set(Object.values(ports)).size === 3, { error: "three different ports" }),
   Api: z
     .strictObject({
-      host: z
-        .string()
-        .min(1)
-        .max(255)
-        .default("127.0.0.1")
-        .describe("Listen address of the API; other than loopback only with `Tls` or `Insecure`."),
+      host: listenHost.describe("Listen address of the API; other than loopback only with `Tls` or `Insecure`."),
       hosts: z
         .array(z.string().min(1).max(255))
         .default([])
@@ -226,6 +261,13 @@ export const ConfigSchema = z.strictObject({
   Election: ElectionSchema.prefault({}),
   Cleanup: CleanupSchema.prefault({}),
   Checks: ChecksSchema.prefault({}),
+  Datacenter: z
+    .string()
+    .regex(/^[a-z\d_-]{1,63}$/, { error: "lower-case letters, digits, _ and -" })
+    .default("dc1")
+    .describe("Name of the datacenter in the Consul API and in DNS."),
+  Consul: ConsulSchema.prefault({}),
+  Dns: DnsSchema.prefault({}),
   State: z
     .strictObject({
       bytesMax: z

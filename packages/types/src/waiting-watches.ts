@@ -1,4 +1,11 @@
-import { type ChangeEvent, type Clock, DisterError, type LogId, type WatchTarget } from "@dister/types";
+import type { Clock } from "./contracts/clock.ts";
+import type { ChangeEvent } from "./contracts/state-reader.ts";
+import { DisterError } from "./errors.ts";
+import type { LogId } from "./ids.ts";
+import type { WatchTarget } from "./watch.ts";
+
+/** What a watch or a blocking query waits for. */
+export type WaitTarget = WatchTarget | { readonly type: "leases" };
 
 type Wake = (unchangedThrough: LogId) => void;
 
@@ -7,9 +14,10 @@ export class WaitingWatches {
   readonly #clock: Pick<Clock, "setTimer">;
   readonly #applied: () => LogId;
   /** By type and name of the target. */
-  readonly #byTarget: Readonly<Record<WatchTarget["type"], Map<string, Set<Wake>>>> = {
+  readonly #byTarget: Readonly<Record<WaitTarget["type"], Map<string, Set<Wake>>>> = {
     ...{ key: new Map(), prefix: new Map(), service: new Map(), services: new Map(), lock: new Map() },
     members: new Map(),
+    leases: new Map(),
   };
   /** Number of watched prefixes of each length. */
   readonly #prefixLengths = new Map<number, number>();
@@ -21,14 +29,17 @@ export class WaitingWatches {
     this.#clock = clock;
   }
 
-  /** Resolves at the next change or after `waitMs`, with a log id up to which the target has not changed. */
-  next(target: WatchTarget, waitMs: number): Promise<LogId> {
-    const name = "name" in target ? target.name : "";
+  /**
+   * Resolves at the next change of one of distinct targets, or after `waitMs`, with a log id up to which none has changed.
+   * @throws DisterError `DISTER_ERR_STOPPED` after {@link stop} or the signal.
+   */
+  next(targets: readonly WaitTarget[], waitMs: number, signal?: AbortSignal): Promise<LogId> {
     return new Promise((resolve, reject) => {
-      if (this.#isStopped) return reject(stopped());
+      if (this.#isStopped || signal?.aborted) return reject(stopped());
       const end = (): void => {
         timer.cancel();
-        this.#remove(target.type, name, wake);
+        signal?.removeEventListener("abort", cancel);
+        for (const target of targets) this.#remove(target.type, nameOf(target), wake);
         this.#cancels.delete(cancel);
       };
       const wake = (logId: LogId): void => {
@@ -41,13 +52,15 @@ export class WaitingWatches {
       };
       const timer = this.#clock.setTimer(waitMs, () => wake(this.#applied()));
       this.#cancels.add(cancel);
-      this.#add(target.type, name, wake);
+      signal?.addEventListener("abort", cancel);
+      for (const target of targets) this.#add(target.type, nameOf(target), wake);
     });
   }
 
   changed(event: ChangeEvent): void {
-    if (this.#cancels.size === 0 || event.type === "lease") return;
+    if (this.#cancels.size === 0) return;
     const { logId } = event;
+    if (event.type === "lease") return this.#wake("leases", "", logId);
     if (event.type === "members") return this.#wake("members", "", logId);
     if (event.type !== "kv") {
       this.#wake(event.type, event.name, logId);
@@ -72,11 +85,11 @@ export class WaitingWatches {
     for (const cancel of [...this.#cancels]) cancel();
   }
 
-  #wake(type: WatchTarget["type"], name: string, logId: LogId): void {
+  #wake(type: WaitTarget["type"], name: string, logId: LogId): void {
     wakeEach(this.#byTarget[type].get(name), logId);
   }
 
-  #add(type: WatchTarget["type"], name: string, wake: Wake): void {
+  #add(type: WaitTarget["type"], name: string, wake: Wake): void {
     const watches = this.#byTarget[type].get(name);
     if (watches !== undefined) {
       watches.add(wake);
@@ -86,7 +99,7 @@ export class WaitingWatches {
     if (type === "prefix") this.#prefixLengths.set(name.length, (this.#prefixLengths.get(name.length) ?? 0) + 1);
   }
 
-  #remove(type: WatchTarget["type"], name: string, wake: Wake): void {
+  #remove(type: WaitTarget["type"], name: string, wake: Wake): void {
     const watches = this.#byTarget[type].get(name)!;
     watches.delete(wake);
     if (watches.size > 0) return;
@@ -96,6 +109,10 @@ export class WaitingWatches {
     if (left === 0) this.#prefixLengths.delete(name.length);
     else this.#prefixLengths.set(name.length, left);
   }
+}
+
+function nameOf(target: WaitTarget): string {
+  return "name" in target ? target.name : "";
 }
 
 function wakeEach(watches: ReadonlySet<Wake> | undefined, logId: LogId): void {

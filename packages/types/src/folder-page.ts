@@ -1,6 +1,24 @@
-import { type KvRecord, LIMITS, type StateReader } from "@dister/types";
-import type { KvPage, KvPageQuery } from "../api/api-node.ts";
+import type { KvRecord, StateReader } from "./contracts/state-reader.ts";
+import { LIMITS } from "./limits.ts";
 
+/** Selects the keys with a prefix that sort after `after`. */
+export interface KvPageQuery {
+  readonly prefix: string;
+  readonly after: string;
+  /** Maximum number of keys. A page with large values is shorter (`LIMITS.pageBytesMax`). */
+  readonly limit: number;
+  /** Of the keys with this text after the prefix, the page has only the first of each folder. */
+  readonly separator?: string | undefined;
+}
+
+/** Keys, sorted by their UTF-8 bytes. */
+export interface KvPage {
+  readonly records: readonly KvRecord[];
+  /** True if more keys follow. */
+  readonly more: boolean;
+}
+
+const UTF8 = new TextEncoder();
 /** Sorts after the rest of any key: the last code point, which has four bytes, up to the longest key. */
 const AFTER_ALL = "\u{10FFFF}".repeat(LIMITS.keyBytesMax / 4);
 
@@ -14,7 +32,7 @@ export function folderPage(state: Pick<StateReader, "kvPage">, query: KvPageQuer
     if (record === undefined) return { records, more: false };
     if (records.length === query.limit || bytes >= LIMITS.pageBytesMax) return { records, more: true };
     records.push(record);
-    bytes += Buffer.byteLength(folderOf(record.key, query) ?? record.key + record.value);
+    bytes += UTF8.encode(folderOf(record.key, query) ?? record.key + record.value).length;
   }
 }
 

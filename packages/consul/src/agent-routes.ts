@@ -1,0 +1,130 @@
+import { type AdapterReply, CATALOG_META, checksOf, NODES_SERVICE } from "@dister/types";
+import type { Catalog, Lookup } from "./catalog.ts";
+import { checkDefinitionOf, checksIn, statusIn } from "./check-definition.ts";
+import { type CheckStatus, checkIdsOf, type Entry, SERF_CHECK } from "./checks.ts";
+import { assertPlainService, Draft } from "./draft.ts";
+import type { Fields } from "./fields.ts";
+import { Refusal } from "./refusal.ts";
+import { nameOf, type Registrar, reportOf, writeNeeds } from "./registrar.ts";
+import { booleanOf, type Call, EMPTY, json, type RouteParts, type Routes } from "./route.ts";
+import { CheckViews, viewService } from "./views.ts";
+
+/** `/v1/agent`: the instances and checks that were registered at this node. */
+export function agentRoutes(parts: RouteParts, registrar: Registrar): Routes {
+  return { ...changeRoutes(parts, registrar), ...reportRoutes(parts), ...readRoutes(parts) };
+}
+
+function changeRoutes({ catalog }: RouteParts, registrar: Registrar): Routes {
+  const change = (run: (call: Call, fields: Fields) => Promise<void>) => async (call: Call) => {
+    const fields = await call.fields();
+    await registrar.inTurn(() => run(call, fields));
+    return EMPTY;
+  };
+  return {
+    "PUT agent/service/register": change(({ access, query }, fields) => {
+      assertPlainService(fields);
+      const draft = Draft.ofService(fields, catalog.ownNode, "Name");
+      const old = registrar.stored(draft);
+      const replaces =
+        query.has("replace-existing-checks") && booleanOf(query.get("replace-existing-checks") || "true");
+      if (old !== undefined && !replaces) draft.keepChecks(old);
+      draft.meta.set(CATALOG_META.reason, old?.meta?.[CATALOG_META.reason]);
+      draft.setChecks(checksIn(fields).map(([check, id]) => checkDefinitionOf(check, id)));
+      return registrar.save(access, [draft]);
+    }),
+    "PUT agent/service/deregister/": change((call) => registrar.remove(call.access, [found(catalog, "service", call)])),
+    "PUT agent/service/maintenance/": change((call) => {
+      const reason = reasonOf(call);
+      return registrar.setMaintenance(call.access, found(catalog, "service", call), reason);
+    }),
+    "PUT agent/maintenance": change(async (call) => {
+      const reason = reasonOf(call);
+      await call.access.require([{ right: "service:write", name: NODES_SERVICE }]);
+      if (reason !== undefined && !catalog.ownNode.entry)
+        await registrar.save(call.access, [Draft.ofNode(catalog.ownNode)]);
+      const { entry } = catalog.ownNode;
+      if (entry !== undefined) await registrar.setMaintenance(call.access, entry, reason);
+    }),
+    "PUT agent/check/register": change((call, fields) => {
+      const [name, serviceId] = [fields.text("Name"), fields.text("ServiceID")];
+      if (name === undefined) throw new Refusal(400, "Missing check name");
+      const entry =
+        serviceId === undefined ? catalog.ownNode.entry : found(catalog, "service", { ...call, name: serviceId });
+      const draft = entry === undefined ? Draft.ofNode(catalog.ownNode) : Draft.ofEntry(entry);
+      draft.setChecks([checkDefinitionOf(fields, name)]);
+      return registrar.save(call.access, [draft]);
+    }),
+    "PUT agent/check/deregister/": change((call) => {
+      const draft = Draft.ofEntry(found(catalog, "check", call));
+      draft.deleteCheck(call.name);
+      return registrar.save(call.access, [draft]);
+    }),
+  };
+}
+
+function reportRoutes({ backend, catalog }: RouteParts): Routes {
+  const report = async (
+    call: Call,
+    status: CheckStatus,
+    output = call.query.get("note") ?? "",
+  ): Promise<AdapterReply> => {
+    await backend.sync("linearizable");
+    const entry = found(catalog, "check", call);
+    await call.access.require(writeNeeds([entry]));
+    const check = checksOf(entry.service, entry.instance)[checkIdsOf(entry).indexOf(call.name)];
+    if (check?.type !== "ttl") throw new Refusal(404, `CheckID "${call.name}" does not have associated TTL`);
+    await backend.report([reportOf(nameOf(entry), { check: check.id, status, output })]);
+    return EMPTY;
+  };
+  return {
+    "PUT agent/check/pass/": (call) => report(call, "passing"),
+    "PUT agent/check/warn/": (call) => report(call, "warning"),
+    "PUT agent/check/fail/": (call) => report(call, "critical"),
+    "PUT agent/check/update/": async (call) => {
+      const fields = await call.fields();
+      if (fields.text("Status") === undefined) throw fields.invalid("Status", "passing, warning, critical");
+      return report(call, statusIn(fields), fields.text("Output"));
+    },
+  };
+}
+
+function readRoutes({ backend, catalog }: RouteParts): Routes {
+  const view = (entry: Entry) => ({ ...viewService(entry), Datacenter: catalog.datacenter });
+  const own = async ({ access }: Call): Promise<Entry[]> => {
+    await backend.sync("local");
+    await access.require([{ right: "service:read" }]);
+    return catalog.ofNode(catalog.ownNode.name);
+  };
+  return {
+    "GET agent/services": async (call) =>
+      json(Object.fromEntries((await own(call)).map(view).map((one) => [one.ID, one]))),
+    // After the other routes with this prefix.
+    "GET agent/service/": async (call) => {
+      await backend.sync("local");
+      const entry = found(catalog, "service", call);
+      await call.access.require([{ right: "service:read", name: entry.service.name }]);
+      return json(view(entry));
+    },
+    "GET agent/checks": async (call) => {
+      const [entries, node, views] = [await own(call), catalog.ownNode, new CheckViews(catalog)];
+      await views.addResults(entries, [node], true);
+      const checks = [...views.ofNode(node), ...entries.flatMap((entry) => views.ofEntry(entry))];
+      return json(
+        Object.fromEntries(checks.filter((one) => one.CheckID !== SERF_CHECK.id).map((one) => [one.CheckID, one])),
+      );
+    },
+  };
+}
+
+function found(catalog: Catalog, kind: Lookup["kind"], { name: id, address }: Call): Entry {
+  const entry = catalog.findForAgent({ kind, id }, address);
+  if (entry !== undefined) return entry;
+  throw new Refusal(404, `Unknown ${kind} ID "${id}". Ensure that the ${kind} ID is passed, not the ${kind} name.`);
+}
+
+/** Undefined for the end of a maintenance. */
+function reasonOf({ query }: Call): string | undefined {
+  const enable = booleanOf(query.get("enable") ?? "");
+  if (enable === undefined) throw new Refusal(400, `${query.has("enable") ? "Invalid" : "Missing"} value for enable`);
+  return enable ? (query.get("reason") ?? "") : undefined;
+}

@@ -1,0 +1,85 @@
+import { type AdapterReply, type Backend, type Clock, type Rng, WaitingWatches } from "@dister/types";
+import { ChangeIndexes } from "./change-indexes.ts";
+import { durationMs } from "./duration.ts";
+import { Refusal } from "./refusal.ts";
+import type { Call, Query } from "./route.ts";
+
+const WAIT_MS = 5 * 60_000;
+const WAIT_MS_MAX = 10 * 60_000;
+/** Random extension of a wait. Clients hang up after a fifteenth. */
+const JITTER = 1 / 20;
+
+interface Components {
+  readonly backend: Backend;
+  readonly clock: Clock;
+  readonly rng: Pick<Rng, "next">;
+}
+
+/** Answers reads, with `index` after the next change of their result. A waiting one costs a timer and nothing else. */
+export class BlockingQueries {
+  readonly indexes: ChangeIndexes;
+  readonly #components: Components;
+  readonly #waiting: WaitingWatches;
+  readonly #stopListening: readonly (() => void)[];
+
+  constructor(components: Components) {
+    const { state } = components.backend;
+    this.#components = components;
+    this.indexes = new ChangeIndexes(state);
+    this.#waiting = new WaitingWatches(components.clock, () => state.appliedLogId());
+    this.#stopListening = [
+      state.onChange((event) => {
+        this.indexes.changed(event);
+        this.#waiting.changed(event);
+      }),
+      state.onReset((logId) => {
+        this.indexes.reset();
+        this.#waiting.wakeAll(logId);
+      }),
+    ];
+  }
+
+  async answer(query: Query, { query: parameters, access }: Call, signal: AbortSignal): Promise<AdapterReply> {
+    const { backend, clock, rng } = this.#components;
+    const { known, waitMs, isStale } = optionsOf(parameters);
+    const endMs = clock.nowMs() + waitMs * (1 + rng.next() * JITTER);
+    await access.require(query.needs);
+    await backend.sync(isStale ? "local" : "linearizable");
+    if (isStale && known > this.indexes.applied) await backend.sync("linearizable").catch(() => undefined);
+    // An index beyond the log is from another cluster, or from before a restore. A lower one makes the client start again.
+    const waits = known > 0 && known <= this.indexes.applied;
+    while (waits && query.index() <= known && clock.nowMs() < endMs) {
+      await this.#waiting.next(query.targets, endMs - clock.nowMs(), signal);
+    }
+    // Without a leader, this node may have missed changes.
+    if (waits && !isStale && backend.leader().id === null) await backend.sync("linearizable");
+    // Clients take any other index than their own for a change.
+    const index = Math.max(query.index(), waits ? known : 1);
+    const reply = await query.reply();
+    await access.require(query.needs);
+    const leader = backend.leader();
+    const headers = {
+      "X-Consul-Index": String(index),
+      "X-Consul-KnownLeader": String(leader.id !== null),
+      "X-Consul-LastContact": String(Math.round(leader.silentMs)),
+    };
+    return { ...reply, headers: { ...reply.headers, ...headers } };
+  }
+
+  stop(): void {
+    for (const stop of this.#stopListening) stop();
+    this.#waiting.stop();
+  }
+}
+
+function optionsOf(parameters: URLSearchParams): { known: number; waitMs: number; isStale: boolean } {
+  const index = parameters.get("index") ?? "";
+  if (!/^\d{0,20}$/.test(index)) throw new Refusal(400, "Invalid index");
+  const waitMs = durationMs(parameters.get("wait") || "0");
+  if (waitMs === undefined) throw new Refusal(400, "Invalid wait time");
+  const isStale = parameters.has("stale");
+  if (isStale && parameters.has("consistent")) {
+    throw new Refusal(400, "Cannot specify ?stale with ?consistent, conflicting semantics.");
+  }
+  return { known: Number(index), waitMs: Math.min(waitMs || WAIT_MS, WAIT_MS_MAX), isStale };
+}

@@ -1,0 +1,124 @@
+import { type CatalogNode, NODES_SERVICE } from "@dister/types";
+import { type Catalog, entriesOf } from "./catalog.ts";
+import { checksIn, fixedCheckOf } from "./check-definition.ts";
+import { type Entry, SERF_CHECK } from "./checks.ts";
+import { assertPlainService, Draft } from "./draft.ts";
+import type { Fields } from "./fields.ts";
+import { Refusal } from "./refusal.ts";
+import type { Registrar } from "./registrar.ts";
+import { type Call, enclosed, json, jsonList, jsonText, type RouteParts, type Routes } from "./route.ts";
+import { allServices, hasMeta, oneService, selected } from "./selection.ts";
+import { viewNode, viewService } from "./views.ts";
+
+/** `/v1/catalog`. */
+export function catalogRoutes(parts: RouteParts, registrar: Registrar): Routes {
+  const { catalog } = parts;
+  const change = (run: (call: Call, fields: Fields, node: string) => Promise<void>) => async (call: Call) => {
+    const fields = await call.fields();
+    const node = fields.text("Node");
+    if (node === undefined) throw new Refusal(400, "Must provide node");
+    catalog.assertDatacenter(fields.text("Datacenter"));
+    await registrar.inTurn(() => run(call, fields, node));
+    return json(true);
+  };
+  return {
+    ...readRoutes(parts),
+    "PUT catalog/register": change(({ access }, fields, node) =>
+      registrar.save(access, draftsOf(fields, node, { catalog, registrar })),
+    ),
+    "PUT catalog/deregister": change(({ access }, fields, node) => {
+      const [serviceId, checkId] = [fields.text("ServiceID"), fields.text("CheckID")];
+      if (serviceId !== undefined)
+        return registrar.remove(access, catalog.find({ kind: "service", id: serviceId, node }));
+      if (checkId === undefined)
+        return registrar.remove(access, catalog.ofNode(node).concat(catalog.nodes.get(node)?.entry ?? []));
+      const drafts = catalog.find({ kind: "check", id: checkId, node }).map((entry) => Draft.ofEntry(entry));
+      for (const draft of drafts) draft.deleteCheck(checkId);
+      return registrar.save(access, drafts);
+    }),
+  };
+}
+
+function readRoutes(parts: RouteParts): Routes {
+  const { catalog, indexes } = parts;
+  const { datacenter } = catalog;
+  return {
+    // Every instance counts as a change, although the reply has only names and tags: APISIX follows nothing else.
+    "GET catalog/services": (call) => ({
+      ...allServices(() => indexes.last.definitions),
+      reply: () => jsonText(tagsByService(call, catalog)),
+    }),
+    "GET catalog/service/": (call) => ({
+      ...oneService(parts, call.name, "definedIndex"),
+      reply: () => {
+        const { nodes } = catalog;
+        const entries = selected(catalog.ofService(call.name), call, catalog);
+        return jsonList(entries, (entry) => [viewFlat(entry, viewNode(nodes.nodeOf(entry.instance), datacenter))]);
+      },
+    }),
+    "GET catalog/nodes": ({ query }) => ({
+      ...oneService(parts, NODES_SERVICE, "definedIndex"),
+      index: () => indexes.last.nodes,
+      reply: () => jsonList(catalog.nodes.all(), (node) => (hasMeta(node, query) ? [viewNode(node, datacenter)] : [])),
+    }),
+    "GET catalog/node/": ({ name }) => ({
+      ...allServices(() => Math.max(indexes.last.definitions, indexes.last.nodes)),
+      reply: () => {
+        const entries = catalog.ofNode(name);
+        const node = entries[0] ? catalog.nodes.nodeOf(entries[0].instance) : catalog.nodes.get(name);
+        const Services = Object.fromEntries(entries.map(viewService).map((one) => [one.ID, one]));
+        return json(node === undefined ? null : { Node: viewNode(node, datacenter), Services });
+      },
+    }),
+  };
+}
+
+function tagsByService(call: Call, catalog: Catalog): Iterable<string> {
+  const { nodes } = catalog;
+  return enclosed(["{", "}"], catalog.services(), (service) => {
+    const entries = selected(entriesOf(service), call, { nodes });
+    const tags = new Set(entries.flatMap(({ instance }) => instance.tags ?? []));
+    return entries.length === 0 ? [] : [`${JSON.stringify(service.name)}:${JSON.stringify([...tags])}`];
+  });
+}
+
+function viewFlat(entry: Entry, { Meta: NodeMeta, ...node }: ReturnType<typeof viewNode>) {
+  const { Service: ServiceName, CreateIndex, ModifyIndex, ...fields } = viewService(entry);
+  const prefixed = Object.fromEntries(Object.entries(fields).map(([name, value]) => [`Service${name}`, value]));
+  return { ...node, NodeMeta, ServiceName, ...prefixed, CreateIndex, ModifyIndex };
+}
+
+/** The instances that `catalog/register` changes: those of the node, of its service, and of its checks. */
+function draftsOf(
+  fields: Fields,
+  name: string,
+  { catalog, registrar }: { catalog: Catalog; registrar: Registrar },
+): Draft[] {
+  const known = catalog.nodes.get(name);
+  // A member has its address from the cluster.
+  const isKept =
+    known !== undefined && (fields.flag("SkipNodeUpdate") || (known.member !== undefined && !fields.value("NodeMeta")));
+  const node: CatalogNode = isKept ? known : { name: known?.name ?? name, address: fields.text("Address") ?? "" };
+  if (node.address === "") throw new Refusal(400, "Must provide address if SkipNodeUpdate is not set");
+  /** By the id of the service; empty for the node. */
+  const drafts = new Map(isKept ? [] : [["", Draft.ofNode(node, fields)]]);
+  for (const service of fields.objects("Service").slice(0, 1)) {
+    assertPlainService(service);
+    const draft = Draft.ofService(service, node, "Service");
+    drafts.set(service.text("ID") ?? draft.service, draft);
+  }
+  for (const draft of drafts.values()) {
+    const old = registrar.stored(draft);
+    if (old !== undefined) draft.keepChecks(old);
+  }
+  for (const [check] of checksIn(fields)) {
+    const [id, fixed] = [check.text("ServiceID") ?? "", fixedCheckOf(check)];
+    if (fixed.id === SERF_CHECK.id && fixed.status === "passing") continue;
+    const entry = id === "" ? node.entry : catalog.find({ kind: "service", id, node: name })[0];
+    if (id !== "" && entry === undefined && !drafts.has(id)) throw new Refusal(500, "Missing service registration");
+    const draft = drafts.get(id) ?? (entry === undefined ? Draft.ofNode(node) : Draft.ofEntry(entry));
+    draft.setFixedCheck(fixed);
+    drafts.set(id, draft);
+  }
+  return [...drafts.values()];
+}

@@ -1,0 +1,135 @@
+import {
+  type Backend,
+  type CatalogNode,
+  CatalogNodes,
+  DisterError,
+  type InstanceChecks,
+  instanceAddress,
+  isLoopback,
+  type Member,
+  NODES_SERVICE,
+  nodeNameOf,
+  type Service,
+  ServiceIndex,
+  type ServiceInstance,
+} from "@dister/types";
+import { checkIdsOf, type Entry, fixedChecksOf } from "./checks.ts";
+import { serviceIdOf } from "./ids.ts";
+import { Refusal } from "./refusal.ts";
+
+/** Services per request for which the leader is asked for the results of single checks. */
+const DETAILED_MAX = 32;
+
+/** Identifies an instance by its own id or that of a check. */
+export interface Lookup {
+  readonly kind: "service" | "check";
+  readonly id: string;
+  /** Default: any. */
+  readonly node?: string;
+}
+
+/** Finds nodes, instances, and checks by the names that they have in Consul. */
+export class Catalog {
+  readonly datacenter: string;
+  readonly #backend: Backend;
+  readonly #index: ServiceIndex;
+  readonly #keys = new WeakMap<ServiceInstance, readonly string[]>();
+  #nodes: CatalogNodes | undefined;
+
+  constructor(backend: Backend, datacenter: string) {
+    this.datacenter = datacenter;
+    this.#backend = backend;
+    this.#index = new ServiceIndex(backend.state, (service, instance) => this.#keysOf({ service, instance }));
+  }
+
+  get nodes(): CatalogNodes {
+    this.#nodes = CatalogNodes.of(this.#backend, this.#nodes);
+    return this.#nodes;
+  }
+
+  /** This member, the agent of its callers. */
+  get ownNode(): CatalogNode & { readonly member: Member } {
+    const member = this.#backend.members().find(({ id }) => id === this.#backend.self);
+    if (member === undefined) throw new DisterError("DISTER_ERR_NOT_FORMED", { reason: "it has not joined yet" });
+    return { ...this.nodes.get(member.name), name: member.name, address: member.address.host, member };
+  }
+
+  assertDatacenter(name: string | null | undefined): void {
+    if (name && name !== this.datacenter) throw new Refusal(500, "No path to datacenter");
+  }
+
+  /** The services with instances, sorted by name. */
+  services(): Service[] {
+    return this.#backend.state.services().filter(({ name, node }) => name !== NODES_SERVICE && node.length > 0);
+  }
+
+  /** In the order of their registration. */
+  ofService(name: string): Entry[] {
+    const service = name === NODES_SERVICE ? undefined : this.#backend.state.service(name);
+    return service === undefined ? [] : entriesOf(service);
+  }
+
+  ofNode(name: string): Entry[] {
+    return this.#entries(nodeKey(name)).filter(({ service }) => service.name !== NODES_SERVICE);
+  }
+
+  find({ kind, id, node }: Lookup): Entry[] {
+    const all = this.#entries(`${kind} ${id}`);
+    return node === undefined ? all : all.filter((entry) => this.#keysOf(entry).includes(nodeKey(node)));
+  }
+
+  /**
+   * Finds an instance of this node, or else the only one on the machine of the caller, whichever node has registered it. Others
+   * do not count: the same id on another machine is usually another instance.
+   */
+  findForAgent(lookup: Omit<Lookup, "node">, caller: string): Entry | undefined {
+    const { ownNode, nodes } = this;
+    const [own] = this.find({ ...lookup, node: ownNode.name });
+    if (own !== undefined) return own;
+    const machine = isLoopback(caller) ? ownNode.address : caller.replace(/^::ffff:/, "");
+    const near = this.find(lookup).filter(({ instance }) =>
+      [nodes.nodeOf(instance).address, instanceAddress(instance).host].includes(machine),
+    );
+    return near.length === 1 ? near[0] : undefined;
+  }
+
+  /** Asks the leader for the results of single checks; those that it does not return are missing. */
+  async resultsOf(entries: readonly Entry[]): Promise<ReadonlyMap<ServiceInstance, InstanceChecks | undefined>> {
+    const checked = entries.filter(({ instance }) => instance.checks?.length !== 0);
+    const services = [...new Set(checked.map(({ service }) => service))].slice(0, DETAILED_MAX);
+    const results = services.map(async ({ name, node }) => {
+      const found = await this.#backend.checks(name).catch(() => undefined);
+      const byId = new Map(found?.instances.map((one) => [one.id, one]));
+      return node.map((instance) => [instance, byId.get(instance.id)] as const);
+    });
+    return new Map((await Promise.all(results)).flat());
+  }
+
+  stop(): void {
+    this.#index.stop();
+  }
+
+  #entries(key: string): Entry[] {
+    return this.#index
+      .get(key)
+      .flatMap((service) => entriesOf(service).filter((entry) => this.#keysOf(entry).includes(key)));
+  }
+
+  #keysOf({ service, instance }: Entry): readonly string[] {
+    const known = this.#keys.get(instance);
+    if (known !== undefined) return known;
+    const checks = [...checkIdsOf({ instance }), ...fixedChecksOf(instance).map(({ id }) => id)];
+    const keys = [nodeKey(nodeNameOf(instance)), ...checks.map((id) => `check ${id}`)];
+    if (service.name !== NODES_SERVICE) keys.push(`service ${serviceIdOf(instance)}`);
+    this.#keys.set(instance, keys);
+    return keys;
+  }
+}
+
+export function entriesOf(service: Service): Entry[] {
+  return service.node.map((instance) => ({ service, instance }));
+}
+
+function nodeKey(name: string): string {
+  return `node ${name.toLowerCase()}`;
+}

@@ -1,0 +1,125 @@
+import {
+  type BackendState,
+  type ChangeEvent,
+  instancesNotIn,
+  logIdIndex,
+  NODES_SERVICE,
+  nodeNameOf,
+} from "@dister/types";
+
+/** Deletions of each kind that are remembered. */
+const MARKS_MAX = 10_000;
+/** A prefix with more keys has the index of the last change of any key: reading this many takes about 3 ms. */
+const SCANNED_KEYS_MAX = 20_000;
+
+/**
+ * The log index of the last change of each result. Records have their own; this adds the changes that leave none. What happened
+ * before the start of this node has the index of the start, which is later than necessary and never too early.
+ */
+export class ChangeIndexes {
+  readonly #state: BackendState;
+  #known: ReturnType<typeof nothingAfter>;
+
+  constructor(state: BackendState) {
+    this.#state = state;
+    this.#known = nothingAfter(this.applied);
+  }
+
+  get applied(): number {
+    return logIdIndex(this.#state.appliedLogId());
+  }
+
+  /** The last change of anything of a kind. `health` includes `definitions` and `nodes`. */
+  get last(): Readonly<Record<"keys" | "leases" | "definitions" | "nodes" | "health", number>> {
+    return this.#known.last;
+  }
+
+  key(key: string): number {
+    return this.#state.kv(key)?.modifyIndex ?? this.#known.keys.of(key);
+  }
+
+  prefix(prefix: string): number {
+    const records = this.#state.kvPage({ prefix, after: "", limit: SCANNED_KEYS_MAX });
+    if (records.length === SCANNED_KEYS_MAX) return this.last.keys;
+    return records.reduce((index, { modifyIndex }) => Math.max(index, modifyIndex), this.#known.keys.ofPrefix(prefix));
+  }
+
+  /** Includes the nodes of its instances. */
+  service(name: string, field: "definedIndex" | "modifyIndex"): number {
+    const { services, nodes } = this.#known;
+    const service = this.#state.service(name);
+    if (service === undefined) return services.of(name);
+    if (service[field] >= this.last.nodes) return service[field];
+    return service.node.reduce(
+      (index, one) => Math.max(index, nodes.of(nodeNameOf(one).toLowerCase())),
+      service[field],
+    );
+  }
+
+  /** Call this after the state was replaced. */
+  reset(): void {
+    this.#known = nothingAfter(this.applied);
+  }
+
+  changed(event: ChangeEvent): void {
+    const { last, keys } = this.#known;
+    const index = logIdIndex(event.logId);
+    if (event.type === "kv") {
+      last.keys = index;
+      if (event.record === null) keys.add(event.key, index);
+    } else if (event.type === "lease") last.leases = index;
+    else if (event.type === "service") this.#serviceChanged(event, index);
+    else if (event.type === "members") {
+      this.#known.nodes = new Marks(index);
+      Object.assign(last, { nodes: index, health: index });
+    }
+  }
+
+  #serviceChanged({ name, service, previous }: Extract<ChangeEvent, { type: "service" }>, index: number): void {
+    const { last, services, nodes } = this.#known;
+    last.health = index;
+    if (service === null) services.add(name, index);
+    if (service?.definedIndex !== previous?.definedIndex) last.definitions = index;
+    if (name !== NODES_SERVICE) return;
+    last.nodes = index;
+    for (const one of [...instancesNotIn(service, previous), ...instancesNotIn(previous, service)]) {
+      nodes.add(nodeNameOf(one).toLowerCase(), index);
+    }
+  }
+}
+
+function nothingAfter(index: number) {
+  const last = { keys: index, leases: index, definitions: index, nodes: index, health: index };
+  return { last, keys: new Marks(index), services: new Marks(index), nodes: new Marks(index) };
+}
+
+/** Indexes of the most recently added names; all other names have a floor. */
+class Marks {
+  /** Oldest first. */
+  readonly #indexes = new Map<string, number>();
+  #floor: number;
+
+  constructor(floor: number) {
+    this.#floor = floor;
+  }
+
+  add(name: string, index: number): void {
+    this.#indexes.delete(name);
+    if (this.#indexes.set(name, index).size <= MARKS_MAX) return;
+    // Half at once, because every rise of the floor answers some queries without a change.
+    for (const [oldest, floor] of [...this.#indexes].slice(0, MARKS_MAX / 2)) {
+      this.#indexes.delete(oldest);
+      this.#floor = floor;
+    }
+  }
+
+  of(name: string): number {
+    return this.#indexes.get(name) ?? this.#floor;
+  }
+
+  ofPrefix(prefix: string): number {
+    let newest = this.#floor;
+    for (const [name, index] of this.#indexes) if (name.startsWith(prefix)) newest = index;
+    return newest;
+  }
+}

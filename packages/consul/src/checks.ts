@@ -1,0 +1,130 @@
+import {
+  CATALOG_META,
+  type InstanceChecks,
+  NODES_SERVICE,
+  type Service,
+  type ServiceInstance,
+  type ServiceNode,
+} from "@dister/types";
+import { defaultCheckId, serviceIdOf, unescapedId } from "./ids.ts";
+
+/** From best to worst. */
+export const STATUSES = ["passing", "warning", "critical"] as const;
+export type CheckStatus = (typeof STATUSES)[number];
+
+/** An instance with its service. */
+export interface Entry {
+  readonly service: Service;
+  readonly instance: ServiceInstance;
+}
+
+/** A check with its result. */
+export interface CheckState {
+  readonly id: string;
+  readonly name: string;
+  readonly type: string;
+  readonly notes: string;
+  readonly status: CheckStatus;
+  readonly output: string;
+}
+
+/** Always passing: a member is not the machine of its instances, and its restart must not empty their pools. */
+export const SERF_CHECK: CheckState = Object.freeze({
+  id: "serfHealth",
+  name: "Serf Health Status",
+  type: "",
+  notes: "",
+  status: "passing",
+  output: "Agent alive and reachable",
+});
+
+const TYPES: Readonly<Record<string, string>> = { web: "http", custom: "script" };
+const RETAINED = "critical, but in use during the mass-failure protection of its service";
+/** What dister puts before the note of an application. */
+const REPORTED = /^reported [a-z ]+(?:: |$)/;
+
+/** The replicated result of all checks of an instance, without its mode. */
+export function statusOf({ status, retained, warning }: ServiceInstance): CheckStatus {
+  if (status === 0 && !retained) return "critical";
+  return warning ? "warning" : "passing";
+}
+
+/** Ids of the checks that dister runs, in the order of their definitions. */
+export function checkIdsOf({ instance }: Pick<Entry, "instance">): string[] {
+  const ids = instance.checks?.map(({ id }) => id) ?? [undefined];
+  return ids.map((id, at) =>
+    id === undefined ? defaultCheckId(serviceIdOf(instance), at, ids.length) : unescapedId(id),
+  );
+}
+
+/**
+ * The checks of an instance.
+ * @param results - from the leader. Without them, or if they differ from the replicated status, every check has that status.
+ */
+export function checksOfEntry(entry: Entry, results?: InstanceChecks): CheckState[] {
+  const { service, instance } = entry;
+  const status = statusOf(instance);
+  const singles = results?.checks?.map(({ state }) => (state === "unknown" ? status : state)) ?? [];
+  const agrees = STATUSES.findLast((one) => singles.includes(one)) === status;
+  const checks = checkIdsOf(entry).map((id, at): CheckState => {
+    const {
+      type = service.type ?? "",
+      name = `Service '${service.name}' check`,
+      notes = "",
+    } = instance.checks?.[at] ?? {};
+    const own = (agrees ? singles[at] : undefined) ?? status;
+    const { output = "" } = (results?.checks?.[at] ?? results)?.observers.find(({ state }) => state === own) ?? {};
+    return {
+      id,
+      name,
+      notes,
+      type: TYPES[type] ?? type,
+      status: own,
+      output: instance.retained ? RETAINED : output.replace(REPORTED, ""),
+    };
+  });
+  checks.push(...fixedChecksOf(instance));
+  const isOff = instance.mode !== "active" || (status === "critical" && checks.length === 0);
+  return isOff ? [...checks, maintenanceCheck(entry)] : checks;
+}
+
+function maintenanceCheck({ service, instance }: Entry): CheckState {
+  const names =
+    service.name === NODES_SERVICE
+      ? { id: "_node_maintenance", name: "Node Maintenance Mode" }
+      : { id: `_service_maintenance:${serviceIdOf(instance)}`, name: "Service Maintenance Mode" };
+  return {
+    ...names,
+    type: "maintenance",
+    notes: instance.meta?.[CATALOG_META.reason] ?? "",
+    status: "critical",
+    output: "",
+  };
+}
+
+/** Checks from `catalog/register`, which keep their status until the next registration. */
+export function fixedChecksOf({ meta = {} }: ServiceNode): CheckState[] {
+  return Object.entries(meta).flatMap(([field, text]) => {
+    const read = field.startsWith(CATALOG_META.fixedCheck) ? metaJson(text) : undefined;
+    if (!Array.isArray(read) || read.length !== 5 || !STATUSES.includes(read[2])) return [];
+    const [id, name, status, notes, output] = read as [string, string, CheckStatus, string, string];
+    return read.every((one) => typeof one === "string") ? [{ id, name, type: "", status, notes, output }] : [];
+  });
+}
+
+/** Reverses {@link fixedChecksOf}. */
+export function fixedChecksMeta(checks: readonly CheckState[]): [string, string][] {
+  return checks.map(({ id, name, status, notes, output }, at) => [
+    CATALOG_META.fixedCheck + String(at + 1),
+    JSON.stringify([id, name, status, notes, output]),
+  ]);
+}
+
+/** Undefined for other text, which the API of dister accepts too. */
+export function metaJson(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,145 @@
+import {
+  type AdapterReply,
+  type AdapterRequest,
+  type Backend,
+  type BackendCall,
+  type Clock,
+  DisterError,
+  type HttpAdapter,
+  isDisterError,
+  type Logger,
+  type Rng,
+} from "@dister/types";
+import { agentRoutes } from "./agent-routes.ts";
+import { BlockingQueries } from "./blocking-queries.ts";
+import { Catalog } from "./catalog.ts";
+import { catalogRoutes } from "./catalog-routes.ts";
+import { Fields, parseJson } from "./fields.ts";
+import { healthRoutes } from "./health-routes.ts";
+import { kvRoutes } from "./kv-routes.ts";
+import { Refusal, refusalOf, unsupported } from "./refusal.ts";
+import { Registrar } from "./registrar.ts";
+import type { Call, Routes } from "./route.ts";
+import { sessionRoutes } from "./session-routes.ts";
+import { statusRoutes } from "./status-routes.ts";
+
+export interface ConsulComponents {
+  readonly backend: Backend;
+  readonly clock: Clock;
+  readonly rng: Pick<Rng, "next">;
+  readonly logger: Logger;
+}
+
+export interface ConsulOptions {
+  /** Name of the only datacenter; default: `dc1`. */
+  readonly datacenter?: string;
+  /** Accepts GET to deregister and to report checks, as Consul before 1.0; default: false, because a link could send it. */
+  readonly legacyGet?: boolean;
+}
+
+const JSON_BYTES_MAX = 128 * 1024;
+const LEGACY_GET = /^agent\/(?:service|check)\/(?:deregister|pass|warn|fail)\/$/;
+/** Parameters that would change the result. */
+const UNSUPPORTED = ["filter", "hash", "peer", "sameness-group", "max_stale"];
+
+/** The HTTP API of Consul as a translation to a backend (docs/reference/consul.md). */
+export class ConsulApi implements HttpAdapter {
+  readonly #components: ConsulComponents;
+  readonly #queries: BlockingQueries;
+  readonly #catalog: Catalog;
+  /** By path and method. */
+  readonly #handlers = new Map<string, Map<string, Routes[keyof Routes]>>();
+
+  constructor(components: ConsulComponents, { datacenter = "dc1", legacyGet = false }: ConsulOptions = {}) {
+    const { backend } = components;
+    this.#components = components;
+    this.#queries = new BlockingQueries(components);
+    this.#catalog = new Catalog(backend, datacenter);
+    const parts = { backend, catalog: this.#catalog, indexes: this.#queries.indexes };
+    const registrar = new Registrar(parts);
+    for (const routesOf of [statusRoutes, kvRoutes, sessionRoutes, agentRoutes, catalogRoutes, healthRoutes]) {
+      for (const [route, handler] of Object.entries(routesOf(parts, registrar))) {
+        const [method, path] = route.split(" ") as [string, string];
+        const methods = this.#handlers.get(path) ?? new Map<string, typeof handler>();
+        this.#handlers.set(path, methods.set(method, handler));
+        if (legacyGet && LEGACY_GET.test(path)) methods.set("GET", handler);
+      }
+    }
+  }
+
+  /** All routes, such as `GET /v1/kv/`. */
+  get routes(): string[] {
+    return [...this.#handlers].flatMap(([path, methods]) =>
+      [...methods.keys()].map((method) => `${method} /v1/${path}`),
+    );
+  }
+
+  async handle(request: AdapterRequest): Promise<AdapterReply> {
+    const { backend, logger } = this.#components;
+    let access: BackendCall | undefined;
+    try {
+      const { route, handler, name, query } = this.#match(request);
+      const secret = query.get("token") || request.headers["x-consul-token"]?.toString() || request.caller.secret;
+      access = backend.open({ ...request.caller, secret }, route);
+      await access.require([]);
+      this.#assertSupported(query);
+      const body = async (bytesMax: number) => Buffer.from(await request.body(bytesMax));
+      const fields = async () => new Fields(parseJson((await body(JSON_BYTES_MAX)).toString()));
+      const call: Call = { name, query, access, address: request.caller.address, body, fields };
+      const result = await handler(call);
+      const reply = "targets" in result ? await this.#queries.answer(result, call, request.signal) : result;
+      access.end("ok");
+      return reply;
+    } catch (error) {
+      access?.end(isDisterError(error) ? error.code : "DISTER_ERR_INTERNAL");
+      if (!isDisterError(error) && !request.signal.aborted) {
+        logger.error("request failed", { path: request.url.split("?", 1)[0]!.slice(0, 200), error });
+      }
+      return refusalOf(error);
+    }
+  }
+
+  refusal(error: unknown): AdapterReply {
+    return refusalOf(error);
+  }
+
+  stop(): void {
+    this.#queries.stop();
+    this.#catalog.stop();
+  }
+
+  #match({ method, url }: AdapterRequest) {
+    const [encoded = ""] = url.split("?", 1);
+    const rest = encoded.startsWith("/v1/") ? decoded(encoded.slice("/v1/".length)) : "";
+    const path = [...this.#handlers.keys()].find((one) =>
+      one.endsWith("/") ? `${rest}/`.startsWith(one) : rest === one,
+    );
+    if (rest.startsWith("acl/")) throw new Refusal(401, "ACL support disabled: use `dister token`");
+    if (path === undefined) throw new Refusal(404, unsupported(encoded.slice(0, 200)).message);
+    const methods = this.#handlers.get(path)!;
+    const handler = methods.get(method);
+    if (handler === undefined) {
+      throw new DisterError("DISTER_ERR_METHOD", {
+        method,
+        path: `/v1/${path}`,
+        allowed: [...methods.keys()].join(","),
+      });
+    }
+    const query = new URLSearchParams(url.slice(encoded.length));
+    return { route: `${method} /v1/${path}`, handler, name: rest.slice(path.length), query };
+  }
+
+  #assertSupported(query: URLSearchParams): void {
+    this.#catalog.assertDatacenter(query.get("dc") ?? query.get("datacenter"));
+    const name = UNSUPPORTED.find((one) => query.get(one));
+    if (name !== undefined) throw unsupported(`?${name}`);
+  }
+}
+
+function decoded(path: string): string {
+  try {
+    return decodeURIComponent(path);
+  } catch {
+    throw new Refusal(400, "Invalid URL path: expected UTF-8 in percent-encoding");
+  }
+}

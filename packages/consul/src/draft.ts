@@ -1,0 +1,179 @@
+import {
+  CATALOG_META,
+  type CatalogNode,
+  INSTANCE_STATE_FIELDS,
+  type InstanceConfig,
+  NODES_SERVICE,
+  type ServiceConfig,
+  type ServiceInstance,
+} from "@dister/types";
+import { InstancesSchema, parseServices } from "@dister/types/schemas";
+import type { CheckDefinition, CheckInput } from "./check-definition.ts";
+import { type CheckState, checkIdsOf, type Entry, fixedChecksMeta, fixedChecksOf } from "./checks.ts";
+import { Fields } from "./fields.ts";
+import { escapedId, instanceIdOf } from "./ids.ts";
+import { Refusal, unsupported } from "./refusal.ts";
+
+const UNSUPPORTED = ["Kind", "Proxy", "Connect", "SocketPath"];
+
+/** An instance while a request defines or changes it. */
+export class Draft {
+  readonly service: string;
+  readonly id: string;
+  readonly meta = new Map<string, unknown>();
+  /** The checks of the request. */
+  readonly given: CheckDefinition[] = [];
+  readonly #fields: object;
+  readonly #checks = new Map<string, CheckInput>();
+  readonly #fixed = new Map<string, CheckState>();
+  #startsCritical = false;
+  #forgetMs: number | undefined;
+
+  /**
+   * Translates a service of Consul, without its checks.
+   * @param nameField - differs between the agent and the catalog.
+   */
+  static ofService(fields: Fields, node: CatalogNode, nameField: "Name" | "Service"): Draft {
+    const name = fields.text(nameField);
+    if (name === undefined) throw new Refusal(400, "Missing service name");
+    if (name === NODES_SERVICE) throw fields.invalid(nameField, "a name that is not reserved");
+    const host = fields.text("Address")?.replace(/^\[(.*)\]$/, "$1") ?? node.address;
+    if (host === "0.0.0.0" || host === "::") throw new Refusal(400, "Invalid service address");
+    const [weights] = fields.objects("Weights");
+    const id = instanceIdOf(fields.text("ID") ?? name, node.name);
+    const port = fields.number("Port") || undefined;
+    // Go's client sends zeros to the catalog for "not set".
+    const hasWeights = nameField === "Name" || weights?.number("Passing") !== 0;
+    const draft = new Draft(name, {
+      id,
+      host,
+      port,
+      tags: fields.texts("Tags").filter(Boolean),
+      priority: hasWeights ? weights?.number("Passing") : undefined,
+    });
+    const tagged = fields.entries("TaggedAddresses").map(([tag, value]) => {
+      const address = new Fields(value, fields.pathOf("TaggedAddresses"));
+      return [tag, { Address: address.text("Address") ?? "", Port: address.number("Port") ?? 0 }] as const;
+    });
+    draft.#describe(node, fields.entries("Meta"), tagged);
+    draft.meta.set(CATALOG_META.warningWeight, hasWeights ? weights?.number("Warning")?.toString() : undefined);
+    if (fields.flag("EnableTagOverride")) draft.meta.set(CATALOG_META.tagOverride, "true");
+    return draft;
+  }
+
+  /** The instance for a node itself, with the fields of `catalog/register`. */
+  static ofNode(node: CatalogNode, fields = new Fields({})): Draft {
+    const draft = new Draft(NODES_SERVICE, { id: escapedId(node.name.toLowerCase()), host: node.address });
+    draft.#describe(node, fields.entries("NodeMeta"), fields.entries("TaggedAddresses"));
+    draft.meta.set(CATALOG_META.nodeId, fields.text("ID"));
+    return draft;
+  }
+
+  static ofEntry({ service, instance }: Entry): Draft {
+    const draft = new Draft(service.name, definitionOf(instance));
+    for (const [name, value] of Object.entries(instance.meta ?? {})) {
+      if (!name.startsWith(CATALOG_META.fixedCheck)) draft.meta.set(name, value);
+    }
+    draft.keepChecks(instance);
+    return draft;
+  }
+
+  private constructor(service: string, fields: { readonly id: string; readonly [field: string]: unknown }) {
+    this.service = service;
+    this.id = fields.id;
+    this.#fields = fields;
+  }
+
+  keepChecks(instance: ServiceInstance): void {
+    const { checks, start, forget } = instance;
+    if (checks === undefined)
+      throw unsupported("Changing an instance without a list of `checks`", "use `dister service add`");
+    for (const [at, id] of checkIdsOf({ instance }).map(escapedId).entries())
+      this.#checks.set(id, { ...checks[at]!, id });
+    for (const check of fixedChecksOf(instance)) this.#fixed.set(check.id, check);
+    this.#startsCritical = checks.length > 0 && start !== "passing";
+    this.#forgetMs = forget === undefined ? undefined : Number(forget);
+  }
+
+  /** Adds checks, or replaces those with the same ids. */
+  setChecks(definitions: readonly CheckDefinition[]): void {
+    const ids = new Set(definitions.map(({ check }) => check.id));
+    if ([...this.#checks.keys()].every((id) => ids.has(id)))
+      [this.#startsCritical, this.#forgetMs] = [false, undefined];
+    for (const definition of definitions) {
+      const { check, status, forgetMs } = definition;
+      this.given.push(definition);
+      this.#checks.set(check.id!, check);
+      this.#startsCritical ||= status === "critical";
+      if (forgetMs !== undefined) this.#forgetMs = Math.min(forgetMs, this.#forgetMs ?? forgetMs);
+    }
+  }
+
+  setFixedCheck(check: CheckState): void {
+    this.#fixed.set(check.id, check);
+  }
+
+  deleteCheck(id: string): void {
+    this.#checks.delete(escapedId(id));
+    this.#fixed.delete(id);
+  }
+
+  /**
+   * The service with this one instance.
+   * @throws DisterError `DISTER_ERR_INVALID`, with the names that the fields have in dister.
+   */
+  validated(): ServiceConfig {
+    const [checks, fixed] = [[...this.#checks.values()], [...this.#fixed.values()]];
+    if (checks.length > 0 && fixed.length > 0) throw unsupported("Mixing checks of the agent and of the catalog");
+    const isCritical = checks.length > 0 ? this.#startsCritical : fixed.some(({ status }) => status === "critical");
+    const isNode = this.service === NODES_SERVICE;
+    const instance = defined({
+      ...this.#fields,
+      meta: defined(Object.fromEntries([...this.meta, ...fixedChecksMeta(fixed)])),
+      checks: checks.map(defined),
+      start: isCritical ? "critical" : "passing",
+      forget: checks.length > 0 && !isNode ? this.#forgetMs : undefined,
+    });
+    return parseServices(InstancesSchema, [{ name: this.service, node: [instance] }])[0]!;
+  }
+
+  #describe(
+    node: CatalogNode,
+    meta: readonly [string, unknown][],
+    tagged: readonly (readonly [string, unknown])[],
+  ): void {
+    for (const [name, value] of meta) {
+      if (name.startsWith(CATALOG_META.prefix))
+        throw new Refusal(400, `Invalid meta: the prefix ${CATALOG_META.prefix} is reserved`);
+      this.meta.set(name, value);
+    }
+    this.meta.set(CATALOG_META.node, node.name);
+    if (tagged.length > 0) this.meta.set(CATALOG_META.taggedAddresses, JSON.stringify(Object.fromEntries(tagged)));
+  }
+}
+
+/** @throws Refusal for the service mesh of Consul. */
+export function assertPlainService(fields: Fields): void {
+  const isSet = (name: string): boolean =>
+    typeof fields.value(name) === "object" ? hasMeshSettings(fields, name) : fields.value(name) !== undefined;
+  const other = UNSUPPORTED.find(isSet);
+  if (other !== undefined) throw unsupported(fields.pathOf(other));
+}
+
+/** Clients send these objects with zero values, but an empty sidecar requests one. */
+function hasMeshSettings(fields: Fields, name: string): boolean {
+  return (
+    fields.objects(name).length > 0 ||
+    fields.entries(name).some(([field, value]) => /^sidecar/i.test(field) && value !== null)
+  );
+}
+
+/** An instance as it was registered. */
+export function definitionOf(instance: ServiceInstance): InstanceConfig {
+  const state = Object.fromEntries(INSTANCE_STATE_FIELDS.map((field) => [field, undefined]));
+  return defined({ ...instance, ...state, status: 0 });
+}
+
+function defined<T extends object>(fields: T): T {
+  return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined)) as T;
+}

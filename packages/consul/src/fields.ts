@@ -1,0 +1,119 @@
+import { DisterError } from "@dister/types";
+import { durationMs, NS_PER_MS } from "./duration.ts";
+import { Refusal } from "./refusal.ts";
+
+/** Parses a request body; an empty one is an empty object. */
+export function parseJson(text: string): unknown {
+  try {
+    return JSON.parse(text.trim() || "{}");
+  } catch {
+    throw new Refusal(400, "Request decode failed: the body is not JSON");
+  }
+}
+
+/** A JSON object as Consul reads it: names without regard to case and `_`, and null as the zero value. */
+export class Fields {
+  /** Position in the input, for errors. */
+  readonly path: string;
+  readonly #values = new Map<string, { name: string; value: unknown; isRead: boolean }>();
+  readonly #children: Fields[] = [];
+
+  constructor(object: unknown, path = "") {
+    this.path = path;
+    if (typeof (object ?? {}) !== "object" || Array.isArray(object)) throw invalid(path || "body", object, "an object");
+    for (const [name, value] of Object.entries(object ?? {})) {
+      if (!isZero(value)) this.#values.set(normalized(name), { name, value, isRead: false });
+    }
+  }
+
+  /** Undefined for a missing field, and for null, false, and empty texts, lists, and objects. */
+  value(name: string): unknown {
+    const field = this.#values.get(normalized(name));
+    if (field !== undefined) field.isRead = true;
+    return field?.value;
+  }
+
+  text(name: string): string | undefined {
+    const value = this.value(name);
+    if (value === undefined || typeof value === "string") return value;
+    throw this.invalid(name, "a text");
+  }
+
+  number(name: string): number | undefined {
+    const value = this.value(name);
+    if (value === undefined || (Number.isSafeInteger(value) && (value as number) >= 0))
+      return value as number | undefined;
+    throw this.invalid(name, "an integer from 0");
+  }
+
+  flag(name: string): boolean {
+    const value = this.value(name) ?? false;
+    if (typeof value === "boolean") return value;
+    throw this.invalid(name, "true or false");
+  }
+
+  /** Whole milliseconds, rounded up, of a text or of a number of nanoseconds. */
+  durationMs(name: string): number | undefined {
+    const value = this.value(name);
+    if (value === undefined) return undefined;
+    const ms = typeof value === "string" ? durationMs(value) : this.number(name)! / NS_PER_MS;
+    if (ms === undefined) throw this.invalid(name, "a duration such as 10s");
+    return Math.ceil(ms);
+  }
+
+  texts(name: string): string[] {
+    const value = this.value(name) ?? [];
+    if (Array.isArray(value) && value.every((one) => typeof one === "string")) return value;
+    throw this.invalid(name, "a list of texts");
+  }
+
+  /** An object whose names are data. */
+  entries(name: string): [string, unknown][] {
+    const value = this.value(name) ?? {};
+    if (typeof value === "object" && !Array.isArray(value)) return Object.entries(value as object);
+    throw this.invalid(name, "an object");
+  }
+
+  /** A list of objects or a single one, without the empty ones. */
+  objects(name: string): Fields[] {
+    const value = this.value(name);
+    const path = this.pathOf(name);
+    const all = Array.isArray(value)
+      ? value.map((one, at) => new Fields(one, `${path}.${at}`))
+      : [new Fields(value, path)];
+    const filled = all.filter((one) => one.#values.size > 0);
+    for (const one of filled) this.#children.push(one);
+    return filled;
+  }
+
+  /** Paths of the fields that have not been read. */
+  unread(): string[] {
+    const own = [...this.#values.values()].filter(({ isRead }) => !isRead).map(({ name }) => this.pathOf(name));
+    return [...own, ...this.#children.flatMap((child) => child.unread())];
+  }
+
+  pathOf(name: string): string {
+    const given = this.#values.get(normalized(name))?.name ?? name;
+    return this.path === "" ? given : `${this.path}.${given}`;
+  }
+
+  invalid(name: string, allowed: string): DisterError {
+    return invalid(this.pathOf(name), this.value(name), allowed);
+  }
+}
+
+function normalized(name: string): string {
+  return name.replaceAll("_", "").toLowerCase();
+}
+
+function isZero(value: unknown): boolean {
+  return (
+    value === null || value === false || value === "" || (typeof value === "object" && Object.keys(value).length === 0)
+  );
+}
+
+function invalid(field: string, value: unknown, allowed: string): DisterError {
+  const kind = Array.isArray(value) ? "a list" : "an object";
+  const got = typeof value === "object" ? kind : (JSON.stringify(value)?.slice(0, 80) ?? "nothing");
+  return new DisterError("DISTER_ERR_INVALID", { field, got, allowed });
+}

@@ -1,0 +1,165 @@
+import { type AdapterReply, type BackendState, DisterError, folderOf, folderPage, type KvRecord } from "@dister/types";
+import { FlagsSchema, isBase64, KeySchema, parseOrThrow } from "@dister/types/schemas";
+import { Fields, parseJson } from "./fields.ts";
+import { type KvOperation, VERBS } from "./kv-plan.ts";
+import { transact } from "./kv-transaction.ts";
+import { Refusal, unsupported } from "./refusal.ts";
+import {
+  type Call,
+  enclosed,
+  json,
+  jsonList,
+  jsonText,
+  NOT_FOUND,
+  type Query,
+  type RouteParts,
+  type Routes,
+} from "./route.ts";
+import { sessionIdOf } from "./session-id.ts";
+
+/** The limits of Consul. */
+const VALUE_BYTES_MAX = 512 * 1024;
+const OPERATIONS_MAX = 128;
+/** A listing has no pages, and is collected in one turn of the event loop. */
+const LISTED_KEYS_MAX = 100_000;
+
+type VerbsByFlag = Readonly<Record<string, KvOperation["verb"]>>;
+const PUT_VERBS: VerbsByFlag = { cas: "cas", acquire: "lock", release: "unlock" };
+const DELETE_VERBS: VerbsByFlag = { cas: "delete-cas", recurse: "delete-tree" };
+
+/** `/v1/kv` and `/v1/txn`. */
+export function kvRoutes(parts: RouteParts): Routes {
+  const { backend } = parts;
+  const write = async ({ name: key, query, access }: Call, verb: KvOperation["verb"], value: Buffer) => {
+    const number = (name: string): string => parseOrThrow(FlagsSchema, query.get(name) ?? "0", name);
+    const session = query.get("acquire") ?? query.get("release") ?? "";
+    const operation = validated({ verb, key, value, flags: number("flags"), index: Number(number("cas")), session });
+    const [error] = (await transact(backend, access, [operation])).errors;
+    if (error?.What.startsWith("invalid session")) throw new Refusal(500, error.What);
+    return json(error === undefined);
+  };
+  return {
+    "GET kv/": (call) => (call.query.has("keys") || call.query.has("recurse") ? prefixQuery : keyQuery)(call, parts),
+    "PUT kv/": async (call) => write(call, verbOf(call, PUT_VERBS) ?? "set", await call.body(VALUE_BYTES_MAX)),
+    "DELETE kv/": (call) => write(call, verbOf(call, DELETE_VERBS) ?? "delete", Buffer.alloc(0)),
+    "PUT txn": async (call) => {
+      const operations = operationsOf((await call.body(VALUE_BYTES_MAX)).toString());
+      const { results, errors } = await transact(backend, call.access, operations);
+      if (errors.length > 0) return json({ Results: null, Errors: errors }, 409);
+      return jsonText(enclosed(['{"Results":[', '],"Errors":null}'], results, (one) => [`{"KV":${entryJson(one)}}`]));
+    },
+  };
+}
+
+function keyQuery({ name, query }: Call, { backend, indexes }: RouteParts): Query {
+  if (name === "") throw new Refusal(400, "Missing key name");
+  return {
+    needs: [{ right: "kv:read", name }],
+    targets: [{ type: "key", name }],
+    index: () => indexes.key(name),
+    reply: () => {
+      const record = backend.state.kv(name);
+      if (record === undefined) return NOT_FOUND;
+      if (!query.has("raw")) return entries([record]);
+      const headers = {
+        "Content-Type": "text/plain",
+        "Content-Security-Policy": "sandbox",
+        "x-content-type-options": "nosniff",
+      };
+      return { status: 200, headers, body: Buffer.from(record.value, record.encoding) };
+    },
+  };
+}
+
+function prefixQuery({ name: prefix, query }: Call, { backend: { state }, indexes }: RouteParts): Query {
+  return {
+    needs: [{ right: "kv:read", name: prefix }],
+    targets: [{ type: "prefix", name: prefix }],
+    index: () => indexes.prefix(prefix),
+    reply: () => {
+      if (!query.has("keys")) return entries(recordsOf(state, prefix));
+      const separator = query.get("separator") || query.get("seperator");
+      const keys = separator ? foldersOf(state, { prefix, separator }) : recordsOf(state, prefix).map(({ key }) => key);
+      return keys.length === 0 && prefix !== "" ? NOT_FOUND : jsonList(keys, (key) => [key]);
+    },
+  };
+}
+
+function recordsOf(state: BackendState, prefix: string): KvRecord[] {
+  return limited(state.kvPage({ prefix, after: "", limit: LISTED_KEYS_MAX + 1 }));
+}
+
+function foldersOf(state: BackendState, selection: { prefix: string; separator: string }): string[] {
+  const names: string[] = [];
+  for (;;) {
+    const query = { ...selection, after: limited(names).at(-1) ?? "", limit: 1_000 };
+    const { records, more } = folderPage(state, query);
+    names.push(...records.map(({ key }) => folderOf(key, query) ?? key));
+    if (!more) return names;
+  }
+}
+
+function limited<T>(list: T[]): T[] {
+  if (list.length <= LISTED_KEYS_MAX) return list;
+  throw unsupported(`Listing more than ${LISTED_KEYS_MAX} keys`, "use a longer prefix, or `dister kv export`");
+}
+
+function entries(records: readonly KvRecord[]): AdapterReply {
+  return records.length === 0 ? NOT_FOUND : jsonText(enclosed(["[", "]"], records, (record) => [entryJson(record)]));
+}
+
+function entryJson({
+  key,
+  value,
+  encoding,
+  flags = "0",
+  lease,
+  lockIndex = 0,
+  createIndex,
+  modifyIndex,
+}: KvRecord): string {
+  const rest = JSON.stringify({
+    Value: (encoding === undefined ? Buffer.from(value).toString("base64") : value) || null,
+    Session: lease && sessionIdOf(lease),
+    CreateIndex: createIndex,
+    ModifyIndex: modifyIndex,
+  });
+  // The locks of Go's client compare all 64 bits of the flags, which no number of JavaScript has.
+  return `{"LockIndex":${lockIndex},"Key":${JSON.stringify(key)},"Flags":${flags},${rest.slice(1)}`;
+}
+
+function verbOf({ query }: Call, verbs: VerbsByFlag): KvOperation["verb"] | undefined {
+  const flags = Object.keys(verbs).filter((flag) => query.has(flag));
+  if (flags.length > 1) throw new Refusal(400, `Conflicting flags: ${flags.join(", ")}`);
+  return verbs[flags[0] ?? ""];
+}
+
+function operationsOf(body: string): KvOperation[] {
+  // Keeps all digits. Inside a JSON text, the second quote would have a backslash.
+  const list = parseJson(body.replaceAll(/("flags"\s*:\s*)(\d+)/gi, '$1"$2"'));
+  if (!Array.isArray(list)) throw new DisterError("DISTER_ERR_BODY", { reason: "expected a list of operations" });
+  if (list.length > OPERATIONS_MAX) {
+    throw new Refusal(413, `Transaction contains too many operations (${list.length} > ${OPERATIONS_MAX})`);
+  }
+  return list.map((one, at) => {
+    const [fields] = new Fields(one, String(at)).objects("KV");
+    if (fields === undefined) throw unsupported(`Operation ${at}`, "transactions have only KV operations");
+    const [verb, value] = [fields.text("Verb") ?? "", fields.text("Value") ?? ""];
+    if (!Object.hasOwn(VERBS, verb)) throw fields.invalid("Verb", Object.keys(VERBS).join(", "));
+    if (!isBase64(value)) throw fields.invalid("Value", "base64");
+    return validated({
+      verb: verb as KvOperation["verb"],
+      key: fields.text("Key") ?? "",
+      value: Buffer.from(value, "base64"),
+      flags: parseOrThrow(FlagsSchema, fields.value("Flags") ?? "0", fields.pathOf("Flags")),
+      index: fields.number("Index") ?? 0,
+      session: fields.text("Session") ?? "",
+    });
+  });
+}
+
+function validated(operation: KvOperation): KvOperation {
+  if (operation.key !== "") parseOrThrow(KeySchema, operation.key, "key");
+  else if (!operation.verb.endsWith("-tree")) throw new Refusal(400, "Missing key name");
+  return operation;
+}

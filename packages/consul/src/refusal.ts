@@ -1,0 +1,40 @@
+import { type AdapterReply, DisterError, type ErrorCode, isDisterError } from "@dister/types";
+
+/** An error with the status and the text of Consul, on which its clients depend. */
+export class Refusal extends DisterError {
+  readonly consulStatus: number;
+
+  constructor(status: number, message: string) {
+    super("DISTER_ERR_INVALID", {}, { message });
+    this.consulStatus = status;
+  }
+}
+
+export function unsupported(what: string, instead?: string): Refusal {
+  return new Refusal(400, `${what} is not supported by dister${instead === undefined ? "" : `: ${instead}`}`);
+}
+
+const NO_LEADER: ReadonlySet<ErrorCode> = new Set([
+  "DISTER_ERR_NO_LEADER",
+  "DISTER_ERR_NOT_LEADER",
+  "DISTER_ERR_NOT_FORMED",
+  "DISTER_ERR_TIMEOUT",
+  "DISTER_ERR_PEER_UNREACHABLE",
+]);
+
+/** Every failure of the cluster is a 500: Patroni repeats a request after that, but demotes its primary after a 503. */
+export function refusalOf(error: unknown): AdapterReply {
+  if (error instanceof Refusal) return text(error.consulStatus, error.message);
+  if (!isDisterError(error)) return text(500, "internal error");
+  const { code, status, message, details } = error;
+  if (status === 401 || status === 403)
+    return text(403, `Permission denied: ${message.replace(/^permission denied: /, "")}`);
+  if (status === 405) return text(status, message, { Allow: String(details["allowed"]) });
+  if (status === 400 || status === 404 || status === 413) return text(status, message);
+  if (code === "DISTER_ERR_UNKNOWN_OUTCOME") return text(500, "No cluster leader: the write may still be applied");
+  return text(500, NO_LEADER.has(code) ? "No cluster leader" : message);
+}
+
+function text(status: number, message: string, headers = {}): AdapterReply {
+  return { status, headers: { "Content-Type": "text/plain; charset=utf-8", ...headers }, body: [message] };
+}

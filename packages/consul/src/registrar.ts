@@ -1,0 +1,112 @@
+import { isDeepStrictEqual } from "node:util";
+import {
+  type BackendCall,
+  CATALOG_META,
+  type InstanceName,
+  LIMITS,
+  type Need,
+  registrationNeeds,
+  type ServiceConfig,
+  type ServiceInstance,
+} from "@dister/types";
+import type { ServiceReport } from "@dister/types/schemas";
+import type { CheckStatus, Entry } from "./checks.ts";
+import { type Draft, definitionOf } from "./draft.ts";
+import { serviceIdOf } from "./ids.ts";
+import type { RouteParts } from "./route.ts";
+
+const REPORTED_STATUS = { passing: 1, warning: "warning", critical: 0 } as const;
+
+/** Changes instances for the agent and the catalog. */
+export class Registrar {
+  readonly #parts: RouteParts;
+  #last: Promise<unknown> = Promise.resolve();
+
+  constructor(parts: RouteParts) {
+    this.#parts = parts;
+  }
+
+  /** Runs a change on a current state, and after all earlier ones of this node, because each replaces whole instances. */
+  async inTurn(change: () => Promise<void>): Promise<void> {
+    await this.#parts.backend.sync("linearizable");
+    const done = this.#last.then(change);
+    this.#last = done.catch(() => undefined);
+    return done;
+  }
+
+  /** The registered instance that a draft replaces. */
+  stored({ service, id }: InstanceName): ServiceInstance | undefined {
+    return this.#parts.backend.state.service(service)?.node.find((one) => one.id === id);
+  }
+
+  /** Registers instances; unchanged ones wake no query. An id that has moved to another service is removed there. */
+  async save(access: BackendCall, drafts: readonly Draft[]): Promise<void> {
+    const all = drafts.map((draft) => draft.validated());
+    const moved = all.flatMap((service) => this.#namesakes(service));
+    const reports = drafts.flatMap((draft) => this.#firstReports(draft));
+    const services = all.filter((service) => !this.#isStored(service));
+    await access.require([...registrationNeeds(all), ...writeNeeds(moved)]);
+    if (services.length > 0) await access.write({ type: "instanceSet", services });
+    if (moved.length > 0) await access.write({ type: "instanceDelete", instances: moved.map(nameOf) });
+    if (reports.length > 0) await this.#parts.backend.report(reports);
+  }
+
+  async remove(access: BackendCall, entries: readonly Entry[]): Promise<void> {
+    await access.require(writeNeeds(entries));
+    if (entries.length > 0) await access.write({ type: "instanceDelete", instances: entries.map(nameOf) });
+  }
+
+  /** @param reason - undefined ends the maintenance. */
+  async setMaintenance(access: BackendCall, entry: Entry, reason: string | undefined): Promise<void> {
+    const { service, instance } = entry;
+    await access.require(writeNeeds([entry]));
+    const { [CATALOG_META.reason]: old = "", ...others } = instance.meta ?? {};
+    if (reason !== undefined && oneLine(reason) !== old) {
+      const node = [{ ...definitionOf(instance), meta: { ...others, [CATALOG_META.reason]: oneLine(reason) } }];
+      await access.write({ type: "instanceSet", services: [{ name: service.name, type: service.type, node }] });
+    }
+    const mode = reason === undefined ? "active" : "maintenance";
+    await access.write({ type: "instanceMode", changes: [{ ...nameOf(entry), mode }] });
+  }
+
+  #isStored({ name: service, node: [given] }: ServiceConfig): boolean {
+    const old = this.stored({ service, id: given!.id });
+    // A node that has joined again under its name has another id, and must check its loopback addresses again.
+    const member = old?.member && (given!.member ?? this.#parts.backend.self);
+    return old !== undefined && isDeepStrictEqual(definitionOf(old), { ...given, ...(member && { member }) });
+  }
+
+  #namesakes({ name, node: [given] }: ServiceConfig): Entry[] {
+    const found = given!.id.includes("@") ? this.#parts.catalog.find({ kind: "service", id: serviceIdOf(given!) }) : [];
+    return found.filter(({ service, instance }) => service.name !== name && instance.id === given!.id);
+  }
+
+  /** A new TTL check has its status at once, while dister would wait for a report. */
+  #firstReports(draft: Draft): ServiceReport[] {
+    const known = this.stored(draft)?.checks?.map(({ id, type }) => type === "ttl" && id);
+    const added = draft.given.filter(({ check }) => check.type === "ttl" && !known?.includes(check.id));
+    return added.map(({ check, status }) => reportOf(draft, { check: check.id!, status, output: "" }));
+  }
+}
+
+export function reportOf(
+  { service: name, id }: InstanceName,
+  { check, status, output }: { check: string; status: CheckStatus; output: string },
+): ServiceReport {
+  return { name, id, check, status: REPORTED_STATUS[status], output: oneLine(output) };
+}
+
+export function writeNeeds(entries: readonly Entry[]): Need[] {
+  return entries.map(({ service }) => ({ right: "service:write", name: service.name }));
+}
+
+export function nameOf({ service, instance }: Entry): InstanceName {
+  return { service: service.name, id: instance.id };
+}
+
+function oneLine(text: string): string {
+  return text
+    .slice(0, LIMITS.reportOutputCharsMax)
+    .replaceAll(/\p{Cc}/gu, " ")
+    .toWellFormed();
+}

@@ -1,0 +1,78 @@
+import type { AdapterReply, Backend, BackendCall, Need, WaitTarget } from "@dister/types";
+import type { Catalog } from "./catalog.ts";
+import type { ChangeIndexes } from "./change-indexes.ts";
+import type { Fields } from "./fields.ts";
+
+/** A request of a known caller. */
+export interface Call {
+  /** The decoded path after the prefix of the route, with its slashes. */
+  readonly name: string;
+  readonly query: URLSearchParams;
+  readonly address: string;
+  readonly access: BackendCall;
+  body(bytesMax: number): Promise<Buffer>;
+  /** The body as a JSON object. */
+  fields(): Promise<Fields>;
+}
+
+/** A read that can wait for a change of its result. */
+export interface Query {
+  readonly needs: readonly Need[];
+  /** Everything that can raise the index. */
+  readonly targets: readonly WaitTarget[];
+  /** A log index from the last change of the result up to the current one. */
+  index(): number;
+  /** Reads the state before its first `await`. */
+  reply(): AdapterReply | Promise<AdapterReply>;
+}
+
+/**
+ * Handlers by method and path after `/v1/`; a path that ends with `/` is a prefix. A handler returns a query, or requires the
+ * rights of the caller itself.
+ */
+export type Routes = Record<`${"GET" | "PUT" | "DELETE"} ${string}`, (call: Call) => Query | Promise<AdapterReply>>;
+
+export interface RouteParts {
+  readonly backend: Backend;
+  readonly catalog: Catalog;
+  readonly indexes: ChangeIndexes;
+}
+
+export const EMPTY: AdapterReply = Object.freeze({ status: 200, headers: {}, body: [] });
+export const NOT_FOUND: AdapterReply = Object.freeze({ ...EMPTY, status: 404 });
+
+export function json(value: unknown, status = 200): AdapterReply {
+  return jsonText([JSON.stringify(value)], status);
+}
+
+export function jsonText(body: Iterable<string>, status = 200): AdapterReply {
+  return { status, headers: { "Content-Type": "application/json" }, body };
+}
+
+/** A list that is encoded while it is sent, with any number of elements for each item. */
+export function jsonList<T>(items: Iterable<T>, elementsOf: (item: T) => readonly unknown[]): AdapterReply {
+  return jsonText(enclosed(["[", "]"], items, (item) => elementsOf(item).map((one) => JSON.stringify(one))));
+}
+
+/** Texts with commas between them. */
+export function* enclosed<T>(
+  [start, end]: [string, string],
+  items: Iterable<T>,
+  textsOf: (item: T) => readonly string[],
+): Generator<string> {
+  let comma = "";
+  yield start;
+  for (const item of items) {
+    for (const text of textsOf(item)) {
+      yield comma + text;
+      comma = ",";
+    }
+  }
+  yield end;
+}
+
+/** A boolean of Go; undefined for other text. */
+export function booleanOf(text: string): boolean | undefined {
+  if (/^(?:1|t|true)$/i.test(text)) return true;
+  return /^(?:0|f|false)$/i.test(text) ? false : undefined;
+}

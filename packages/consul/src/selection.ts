@@ -1,0 +1,47 @@
+import { type CatalogNode, NODES_SERVICE, publicMeta } from "@dister/types";
+import type { Catalog } from "./catalog.ts";
+import type { Entry } from "./checks.ts";
+import { Refusal } from "./refusal.ts";
+import type { Call, Query, RouteParts } from "./route.ts";
+
+/** The scope of a query for all services. */
+export function allServices(index: () => number): Omit<Query, "reply"> {
+  return { needs: [{ right: "service:read" }], targets: [{ type: "services" }, { type: "members" }], index };
+}
+
+/** The scope of a query for one service and the nodes of its instances. */
+export function oneService(
+  { indexes }: RouteParts,
+  name: string,
+  field: "definedIndex" | "modifyIndex",
+): Omit<Query, "reply"> {
+  if (name === "") throw new Refusal(400, "Missing service name");
+  const services = [...new Set([name, NODES_SERVICE])].map((one) => ({ type: "service", name: one }) as const);
+  return {
+    needs: [{ right: "service:read", name }],
+    targets: [...services, { type: "members" }],
+    index: () => indexes.service(name, field),
+  };
+}
+
+/** Applies the parameters `tag` and `node-meta`. */
+export function selected(
+  entries: readonly Entry[],
+  { query }: Call,
+  { nodes }: Pick<Catalog, "nodes">,
+): readonly Entry[] {
+  const tags = [...new Set(query.getAll("tag").map((tag) => tag.toLowerCase()))];
+  if (tags.length === 0 && !query.has("node-meta")) return entries;
+  return entries.filter(
+    ({ instance }) =>
+      tags.every((tag) => instance.tags?.some((one) => one.toLowerCase() === tag)) &&
+      hasMeta(nodes.nodeOf(instance), query),
+  );
+}
+
+export function hasMeta({ entry }: CatalogNode, query: URLSearchParams): boolean {
+  return query.getAll("node-meta").every((pair) => {
+    const [name = ""] = pair.split(":", 1);
+    return publicMeta(entry?.instance)[name] === pair.slice(name.length + 1);
+  });
+}

@@ -1,0 +1,140 @@
+import {
+  type CatalogNode,
+  type InstanceName,
+  isDisterError,
+  type Lease,
+  type LeaseOptions,
+  LIMITS,
+  leaseNeeds,
+  logIdIndex,
+  type Need,
+} from "@dister/types";
+import type { Catalog } from "./catalog.ts";
+import { checkIdsOf, SERF_CHECK, statusOf } from "./checks.ts";
+import { NS_PER_MS } from "./duration.ts";
+import type { Fields } from "./fields.ts";
+import { Refusal, unsupported } from "./refusal.ts";
+import { json, jsonList, type Query, type RouteParts, type Routes } from "./route.ts";
+import { leaseIdOf, sessionIdOf } from "./session-id.ts";
+
+export const SESSION_TTL_MS = Object.freeze({ min: 10_000, max: 86_400_000 });
+/** Consul ends a session after twice its TTL, and Patroni relies on it. */
+const TTL_FACTOR = 2;
+const LOCK_DELAY_MS = 15_000;
+const LOCK_DELAY_MS_MAX = 60_000;
+const NAME_CHARS_MAX = 512;
+
+/** `/v1/session`: sessions are leases. */
+export function sessionRoutes(parts: RouteParts): Routes {
+  const { backend, catalog, indexes } = parts;
+  const { state } = backend;
+  const query = (needs: Need[], leases: () => Lease[]): Query => ({
+    needs,
+    targets: [{ type: "leases" }],
+    index: () => indexes.last.leases,
+    reply: () => jsonList(leases(), (lease) => [viewSession(lease, parts)]),
+  });
+  return {
+    "PUT session/create": async (call) => {
+      await call.access.require([{ right: "lease" }]);
+      const fields = await call.fields();
+      await backend.sync("linearizable");
+      const lease = leaseOf(fields, catalog);
+      const reads = (lease.instances ?? []).map(({ service }): Need => ({ right: "service:read", name: service }));
+      await call.access.require([{ right: "lease" }, ...reads]);
+      const { logId } = await call.access.write({ type: "leaseAdd", lease });
+      return json({ ID: sessionIdOf(logId) });
+    },
+    "PUT session/renew/": async ({ name, access }) => {
+      const id = leaseIdOf(name);
+      const gone = () => new Refusal(404, `Session id '${name}' not found`);
+      if (id === undefined) throw gone();
+      // A renewal is no command, so the state machine cannot refuse a revoked token.
+      await backend.sync("linearizable");
+      await access.require(leaseNeeds(id));
+      const lease = await backend.renew(id).catch((error: unknown) => {
+        throw isDisterError(error, "DISTER_ERR_LEASE_NOT_FOUND") ? gone() : error;
+      });
+      return json([viewSession(lease, parts)]);
+    },
+    "PUT session/destroy/": async ({ name, access }) => {
+      const id = leaseIdOf(name);
+      await access.require(leaseNeeds(id));
+      if (id !== undefined) await access.write({ type: "leaseEnd", leases: [id], isExpiry: false });
+      return json(true);
+    },
+    "GET session/info/": ({ name }) =>
+      query(leaseNeeds(leaseIdOf(name)), () => [state.lease(leaseIdOf(name) ?? 0) ?? []].flat()),
+    "GET session/list": () => query([{ right: "operate" }], () => [...state.leases()]),
+    "GET session/node/": ({ name }) =>
+      query([{ right: "operate" }], () => [...state.leases()].filter((lease) => nodeOf(lease, parts) === name)),
+  };
+}
+
+function leaseOf(fields: Fields, catalog: Catalog): LeaseOptions {
+  const ttlMs = fields.durationMs("TTL") ?? 0;
+  if (ttlMs !== 0 && (ttlMs < SESSION_TTL_MS.min || ttlMs > SESSION_TTL_MS.max)) {
+    throw new Refusal(500, `Invalid Session TTL '${ttlMs * NS_PER_MS}', must be between [10s=24h0m0s]`);
+  }
+  const behavior = fields.text("Behavior") ?? "release";
+  if (behavior !== "release" && behavior !== "delete") throw fields.invalid("Behavior", "release or delete");
+  const name = fields.text("Name") ?? "";
+  if (name.length > NAME_CHARS_MAX) throw fields.invalid("Name", `at most ${NAME_CHARS_MAX} characters`);
+  const nodeName = fields.text("Node");
+  const node = nodeName === undefined ? catalog.ownNode : catalog.nodes.get(nodeName);
+  if (node === undefined) throw new Refusal(500, "Missing node registration");
+  if (node.member === undefined) throw unsupported("A session of a node that is not a member");
+  const instances = checkedInstances(fields, node, catalog);
+  return {
+    ttlMs: ttlMs * TTL_FACTOR,
+    name,
+    member: node.member.id,
+    lockDelayMs: Math.min(lockDelayOf(fields), LOCK_DELAY_MS_MAX),
+    ...(behavior === "release" && { keepsKeys: true }),
+    ...(instances.length > 0 && { instances }),
+  };
+}
+
+function lockDelayOf(fields: Fields): number {
+  const value = fields.value("LockDelay");
+  const isSeconds = typeof value === "number" && value < 1_000;
+  return isSeconds ? fields.number("LockDelay")! * 1_000 : (fields.durationMs("LockDelay") ?? LOCK_DELAY_MS);
+}
+
+function checkedInstances(fields: Fields, node: CatalogNode, catalog: Catalog): InstanceName[] {
+  const ofServices = fields.objects("ServiceChecks").map((check) => check.text("ID") ?? "");
+  const ids = new Set([...fields.texts("Checks"), ...fields.texts("NodeChecks"), ...ofServices]);
+  ids.delete(SERF_CHECK.id);
+  if (ids.size > LIMITS.instanceChecksMax)
+    throw unsupported(`A session with more than ${LIMITS.instanceChecksMax} checks`);
+  return [...ids].map((id) => {
+    const [entry] = catalog.find({ kind: "check", id, node: node.name });
+    if (entry === undefined) throw new Refusal(500, `Missing check '${id}' registration`);
+    if (statusOf(entry.instance) === "critical") throw new Refusal(500, `Check '${id}' is in critical state`);
+    return { service: entry.service.name, id: entry.instance.id };
+  });
+}
+
+function nodeOf({ member }: Lease, { backend }: RouteParts): string {
+  return backend.members().find(({ id }) => id === member)?.name ?? "";
+}
+
+function viewSession(lease: Lease, parts: RouteParts) {
+  const { id, name = "", ttlMs, lockDelayMs = 0, keepsKeys, instances = [] } = lease;
+  const checks = instances.flatMap((one) => {
+    const instance = parts.backend.state.service(one.service)?.node.find((known) => known.id === one.id);
+    return instance === undefined ? [] : checkIdsOf({ instance });
+  });
+  return {
+    ID: sessionIdOf(id),
+    Name: name,
+    Node: nodeOf(lease, parts),
+    LockDelay: lockDelayMs * NS_PER_MS,
+    Behavior: keepsKeys ? "release" : "delete",
+    TTL: ttlMs === 0 ? "" : `${ttlMs / TTL_FACTOR / 1_000}s`,
+    NodeChecks: [...new Set(checks)],
+    ServiceChecks: null,
+    CreateIndex: logIdIndex(id),
+    ModifyIndex: logIdIndex(id),
+  };
+}

@@ -1,0 +1,112 @@
+import {
+  CATALOG_META,
+  type CatalogNode,
+  type InstanceChecks,
+  instanceAddress,
+  NODES_SERVICE,
+  publicMeta,
+  type ServiceInstance,
+  weightsOf,
+} from "@dister/types";
+import type { Catalog } from "./catalog.ts";
+import { type CheckState, checksOfEntry, type Entry, metaJson, SERF_CHECK, statusOf } from "./checks.ts";
+import { serviceIdOf } from "./ids.ts";
+
+export function nodeIdOf({ member, entry }: CatalogNode): string {
+  const id = member?.id.toLowerCase();
+  return id
+    ? `00000000-0000-4000-${id.slice(0, 4)}-${id.slice(4)}`
+    : (entry?.instance.meta?.[CATALOG_META.nodeId] ?? "");
+}
+
+export function viewNode(node: CatalogNode, datacenter: string) {
+  const { name, address, entry } = node;
+  const instance = entry?.instance;
+  return {
+    ID: nodeIdOf(node),
+    Node: name,
+    Address: address,
+    Datacenter: datacenter,
+    TaggedAddresses: taggedAddresses(instance, (value) => typeof value === "string"),
+    Meta: publicMeta(instance),
+    CreateIndex: instance?.definedIndex ?? 1,
+    ModifyIndex: instance?.definedIndex ?? 1,
+  };
+}
+
+export function viewService({ service, instance }: Entry) {
+  const { host, port } = instanceAddress(instance);
+  const { passing, warning } = weightsOf(instance);
+  return {
+    ID: serviceIdOf(instance),
+    Service: service.name,
+    Tags: instance.tags ?? [],
+    Address: host ?? "",
+    TaggedAddresses: taggedAddresses(instance, isServiceAddress),
+    Meta: publicMeta(instance),
+    Port: Number(port),
+    Weights: { Passing: passing, Warning: warning },
+    EnableTagOverride: instance.meta?.[CATALOG_META.tagOverride] !== undefined,
+    CreateIndex: instance.definedIndex,
+    ModifyIndex: service.definedIndex,
+  };
+}
+
+/** Only values of the right type, because a client in Go fails on a whole list for a single wrong one. */
+function taggedAddresses(instance: ServiceInstance | undefined, isValid: (value: unknown) => boolean): object {
+  const read = metaJson(instance?.meta?.[CATALOG_META.taggedAddresses] ?? "{}") ?? {};
+  return Object.fromEntries(Object.entries(read).filter(([, value]) => isValid(value)));
+}
+
+function isServiceAddress(value: unknown): boolean {
+  const { Address, Port } = (value ?? {}) as Record<string, unknown>;
+  return typeof Address === "string" && Number.isSafeInteger(Port);
+}
+
+/** Shows checks as they were at its creation. */
+export class CheckViews {
+  readonly nodes: Catalog["nodes"];
+  readonly #catalog: Catalog;
+  #results: ReadonlyMap<ServiceInstance, InstanceChecks | undefined> = new Map();
+
+  constructor(catalog: Catalog) {
+    this.nodes = catalog.nodes;
+    this.#catalog = catalog;
+  }
+
+  /** Adds the results of single checks, by default only where one is not passing. */
+  async addResults(entries: readonly Entry[], nodes: readonly CatalogNode[], withPassing = false): Promise<void> {
+    const all = [...nodes.flatMap((node) => node.entry ?? []), ...entries];
+    this.#results = await this.#catalog.resultsOf(
+      all.filter(({ instance }) => withPassing || statusOf(instance) !== "passing"),
+    );
+  }
+
+  ofNode(node: CatalogNode) {
+    const entry = node.entry;
+    return [viewCheck(SERF_CHECK, node), ...(entry === undefined ? [] : this.ofEntry(entry))];
+  }
+
+  ofEntry(entry: Entry) {
+    const node = this.nodes.nodeOf(entry.instance);
+    return checksOfEntry(entry, this.#results.get(entry.instance)).map((check) => viewCheck(check, node, entry));
+  }
+}
+
+function viewCheck({ id, name, status, notes, output, type }: CheckState, node: CatalogNode, entry?: Entry) {
+  const ofService = entry?.service.name === NODES_SERVICE ? undefined : entry;
+  return {
+    Node: node.name,
+    CheckID: id,
+    Name: name,
+    Status: status,
+    Notes: notes,
+    Output: output,
+    ServiceID: ofService === undefined ? "" : serviceIdOf(ofService.instance),
+    ServiceName: ofService?.service.name ?? "",
+    ServiceTags: ofService?.instance.tags ?? [],
+    Type: type,
+    CreateIndex: entry?.instance.definedIndex ?? 1,
+    ModifyIndex: entry?.service.modifyIndex ?? 1,
+  };
+}

@@ -1,0 +1,32 @@
+import { type CatalogNodes, instanceAddress, isAvailable, type Service, weightsOf } from "@dister/types";
+import { type Host, hostOf } from "./host.ts";
+
+const WEIGHT_MAX = 65_535;
+
+/** An instance that answers include. */
+export interface Endpoint {
+  readonly host: Host;
+  readonly port: number;
+  /** As in an SRV record. */
+  readonly weight: number;
+  /** In lower case. */
+  readonly tags: readonly string[];
+}
+
+/**
+ * The available instances on available nodes, in the order of their registration: HAProxy takes the records that fit into its
+ * buffer, and would exchange its servers all the time if these were different in each answer.
+ * @param plainWeights - otherwise the largest becomes 65,535, because HAProxy divides them by 256.
+ */
+export function endpointsOf({ node }: Service, nodes: CatalogNodes, plainWeights: boolean): Endpoint[] {
+  const largest = node.reduce((max, { priority }) => Math.max(max, Number(priority)), 1);
+  return node.flatMap((instance) => {
+    const address = instanceAddress(instance);
+    const host = hostOf(address.host ?? "");
+    const machine = nodes.nodeOf(instance).entry?.instance;
+    if (host === undefined || !isAvailable(instance) || (machine !== undefined && !isAvailable(machine))) return [];
+    const given = weightsOf(instance)[instance.warning || machine?.warning ? "warning" : "passing"];
+    const weight = Math.min(plainWeights ? given : Math.ceil((given * WEIGHT_MAX) / largest), WEIGHT_MAX);
+    return [{ host, port: Number(address.port), weight, tags: instance.tags?.map((tag) => tag.toLowerCase()) ?? [] }];
+  });
+}

@@ -1,0 +1,48 @@
+import { isIPv4, isIPv6 } from "node:net";
+
+/** The address of an instance or a node as a record. */
+export interface Host {
+  readonly type: "A" | "AAAA" | "CNAME";
+  readonly data: string;
+  /** All bytes of an IP address; empty for a name. */
+  readonly hex: string;
+}
+
+/** Whether the codec can write a name: it does not verify the lengths. */
+export function isDnsName(name: string): boolean {
+  return name.length <= 253 && name.split(".").every((label) => /^[ -~]{1,63}$/.test(label));
+}
+
+/** Undefined for text that no record can have. */
+export function hostOf(text: string): Host | undefined {
+  if (isIPv4(text)) return { type: "A", data: text, hex: Buffer.from(text.split(".").map(Number)).toString("hex") };
+  if (isIPv6(text)) return hostOfHex(ipv6Hex(text));
+  const data = text.replace(/\.$/, "");
+  return isDnsName(data) ? { type: "CNAME", data, hex: "" } : undefined;
+}
+
+export function hostOfHex(hex: string): Host | undefined {
+  if (/^[\da-f]{8}$/.test(hex)) return { type: "A", data: Buffer.from(hex, "hex").join("."), hex };
+  return /^[\da-f]{32}$/.test(hex) ? { type: "AAAA", data: hex.match(/.{4}/g)!.join(":"), hex } : undefined;
+}
+
+/** The address in a name under `in-addr.arpa` or `ip6.arpa`. */
+export function reverseHex(name: string): string | undefined {
+  const parts = name.split(".").slice(0, -2).reverse();
+  if (name.endsWith(".in-addr.arpa")) return isIPv4(parts.join(".")) ? hostOf(parts.join("."))?.hex : undefined;
+  return name.endsWith(".ip6.arpa") && parts.length === 32 ? hostOfHex(parts.join(""))?.hex : undefined;
+}
+
+/** Empty for an address with a zone. */
+function ipv6Hex(address: string): string {
+  // A URL writes an embedded IPv4 address in hexadecimal.
+  const normal = URL.parse(`http://[${address}]`)?.hostname.slice(1, -1);
+  if (normal === undefined) return "";
+  const [head = "", tail = ""] = normal.split("::").map((half) =>
+    half
+      .split(":")
+      .map((group) => (group === "" ? "" : group.padStart(4, "0")))
+      .join(""),
+  );
+  return head + tail.padStart(32 - head.length, "0");
+}

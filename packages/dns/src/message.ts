@@ -1,0 +1,108 @@
+import packet, { type Answer, type OptAnswer, type Question } from "dns-packet";
+import { isDnsName } from "./host.ts";
+
+/** RFC 1035 §4.1.1, RFC 6891 §9. */
+export const RCODE = Object.freeze({ ok: 0, formErr: 1, servFail: 2, nxDomain: 3, notImp: 4, refused: 5, badVers: 16 });
+
+const HEADER_BYTES = 12;
+const RESPONSE_BIT = 0x8000;
+const OPCODE_BITS = 0x7800;
+/** A question with every option of EDNS is far shorter. */
+export const QUERY_BYTES_MAX = 1_024;
+const UDP_BYTES = 512;
+/** Twice what HAProxy usually asks for. It limits what a forged sender can cause. */
+const EDNS_BYTES_MAX = 16_384;
+const TCP_BYTES = 65_535;
+
+export interface Query {
+  readonly id: number;
+  readonly flags: number;
+  readonly question?: Question;
+  readonly edns?: OptAnswer | undefined;
+  /** Present if the question cannot be answered. */
+  readonly rcode?: number;
+}
+
+/** An answer, and the address of its target for the additional section. A reply has both or neither. */
+export type Item = readonly [answer: Answer, additional?: Answer | undefined];
+
+export interface Resolution {
+  readonly rcode: number;
+  /** Only those that fit are generated. */
+  readonly items?: Iterable<Item>;
+  /** For a reply without answers (RFC 2308). */
+  readonly soa?: Answer;
+}
+
+/** Undefined for bytes that get no reply: two servers could answer each other's errors without end. */
+export function decodeQuery(bytes: Buffer): Query | undefined {
+  if (bytes.length < HEADER_BYTES || bytes.readUInt16BE(2) & RESPONSE_BIT) return undefined;
+  const [id, flags] = [bytes.readUInt16BE(0), bytes.readUInt16BE(2)];
+  if (flags & OPCODE_BITS) return { id, flags, rcode: RCODE.notImp };
+  const { questions: [question] = [], additionals = [] } = sectionsOf(bytes) ?? {};
+  if (question === undefined || (question.name !== "." && !isDnsName(question.name)))
+    return { id, flags, rcode: RCODE.formErr };
+  const edns = additionals.find((one) => one.type === "OPT");
+  const query = { id, flags, question, edns };
+  if (edns !== undefined && edns.ednsVersion !== 0) return { ...query, rcode: RCODE.badVers };
+  const isServed = (question.class === "IN" || question.class === "ANY") && !question.type.endsWith("XFR");
+  return isServed ? query : { ...query, rcode: RCODE.refused };
+}
+
+function sectionsOf(bytes: Buffer): packet.Packet | undefined {
+  // The decoder allocates lists for the counts of the header.
+  const hasOneQuestion = bytes.readUInt16BE(4) === 1 && bytes.readUInt32BE(6) === 0 && bytes.readUInt16BE(10) <= 2;
+  try {
+    return hasOneQuestion && bytes.length <= QUERY_BYTES_MAX ? packet.decode(bytes) : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/** Encodes as many whole items as fit, and sets TC if there are more. */
+export function encodeReply(
+  { id, flags, question, edns }: Query,
+  { rcode, items = [], soa }: Resolution,
+  isTcp: boolean,
+): Buffer {
+  const bytesMax = isTcp ? TCP_BYTES : Math.min(Math.max(edns?.udpPayloadSize ?? 0, UDP_BYTES), EDNS_BYTES_MAX);
+  const questions = question === undefined ? [] : [question];
+  const opt = edns
+    ? [
+        {
+          type: "OPT",
+          name: ".",
+          udpPayloadSize: QUERY_BYTES_MAX,
+          extendedRcode: rcode >> 4,
+          options: [] as OptAnswer["options"],
+        } as OptAnswer,
+      ]
+    : [];
+  const answers: Answer[] = [];
+  const additionals = new Map<string, Answer>();
+  let left = bytesMax - packet.encodingLength({ questions, additionals: opt });
+  for (const [answer, additional] of items) {
+    left -= bytesOf(additional === undefined || additionals.has(additional.name) ? [answer] : [answer, additional]);
+    if (left < 0) break;
+    answers.push(answer);
+    if (additional !== undefined) additionals.set(additional.name, additional);
+  }
+  const isAuthoritative = rcode === RCODE.ok || rcode === RCODE.nxDomain;
+  return packet.encode({
+    type: "response",
+    id,
+    flags:
+      (flags & (OPCODE_BITS | packet.RECURSION_DESIRED)) |
+      (isAuthoritative ? packet.AUTHORITATIVE_ANSWER : 0) |
+      (left < 0 ? packet.TRUNCATED_RESPONSE : 0) |
+      (rcode & 0xf),
+    questions,
+    answers,
+    authorities: answers.length === 0 && soa !== undefined && bytesOf([soa]) <= left ? [soa] : [],
+    additionals: [...additionals.values(), ...opt],
+  });
+}
+
+function bytesOf(answers: Answer[]): number {
+  return packet.encodingLength({ answers }) - HEADER_BYTES;
+}

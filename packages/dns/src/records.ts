@@ -1,0 +1,74 @@
+import type { Rng } from "@dister/types";
+import type { Answer } from "dns-packet";
+import type { Endpoint } from "./endpoints.ts";
+import type { Host } from "./host.ts";
+import type { Item } from "./message.ts";
+
+/** A question within a domain of the zone. */
+export interface Asked {
+  /** As in the question: resolvers vary its case and compare. */
+  readonly name: string;
+  readonly type: string;
+  readonly domain: string;
+  readonly datacenter: string;
+  /** Seconds. */
+  readonly ttl: number;
+}
+
+/** A string of a TXT record. */
+const TEXT_BYTES_MAX = 255;
+
+/** The addresses of the asked type, each once and in random order. Names count only without any address, as one CNAME. */
+export function* addressItems(
+  hosts: readonly Host[],
+  { name, type, ttl }: Asked,
+  rng: Pick<Rng, "next">,
+): Generator<Item> {
+  const isAlias = hosts.every((host) => host.type === "CNAME") && ["A", "AAAA", "CNAME", "ANY"].includes(type);
+  const left = hosts.filter((host) => (host.type === "CNAME" ? isAlias : type === "ANY" || host.type === type));
+  const sent = new Set<string>();
+  while (left.length > 0 && !(isAlias && sent.size > 0)) {
+    const at = Math.floor(rng.next() * left.length);
+    const host = left[at]!;
+    left[at] = left.at(-1)!;
+    left.pop();
+    if (!sent.has(host.data)) yield [{ name, ttl, type: host.type, data: host.data }];
+    sent.add(host.data);
+  }
+}
+
+/** Each address and port once, in the given order. */
+export function* serviceItems(
+  endpoints: readonly Endpoint[],
+  { name, ttl, domain, datacenter }: Asked,
+): Generator<Item> {
+  const sent = new Set<string>();
+  for (const { host, port, weight } of endpoints) {
+    const { type, data, hex } = host;
+    const target = type === "CNAME" ? data : `${hex}.addr.${datacenter}.${domain}`;
+    if (sent.has(`${target}:${port}`)) continue;
+    sent.add(`${target}:${port}`);
+    const address = type === "CNAME" ? undefined : { name: target, ttl, type, data };
+    yield [{ name, ttl, type: "SRV", data: { priority: 1, weight, port, target } }, address];
+  }
+}
+
+export function textItems(meta: Readonly<Record<string, string>>, { name, type }: Asked): Item[] {
+  if (type !== "TXT" && type !== "ANY") return [];
+  return Object.entries(meta).map(([key, value]) => {
+    const text = Buffer.from(`${key}=${value}`);
+    const data: Buffer[] = [];
+    for (let at = 0; at < text.length; at += TEXT_BYTES_MAX) data.push(text.subarray(at, at + TEXT_BYTES_MAX));
+    return [{ name, type: "TXT", data }];
+  });
+}
+
+/** With the minimum 0, so that resolvers do not cache a missing name. */
+export function soaOf(domain: string, serial: number): Answer {
+  const times = { refresh: 3_600, retry: 600, expire: 86_400, minimum: 0 };
+  return {
+    name: domain,
+    type: "SOA",
+    data: { mname: `ns.${domain}`, rname: `hostmaster.${domain}`, serial, ...times },
+  };
+}

@@ -1,0 +1,188 @@
+import {
+  type Backend,
+  type BackendState,
+  CatalogNodes,
+  instanceAddress,
+  logIdIndex,
+  NODES_SERVICE,
+  publicMeta,
+  type Rng,
+  type Service,
+  ServiceIndex,
+} from "@dister/types";
+import { type Endpoint, endpointsOf } from "./endpoints.ts";
+import { type Host, hostOf, hostOfHex, isDnsName, reverseHex } from "./host.ts";
+import { type Item, RCODE, type Resolution } from "./message.ts";
+import { type Asked, addressItems, serviceItems, soaOf, textItems } from "./records.ts";
+
+/** The part of a backend that DNS reads. */
+export interface DnsBackend extends Pick<Backend, "self" | "members" | "sync" | "isPublic"> {
+  readonly state: Pick<BackendState, "appliedLogId" | "service" | "services" | "onChange" | "onReset">;
+}
+
+export interface ZoneOptions {
+  /** Default: `consul` and `dister`. Reverse lookups return the first. */
+  readonly domains?: readonly string[];
+  /** Optional label before the domain, in lower case; default: `dc1`. */
+  readonly datacenter?: string;
+  /** Seconds by service, such as `web=5`, `db-*=10`, `*=1`. The first match counts; without one, 0. */
+  readonly ttls?: readonly string[];
+  /** Weights as registered; by default the largest of a service is 65,535, as HAProxy needs it. */
+  readonly plainWeights?: boolean;
+}
+
+const MISSING: Resolution = { rcode: RCODE.nxDomain };
+const REFUSED: Resolution = { rcode: RCODE.refused };
+/** Names without records but with names below them. NXDOMAIN would deny those too (RFC 8020). */
+const BRANCH = /^(?:|service|node|addr|_[^.]+(?:\.service)?)$/;
+
+/** Answers questions from the local state (docs/reference/dns.md). */
+export class Zone {
+  readonly #backend: DnsBackend;
+  readonly #rng: Pick<Rng, "next">;
+  readonly #options: Required<ZoneOptions>;
+  readonly #index: ServiceIndex;
+  #nodes: CatalogNodes | undefined;
+  #endpoints = new WeakMap<Service, Endpoint[]>();
+
+  constructor({ backend, rng }: { backend: DnsBackend; rng: Pick<Rng, "next"> }, options: ZoneOptions) {
+    const { domains = ["consul", "dister"], datacenter = "dc1", ttls = [], plainWeights = false } = options;
+    this.#backend = backend;
+    this.#rng = rng;
+    this.#options = {
+      domains: domains.map((one) => one.toLowerCase().replace(/\.$/, "")),
+      datacenter,
+      ttls,
+      plainWeights,
+    };
+    this.#index = new ServiceIndex(backend.state, ({ name }, instance) =>
+      name === NODES_SERVICE
+        ? []
+        : [`name ${name.toLowerCase()}`, `address ${hostOf(instanceAddress(instance).host ?? "")?.hex}`],
+    );
+  }
+
+  resolve({ name, type }: { name: string; type: string }): Resolution {
+    const { domains, datacenter } = this.#options;
+    const lower = name.toLowerCase();
+    const [domain] = domains.filter((one) => `.${lower}`.endsWith(`.${one}`)).sort((a, b) => b.length - a.length);
+    if (domain === undefined) return this.#reverse(name, type);
+    const soa = soaOf(domain, logIdIndex(this.#backend.state.appliedLogId()) >>> 0);
+    if (lower === domain) {
+      const items: Item[] = [[soa], [{ name, type: "NS", data: `ns.${domain}` }]];
+      return { ...found(items.filter(([one]) => type === "ANY" || one.type === type)), soa };
+    }
+    const labels = lower.slice(0, -domain.length - 1).split(".");
+    if (labels.at(-1) === datacenter) labels.pop();
+    const resolution = this.#below(labels, { name, type, domain, datacenter, ttl: 0 });
+    return resolution === REFUSED ? resolution : { ...resolution, soa };
+  }
+
+  stop(): void {
+    this.#index.stop();
+  }
+
+  #below(labels: readonly string[], asked: Asked): Resolution {
+    const [path, subject] = [labels.join("."), labels.slice(0, -1).join(".")];
+    if (BRANCH.test(path)) return found([]);
+    if (path === "ns") {
+      const own = this.#backend.members().find(({ id }) => id === this.#backend.self);
+      return this.#host(hostOf(own?.address.host ?? ""), asked);
+    }
+    // RFC 2782.
+    const [, service, protocol] = /^_(.+)\._([^.]+)(?:\.service)?$/.exec(path) ?? [];
+    if (service !== undefined) return this.#service(service, protocol === "tcp" ? undefined : protocol, asked);
+    switch (labels.at(-1)) {
+      case "service": {
+        const isName = labels.length === 2 || this.#index.get(`name ${subject}`).length > 0;
+        return isName
+          ? this.#service(subject, undefined, asked)
+          : this.#service(labels.at(-2)!, labels.slice(0, -2).join("."), asked);
+      }
+      case "node":
+        return this.#node(subject, asked);
+      case "addr":
+        return this.#host(hostOfHex(subject), asked);
+      default:
+        return MISSING;
+    }
+  }
+
+  #service(name: string, tag: string | undefined, question: Asked): Resolution {
+    // Names that differ only in case are different services, possibly of different teams.
+    const all = this.#index.get(`name ${name}`);
+    const service = all.find((one) => one.name === name) ?? all[0];
+    if (!this.#isPublic(service?.name ?? name)) return REFUSED;
+    const available = service === undefined ? [] : this.#endpointsOf(service);
+    const endpoints = tag === undefined ? available : available.filter(({ tags }) => tags.includes(tag));
+    if (endpoints.length === 0) return MISSING;
+    const asked = { ...question, ttl: this.#ttlOf(name) };
+    if (asked.type === "SRV") return found(serviceItems(endpoints, asked));
+    // An address has no weight, so that 0 can only mean to leave it out.
+    return found(
+      addressItems(
+        endpoints.filter(({ weight }) => weight > 0).map(({ host }) => host),
+        asked,
+        this.#rng,
+      ),
+    );
+  }
+
+  #node(name: string, asked: Asked): Resolution {
+    if (!this.#isPublic(NODES_SERVICE)) return REFUSED;
+    const node = this.#currentNodes().get(name);
+    if (node === undefined) return MISSING;
+    const { items = [] } = this.#host(hostOf(node.address), asked);
+    return found([...items, ...textItems(publicMeta(node.entry?.instance), asked)]);
+  }
+
+  #host(host: Host | undefined, asked: Asked): Resolution {
+    return host === undefined ? MISSING : found(addressItems([host], asked, this.#rng));
+  }
+
+  /** Other addresses and all other names belong to other servers. */
+  #reverse(name: string, type: string): Resolution {
+    const hex = reverseHex(name.toLowerCase());
+    if (hex === undefined) return REFUSED;
+    const { domains, datacenter } = this.#options;
+    const nodes = this.#isPublic(NODES_SERVICE) ? this.#currentNodes().all() : [];
+    const names = [
+      ...nodes.filter(({ address }) => hostOf(address)?.hex === hex).map((node) => `${node.name}.node.${datacenter}`),
+      ...this.#index.get(`address ${hex}`).flatMap((one) => (this.#isPublic(one.name) ? [`${one.name}.service`] : [])),
+    ];
+    const data = names.map((one) => `${one}.${domains[0]}`).find(isDnsName);
+    if (data === undefined) return REFUSED;
+    return found(type === "PTR" || type === "ANY" ? [[{ name, type: "PTR", data }]] : []);
+  }
+
+  #endpointsOf(service: Service): Endpoint[] {
+    const nodes = this.#currentNodes();
+    const endpoints = this.#endpoints.get(service) ?? endpointsOf(service, nodes, this.#options.plainWeights);
+    this.#endpoints.set(service, endpoints);
+    return endpoints;
+  }
+
+  #currentNodes(): CatalogNodes {
+    const nodes = CatalogNodes.of(this.#backend, this.#nodes);
+    if (nodes !== this.#nodes) this.#endpoints = new WeakMap();
+    this.#nodes = nodes;
+    return nodes;
+  }
+
+  #ttlOf(service: string): number {
+    for (const rule of this.#options.ttls) {
+      const [pattern = "", seconds] = rule.toLowerCase().split("=");
+      if (pattern.endsWith("*") ? service.startsWith(pattern.slice(0, -1)) : service === pattern)
+        return Number(seconds);
+    }
+    return 0;
+  }
+
+  #isPublic(name: string): boolean {
+    return this.#backend.isPublic({ right: "service:read", name });
+  }
+}
+
+function found(items: Iterable<Item>): Resolution {
+  return { rcode: RCODE.ok, items };
+}

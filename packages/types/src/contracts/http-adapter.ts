@@ -1,0 +1,41 @@
+import type { Caller } from "./backend.ts";
+
+export interface AdapterRequest {
+  readonly method: string;
+  /** Path and query as received. */
+  readonly url: string;
+  /** By names in lower case. */
+  readonly headers: Readonly<Record<string, string | string[] | undefined>>;
+  /** With the token of the header `Authorization`. */
+  readonly caller: Caller;
+  /** Aborts when the client has disconnected. */
+  readonly signal: AbortSignal;
+  /**
+   * Receives the body; called at most once.
+   * @throws DisterError `DISTER_ERR_TOO_LARGE`.
+   */
+  body(bytesMax: number): Promise<Uint8Array>;
+}
+
+export interface AdapterReply {
+  readonly status: number;
+  readonly headers: Readonly<Record<string, string>>;
+  /** Bytes, or parts of a text, which are generated while they are sent. */
+  readonly body: Uint8Array | Iterable<string>;
+}
+
+/**
+ * The HTTP API of another system, without a server: connections, TLS, and their limits belong to its host.
+ *
+ * Duties:
+ * 1. `handle` never rejects.
+ * 2. A reply shows one state, however late its body is generated.
+ * 3. No request waits longer than 11 minutes, or beyond its signal.
+ */
+export interface HttpAdapter {
+  handle(request: AdapterRequest): Promise<AdapterReply>;
+  /** The reply for an error, including those of the host. */
+  refusal(error: unknown): AdapterReply;
+  /** Fails all waiting requests. */
+  stop(): void;
+}

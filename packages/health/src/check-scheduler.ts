@@ -133,13 +133,14 @@ export class CheckScheduler<T extends CheckTarget = CheckTarget> {
   /**
    * Replaces the list of targets. A target with the same definition keeps its counters, even if its `status` differs. A
    * redefined target starts from its `status`. Missing targets are removed.
+   * @param scope - the keys that are removed if they are missing; default: all.
    * @throws DisterError `DISTER_ERR_INVALID` (the old list stays active), `DISTER_ERR_STOPPED`.
    */
-  update(targets: readonly T[]): void {
+  update(targets: readonly T[], scope: Iterable<string> = this.#checks.keys()): void {
     if (this.#stopped) throw new DisterError("DISTER_ERR_STOPPED", { what: "the check scheduler" });
     assertTargets(targets);
     const keys = new Set(targets.map((target) => target.key));
-    for (const key of [...this.#checks.keys()]) if (!keys.has(key)) this.#remove(key);
+    for (const key of scope) if (!keys.has(key)) this.#remove(key);
     for (const target of targets) {
       const check = this.#checks.get(target.key);
       if (check !== undefined && sameDefinition(check.target, target)) {

@@ -69,11 +69,15 @@ export class Checker {
     );
   }
 
-  /** Replaces the checks; those with an unchanged definition keep their counters. */
-  update(checks: Iterable<KnownCheck>): void {
-    this.#targets.clear();
-    for (const known of checks) this.#targets.set(known.key, targetOf(known));
-    this.#scheduler.update([...this.#targets.values()]);
+  /**
+   * Replaces checks; those with an unchanged definition keep their counters.
+   * @param scope - the keys to replace; default: all.
+   */
+  update(checks: readonly KnownCheck[], scope?: ReadonlySet<string>): void {
+    const targets = checks.map(targetOf);
+    for (const key of scope ?? this.#targets.keys()) this.#targets.delete(key);
+    for (const target of targets) this.#targets.set(target.key, target);
+    this.#scheduler.update(targets, scope);
   }
 
   /** Sets the published status, from which checks without a result continue. */

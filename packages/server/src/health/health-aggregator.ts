@@ -58,13 +58,13 @@ export class HealthAggregator {
     this.#protection.serviceChanged(name, service);
   }
 
-  /** Call this after a change of the instances or their observers. */
-  assignmentChanged(): void {
+  /** Call this after a change of the instances or their observers, with the keys of the checks unless all are affected. */
+  assignmentChanged(scope?: ReadonlySet<string>): void {
     const { instances, observersOf } = this.#parts;
     this.#reports.keep((key) => {
       const known = instances.check(key);
       return known === undefined ? [] : observersOf(known);
-    });
+    }, scope);
     this.#publisher.keep((key) => instances.get(key) !== undefined);
   }
 

@@ -24,12 +24,12 @@ import type { PeerCall } from "../cluster/peer-calls.ts";
 import type { Gateway } from "../gateway/gateway.ts";
 import { Checker, type CheckerOptions } from "./checker.ts";
 import { HealthAggregator, VOTES_EVERY_MS } from "./health-aggregator.ts";
-import { Instances, instanceKey, type KnownCheck } from "./instances.ts";
+import { Instances, instanceKey, type KnownCheck, type KnownInstance } from "./instances.ts";
 import { meanLatencyMs, type ObserverReport } from "./observer-reports.ts";
 import { isRanked, isSamePool, type ObserverPool, observersOf, poolOf } from "./observers.ts";
 import { ReportSender, type ReportsCall, type ReportsReply, VOTES_METHOD } from "./report-sender.ts";
 
-/** Time in which new and removed instances are batched, in milliseconds: each batch reassigns all checks. */
+/** Time in which new and removed instances are batched, in milliseconds. */
 const REDEFINE_MS = 50;
 
 /** Call that replicates the reports of applications, so that the next leader continues from them. */
@@ -85,6 +85,8 @@ export class HealthMonitor {
   readonly #ranked = new Map<string, readonly NodeId[]>();
   readonly #stopListening: (() => void)[] = [];
   #redefining: Timer | null = null;
+  /** Keys of the added, changed, and removed checks of the next batch. */
+  readonly #redefined = new Set<string>();
   /** Set while this node is the leader. */
   #forwarding: Timer | null = null;
   #stopped = false;
@@ -121,7 +123,8 @@ export class HealthMonitor {
       }),
       state.onReset(() => {
         this.#instances.load(state.services());
-        this.#redefine();
+        this.#ranked.clear();
+        this.#assign();
       }),
     );
     this.statusChanged();
@@ -243,29 +246,41 @@ export class HealthMonitor {
   }
 
   #serviceChanged(name: string, service: Service | null): void {
-    const { redefined, changed } = this.#instances.update(name, service);
+    const { redefined, changed, replaced = [] } = this.#instances.update(name, service);
     for (const known of changed) {
       if (!redefined) for (const check of known.checks) this.#checker.setPublished(check);
       this.#aggregator?.schedule(known.key);
     }
     this.#aggregator?.serviceChanged(name, service);
-    if (redefined) this.#redefine();
+    if (redefined) this.#redefine([...replaced, ...changed]);
   }
 
-  #redefine(): void {
+  #redefine(instances: readonly KnownInstance[]): void {
+    for (const { checks } of instances) for (const { key } of checks) this.#redefined.add(key);
     this.#redefining ??= this.#parts.clock.setTimer(REDEFINE_MS, () => {
       this.#redefining = null;
-      for (const key of this.#ranked.keys()) if (this.#instances.check(key) === undefined) this.#ranked.delete(key);
-      this.#assign();
+      const scope = new Set(this.#redefined);
+      this.#redefined.clear();
+      for (const key of scope) if (this.#instances.check(key) === undefined) this.#ranked.delete(key);
+      this.#assign(scope);
     });
   }
 
-  /** Starts and stops checks according to the current assignment. */
-  #assign(): void {
+  /**
+   * Starts and stops checks according to the current assignment.
+   * @param scope - the keys that can have changed; default: all, which takes 20 ms for 10,000.
+   */
+  #assign(scope?: ReadonlySet<string>): void {
     const { self } = this.#parts;
-    this.#checker.update([...this.#instances.checks()].filter((known) => this.#observersOf(known).includes(self)));
-    this.#reports.keep((key) => this.#instances.check(key)?.type === "ttl");
-    this.#aggregator?.assignmentChanged();
+    const checks = scope
+      ? [...scope].flatMap((key) => this.#instances.check(key) ?? [])
+      : [...this.#instances.checks()];
+    this.#checker.update(
+      checks.filter((known) => this.#observersOf(known).includes(self)),
+      scope,
+    );
+    this.#reports.keep((key) => scope?.has(key) === false || this.#instances.check(key)?.type === "ttl");
+    this.#aggregator?.assignmentChanged(scope);
   }
 
   #observersOf(known: KnownCheck): readonly NodeId[] {

@@ -28,7 +28,7 @@ describe("Instances", () => {
     expect(instances.get("web/2")!.instance).toBe(second.node[1]);
     expect(instances.update("web", web([3, 4], 6))).toMatchObject({ redefined: true });
     expect([...instances.keys()].sort()).toEqual(["web/3", "web/4"]);
-    expect(instances.update("web", null)).toEqual({ redefined: true, changed: [] });
+    expect(instances.update("web", null)).toMatchObject({ redefined: true, changed: [], replaced: [{}] });
     expect([...instances.keys()]).toEqual([]);
   });
 

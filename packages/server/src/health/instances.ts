@@ -48,6 +48,8 @@ export interface InstancesChange {
   readonly redefined: boolean;
   /** All instances of a redefined service, otherwise the changed ones. */
   readonly changed: readonly KnownInstance[];
+  /** All previous instances of a redefined service. */
+  readonly replaced?: readonly KnownInstance[];
 }
 
 /** All instances of all services by key. A change costs only one comparison per instance of its service. */
@@ -106,10 +108,11 @@ export class Instances {
       const known = new Map(before?.node.map(({ id }) => [id, this.#byKey.get(instanceKey(name, id))]));
       for (const id of known.keys()) this.#byKey.delete(instanceKey(name, id));
       this.#services.delete(name);
-      if (service === null) return { redefined: true, changed: [] };
+      const replaced = [...known.values()].filter((one) => one !== undefined);
+      if (service === null) return { redefined: true, changed: [], replaced };
       this.#services.set(name, service);
       const changed = service.node.map((instance) => this.#put(service, instance, known.get(instance.id), nowMs));
-      return { redefined: true, changed };
+      return { redefined: true, changed, replaced };
     }
     // A status change replaces only the object of that instance.
     const changed: KnownInstance[] = [];

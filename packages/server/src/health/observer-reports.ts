@@ -35,9 +35,11 @@ export class ObserverReports {
   /**
    * Removes the reports of former observers: they may be outdated when the instance is assigned to them again.
    * @param observersOf - empty for a removed instance.
+   * @param scope - the keys whose observers can have changed; default: all.
    */
-  keep(observersOf: (key: string) => readonly NodeId[]): void {
+  keep(observersOf: (key: string) => readonly NodeId[], scope?: ReadonlySet<string>): void {
     for (const [key, votes] of this.#votes) {
+      if (scope?.has(key) === false) continue;
       const observers = observersOf(key);
       for (const observer of votes.keys()) if (!observers.includes(observer)) votes.delete(observer);
       if (votes.size === 0) this.#votes.delete(key);

@@ -2,8 +2,16 @@ import { styleText } from "node:util";
 import type { Io, TextOutput } from "./io.ts";
 
 const COLORS = {
-  ...{ passing: "green", alive: "green", critical: "red", dead: "red", damaged: "red", "ERROR:": "red" },
-  ...{ warning: "yellow", draining: "yellow", maintenance: "yellow", leader: "cyan" },
+  passing: "green",
+  alive: "green",
+  critical: "red",
+  dead: "red",
+  damaged: "red",
+  "ERROR:": "red",
+  warning: "yellow",
+  draining: "yellow",
+  maintenance: "yellow",
+  leader: "cyan",
 } as const;
 /** At the start of a line or of a cell. */
 const WORDS = new RegExp(`(?<=^| {2})(?:${Object.keys(COLORS).join("|")})(?![\\w.:-])`, "gm");

@@ -190,3 +190,21 @@ describe("service commands on a running cluster", () => {
     expect(await dister(["balance", "web", "--explain", "--watch"])).toMatchObject({ code: 4 });
   });
 });
+
+test("service import registers a file of Consul, and prints what it has not taken over but no secret", async () => {
+  const path = join(folder, "consul.json");
+  const check = { http: "http://localhost:1/", interval: "1h", header: { Authorization: ["s3cret"] } };
+  writeFileSync(path, JSON.stringify({ service: { name: "imported", port: 1, token: "s3cret", check } }));
+  for (const [flags, status] of [
+    [["--dry-run"], 404],
+    [[], 200],
+  ] as const) {
+    const io = new Capture({ DISTER_URL: urls[0] });
+    expect(await run(["service", "import", path, "--address", "127.0.0.2", ...flags], io)).toBe(0);
+    expect(JSON.parse(io.out)).toMatchObject([
+      { node: [{ id: "imported@127.0.0.2", checks: [{ headers: "******" }] }] },
+    ]);
+    expect(io.err).toBe("not taken over: service.token\n");
+    expect((await fetch(`${urls[0]}/service?name=imported`)).status).toBe(status);
+  }
+});

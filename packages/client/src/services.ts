@@ -165,6 +165,8 @@ export interface ServiceReport {
   /** Id of the check; required if the instance has several of type `ttl`. */
   readonly check?: string;
   readonly status?: 0 | 1 | "warning";
+  /** Reason for the status, up to 256 characters. */
+  readonly output?: string;
 }
 
 /** Services. Reads are local by default, see {@link ReadOptions.consistency}. */

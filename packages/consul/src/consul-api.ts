@@ -67,13 +67,6 @@ export class ConsulApi implements HttpAdapter {
     }
   }
 
-  /** All routes, such as `GET /v1/kv/`. */
-  get routes(): string[] {
-    return [...this.#handlers].flatMap(([path, methods]) =>
-      [...methods.keys()].map((method) => `${method} /v1/${path}`),
-    );
-  }
-
   async handle(request: AdapterRequest): Promise<AdapterReply> {
     const { backend, logger } = this.#components;
     let access: BackendCall | undefined;

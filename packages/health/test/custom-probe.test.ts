@@ -32,6 +32,16 @@ test.each([
   expect(await run(script(text))).toMatchObject({ ok, output });
 });
 
+test.each([
+  ["seq 100000", true, undefined],
+  ["exit 1", true, true],
+  ["echo 1; exit 2", false, undefined],
+])("by its exit code, the script '%s' is ok: %s", async (text, ok, warning) => {
+  const path = script(text);
+  const result = await customProbe({ script: path, allowed: [path], result: "exit-code", timeoutMs: 20_000 });
+  expect([result.ok, result.warning]).toEqual([ok, warning]);
+});
+
 /** Waits until all processes listed in a file have ended. */
 async function allEnd(pids: string): Promise<void> {
   for (const pid of readFileSync(pids, "utf8").trim().split("\n")) {

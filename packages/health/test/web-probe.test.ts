@@ -103,7 +103,7 @@ describe("conditions of a web check", () => {
     ["headers", { headers: "no colon" }],
     ["headers", { headers: "content-length: 5" }],
     ["headers", { headers: "a: b\u0001" }],
-    ["expect", { expect: "2xx" }],
+    ["expect", { expect: "20x" }],
     ["expect", { expect: "299-200" }],
   ])("an invalid option is refused with its name: %s", async (field, options) => {
     await expect(webProbe({ url: "http://127.0.0.1:1/", timeoutMs, ...options })).rejects.toThrow(`${field}: got`);

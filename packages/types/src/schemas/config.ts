@@ -161,7 +161,7 @@ const DnsSchema = z.strictObject({
     )
     .default([])
     .describe(
-      "Seconds for which resolvers can cache a service: web=5, db-*=10, *=1. The first match counts; without one, 0.",
+      "Seconds for which resolvers can cache a service: `web=5`, `db-*=10`, `*=1`. The first match counts; without one, 0.",
     ),
   plainWeights: z
     .boolean()

@@ -146,7 +146,7 @@ describe("the type of a service", () => {
     ["web", { url: "http://h/", headers: "transfer-encoding: chunked" }, "node.0.headers"],
     ["web", { url: "http://h/", headers: "a: b\u0000" }, "node.0.headers"],
     ["web", { url: "http://h/", headers: "a: 1\n".repeat(21) }, "node.0.headers"],
-    ["web", { url: "http://h/", expect: "2xx" }, "node.0.expect"],
+    ["web", { url: "http://h/", expect: "20x" }, "node.0.expect"],
     ["web", { url: "http://h/", expect: "299-200" }, "node.0.expect"],
     ["web", { url: "http://h/", contains: "" }, "node.0.contains"],
     ["web", { url: "http://h/a\r\nb" }, "node.0.url"],

@@ -1,0 +1,113 @@
+import { encodeCommand, openStore, type Store } from "@dister/store";
+import {
+  type Backend,
+  type Command,
+  type CommandOutcome,
+  DEFAULT_PORTS,
+  DisterError,
+  ENTRY_KIND,
+  type Member,
+  NO_LOGGER,
+  ROLE,
+} from "@dister/types";
+import { ManualClock } from "@dister/types/testing";
+import { onTestFinished, vi } from "vitest";
+import { ConsulApi, type ConsulOptions } from "../src/index.ts";
+
+const MEMBERS = [1, 2].map(
+  (n): Member => ({
+    id: String(n).repeat(16),
+    name: `n${n}`,
+    role: ROLE.server,
+    voter: true,
+    address: { host: `127.0.1.${n}`, ports: DEFAULT_PORTS },
+  }),
+);
+
+/** The Consul API on a real state machine, without a cluster, a network, or checks. */
+export class Agent {
+  readonly clock = new ManualClock();
+  readonly store: Store;
+  readonly backend: Backend;
+  readonly #api: ConsulApi;
+  /** Runs once between the plan of a write and its entry. */
+  beforeWrite: (() => Promise<unknown>) | undefined;
+
+  static async open(options?: ConsulOptions): Promise<Agent> {
+    const store = await openStore({ components: { logger: NO_LOGGER }, options: { path: ":memory:" } });
+    onTestFinished(() => store.close());
+    const agent = new Agent(store, 0, options);
+    await agent.write({ type: "kvDelete", keys: [] });
+    return agent;
+  }
+
+  constructor(store: Store, member: number, options?: ConsulOptions) {
+    this.store = store;
+    this.backend = {
+      self: MEMBERS[member]!.id,
+      state: store,
+      members: () => MEMBERS,
+      leader: () => ({ id: MEMBERS[0]!.id, silentMs: 0 }),
+      sync: async () => undefined,
+      isPublic: () => true,
+      open: () => ({ require: () => undefined, write: (command) => this.write(command), end: () => undefined }),
+      renew: async (id) => store.lease(id) ?? Promise.reject(new DisterError("DISTER_ERR_LEASE_NOT_FOUND", { id })),
+      report: async () => undefined,
+      checks: () => Promise.reject(new DisterError("DISTER_ERR_NO_LEADER")),
+    };
+    this.#api = new ConsulApi(
+      { backend: this.backend, clock: this.clock, rng: { next: () => 0.999 }, logger: NO_LOGGER },
+      options,
+    );
+  }
+
+  async write(command: Command): Promise<CommandOutcome> {
+    const before = this.beforeWrite;
+    this.beforeWrite = undefined;
+    await before?.();
+    const index = this.store.applied().index + 1;
+    const payload = encodeCommand({ requestId: `r${index}`, timeMs: this.clock.nowMs(), wallMs: 1, command });
+    const [outcome] = await this.store.apply([{ index, term: 1, r: 7, kind: ENTRY_KIND.command, payload }]);
+    if (outcome!.error) throw new DisterError(outcome!.error.code, {}, outcome!.error);
+    return outcome!;
+  }
+
+  /** @param line - such as `GET kv/a`. */
+  async call(
+    line: string,
+    given: unknown = "",
+    { signal = new AbortController().signal, address = "127.0.0.1" }: { signal?: AbortSignal; address?: string } = {},
+  ) {
+    const [method, path] = line.split(" ") as [string, string];
+    const sent = Buffer.isBuffer(given)
+      ? given
+      : Buffer.from(typeof given === "string" ? given : JSON.stringify(given));
+    const caller = { secret: undefined, address, channel: "loopback" } as const;
+    const { status, headers, body } = await this.#api.handle({
+      method,
+      url: `/v1/${path}`,
+      headers: {},
+      caller,
+      signal,
+      body: async () => sent,
+    });
+    const bytes = Buffer.from(body instanceof Uint8Array ? body : [...body].join(""));
+    return { status, headers, bytes, text: bytes.toString(), index: Number(headers["X-Consul-Index"]) };
+  }
+
+  /** The JSON of a successful call. */
+  async json(line: string, body?: unknown) {
+    const { status, text } = await this.call(line, body);
+    if (status !== 200) throw new Error(`${status} ${text}`);
+    return JSON.parse(text || "null");
+  }
+
+  async session(fields = {}): Promise<string> {
+    return (await this.json("PUT session/create", fields)).ID;
+  }
+
+  /** Resolves when a query is waiting. */
+  async waiting(): Promise<void> {
+    await vi.waitUntil(() => this.clock.pending > 0, { interval: 1, timeout: 30_000 });
+  }
+}

@@ -1,0 +1,85 @@
+import { expect, test } from "vitest";
+import { Agent } from "./agent.ts";
+
+const REGISTER = "PUT agent/service/register";
+const CHANGES = {
+  same: ["PUT kv/t/a", "1"],
+  key: ["PUT kv/t/a", "2"],
+  deletion: ["DELETE kv/t/b"],
+  "other key": ["PUT kv/u"],
+  "same instance": [REGISTER, { Name: "web" }],
+  instance: [REGISTER, { Name: "web", ID: "second" }],
+  "last instance": ["PUT agent/service/deregister/web"],
+  "other service": [REGISTER, { Name: "db" }],
+  health: ["PUT agent/service/maintenance/web?enable=true"],
+  "own node": ["PUT agent/maintenance?enable=true"],
+  "other node": ["PUT catalog/register", { Node: "far", Address: "127.0.0.9" }],
+  session: ["PUT session/create"],
+} satisfies Record<string, [string, unknown?]>;
+
+test.each<[string, (keyof typeof CHANGES)[]]>([
+  ["kv/t/a?", ["key"]],
+  ["kv/t/b?", ["deletion"]],
+  ["kv/u?", ["other key"]],
+  ["kv/t/?recurse", ["key", "deletion"]],
+  ["health/service/web?", ["instance", "last instance", "health", "own node"]],
+  ["health/service/db?", ["other service"]],
+  ["catalog/service/web?", ["instance", "last instance", "own node"]],
+  ["catalog/services?", ["instance", "last instance", "other service", "own node", "other node"]],
+  ["catalog/nodes?", ["own node", "other node"]],
+  ["health/state/any?", ["instance", "last instance", "other service", "health", "own node", "other node"]],
+  ["session/list?", ["session"]],
+])("a query for %s ends early only for its own changes", async (path, expected) => {
+  const woken: string[] = [];
+  for (const [name, [line, body]] of Object.entries(CHANGES)) {
+    const agent = await Agent.open();
+    await agent.json("PUT kv/t/b");
+    await agent.json("PUT kv/t/a", "1");
+    await agent.json(REGISTER, { Name: "web" });
+    const { index } = await agent.call(`GET ${path}`);
+    const reply = agent.call(`GET ${path}&index=${index}&wait=16s`);
+    await agent.waiting();
+    await agent.json(line, body);
+    await new Promise(setImmediate);
+    if (agent.clock.pending === 0) woken.push(name);
+    agent.clock.advance(17_000);
+    expect(Math.sign((await reply).index - index)).toBe(woken.includes(name) ? 1 : 0);
+  }
+  expect(woken).toEqual(expected);
+});
+
+test("a query without a change returns the index of its caller, even a later one than that of the result", async () => {
+  const agent = await Agent.open();
+  for (const key of ["a", "b", "c"]) await agent.json(`PUT kv/${key}`);
+  const reply = agent.call("GET kv/a?index=3&wait=1s");
+  await agent.waiting();
+  agent.clock.advance(1_062);
+  expect((await reply).index).toBe(3);
+});
+
+test("an index beyond the log gets the real one at once", async () => {
+  const agent = await Agent.open();
+  expect(await agent.call("GET kv/a?index=18446744073709551615")).toMatchObject({ status: 404, index: 1 });
+});
+
+test("a deletion counts after a restart, and after many later ones", async () => {
+  const agent = await Agent.open();
+  for (const key of ["t/a", "t/b"]) await agent.json(`PUT kv/${key}`);
+  const { index } = await agent.call("GET kv/t/?keys");
+  await agent.json("DELETE kv/t/a");
+  const keys = Array.from({ length: 10_000 }, (_, n) => `other${n}`);
+  await agent.write({ type: "kvSet", pairs: keys.map((key) => [key, ""]) });
+  await agent.write({ type: "kvDelete", keys });
+  for (const one of [agent, new Agent(agent.store, 0)])
+    expect((await one.call("GET kv/t/?keys")).index).toBeGreaterThan(index);
+});
+
+test("a caller that disconnects frees its wait", async () => {
+  const agent = await Agent.open();
+  const gone = new AbortController();
+  const reply = agent.call("GET kv/a?index=1", "", { signal: gone.signal });
+  await agent.waiting();
+  gone.abort();
+  expect(agent.clock.pending).toBe(0);
+  await reply;
+});

@@ -1,0 +1,156 @@
+import { ServiceConfigSchema } from "@dister/types/schemas";
+import { expect, test } from "vitest";
+import { servicesOfFile } from "../src/index.ts";
+import { Agent } from "./agent.ts";
+
+const REGISTER = "PUT agent/service/register";
+
+test("a registration is returned with its fields", async () => {
+  const agent = await Agent.open();
+  const service = {
+    ID: "a b@c%20",
+    Tags: ["Host(`a`, `b`)"],
+    Address: "::1",
+    Port: 80,
+    Meta: { rack: "1" },
+    Weights: { Passing: 0, Warning: 3 },
+    EnableTagOverride: true,
+    TaggedAddresses: { wan: { Address: "127.0.0.7", Port: 81 } },
+  };
+  await agent.json(REGISTER, { Name: "web", ...service, Check: { TTL: "5s", Notes: "n" }, Connect: { Native: false } });
+  const [one] = await agent.json("GET health/service/web");
+  expect(one.Service).toEqual({ ...service, Service: "web", CreateIndex: 2, ModifyIndex: 2 });
+  expect(one.Checks).toMatchObject([
+    { CheckID: "serfHealth" },
+    { CheckID: `service:${service.ID}`, Status: "critical", Notes: "n" },
+  ]);
+  expect(await agent.json("GET catalog/service/web")).toMatchObject([
+    { Node: "n1", ServiceID: service.ID, ServicePort: 80 },
+  ]);
+  expect(await agent.json("GET catalog/service/web?tag=other")).toEqual([]);
+});
+
+test("the same id at two nodes is two instances, and neither node removes that of the other", async () => {
+  const agent = await Agent.open();
+  for (const one of [agent, new Agent(agent.store, 1)]) await one.json(REGISTER, { Name: "web" });
+  await agent.json("PUT agent/service/deregister/web");
+  expect((await agent.call("PUT agent/service/deregister/web")).status).toBe(404);
+  expect(await agent.json("GET catalog/service/web")).toMatchObject([{ Node: "n2", ServiceAddress: "127.0.1.2" }]);
+});
+
+test("an application deregisters its instance at any node", async () => {
+  const agent = await Agent.open();
+  const address = "app.invalid";
+  await new Agent(agent.store, 1).json(REGISTER, { Name: "web", Address: address });
+  expect((await agent.call("PUT agent/service/deregister/web", "", { address })).status).toBe(200);
+});
+
+test("an id that is registered under another name moves", async () => {
+  const agent = await Agent.open();
+  for (const Name of ["replica", "primary"]) await agent.json(REGISTER, { Name, ID: "pg" });
+  expect(await agent.json("GET catalog/services")).toEqual({ primary: [] });
+});
+
+test("checks remain until they are replaced or removed, also if they are added at the same time", async () => {
+  const agent = await Agent.open();
+  const ids = async () => Object.keys(await agent.json("GET agent/checks"));
+  await agent.json(REGISTER, { Name: "web", Check: { TTL: "5s" } });
+  await Promise.all(
+    ["a", "b c"].map((Name) => agent.json("PUT agent/check/register", { Name, ServiceID: "web", TTL: "5s" })),
+  );
+  await agent.json(REGISTER, { Name: "web", Port: 1 });
+  expect(await ids()).toEqual(["service:web", "a", "b c"]);
+  await agent.json("PUT agent/check/deregister/b%20c");
+  expect(await ids()).toEqual(["service:web", "a"]);
+  await agent.json(`${REGISTER}?replace-existing-checks`, { Name: "web" });
+  expect(await ids()).toEqual([]);
+});
+
+test("DeregisterCriticalServiceAfter removes only its own instance", async () => {
+  const agent = await Agent.open();
+  await agent.json(REGISTER, { Name: "web", ID: "a", Check: { TTL: "5s", DeregisterCriticalServiceAfter: "1s" } });
+  await agent.json(REGISTER, { Name: "web", ID: "b", Check: { TTL: "5s" } });
+  const changes = agent.store
+    .service("web")!
+    .node.map(({ id, definedIndex }) => ({ service: "web", id, definedIndex, status: 0 as const }));
+  await agent.write({ type: "serviceStatus", changes });
+  agent.clock.advance(60_000);
+  await agent.write({ type: "serviceStatus", changes: [] });
+  expect(Object.keys(await agent.json("GET agent/services"))).toEqual(["b"]);
+});
+
+test.each([
+  ["agent/service/maintenance/web", "_service_maintenance:web"],
+  ["agent/maintenance", "_node_maintenance"],
+])("%s takes an instance out and back", async (path, CheckID) => {
+  const agent = await Agent.open();
+  await agent.json(REGISTER, { Name: "web" });
+  await agent.json(`PUT ${path}?enable=true&reason=disk`);
+  expect(await agent.json("GET health/state/critical")).toMatchObject([{ CheckID, Notes: "disk" }]);
+  expect(await agent.json("GET health/service/web?passing")).toEqual([]);
+  await agent.json(`PUT ${path}?enable=false`);
+  expect(await agent.json("GET health/service/web?passing")).toHaveLength(1);
+});
+
+test("an external node has its services, its metadata, and the registered status of its checks", async () => {
+  const agent = await Agent.open();
+  const node = { Node: "far", Address: "db.invalid", NodeMeta: { zone: "a:1" } };
+  const Check = { CheckID: "c", ServiceID: "db" };
+  await agent.json("PUT catalog/register", {
+    ...node,
+    Service: { Service: "db", Weights: { Passing: 0, Warning: 0 } },
+    Check,
+  });
+  expect(agent.store.service("db")!.node).toMatchObject([{ status: 0, priority: "100" }]);
+  await agent.json("PUT catalog/register", { ...node, Check: { ...Check, Status: "passing" } });
+  expect(await agent.json("GET health/service/db?passing&node-meta=zone:a:1")).toMatchObject([
+    { Node: { Address: "db.invalid" } },
+  ]);
+  expect(await agent.json("GET catalog/services?node-meta=zone:b")).toEqual({});
+  await agent.json("PUT catalog/deregister", { Node: "far" });
+  expect([await agent.json("GET catalog/node/far"), agent.store.services()]).toEqual([null, []]);
+});
+
+test("an instance of dister's own API has its host as its node, whatever its metadata is", async () => {
+  const agent = await Agent.open();
+  const meta = { "consul.check.1": "[1]", "consul.tagged-addresses": '{"a":null}', "consul.warning-weight": "x" };
+  const service = ServiceConfigSchema.parse({
+    name: "web",
+    type: "web",
+    node: [{ url: "http://a.invalid/", start: "passing", meta }],
+  });
+  await agent.write({ type: "serviceSet", services: [service] });
+  expect(await agent.json("GET health/service/web?passing")).toMatchObject([
+    {
+      Node: { Node: "a.invalid" },
+      Service: { ID: "a.invalid:80", Port: 80, Weights: { Warning: 100 } },
+      Checks: [{}, { Type: "http" }],
+    },
+  ]);
+});
+
+test("a service file is translated, with a list of what is not", () => {
+  const checks = [
+    { http: "http://localhost:80/health", interval: "1m30s" },
+    { udp: "localhost:53", interval: "1s" },
+  ];
+  const file = {
+    service: { name: "web", port: 80, token: "secret", connect: { sidecar_service: {} }, checks },
+    check: { name: "alive", service_id: "web", ttl: "5s" },
+    datacenter: "dc2",
+  };
+  const { services, omitted } = servicesOfFile(file, "a.invalid");
+  expect(services).toMatchObject([
+    {
+      name: "web",
+      node: [{ id: "web@a.invalid", checks: [{ url: "http://a.invalid/health", interval: "90000" }, { id: "alive" }] }],
+    },
+  ]);
+  expect(omitted).toEqual([
+    expect.stringContaining("service.checks.1.udp is not supported"),
+    "datacenter",
+    "service.token",
+    "service.connect",
+  ]);
+  expect(() => servicesOfFile(file)).toThrow("expected an address, or --address");
+});

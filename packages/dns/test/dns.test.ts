@@ -1,0 +1,174 @@
+import { Resolver } from "node:dns/promises";
+import { connect } from "node:net";
+import { buffer } from "node:stream/consumers";
+import {
+  DEFAULT_PORTS,
+  DisterError,
+  NO_LOGGER,
+  NODES_SERVICE,
+  ROLE,
+  type Service,
+  type ServiceInstance,
+} from "@dister/types";
+import { SeededRng } from "@dister/types/testing";
+import packet, { type Answer, type Packet } from "dns-packet";
+import fc from "fast-check";
+import { expect, onTestFinished, test } from "vitest";
+import { type DnsBackend, DnsServer, type ZoneOptions } from "../src/index.ts";
+
+function service(name: string, instances: Partial<ServiceInstance>[]): Service {
+  return {
+    name,
+    node: instances.map((one) => ({ port: "80", priority: "100", status: 1, mode: "active", ...one })),
+  } as unknown as Service;
+}
+
+const SERVICES = [
+  service("web", [
+    { host: "127.0.0.2", tags: ["V1.2"] },
+    { host: "127.0.0.2", port: "81", priority: "25" },
+    { host: "::1", warning: true, meta: { "consul.warning-weight": "1" } },
+    { host: "127.0.0.3", status: 0 },
+    { host: "127.0.0.4", mode: "draining" },
+    { host: "127.0.0.5", priority: "0" },
+    { host: "127.0.0.6", meta: { "consul.node": "off" } },
+    { host: "x".repeat(64) },
+  ]),
+  service("WEB", [{ host: "127.0.0.66" }]),
+  service("db.eu", [{ host: "db.invalid" }]),
+  service("down", [{ host: "127.0.0.3", status: 0 }]),
+  service("secret", [{ host: "127.0.0.8" }]),
+  service(
+    "many",
+    Array.from({ length: 40 }, (_, n) => ({ host: `127.0.1.${n}` })),
+  ),
+  service(NODES_SERVICE, [
+    { host: "127.0.0.6", mode: "maintenance", meta: { "consul.node": "off", rack: "r".repeat(300) } },
+  ]),
+];
+const MEMBERS = [
+  { id: "1", name: "N1", role: ROLE.server, voter: true, address: { host: "127.0.0.1", ports: DEFAULT_PORTS } },
+];
+
+function open(options: ZoneOptions = {}, sync: DnsBackend["sync"] = async () => undefined): DnsServer {
+  const never = () => () => undefined;
+  const backend: DnsBackend = {
+    self: "1",
+    sync,
+    members: () => MEMBERS,
+    isPublic: (need) => "name" in need && need.name !== "secret",
+    state: {
+      appliedLogId: () => 10_000,
+      services: () => SERVICES,
+      service: (name) => SERVICES.find((one) => one.name === name),
+      onChange: never,
+      onReset: never,
+    },
+  };
+  const server = new DnsServer({ backend, rng: new SeededRng(1), logger: NO_LOGGER }, { port: 0, ...options });
+  onTestFinished(() => server.close());
+  return server;
+}
+
+/** @param line - such as `A web.service.consul`. */
+function queryOf(line: string, edns?: object): Packet {
+  const [type, name] = line.split(" ") as ["A", string];
+  return {
+    id: 7,
+    type: "query",
+    questions: [{ type, name }],
+    additionals: edns ? [{ type: "OPT", name: ".", options: [], ...edns } as unknown as Answer] : [],
+  };
+}
+
+async function ask(server: DnsServer, line: string, edns?: object) {
+  const bytes = (await server.answer(packet.encode(queryOf(line, edns)), "udp"))!;
+  const reply = packet.decode(bytes) as packet.DecodedPacket & { rcode: string };
+  return { ...reply, bytes: bytes.length, data: reply.answers!.map((one) => "data" in one && one.data) };
+}
+
+test.each<[string, string, unknown[]]>([
+  ["A web.service.consul", "NOERROR", ["127.0.0.2"]],
+  ["A WEB.Service.DC1.Dister", "NOERROR", ["127.0.0.2"]],
+  ["AAAA web.service.consul", "NOERROR", ["::1"]],
+  ["ANY v1.2.web.service.consul", "NOERROR", ["127.0.0.2"]],
+  ["A db.eu.service.consul", "NOERROR", ["db.invalid"]],
+  ["SRV _db.eu._tcp.consul", "NOERROR", [{ target: "db.invalid" }]],
+  ["A n1.node.consul", "NOERROR", ["127.0.0.1"]],
+  ["TXT off.node.consul", "NOERROR", [[Buffer.from("rack=".padEnd(255, "r")), Buffer.from("r".repeat(50))]]],
+  ["A 7f000009.addr.dc1.consul", "NOERROR", ["127.0.0.9"]],
+  ["PTR 1.0.0.127.in-addr.arpa", "NOERROR", ["N1.node.dc1.consul"]],
+  [`PTR 1.${"0.".repeat(31)}ip6.arpa`, "NOERROR", ["web.service.consul"]],
+  ["SOA consul", "NOERROR", [{ minimum: 0 }]],
+  ["NS consul", "NOERROR", ["ns.consul"]],
+  ["MX web.service.consul", "NOERROR", []],
+  ["A service.consul", "NOERROR", []],
+  ["A down.service.consul", "NXDOMAIN", []],
+  ["A other.web.service.consul", "NXDOMAIN", []],
+  ["A web.service.dc2.consul", "NXDOMAIN", []],
+  ["A secret.service.consul", "REFUSED", []],
+  ["PTR 8.0.0.127.in-addr.arpa", "REFUSED", []],
+  ["A web.service.notconsul", "REFUSED", []],
+  ["AXFR consul", "REFUSED", []],
+])("the question %s gets %s", async (line, rcode, data) => {
+  const authorities = data.length === 0 && rcode !== "REFUSED" ? [{ type: "SOA", ttl: 0 }] : [];
+  expect(await ask(open(), line)).toMatchObject({ id: 7, rcode, data, authorities, flag_aa: rcode !== "REFUSED" });
+});
+
+test.each([
+  [false, [65_535, 16_384, 656, 0]],
+  [true, [100, 25, 1, 0]],
+])("with plainWeights %s, SRV records have the weights %j", async (plainWeights, weights) => {
+  expect(await ask(open({ plainWeights }), "SRV _web._tcp.service.consul", {})).toMatchObject({
+    data: weights.map((weight) => ({ weight })),
+    additionals: [{ name: "7f000002.addr.dc1.consul", data: "127.0.0.2" }, { data: "::1" }, {}, { type: "OPT" }],
+  });
+});
+
+test("a truncated reply has the same SRV records each time, each with its address, but other A records", async () => {
+  const server = open();
+  const first = await ask(server, "SRV many.service.consul");
+  expect([first.flag_tc, first.bytes <= 512, first.data.length, first.additionals!.length]).toEqual([true, true, 4, 4]);
+  expect(await ask(server, "SRV many.service.consul")).toEqual(first);
+  expect((await ask(server, "A many.service.consul")).data).not.toEqual(
+    (await ask(server, "A many.service.consul")).data,
+  );
+  expect((await ask(server, "SRV many.service.consul", { udpPayloadSize: 8_192 })).data).toHaveLength(40);
+});
+
+test("the first matching rule is the TTL of a service", async () => {
+  const server = open({ ttls: ["we=1", "db*=10", "*=2"] });
+  expect((await ask(server, "A db.eu.service.consul")).answers).toMatchObject([{ ttl: 10 }]);
+  expect((await ask(server, "A web.service.consul")).answers).toMatchObject([{ ttl: 2 }]);
+});
+
+test("a node that has never been up to date fails instead of denying a name", async () => {
+  const server = open({}, () => Promise.reject(new DisterError("DISTER_ERR_NO_LEADER")));
+  expect((await ask(server, "A new.service.consul")).rcode).toBe("SERVFAIL");
+});
+
+test("a damaged query gets a valid reply or none, and a reply gets none", async () => {
+  const server = open();
+  const valid = packet.encode(queryOf("SRV web.service.consul", {}));
+  const damages = fc.array(fc.tuple(fc.nat(valid.length - 1), fc.nat(255)), { maxLength: 3 });
+  const property = fc.asyncProperty(damages, fc.nat(valid.length * 4), async (changes, length) => {
+    const bytes = Buffer.from(valid);
+    for (const [at, byte] of changes) bytes[at] = byte;
+    const reply = await server.answer(bytes.subarray(0, length), "udp");
+    if (reply === undefined) return;
+    expect(packet.decode(reply)).not.toMatchObject({ rcode: "SERVFAIL" });
+    expect(await server.answer(reply, "udp")).toBeUndefined();
+  });
+  await fc.assert(property, { numRuns: 3_000 });
+});
+
+test("a resolver gets all records over TCP, and a connection takes several queries", async () => {
+  const server = open();
+  const port = await server.listen();
+  const resolver = new Resolver();
+  resolver.setServers([`127.0.0.1:${port}`]);
+  expect(await resolver.resolveSrv("many.service.consul")).toHaveLength(40);
+  const query = packet.streamEncode(queryOf("A web.service.consul"));
+  const replies = await buffer(connect(port, "127.0.0.1").end(Buffer.concat([query, query])));
+  expect(replies).toHaveLength(2 * (2 + (await ask(server, "A web.service.consul")).bytes));
+});

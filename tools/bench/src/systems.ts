@@ -56,10 +56,13 @@ export class System {
     if (isEmptied) rmSync(join(this.#folder, String(node)), { recursive: true, force: true });
   }
 
-  /** @param options.root - a checkout with installed packages. */
+  /**
+   * @param options.root - a checkout with installed packages.
+   * @param options.firstFlags - for the first node.
+   */
   static async dister(
     name: string,
-    options: { root?: string; nodes?: number; connect?: System["connect"] } = {},
+    options: { root?: string; nodes?: number; connect?: System["connect"]; firstFlags?: readonly string[] } = {},
   ): Promise<System> {
     const { root = ROOT, nodes = NODES, connect = (port: number) => HttpClient.connect(port) } = options;
     execFileSync(process.execPath, [join(root, "tools/ci/src/bundle-programs.ts")], { stdio: "inherit" });
@@ -75,6 +78,7 @@ export class System {
           ...[`--Name=node${node}`, `--MinNode=${nodes}`, `--Peers=${peers.join(",")}`, "--Ip=127.0.0.1"],
           ...[`--SavePath=${folder}`, `--LogPath=${folder}-log`, "--Listen=127.0.0.1"],
           ...[`--RaftPort=${ports[node]}`, `--ApiPort=${ports[nodes + node]}`, `--ReplPort=${ports[2 * nodes + node]}`],
+          ...(node === 0 ? (options.firstFlags ?? []) : []),
         ],
       }),
     );

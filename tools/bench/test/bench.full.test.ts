@@ -17,3 +17,9 @@ test("a short measurement of starts and failures prints a line per time", async 
   expect(stdout.match(/\d+ ms, at most \d+ ms$/gm)).toHaveLength(3);
   expect(stdout).toMatch(/an idle node of three uses [\d.]+ % of a core/);
 });
+
+test("a short measurement of the Consul API and of DNS prints its results", async () => {
+  const consul = new URL("../src/consul.ts", import.meta.url).pathname;
+  const { stdout } = await promisify(execFile)(process.execPath, [consul, "--rounds=1", "--seconds=1"]);
+  expect(stdout).toMatch(/^500 blocking queries add .*\n\d+ A answers .*\n\d+ SRV answers/);
+});

@@ -63,16 +63,21 @@ export class Tables {
   }
 
   *everyService(): Generator<ServiceRow> {
-    const states = new Map<string, readonly [state: string, modifyIndex: number]>();
-    const ofStates = "SELECT name, state, modify_index, checksum FROM service_state";
-    for (const [name, ...state] of this.#rows<[string, string, number]>(ofStates)) states.set(name, state);
+    // Both tables side by side: reading 10,000 states first would block the event loop for 30 ms.
+    const states = this.#rows<[string, string, number]>(
+      "SELECT name, state, modify_index, checksum FROM service_state ORDER BY name",
+    );
     const ofServices = "SELECT name, definition, defined_index, checksum FROM service ORDER BY name";
-    for (const [name, definition, defined_index] of this.#rows<[string, string, number]>(ofServices)) {
-      const [state, modify_index] = states.get(name) ?? [];
-      if (state === undefined || !states.delete(name)) throw new BytesError("a service has no state");
-      yield { name, definition, defined_index, state, modify_index: modify_index! };
+    try {
+      for (const [name, definition, defined_index] of this.#rows<[string, string, number]>(ofServices)) {
+        const next = states.next();
+        if (next.done || next.value[0] !== name) throw new BytesError("a service has no state");
+        yield { name, definition, defined_index, state: next.value[1], modify_index: next.value[2] };
+      }
+      if (!states.next().done) throw new BytesError("a state has no service");
+    } finally {
+      states.return(undefined);
     }
-    if (states.size > 0) throw new BytesError("a state has no service");
   }
 
   *everyRequest(): Generator<RequestRow> {

@@ -117,6 +117,17 @@ test("the Consul port refuses web pages and large values, and does not delay a s
   expect((await waiting).status).toBe(500);
 });
 
+test("hundreds of queries for a large service all get the change that wakes them", async () => {
+  const { cluster, consul } = await start(1);
+  const node = Array.from({ length: 150 }, (_, n) => ({ host: `127.0.1.${n}`, checks: [] }));
+  await api(cluster.url(0), "POST", "/service", [{ name: "web", node }]);
+  const { index } = await consul(0)("GET health/service/web");
+  const waiting = Array.from({ length: 300 }, () => consul(0)(`GET health/service/web?index=${index}`));
+  await consul(0)("GET catalog/services");
+  await consul(0)(REGISTER, { Name: "web" });
+  expect(new Set((await Promise.all(waiting)).map(({ json }) => json?.length))).toEqual(new Set([151]));
+});
+
 test("a start with an adapter that cannot work ends with one line", async () => {
   const { cluster, ports } = await start(1);
   const [raft, repl, own] = await freePorts(3);
@@ -159,7 +170,6 @@ function callsOfTeam(session: string): [string, unknown?][] {
     ["PUT agent/check/deregister/c"],
     ["PUT agent/service/maintenance/a?enable=true"],
     ["PUT agent/maintenance?enable=true"],
-    [REGISTER, { Name: "b", ID: "a" }],
     [REGISTER, { Name: "b", Check: { TCP: "127.0.0.1:1", Interval: "1h" } }],
     [REGISTER, { Name: "a" }],
     ["PUT agent/service/deregister/a"],
@@ -189,6 +199,14 @@ test("the Consul API and DNS need the same rights as the API of dister", async (
   for (const [line, body] of callsOfTeam((await admin("PUT session/create")).json.ID)) {
     expect([line, (await team(line, body)).status, (await admin(line, body)).status]).toEqual([line, 403, 200]);
   }
+
+  // The ids of another team do not displace those of this one.
+  const same = { ID: "same", Check: { TTL: "1h" } };
+  await admin(REGISTER, { Name: "a", ...same });
+  for (const line of [REGISTER, "PUT agent/check/pass/service:same", "PUT agent/service/deregister/same"]) {
+    expect((await team(line, { Name: "b", ...same })).status).toBe(200);
+  }
+  expect((await admin("GET health/checks/a")).json).toMatchObject([{ Status: "critical" }]);
 
   expect((await consul(0)(`PUT kv/b?token=${token.secret}`)).json).toBe(true);
   const waiting = team(`GET kv/b?index=${(await team("GET kv/b")).index}`);

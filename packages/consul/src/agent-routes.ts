@@ -54,11 +54,9 @@ function changeRoutes({ catalog }: RouteParts, registrar: Registrar): Routes {
       draft.setChecks([checkDefinitionOf(fields, name)]);
       return registrar.save(call.access, [draft]);
     }),
-    "PUT agent/check/deregister/": change((call) => {
-      const draft = Draft.ofEntry(found(catalog, "check", call));
-      draft.deleteCheck(call.name);
-      return registrar.save(call.access, [draft]);
-    }),
+    "PUT agent/check/deregister/": change((call) =>
+      registrar.removeCheck(call.access, found(catalog, "check", call), call.name),
+    ),
   };
 }
 
@@ -116,8 +114,8 @@ function readRoutes({ backend, catalog }: RouteParts): Routes {
   };
 }
 
-function found(catalog: Catalog, kind: Lookup["kind"], { name: id, address }: Call): Entry {
-  const entry = catalog.findForAgent({ kind, id }, address);
+function found(catalog: Catalog, kind: Lookup["kind"], { name: id, address, access }: Call): Entry {
+  const entry = catalog.findForAgent({ kind, id }, address, access);
   if (entry !== undefined) return entry;
   throw new Refusal(404, `Unknown ${kind} ID "${id}". Ensure that the ${kind} ID is passed, not the ${kind} name.`);
 }

@@ -1,4 +1,11 @@
-import { type AdapterReply, type Backend, type Clock, type Rng, WaitingWatches } from "@dister/types";
+import {
+  type AdapterReply,
+  type AdapterRequest,
+  type Backend,
+  type Clock,
+  type Rng,
+  WaitingWatches,
+} from "@dister/types";
 import { ChangeIndexes } from "./change-indexes.ts";
 import { durationMs } from "./duration.ts";
 import { Refusal } from "./refusal.ts";
@@ -39,7 +46,11 @@ export class BlockingQueries {
     ];
   }
 
-  async answer(query: Query, { query: parameters, access }: Call, signal: AbortSignal): Promise<AdapterReply> {
+  async answer(
+    query: Query,
+    { query: parameters, access }: Call,
+    request: Pick<AdapterRequest, "signal" | "turn">,
+  ): Promise<AdapterReply> {
     const { backend, clock, rng } = this.#components;
     const { known, waitMs, isStale } = optionsOf(parameters);
     const endMs = clock.nowMs() + waitMs * (1 + rng.next() * JITTER);
@@ -48,13 +59,16 @@ export class BlockingQueries {
     if (isStale && known > this.indexes.applied) await backend.sync("linearizable").catch(() => undefined);
     // An index beyond the log is from another cluster, or from before a restore. A lower one makes the client start again.
     const waits = known > 0 && known <= this.indexes.applied;
-    while (waits && query.index() <= known && clock.nowMs() < endMs) {
-      await this.#waiting.next(query.targets, endMs - clock.nowMs(), signal);
+    let index: number;
+    for (;;) {
+      if (!query.isSmall?.()) await request.turn();
+      // Clients take any other index than their own for a change.
+      index = Math.max(query.index(), waits ? known : 1);
+      if (!waits || index > known || clock.nowMs() >= endMs) break;
+      await this.#waiting.next(query.targets, endMs - clock.nowMs(), request.signal);
+      // Without a leader, this node may have missed changes.
+      if (!isStale && backend.leader().id === null) await backend.sync("linearizable");
     }
-    // Without a leader, this node may have missed changes.
-    if (waits && !isStale && backend.leader().id === null) await backend.sync("linearizable");
-    // Clients take any other index than their own for a change.
-    const index = Math.max(query.index(), waits ? known : 1);
     const reply = await query.reply();
     await access.require(query.needs);
     const leader = backend.leader();

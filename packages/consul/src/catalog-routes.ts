@@ -1,9 +1,10 @@
-import { type CatalogNode, NODES_SERVICE } from "@dister/types";
+import { type BackendCall, CATALOG_META, type CatalogNode, NODES_SERVICE } from "@dister/types";
 import { type Catalog, entriesOf } from "./catalog.ts";
 import { checksIn, fixedCheckOf } from "./check-definition.ts";
 import { type Entry, SERF_CHECK } from "./checks.ts";
 import { assertPlainService, Draft } from "./draft.ts";
 import type { Fields } from "./fields.ts";
+import { serviceIdOf } from "./ids.ts";
 import { Refusal } from "./refusal.ts";
 import type { Registrar } from "./registrar.ts";
 import { type Call, enclosed, json, jsonList, jsonText, type RouteParts, type Routes } from "./route.ts";
@@ -24,17 +25,18 @@ export function catalogRoutes(parts: RouteParts, registrar: Registrar): Routes {
   return {
     ...readRoutes(parts),
     "PUT catalog/register": change(({ access }, fields, node) =>
-      registrar.save(access, draftsOf(fields, node, { catalog, registrar })),
+      registrar.save(access, draftsOf(fields, node, { catalog, registrar, access })),
     ),
-    "PUT catalog/deregister": change(({ access }, fields, node) => {
-      const [serviceId, checkId] = [fields.text("ServiceID"), fields.text("CheckID")];
-      if (serviceId !== undefined)
-        return registrar.remove(access, catalog.find({ kind: "service", id: serviceId, node }));
-      if (checkId === undefined)
+    "PUT catalog/deregister": change(async ({ access }, fields, node) => {
+      const kind = fields.text("ServiceID") === undefined ? "check" : "service";
+      const id = fields.text(`${kind}ID`);
+      if (id === undefined) {
+        await access.require([{ right: "service:write", name: NODES_SERVICE }]);
         return registrar.remove(access, catalog.ofNode(node).concat(catalog.nodes.get(node)?.entry ?? []));
-      const drafts = catalog.find({ kind: "check", id: checkId, node }).map((entry) => Draft.ofEntry(entry));
-      for (const draft of drafts) draft.deleteCheck(checkId);
-      return registrar.save(access, drafts);
+      }
+      const entry = catalog.find({ kind, id, node }, access);
+      if (entry === undefined) return;
+      await (kind === "service" ? registrar.remove(access, [entry]) : registrar.removeCheck(access, entry, id));
     }),
   };
 }
@@ -92,7 +94,7 @@ function viewFlat(entry: Entry, { Meta: NodeMeta, ...node }: ReturnType<typeof v
 function draftsOf(
   fields: Fields,
   name: string,
-  { catalog, registrar }: { catalog: Catalog; registrar: Registrar },
+  { catalog, registrar, access }: { catalog: Catalog; registrar: Registrar; access: BackendCall },
 ): Draft[] {
   const known = catalog.nodes.get(name);
   // A member has its address from the cluster.
@@ -111,10 +113,16 @@ function draftsOf(
     const old = registrar.stored(draft);
     if (old !== undefined) draft.keepChecks(old);
   }
+  for (const entry of known?.member || known?.address === node.address ? [] : catalog.ofNode(name)) {
+    const id = serviceIdOf(entry.instance);
+    if (entry.instance.meta?.[CATALOG_META.nodeAddress] && !drafts.has(id))
+      drafts.set(id, Draft.ofEntry(entry, node.address));
+  }
   for (const [check] of checksIn(fields)) {
     const [id, fixed] = [check.text("ServiceID") ?? "", fixedCheckOf(check)];
-    if (fixed.id === SERF_CHECK.id && fixed.status === "passing") continue;
-    const entry = id === "" ? node.entry : catalog.find({ kind: "service", id, node: name })[0];
+    if (fixed.id === SERF_CHECK.id && known?.member !== undefined) continue;
+    const entry =
+      id === "" ? node.entry : drafts.has(id) ? undefined : catalog.find({ kind: "service", id, node: name }, access);
     if (id !== "" && entry === undefined && !drafts.has(id)) throw new Refusal(500, "Missing service registration");
     const draft = drafts.get(id) ?? (entry === undefined ? Draft.ofNode(node) : Draft.ofEntry(entry));
     draft.setFixedCheck(fixed);

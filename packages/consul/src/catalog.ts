@@ -1,5 +1,6 @@
 import {
   type Backend,
+  type BackendCall,
   type CatalogNode,
   CatalogNodes,
   DisterError,
@@ -73,21 +74,34 @@ export class Catalog {
     return this.#entries(nodeKey(name)).filter(({ service }) => service.name !== NODES_SERVICE);
   }
 
-  find({ kind, id, node }: Lookup): Entry[] {
+  findAll({ kind, id, node }: Lookup): Entry[] {
     const all = this.#entries(`${kind} ${id}`);
     return node === undefined ? all : all.filter((entry) => this.#keysOf(entry).includes(nodeKey(node)));
+  }
+
+  /**
+   * Finds the instance that a caller means. Its own services come first, because another team can choose the same id.
+   * @throws DisterError if the id is ambiguous, or belongs to a service that the caller must not see.
+   */
+  find(lookup: Required<Lookup>, access: BackendCall): Entry | undefined {
+    const all = this.findAll(lookup);
+    const [entry, another] = visible(all, access);
+    if (another !== undefined)
+      throw new Refusal(400, `Ambiguous ${lookup.kind} ID "${lookup.id}": several instances have it`);
+    if (entry !== undefined || all.length === 0) return entry;
+    throw new DisterError("DISTER_ERR_DENIED", { caller: "the caller", need: "the rights for the service of this ID" });
   }
 
   /**
    * Finds an instance of this node, or else the only one on the machine of the caller, whichever node has registered it. Others
    * do not count: the same id on another machine is usually another instance.
    */
-  findForAgent(lookup: Omit<Lookup, "node">, caller: string): Entry | undefined {
+  findForAgent(lookup: Omit<Lookup, "node">, address: string, access: BackendCall): Entry | undefined {
     const { ownNode, nodes } = this;
-    const [own] = this.find({ ...lookup, node: ownNode.name });
+    const own = this.find({ ...lookup, node: ownNode.name }, access);
     if (own !== undefined) return own;
-    const machine = isLoopback(caller) ? ownNode.address : caller.replace(/^::ffff:/, "");
-    const near = this.find(lookup).filter(({ instance }) =>
+    const machine = isLoopback(address) ? ownNode.address : address.replace(/^::ffff:/, "");
+    const near = visible(this.findAll(lookup), access).filter(({ instance }) =>
       [nodes.nodeOf(instance).address, instanceAddress(instance).host].includes(machine),
     );
     return near.length === 1 ? near[0] : undefined;
@@ -128,6 +142,14 @@ export class Catalog {
 
 export function entriesOf(service: Service): Entry[] {
   return service.node.map((instance) => ({ service, instance }));
+}
+
+/** Those that the caller can write, or else those that it can read. */
+function visible(entries: readonly Entry[], access: BackendCall): Entry[] {
+  const own = entries.filter(({ service }) => access.allows({ right: "service:write", name: service.name }));
+  return own.length > 0
+    ? own
+    : entries.filter(({ service }) => access.allows({ right: "service:read", name: service.name }));
 }
 
 function nodeKey(name: string): string {

@@ -19,6 +19,8 @@ const SCANNED_KEYS_MAX = 20_000;
 export class ChangeIndexes {
   readonly #state: BackendState;
   #known: ReturnType<typeof nothingAfter>;
+  /** The last prefix, because all of its queries wake together. */
+  #scanned: { readonly prefix: string; index: number } | undefined;
 
   constructor(state: BackendState) {
     this.#state = state;
@@ -39,6 +41,11 @@ export class ChangeIndexes {
   }
 
   prefix(prefix: string): number {
+    if (this.#scanned?.prefix !== prefix) this.#scanned = { prefix, index: this.#scan(prefix) };
+    return this.#scanned.index;
+  }
+
+  #scan(prefix: string): number {
     const records = this.#state.kvPage({ prefix, after: "", limit: SCANNED_KEYS_MAX });
     if (records.length === SCANNED_KEYS_MAX) return this.last.keys;
     return records.reduce((index, { modifyIndex }) => Math.max(index, modifyIndex), this.#known.keys.ofPrefix(prefix));
@@ -58,6 +65,7 @@ export class ChangeIndexes {
 
   /** Call this after the state was replaced. */
   reset(): void {
+    this.#scanned = undefined;
     this.#known = nothingAfter(this.applied);
   }
 
@@ -66,6 +74,7 @@ export class ChangeIndexes {
     const index = logIdIndex(event.logId);
     if (event.type === "kv") {
       last.keys = index;
+      if (this.#scanned && event.key.startsWith(this.#scanned.prefix)) this.#scanned.index = index;
       if (event.record === null) keys.add(event.key, index);
     } else if (event.type === "lease") last.leases = index;
     else if (event.type === "service") this.#serviceChanged(event, index);

@@ -1,3 +1,4 @@
+import { LIMITS } from "@dister/types";
 import { type CheckState, type CheckStatus, STATUSES } from "./checks.ts";
 import type { Fields } from "./fields.ts";
 import { defaultCheckId, escapedId } from "./ids.ts";
@@ -18,6 +19,8 @@ export interface CheckDefinition {
   readonly forgetMs: number | undefined;
 }
 
+/** In one request or file; an instance can have fewer. */
+const CHECKS_MAX = 64;
 const TIMEOUT_MS = 10_000;
 /** Consul raises shorter times to these. */
 const INTERVAL_MS_MIN = 1_000;
@@ -39,6 +42,9 @@ const TARGETS: Readonly<Record<string, (fields: Fields) => CheckInput>> = {
 export function checksIn(service: Fields): [check: Fields, defaultId: string][] {
   const id = service.text("ID") ?? service.text("Name") ?? "";
   const checks = [...service.objects("Check"), ...service.objects("Checks")];
+  if (checks.length > CHECKS_MAX) throw service.invalid("Checks", `at most ${CHECKS_MAX} checks`);
+  if (id.length > LIMITS.instanceIdCharsMax)
+    throw service.invalid("ID", `at most ${LIMITS.instanceIdCharsMax} characters`);
   return checks.map((check, at) => [check, defaultCheckId(id, at, checks.length)]);
 }
 
@@ -102,7 +108,11 @@ function timingOf(fields: Fields) {
 
 function webTarget(fields: Fields): CheckInput {
   const url = fields.text("HTTP")!;
-  const lines = fields.entries("Header").map(([name, values]) => `${name}: ${[values].flat().join(", ")}`);
+  const lines = fields.entries("Header").map(([name, given]) => {
+    const values: unknown[] = [given].flat();
+    if (values.every((value) => typeof value === "string")) return `${name}: ${values.join(", ")}`;
+    throw fields.invalid("Header", "lists of texts");
+  });
   const serverName = url.startsWith("https:") ? serverNameOf(fields) : undefined;
   // The name in the certificate is that of the header.
   if (serverName !== undefined) lines.unshift(`Host: ${serverName}`);

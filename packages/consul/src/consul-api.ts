@@ -38,6 +38,8 @@ export interface ConsulOptions {
 }
 
 const JSON_BYTES_MAX = 128 * 1024;
+/** Each `tag` and `node-meta` is compared with every instance. */
+const PARAMETERS_MAX = 24;
 const LEGACY_GET = /^agent\/(?:service|check)\/(?:deregister|pass|warn|fail)\/$/;
 /** Parameters that would change the result. */
 const UNSUPPORTED = ["filter", "hash", "peer", "sameness-group", "max_stale"];
@@ -80,7 +82,7 @@ export class ConsulApi implements HttpAdapter {
       const fields = async () => new Fields(parseJson((await body(JSON_BYTES_MAX)).toString()));
       const call: Call = { name, query, access, address: request.caller.address, body, fields };
       const result = await handler(call);
-      const reply = "targets" in result ? await this.#queries.answer(result, call, request.signal) : result;
+      const reply = "targets" in result ? await this.#queries.answer(result, call, request) : result;
       access.end("ok");
       return reply;
     } catch (error) {
@@ -124,8 +126,9 @@ export class ConsulApi implements HttpAdapter {
 
   #assertSupported(query: URLSearchParams): void {
     this.#catalog.assertDatacenter(query.get("dc") ?? query.get("datacenter"));
-    const name = UNSUPPORTED.find((one) => query.get(one));
+    const name = UNSUPPORTED.find((one) => query.getAll(one).some(Boolean));
     if (name !== undefined) throw unsupported(`?${name}`);
+    if (query.size > PARAMETERS_MAX) throw unsupported(`A query with more than ${PARAMETERS_MAX} parameters`);
   }
 }
 

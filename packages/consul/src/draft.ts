@@ -57,6 +57,7 @@ export class Draft {
     });
     draft.#describe(node, fields.entries("Meta"), tagged);
     draft.meta.set(CATALOG_META.warningWeight, hasWeights ? weights?.number("Warning")?.toString() : undefined);
+    if (fields.text("Address") === undefined) draft.meta.set(CATALOG_META.nodeAddress, "true");
     if (fields.flag("EnableTagOverride")) draft.meta.set(CATALOG_META.tagOverride, "true");
     return draft;
   }
@@ -69,8 +70,8 @@ export class Draft {
     return draft;
   }
 
-  static ofEntry({ service, instance }: Entry): Draft {
-    const draft = new Draft(service.name, definitionOf(instance));
+  static ofEntry({ service, instance }: Entry, host = instance.host): Draft {
+    const draft = new Draft(service.name, { ...definitionOf(instance), host });
     for (const [name, value] of Object.entries(instance.meta ?? {})) {
       if (!name.startsWith(CATALOG_META.fixedCheck)) draft.meta.set(name, value);
     }
@@ -98,6 +99,7 @@ export class Draft {
   /** Adds checks, or replaces those with the same ids. */
   setChecks(definitions: readonly CheckDefinition[]): void {
     const ids = new Set(definitions.map(({ check }) => check.id));
+    if (ids.size < definitions.length) throw new Refusal(400, "Invalid check: two checks have the same CheckID");
     if ([...this.#checks.keys()].every((id) => ids.has(id)))
       [this.#startsCritical, this.#forgetMs] = [false, undefined];
     for (const definition of definitions) {
@@ -126,6 +128,7 @@ export class Draft {
     const [checks, fixed] = [[...this.#checks.values()], [...this.#fixed.values()]];
     if (checks.length > 0 && fixed.length > 0) throw unsupported("Mixing checks of the agent and of the catalog");
     const isCritical = checks.length > 0 ? this.#startsCritical : fixed.some(({ status }) => status === "critical");
+    this.meta.set(CATALOG_META.warning, fixed.some(({ status }) => status === "warning") ? "true" : undefined);
     const isNode = this.service === NODES_SERVICE;
     const instance = defined({
       ...this.#fields,

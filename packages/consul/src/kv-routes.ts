@@ -22,6 +22,7 @@ const VALUE_BYTES_MAX = 512 * 1024;
 const OPERATIONS_MAX = 128;
 /** A listing has no pages, and is collected in one turn of the event loop. */
 const LISTED_KEYS_MAX = 100_000;
+const SMALL_CHARS = 4_096;
 
 type VerbsByFlag = Readonly<Record<string, KvOperation["verb"]>>;
 const PUT_VERBS: VerbsByFlag = { cas: "cas", acquire: "lock", release: "unlock" };
@@ -57,6 +58,7 @@ function keyQuery({ name, query }: Call, { backend, indexes }: RouteParts): Quer
     needs: [{ right: "kv:read", name }],
     targets: [{ type: "key", name }],
     index: () => indexes.key(name),
+    isSmall: () => (backend.state.kv(name)?.value.length ?? 0) < SMALL_CHARS,
     reply: () => {
       const record = backend.state.kv(name);
       if (record === undefined) return NOT_FOUND;
@@ -86,22 +88,16 @@ function prefixQuery({ name: prefix, query }: Call, { backend: { state }, indexe
 }
 
 function recordsOf(state: BackendState, prefix: string): KvRecord[] {
-  return limited(state.kvPage({ prefix, after: "", limit: LISTED_KEYS_MAX + 1 }));
+  const records = state.kvPage({ prefix, after: "", limit: LISTED_KEYS_MAX + 1 });
+  if (records.length <= LISTED_KEYS_MAX) return records;
+  throw unsupported(`Listing more than ${LISTED_KEYS_MAX} keys`, "use a longer prefix, or `dister kv export`");
 }
 
 function foldersOf(state: BackendState, selection: { prefix: string; separator: string }): string[] {
-  const names: string[] = [];
-  for (;;) {
-    const query = { ...selection, after: limited(names).at(-1) ?? "", limit: 1_000 };
-    const { records, more } = folderPage(state, query);
-    names.push(...records.map(({ key }) => folderOf(key, query) ?? key));
-    if (!more) return names;
-  }
-}
-
-function limited<T>(list: T[]): T[] {
-  if (list.length <= LISTED_KEYS_MAX) return list;
-  throw unsupported(`Listing more than ${LISTED_KEYS_MAX} keys`, "use a longer prefix, or `dister kv export`");
+  const query = { ...selection, after: "", limit: 1_000 };
+  // Seeking from folder to folder is faster only while there are few.
+  const { records, more } = folderPage(state, query);
+  return [...new Set((more ? recordsOf(state, query.prefix) : records).map(({ key }) => folderOf(key, query) ?? key))];
 }
 
 function entries(records: readonly KvRecord[]): AdapterReply {
@@ -142,8 +138,10 @@ function operationsOf(body: string): KvOperation[] {
     throw new Refusal(413, `Transaction contains too many operations (${list.length} > ${OPERATIONS_MAX})`);
   }
   return list.map((one, at) => {
-    const [fields] = new Fields(one, String(at)).objects("KV");
-    if (fields === undefined) throw unsupported(`Operation ${at}`, "transactions have only KV operations");
+    const kinds = new Fields(one, String(at));
+    const [fields, another] = ["KV", "Node", "Service", "Check", "Session"].flatMap((kind) => kinds.objects(kind));
+    if (fields === undefined || another !== undefined || kinds.value("KV") === undefined)
+      throw unsupported(`Operation ${at}`, "transactions have only KV operations");
     const [verb, value] = [fields.text("Verb") ?? "", fields.text("Value") ?? ""];
     if (!Object.hasOwn(VERBS, verb)) throw fields.invalid("Verb", Object.keys(VERBS).join(", "));
     if (!isBase64(value)) throw fields.invalid("Value", "base64");

@@ -11,7 +11,7 @@ import {
 } from "@dister/types";
 import type { ServiceReport } from "@dister/types/schemas";
 import type { CheckStatus, Entry } from "./checks.ts";
-import { type Draft, definitionOf } from "./draft.ts";
+import { Draft, definitionOf } from "./draft.ts";
 import { serviceIdOf } from "./ids.ts";
 import type { RouteParts } from "./route.ts";
 
@@ -39,10 +39,12 @@ export class Registrar {
     return this.#parts.backend.state.service(service)?.node.find((one) => one.id === id);
   }
 
-  /** Registers instances; unchanged ones wake no query. An id that has moved to another service is removed there. */
+  /** Registers instances; unchanged ones wake no query. An id that has moved from another service of the caller is removed there. */
   async save(access: BackendCall, drafts: readonly Draft[]): Promise<void> {
     const all = drafts.map((draft) => draft.validated());
-    const moved = all.flatMap((service) => this.#namesakes(service));
+    const moved = all
+      .flatMap((service) => this.#namesakes(service))
+      .filter(({ service }) => access.allows({ right: "service:write", name: service.name }));
     const reports = drafts.flatMap((draft) => this.#firstReports(draft));
     const services = all.filter((service) => !this.#isStored(service));
     await access.require([...registrationNeeds(all), ...writeNeeds(moved)]);
@@ -54,6 +56,12 @@ export class Registrar {
   async remove(access: BackendCall, entries: readonly Entry[]): Promise<void> {
     await access.require(writeNeeds(entries));
     if (entries.length > 0) await access.write({ type: "instanceDelete", instances: entries.map(nameOf) });
+  }
+
+  removeCheck(access: BackendCall, entry: Entry, id: string): Promise<void> {
+    const draft = Draft.ofEntry(entry);
+    draft.deleteCheck(id);
+    return this.save(access, [draft]);
   }
 
   /** @param reason - undefined ends the maintenance. */
@@ -77,7 +85,9 @@ export class Registrar {
   }
 
   #namesakes({ name, node: [given] }: ServiceConfig): Entry[] {
-    const found = given!.id.includes("@") ? this.#parts.catalog.find({ kind: "service", id: serviceIdOf(given!) }) : [];
+    const found = given!.id.includes("@")
+      ? this.#parts.catalog.findAll({ kind: "service", id: serviceIdOf(given!) })
+      : [];
     return found.filter(({ service, instance }) => service.name !== name && instance.id === given!.id);
   }
 

@@ -22,6 +22,8 @@ export interface Query {
   readonly targets: readonly WaitTarget[];
   /** A log index from the last change of the result up to the current one. */
   index(): number;
+  /** True if index and reply take so little time that they need not wait for those of other queries. */
+  isSmall?(): boolean;
   /** Reads the state before its first `await`. */
   reply(): AdapterReply | Promise<AdapterReply>;
 }

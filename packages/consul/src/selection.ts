@@ -1,4 +1,4 @@
-import { type CatalogNode, NODES_SERVICE, publicMeta } from "@dister/types";
+import { type CatalogNode, NODES_SERVICE } from "@dister/types";
 import type { Catalog } from "./catalog.ts";
 import type { Entry } from "./checks.ts";
 import { Refusal } from "./refusal.ts";
@@ -42,6 +42,6 @@ export function selected(
 export function hasMeta({ entry }: CatalogNode, query: URLSearchParams): boolean {
   return query.getAll("node-meta").every((pair) => {
     const [name = ""] = pair.split(":", 1);
-    return publicMeta(entry?.instance)[name] === pair.slice(name.length + 1);
+    return entry?.instance.meta?.[name] === pair.slice(name.length + 1);
   });
 }

@@ -2,6 +2,7 @@ import { DisterError, isDisterError, isLoopback, type ServiceConfig, writtenAddr
 import { type CheckDefinition, type CheckInput, checkDefinitionOf, checksIn } from "./check-definition.ts";
 import { Draft } from "./draft.ts";
 import { Fields } from "./fields.ts";
+import { Refusal } from "./refusal.ts";
 
 export interface ImportedServices {
   /** One instance each. */
@@ -49,6 +50,13 @@ export function servicesOfFile(file: unknown, address?: string): ImportedService
         }
       }),
     );
+    const [first] = checks[0] ?? [];
+    if (first !== undefined && draft.given.length === 0) {
+      throw new Refusal(
+        400,
+        `service ${draft.service} would always pass without its checks: ${refused.get(first.path)}`,
+      );
+    }
     return draft.validated();
   });
   const unread = root.unread().filter((path) => ![...refused.keys()].some((check) => path.startsWith(`${check}.`)));

@@ -1,5 +1,5 @@
 import {
-  type CatalogNode,
+  type BackendCall,
   type InstanceName,
   isDisterError,
   type Lease,
@@ -10,7 +10,7 @@ import {
   type Need,
 } from "@dister/types";
 import type { Catalog } from "./catalog.ts";
-import { checkIdsOf, SERF_CHECK, statusOf } from "./checks.ts";
+import { checkIdsOf, type Entry, SERF_CHECK, statusOf } from "./checks.ts";
 import { NS_PER_MS } from "./duration.ts";
 import type { Fields } from "./fields.ts";
 import { Refusal, unsupported } from "./refusal.ts";
@@ -39,9 +39,7 @@ export function sessionRoutes(parts: RouteParts): Routes {
       await call.access.require([{ right: "lease" }]);
       const fields = await call.fields();
       await backend.sync("linearizable");
-      const lease = leaseOf(fields, catalog);
-      const reads = (lease.instances ?? []).map(({ service }): Need => ({ right: "service:read", name: service }));
-      await call.access.require([{ right: "lease" }, ...reads]);
+      const lease = leaseOf(fields, catalog, call.access);
       const { logId } = await call.access.write({ type: "leaseAdd", lease });
       return json({ ID: sessionIdOf(logId) });
     },
@@ -71,7 +69,7 @@ export function sessionRoutes(parts: RouteParts): Routes {
   };
 }
 
-function leaseOf(fields: Fields, catalog: Catalog): LeaseOptions {
+function leaseOf(fields: Fields, catalog: Catalog, access: BackendCall): LeaseOptions {
   const ttlMs = fields.durationMs("TTL") ?? 0;
   if (ttlMs !== 0 && (ttlMs < SESSION_TTL_MS.min || ttlMs > SESSION_TTL_MS.max)) {
     throw new Refusal(500, `Invalid Session TTL '${ttlMs * NS_PER_MS}', must be between [10s=24h0m0s]`);
@@ -84,7 +82,7 @@ function leaseOf(fields: Fields, catalog: Catalog): LeaseOptions {
   const node = nodeName === undefined ? catalog.ownNode : catalog.nodes.get(nodeName);
   if (node === undefined) throw new Refusal(500, "Missing node registration");
   if (node.member === undefined) throw unsupported("A session of a node that is not a member");
-  const instances = checkedInstances(fields, node, catalog);
+  const instances = checkedInstances(fields, (id) => catalog.find({ kind: "check", id, node: node.name }, access));
   return {
     ttlMs: ttlMs * TTL_FACTOR,
     name,
@@ -101,14 +99,14 @@ function lockDelayOf(fields: Fields): number {
   return isSeconds ? fields.number("LockDelay")! * 1_000 : (fields.durationMs("LockDelay") ?? LOCK_DELAY_MS);
 }
 
-function checkedInstances(fields: Fields, node: CatalogNode, catalog: Catalog): InstanceName[] {
+function checkedInstances(fields: Fields, find: (id: string) => Entry | undefined): InstanceName[] {
   const ofServices = fields.objects("ServiceChecks").map((check) => check.text("ID") ?? "");
   const ids = new Set([...fields.texts("Checks"), ...fields.texts("NodeChecks"), ...ofServices]);
   ids.delete(SERF_CHECK.id);
   if (ids.size > LIMITS.instanceChecksMax)
     throw unsupported(`A session with more than ${LIMITS.instanceChecksMax} checks`);
   return [...ids].map((id) => {
-    const [entry] = catalog.find({ kind: "check", id, node: node.name });
+    const entry = find(id);
     if (entry === undefined) throw new Refusal(500, `Missing check '${id}' registration`);
     if (statusOf(entry.instance) === "critical") throw new Refusal(500, `Check '${id}' is in critical state`);
     return { service: entry.service.name, id: entry.instance.id };

@@ -83,8 +83,8 @@ export class CheckViews {
   }
 
   ofNode(node: CatalogNode) {
-    const entry = node.entry;
-    return [viewCheck(SERF_CHECK, node), ...(entry === undefined ? [] : this.ofEntry(entry))];
+    const checks = node.entry === undefined ? [] : this.ofEntry(node.entry);
+    return checks.some(({ CheckID }) => CheckID === SERF_CHECK.id) ? checks : [viewCheck(SERF_CHECK, node), ...checks];
   }
 
   ofEntry(entry: Entry) {

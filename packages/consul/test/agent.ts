@@ -50,7 +50,12 @@ export class Agent {
       leader: () => ({ id: MEMBERS[0]!.id, silentMs: 0 }),
       sync: async () => undefined,
       isPublic: () => true,
-      open: () => ({ require: () => undefined, write: (command) => this.write(command), end: () => undefined }),
+      open: () => ({
+        require: () => undefined,
+        allows: () => true,
+        write: (command) => this.write(command),
+        end: () => undefined,
+      }),
       renew: async (id) => store.lease(id) ?? Promise.reject(new DisterError("DISTER_ERR_LEASE_NOT_FOUND", { id })),
       report: async () => undefined,
       checks: () => Promise.reject(new DisterError("DISTER_ERR_NO_LEADER")),
@@ -90,6 +95,7 @@ export class Agent {
       caller,
       signal,
       body: async () => sent,
+      turn: async () => undefined,
     });
     const bytes = Buffer.from(body instanceof Uint8Array ? body : [...body].join(""));
     return { status, headers, bytes, text: bytes.toString(), index: Number(headers["X-Consul-Index"]) };

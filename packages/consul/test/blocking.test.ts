@@ -67,6 +67,7 @@ test("a deletion counts after a restart, and after many later ones", async () =>
   for (const key of ["t/a", "t/b"]) await agent.json(`PUT kv/${key}`);
   const { index } = await agent.call("GET kv/t/?keys");
   await agent.json("DELETE kv/t/a");
+  await agent.call("GET kv/other?keys");
   const keys = Array.from({ length: 10_000 }, (_, n) => `other${n}`);
   await agent.write({ type: "kvSet", pairs: keys.map((key) => [key, ""]) });
   await agent.write({ type: "kvDelete", keys });

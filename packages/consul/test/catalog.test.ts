@@ -111,6 +111,21 @@ test("an external node has its services, its metadata, and the registered status
   expect([await agent.json("GET catalog/node/far"), agent.store.services()]).toEqual([null, []]);
 });
 
+test("the services of an external node follow its address and its health", async () => {
+  const agent = await Agent.open();
+  const Check = { CheckID: "serfHealth" };
+  await agent.json("PUT catalog/register", { Node: "far", Address: "a.invalid", Service: { Service: "db" }, Check });
+  expect(await agent.json("GET health/service/db?passing")).toEqual([]);
+  await agent.json("PUT catalog/register", {
+    Node: "far",
+    Address: "b.invalid",
+    Check: { ...Check, Status: "passing" },
+  });
+  expect(await agent.json("GET health/service/db?passing")).toMatchObject([
+    { Service: { Address: "b.invalid" }, Checks: [Check] },
+  ]);
+});
+
 test("an instance of dister's own API has its host as its node, whatever its metadata is", async () => {
   const agent = await Agent.open();
   const meta = { "consul.check.1": "[1]", "consul.tagged-addresses": '{"a":null}', "consul.warning-weight": "x" };
@@ -153,4 +168,5 @@ test("a service file is translated, with a list of what is not", () => {
     "service.connect",
   ]);
   expect(() => servicesOfFile(file)).toThrow("expected an address, or --address");
+  expect(() => servicesOfFile({ name: "web", check: checks[1] }, "a.invalid")).toThrow("would always pass");
 });

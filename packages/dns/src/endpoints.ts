@@ -1,4 +1,4 @@
-import { type CatalogNodes, instanceAddress, isAvailable, type Service, weightsOf } from "@dister/types";
+import { CATALOG_META, type CatalogNodes, instanceAddress, isAvailable, type Service, weightsOf } from "@dister/types";
 import { type Host, hostOf } from "./host.ts";
 
 const WEIGHT_MAX = 65_535;
@@ -25,7 +25,8 @@ export function endpointsOf({ node }: Service, nodes: CatalogNodes, plainWeights
     const host = hostOf(address.host ?? "");
     const machine = nodes.nodeOf(instance).entry?.instance;
     if (host === undefined || !isAvailable(instance) || (machine !== undefined && !isAvailable(machine))) return [];
-    const given = weightsOf(instance)[instance.warning || machine?.warning ? "warning" : "passing"];
+    const hasWarning = [instance, machine].some((one) => one?.warning || one?.meta?.[CATALOG_META.warning]);
+    const given = weightsOf(instance)[hasWarning ? "warning" : "passing"];
     const weight = Math.min(plainWeights ? given : Math.ceil((given * WEIGHT_MAX) / largest), WEIGHT_MAX);
     return [{ host, port: Number(address.port), weight, tags: instance.tags?.map((tag) => tag.toLowerCase()) ?? [] }];
   });

@@ -93,12 +93,9 @@ export class Zone {
     const [, service, protocol] = /^_(.+)\._([^.]+)(?:\.service)?$/.exec(path) ?? [];
     if (service !== undefined) return this.#service(service, protocol === "tcp" ? undefined : protocol, asked);
     switch (labels.at(-1)) {
-      case "service": {
-        const isName = labels.length === 2 || this.#index.get(`name ${subject}`).length > 0;
-        return isName
-          ? this.#service(subject, undefined, asked)
-          : this.#service(labels.at(-2)!, labels.slice(0, -2).join("."), asked);
-      }
+      case "service":
+        // Always a tag, also if a service has the whole name: its team could take over the tagged name of another.
+        return this.#service(labels.at(-2)!, labels.slice(0, -2).join(".") || undefined, asked);
       case "node":
         return this.#node(subject, asked);
       case "addr":

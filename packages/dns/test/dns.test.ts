@@ -35,6 +35,7 @@ const SERVICES = [
     { host: "x".repeat(64) },
   ]),
   service("WEB", [{ host: "127.0.0.66" }]),
+  service("v1.2.web", [{ host: "127.0.0.66" }]),
   service("db.eu", [{ host: "db.invalid" }]),
   service("down", [{ host: "127.0.0.3", status: 0 }]),
   service("secret", [{ host: "127.0.0.8" }]),
@@ -92,7 +93,7 @@ test.each<[string, string, unknown[]]>([
   ["A WEB.Service.DC1.Dister", "NOERROR", ["127.0.0.2"]],
   ["AAAA web.service.consul", "NOERROR", ["::1"]],
   ["ANY v1.2.web.service.consul", "NOERROR", ["127.0.0.2"]],
-  ["A db.eu.service.consul", "NOERROR", ["db.invalid"]],
+  ["A _db.eu._tcp.consul", "NOERROR", ["db.invalid"]],
   ["SRV _db.eu._tcp.consul", "NOERROR", [{ target: "db.invalid" }]],
   ["A n1.node.consul", "NOERROR", ["127.0.0.1"]],
   ["TXT off.node.consul", "NOERROR", [[Buffer.from("rack=".padEnd(255, "r")), Buffer.from("r".repeat(50))]]],
@@ -138,7 +139,7 @@ test("a truncated reply has the same SRV records each time, each with its addres
 
 test("the first matching rule is the TTL of a service", async () => {
   const server = open({ ttls: ["we=1", "db*=10", "*=2"] });
-  expect((await ask(server, "A db.eu.service.consul")).answers).toMatchObject([{ ttl: 10 }]);
+  expect((await ask(server, "A _db.eu._tcp.consul")).answers).toMatchObject([{ ttl: 10 }]);
   expect((await ask(server, "A web.service.consul")).answers).toMatchObject([{ ttl: 2 }]);
 });
 

@@ -106,17 +106,7 @@ export class ClusterNode implements ApiNode {
   #stopping = false;
 
   constructor(parts: NodeComponents, options: NodeOptions) {
-    this.metrics = new Metrics({
-      status: () => this.#member.status,
-      notReady: () => this.notReady,
-      keyCount: () => parts.state.kvCount(),
-      stateBytes: () => parts.state.stateBytes(),
-      peersUp: () => this.#peersUp(),
-      host: parts.host,
-      services: () => (this.#member.isRemoved ? [] : parts.state.services()),
-      checks: () => this.#member.current?.health.stats() ?? null,
-      latenciesMs: (service) => this.#member.current?.health.latenciesOf(service) ?? [],
-    });
+    this.metrics = this.#makeMetrics(parts);
     const components = {
       ...parts,
       rpc: new PeerCalls(parts.rpc, {
@@ -198,6 +188,20 @@ export class ClusterNode implements ApiNode {
     json.serve<null, NodeInfo>("node.info", () => self.info());
     rpc.serve(PROPOSE_METHOD, (_from, body) => member.services.gateway.proposeForPeer(body));
     self.attach(components.log, components.state);
+  }
+
+  #makeMetrics(parts: NodeComponents): Metrics {
+    return new Metrics({
+      status: () => this.#member.status,
+      notReady: () => this.notReady,
+      keyCount: () => parts.state.kvCount(),
+      stateBytes: () => parts.state.stateBytes(),
+      peersUp: () => this.#peersUp(),
+      host: parts.host,
+      services: () => (this.#member.isRemoved ? [] : parts.state.services()),
+      checks: () => this.#member.current?.health.stats() ?? null,
+      latenciesMs: (service) => this.#member.current?.health.latenciesOf(service) ?? [],
+    });
   }
 
   get version(): string {

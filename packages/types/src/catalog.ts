@@ -13,6 +13,10 @@ export const CATALOG_META = Object.freeze({
   node: "consul.node",
   nodeId: "consul.node-id",
   warningWeight: "consul.warning-weight",
+  /** Present if a fixed check has a warning. */
+  warning: "consul.warning",
+  /** Present if the host is that of the node. */
+  nodeAddress: "consul.node-address",
   tagOverride: "consul.tag-override",
   taggedAddresses: "consul.tagged-addresses",
   reason: "consul.maintenance-reason",

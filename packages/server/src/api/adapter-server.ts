@@ -11,6 +11,7 @@ import { ANSWER_MS, httpServer } from "./http-server.ts";
 import { JsonBodies, RAW_BODY } from "./json-body.ts";
 import { LargeReplies } from "./large-replies.ts";
 import { OpenConnections } from "./open-connections.ts";
+import { ReplyPacer } from "./reply-pacer.ts";
 
 /** Longer than any blocking query. Clients that were written for Go's server do not expect idle connections to close. */
 const IDLE_MS = 15 * 60_000;
@@ -24,6 +25,7 @@ export class AdapterServer {
   readonly #connections: OpenConnections;
   readonly #bodies: JsonBodies;
   readonly #replies: LargeReplies;
+  readonly #pacer: ReplyPacer;
   readonly #server: Server;
 
   constructor({ adapter, clock }: { adapter: HttpAdapter; clock: Clock }, options: AdapterServerOptions) {
@@ -38,6 +40,7 @@ export class AdapterServer {
     });
     this.#bodies = new JsonBodies(yielder);
     this.#replies = new LargeReplies({ clock, yielder });
+    this.#pacer = new ReplyPacer(clock, () => this.#replies.hasRoom);
     const listener = (request: IncomingMessage, response: ServerResponse) => void this.#answer(request, response);
     this.#server = httpServer(listener, this.#connections, { tls, idleMs: IDLE_MS, keepAliveMs: IDLE_MS });
   }
@@ -61,12 +64,10 @@ export class AdapterServer {
     response.once("close", () => response.writableFinished || gone.abort());
     const body = (bytesMax: number) =>
       this.#bodies.read(request, Number(headers["content-length"] ?? 0), { ...RAW_BODY, bytesMax }) as Promise<Buffer>;
+    const given = { method, url, headers, caller: callerOf(request), signal: gone.signal, body };
     try {
       allowedOrigin({ headers, url, socket }, { hosts: this.#options.hosts, origins: [] });
-      this.#send(
-        await this.#adapter.handle({ method, url, headers, caller: callerOf(request), signal: gone.signal, body }),
-        response,
-      );
+      this.#send(await this.#adapter.handle({ ...given, turn: () => this.#pacer.next() }), response);
     } catch (error) {
       this.#send(this.#adapter.refusal(error), response);
     }

@@ -46,6 +46,11 @@ export class LargeReplies {
     return this.#send(jsonPieces(value), response, () => charsOf(value));
   }
 
+  /** True while less than half of the memory is in use. */
+  get hasRoom(): boolean {
+    return this.#bytes < this.#bytesMax / 2;
+  }
+
   /** As {@link encode}, for the parts of a text. */
   join(texts: Iterable<string>, response: Response): string | Readable {
     return this.#send(piecesOf(texts), response, (first) => first.length);

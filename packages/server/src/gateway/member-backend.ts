@@ -94,6 +94,7 @@ export class MemberBackend implements Backend {
     let logId: LogId | undefined;
     return {
       require: (needs) => permit.require(needs),
+      allows: (need) => permit.confirm().allows(need, this.state),
       write: async (command) => {
         permit.isAudited = true;
         const outcome = await writes.write(command, { address, requestId: undefined, permit });

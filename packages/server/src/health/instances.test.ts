@@ -28,7 +28,11 @@ describe("Instances", () => {
     expect(instances.get("web/2")!.instance).toBe(second.node[1]);
     expect(instances.update("web", web([3, 4], 6))).toMatchObject({ redefined: true });
     expect([...instances.keys()].sort()).toEqual(["web/3", "web/4"]);
-    expect(instances.update("web", null)).toMatchObject({ redefined: true, changed: [], replaced: [{}] });
+    expect(instances.update("web", null)).toMatchObject({
+      redefined: true,
+      changed: [],
+      replaced: expect.arrayContaining([expect.objectContaining({ service: "web" })]),
+    });
     expect([...instances.keys()]).toEqual([]);
   });
 

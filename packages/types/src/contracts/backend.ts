@@ -28,6 +28,8 @@ export interface BackendCall {
    * @throws DisterError `DISTER_ERR_TOKEN`, `DISTER_ERR_DENIED`, `DISTER_ERR_FORBIDDEN`.
    */
   require(needs: readonly Need[]): Promise<void> | undefined;
+  /** Whether the caller has a right, by the local state. */
+  allows(need: Need): boolean;
   /** Writes if the caller still has the last needs. Every error except `DISTER_ERR_UNKNOWN_OUTCOME` means no effect. */
   write(command: Command): Promise<CommandOutcome>;
   /** For the audit trail. */

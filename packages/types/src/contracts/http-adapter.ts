@@ -15,6 +15,8 @@ export interface AdapterRequest {
    * @throws DisterError `DISTER_ERR_TOO_LARGE`.
    */
   body(bytesMax: number): Promise<Uint8Array>;
+  /** Resolves when the host has time and memory for expensive work: one change can wake thousands of requests. */
+  turn(): Promise<void>;
 }
 
 export interface AdapterReply {

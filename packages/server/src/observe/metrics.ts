@@ -3,7 +3,13 @@ import { setImmediate } from "node:timers/promises";
 import type { ChangeReason, CoreStatus, SnapshotTransfer } from "@dister/raft";
 import { Counter, Gauge, Histogram, Registry } from "prom-client";
 import { hostGauges, type MetricsSource, peerGauges, raftGauges } from "./gauges.ts";
-import { checkMetrics, latencyGauges, type ServiceMetricsSource, serviceGauges } from "./service-gauges.ts";
+import {
+  checkMetrics,
+  instanceCountsText,
+  latencyGauges,
+  type ServiceMetricsSource,
+  serviceGauges,
+} from "./service-gauges.ts";
 
 export type { MetricsSource } from "./gauges.ts";
 
@@ -36,6 +42,7 @@ const DELAY_RESOLUTION_MS = 10;
 /** Prometheus metrics of a node. Their names are a public interface, see docs/reference/metrics.md. */
 export class Metrics {
   readonly registry: Registry = new Registry();
+  readonly #source: ServiceMetricsSource;
   readonly #counters: ReturnType<typeof countersOf>;
   readonly #times: ReturnType<typeof histogramsOf>;
   readonly #delay = monitorEventLoopDelay({ resolution: DELAY_RESOLUTION_MS });
@@ -43,6 +50,7 @@ export class Metrics {
   #text: Promise<string> | undefined;
 
   constructor(source: MetricsSource & ServiceMetricsSource) {
+    this.#source = source;
     this.#counters = countersOf(this.registry);
     this.#times = histogramsOf(this.registry);
     raftGauges(this.registry, source);
@@ -77,7 +85,7 @@ export class Metrics {
   }
 
   async #collect(): Promise<string> {
-    const texts: string[] = [];
+    const texts = [await instanceCountsText(this.#source)];
     for (const { name } of this.registry.getMetricsAsArray()) {
       texts.push(await this.registry.getSingleMetricAsString(name));
       await setImmediate();

@@ -2,9 +2,13 @@ import { LIMITS, type Service } from "@dister/types";
 import { Registry } from "prom-client";
 import { describe, expect, it } from "vitest";
 import { serviceOf } from "../../test/service-of.ts";
-import { type CheckStats, checkMetrics, latencyGauges, serviceGauges } from "./service-gauges.ts";
+import { type CheckStats, checkMetrics, instanceCountsText, latencyGauges, serviceGauges } from "./service-gauges.ts";
 
-function exported(services: readonly Service[], latencyMs?: number, stats: CheckStats | null = null): Promise<string> {
+async function exported(
+  services: readonly Service[],
+  latencyMs?: number,
+  stats: CheckStats | null = null,
+): Promise<string> {
   const registry = new Registry();
   const source = {
     services: () => services,
@@ -14,7 +18,7 @@ function exported(services: readonly Service[], latencyMs?: number, stats: Check
   serviceGauges(registry, source);
   checkMetrics(registry, source);
   latencyGauges(registry, source);
-  return registry.metrics();
+  return `${await instanceCountsText(source)}\n${await registry.metrics()}`;
 }
 
 function web(ids: readonly string[], name = "web"): Service {

@@ -40,25 +40,25 @@ const NO_INSTANCES: Readonly<Record<InstanceState, number>> = {
   maintenance: 0,
 };
 
-/** Gauges of each service, from the local state. */
+/** The largest metric as text: the registry would format its 6,000 series in one turn, in 14 ms. */
+export async function instanceCountsText(source: Pick<ServiceMetricsSource, "services">): Promise<string> {
+  const name = "dister_service_instances";
+  const lines = [`# HELP ${name} Instances of a service by state.`, `# TYPE ${name} gauge`];
+  for (const [at, service] of source.services().slice(0, LIMITS.metricServicesMax).entries()) {
+    if (at % SERVICES_PER_TURN === 0) await setImmediate();
+    const counts = { ...NO_INSTANCES };
+    for (const instance of service.node) counts[stateOf(instance)] += 1;
+    // Names of services have no character that a label must escape.
+    for (const [state, count] of Object.entries(counts))
+      lines.push(`${name}{service="${service.name}",state="${state}"} ${count}`);
+  }
+  return lines.join("\n");
+}
+
+/** Other gauges of each service, from the local state. */
 export function serviceGauges(registry: Registry, source: ServiceMetricsSource): void {
   const registers = [registry];
   const shown = (): readonly Service[] => source.services().slice(0, LIMITS.metricServicesMax);
-  new Gauge({
-    name: "dister_service_instances",
-    help: "Instances of a service by state.",
-    labelNames: ["service", "state"],
-    registers,
-    async collect() {
-      this.reset();
-      for (const [at, service] of shown().entries()) {
-        if (at % SERVICES_PER_TURN === 0) await setImmediate();
-        const counts = { ...NO_INSTANCES };
-        for (const instance of service.node) counts[stateOf(instance)] += 1;
-        for (const [state, count] of Object.entries(counts)) this.set({ service: service.name, state }, count);
-      }
-    },
-  });
   new Gauge({
     name: "dister_service_protected",
     help: "1 while critical instances of a service stay in use during a mass failure.",

@@ -1,13 +1,14 @@
 import {
   CATALOG_META,
   type CatalogNode,
+  DisterError,
   INSTANCE_STATE_FIELDS,
   type InstanceConfig,
   NODES_SERVICE,
   type ServiceConfig,
   type ServiceInstance,
 } from "@dister/types";
-import { InstancesSchema, parseServices } from "@dister/types/schemas";
+import { firstProblem, ServiceConfigSchema } from "@dister/types/schemas";
 import type { CheckDefinition, CheckInput } from "./check-definition.ts";
 import { type CheckState, checkIdsOf, type Entry, fixedChecksMeta, fixedChecksOf } from "./checks.ts";
 import { Fields } from "./fields.ts";
@@ -137,7 +138,11 @@ export class Draft {
       start: isCritical ? "critical" : "passing",
       forget: checks.length > 0 && !isNode ? this.#forgetMs : undefined,
     });
-    return parseServices(InstancesSchema, [{ name: this.service, node: [instance] }])[0]!;
+    const service = { name: this.service, node: [instance] };
+    const read = ServiceConfigSchema.safeParse(service);
+    if (read.success) return read.data;
+    const problem = firstProblem(read.error, service, "service");
+    throw new DisterError("DISTER_ERR_INVALID", { ...problem, field: problem.field.replace("node.0.", "") });
   }
 
   #describe(

@@ -15,6 +15,7 @@ export interface ImportedServices {
  * Translates a configuration file of a Consul agent, or the body of a registration.
  * @param file - its parsed JSON.
  * @param address - of the machine of the agent: for services without an address, and in place of loopback in checks.
+ *   Default: that of each service.
  * @throws DisterError `DISTER_ERR_INVALID`.
  */
 export function servicesOfFile(file: unknown, address?: string): ImportedServices {
@@ -40,9 +41,7 @@ export function servicesOfFile(file: unknown, address?: string): ImportedService
         refused.delete(check.path);
         try {
           const definition = checkDefinitionOf(check, id);
-          return [
-            { ...definition, check: address === undefined ? definition.check : movedTo(address, definition.check) },
-          ];
+          return [{ ...definition, check: movedTo(machine, definition.check) }];
         } catch (error) {
           if (!isDisterError(error)) throw error;
           refused.set(check.path, error.message);

@@ -1,5 +1,6 @@
 import { type Member, writtenAddress } from "@dister/types";
 import { NS_PER_MS } from "./duration.ts";
+import { unsupported } from "./refusal.ts";
 import { json, type RouteParts, type Routes } from "./route.ts";
 import { SESSION_TTL_MS } from "./session-routes.ts";
 import { nodeIdOf } from "./views.ts";
@@ -26,6 +27,8 @@ export function statusRoutes({ backend, catalog }: RouteParts): Routes {
           .map(raftAddress),
       );
     },
+    "GET agent/members": () =>
+      Promise.reject(unsupported("/v1/agent/members", "use `dister node ls`, or catalog/nodes")),
     "GET catalog/datacenters": async () => json([catalog.datacenter]),
     "GET agent/self": async () => {
       const { name, address, member } = catalog.ownNode;

@@ -167,6 +167,9 @@ test("a service file is translated, with a list of what is not", () => {
     "service.token",
     "service.connect",
   ]);
+  expect(
+    servicesOfFile({ ...file, service: { ...file.service, address: "a.invalid" } }).services[0]!.node[0]!.checks,
+  ).toEqual(services[0]!.node[0]!.checks);
   expect(() => servicesOfFile(file)).toThrow("expected an address, or --address");
   expect(() => servicesOfFile({ name: "web", check: checks[1] }, "a.invalid")).toThrow("would always pass");
 });

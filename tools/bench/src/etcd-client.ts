@@ -23,8 +23,20 @@ export class EtcdClient implements BenchClient {
   #nextStream = 1;
   #unacknowledged = 0;
 
-  static async connect(port: number): Promise<EtcdClient> {
-    return new EtcdClient(await open(port));
+  /**
+   * Returns a function whose clients share one connection to each node, as those of gRPC do. With a connection each, etcd would
+   * be a third slower.
+   */
+  static pool(): (port: number) => Promise<BenchClient> {
+    const clients = new Map<number, Promise<EtcdClient>>();
+    return async (port) => {
+      const client =
+        clients.get(port) ??
+        open(port).then((socket) => new EtcdClient(socket.on("close", () => clients.delete(port))));
+      clients.set(port, client);
+      client.catch(() => clients.delete(port));
+      return client;
+    };
   }
 
   private constructor(socket: Socket) {
@@ -46,7 +58,7 @@ export class EtcdClient implements BenchClient {
   }
 
   close(): void {
-    this.#socket.destroy();
+    // The connection ends with its node.
   }
 
   #call(headers: Buffer, fields: readonly Buffer[]): Promise<void> {
@@ -55,6 +67,8 @@ export class EtcdClient implements BenchClient {
     const message = Buffer.concat(fields);
     const prefix = Buffer.alloc(5);
     prefix.writeUInt32BE(message.length, 1);
+    this.#socket.cork();
+    process.nextTick(() => this.#socket.uncork());
     this.#socket.write(
       Buffer.concat([
         frame(FRAME.headers, END_HEADERS, stream, headers),

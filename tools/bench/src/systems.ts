@@ -99,7 +99,7 @@ export class System {
     return System.#ready(
       new System({
         name: "etcd",
-        connect: (port) => EtcdClient.connect(port),
+        connect: EtcdClient.pool(),
         ports: ports.slice(NODES),
         command: (node, folder) => [
           ...(["etcd", "--name", `node${node}`, "--data-dir", folder, "--initial-cluster", cluster] as const),

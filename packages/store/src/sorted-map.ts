@@ -104,7 +104,6 @@ export class SortedMap<Value> {
   #insert(name: string): void {
     const at = this.#blockOf(name);
     const block = this.#blocks[at]!;
-    // Names are loaded in order.
     if (block.length === 0 || compareText(block.at(-1)!, name) < 0) block.push(name);
     else block.splice(lowerBound(block, name), 0, name);
     if (block.length <= BLOCK_MAX) return;
@@ -115,6 +114,8 @@ export class SortedMap<Value> {
   /** Returns the last block whose first name is not after this one, or the first block. */
   #blockOf(name: string): number {
     let [low, high] = [0, this.#blocks.length - 1];
+    // Names are loaded in order.
+    if (high > 0 && compareText(this.#blocks[high]![0]!, name) <= 0) return high;
     while (low < high) {
       const middle = (low + high + 1) >>> 1;
       if (compareText(this.#blocks[middle]![0]!, name) <= 0) low = middle;

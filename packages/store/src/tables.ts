@@ -63,7 +63,7 @@ export class Tables {
   }
 
   *everyService(): Generator<ServiceRow> {
-    // Both tables side by side: reading 10,000 states first would block the event loop for 30 ms.
+    // Both tables side by side: a snapshot must not read all states in one turn of the event loop.
     const states = this.#rows<[string, string, number]>(
       "SELECT name, state, modify_index, checksum FROM service_state ORDER BY name",
     );

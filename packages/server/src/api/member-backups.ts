@@ -1,5 +1,5 @@
 import { type BackupFacts, backupStream } from "@dister/store";
-import { checksOf, DisterError, LIMITS, SECRET_NODE_FIELDS, type Service, type SnapshotSource } from "@dister/types";
+import { type Check, DisterError, LIMITS, SECRET_NODE_FIELDS, type Service, type SnapshotSource } from "@dister/types";
 import type { MemberState } from "../member-state.ts";
 import type { NodeComponents } from "../node-components.ts";
 import type { Backup, Backups, Consistency } from "./api-node.ts";
@@ -62,7 +62,9 @@ export class MemberBackups implements Backups {
   }
 }
 
-function hasSecrets(service: Service): boolean {
-  const checks = service.node.flatMap((instance) => checksOf(service, instance));
-  return checks.some((check) => SECRET_NODE_FIELDS.some((field) => check[field] !== undefined));
+function hasSecrets({ node }: Service): boolean {
+  // Not `checksOf`, which takes 20 ms for 10,000 instances.
+  const isSecret = (fields: Pick<Check, (typeof SECRET_NODE_FIELDS)[number]>) =>
+    SECRET_NODE_FIELDS.some((field) => fields[field] !== undefined);
+  return node.some((instance) => isSecret(instance) || instance.checks?.some(isSecret));
 }

@@ -181,9 +181,12 @@ export class Store implements StateMachine<CommandOutcome>, StateReader {
   }
 
   /** Writes all changes. */
-  #persist(): Promise<void> {
+  #persist(onStart?: () => void): Promise<void> {
     this.#assertRunning();
-    return this.#inTurn(() => this.#persistChanges());
+    return this.#inTurn(() => {
+      onStart?.();
+      return this.#persistChanges();
+    });
   }
 
   /** Runs work on the database after all earlier work on it. */
@@ -221,8 +224,8 @@ export class Store implements StateMachine<CommandOutcome>, StateReader {
   }
 
   /** Returns a snapshot of the current state. `close` and a restore end it with an error for its reader. */
-  async snapshot(): Promise<SnapshotSource> {
-    await this.#persist();
+  async snapshot(onTaken?: () => void): Promise<SnapshotSource> {
+    await this.#persist(onTaken);
     return this.#source();
   }
 

@@ -30,9 +30,10 @@ export class MemberBackups implements Backups {
       throw new DisterError("DISTER_ERR_BUSY", { what: "sending backups", limit: LIMITS.backupsAtOnceMax });
     }
     const { state } = this.#parts;
-    const opening = state.snapshot();
-    // Read in the same turn in which the snapshot is opened: both are of one position.
-    const facts = this.#facts();
+    let facts!: BackupFacts;
+    const opening = state.snapshot(() => {
+      facts = this.#facts();
+    });
     this.#underWay++;
     const source = await opening.catch((error: unknown) => {
       this.#underWay--;

@@ -86,7 +86,8 @@ export interface StateMachine<R = unknown> {
   apply(entries: readonly LogEntry[]): Promise<readonly (R | undefined)[]>;
   /** Makes all applied entries durable and returns the durable position. */
   checkpoint(): Promise<LogPosition>;
-  snapshot(): Promise<SnapshotSource>;
+  /** @param onTaken - called while the state is that of the snapshot, which can be later than this call. */
+  snapshot(onTaken?: () => void): Promise<SnapshotSource>;
   /**
    * Returns a snapshot to send: the existing one if its position is at least `from`, otherwise a new one.
    * @throws DisterError `DISTER_ERR_DISK_FULL` if there is no space for a new snapshot; nothing else changes.

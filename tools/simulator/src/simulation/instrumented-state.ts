@@ -75,8 +75,8 @@ export class InstrumentedState implements StateMachine<CommandOutcome> {
     return position;
   }
 
-  snapshot(): Promise<SnapshotSource> {
-    return this.inner.snapshot();
+  snapshot(onTaken?: () => void): Promise<SnapshotSource> {
+    return this.inner.snapshot(onTaken);
   }
 
   outgoing(from: number): Promise<OutgoingSnapshot> {

@@ -32,8 +32,8 @@ func main() {
 	post(fmt.Sprintf("/kv?fence=painter:%d", lock.Token), `{"color":"red"}`) // Fails if the lock was lost.
 	event := struct{ Type, Value string }{}
 	for lines := bufio.NewScanner(stream.Body); event.Value != "red" && lines.Scan(); {
-		data, isData := strings.CutPrefix(lines.Text(), "data: ")
-		if isData && json.Unmarshal([]byte(data), &event) == nil && event.Type == "put" {
+		field, data, _ := strings.Cut(lines.Text(), ": ")
+		if field == "data" && json.Unmarshal([]byte(data), &event) == nil && event.Type == "put" {
 			fmt.Println("color is", event.Value)
 		}
 	}

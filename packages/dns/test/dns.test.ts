@@ -78,7 +78,7 @@ function queryOf(line: string, edns?: object): Packet {
     id: 7,
     type: "query",
     questions: [{ type, name }],
-    additionals: edns ? [{ type: "OPT", name: ".", options: [], ...edns } as unknown as Answer] : [],
+    additionals: edns ? [{ type: "OPT", name: ".", ...edns } as Answer] : [],
   };
 }
 

@@ -1,5 +1,5 @@
-import type { Client, WatchEvent } from "@dister/client";
-import type { Clock } from "@dister/types";
+import type { WatchEvent } from "@dister/client";
+import { ManualClock } from "@dister/types/testing";
 import { expect, test } from "vitest";
 import { Capture } from "../../test/capture.ts";
 import { followEvents } from "./follow.ts";
@@ -11,33 +11,17 @@ const progress: WatchEvent = { type: "progress", logid: 1 };
 
 /** Prints events; a number is a pause in milliseconds. */
 async function output(steps: readonly (WatchEvent | number)[], json = false): Promise<{ out: string; err: string }> {
-  const timers = new Map<() => void, number>();
-  let nowMs = 0;
-  const clock: Clock = {
-    nowMs: () => nowMs,
-    wallMs: () => nowMs,
-    setTimer(delayMs, fire) {
-      timers.set(fire, nowMs + delayMs);
-      return { cancel: () => void timers.delete(fire) };
-    },
-  };
+  const clock = new ManualClock();
+  clock.jumpWall(-clock.wallMs());
   async function* watch(): AsyncGenerator<WatchEvent, void> {
     for (const step of steps) {
-      if (typeof step !== "number") {
-        yield step;
-        continue;
-      }
-      nowMs += step;
-      for (const [fire, atMs] of timers) {
-        if (atMs > nowMs) continue;
-        timers.delete(fire);
-        fire();
-      }
+      if (typeof step === "number") clock.advance(step);
+      else yield step;
     }
   }
   const io = new Capture();
-  expect(await followEvents({ key: "a" }, { client: { watch } as unknown as Client, json }, { io, clock })).toBe(0);
-  expect([timers.size, io.listeners]).toEqual([0, 0]);
+  expect(await followEvents({ key: "a" }, { client: { watch }, json }, { io, clock })).toBe(0);
+  expect([clock.pending, io.listeners]).toEqual([0, 0]);
   return { out: io.out, err: io.err };
 }
 

@@ -12,7 +12,7 @@ const SILENCE_MS = 15_000;
 const FIRST_SILENCE_MS = 3_000;
 
 export interface FollowOptions {
-  readonly client: Client;
+  readonly client: Pick<Client, "watch">;
   readonly json: boolean;
 }
 

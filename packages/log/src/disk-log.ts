@@ -29,6 +29,9 @@ import { type CompactStep, planWrite, type ResetStep, type WritePlan } from "./w
 /** Error codes for too many open files, in this process or in the system. */
 const OUT_OF_DESCRIPTORS = new Set(["EMFILE", "ENFILE"]);
 
+/** Limits the entries that a read copies beyond its size limit. */
+const CACHED_AT_ONCE = 256;
+
 /**
  * A log on disk. Appended entries are visible at once, in memory; the writer makes them durable in order.
  * Created by {@link openLog}.
@@ -241,9 +244,10 @@ export class DiskLog implements LogStore {
       }
       invariant(
         Number.isSafeInteger(entry.term) && entry.term >= term,
-        `the term of entry ${entry.index} is not lower`,
+        "the term of an entry is not lower",
+        entry.term,
       );
-      invariant(entry.r >= 0 && entry.r <= ITEM_R_MAX, `r of entry ${entry.index} fits its item`);
+      invariant(entry.r >= 0 && entry.r <= ITEM_R_MAX, "r of an entry fits its item", entry.r);
       term = entry.term;
     }
   }
@@ -334,8 +338,7 @@ export class DiskLog implements LogStore {
   }
 
   #readSome(from: number, to: number, bytesMax: number): LogEntry[] {
-    const cached = this.#cache.get(from);
-    if (cached !== undefined) return [cached];
+    if (from >= this.#cache.firstIndex) return this.#cache.slice(from, Math.min(to, from + CACHED_AT_ONCE));
     const file = this.#fileOf(from);
     return this.#readFrom(file, { from, to: Math.min(to, file.lastIndex, this.#cache.firstIndex - 1), bytesMax });
   }

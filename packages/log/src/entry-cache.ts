@@ -2,6 +2,8 @@ import { invariant, type LogEntry } from "@dister/types";
 
 /** Overhead of an entry: its objects, and the unused parts of the buffers that its payload retains. */
 const ENTRY_COST_BYTES = 1_024;
+/** More small entries would outlive two runs of the garbage collector, which costs more than reading a few again. */
+const ENTRIES_MAX = 1_024;
 
 /** The newest entries of the log, without a gap, up to its last index. */
 export class EntryCache {
@@ -35,6 +37,12 @@ export class EntryCache {
     return at < 0 ? undefined : this.#entries[this.#dropped + at];
   }
 
+  /** Returns the entries `from` to `to`, which must be cached. */
+  slice(from: number, to: number): LogEntry[] {
+    const at = this.#dropped + from - this.firstIndex;
+    return this.#entries.slice(at, at + to - from + 1) as LogEntry[];
+  }
+
   push(entry: LogEntry): void {
     invariant(entry.index === this.#next, "the cache has no gap");
     this.#entries.push(entry);
@@ -54,7 +62,7 @@ export class EntryCache {
   /** Removes old entries until the size is within the limit. Entries from `pendingFrom` on stay: they are not on disk yet. */
   trim(pendingFrom: number): void {
     let first = this.firstIndex;
-    while (this.#bytes > this.#bytesMax && first < pendingFrom && this.length > 0) {
+    while ((this.#bytes > this.#bytesMax || this.length > ENTRIES_MAX) && first < pendingFrom && this.length > 0) {
       this.#bytes -= costOf(this.#entries[this.#dropped]!);
       this.#entries[this.#dropped++] = undefined;
       first++;

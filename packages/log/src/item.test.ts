@@ -65,7 +65,7 @@ describe("index item", () => {
   });
 
   test("a field that exceeds its bits is rejected", () => {
-    expect(() => hexOf({ r: 16_384, start: 1, length: 1 })).toThrow("r 16384 fits 14 bits");
+    expect(() => hexOf({ r: 16_384, start: 1, length: 1 })).toThrow("r fits 14 bits, got 16384");
     expect(() => hexOf({ r: 1, start: 2 ** 43, length: 1 })).toThrow("fits 43 bits");
     expect(() => hexOf({ r: 1, start: 1, length: 2 ** 23 })).toThrow("fits 23 bits");
     expect(() => hexOf({ r: -1, start: 1, length: 1 })).toThrow("fits 14 bits");

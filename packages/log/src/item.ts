@@ -31,9 +31,9 @@ export interface Item {
 
 /** Writes an item at `offset` of the view. */
 export function packItem(view: DataView, offset: number, { r, start, length }: Item): void {
-  invariant(Number.isInteger(r) && r >= 0 && r <= ITEM_R_MAX, `r ${r} fits 14 bits`);
-  invariant(Number.isInteger(start) && start >= 0 && start <= ITEM_START_MAX, `start ${start} fits 43 bits`);
-  invariant(Number.isInteger(length) && length >= 0 && length <= ITEM_LENGTH_MAX, `length ${length} fits 23 bits`);
+  invariant(Number.isInteger(r) && r >= 0 && r <= ITEM_R_MAX, "r fits 14 bits", r);
+  invariant(Number.isInteger(start) && start >= 0 && start <= ITEM_START_MAX, "start fits 43 bits", start);
+  invariant(Number.isInteger(length) && length >= 0 && length <= ITEM_LENGTH_MAX, "length fits 23 bits", length);
   // 43 bits exceed the 32-bit operators, so arithmetic splits start first.
   const startHigh = Math.floor(start / START_LOW);
   const startLow = start % START_LOW;

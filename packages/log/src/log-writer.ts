@@ -12,6 +12,7 @@ import {
   type CreateStep,
   HARD_STATE_RECORD_BYTES,
   type RecordsStep,
+  type ResetStep,
   type Step,
   type TruncateStep,
 } from "./write-plan.ts";
@@ -155,7 +156,7 @@ export class LogWriter {
     return this.#queue.splice(0, count);
   }
 
-  async #execute(steps: readonly Step[]): Promise<void> {
+  #execute(steps: readonly Step[]): Promise<void> | void {
     const step = steps[0]!;
     switch (step.kind) {
       case "records":
@@ -168,16 +169,18 @@ export class LogWriter {
         return this.#remove(step.removed);
       case "markRepaired":
         return this.#state.storeNow({ ...this.#state.values!, repairPoint: LOG_START });
-      case "reset": {
-        for (const file of step.removed) file.close();
-        const { hardState, lastIndex } = step;
-        await this.#lowerCommit(lastIndex);
-        await finishFile(this.#context, step.file, { hardState, previousCrc: 0, syncedIndex: lastIndex });
-        this.#activate(step.file);
-        // The new file has replaced an old one of the same name.
-        return this.#remove(step.removed.filter((file) => file.path !== step.file.path));
-      }
+      case "reset":
+        return this.#reset(step);
     }
+  }
+
+  async #reset({ file, removed, hardState, lastIndex }: ResetStep): Promise<void> {
+    for (const old of removed) old.close();
+    await this.#lowerCommit(lastIndex);
+    await finishFile(this.#context, file, { hardState, previousCrc: 0, syncedIndex: lastIndex });
+    this.#activate(file);
+    // The new file has replaced an old one of the same name.
+    await this.#remove(removed.filter((old) => old.path !== file.path));
   }
 
   #complete(steps: readonly Step[]): void {
@@ -316,7 +319,7 @@ function writeBatch(
   const syncedEnd = file.writtenEnd;
   const [lowest, highest] = rangeOf(steps);
   const syncedIndex = Math.min(batch.syncedIndex, lowest - 1);
-  const items = new Uint8Array(Math.max(0, (highest - lowest + 1) * ITEM_BYTES));
+  const items = Buffer.allocUnsafe(Math.max(0, (highest - lowest + 1) * ITEM_BYTES)).fill(0);
   const itemsView = viewOf(items);
   let at = 0;
   let previousCrc = file.chain;

@@ -12,7 +12,7 @@ import {
   readSync,
   renameSync,
   unlinkSync,
-  writevSync,
+  writeSync,
 } from "node:fs";
 import { DisterError, type FileHandle, type FileSystem } from "@dister/types";
 import { takeLock } from "./process-lock.ts";
@@ -20,8 +20,6 @@ import { takeLock } from "./process-lock.ts";
 const FILE_MODE = 0o600;
 const FOLDER_MODE = 0o700;
 const FLAGS = { create: "wx+", write: "r+", read: "r" } as const;
-/** Buffers per call: the lowest limit of the supported systems. */
-const BUFFERS_MAX = 1024;
 
 /** The local disk. Only the owner can read the files. */
 export class NodeFileSystem implements FileSystem {
@@ -92,9 +90,7 @@ class NodeFileHandle implements FileHandle {
 
   writeAt(buffers: readonly Uint8Array[], position: number): void {
     this.#attempt("write", () => {
-      for (let at = 0; at < buffers.length; at += BUFFERS_MAX) {
-        position += writeAll(this.#descriptor, buffers.slice(at, at + BUFFERS_MAX), position);
-      }
+      for (const buffer of buffers) position += writeAll(this.#descriptor, buffer, position);
     });
   }
 
@@ -145,18 +141,9 @@ class NodeFileHandle implements FileHandle {
 }
 
 /** Repeats the system call until all bytes are written. */
-function writeAll(descriptor: number, buffers: readonly Uint8Array[], position: number): number {
-  let left = buffers.filter((each) => each.length > 0);
+function writeAll(descriptor: number, buffer: Uint8Array, position: number): number {
   let done = 0;
-  while (left.length > 0) {
-    let count = writevSync(descriptor, left, position + done);
-    done += count;
-    while (left.length > 0 && count >= left[0]!.length) {
-      count -= left[0]!.length;
-      left = left.slice(1);
-    }
-    if (count > 0) left = [left[0]!.subarray(count), ...left.slice(1)];
-  }
+  while (done < buffer.length) done += writeSync(descriptor, buffer, done, buffer.length - done, position + done);
   return done;
 }
 

@@ -125,7 +125,7 @@ export function kindName(kind: RecordKind): string {
 
 /** Writes an integer of at most 53 bits as 64 bits. */
 export function setUint64(view: DataView, at: number, value: number): void {
-  invariant(Number.isSafeInteger(value) && value >= 0, `${value} is a whole number`);
+  invariant(Number.isSafeInteger(value) && value >= 0, "a field is a whole number", value);
   view.setUint32(at, Math.floor(value / TWO_32));
   view.setUint32(at + 4, value % TWO_32);
 }

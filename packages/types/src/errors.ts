@@ -132,7 +132,8 @@ export function isDisterError(error: unknown, code?: ErrorCode): error is Dister
 /**
  * Throws on a broken invariant, a condition that only a bug or a faulty disk can violate. Callers must not catch the
  * error to continue.
+ * @param got - added to the message. Unlike a template, it costs nothing while the condition holds.
  */
-export function invariant(condition: boolean, message: string): asserts condition {
-  if (!condition) throw new Error(`invariant broken: ${message}`);
+export function invariant(condition: boolean, message: string, got?: number): asserts condition {
+  if (!condition) throw new Error(`invariant broken: ${message}${got === undefined ? "" : `, got ${got}`}`);
 }

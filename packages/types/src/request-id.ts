@@ -11,17 +11,40 @@ export interface RequestIdParts {
   readonly openFrom: number;
 }
 
-const NUMBERED = /^(.+)~([1-9]\d{0,14})~([1-9]\d{0,14})$/;
+const DIGITS_MAX = 15;
+const TILDE = 0x7e;
+const ZERO = 0x30;
 
 /**
  * Splits `<session>~<number>~<lowest open number>`, as created by {@link RequestNumbers}. Any other text is an id without
  * a number.
  */
 export function parseRequestId(requestId: string): RequestIdParts {
-  const match = requestId.includes("~") ? NUMBERED.exec(requestId) : null;
-  const [number, openFrom] = match === null ? [0, 0] : [Number(match[2]), Number(match[3])];
-  if (match === null || openFrom > number) return { session: requestId, number: 0, openFrom: 0 };
-  return { session: match[1]!, number, openFrom };
+  const second = tildeBefore(requestId, requestId.length);
+  const first = tildeBefore(requestId, second);
+  const number = first > 0 ? numberIn(requestId, first + 1, second) : 0;
+  const openFrom = number > 0 ? numberIn(requestId, second + 1, requestId.length) : 0;
+  if (openFrom === 0 || openFrom > number) return { session: requestId, number: 0, openFrom: 0 };
+  return { session: requestId.slice(0, first), number, openFrom };
+}
+
+/** Negative if there is none. By hand, because every member parses the id of every write. */
+function tildeBefore(text: string, end: number): number {
+  let at = end - 1;
+  while (at >= 0 && text.charCodeAt(at) !== TILDE) at--;
+  return at;
+}
+
+/** Returns 0 for anything but digits without a leading zero. */
+function numberIn(text: string, start: number, end: number): number {
+  if (end - start > DIGITS_MAX) return 0;
+  let number = 0;
+  for (let at = start; at < end; at++) {
+    const digit = text.charCodeAt(at) - ZERO;
+    number = number * 10 + digit;
+    if (digit < 0 || digit > 9 || number === 0) return 0;
+  }
+  return number;
 }
 
 interface Session {

@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { LIMITS } from "../limits.ts";
 import type { ReplyMetadata } from "../reply.ts";
 import { INSTANCE_MODES } from "../service.ts";
@@ -11,16 +11,26 @@ const encoder = new TextEncoder();
 const fits = (value: string, bytesMax: number): boolean =>
   value.length * 3 <= bytesMax || encoder.encode(value).length <= bytesMax;
 
+/** The check of {@link KeySchema}, without the cost of a schema. */
+export function isKey(key: string): boolean {
+  return key !== "" && key.isWellFormed() && !key.includes("\u0000") && fits(key, LIMITS.keyBytesMax);
+}
+
+/** The check of {@link ValueSchema}, without the cost of a schema. */
+export function isValue(value: unknown): boolean {
+  return typeof value === "string" && value.isWellFormed() && fits(value, LIMITS.valueBytesMax);
+}
+
 /** A key: well-formed text without NUL, 1 to `LIMITS.keyBytesMax` bytes of UTF-8. */
 export const KeySchema = z
   .string()
   .min(1)
-  .refine((key) => key.isWellFormed() && !key.includes("\u0000") && fits(key, LIMITS.keyBytesMax), {
+  .refine(isKey, {
     error: `1 to ${LIMITS.keyBytesMax} bytes of well-formed text without NUL`,
   });
 
 /** A value: well-formed text of at most `LIMITS.valueBytesMax` bytes of UTF-8; can be empty. */
-export const ValueSchema = z.string().refine((value) => value.isWellFormed() && fits(value, LIMITS.valueBytesMax), {
+export const ValueSchema = z.string().refine(isValue, {
   error: `well-formed text of at most ${LIMITS.valueBytesMax} bytes`,
 });
 

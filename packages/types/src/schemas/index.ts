@@ -8,6 +8,8 @@ export {
   ChecksQuerySchema,
   InstanceNamesSchema,
   InstancesSchema,
+  isKey,
+  isValue,
   KeyQuerySchema,
   KeySchema,
   KvDeleteSchema,

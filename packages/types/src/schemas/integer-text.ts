@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 
 /** An integer in a query. */
 export function integerText(min: number, max: number = Number.MAX_SAFE_INTEGER) {

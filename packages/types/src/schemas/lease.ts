@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { LIMITS } from "../limits.ts";
 import { KeySchema, waitText } from "./api.ts";
 import { integerText } from "./integer-text.ts";

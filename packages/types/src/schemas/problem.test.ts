@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { z } from "zod";
+import * as z from "zod";
 import { isDisterError } from "../errors.ts";
 import { InstancesSchema, ServicesSchema } from "./api.ts";
 import { ConfigSchema } from "./config.ts";

@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { ERRORS, type ErrorCode } from "../errors.ts";
 import { ServiceNodeSchema } from "./instance.ts";
 import { NodeInfoSchema } from "./peer.ts";

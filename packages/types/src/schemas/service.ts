@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { checksOf } from "../instance-checks.ts";
 import { instanceIds } from "../instance-id.ts";
 import { LIMITS } from "../limits.ts";

@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { RequestIdSchema } from "./api.ts";
 
 const id = z.union([z.int().min(0), z.string().min(1).max(64)], {

@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { type Comparison, NEW_LEASE, type TxnCommand, type TxnOperation } from "../command.ts";
 import { LIMITS } from "../limits.ts";
 import { KeySchema, ValueSchema } from "./api.ts";

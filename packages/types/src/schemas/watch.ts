@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import type { WatchTarget } from "../watch.ts";
 import { waitText } from "./api.ts";
 import { integerText } from "./integer-text.ts";

@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { REDACTED } from "../redacted.ts";
 import { CHECK_HEADERS_MAX, parseCheckHeaders, parseExpectedStatus } from "../web-check.ts";
 

@@ -9,7 +9,7 @@ import {
 
 /** Deletions of each kind that are remembered. */
 const MARKS_MAX = 10_000;
-/** A prefix with more keys has the index of the last change of any key: reading this many takes about 3 ms. */
+/** A prefix with more keys has the index of the last change of any key, which limits the time of a scan. */
 const SCANNED_KEYS_MAX = 20_000;
 
 /**
@@ -46,9 +46,8 @@ export class ChangeIndexes {
   }
 
   #scan(prefix: string): number {
-    const records = this.#state.kvPage({ prefix, after: "", limit: SCANNED_KEYS_MAX });
-    if (records.length === SCANNED_KEYS_MAX) return this.last.keys;
-    return records.reduce((index, { modifyIndex }) => Math.max(index, modifyIndex), this.#known.keys.ofPrefix(prefix));
+    const index = this.#state.kvModifyIndex(prefix, SCANNED_KEYS_MAX);
+    return index === undefined ? this.last.keys : Math.max(index, this.#known.keys.ofPrefix(prefix));
   }
 
   /** Includes the nodes of its instances. */

@@ -1,4 +1,12 @@
-import { type AdapterReply, type BackendState, DisterError, folderOf, folderPage, type KvRecord } from "@dister/types";
+import {
+  type AdapterReply,
+  type BackendState,
+  DisterError,
+  folderOf,
+  folderPage,
+  type KvPageQuery,
+  type KvRecord,
+} from "@dister/types";
 import { FlagsSchema, isBase64, KeySchema, parseOrThrow } from "@dister/types/schemas";
 import { Fields, parseJson } from "./fields.ts";
 import { type KvOperation, VERBS } from "./kv-plan.ts";
@@ -20,8 +28,9 @@ import { sessionIdOf } from "./session-id.ts";
 /** The limits of Consul. */
 const VALUE_BYTES_MAX = 512 * 1024;
 const OPERATIONS_MAX = 128;
-/** A listing has no pages, and is collected in one turn of the event loop. */
-const LISTED_KEYS_MAX = 100_000;
+/** A listing is read in pages while its client receives it. */
+const PAGE_KEYS = 200;
+const PAGE_BYTES = 256 * 1024;
 const SMALL_CHARS = 4_096;
 
 type VerbsByFlag = Readonly<Record<string, KvOperation["verb"]>>;
@@ -79,29 +88,29 @@ function prefixQuery({ name: prefix, query }: Call, { backend: { state }, indexe
     targets: [{ type: "prefix", name: prefix }],
     index: () => indexes.prefix(prefix),
     reply: () => {
-      if (!query.has("keys")) return entries(recordsOf(state, prefix));
-      const separator = query.get("separator") || query.get("seperator");
-      const keys = separator ? foldersOf(state, { prefix, separator }) : recordsOf(state, prefix).map(({ key }) => key);
-      return keys.length === 0 && prefix !== "" ? NOT_FOUND : jsonList(keys, (key) => [key]);
+      const keys = state.kvFrozen(prefix);
+      const isEmpty = keys.kvPage({ prefix, after: "", limit: 1 }).length === 0;
+      const page = { prefix, after: "", limit: PAGE_KEYS, bytesMax: PAGE_BYTES };
+      if (!query.has("keys")) return isEmpty ? NOT_FOUND : entries(recordsOf(keys, page));
+      if (isEmpty && prefix !== "") return NOT_FOUND;
+      const folders = { ...page, separator: query.get("separator") || query.get("seperator") || undefined };
+      return jsonList(recordsOf(keys, folders), ({ key }) => [folderOf(key, folders) ?? key]);
     },
   };
 }
 
-function recordsOf(state: BackendState, prefix: string): KvRecord[] {
-  const records = state.kvPage({ prefix, after: "", limit: LISTED_KEYS_MAX + 1 });
-  if (records.length <= LISTED_KEYS_MAX) return records;
-  throw unsupported(`Listing more than ${LISTED_KEYS_MAX} keys`, "use a longer prefix, or `dister kv export`");
+/** With a separator, only the first key of each folder. */
+function* recordsOf(keys: Pick<BackendState, "kvPage">, first: KvPageQuery): Generator<KvRecord> {
+  for (let page = first; ; ) {
+    const records = page.separator === undefined ? keys.kvPage(page) : folderPage(keys, page).records;
+    if (records.length === 0) return;
+    yield* records;
+    page = { ...page, after: records.at(-1)!.key };
+  }
 }
 
-function foldersOf(state: BackendState, selection: { prefix: string; separator: string }): string[] {
-  const query = { ...selection, after: "", limit: 1_000 };
-  // Seeking from folder to folder is faster only while there are few.
-  const { records, more } = folderPage(state, query);
-  return [...new Set((more ? recordsOf(state, query.prefix) : records).map(({ key }) => folderOf(key, query) ?? key))];
-}
-
-function entries(records: readonly KvRecord[]): AdapterReply {
-  return records.length === 0 ? NOT_FOUND : jsonText(enclosed(["[", "]"], records, (record) => [entryJson(record)]));
+function entries(records: Iterable<KvRecord>): AdapterReply {
+  return jsonText(enclosed(["[", "]"], records, (record) => [entryJson(record)]));
 }
 
 function entryJson({

@@ -1,20 +1,16 @@
-import type { ChangeEvent, KeyVersion, KvRecord, PutOperation } from "@dister/types";
-import type { ChangedRows } from "./changed-rows.ts";
-import { attributesText } from "./key-attributes.ts";
-import { bytesOfKey, type State } from "./state.ts";
+import type { ChangeEvent, KvRecord, PutOperation } from "@dister/types";
+import type { State } from "./state.ts";
 
 /** Changes keys. */
 export class KeyApplier {
   readonly #state: State;
-  readonly #rows: ChangedRows;
   readonly #events: ChangeEvent[];
   /** Wall clock of the current command. */
   wallMs = 0;
 
   /** @param parts.events - list to which change events are appended. */
-  constructor(parts: { state: State; rows: ChangedRows; events: ChangeEvent[] }) {
+  constructor(parts: { state: State; events: ChangeEvent[] }) {
     this.#state = parts.state;
-    this.#rows = parts.rows;
     this.#events = parts.events;
   }
 
@@ -41,21 +37,12 @@ export class KeyApplier {
 
   #replace(key: string, record: KvRecord | null, old: KvRecord | undefined, isExpiry = false): void {
     const { keys, leasedKeys, appliedLogId: logId } = this.#state;
-    this.#state.keyBytes += bytesOfKey(record) - bytesOfKey(old);
-    if (old !== undefined) this.#state.versions.add(versionOf(old, this.#state.applied.index, this.wallMs));
+    if (old !== undefined) this.#state.versions.add(old, this.#state.applied.index, this.wallMs);
     if (old?.lease !== undefined) leasedKeys.delete(old.lease, key);
     if (record?.lease !== undefined) leasedKeys.add(record.lease, key);
     if (record === null) keys.delete(key);
-    else keys.set(key, record);
-    this.#rows.keys.set(key, record);
+    else keys.set(record);
     const event = { type: "kv", logId, key, record, previous: old ?? null } as const;
     this.#events.push(isExpiry ? { ...event, isExpiry } : event);
   }
-}
-
-function versionOf(record: KvRecord, untilIndex: number, untilMs: number): KeyVersion {
-  if (attributesText(record) !== "") return { ...record, untilIndex, untilMs };
-  // Adding fields to a spread takes 2 % of the time of a put.
-  const { key, value, createIndex, modifyIndex, version } = record;
-  return { key, value, createIndex, modifyIndex, version, untilIndex, untilMs };
 }

@@ -115,10 +115,7 @@ export class TxnApplier {
     const { keys, locks, logTimeMs } = this.#state;
     if (field === "token") return locks.get(name)?.claims[0]?.token ?? 0;
     if (field === "delay") return Math.max(0, (locks.get(name)?.delayedUntilMs ?? 0) - logTimeMs);
-    if (field !== "count") return keys.get(name)?.[field] ?? 0;
-    let count = 0;
-    for (const _ of keys.range(rangeOf(name, ""))) if (++count > expected) break;
-    return count;
+    return field === "count" ? keys.count(rangeOf(name, ""), expected) : (keys.get(name)?.[field] ?? 0);
   }
 
   #check(operations: readonly TxnOperation[], ttlMs: number | undefined): void {

@@ -5,14 +5,15 @@ export class BytesError extends Error {}
 
 /** Length of the largest varint: 2^53 - 1 has eight groups of seven bits. */
 const VARINT_BYTES_MAX = 8;
-const TIME_BYTES = 6;
+export const TIME_BYTES = 6;
+const FIRST_CAPACITY = 256;
 
 /** Writes the primitives of commands and snapshots, see docs/formats/command.md, "Primitives". */
 export class ByteWriter {
   #bytes: Buffer;
   #length = 0;
 
-  constructor(capacityBytes = 256) {
+  constructor(capacityBytes: number = FIRST_CAPACITY) {
     this.#bytes = Buffer.allocUnsafe(capacityBytes);
   }
 
@@ -66,9 +67,10 @@ export class ByteWriter {
     return this.#length;
   }
 
-  /** Returns the output in its own buffer, so that a small result does not retain a large one. */
+  /** Returns the output. That of a grown buffer is copied, so that it does not retain the unused half. */
   finish(): Buffer {
-    return Buffer.from(this.#bytes.subarray(0, this.#length));
+    const output = this.#bytes.subarray(0, this.#length);
+    return this.#bytes.length > FIRST_CAPACITY ? Buffer.from(output) : output;
   }
 
   #reserve(bytes: number): void {
@@ -86,7 +88,7 @@ export class ByteReader {
   #at = 0;
 
   constructor(bytes: Uint8Array) {
-    this.#bytes = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
+    this.#bytes = bytes instanceof Buffer ? bytes : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
   }
 
   byte(): number {
@@ -123,7 +125,7 @@ export class ByteReader {
     this.#need(bytes);
     const start = this.#at;
     this.#at += bytes;
-    const value = this.#bytes.toString("utf8", start, this.#at);
+    const value = this.#bytes.toString(undefined, start, this.#at);
     // Invalid UTF-8 decodes to U+FFFD; verify the bytes only if it occurs.
     if (value.includes("\uFFFD") && !isUtf8(this.#bytes.subarray(start, this.#at))) {
       throw new BytesError("invalid UTF-8");

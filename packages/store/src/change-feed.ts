@@ -6,26 +6,19 @@ import { type ChangeEvent, type Changes, LIMITS, type Logger, type LogId } from 
  */
 const HISTORY_CHARS_MAX = 32 * 1024 * 1024;
 
-/** The events of one entry. */
-interface Group {
-  readonly logId: LogId;
-  readonly events: ChangeEvent[];
-  chars: number;
-}
-
 /** Notifies listeners of changes and retains the newest events, limited by number and size. */
 export class ChangeFeed {
   readonly #logger: Logger;
-  readonly #listeners = new Set<(event: ChangeEvent) => void>();
+  /** Replaced and never modified, so that a delivery needs no copy. */
+  #listeners: readonly { readonly notify: (event: ChangeEvent) => void; isRemoved: boolean }[] = [];
   readonly #pending: ChangeEvent[] = [];
   #delivering = false;
   readonly #resetListeners = new Set<(logId: LogId) => void>();
   /** Oldest first, starting at `#first`; complete after `#oldest` up to `#newest`. */
-  #history: Group[] = [];
+  #history: (ChangeEvent | undefined)[] = [];
   #first = 0;
   #oldest: LogId;
   #newest: LogId;
-  #events = 0;
   #chars = 0;
 
   /** @param logId - log id up to which there is no history. */
@@ -36,10 +29,12 @@ export class ChangeFeed {
   }
 
   listen(listener: (event: ChangeEvent) => void): () => void {
-    // Use a separate function per call, so that a listener can subscribe twice and unsubscribe separately.
-    const own = (event: ChangeEvent) => listener(event);
-    this.#listeners.add(own);
-    return () => this.#listeners.delete(own);
+    const own = { notify: listener, isRemoved: false };
+    this.#listeners = [...this.#listeners, own];
+    return () => {
+      own.isRemoved = true;
+      this.#listeners = this.#listeners.filter((other) => other !== own);
+    };
   }
 
   listenReset(listener: (logId: LogId) => void): () => void {
@@ -50,7 +45,10 @@ export class ChangeFeed {
 
   /** Adds all events up to `throughLogId`, in log order, and notifies the listeners. */
   publish(events: readonly ChangeEvent[], throughLogId: LogId): void {
-    for (const event of events) this.#record(event);
+    for (const event of events) {
+      this.#history.push(event);
+      this.#chars += weightOf(event);
+    }
     this.#newest = throughLogId;
     this.#compact();
     this.#deliver(events);
@@ -60,50 +58,38 @@ export class ChangeFeed {
   reset(logId: LogId): void {
     this.#history = [];
     this.#first = 0;
-    this.#events = 0;
     this.#chars = 0;
     this.#oldest = logId;
     this.#newest = logId;
     this.#pending.length = 0;
     for (const listener of [...this.#resetListeners]) {
-      this.#guard(() => listener(logId), logId);
+      this.#guard(listener, logId, logId);
     }
   }
 
   /** Returns about `limit` events after `logId`, without splitting an entry. */
   since(logId: LogId, limit: number): Changes {
     if (logId < this.#oldest) return { compacted: true, oldestLogId: this.#oldest };
-    const events: ChangeEvent[] = [];
-    for (let at = this.#firstAfter(logId); at < this.#history.length; at++) {
-      const group = this.#history[at]!;
-      if (events.length > 0 && events.length + group.events.length > limit) {
-        return { compacted: false, events, throughLogId: this.#history[at - 1]!.logId };
-      }
-      for (const event of group.events) events.push(event);
+    const history = this.#history;
+    const start = this.#firstAfter(logId);
+    let end = history.length;
+    if (end - start > limit) {
+      // Up to the entry that exceeds the limit, but at least one entry.
+      end = this.#firstAfter(Math.max(history[start]!.logId, history[start + limit]!.logId - 1));
     }
-    return { compacted: false, events, throughLogId: Math.max(logId, this.#newest) };
-  }
-
-  #record(event: ChangeEvent): void {
-    let group = this.#history.at(-1);
-    if (group?.logId !== event.logId) {
-      group = { logId: event.logId, events: [], chars: 0 };
-      this.#history.push(group);
-    }
-    const chars = weightOf(event);
-    group.events.push(event);
-    group.chars += chars;
-    this.#events++;
-    this.#chars += chars;
+    const throughLogId = end < history.length ? history[end - 1]!.logId : Math.max(logId, this.#newest);
+    return { compacted: false, events: history.slice(start, end) as ChangeEvent[], throughLogId };
   }
 
   /** Removes the oldest entries. */
   #compact(): void {
-    while (this.#events > LIMITS.changesRetainedMax || this.#chars > HISTORY_CHARS_MAX) {
-      const group = this.#history[this.#first++]!;
-      this.#events -= group.events.length;
-      this.#chars -= group.chars;
-      this.#oldest = group.logId;
+    const history = this.#history;
+    while (history.length - this.#first > LIMITS.changesRetainedMax || this.#chars > HISTORY_CHARS_MAX) {
+      this.#oldest = history[this.#first]!.logId;
+      while (history[this.#first]?.logId === this.#oldest) {
+        this.#chars -= weightOf(history[this.#first]!);
+        history[this.#first++] = undefined;
+      }
     }
     // Remove the unused half at once: moving the rest after every batch would cost more than the batch.
     if (this.#first * 2 > this.#history.length) {
@@ -125,24 +111,22 @@ export class ChangeFeed {
 
   /** If a listener applies entries, their events wait until all listeners have received the current ones. */
   #deliver(events: readonly ChangeEvent[]): void {
-    if (this.#listeners.size === 0) return;
+    if (this.#listeners.length === 0) return;
     for (const event of events) this.#pending.push(event);
     if (this.#delivering) return;
     this.#delivering = true;
     for (let at = 0; at < this.#pending.length; at++) {
       const event = this.#pending[at]!;
       // Skip new listeners, which have already read the change, and removed ones.
-      for (const listener of [...this.#listeners]) {
-        if (this.#listeners.has(listener)) this.#guard(() => listener(event), event.logId);
-      }
+      for (const { notify, isRemoved } of this.#listeners) if (!isRemoved) this.#guard(notify, event, event.logId);
     }
     this.#pending.length = 0;
     this.#delivering = false;
   }
 
-  #guard(notify: () => void, logId: LogId): void {
+  #guard<T>(notify: (value: T) => void, value: T, logId: LogId): void {
     try {
-      notify();
+      notify(value);
     } catch (error) {
       this.#logger.error("change listener failed", { logId, error });
     }

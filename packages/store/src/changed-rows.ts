@@ -1,11 +1,10 @@
-import type { Access, KvRecord, Lease, LeaseId, Lock, Membership, Service } from "@dister/types";
+import type { Access, Lease, LeaseId, Lock, Membership, Service } from "@dister/types";
 import { accessText } from "./access-codec.ts";
 import type { ChangedVersions } from "./key-versions.ts";
 import { rowOfLock } from "./lock-row.ts";
 import { membershipJson } from "./membership-json.ts";
 import { freeze, type Session } from "./request-ids.ts";
 import {
-  keyPut,
   leasePut,
   lockPut,
   positionPut,
@@ -25,7 +24,6 @@ import { rowOfVersions } from "./version-row.ts";
  * Records and services are never modified, so the changes remain consistent while later entries are applied.
  */
 export class ChangedRows {
-  readonly keys = new Map<string, KvRecord | null>();
   readonly leases = new Map<LeaseId, Lease | null>();
   readonly locks = new Map<string, Lock | null>();
   readonly requests = new Map<string, Session | null>();
@@ -44,9 +42,9 @@ export class ChangedRows {
   }
 
   /** Iterates over the changes that lead to the state at these positions. */
-  *changes(positions: Positions, versionsOfKeys: ChangedVersions): Generator<RowChange> {
+  *changes(positions: Positions, keys: Iterable<RowChange>, versionsOfKeys: ChangedVersions): Generator<RowChange> {
     for (const session of this.requests.values()) if (session !== null) freeze(session);
-    for (const [key, record] of this.keys) yield record === null ? ["kvDelete", key] : keyPut(record);
+    yield* keys;
     for (const [name, { service, isDefined }] of this.#services) {
       if (service === null) {
         yield ["serviceDelete", name];

@@ -14,7 +14,7 @@ import {
   type TxnOperation,
 } from "@dister/types";
 import { readRole, readTexts, readToken, writeRole, writeTexts, writeToken } from "./access-codec.ts";
-import { ByteReader, BytesError, ByteWriter } from "./bytes.ts";
+import { ByteReader, BytesError, ByteWriter, TIME_BYTES } from "./bytes.ts";
 import { LEASE_ATTRIBUTES_BYTES_MAX, leaseAttributesOf, leaseAttributesText } from "./lease-attributes.ts";
 import { parseDefinition, stringifyDefinition } from "./service-definition.ts";
 
@@ -25,6 +25,7 @@ import { parseDefinition, stringifyDefinition } from "./service-definition.ts";
 const VERSION = 2;
 /** Bit of TYPE: the command has an AUTHORIZATION. */
 const AUTHORIZED = 0x80;
+const LOG_TIME_AT = 2;
 const TOKEN_ID_BYTES = 16;
 
 const TYPE = Object.freeze({
@@ -121,6 +122,12 @@ export function decodeCommand(payload: Uint8Array): StampedCommand {
     read.end();
     return { requestId, timeMs, wallMs, authorization, command };
   });
+}
+
+/** Replaces the times of a valid payload in place, so that the leader does not encode a forwarded command again. */
+export function restampCommand(payload: Buffer, { timeMs, wallMs }: Pick<StampedCommand, "timeMs" | "wallMs">): void {
+  payload.writeUIntBE(timeMs, LOG_TIME_AT, TIME_BYTES);
+  payload.writeUIntBE(wallMs, LOG_TIME_AT + TIME_BYTES, TIME_BYTES);
 }
 
 function writeFields(out: ByteWriter, command: Command): void {
@@ -401,6 +408,7 @@ function writeCount(out: ByteWriter, count: number, max: number): void {
 
 function readMany<T>(read: ByteReader, max: number, one: () => T): T[] {
   const count = read.varint(max);
+  if (count === 1) return [one()]; // An array that grows reserves room for 17 elements.
   const found: T[] = [];
   for (let at = 0; at < count; at++) found.push(one());
   return found;

@@ -1,7 +1,7 @@
 /** The state machine in SQLite, and the codec of its commands. */
 export { type BackupTarget, inspectBackup, restoreBackup, type VerifiedBackup } from "./backup.ts";
 export { type BackupFacts, backupStream } from "./backup-stream.ts";
-export { decodeCommand, encodeCommand } from "./command-codec.ts";
+export { decodeCommand, encodeCommand, restampCommand } from "./command-codec.ts";
 export { takeFileLock } from "./file-lock.ts";
 export { LogClock } from "./log-clock.ts";
 export { stateHash } from "./state-hash.ts";

@@ -6,25 +6,26 @@ const version = (key: string, untilIndex: number, value = ""): KeyVersion => ({
   ...{ key, value, createIndex: 1, modifyIndex: 1, version: 1 },
   ...{ untilIndex, untilMs: 0 },
 });
+const add = (versions: KeyVersions, one: KeyVersion): void => versions.add(one, one.untilIndex, one.untilMs);
 const countOf = (versions: KeyVersions, key: string): number => versions.of(key).length;
 
 test("a key that is written often displaces its own versions, not those of others", () => {
   const versions = new KeyVersions();
-  versions.add(version("config", 1));
-  for (let index = 2; index < 100_000; index++) versions.add(version("counter", index));
+  add(versions, version("config", 1));
+  for (let index = 2; index < 100_000; index++) add(versions, version("counter", index));
   expect([countOf(versions, "config"), countOf(versions, "counter")]).toEqual([1, LIMITS.keyVersionsMax]);
 });
 
 test("beyond the limits of all keys, the oldest entries are forgotten first, also after a restart", () => {
   const live = new KeyVersions();
-  for (let index = 1; index <= LIMITS.versionsMax; index++) live.add(version(`k${index % 5_000}`, index));
+  for (let index = 1; index <= LIMITS.versionsMax; index++) add(live, version(`k${index % 5_000}`, index));
   const restored = new KeyVersions();
-  for (let at = 4_999; at >= 0; at--) restored.restore(`k${at}`, live.of(`k${at}`));
+  for (let at = 4_999; at >= 0; at--) restored.restore(live.of(`k${at}`));
   restored.restored();
   for (const versions of [live, restored]) {
     versions.takeChanges();
-    versions.add(version("new", LIMITS.versionsMax + 1));
-    expect(versions.takeChanges().map(([key]) => key)).toEqual(["k1", "new"]);
+    add(versions, version("new", LIMITS.versionsMax + 1));
+    expect([...versions.takeChanges()].map(([key]) => key)).toEqual(["k1", "new"]);
     expect(versions.of("k1").map(({ untilIndex }) => untilIndex)).toEqual([5_001]);
   }
 });
@@ -32,9 +33,9 @@ test("beyond the limits of all keys, the oldest entries are forgotten first, als
 test("a database is notified only of removed versions that it has", () => {
   const versions = new KeyVersions();
   const changes = () => new Map(versions.takeChanges());
-  versions.add(version("stored", 1));
+  add(versions, version("stored", 1));
   expect(changes()).toEqual(new Map([["stored", [version("stored", 1)]]]));
-  for (let index = 2; index <= LIMITS.versionsMax + 3; index++) versions.add(version(`k${index}`, index));
+  for (let index = 2; index <= LIMITS.versionsMax + 3; index++) add(versions, version(`k${index}`, index));
   const changed = changes();
   expect([changed.size, changed.has("stored"), changed.get("stored")]).toEqual([
     LIMITS.versionsMax + 1,
@@ -42,17 +43,17 @@ test("a database is notified only of removed versions that it has", () => {
     undefined,
   ]);
   expect([changed.has("k2"), changed.has("k3"), changed.has("k4")]).toEqual([false, false, true]);
-  versions.add(version("k4", LIMITS.versionsMax + 4));
-  versions.add(version("k4", LIMITS.versionsMax + 5));
+  add(versions, version("k4", LIMITS.versionsMax + 4));
+  add(versions, version("k4", LIMITS.versionsMax + 5));
   expect(changes().get("k4")).toHaveLength(2);
 });
 
 test("large values are limited by their size", () => {
   const versions = new KeyVersions();
   const half = "x".repeat(LIMITS.keyVersionsBytesMax / 2);
-  for (let index = 1; index <= 5; index++) versions.add(version("large", index, half));
+  for (let index = 1; index <= 5; index++) add(versions, version("large", index, half));
   expect(countOf(versions, "large")).toBe(1);
-  for (let index = 6; index <= 100; index++) versions.add(version(`k${index}`, index, half));
+  for (let index = 6; index <= 100; index++) add(versions, version(`k${index}`, index, half));
   expect(countOf(versions, "large")).toBe(0);
   expect(versions.size).toBe(31);
 });

@@ -1,20 +1,30 @@
-import { type KeyVersion, LIMITS } from "@dister/types";
+import { type KeyVersion, type KvRecord, LIMITS } from "@dister/types";
 
+/** The versions of one key. */
 interface Versions {
-  /** Oldest first. */
-  readonly list: readonly KeyVersion[];
-  readonly bytes: number;
+  /** Oldest first. Replaced and never modified, because a checkpoint can be reading it. */
+  list: readonly Version[];
+  bytes: number;
   /** Whether the database has versions of the key, and whether it has these. */
   isStored: boolean;
   isCurrent: boolean;
 }
 
-const NONE: Versions = { list: [], bytes: 0, isStored: false, isCurrent: true };
-/** Length of the queue at which outdated places are removed from it. */
-const QUEUE_MAX = 4 * LIMITS.versionsMax;
+/** A version, linked to its neighbors among those of all keys. */
+interface Version {
+  readonly record: KvRecord;
+  readonly untilIndex: number;
+  readonly untilMs: number;
+  readonly bytes: number;
+  readonly of: Versions;
+  older: Version | undefined;
+  newer: Version | undefined;
+}
 
 /** Keys whose versions have changed; undefined: none are left. */
-export type ChangedVersions = readonly (readonly [key: string, versions: readonly KeyVersion[] | undefined])[];
+export type ChangedVersions = Iterable<readonly [key: string, versions: readonly KeyVersion[] | undefined]>;
+
+const NONE: readonly Version[] = [];
 
 /**
  * The newest earlier versions of the keys. A key that is written often displaces its own versions first, so that those of
@@ -22,8 +32,8 @@ export type ChangedVersions = readonly (readonly [key: string, versions: readonl
  */
 export class KeyVersions {
   readonly #byKey = new Map<string, Versions>();
-  /** Keys and entries of all versions, oldest entry first; some versions do not exist any more. */
-  #queue: { keys: string[]; entries: number[]; first: number } = { keys: [], entries: [], first: 0 };
+  #oldest: Version | undefined;
+  #newest: Version | undefined;
   #removed: string[] = [];
   #count = 0;
   #bytes = 0;
@@ -34,86 +44,94 @@ export class KeyVersions {
   }
 
   of(key: string): readonly KeyVersion[] {
-    return this.#byKey.get(key)?.list ?? NONE.list;
+    return (this.#byKey.get(key)?.list ?? NONE).map(viewOf);
   }
 
-  /** Adds a version that was just replaced. */
-  add(version: KeyVersion): void {
-    const known = this.#byKey.get(version.key) ?? NONE;
-    const list = known === NONE ? [version] : known.list.concat(version);
-    let bytes = known.bytes + bytesOf(version);
-    while (list.length > LIMITS.keyVersionsMax || (bytes > LIMITS.keyVersionsBytesMax && list.length > 1)) {
-      bytes -= bytesOf(list.shift()!);
+  /** Adds a record that was just replaced. */
+  add(record: KvRecord, untilIndex: number, untilMs: number): void {
+    const version = this.#append(record, untilIndex, untilMs);
+    this.#link(version);
+    const { of } = version;
+    while (of.list.length > LIMITS.keyVersionsMax || (of.bytes > LIMITS.keyVersionsBytesMax && of.list.length > 1)) {
+      this.#remove(of.list[0]!);
     }
-    this.#replace(version.key, known, list, bytes);
-    this.#remember(version);
-    while (this.#count > LIMITS.versionsMax || this.#bytes > LIMITS.versionsBytesMax) this.#removeOldest();
+    while (this.#count > LIMITS.versionsMax || this.#bytes > LIMITS.versionsBytesMax) {
+      // All versions of the oldest entry, because a restart loses their order.
+      const entry = this.#oldest!.untilIndex;
+      while (this.#oldest?.untilIndex === entry) this.#remove(this.#oldest);
+    }
   }
 
   /** Returns what a database lacks that has the changes of all earlier calls. */
   takeChanges(): ChangedVersions {
-    const changed: [string, readonly KeyVersion[] | undefined][] = this.#removed.map((key) => [key, undefined]);
-    this.#removed = [];
-    for (const [key, versions] of this.#byKey) {
-      if (versions.isCurrent) continue;
-      changed.push([key, versions.list]);
+    const changed: (readonly Version[])[] = [];
+    for (const versions of this.#byKey.values()) {
+      if (!versions.isCurrent) changed.push(versions.list);
       versions.isStored = true;
       versions.isCurrent = true;
     }
-    return changed;
+    return changesOf(this.#removed.splice(0), changed);
   }
 
   /** Adds the versions of a key from the database; {@link restored} must follow. */
-  restore(key: string, list: readonly KeyVersion[]): void {
-    const bytes = list.reduce((sum, version) => sum + bytesOf(version), 0);
-    this.#byKey.set(key, { list, bytes, isStored: true, isCurrent: true });
-    this.#count += list.length;
-    this.#bytes += bytes;
+  restore(list: readonly KeyVersion[]): void {
+    for (const version of list) this.#append(version, version.untilIndex, version.untilMs);
   }
 
   /** Completes a saved state. */
   restored(): void {
     const versions = [...this.#byKey.values()].flatMap(({ list }) => list);
-    for (const version of versions.sort((a, b) => a.untilIndex - b.untilIndex)) this.#remember(version);
+    for (const version of versions.sort((a, b) => a.untilIndex - b.untilIndex)) this.#link(version);
+    this.takeChanges();
   }
 
-  /** Removes all versions that the oldest entry replaced. */
-  #removeOldest(): void {
-    const queue = this.#queue;
-    const entry = queue.entries[queue.first];
-    for (; queue.entries[queue.first] === entry; queue.first++) {
-      const key = queue.keys[queue.first]!;
-      const known = this.#byKey.get(key);
-      const oldest = known?.list[0];
-      if (known === undefined || oldest!.untilIndex !== entry) continue;
-      if (known.list.length > 1) this.#replace(key, known, known.list.slice(1), known.bytes - bytesOf(oldest!));
-      else {
-        this.#byKey.delete(key);
-        this.#count--;
-        this.#bytes -= known.bytes;
-        if (known.isStored) this.#removed.push(key);
-      }
+  #append(record: KvRecord, untilIndex: number, untilMs: number): Version {
+    const of = this.#byKey.get(record.key) ?? { list: NONE, bytes: 0, isStored: false, isCurrent: false };
+    if (of.list === NONE) this.#byKey.set(record.key, of);
+    const bytes = Buffer.byteLength(record.key) + Buffer.byteLength(record.value);
+    const version = { record, untilIndex, untilMs, bytes, of, older: undefined, newer: undefined };
+    of.list = of.list === NONE ? [version] : [...of.list, version];
+    of.bytes += bytes;
+    of.isCurrent = false;
+    return version;
+  }
+
+  #link(version: Version): void {
+    version.older = this.#newest;
+    if (this.#newest === undefined) this.#oldest = version;
+    else this.#newest.newer = version;
+    this.#newest = version;
+    this.#count++;
+    this.#bytes += version.bytes;
+  }
+
+  /** Removes a version that is the oldest of its key. */
+  #remove(version: Version): void {
+    const { older, newer, of, bytes, record } = version;
+    if (older === undefined) this.#oldest = newer;
+    else older.newer = newer;
+    if (newer === undefined) this.#newest = older;
+    else newer.older = older;
+    // A removed version that is not collected yet would retain all later ones.
+    version.newer = undefined;
+    this.#count--;
+    this.#bytes -= bytes;
+    if (of.list.length === 1) {
+      this.#byKey.delete(record.key);
+      if (of.isStored) this.#removed.push(record.key);
+      return;
     }
-  }
-
-  #replace(key: string, known: Versions, list: readonly KeyVersion[], bytes: number): void {
-    this.#count += list.length - known.list.length;
-    this.#bytes += bytes - known.bytes;
-    this.#byKey.set(key, { list, bytes, isStored: known.isStored, isCurrent: false });
-  }
-
-  #remember({ key, untilIndex }: KeyVersion): void {
-    const { keys, entries, first } = this.#queue;
-    keys.push(key);
-    entries.push(untilIndex);
-    if (keys.length < QUEUE_MAX) return;
-    const isCurrent = (at: number): boolean =>
-      at >= first && this.of(keys[at]!).some((version) => version.untilIndex === entries[at]);
-    const current = [...keys.keys()].filter(isCurrent);
-    this.#queue = { keys: current.map((at) => keys[at]!), entries: current.map((at) => entries[at]!), first: 0 };
+    of.list = of.list.slice(1);
+    of.bytes -= bytes;
+    of.isCurrent = false;
   }
 }
 
-function bytesOf({ key, value }: KeyVersion): number {
-  return Buffer.byteLength(key) + Buffer.byteLength(value);
+function viewOf({ record, untilIndex, untilMs }: Version): KeyVersion {
+  return { untilIndex, untilMs, ...record };
+}
+
+function* changesOf(removed: readonly string[], changed: readonly (readonly Version[])[]): ChangedVersions {
+  for (const key of removed) yield [key, undefined];
+  for (const list of changed) yield [list[0]!.record.key, list.map(viewOf)];
 }

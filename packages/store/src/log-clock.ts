@@ -14,7 +14,12 @@ export class LogClock {
     this.#state = parts.state;
     this.#clock = parts.clock;
     this.nowMs();
-    parts.state.onChange(() => this.nowMs());
+    let appliedMs = 0;
+    parts.state.onChange(() => {
+      // Once for all changes of a batch.
+      if (appliedMs !== this.#state.logTimeMs()) this.nowMs();
+      appliedMs = this.#state.logTimeMs();
+    });
   }
 
   nowMs(): number {

@@ -25,6 +25,7 @@ interface MutableSession extends Session {
 const SECOND_MS = 1_000;
 /** Refusals that are retained by this node only. */
 const REFUSALS_MAX = 1_000;
+const NONE: readonly string[] = [];
 
 /**
  * The outcomes that repeated requests get. A session expires when `LIMITS.requestIdRetentionMs` and up to a second have
@@ -57,7 +58,7 @@ export class RequestIds {
 
   /** Returns the last refusal of a request by this node, if it is one of the newest. */
   refusal(requestId: string): CommandOutcome | undefined {
-    return this.#refusals.get(requestId);
+    return this.#refusals.size === 0 ? undefined : this.#refusals.get(requestId);
   }
 
   refuse(requestId: string, outcome: CommandOutcome): void {
@@ -138,6 +139,7 @@ export class RequestIds {
   /** Removes the expired sessions and returns their ids. */
   expire(logTimeMs: number): readonly string[] {
     const second = Math.floor(logTimeMs / SECOND_MS);
+    if (second === this.#second && this.#sessions.size <= LIMITS.requestSessionsMax) return NONE;
     const expired: string[] = [];
     if (second !== this.#second) {
       this.#second = second;

@@ -1,15 +1,18 @@
 import { crc32 } from "node:zlib";
-import type { KvRecord, Lease } from "@dister/types";
+import type { Lease } from "@dister/types";
 import { checkpointWal, type Database, type Statement } from "./database.ts";
-import { attributesText } from "./key-attributes.ts";
 import { leaseAttributesText } from "./lease-attributes.ts";
 import type { LockRow, Positions, RequestRow, ServiceRow, VersionRow } from "./rows.ts";
 
 // This module runs in a worker thread too: it must not import code of other packages.
 
 const STATEMENTS = {
-  kvPut: "INSERT OR REPLACE INTO kv VALUES (?, ?, ?, ?, ?, ?, ?)",
-  kvDelete: "DELETE FROM kv WHERE key = ?",
+  // An update keeps the row in its page.
+  keyBlockPut: `INSERT INTO key_block VALUES (?, ?, ?)
+    ON CONFLICT DO UPDATE SET records = excluded.records, checksum = excluded.checksum`,
+  keyBlockDelete: "DELETE FROM key_block WHERE from_key = ?",
+  largeValuePut: "INSERT OR REPLACE INTO large_value VALUES (?, ?, ?)",
+  largeValueDelete: "DELETE FROM large_value WHERE key = ?",
   servicePut: "INSERT OR REPLACE INTO service VALUES (?, ?, ?, ?)",
   serviceStatePut: "INSERT OR REPLACE INTO service_state VALUES (?, ?, ?, ?)",
   serviceDelete: "DELETE FROM service WHERE name = ?",
@@ -29,7 +32,7 @@ const STATEMENTS = {
 
 type StatementName = keyof typeof STATEMENTS;
 
-export type Cell = string | number | null;
+export type Cell = string | number | Uint8Array | null;
 
 /** A statement with its values, as plain data that can be sent to a worker thread. */
 export type RowChange = readonly [statement: StatementName, ...values: Cell[]];
@@ -81,12 +84,8 @@ export class CheckpointWriter {
 
 /** Checksum of a row without its last column. */
 export function checksumOf(values: readonly Cell[]): number {
-  return crc32(values.join("\0"));
-}
-
-export function keyPut(record: KvRecord): RowChange {
-  const { key, value, createIndex, modifyIndex, version } = record;
-  return ["kvPut", key, value, createIndex, modifyIndex, version, attributesText(record)];
+  const last = values.at(-1);
+  return last instanceof Uint8Array ? crc32(last, checksumOf(values.slice(0, -1))) : crc32(values.join("\0"));
 }
 
 export function versionPut({ key, versions }: VersionRow): RowChange {

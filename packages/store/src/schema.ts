@@ -2,25 +2,28 @@ import { DisterError } from "@dister/types";
 import type { Database } from "./database.ts";
 
 /** Version of the tables below; increases with every change that older versions cannot read. */
-const FORMAT_VERSION = 4;
+const FORMAT_VERSION = 5;
 
 /** "dist" in ASCII: identifies databases of dister, also for file(1). */
 const APPLICATION_ID = 0x64697374;
 
 // Text is UTF-8 and compared byte by byte, so keys are sorted by their UTF-8 bytes.
+// A row of `key_block` has the keys up to the next row (key-block.ts).
 // A service has rows in two tables with the same key: a status change must not rewrite the definitions of thousands of
 // instances.
 // `checksum` is that of the other columns: a flipped bit must not become an answer.
 const TABLES = `
-  CREATE TABLE kv (
+  CREATE TABLE key_block (
+    from_key TEXT NOT NULL PRIMARY KEY,
+    records BLOB NOT NULL,
+    checksum INTEGER NOT NULL
+  ) STRICT;
+
+  CREATE TABLE large_value (
     key TEXT NOT NULL PRIMARY KEY,
     value TEXT NOT NULL,
-    create_index INTEGER NOT NULL,
-    modify_index INTEGER NOT NULL,
-    version INTEGER NOT NULL,
-    attributes TEXT NOT NULL,
     checksum INTEGER NOT NULL
-  ) STRICT, WITHOUT ROWID;
+  ) STRICT;
 
   CREATE TABLE service (
     name TEXT NOT NULL PRIMARY KEY,

@@ -2,7 +2,7 @@ import { type Database, openForFilling } from "./database.ts";
 import { prepareIncoming, removeDatabase, syncInBackground } from "./database-file.ts";
 import { membershipJson } from "./membership-json.ts";
 import type { Announced, Pieces } from "./pieces.ts";
-import { keyPut, leasePut, lockPut, positionPut, RowWriter, requestPut, servicePut, versionPut } from "./row-writer.ts";
+import { leasePut, lockPut, positionPut, RowWriter, requestPut, servicePut, versionPut } from "./row-writer.ts";
 import type { Positions } from "./rows.ts";
 import { createTables } from "./schema.ts";
 import { type RowRecord, SnapshotReader } from "./snapshot-reader.ts";
@@ -59,6 +59,7 @@ export class SnapshotFiller {
       for (const record of this.#reader.read(piece)) {
         readable(() => this.#insert(record));
         if (!this.#turns.isOver(sizeOf(record))) continue;
+        this.#writeKeys();
         await this.#turns.next();
         assertActive();
       }
@@ -104,7 +105,6 @@ export class SnapshotFiller {
         break;
       case "kv":
         this.#state.key(record.row);
-        this.#rows.write(keyPut(record.row));
         break;
       case "service":
         this.#state.service(record.row);
@@ -117,9 +117,14 @@ export class SnapshotFiller {
     }
   }
 
+  #writeKeys(): void {
+    for (const change of this.#state.keys.takeChanges()) this.#rows.write(change);
+  }
+
   #finish(): Positions {
     const { position, appliedLogId, serviceLogId, logTimeMs } = this.#reader.finish();
     const positions = { applied: position, appliedLogId, serviceLogId, logTimeMs, restoredFrom: position };
+    this.#writeKeys();
     this.#rows.write(positionPut(positions));
     this.#rows.write(["membershipPut", membershipJson(this.#announced.membership)]);
     this.#db.exec("COMMIT");

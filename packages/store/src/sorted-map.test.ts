@@ -1,6 +1,5 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { rangeOf } from "./key-range.ts";
 import { SortedMap } from "./sorted-map.ts";
 
 const byBytes = (a: string, b: string): number => Buffer.compare(Buffer.from(a), Buffer.from(b));
@@ -9,7 +8,7 @@ test("a sorted map equals a sorted list of entries after any changes", () => {
   const name = fc.string({ unit: fc.constantFrom("a", "b", "/", "é", "\uFFFF", "\u{10000}"), maxLength: 3 });
   const change = fc.record({ name, value: fc.option(fc.nat(), { freq: 4 }) });
   fc.assert(
-    fc.property(fc.array(change, { maxLength: 200, size: "max" }), name, name, (changes, prefix, after) => {
+    fc.property(fc.array(change, { maxLength: 200, size: "max" }), (changes) => {
       const [map, model] = [new SortedMap<number>(), new Map<string, number>()];
       for (const { name: key, value } of changes) {
         if (value === null) expect(map.delete(key)).toBe(model.delete(key));
@@ -20,10 +19,6 @@ test("a sorted map equals a sorted list of entries after any changes", () => {
       }
       const sorted = [...model].sort(([a], [b]) => byBytes(a, b));
       expect([map.size, map.values()]).toEqual([model.size, sorted.map(([, value]) => value)]);
-      const inRange = sorted.filter(([key]) => key.startsWith(prefix) && byBytes(key, after) > 0);
-      // The empty text is before all names, so it excludes none but itself.
-      const found = [...map.range(rangeOf(prefix, after))];
-      expect(found).toEqual(inRange.map(([, value]) => value));
     }),
   );
 });
@@ -40,7 +35,7 @@ test("blocks are divided and removed, in order, in reverse, and at random", () =
     for (const name of order.slice(0, 4_000)) map.delete(name);
     expect(map.values()).toEqual(order.slice(4_000).sort());
     for (const name of order.slice(4_000)) map.delete(name);
-    expect([map.size, map.values(), [...map.range(rangeOf("", ""))]]).toEqual([0, [], []]);
+    expect([map.size, map.values()]).toEqual([0, []]);
   }
 });
 

@@ -1,5 +1,4 @@
 import { compareText } from "@dister/types";
-import type { KeyRange } from "./key-range.ts";
 
 /** Number of hash tables: a single one stops the event loop for 80 ms when it grows to a million names. */
 const SHARDS = 64;
@@ -59,7 +58,9 @@ export class SortedMap<Value> {
   }
 
   values(): Value[] {
-    return this.#blocks.flatMap((block) => block.map((name) => this.get(name)!));
+    const values: Value[] = [];
+    for (const block of this.#blocks) for (const name of block) values.push(this.get(name)!);
+    return values;
   }
 
   /**
@@ -77,19 +78,6 @@ export class SortedMap<Value> {
       const at = frozen.next++;
       yield* frozen.copies.get(at) ?? [...this.#shards[at]!.values()];
       frozen.copies.delete(at);
-    }
-  }
-
-  /** Iterates over the values of a range in order. Do not change the map meanwhile. */
-  *range({ from, exclusive: isExclusive, to }: KeyRange): Generator<Value> {
-    const first = this.#blockOf(from);
-    for (let at = first; at < this.#blocks.length; at++) {
-      const block = this.#blocks[at]!;
-      for (let position = at === first ? lowerBound(block, from) : 0; position < block.length; position++) {
-        const name = block[position]!;
-        if (to !== undefined && compareText(name, to) >= 0) return;
-        if (!isExclusive || name !== from) yield this.get(name)!;
-      }
     }
   }
 

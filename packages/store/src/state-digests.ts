@@ -1,13 +1,13 @@
 import { crc32 } from "node:zlib";
-import type { KvRecord, LogEntry, Service, StateDigest } from "@dister/types";
+import type { LogEntry, Service, StateDigest } from "@dister/types";
 import { accessText } from "./access-codec.ts";
-import { attributesText } from "./key-attributes.ts";
+import type { KeyView } from "./key-view.ts";
 import { rowOfService } from "./service-row.ts";
 import { bytesOfState, type State } from "./state.ts";
 import { TurnBudget } from "./turn-budget.ts";
 
 /** Version of the digest; increases when equal states get a different one. */
-const VERSION = 2;
+const VERSION = 3;
 /** Minimum number of entries between two digests. */
 const ENTRIES_MIN = 256;
 /** Entries per key and service between two digests, so that the cost per entry is constant. */
@@ -30,16 +30,13 @@ export class StateDigests {
     return this.#computed;
   }
 
-  /** Divides entries after each index with a possible digest. */
-  *divide(entries: readonly LogEntry[]): Generator<readonly LogEntry[]> {
-    let from = 0;
-    for (const [at, { index }] of entries.entries()) {
-      if (index % ENTRIES_MIN !== 0) continue;
-      yield entries.slice(from, at + 1);
-      from = at + 1;
+  /** Divides consecutive entries after each index with a possible digest. */
+  divide(entries: readonly LogEntry[]): (readonly LogEntry[])[] {
+    const parts: LogEntry[][] = [];
+    for (let from = 0; from < entries.length; from += parts.at(-1)!.length) {
+      parts.push(entries.slice(from, from + ENTRIES_MIN - ((entries[from]!.index - 1) % ENTRIES_MIN)));
     }
-    if (from === 0) yield entries;
-    else if (from < entries.length) yield entries.slice(from);
+    return parts;
   }
 
   /** Starts a digest if one is due at the applied index. A digest that takes too long replaces the next one. */
@@ -57,19 +54,16 @@ export class StateDigests {
     void this.#compute(state, keys.frozen(), services.frozen());
   }
 
-  async #compute(
-    { applied: { index }, access }: State,
-    keys: Iterable<KvRecord>,
-    services: Iterable<Service>,
-  ): Promise<void> {
+  async #compute({ applied: { index }, access }: State, keys: KeyView, services: Iterable<Service>): Promise<void> {
     const turns = new TurnBudget();
-    // A sum, because the order of the rows differs between members.
-    let hash = crc32(accessText(access));
-    for (const record of keys) {
-      const { key, value, createIndex, modifyIndex, version } = record;
-      hash = (hash + crc32([key, value, createIndex, modifyIndex, version, attributesText(record)].join("\0"))) >>> 0;
-      if (turns.isOver(value.length)) await turns.next();
+    // Continued from block to block, because the division into blocks differs between members.
+    const checksums = { records: crc32(accessText(access)), values: 0 };
+    for (const [kind, part] of partsOf(keys)) {
+      checksums[kind] = crc32(part, checksums[kind]);
+      if (turns.isOver(part.length)) await turns.next();
     }
+    // A sum, because the order of the services differs.
+    let hash = (checksums.records + checksums.values) >>> 0;
     for (const service of services) {
       // One instance at a time, because a service can have thousands.
       const parts = service.node.length === 0 ? [[]] : service.node.map((instance) => [instance]);
@@ -81,5 +75,15 @@ export class StateDigests {
     }
     this.#computed = [...this.#computed, { version: VERSION, index, hash }].slice(-KEPT);
     this.#isRunning = false;
+  }
+}
+
+function* partsOf({ blocks }: KeyView): Generator<["records", Buffer] | ["values", string]> {
+  for (const block of blocks) {
+    if (block.count > 0) yield ["records", block.bytes];
+    for (let position = 0; position < block.count; position++) {
+      const value = block.largeValue(position);
+      if (value !== undefined) yield ["values", value];
+    }
   }
 }

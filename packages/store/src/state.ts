@@ -14,6 +14,7 @@ import {
 import { accessOf } from "./access-codec.ts";
 import { Attachments } from "./attachments.ts";
 import { BytesError } from "./bytes.ts";
+import { KeyTable } from "./key-table.ts";
 import { KeyVersions } from "./key-versions.ts";
 import { lockOf } from "./lock-row.ts";
 import { Locks } from "./locks.ts";
@@ -22,7 +23,6 @@ import type { LockRow, Positions, RequestRow, ServiceRow, VersionRow } from "./r
 import { serviceOf } from "./service-row.ts";
 import { Services } from "./services.ts";
 import { sessionOf } from "./session-row.ts";
-import { SortedMap } from "./sorted-map.ts";
 import type { Tables } from "./tables.ts";
 import { versionsOf } from "./version-row.ts";
 
@@ -39,9 +39,7 @@ export interface State {
   restoredFrom: LogPosition;
   membership: Membership | undefined;
   access: Access;
-  readonly keys: SortedMap<KvRecord>;
-  /** Approximate memory of the keys. */
-  keyBytes: number;
+  readonly keys: KeyTable;
   readonly versions: KeyVersions;
   readonly leases: Map<LeaseId, Lease>;
   readonly leasedKeys: Attachments;
@@ -50,20 +48,9 @@ export interface State {
   readonly requests: RequestIds;
 }
 
-/** Memory of a key besides its text: measured with short keys. */
-const KEY_BYTES = 250;
-
-/** Approximate memory of a key; 0 for a missing one. */
-export function bytesOfKey(record: KvRecord | null | undefined): number {
-  if (!record) return 0;
-  const { key, value } = record;
-  // One character that is not ASCII can double the size of a text.
-  return KEY_BYTES + key.length + value.length * (Buffer.byteLength(value) === value.length ? 1 : 2);
-}
-
 /** Approximate memory of keys and services. */
-export function bytesOfState({ keyBytes, services }: State): number {
-  return keyBytes + services.bytes;
+export function bytesOfState({ keys, services }: State): number {
+  return keys.bytes + services.bytes;
 }
 
 /**
@@ -75,7 +62,7 @@ export function loadState(tables: Tables): State {
     const builder = new StateBuilder();
     for (const row of tables.everyLease()) builder.lease(row);
     for (const row of tables.everyLock()) builder.lock(row);
-    for (const record of tables.everyKv()) builder.key(record);
+    for (const record of builder.keys.restore(tables.everyKeyBlock())) builder.attach(record);
     for (const row of tables.everyVersion()) builder.versions(row);
     for (const row of tables.everyService()) builder.service(row);
     for (const row of tables.everyRequest()) builder.request(row);
@@ -86,14 +73,13 @@ export function loadState(tables: Tables): State {
 
 /** Builds a state row by row. Call it inside {@link readable}, which converts its errors. */
 export class StateBuilder {
-  readonly #keys = new SortedMap<KvRecord>();
+  readonly keys: KeyTable = new KeyTable();
   readonly #services = new Services();
   readonly #requests = new RequestIds();
   readonly #versions = new KeyVersions();
   readonly #leases = new Map<LeaseId, Lease>();
   readonly #leasedKeys = new Attachments();
   readonly #locks = new Locks();
-  #keyBytes = 0;
   #access = NO_ACCESS_CONTROL;
 
   access(text: string): void {
@@ -113,18 +99,22 @@ export class StateBuilder {
   }
 
   key(record: KvRecord): void {
-    if (this.#keys.has(record.key)) throw new BytesError("duplicate key");
-    if (record.lease !== undefined) {
-      this.#assertLease(record.lease);
-      this.#leasedKeys.add(record.lease, record.key);
-    }
-    this.#keys.set(record.key, record);
-    this.#keyBytes += bytesOfKey(record);
+    const { size } = this.keys;
+    this.keys.set(record);
+    if (this.keys.size === size) throw new BytesError("duplicate key");
+    this.attach(record);
+  }
+
+  /** Adds a key to its lease, if it has one. */
+  attach({ key, lease }: KvRecord): void {
+    if (lease === undefined) return;
+    this.#assertLease(lease);
+    this.#leasedKeys.add(lease, key);
   }
 
   versions(row: VersionRow): void {
     if (this.#versions.of(row.key).length > 0) throw new BytesError("duplicate versions");
-    this.#versions.restore(row.key, versionsOf(row));
+    this.#versions.restore(versionsOf(row));
   }
 
   service(row: ServiceRow): void {
@@ -140,7 +130,7 @@ export class StateBuilder {
   finish(positions: Positions, membershipJson: string | undefined): State {
     this.#requests.startAt(positions.logTimeMs);
     const membership = membershipJson === undefined ? undefined : decodeMembership(Buffer.from(membershipJson));
-    const parts = { keys: this.#keys, keyBytes: this.#keyBytes, services: this.#services, requests: this.#requests };
+    const parts = { keys: this.keys, services: this.#services, requests: this.#requests };
     this.#versions.restored();
     const leases = { versions: this.#versions, leases: this.#leases, leasedKeys: this.#leasedKeys, locks: this.#locks };
     return { ...positions, membership, access: this.#access, ...parts, ...leases };

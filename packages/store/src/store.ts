@@ -157,7 +157,7 @@ export class Store implements StateMachine<CommandOutcome>, StateReader {
     this.#assertRunning();
     if (entries.length === 0) return [];
     let expected = this.#state.applied.index;
-    for (const { index } of entries) invariant(index === ++expected, `unexpected entry ${index}, expected ${expected}`);
+    for (const { index } of entries) invariant(index === ++expected, "entries are consecutive", index);
     const outcomes: (CommandOutcome | undefined)[] = [];
     for (const part of this.#digests.divide(entries)) {
       const applied = this.#applyOrStop(part);
@@ -205,7 +205,8 @@ export class Store implements StateMachine<CommandOutcome>, StateReader {
       const turns = new TurnBudget();
       let changes: RowChange[] = [];
       let bytes = 0;
-      for (const change of rows.changes({ ...this.#state }, this.#state.versions.takeChanges())) {
+      const { keys, versions } = this.#state;
+      for (const change of rows.changes({ ...this.#state }, keys.takeChanges(), versions.takeChanges())) {
         changes.push(change);
         const size = sizeOf(change);
         bytes += size;
@@ -333,8 +334,7 @@ export class Store implements StateMachine<CommandOutcome>, StateReader {
   }
 
   kv(key: string): KvRecord | undefined {
-    this.#assertOpen();
-    return this.#state.keys.get(key);
+    return this.#keys.get(key);
   }
 
   kvVersions(key: string): readonly KeyVersion[] {
@@ -342,26 +342,25 @@ export class Store implements StateMachine<CommandOutcome>, StateReader {
   }
 
   kvPage(query: { prefix: string; after: string; limit: number; bytesMax?: number }): KvRecord[] {
-    const { prefix, after, limit, bytesMax = Number.POSITIVE_INFINITY } = query;
-    invariant(Number.isSafeInteger(limit) && limit >= 0, `invalid page limit ${limit}`);
-    const page: KvRecord[] = [];
-    let bytes = 0;
-    if (limit === 0) return page;
-    for (const record of this.#range(prefix, after)) {
-      page.push(record);
-      bytes += Buffer.byteLength(record.key) + Buffer.byteLength(record.value);
-      if (page.length === limit || bytes >= bytesMax) break;
-    }
-    return page;
+    return this.#keys.kvPage(query);
   }
 
   kvHasMore({ prefix, after }: { prefix: string; after: string }): boolean {
-    return this.#range(prefix, after).next().done === false;
+    return this.#keys.count(rangeOf(prefix, after), 0) > 0;
   }
 
-  #range(prefix: string, after: string): Generator<KvRecord> {
+  kvFrozen(prefix: string): Pick<StateReader, "kvPage"> {
+    return this.#keys.frozen(rangeOf(prefix, ""));
+  }
+
+  kvModifyIndex(prefix: string, keysMax: number): number | undefined {
+    const range = rangeOf(prefix, "");
+    return this.#keys.count(range, keysMax) > keysMax ? undefined : this.#keys.modifyIndex(range);
+  }
+
+  get #keys(): State["keys"] {
     this.#assertOpen();
-    return this.#state.keys.range(rangeOf(prefix, after));
+    return this.#state.keys;
   }
 
   kvCount(): number {
@@ -492,7 +491,7 @@ export class Store implements StateMachine<CommandOutcome>, StateReader {
   }
 }
 
-/** Approximate number of characters. */
+/** Approximate size in bytes. */
 function sizeOf(change: RowChange): number {
-  return change.reduce<number>((sum, value) => sum + (typeof value === "string" ? value.length : 8), 0);
+  return change.reduce<number>((sum, value) => sum + (typeof value === "number" ? 8 : (value?.length ?? 0)), 0);
 }

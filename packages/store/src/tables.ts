@@ -1,10 +1,17 @@
 import type { KvRecord, Lease } from "@dister/types";
 import { BytesError } from "./bytes.ts";
 import type { Database } from "./database.ts";
-import { attributesOf } from "./key-attributes.ts";
+import { KeyBlock } from "./key-block.ts";
 import { leaseAttributesOf } from "./lease-attributes.ts";
 import { type Cell, checksumOf } from "./row-writer.ts";
 import type { LockRow, Positions, RequestRow, ServiceRow, VersionRow } from "./rows.ts";
+
+/** A block without its large values, which can be a hundred megabytes. */
+export interface KeyBlockRow {
+  readonly block: KeyBlock;
+  /** Must be called for each of them, in order. */
+  readonly readLargeValue: (key: string) => string;
+}
 
 /** Reads the tables of one connection, and verifies the checksum of each row. Call it inside `readable`. */
 export class Tables {
@@ -32,11 +39,27 @@ export class Tables {
 
   /** Iterates over all keys in order; the connection is busy until the end of the iteration. */
   *everyKv(): Generator<KvRecord> {
-    const columns = "key, value, create_index, modify_index, version, attributes";
-    const rows = this.#rows<KvRow>(`SELECT ${columns}, checksum FROM kv ORDER BY key`);
-    for (const [key, value, createIndex, modifyIndex, version, attributes] of rows) {
-      const record = { key, value, createIndex, modifyIndex, version };
-      yield attributes === "" ? record : { ...record, ...attributesOf(attributes) };
+    for (const { block, readLargeValue } of this.everyKeyBlock()) {
+      for (let position = 0; position < block.count; position++) {
+        const record = block.record(position);
+        yield block.isLarge(position) ? { ...record, value: readLargeValue(record.key) } : record;
+      }
+    }
+  }
+
+  *everyKeyBlock(): Generator<KeyBlockRow> {
+    const values = this.#rows<[string, string]>("SELECT key, value, checksum FROM large_value ORDER BY key");
+    const readLargeValue = (key: string): string => {
+      const next = values.next();
+      if (next.done || next.value[0] !== key) throw new BytesError("a key has no value");
+      return next.value[1];
+    };
+    try {
+      const rows = this.#rows<[string, Buffer]>("SELECT from_key, records, checksum FROM key_block ORDER BY from_key");
+      for (const [from, records] of rows) yield { block: new KeyBlock(from, records), readLargeValue };
+      if (!values.next().done) throw new BytesError("a value has no key");
+    } finally {
+      values.return(undefined);
     }
   }
 
@@ -96,7 +119,5 @@ export class Tables {
     }
   }
 }
-
-type KvRow = [string, string, number, number, number, string];
 
 const NO_POSITION = [0, 0, 0, 0, 0, 0, 0];

@@ -123,9 +123,9 @@ describe("P5: opening refuses", () => {
   }
 
   test("P5: opening rejects a newer format and does not modify the database", async () => {
-    const path = await changed((db) => db.pragma("user_version = 5"));
+    const path = await changed((db) => db.pragma("user_version = 6"));
     const before = readFileSync(path);
-    await refused(path, /unsupported format 5, expected 4/);
+    await refused(path, /unsupported format 6, expected 5/);
     expect(readFileSync(path).equals(before)).toBe(true);
   });
 

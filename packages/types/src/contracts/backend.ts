@@ -18,7 +18,17 @@ export interface Caller {
 
 export type BackendState = Pick<
   StateReader,
-  "appliedLogId" | "kv" | "kvPage" | "service" | "services" | "lease" | "leases" | "onChange" | "onReset"
+  | "appliedLogId"
+  | "kv"
+  | "kvPage"
+  | "kvFrozen"
+  | "kvModifyIndex"
+  | "service"
+  | "services"
+  | "lease"
+  | "leases"
+  | "onChange"
+  | "onReset"
 >;
 
 /** One request with the rights of its caller. */

@@ -1,0 +1,125 @@
+import type { KvRecord } from "@dister/types";
+import fc from "fast-check";
+import { expect, test } from "vitest";
+import { MEMORY_PATH, openForWriting } from "./database.ts";
+import { type KeyBlock, SMALL_VALUE_BYTES_MAX } from "./key-block.ts";
+import { rangeOf } from "./key-range.ts";
+import { KeyTable } from "./key-table.ts";
+import { RowWriter } from "./row-writer.ts";
+import { createTables } from "./schema.ts";
+import { Tables } from "./tables.ts";
+
+const byBytes = (a: string, b: string): number => Buffer.compare(Buffer.from(a), Buffer.from(b));
+const recordOf = (key: string, value: string): KvRecord => ({
+  key,
+  value,
+  createIndex: 1,
+  modifyIndex: 2 ** 40,
+  version: 3,
+});
+const all = (table: KeyTable): KvRecord[] => [...table.range(rangeOf("", ""))];
+const bytesOf = (blocks: Iterable<KeyBlock>): string => [...blocks].map(({ bytes }) => bytes.toString("hex")).join("");
+
+const unit = fc.constantFrom("a", "b", "é", "\uFFFF", "\u{10000}");
+const name = fc.string({ unit, maxLength: 3 });
+const changes = fc.array(
+  fc.record({
+    key: fc.tuple(unit, name, fc.constantFrom("", "", "k".repeat(1_000))).map((parts) => parts.join("")),
+    value: fc
+      .tuple(unit, fc.constantFrom(0, 1, 100, SMALL_VALUE_BYTES_MAX, SMALL_VALUE_BYTES_MAX + 1))
+      .map(([char, count]) => char.repeat(count)),
+    attributes: fc.constantFrom({}, { lease: 7, flags: "18446744073709551615" }),
+    deletesPrefix: fc.option(name, { freq: 2 }).map((prefix) => (prefix?.length === 2 ? prefix : null)),
+  }),
+  { maxLength: 150, size: "max" },
+);
+type Changes = typeof changes extends fc.Arbitrary<infer T> ? T : never;
+
+/** Changes a table and its model, and returns the sorted model. */
+function change(table: KeyTable, model: Map<string, KvRecord>, list: Changes): KvRecord[] {
+  for (const { key, value, attributes, deletesPrefix } of list) {
+    expect(table.get(key)).toEqual(model.get(key));
+    model.set(key, { ...recordOf(key, value), ...attributes });
+    table.set(model.get(key)!);
+    for (const known of model.keys()) {
+      if (deletesPrefix !== null && known.startsWith(deletesPrefix) && model.delete(known)) table.delete(known);
+    }
+  }
+  return [...model.values()].sort((a, b) => byBytes(a.key, b.key));
+}
+
+test("a key table equals a sorted list of records after any changes", () => {
+  fc.assert(
+    fc.property(changes, name, name, (list, prefix, after) => {
+      const table = new KeyTable();
+      const sorted = change(table, new Map(), list);
+      expect([table.size, all(table)]).toEqual([sorted.length, sorted]);
+      const inRange = sorted.filter(({ key }) => key.startsWith(prefix) && byBytes(key, after) > 0);
+      expect([...table.range(rangeOf(prefix, after))]).toEqual(inRange);
+      expect(table.count(rangeOf(prefix, after), 5)).toBe(Math.min(6, inRange.length));
+    }),
+  );
+});
+
+test("a checkpoint saves the keys of its start, whatever changes before its rows are read or written", () => {
+  fc.assert(
+    fc.property(fc.array(fc.tuple(changes, changes, fc.boolean()), { minLength: 3, maxLength: 3 }), (rounds) => {
+      const db = openForWriting(MEMORY_PATH);
+      createTables(db);
+      const [writer, tables] = [new RowWriter(db), new Tables(db)];
+      let [table, model] = [new KeyTable(), new Map<string, KvRecord>()];
+      for (const [beforeRead, beforeWrite, isCrash] of rounds) {
+        const [saved, bytes, taken] = [change(table, model, []), table.bytes, table.takeChanges()];
+        change(table, model, beforeRead);
+        const rows = [...taken];
+        change(table, model, beforeWrite);
+        for (const row of rows) writer.write(row);
+        const loaded = new KeyTable();
+        const leased = loaded.restore(tables.everyKeyBlock());
+        expect([all(loaded), [...tables.everyKv()], loaded.bytes]).toEqual([saved, saved, bytes]);
+        expect(leased).toEqual(saved.filter(({ lease }) => lease));
+        if (!isCrash) continue;
+        [table, model] = [loaded, new Map(saved.map((record) => [record.key, record]))];
+        change(table, model, beforeWrite);
+      }
+      db.close();
+    }),
+    { numRuns: 30 },
+  );
+});
+
+test("frozen blocks depend neither on the order of the writes nor on later ones", () => {
+  fc.assert(
+    fc.property(changes, changes, (before, after) => {
+      const [table, inOrder, model] = [new KeyTable(), new KeyTable(), new Map<string, KvRecord>()];
+      for (const record of change(table, model, before)) inOrder.set(record);
+      expect(table.bytes).toBe(inOrder.bytes);
+      const [frozen, ofPrefix] = [table.frozen(), table.frozen(rangeOf("é", ""))];
+      change(table, model, after);
+      expect(bytesOf(frozen.blocks)).toBe(bytesOf(inOrder.blocks));
+      const page = { prefix: "é", after: "", limit: 1_000 };
+      expect(ofPrefix.kvPage(page)).toEqual(inOrder.kvPage(page));
+    }),
+    { numRuns: 30 },
+  );
+});
+
+test("half of a surrogate pair does not find the key with a replacement character", () => {
+  const table = new KeyTable();
+  table.set(recordOf("\uFFFD", "1"));
+  expect(table.get("\uD800")).toBeUndefined();
+});
+
+test.each([
+  ["DELETE FROM large_value", "a key has no value"],
+  ["DELETE FROM key_block", "a value has no key"],
+  ["UPDATE key_block SET from_key = 'l'", "wrong checksum"],
+  ["UPDATE key_block SET records = zeroblob(24)", "wrong checksum"],
+])("keys are not loaded after %s", (damage, reason) => {
+  const [table, db] = [new KeyTable(), openForWriting(MEMORY_PATH)];
+  createTables(db);
+  table.set(recordOf("k", "x".repeat(1_000)));
+  for (const row of table.takeChanges()) new RowWriter(db).write(row);
+  expect(() => new KeyTable().restore(new Tables(db.exec(damage)).everyKeyBlock())).toThrow(reason);
+  db.close();
+});

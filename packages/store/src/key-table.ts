@@ -1,0 +1,141 @@
+import type { KvRecord } from "@dister/types";
+import { KeyBlock } from "./key-block.ts";
+import type { KeyRange } from "./key-range.ts";
+import { KeyView } from "./key-view.ts";
+import type { RowChange } from "./row-writer.ts";
+import type { KeyBlockRow } from "./tables.ts";
+
+/** Memory of a key besides its record, if deletions have left only a few keys in each block. */
+const KEY_BYTES = 227;
+
+/**
+ * All keys, sorted by their UTF-8 bytes. They are in blocks outside of the heap, which the garbage collector does not visit,
+ * and which a checkpoint writes and a restart reads without decoding them. The first block starts at the empty key, and is
+ * the only one that can be empty.
+ */
+export class KeyTable extends KeyView {
+  /** Rows that the database lacks; null: deleted. */
+  #changedBlocks = new Map<string, KeyBlock | null>();
+  #changedValues = new Map<string, string | null>();
+  /** Increases whenever blocks are passed to a reader. Those of earlier generations are copied before a change. */
+  #generation = 1;
+  #size = 0;
+  #bytes = 0;
+
+  constructor() {
+    super([new KeyBlock("", Buffer.alloc(0))], [""]);
+  }
+
+  get size(): number {
+    return this.#size;
+  }
+
+  /** Approximate memory. Depends only on the keys, not on their division into blocks. */
+  get bytes(): number {
+    return this.#bytes + this.#size * KEY_BYTES;
+  }
+
+  set(record: KvRecord): void {
+    const { key } = record;
+    const at = this.blockOf(key);
+    const block = this.#toChange(at);
+    const found = block.find(key);
+    const oldLarge = found < 0 ? undefined : block.largeValue(found);
+    if (found < 0) this.#size++;
+    this.#bytes -= block.byteLength;
+    const position = block.put(found, record);
+    this.#bytes += block.byteLength;
+    this.#largeChanged(key, oldLarge, block.largeValue(position));
+    if (!block.isFull) return;
+    // Keys that are added in order fill their blocks completely.
+    const isHighest = at === this.blocks.length - 1 && position === block.count - 1;
+    const cut = isHighest ? position : block.middle;
+    this.blocks.splice(at, 1, this.#changed(block.slice(0, cut)), this.#changed(block.slice(cut)));
+    this.bounds.splice(at + 1, 0, this.blocks[at + 1]!.from);
+  }
+
+  delete(key: string): void {
+    const at = this.blockOf(key);
+    const found = this.blocks[at]!.find(key);
+    if (found < 0) return;
+    const block = this.#toChange(at);
+    this.#largeChanged(key, block.largeValue(found), undefined);
+    this.#size--;
+    this.#bytes -= block.byteLength;
+    block.remove(found);
+    this.#bytes += block.byteLength;
+    if (block.count > 0 || at === 0) return;
+    this.blocks.splice(at, 1);
+    this.bounds.splice(at, 1);
+    this.#changedBlocks.set(block.from, null);
+  }
+
+  /** Returns what a database lacks that has the changes of all earlier calls. Later changes do not affect the result. */
+  takeChanges(): Generator<RowChange> {
+    const changes = changesOf(this.#changedBlocks, this.#changedValues);
+    this.#changedBlocks = new Map();
+    this.#changedValues = new Map();
+    this.#generation++;
+    return changes;
+  }
+
+  /** Returns a view that has the current keys of a range, without copying them. Later changes do not affect it. */
+  frozen({ from, to }: Pick<KeyRange, "from" | "to"> = { from: "", to: undefined }): KeyView {
+    const [start, end] = [this.blockOf(from), to === undefined ? undefined : this.blockOf(to) + 1];
+    this.#generation++;
+    return new KeyView(this.blocks.slice(start, end), this.bounds.slice(start, end));
+  }
+
+  /**
+   * Fills a new table with the rows of a database.
+   * @returns the records that have attributes.
+   */
+  restore(rows: Iterable<KeyBlockRow>): KvRecord[] {
+    const withAttributes: KvRecord[] = [];
+    for (const { block, readLargeValue } of rows) {
+      const at = block.from === "" ? 0 : this.blocks.length;
+      this.blocks[at] = block;
+      this.bounds[at] = block.from;
+      this.#size += block.count;
+      this.#bytes += block.byteLength;
+      for (let position = 0; position < block.count; position++) {
+        if (block.isLarge(position)) block.setLargeValue(position, readLargeValue(block.key(position)));
+        this.#bytes += bytesOfText(block.largeValue(position));
+        if (block.hasAttributes(position)) withAttributes.push(block.record(position));
+      }
+    }
+    return withAttributes;
+  }
+
+  #largeChanged(key: string, old: string | undefined, value: string | undefined): void {
+    if (old === undefined && value === undefined) return;
+    this.#bytes += bytesOfText(value) - bytesOfText(old);
+    this.#changedValues.set(key, value ?? null);
+  }
+
+  #toChange(at: number): KeyBlock {
+    const block = this.blocks[at]!;
+    if (block.generation === this.#generation) return block;
+    this.blocks[at] = this.#changed(block.slice());
+    return this.blocks[at];
+  }
+
+  #changed(block: KeyBlock): KeyBlock {
+    block.generation = this.#generation;
+    this.#changedBlocks.set(block.from, block);
+    return block;
+  }
+}
+
+/** One character that is not ASCII can double the size of a text. */
+function bytesOfText(text: string | undefined): number {
+  if (text === undefined) return 0;
+  return text.length * (Buffer.byteLength(text) === text.length ? 1 : 2);
+}
+
+function* changesOf(blocks: Map<string, KeyBlock | null>, values: Map<string, string | null>): Generator<RowChange> {
+  for (const [from, block] of blocks) {
+    yield block?.count ? ["keyBlockPut", from, block.bytes] : ["keyBlockDelete", from];
+  }
+  for (const [key, value] of values) yield value === null ? ["largeValueDelete", key] : ["largeValuePut", key, value];
+}

@@ -1,0 +1,90 @@
+import { compareText, invariant, type KvRecord, type StateReader } from "@dister/types";
+import type { KeyBlock } from "./key-block.ts";
+import { type KeyRange, rangeOf } from "./key-range.ts";
+
+/** Reads keys from consecutive blocks. */
+export class KeyView implements Pick<StateReader, "kvPage"> {
+  /** In order; at least one. */
+  readonly blocks: KeyBlock[];
+  /** `from` of each block, so that a search does not visit the blocks. */
+  protected readonly bounds: string[];
+
+  constructor(blocks: KeyBlock[], bounds: string[]) {
+    this.blocks = blocks;
+    this.bounds = bounds;
+  }
+
+  get(key: string): KvRecord | undefined {
+    const block = this.blocks[this.blockOf(key)]!;
+    const found = block.find(key);
+    return found < 0 ? undefined : block.record(found, key);
+  }
+
+  /** Iterates over the records of a range in order. Do not change the table meanwhile. */
+  *range(range: KeyRange): Generator<KvRecord> {
+    for (const { block, start, end } of this.#parts(range)) {
+      for (let position = start; position < end; position++) yield block.record(position);
+    }
+  }
+
+  /** Counts the keys of a range, but only until there are more than `enough`. */
+  count(range: KeyRange, enough: number): number {
+    let count = 0;
+    for (const { start, end } of this.#parts(range)) {
+      count += end - start;
+      if (count > enough) return enough + 1;
+    }
+    return count;
+  }
+
+  kvPage(query: { prefix: string; after: string; limit: number; bytesMax?: number }): KvRecord[] {
+    const { prefix, after, limit, bytesMax = Number.POSITIVE_INFINITY } = query;
+    invariant(Number.isSafeInteger(limit) && limit >= 0, `invalid page limit ${limit}`);
+    const page: KvRecord[] = [];
+    let bytes = 0;
+    if (limit === 0) return page;
+    for (const record of this.range(rangeOf(prefix, after))) {
+      page.push(record);
+      bytes += Buffer.byteLength(record.key) + Buffer.byteLength(record.value);
+      if (page.length === limit || bytes >= bytesMax) break;
+    }
+    return page;
+  }
+
+  /** Highest modify index in a range; 0 without keys. */
+  modifyIndex(range: KeyRange): number {
+    let highest = 0;
+    for (const { block, start, end } of this.#parts(range)) {
+      for (let position = start; position < end; position++) highest = Math.max(highest, block.modifyIndex(position));
+    }
+    return highest;
+  }
+
+  /** Iterates over the blocks of a range, with the positions that belong to it. */
+  *#parts({ from, exclusive, to }: KeyRange): Generator<{ block: KeyBlock; start: number; end: number }> {
+    const first = this.blockOf(from);
+    const last = to === undefined ? this.blocks.length - 1 : this.blockOf(to);
+    for (let at = first; at <= last; at++) {
+      const block = this.blocks[at]!;
+      const start = at === first ? boundOf(block.find(from), exclusive) : 0;
+      const end = at === last && to !== undefined ? boundOf(block.find(to), false) : block.count;
+      if (start < end) yield { block, start, end };
+    }
+  }
+
+  /** Returns the last block that does not start after a key. */
+  protected blockOf(key: string): number {
+    let low = 0;
+    let high = this.blocks.length - 1;
+    while (low < high) {
+      const middle = (low + high + 1) >>> 1;
+      if (compareText(this.bounds[middle]!, key) <= 0) low = middle;
+      else high = middle - 1;
+    }
+    return low;
+  }
+}
+
+function boundOf(found: number, isAfter: boolean): number {
+  return found < 0 ? ~found : found + Number(isAfter);
+}

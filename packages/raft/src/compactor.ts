@@ -4,7 +4,7 @@ import { LogSizes } from "./log-sizes.ts";
 /** Checkpoint interval, and the part of the log that remains after compaction. */
 export interface CompactionOptions {
   /**
-   * Applied entries between two checkpoints; default 50,000. Lower values cost disk writes, higher values cost disk
+   * Applied entries between two checkpoints; default 100,000. Lower values cost disk writes, higher values cost disk
    * space.
    */
   readonly checkpointEntries: number;
@@ -25,7 +25,7 @@ export interface CompactionOptions {
 const MIB = 1024 * 1024;
 
 export const COMPACTION_DEFAULTS: CompactionOptions = Object.freeze({
-  checkpointEntries: 50_000,
+  checkpointEntries: 100_000,
   checkpointBytes: 64 * MIB,
   keepEntries: 20_000,
   keepBytes: 64 * MIB,

@@ -30,7 +30,7 @@ export class Proposals<R> {
     if (waiting === undefined) return;
     this.#waiting.delete(position.index);
     invariant(waiting.term === position.term, `the proposal at ${position.index} was overwritten`);
-    waiting.resolve({ ...position, result });
+    waiting.resolve({ index: position.index, term: position.term, result });
   }
 
   /** Rejects all proposals, whose outcome is unknown. */

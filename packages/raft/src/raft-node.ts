@@ -27,6 +27,9 @@ import { SCRUB_DEFAULTS, Scrubber } from "./scrubber.ts";
 import { SnapshotSender } from "./snapshot-sender.ts";
 import { assertRecoverable, reconcileLogAndState } from "./start-state.ts";
 
+/** Committed entries up to this size are applied in the same turn of the event loop. */
+const SMALL_BATCH_BYTES = 32 * 1024;
+
 /**
  * A Raft node: the core and its effects. One loop takes the output of the core, and persists, sends, applies, and
  * replies. It has all asynchronous work and makes no decisions.
@@ -165,9 +168,9 @@ export class RaftNode<R = unknown> {
    * @returns for each command its log index, or the error that prevented it from being appended.
    * @throws DisterError `DISTER_ERR_UNKNOWN_OUTCOME` if commands may be committed.
    */
-  async proposeAll(
-    payloads: readonly Uint8Array[],
-    prepare: (payload: Uint8Array) => Uint8Array,
+  async proposeAll<Payload>(
+    payloads: readonly Payload[],
+    prepare: (payload: Payload) => Uint8Array,
   ): Promise<(number | DisterError)[]> {
     let last: LogPosition | undefined;
     const results = payloads.map((payload) => {
@@ -377,7 +380,8 @@ export class RaftNode<R = unknown> {
   async #apply(entries: readonly LogEntry[]): Promise<void> {
     const { stateMachine, clock } = this.#components;
     // Large entries block the event loop, so pending messages such as heartbeats are sent first.
-    await new Promise<void>((resolve) => this.#defer(resolve));
+    const bytes = entries.reduce((sum, { payload }) => sum + payload.length, 0);
+    await (bytes > SMALL_BATCH_BYTES ? new Promise<void>((resolve) => this.#defer(resolve)) : Promise.resolve());
     if (this.#stopped) return;
     const sinceMs = clock.nowMs();
     const results = await stateMachine.apply(entries);

@@ -16,6 +16,7 @@ export class RunningClock {
   readonly #clock: Clock;
   readonly #timerMaxMs: number;
   #timer: Timer | null = null;
+  #wake = (): void => {};
   #dueMs = Number.POSITIVE_INFINITY;
   /** Total excluded time. */
   #stalledMs = 0;
@@ -47,15 +48,19 @@ export class RunningClock {
 
   /** Calls `wake` at `atMs` or earlier. Replaces the previous call. */
   wakeAt(atMs: number, wake: () => void): void {
-    this.#timer?.cancel();
+    this.#wake = wake;
     const nowMs = this.nowMs();
     const leftMs = atMs > nowMs ? Math.max(atMs - nowMs, DELAY_MS_MIN) : 0;
     const delayMs = Math.min(leftMs, this.#timerMaxMs);
+    // A busy node moves its deadline thousands of times per second, so a timer that is a little early remains.
+    const earlyMs = nowMs + delayMs - this.#dueMs;
+    if (this.#dueMs > nowMs && earlyMs > -DELAY_MS_MIN && earlyMs < delayMs / 4) return;
+    this.#timer?.cancel();
     this.#dueMs = nowMs + delayMs;
     this.#timer = this.#clock.setTimer(delayMs, () => {
       this.nowMs();
       this.#dueMs = Number.POSITIVE_INFINITY;
-      wake();
+      this.#wake();
     });
   }
 

@@ -49,7 +49,7 @@ it("messages are sent before large entries are applied, which blocks the event l
     waitingAtApply.push(waiting);
     return apply(entries);
   };
-  for (const key of ["a", "b", "c"]) await t.propose(t.leader, key);
+  for (const key of ["a", "b", "c"]) await t.propose(t.leader, key.repeat(40_000));
   expect(waitingAtApply).toEqual([0, 0, 0]);
 });
 

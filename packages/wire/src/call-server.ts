@@ -18,12 +18,12 @@ export class CallServer {
   }
 
   /** Handles a call frame. @throws DisterError `DISTER_ERR_MESSAGE` if it is malformed. */
-  take(connection: Connection, from: NodeInfo, own: string, frame: Frame): void {
+  take(connection: Connection, from: NodeInfo, ownId: () => string, frame: Frame): void {
     const { method, body } = decodeCall(frame.body);
     const handler = this.#handlers.get(method);
     const running = this.#running.get(connection) ?? 0;
     if (handler === undefined) {
-      this.#fail(connection, frame, new DisterError("DISTER_ERR_PEER_METHOD", { peer: own, method }));
+      this.#fail(connection, frame, new DisterError("DISTER_ERR_PEER_METHOD", { peer: ownId(), method }));
     } else if (running >= LIMITS.peerCallsMax) {
       const details = { what: `calls of peer ${from.id}`, limit: LIMITS.peerCallsMax };
       this.#fail(connection, frame, new DisterError("DISTER_ERR_BUSY", details));

@@ -26,7 +26,7 @@ export class Connection {
   readonly #closeListeners = new Set<(reason: string) => void>();
   #queue: Uint8Array[] = [];
   #queueBytes = 0;
-  #flushing = false;
+  #flushing: NodeJS.Immediate | undefined;
   #reader: Reader | undefined;
   #handler: ((frame: Frame) => void) | undefined;
   #closed: string | undefined;
@@ -97,16 +97,13 @@ export class Connection {
     if (this.#closed !== undefined || this.queuedBytes + frame.length > LIMITS.sendQueueBytesMax) return false;
     this.#queue.push(frame);
     this.#queueBytes += frame.length;
-    if (!this.#flushing) {
-      this.#flushing = true;
-      setImmediate(() => this.#flush());
-    }
+    this.#flushing ??= setImmediate(() => this.flush());
     return true;
   }
 
   /** Sends a frame; resolves when the kernel has accepted it, rejects if the connection closes first. */
   write(frame: Uint8Array): Promise<void> {
-    this.#flush();
+    this.flush();
     return new Promise((resolve, reject) => {
       const closed = (reason: string): void => reject(closedError(reason));
       this.onClose(closed);
@@ -161,12 +158,14 @@ export class Connection {
   finish(reason: string): void {
     if (this.#closed !== undefined) return;
     this.#finishing = true;
-    this.#flush();
+    this.flush();
     this.#socket.end(() => this.close(reason));
   }
 
-  #flush(): void {
-    this.#flushing = false;
+  /** Sends the queued frames now. */
+  flush(): void {
+    clearImmediate(this.#flushing);
+    this.#flushing = undefined;
     if (this.#closed !== undefined || this.#queue.length === 0) return;
     const frames = this.#queue;
     const bytes = this.#queueBytes;

@@ -182,6 +182,9 @@ export class TcpPeers implements Transport, PeerRpc {
         });
       }
     }
+    // Raft has collected the messages of a turn already, and its peers should receive them before it writes its own log.
+    peer.raft.connection?.flush();
+    peer.repl.connection?.flush();
   }
 
   async sendSnapshot(to: NodeId, offer: SnapshotOffer, piecesFrom: PiecesFrom): Promise<SnapshotReply> {
@@ -313,7 +316,7 @@ export class TcpPeers implements Transport, PeerRpc {
     } else if (frame.kind === FRAME_KIND.ping) {
       connection.send(encodeFrame({ kind: FRAME_KIND.pong }, frame.body));
     } else if (frame.kind === FRAME_KIND.call && purpose === "repl") {
-      this.#calls.take(connection, info, this.#side.self().id, frame);
+      this.#calls.take(connection, info, () => this.#side.self().id, frame);
     } else throw badMessage(`unexpected kind ${frame.kind} on the ${purpose} port`);
   }
 

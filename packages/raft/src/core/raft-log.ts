@@ -111,10 +111,7 @@ export class RaftLog {
   append(entries: readonly LogEntry[]): void {
     const from = entries[0]?.index;
     if (from === undefined) return;
-    invariant(
-      from <= this.lastIndex + 1 && from > this.base.index,
-      `append at ${from}, the log ends at ${this.lastIndex}`,
-    );
+    invariant(from <= this.lastIndex + 1 && from > this.base.index, "an append starts within the log", from);
     this.#truncateFrom(from);
     const first = this.#pending[0]?.index ?? from;
     if (from <= first) this.#pending = [...entries];

@@ -2,6 +2,7 @@ import { COMPACTION_DEFAULTS, type CoreStatus, RaftNode } from "@dister/raft";
 import { decodeCommand } from "@dister/store";
 import {
   type Access,
+  type Authorization,
   type Backend,
   type Clock,
   type Command,
@@ -48,10 +49,10 @@ import { PeerCalls } from "./cluster/peer-calls.ts";
 import { PeerDirectory } from "./cluster/peer-directory.ts";
 import { StateComparison } from "./cluster/state-comparison.ts";
 import { TransferTarget } from "./cluster/transfer-target.ts";
+import { PROPOSE_METHOD } from "./gateway/forwarded-writes.ts";
 import { Gateway } from "./gateway/gateway.ts";
 import { MemberBackend } from "./gateway/member-backend.ts";
 import { MemberReads } from "./gateway/member-reads.ts";
-import { PROPOSE_METHOD } from "./gateway/write-forwarder.ts";
 import { HealthMonitor } from "./health/health-monitor.ts";
 import { withCheckingMember } from "./health/loopback-checks.ts";
 import { LeaseKeeper } from "./lease/lease-keeper.ts";
@@ -232,11 +233,12 @@ export class ClusterNode implements ApiNode {
     return this.components.state.access();
   }
 
-  async #write(given: Command, { address, requestId, permit }: WriteSource): Promise<CommandOutcome> {
-    const { gateway } = this.#member.services;
-    const command = withCheckingMember(given, this.#memberAt(address));
-    if (permit === undefined) return gateway.write(command, requestId);
-    return permit.write((authorization) => gateway.write(command, requestId, authorization));
+  #write(given: Command, { address, requestId, permit }: WriteSource): Promise<CommandOutcome> {
+    const write = (authorization?: Authorization): Promise<CommandOutcome> => {
+      const { gateway } = this.#member.services;
+      return gateway.write(withCheckingMember(given, this.#memberAt(address)), requestId, authorization);
+    };
+    return permit === undefined ? Promise.resolve(undefined).then(write) : permit.write(write);
   }
 
   /** Returns the member that runs on the machine of a client. */

@@ -85,7 +85,6 @@ export class Forwarder {
         const leftMs = isRepeatable ? deadlineMs - this.#clock.nowMs() : attemptMs;
         return this.#attempt(server, bytes, Math.max(1, Math.min(attemptMs, leftMs)));
       },
-      known: () => undefined, // Only a server can report the outcome, in the next attempt.
     });
   }
 

@@ -1,4 +1,3 @@
-import type { Applied } from "@dister/raft";
 import { decodeCommand, encodeCommand } from "@dister/store";
 import {
   type Command,
@@ -12,8 +11,8 @@ import {
 } from "@dister/types";
 import { ManualClock } from "@dister/types/testing";
 import { describe, expect, it } from "vitest";
+import { decodeBatch, encodeBatch, encodeResults } from "./forwarded-writes.ts";
 import { Gateway } from "./gateway.ts";
-import { decodeBatch, encodeBatch, encodeResults } from "./write-forwarder.ts";
 
 const SELF = "000000000000000A";
 const OTHER = "000000000000000B";
@@ -54,7 +53,6 @@ class Bench {
           get membership() {
             return membership();
           },
-          propose: (bytes) => this.#propose(bytes),
           proposeAll: async (payloads, prepare) => {
             return payloads.map((payload) => settle(() => this.#take("self", decodeCommand(prepare(payload)))));
           },
@@ -83,12 +81,6 @@ class Bench {
   apply(requestId: string): number {
     this.outcomes.set(requestId, { logId: 70_001, changed: 1 });
     return 7;
-  }
-
-  async #propose(bytes: Uint8Array): Promise<Applied<CommandOutcome>> {
-    const stamped = decodeCommand(bytes);
-    const index = this.#take("self", stamped);
-    return { index, term: 1, result: this.outcomes.get(stamped.requestId) };
   }
 
   async #call(to: string, method: string, body: Uint8Array): Promise<Uint8Array> {
@@ -453,6 +445,19 @@ describe("a write by the leader itself", () => {
 });
 
 describe("a read barrier", () => {
+  it("is shared by the reads of one turn, but never by a read that arrives after its start", async () => {
+    const bench = new Bench();
+    const started: ((index: number) => void)[] = [];
+    bench.readBarrier = () => new Promise((resolve) => started.push(resolve));
+    const early = [bench.gateway.readBarrier(), bench.gateway.readBarrier()];
+    await Promise.resolve();
+    expect(started).toHaveLength(1);
+    const late = bench.gateway.readBarrier();
+    started[0]!(1);
+    await Promise.all(early);
+    expect(await bench.run(late)).toMatchObject({ code: "DISTER_ERR_TIMEOUT" });
+  });
+
   it("waits for the end of an election", async () => {
     const bench = new Bench();
     let calls = 0;

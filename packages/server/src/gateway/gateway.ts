@@ -1,5 +1,5 @@
 import type { RaftNode } from "@dister/raft";
-import { commandStateVersion, decodeCommand, encodeCommand, LogClock } from "@dister/store";
+import { commandStateVersion, decodeCommand, encodeCommand, LogClock, restampCommand } from "@dister/store";
 import {
   type Authorization,
   type Clock,
@@ -7,8 +7,10 @@ import {
   type CommandOutcome,
   DisterError,
   isDisterError,
+  LIMITS,
   logIdIndex,
   type NodeId,
+  type OpenRequest,
   type PeerRpc,
   RequestNumbers,
   type StampedCommand,
@@ -18,8 +20,8 @@ import {
   storedRequestId,
 } from "@dister/types";
 import { Deadlines } from "./deadlines.ts";
-import { classifyError, RETRY_MS, resultOf, retryUntilKnown, unknownOutcome } from "./retry.ts";
-import { decodeBatch, encodeResults, WriteForwarder } from "./write-forwarder.ts";
+import { decodeBatch, decodeResults, encodeBatch, encodeResults, PROPOSE_METHOD } from "./forwarded-writes.ts";
+import { type Attempts, assertRetry, classifyError, RETRY_MS, unknownOutcome } from "./retry.ts";
 
 export interface GatewayOptions {
   /** Maximum time to retry a request, for example without a leader; default 4,000 ms. */
@@ -40,11 +42,32 @@ function writesKeys(command: Command): boolean {
 /** Registrations continue when keys have used all memory, because services depend on them. */
 const SERVICES_SHARE = 1.1;
 
-type Write = Omit<StampedCommand, "timeMs" | "wallMs">;
+type Write = Omit<StampedCommand, keyof Times>;
+type Times = Pick<StampedCommand, "timeMs" | "wallMs">;
+
+/** A write whose caller waits for its outcome. */
+interface OpenWrite extends Write, Attempts {
+  /** Undefined for a request id of the client. */
+  readonly numbered: OpenRequest | undefined;
+  readonly resolve: (outcome: CommandOutcome) => void;
+  readonly reject: (error: unknown) => void;
+}
+
+interface Batch {
+  readonly writes: OpenWrite[];
+  readonly payloads: Uint8Array[];
+  bytes: number;
+}
+
+/** Log index of a write, or the error that prevented it from being appended. */
+type Result = number | DisterError;
+
+/** Size of a batch above which the next write starts another one. */
+const BATCH_BYTES = LIMITS.entryPayloadBytesMax;
 
 type GatewayRaft = Pick<
   RaftNode<CommandOutcome>,
-  "leader" | "propose" | "proposeAll" | "whenApplied" | "readBarrier" | "membership"
+  "leader" | "proposeAll" | "whenApplied" | "readBarrier" | "membership"
 >;
 
 /** Time limit of one attempt. A new leader can exist by then, and the retry has the same request id. */
@@ -54,11 +77,14 @@ const ATTEMPT_MS = 1_500;
  * Accepts reads and writes on any node. Writes are forwarded to the leader and acknowledged when this node has applied
  * them, so that clients read their own writes. Retries have the same request id, which the state machine applies only
  * once, so that a leader change delays a request but does not fail it.
+ *
+ * The writes of one turn of the event loop share one call, one deadline, and one wait. So do its reads.
  */
 export class Gateway {
   readonly #raft: GatewayRaft;
   readonly #state: Pick<StateReader, "outcome" | "refusal" | "stateBytes">;
-  readonly #forwarder: WriteForwarder;
+  readonly #rpc: Pick<PeerRpc, "call">;
+  readonly #defer: (run: () => void) => void;
   readonly #clock: Clock;
   readonly #isUp: (peer: NodeId) => boolean;
   readonly #self: NodeId;
@@ -66,6 +92,10 @@ export class Gateway {
   readonly #logClock: LogClock;
   readonly #deadlines: Deadlines;
   readonly #options: GatewayOptions;
+  /** Writes of this turn. */
+  #queue: OpenWrite[] = [];
+  /** The barrier for the reads of this turn, until it starts. */
+  #nextBarrier: Promise<void> | undefined;
 
   /** @param parts.session - unique for each start of a node. */
   constructor(
@@ -92,8 +122,8 @@ export class Gateway {
     this.#deadlines = new Deadlines(parts.clock);
     const defaults = { holdMs: 4_000, stateVersionOf: commandStateVersion, stateBytesMax: Number.POSITIVE_INFINITY };
     this.#options = { ...defaults, ...options };
-    const { rpc, defer = setImmediate } = parts;
-    this.#forwarder = new WriteForwarder({ rpc, timeoutMs: ATTEMPT_MS, defer });
+    this.#rpc = parts.rpc;
+    this.#defer = parts.defer ?? setImmediate;
   }
 
   /**
@@ -103,22 +133,13 @@ export class Gateway {
    * @throws DisterError without effect: `DISTER_ERR_NO_LEADER`, `DISTER_ERR_BUSY`, `DISTER_ERR_TOO_LARGE`. The write can be
    *   applied after `DISTER_ERR_UNKNOWN_OUTCOME`, which has the request id for a retry.
    */
-  async write(command: Command, requestId?: string, authorization?: Authorization): Promise<CommandOutcome> {
-    if (requestId !== undefined) return this.#write({ command, requestId, authorization });
-    return this.#requests.run((id) => this.#write({ command, requestId: id, authorization }));
-  }
-
-  async #write(write: Write): Promise<CommandOutcome> {
-    const { requestId, authorization } = write;
-    const outcome = await retryUntilKnown({
-      clock: this.#clock,
-      holdMs: this.#options.holdMs,
-      requestId,
-      attempt: (deadlineMs) => this.#attempt(write, deadlineMs),
-      // An earlier attempt can have been applied in the meantime, also through another leader.
-      known: () => this.#state.outcome(storedRequestId(requestId, authorization)),
+  write(command: Command, requestId?: string, authorization?: Authorization): Promise<CommandOutcome> {
+    return new Promise((resolve, reject) => {
+      const numbered = requestId === undefined ? this.#requests.open() : undefined;
+      const deadlineMs = this.#deadline();
+      requestId ??= numbered!.id;
+      this.#enqueue({ command, requestId, authorization, numbered, deadlineMs, maybeDone: false, resolve, reject });
     });
-    return resultOf(outcome);
   }
 
   /**
@@ -127,50 +148,123 @@ export class Gateway {
    * @throws DisterError as {@link Gateway.write}, and `DISTER_ERR_NOT_LEADER` without effect.
    */
   writeAsLeader(command: Command): Promise<CommandOutcome> {
-    return this.#requests.run((requestId) => this.#writeHere(command, requestId));
-  }
-
-  async #writeHere(command: Command, requestId: string): Promise<CommandOutcome> {
-    const { holdMs } = this.#options;
-    const attempt = async (): Promise<CommandOutcome | undefined> => {
-      const bytes = this.#encode({ requestId, command });
-      return (await this.#deadlines.within(this.#raft.propose(bytes), this.#deadline(holdMs))).result;
-    };
-    return resultOf(
-      await retryUntilKnown({ clock: this.#clock, holdMs: 0, requestId, attempt, known: () => undefined }),
-    );
-  }
-
-  /** Makes one attempt. Returns undefined if the write was accepted but its outcome is not known yet. */
-  async #attempt(write: Write, deadlineMs: number): Promise<CommandOutcome | undefined> {
-    const { leader } = this.#raft;
-    if (leader === null) throw new DisterError("DISTER_ERR_NO_LEADER");
-    const bytes = this.#encode(write);
-    if (leader === this.#self) return (await this.#deadlines.within(this.#raft.propose(bytes), deadlineMs)).result;
-    // Do not wait for a disconnected leader: a new one is elected within milliseconds.
-    if (!this.#isUp(leader)) throw new DisterError("DISTER_ERR_NO_LEADER");
-    const forwarded = this.#deadlines.within(this.#forwarder.forward(leader, bytes), deadlineMs);
-    const index = await forwarded.catch((error: unknown) => {
-      // A stopping leader rejects writes, so retry with the next one.
-      throw isDisterError(error, "DISTER_ERR_STOPPED")
-        ? new DisterError("DISTER_ERR_NO_LEADER", {}, { cause: error })
-        : error;
+    return new Promise((resolve, reject) => {
+      const numbered = this.#requests.open();
+      // A deadline in the past prevents retries.
+      const attempts = { requestId: numbered.id, deadlineMs: Number.NEGATIVE_INFINITY, maybeDone: false };
+      this.#attempt(this.#self, [{ command, numbered, resolve, reject, ...attempts }], this.#deadline());
     });
-    // The write is in the log of the leader now, so errors do not determine its outcome.
-    try {
-      await this.#deadlines.within(this.#raft.whenApplied(index), deadlineMs);
-      const stored = storedRequestId(write.requestId, write.authorization);
-      const refusal = this.#state.refusal(stored);
-      const isRefused = refusal !== undefined && logIdIndex(refusal.logId) === index;
-      return isRefused ? refusal : this.#state.outcome(stored);
-    } catch (error) {
-      throw unknownOutcome(write.requestId, error);
+  }
+
+  #enqueue(write: OpenWrite): void {
+    if (this.#queue.push(write) === 1) this.#defer(() => this.#flush());
+  }
+
+  #flush(): void {
+    const writes = this.#queue;
+    this.#queue = [];
+    const { leader } = this.#raft;
+    // Do not wait for a disconnected leader: a new one is elected within milliseconds.
+    if (leader === null || (leader !== this.#self && !this.#isUp(leader))) {
+      return this.#retry(writes, new DisterError("DISTER_ERR_NO_LEADER"));
     }
+    const deadlineMs = writes.reduce((first, write) => Math.min(first, write.deadlineMs), Number.POSITIVE_INFINITY);
+    this.#attempt(leader, writes, deadlineMs);
+  }
+
+  /** Encodes writes and sends them in batches. */
+  #attempt(leader: NodeId, writes: readonly OpenWrite[], deadlineMs: number): void {
+    const { timeMs, wallMs } = this.#times();
+    const batches: Batch[] = [];
+    for (const write of writes) {
+      try {
+        this.#assertPossible(write);
+        const { requestId, authorization, command } = write;
+        addTo(batches, write, encodeCommand({ requestId, timeMs, wallMs, authorization, command }));
+      } catch (error) {
+        this.#retry([write], error);
+      }
+    }
+    for (const batch of batches) {
+      const sent =
+        leader === this.#self ? this.#raft.proposeAll(batch.payloads, (bytes) => bytes) : this.#forward(leader, batch);
+      this.#deadlines.within(sent, deadlineMs).then(
+        (results) => this.#complete(batch.writes, results),
+        (error: unknown) => this.#retry(batch.writes, error),
+      );
+    }
+  }
+
+  /** Resolves with the log index or the error of each write when this node has applied them. */
+  async #forward(leader: NodeId, { payloads }: Batch): Promise<Result[]> {
+    let results: Result[];
+    try {
+      const reply = await this.#rpc.call(leader, PROPOSE_METHOD, encodeBatch(payloads), { timeoutMs: ATTEMPT_MS });
+      results = decodeResults(reply).map(ofLeader);
+    } catch (error) {
+      throw ofLeader(error);
+    }
+    const last = results.findLast((result) => typeof result === "number");
+    try {
+      if (last !== undefined) await this.#raft.whenApplied(last);
+      return results;
+    } catch (error) {
+      // The writes are in the log of the leader, so an error of this node does not determine their outcomes.
+      throw unknownOutcome("of the batch", error);
+    }
+  }
+
+  #complete(writes: readonly OpenWrite[], results: readonly Result[]): void {
+    for (const [at, write] of writes.entries()) {
+      const result = results[at];
+      const outcome = typeof result === "number" ? this.#outcomeAt(result, write) : undefined;
+      if (outcome !== undefined) this.#resolve(write, outcome);
+      else this.#retry([write], typeof result === "number" ? undefined : result);
+    }
+  }
+
+  #outcomeAt(index: number, { requestId, authorization }: Write): CommandOutcome | undefined {
+    const stored = storedRequestId(requestId, authorization);
+    const refusal = this.#state.refusal(stored);
+    return refusal !== undefined && logIdIndex(refusal.logId) === index ? refusal : this.#state.outcome(stored);
+  }
+
+  /** Repeats or rejects writes after an attempt without an outcome. */
+  #retry(writes: readonly OpenWrite[], error: unknown): void {
+    for (const write of writes) {
+      try {
+        assertRetry(write, error, this.#clock.nowMs());
+        this.#clock.setTimer(RETRY_MS, () => this.#repeat(write));
+      } catch (final) {
+        const isKnown = isDisterError(final) && final.code !== "DISTER_ERR_UNKNOWN_OUTCOME";
+        if (write.numbered !== undefined) this.#requests.settle(write.numbered, isKnown);
+        write.reject(final);
+      }
+    }
+  }
+
+  #repeat(write: OpenWrite): void {
+    // An earlier attempt can have been applied in the meantime, also through another leader.
+    const outcome = write.maybeDone && this.#state.outcome(storedRequestId(write.requestId, write.authorization));
+    if (outcome) this.#resolve(write, outcome);
+    else this.#enqueue(write);
+  }
+
+  #resolve({ numbered, resolve, reject }: OpenWrite, outcome: CommandOutcome): void {
+    if (numbered !== undefined) this.#requests.settle(numbered, true);
+    const { error } = outcome;
+    if (error === undefined) resolve(outcome);
+    else reject(new DisterError(error.code, {}, { message: error.message }));
   }
 
   /** Handles a batch of writes from another node. They are not forwarded again. */
   async proposeForPeer(body: Uint8Array): Promise<Uint8Array> {
-    const stamp = (payload: Uint8Array): Uint8Array => this.#encode(decodeCommand(payload));
+    const times = this.#times();
+    const stamp = (payload: Buffer): Uint8Array => {
+      this.#assertPossible(decodeCommand(payload));
+      restampCommand(payload, times);
+      return payload;
+    };
     return encodeResults(await this.#raft.proposeAll(decodeBatch(body), stamp));
   }
 
@@ -180,8 +274,19 @@ export class Gateway {
    * @param holdMs - shortens the retry time.
    * @throws DisterError `DISTER_ERR_NO_LEADER`, `DISTER_ERR_TIMEOUT`.
    */
-  async readBarrier(holdMs: number = this.#options.holdMs): Promise<void> {
-    const deadlineMs = this.#deadline(holdMs);
+  readBarrier(holdMs?: number): Promise<void> {
+    if (holdMs !== undefined) return this.#barrier(this.#deadline(holdMs));
+    this.#nextBarrier ??= new Promise((resolve) => {
+      this.#defer(() => {
+        // A later read must not share this barrier, whose index can be older than the read.
+        this.#nextBarrier = undefined;
+        resolve(this.#barrier(this.#deadline()));
+      });
+    });
+    return this.#nextBarrier;
+  }
+
+  async #barrier(deadlineMs: number): Promise<void> {
     for (;;) {
       try {
         await this.#deadlines.within(this.#raft.readBarrier(), deadlineMs);
@@ -197,10 +302,9 @@ export class Gateway {
    * Rejects commands beyond the state version of the cluster, because members that cannot decode them would stop. The leader
    * repeats this check with its own membership.
    */
-  #encode({ requestId, authorization, command }: Write): Uint8Array {
-    const stamped = { requestId, timeMs: this.logTimeMs(), wallMs: this.#clock.wallMs(), authorization, command };
+  #assertPossible(write: Write): void {
     const { membership } = this.#raft;
-    const needed = this.#options.stateVersionOf(command);
+    const needed = this.#options.stateVersionOf(write.command);
     const current = stateVersionOf(membership);
     if (needed > current) {
       const outdated = membership.members.filter((member) => stateVersionOf(member) < needed).map(({ name }) => name);
@@ -210,11 +314,10 @@ export class Gateway {
         reason: `this needs ${needed}; ${action}`,
       });
     }
-    this.#assertRoom(stamped);
-    return encodeCommand(stamped);
+    this.#assertRoom(write);
   }
 
-  #assertRoom({ command, requestId, authorization }: StampedCommand): void {
+  #assertRoom({ command, requestId, authorization }: Write): void {
     const bytes = this.#state.stateBytes();
     const allowed = this.#options.stateBytesMax;
     const isRegistration = command.type === "serviceSet" || command.type === "instanceSet";
@@ -238,7 +341,29 @@ export class Gateway {
     return this.#logClock.nowMs();
   }
 
-  #deadline(withinMs: number): number {
+  #times(): Times {
+    return { timeMs: this.logTimeMs(), wallMs: this.#clock.wallMs() };
+  }
+
+  #deadline(withinMs = Number.POSITIVE_INFINITY): number {
     return this.#clock.nowMs() + Math.min(withinMs, this.#options.holdMs);
   }
+}
+
+function addTo(batches: Batch[], write: OpenWrite, payload: Uint8Array): void {
+  const last = batches.at(-1);
+  if (last === undefined || last.bytes + payload.length > BATCH_BYTES) {
+    batches.push({ writes: [write], payloads: [payload], bytes: payload.length });
+    return;
+  }
+  last.writes.push(write);
+  last.payloads.push(payload);
+  last.bytes += payload.length;
+}
+
+/** A stopping leader rejects writes, so they are retried with the next one. */
+function ofLeader<T>(result: T): T | DisterError {
+  return isDisterError(result, "DISTER_ERR_STOPPED")
+    ? new DisterError("DISTER_ERR_NO_LEADER", {}, { cause: result })
+    : result;
 }

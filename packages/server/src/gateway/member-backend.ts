@@ -112,7 +112,7 @@ export class MemberBackend implements Backend {
   async report(reports: readonly ServiceReport[]): Promise<void> {
     const { clock, operations } = this.#parts;
     const attempt = () => operations.report(reports).then(() => true);
-    await retryUntilKnown({ clock, holdMs: REPORT_MS, requestId: "", isRead: true, attempt, known: () => undefined });
+    await retryUntilKnown({ clock, holdMs: REPORT_MS, requestId: "", isRead: true, attempt });
   }
 
   checks(service: string): Promise<ServiceChecks> {

@@ -76,9 +76,9 @@ export class MemberReads implements Reads {
   }
 
   /** What is read behind this, in the same turn, is as fresh as was asked for. */
-  async #ready(consistency: Consistency): Promise<void> {
+  #ready(consistency: Consistency): Promise<void> | undefined {
     const { gateway } = this.#parts.member.services;
-    if (consistency === "linearizable") await gateway.readBarrier();
+    return consistency === "linearizable" ? gateway.readBarrier() : undefined;
   }
 
   #answer<T>(value: T, consistency: Consistency): Answer<T> {

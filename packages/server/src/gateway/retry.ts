@@ -1,4 +1,4 @@
-import { type Clock, type CommandOutcome, DisterError, isDisterError, sleep } from "@dister/types";
+import { type Clock, DisterError, isDisterError, sleep } from "@dister/types";
 
 /** Delay between two attempts. */
 export const RETRY_MS = 15;
@@ -12,45 +12,60 @@ const NOT_DONE = new Set([
   "DISTER_ERR_NOT_FORMED",
 ]);
 
+/** The attempts of one request. */
+export interface Attempts {
+  readonly requestId: string;
+  readonly deadlineMs: number;
+  /** True for requests without effect, which never have an unknown outcome. */
+  readonly isRead?: boolean;
+  /** False for requests that must not be executed twice; default true. */
+  readonly isRepeatable?: boolean;
+  /** True if an attempt can have taken effect. */
+  maybeDone: boolean;
+}
+
 /**
  * Retries a request until its outcome is known or `holdMs` have passed. The state machine applies each request id only once.
  * @param parts.attempt - makes one attempt; returns undefined if the request was accepted but its outcome is unknown yet.
- * @param parts.isRead - true for requests without effect, which never have an unknown outcome.
- * @param parts.isRepeatable - false for requests that must not be executed twice; default true.
- * @param parts.known - returns the outcome if the node has it from another source; called after an attempt with an unknown
- *   outcome.
  * @throws DisterError every code except `DISTER_ERR_UNKNOWN_OUTCOME` guarantees that the request had no effect.
  */
-export async function retryUntilKnown<T>(parts: {
-  clock: Clock;
-  holdMs: number;
-  requestId: string;
-  isRead?: boolean;
-  isRepeatable?: boolean;
-  attempt: (deadlineMs: number) => Promise<T | undefined>;
-  known: () => T | undefined;
-}): Promise<T> {
-  const { clock, requestId, isRead = false, isRepeatable = true } = parts;
-  const deadlineMs = clock.nowMs() + parts.holdMs;
-  let maybeDone = false;
+export async function retryUntilKnown<T>(
+  parts: Pick<Attempts, "requestId" | "isRead" | "isRepeatable"> & {
+    clock: Clock;
+    holdMs: number;
+    attempt: (deadlineMs: number) => Promise<T | undefined>;
+  },
+): Promise<T> {
+  const { clock } = parts;
+  const attempts = { ...parts, deadlineMs: clock.nowMs() + parts.holdMs, maybeDone: false };
   for (;;) {
-    const known = maybeDone ? parts.known() : undefined;
-    if (known !== undefined) return known;
+    let error: unknown;
     try {
-      const outcome = await parts.attempt(deadlineMs);
+      const outcome = await parts.attempt(attempts.deadlineMs);
       if (outcome !== undefined) return outcome;
-      maybeDone = true;
-    } catch (error) {
-      const effect = isRead && classifyError(error) === "unknown" ? "notDone" : classifyError(error);
-      // An earlier attempt can still take effect, so the error of a later one does not determine the outcome.
-      if (effect === "final") throw maybeDone ? unknownOutcome(requestId, error) : error;
-      if (effect === "unknown" && !isRepeatable) throw error;
-      maybeDone ||= effect === "unknown";
-      if (clock.nowMs() >= deadlineMs && !maybeDone) throw error;
+    } catch (thrown) {
+      error = thrown;
     }
-    if (clock.nowMs() >= deadlineMs) throw unknownOutcome(requestId);
+    assertRetry(attempts, error, clock.nowMs());
     await sleep(clock, RETRY_MS);
   }
+}
+
+/**
+ * Records an attempt without an outcome, and throws the error of the request unless another attempt should follow.
+ * @param error - undefined if the request was accepted.
+ */
+export function assertRetry(attempts: Attempts, error: unknown, nowMs: number): void {
+  const { requestId, isRead = false, isRepeatable = true } = attempts;
+  if (error === undefined) attempts.maybeDone = true;
+  else {
+    const effect = isRead && classifyError(error) === "unknown" ? "notDone" : classifyError(error);
+    // An earlier attempt can still take effect, so the error of a later one does not determine the outcome.
+    if (effect === "final") throw attempts.maybeDone ? unknownOutcome(requestId, error) : error;
+    if (effect === "unknown" && !isRepeatable) throw error;
+    attempts.maybeDone ||= effect === "unknown";
+  }
+  if (nowMs >= attempts.deadlineMs) throw attempts.maybeDone ? unknownOutcome(requestId) : error;
 }
 
 /** Effect of a failed attempt: none, unknown, or final if a retry cannot succeed. */
@@ -63,11 +78,4 @@ export function classifyError(error: unknown): "notDone" | "unknown" | "final" {
 
 export function unknownOutcome(requestId: string, cause?: unknown): DisterError {
   return new DisterError("DISTER_ERR_UNKNOWN_OUTCOME", { requestId }, { cause });
-}
-
-/** @throws DisterError if the state machine rejected the command. */
-export function resultOf(outcome: CommandOutcome): CommandOutcome {
-  const { error } = outcome;
-  if (error !== undefined) throw new DisterError(error.code, {}, { message: error.message });
-  return outcome;
 }

@@ -103,7 +103,7 @@ export class LeaseKeeper {
       if (leader === self) return this.#renewHere(ids);
       return json.call<readonly LeaseId[], readonly Lease[]>(leader, RENEW_METHOD, ids, RENEW_MS);
     };
-    return retryUntilKnown({ clock, holdMs: RENEW_MS, requestId: "", isRead: true, attempt, known: () => undefined });
+    return retryUntilKnown({ clock, holdMs: RENEW_MS, requestId: "", isRead: true, attempt });
   }
 
   async #renewHere(ids: readonly LeaseId[]): Promise<readonly Lease[]> {

@@ -1,8 +1,9 @@
 import { monitorEventLoopDelay } from "node:perf_hooks";
 import { setImmediate } from "node:timers/promises";
 import type { ChangeReason, CoreStatus, SnapshotTransfer } from "@dister/raft";
-import { Counter, Gauge, Histogram, Registry } from "prom-client";
+import { Counter, Gauge, Registry } from "prom-client";
 import { hostGauges, type MetricsSource, peerGauges, raftGauges } from "./gauges.ts";
+import { Histogram, type Series } from "./histogram.ts";
 import {
   checkMetrics,
   instanceCountsText,
@@ -36,15 +37,26 @@ const REASON_LABELS: Readonly<Record<ChangeReason, string>> = {
   "leader announced itself": "announced",
 };
 
-/** Sampling interval of the event loop delay. */
-const DELAY_RESOLUTION_MS = 10;
+/** Sampling interval of the event loop delay. Every sample wakes an idle node. */
+const DELAY_RESOLUTION_MS = 100;
 
 /** Prometheus metrics of a node. Their names are a public interface, see docs/reference/metrics.md. */
 export class Metrics {
   readonly registry: Registry = new Registry();
   readonly #source: ServiceMetricsSource;
   readonly #counters: ReturnType<typeof countersOf>;
-  readonly #times: ReturnType<typeof histogramsOf>;
+  readonly #histograms = histogramsOf();
+  readonly #times = {
+    commit: this.#histograms.commit.series(),
+    store: this.#histograms.store.series(),
+    apply: this.#histograms.apply.series(),
+    batch: this.#histograms.batch.series(),
+  };
+  /** By route. */
+  readonly #requests = new Map<
+    string,
+    { readonly method: string; readonly status: number; readonly series: Series }[]
+  >();
   readonly #delay = monitorEventLoopDelay({ resolution: DELAY_RESOLUTION_MS });
   #term = 0;
   #text: Promise<string> | undefined;
@@ -52,7 +64,6 @@ export class Metrics {
   constructor(source: MetricsSource & ServiceMetricsSource) {
     this.#source = source;
     this.#counters = countersOf(this.registry);
-    this.#times = histogramsOf(this.registry);
     raftGauges(this.registry, source);
     peerGauges(this.registry, source);
     hostGauges(this.registry, source);
@@ -90,6 +101,7 @@ export class Metrics {
       texts.push(await this.registry.getSingleMetricAsString(name));
       await setImmediate();
     }
+    for (const histogram of Object.values(this.#histograms)) texts.push(histogram.text());
     return `${texts.join("\n\n")}\n`;
   }
 
@@ -133,8 +145,14 @@ export class Metrics {
     this.#counters.calls.inc({ method, outcome });
   }
 
-  request(labels: { method: string; route: string; status: number }, seconds: number): void {
-    this.#times.requests.observe({ ...labels, status: String(labels.status) }, seconds);
+  request({ method, route, status }: { method: string; route: string; status: number }, seconds: number): void {
+    const ofRoute = this.#requests.get(route) ?? [];
+    let known = ofRoute.find((one) => one.status === status && one.method === method);
+    if (known === undefined) {
+      known = { method, status, series: this.#histograms.requests.series({ method, route, status }) };
+      this.#requests.set(route, [...ofRoute, known]);
+    }
+    known.series.observe(seconds);
   }
 
   stop(): void {
@@ -188,39 +206,32 @@ function countersOf(registry: Registry) {
   };
 }
 
-function histogramsOf(registry: Registry) {
-  const registers = [registry];
+function histogramsOf() {
   return {
     requests: new Histogram({
       name: "dister_http_request_seconds",
       help: "Duration of API requests.",
-      labelNames: ["method", "route", "status"],
       buckets: REQUEST_SECONDS,
-      registers,
     }),
     commit: new Histogram({
       name: "dister_raft_commit_seconds",
       help: "Time from a proposal to its commit, on the leader.",
       buckets: DISK_SECONDS,
-      registers,
     }),
     store: new Histogram({
       name: "dister_log_append_seconds",
       help: "Time until a log write is durable.",
       buckets: DISK_SECONDS,
-      registers,
     }),
     apply: new Histogram({
       name: "dister_raft_apply_seconds",
       help: "Time to apply a batch of entries.",
       buckets: DISK_SECONDS,
-      registers,
     }),
     batch: new Histogram({
       name: "dister_raft_apply_batch_entries",
       help: "Entries per applied batch.",
       buckets: BATCH_ENTRIES,
-      registers,
     }),
   };
 }

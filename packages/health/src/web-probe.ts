@@ -1,10 +1,13 @@
-import { type ClientRequest, type IncomingMessage, request as requestHttp } from "node:http";
+import type { ClientRequest, IncomingMessage } from "node:http";
 import { request as requestHttps } from "node:https";
 import type { Socket } from "node:net";
 import { type Clock, DisterError, parseCheckHeaders, parseExpectedStatus } from "@dister/types";
 import { systemClock } from "@dister/types/system";
 import { guardedLookup } from "./address-guard.ts";
 import { type Finish, type ProbeComponents, type ProbeOptions, type ProbeResult, reasonOf, runProbe } from "./probe.ts";
+
+// An `import` would also load the WebSocket client of Node.js, which is slow.
+const { request: requestHttp } = process.getBuiltinModule("node:http");
 
 export interface WebProbeOptions extends ProbeOptions {
   /** An http or https URL without user and password. */

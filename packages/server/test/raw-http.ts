@@ -1,3 +1,4 @@
+import { once } from "node:events";
 import { connect, type Socket } from "node:net";
 
 /** An HTTP response as received. */
@@ -26,6 +27,29 @@ export async function exchangeAll(url: string, request: readonly string[] | Buff
     socket.write(Buffer.isBuffer(request) ? request : request.join("\r\n"));
   });
   return parse(Buffer.concat(chunks).toString("utf8"));
+}
+
+/** A connection that stays open between requests. */
+export class RawConnection {
+  readonly socket: Socket;
+  #received = "";
+
+  constructor(url: string) {
+    const { hostname, port } = new URL(url);
+    this.socket = connect({ port: Number(port), host: hostname, noDelay: true }).setEncoding("utf8");
+    this.socket.on("data", (text: string) => (this.#received += text));
+  }
+
+  /** Sends bytes and waits for replies with JSON bodies. Chunked bodies are omitted. */
+  async send(request: string, count = 1): Promise<RawReply[]> {
+    this.socket.write(request);
+    while (this.#received.split(/HTTP\/1\.1 \d/).length <= count || !/(?:\}|\r\n0\r\n\r\n)$/.test(this.#received)) {
+      await once(this.socket, "data");
+    }
+    const replies = this.#received.split(/(?=HTTP\/1\.1 \d)/).map((text) => parse(text)[0]!);
+    this.#received = "";
+    return replies;
+  }
 }
 
 function parse(text: string): RawReply[] {

@@ -2,6 +2,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { setTimeout as delay } from "node:timers/promises";
 import { parseArgs } from "node:util";
+import { freePorts } from "../../../apps/daemon/test/daemons.ts";
 import { fill, keyAt, median, percentile } from "./load.ts";
 import { System } from "./systems.ts";
 
@@ -15,11 +16,12 @@ const { values } = parseArgs({
 });
 const PATHS = [
   ...["/health", "/kv?limit=1000", "/service", "/service?limit=1000", "/service?format=prometheus-sd"],
-  ...["/watch?service=*&wait=0", "/metrics", "/cluster/status"],
+  ...["/watch?service=*&wait=0", "/metrics", "/cluster/status", "/v1/kv/k0?recurse"],
 ];
 const BATCH = 100;
 
-const system = await System.dister("dister", { nodes: 1 });
+const [consulPort] = await freePorts(1);
+const system = await System.dister("dister", { nodes: 1, firstFlags: [`--ConsulPort=${consulPort}`] });
 try {
   await fill(system, Number(values.keys));
   const register = (from: number, count: number): Promise<string> => {
@@ -51,10 +53,12 @@ try {
   };
   // In another process, so that receiving a large reply does not delay the reads.
   const get = async (path: string): Promise<void> => {
-    const curl = spawn("curl", ["--fail", `http://127.0.0.1:${system.ports[0]}${path}`], { stdio: "ignore" });
+    const port = path.startsWith("/v1/") ? consulPort : system.ports[0];
+    const curl = spawn("curl", ["--fail", `http://127.0.0.1:${port}${path}`], { stdio: "ignore" });
     if ((await once(curl, "exit"))[0] !== 0) throw new Error(`GET ${path} failed`);
   };
   await measure("checkpoint and backup", () => get("/cluster/snapshot"), 1);
+  await measure("nothing else", () => delay(1_000));
   for (const path of PATHS) await measure(path, () => get(path));
   // The health checks follow a moment later.
   await measure("registration of a service", () => register(0, 1).then(() => delay(300)));

@@ -1,5 +1,7 @@
+import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { join } from "node:path";
+import { pathToFileURL } from "node:url";
 import { build, type Plugin } from "esbuild";
 
 const ROOT = join(import.meta.dirname, "../../..");
@@ -13,9 +15,11 @@ const outside: Plugin = {
       const path = createRequire(join(ROOT, folder, "package.json")).resolve(name);
       builder.onResolve({ filter: new RegExp(`^${name}$`) }, () => ({ path, external: true }));
     }
-    // It finds the page beside itself. Node.js reads its source, so that the programs run without an option.
-    const path = join(ROOT, "apps/console/src/index.ts");
-    builder.onResolve({ filter: /^@dister\/console$/ }, () => ({ path, external: true }));
+    // It finds the page relative to its own source.
+    builder.onLoad({ filter: /apps[\\/]console[\\/]src[\\/]index\.ts$/ }, ({ path }) => ({
+      contents: readFileSync(path, "utf8").replace("import.meta.url", JSON.stringify(pathToFileURL(path))),
+      loader: "ts",
+    }));
   },
 };
 

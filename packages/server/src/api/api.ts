@@ -103,7 +103,8 @@ export class Api {
       // Errors before routing have the same format: a malformed path, a missing Host header, bytes that are not HTTP.
       frameworkErrors: (error, request, reply) => void this.#sendError(error, request, reply),
       clientErrorHandler: refuseConnection,
-      serverFactory: (listener) => this.#httpServer(this.#directOr(direct, listener as RequestListener)),
+      serverFactory: (listener) => this.#httpServer(direct, listener as RequestListener),
+      schemaController: { compilersFactory: { buildValidator: noCompiler, buildSerializer: noCompiler } },
       return503OnClosing: false,
       routerOptions: { ignoreTrailingSlash: true },
     });
@@ -185,13 +186,15 @@ export class Api {
     if (direct === undefined) return listener;
     return (request, response) => {
       const otherwise = (): void => listener(request, response);
-      if (this.#closing || !direct.handle(request, response, otherwise)) otherwise();
+      if (this.#closing) otherwise();
+      else direct.handle(request, response, otherwise);
     };
   }
 
-  #httpServer(listener: RequestListener) {
+  #httpServer(direct: DirectKv | undefined, listener: RequestListener) {
     const { tls, idleMs = IDLE_MS } = this.#options;
-    const server = httpServer(listener, this.#connections, { tls, idleMs, keepAliveMs: KEEP_ALIVE_MS });
+    const options = { direct, tls, idleMs, keepAliveMs: KEEP_ALIVE_MS };
+    const server = httpServer(this.#directOr(direct, listener), this.#connections, options);
     return server.on("upgrade", (request, socket, head) => {
       if (this.#sockets.upgrade(request, socket, head)) this.#connections.upgraded(request);
     });
@@ -229,6 +232,11 @@ export class Api {
       .type("application/json; charset=utf-8")
       .send(JSON.stringify(refusalOf(known)));
   }
+}
+
+/** Keeps Fastify from loading its compilers of JSON Schema: `RouteTable` has its own. */
+function noCompiler(): never {
+  throw new Error("routes have no JSON Schema");
 }
 
 function pathOf(request: FastifyRequest): string {

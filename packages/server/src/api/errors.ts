@@ -1,8 +1,8 @@
-import { STATUS_CODES } from "node:http";
 import type { Socket } from "node:net";
 import { DisterError, isDisterError } from "@dister/types";
 import type { ApiReply } from "@dister/types/schemas";
 import type { FastifyRequest } from "fastify";
+import { http } from "./node-http.ts";
 
 /** Headers of every reply. Other web pages cannot load it as a script, style, or image, or detect that it exists. */
 export const REPLY_HEADERS = {
@@ -69,6 +69,11 @@ export function rawRefusal(error: DisterError, status = error.status): string {
     "content-type": "application/json; charset=utf-8",
     "content-length": Buffer.byteLength(body),
   };
-  const lines = Object.entries(headers).map(([name, value]) => `${name}: ${value}\r\n`);
-  return `HTTP/1.1 ${status} ${STATUS_CODES[status]}\r\n${lines.join("")}\r\n${body}`;
+  return `HTTP/1.1 ${status} ${http.STATUS_CODES[status]}\r\n${headerLines(headers)}\r\n${body}`;
+}
+
+export function headerLines(headers: Readonly<Record<string, string | number>>): string {
+  return Object.entries(headers)
+    .map(([name, value]) => `${name}: ${value}\r\n`)
+    .join("");
 }

@@ -12,6 +12,8 @@ import {
 } from "@dister/types";
 import type { ApiReply } from "@dister/types/schemas";
 import {
+  isKey,
+  isValue,
   KeyQuerySchema,
   KeySchema,
   KvConditionsSchema,
@@ -158,7 +160,7 @@ export function pairsOf(body: unknown): [string, string][] {
     throw new DisterError("DISTER_ERR_INVALID", { field: "body", got: `${pairs.length} pairs`, allowed });
   }
   return pairs.map(([key, value]) => [
-    parseOrThrow(KeySchema, key, "key"),
-    parseOrThrow(ValueSchema, value, `value of ${key.slice(0, 80)}`),
+    isKey(key) ? key : parseOrThrow(KeySchema, key, "key"),
+    isValue(value) ? value : parseOrThrow(ValueSchema, value, `value of ${key.slice(0, 80)}`),
   ]);
 }

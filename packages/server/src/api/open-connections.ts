@@ -14,11 +14,12 @@ const OPEN_FILES_PART = 1 / 3;
 interface Connection {
   readonly socket: Socket;
   readonly address: string;
-  /** The active request and its start time. */
-  current: { readonly request: IncomingMessage; readonly sinceMs: number } | null;
+  /** The active request and its start time. Without `request`, it is not one of `node:http`. */
+  current: { readonly request?: IncomingMessage; readonly sinceMs: number } | null;
   /** Handlers of pipelined requests. */
   readonly waiting: (() => void)[];
-  isUsed: boolean;
+  /** Number of its last reply among those of all connections; 0 without any. */
+  lastReply: number;
 }
 
 /**
@@ -30,9 +31,9 @@ export class OpenConnections {
   readonly #clock: Pick<Clock, "nowMs">;
   readonly #max: number;
   readonly #isSilent: boolean;
-  /** Least recently used first. */
   readonly #connections = new Map<Socket, Connection>();
   readonly #countOf = new Map<string, number>();
+  #replies = 0;
   #ending = false;
 
   /**
@@ -66,6 +67,22 @@ export class OpenConnections {
     };
   }
 
+  /**
+   * Starts a complete request that is answered without `node:http`; {@link finish} ends it.
+   * @returns false if the connection was refused, or if the node is stopping.
+   */
+  begin(socket: Socket): boolean {
+    const connection = this.#connections.get(socket);
+    if (connection === undefined || this.#ending) return false;
+    connection.current = { sinceMs: this.#clock.nowMs() };
+    return true;
+  }
+
+  finish(socket: Socket): void {
+    const connection = this.#connections.get(socket);
+    if (connection !== undefined) this.#next(connection);
+  }
+
   /** Counts a connection that has become a WebSocket as one long request. */
   upgraded(request: IncomingMessage): void {
     const connection = this.#connections.get(request.socket);
@@ -87,13 +104,13 @@ export class OpenConnections {
       else refuse(socket, this.#max);
       return;
     }
-    this.#connections.set(socket, { socket, address, current: null, waiting: [], isUsed: false });
+    this.#connections.set(socket, { socket, address, current: null, waiting: [], lastReply: 0 });
     this.#countOf.set(address, (this.#countOf.get(address) ?? 0) + 1);
     socket.once("close", () => this.#forget(socket));
     // Node.js closes a connection after its last reply. If the client is still sending, that would lose the reply.
     const destroySoon = socket.destroySoon.bind(socket);
     socket.destroySoon = () => {
-      if (this.#connections.get(socket)?.current?.request.complete === false) socket.end();
+      if (this.#connections.get(socket)?.current?.request?.complete === false) socket.end();
       else destroySoon();
     };
   }
@@ -135,7 +152,7 @@ export class OpenConnections {
       const [count, otherCount] = [this.#countOf.get(one.address)!, this.#countOf.get(other.address)!];
       if (count !== otherCount) return count > otherCount;
     }
-    return other.isUsed && !one.isUsed;
+    return one.lastReply < other.lastReply;
   }
 
   #answer(
@@ -144,7 +161,6 @@ export class OpenConnections {
   ): void {
     const { socket } = connection;
     connection.current = { request, sinceMs: this.#clock.nowMs() };
-    connection.isUsed = true;
     response.once("close", () => {
       if (socket.destroyed) return;
       if (request.complete) this.#next(connection);
@@ -156,8 +172,8 @@ export class OpenConnections {
   #next(connection: Connection): void {
     const { socket, waiting } = connection;
     connection.current = null;
-    if (!this.#connections.delete(socket)) return;
-    this.#connections.set(socket, connection);
+    connection.lastReply = ++this.#replies;
+    if (socket.destroyed) return;
     const next = socket.writableEnded ? undefined : waiting.shift();
     if (next !== undefined) next();
     else if (this.#ending || socket.writableEnded) socket.destroySoon();

@@ -1,4 +1,3 @@
-import type { Server } from "node:http";
 import type { Socket } from "node:net";
 import { type SecureContext, TLSSocket } from "node:tls";
 
@@ -7,27 +6,17 @@ const HANDSHAKE = 0x16;
 const FIRST_BYTE_MS = 30_000;
 
 /**
- * Lets a new HTTP server accept TLS on the same port, so that local programs need no change when TLS is turned on.
+ * Accepts TLS and plain text on the same port, so that local programs need no change when TLS is turned on.
  * @param context - returns the certificate for a new connection.
- * @param onWrapped - receives the socket that the requests of a connection have from now on.
+ * @param serve - receives the socket that has the requests of the connection.
  */
-export function acceptTls(
-  server: Server,
-  context: () => SecureContext,
-  onWrapped: (plain: Socket, secure: Socket) => void,
-): void {
-  const [serveHttp] = server.listeners("connection") as [(this: Server, socket: Socket) => void];
-  server.off("connection", serveHttp).on("connection", (plain: Socket) => {
-    const close = (): void => void plain.destroy();
-    plain.on("error", close).setTimeout(FIRST_BYTE_MS, close);
-    plain.once("readable", () => {
-      const first = plain.read() as Buffer | null;
-      if (first === null || !plain.writable) return close();
-      plain.setTimeout(0, close).unshift(first);
-      if (first[0] !== HANDSHAKE) return serveHttp.call(server, plain);
-      const secure = new TLSSocket(plain, { isServer: true, secureContext: context() });
-      onWrapped(plain, secure);
-      serveHttp.call(server, secure);
-    });
+export function acceptTls(plain: Socket, context: () => SecureContext, serve: (socket: Socket) => void): void {
+  const close = (): void => void plain.destroy();
+  plain.on("error", close).setTimeout(FIRST_BYTE_MS, close);
+  plain.once("readable", () => {
+    const first = plain.read() as Buffer | null;
+    if (first === null || !plain.writable) return close();
+    plain.setTimeout(0, close).unshift(first);
+    serve(first[0] === HANDSHAKE ? new TLSSocket(plain, { isServer: true, secureContext: context() }) : plain);
   });
 }

@@ -54,7 +54,7 @@ export function serviceReadRoutes(server: Routes, all: ServiceReads, waiting?: W
         return ok(new LazyFields(byName(services)), { ...metadata, ...protectionMetadata(services) });
       }
       const { items, next } = pageOf(services, { after: after ?? "", limit: limit ?? LIMITS.pageKeysMax });
-      return ok({ items: items.map(shownService), next }, { ...metadata, ...protectionMetadata(items) });
+      return ok({ items: shownServices(items), next }, { ...metadata, ...protectionMetadata(items) });
     }
     const answer = withLogId(reply, await reads.service(name, consistency));
     const service = foundService(name, answer);
@@ -149,6 +149,10 @@ function pageOf(
   });
   const items = full < 0 ? following : following.slice(0, full + 1);
   return { items, next: items.length < following.length ? items.at(-1)!.name : null };
+}
+
+function* shownServices(services: readonly Service[]): Generator<unknown> {
+  for (const service of services) yield shownService(service);
 }
 
 function* byName(services: readonly Service[]): Generator<readonly [string, unknown]> {

@@ -12,7 +12,8 @@ export const SIMPLE_READ = /^\/kv\?k=([\w./:-]+)(?:&consistency=(linearizable|lo
 
 /** Reads a key with the access control of `GET /kv`. */
 export async function readKey({ reads }: SimpleKv, permit: Permit, [, key, consistency]: RegExpExecArray) {
-  await permit.require([{ right: "kv:read", name: key! }]);
+  const reconsidering = permit.require([{ right: "kv:read", name: key! }]);
+  if (reconsidering !== undefined) await reconsidering;
   const answer = await reads.kv(key!, (consistency as Consistency | undefined) ?? "linearizable");
   permit.confirm();
   return answer;
@@ -26,7 +27,8 @@ export async function writePairs(
 ) {
   const { permit } = from;
   permit.isAudited = true;
-  await permit.require(pairs.map(([name]) => ({ right: "kv:write", name })));
+  const reconsidering = permit.require(pairs.map(([name]) => ({ right: "kv:write", name })));
+  if (reconsidering !== undefined) await reconsidering;
   const { logId: logid, changed } = await writes.write({ type: "kvSet", pairs }, from);
   permit.end("ok", logid);
   return { logid, changed };

@@ -8,7 +8,7 @@ export class TextFields {
 }
 
 /** A string without control characters, with the white space around it. The group is its content, with escapes. */
-const STRING = /[ \t\r\n]*"([^"\\\p{Cc}]*(?:\\.[^"\\\p{Cc}]*)*)"[ \t\r\n]*/uy;
+const STRING = /[ \t\r\n]*"([ !#-[\]-\uffff]*(?:\\.[ !#-[\]-\uffff]*)*)"[ \t\r\n]*/y;
 
 /**
  * Parses `{"name":"text",…}` several times faster than `JSON.parse`, for which every new name is a new kind of object.

@@ -2,7 +2,6 @@ import {
   type ChangeEvent,
   type Clock,
   compareText,
-  LIMITS,
   type LogId,
   type Service,
   type StateReader,
@@ -21,6 +20,7 @@ import { isWatched, putEvent, watchEventOf, watchEventsOf } from "./watch-events
 /** Changes that are searched at once. */
 const SEARCHED_MAX = 1_000;
 const PAGE_KEYS = 500;
+const PAGE_INSTANCES = 200;
 /** Characters of values after which the other changes are returned later. */
 const CHARS_MAX = 512 * 1024;
 
@@ -83,7 +83,7 @@ export class MemberWatches implements Watches {
     let instances = 0;
     for (const service of state.services()) {
       if (compareText(service.name, after) <= 0) continue;
-      if (instances >= LIMITS.pageInstancesMax) return { events, logid: logId, next: after };
+      if (instances >= PAGE_INSTANCES) return { events, logid: logId, next: after };
       events.push(...serviceEvents(service, logId, query));
       instances += service.node.length || 1;
       after = service.name;

@@ -52,7 +52,7 @@ describe("the transfer of reports", () => {
     const clock = new ManualClock();
     const [first, second] = [new TtlReports(clock), new TtlReports(clock)];
     const lead = (to: TtlReports, from: TtlReports, afterMs: number): void => {
-      second.replace(first.all());
+      second.merge(first.all());
       clock.advance(afterMs);
       from.pause();
       to.resume();

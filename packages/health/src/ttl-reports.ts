@@ -25,7 +25,7 @@ const HANDED_OVER_MS_MAX = 10_000;
 
 /**
  * Reports that applications send about themselves, for targets without connections. The checking node keeps them in
- * memory and transfers them with {@link TtlReports.all} and {@link TtlReports.replace}, so that its successor continues
+ * memory and transfers them with {@link TtlReports.all} and {@link TtlReports.merge}, so that its successor continues
  * with them. Without a transfer, the successor leaves each status unchanged until a report of each target is due.
  */
 export class TtlReports {
@@ -61,18 +61,19 @@ export class TtlReports {
     return ok === null ? null : { ok, latencyMs: 0, output: `reported ${ok ? "alive" : "dead"}${reason}` };
   }
 
-  /** The last report of each target. */
-  all(): TtlReport[] {
-    const nowMs = this.#clock.nowMs();
-    return [...this.#reports].map(([key, { atMs, ...report }]) => ({ key, ...report, ageMs: nowMs - atMs }));
+  /** Iterates over the last report of each target, as it is when the iteration reaches it. */
+  *all(): Generator<TtlReport> {
+    for (const [key, { atMs, ...report }] of this.#reports) yield { key, ...report, ageMs: this.#clock.nowMs() - atMs };
   }
 
-  /** Replaces all reports with those of the node that receives them. */
-  replace(reports: readonly TtlReport[]): void {
+  /**
+   * Adds reports of the node that receives them.
+   * @param isLast - false if more parts of the same transfer follow.
+   */
+  merge(reports: Iterable<TtlReport>, isLast = true): void {
     const nowMs = this.#clock.nowMs();
-    this.#reports.clear();
-    for (const { key, ageMs, ...report } of reports) this.#reports.set(key, { ...report, atMs: nowMs - ageMs });
-    this.#completeMs = nowMs;
+    for (const { key, ageMs, ...report } of reports) this.#reports.set(key, { atMs: nowMs - ageMs, ...report });
+    if (isLast) this.#completeMs = nowMs;
   }
 
   /** This node receives the reports from now on. The time without a known receiver does not count for any target. */

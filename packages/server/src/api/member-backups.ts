@@ -1,10 +1,20 @@
+import { setImmediate } from "node:timers/promises";
 import { type BackupFacts, backupStream } from "@dister/store";
-import { type Check, DisterError, LIMITS, SECRET_NODE_FIELDS, type Service, type SnapshotSource } from "@dister/types";
+import {
+  type Check,
+  DisterError,
+  LIMITS,
+  type LogId,
+  SECRET_NODE_FIELDS,
+  type Service,
+  type SnapshotSource,
+} from "@dister/types";
 import type { MemberState } from "../member-state.ts";
 import type { NodeComponents } from "../node-components.ts";
 import type { Backup, Backups, Consistency } from "./api-node.ts";
 
 const SALT_BYTES = 16;
+const SERVICES_PER_TURN = 500;
 
 interface MemberBackupsParts extends Pick<NodeComponents, "state" | "self" | "clock" | "rng"> {
   readonly member: MemberState;
@@ -30,15 +40,16 @@ export class MemberBackups implements Backups {
       throw new DisterError("DISTER_ERR_BUSY", { what: "sending backups", limit: LIMITS.backupsAtOnceMax });
     }
     const { state } = this.#parts;
-    let facts!: BackupFacts;
+    let taken!: { logid: LogId; keys: number; services: readonly Service[] };
     const opening = state.snapshot(() => {
-      facts = this.#facts();
+      taken = { logid: state.appliedLogId(), keys: state.kvCount(), services: state.services() };
     });
     this.#underWay++;
     const source = await opening.catch((error: unknown) => {
       this.#underWay--;
       throw error;
     });
+    const facts = { ...taken, services: taken.services.length, ...this.#facts(await anyHasSecrets(taken.services)) };
     return { logId: facts.logid, bytes: backupStream(source, facts, this.#secret), close: this.#closer(source) };
   }
 
@@ -51,16 +62,22 @@ export class MemberBackups implements Backups {
     };
   }
 
-  #facts(): BackupFacts {
-    const { state, self, clock, rng } = this.#parts;
+  #facts(withSecrets: boolean): Omit<BackupFacts, "logid" | "keys" | "services"> {
+    const { self, clock, rng } = this.#parts;
     const { group, cluster, id: node, version } = self.info();
-    const services = state.services();
-    const held = { logid: state.appliedLogId(), keys: state.kvCount(), services: services.length };
-    const facts = { group, cluster, node, version, timeMs: clock.wallMs(), ...held };
-    if (!services.some(hasSecrets)) return { ...facts, secrets: "none" };
+    const facts = { group, cluster, node, version, timeMs: clock.wallMs() };
+    if (!withSecrets) return { ...facts, secrets: "none" };
     if (this.#secret === "") return { ...facts, secrets: "omitted" };
     return { ...facts, secrets: "encrypted", salt: Buffer.from(rng.bytes(SALT_BYTES)).toString("hex") };
   }
+}
+
+async function anyHasSecrets(services: readonly Service[]): Promise<boolean> {
+  for (let from = 0; from < services.length; from += SERVICES_PER_TURN) {
+    await setImmediate();
+    if (services.slice(from, from + SERVICES_PER_TURN).some(hasSecrets)) return true;
+  }
+  return false;
 }
 
 function hasSecrets({ node }: Service): boolean {

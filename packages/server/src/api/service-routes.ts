@@ -79,6 +79,7 @@ function readsOf(
     },
     services: async (consistency) => {
       const answer = fresh(await reads.services(consistency), maxStale);
+      if (hasAll && prefix === "") return answer;
       return { ...answer, value: answer.value.filter(({ name }) => name.startsWith(prefix)).map(chosen) };
     },
   };

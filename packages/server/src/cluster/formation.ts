@@ -23,6 +23,8 @@ import { addressOf } from "./peer-address.ts";
 import type { PeerDirectory } from "./peer-directory.ts";
 import type { Self } from "./self.ts";
 
+/** The delay between steps doubles: the first search for peers usually ends within milliseconds. */
+const FIRST_STEP_MS = 10;
 const STEP_MS = 100;
 const CALL_MS = 1_000;
 
@@ -119,14 +121,15 @@ export class Formation {
     this.#logger.info("founding proposal accepted", { cluster: proposal.clusterId, founders });
   }
 
-  async #tick(): Promise<void> {
+  async #tick(delayMs = FIRST_STEP_MS): Promise<void> {
     if (this.#stopped || this.#identity.current.clusterId !== "") return;
     try {
       await this.#step();
     } catch (error) {
       this.#logger.debug("founding step failed, retrying", { error });
     }
-    if (!this.#stopped) this.#timer = this.#clock.setTimer(STEP_MS, () => void this.#tick());
+    if (this.#stopped) return;
+    this.#timer = this.#clock.setTimer(delayMs, () => void this.#tick(Math.min(2 * delayMs, STEP_MS)));
   }
 
   async #step(): Promise<void> {

@@ -30,6 +30,8 @@ import { RoleReconciler } from "./role-reconciler.ts";
 import type { Self } from "./self.ts";
 
 const RECONCILE_MS = 100;
+/** A follower changes nothing, and every timer wakes an idle node. */
+const FOLLOWER_RECONCILE_MS = 500;
 const CALL_MS = 5_000;
 /** Milliseconds between two checks for a removal of this node, without a leader. */
 const ASK_MS = 1_000;
@@ -308,7 +310,9 @@ export class MembershipManager {
     } catch (error) {
       this.#logger.debug("membership change failed, retrying", { error });
     }
-    if (!this.#stopped) this.#timer = this.#clock.setTimer(RECONCILE_MS, () => void this.#reconcile());
+    const { leader } = this.#raft;
+    const delayMs = leader === null || leader === this.#self.id ? RECONCILE_MS : FOLLOWER_RECONCILE_MS;
+    if (!this.#stopped) this.#timer = this.#clock.setTimer(delayMs, () => void this.#reconcile());
   }
 
   /** Makes the next change; it is dropped if the membership changes first. */

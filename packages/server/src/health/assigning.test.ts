@@ -36,6 +36,7 @@ const PROGRESS = { match: 0, next: 1, state: "replicate", damaged: false, lostDa
 class Bench extends OneService {
   readonly clock = new ManualClock();
   readonly written: Command[] = [];
+  readonly sent: unknown[] = [];
   members: Member[];
   leader: NodeId | null = "A";
   stateVersion = 1;
@@ -60,7 +61,10 @@ class Bench extends OneService {
         },
         json: new JsonRpc({
           serve: (method, handler) => void this.#handlers.set(method, handler),
-          call: () => Promise.reject(new Error("unreachable")),
+          call: (_to, _method, body) => {
+            this.sent.push(JSON.parse(new TextDecoder().decode(body)));
+            return Promise.reject(new Error("unreachable"));
+          },
         }),
         state: this.reader,
         gateway: {
@@ -82,7 +86,7 @@ class Bench extends OneService {
 
   /** The leader forwards the reports of applications. */
   async forwardReports(leader: NodeId, reports: readonly TtlReport[]): Promise<void> {
-    const body = new TextEncoder().encode(JSON.stringify(reports));
+    const body = new TextEncoder().encode(JSON.stringify({ reports, isLast: true }));
     await this.#handlers.get("health.ttlReports")!({ id: leader } as NodeInfo, body);
   }
 
@@ -237,6 +241,23 @@ describe("ttl checks and leader changes", () => {
     expect(bench.written).toEqual([]);
     await bench.pass(2_500);
     expect(bench.written[0]).toMatchObject({ changes: [{ id: "m", status: 0 }] });
+  });
+
+  it("the leader forwards many reports in parts", async () => {
+    const node = Array.from({ length: 1_000 }, (_, at) => ({
+      id: `m${at}`,
+      host: "h.invalid",
+      port: 1,
+      ttl: 600_000,
+      interval: 1_000,
+    }));
+    const bench = new Bench(serviceOf({ name: "mailer", type: "ttl", node }), [member("A"), member("B")]);
+    await bench.pass(5_000);
+    expect(bench.sent.slice(-3)).toMatchObject([
+      { reports: { length: 500 }, isLast: false },
+      { reports: { length: 500 }, isLast: false },
+      { reports: [], isLast: true },
+    ]);
   });
 
   it("an application that keeps reporting causes no writes", async () => {

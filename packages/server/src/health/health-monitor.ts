@@ -37,6 +37,15 @@ const TTL_REPORTS_METHOD = "health.ttlReports";
 /** The same for reports with a new status, at once: an application may report a failure only once. */
 const TTL_CHANGES_METHOD = "health.ttlChanges";
 
+/** Reports in one call, and the delay of the next one: 10,000 at once would stall both nodes. */
+const PART_REPORTS = 500;
+const PART_MS = 1;
+
+interface TtlReportsPart {
+  readonly reports: readonly TtlReport[];
+  readonly isLast: boolean;
+}
+
 type TtlChange = Parameters<TtlReports["report"]>;
 
 /** Settings for the health checks of services. */
@@ -104,8 +113,9 @@ export class HealthMonitor {
     json.serve<ReportsCall, ReportsReply>(VOTES_METHOD, (from, { votes }) => {
       return { wantsAll: this.#leader().record(from.id, votes) };
     });
-    json.serve<readonly TtlReport[], null>(TTL_REPORTS_METHOD, (from, reports) => {
-      if (from.id === this.#pool.leader) this.#reports.replace(reports);
+    json.serve<TtlReportsPart, null>(TTL_REPORTS_METHOD, (from, { reports, isLast }) => {
+      const known = reports.filter(({ key }) => this.#instances.check(key) !== undefined);
+      if (from.id === this.#pool.leader) this.#reports.merge(known, isLast);
       return null;
     });
     json.serve<readonly TtlChange[], null>(TTL_CHANGES_METHOD, (from, changes) => {
@@ -171,7 +181,7 @@ export class HealthMonitor {
     });
     const changes = all.filter((report) => this.#reports.report(...report));
     for (const [key] of changes) this.#checker.checkNow(key);
-    this.#broadcast(TTL_CHANGES_METHOD, changes);
+    if (changes.length > 0) this.#broadcast(TTL_CHANGES_METHOD, changes);
   }
 
   /** Latency of the first probe of each instance of a service, as known by this node. */
@@ -231,14 +241,22 @@ export class HealthMonitor {
   }
 
   /** Sends the reports of applications to all other members periodically; the next call compensates for lost ones. */
-  #forward(): void {
-    this.#forwarding = this.#parts.clock.setTimer(VOTES_EVERY_MS, () => this.#forward());
-    this.#broadcast(TTL_REPORTS_METHOD, this.#reports.all());
+  #forward(rest?: Iterator<TtlReport>): void {
+    const all = rest ?? this.#reports.all();
+    const reports: TtlReport[] = [];
+    for (let next = all.next(); !next.done; next = all.next()) {
+      if (reports.push(next.value) === PART_REPORTS) break;
+    }
+    const isLast = reports.length < PART_REPORTS;
+    const { clock } = this.#parts;
+    this.#forwarding = isLast
+      ? clock.setTimer(VOTES_EVERY_MS, () => this.#forward())
+      : clock.setTimer(PART_MS, () => this.#forward(all));
+    if (reports.length > 0 || rest !== undefined) this.#broadcast(TTL_REPORTS_METHOD, { reports, isLast });
   }
 
-  #broadcast(method: PeerCall, reports: readonly unknown[]): void {
+  #broadcast(method: PeerCall, reports: TtlReportsPart | readonly TtlChange[]): void {
     const { self, json, raft } = this.#parts;
-    if (reports.length === 0) return;
     for (const { id } of raft.status().membership.members) {
       if (id === self) continue;
       json.call(id, method, reports, VOTES_EVERY_MS).catch(() => undefined);

@@ -5,7 +5,8 @@ export const systemClock: Clock = Object.freeze({
   nowMs: () => performance.now(),
   wallMs: () => Date.now(),
   setTimer(delayMs: number, fire: () => void) {
-    const timer = setTimeout(fire, delayMs);
+    // Node.js rounds down, and a timer that is early needs a second one.
+    const timer = setTimeout(fire, Math.ceil(delayMs));
     return { cancel: () => clearTimeout(timer) };
   },
 });

@@ -22,7 +22,9 @@ export const keyAt = (number: number): string => `k${String(number).padStart(6, 
 /** Runs requests on this many connections to all nodes in turn, each after the reply to the previous one. */
 export async function load(system: System, kind: Kind, connections: number, seconds: number): Promise<Measured> {
   const { ports, keys } = system;
-  const opened = Array.from({ length: connections }, (_, at) => system.connect(ports[at % ports.length]!));
+  // Another node first in each round: otherwise a single connection would use the leader of one system by chance.
+  const first = system.loads++;
+  const opened = Array.from({ length: connections }, (_, at) => system.connect(ports[(first + at) % ports.length]!));
   const clients = await Promise.all(opened);
   const latencies: number[] = [];
   const startMs = performance.now();

@@ -22,6 +22,8 @@ export class System {
   readonly ports: readonly number[];
   /** Number of keys over which a load is spread. */
   keys = KEYS;
+  /** Number of loads so far. */
+  loads = 0;
   readonly #folder: string;
   readonly #command: Command;
   readonly #processes: ChildProcess[] = [];

@@ -17,7 +17,7 @@ import { COMPACTION_DEFAULTS, Compactor } from "./compactor.ts";
 import { type CoreStatus, RaftCore } from "./core/core.ts";
 import { assertCommands } from "./core/message-check.ts";
 import { raftOptions } from "./core/options.ts";
-import type { Ready } from "./core/ready.ts";
+import { byPeer, type Ready } from "./core/ready.ts";
 import type { RaftComponents, RaftNodeOptions } from "./node-options.ts";
 import { CountedPieces, logTransfer, NO_OBSERVER, type RaftObserver, type SnapshotTransfer } from "./observer.ts";
 import { type Applied, Proposals } from "./proposals.ts";
@@ -328,13 +328,7 @@ export class RaftNode<R = unknown> {
         (error: unknown) => this.#fail(error),
       );
     }
-    const byPeer = new Map<NodeId, RaftMessage[]>();
-    for (const { to, message } of ready.messages) {
-      const messages = byPeer.get(to);
-      if (messages === undefined) byPeer.set(to, [message]);
-      else messages.push(message);
-    }
-    for (const [to, messages] of byPeer) transport.send(to, messages);
+    for (const [to, messages] of byPeer(ready.messages)) transport.send(to, messages);
     this.#reportCommit();
     if (ready.committed.length > 0) {
       this.#applying = this.#apply(ready.committed);

@@ -1,4 +1,4 @@
-import type { Envelope, HardState, LogEntry, NodeId } from "@dister/types";
+import type { Envelope, HardState, LogEntry, NodeId, RaftMessage } from "@dister/types";
 
 /** One write for the log store. */
 export interface Write {
@@ -34,4 +34,15 @@ export interface Ready {
   readonly markRepaired: boolean;
   /** True if role, term, leader, or membership changed since the last Ready. */
   readonly stateChanged: boolean;
+}
+
+/** Groups messages by their receivers, in order. */
+export function byPeer(envelopes: readonly Envelope[]): Map<NodeId, RaftMessage[]> {
+  const grouped = new Map<NodeId, RaftMessage[]>();
+  for (const { to, message } of envelopes) {
+    const messages = grouped.get(to);
+    if (messages === undefined) grouped.set(to, [message]);
+    else messages.push(message);
+  }
+  return grouped;
 }

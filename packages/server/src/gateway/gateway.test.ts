@@ -1,129 +1,8 @@
-import { decodeCommand, encodeCommand } from "@dister/store";
-import {
-  type Command,
-  type CommandOutcome,
-  DisterError,
-  type ErrorCode,
-  type Member,
-  type Membership,
-  membershipOf,
-  type StampedCommand,
-} from "@dister/types";
-import { ManualClock } from "@dister/types/testing";
+import { encodeCommand } from "@dister/store";
+import { type Command, DisterError, type ErrorCode, type Member, membershipOf, sleep } from "@dister/types";
 import { describe, expect, it } from "vitest";
-import { decodeBatch, encodeBatch, encodeResults } from "./forwarded-writes.ts";
-import { Gateway } from "./gateway.ts";
-
-const SELF = "000000000000000A";
-const OTHER = "000000000000000B";
-const HOLD_MS = 1_000;
-const COMMAND: Command = { type: "kvSet", pairs: [["k", "v"]] };
-
-/** Result of an attempt: a log index or an error. */
-type Answer = (attempt: number, stamped: StampedCommand) => number | DisterError;
-
-/** A gateway with controllable Raft, network, and state. */
-const LOG_TIME_MS = 5_000;
-
-class Bench {
-  readonly clock = new ManualClock();
-  readonly attempts: { via: "self" | "peer"; stamped: StampedCommand; atMs: number }[] = [];
-  readonly outcomes = new Map<string, CommandOutcome>();
-  leader: string | null = SELF;
-  leaderUp = true;
-  membership = membershipOf([]);
-  /** Replies of the leader, local or remote. */
-  answer: Answer = (_attempt, { requestId }) => this.apply(requestId);
-  called: (payloads: number) => void = () => {};
-  whenApplied: (index: number) => Promise<void> = () => Promise.resolve();
-  readBarrier: () => Promise<number> = () => Promise.resolve(1);
-  readonly gateway: Gateway;
-  stateBytes = 0;
-  readonly refusals = new Map<string, CommandOutcome>();
-
-  constructor() {
-    const leader = (): string | null => this.leader;
-    const membership = (): Membership => this.membership;
-    this.gateway = new Gateway(
-      {
-        raft: {
-          get leader() {
-            return leader();
-          },
-          get membership() {
-            return membership();
-          },
-          proposeAll: async (payloads, prepare) => {
-            return payloads.map((payload) => settle(() => this.#take("self", decodeCommand(prepare(payload)))));
-          },
-          whenApplied: (index) => this.whenApplied(index),
-          readBarrier: () => this.readBarrier(),
-        },
-        state: {
-          outcome: (requestId) => this.outcomes.get(requestId),
-          refusal: (requestId) => this.refusals.get(requestId),
-          stateBytes: () => this.stateBytes,
-          logTimeMs: () => LOG_TIME_MS,
-          onChange: () => () => {},
-        },
-        rpc: { call: (to, method, body) => this.#call(to, method, body) },
-        clock: this.clock,
-        isUp: () => this.leaderUp,
-        self: SELF,
-        session: "S",
-        defer: queueMicrotask,
-      },
-      { holdMs: HOLD_MS, stateBytesMax: 1_000, stateVersionOf: ({ type }) => (type === "kvDelete" ? 2 : 1) },
-    );
-  }
-
-  /** Applies the request as entry 7. */
-  apply(requestId: string): number {
-    this.outcomes.set(requestId, { logId: 70_001, changed: 1 });
-    return 7;
-  }
-
-  async #call(to: string, method: string, body: Uint8Array): Promise<Uint8Array> {
-    expect([to, method]).toEqual([OTHER, "propose"]);
-    this.called(decodeBatch(body).length);
-    return encodeResults(decodeBatch(body).map((payload) => settle(() => this.#take("peer", decodeCommand(payload)))));
-  }
-
-  #take(via: "self" | "peer", stamped: StampedCommand): number {
-    this.attempts.push({ via, stamped, atMs: this.clock.nowMs() });
-    const answer = this.answer(this.attempts.length, stamped);
-    if (typeof answer === "number") return answer;
-    throw answer;
-  }
-
-  /** Advances the clock until the work completes. */
-  async run<T>(work: Promise<T>): Promise<T | DisterError> {
-    let ended = false;
-    const settled = work
-      .catch((error: unknown) => error as DisterError)
-      .finally(() => {
-        ended = true;
-      });
-    for (let step = 0; !ended && step < 10_000; step++) {
-      for (let turn = 0; turn < 20; turn++) await Promise.resolve();
-      if (!ended) this.clock.advance(1);
-    }
-    return settled;
-  }
-
-  get requestIds(): string[] {
-    return [...new Set(this.attempts.map(({ stamped }) => stamped.requestId))];
-  }
-}
-
-/** Returns the error of a function instead of throwing it. */
-function settle(run: () => number): number | DisterError {
-  try {
-    return run();
-  } catch (error) {
-    return error as DisterError;
-  }
-}
+import { type Answer, Bench, COMMAND, HOLD_MS, LOG_TIME_MS, OTHER, SELF } from "../../test/gateway-bench.ts";
+import { encodeBatch } from "./forwarded-writes.ts";
 
 function failing(code: ErrorCode, times: number, then: Answer, details = {}): Answer {
   return (attempt, stamped) => (attempt <= times ? new DisterError(code, details) : then(attempt, stamped));
@@ -398,6 +277,20 @@ describe("a forwarded write", () => {
       { changed: 1 },
     ]);
     expect(calls).toEqual([3]);
+  });
+
+  it("does not time out together with an old retry of the same turn", async () => {
+    const bench = new Bench();
+    bench.leader = null;
+    const old = bench.gateway.write(COMMAND, "old").catch((error: unknown) => error);
+    await Promise.resolve();
+    bench.clock.advance(HOLD_MS - 1);
+    bench.leader = OTHER;
+    bench.answer = () => 7;
+    bench.whenApplied = () => sleep(bench.clock, 200).then(() => void bench.apply("new"));
+    expect(await bench.run(bench.gateway.write(COMMAND, "new"))).toMatchObject({ changed: 1 });
+    expect(await old).toMatchObject({ code: "DISTER_ERR_UNKNOWN_OUTCOME" });
+    expect(bench.attempts.map(({ stamped }) => stamped.requestId)).toEqual(["old", "new"]);
   });
 
   it("that is incomplete is rejected", async () => {

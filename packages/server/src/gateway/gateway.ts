@@ -62,6 +62,8 @@ interface Batch {
 /** Log index of a write, or the error that prevented it from being appended. */
 type Result = number | DisterError;
 
+/** Writes whose deadlines differ by more are in different batches. */
+const SHARED_DEADLINE_MS = 100;
 /** Size of a batch above which the next write starts another one. */
 const BATCH_BYTES = LIMITS.entryPayloadBytesMax;
 
@@ -168,8 +170,14 @@ export class Gateway {
     if (leader === null || (leader !== this.#self && !this.#isUp(leader))) {
       return this.#retry(writes, new DisterError("DISTER_ERR_NO_LEADER"));
     }
-    const deadlineMs = writes.reduce((first, write) => Math.min(first, write.deadlineMs), Number.POSITIVE_INFINITY);
-    this.#attempt(leader, writes, deadlineMs);
+    // A retry whose time is nearly over must not end the attempts of new writes.
+    for (let rest = writes; rest.length > 0; ) {
+      const { deadlineMs } = rest[0]!;
+      const isNear = (write: OpenWrite): boolean =>
+        write.deadlineMs >= deadlineMs - SHARED_DEADLINE_MS && write.deadlineMs <= deadlineMs + SHARED_DEADLINE_MS;
+      this.#attempt(leader, rest.filter(isNear), deadlineMs);
+      rest = rest.filter((write) => !isNear(write));
+    }
   }
 
   /** Encodes writes and sends them in batches. */

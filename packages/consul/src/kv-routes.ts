@@ -1,9 +1,9 @@
 import {
   type AdapterReply,
+  afterFolder,
   type BackendState,
   DisterError,
   folderOf,
-  folderPage,
   type KvPageQuery,
   type KvRecord,
 } from "@dister/types";
@@ -30,7 +30,6 @@ const VALUE_BYTES_MAX = 512 * 1024;
 const OPERATIONS_MAX = 128;
 /** A listing is read in pages while its client receives it. */
 const PAGE_KEYS = 200;
-const PAGE_BYTES = 256 * 1024;
 const SMALL_CHARS = 4_096;
 
 type VerbsByFlag = Readonly<Record<string, KvOperation["verb"]>>;
@@ -90,7 +89,7 @@ function prefixQuery({ name: prefix, query }: Call, { backend: { state }, indexe
     reply: () => {
       const keys = state.kvFrozen(prefix);
       const isEmpty = keys.kvPage({ prefix, after: "", limit: 1 }).length === 0;
-      const page = { prefix, after: "", limit: PAGE_KEYS, bytesMax: PAGE_BYTES };
+      const page = { prefix, after: "", limit: PAGE_KEYS };
       if (!query.has("keys")) return isEmpty ? NOT_FOUND : entries(recordsOf(keys, page));
       if (isEmpty && prefix !== "") return NOT_FOUND;
       const folders = { ...page, separator: query.get("separator") || query.get("seperator") || undefined };
@@ -101,11 +100,14 @@ function prefixQuery({ name: prefix, query }: Call, { backend: { state }, indexe
 
 /** With a separator, only the first key of each folder. */
 function* recordsOf(keys: Pick<BackendState, "kvPage">, first: KvPageQuery): Generator<KvRecord> {
-  for (let page = first; ; ) {
-    const records = page.separator === undefined ? keys.kvPage(page) : folderPage(keys, page).records;
+  for (let { after, limit } = first; ; ) {
+    const records = keys.kvPage({ prefix: first.prefix, after, limit });
     if (records.length === 0) return;
-    yield* records;
-    page = { ...page, after: records.at(-1)!.key };
+    const folder = records.findIndex(({ key }) => folderOf(key, first) !== undefined);
+    yield* folder < 0 ? records : records.slice(0, folder + 1);
+    after = afterFolder(records.at(folder)!.key, first);
+    // The rest of a page is wasted if another folder follows.
+    limit = folder < 0 ? Math.min(2 * limit, first.limit) : 1;
   }
 }
 

@@ -20,6 +20,15 @@ test("flags keep all 64 bits, also in a transaction", async () => {
   expect(text).toContain('"Key":"b\\"Flags\\":1","Flags":3304740253564472344,');
 });
 
+test("a listing with a separator has all keys between folders", async () => {
+  const agent = await Agent.open();
+  const names = Array.from({ length: 900 }, (_, n) => `t/${1_000 + n}${n % 300 === 7 ? "/" : ""}`);
+  const keys = names.flatMap((name) => (name.endsWith("/") ? [name, `${name}a`] : [name]));
+  await agent.write({ type: "kvSet", pairs: keys.map((key) => [key, ""]) });
+  expect(await agent.json("GET kv/t/?keys&separator=/")).toEqual(names);
+  expect(await agent.json("GET kv/t/?keys")).toEqual(keys);
+});
+
 test("a listing with a separator has each folder once, across pages", async () => {
   const agent = await Agent.open();
   expect(await agent.json("GET kv/?keys")).toEqual([]);

@@ -5,6 +5,7 @@ import { MEMORY_PATH, openForWriting } from "./database.ts";
 import { type KeyBlock, SMALL_VALUE_BYTES_MAX } from "./key-block.ts";
 import { rangeOf } from "./key-range.ts";
 import { KeyTable } from "./key-table.ts";
+import { REPLACED_BYTES_MAX } from "./listings.ts";
 import { RowWriter } from "./row-writer.ts";
 import { createTables } from "./schema.ts";
 import { Tables } from "./tables.ts";
@@ -102,6 +103,18 @@ test("frozen blocks depend neither on the order of the writes nor on later ones"
     }),
     { numRuns: 30 },
   );
+});
+
+test("a listing that is not read ends before it retains too many replaced values", () => {
+  const [table, value] = [new KeyTable(), "x".repeat(REPLACED_BYTES_MAX / 128)];
+  table.set(recordOf("k", "first"));
+  const listing = table.listing(rangeOf("", ""));
+  const readAfter = (writes: number): KvRecord[] => {
+    for (let write = 0; write < writes; write++) table.set(recordOf("k", value));
+    return listing.kvPage({ prefix: "", after: "", limit: 1 });
+  };
+  expect(readAfter(130)).toEqual([recordOf("k", "first")]);
+  expect(() => readAfter(130)).toThrow("changes during a listing");
 });
 
 test("half of a surrogate pair does not find the key with a replacement character", () => {

@@ -2,6 +2,7 @@ import type { KvRecord } from "@dister/types";
 import { KeyBlock } from "./key-block.ts";
 import type { KeyRange } from "./key-range.ts";
 import { KeyView } from "./key-view.ts";
+import { Listings } from "./listings.ts";
 import type { RowChange } from "./row-writer.ts";
 import type { KeyBlockRow } from "./tables.ts";
 
@@ -14,6 +15,7 @@ const KEY_BYTES = 227;
  * the only one that can be empty.
  */
 export class KeyTable extends KeyView {
+  readonly #listings = new Listings();
   /** Rows that the database lacks; null: deleted. */
   #changedBlocks = new Map<string, KeyBlock | null>();
   #changedValues = new Map<string, string | null>();
@@ -86,6 +88,11 @@ export class KeyTable extends KeyView {
     return new KeyView(this.blocks.slice(start, end), this.bounds.slice(start, end));
   }
 
+  /** As {@link frozen}, for readers outside of the store, see {@link Listings}. */
+  listing(range: KeyRange): Pick<KeyView, "kvPage"> {
+    return this.#listings.add(this.frozen(range));
+  }
+
   /**
    * Fills a new table with the rows of a database.
    * @returns the records that have attributes.
@@ -110,12 +117,14 @@ export class KeyTable extends KeyView {
   #largeChanged(key: string, old: string | undefined, value: string | undefined): void {
     if (old === undefined && value === undefined) return;
     this.#bytes += bytesOfText(value) - bytesOfText(old);
+    this.#listings.replaced(old?.length ?? 0);
     this.#changedValues.set(key, value ?? null);
   }
 
   #toChange(at: number): KeyBlock {
     const block = this.blocks[at]!;
     if (block.generation === this.#generation) return block;
+    this.#listings.replaced(block.byteLength);
     this.blocks[at] = this.#changed(block.slice());
     return this.blocks[at];
   }

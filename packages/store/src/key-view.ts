@@ -45,7 +45,7 @@ export class KeyView implements Pick<StateReader, "kvPage"> {
     if (limit === 0) return page;
     for (const record of this.range(rangeOf(prefix, after))) {
       page.push(record);
-      bytes += Buffer.byteLength(record.key) + Buffer.byteLength(record.value);
+      if (query.bytesMax !== undefined) bytes += Buffer.byteLength(record.key) + Buffer.byteLength(record.value);
       if (page.length === limit || bytes >= bytesMax) break;
     }
     return page;

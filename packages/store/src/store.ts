@@ -350,7 +350,7 @@ export class Store implements StateMachine<CommandOutcome>, StateReader {
   }
 
   kvFrozen(prefix: string): Pick<StateReader, "kvPage"> {
-    return this.#keys.frozen(rangeOf(prefix, ""));
+    return this.#keys.listing(rangeOf(prefix, ""));
   }
 
   kvModifyIndex(prefix: string, keysMax: number): number | undefined {

@@ -20,7 +20,8 @@ function commandAt(index: number): Command {
     const node = { id: "a", host: "h", port: String(index), status: 0 as const, priority: "1", interval: "2000" };
     return { type: "serviceSet", services: [{ name: "s", type: "tcp", node: [{ ...node, ...TIMES }] }] };
   }
-  const value = String(index).repeat(20);
+  // Blocks of keys are divided, and values move between their block and a row of their own.
+  const value = String(index).repeat(index % 7 === 0 ? 600 : 40);
   return {
     type: "kvSet",
     pairs: [

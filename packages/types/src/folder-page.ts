@@ -26,14 +26,18 @@ const AFTER_ALL = "\u{10FFFF}".repeat(LIMITS.keyBytesMax / 4);
 export function folderPage(state: Pick<StateReader, "kvPage">, query: KvPageQuery): KvPage {
   const records: KvRecord[] = [];
   for (let bytes = 0; ; ) {
-    const last = records.at(-1)?.key ?? query.after;
-    const after = folderOf(last, query)?.concat(AFTER_ALL) ?? last;
+    const after = afterFolder(records.at(-1)?.key ?? query.after, query);
     const [record] = state.kvPage({ prefix: query.prefix, after, limit: 1 });
     if (record === undefined) return { records, more: false };
     if (records.length === query.limit || bytes >= LIMITS.pageBytesMax) return { records, more: true };
     records.push(record);
     bytes += UTF8.encode(folderOf(record.key, query) ?? record.key + record.value).length;
   }
+}
+
+/** Returns the `after` of the page that follows a key and its folder. */
+export function afterFolder(key: string, query: KvPageQuery): string {
+  return folderOf(key, query)?.concat(AFTER_ALL) ?? key;
 }
 
 /** Returns a key up to and including its first separator after the prefix; undefined without one. */

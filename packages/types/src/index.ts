@@ -93,7 +93,7 @@ export {
   invariant,
   isDisterError,
 } from "./errors.ts";
-export { folderOf, folderPage, type KvPage, type KvPageQuery } from "./folder-page.ts";
+export { afterFolder, folderOf, folderPage, type KvPage, type KvPageQuery } from "./folder-page.ts";
 export { groupUri } from "./group-uri.ts";
 export {
   type ClusterId,

@@ -198,13 +198,13 @@ export function viewInstance(instance: ServiceInstance): InstanceView {
     checks,
     ...node
   } = redactNode(instance);
-  return {
-    ...withNumbers(node),
-    ...(checks && { checks: checks.map(withNumbers) }),
-    status: isAvailable(instance) ? 1 : 0,
-    state: stateOf(instance),
-    ...(sinceMs === 0 ? {} : { since: new Date(sinceMs).toISOString() }),
-  };
+  // A spread with further fields is slower, and a listing has thousands.
+  return Object.assign(
+    withNumbers(node),
+    checks && { checks: checks.map((check) => withNumbers({ ...check })) },
+    { status: isAvailable(instance) ? 1 : 0, state: stateOf(instance) } as const,
+    sinceMs === 0 ? {} : { since: new Date(sinceMs).toISOString() },
+  );
 }
 
 export function viewService(service: Service): ServiceView {
@@ -218,17 +218,17 @@ export function viewService(service: Service): ServiceView {
     ...config
   } = service;
   const retained = node.filter((instance) => instance.retained).map(({ id }) => id);
-  const protection = { since: new Date(protectedSinceMs).toISOString(), retained };
-  return {
-    ...withNumbers(config),
-    ...(protect === undefined ? {} : { protect: protect === "off" ? protect : withNumbers(protect) }),
-    ...(protectedMs === 0 ? {} : { protection }),
-    node: node.map(viewInstance),
-  };
+  return Object.assign(
+    withNumbers(config),
+    protect === undefined ? {} : { protect: protect === "off" ? protect : withNumbers({ ...protect }) },
+    protectedMs === 0 ? {} : { protection: { since: new Date(protectedSinceMs).toISOString(), retained } },
+    { node: node.map(viewInstance) },
+  );
 }
 
+/** Converts in place. */
 function withNumbers<T extends object>(definition: T): WithNumbers<T> {
-  const shown = { ...definition } as Record<string, unknown>;
+  const shown = definition as Record<string, unknown>;
   for (const field of NUMBER_FIELDS) if (shown[field] !== undefined) shown[field] = Number(shown[field]);
   return shown as WithNumbers<T>;
 }

@@ -16,7 +16,7 @@ const { values } = parseArgs({
 });
 const PATHS = [
   ...["/health", "/kv?limit=1000", "/service", "/service?limit=1000", "/service?format=prometheus-sd"],
-  ...["/watch?service=*&wait=0", "/metrics", "/cluster/status", "/v1/kv/k0?recurse"],
+  ...["/watch?service=*&wait=0", "/metrics", "/cluster/status", "/v1/kv/k0?recurse", "/v1/kv/k0?keys&separator=9"],
 ];
 const BATCH = 100;
 

@@ -22,14 +22,14 @@ export function jsonPieces(value: unknown): Generator<string, void> {
   return piecesOf(fragments(value));
 }
 
-/** Joins texts lazily. Only the last piece is shorter than `PIECE_CHARS`. */
-export function* piecesOf(texts: Iterable<string>): Generator<string, void> {
-  let piece = "";
+/** Joins texts lazily. A piece ends at `PIECE_CHARS`, or after `textsMax` texts. */
+export function* piecesOf(texts: Iterable<string>, textsMax = Number.POSITIVE_INFINITY): Generator<string, void> {
+  let [piece, count] = ["", 0];
   for (const text of texts) {
     piece += text;
-    if (piece.length < PIECE_CHARS) continue;
+    if (piece.length < PIECE_CHARS && ++count < textsMax) continue;
     yield piece;
-    piece = "";
+    [piece, count] = ["", 0];
   }
   yield piece;
 }

@@ -7,6 +7,8 @@ import { charsOf, jsonPieces, PIECE_CHARS, piecesOf } from "./json-pieces.ts";
 const STALLED_MS = 1_000;
 /** Memory for encoded bytes in the stream and the response, in addition to the values. */
 const BUFFER_BYTES = 256 * 1024;
+/** Limits a piece of short texts that take long to find, such as the names of folders. */
+const PIECE_TEXTS = 500;
 
 interface Response {
   destroy(): unknown;
@@ -43,7 +45,9 @@ export class LargeReplies {
    * @throws DisterError `DISTER_ERR_BUSY` if there is not enough memory for a large one.
    */
   encode(value: unknown, response: Response): string | Readable {
-    return this.#send(jsonPieces(value), response, () => charsOf(value));
+    const pieces = jsonPieces(value);
+    const first = pieces.next().value ?? "";
+    return first.length < PIECE_CHARS ? first : this.#stream(first, pieces, response, charsOf(value));
   }
 
   /** True while less than half of the memory is in use. */
@@ -53,13 +57,13 @@ export class LargeReplies {
 
   /** As {@link encode}, for the parts of a text. */
   join(texts: Iterable<string>, response: Response): string | Readable {
-    return this.#send(piecesOf(texts), response, (first) => first.length);
+    const pieces = piecesOf(texts, PIECE_TEXTS);
+    const [first, second] = [pieces.next().value ?? "", pieces.next().value];
+    return second === undefined ? first : this.#stream(first + second, pieces, response, first.length + second.length);
   }
 
-  #send(pieces: Iterator<string, void>, response: Response, bytesOf: (first: string) => number): string | Readable {
-    const first = pieces.next().value ?? "";
-    if (first.length < PIECE_CHARS) return first;
-    const reply = this.#reserve(response, bytesOf(first) + BUFFER_BYTES);
+  #stream(first: string, pieces: Iterator<string, void>, response: Response, bytes: number): Readable {
+    const reply = this.#reserve(response, bytes + BUFFER_BYTES);
     const stream = Readable.from(this.#spread(first, pieces, reply), { objectMode: false });
     // The generator does not run at all if the client disconnects before the first piece.
     return stream.once("close", () => this.#release(reply));

@@ -1,0 +1,38 @@
+import { DisterError, type StateReader } from "@dister/types";
+
+type Listing = Pick<StateReader, "kvPage">;
+
+/** A listing survives the replacement of this many bytes of keys, and all listings together retain at most twice as many. */
+export const REPLACED_BYTES_MAX: number = 128 * 1024 * 1024;
+
+/** Limits the memory of frozen keys whose readers are slow or never finish. */
+export class Listings {
+  #newer = new WeakMap<Listing, Listing>();
+  #older = new WeakMap<Listing, Listing>();
+  #replacedBytes = 0;
+
+  /** Returns a handle that refers to the keys only through this object, which can therefore release them. */
+  add(keys: Listing): Listing {
+    const handle: Listing = { kvPage: (query) => this.#keysOf(handle).kvPage(query) };
+    this.#newer.set(handle, keys);
+    return handle;
+  }
+
+  /** Counts bytes that the state does not need any more, but a listing may. */
+  replaced(bytes: number): void {
+    this.#replacedBytes += bytes;
+    if (this.#replacedBytes < REPLACED_BYTES_MAX) return;
+    this.#replacedBytes = 0;
+    this.#older = this.#newer;
+    this.#newer = new WeakMap();
+  }
+
+  #keysOf(handle: Listing): Listing {
+    const keys = this.#newer.get(handle) ?? this.#older.get(handle);
+    if (keys !== undefined) return keys;
+    throw new DisterError("DISTER_ERR_BUSY", {
+      what: "changes during a listing",
+      limit: `${REPLACED_BYTES_MAX} bytes`,
+    });
+  }
+}

@@ -100,7 +100,7 @@ it("two requests are answered once and in order, wherever their bytes are divide
     const connection = new RawConnection(node.url);
     await connection.send(textOf("GET /kv?k=known"));
     connection.socket.write(text.slice(0, cut));
-    // The node is in this process: it has read the first part, and has not committed a write, two turns later.
+    // The node is in this process: it has read the first part two turns later.
     for (let turn = 0; turn < 2; turn++) await setImmediate();
     const replies = await connection.send(text.slice(cut), 2);
     expect(replies.map((reply) => jsonOf(reply).data)).toMatchObject([
@@ -109,6 +109,21 @@ it("two requests are answered once and in order, wherever their bytes are divide
     ]);
     connection.socket.destroy();
   }
+});
+
+it("a read that arrives during a write of its connection waits for it", async () => {
+  const [connection, other] = [new RawConnection(node.url), new RawConnection(node.url)];
+  const resume = await new Promise<() => void>((resolve) => {
+    vi.spyOn(DirectKv.prototype, "answer").mockImplementationOnce(async function (this: DirectKv, ...given) {
+      resolve(() => void this.answer(...given));
+    });
+    connection.socket.write(textOf("POST /kv", `{"held":"1"}`));
+  });
+  const replies = connection.send(textOf("GET /kv?k=held&consistency=local"), 2);
+  // After this round trip, the node has received the read.
+  await other.send(textOf("GET /kv?k=known"));
+  resume();
+  expect((await replies).map((reply) => jsonOf(reply).data)).toMatchObject([{ changed: 1 }, "1"]);
 });
 
 it("a client that has closed its side of the connection gets its reply", async () => {

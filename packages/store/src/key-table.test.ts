@@ -89,6 +89,22 @@ test("a checkpoint saves the keys of its start, whatever changes before its rows
   );
 });
 
+test("the rows of emptied blocks are deleted", () => {
+  const [table, db] = [new KeyTable(), openForWriting(MEMORY_PATH)];
+  createTables(db);
+  const writer = new RowWriter(db);
+  const savedRows = (): unknown => {
+    for (const row of table.takeChanges()) writer.write(row);
+    return db.prepare("SELECT count(*) FROM key_block").pluck().get();
+  };
+  const keys = Array.from({ length: 500 }, (_, at) => `k${at}`);
+  for (const key of keys) table.set(recordOf(key, "x".repeat(100)));
+  expect(savedRows()).toBeGreaterThan(10);
+  for (const key of keys) table.delete(key);
+  expect([savedRows(), table.blocks.length, table.bytes]).toEqual([0, 1, 0]);
+  db.close();
+});
+
 test("frozen blocks depend neither on the order of the writes nor on later ones", () => {
   fc.assert(
     fc.property(changes, changes, (before, after) => {

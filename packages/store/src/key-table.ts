@@ -16,8 +16,8 @@ const KEY_BYTES = 227;
  */
 export class KeyTable extends KeyView {
   readonly #listings = new Listings();
-  /** Rows that the database lacks; null: deleted. */
-  #changedBlocks = new Map<string, KeyBlock | null>();
+  /** Rows that the database lacks; an empty block or null: deleted. */
+  #changedBlocks = new Map<string, KeyBlock>();
   #changedValues = new Map<string, string | null>();
   /** Increases whenever blocks are passed to a reader. Those of earlier generations are copied before a change. */
   #generation = 1;
@@ -69,7 +69,6 @@ export class KeyTable extends KeyView {
     if (block.count > 0 || at === 0) return;
     this.blocks.splice(at, 1);
     this.bounds.splice(at, 1);
-    this.#changedBlocks.set(block.from, null);
   }
 
   /** Returns what a database lacks that has the changes of all earlier calls. Later changes do not affect the result. */
@@ -142,9 +141,9 @@ function bytesOfText(text: string | undefined): number {
   return text.length * (Buffer.byteLength(text) === text.length ? 1 : 2);
 }
 
-function* changesOf(blocks: Map<string, KeyBlock | null>, values: Map<string, string | null>): Generator<RowChange> {
+function* changesOf(blocks: Map<string, KeyBlock>, values: Map<string, string | null>): Generator<RowChange> {
   for (const [from, block] of blocks) {
-    yield block?.count ? ["keyBlockPut", from, block.bytes] : ["keyBlockDelete", from];
+    yield block.count > 0 ? ["keyBlockPut", from, block.bytes] : ["keyBlockDelete", from];
   }
   for (const [key, value] of values) yield value === null ? ["largeValueDelete", key] : ["largeValuePut", key, value];
 }

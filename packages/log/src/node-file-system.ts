@@ -1,4 +1,5 @@
 import {
+  close,
   closeSync,
   existsSync,
   fdatasync,
@@ -11,6 +12,7 @@ import {
   readdirSync,
   readSync,
   renameSync,
+  statSync,
   unlinkSync,
   writeSync,
 } from "node:fs";
@@ -20,6 +22,8 @@ import { takeLock } from "./process-lock.ts";
 const FILE_MODE = 0o600;
 const FOLDER_MODE = 0o700;
 const FLAGS = { create: "wx+", write: "r+", read: "r" } as const;
+/** The space of a removed file of this size becomes free a moment later. */
+const LARGE_FILE_BYTES = 32 * 1024 * 1024;
 
 /** The local disk. Only the owner can read the files. */
 export class NodeFileSystem implements FileSystem {
@@ -51,6 +55,7 @@ export class NodeFileSystem implements FileSystem {
   }
 
   remove(path: string): void {
+    holdIfLarge(path);
     attempt("remove", path, () => unlinkSync(path));
   }
 
@@ -137,6 +142,20 @@ class NodeFileHandle implements FileHandle {
       throw new DisterError("DISTER_ERR_DISK", { operation, path: this.path, reason: "the file is closed" });
     }
     return attempt(operation, this.path, run);
+  }
+}
+
+/**
+ * Keeps a large file open during this turn. Its last `close` frees it, in another thread: 256 MiB would stop the event loop for
+ * 150 ms.
+ */
+function holdIfLarge(path: string): void {
+  try {
+    if (statSync(path).size < LARGE_FILE_BYTES) return;
+    const descriptor = openSync(path, "r");
+    setImmediate(() => close(descriptor, () => {}));
+  } catch {
+    // The removal reports its own errors, and works without a free descriptor.
   }
 }
 

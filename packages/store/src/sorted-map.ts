@@ -30,10 +30,6 @@ export class SortedMap<Value> {
     return this.#size;
   }
 
-  has(name: string): boolean {
-    return this.#shards[shardOf(name)]!.has(name);
-  }
-
   get(name: string): Value | undefined {
     return this.#shards[shardOf(name)]!.get(name);
   }

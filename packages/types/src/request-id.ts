@@ -28,7 +28,7 @@ export function parseRequestId(requestId: string): RequestIdParts {
   return { session: requestId.slice(0, first), number, openFrom };
 }
 
-/** Negative if there is none. By hand, because every member parses the id of every write. */
+/** Negative without a tilde. By hand, because every member parses the id of every write. */
 function tildeBefore(text: string, end: number): number {
   let at = end - 1;
   while (at >= 0 && text.charCodeAt(at) !== TILDE) at--;

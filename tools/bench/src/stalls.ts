@@ -3,66 +3,82 @@ import { once } from "node:events";
 import { setTimeout as delay } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import { freePorts } from "../../../apps/daemon/test/daemons.ts";
-import { fill, keyAt, median, percentile } from "./load.ts";
+import { fill, load, median } from "./load.ts";
 import { System } from "./systems.ts";
 
-/** Measures for how long large requests block a node: the longest of the local reads that run back to back meanwhile. */
+/** Measures the longest turn of the event loop in any of three nodes with a large state, for each kind of work. */
 const { values } = parseArgs({
   options: {
     keys: { type: "string", default: "1000000" },
     services: { type: "string", default: "10000" },
     rounds: { type: "string", default: "5" },
+    seconds: { type: "string", default: "3" },
+    /** Regular expression for the names of the rows. */
+    only: { type: "string", default: "" },
   },
 });
 const PATHS = [
-  ...["/health", "/kv?limit=1000", "/service", "/service?limit=1000", "/service?format=prometheus-sd"],
+  ...["/kv?limit=1000", "/service", "/service?limit=1000", "/service?format=prometheus-sd"],
   ...["/watch?service=*&wait=0", "/metrics", "/cluster/status", "/v1/kv/k0?recurse", "/v1/kv/k0?keys&separator=9"],
+  ...["/v1/catalog/services", "/v1/catalog/nodes", "/v1/catalog/node/node0", "/v1/health/state/any"],
+  ...["/v1/health/service/s0", "/v1/agent/services", "/v1/agent/checks", "/cluster/snapshot"],
 ];
 const BATCH = 100;
+const LONG_MS = 10;
+/** Time for the work that follows a change, such as new health checks. */
+const AFTER_MS = 300;
 
 const [consulPort] = await freePorts(1);
-const system = await System.dister("dister", { nodes: 1, firstFlags: [`--ConsulPort=${consulPort}`] });
+const system = await System.dister("dister", { firstFlags: [`--ConsulPort=${consulPort}`], isProbed: true });
+
+function register(from: number, count: number): Promise<string> {
+  const node = [{ host: "127.0.0.1", port: 1, ttl: 86_400_000, interval: 86_400_000 }];
+  const services = Array.from({ length: count }, (_, at) => ({ name: `s${from + at}`, type: "ttl", node }));
+  return system.call("/service", services);
+}
+
+async function get(path: string): Promise<void> {
+  const port = path.startsWith("/v1/") ? consulPort : system.ports[0];
+  const curl = spawn("curl", ["--fail", `http://127.0.0.1:${port}${path}`], { stdio: "ignore" });
+  if ((await once(curl, "exit"))[0] !== 0) throw new Error(`GET ${path} failed`);
+}
+
+/** @param prepare - by default a registration, so that no reply is cached. */
+async function measure(name: string, work: () => Promise<unknown>, prepare = (): Promise<unknown> => register(0, 1)) {
+  if (!new RegExp(values.only).test(name)) return;
+  const rounds: number[][] = [];
+  while (rounds.length < Number(values.rounds)) {
+    await prepare();
+    await system.takeStepsMs();
+    await work();
+    await delay(AFTER_MS);
+    rounds.push(await system.takeStepsMs());
+  }
+  const longest = rounds.map((steps) => steps.reduce((a, b) => Math.max(a, b)));
+  const all = rounds.flat();
+  const times = `${median(longest).toFixed(1)} ms, at most ${Math.max(...longest).toFixed(1)} ms`;
+  console.log(`${name.padEnd(32)} ${times}; ${all.filter((ms) => ms > LONG_MS).length} of ${all.length} too long`);
+}
+
+/** The last node joins again without data. Its start is not measured. */
+async function replaceNode(): Promise<void> {
+  await system.end(2, "SIGKILL", true);
+  system.start(2);
+  const isListening = (): Promise<unknown> => fetch(`http://127.0.0.1:${system.ports[2]}/health/live`);
+  while (!(await isListening().catch(() => false))) await delay(5);
+}
+
 try {
   await fill(system, Number(values.keys));
-  const register = (from: number, count: number): Promise<string> => {
-    const node = [{ host: "127.0.0.1", port: 1, ttl: 86_400_000, interval: 86_400_000 }];
-    return system.call(
-      "/service",
-      Array.from({ length: count }, (_, at) => ({ name: `s${from + at}`, type: "ttl", node })),
-    );
-  };
   for (let from = 0; from < Number(values.services); from += BATCH) await register(from, BATCH);
-  const probe = await system.connect(system.ports[0]!);
-  const measure = async (name: string, work: () => Promise<unknown>, rounds = Number(values.rounds)) => {
-    const [longest, usual]: [number[], number[]] = [[], []];
-    for (let round = 0; round < rounds; round++) {
-      const waits: number[] = [];
-      const state = { isDone: false };
-      const working = work().finally(() => (state.isDone = true));
-      while (!state.isDone) {
-        const startMs = performance.now();
-        await probe.get(keyAt(0), true);
-        waits.push(performance.now() - startMs);
-      }
-      await working;
-      waits.sort((a, b) => a - b);
-      longest.push(waits.at(-1)!);
-      usual.push(percentile(waits, 0.99));
-    }
-    console.log(`${name.padEnd(32)} p99 ${median(usual).toFixed(1)} ms, at most ${median(longest).toFixed(1)} ms`);
-  };
-  // In another process, so that receiving a large reply does not delay the reads.
-  const get = async (path: string): Promise<void> => {
-    const port = path.startsWith("/v1/") ? consulPort : system.ports[0];
-    const curl = spawn("curl", ["--fail", `http://127.0.0.1:${port}${path}`], { stdio: "ignore" });
-    if ((await once(curl, "exit"))[0] !== 0) throw new Error(`GET ${path} failed`);
-  };
-  await measure("checkpoint and backup", () => get("/cluster/snapshot"), 1);
-  await measure("nothing else", () => delay(1_000));
+  const seconds = Number(values.seconds);
+  await delay(seconds * 1_000);
+  await measure("nothing", () => delay(seconds * 1_000));
   for (const path of PATHS) await measure(path, () => get(path));
-  // The health checks follow a moment later.
-  await measure("registration of a service", () => register(0, 1).then(() => delay(300)));
-  probe.close();
+  await measure("registration of a service", () => register(0, 1));
+  await measure("change of the leader", () => system.call("/cluster/transfer", {}));
+  await measure("puts and checkpoints", () => load(system, "put", 64, seconds));
+  await measure("snapshot for a new member", () => system.ready(2), replaceNode);
 } finally {
   await system.stop();
 }

@@ -1,4 +1,5 @@
 import { type ChildProcess, execFileSync, spawn } from "node:child_process";
+import { once } from "node:events";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
@@ -10,7 +11,8 @@ import { EtcdClient } from "./etcd-client.ts";
 const ROOT = resolve(import.meta.dirname, "../../..");
 const NODES = 3;
 export const KEYS = 100_000;
-const READY_MS = 30_000;
+const READY_MS = 60_000;
+const PROBE = `--import=${new URL("./step-probe.ts", import.meta.url)}`;
 
 type Command = (node: number, folder: string) => readonly [program: string, ...args: string[]];
 
@@ -44,7 +46,15 @@ export class System {
 
   start(node: number): void {
     const [program, ...args] = this.#command(node, join(this.#folder, String(node)));
-    this.#processes[node] = spawn(program, args, { stdio: "ignore" });
+    this.#processes[node] = spawn(program, args, {
+      stdio: args.includes(PROBE) ? ["ignore", "ignore", "ignore", "ipc"] : "ignore",
+    });
+  }
+
+  /** Durations of the turns of all event loops since the last call, plus at most a millisecond. Requires `isProbed`. */
+  async takeStepsMs(): Promise<number[]> {
+    for (const child of this.#processes) child.send("take");
+    return (await Promise.all(this.#processes.map((child) => once(child, "message")))).flatMap(([steps]) => steps);
   }
 
   /** Ends a node; `isEmptied`: removes its data, too. */
@@ -64,7 +74,13 @@ export class System {
    */
   static async dister(
     name: string,
-    options: { root?: string; nodes?: number; connect?: System["connect"]; firstFlags?: readonly string[] } = {},
+    options: {
+      root?: string;
+      nodes?: number;
+      connect?: System["connect"];
+      firstFlags?: readonly string[];
+      isProbed?: boolean;
+    } = {},
   ): Promise<System> {
     const { root = ROOT, nodes = NODES, connect = (port: number) => HttpClient.connect(port) } = options;
     execFileSync(process.execPath, [join(root, "tools/ci/src/bundle-programs.ts")], { stdio: "inherit" });
@@ -76,7 +92,9 @@ export class System {
         connect,
         ports: ports.slice(nodes, 2 * nodes),
         command: (node, folder) => [
-          ...([process.execPath, join(root, "apps/daemon/dist/bundled.js")] as const),
+          process.execPath,
+          ...(options.isProbed ? [PROBE] : []),
+          join(root, "apps/daemon/dist/bundled.js"),
           ...[`--Name=node${node}`, `--MinNode=${nodes}`, `--Peers=${peers.join(",")}`, "--Ip=127.0.0.1"],
           ...[`--SavePath=${folder}`, `--LogPath=${folder}-log`, "--Listen=127.0.0.1"],
           ...[`--RaftPort=${ports[node]}`, `--ApiPort=${ports[nodes + node]}`, `--ReplPort=${ports[2 * nodes + node]}`],

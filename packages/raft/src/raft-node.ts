@@ -308,7 +308,8 @@ export class RaftNode<R = unknown> {
   #runEffects(): void {
     if (this.#stopped) return;
     try {
-      while (this.#core.hasReady && !this.#stopped) this.#handle(this.#core.takeReady());
+      if (this.#core.hasReady) this.#handle(this.#core.takeReady());
+      if (this.#core.hasReady) this.#schedule();
       this.#setTimer();
     } catch (error) {
       this.#fail(error);
@@ -426,7 +427,8 @@ export class RaftNode<R = unknown> {
     if (!this.#isAccepted(from)) throw new DisterError("DISTER_ERR_MESSAGE", { reason: `${from} is not a member` });
     const refused = this.#core.offerSnapshot(from, offer, this.#clock.nowMs());
     // Run earlier effects now: the complete snapshot may be here already.
-    this.#runEffects();
+    do this.#runEffects();
+    while (this.#core.hasReady && !this.#stopped);
     if (refused !== null) return refused;
     const pieces = new CountedPieces(piecesFrom);
     const sinceMs = clock.nowMs();

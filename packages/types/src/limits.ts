@@ -79,8 +79,8 @@ export const LIMITS = Object.freeze({
   indexMax: 900_719_925_473,
   /** Entries in one append or one AppendEntries message. */
   appendEntriesMax: 4_096,
-  /** Payload bytes in one AppendEntries message; a single larger entry is sent alone. */
-  appendBytesMax: 1 * MIB,
+  /** Payload bytes in one AppendEntries message, or applied in one turn of the event loop; at least one entry. */
+  appendBytesMax: 64 * KIB,
   /** Unanswered AppendEntries messages to one follower. */
   inflightAppendsMax: 64,
   /** Payload bytes of uncommitted proposals; further proposals fail as busy. */

@@ -10,6 +10,8 @@ export const HANDSHAKE_FRAME_BYTES_MAX = 4 * 1024;
 const KEEP_ALIVE_MS = 5_000;
 /** Frames below this total size are copied into one buffer, which is cheaper than a vectored write. */
 const JOIN_BYTES_MAX = 64 * 1024;
+/** After frames of this total size, reading continues in the next turn of the event loop. Node.js would read 2 MiB. */
+const TURN_BYTES = 64 * 1024;
 
 interface Reader {
   resolve(frame: Frame): void;
@@ -29,6 +31,7 @@ export class Connection {
   #flushing: NodeJS.Immediate | undefined;
   #reader: Reader | undefined;
   #handler: ((frame: Frame) => void) | undefined;
+  #handledBytes = 0;
   #closed: string | undefined;
   #finishing = false;
 
@@ -197,8 +200,18 @@ export class Connection {
       const reader = this.#reader;
       this.#reader = undefined;
       if (reader !== undefined) reader.resolve(frame);
-      else this.#guarded(() => this.#handler?.(frame));
+      else this.#handle(frame);
     }
+  }
+
+  #handle(frame: Frame): void {
+    this.#handledBytes += frame.body.length;
+    if (this.#handledBytes >= TURN_BYTES) {
+      this.#handledBytes = 0;
+      this.#socket.pause();
+      setImmediate(() => this.#socket.resume());
+    }
+    this.#guarded(() => this.#handler?.(frame));
   }
 
   /** Closes the connection on invalid input. Any other error is a bug and propagates. */

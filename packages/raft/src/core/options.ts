@@ -20,7 +20,7 @@ export interface RaftOptions {
   readonly measureMs: number;
   /** Unanswered AppendEntries messages per follower; default `LIMITS.inflightAppendsMax`. */
   readonly inflightAppendsMax: number;
-  /** Maximum payload of one AppendEntries message; default `LIMITS.appendBytesMax`. */
+  /** Maximum payload of one AppendEntries message, and of a batch to apply; default `LIMITS.appendBytesMax`. */
   readonly appendBytesMax: number;
   /** Maximum payload of uncommitted proposals; further proposals are rejected with `DISTER_ERR_BUSY`. */
   readonly uncommittedBytesMax: number;

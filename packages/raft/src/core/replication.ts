@@ -111,6 +111,11 @@ function sendAppends(s: CoreState, to: NodeId, progress: Progress): void {
   while (progress.canSend(s.options.inflightAppendsMax) && isIncomplete()) {
     if (!sendAppend(s, to, progress)) return;
     if (progress.state === "probe") return;
+    if (progress.next <= s.log.lastIndex && progress.next < s.log.pendingFrom) {
+      // Older entries follow with the next Ready: reading a whole window from the disk would delay heartbeats and clients.
+      s.replicate = true;
+      return;
+    }
   }
   // Without new entries the commit index is sent alone, so that reads on a follower do not wait for a heartbeat.
   const peerCommit = Math.min(s.commit, progress.match);

@@ -17,8 +17,10 @@ export interface TtlReport {
   /** Milliseconds since the report or, without one, since the first check. */
   readonly ageMs: number;
   /** Reason from the application. */
-  readonly output?: string;
+  readonly output?: string | undefined;
 }
+
+type StoredReport = Pick<TtlReport, "ok" | "output"> & { readonly atMs: number };
 
 /** Reports that were transferred longer ago than this can lack too many newer ones. */
 const HANDED_OVER_MS_MAX = 10_000;
@@ -30,9 +32,11 @@ const HANDED_OVER_MS_MAX = 10_000;
  */
 export class TtlReports {
   readonly #clock: Pick<Clock, "nowMs">;
-  readonly #reports = new Map<string, Pick<TtlReport, "ok" | "output"> & { readonly atMs: number }>();
+  readonly #reports = new Map<string, StoredReport>();
   /** Time when the reports were last complete; null while this node receives them itself. */
   #completeMs: number | null = null;
+  /** Total time without a known receiver. */
+  #gapsMs = 0;
 
   constructor(clock: Pick<Clock, "nowMs">) {
     this.#clock = clock;
@@ -44,15 +48,15 @@ export class TtlReports {
    */
   report(key: string, ok: boolean | "warning", output = ""): boolean {
     const isChange = this.#reports.get(key)?.ok !== ok;
-    this.#reports.set(key, { ok, ...(output && { output }), atMs: this.#clock.nowMs() });
+    this.#set(key, { ok, output: output || undefined, atMs: this.#nowMs() });
     return isChange;
   }
 
   /** Returns ok if the last report is valid and positive, and null until the first report is due. */
   check({ key, ttlMs }: TtlQuestion): ProbeResult | null {
-    const nowMs = this.#clock.nowMs();
+    const nowMs = this.#nowMs();
     const { ok, atMs, output } = this.#reports.get(key) ?? { ok: null, atMs: nowMs };
-    if (ok === null) this.#reports.set(key, { ok, atMs });
+    if (ok === null) this.#set(key, { ok, output, atMs });
     const isOver = nowMs - atMs > ttlMs;
     if (isOver)
       return { ok: false, latencyMs: 0, output: ok === null ? "no report yet" : `no report within ${ttlMs} ms` };
@@ -63,7 +67,8 @@ export class TtlReports {
 
   /** Iterates over the last report of each target, as it is when the iteration reaches it. */
   *all(): Generator<TtlReport> {
-    for (const [key, { atMs, ...report }] of this.#reports) yield { key, ...report, ageMs: this.#clock.nowMs() - atMs };
+    for (const [key, { ok, output, atMs }] of this.#reports)
+      yield { key, ok, output, ageMs: Math.round(this.#nowMs() - atMs) };
   }
 
   /**
@@ -71,27 +76,41 @@ export class TtlReports {
    * @param isLast - false if more parts of the same transfer follow.
    */
   merge(reports: Iterable<TtlReport>, isLast = true): void {
-    const nowMs = this.#clock.nowMs();
-    for (const { key, ageMs, ...report } of reports) this.#reports.set(key, { atMs: nowMs - ageMs, ...report });
+    const nowMs = this.#nowMs();
+    for (const { key, ok, output, ageMs } of reports) this.#set(key, { ok, output, atMs: nowMs - ageMs });
     if (isLast) this.#completeMs = nowMs;
   }
 
   /** This node receives the reports from now on. The time without a known receiver does not count for any target. */
   resume(): void {
     if (this.#completeMs === null) return;
-    const gapMs = this.#clock.nowMs() - this.#completeMs;
+    const gapMs = this.#nowMs() - this.#completeMs;
     this.#completeMs = null;
     if (gapMs > HANDED_OVER_MS_MAX) this.#reports.clear();
-    for (const [key, report] of this.#reports) this.#reports.set(key, { ...report, atMs: report.atMs + gapMs });
+    this.#gapsMs += gapMs;
   }
 
   /** Another node receives the reports from now on. */
   pause(): void {
-    this.#completeMs ??= this.#clock.nowMs();
+    this.#completeMs ??= this.#nowMs();
   }
 
-  /** Removes all other targets. */
-  keep(has: (key: string) => boolean): void {
-    for (const key of this.#reports.keys()) if (!has(key)) this.#reports.delete(key);
+  /**
+   * Removes all other targets.
+   * @param scope - the keys to examine; default: all.
+   */
+  keep(has: (key: string) => boolean, scope: Iterable<string> = this.#reports.keys()): void {
+    for (const key of scope) if (!has(key)) this.#reports.delete(key);
+  }
+
+  /** In place, because the garbage collector would copy new objects of all targets after each transfer. */
+  #set(key: string, report: StoredReport): void {
+    const stored = this.#reports.get(key);
+    if (stored === undefined) this.#reports.set(key, report);
+    else Object.assign(stored, report);
+  }
+
+  #nowMs(): number {
+    return this.#clock.nowMs() - this.#gapsMs;
   }
 }

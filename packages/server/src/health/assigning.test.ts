@@ -254,8 +254,8 @@ describe("ttl checks and leader changes", () => {
     const bench = new Bench(serviceOf({ name: "mailer", type: "ttl", node }), [member("A"), member("B")]);
     await bench.pass(5_000);
     expect(bench.sent.slice(-3)).toMatchObject([
-      { reports: { length: 500 }, isLast: false },
-      { reports: { length: 500 }, isLast: false },
+      { reports: { length: 250 }, isLast: false },
+      { reports: { length: 250 }, isLast: false },
       { reports: [], isLast: true },
     ]);
   });

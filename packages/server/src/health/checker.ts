@@ -71,11 +71,11 @@ export class Checker {
 
   /**
    * Replaces checks; those with an unchanged definition keep their counters.
-   * @param scope - the keys to replace; default: all.
+   * @param scope - the keys to replace.
    */
-  update(checks: readonly KnownCheck[], scope?: ReadonlySet<string>): void {
+  update(checks: readonly KnownCheck[], scope: readonly string[]): void {
     const targets = checks.map(targetOf);
-    for (const key of scope ?? this.#targets.keys()) this.#targets.delete(key);
+    for (const key of scope) this.#targets.delete(key);
     for (const target of targets) this.#targets.set(target.key, target);
     this.#scheduler.update(targets, scope);
   }

@@ -159,8 +159,7 @@ describe("HealthAggregator with three observers", () => {
     await bench.pass(1_000);
     expect(bench.writes).toEqual([]);
     bench.observers = ["A"];
-    bench.aggregator.assignmentChanged();
-    bench.aggregator.decideAll();
+    bench.aggregator.assignmentChanged(["web/1"]);
     await bench.pass(200);
     expect(bench.writes).toEqual([dead("1")]);
   });
@@ -173,8 +172,7 @@ describe("HealthAggregator with three observers", () => {
       ["A", "B", "C"],
     ]) {
       bench.observers = observers;
-      bench.aggregator.assignmentChanged();
-      bench.aggregator.decideAll();
+      bench.aggregator.assignmentChanged(["web/1"]);
     }
     bench.checkHere("1", 0);
     await bench.pass(1_000);
@@ -218,7 +216,7 @@ describe("HealthAggregator with another member that checks loopback addresses", 
   it("instances are critical after the removal of the checking member", async () => {
     const bench = new Bench(["1"]);
     bench.observers = [];
-    bench.aggregator.decideAll();
+    bench.aggregator.assignmentChanged(["web/1"]);
     await bench.pass(200);
     expect(bench.writes).toEqual([dead("1")]);
   });

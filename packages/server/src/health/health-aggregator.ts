@@ -58,19 +58,15 @@ export class HealthAggregator {
     this.#protection.serviceChanged(name, service);
   }
 
-  /** Call this after a change of the instances or their observers, with the keys of the checks unless all are affected. */
-  assignmentChanged(scope?: ReadonlySet<string>): void {
+  /** Call this with the keys of checks that have changed, or whose observers have. */
+  assignmentChanged(scope: readonly string[]): void {
     const { instances, observersOf } = this.#parts;
     this.#reports.keep((key) => {
       const known = instances.check(key);
       return known === undefined ? [] : observersOf(known);
     }, scope);
-    this.#publisher.keep((key) => instances.get(key) !== undefined);
-  }
-
-  /** Call this after a change of the leader or the observers: the same reports can now be a majority. */
-  decideAll(): void {
-    for (const key of this.#parts.instances.keys()) this.#publisher.schedule(key);
+    // The same reports can now be a majority.
+    for (const key of scope) this.schedule(key);
   }
 
   /** @returns true if the observer should send all its reports, because the previous ones are not known here. */

@@ -24,9 +24,10 @@ import type { PeerCall } from "../cluster/peer-calls.ts";
 import type { Gateway } from "../gateway/gateway.ts";
 import { Checker, type CheckerOptions } from "./checker.ts";
 import { HealthAggregator, VOTES_EVERY_MS } from "./health-aggregator.ts";
-import { Instances, instanceKey, type KnownCheck, type KnownInstance } from "./instances.ts";
+import { Instances, instanceKey, type KnownCheck } from "./instances.ts";
 import { meanLatencyMs, type ObserverReport } from "./observer-reports.ts";
 import { isRanked, isSamePool, type ObserverPool, observersOf, poolOf } from "./observers.ts";
+import { nextPart, PART_CHECKS, PART_MS } from "./parts.ts";
 import { ReportSender, type ReportsCall, type ReportsReply, VOTES_METHOD } from "./report-sender.ts";
 
 /** Time in which new and removed instances are batched, in milliseconds. */
@@ -36,10 +37,6 @@ const REDEFINE_MS = 50;
 const TTL_REPORTS_METHOD = "health.ttlReports";
 /** The same for reports with a new status, at once: an application may report a failure only once. */
 const TTL_CHANGES_METHOD = "health.ttlChanges";
-
-/** Reports in one call, and the delay of the next one: 10,000 at once would stall both nodes. */
-const PART_REPORTS = 500;
-const PART_MS = 1;
 
 interface TtlReportsPart {
   readonly reports: readonly TtlReport[];
@@ -93,6 +90,7 @@ export class HealthMonitor {
   /** Cached observers per check key. They are the same for all checks with one key. */
   readonly #ranked = new Map<string, readonly NodeId[]>();
   readonly #stopListening: (() => void)[] = [];
+  #reassigning: Timer | null = null;
   #redefining: Timer | null = null;
   /** Keys of the added, changed, and removed checks of the next batch. */
   readonly #redefined = new Set<string>();
@@ -134,7 +132,9 @@ export class HealthMonitor {
       state.onReset(() => {
         this.#instances.load(state.services());
         this.#ranked.clear();
-        this.#assign();
+        this.#reports.keep((key) => this.#isReported(key));
+        this.#redefine(this.#checker.keys());
+        this.#reassign();
       }),
     );
     this.statusChanged();
@@ -143,6 +143,7 @@ export class HealthMonitor {
   stop(): void {
     this.#stopped = true;
     for (const end of this.#stopListening) end();
+    this.#reassigning?.cancel();
     this.#redefining?.cancel();
     this.#forwarding?.cancel();
     this.#sender.stop();
@@ -163,8 +164,7 @@ export class HealthMonitor {
     const sameMembers = isSamePool(before, this.#pool);
     if (before.leader === leader && sameMembers) return;
     if (!sameMembers) this.#ranked.clear();
-    this.#assign();
-    this.#aggregator?.decideAll();
+    this.#reassign();
     if (before.leader !== leader) this.#sender.sendAll();
   }
 
@@ -243,11 +243,8 @@ export class HealthMonitor {
   /** Sends the reports of applications to all other members periodically; the next call compensates for lost ones. */
   #forward(rest?: Iterator<TtlReport>): void {
     const all = rest ?? this.#reports.all();
-    const reports: TtlReport[] = [];
-    for (let next = all.next(); !next.done; next = all.next()) {
-      if (reports.push(next.value) === PART_REPORTS) break;
-    }
-    const isLast = reports.length < PART_REPORTS;
+    const reports = nextPart(all);
+    const isLast = reports.length < PART_CHECKS;
     const { clock } = this.#parts;
     this.#forwarding = isLast
       ? clock.setTimer(VOTES_EVERY_MS, () => this.#forward())
@@ -270,35 +267,43 @@ export class HealthMonitor {
       this.#aggregator?.schedule(known.key);
     }
     this.#aggregator?.serviceChanged(name, service);
-    if (redefined) this.#redefine([...replaced, ...changed]);
+    if (redefined) this.#redefine([...replaced, ...changed].flatMap(({ checks }) => checks.map(({ key }) => key)));
   }
 
-  #redefine(instances: readonly KnownInstance[]): void {
-    for (const { checks } of instances) for (const { key } of checks) this.#redefined.add(key);
-    this.#redefining ??= this.#parts.clock.setTimer(REDEFINE_MS, () => {
+  #redefine(keys: Iterable<string>, delayMs = REDEFINE_MS): void {
+    for (const key of keys) this.#redefined.add(key);
+    this.#redefining ??= this.#parts.clock.setTimer(delayMs, () => {
       this.#redefining = null;
-      const scope = new Set(this.#redefined);
-      this.#redefined.clear();
-      for (const key of scope) if (this.#instances.check(key) === undefined) this.#ranked.delete(key);
-      this.#assign(scope);
+      const part = nextPart(this.#redefined.keys());
+      for (const key of part) {
+        this.#redefined.delete(key);
+        if (this.#instances.check(key) === undefined) this.#ranked.delete(key);
+      }
+      this.#assign(part);
+      if (this.#redefined.size > 0) this.#redefine([], PART_MS);
     });
   }
 
-  /**
-   * Starts and stops checks according to the current assignment.
-   * @param scope - the keys that can have changed; default: all, which takes 20 ms for 10,000.
-   */
-  #assign(scope?: ReadonlySet<string>): void {
-    const { self } = this.#parts;
-    const checks = scope
-      ? [...scope].flatMap((key) => this.#instances.check(key) ?? [])
-      : [...this.#instances.checks()];
-    this.#checker.update(
-      checks.filter((known) => this.#observersOf(known).includes(self)),
-      scope,
-    );
-    this.#reports.keep((key) => scope?.has(key) === false || this.#instances.check(key)?.type === "ttl");
-    this.#aggregator?.assignmentChanged(scope);
+  /** Assigns all checks after a change of the leader or the observers. */
+  #reassign(rest: Iterator<KnownCheck> = this.#instances.checks()): void {
+    this.#reassigning?.cancel();
+    const keys = nextPart(rest).map(({ key }) => key);
+    this.#assign(keys);
+    if (keys.length === PART_CHECKS)
+      this.#reassigning = this.#parts.clock.setTimer(PART_MS, () => this.#reassign(rest));
+  }
+
+  /** Starts and stops these checks according to the current assignment. */
+  #assign(keys: readonly string[]): void {
+    const checks = keys.map((key) => this.#instances.check(key)).filter((known) => known !== undefined);
+    const own = checks.filter((known) => this.#observersOf(known).includes(this.#parts.self));
+    this.#checker.update(own, keys);
+    this.#reports.keep((key) => this.#isReported(key), keys);
+    this.#aggregator?.assignmentChanged(keys);
+  }
+
+  #isReported(key: string): boolean {
+    return this.#instances.check(key)?.type === "ttl";
   }
 
   #observersOf(known: KnownCheck): readonly NodeId[] {

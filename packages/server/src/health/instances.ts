@@ -29,7 +29,8 @@ export interface KnownCheck {
 
 /** Key of the instance of a check: names and ids contain no spaces. */
 export function instanceKeyOf(checkKey: string): string {
-  return checkKey.split(" ", 1)[0]!;
+  const end = checkKey.indexOf(" ");
+  return end < 0 ? checkKey : checkKey.slice(0, end);
 }
 
 /** Unique key of an instance among all services: names of services contain no slash. */

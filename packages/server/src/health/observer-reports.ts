@@ -35,11 +35,12 @@ export class ObserverReports {
   /**
    * Removes the reports of former observers: they may be outdated when the instance is assigned to them again.
    * @param observersOf - empty for a removed instance.
-   * @param scope - the keys whose observers can have changed; default: all.
+   * @param scope - the keys whose observers can have changed.
    */
-  keep(observersOf: (key: string) => readonly NodeId[], scope?: ReadonlySet<string>): void {
-    for (const [key, votes] of this.#votes) {
-      if (scope?.has(key) === false) continue;
+  keep(observersOf: (key: string) => readonly NodeId[], scope: readonly string[]): void {
+    for (const key of scope) {
+      const votes = this.#votes.get(key);
+      if (votes === undefined) continue;
       const observers = observersOf(key);
       for (const observer of votes.keys()) if (!observers.includes(observer)) votes.delete(observer);
       if (votes.size === 0) this.#votes.delete(key);

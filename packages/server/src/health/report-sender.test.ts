@@ -155,7 +155,7 @@ describe("ReportSender", () => {
       await bench.pass(30);
     }
     expect(received.size).toBe(25_000);
-    expect(Math.max(...bench.sentKeys.map(({ length }) => length))).toBeLessThanOrEqual(10_000);
+    expect(Math.max(...bench.sentKeys.map(({ length }) => length))).toBeLessThanOrEqual(1_000);
   });
 
   it("a stopped sender sends nothing and has no timer", async () => {

@@ -2,6 +2,7 @@ import type { Clock, Logger, NodeId, Timer } from "@dister/types";
 import type { JsonRpc } from "../cluster/json-rpc.ts";
 import { VOTES_EVERY_MS } from "./health-aggregator.ts";
 import type { ObserverReport } from "./observer-reports.ts";
+import { nextPart } from "./parts.ts";
 
 /** Call that sends the reports of an observer to the leader. */
 export const VOTES_METHOD = "health.votes";
@@ -18,10 +19,10 @@ export interface ReportsReply {
 const COALESCE_MS = 20;
 const CALL_MS = 1_500;
 /** Time to the next call after one with too many reports, and after a failed one, in milliseconds. */
-const MORE_MS = 100;
+const MORE_MS = 20;
 const RETRY_MS = 500;
-/** Maximum number of reports in one call: well below a frame. */
-const VOTES_MAX = 10_000;
+/** Maximum number of reports in one call. More than a part, because each call waits for its reply. */
+const VOTES_MAX = 1_000;
 /** Time after which all reports are repeated, for latencies and outputs, in milliseconds. */
 const ALL_EVERY_MS = 5 * VOTES_EVERY_MS;
 
@@ -83,7 +84,7 @@ export class ReportSender {
     const { json, clock, leader, vote, logger } = this.#parts;
     const to = leader();
     if (clock.nowMs() - this.#allMs >= ALL_EVERY_MS) this.#addAll();
-    const sent = [...this.#changed].slice(0, VOTES_MAX);
+    const sent = nextPart(this.#changed.keys(), VOTES_MAX);
     for (const key of sent) this.#changed.delete(key);
     this.#sending = true;
     this.#timer = null;

@@ -12,7 +12,8 @@ import { afterEach, describe, expect, it } from "vitest";
 import { LogLines } from "../../test/log-lines.ts";
 import { serviceOf } from "../../test/service-of.ts";
 import { Instances, instanceKey } from "./instances.ts";
-import { CHANGES_MAX, StatusPublisher } from "./status-publisher.ts";
+import { PART_CHECKS } from "./parts.ts";
+import { StatusPublisher } from "./status-publisher.ts";
 
 const DAMPING_MS = 5_000;
 
@@ -112,7 +113,7 @@ describe("StatusPublisher", () => {
     expect(bench.writes).toEqual([[{ service: "web", id: "a", definedIndex: 1, status: 0 }]]);
   });
 
-  it("simultaneous changes are written together", async () => {
+  it("simultaneous changes are written together, up to the size of a part", async () => {
     const ids = Array.from({ length: 300 }, (_, n) => `i${n}`);
     const bench = new Bench(ids);
     for (const [nth, id] of ids.entries()) {
@@ -120,7 +121,7 @@ describe("StatusPublisher", () => {
       if (nth % 100 === 50) await bench.pass(5, 5);
     }
     await bench.pass(200);
-    expect(bench.writes.map(({ length }) => length)).toEqual([300]);
+    expect(bench.writes.map(({ length }) => length)).toEqual([PART_CHECKS, 300 - PART_CHECKS]);
   });
 
   it("a first result is published at once, also after a redefinition", async () => {
@@ -245,8 +246,8 @@ describe("StatusPublisher", () => {
       bench.found.set(instanceKey("more", id), 0);
       bench.publisher.schedule(instanceKey("more", id));
     }
-    await bench.pass(1_000, 50);
-    expect(Math.max(...bench.writes.map(({ length }) => length))).toBeLessThanOrEqual(CHANGES_MAX);
+    await bench.pass(1_000, 10);
+    expect(Math.max(...bench.writes.map(({ length }) => length))).toBeLessThanOrEqual(PART_CHECKS);
     expect(new Set(bench.writes.flat().map(({ service, id }) => `${service}/${id}`)).size).toBe(ids.length);
     expect(bench.published).toHaveLength(all.length);
   });
@@ -258,7 +259,7 @@ describe("StatusPublisher", () => {
       definedIndex: 2 ** 40,
       status: 1 as const,
     };
-    const command: Command = { type: "serviceStatus", changes: Array.from({ length: CHANGES_MAX }, () => change) };
+    const command: Command = { type: "serviceStatus", changes: Array.from({ length: PART_CHECKS }, () => change) };
     const bytes = encodeCommand({ requestId: "r".repeat(128), timeMs: 1_700_000_000_000, wallMs: 0, command });
     expect(bytes.length).toBeLessThan(LIMITS.entryPayloadBytesMax);
   });
@@ -276,7 +277,6 @@ describe("StatusPublisher", () => {
     const bench = new Bench(["a"]);
     bench.find("a", 1);
     bench.instances.update("web", null);
-    bench.publisher.keep(() => false);
     await bench.pass(1_000);
     expect([bench.writes, bench.clock.pending]).toEqual([[], 0]);
   });

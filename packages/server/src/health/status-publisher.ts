@@ -1,14 +1,7 @@
-import {
-  type Clock,
-  LIMITS,
-  type Logger,
-  type ServiceInstance,
-  type Status,
-  type StatusChange,
-  type Timer,
-} from "@dister/types";
+import type { Clock, Logger, ServiceInstance, Status, StatusChange, Timer } from "@dister/types";
 import type { Gateway } from "../gateway/gateway.ts";
 import { type Instances, type KnownInstance, publishedStatus } from "./instances.ts";
+import { nextPart, PART_CHECKS, PART_MS } from "./parts.ts";
 
 /** Time in which decisions are batched, in milliseconds. */
 const COALESCE_MS = 20;
@@ -16,8 +9,6 @@ const COALESCE_MS = 20;
  * Time between two attempts for decisions that are not published yet, in milliseconds: damped, or lost with a proposal.
  */
 const AGAIN_MS = 100;
-/** Maximum number of changes in one write: fits an entry even with the longest names of three-byte characters. */
-export const CHANGES_MAX = Math.floor(LIMITS.entryPayloadBytesMax / 2_000);
 
 /** A status to publish and its reason. */
 export interface Decision {
@@ -70,26 +61,21 @@ export class StatusPublisher {
     this.#plan(COALESCE_MS);
   }
 
-  /** Removes all other instances. */
-  keep(has: (key: string) => boolean): void {
-    for (const keys of [this.#open, this.#pending]) {
-      for (const key of keys.keys()) if (!has(key)) keys.delete(key);
-    }
-  }
-
   stop(): void {
     this.#stopped = true;
     this.#timer?.cancel();
   }
 
-  #plan(ms: number): void {
+  #plan(ms: number, rest?: Iterator<string>): void {
     if (this.#stopped || this.#timer !== null) return;
-    this.#timer = this.#parts.clock.setTimer(ms, () => void this.#publish());
+    this.#timer = this.#parts.clock.setTimer(ms, () => void this.#publish(rest));
   }
 
-  async #publish(): Promise<void> {
+  /** A part fits into one entry, even with the longest names. */
+  async #publish(rest: Iterator<string> = [...this.#open].values()): Promise<void> {
     const { gateway, logger } = this.#parts;
-    const changes = this.#due();
+    const keys = nextPart(rest);
+    const changes = this.#due(keys);
     if (changes.length > 0) {
       await gateway.writeAsLeader({ type: "serviceStatus", changes }).catch((error: unknown) => {
         // A failed change starts no damping window, and the next evaluation by this or the next leader repeats it.
@@ -97,21 +83,22 @@ export class StatusPublisher {
       });
     }
     this.#timer = null;
-    if (this.#open.size > 0) this.#plan(AGAIN_MS);
+    if (keys.length === PART_CHECKS) this.#plan(PART_MS, rest);
+    else if (this.#open.size > 0) this.#plan(AGAIN_MS);
   }
 
-  #due(): StatusChange[] {
+  #due(keys: readonly string[]): StatusChange[] {
     const changes: StatusChange[] = [];
-    for (const key of this.#open) {
+    for (const key of keys) {
       const known = this.#parts.instances.get(key);
-      if (known !== undefined) this.#report(known);
+      if (known === undefined) this.#pending.delete(key);
+      else this.#report(known);
       const decision = known === undefined ? null : this.#parts.decide(known);
       if (known === undefined || decision === null || isPublished(decision, known.instance)) {
         this.#open.delete(key);
         continue;
       }
       if (this.#isDamped(known)) continue;
-      if (changes.length === CHANGES_MAX) break;
       const { service, instance } = known;
       const { id, definedIndex } = instance;
       const { status, reachable, warning } = decision;

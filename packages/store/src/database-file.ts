@@ -1,5 +1,5 @@
-import { chmodSync, closeSync, existsSync, fsyncSync, openSync, renameSync, rmSync } from "node:fs";
-import { open } from "node:fs/promises";
+import { chmodSync, closeSync, existsSync, fsyncSync, openSync, rmSync } from "node:fs";
+import { open, rename } from "node:fs/promises";
 import { dirname } from "node:path";
 import { DisterError } from "@dister/types";
 import { MEMORY_PATH } from "./database.ts";
@@ -34,7 +34,7 @@ export function prepareFile(path: string): void {
   removeDatabase(incomingPath(path));
   guard("open", path, () => {
     if (existsSync(path)) chmodSync(path, FILE_MODE);
-    else createFile(path);
+    else createDurably(path);
   });
 }
 
@@ -63,44 +63,45 @@ export function removeFile(path: string): void {
  * before the rename, the new one after it.
  * @throws DisterError `DISTER_ERR_DISK`; `path` then still has a complete database.
  */
-export function replaceDatabase(path: string, incoming: string): void {
-  guard("replace", path, () => {
+export async function replaceDatabase(path: string, incoming: string): Promise<void> {
+  try {
     // A remaining write-ahead log of the old database would be replayed into the new one.
     if (existsSync(`${path}-wal`)) throw new Error("the write-ahead log still exists");
-    syncFile(incoming);
+    await sync(incoming);
     // The removal of the log must be durable before the rename, hence two syncs of the directory.
-    syncFile(dirname(path));
-    renameSync(incoming, path);
-    syncFile(dirname(path));
-  });
+    await sync(dirname(path));
+    await rename(incoming, path);
+    await sync(dirname(path));
+  } catch (cause) {
+    throw diskError("replace", path, cause);
+  }
 }
 
 function createFile(path: string): void {
   closeSync(openSync(path, "wx", FILE_MODE));
-  syncFile(dirname(path));
 }
 
-function syncFile(path: string): void {
-  const fd = openSync(path, "r");
+function createDurably(path: string): void {
+  createFile(path);
+  const directory = openSync(dirname(path), "r");
   try {
-    fsyncSync(fd);
+    fsyncSync(directory);
   } finally {
-    closeSync(fd);
+    closeSync(directory);
   }
 }
 
-/** Syncs a file without blocking the event loop, so that the later blocking sync is short. */
-export async function syncInBackground(path: string): Promise<void> {
-  if (path === MEMORY_PATH) return;
+/** @throws DisterError `DISTER_ERR_DISK`, `DISTER_ERR_DISK_FULL`. */
+export function syncFile(path: string): Promise<void> {
+  return sync(path).catch((cause: unknown) => Promise.reject(diskError("sync", path, cause)));
+}
+
+async function sync(path: string): Promise<void> {
+  const handle = await open(path, "r");
   try {
-    const handle = await open(path, "r");
-    try {
-      await handle.datasync();
-    } finally {
-      await handle.close();
-    }
-  } catch (cause) {
-    throw diskError("sync", path, cause);
+    await handle.sync();
+  } finally {
+    await handle.close();
   }
 }
 

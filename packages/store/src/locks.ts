@@ -100,7 +100,7 @@ export class Locks {
     if (delayedUntilMs > 0) this.#delayed.add(name);
     else this.#delayed.delete(name);
     if (claims.length > 0 || delayedUntilMs > 0) {
-      this.#byName.set(name, lock);
+      this.#byName.set(lock);
       return lock;
     }
     this.#byName.delete(name);

@@ -109,8 +109,12 @@ export class PieceFile implements Pieces {
   remove(): void {
     if (this.#removed) return;
     this.#removed = true;
-    this.close();
-    removeFile(this.#path);
+    try {
+      // In this order, the blocks of the file are freed by the close, in another thread.
+      removeFile(this.#path);
+    } finally {
+      this.close();
+    }
   }
 
   async #write(bytes: Uint8Array, position: number): Promise<void> {

@@ -30,7 +30,7 @@ export class Services {
   set(service: Service, definition?: string): void {
     const { name, protectedMs } = service;
     if (definition !== undefined) this.#attach(service);
-    this.#byName.set(name, service);
+    this.#byName.set(service);
     if (protectedMs > 0 || forgets(service)) this.#timed.add(name);
     else this.#timed.delete(name);
     if (definition === undefined) return;
@@ -63,11 +63,6 @@ export class Services {
   /** Sorted by name. */
   values(): Service[] {
     return this.#byName.values();
-  }
-
-  /** As {@link SortedMap.frozen}. */
-  frozen(): Iterable<Service> {
-    return this.#byName.frozen();
   }
 
   /** Names of the services that are protected, or may have instances to forget, sorted. */

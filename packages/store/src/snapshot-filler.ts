@@ -1,5 +1,5 @@
 import { type Database, openForFilling } from "./database.ts";
-import { prepareIncoming, removeDatabase, syncInBackground } from "./database-file.ts";
+import { prepareIncoming, removeDatabase, syncFile } from "./database-file.ts";
 import { membershipJson } from "./membership-json.ts";
 import type { Announced, Pieces } from "./pieces.ts";
 import { leasePut, lockPut, positionPut, RowWriter, requestPut, servicePut, versionPut } from "./row-writer.ts";
@@ -132,7 +132,7 @@ export class SnapshotFiller {
   }
 
   async #sync(): Promise<void> {
-    if (!this.#db.memory) await syncInBackground(this.#path);
+    if (!this.#db.memory) await syncFile(this.#path);
   }
 }
 

@@ -67,7 +67,7 @@ export type SnapshotRecord =
 /** Encodes a record with its header. */
 export function encodeRecord(record: SnapshotRecord): Uint8Array {
   const out = new ByteWriter();
-  out.raw(new Uint8Array(RECORD_HEAD_BYTES));
+  for (let at = 0; at < RECORD_HEAD_BYTES; at++) out.byte(0);
   writeFields(out, record);
   const bytes = out.finish();
   bytes[0] = RECORD_TYPE[record.type];

@@ -90,7 +90,8 @@ export class StoreSnapshotSource implements SnapshotSource {
       rows[record.type]++;
       const bytes = encodeRecord(record);
       cutter.add(bytes);
-      yield* cutter.take();
+      // `yield*` would wait for a promise after every record.
+      for (const chunk of cutter.take()) yield chunk;
       if (turns.isOver(bytes.length)) await turns.next();
     }
     invariant(

@@ -9,16 +9,16 @@ test("a sorted map equals a sorted list of entries after any changes", () => {
   const change = fc.record({ name, value: fc.option(fc.nat(), { freq: 4 }) });
   fc.assert(
     fc.property(fc.array(change, { maxLength: 200, size: "max" }), (changes) => {
-      const [map, model] = [new SortedMap<number>(), new Map<string, number>()];
+      const [map, model] = [new SortedMap<{ name: string; value: number }>(), new Map<string, number>()];
       for (const { name: key, value } of changes) {
-        if (value === null) expect(map.delete(key)).toBe(model.delete(key));
+        if (value === null) for (const one of [map, model]) one.delete(key);
         else {
-          map.set(key, value);
+          map.set({ name: key, value });
           model.set(key, value);
         }
       }
       const sorted = [...model].sort(([a], [b]) => byBytes(a, b));
-      expect([map.size, map.values()]).toEqual([model.size, sorted.map(([, value]) => value)]);
+      expect([map.size, map.values()]).toEqual([model.size, sorted.map(([key, value]) => ({ name: key, value }))]);
     }),
   );
 });
@@ -29,25 +29,22 @@ test("blocks are divided and removed, in order, in reverse, and at random", () =
     (a, b) => Number((BigInt(a) * 7_919n) % 5_003n) - Number((BigInt(b) * 7_919n) % 5_003n),
   );
   for (const order of [names, names.toReversed(), shuffled]) {
-    const map = new SortedMap<string>();
-    for (const name of order) map.set(name, name);
-    expect(map.values()).toEqual(names);
+    const map = new SortedMap();
+    const sorted = () => map.values().map(({ name }) => name);
+    for (const name of order) map.set({ name });
+    expect(sorted()).toEqual(names);
     for (const name of order.slice(0, 4_000)) map.delete(name);
-    expect(map.values()).toEqual(order.slice(4_000).sort());
+    expect(sorted()).toEqual(order.slice(4_000).sort());
     for (const name of order.slice(4_000)) map.delete(name);
     expect([map.size, map.values()]).toEqual([0, []]);
   }
 });
 
-test("a frozen iteration has the values of its start, whatever changes meanwhile", () => {
-  const map = new SortedMap<number>();
-  for (let at = 0; at < 1_000; at++) map.set(`k${at}`, at);
-  const seen: number[] = [];
-  for (const value of map.frozen()) {
-    seen.push(value);
-    map.set(`k${(value * 7) % 1_000}`, -1);
-    map.delete(`k${(value * 13) % 1_000}`);
-    map.set(`new${value}`, -1);
-  }
-  expect(seen.sort((a, b) => a - b)).toEqual(Array.from({ length: 1_000 }, (_, at) => at));
+test("a list of the values is not affected by later changes", () => {
+  const map = new SortedMap();
+  map.set({ name: "b" });
+  const values = map.values();
+  map.set({ name: "a" });
+  map.delete("b");
+  expect(values).toEqual([{ name: "b" }]);
 });

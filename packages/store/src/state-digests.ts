@@ -51,7 +51,7 @@ export class StateDigests {
     while (interval < entries) interval *= 2;
     if (index % interval !== 0 || this.#isRunning) return;
     this.#isRunning = true;
-    void this.#compute(state, keys.frozen(), services.frozen());
+    void this.#compute(state, keys.frozen(), services.values());
   }
 
   async #compute({ applied: { index }, access }: State, keys: KeyView, services: Iterable<Service>): Promise<void> {
@@ -62,7 +62,6 @@ export class StateDigests {
       checksums[kind] = crc32(part, checksums[kind]);
       if (turns.isOver(part.length)) await turns.next();
     }
-    // A sum, because the order of the services differs.
     let hash = (checksums.records + checksums.values) >>> 0;
     for (const service of services) {
       // One instance at a time, because a service can have thousands.

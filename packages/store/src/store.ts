@@ -104,7 +104,6 @@ export class Store implements StateMachine<CommandOutcome>, StateReader {
   #building: Promise<OutgoingSnapshotFile> | undefined;
   #restoring: Promise<unknown> = Promise.resolve();
   readonly #digests = new StateDigests();
-  #services: { readonly logId: LogId; readonly list: readonly Service[] } | undefined;
   /** Reason why the store accepts no more entries. */
   #stopped: Error | undefined;
   #closed = false;
@@ -369,9 +368,7 @@ export class Store implements StateMachine<CommandOutcome>, StateReader {
 
   /** Returned services share their instances with the state and must not be modified. */
   services(): Service[] {
-    const { serviceLogId: logId, services } = this.#state;
-    if (this.#services?.logId !== logId) this.#services = { logId, list: services.values() };
-    return [...this.#services.list];
+    return this.#state.services.values();
   }
 
   service(name: string): Service | undefined {
@@ -454,14 +451,13 @@ export class Store implements StateMachine<CommandOutcome>, StateReader {
     const { path } = this.#options;
     try {
       await this.#persister.close();
-      if (!db.memory) replaceDatabase(path, incomingPath(path));
+      if (!db.memory) await replaceDatabase(path, incomingPath(path));
       this.#persister = db.memory ? new MemoryPersister(db) : new FilePersister(path);
     } catch (error) {
       this.#closed = true;
       throw this.#stop(error);
     }
     this.#state = state;
-    this.#services = undefined;
     this.#rows = new ChangedRows();
     this.#saved = savedStateOf(state);
     this.#durable = state.applied;

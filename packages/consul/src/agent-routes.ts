@@ -4,9 +4,10 @@ import { checkDefinitionOf, checksIn, statusIn } from "./check-definition.ts";
 import { type CheckStatus, checkIdsOf, type Entry, SERF_CHECK } from "./checks.ts";
 import { assertPlainService, Draft } from "./draft.ts";
 import type { Fields } from "./fields.ts";
+import { serviceIdOf } from "./ids.ts";
 import { Refusal } from "./refusal.ts";
 import { nameOf, type Registrar, reportOf, writeNeeds } from "./registrar.ts";
-import { booleanOf, type Call, EMPTY, json, type RouteParts, type Routes } from "./route.ts";
+import { booleanOf, type Call, EMPTY, json, jsonFields, type RouteParts, type Routes } from "./route.ts";
 import { CheckViews, viewService } from "./views.ts";
 
 /** `/v1/agent`: the instances and checks that were registered at this node. */
@@ -88,14 +89,14 @@ function reportRoutes({ backend, catalog }: RouteParts): Routes {
 
 function readRoutes({ backend, catalog }: RouteParts): Routes {
   const view = (entry: Entry) => ({ ...viewService(entry), Datacenter: catalog.datacenter });
-  const own = async ({ access }: Call): Promise<Entry[]> => {
+  const own = async ({ access }: Call): Promise<Iterable<Entry>> => {
     await backend.sync("local");
     await access.require([{ right: "service:read" }]);
     return catalog.ofNode(catalog.ownNode.name);
   };
   return {
     "GET agent/services": async (call) =>
-      json(Object.fromEntries((await own(call)).map(view).map((one) => [one.ID, one]))),
+      jsonFields(await own(call), (entry) => [[serviceIdOf(entry.instance), view(entry)]]),
     // After the other routes with this prefix.
     "GET agent/service/": async (call) => {
       await backend.sync("local");
@@ -106,9 +107,8 @@ function readRoutes({ backend, catalog }: RouteParts): Routes {
     "GET agent/checks": async (call) => {
       const [entries, node, views] = [await own(call), catalog.ownNode, new CheckViews(catalog)];
       await views.addResults(entries, [node], true);
-      const checks = [...views.ofNode(node), ...entries.flatMap((entry) => views.ofEntry(entry))];
-      return json(
-        Object.fromEntries(checks.filter((one) => one.CheckID !== SERF_CHECK.id).map((one) => [one.CheckID, one])),
+      return jsonFields(views.ofAll(entries, [node]), (checks) =>
+        checks.filter((one) => one.CheckID !== SERF_CHECK.id).map((one) => [one.CheckID, one]),
       );
     },
   };

@@ -1,4 +1,4 @@
-import { type BackendCall, CATALOG_META, type CatalogNode, NODES_SERVICE } from "@dister/types";
+import { type AdapterReply, type BackendCall, CATALOG_META, type CatalogNode, NODES_SERVICE } from "@dister/types";
 import { type Catalog, entriesOf } from "./catalog.ts";
 import { checksIn, fixedCheckOf } from "./check-definition.ts";
 import { type Entry, SERF_CHECK } from "./checks.ts";
@@ -7,8 +7,8 @@ import type { Fields } from "./fields.ts";
 import { serviceIdOf } from "./ids.ts";
 import { Refusal } from "./refusal.ts";
 import type { Registrar } from "./registrar.ts";
-import { type Call, enclosed, json, jsonList, jsonText, type RouteParts, type Routes } from "./route.ts";
-import { allServices, hasMeta, oneService, selected } from "./selection.ts";
+import { type Call, json, jsonFields, jsonList, type RouteParts, type Routes } from "./route.ts";
+import { allServices, hasMeta, oneService, selected, selector } from "./selection.ts";
 import { viewNode, viewService } from "./views.ts";
 
 /** `/v1/catalog`. */
@@ -32,7 +32,7 @@ export function catalogRoutes(parts: RouteParts, registrar: Registrar): Routes {
       const id = fields.text(`${kind}ID`);
       if (id === undefined) {
         await access.require([{ right: "service:write", name: NODES_SERVICE }]);
-        return registrar.remove(access, catalog.ofNode(node).concat(catalog.nodes.get(node)?.entry ?? []));
+        return registrar.remove(access, [...catalog.ofNode(node)].concat(catalog.nodes.get(node)?.entry ?? []));
       }
       const entry = catalog.find({ kind, id, node }, access);
       if (entry === undefined) return;
@@ -48,13 +48,13 @@ function readRoutes(parts: RouteParts): Routes {
     // Every instance counts as a change, although the reply has only names and tags: APISIX follows nothing else.
     "GET catalog/services": (call) => ({
       ...allServices(() => indexes.last.definitions),
-      reply: () => jsonText(tagsByService(call, catalog)),
+      reply: () => tagsByService(call, catalog),
     }),
     "GET catalog/service/": (call) => ({
       ...oneService(parts, call.name, "definedIndex"),
       reply: () => {
         const { nodes } = catalog;
-        const entries = selected(catalog.ofService(call.name), call, catalog);
+        const entries = selected(call, catalog);
         return jsonList(entries, (entry) => [viewFlat(entry, viewNode(nodes.nodeOf(entry.instance), datacenter))]);
       },
     }),
@@ -67,20 +67,22 @@ function readRoutes(parts: RouteParts): Routes {
       ...allServices(() => Math.max(indexes.last.definitions, indexes.last.nodes)),
       reply: () => {
         const entries = catalog.ofNode(name);
-        const node = entries[0] ? catalog.nodes.nodeOf(entries[0].instance) : catalog.nodes.get(name);
-        const Services = Object.fromEntries(entries.map(viewService).map((one) => [one.ID, one]));
-        return json(node === undefined ? null : { Node: viewNode(node, datacenter), Services });
+        const [first] = entries;
+        const node = first ? catalog.nodes.nodeOf(first.instance) : catalog.nodes.get(name);
+        if (node === undefined) return json(null);
+        const start = `{"Node":${JSON.stringify(viewNode(node, datacenter))},"Services":{`;
+        return jsonFields(entries, (entry) => [[serviceIdOf(entry.instance), viewService(entry)]], [start, "}}"]);
       },
     }),
   };
 }
 
-function tagsByService(call: Call, catalog: Catalog): Iterable<string> {
-  const { nodes } = catalog;
-  return enclosed(["{", "}"], catalog.services(), (service) => {
-    const entries = selected(entriesOf(service), call, { nodes });
+function tagsByService(call: Call, catalog: Catalog): AdapterReply {
+  const isSelected = selector(call, catalog);
+  return jsonFields(catalog.services(), (service) => {
+    const entries = entriesOf(service).filter(isSelected);
     const tags = new Set(entries.flatMap(({ instance }) => instance.tags ?? []));
-    return entries.length === 0 ? [] : [`${JSON.stringify(service.name)}:${JSON.stringify([...tags])}`];
+    return entries.length === 0 ? [] : [[service.name, [...tags]]];
   });
 }
 

@@ -14,7 +14,7 @@ import {
   ServiceIndex,
   type ServiceInstance,
 } from "@dister/types";
-import { checkIdsOf, type Entry, fixedChecksOf } from "./checks.ts";
+import { checkIdsOf, type Entry, fixedChecksOf, statusOf } from "./checks.ts";
 import { serviceIdOf } from "./ids.ts";
 import { Refusal } from "./refusal.ts";
 
@@ -59,9 +59,9 @@ export class Catalog {
     if (name && name !== this.datacenter) throw new Refusal(500, "No path to datacenter");
   }
 
-  /** The services with instances, sorted by name. */
+  /** Sorted by name. */
   services(): Service[] {
-    return this.#backend.state.services().filter(({ name, node }) => name !== NODES_SERVICE && node.length > 0);
+    return this.#backend.state.services().filter(({ name }) => name !== NODES_SERVICE);
   }
 
   /** In the order of their registration. */
@@ -70,12 +70,12 @@ export class Catalog {
     return service === undefined ? [] : entriesOf(service);
   }
 
-  ofNode(name: string): Entry[] {
-    return this.#entries(nodeKey(name)).filter(({ service }) => service.name !== NODES_SERVICE);
+  ofNode(name: string): Iterable<Entry> {
+    return this.#entries(nodeKey(name), NODES_SERVICE);
   }
 
   findAll({ kind, id, node }: Lookup): Entry[] {
-    const all = this.#entries(`${kind} ${id}`);
+    const all = [...this.#entries(`${kind} ${id}`)];
     return node === undefined ? all : all.filter((entry) => this.#keysOf(entry).includes(nodeKey(node)));
   }
 
@@ -108,10 +108,16 @@ export class Catalog {
   }
 
   /** Asks the leader for the results of single checks; those that it does not return are missing. */
-  async resultsOf(entries: readonly Entry[]): Promise<ReadonlyMap<ServiceInstance, InstanceChecks | undefined>> {
-    const checked = entries.filter(({ instance }) => instance.checks?.length !== 0);
-    const services = [...new Set(checked.map(({ service }) => service))].slice(0, DETAILED_MAX);
-    const results = services.map(async ({ name, node }) => {
+  async resultsOf(
+    entries: Iterable<Entry>,
+    withPassing: boolean,
+  ): Promise<ReadonlyMap<ServiceInstance, InstanceChecks | undefined>> {
+    const services = new Set<Service>();
+    for (const { service, instance } of entries) {
+      if (instance.checks?.length === 0 || (!withPassing && statusOf(instance) === "passing")) continue;
+      if (services.add(service).size === DETAILED_MAX) break;
+    }
+    const results = [...services].map(async ({ name, node }) => {
       const found = await this.#backend.checks(name).catch(() => undefined);
       const byId = new Map(found?.instances.map((one) => [one.id, one]));
       return node.map((instance) => [instance, byId.get(instance.id)] as const);
@@ -123,10 +129,10 @@ export class Catalog {
     this.#index.stop();
   }
 
-  #entries(key: string): Entry[] {
-    return this.#index
-      .get(key)
-      .flatMap((service) => entriesOf(service).filter((entry) => this.#keysOf(entry).includes(key)));
+  #entries(key: string, except?: string): Iterable<Entry> {
+    // The index has found the only instance of a service already.
+    const has = (entry: Entry): boolean => entry.service.node.length === 1 || this.#keysOf(entry).includes(key);
+    return entriesIn(this.#index.get(key), (entry) => entry.service.name !== except && has(entry));
   }
 
   #keysOf({ service, instance }: Entry): readonly string[] {
@@ -142,6 +148,17 @@ export class Catalog {
 
 export function entriesOf(service: Service): Entry[] {
   return service.node.map((instance) => ({ service, instance }));
+}
+
+/** Finds the instances during each iteration, because 10,000 at once would stop the event loop. */
+export function entriesIn(services: readonly Service[], has: (entry: Entry) => boolean = () => true): Iterable<Entry> {
+  return {
+    *[Symbol.iterator]() {
+      for (const service of services) {
+        for (const entry of entriesOf(service)) if (has(entry)) yield entry;
+      }
+    },
+  };
 }
 
 /** Those that the caller can write, or else those that it can read. */

@@ -1,29 +1,27 @@
 import type { CatalogNode } from "@dister/types";
-import { entriesOf } from "./catalog.ts";
+import { entriesIn } from "./catalog.ts";
 import { type Entry, STATUSES } from "./checks.ts";
 import { Refusal } from "./refusal.ts";
 import { booleanOf, type Call, jsonList, type Query, type RouteParts, type Routes } from "./route.ts";
-import { allServices, hasMeta, oneService, selected } from "./selection.ts";
+import { allServices, hasMeta, oneService, selected, selector } from "./selection.ts";
 import { CheckViews, viewNode, viewService } from "./views.ts";
 
 /** `/v1/health`. */
 export function healthRoutes(parts: RouteParts): Routes {
   const { catalog, indexes } = parts;
   const anyCheck = allServices(() => indexes.last.health);
-  const checks = async (entries: readonly Entry[], nodes: readonly CatalogNode[], state = "any") => {
+  const checks = async (entries: Iterable<Entry>, nodes: readonly CatalogNode[], state = "any") => {
     const views = new CheckViews(catalog);
     await views.addResults(entries, nodes);
-    return jsonList([...nodes, ...entries], (one) =>
-      ("service" in one ? views.ofEntry(one) : views.ofNode(one)).filter(
-        ({ Status }) => state === "any" || Status === state,
-      ),
+    return jsonList(views.ofAll(entries, nodes), (all) =>
+      all.filter(({ Status }) => state === "any" || Status === state),
     );
   };
   return {
     "GET health/service/": (call) => serviceHealth(call, parts),
     "GET health/checks/": (call) => ({
       ...oneService(parts, call.name, "modifyIndex"),
-      reply: () => checks(selected(catalog.ofService(call.name), call, catalog), []),
+      reply: () => checks(selected(call, catalog), []),
     }),
     "GET health/node/": ({ name }) => ({
       ...anyCheck,
@@ -35,7 +33,7 @@ export function healthRoutes(parts: RouteParts): Routes {
         throw new Refusal(400, `Invalid check state: expected any, ${STATUSES.join(", ")}`);
       const reply = () => {
         const nodes = catalog.nodes.all().filter((node) => hasMeta(node, call.query));
-        return checks(selected(catalog.services().flatMap(entriesOf), call, catalog), nodes, call.name);
+        return checks(entriesIn(catalog.services(), selector(call, catalog)), nodes, call.name);
       };
       return { ...anyCheck, reply };
     },
@@ -48,7 +46,7 @@ function serviceHealth(call: Call, parts: RouteParts): Query {
   if (onlyPassing === undefined) throw new Refusal(400, "Invalid value for ?passing");
   const reply = async () => {
     const views = new CheckViews(catalog);
-    const entries = selected(catalog.ofService(call.name), call, catalog);
+    const entries = selected(call, catalog);
     if (!onlyPassing)
       await views.addResults(
         entries,

@@ -56,6 +56,20 @@ export function jsonList<T>(items: Iterable<T>, elementsOf: (item: T) => readonl
   return jsonText(enclosed(["[", "]"], items, (item) => elementsOf(item).map((one) => JSON.stringify(one))));
 }
 
+/** As {@link jsonList}, for the text of an object. Only the first field with a name counts. */
+export function jsonFields<T>(
+  items: Iterable<T>,
+  fieldsOf: (item: T) => readonly (readonly [name: string, value: unknown])[],
+  brackets: [string, string] = ["{", "}"],
+): AdapterReply {
+  const names = new Set<string>();
+  const textsOf = (item: T): string[] =>
+    fieldsOf(item)
+      .filter(([name]) => !names.has(name) && names.add(name))
+      .map(([name, value]) => `${JSON.stringify(name)}:${JSON.stringify(value)}`);
+  return jsonText(enclosed(brackets, items, textsOf));
+}
+
 /** Texts with commas between them. */
 export function* enclosed<T>(
   [start, end]: [string, string],
@@ -65,7 +79,10 @@ export function* enclosed<T>(
   let comma = "";
   yield start;
   for (const item of items) {
-    for (const text of textsOf(item)) {
+    const texts = textsOf(item);
+    // The server can pause only between two texts.
+    if (texts.length === 0) yield "";
+    for (const text of texts) {
       yield comma + text;
       comma = ",";
     }

@@ -24,19 +24,18 @@ export function oneService(
   };
 }
 
-/** Applies the parameters `tag` and `node-meta`. */
-export function selected(
-  entries: readonly Entry[],
-  { query }: Call,
-  { nodes }: Pick<Catalog, "nodes">,
-): readonly Entry[] {
+/** The filter of the parameters `tag` and `node-meta`. */
+export function selector({ query }: Call, { nodes }: Catalog): (entry: Entry) => boolean {
   const tags = [...new Set(query.getAll("tag").map((tag) => tag.toLowerCase()))];
-  if (tags.length === 0 && !query.has("node-meta")) return entries;
-  return entries.filter(
-    ({ instance }) =>
-      tags.every((tag) => instance.tags?.some((one) => one.toLowerCase() === tag)) &&
-      hasMeta(nodes.nodeOf(instance), query),
-  );
+  if (tags.length === 0 && !query.has("node-meta")) return () => true;
+  return ({ instance }) =>
+    tags.every((tag) => instance.tags?.some((one) => one.toLowerCase() === tag)) &&
+    hasMeta(nodes.nodeOf(instance), query);
+}
+
+/** The selected instances of the service that a call names. */
+export function selected(call: Call, catalog: Catalog): Entry[] {
+  return catalog.ofService(call.name).filter(selector(call, catalog));
 }
 
 export function hasMeta({ entry }: CatalogNode, query: URLSearchParams): boolean {

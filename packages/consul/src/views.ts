@@ -9,7 +9,7 @@ import {
   weightsOf,
 } from "@dister/types";
 import type { Catalog } from "./catalog.ts";
-import { type CheckState, checksOfEntry, type Entry, metaJson, SERF_CHECK, statusOf } from "./checks.ts";
+import { type CheckState, checksOfEntry, type Entry, metaJson, SERF_CHECK } from "./checks.ts";
 import { serviceIdOf } from "./ids.ts";
 
 export function nodeIdOf({ member, entry }: CatalogNode): string {
@@ -75,11 +75,18 @@ export class CheckViews {
   }
 
   /** Adds the results of single checks, by default only where one is not passing. */
-  async addResults(entries: readonly Entry[], nodes: readonly CatalogNode[], withPassing = false): Promise<void> {
-    const all = [...nodes.flatMap((node) => node.entry ?? []), ...entries];
-    this.#results = await this.#catalog.resultsOf(
-      all.filter(({ instance }) => withPassing || statusOf(instance) !== "passing"),
+  async addResults(entries: Iterable<Entry>, nodes: readonly CatalogNode[], withPassing = false): Promise<void> {
+    const all = chained(
+      nodes.flatMap((node) => node.entry ?? []),
+      entries,
     );
+    this.#results = await this.#catalog.resultsOf(all, withPassing);
+  }
+
+  /** Iterates over the checks of each node, and then of each instance. */
+  *ofAll(entries: Iterable<Entry>, nodes: readonly CatalogNode[]) {
+    for (const node of nodes) yield this.ofNode(node);
+    for (const entry of entries) yield this.ofEntry(entry);
   }
 
   ofNode(node: CatalogNode) {
@@ -91,6 +98,10 @@ export class CheckViews {
     const node = this.nodes.nodeOf(entry.instance);
     return checksOfEntry(entry, this.#results.get(entry.instance)).map((check) => viewCheck(check, node, entry));
   }
+}
+
+function* chained<T>(...lists: Iterable<T>[]): Generator<T> {
+  for (const list of lists) yield* list;
 }
 
 function viewCheck({ id, name, status, notes, output, type }: CheckState, node: CatalogNode, entry?: Entry) {

@@ -1,6 +1,9 @@
 import type { StateReader } from "./contracts/state-reader.ts";
 import { instancesNotIn, type Service, type ServiceInstance } from "./service.ts";
 
+/** With more results, filtering the sorted list of all services is faster than sorting. */
+const SORTED_MAX = 1_000;
+
 type IndexedState = Pick<StateReader, "service" | "services" | "onChange" | "onReset">;
 type KeysOf = (service: Service, instance: ServiceInstance) => readonly string[];
 
@@ -28,7 +31,10 @@ export class ServiceIndex {
 
   /** Sorted by name. */
   get(key: string): Service[] {
-    return [...(this.#counts.get(key)?.keys() ?? [])].sort().flatMap((name) => this.#state.service(name) ?? []);
+    const counts = this.#counts.get(key);
+    if (counts === undefined) return [];
+    if (counts.size > SORTED_MAX) return this.#state.services().filter(({ name }) => counts.has(name));
+    return [...counts.keys()].sort().flatMap((name) => this.#state.service(name) ?? []);
   }
 
   stop(): void {

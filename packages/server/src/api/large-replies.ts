@@ -8,7 +8,7 @@ const STALLED_MS = 1_000;
 /** Memory for encoded bytes in the stream and the response, in addition to the values. */
 const BUFFER_BYTES = 256 * 1024;
 /** Limits a piece of short texts that take long to find, such as the names of folders. */
-const PIECE_TEXTS = 500;
+const PIECE_TEXTS = 200;
 
 interface Response {
   destroy(): unknown;

@@ -15,7 +15,7 @@ export interface Measured {
   readonly rssMib: number;
 }
 
-const BATCH_KEYS = 2_000;
+const BATCH_KEYS = 250;
 export const VALUE = "v".repeat(128);
 export const keyAt = (number: number): string => `k${String(number).padStart(6, "0")}`;
 

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { setTimeout as delay } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import { freePorts } from "../../../apps/daemon/test/daemons.ts";
-import { fill, load, median } from "./load.ts";
+import { fill, keyAt, load, median, VALUE } from "./load.ts";
 import { System } from "./systems.ts";
 
 /** Measures the longest turn of the event loop in any of three nodes with a large state, for each kind of work. */
@@ -20,9 +20,11 @@ const { values } = parseArgs({
 const PATHS = [
   ...["/kv?limit=1000", "/service", "/service?limit=1000", "/service?format=prometheus-sd"],
   ...["/watch?service=*&wait=0", "/metrics", "/cluster/status", "/v1/kv/k0?recurse", "/v1/kv/k0?keys&separator=9"],
-  ...["/v1/catalog/services", "/v1/catalog/nodes", "/v1/catalog/node/node0", "/v1/health/state/any"],
+  ...["/v1/catalog/services", "/v1/health/state/critical", "/v1/catalog/node/node0", "/v1/health/state/any"],
   ...["/v1/health/service/s0", "/v1/agent/services", "/v1/agent/checks", "/cluster/snapshot"],
 ];
+/** For Consul, all instances belong to the first node. */
+const AT_NODE = { "consul.node": "node0" };
 const BATCH = 100;
 const LONG_MS = 10;
 /** Time for the work that follows a change, such as new health checks. */
@@ -32,8 +34,16 @@ const [consulPort] = await freePorts(1);
 const system = await System.dister("dister", { firstFlags: [`--ConsulPort=${consulPort}`], isProbed: true });
 
 function register(from: number, count: number): Promise<string> {
-  const node = [{ host: "127.0.0.1", port: 1, ttl: 86_400_000, interval: 86_400_000 }];
-  const services = Array.from({ length: count }, (_, at) => ({ name: `s${from + at}`, type: "ttl", node }));
+  const instance = {
+    host: "127.0.0.1",
+    port: 1,
+    ttl: 86_400_000,
+    interval: 86_400_000,
+    start: "passing",
+    meta: AT_NODE,
+  };
+  const names = Array.from({ length: count }, (_, at) => `s${from + at}`);
+  const services = names.map((name) => ({ name, type: "ttl", node: [{ ...instance, id: name }] }));
   return system.call("/service", services);
 }
 
@@ -77,7 +87,14 @@ try {
   for (const path of PATHS) await measure(path, () => get(path));
   await measure("registration of a service", () => register(0, 1));
   await measure("change of the leader", () => system.call("/cluster/transfer", {}));
+  await measure("log for a new member", () => system.ready(2), replaceNode);
   await measure("puts and checkpoints", () => load(system, "put", 64, seconds));
+  const many = Object.fromEntries(Array.from({ length: 10_000 }, (_, at) => [keyAt(at), VALUE]));
+  await measure("one write of 10,000 keys", () => system.call("/kv", many));
+  // At least 400 MB in five rounds, so that the first file of the log is removed.
+  await measure("writes of 100 KB", async () => {
+    for (let count = 0; count < 270 * seconds; count++) await system.call("/kv", { large: "v".repeat(100_000) });
+  });
   await measure("snapshot for a new member", () => system.ready(2), replaceNode);
 } finally {
   await system.stop();

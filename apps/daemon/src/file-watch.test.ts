@@ -8,15 +8,18 @@ import { FileWatch } from "./file-watch.ts";
 let folder: string;
 let clock: ManualClock;
 let lost: string[];
+let isPaused: boolean;
 let watch: FileWatch;
 
 beforeEach(() => {
   folder = mkdtempSync(join(tmpdir(), "dister-watch-"));
   clock = new ManualClock();
   lost = [];
+  isPaused = false;
   for (const name of ["a", "b"]) writeFileSync(join(folder, name), "");
   watch = new FileWatch([join(folder, "a"), join(folder, "b")], {
     clock,
+    isPaused: () => isPaused,
     onLost: (error) => void lost.push(error.message),
   });
 });
@@ -45,11 +48,17 @@ it("the removal or replacement of a file is reported once, within a second", () 
   expect(lost).toHaveLength(1);
 });
 
-it("a file that the node replaces itself is not reported", () => {
+it("a file that the node replaces itself is not reported, however long that takes", () => {
+  isPaused = true;
   replace("a");
+  clock.advance(5_000);
+  isPaused = false;
   watch.renew();
   clock.advance(5_000);
   expect(lost).toEqual([]);
+  replace("a");
+  clock.advance(1_000);
+  expect(lost).toHaveLength(1);
 });
 
 it("nothing is reported after the watch is closed", () => {

@@ -10,19 +10,24 @@ interface Watched {
   file: string;
 }
 
+interface FileWatchParts {
+  readonly clock: Clock;
+  /** True while the node replaces a file itself; {@link FileWatch.renew} must follow. */
+  readonly isPaused: () => boolean;
+  /** Called once, for the first removed or replaced file. */
+  readonly onLost: (error: DisterError) => void;
+}
+
 /**
  * Detects the removal or replacement of open files. Writes to such a file succeed, but are lost when the process ends.
  */
 export class FileWatch {
-  readonly #clock: Clock;
-  readonly #onLost: (error: DisterError) => void;
+  readonly #parts: FileWatchParts;
   readonly #watched: Watched[];
   #timer: Timer | undefined;
 
-  /** @param onLost - called once, for the first removed or replaced file. */
-  constructor(paths: readonly string[], parts: { clock: Clock; onLost: (error: DisterError) => void }) {
-    this.#clock = parts.clock;
-    this.#onLost = parts.onLost;
+  constructor(paths: readonly string[], parts: FileWatchParts) {
+    this.#parts = parts;
     this.#watched = paths.map((path) => ({ path, file: fileAt(path) }));
     this.#wait();
   }
@@ -37,16 +42,16 @@ export class FileWatch {
   }
 
   #wait(): void {
-    this.#timer = this.#clock.setTimer(CHECK_MS, () => this.#check());
+    this.#timer = this.#parts.clock.setTimer(CHECK_MS, () => this.#check());
   }
 
   #check(): void {
     const lost = this.#watched.find(({ path, file }) => fileAt(path) !== file);
-    if (lost === undefined) return this.#wait();
+    if (lost === undefined || this.#parts.isPaused()) return this.#wait();
     const { path } = lost;
     const reason = "removed or replaced";
     const message = `${path} was removed or replaced while in use`;
-    this.#onLost(new DisterError("DISTER_ERR_DISK", { operation: "check", path, reason }, { message }));
+    this.#parts.onLost(new DisterError("DISTER_ERR_DISK", { operation: "check", path, reason }, { message }));
   }
 }
 

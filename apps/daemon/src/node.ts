@@ -210,7 +210,7 @@ async function openData(
 /** Watches one file in each part that can be removed separately: data folder, log, and database. */
 function watchData(folder: string, store: Store, onLost: (error: DisterError) => void): FileWatch {
   const paths = [join(folder, LOCK_NAME), join(folder, "log", LOCK_NAME), join(folder, "state.db")];
-  const watch = new FileWatch(paths, { clock, onLost });
+  const watch = new FileWatch(paths, { clock, onLost, isPaused: () => store.isReplacingFile });
   // Installing a snapshot replaces the database.
   store.onReset(() => watch.renew());
   return watch;

@@ -107,6 +107,7 @@ export class Store implements StateMachine<CommandOutcome>, StateReader {
   /** Reason why the store accepts no more entries. */
   #stopped: Error | undefined;
   #closed = false;
+  #isReplacingFile = false;
 
   static open(components: StoreComponents, options: StoreOptions): Store {
     if (options.image !== undefined) invariant(options.path === MEMORY_PATH, "only a state in memory has an image");
@@ -130,6 +131,11 @@ export class Store implements StateMachine<CommandOutcome>, StateReader {
   async adoptPieces(): Promise<void> {
     await this.#incoming.adopt(this.#state.applied.index);
     this.#outgoing = await OutgoingSnapshotFile.adopt(this.#options.path, this.#state.applied);
+  }
+
+  /** True while a snapshot replaces the database file, until the listeners of `onReset` are called. */
+  get isReplacingFile(): boolean {
+    return this.#isReplacingFile;
   }
 
   applied(): LogPosition {
@@ -449,6 +455,7 @@ export class Store implements StateMachine<CommandOutcome>, StateReader {
     this.#endSnapshots();
     this.discardOutgoing();
     const { path } = this.#options;
+    this.#isReplacingFile = true;
     try {
       await this.#persister.close();
       if (!db.memory) await replaceDatabase(path, incomingPath(path));
@@ -456,6 +463,8 @@ export class Store implements StateMachine<CommandOutcome>, StateReader {
     } catch (error) {
       this.#closed = true;
       throw this.#stop(error);
+    } finally {
+      this.#isReplacingFile = false;
     }
     this.#state = state;
     this.#rows = new ChangedRows();

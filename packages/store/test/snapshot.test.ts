@@ -1,7 +1,9 @@
+import { statSync } from "node:fs";
 import { LIMITS, NO_MEMBERSHIP } from "@dister/types";
 import { describe, expect, test } from "vitest";
 import { stateHash } from "../src/index.ts";
 import { commandEntry, drain, membershipEntry, open, setEntry, TIME_MS, textOf, transfer } from "./harness.ts";
+import { temporaryFolder } from "./temporary-folder.ts";
 
 // Written by hand according to docs/formats/snapshot.md, which has the same bytes: one key, one request, no service.
 const GOLDEN = [
@@ -92,6 +94,23 @@ describe("restoring", () => {
     await transfer(source, store);
     expect(received).toEqual([["reset", source.appliedLogId(), "1"]]);
     expect(store.changesSince(0, 10)).toEqual({ compacted: true, oldestLogId: source.appliedLogId() });
+  });
+
+  test("in every turn between the replacement of the file and the reset, isReplacingFile is true", async () => {
+    const source = await open();
+    await source.apply([setEntry(1, ["a", "1"])]);
+    const path = temporaryFolder().file("state.db");
+    const store = await open(path);
+    const { ino } = statSync(path);
+    const seen = new Set<boolean>();
+    const look = (): void => {
+      if (statSync(path).ino !== ino) seen.add(store.isReplacingFile);
+      again = setImmediate(look);
+    };
+    let again = setImmediate(look);
+    store.onReset(() => clearImmediate(again));
+    await transfer(source, store);
+    expect([[...seen], store.isReplacingFile]).toEqual([[true], false]);
   });
 
   test("a restore ends active snapshot reads with an error", async () => {

@@ -159,15 +159,16 @@ export class KeyBlock {
     return this.#offsets.findLastIndex((offset) => offset <= this.byteLength / 2);
   }
 
-  /** Returns a copy of some records as a new block. */
-  slice(start = 0, end: number = this.count): KeyBlock {
+  /**
+   * Returns a copy of some records as a new block.
+   * @param willFill - reserves room for a full block. Growing in steps would leave eight buffers to the garbage collector.
+   */
+  slice(start = 0, end: number = this.count, willFill = false): KeyBlock {
     const [first, last] = [this.#offsets[start]!, this.#offsets[end]!];
-    const bytes = Buffer.allocUnsafeSlow(last - first);
+    const bytes = Buffer.allocUnsafeSlow(Math.max(last - first, willFill ? BLOCK_BYTES_MAX + CAPACITY_STEP : 0));
     this.#bytes.copy(bytes, 0, first, last);
-    const copy =
-      start === 0
-        ? new KeyBlock(this.from, bytes, this.#offsets.slice(0, end + 1))
-        : new KeyBlock(this.key(start), bytes);
+    const offsets = this.#offsets.slice(start, end + 1).map((offset) => offset - first);
+    const copy = new KeyBlock(start === 0 ? this.from : this.key(start), bytes, offsets);
     copy.#largeValues = this.#largeValues?.slice(start, end);
     return copy;
   }
@@ -179,7 +180,7 @@ export class KeyBlock {
     if (end === oldEnd) return;
     const old = this.#bytes;
     const needed = this.byteLength + end - oldEnd;
-    if (needed > old.length || needed < old.length - 2 * CAPACITY_STEP) {
+    if (needed > old.length || (end < oldEnd && needed < old.length - 2 * CAPACITY_STEP)) {
       // Not from the pool of Node.js, where one block would retain the memory of others.
       this.#bytes = Buffer.allocUnsafeSlow(Math.ceil(needed / CAPACITY_STEP) * CAPACITY_STEP);
       old.copy(this.#bytes, 0, 0, Math.min(end, oldEnd));

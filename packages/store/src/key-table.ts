@@ -52,7 +52,8 @@ export class KeyTable extends KeyView {
     // Keys that are added in order fill their blocks completely.
     const isHighest = at === this.blocks.length - 1 && position === block.count - 1;
     const cut = isHighest ? position : block.middle;
-    this.blocks.splice(at, 1, this.#changed(block.slice(0, cut)), this.#changed(block.slice(cut)));
+    const upper = block.slice(cut, block.count, isHighest);
+    this.blocks.splice(at, 1, this.#changed(block.slice(0, cut)), this.#changed(upper));
     this.bounds.splice(at + 1, 0, this.blocks[at + 1]!.from);
   }
 

@@ -8,6 +8,8 @@ export class KeyView implements Pick<StateReader, "kvPage"> {
   readonly blocks: KeyBlock[];
   /** `from` of each block, so that a search does not visit the blocks. */
   protected readonly bounds: string[];
+  /** Result of the last search: a put reads its key first, and large writes are often sorted. */
+  #recent = 0;
 
   constructor(blocks: KeyBlock[], bounds: string[]) {
     this.blocks = blocks;
@@ -74,13 +76,19 @@ export class KeyView implements Pick<StateReader, "kvPage"> {
 
   /** Returns the last block that does not start after a key. */
   protected blockOf(key: string): number {
+    const { bounds } = this;
     let low = 0;
-    let high = this.blocks.length - 1;
+    let high = bounds.length - 1;
+    const recent = Math.min(this.#recent, high);
+    if (compareText(bounds[recent]!, key) <= 0 && (recent === high || compareText(bounds[recent + 1]!, key) > 0)) {
+      return recent;
+    }
     while (low < high) {
       const middle = (low + high + 1) >>> 1;
-      if (compareText(this.bounds[middle]!, key) <= 0) low = middle;
+      if (compareText(bounds[middle]!, key) <= 0) low = middle;
       else high = middle - 1;
     }
+    this.#recent = low;
     return low;
   }
 }

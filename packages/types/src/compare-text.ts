@@ -2,7 +2,8 @@
 export function compareText(a: string, b: string): number {
   const length = Math.min(a.length, b.length);
   for (let at = 0; at < length; at++) {
-    const [x, y] = [a.charCodeAt(at), b.charCodeAt(at)];
+    const x = a.charCodeAt(at);
+    const y = b.charCodeAt(at);
     if (x !== y) return x >= SURROGATES && y >= SURROGATES ? rankOf(x) - rankOf(y) : x - y;
   }
   return a.length - b.length;

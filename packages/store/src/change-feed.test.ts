@@ -2,7 +2,7 @@ import { type ChangeEvent, LIMITS, NO_LOGGER } from "@dister/types";
 import { describe, expect, test } from "vitest";
 import { ChangeFeed } from "./change-feed.ts";
 
-function event(logId: number, key = "a", value = "1"): ChangeEvent {
+function event(logId: number, key = "a", value = "1"): Extract<ChangeEvent, { type: "kv" }> {
   const record = { key, value, createIndex: 1, modifyIndex: 1, version: 1 };
   return { type: "kv", logId, key, record, previous: null };
 }
@@ -42,9 +42,30 @@ describe("the changes after a log id", () => {
     feed.publish([event(40, "a"), event(40, "b")], 40);
     expect(feed.since(20, 2)).toMatchObject({ throughLogId: 30, events: { length: 1 } });
   });
+
+  test("changes of other keys are omitted, and the log id moves past them", () => {
+    const feed = new ChangeFeed(NO_LOGGER, 0);
+    const lease = { type: "lease", logId: 30, id: 1, lease: null } as const;
+    feed.publish([event(10, "a"), event(20, "b"), lease, event(40, "b"), event(50, "a")], 50);
+    const changes = feed.since(0, 4, (key) => key === "a");
+    expect(changes).toEqual({ compacted: false, events: [event(10, "a"), lease], throughLogId: 40 });
+  });
 });
 
 describe("the history", () => {
+  test("the history returns each change as it was published, also after any number of others", () => {
+    const feed = new ChangeFeed(NO_LOGGER, 0);
+    const events = Array.from({ length: 3 * LIMITS.changesRetainedMax }, (_, at): ChangeEvent => {
+      const put = event(at + 1, `k${at}`, `v${at}`);
+      const expiry = { ...put, record: null, previous: put.record, isExpiry: true } as const;
+      return at % 7 === 0 ? expiry : put;
+    });
+    for (let at = 0; at < events.length; at += 6_000) feed.publish(events.slice(at, at + 6_000), at + 6_000);
+    const from = events.length - LIMITS.changesRetainedMax;
+    const expected = { compacted: false, events: events.slice(from), throughLogId: events.length };
+    expect(feed.since(from, events.length)).toEqual(expected);
+  });
+
   test("the history is limited in events and drops complete entries", () => {
     const feed = new ChangeFeed(NO_LOGGER, 0);
     feed.publish([event(10, "a"), event(10, "b")], 10);

@@ -1,10 +1,54 @@
 import { type ChangeEvent, type Changes, LIMITS, type Logger, type LogId } from "@dister/types";
+import { RecordSlot } from "./record-slot.ts";
 
 /**
  * Maximum number of characters of keys and values in the history, because few large values use as much memory as many
  * small ones.
  */
 const HISTORY_CHARS_MAX = 32 * 1024 * 1024;
+
+/** The history, and the batch that displaces its oldest part. Further events are retained as they are. */
+const SLOTS_MAX = LIMITS.changesRetainedMax + LIMITS.appendEntriesMax;
+
+type KeyEvent = Extract<ChangeEvent, { type: "kv" }>;
+
+/** Reusable memory for the change of a key, see {@link RecordSlot}. */
+class ChangeSlot {
+  readonly type = "slot";
+  readonly #record: RecordSlot;
+  readonly #previous: RecordSlot;
+  #isExpiry = false;
+  logId: LogId = 0;
+  key = "";
+  weight = 0;
+
+  constructor(slots: Iterator<RecordSlot, never>) {
+    this.#record = slots.next().value;
+    this.#previous = slots.next().value;
+  }
+
+  set(event: KeyEvent): this {
+    this.logId = event.logId;
+    this.key = event.key;
+    this.weight = weightOf(event);
+    this.#isExpiry = event.isExpiry === true;
+    this.#record.set(event.record);
+    this.#previous.set(event.previous);
+    return this;
+  }
+
+  get(): KeyEvent {
+    const { logId, key } = this;
+    const event = { type: "kv", logId, key, record: this.#record.get(), previous: this.#previous.get() } as const;
+    return this.#isExpiry ? { ...event, isExpiry: true } : event;
+  }
+
+  clear(): this {
+    this.#record.set(null);
+    this.#previous.set(null);
+    return this;
+  }
+}
 
 /** Notifies listeners of changes and retains the newest events, limited by number and size. */
 export class ChangeFeed {
@@ -15,11 +59,14 @@ export class ChangeFeed {
   #delivering = false;
   readonly #resetListeners = new Set<(logId: LogId) => void>();
   /** Oldest first, starting at `#first`; complete after `#oldest` up to `#newest`. */
-  #history: (ChangeEvent | undefined)[] = [];
+  #history: (ChangeEvent | ChangeSlot | undefined)[] = [];
   #first = 0;
   #oldest: LogId;
   #newest: LogId;
   #chars = 0;
+  readonly #recordSlots = RecordSlot.supply();
+  readonly #freeSlots: ChangeSlot[] = [];
+  #slotCount = 0;
 
   /** @param logId - log id up to which there is no history. */
   constructor(logger: Logger, logId: LogId) {
@@ -46,7 +93,7 @@ export class ChangeFeed {
   /** Adds all events up to `throughLogId`, in log order, and notifies the listeners. */
   publish(events: readonly ChangeEvent[], throughLogId: LogId): void {
     for (const event of events) {
-      this.#history.push(event);
+      this.#history.push(event.type === "kv" ? (this.#takeSlot()?.set(event) ?? event) : event);
       this.#chars += weightOf(event);
     }
     this.#newest = throughLogId;
@@ -56,9 +103,7 @@ export class ChangeFeed {
 
   /** Clears the history and notifies the reset listeners: the state was replaced and now has this log id. */
   reset(logId: LogId): void {
-    this.#history = [];
-    this.#first = 0;
-    this.#chars = 0;
+    while (this.#first < this.#history.length) this.#removeOldest();
     this.#oldest = logId;
     this.#newest = logId;
     this.#pending.length = 0;
@@ -67,8 +112,8 @@ export class ChangeFeed {
     }
   }
 
-  /** Returns about `limit` events after `logId`, without splitting an entry. */
-  since(logId: LogId, limit: number): Changes {
+  /** As `StateReader.changesSince`. */
+  since(logId: LogId, limit: number, hasKey?: (key: string) => boolean): Changes {
     if (logId < this.#oldest) return { compacted: true, oldestLogId: this.#oldest };
     const history = this.#history;
     const start = this.#firstAfter(logId);
@@ -78,7 +123,26 @@ export class ChangeFeed {
       end = this.#firstAfter(Math.max(history[start]!.logId, history[start + limit]!.logId - 1));
     }
     const throughLogId = end < history.length ? history[end - 1]!.logId : Math.max(logId, this.#newest);
-    return { compacted: false, events: history.slice(start, end) as ChangeEvent[], throughLogId };
+    const events: ChangeEvent[] = [];
+    for (let at = start; at < end; at++) {
+      const event = history[at]!;
+      if ((event.type === "slot" || event.type === "kv") && hasKey?.(event.key) === false) continue;
+      events.push(event.type === "slot" ? event.get() : event);
+    }
+    return { compacted: false, events, throughLogId };
+  }
+
+  #takeSlot(): ChangeSlot | undefined {
+    if (this.#freeSlots.length > 0 || this.#slotCount === SLOTS_MAX) return this.#freeSlots.pop();
+    this.#slotCount++;
+    return new ChangeSlot(this.#recordSlots);
+  }
+
+  #removeOldest(): void {
+    const event = this.#history[this.#first]!;
+    this.#history[this.#first++] = undefined;
+    this.#chars -= event.type === "slot" ? event.weight : weightOf(event);
+    if (event.type === "slot") this.#freeSlots.push(event.clear());
   }
 
   /** Removes the oldest entries. */
@@ -86,10 +150,7 @@ export class ChangeFeed {
     const history = this.#history;
     while (history.length - this.#first > LIMITS.changesRetainedMax || this.#chars > HISTORY_CHARS_MAX) {
       this.#oldest = history[this.#first]!.logId;
-      while (history[this.#first]?.logId === this.#oldest) {
-        this.#chars -= weightOf(history[this.#first]!);
-        history[this.#first++] = undefined;
-      }
+      while (history[this.#first]?.logId === this.#oldest) this.#removeOldest();
     }
     // Remove the unused half at once: moving the rest after every batch would cost more than the batch.
     if (this.#first * 2 > this.#history.length) {

@@ -48,6 +48,15 @@ test("a database is notified only of removed versions that it has", () => {
   expect(changes().get("k4")).toHaveLength(2);
 });
 
+test("a checkpoint reads the versions of its start, even if all of them are displaced meanwhile", () => {
+  const versions = new KeyVersions();
+  const first = [version("a", 1, "one"), version("a", 2, "two"), version("b", 3, "three")];
+  for (const one of first) add(versions, one);
+  const changes = versions.takeChanges();
+  for (let index = 4; index <= 2 * LIMITS.versionsMax; index++) add(versions, version(`k${index}`, index, "other"));
+  expect([...changes].flatMap(([, list]) => list)).toEqual(first);
+});
+
 test("large values are limited by their size", () => {
   const versions = new KeyVersions();
   const half = "x".repeat(LIMITS.keyVersionsBytesMax / 2);

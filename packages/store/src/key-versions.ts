@@ -1,34 +1,44 @@
 import { type KeyVersion, type KvRecord, LIMITS } from "@dister/types";
+import { RecordSlot } from "./record-slot.ts";
 
 /** The versions of one key. */
-interface Versions {
-  /** Oldest first. Replaced and never modified, because a checkpoint can be reading it. */
-  list: readonly Version[];
-  bytes: number;
+class Versions {
+  key = "";
+  oldest: Version | undefined;
+  newest: Version | undefined;
+  count = 0;
+  bytes = 0;
   /** Whether the database has versions of the key, and whether it has these. */
-  isStored: boolean;
-  isCurrent: boolean;
+  isStored = false;
+  isCurrent = false;
 }
 
-/** A version, linked to its neighbors among those of all keys. */
-interface Version {
-  readonly record: KvRecord;
-  readonly untilIndex: number;
-  readonly untilMs: number;
-  readonly bytes: number;
-  readonly of: Versions;
+class Version {
+  readonly record: RecordSlot;
+  of: Versions;
+  untilIndex = 0;
+  untilMs = 0;
+  bytes = 0;
+  /** The following version of its key. */
+  next: Version | undefined;
+  /** Its neighbors among the versions of all keys. */
   older: Version | undefined;
   newer: Version | undefined;
+  /** Number of the last checkpoint that reads it. */
+  checkpoint = -1;
+
+  constructor(record: RecordSlot, of: Versions) {
+    this.record = record;
+    this.of = of;
+  }
 }
 
 /** Keys whose versions have changed; undefined: none are left. */
 export type ChangedVersions = Iterable<readonly [key: string, versions: readonly KeyVersion[] | undefined]>;
 
-const NONE: readonly Version[] = [];
-
 /**
  * The newest earlier versions of the keys. A key that is written often displaces its own versions first, so that those of
- * configuration remain. Every put adds one, so this code avoids allocations and searches.
+ * configuration remain. Every put adds one, so this code avoids searches and reuses its objects, see {@link RecordSlot}.
  */
 export class KeyVersions {
   readonly #byKey = new Map<string, Versions>();
@@ -37,6 +47,12 @@ export class KeyVersions {
   #removed: string[] = [];
   #count = 0;
   #bytes = 0;
+  readonly #slots = RecordSlot.supply();
+  readonly #freeLists: Versions[] = [];
+  readonly #free: Version[] = [];
+  /** Removed versions that the current checkpoint may still read. */
+  readonly #retired: Version[] = [];
+  #checkpoint = 0;
 
   /** Number of keys with earlier versions. */
   get size(): number {
@@ -44,7 +60,7 @@ export class KeyVersions {
   }
 
   of(key: string): readonly KeyVersion[] {
-    return (this.#byKey.get(key)?.list ?? NONE).map(viewOf);
+    return listOf(this.#byKey.get(key)).map(viewOf);
   }
 
   /** Adds a record that was just replaced. */
@@ -52,8 +68,8 @@ export class KeyVersions {
     const version = this.#append(record, untilIndex, untilMs);
     this.#link(version);
     const { of } = version;
-    while (of.list.length > LIMITS.keyVersionsMax || (of.bytes > LIMITS.keyVersionsBytesMax && of.list.length > 1)) {
-      this.#remove(of.list[0]!);
+    while (of.count > LIMITS.keyVersionsMax || (of.bytes > LIMITS.keyVersionsBytesMax && of.count > 1)) {
+      this.#remove(of.oldest!);
     }
     while (this.#count > LIMITS.versionsMax || this.#bytes > LIMITS.versionsBytesMax) {
       // All versions of the oldest entry, because a restart loses their order.
@@ -62,11 +78,16 @@ export class KeyVersions {
     }
   }
 
-  /** Returns what a database lacks that has the changes of all earlier calls. */
+  /** Returns what a database lacks that has the changes of all earlier calls. The result is valid until the next call. */
   takeChanges(): ChangedVersions {
-    const changed: (readonly Version[])[] = [];
+    for (const version of this.#retired.splice(0)) this.#release(version);
+    this.#checkpoint++;
+    const changed: Version[][] = [];
     for (const versions of this.#byKey.values()) {
-      if (!versions.isCurrent) changed.push(versions.list);
+      if (versions.isCurrent) continue;
+      const list = listOf(versions);
+      for (const version of list) version.checkpoint = this.#checkpoint;
+      changed.push(list);
       versions.isStored = true;
       versions.isCurrent = true;
     }
@@ -75,29 +96,44 @@ export class KeyVersions {
 
   /** Adds the versions of a key from the database; {@link restored} must follow. */
   restore(list: readonly KeyVersion[]): void {
-    for (const version of list) this.#append(version, version.untilIndex, version.untilMs);
+    for (const version of list) this.#append(version, version.untilIndex, version.untilMs).of.isCurrent = true;
   }
 
   /** Completes a saved state. */
   restored(): void {
-    const versions = [...this.#byKey.values()].flatMap(({ list }) => list);
-    for (const version of versions.sort((a, b) => a.untilIndex - b.untilIndex)) this.#link(version);
-    this.takeChanges();
+    const all = [...this.#byKey.values()];
+    for (const versions of all) versions.isStored = true;
+    for (const version of all.flatMap(listOf).sort((a, b) => a.untilIndex - b.untilIndex)) this.#link(version);
   }
 
   #append(record: KvRecord, untilIndex: number, untilMs: number): Version {
-    const of = this.#byKey.get(record.key) ?? { list: NONE, bytes: 0, isStored: false, isCurrent: false };
-    if (of.list === NONE) this.#byKey.set(record.key, of);
-    const bytes = Buffer.byteLength(record.key) + Buffer.byteLength(record.value);
-    const version = { record, untilIndex, untilMs, bytes, of, older: undefined, newer: undefined };
-    of.list = of.list === NONE ? [version] : [...of.list, version];
-    of.bytes += bytes;
+    const of = this.#byKey.get(record.key) ?? this.#addKey(record.key);
+    const version = this.#free.pop() ?? new Version(this.#slots.next().value, of);
+    version.record.set(record);
+    version.of = of;
+    version.untilIndex = untilIndex;
+    version.untilMs = untilMs;
+    version.bytes = Buffer.byteLength(record.key) + Buffer.byteLength(record.value);
+    version.next = undefined;
+    if (of.count++ === 0) of.oldest = version;
+    else of.newest!.next = version;
+    of.newest = version;
+    of.bytes += version.bytes;
     of.isCurrent = false;
     return version;
   }
 
+  #addKey(key: string): Versions {
+    const versions = this.#freeLists.pop() ?? new Versions();
+    versions.key = key;
+    versions.isStored = false;
+    this.#byKey.set(key, versions);
+    return versions;
+  }
+
   #link(version: Version): void {
     version.older = this.#newest;
+    version.newer = undefined;
     if (this.#newest === undefined) this.#oldest = version;
     else this.#newest.newer = version;
     this.#newest = version;
@@ -107,31 +143,44 @@ export class KeyVersions {
 
   /** Removes a version that is the oldest of its key. */
   #remove(version: Version): void {
-    const { older, newer, of, bytes, record } = version;
+    const { older, newer, of, bytes } = version;
     if (older === undefined) this.#oldest = newer;
     else older.newer = newer;
     if (newer === undefined) this.#newest = older;
     else newer.older = older;
-    // A removed version that is not collected yet would retain all later ones.
-    version.newer = undefined;
     this.#count--;
     this.#bytes -= bytes;
-    if (of.list.length === 1) {
-      this.#byKey.delete(record.key);
-      if (of.isStored) this.#removed.push(record.key);
-      return;
-    }
-    of.list = of.list.slice(1);
+    of.oldest = version.next;
     of.bytes -= bytes;
     of.isCurrent = false;
+    if (version.checkpoint === this.#checkpoint) this.#retired.push(version);
+    else this.#release(version);
+    if (--of.count > 0) return;
+    this.#byKey.delete(of.key);
+    this.#freeLists.push(of);
+    if (of.isStored) this.#removed.push(of.key);
+  }
+
+  #release(version: Version): void {
+    version.record.set(null);
+    this.#free.push(version);
   }
 }
 
+function listOf(versions: Versions | undefined): Version[] {
+  const list: Version[] = [];
+  for (let version = versions?.oldest; version !== undefined; version = version.next) list.push(version);
+  return list;
+}
+
 function viewOf({ record, untilIndex, untilMs }: Version): KeyVersion {
-  return { untilIndex, untilMs, ...record };
+  return { untilIndex, untilMs, ...record.get()! };
 }
 
 function* changesOf(removed: readonly string[], changed: readonly (readonly Version[])[]): ChangedVersions {
   for (const key of removed) yield [key, undefined];
-  for (const list of changed) yield [list[0]!.record.key, list.map(viewOf)];
+  for (const list of changed) {
+    const versions = list.map(viewOf);
+    yield [versions[0]!.key, versions];
+  }
 }

@@ -434,8 +434,8 @@ export class Store implements StateMachine<CommandOutcome>, StateReader {
   }
 
   /** The history starts at the earliest when the store was opened. */
-  changesSince(logId: LogId, limit: number): Changes {
-    return this.#feed.since(logId, limit);
+  changesSince(logId: LogId, limit: number, hasKey?: (key: string) => boolean): Changes {
+    return this.#feed.since(logId, limit, hasKey);
   }
 
   #applyOrStop(entries: readonly LogEntry[]): Applied {

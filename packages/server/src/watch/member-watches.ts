@@ -15,7 +15,7 @@ import {
 } from "@dister/types";
 import type { Reads } from "../api/api-node.ts";
 import type { MemberState } from "../member-state.ts";
-import { isWatched, putEvent, watchEventOf, watchEventsOf } from "./watch-events.ts";
+import { isWatched, isWatchedKey, putEvent, watchEventOf, watchEventsOf } from "./watch-events.ts";
 
 /** Changes that are searched at once. */
 const SEARCHED_MAX = 1_000;
@@ -118,7 +118,8 @@ export class MemberWatches implements Watches {
     let logid = from;
     let chars = 0;
     for (;;) {
-      const changes = state.changesSince(logid, SEARCHED_MAX);
+      const start = logid;
+      const changes = state.changesSince(start, SEARCHED_MAX, (key) => isWatchedKey(query.target, key));
       if (changes.compacted) return { compacted: true, logid: state.appliedLogId() };
       for (const event of changes.events) {
         if (chars > CHARS_MAX && events.length > 0 && event.logId > logid) return { compacted: false, events, logid };
@@ -128,7 +129,7 @@ export class MemberWatches implements Watches {
         chars += charsOf(event, query);
       }
       logid = changes.throughLogId;
-      if (events.length > 0 || changes.events.length === 0) return { compacted: false, events, logid };
+      if (events.length > 0 || logid === start) return { compacted: false, events, logid };
     }
   }
 }

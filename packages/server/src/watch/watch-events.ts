@@ -20,9 +20,8 @@ type WatchedEvent = Exclude<ChangeEvent, { type: "lease" }>;
 export function isWatched(target: WatchTarget, event: ChangeEvent): event is WatchedEvent {
   switch (target.type) {
     case "key":
-      return event.type === "kv" && event.key === target.name;
     case "prefix":
-      return event.type === "kv" && event.key.startsWith(target.name);
+      return event.type === "kv" && isWatchedKey(target, event.key);
     case "services":
       return event.type === "service";
     case "service":
@@ -31,6 +30,10 @@ export function isWatched(target: WatchTarget, event: ChangeEvent): event is Wat
     case "members":
       return event.type === "members";
   }
+}
+
+export function isWatchedKey(target: WatchTarget, key: string): boolean {
+  return target.type === "key" ? key === target.name : target.type === "prefix" && key.startsWith(target.name);
 }
 
 /** The events that a watch receives for a change. */

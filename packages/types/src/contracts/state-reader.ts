@@ -186,6 +186,7 @@ export interface StateReader {
    * large.
    * @param logId - 0 or a log id of this cluster, possibly not applied on this node yet.
    * @param limit - approximate number of events; the events of one entry are never split.
+   * @param hasKey - changes of other keys are omitted, but count for the limit.
    */
-  changesSince(logId: LogId, limit: number): Changes;
+  changesSince(logId: LogId, limit: number, hasKey?: (key: string) => boolean): Changes;
 }

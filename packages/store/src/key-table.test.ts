@@ -105,6 +105,13 @@ test("the rows of emptied blocks are deleted", () => {
   db.close();
 });
 
+test("keys that are added in order fill their blocks, also before other keys", () => {
+  const table = new KeyTable();
+  table.set(recordOf("z", ""));
+  for (let at = 1_000; at < 2_000; at++) table.set(recordOf(`k${at}`, "x".repeat(100)));
+  expect(Math.min(...table.blocks.slice(0, -1).map(({ byteLength }) => byteLength))).toBeGreaterThan(3_700);
+});
+
 test("frozen blocks depend neither on the order of the writes nor on later ones", () => {
   fc.assert(
     fc.property(changes, changes, (before, after) => {

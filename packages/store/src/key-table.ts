@@ -23,6 +23,8 @@ export class KeyTable extends KeyView {
   #generation = 1;
   #size = 0;
   #bytes = 0;
+  /** Key of the last write. */
+  #lastKey = "";
 
   constructor() {
     super([new KeyBlock("", Buffer.alloc(0))], [""]);
@@ -48,11 +50,17 @@ export class KeyTable extends KeyView {
     const position = block.put(found, record);
     this.#bytes += block.byteLength;
     this.#largeChanged(key, oldLarge, block.largeValue(position));
-    if (!block.isFull) return;
-    // Keys that are added in order fill their blocks completely.
-    const isHighest = at === this.blocks.length - 1 && position === block.count - 1;
-    const cut = isHighest ? position : block.middle;
-    const upper = block.slice(cut, block.count, isHighest);
+    if (block.isFull) this.#divide(at, position);
+    this.#lastKey = key;
+  }
+
+  /** Divides a full block after a write at this position. */
+  #divide(at: number, position: number): void {
+    const block = this.blocks[at]!;
+    // Keys that are written in order fill their blocks.
+    const isInOrder = position > block.middle && block.key(position - 1) === this.#lastKey;
+    const cut = isInOrder ? position : block.middle;
+    const upper = block.slice(cut, block.count, isInOrder);
     this.blocks.splice(at, 1, this.#changed(block.slice(0, cut)), this.#changed(upper));
     this.bounds.splice(at + 1, 0, this.blocks[at + 1]!.from);
   }

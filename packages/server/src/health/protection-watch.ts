@@ -36,7 +36,9 @@ export class ProtectionWatch {
 
   constructor(parts: WatchParts) {
     this.#parts = parts;
-    for (const service of parts.state.services()) this.serviceChanged(service.name, service);
+    for (const service of parts.state.services()) {
+      if (service.protectedMs > 0 || forgets(service)) this.serviceChanged(service.name, service);
+    }
     this.#timer = parts.clock.setTimer(CHECK_MS, () => void this.#check());
   }
 

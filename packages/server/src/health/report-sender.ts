@@ -40,6 +40,8 @@ interface SenderParts {
 export class ReportSender {
   readonly #parts: SenderParts;
   readonly #changed = new Set<string>();
+  /** The keys that are left while all reports are sent. */
+  #rest: Iterator<string> | undefined;
   #timer: Timer | null = null;
   /** Due time of the timer. */
   #dueMs = 0;
@@ -84,8 +86,7 @@ export class ReportSender {
     const { json, clock, leader, vote, logger } = this.#parts;
     const to = leader();
     if (clock.nowMs() - this.#allMs >= ALL_EVERY_MS) this.#addAll();
-    const sent = nextPart(this.#changed.keys(), VOTES_MAX);
-    for (const key of sent) this.#changed.delete(key);
+    const sent = this.#takeKeys();
     this.#sending = true;
     this.#timer = null;
     let nextMs = VOTES_EVERY_MS;
@@ -96,7 +97,7 @@ export class ReportSender {
         const votes = sent.map(vote).filter((one) => one !== undefined);
         const reply = await json.call<ReportsCall, ReportsReply>(to, VOTES_METHOD, { votes }, CALL_MS);
         if (reply.wantsAll) this.#addAll();
-        if (this.#changed.size > 0) nextMs = MORE_MS;
+        if (this.#changed.size > 0 || this.#rest !== undefined) nextMs = MORE_MS;
       }
     } catch (error) {
       for (const key of sent) this.#changed.add(key);
@@ -109,6 +110,18 @@ export class ReportSender {
 
   #addAll(): void {
     this.#allMs = this.#parts.clock.nowMs();
-    for (const key of this.#parts.keys()) this.#changed.add(key);
+    this.#rest = this.#parts.keys()[Symbol.iterator]();
+  }
+
+  /** The keys of the next call: changed ones first. */
+  #takeKeys(): string[] {
+    while (this.#rest !== undefined && this.#changed.size < VOTES_MAX) {
+      const next = this.#rest.next();
+      if (next.done) this.#rest = undefined;
+      else this.#changed.add(next.value);
+    }
+    const keys = nextPart(this.#changed.keys(), VOTES_MAX);
+    for (const key of keys) this.#changed.delete(key);
+    return keys;
   }
 }

@@ -80,7 +80,7 @@ export const LIMITS = Object.freeze({
   /** Entries in one append or one AppendEntries message. */
   appendEntriesMax: 4_096,
   /** Payload bytes in one AppendEntries message, or applied in one turn of the event loop; at least one entry. */
-  appendBytesMax: 64 * KIB,
+  appendBytesMax: 32 * KIB,
   /** Unanswered AppendEntries messages to one follower. */
   inflightAppendsMax: 64,
   /** Payload bytes of uncommitted proposals; further proposals fail as busy. */

@@ -11,7 +11,7 @@ const KEEP_ALIVE_MS = 5_000;
 /** Frames below this total size are copied into one buffer, which is cheaper than a vectored write. */
 const JOIN_BYTES_MAX = 64 * 1024;
 /** After frames of this total size, reading continues in the next turn of the event loop. Node.js would read 2 MiB. */
-const TURN_BYTES = 64 * 1024;
+const TURN_BYTES = 32 * 1024;
 
 interface Reader {
   resolve(frame: Frame): void;

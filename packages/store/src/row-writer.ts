@@ -117,3 +117,8 @@ export function positionPut({ applied, appliedLogId, serviceLogId, logTimeMs, re
   const restored = [restoredFrom.index, restoredFrom.term];
   return ["positionPut", applied.index, applied.term, appliedLogId, serviceLogId, logTimeMs, ...restored];
 }
+
+/** Approximate size in bytes. */
+export function sizeOf(change: RowChange): number {
+  return change.reduce<number>((sum, value) => sum + (typeof value === "number" ? 8 : (value?.length ?? 0)), 0);
+}

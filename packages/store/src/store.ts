@@ -37,7 +37,7 @@ import { rangeOf } from "./key-range.ts";
 import { type Loaded, load } from "./load.ts";
 import { OutgoingSnapshotFile } from "./outgoing.ts";
 import { FilePersister, MemoryPersister, type Persister } from "./persister.ts";
-import type { RowChange } from "./row-writer.ts";
+import { type RowChange, sizeOf } from "./row-writer.ts";
 import { refusal } from "./snapshot-chunks.ts";
 import type { Filled } from "./snapshot-filler.ts";
 import { StoreSnapshotSink } from "./snapshot-sink.ts";
@@ -494,9 +494,4 @@ export class Store implements StateMachine<CommandOutcome>, StateReader {
   #assertOpen(): void {
     if (this.#closed) throw new DisterError("DISTER_ERR_STOPPED", { what: "the store" });
   }
-}
-
-/** Approximate size in bytes. */
-function sizeOf(change: RowChange): number {
-  return change.reduce<number>((sum, value) => sum + (typeof value === "number" ? 8 : (value?.length ?? 0)), 0);
 }

@@ -12,7 +12,7 @@ const ROOT = resolve(import.meta.dirname, "../../..");
 const NODES = 3;
 export const KEYS = 100_000;
 const READY_MS = 60_000;
-const PROBE = `--import=${new URL("./step-probe.ts", import.meta.url)}`;
+const PROBE = `--import=${new URL("./step-probe.ts", import.meta.url).href}`;
 
 type Command = (node: number, folder: string) => readonly [program: string, ...args: string[]];
 

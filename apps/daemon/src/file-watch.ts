@@ -1,5 +1,5 @@
 import { statSync } from "node:fs";
-import { type Clock, DisterError, type Timer } from "@dister/types";
+import { type Clock, DisterError, type Timer, untilTick } from "@dister/types";
 
 /** Interval between checks, in milliseconds. */
 const CHECK_MS = 1_000;
@@ -42,7 +42,8 @@ export class FileWatch {
   }
 
   #wait(): void {
-    this.#timer = this.#parts.clock.setTimer(CHECK_MS, () => this.#check());
+    const { clock } = this.#parts;
+    this.#timer = clock.setTimer(untilTick(clock, CHECK_MS), () => this.#check());
   }
 
   #check(): void {

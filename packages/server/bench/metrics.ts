@@ -81,7 +81,6 @@ async function writeMicros(observed: boolean): Promise<number> {
   const { user, system } = process.cpuUsage(cpu);
   await node.stop();
   await stateMachine.close();
-  metrics.stop();
   return (user + system) / WRITES;
 }
 
@@ -97,7 +96,6 @@ function metricsMicros(): number {
     observer.applied(1, 0.1);
   }
   const { user, system } = process.cpuUsage(cpu);
-  metrics.stop();
   return (user + system) / 1_000_000;
 }
 

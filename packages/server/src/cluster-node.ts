@@ -133,7 +133,7 @@ export class ClusterNode implements ApiNode {
       { identity, self, directory, discovery: this.discovery, rpc, clock, rng, logger },
       { minNode: options.minNode, formed: () => this.#enterCluster() },
     );
-    this.#slowness = new SlownessMonitor({ clock, logger });
+    this.#slowness = new SlownessMonitor({ clock, logger, onDelay: (ms) => this.metrics.eventLoopDelayed(ms / 1_000) });
     this.#log = new InstrumentedLog(parts.log, clock, (write) => {
       this.metrics.stored(write.durationMs / 1_000);
       this.#slowness.stored(write);
@@ -368,7 +368,6 @@ export class ClusterNode implements ApiNode {
     await services?.raft.stop();
     this.#events.stop();
     this.#slowness.stop();
-    this.metrics.stop();
   }
 
   async #handOver(waitMs: number): Promise<void> {

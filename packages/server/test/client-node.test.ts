@@ -120,6 +120,16 @@ describe("a client node", () => {
 });
 
 describe("GET /metrics of a client node", () => {
+  it("has samples of the delay of the event loop, as that of a server has", async () => {
+    const { servers, client } = await withClient();
+    for (const { url } of [client, servers[0]!]) {
+      await until(async () => {
+        const text = await (await fetch(`${url}/metrics`)).text();
+        return Number(/^dister_event_loop_delay_p99_seconds (\S+)$/m.exec(text)![1]) > 0;
+      });
+    }
+  });
+
   it("has every documented metric and counts cache hits", async () => {
     const { client } = await withClient();
     await request(client, "POST", "/kv", { a: "1" });

@@ -204,6 +204,7 @@ export { ServiceIndex } from "./service-index.ts";
 export { hasSettings } from "./service-settings.ts";
 export { sleep } from "./sleep.ts";
 export { joinTags, splitTags } from "./tags.ts";
+export { untilTick } from "./until-tick.ts";
 export { WaitingWatches, type WaitTarget } from "./waiting-watches.ts";
 export { type LockView, type WatchEvent, type WatchQuery, type WatchTarget, watchParameters } from "./watch.ts";
 export {

@@ -1,4 +1,4 @@
-import type { DisterError, NodeId, Timer } from "@dister/types";
+import { type DisterError, type NodeId, type Timer, untilTick } from "@dister/types";
 import type { Connection } from "./connection.ts";
 import { type DialTarget, dial } from "./dial.ts";
 import { encodeFrame, FRAME_KIND, type Frame } from "./frame.ts";
@@ -147,7 +147,8 @@ export class PeerLink {
 
   #watch(): void {
     this.#timer?.cancel();
-    this.#timer = this.#options.side.clock.setTimer(PING_MS, () => {
+    const { clock } = this.#options.side;
+    this.#timer = clock.setTimer(untilTick(clock, PING_MS), () => {
       if (this.#unanswered++ >= this.#options.unansweredMax) {
         this.#connection?.close("no reply to pings");
         return;

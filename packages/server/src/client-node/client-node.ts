@@ -18,6 +18,7 @@ import { PeerCalls } from "../cluster/peer-calls.ts";
 import { PeerDirectory } from "../cluster/peer-directory.ts";
 import type { NodeComponents } from "../node-components.ts";
 import { Metrics } from "../observe/metrics.ts";
+import { SlownessMonitor } from "../observe/slowness-monitor.ts";
 import { ChangeFollower } from "./change-follower.ts";
 import { ClientMetrics } from "./client-metrics.ts";
 import { ClientOperations } from "./client-operations.ts";
@@ -67,6 +68,7 @@ export class ClientNode {
   readonly #servers: Servers;
   readonly #follower: ChangeFollower;
   readonly #api: Api;
+  readonly #slowness: SlownessMonitor;
   #timer: Timer | null = null;
   #stopping = false;
 
@@ -87,6 +89,7 @@ export class ClientNode {
       checks: () => null,
       latenciesMs: () => [],
     });
+    this.#slowness = new SlownessMonitor({ clock, logger, onDelay: (ms) => this.metrics.eventLoopDelayed(ms / 1_000) });
     const rpc = new PeerCalls(components.rpc, {
       ended: (method, outcome) => this.metrics.call(method, outcome),
       isMember: () => false,
@@ -154,6 +157,7 @@ export class ClientNode {
     this.discovery.start();
     this.#refresh();
     this.#follower.start();
+    this.#slowness.start();
     return url;
   }
 
@@ -175,7 +179,7 @@ export class ClientNode {
     this.#servers.stop();
     this.#timer?.cancel();
     this.discovery.stop();
-    this.metrics.stop();
+    this.#slowness.stop();
   }
 
   /** Refreshes the known servers, which may have joined a cluster or gained new members. */

@@ -1,4 +1,4 @@
-import type { Clock, Logger, NodeInfo, PeerRpc, Timer } from "@dister/types";
+import { type Clock, type Logger, type NodeInfo, type PeerRpc, type Timer, untilTick } from "@dister/types";
 import { NodeInfosSchema, parseOrThrow } from "@dister/types/schemas";
 import { HelloRound } from "./hello-round.ts";
 import type { HostNetwork } from "./host-network.ts";
@@ -113,7 +113,8 @@ export class Discovery {
     this.#hellos.setAddresses(this.#names.addresses());
     this.#hellos.run();
     this.#parts.directory.refresh();
-    this.#timer = this.#parts.clock.setTimer(isFormed ? SEARCH_MS_FORMED : SEARCH_MS, () => this.#search());
+    const { clock } = this.#parts;
+    this.#timer = clock.setTimer(isFormed ? untilTick(clock, SEARCH_MS_FORMED) : SEARCH_MS, () => this.#search());
   }
 
   #makeScan(): LanScan {

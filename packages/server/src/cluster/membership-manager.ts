@@ -16,6 +16,7 @@ import {
   stateVersionOf,
   type Timer,
   type Transport,
+  untilTick,
   voterIds,
   withMembers,
 } from "@dister/types";
@@ -30,8 +31,8 @@ import { RoleReconciler } from "./role-reconciler.ts";
 import type { Self } from "./self.ts";
 
 const RECONCILE_MS = 100;
-/** A follower changes nothing, and every timer wakes an idle node. */
-const FOLLOWER_RECONCILE_MS = 500;
+/** The interval in a cluster with a leader: every timer wakes an idle node. */
+const STEADY_RECONCILE_MS = 250;
 const CALL_MS = 5_000;
 /** Milliseconds between two checks for a removal of this node, without a leader. */
 const ASK_MS = 1_000;
@@ -310,8 +311,7 @@ export class MembershipManager {
     } catch (error) {
       this.#logger.debug("membership change failed, retrying", { error });
     }
-    const { leader } = this.#raft;
-    const delayMs = leader === null || leader === this.#self.id ? RECONCILE_MS : FOLLOWER_RECONCILE_MS;
+    const delayMs = this.#raft.leader === null ? RECONCILE_MS : untilTick(this.#clock, STEADY_RECONCILE_MS);
     if (!this.#stopped) this.#timer = this.#clock.setTimer(delayMs, () => void this.#reconcile());
   }
 

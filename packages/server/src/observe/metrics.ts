@@ -1,4 +1,4 @@
-import { monitorEventLoopDelay } from "node:perf_hooks";
+import { createHistogram } from "node:perf_hooks";
 import { setImmediate } from "node:timers/promises";
 import type { ChangeReason, CoreStatus, SnapshotTransfer } from "@dister/raft";
 import { Counter, Gauge, Registry } from "prom-client";
@@ -37,9 +37,6 @@ const REASON_LABELS: Readonly<Record<ChangeReason, string>> = {
   "leader announced itself": "announced",
 };
 
-/** Sampling interval of the event loop delay. Every sample wakes an idle node. */
-const DELAY_RESOLUTION_MS = 100;
-
 /** Prometheus metrics of a node. Their names are a public interface, see docs/reference/metrics.md. */
 export class Metrics {
   readonly registry: Registry = new Registry();
@@ -57,7 +54,8 @@ export class Metrics {
     string,
     { readonly method: string; readonly status: number; readonly series: Series }[]
   >();
-  readonly #delay = monitorEventLoopDelay({ resolution: DELAY_RESOLUTION_MS });
+  /** In microseconds. */
+  readonly #delay = createHistogram();
   #term = 0;
   #text: Promise<string> | undefined;
 
@@ -76,12 +74,10 @@ export class Metrics {
       help: "Delay of the event loop since the last scrape, 99th percentile.",
       registers: [this.registry],
       collect() {
-        // The histogram contains the time between two samples, which includes the interval.
-        this.set(Math.max(0, delay.percentile(99) / 1e6 - DELAY_RESOLUTION_MS) / 1_000);
+        this.set(delay.percentile(99) / 1e6);
         delay.reset();
       },
     });
-    this.#delay.enable();
   }
 
   /**
@@ -155,8 +151,9 @@ export class Metrics {
     known.series.observe(seconds);
   }
 
-  stop(): void {
-    this.#delay.disable();
+  eventLoopDelayed(seconds: number): void {
+    // The histogram has no room for 0.
+    this.#delay.record(Math.max(1, Math.round(seconds * 1e6)));
   }
 }
 

@@ -41,7 +41,7 @@ it("a stalled log write is logged before it completes, and again every ten secon
   expect(lines.map(([message]) => message)).toEqual(Array.from({ length: 4 }, () => "log write stalled"));
 });
 
-it("an event loop stall is logged with its duration", () => {
+it("an event loop stall is measured, and logged with its duration", () => {
   const late = new (class extends ManualClock {
     skippedMs = 0;
     override nowMs(): number {
@@ -51,8 +51,8 @@ it("an event loop stall is logged with its duration", () => {
   const logged: unknown[] = [];
   const line = (message: string, fields?: LogFields): void => void logged.push(message, fields);
   const logger: Logger = { debug: line, info: line, warn: line, error: line, child: () => logger };
-  new SlownessMonitor({ clock: late, logger }).start(disk);
+  new SlownessMonitor({ clock: late, logger, onDelay: (ms) => void logged.push(ms) }).start(disk);
   late.skippedMs = 3_000; // As after a paused process: the timer fires late.
   late.advance(250);
-  expect(logged).toEqual(["event loop stalled", { lateMs: 3_000, thresholdMs: 250, omitted: 0 }]);
+  expect(logged).toEqual([3_000, "event loop stalled", { lateMs: 3_000, thresholdMs: 250, omitted: 0 }]);
 });

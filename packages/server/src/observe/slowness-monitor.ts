@@ -1,4 +1,4 @@
-import type { Clock, Logger, Timer } from "@dister/types";
+import { type Clock, type Logger, type Timer, untilTick } from "@dister/types";
 import type { InstrumentedLog, StoredWrite } from "./instrumented-log.ts";
 
 const CHECK_MS = 250;
@@ -15,18 +15,22 @@ const REPORT_MS = 10_000;
 export class SlownessMonitor {
   readonly #clock: Clock;
   readonly #logger: Logger;
+  readonly #onDelay: ((delayMs: number) => void) | undefined;
   readonly #late = new RateLimiter(REPORT_MS);
   readonly #slow = new RateLimiter(REPORT_MS);
   readonly #stalled = new RateLimiter(REPORT_MS);
-  #log: Pick<InstrumentedLog, "waitingMs"> | null = null;
+  #log: Pick<InstrumentedLog, "waitingMs"> | undefined;
   #timer: Timer | null = null;
 
-  constructor(parts: { clock: Clock; logger: Logger }) {
+  /** @param parts.onDelay - receives each sample of the delay of the event loop. */
+  constructor(parts: { clock: Clock; logger: Logger; onDelay?: (delayMs: number) => void }) {
+    this.#onDelay = parts.onDelay;
     this.#clock = parts.clock;
     this.#logger = parts.logger;
   }
 
-  start(log: Pick<InstrumentedLog, "waitingMs">): void {
+  /** @param log - absent on a client node. */
+  start(log?: Pick<InstrumentedLog, "waitingMs">): void {
     this.#log = log;
     this.#check();
   }
@@ -45,15 +49,17 @@ export class SlownessMonitor {
   }
 
   #check(): void {
-    const dueMs = this.#clock.nowMs() + CHECK_MS;
-    this.#timer = this.#clock.setTimer(CHECK_MS, () => {
+    const delayMs = untilTick(this.#clock, CHECK_MS);
+    const dueMs = this.#clock.nowMs() + delayMs;
+    this.#timer = this.#clock.setTimer(delayMs, () => {
       this.#reportLate(this.#clock.nowMs() - dueMs);
-      this.#reportStalled(this.#log!.waitingMs);
+      this.#reportStalled(this.#log?.waitingMs ?? 0);
       this.#check();
     });
   }
 
   #reportLate(lateMs: number): void {
+    this.#onDelay?.(lateMs);
     if (lateMs < LATE_MS) return;
     const omitted = this.#late.admit(this.#clock.nowMs());
     if (omitted === null) return;

@@ -112,6 +112,16 @@ test("keys that are added in order fill their blocks, also before other keys", (
   expect(Math.min(...table.blocks.slice(0, -1).map(({ byteLength }) => byteLength))).toBeGreaterThan(3_700);
 });
 
+test("new keys after a key that is written again and again do not get a block each", () => {
+  const table = new KeyTable();
+  for (let at = 10; at < 41; at++) table.set(recordOf(`app/cfg0${at}`, "x".repeat(93)));
+  for (let at = 1_999; at >= 1_000; at--) {
+    table.set(recordOf("app/head", "next"));
+    table.set(recordOf(`app/item/${at}`, "x".repeat(20)));
+  }
+  expect(table.blocks.length).toBeLessThan(40);
+});
+
 test("frozen blocks depend neither on the order of the writes nor on later ones", () => {
   fc.assert(
     fc.property(changes, changes, (before, after) => {

@@ -23,8 +23,8 @@ export class KeyTable extends KeyView {
   #generation = 1;
   #size = 0;
   #bytes = 0;
-  /** Key of the last write. */
-  #lastKey = "";
+  /** Key of the last write if it was new; otherwise empty. */
+  #added = "";
 
   constructor() {
     super([new KeyBlock("", Buffer.alloc(0))], [""]);
@@ -51,14 +51,14 @@ export class KeyTable extends KeyView {
     this.#bytes += block.byteLength;
     this.#largeChanged(key, oldLarge, block.largeValue(position));
     if (block.isFull) this.#divide(at, position);
-    this.#lastKey = key;
+    this.#added = found < 0 ? key : "";
   }
 
   /** Divides a full block after a write at this position. */
   #divide(at: number, position: number): void {
     const block = this.blocks[at]!;
-    // Keys that are written in order fill their blocks.
-    const isInOrder = position > block.middle && block.key(position - 1) === this.#lastKey;
+    // Keys that are added in order fill their blocks.
+    const isInOrder = position > block.middle && block.key(position - 1) === this.#added;
     const cut = isInOrder ? position : block.middle;
     const upper = block.slice(cut, block.count, isInOrder);
     this.blocks.splice(at, 1, this.#changed(block.slice(0, cut)), this.#changed(upper));

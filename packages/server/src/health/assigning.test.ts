@@ -15,6 +15,7 @@ import { OneService } from "../../test/one-service.ts";
 import { serviceOf } from "../../test/service-of.ts";
 import { JsonRpc } from "../cluster/json-rpc.ts";
 import { HealthMonitor, type HealthOptions } from "./health-monitor.ts";
+import { PART_CHECKS, PART_MS } from "./parts.ts";
 import { VOTES_METHOD } from "./report-sender.ts";
 
 let stop = (): void => {};
@@ -131,6 +132,27 @@ describe("check assignment", () => {
     expect(bench.targets).toBe(0);
   });
 
+  it("many checks are started and stopped in parts, also if the leader changes in between", async () => {
+    const node = Array.from({ length: 1_100 }, (_, n) => ({ ...tcp, id: `i${n}` }));
+    const bench = new Bench(serviceOf({ name: "web", type: "tcp", node }), [member("A"), member("B")], {
+      observers: 1,
+    });
+    expect(bench.targets).toBe(PART_CHECKS);
+    bench.clock.advance(PART_MS);
+    for (const [leader, targets] of [
+      ["B", 0],
+      ["A", 1_100],
+    ] as const) {
+      bench.leader = leader;
+      bench.monitor.statusChanged();
+      await bench.pass(100);
+      expect(bench.targets).toBe(targets);
+    }
+    bench.put({ ...serviceOf({ name: "web", type: "tcp", node: node.slice(0, 1) }), definedIndex: 2 });
+    await bench.pass(500);
+    expect(bench.targets).toBe(1);
+  });
+
   it("the assignment does not depend on the leader", () => {
     const bench = new Bench(
       many,
@@ -241,6 +263,15 @@ describe("ttl checks and leader changes", () => {
     expect(bench.written).toEqual([]);
     await bench.pass(2_500);
     expect(bench.written[0]).toMatchObject({ changes: [{ id: "m", status: 0 }] });
+  });
+
+  it("a new leader publishes a reported failure at once, before it has assigned all checks", async () => {
+    const ttl = { host: "h.invalid", port: 1, ttl: 600_000, interval: 60_000, fall: 1 };
+    const node = Array.from({ length: 1_000 }, (_, at) => ({ ...ttl, id: `m${at}` }));
+    const bench = new Bench(serviceOf({ name: "mailer", type: "ttl", node }), [member("A")]);
+    bench.monitor.report([0, 1, 0].map((status) => ({ name: "mailer", id: "m999", status: status as 0 | 1 })));
+    await bench.pass(200);
+    expect(bench.written[0]).toMatchObject({ changes: [{ id: "m999", status: 0 }] });
   });
 
   it("the leader forwards many reports in parts", async () => {

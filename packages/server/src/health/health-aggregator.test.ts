@@ -179,6 +179,17 @@ describe("HealthAggregator with three observers", () => {
     expect(bench.writes).toEqual([]);
   });
 
+  it("a late report of a former observer is not counted when it observes again", async () => {
+    const bench = new Bench();
+    bench.observers = ["A", "B", "D"];
+    bench.aggregator.record("C", [bench.vote("1", 0)]);
+    bench.observers = ["A", "B", "C"];
+    bench.aggregator.assignmentChanged(["web/1"]);
+    bench.checkHere("1", 0);
+    await bench.pass(1_000);
+    expect(bench.writes).toEqual([]);
+  });
+
   it("a stopped aggregator writes nothing", async () => {
     const bench = new Bench();
     bench.checkHere("1", 0);

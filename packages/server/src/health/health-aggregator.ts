@@ -73,7 +73,11 @@ export class HealthAggregator {
   record(observer: NodeId, votes: readonly ObserverReport[]): boolean {
     const isNew = !this.#reportedMs.has(observer);
     this.#reportedMs.set(observer, this.#parts.clock.nowMs());
+    const { instances, observersOf } = this.#parts;
     for (const vote of votes) {
+      // A former observer continues a check until it has assigned all of them again.
+      const known = instances.check(vote.key);
+      if (known !== undefined && !observersOf(known).includes(observer)) continue;
       this.#reports.record(observer, vote);
       this.schedule(vote.key);
     }

@@ -180,7 +180,10 @@ export class HealthMonitor {
       return [this.#reportedKey(report, position), status === "warning" ? status : status === 1, output];
     });
     const changes = all.filter((report) => this.#reports.report(...report));
-    for (const [key] of changes) this.#checker.checkNow(key);
+    const keys = [...new Set(changes.map(([key]) => key))];
+    // A new leader may not have reached these checks yet.
+    this.#assign(keys);
+    for (const key of keys) this.#checker.checkNow(key);
     if (changes.length > 0) this.#broadcast(TTL_CHANGES_METHOD, changes);
   }
 

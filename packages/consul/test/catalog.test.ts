@@ -38,6 +38,17 @@ test("the same id at two nodes is two instances, and neither node removes that o
   expect(await agent.json("GET catalog/service/web")).toMatchObject([{ Node: "n2", ServiceAddress: "127.0.1.2" }]);
 });
 
+test("lists of more than 1,000 services are complete and sorted", async () => {
+  const agent = await Agent.open();
+  const names = Array.from({ length: 1_100 }, (_, at) => `s${1_000 + at}`);
+  for (const Name of names.toReversed()) await agent.json(REGISTER, { Name, Check: { TTL: "5s", Status: "passing" } });
+  await new Agent(agent.store, 1).json(REGISTER, { Name: "other" });
+  expect(Object.keys(await agent.json("GET agent/services"))).toEqual(names);
+  expect(Object.keys((await agent.json("GET catalog/node/n1")).Services)).toEqual(names);
+  expect(Object.keys(await agent.json("GET agent/checks"))).toEqual(names.map((name) => `service:${name}`));
+  expect(await agent.json("GET health/state/critical")).toEqual([]);
+});
+
 test("an application deregisters its instance at any node", async () => {
   const agent = await Agent.open();
   const address = "app.invalid";

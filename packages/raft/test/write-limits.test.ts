@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import type { Ready } from "../src/index.ts";
 import { nodeId } from "./core-cluster.ts";
 import { LoneCore } from "./lone-core.ts";
-import { append, at, entry, rejected } from "./messages.ts";
+import { accepted, append, at, entry, rejected } from "./messages.ts";
 
 const MAX = LIMITS.appendEntriesMax;
 const MANY = 2 * MAX + 3;
@@ -65,4 +65,21 @@ describe("R14: more small entries than fit into one write or message", () => {
     expect(Math.max(...sent.map(({ entries }) => entries.length))).toBe(MAX);
     for (const { entries } of sent) expect(entries.length).toBeLessThanOrEqual(MAX);
   });
+});
+
+it("a follower that catches up gets one message of older entries per Ready", () => {
+  const counts: number[] = [];
+  const node = new LoneCore({
+    entries: entriesFrom(1, 20, 1),
+    options: { appendBytesMax: 1 },
+    onReady: ({ messages }) => void counts.push(messages.filter(({ to }) => to === nodeId(2)).length),
+  });
+  node.toLeader();
+  const { term } = node.status;
+  node.receive(2, rejected(term, 20, at(0, 0)));
+  node.clear();
+  counts.length = 0;
+  node.receive(2, accepted(term, 1));
+  expect(node.sentOf("append", 2).flatMap(({ entries }) => entries)).toHaveLength(20);
+  expect(Math.max(...counts)).toBe(1);
 });

@@ -57,6 +57,30 @@ test("a connection sends large frames together without copying them", async () =
   expect([cork.mock.calls.length, uncork.mock.calls.length]).toEqual([1, 1]);
 });
 
+test("a connection handles a backlog in many turns of the event loop, completely and in order", async () => {
+  const [one, other] = await sockets();
+  const sizes = Array.from({ length: 1_000 }, (_, at) => 1_000 + at);
+  // As if the kernel had all of them already.
+  for (const size of sizes) other.push(frame(size));
+  one.end();
+  const receiver = new Connection(other);
+  const received: number[] = [];
+  let [bytes, mostBytes] = [0, 0];
+  receiver.listen(({ body }) => {
+    received.push(body.length);
+    if (bytes === 0) {
+      setImmediate(() => {
+        bytes = 0;
+      });
+    }
+    bytes += body.length;
+    mostBytes = Math.max(mostBytes, bytes);
+  });
+  await until(() => receiver.closed !== undefined, "the end arrives");
+  expect(received).toEqual(sizes);
+  expect(mostBytes).toBeLessThan(64 * 1024);
+});
+
 test("X2: a connection drops frames beyond the limit of its send queue, so its memory is bounded", async () => {
   const [one, other] = await sockets();
   other.pause();

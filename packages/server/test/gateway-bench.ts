@@ -33,6 +33,8 @@ export class Bench {
   /** Replies of the leader, local or remote. */
   answer: Answer = (_attempt, { requestId }) => this.apply(requestId);
   called: (payloads: number) => void = () => {};
+  /** Delays or fails the reply of a remote leader. */
+  replied: () => Promise<void> = () => Promise.resolve();
   whenApplied: (index: number) => Promise<void> = () => Promise.resolve();
   readBarrier: () => Promise<number> = () => Promise.resolve(1);
   readonly gateway: Gateway;
@@ -84,7 +86,9 @@ export class Bench {
   async #call(to: string, method: string, body: Uint8Array): Promise<Uint8Array> {
     expect([to, method]).toEqual([OTHER, "propose"]);
     this.called(decodeBatch(body).length);
-    return encodeResults(decodeBatch(body).map((payload) => settle(() => this.#take("peer", decodeCommand(payload)))));
+    const results = decodeBatch(body).map((payload) => settle(() => this.#take("peer", decodeCommand(payload))));
+    await this.replied();
+    return encodeResults(results);
   }
 
   #take(via: "self" | "peer", stamped: StampedCommand): number {

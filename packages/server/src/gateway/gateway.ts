@@ -12,6 +12,7 @@ import {
   type NodeId,
   type OpenRequest,
   type PeerRpc,
+  parseRequestId,
   RequestNumbers,
   type StampedCommand,
   type StateReader,
@@ -74,6 +75,8 @@ type GatewayRaft = Pick<
 
 /** Time limit of one attempt. A new leader can exist by then, and the retry has the same request id. */
 const ATTEMPT_MS = 1_500;
+/** Maximum delay of a reply that its caller needs only to end its call. Such replies share one packet. */
+export const LATE_REPLY_MS = 20;
 
 /**
  * Accepts reads and writes on any node. Writes are forwarded to the leader and acknowledged when this node has applied
@@ -96,6 +99,9 @@ export class Gateway {
   readonly #options: GatewayOptions;
   /** Writes of this turn. */
   #queue: OpenWrite[] = [];
+  /** Forwarded batches without a result, and the functions that complete them. */
+  readonly #forwarded = new Map<Batch, (results: Result[]) => void>();
+  #lateReplies: Promise<void> | undefined;
   /** The barrier for the reads of this turn, until it starts. */
   #nextBarrier: Promise<void> | undefined;
 
@@ -203,8 +209,41 @@ export class Gateway {
     }
   }
 
-  /** Resolves with the log index or the error of each write when this node has applied them. */
-  async #forward(leader: NodeId, { payloads }: Batch): Promise<Result[]> {
+  /** Resolves with the log index or the error of each write when this node has applied them, usually before the reply. */
+  #forward(leader: NodeId, batch: Batch): Promise<Result[]> {
+    return new Promise((resolve, reject) => {
+      this.#forwarded.set(batch, resolve);
+      void this.#callLeader(leader, batch)
+        .then(resolve, reject)
+        .then(() => this.#forwarded.delete(batch));
+    });
+  }
+
+  /** Call this when this node has applied entries. */
+  entriesApplied(): void {
+    for (const [batch, resolve] of this.#forwarded) {
+      const indexes = this.#appliedIndexes(batch.writes);
+      if (indexes === undefined) continue;
+      this.#forwarded.delete(batch);
+      resolve(indexes);
+    }
+  }
+
+  /**
+   * Returns the log indexes of writes if the state has all their outcomes. A request id without a number does not count,
+   * because its outcome can be that of an earlier write, which is about to expire.
+   */
+  #appliedIndexes(writes: readonly Write[]): number[] | undefined {
+    const indexes: number[] = [];
+    for (const { requestId, authorization } of writes) {
+      const outcome = this.#state.outcome(storedRequestId(requestId, authorization));
+      if (outcome === undefined || parseRequestId(requestId).number === 0) return undefined;
+      indexes.push(logIdIndex(outcome.logId));
+    }
+    return indexes;
+  }
+
+  async #callLeader(leader: NodeId, { payloads }: Batch): Promise<Result[]> {
     let results: Result[];
     try {
       const reply = await this.#rpc.call(leader, PROPOSE_METHOD, encodeBatch(payloads), { timeoutMs: ATTEMPT_MS });
@@ -268,12 +307,22 @@ export class Gateway {
   /** Handles a batch of writes from another node. They are not forwarded again. */
   async proposeForPeer(body: Uint8Array): Promise<Uint8Array> {
     const times = this.#times();
+    const writes: Write[] = [];
     const stamp = (payload: Buffer): Uint8Array => {
-      this.#assertPossible(decodeCommand(payload));
+      writes.push(decodeCommand(payload));
+      this.#assertPossible(writes.at(-1)!);
       restampCommand(payload, times);
       return payload;
     };
-    return encodeResults(await this.#raft.proposeAll(decodeBatch(body), stamp));
+    const results = await this.#raft.proposeAll(decodeBatch(body), stamp);
+    // The caller finds these outcomes in its own state.
+    if (results.every((result) => typeof result === "number") && this.#appliedIndexes(writes) !== undefined) {
+      this.#lateReplies ??= sleep(this.#clock, LATE_REPLY_MS).then(() => {
+        this.#lateReplies = undefined;
+      });
+      await this.#lateReplies;
+    }
+    return encodeResults(results);
   }
 
   /**

@@ -141,6 +141,8 @@ describe("GET /metrics", () => {
     expect(leading).toMatch(/^dister_raft_apply_batch_entries_count [1-9]/m);
     expect(leading).toMatch(/^dister_raft_elections_total\{reason="\w+"\} [1-9]/m);
     expect(leading.match(/^dister_raft_peer_lag_entries\{peer="[0-9A-F]{16}"\} /gm)).toHaveLength(2);
+    // The call ends after the write.
+    await until(async () => (await at(others[0]!)).includes('method="propose"'));
     const following = await at(others[0]!);
     expect(following).toMatch(/^dister_peer_calls_total\{method="propose",outcome="ok"\} 1$/m);
     expect(following).toMatch(/^dister_raft_has_leader 1$/m);

@@ -1,6 +1,9 @@
 import type { ChangeEvent, KvRecord, PutOperation } from "@dister/types";
 import type { State } from "./state.ts";
 
+/** Work that yields after each key, so that its caller can pause it. */
+export type Steps<Result> = Generator<undefined, Result>;
+
 /** Changes keys. */
 export class KeyApplier {
   readonly #state: State;
@@ -33,6 +36,29 @@ export class KeyApplier {
     if (old === undefined) return false;
     this.#replace(key, null, old, isExpiry);
     return true;
+  }
+
+  /** @returns the number of different keys. */
+  *putAll(pairs: readonly (readonly [string, string])[]): Steps<number> {
+    // A map keeps the first position and the last value of a repeated key.
+    const last = pairs.length === 1 ? pairs : new Map(pairs);
+    let changed = 0;
+    for (const [key, value] of last) {
+      this.put(key, value);
+      changed++;
+      yield;
+    }
+    return changed;
+  }
+
+  /** @returns the number of keys that existed. */
+  *deleteAll(keys: readonly string[]): Steps<number> {
+    let changed = 0;
+    for (const key of keys) {
+      if (this.delete(key)) changed++;
+      yield;
+    }
+    return changed;
   }
 
   #replace(key: string, record: KvRecord | null, old: KvRecord | undefined, isExpiry = false): void {

@@ -15,7 +15,7 @@ import {
   type TxnCommand,
   type TxnOperation,
 } from "@dister/types";
-import type { KeyApplier } from "./apply-keys.ts";
+import type { KeyApplier, Steps } from "./apply-keys.ts";
 import type { ServiceApplier } from "./apply-services.ts";
 import type { ChangedRows } from "./changed-rows.ts";
 import { rangeOf } from "./key-range.ts";
@@ -50,7 +50,7 @@ export class TxnApplier {
    * @param owner - of a new lease.
    * @throws DisterError of the catalog before any change.
    */
-  run(command: TxnCommand, owner: string | undefined): TxnResult {
+  *run(command: TxnCommand, owner: string | undefined): Steps<TxnResult> {
     const failed = command.compare.findIndex((comparison) => !this.#isTrue(comparison));
     const operations = failed < 0 ? command.then : command.else;
     const ttlMs = failed < 0 ? command.ttlMs : undefined;
@@ -59,7 +59,9 @@ export class TxnApplier {
     let changed = ttlMs === undefined ? 0 : this.addLease({ ttlMs }, owner);
     for (const operation of operations) {
       if (operation.type === "get") records.push(this.#state.keys.get(operation.key) ?? null);
-      else changed += this.#change(operation);
+      else if (operation.type !== "deletePrefix") changed += this.#change(operation);
+      else changed += yield* this.#keys.deleteAll(this.#state.keys.keys(rangeOf(operation.prefix, "")));
+      yield;
     }
     return { changed, ...(failed < 0 ? {} : { failed }), ...(records.length === 0 ? {} : { records }) };
   }
@@ -73,7 +75,7 @@ export class TxnApplier {
   }
 
   /** @returns the number of ended leases and granted locks. */
-  endLeases({ leases, isExpiry }: LeaseEndCommand, wallMs: number): number {
+  *endLeases({ leases, isExpiry }: LeaseEndCommand, wallMs: number): Steps<number> {
     const keys = leases.reduce((sum, id) => sum + this.#state.leasedKeys.count(id), 0);
     if (leases.length > 1 && !isExpiry && keys > LIMITS.keysPerWriteMax) {
       const allowed = `leases with at most ${LIMITS.keysPerWriteMax} keys together`;
@@ -83,7 +85,10 @@ export class TxnApplier {
     for (const id of leases) {
       const lease = this.#state.leases.get(id);
       if (lease === undefined) continue;
-      for (const key of this.#state.leasedKeys.of(id).sort(compareText)) this.#detach(key, lease, isExpiry);
+      for (const key of this.#state.leasedKeys.of(id).sort(compareText)) {
+        this.#detach(key, lease, isExpiry);
+        yield;
+      }
       for (const name of this.#state.locks.ofLease(id).sort(compareText)) this.#release(name, id, isExpiry);
       this.#services.endLease(id, wallMs);
       this.#setLease(id, null);
@@ -137,7 +142,8 @@ export class TxnApplier {
         bytes += Buffer.byteLength(key) + Buffer.byteLength(written.get(key) ?? this.#state.keys.get(key)?.value ?? "");
         this.#checkResult(bytes);
       } else if (operation.type === "deletePrefix") {
-        deletable -= this.#keysOf(operation.prefix, deletable).length;
+        deletable -= this.#state.keys.count(rangeOf(operation.prefix, ""), deletable);
+        if (deletable < 0) throw tooManyKeys(operation.prefix);
       } else if (operation.type === "lock") this.#state.locks.assertRoom(operation.name);
     }
   }
@@ -156,7 +162,7 @@ export class TxnApplier {
   }
 
   /** @returns the number of changed keys or locks. */
-  #change(operation: Exclude<TxnOperation, { type: "get" }>): number {
+  #change(operation: Exclude<TxnOperation, { type: "get" | "deletePrefix" }>): number {
     switch (operation.type) {
       case "put": {
         const { key, value, lease } = operation;
@@ -165,8 +171,6 @@ export class TxnApplier {
       }
       case "delete":
         return this.#keys.delete(operation.key) ? 1 : 0;
-      case "deletePrefix":
-        return this.#keysOf(operation.prefix).filter((key) => this.#keys.delete(key)).length;
       case "lock": {
         const { name, waits } = operation;
         const lease = this.#idOf(operation.lease);
@@ -184,17 +188,6 @@ export class TxnApplier {
 
   #isDelayed({ delayedUntilMs }: Lock): boolean {
     return delayedUntilMs > this.#state.logTimeMs;
-  }
-
-  /** @throws DisterError `DISTER_ERR_INVALID` for more than `max` keys. */
-  #keysOf(prefix: string, max = Number.POSITIVE_INFINITY): string[] {
-    const keys: string[] = [];
-    for (const { key } of this.#state.keys.range(rangeOf(prefix, ""))) {
-      keys.push(key);
-      if (keys.length <= max) continue;
-      throw tooManyKeys(prefix);
-    }
-    return keys;
   }
 
   #release(name: string, lease: LeaseId, isExpiry = false): boolean {

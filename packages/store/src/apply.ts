@@ -16,30 +16,87 @@ import {
   storedRequestId,
 } from "@dister/types";
 import { assertAuthorized, changedAccess } from "./apply-access.ts";
-import { KeyApplier } from "./apply-keys.ts";
+import { KeyApplier, type Steps } from "./apply-keys.ts";
 import { ServiceApplier } from "./apply-services.ts";
 import { TxnApplier } from "./apply-txn.ts";
+import type { ChangeFeed } from "./change-feed.ts";
 import type { ChangedRows } from "./changed-rows.ts";
 import { decodeCommand } from "./command-codec.ts";
+import { rangeOf } from "./key-range.ts";
 import type { State } from "./state.ts";
 
-/** Result of applying a batch. */
-export interface Applied {
-  /** One per entry; undefined for entries without a command. */
-  readonly outcomes: readonly (CommandOutcome | undefined)[];
-  readonly events: readonly ChangeEvent[];
+/** Keys that are changed in one turn of the event loop: about 3 ms. */
+export const KEYS_PER_TURN = 500;
+
+interface Target {
+  readonly state: State;
+  /** Records the changed rows. */
+  readonly rows: ChangedRows;
+  readonly feed: Pick<ChangeFeed, "publish">;
+  /** Receives one per entry; undefined for entries without a command. */
+  readonly outcomes: (CommandOutcome | undefined)[];
 }
 
+/** Yields at each pause, with the state that readers must use until it continues. */
+export type Application = Generator<State, void>;
+
 /**
- * Applies entries to the state, and records the changed rows. Throws before any change if an entry cannot be decoded.
+ * Applies entries to the state. Throws before any change if an entry cannot be decoded.
  * Deterministic: depends only on state and entries, not on clocks, random numbers, the node, or the division into
  * batches.
  */
-export function applyEntries(state: State, rows: ChangedRows, entries: readonly LogEntry[]): Applied {
+export function* applyEntries({ state, rows, feed, outcomes }: Target, entries: readonly LogEntry[]): Application {
   const decoded = entries.map(decodeEntry);
   const applier = new EntryApplier(state, rows);
-  const outcomes = decoded.map((entry) => applier.apply(entry));
-  return { outcomes, events: applier.events };
+  const publish = (): void => feed.publish(applier.events.splice(0), state.appliedLogId);
+  for (const entry of decoded) {
+    const steps = applier.apply(entry);
+    if (entry.command !== undefined && keyCountOf(state, entry.command.command) > KEYS_PER_TURN) {
+      publish();
+      outcomes.push(yield* withPauses(steps, state, applier.events));
+    } else outcomes.push(finish(steps));
+  }
+  publish();
+}
+
+/** Upper bound of the keys that a command changes; counting stops above {@link KEYS_PER_TURN} for each prefix. */
+function keyCountOf({ keys, leasedKeys }: State, command: Command): number {
+  switch (command.type) {
+    case "kvSet":
+      return command.pairs.length;
+    case "kvDelete":
+      return command.keys.length;
+    case "leaseEnd":
+      return command.leases.reduce((sum, id) => sum + leasedKeys.count(id), 0);
+    case "txn":
+      return [...command.then, ...command.else].reduce(
+        (sum, one) => sum + (one.type === "deletePrefix" ? keys.count(rangeOf(one.prefix, ""), KEYS_PER_TURN) : 1),
+        0,
+      );
+    default:
+      return 0;
+  }
+}
+
+function finish<Result>(steps: Steps<Result>): Result {
+  for (;;) {
+    const { done, value } = steps.next();
+    if (done) return value;
+  }
+}
+
+/** Only the keys have a cheap copy for readers, so the pauses end when the entry changes a lease, lock, or service. */
+function* withPauses<Result>(steps: Steps<Result>, state: State, events: ChangeEvent[]): Generator<State, Result> {
+  const before = { ...state, keys: state.keys.copy() };
+  for (let checked = 0; events.slice(checked).every(({ type }) => type === "kv"); ) {
+    checked = events.length;
+    yield before;
+    for (let count = 0; count < KEYS_PER_TURN; count++) {
+      const { done, value } = steps.next();
+      if (done) return value;
+    }
+  }
+  return finish(steps);
 }
 
 interface DecodedEntry {
@@ -90,7 +147,7 @@ class EntryApplier {
     this.#txns = new TxnApplier({ ...parts, keys: this.#keys, services: this.#services });
   }
 
-  apply({ entry, command, membership }: DecodedEntry): CommandOutcome | undefined {
+  *apply({ entry, command, membership }: DecodedEntry): Steps<CommandOutcome | undefined> {
     this.#state.applied = { index: entry.index, term: entry.term };
     this.#state.appliedLogId = entryLogId(entry);
     if (membership !== undefined) {
@@ -98,10 +155,10 @@ class EntryApplier {
       this.#rows.membership = membership;
       this.events.push({ type: "members", logId: this.#state.appliedLogId, membership });
     }
-    return command && this.#command(command);
+    return command && (yield* this.#command(command));
   }
 
-  #command(stamped: StampedCommand): CommandOutcome {
+  *#command(stamped: StampedCommand): Steps<CommandOutcome> {
     const { timeMs, wallMs, authorization } = stamped;
     const requestId = storedRequestId(stamped.requestId, authorization);
     const { requests } = this.#state;
@@ -114,45 +171,39 @@ class EntryApplier {
     if (known !== undefined) return known;
 
     let isAcceptable = false;
-    const outcome = this.#outcomeOf(() => {
+    const logId = this.#state.appliedLogId;
+    let outcome: CommandOutcome;
+    try {
       if (authorization !== undefined) assertAuthorized(this.#state.access, authorization, wallMs);
       requests.assertAcceptable(request);
       if (returnsRecords(stamped.command)) requests.assertRoomForRecords(request);
       isAcceptable = true;
-      return this.#run(stamped);
-    });
+      const result = yield* this.#run(stamped);
+      outcome = typeof result === "number" ? { logId, changed: result } : { logId, ...result };
+    } catch (error) {
+      // A rejection is a normal outcome: equal on every node, and nothing changes.
+      if (!isDisterError(error) || !REFUSALS.has(error.code)) throw error;
+      outcome = { logId, changed: 0, error: { code: error.code, message: error.message.slice(0, MESSAGE_CHARS) } };
+    }
     if (isAcceptable) {
       this.#rows.requests.set(request.session, requests.add(request, outcome, this.#state.logTimeMs));
     } else requests.refuse(requestId, outcome);
     return outcome;
   }
 
-  /** A rejection is a normal outcome: equal on every node, and nothing changes. */
-  #outcomeOf(run: () => number | Omit<CommandOutcome, "logId">): CommandOutcome {
-    const logId = this.#state.appliedLogId;
-    try {
-      const result = run();
-      return typeof result === "number" ? { logId, changed: result } : { logId, ...result };
-    } catch (error) {
-      if (!isDisterError(error)) throw error;
-      if (!REFUSALS.has(error.code)) throw error;
-      return { logId, changed: 0, error: { code: error.code, message: error.message.slice(0, MESSAGE_CHARS) } };
-    }
-  }
-
   /** @returns the number of changed records, or more for a transaction. */
-  #run({ command, wallMs, authorization }: StampedCommand): number | Omit<CommandOutcome, "logId"> {
+  *#run({ command, wallMs, authorization }: StampedCommand): Steps<number | Omit<CommandOutcome, "logId">> {
     switch (command.type) {
       case "kvSet":
-        return this.#kvSet(command.pairs);
+        return yield* this.#keys.putAll(command.pairs);
       case "kvDelete":
-        return command.keys.filter((key) => this.#keys.delete(key)).length;
+        return yield* this.#keys.deleteAll(command.keys);
       case "txn":
-        return this.#txns.run(command, this.#ownerOf(authorization));
+        return yield* this.#txns.run(command, this.#ownerOf(authorization));
       case "leaseAdd":
         return this.#txns.addLease(command.lease, this.#ownerOf(authorization));
       case "leaseEnd":
-        return this.#txns.endLeases(command, wallMs);
+        return yield* this.#txns.endLeases(command, wallMs);
       case "tokenAdd":
       case "tokenDelete":
       case "roleSet":
@@ -171,17 +222,6 @@ class EntryApplier {
     const [access, changed] = changedAccess(this.#state.access, command, this.#state.applied.index);
     this.#state.access = access;
     if (changed > 0) this.#rows.access = access;
-    return changed;
-  }
-
-  #kvSet(pairs: readonly (readonly [string, string])[]): number {
-    // A map keeps the first position and the last value of a repeated key.
-    const last = pairs.length === 1 ? pairs : new Map(pairs);
-    let changed = 0;
-    for (const [key, value] of last) {
-      this.#keys.put(key, value);
-      changed++;
-    }
     return changed;
   }
 }

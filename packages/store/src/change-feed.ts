@@ -7,8 +7,8 @@ import { RecordSlot } from "./record-slot.ts";
  */
 const HISTORY_CHARS_MAX = 32 * 1024 * 1024;
 
-/** The history, and the batch that displaces its oldest part. Further events are retained as they are. */
-const SLOTS_MAX = LIMITS.changesRetainedMax + LIMITS.appendEntriesMax;
+/** The events of a larger batch are retained as they are. */
+const SLOT_EVENTS_MAX = 1_000;
 
 type KeyEvent = Extract<ChangeEvent, { type: "kv" }>;
 
@@ -66,7 +66,6 @@ export class ChangeFeed {
   #chars = 0;
   readonly #recordSlots = RecordSlot.supply();
   readonly #freeSlots: ChangeSlot[] = [];
-  #slotCount = 0;
 
   /** @param logId - log id up to which there is no history. */
   constructor(logger: Logger, logId: LogId) {
@@ -92,8 +91,10 @@ export class ChangeFeed {
 
   /** Adds all events up to `throughLogId`, in log order, and notifies the listeners. */
   publish(events: readonly ChangeEvent[], throughLogId: LogId): void {
+    // Copying all events of a large entry would take longer than the collection that it saves.
+    const usesSlots = events.length <= SLOT_EVENTS_MAX;
     for (const event of events) {
-      this.#history.push(event.type === "kv" ? (this.#takeSlot()?.set(event) ?? event) : event);
+      this.#history.push(usesSlots && event.type === "kv" ? this.#takeSlot().set(event) : event);
       this.#chars += weightOf(event);
     }
     this.#newest = throughLogId;
@@ -132,10 +133,8 @@ export class ChangeFeed {
     return { compacted: false, events, throughLogId };
   }
 
-  #takeSlot(): ChangeSlot | undefined {
-    if (this.#freeSlots.length > 0 || this.#slotCount === SLOTS_MAX) return this.#freeSlots.pop();
-    this.#slotCount++;
-    return new ChangeSlot(this.#recordSlots);
+  #takeSlot(): ChangeSlot {
+    return this.#freeSlots.pop() ?? new ChangeSlot(this.#recordSlots);
   }
 
   #removeOldest(): void {

@@ -15,7 +15,7 @@ const KEY_BYTES = 227;
  * the only one that can be empty.
  */
 export class KeyTable extends KeyView {
-  readonly #listings = new Listings();
+  #listings = new Listings();
   /** Rows that the database lacks; an empty block or null: deleted. */
   #changedBlocks = new Map<string, KeyBlock>();
   #changedValues = new Map<string, string | null>();
@@ -26,8 +26,8 @@ export class KeyTable extends KeyView {
   /** Key of the last write if it was new; otherwise empty. */
   #added = "";
 
-  constructor() {
-    super([new KeyBlock("", Buffer.alloc(0))], [""]);
+  constructor(blocks: KeyBlock[] = [new KeyBlock("", Buffer.alloc(0))], bounds: string[] = [""]) {
+    super(blocks, bounds);
   }
 
   get size(): number {
@@ -94,6 +94,16 @@ export class KeyTable extends KeyView {
     const [start, end] = [this.blockOf(from), to === undefined ? undefined : this.blockOf(to) + 1];
     this.#generation++;
     return new KeyView(this.blocks.slice(start, end), this.bounds.slice(start, end));
+  }
+
+  /** As {@link frozen}, with all methods that read. */
+  copy(): KeyTable {
+    const copy = new KeyTable(this.blocks.slice(), this.bounds.slice());
+    copy.#listings = this.#listings;
+    copy.#size = this.#size;
+    copy.#bytes = this.#bytes;
+    this.#generation++;
+    return copy;
   }
 
   /** As {@link frozen}, for readers outside of the store, see {@link Listings}. */

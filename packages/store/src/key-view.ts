@@ -29,6 +29,14 @@ export class KeyView implements Pick<StateReader, "kvPage"> {
     }
   }
 
+  keys(range: KeyRange): string[] {
+    const keys: string[] = [];
+    for (const { block, start, end } of this.#parts(range)) {
+      for (let position = start; position < end; position++) keys.push(block.key(position));
+    }
+    return keys;
+  }
+
   /** Counts the keys of a range, but only until there are more than `enough`. */
   count(range: KeyRange, enough: number): number {
     let count = 0;

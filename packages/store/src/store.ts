@@ -1,39 +1,25 @@
+import { setImmediate as nextTurn } from "node:timers/promises";
 import {
-  type Access,
-  type ChangeEvent,
-  type Changes,
   type CommandOutcome,
   DisterError,
   invariant,
   isDisterError,
-  type KeyVersion,
-  type KvRecord,
-  type Lease,
-  type LeaseId,
-  type Lock,
   type LogEntry,
   type Logger,
-  type LogId,
   type LogPosition,
   type Membership,
   type OutgoingSnapshot,
-  parseRequestId,
-  type Service,
   type SnapshotContent,
   type SnapshotSink,
   type SnapshotSource,
-  type StateDigest,
   type StateMachine,
-  type StateReader,
 } from "@dister/types";
-import { type Applied, applyEntries } from "./apply.ts";
-import { ChangeFeed } from "./change-feed.ts";
+import { type Application, applyEntries } from "./apply.ts";
 import { ChangedRows } from "./changed-rows.ts";
 import { type Database, MEMORY_PATH } from "./database.ts";
 import { databaseError } from "./database-error.ts";
 import { incomingPath, prepareFile, replaceDatabase } from "./database-file.ts";
 import { IncomingPieces } from "./incoming-pieces.ts";
-import { rangeOf } from "./key-range.ts";
 import { type Loaded, load } from "./load.ts";
 import { OutgoingSnapshotFile } from "./outgoing.ts";
 import { FilePersister, MemoryPersister, type Persister } from "./persister.ts";
@@ -42,8 +28,8 @@ import { refusal } from "./snapshot-chunks.ts";
 import type { Filled } from "./snapshot-filler.ts";
 import { StoreSnapshotSink } from "./snapshot-sink.ts";
 import { type SavedState, StoreSnapshotSource, savedStateOf } from "./snapshot-source.ts";
-import { bytesOfState, type State } from "./state.ts";
-import { StateDigests } from "./state-digests.ts";
+import type { State } from "./state.ts";
+import { StoreReader } from "./store-reader.ts";
 import { TurnBudget } from "./turn-budget.ts";
 
 export interface StoreOptions {
@@ -83,14 +69,15 @@ const PERSIST_BYTES = 256 * 1024;
  * The state machine of a node. Entries are applied in memory only; `checkpoint` writes the changed rows to SQLite. After
  * a crash, the log applies the entries since the last checkpoint again. Created by {@link openStore}.
  */
-export class Store implements StateMachine<CommandOutcome>, StateReader {
+export class Store extends StoreReader implements StateMachine<CommandOutcome> {
   readonly #logger: Logger;
   readonly #options: StoreOptions;
-  readonly #feed: ChangeFeed;
   readonly #snapshots = new Set<StoreSnapshotSource>();
   #state: State;
   /** Changes that the database does not have yet. */
   #rows = new ChangedRows();
+  /** Set while a large entry is applied in several turns. Work on the database waits for its end. */
+  #applying: Promise<unknown> | undefined;
   #persister: Persister;
   /** Ends with the last work on the database, see {@link Store.#inTurn}. */
   #lastWork: Promise<unknown> = Promise.resolve();
@@ -103,10 +90,8 @@ export class Store implements StateMachine<CommandOutcome>, StateReader {
   /** The outgoing snapshot that is being built; concurrent requests wait for it. */
   #building: Promise<OutgoingSnapshotFile> | undefined;
   #restoring: Promise<unknown> = Promise.resolve();
-  readonly #digests = new StateDigests();
   /** Reason why the store accepts no more entries. */
   #stopped: Error | undefined;
-  #closed = false;
   #isReplacingFile = false;
 
   static open(components: StoreComponents, options: StoreOptions): Store {
@@ -116,6 +101,7 @@ export class Store implements StateMachine<CommandOutcome>, StateReader {
   }
 
   private constructor({ logger }: StoreComponents, options: StoreOptions, { state, persister }: Loaded) {
+    super(logger, state);
     this.#logger = logger;
     this.#options = options;
     this.#incoming = new IncomingPieces(options.path, logger);
@@ -123,7 +109,6 @@ export class Store implements StateMachine<CommandOutcome>, StateReader {
     this.#persister = persister;
     this.#saved = savedStateOf(state);
     this.#durable = state.applied;
-    this.#feed = new ChangeFeed(logger, state.appliedLogId);
     logger.info("store opened", { path: options.path, applied: state.applied.index, keys: state.keys.size });
   }
 
@@ -139,7 +124,7 @@ export class Store implements StateMachine<CommandOutcome>, StateReader {
   }
 
   applied(): LogPosition {
-    return this.#state.applied;
+    return this.visible.applied;
   }
 
   durable(): LogPosition {
@@ -155,22 +140,46 @@ export class Store implements StateMachine<CommandOutcome>, StateReader {
   }
 
   /**
-   * Applies entries in memory; they are visible at once, and durable after the next checkpoint. Every failure is final.
+   * Applies entries in memory; they are durable after the next checkpoint. An entry that changes many keys takes several
+   * turns of the event loop and becomes visible at its end; all others at once. Every failure is final.
    * @throws DisterError `DISTER_ERR_ENTRY`, which changes nothing; `DISTER_ERR_STOPPED` after a failure or after `close`.
    */
   async apply(entries: readonly LogEntry[]): Promise<readonly (CommandOutcome | undefined)[]> {
     this.#assertRunning();
     if (entries.length === 0) return [];
+    invariant(this.#applying === undefined, "the preceding entries are applied");
     let expected = this.#state.applied.index;
     for (const { index } of entries) invariant(index === ++expected, "entries are consecutive", index);
     const outcomes: (CommandOutcome | undefined)[] = [];
-    for (const part of this.#digests.divide(entries)) {
-      const applied = this.#applyOrStop(part);
-      this.#feed.publish(applied.events, this.#state.appliedLogId);
-      this.#digests.applied(this.#state);
-      outcomes.push(...applied.outcomes);
+    for (const part of this.stateDigests.divide(entries)) {
+      const application = applyEntries({ state: this.#state, rows: this.#rows, feed: this.feed, outcomes }, part);
+      if (!this.#step(application)) {
+        this.#applying = this.#finish(application);
+        await this.#applying;
+      }
+      this.stateDigests.applied(this.#state);
     }
     return outcomes;
+  }
+
+  /** Applies entries up to the next pause. @returns true at their end. */
+  #step(application: Application): boolean {
+    this.visible = this.#state;
+    try {
+      const { done, value } = application.next();
+      if (!done) this.visible = value;
+      return done === true;
+    } catch (error) {
+      // Other errors are bugs, and the state can have a part of the entries.
+      if (!isDisterError(error, "DISTER_ERR_ENTRY")) this.isClosed = true;
+      throw this.#stop(error);
+    }
+  }
+
+  async #finish(application: Application): Promise<void> {
+    do await nextTurn();
+    while (!this.#step(application));
+    this.#applying = undefined;
   }
 
   /**
@@ -194,9 +203,12 @@ export class Store implements StateMachine<CommandOutcome>, StateReader {
     });
   }
 
-  /** Runs work on the database after all earlier work on it. */
+  /** Runs work on the database after all earlier work on it, and between two entries. A failed entry cancels it. */
   #inTurn(work: () => Promise<void>): Promise<void> {
-    const done = this.#lastWork.then(work);
+    const done = this.#lastWork.then(async () => {
+      while (this.#applying !== undefined) await this.#applying;
+      return work();
+    });
     this.#lastWork = done.catch(() => undefined);
     return done;
   }
@@ -256,7 +268,7 @@ export class Store implements StateMachine<CommandOutcome>, StateReader {
     const source = this.#source();
     try {
       const built = await OutgoingSnapshotFile.build(this.#options.path, source);
-      if (this.#closed) built.close();
+      if (this.isClosed) built.close();
       else this.#outgoing = built;
       this.#assertRunning();
       return built;
@@ -305,7 +317,7 @@ export class Store implements StateMachine<CommandOutcome>, StateReader {
    * @throws DisterError `DISTER_ERR_STOPPED` if the store is closed.
    */
   image(): Uint8Array {
-    this.#assertOpen();
+    this.assertOpen();
     invariant(this.#persister instanceof MemoryPersister, "only a state in memory has an image");
     return this.#persister.image();
   }
@@ -315,9 +327,9 @@ export class Store implements StateMachine<CommandOutcome>, StateReader {
    * effect.
    */
   async close(): Promise<void> {
-    if (this.#closed) return;
+    if (this.isClosed) return;
     const persisted = this.#stopped === undefined ? this.#persist() : this.#lastWork;
-    this.#closed = true;
+    this.isClosed = true;
     this.#stopped ??= new DisterError("DISTER_ERR_STOPPED", { what: "the store" });
     this.#sink?.suspend();
     this.#incoming.close();
@@ -327,124 +339,6 @@ export class Store implements StateMachine<CommandOutcome>, StateReader {
       await persisted;
     } finally {
       await this.#persister.close();
-    }
-  }
-
-  appliedLogId(): LogId {
-    return this.#state.appliedLogId;
-  }
-
-  serviceLogId(): LogId {
-    return this.#state.serviceLogId;
-  }
-
-  kv(key: string): KvRecord | undefined {
-    return this.#keys.get(key);
-  }
-
-  kvVersions(key: string): readonly KeyVersion[] {
-    return this.#state.versions.of(key);
-  }
-
-  kvPage(query: { prefix: string; after: string; limit: number; bytesMax?: number }): KvRecord[] {
-    return this.#keys.kvPage(query);
-  }
-
-  kvHasMore({ prefix, after }: { prefix: string; after: string }): boolean {
-    return this.#keys.count(rangeOf(prefix, after), 0) > 0;
-  }
-
-  kvFrozen(prefix: string): Pick<StateReader, "kvPage"> {
-    return this.#keys.listing(rangeOf(prefix, ""));
-  }
-
-  kvModifyIndex(prefix: string, keysMax: number): number | undefined {
-    const range = rangeOf(prefix, "");
-    return this.#keys.count(range, keysMax) > keysMax ? undefined : this.#keys.modifyIndex(range);
-  }
-
-  get #keys(): State["keys"] {
-    this.#assertOpen();
-    return this.#state.keys;
-  }
-
-  kvCount(): number {
-    return this.#state.keys.size;
-  }
-
-  /** Returned services share their instances with the state and must not be modified. */
-  services(): Service[] {
-    return this.#state.services.values();
-  }
-
-  service(name: string): Service | undefined {
-    return this.#state.services.get(name);
-  }
-
-  leases(): Iterable<Lease> {
-    return this.#state.leases.values();
-  }
-
-  lease(id: LeaseId): Lease | undefined {
-    return this.#state.leases.get(id);
-  }
-
-  leaseKeyCount(id: LeaseId): number {
-    return this.#state.leasedKeys.count(id);
-  }
-
-  locks(): Lock[] {
-    return this.#state.locks.values();
-  }
-
-  lock(name: string): Lock | undefined {
-    return this.#state.locks.get(name);
-  }
-
-  access(): Access {
-    return this.#state.access;
-  }
-
-  outcome(requestId: string): CommandOutcome | undefined {
-    return this.#state.requests.outcome(parseRequestId(requestId));
-  }
-
-  digests(): readonly StateDigest[] {
-    return this.#digests.all;
-  }
-
-  stateBytes(): number {
-    return bytesOfState(this.#state);
-  }
-
-  logTimeMs(): number {
-    return this.#state.logTimeMs;
-  }
-
-  refusal(requestId: string): CommandOutcome | undefined {
-    return this.#state.requests.refusal(requestId);
-  }
-
-  onChange(listener: (event: ChangeEvent) => void): () => void {
-    return this.#feed.listen(listener);
-  }
-
-  onReset(listener: (logId: LogId) => void): () => void {
-    return this.#feed.listenReset(listener);
-  }
-
-  /** The history starts at the earliest when the store was opened. */
-  changesSince(logId: LogId, limit: number, hasKey?: (key: string) => boolean): Changes {
-    return this.#feed.since(logId, limit, hasKey);
-  }
-
-  #applyOrStop(entries: readonly LogEntry[]): Applied {
-    try {
-      return applyEntries(this.#state, this.#rows, entries);
-    } catch (error) {
-      // Other errors are bugs, and the state can have a part of the entries.
-      if (!isDisterError(error, "DISTER_ERR_ENTRY")) this.#closed = true;
-      throw this.#stop(error);
     }
   }
 
@@ -461,17 +355,18 @@ export class Store implements StateMachine<CommandOutcome>, StateReader {
       if (!db.memory) await replaceDatabase(path, incomingPath(path));
       this.#persister = db.memory ? new MemoryPersister(db) : new FilePersister(path);
     } catch (error) {
-      this.#closed = true;
+      this.isClosed = true;
       throw this.#stop(error);
     } finally {
       this.#isReplacingFile = false;
     }
     this.#state = state;
+    this.visible = state;
     this.#rows = new ChangedRows();
     this.#saved = savedStateOf(state);
     this.#durable = state.applied;
     this.#logger.info("store restored from a snapshot", { index: position.index, keys: state.keys.size });
-    this.#feed.reset(state.appliedLogId);
+    this.feed.reset(state.appliedLogId);
   }
 
   #endSnapshots(): void {
@@ -489,9 +384,5 @@ export class Store implements StateMachine<CommandOutcome>, StateReader {
 
   #assertRunning(): void {
     if (this.#stopped !== undefined) throw this.#stopped;
-  }
-
-  #assertOpen(): void {
-    if (this.#closed) throw new DisterError("DISTER_ERR_STOPPED", { what: "the store" });
   }
 }

@@ -153,7 +153,7 @@ export interface StateReader {
   service(name: string): Service | undefined;
   leases(): Iterable<Lease>;
   lease(id: LeaseId): Lease | undefined;
-  /** Number of keys that depend on a lease. */
+  /** Number of keys that depend on a lease. Unlike all other results, it can include a part of the next entry. */
   leaseKeyCount(id: LeaseId): number;
   /** Sorted by name. */
   locks(): Lock[];

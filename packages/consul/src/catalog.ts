@@ -3,6 +3,7 @@ import {
   type BackendCall,
   type CatalogNode,
   CatalogNodes,
+  type Clock,
   DisterError,
   type InstanceChecks,
   instanceAddress,
@@ -37,10 +38,12 @@ export class Catalog {
   readonly #keys = new WeakMap<ServiceInstance, readonly string[]>();
   #nodes: CatalogNodes | undefined;
 
-  constructor(backend: Backend, datacenter: string) {
+  constructor({ backend, clock }: { backend: Backend; clock: Clock }, datacenter: string) {
     this.datacenter = datacenter;
     this.#backend = backend;
-    this.#index = new ServiceIndex(backend.state, (service, instance) => this.#keysOf({ service, instance }));
+    this.#index = new ServiceIndex({ state: backend.state, clock }, (service, instance) =>
+      this.#keysOf({ service, instance }),
+    );
   }
 
   get nodes(): CatalogNodes {

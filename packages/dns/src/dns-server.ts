@@ -4,6 +4,7 @@ import { type AddressInfo, createServer, isIPv6, type Server, type Socket } from
 import { pipeline } from "node:stream";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { isDisterError, type Logger, type Rng } from "@dister/types";
+import { systemClock } from "@dister/types/system";
 import { decodeQuery, encodeReply, QUERY_BYTES_MAX, RCODE } from "./message.ts";
 import { type DnsBackend, Zone, type ZoneOptions } from "./zone.ts";
 
@@ -41,7 +42,7 @@ export class DnsServer {
   constructor(components: DnsComponents, options: DnsOptions) {
     this.#components = components;
     this.#options = options;
-    this.#zone = new Zone(components, options);
+    this.#zone = new Zone({ ...components, clock: systemClock }, options);
     this.#tcp = createServer({ allowHalfOpen: true, noDelay: true }, (socket) => this.#accept(socket));
   }
 

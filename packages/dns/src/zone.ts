@@ -2,6 +2,7 @@ import {
   type Backend,
   type BackendState,
   CatalogNodes,
+  type Clock,
   instanceAddress,
   logIdIndex,
   NODES_SERVICE,
@@ -18,6 +19,12 @@ import { type Asked, addressItems, serviceItems, soaOf, textItems } from "./reco
 /** The part of a backend that DNS reads. */
 export interface DnsBackend extends Pick<Backend, "self" | "members" | "sync" | "isPublic"> {
   readonly state: Pick<BackendState, "appliedLogId" | "service" | "services" | "onChange" | "onReset">;
+}
+
+export interface ZoneComponents {
+  readonly backend: DnsBackend;
+  readonly clock: Pick<Clock, "setTimer">;
+  readonly rng: Pick<Rng, "next">;
 }
 
 export interface ZoneOptions {
@@ -45,7 +52,7 @@ export class Zone {
   #nodes: CatalogNodes | undefined;
   #endpoints = new WeakMap<Service, Endpoint[]>();
 
-  constructor({ backend, rng }: { backend: DnsBackend; rng: Pick<Rng, "next"> }, options: ZoneOptions) {
+  constructor({ backend, rng, clock }: ZoneComponents, options: ZoneOptions) {
     const { domains = ["consul", "dister"], datacenter = "dc1", ttls = [], plainWeights = false } = options;
     this.#backend = backend;
     this.#rng = rng;
@@ -55,7 +62,7 @@ export class Zone {
       ttls,
       plainWeights,
     };
-    this.#index = new ServiceIndex(backend.state, ({ name }, instance) =>
+    this.#index = new ServiceIndex({ state: backend.state, clock }, ({ name }, instance) =>
       name === NODES_SERVICE
         ? []
         : [`name ${name.toLowerCase()}`, `address ${hostOf(instanceAddress(instance).host ?? "")?.hex}`],

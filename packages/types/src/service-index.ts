@@ -1,8 +1,11 @@
+import type { Clock, Timer } from "./contracts/clock.ts";
 import type { StateReader } from "./contracts/state-reader.ts";
 import { instancesNotIn, type Service, type ServiceInstance } from "./service.ts";
 
 /** With more results, filtering the sorted list of all services is faster than sorting. */
 const SORTED_MAX = 1_000;
+/** Instances that are added in one turn of the event loop: 10,000 at once would stop it for 20 ms. */
+const PART_INSTANCES = 500;
 
 type IndexedState = Pick<StateReader, "service" | "services" | "onChange" | "onReset">;
 type KeysOf = (service: Service, instance: ServiceInstance) => readonly string[];
@@ -10,27 +13,34 @@ type KeysOf = (service: Service, instance: ServiceInstance) => readonly string[]
 /** Finds services by keys that follow from the definitions of their instances, such as addresses. */
 export class ServiceIndex {
   readonly #state: IndexedState;
+  readonly #clock: Pick<Clock, "setTimer">;
   readonly #keysOf: KeysOf;
+  /** Services of a new state that are not counted yet. */
+  #unloaded = new Map<string, Service>();
+  #loading: Timer | undefined;
   /** Number of instances by key and name of their service. */
   readonly #counts = new Map<string, Map<string, number>>();
   readonly #stopListening: readonly (() => void)[];
 
-  constructor(state: IndexedState, keysOf: KeysOf) {
+  constructor({ state, clock }: { state: IndexedState; clock: Pick<Clock, "setTimer"> }, keysOf: KeysOf) {
     this.#state = state;
+    this.#clock = clock;
     this.#keysOf = keysOf;
-    this.#load();
+    this.#reset();
     this.#stopListening = [
-      state.onReset(() => this.#load()),
+      state.onReset(() => this.#reset()),
       state.onChange((event) => {
         if (event.type !== "service") return;
-        this.#count(event.previous, event.service, -1);
-        this.#count(event.service, event.previous, 1);
+        const counted = this.#unloaded.delete(event.name) ? null : event.previous;
+        this.#count(counted, event.service, -1);
+        this.#count(event.service, counted, 1);
       }),
     ];
   }
 
   /** Sorted by name. */
   get(key: string): Service[] {
+    if (this.#unloaded.size > 0) this.#load(Number.POSITIVE_INFINITY);
     const counts = this.#counts.get(key);
     if (counts === undefined) return [];
     if (counts.size > SORTED_MAX) return this.#state.services().filter(({ name }) => counts.has(name));
@@ -39,11 +49,26 @@ export class ServiceIndex {
 
   stop(): void {
     for (const stop of this.#stopListening) stop();
+    this.#loading?.cancel();
   }
 
-  #load(): void {
+  #reset(): void {
     this.#counts.clear();
-    for (const service of this.#state.services()) this.#count(service, null, 1);
+    this.#unloaded = new Map(this.#state.services().map((service) => [service.name, service]));
+    this.#load(0);
+  }
+
+  /** Counts services with about this many instances, and the others later. */
+  #load(instancesMax: number): void {
+    this.#loading?.cancel();
+    let instances = 0;
+    for (const service of this.#unloaded.values()) {
+      if (instances >= instancesMax) break;
+      instances += service.node.length;
+      this.#unloaded.delete(service.name);
+      this.#count(service, null, 1);
+    }
+    if (this.#unloaded.size > 0) this.#loading = this.#clock.setTimer(1, () => this.#load(PART_INSTANCES));
   }
 
   #count(service: Service | null, other: Service | null, step: number): void {

@@ -1,0 +1,60 @@
+import { expect, test } from "vitest";
+import type { ChangeEvent } from "./contracts/state-reader.ts";
+import type { Service, ServiceInstance } from "./service.ts";
+import { ServiceIndex } from "./service-index.ts";
+import { ManualClock } from "./testing/index.ts";
+
+const COUNT = 2_000;
+
+/** The index reads only names and the identity of instances. */
+function serviceAt(name: string, host: string, definedIndex = 1): Service {
+  return { name, definedIndex, node: [{ id: "1", host, definedIndex } as ServiceInstance] } as unknown as Service;
+}
+
+/** An index by host, directly after a snapshot with many services at host `a`. */
+function restored() {
+  const services = new Map<string, Service>();
+  const clock = new ManualClock();
+  const on = { change: (_event: ChangeEvent) => {}, reset: (_logId: number) => {} };
+  const listen = (listener: Partial<typeof on>) => {
+    Object.assign(on, listener);
+    return () => {};
+  };
+  const state = {
+    service: (name: string) => services.get(name),
+    services: () => [...services.values()],
+    onChange: (change: typeof on.change) => listen({ change }),
+    onReset: (reset: typeof on.reset) => listen({ reset }),
+  };
+  const hosts: string[] = [];
+  const index = new ServiceIndex({ state, clock }, (_service, { host = "" }) => {
+    hosts.push(host);
+    return [host];
+  });
+  for (let at = 0; at < COUNT; at++) services.set(`s${at}`, serviceAt(`s${at}`, "a"));
+  on.reset(1);
+  const change = (name: string, service: Service | null): void => {
+    const previous = services.get(name) ?? null;
+    if (service === null) services.delete(name);
+    else services.set(name, service);
+    on.change({ type: "service", logId: 2, name, service, previous });
+  };
+  return { index, clock, hosts, change };
+}
+
+test("the services of a snapshot are added in parts", () => {
+  const { clock, hosts } = restored();
+  clock.advance(1);
+  expect(hosts.length).toBeLessThan(COUNT / 2);
+  clock.advance(100);
+  expect(hosts).toHaveLength(COUNT);
+});
+
+test("results are complete before the last part, also for services that changed meanwhile", () => {
+  const { index, clock, change } = restored();
+  clock.advance(1);
+  for (const name of ["s0", "s1998"]) change(name, serviceAt(name, "b", 2));
+  change("s1999", null);
+  expect(index.get("b").map(({ name }) => name)).toEqual(["s0", "s1998"]);
+  expect(index.get("a")).toHaveLength(COUNT - 3);
+});

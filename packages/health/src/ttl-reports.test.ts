@@ -40,9 +40,9 @@ test("a target without a report has no result for the time of one report, then i
 test("keep removes the reports of all other targets", () => {
   const { reports, check } = scene();
   reports.report("a", true);
-  reports.keep((key) => key === "a");
+  reports.keep((key) => key === "a", reports.keys());
   expect(check()).toMatchObject({ ok: true });
-  reports.keep((key) => key === "b");
+  reports.keep((key) => key === "b", reports.keys());
   expect(check()).toBeNull();
 });
 

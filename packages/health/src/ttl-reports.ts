@@ -65,6 +65,10 @@ export class TtlReports {
     return ok === null ? null : { ok, latencyMs: 0, output: `reported ${ok ? "alive" : "dead"}${reason}` };
   }
 
+  keys(): IterableIterator<string> {
+    return this.#reports.keys();
+  }
+
   /** Iterates over the last report of each target, as it is when the iteration reaches it. */
   *all(): Generator<TtlReport> {
     for (const [key, { ok, output, atMs }] of this.#reports)
@@ -95,11 +99,8 @@ export class TtlReports {
     this.#completeMs ??= this.#nowMs();
   }
 
-  /**
-   * Removes all other targets.
-   * @param scope - the keys to examine; default: all.
-   */
-  keep(has: (key: string) => boolean, scope: Iterable<string> = this.#reports.keys()): void {
+  /** Removes the other targets among the keys of `scope`. */
+  keep(has: (key: string) => boolean, scope: Iterable<string>): void {
     for (const key of scope) if (!has(key)) this.#reports.delete(key);
   }
 

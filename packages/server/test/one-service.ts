@@ -4,6 +4,7 @@ import type { ChangeEvent, Service, StateReader } from "@dister/types";
 export class OneService {
   service: Service;
   readonly #listeners: ((event: ChangeEvent) => void)[] = [];
+  readonly #resetListeners: ((logId: number) => void)[] = [];
 
   constructor(service: Service) {
     this.service = service;
@@ -15,6 +16,12 @@ export class OneService {
       listener({ type: "service", logId: 1, name: service.name, service, previous: null });
   }
 
+  /** Installs a snapshot. */
+  reset(service: Service): void {
+    this.service = service;
+    for (const listener of this.#resetListeners) listener(1);
+  }
+
   get reader(): Pick<StateReader, "services" | "service" | "onChange" | "onReset"> {
     return {
       services: () => [this.service],
@@ -23,7 +30,10 @@ export class OneService {
         this.#listeners.push(listener);
         return () => undefined;
       },
-      onReset: () => () => undefined,
+      onReset: (listener) => {
+        this.#resetListeners.push(listener);
+        return () => undefined;
+      },
     };
   }
 }

@@ -52,6 +52,8 @@ export class KeyVersions {
   readonly #free: Version[] = [];
   /** Removed versions that the current checkpoint may still read. */
   readonly #retired: Version[] = [];
+  /** Restored versions, which are not in the order of their age. */
+  readonly #unlinked: Version[] = [];
   #checkpoint = 0;
 
   /** Number of keys with earlier versions. */
@@ -96,14 +98,17 @@ export class KeyVersions {
 
   /** Adds the versions of a key from the database; {@link restored} must follow. */
   restore(list: readonly KeyVersion[]): void {
-    for (const version of list) this.#append(version, version.untilIndex, version.untilMs).of.isCurrent = true;
+    for (const record of list) {
+      const version = this.#append(record, record.untilIndex, record.untilMs);
+      version.of.isStored = true;
+      version.of.isCurrent = true;
+      this.#unlinked.push(version);
+    }
   }
 
   /** Completes a saved state. */
   restored(): void {
-    const all = [...this.#byKey.values()];
-    for (const versions of all) versions.isStored = true;
-    for (const version of all.flatMap(listOf).sort((a, b) => a.untilIndex - b.untilIndex)) this.#link(version);
+    for (const version of this.#unlinked.splice(0).sort((a, b) => a.untilIndex - b.untilIndex)) this.#link(version);
   }
 
   #append(record: KvRecord, untilIndex: number, untilMs: number): Version {

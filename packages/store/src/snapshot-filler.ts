@@ -11,6 +11,8 @@ import { TurnBudget } from "./turn-budget.ts";
 
 /** Chunks between background syncs, which keep the final sync short. */
 const PIECES_PER_SYNC = 64;
+/** Parsing and verifying JSON takes this many times as long as copying a value. */
+const JSON_FACTOR = 8;
 
 /** A filled database with its in-memory state. A database in a file is closed and durable. */
 export interface Filled {
@@ -66,6 +68,8 @@ export class SnapshotFiller {
       if (at % PIECES_PER_SYNC === PIECES_PER_SYNC - 1) await this.#sync();
       assertActive();
     }
+    await this.#turns.next();
+    assertActive();
     const positions = this.#finish();
     if (!this.#db.memory) {
       this.#db.close();
@@ -138,5 +142,6 @@ export class SnapshotFiller {
 
 function sizeOf(record: RowRecord): number {
   if (record.type === "kv") return record.row.value.length;
-  return record.type === "service" ? record.row.definition.length + record.row.state.length : 0;
+  if (record.type === "service") return (record.row.definition.length + record.row.state.length) * JSON_FACTOR;
+  return record.type === "version" ? record.row.versions.length * JSON_FACTOR : 0;
 }

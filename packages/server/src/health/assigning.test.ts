@@ -274,6 +274,19 @@ describe("ttl checks and leader changes", () => {
     expect(bench.written[0]).toMatchObject({ changes: [{ id: "m999", status: 0 }] });
   });
 
+  it("a snapshot replaces the checks, and removes the reports of those that it lacks", async () => {
+    const bench = new Bench(reporting, [member("A"), member("B")], { observers: 1 });
+    bench.leader = "B";
+    bench.monitor.statusChanged();
+    await bench.forwardReports("B", [{ key: "mailer/m", ok: true, output: "", ageMs: 0 }]);
+    bench.reset(serviceOf({ name: "web", type: "tcp", node: ["1", "2"].map((id) => ({ ...tcp, id })) }));
+    await bench.pass(100);
+    bench.leader = "A";
+    bench.monitor.statusChanged();
+    expect(bench.targets).toBe(2);
+    expect(JSON.stringify(bench.sent)).not.toContain("mailer/m");
+  });
+
   it("the leader forwards many reports in parts", async () => {
     const node = Array.from({ length: 1_000 }, (_, at) => ({
       id: `m${at}`,

@@ -132,8 +132,7 @@ export class HealthMonitor {
       state.onReset(() => {
         this.#instances.load(state.services());
         this.#ranked.clear();
-        this.#reports.keep((key) => this.#isReported(key));
-        this.#redefine(this.#checker.keys());
+        this.#redefine([...this.#checker.keys(), ...this.#reports.keys()]);
         this.#reassign();
       }),
     );
@@ -180,11 +179,12 @@ export class HealthMonitor {
       return [this.#reportedKey(report, position), status === "warning" ? status : status === 1, output];
     });
     const changes = all.filter((report) => this.#reports.report(...report));
+    if (changes.length === 0) return;
     const keys = [...new Set(changes.map(([key]) => key))];
     // A new leader may not have reached these checks yet.
     this.#assign(keys);
     for (const key of keys) this.#checker.checkNow(key);
-    if (changes.length > 0) this.#broadcast(TTL_CHANGES_METHOD, changes);
+    this.#broadcast(TTL_CHANGES_METHOD, changes);
   }
 
   /** Latency of the first probe of each instance of a service, as known by this node. */

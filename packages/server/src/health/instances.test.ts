@@ -27,13 +27,25 @@ describe("Instances", () => {
     expect([redefined, changed.map(({ key }) => key)]).toEqual([false, ["web/2"]]);
     expect(instances.get("web/2")!.instance).toBe(second.node[1]);
     expect(instances.update("web", web([3, 4], 6))).toMatchObject({ redefined: true });
-    expect([...instances.keys()].sort()).toEqual(["web/3", "web/4"]);
+    expect(sorted(instances).map(({ key }) => key)).toEqual(["web/3", "web/4"]);
     expect(instances.update("web", null)).toMatchObject({
       redefined: true,
       changed: [],
       replaced: expect.arrayContaining([expect.objectContaining({ service: "web" })]),
     });
-    expect([...instances.keys()]).toEqual([]);
+    expect(sorted(instances)).toEqual([]);
+  });
+
+  it("services that were not used since the load can be read, changed, and removed during an iteration", () => {
+    const instances = new Instances(new ManualClock());
+    instances.load(["a", "b", "c", "d", "e"].map((name) => web([1], 5, name)));
+    expect(instances.get("d/1")?.service).toBe("d");
+    const all = instances.all();
+    expect(all.next().value).toMatchObject({ key: "d/1" });
+    expect(instances.get("a/1")?.service).toBe("a");
+    expect(instances.update("b", null).replaced).toMatchObject([{ key: "b/1" }]);
+    instances.update("c", web([1], 6, "c"));
+    expect([...all].map(({ key }) => key)).toEqual(["a/1", "c/1", "e/1"]);
   });
 
   it("the instances after any changes equal those of a fresh load", () => {

@@ -58,30 +58,24 @@ export class Instances {
   readonly #clock: Pick<Clock, "nowMs" | "wallMs">;
   #byKey = new Map<string, KnownInstance>();
   readonly #services = new Map<string, Service>();
+  /** Services of the last `load` that are not converted yet, and the instances before it. */
+  #unloaded = new Map<string, Service>();
+  #before = new Map<string, KnownInstance>();
 
   constructor(clock: Pick<Clock, "nowMs" | "wallMs">) {
     this.#clock = clock;
   }
 
-  /** Replaces all services. */
+  /** Replaces all services. Each is converted at its first use, because 10,000 would stop the event loop for 40 ms. */
   load(services: readonly Service[]): void {
-    const before = this.#byKey;
+    this.#before = this.#byKey;
     this.#byKey = new Map();
     this.#services.clear();
-    for (const service of services) {
-      this.#services.set(service.name, service);
-      for (const instance of service.node) {
-        this.#put(
-          service,
-          instance,
-          before.get(instanceKey(service.name, instance.id)),
-          this.#estimateChangeMs(instance),
-        );
-      }
-    }
+    this.#unloaded = new Map(services.map((service) => [service.name, service]));
   }
 
   get(key: string): KnownInstance | undefined {
+    if (this.#unloaded.size > 0) this.#loadService(key.slice(0, key.indexOf("/")));
     return this.#byKey.get(key);
   }
 
@@ -93,16 +87,16 @@ export class Instances {
     for (const { checks } of this.all()) yield* checks;
   }
 
-  all(): IterableIterator<KnownInstance> {
-    return this.#byKey.values();
-  }
-
-  keys(): IterableIterator<string> {
-    return this.#byKey.keys();
+  /** Instances that are added or changed during the iteration can be missing or outdated. */
+  *all(): Generator<KnownInstance> {
+    const unloaded = [...this.#unloaded.values()];
+    yield* [...this.#byKey.values()];
+    for (const { name, node } of unloaded) yield* node.flatMap(({ id }) => this.get(instanceKey(name, id)) ?? []);
   }
 
   /** Updates a service that has just changed; null: it was removed. */
   update(name: string, service: Service | null): InstancesChange {
+    this.#loadService(name);
     const before = this.#services.get(name);
     const nowMs = this.#clock.nowMs();
     if (service === null || before?.definedIndex !== service.definedIndex) {
@@ -123,6 +117,18 @@ export class Instances {
     });
     this.#services.set(name, service);
     return { redefined: false, changed };
+  }
+
+  #loadService(name: string): void {
+    const service = this.#unloaded.get(name);
+    if (service === undefined) return;
+    this.#unloaded.delete(name);
+    this.#services.set(name, service);
+    for (const instance of service.node) {
+      const before = this.#before.get(instanceKey(name, instance.id));
+      this.#put(service, instance, before, this.#estimateChangeMs(instance));
+    }
+    if (this.#unloaded.size === 0) this.#before.clear();
   }
 
   /** @param changedMs - time of the change if the status differs from that of `before`. */

@@ -28,7 +28,7 @@ export function load({ path, image }: { readonly path: string; readonly image?: 
     const state = loadState(new Tables(db));
     if (path === MEMORY_PATH) return { state, persister: new MemoryPersister(db) };
     db.close();
-    return { state, persister: new FilePersister(path) };
+    return { state, persister: new FilePersister({ path }) };
   } catch (error) {
     db?.close();
     throw databaseError(error, path);

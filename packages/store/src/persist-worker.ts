@@ -1,15 +1,16 @@
 import { parentPort, workerData } from "node:worker_threads";
-import { type Database, openForWriting, useWriteAheadLog } from "./database.ts";
-import type { PersistReply } from "./persister.ts";
+import { type Database, openForFilling, openForWriting, useWriteAheadLog } from "./database.ts";
+import type { PersistOptions, PersistReply } from "./persister.ts";
 import { CheckpointWriter, type RowChange } from "./row-writer.ts";
 
 // Writes the database of a `FilePersister`. Without dependencies on other packages, the sources run as they are.
 
+const { path, isFilling } = workerData as PersistOptions;
 let opened: { readonly db: Database; readonly writer: CheckpointWriter } | undefined;
 
 function open(): { readonly db: Database; readonly writer: CheckpointWriter } {
-  const db = openForWriting(workerData as string);
-  useWriteAheadLog(db);
+  const db = isFilling ? openForFilling(path) : openForWriting(path);
+  if (!isFilling) useWriteAheadLog(db);
   return { db, writer: new CheckpointWriter(db) };
 }
 
@@ -35,7 +36,8 @@ parentPort!.on("message", (message: RowChange[] | "commit" | "close") => {
     reply = { code, message: text };
   }
   // Rows are written half of the time, so that the node and its log have the other half of the machine and the disk.
-  if (Array.isArray(message)) setTimeout(() => parentPort!.postMessage(reply), performance.now() - startMs);
+  if (Array.isArray(message) && !isFilling)
+    setTimeout(() => parentPort!.postMessage(reply), performance.now() - startMs);
   else parentPort!.postMessage(reply);
   if (message === "close") parentPort!.close();
 });

@@ -16,6 +16,9 @@ export interface Persister {
   close(): Promise<void>;
 }
 
+/** Size of the pieces in which rows are passed to the writer, which limits its memory and the time to copy one. */
+export const PERSIST_BYTES: number = 256 * 1024;
+
 /** Writes to a database in memory. */
 export class MemoryPersister implements Persister {
   readonly #db: Database;
@@ -51,14 +54,21 @@ export class MemoryPersister implements Persister {
 /** Reply of the worker thread. */
 export type PersistReply = { readonly isDurable: boolean } | { readonly code: string; readonly message: string };
 
+export interface PersistOptions {
+  readonly path: string;
+  /** A new database that is discarded after a failure: it is written at full speed, without journal and syncs. */
+  readonly isFilling?: boolean;
+}
+
 /** Writes to a database file in a worker thread, because commits and syncs block for tens of milliseconds. */
 export class FilePersister implements Persister {
-  readonly #path: string;
+  readonly #options: PersistOptions;
   #worker: Worker | undefined;
+  #closed: Promise<unknown> | undefined;
   #pending: { resolve(isDurable: boolean): void; reject(error: Error): void } | undefined;
 
-  constructor(path: string) {
-    this.#path = path;
+  constructor(options: PersistOptions) {
+    this.#options = options;
   }
 
   async write(changes: RowChange[]): Promise<void> {
@@ -71,12 +81,12 @@ export class FilePersister implements Persister {
   }
 
   openReader(): Database {
-    return openForReading(this.#path);
+    return openForReading(this.#options.path);
   }
 
   async close(): Promise<void> {
-    if (this.#worker === undefined) return;
-    await this.#request("close");
+    this.#closed ??= this.#worker && this.#request("close");
+    await this.#closed;
   }
 
   #request(message: RowChange[] | "commit" | "close"): Promise<boolean> {
@@ -92,7 +102,7 @@ export class FilePersister implements Persister {
   #start(): Worker {
     const file = import.meta.url.endsWith(".ts") ? "./persist-worker.ts" : "./persist-worker.js";
     const worker = new Worker(new URL(file, import.meta.url), {
-      workerData: this.#path,
+      workerData: this.#options,
       resourceLimits: { maxYoungGenerationSizeMb: 4 },
     });
     worker.unref();

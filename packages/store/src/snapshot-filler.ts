@@ -1,9 +1,9 @@
-import { type Database, openForFilling } from "./database.ts";
+import { type Database, MEMORY_PATH, openForFilling } from "./database.ts";
 import { prepareIncoming, removeDatabase, syncFile } from "./database-file.ts";
 import { membershipJson } from "./membership-json.ts";
+import { FilePersister, MemoryPersister, PERSIST_BYTES, type Persister } from "./persister.ts";
 import type { Announced, Pieces } from "./pieces.ts";
-import { leasePut, lockPut, positionPut, RowWriter, requestPut, servicePut, versionPut } from "./row-writer.ts";
-import type { Positions } from "./rows.ts";
+import { leasePut, lockPut, positionPut, type RowChange, requestPut, servicePut, versionPut } from "./row-writer.ts";
 import { createTables } from "./schema.ts";
 import { type RowRecord, SnapshotReader } from "./snapshot-reader.ts";
 import { readable, type State, StateBuilder } from "./state.ts";
@@ -14,22 +14,24 @@ const PIECES_PER_SYNC = 64;
 /** Parsing and verifying JSON takes this many times as long as copying a value. */
 const JSON_FACTOR = 8;
 
-/** A filled database with its in-memory state. A database in a file is closed and durable. */
+/** The state of a filled database. A database in a file is closed and durable. */
 export interface Filled {
-  readonly db: Database;
+  readonly inMemory: Persister | undefined;
   readonly state: State;
 }
 
 /**
  * Fills a new database with the rows of a snapshot, in small batches that yield to the event loop. The database is
- * unused until {@link finish} returns it, and {@link discard} removes it completely.
+ * unused until {@link fill} returns it, and {@link discard} removes it completely.
  */
 export class SnapshotFiller {
   readonly #path: string;
   readonly #announced: Announced;
   readonly #reader: SnapshotReader;
-  readonly #db: Database;
-  readonly #rows: RowWriter;
+  readonly #persister: Persister;
+  /** Rows that are not passed to the persister yet, without keys, and the size of all. */
+  readonly #rows: RowChange[] = [];
+  #bytes = 0;
   readonly #state = new StateBuilder();
   readonly #turns = new TurnBudget();
 
@@ -37,17 +39,7 @@ export class SnapshotFiller {
     this.#path = path;
     this.#announced = announced;
     this.#reader = new SnapshotReader(announced);
-    prepareIncoming(path);
-    this.#db = openForFilling(path);
-    try {
-      createTables(this.#db);
-      this.#rows = new RowWriter(this.#db);
-      // Use one transaction: otherwise every row would be written to the file separately.
-      this.#db.exec("BEGIN");
-    } catch (error) {
-      this.discard();
-      throw error;
-    }
+    this.#persister = create(path);
   }
 
   /**
@@ -55,37 +47,40 @@ export class SnapshotFiller {
    * @throws DisterError `DISTER_ERR_SNAPSHOT`, `DISTER_ERR_STORE` for invalid rows, and errors of the disk.
    */
   async fill(pieces: Pieces, assertActive: () => void): Promise<Filled> {
+    const isFile = this.#path !== MEMORY_PATH;
     for (let at = 0; at < pieces.count; at++) {
       const piece = await pieces.read(at);
       assertActive();
       for (const record of this.#reader.read(piece)) {
         readable(() => this.#insert(record));
-        if (!this.#turns.isOver(sizeOf(record))) continue;
-        this.#writeKeys();
+        const size = sizeOf(record);
+        this.#bytes += size;
+        if (!this.#turns.isOver(size)) continue;
         await this.#turns.next();
+        if (this.#bytes >= PERSIST_BYTES) await this.#write();
         assertActive();
       }
-      if (at % PIECES_PER_SYNC === PIECES_PER_SYNC - 1) await this.#sync();
+      if (isFile && at % PIECES_PER_SYNC === PIECES_PER_SYNC - 1) await syncFile(this.#path);
       assertActive();
     }
-    await this.#turns.next();
+    const { position, appliedLogId, serviceLogId, logTimeMs } = this.#reader.finish();
+    const positions = { applied: position, appliedLogId, serviceLogId, logTimeMs, restoredFrom: position };
+    const membership = membershipJson(this.#announced.membership);
+    this.#rows.push(positionPut(positions), ["membershipPut", membership]);
+    await this.#write();
+    await this.#persister.commit();
+    if (isFile) {
+      await this.#persister.close();
+      await syncFile(this.#path);
+    }
     assertActive();
-    const positions = this.#finish();
-    if (!this.#db.memory) {
-      this.#db.close();
-      await this.#sync();
-      assertActive();
-    }
     // Detect any problem with the new database now, while the old one still exists.
-    const { membership } = this.#announced;
-    return {
-      db: this.#db,
-      state: readable(() => this.#state.finish(positions, membershipJson(membership))),
-    };
+    const state = readable(() => this.#state.finish(positions, membership));
+    return { inMemory: isFile ? undefined : this.#persister, state };
   }
 
-  discard(): void {
-    this.#db.close();
+  async discard(): Promise<void> {
+    await this.#persister.close();
     removeDatabase(this.#path);
   }
 
@@ -93,55 +88,61 @@ export class SnapshotFiller {
     switch (record.type) {
       case "lease":
         this.#state.lease(record.row);
-        this.#rows.write(leasePut(record.row));
+        this.#rows.push(leasePut(record.row));
         break;
       case "access":
         this.#state.access(record.row);
-        this.#rows.write(["accessPut", record.row]);
+        this.#rows.push(["accessPut", record.row]);
         break;
       case "lock":
         this.#state.lock(record.row);
-        this.#rows.write(lockPut(record.row));
+        this.#rows.push(lockPut(record.row));
         break;
       case "version":
         this.#state.versions(record.row);
-        this.#rows.write(versionPut(record.row));
+        this.#rows.push(versionPut(record.row));
         break;
       case "kv":
         this.#state.key(record.row);
         break;
       case "service":
         this.#state.service(record.row);
-        for (const change of servicePut(record.row)) this.#rows.write(change);
+        this.#rows.push(...servicePut(record.row));
         break;
       case "request":
         this.#state.request(record.row);
-        this.#rows.write(requestPut(record.row));
+        this.#rows.push(requestPut(record.row));
         break;
     }
   }
 
-  #writeKeys(): void {
-    for (const change of this.#state.keys.takeChanges()) this.#rows.write(change);
-  }
-
-  #finish(): Positions {
-    const { position, appliedLogId, serviceLogId, logTimeMs } = this.#reader.finish();
-    const positions = { applied: position, appliedLogId, serviceLogId, logTimeMs, restoredFrom: position };
-    this.#writeKeys();
-    this.#rows.write(positionPut(positions));
-    this.#rows.write(["membershipPut", membershipJson(this.#announced.membership)]);
-    this.#db.exec("COMMIT");
-    return positions;
-  }
-
-  async #sync(): Promise<void> {
-    if (!this.#db.memory) await syncFile(this.#path);
+  #write(): Promise<void> {
+    const rows = [...this.#rows.splice(0), ...this.#state.keys.takeChanges()];
+    this.#bytes = 0;
+    return this.#persister.write(rows);
   }
 }
 
-function sizeOf(record: RowRecord): number {
-  if (record.type === "kv") return record.row.value.length;
-  if (record.type === "service") return (record.row.definition.length + record.row.state.length) * JSON_FACTOR;
-  return record.type === "version" ? record.row.versions.length * JSON_FACTOR : 0;
+/** Creates a database with empty tables. */
+function create(path: string): Persister {
+  prepareIncoming(path);
+  let db: Database | undefined;
+  try {
+    db = openForFilling(path);
+    createTables(db);
+    if (path === MEMORY_PATH) return new MemoryPersister(db);
+    db.close();
+    return new FilePersister({ path, isFilling: true });
+  } catch (error) {
+    db?.close();
+    removeDatabase(path);
+    throw error;
+  }
+}
+
+/** Approximate work for a record, as the number of bytes of a value that take as long. */
+function sizeOf({ type, row }: RowRecord): number {
+  if (type === "kv") return row.key.length + row.value.length;
+  const cells = type === "access" ? [row] : Object.values(row);
+  return cells.reduce<number>((sum, cell) => sum + String(cell).length, 0) * JSON_FACTOR;
 }

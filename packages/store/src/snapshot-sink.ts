@@ -49,7 +49,7 @@ export class StoreSnapshotSink implements SnapshotSink {
         this.#options.pieces.remove();
         await this.#options.use(filled);
       } catch (error) {
-        filler.discard();
+        await filler.discard();
         throw error;
       }
     });

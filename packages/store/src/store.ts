@@ -22,7 +22,7 @@ import { incomingPath, prepareFile, replaceDatabase } from "./database-file.ts";
 import { IncomingPieces } from "./incoming-pieces.ts";
 import { type Loaded, load } from "./load.ts";
 import { OutgoingSnapshotFile } from "./outgoing.ts";
-import { FilePersister, MemoryPersister, type Persister } from "./persister.ts";
+import { FilePersister, MemoryPersister, PERSIST_BYTES, type Persister } from "./persister.ts";
 import { type RowChange, sizeOf } from "./row-writer.ts";
 import { refusal } from "./snapshot-chunks.ts";
 import type { Filled } from "./snapshot-filler.ts";
@@ -61,9 +61,6 @@ export async function openStore(given: { components: StoreComponents; options: S
   await store.adoptPieces();
   return store;
 }
-
-/** Size of the pieces in which a checkpoint is passed to the writer, which limits its memory and the time to copy one. */
-const PERSIST_BYTES = 256 * 1024;
 
 /**
  * The state machine of a node. Entries are applied in memory only; `checkpoint` writes the changed rows to SQLite. After
@@ -343,7 +340,7 @@ export class Store extends StoreReader implements StateMachine<CommandOutcome> {
   }
 
   /** Replaces the state and the database. A failure after the old database is closed is final. */
-  async #replace(position: LogPosition, { db, state }: Filled): Promise<void> {
+  async #replace(position: LogPosition, { inMemory, state }: Filled): Promise<void> {
     this.#assertRunning();
     if (position.index < this.#state.applied.index) throw refusal("older than the state");
     this.#endSnapshots();
@@ -352,8 +349,8 @@ export class Store extends StoreReader implements StateMachine<CommandOutcome> {
     this.#isReplacingFile = true;
     try {
       await this.#persister.close();
-      if (!db.memory) await replaceDatabase(path, incomingPath(path));
-      this.#persister = db.memory ? new MemoryPersister(db) : new FilePersister(path);
+      if (inMemory === undefined) await replaceDatabase(path, incomingPath(path));
+      this.#persister = inMemory ?? new FilePersister({ path });
     } catch (error) {
       this.isClosed = true;
       throw this.#stop(error);

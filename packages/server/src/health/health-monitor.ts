@@ -133,7 +133,7 @@ export class HealthMonitor {
         this.#instances.load(state.services());
         this.#ranked.clear();
         this.#redefine([...this.#checker.keys(), ...this.#reports.keys()]);
-        this.#reassign();
+        this.#reassignLater(this.#instances.checks());
       }),
     );
     this.statusChanged();
@@ -292,8 +292,12 @@ export class HealthMonitor {
     this.#reassigning?.cancel();
     const keys = nextPart(rest).map(({ key }) => key);
     this.#assign(keys);
-    if (keys.length === PART_CHECKS)
-      this.#reassigning = this.#parts.clock.setTimer(PART_MS, () => this.#reassign(rest));
+    if (keys.length === PART_CHECKS) this.#reassignLater(rest);
+  }
+
+  #reassignLater(rest: Iterator<KnownCheck>): void {
+    this.#reassigning?.cancel();
+    this.#reassigning = this.#parts.clock.setTimer(PART_MS, () => this.#reassign(rest));
   }
 
   /** Starts and stops these checks according to the current assignment. */

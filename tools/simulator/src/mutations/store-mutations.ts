@@ -8,7 +8,7 @@ export const STORE_MUTATIONS: readonly Mutation[] = [
     name: "requests-not-in-snapshot",
     bug: "request ids are not restored from a snapshot",
     file: `${STORE}/snapshot-filler.ts`,
-    find: "        this.#state.request(record.row);\n        this.#rows.write(requestPut(record.row));\n",
+    find: "        this.#state.request(record.row);\n        this.#rows.push(requestPut(record.row));\n",
     replace: "",
     seedsMax: 20,
     detectedBy: ["05-state-machine-safety", "11-applied-once"],

@@ -150,6 +150,21 @@ test("a listing that is not read ends before it retains too many replaced values
   expect(() => readAfter(130)).toThrow("changes during a listing");
 });
 
+test.each([
+  ["survives copies of blocks that it does not have", (table: KeyTable) => table.copy(), false],
+  ["ends if listings retain too many blocks", (table: KeyTable) => table.copy().listing(rangeOf("", "")), true],
+])("a listing %s", (_name, freeze, ends) => {
+  const [table, value] = [new KeyTable(), "x".repeat(SMALL_VALUE_BYTES_MAX)];
+  for (const key of "abcdefg") table.set(recordOf(key, value));
+  const listing = table.listing(rangeOf("", ""));
+  for (let bytes = 0; bytes <= 2 * REPLACED_BYTES_MAX; bytes += 7 * value.length) {
+    freeze(table);
+    table.set(recordOf("a", value));
+  }
+  const read = expect(() => listing.kvPage({ prefix: "", after: "", limit: 1 }));
+  (ends ? read : read.not).toThrow("changes during a listing");
+});
+
 test("half of a surrogate pair does not find the key with a replacement character", () => {
   const table = new KeyTable();
   table.set(recordOf("\uFFFD", "1"));

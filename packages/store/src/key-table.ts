@@ -102,13 +102,14 @@ export class KeyTable extends KeyView {
     copy.#listings = this.#listings;
     copy.#size = this.#size;
     copy.#bytes = this.#bytes;
-    this.#generation++;
+    copy.#generation = this.#generation++;
     return copy;
   }
 
   /** As {@link frozen}, for readers outside of the store, see {@link Listings}. */
   listing(range: KeyRange): Pick<KeyView, "kvPage"> {
-    return this.#listings.add(this.frozen(range));
+    const generation = this.#generation;
+    return this.#listings.add(this.frozen(range), generation);
   }
 
   /**
@@ -142,7 +143,7 @@ export class KeyTable extends KeyView {
   #toChange(at: number): KeyBlock {
     const block = this.blocks[at]!;
     if (block.generation === this.#generation) return block;
-    this.#listings.replaced(block.byteLength);
+    this.#listings.replaced(block.byteLength, block.generation);
     this.blocks[at] = this.#changed(block.slice());
     return this.blocks[at];
   }

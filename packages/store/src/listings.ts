@@ -10,16 +10,25 @@ export class Listings {
   #newer = new WeakMap<Listing, Listing>();
   #older = new WeakMap<Listing, Listing>();
   #replacedBytes = 0;
+  #newestGeneration = 0;
 
-  /** Returns a handle that refers to the keys only through this object, which can therefore release them. */
-  add(keys: Listing): Listing {
+  /**
+   * Returns a handle that refers to the keys only through this object, which can therefore release them.
+   * @param generation - of their newest blocks.
+   */
+  add(keys: Listing, generation: number): Listing {
+    this.#newestGeneration = Math.max(this.#newestGeneration, generation);
     const handle: Listing = { kvPage: (query) => this.#keysOf(handle).kvPage(query) };
     this.#newer.set(handle, keys);
     return handle;
   }
 
-  /** Counts bytes that the state does not need any more, but a listing may. */
-  replaced(bytes: number): void {
+  /**
+   * Counts bytes that the state does not need any more, but a listing may.
+   * @param generation - of a block; no listing has one that is newer than all listings.
+   */
+  replaced(bytes: number, generation = 0): void {
+    if (generation > this.#newestGeneration) return;
     this.#replacedBytes += bytes;
     if (this.#replacedBytes < REPLACED_BYTES_MAX) return;
     this.#replacedBytes = 0;

@@ -56,8 +56,8 @@ export class SnapshotFiller {
         const size = sizeOf(record);
         this.#bytes += size;
         if (!this.#turns.isOver(size)) continue;
-        await this.#turns.next();
         if (this.#bytes >= PERSIST_BYTES) await this.#write();
+        await this.#turns.next();
         assertActive();
       }
       if (isFile && at % PIECES_PER_SYNC === PIECES_PER_SYNC - 1) await syncFile(this.#path);
@@ -80,7 +80,8 @@ export class SnapshotFiller {
   }
 
   async discard(): Promise<void> {
-    await this.#persister.close();
+    // The caller reports the failure that came first.
+    await this.#persister.close().catch(() => undefined);
     removeDatabase(this.#path);
   }
 

@@ -132,7 +132,10 @@ export interface StateReader {
   /** Log id of the last entry that changed a service, 0 for none. */
   serviceLogId(): LogId;
   kv(key: string): KvRecord | undefined;
-  /** Earlier versions of a key, also of a deleted one, oldest first; limited by `LIMITS.keyVersionsMax` and others. */
+  /**
+   * Earlier versions of a key, also of a deleted one, oldest first; limited by `LIMITS.keyVersionsMax` and others. An entry
+   * that is being applied can have displaced the oldest ones already.
+   */
   kvVersions(key: string): readonly KeyVersion[];
   /**
    * Returns keys with `prefix` that sort after `after`, at most `limit`. The page ends with the record that brings keys
@@ -153,7 +156,7 @@ export interface StateReader {
   service(name: string): Service | undefined;
   leases(): Iterable<Lease>;
   lease(id: LeaseId): Lease | undefined;
-  /** Number of keys that depend on a lease. Unlike all other results, it can include a part of the next entry. */
+  /** Number of keys that depend on a lease. It can include a part of an entry that is being applied. */
   leaseKeyCount(id: LeaseId): number;
   /** Sorted by name. */
   locks(): Lock[];

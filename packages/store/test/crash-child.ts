@@ -14,8 +14,8 @@ async function main(): Promise<void> {
   for (let round = 1; ; round++) {
     const from = store.applied().index + 1;
     const length = 1 + ((from * 7) % 40);
-    await store.apply(Array.from({ length }, (_, at) => crashEntry(from + at)));
-    if (round % 7 === 0) await store.checkpoint();
+    const applied = store.apply(Array.from({ length }, (_, at) => crashEntry(from + at)));
+    await Promise.all([applied, round % 7 === 0 && store.checkpoint()]);
     if (round % 20 === 0) await restoreFurther(store);
     process.stdout.write(".");
   }

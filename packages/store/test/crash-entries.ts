@@ -22,13 +22,9 @@ function commandAt(index: number): Command {
   }
   // Blocks of keys are divided, and values move between their block and a row of their own.
   const value = String(index).repeat(index % 7 === 0 ? 600 : 40);
-  return {
-    type: "kvSet",
-    pairs: [
-      ["last", String(index)],
-      [`key ${index % 100}`, value],
-    ],
-  };
+  // Some entries take several turns of the event loop.
+  const many = Array.from({ length: index % 40 === 0 ? 1_200 : 0 }, (_, at) => [`many ${at}`, `${index}`] as const);
+  return { type: "kvSet", pairs: [["last", String(index)], [`key ${index % 100}`, value], ...many] };
 }
 
 const TIMES = { timeout: "2000", rise: "1", fall: "1" };

@@ -85,11 +85,14 @@ test("a checkpoint during a large entry waits for its end", async () => {
   expect(readAll(copy).pages).toBe(readAll(store).pages);
 });
 
-test("a snapshot that arrives during a large entry replaces its result", async () => {
-  const [store, ahead] = [await filled(), await filled()];
-  await ahead.apply([commandEntry(2, SET), commandEntry(3, txn({ type: "deletePrefix", prefix: "p/" }))]);
+test("a snapshot that arrives during a large entry waits for its end", async () => {
+  const [store, ahead] = [await filled(), await open()];
+  await ahead.apply([1, 2, 3].map((index) => setEntry(index, ["k", ""])));
   const source = await ahead.snapshot();
   const [sink, chunks] = [await store.restore(source.position, source.membership), await drain(source)];
+  const seen = new Set<string>();
+  store.onChange(() => seen.add("change"));
+  store.onReset(() => seen.add("reset"));
   await Promise.all([store.apply([commandEntry(2, SET)]), writeAll(sink, chunks)]);
-  expect([store.applied().index, store.kvCount()]).toEqual([3, 0]);
+  expect([...seen, store.applied().index, store.kvCount()]).toEqual(["change", "reset", 3, 1]);
 });

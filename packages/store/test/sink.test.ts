@@ -1,10 +1,10 @@
-import { existsSync } from "node:fs";
+import { existsSync, rmSync, symlinkSync } from "node:fs";
 import { NO_MEMBERSHIP } from "@dister/types";
 import { beforeEach, expect, test } from "vitest";
 import { membershipJson } from "../src/membership-json.ts";
 import { ChunkCutter } from "../src/snapshot-chunks.ts";
 import { encodeRecord, noRows, type SnapshotRecord } from "../src/snapshot-records.ts";
-import { open, setEntry } from "./harness.ts";
+import { open, setEntry, writeAll } from "./harness.ts";
 import { temporaryFolder } from "./temporary-folder.ts";
 
 let folder: ReturnType<typeof temporaryFolder>;
@@ -72,6 +72,23 @@ for (const [what, rows] of refused) {
     expect(store.kv("mine")?.value).toBe("2");
   });
 }
+
+test("a failure of the thread that writes a snapshot keeps the old state, and the next transfer works", async () => {
+  const path = folder.file("state.db");
+  const store = await open(path);
+  await store.apply([setEntry(1, ["mine", "1"])]);
+  const chunks = snapshotOf([kv("a")]);
+  const sink = await store.restore(position, NO_MEMBERSHIP);
+  for (const chunk of chunks) await sink.write(chunk);
+  const committed = sink.commit();
+  // The file exists now, and the thread has not opened it yet.
+  rmSync(`${path}.incoming`);
+  symlinkSync(folder.file("missing/state.db"), `${path}.incoming`);
+  await expect(committed).rejects.toThrow(`${path}.incoming`);
+  expect(store.kv("mine")?.value).toBe("1");
+  await writeAll(await store.restore(position, NO_MEMBERSHIP), chunks);
+  expect([store.kv("mine"), store.kv("a")?.value]).toEqual([undefined, "1"]);
+});
 
 test("a restored rejection has its code and message", async () => {
   const store = await open(folder.file("state.db"));

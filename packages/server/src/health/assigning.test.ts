@@ -275,15 +275,16 @@ describe("ttl checks and leader changes", () => {
   });
 
   it("a snapshot replaces the checks, and removes the reports of those that it lacks", async () => {
-    const bench = new Bench(reporting, [member("A"), member("B")], { observers: 1 });
+    const bench = new Bench(reporting, [member("A"), member("B")]);
     bench.leader = "B";
     bench.monitor.statusChanged();
     await bench.forwardReports("B", [{ key: "mailer/m", ok: true, output: "", ageMs: 0 }]);
     bench.reset(serviceOf({ name: "web", type: "tcp", node: ["1", "2"].map((id) => ({ ...tcp, id })) }));
     await bench.pass(100);
+    expect(bench.targets).toBe(2);
+    bench.sent.length = 0;
     bench.leader = "A";
     bench.monitor.statusChanged();
-    expect(bench.targets).toBe(2);
     expect(JSON.stringify(bench.sent)).not.toContain("mailer/m");
   });
 

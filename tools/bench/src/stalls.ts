@@ -89,8 +89,10 @@ try {
   await measure("change of the leader", () => system.call("/cluster/transfer", {}));
   await measure("log for a new member", () => system.ready(2), replaceNode);
   await measure("puts and checkpoints", () => load(system, "put", 64, seconds));
-  const many = Object.fromEntries(Array.from({ length: 10_000 }, (_, at) => [keyAt(at), VALUE]));
-  await measure("one write of 10,000 keys", () => system.call("/kv", many));
+  for (const length of [1_000, 10_000]) {
+    const many = Object.fromEntries(Array.from({ length }, (_, at) => [keyAt(at), VALUE]));
+    await measure(`one write of ${length.toLocaleString("en")} keys`, () => system.call("/kv", many));
+  }
   // At least 400 MB in five rounds, so that the first file of the log is removed.
   await measure("writes of 100 KB", async () => {
     for (let count = 0; count < 270 * seconds; count++) await system.call("/kv", { large: "v".repeat(100_000) });

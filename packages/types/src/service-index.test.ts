@@ -1,14 +1,18 @@
 import { expect, test } from "vitest";
 import type { ChangeEvent } from "./contracts/state-reader.ts";
-import type { Service, ServiceInstance } from "./service.ts";
+import { ServiceConfigSchema } from "./schemas/index.ts";
+import type { Service } from "./service.ts";
 import { ServiceIndex } from "./service-index.ts";
 import { ManualClock } from "./testing/index.ts";
 
 const COUNT = 2_000;
 
-/** The index reads only names and the identity of instances. */
 function serviceAt(name: string, host: string, definedIndex = 1): Service {
-  return { name, definedIndex, node: [{ id: "1", host, definedIndex } as ServiceInstance] } as unknown as Service;
+  const config = ServiceConfigSchema.parse({ name, type: "tcp", node: [{ host, port: 1 }] });
+  const times = { statusChangedAtMs: 0, sinceMs: 0, failedAtMs: 0 };
+  const state = { ...times, definedIndex, checked: false, mode: "active", retained: false } as const;
+  const node = config.node.map((instance) => ({ ...instance, ...state }));
+  return { ...config, node, definedIndex, modifyIndex: definedIndex, protectedMs: 0, protectedSinceMs: 0 };
 }
 
 /** An index by host, directly after a snapshot with many services at host `a`. */

@@ -1,3 +1,6 @@
 import { defineConfig, library } from "../../tsup.base.ts";
 
-export default defineConfig(library("src/index.ts", "src/persist-worker.ts"));
+// The bundle looks for the code of its worker thread beside itself.
+const entry = { index: "src/index.ts", "persist-worker": "src/sqlite/persist-worker.ts" };
+
+export default defineConfig({ ...library(), entry });

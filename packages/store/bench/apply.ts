@@ -5,8 +5,8 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { ENTRY_KIND, type LogEntry, NO_LOGGER } from "@dister/types";
-import { openForWriting, useWriteAheadLog } from "../src/database.ts";
 import { decodeCommand, encodeCommand, openStore } from "../src/index.ts";
+import { openForWriting, useWriteAheadLog } from "../src/sqlite/database.ts";
 
 const KEYS = 100_000;
 const PUTS = 16_384;

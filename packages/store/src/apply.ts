@@ -15,15 +15,15 @@ import {
   type StampedCommand,
   storedRequestId,
 } from "@dister/types";
-import { assertAuthorized, changedAccess } from "./apply-access.ts";
-import { KeyApplier, type Steps } from "./apply-keys.ts";
-import { ServiceApplier } from "./apply-services.ts";
-import { TxnApplier } from "./apply-txn.ts";
+import { assertAuthorized, changedAccess } from "./access/commands.ts";
 import type { ChangeFeed } from "./change-feed.ts";
 import type { ChangedRows } from "./changed-rows.ts";
 import { decodeCommand } from "./command-codec.ts";
-import { rangeOf } from "./key-range.ts";
+import { KeyApplier, type Steps } from "./keys/commands.ts";
+import { rangeOf } from "./keys/key-range.ts";
+import { ServiceApplier } from "./services/apply-services.ts";
 import type { State } from "./state.ts";
+import { TxnApplier } from "./txn/commands.ts";
 
 /** Keys that are changed in one turn of the event loop: about 3 ms. */
 export const KEYS_PER_TURN = 500;

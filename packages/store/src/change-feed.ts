@@ -1,5 +1,5 @@
 import { type ChangeEvent, type Changes, LIMITS, type Logger, type LogId } from "@dister/types";
-import { RecordSlot } from "./record-slot.ts";
+import { RecordSlot } from "./keys/record-slot.ts";
 
 /**
  * Maximum number of characters of keys and values in the history, because few large values use as much memory as many

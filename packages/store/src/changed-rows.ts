@@ -1,9 +1,12 @@
 import type { Access, Lease, LeaseId, Lock, Membership, Service } from "@dister/types";
-import { accessText } from "./access-codec.ts";
-import type { ChangedVersions } from "./key-versions.ts";
-import { rowOfLock } from "./lock-row.ts";
-import { membershipJson } from "./membership-json.ts";
-import { freeze, type Session } from "./request-ids.ts";
+import { accessText } from "./access/table.ts";
+import { membershipJson } from "./codec/membership-json.ts";
+import type { ChangedVersions } from "./keys/key-versions.ts";
+import { rowOfVersions } from "./keys/table.ts";
+import { rowOfLock } from "./leases/table.ts";
+import { freeze, type Session } from "./requests/request-ids.ts";
+import { rowOfSession } from "./requests/table.ts";
+import { rowOfService, stateRowOfService } from "./services/service-row.ts";
 import {
   leasePut,
   lockPut,
@@ -13,11 +16,8 @@ import {
   servicePut,
   serviceStatePut,
   versionPut,
-} from "./row-writer.ts";
-import type { Positions } from "./rows.ts";
-import { rowOfService, stateRowOfService } from "./service-row.ts";
-import { rowOfSession } from "./session-row.ts";
-import { rowOfVersions } from "./version-row.ts";
+} from "./sqlite/row-writer.ts";
+import type { Positions } from "./sqlite/rows.ts";
 
 /**
  * Changes of the state that the database does not have yet. Each row is written once, however often it has changed.

@@ -13,10 +13,10 @@ import {
   type StatusChange,
   type TxnOperation,
 } from "@dister/types";
-import { readRole, readTexts, readToken, writeRole, writeTexts, writeToken } from "./access-codec.ts";
-import { ByteReader, BytesError, ByteWriter, TIME_BYTES } from "./bytes.ts";
-import { LEASE_ATTRIBUTES_BYTES_MAX, leaseAttributesOf, leaseAttributesText } from "./lease-attributes.ts";
-import { parseDefinition, stringifyDefinition } from "./service-definition.ts";
+import { readRole, readTexts, readToken, writeRole, writeTexts, writeToken } from "./access/table.ts";
+import { ByteReader, BytesError, ByteWriter, TIME_BYTES } from "./codec/bytes.ts";
+import { LEASE_ATTRIBUTES_BYTES_MAX, leaseAttributesOf, leaseAttributesText } from "./leases/lease-attributes.ts";
+import { parseDefinition, stringifyDefinition } from "./services/service-definition.ts";
 
 //  byte 0     1      2          8           14
 // +---------+------+----------+------------+------------+-----------------+--------------------+

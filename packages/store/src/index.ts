@@ -1,9 +1,9 @@
 /** The state machine in SQLite, and the codec of its commands. */
-export { type BackupTarget, inspectBackup, restoreBackup, type VerifiedBackup } from "./backup.ts";
-export { type BackupFacts, backupStream } from "./backup-stream.ts";
+export { type BackupTarget, inspectBackup, restoreBackup, type VerifiedBackup } from "./backup/restore.ts";
+export { type BackupFacts, backupStream } from "./backup/stream.ts";
 export { decodeCommand, encodeCommand, restampCommand } from "./command-codec.ts";
-export { takeFileLock } from "./file-lock.ts";
 export { LogClock } from "./log-clock.ts";
-export { stateHash } from "./state-hash.ts";
+export { stateHash } from "./snapshot/state-hash.ts";
+export { takeFileLock } from "./sqlite/file-lock.ts";
 export { commandStateVersion, STATE_VERSION } from "./state-version.ts";
 export { openStore, type Store, type StoreComponents, type StoreOptions } from "./store.ts";

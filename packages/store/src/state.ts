@@ -11,20 +11,20 @@ import {
   type Membership,
   NO_ACCESS_CONTROL,
 } from "@dister/types";
-import { accessOf } from "./access-codec.ts";
-import { Attachments } from "./attachments.ts";
-import { BytesError } from "./bytes.ts";
-import { KeyTable } from "./key-table.ts";
-import { KeyVersions } from "./key-versions.ts";
-import { lockOf } from "./lock-row.ts";
-import { Locks } from "./locks.ts";
-import { RequestIds } from "./request-ids.ts";
-import type { LockRow, Positions, RequestRow, ServiceRow, VersionRow } from "./rows.ts";
-import { serviceOf } from "./service-row.ts";
-import { Services } from "./services.ts";
-import { sessionOf } from "./session-row.ts";
-import type { Tables } from "./tables.ts";
-import { versionsOf } from "./version-row.ts";
+import { accessOf } from "./access/table.ts";
+import { BytesError } from "./codec/bytes.ts";
+import { Attachments } from "./core/attachments.ts";
+import { KeyTable } from "./keys/key-table.ts";
+import { KeyVersions } from "./keys/key-versions.ts";
+import { versionsOf } from "./keys/table.ts";
+import { Locks } from "./leases/locks.ts";
+import { lockOf } from "./leases/table.ts";
+import { RequestIds } from "./requests/request-ids.ts";
+import { sessionOf } from "./requests/table.ts";
+import { serviceOf } from "./services/service-row.ts";
+import { Services } from "./services/services.ts";
+import type { Tables } from "./sqlite/row-reader.ts";
+import type { LockRow, Positions, RequestRow, ServiceRow, VersionRow } from "./sqlite/rows.ts";
 
 /**
  * The replicated state. Records and services are replaced and never modified, because readers share them. The database

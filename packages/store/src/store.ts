@@ -16,21 +16,21 @@ import {
 } from "@dister/types";
 import { type Application, applyEntries } from "./apply.ts";
 import { ChangedRows } from "./changed-rows.ts";
-import { type Database, MEMORY_PATH } from "./database.ts";
-import { databaseError } from "./database-error.ts";
-import { incomingPath, prepareFile, replaceDatabase } from "./database-file.ts";
-import { IncomingPieces } from "./incoming-pieces.ts";
-import { type Loaded, load } from "./load.ts";
-import { OutgoingSnapshotFile } from "./outgoing.ts";
-import { FilePersister, MemoryPersister, PERSIST_BYTES, type Persister } from "./persister.ts";
-import { type RowChange, sizeOf } from "./row-writer.ts";
-import { refusal } from "./snapshot-chunks.ts";
-import type { Filled } from "./snapshot-filler.ts";
-import { StoreSnapshotSink } from "./snapshot-sink.ts";
-import { type SavedState, StoreSnapshotSource, savedStateOf } from "./snapshot-source.ts";
+import { TurnBudget } from "./core/turn-budget.ts";
+import { StoreReader } from "./reader.ts";
+import { refusal } from "./snapshot/chunks.ts";
+import type { Filled } from "./snapshot/filler.ts";
+import { IncomingPieces } from "./snapshot/incoming.ts";
+import { OutgoingSnapshotFile } from "./snapshot/outgoing.ts";
+import { StoreSnapshotSink } from "./snapshot/sink.ts";
+import { type SavedState, StoreSnapshotSource, savedStateOf } from "./snapshot/source.ts";
+import { type Database, MEMORY_PATH } from "./sqlite/database.ts";
+import { databaseError } from "./sqlite/database-error.ts";
+import { incomingPath, prepareFile, replaceDatabase } from "./sqlite/database-file.ts";
+import { type Loaded, load } from "./sqlite/load.ts";
+import { FilePersister, MemoryPersister, PERSIST_BYTES, type Persister } from "./sqlite/persister.ts";
+import { type RowChange, sizeOf } from "./sqlite/row-writer.ts";
 import type { State } from "./state.ts";
-import { StoreReader } from "./store-reader.ts";
-import { TurnBudget } from "./turn-budget.ts";
 
 export interface StoreOptions {
   /**

@@ -1,6 +1,6 @@
 import { DisterError, type InstanceConfig, LIMITS, type ServiceConfig } from "@dister/types";
 import { describe, expect, test } from "vitest";
-import { secretsDecryption, secretsEncryption } from "../src/backup-secrets.ts";
+import { secretsDecryption, secretsEncryption } from "../src/backup/secrets.ts";
 import { type BackupFacts, backupStream, inspectBackup, restoreBackup, type Store, stateHash } from "../src/index.ts";
 import { commandEntry, open, setEntry, TIME_MS } from "./harness.ts";
 

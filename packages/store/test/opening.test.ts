@@ -12,9 +12,9 @@ import { dirname } from "node:path";
 import { setImmediate } from "node:timers/promises";
 import { NO_MEMBERSHIP } from "@dister/types";
 import { beforeEach, describe, expect, test } from "vitest";
-import { type Database, openForWriting } from "../src/database.ts";
 import { stateHash } from "../src/index.ts";
-import { type RowChange, RowWriter } from "../src/row-writer.ts";
+import { type Database, openForWriting } from "../src/sqlite/database.ts";
+import { type RowChange, RowWriter } from "../src/sqlite/row-writer.ts";
 import { commandEntry, open, setEntry, TIME_MS, textOf, transfer } from "./harness.ts";
 import { temporaryFolder } from "./temporary-folder.ts";
 

@@ -1,7 +1,7 @@
 import { type Command, isAvailable, protectionOf, type Service, type ServiceConfig } from "@dister/types";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { protectedService } from "../src/protection.ts";
+import { protectedService } from "../src/services/protection.ts";
 import { commandEntry, open, TIME_MS, transfer } from "./harness.ts";
 import { batchesOf, step } from "./history.ts";
 

@@ -1,8 +1,8 @@
 import { statSync } from "node:fs";
 import { type Command, LIMITS, type ServiceConfig } from "@dister/types";
 import { beforeEach, expect, test } from "vitest";
-import { openForWriting } from "../src/database.ts";
 import { encodeCommand, stateHash } from "../src/index.ts";
+import { openForWriting } from "../src/sqlite/database.ts";
 import { commandEntry, open, textOf, transfer } from "./harness.ts";
 import { temporaryFolder } from "./temporary-folder.ts";
 

@@ -1,9 +1,9 @@
 import { existsSync, rmSync, symlinkSync } from "node:fs";
 import { NO_MEMBERSHIP } from "@dister/types";
 import { beforeEach, expect, test } from "vitest";
-import { membershipJson } from "../src/membership-json.ts";
-import { ChunkCutter } from "../src/snapshot-chunks.ts";
-import { encodeRecord, noRows, type SnapshotRecord } from "../src/snapshot-records.ts";
+import { membershipJson } from "../src/codec/membership-json.ts";
+import { ChunkCutter } from "../src/snapshot/chunks.ts";
+import { encodeRecord, noRows, type SnapshotRecord } from "../src/snapshot/records.ts";
 import { open, setEntry, writeAll } from "./harness.ts";
 import { temporaryFolder } from "./temporary-folder.ts";
 

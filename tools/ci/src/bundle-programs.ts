@@ -32,7 +32,7 @@ export default async function bundlePrograms(): Promise<void> {
     [
       { from: "apps/daemon/src/main.ts", to: "apps/daemon/dist/bundled.js" },
       // `disterd` looks for the code of its worker thread beside itself.
-      { from: "packages/store/src/persist-worker.ts", to: "apps/daemon/dist/persist-worker.js" },
+      { from: "packages/store/src/sqlite/persist-worker.ts", to: "apps/daemon/dist/persist-worker.js" },
       { from: "apps/cli/src/main.ts", to: "apps/cli/dist/bundled.js" },
     ].map(({ from, to }) =>
       build({

@@ -7,7 +7,7 @@ export const STORE_MUTATIONS: readonly Mutation[] = [
   {
     name: "requests-not-in-snapshot",
     bug: "request ids are not restored from a snapshot",
-    file: `${STORE}/snapshot-filler.ts`,
+    file: `${STORE}/snapshot/filler.ts`,
     find: "        this.#state.request(record.row);\n        this.#rows.push(requestPut(record.row));\n",
     replace: "",
     seedsMax: 20,
@@ -35,7 +35,7 @@ export const STORE_MUTATIONS: readonly Mutation[] = [
   {
     name: "first-change-is-saved",
     bug: "a checkpoint saves the first new value of a key instead of the last",
-    file: `${STORE}/key-table.ts`,
+    file: `${STORE}/keys/key-table.ts`,
     find: "    if (block.generation === this.#generation) return block;",
     replace:
       "    if (block.generation === this.#generation) return (this.blocks[at] = Object.assign(block.slice(), block));",
@@ -45,7 +45,7 @@ export const STORE_MUTATIONS: readonly Mutation[] = [
   {
     name: "open-outcome-forgotten",
     bug: "a numbered request removes the outcome of the lowest open one",
-    file: `${STORE}/request-ids.ts`,
+    file: `${STORE}/requests/request-ids.ts`,
     find: "for (let number = session.openFrom; number < openFrom; number++)",
     replace: "for (let number = session.openFrom; number <= openFrom; number++)",
     seedsMax: 1500,
@@ -54,7 +54,7 @@ export const STORE_MUTATIONS: readonly Mutation[] = [
   {
     name: "confirmed-request-applies-again",
     bug: "a late copy of a request is applied after its client has confirmed the outcome",
-    file: `${STORE}/request-ids.ts`,
+    file: `${STORE}/requests/request-ids.ts`,
     find: "if (number < finished) {",
     replace: "if (number < 0) {",
     seedsMax: 100,
@@ -63,7 +63,7 @@ export const STORE_MUTATIONS: readonly Mutation[] = [
   {
     name: "depends-on-batches",
     bug: "the modify index of a key depends on how entries are divided into batches",
-    file: `${STORE}/apply-keys.ts`,
+    file: `${STORE}/keys/commands.ts`,
     find: "    const { index: modifyIndex } = this.#state.applied;",
     replace: "    const modifyIndex = this.#state.applied.index - this.#events.length;",
     seedsMax: 20,
@@ -81,7 +81,7 @@ export const STORE_MUTATIONS: readonly Mutation[] = [
   {
     name: "condition-ignored",
     bug: "a transaction writes although a comparison is false",
-    file: `${STORE}/apply-txn.ts`,
+    file: `${STORE}/txn/commands.ts`,
     find: "const operations = failed < 0 ? command.then : command.else;",
     replace: "const operations = command.then;",
     seedsMax: 20,
@@ -90,7 +90,7 @@ export const STORE_MUTATIONS: readonly Mutation[] = [
   {
     name: "lock-change-not-saved",
     bug: "a checkpoint does not save changed locks",
-    file: `${STORE}/apply-txn.ts`,
+    file: `${STORE}/txn/commands.ts`,
     find: "    this.#rows.locks.set(name, lock);",
     replace: "",
     seedsMax: 200,
@@ -100,7 +100,7 @@ export const STORE_MUTATIONS: readonly Mutation[] = [
   {
     name: "lock-granted-twice",
     bug: "the last claim gets the lock before the others have released it",
-    file: `${STORE}/locks.ts`,
+    file: `${STORE}/leases/locks.ts`,
     find: "isFree ? lock.claims.with(0, { ...first, token: logId }) : lock.claims",
     replace: "lock.claims.map((claim) => ({ ...claim, token: claim.token || logId }))",
     seedsMax: 200,

@@ -1,0 +1,109 @@
+import { DisterError, isDisterError, type LogPosition, type Membership, type SnapshotSink } from "@dister/types";
+import type { BackupHead } from "@dister/types/schemas";
+import { refusal } from "../snapshot/chunks.ts";
+import { SnapshotReader } from "../snapshot/reader.ts";
+import { SnapshotRewriter } from "../snapshot/rewriter.ts";
+import { BackupReader } from "./reader.ts";
+import { secretsDecryption } from "./secrets.ts";
+
+/** A complete and valid backup. */
+export interface VerifiedBackup {
+  readonly head: BackupHead;
+  /** Size of the file. */
+  readonly bytes: number;
+  /** SHA-256 of the file without its last bytes, which contain it, in hexadecimal. */
+  readonly sha256: string;
+}
+
+/** Receives the state of a backup, for example a store. */
+export interface BackupTarget {
+  restore(position: LogPosition, membership: Membership): Promise<SnapshotSink>;
+}
+
+type ChunkWriter = Pick<SnapshotSink, "write">;
+
+/**
+ * Restores a complete backup into a state machine; the state is in use when the promise resolves.
+ * @param pieces - the file in any division.
+ * @param secrets - one of them decrypts the secrets of checks; without any, encrypted secrets are removed.
+ * @throws DisterError `DISTER_ERR_SNAPSHOT` with position and reason, `DISTER_ERR_CONFIG` for a wrong secret; the
+ *   target is then unchanged. Errors of the target.
+ */
+export async function restoreBackup(
+  pieces: AsyncIterable<Uint8Array>,
+  target: BackupTarget,
+  secrets: readonly string[] = [],
+): Promise<VerifiedBackup> {
+  let sink: SnapshotSink | undefined;
+  let rewriter: SnapshotRewriter | undefined;
+  try {
+    const sound = await readParts(pieces, async ({ index, term, salt }, membership) => {
+      const made = await target.restore({ index, term }, membership);
+      sink = made;
+      if (salt === undefined) return made;
+      rewriter = new SnapshotRewriter(await secretsDecryption(secrets, Buffer.from(salt, "hex")));
+      return { write: async (chunk) => writeAll(made, rewriter!.write(chunk)) };
+    });
+    await writeAll(sink!, rewriter?.end() ?? []);
+    await sink!.commit();
+    return sound;
+  } catch (error) {
+    sink?.abort();
+    throw error;
+  }
+}
+
+/**
+ * Verifies a complete backup, with all checks of a restore.
+ * @throws DisterError `DISTER_ERR_SNAPSHOT` with position and reason.
+ */
+export async function inspectBackup(pieces: AsyncIterable<Uint8Array>): Promise<VerifiedBackup> {
+  let reader: SnapshotReader | undefined;
+  const sound = await readParts(pieces, async ({ index, term }, membership) => {
+    const made = new SnapshotReader({ position: { index, term }, membership });
+    reader = made;
+    return {
+      async write(chunk) {
+        for (const _ of made.read(chunk));
+      },
+    };
+  });
+  const { rows, appliedLogId } = reader!.finish();
+  const { keys, services, logid } = sound.head;
+  if (rows.kv !== keys || rows.service !== services || appliedLogId !== logid) {
+    throw refusal("the head has a different number of keys or services, or a different log id");
+  }
+  return sound;
+}
+
+async function writeAll(sink: ChunkWriter, chunks: readonly Uint8Array[]): Promise<void> {
+  for (const chunk of chunks) await sink.write(chunk);
+}
+
+async function readParts(
+  pieces: AsyncIterable<Uint8Array>,
+  begin: (head: BackupHead, membership: Membership) => Promise<ChunkWriter>,
+): Promise<VerifiedBackup> {
+  const reader = new BackupReader();
+  let head: BackupHead | undefined;
+  let into: ChunkWriter | undefined;
+  let end: { bytes: number; sha256: string } | undefined;
+  for await (const piece of pieces) {
+    for (const part of reader.push(piece)) {
+      if (part.type === "head") {
+        head = part.head;
+        into = await begin(head, part.membership);
+      } else if (part.type === "chunk") await into!.write(part.chunk).catch((error) => atByte(error, part.offset));
+      else end = part;
+    }
+  }
+  reader.finish();
+  return { head: head!, bytes: end!.bytes, sha256: end!.sha256 };
+}
+
+/** Adds the position in the file, which a chunk does not have. */
+function atByte(error: unknown, offset: number): never {
+  if (!isDisterError(error, "DISTER_ERR_SNAPSHOT")) throw error;
+  const reason = `damaged at byte ${offset}: ${String(error.details["reason"])}`;
+  throw new DisterError("DISTER_ERR_SNAPSHOT", { reason }, { cause: error });
+}

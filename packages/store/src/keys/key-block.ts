@@ -1,0 +1,227 @@
+import { compareText, type KvRecord } from "@dister/types";
+import { BytesError } from "../codec/bytes.ts";
+import { attributesOf, attributesText } from "./key-attributes.ts";
+
+//  byte 0       2              4                   5              11             17        23
+// +------------+--------------+-------------------+--------------+--------------+---------+-----+-------+------------+
+// | KEY LENGTH | VALUE LENGTH | ATTRIBUTES LENGTH | CREATE INDEX | MODIFY INDEX | VERSION | key | value | attributes |
+// +------------+--------------+-------------------+--------------+--------------+---------+-----+-------+------------+
+const VALUE_LENGTH_AT = 2;
+const ATTRIBUTES_LENGTH_AT = 4;
+const CREATE_INDEX_AT = 5;
+const MODIFY_INDEX_AT = 11;
+const VERSION_AT = 17;
+const HEAD_BYTES = 23;
+const NUMBER_BYTES = 6;
+/** VALUE LENGTH of a record whose value is large. */
+const LARGE = 0xffff;
+
+/** A longer value is large: it is not in the bytes of its block, so that neither reads nor writes of other keys copy it. */
+export const SMALL_VALUE_BYTES_MAX = 512;
+/** A block of this size fits into one page of the database. */
+const BLOCK_BYTES_MAX = 3_968;
+const CAPACITY_STEP = 512;
+
+/** Sorted records in one buffer, which has the same bytes in memory and in the database. */
+export class KeyBlock {
+  /** No key of this block is lower, and every key of the preceding blocks is. */
+  readonly from: string;
+  /** For the owner of the block: when it was last changed. */
+  generation = 0;
+  #bytes: Buffer;
+  /** Start of each record, and the end of the last. */
+  readonly #offsets: number[];
+  /** By position; undefined until the first large value. */
+  #largeValues: (string | undefined)[] | undefined;
+
+  /** Takes ownership of the bytes. @throws BytesError if the last record is incomplete. */
+  constructor(from: string, bytes: Buffer, offsets: number[] = offsetsOf(bytes)) {
+    this.from = from;
+    this.#bytes = bytes;
+    this.#offsets = offsets;
+  }
+
+  get count(): number {
+    return this.#offsets.length - 1;
+  }
+
+  get byteLength(): number {
+    return this.#offsets[this.count]!;
+  }
+
+  /** A view of all records, valid until the next change. */
+  get bytes(): Buffer {
+    return this.#bytes.subarray(0, this.byteLength);
+  }
+
+  get isFull(): boolean {
+    return this.byteLength > BLOCK_BYTES_MAX;
+  }
+
+  /** Returns the position of a key; for a missing one, `~position` of the next key. */
+  find(key: string): number {
+    let low = 0;
+    let high = this.count;
+    while (low < high) {
+      const middle = (low + high) >>> 1;
+      const order = this.#compare(key, middle);
+      if (order === 0) return middle;
+      if (order > 0) low = middle + 1;
+      else high = middle;
+    }
+    return ~low;
+  }
+
+  key(position: number): string {
+    const at = this.#offsets[position]!;
+    return this.#bytes.toString(undefined, at + HEAD_BYTES, at + HEAD_BYTES + lengthAt(this.#bytes, at));
+  }
+
+  isLarge(position: number): boolean {
+    return lengthAt(this.#bytes, this.#offsets[position]! + VALUE_LENGTH_AT) === LARGE;
+  }
+
+  largeValue(position: number): string | undefined {
+    return this.#largeValues?.[position];
+  }
+
+  setLargeValue(position: number, value: string | undefined): void {
+    if (value !== undefined) this.#largeValues ??= Array.from({ length: this.count });
+    if (this.#largeValues !== undefined) this.#largeValues[position] = value;
+  }
+
+  modifyIndex(position: number): number {
+    return this.#bytes.readUIntBE(this.#offsets[position]! + MODIFY_INDEX_AT, NUMBER_BYTES);
+  }
+
+  hasAttributes(position: number): boolean {
+    return this.#bytes[this.#offsets[position]! + ATTRIBUTES_LENGTH_AT] !== 0;
+  }
+
+  record(position: number, key: string = this.key(position)): KvRecord {
+    const bytes = this.#bytes;
+    const at = this.#offsets[position]!;
+    const valueAt = at + HEAD_BYTES + lengthAt(bytes, at);
+    const attributesAt = valueAt + smallLengthOf(bytes, at);
+    const record = {
+      key,
+      value: this.largeValue(position) ?? bytes.toString(undefined, valueAt, attributesAt),
+      createIndex: bytes.readUIntBE(at + CREATE_INDEX_AT, NUMBER_BYTES),
+      modifyIndex: this.modifyIndex(position),
+      version: bytes.readUIntBE(at + VERSION_AT, NUMBER_BYTES),
+    };
+    if (!this.hasAttributes(position)) return record;
+    return { ...record, ...attributesOf(bytes.toString("latin1", attributesAt, this.#offsets[position + 1])) };
+  }
+
+  /**
+   * Adds or replaces a record.
+   * @param found - result of {@link find}.
+   * @returns its position.
+   */
+  put(found: number, record: KvRecord): number {
+    const { key, value } = record;
+    const position = found < 0 ? ~found : found;
+    const at = this.#offsets[position]!;
+    const keyBytes = found < 0 ? Buffer.byteLength(key) : lengthAt(this.#bytes, at);
+    const valueBytes = Buffer.byteLength(value);
+    const isLarge = valueBytes > SMALL_VALUE_BYTES_MAX;
+    const attributes = attributesText(record);
+    const valueAt = at + HEAD_BYTES + keyBytes;
+    const attributesAt = valueAt + (isLarge ? 0 : valueBytes);
+    if (found < 0) {
+      this.#offsets.splice(position, 0, at);
+      this.#largeValues?.splice(position, 0, undefined);
+    }
+    this.setLargeValue(position, isLarge ? value : undefined);
+    this.#moveEnd(position, attributesAt + attributes.length);
+    const bytes = this.#bytes;
+    bytes.writeUInt16BE(keyBytes, at);
+    bytes.writeUInt16BE(isLarge ? LARGE : valueBytes, at + VALUE_LENGTH_AT);
+    bytes[at + ATTRIBUTES_LENGTH_AT] = attributes.length;
+    bytes.writeUIntBE(record.createIndex, at + CREATE_INDEX_AT, NUMBER_BYTES);
+    bytes.writeUIntBE(record.modifyIndex, at + MODIFY_INDEX_AT, NUMBER_BYTES);
+    bytes.writeUIntBE(record.version, at + VERSION_AT, NUMBER_BYTES);
+    if (found < 0) bytes.write(key, at + HEAD_BYTES, keyBytes);
+    if (!isLarge) bytes.write(value, valueAt, valueBytes);
+    if (attributes !== "") bytes.write(attributes, attributesAt, attributes.length);
+    return position;
+  }
+
+  remove(position: number): void {
+    this.#moveEnd(position, this.#offsets[position]!);
+    this.#offsets.splice(position, 1);
+    this.#largeValues?.splice(position, 1);
+  }
+
+  /** The position that divides the bytes of a full block most evenly. */
+  get middle(): number {
+    return this.#offsets.findLastIndex((offset) => offset <= this.byteLength / 2);
+  }
+
+  /**
+   * Returns a copy of some records as a new block.
+   * @param willFill - reserves room for a full block. Growing in steps would leave eight buffers to the garbage collector.
+   */
+  slice(start = 0, end: number = this.count, willFill = false): KeyBlock {
+    const [first, last] = [this.#offsets[start]!, this.#offsets[end]!];
+    const bytes = Buffer.allocUnsafeSlow(Math.max(last - first, willFill ? BLOCK_BYTES_MAX + CAPACITY_STEP : 0));
+    this.#bytes.copy(bytes, 0, first, last);
+    const offsets = this.#offsets.slice(start, end + 1).map((offset) => offset - first);
+    const copy = new KeyBlock(start === 0 ? this.from : this.key(start), bytes, offsets);
+    copy.#largeValues = this.#largeValues?.slice(start, end);
+    return copy;
+  }
+
+  /** Changes the length of a record and moves the following ones. */
+  #moveEnd(position: number, end: number): void {
+    const offsets = this.#offsets;
+    const oldEnd = offsets[position + 1]!;
+    if (end === oldEnd) return;
+    const old = this.#bytes;
+    const needed = this.byteLength + end - oldEnd;
+    if (needed > old.length || (end < oldEnd && needed < old.length - 2 * CAPACITY_STEP)) {
+      // Not from the pool of Node.js, where one block would retain the memory of others.
+      this.#bytes = Buffer.allocUnsafeSlow(Math.ceil(needed / CAPACITY_STEP) * CAPACITY_STEP);
+      old.copy(this.#bytes, 0, 0, Math.min(end, oldEnd));
+    }
+    old.copy(this.#bytes, end, oldEnd, this.byteLength);
+    for (let next = position + 1; next < offsets.length; next++) offsets[next]! += end - oldEnd;
+  }
+
+  /** Compares a key with that of a record, which is only decoded for keys that are not ASCII. */
+  #compare(key: string, position: number): number {
+    const bytes = this.#bytes;
+    const at = this.#offsets[position]!;
+    const length = lengthAt(bytes, at);
+    const shared = Math.min(length, key.length);
+    for (let char = 0; char < shared; char++) {
+      const code = key.charCodeAt(char);
+      if (code > 0x7f) return compareText(key, this.key(position));
+      const order = code - bytes[at + HEAD_BYTES + char]!;
+      if (order !== 0) return order;
+    }
+    return key.length - length;
+  }
+}
+
+function offsetsOf(bytes: Buffer): number[] {
+  const offsets = [0];
+  let at = 0;
+  while (at + HEAD_BYTES <= bytes.length) {
+    at += HEAD_BYTES + lengthAt(bytes, at) + smallLengthOf(bytes, at) + bytes[at + ATTRIBUTES_LENGTH_AT]!;
+    offsets.push(at);
+  }
+  if (at !== bytes.length) throw new BytesError("incomplete block of keys");
+  return offsets;
+}
+
+function lengthAt(bytes: Buffer, at: number): number {
+  return (bytes[at]! << 8) | bytes[at + 1]!;
+}
+
+/** Bytes of the value in the record that starts at `at`. */
+function smallLengthOf(bytes: Buffer, at: number): number {
+  const length = lengthAt(bytes, at + VALUE_LENGTH_AT);
+  return length === LARGE ? 0 : length;
+}

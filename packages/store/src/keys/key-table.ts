@@ -1,0 +1,169 @@
+import type { KvRecord } from "@dister/types";
+import type { KeyBlockRow } from "../sqlite/row-reader.ts";
+import type { RowChange } from "../sqlite/row-writer.ts";
+import { KeyBlock } from "./key-block.ts";
+import type { KeyRange } from "./key-range.ts";
+import { KeyView } from "./key-view.ts";
+import { Listings } from "./listings.ts";
+
+/** Memory of a key besides its record, if deletions have left only a few keys in each block. */
+const KEY_BYTES = 227;
+
+/**
+ * All keys, sorted by their UTF-8 bytes. They are in blocks outside of the heap, which the garbage collector does not visit,
+ * and which a checkpoint writes and a restart reads without decoding them. The first block starts at the empty key, and is
+ * the only one that can be empty.
+ */
+export class KeyTable extends KeyView {
+  #listings = new Listings();
+  /** Rows that the database lacks; an empty block or null: deleted. */
+  #changedBlocks = new Map<string, KeyBlock>();
+  #changedValues = new Map<string, string | null>();
+  /** Increases whenever blocks are passed to a reader. Those of earlier generations are copied before a change. */
+  #generation = 1;
+  #size = 0;
+  #bytes = 0;
+  /** Key of the last write if it was new; otherwise empty. */
+  #added = "";
+
+  constructor(blocks: KeyBlock[] = [new KeyBlock("", Buffer.alloc(0))], bounds: string[] = [""]) {
+    super(blocks, bounds);
+  }
+
+  get size(): number {
+    return this.#size;
+  }
+
+  /** Approximate memory. Depends only on the keys, not on their division into blocks. */
+  get bytes(): number {
+    return this.#bytes + this.#size * KEY_BYTES;
+  }
+
+  set(record: KvRecord): void {
+    const { key } = record;
+    const at = this.blockOf(key);
+    const block = this.#toChange(at);
+    const found = block.find(key);
+    const oldLarge = found < 0 ? undefined : block.largeValue(found);
+    if (found < 0) this.#size++;
+    this.#bytes -= block.byteLength;
+    const position = block.put(found, record);
+    this.#bytes += block.byteLength;
+    this.#largeChanged(key, oldLarge, block.largeValue(position));
+    if (block.isFull) this.#divide(at, position);
+    this.#added = found < 0 ? key : "";
+  }
+
+  /** Divides a full block after a write at this position. */
+  #divide(at: number, position: number): void {
+    const block = this.blocks[at]!;
+    // Keys that are added in order fill their blocks.
+    const isInOrder = position > block.middle && block.key(position - 1) === this.#added;
+    const cut = isInOrder ? position : block.middle;
+    const upper = block.slice(cut, block.count, isInOrder);
+    this.blocks.splice(at, 1, this.#changed(block.slice(0, cut)), this.#changed(upper));
+    this.bounds.splice(at + 1, 0, this.blocks[at + 1]!.from);
+  }
+
+  delete(key: string): void {
+    const at = this.blockOf(key);
+    const found = this.blocks[at]!.find(key);
+    if (found < 0) return;
+    const block = this.#toChange(at);
+    this.#largeChanged(key, block.largeValue(found), undefined);
+    this.#size--;
+    this.#bytes -= block.byteLength;
+    block.remove(found);
+    this.#bytes += block.byteLength;
+    if (block.count > 0 || at === 0) return;
+    this.blocks.splice(at, 1);
+    this.bounds.splice(at, 1);
+  }
+
+  /** Returns what a database lacks that has the changes of all earlier calls. Later changes do not affect the result. */
+  takeChanges(): Generator<RowChange> {
+    const changes = changesOf(this.#changedBlocks, this.#changedValues);
+    this.#changedBlocks = new Map();
+    this.#changedValues = new Map();
+    this.#generation++;
+    return changes;
+  }
+
+  /** Returns a view that has the current keys of a range, without copying them. Later changes do not affect it. */
+  frozen({ from, to }: Pick<KeyRange, "from" | "to"> = { from: "", to: undefined }): KeyView {
+    const [start, end] = [this.blockOf(from), to === undefined ? undefined : this.blockOf(to) + 1];
+    this.#generation++;
+    return new KeyView(this.blocks.slice(start, end), this.bounds.slice(start, end));
+  }
+
+  /** As {@link frozen}, with all methods that read. */
+  copy(): KeyTable {
+    const copy = new KeyTable(this.blocks.slice(), this.bounds.slice());
+    copy.#listings = this.#listings;
+    copy.#size = this.#size;
+    copy.#bytes = this.#bytes;
+    copy.#generation = this.#generation++;
+    return copy;
+  }
+
+  /** As {@link frozen}, for readers outside of the store, see {@link Listings}. */
+  listing(range: KeyRange): Pick<KeyView, "kvPage"> {
+    const generation = this.#generation;
+    return this.#listings.add(this.frozen(range), generation);
+  }
+
+  /**
+   * Fills a new table with the rows of a database.
+   * @returns the records that have attributes.
+   */
+  restore(rows: Iterable<KeyBlockRow>): KvRecord[] {
+    const withAttributes: KvRecord[] = [];
+    for (const { block, readLargeValue } of rows) {
+      const at = block.from === "" ? 0 : this.blocks.length;
+      this.blocks[at] = block;
+      this.bounds[at] = block.from;
+      this.#size += block.count;
+      this.#bytes += block.byteLength;
+      for (let position = 0; position < block.count; position++) {
+        if (block.isLarge(position)) block.setLargeValue(position, readLargeValue(block.key(position)));
+        this.#bytes += bytesOfText(block.largeValue(position));
+        if (block.hasAttributes(position)) withAttributes.push(block.record(position));
+      }
+    }
+    return withAttributes;
+  }
+
+  #largeChanged(key: string, old: string | undefined, value: string | undefined): void {
+    if (old === undefined && value === undefined) return;
+    this.#bytes += bytesOfText(value) - bytesOfText(old);
+    this.#listings.replaced(old?.length ?? 0);
+    this.#changedValues.set(key, value ?? null);
+  }
+
+  #toChange(at: number): KeyBlock {
+    const block = this.blocks[at]!;
+    if (block.generation === this.#generation) return block;
+    this.#listings.replaced(block.byteLength, block.generation);
+    this.blocks[at] = this.#changed(block.slice());
+    return this.blocks[at];
+  }
+
+  #changed(block: KeyBlock): KeyBlock {
+    block.generation = this.#generation;
+    this.#changedBlocks.set(block.from, block);
+    return block;
+  }
+}
+
+/** One character that is not ASCII can double the size of a text. */
+function bytesOfText(text: string | undefined): number {
+  if (text === undefined) return 0;
+  return text.length * (Buffer.byteLength(text) === text.length ? 1 : 2);
+}
+
+function* changesOf(blocks: Map<string, KeyBlock>, values: Map<string, string | null>): Generator<RowChange> {
+  for (const [from, block] of blocks) {
+    yield block.count > 0 ? ["keyBlockPut", from, block.bytes] : ["keyBlockDelete", from];
+  }
+  for (const [key, value] of values) yield value === null ? ["largeValueDelete", key] : ["largeValuePut", key, value];
+}

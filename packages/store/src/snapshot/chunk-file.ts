@@ -1,0 +1,168 @@
+import { type FileHandle, open } from "node:fs/promises";
+import { crc32 } from "node:zlib";
+import { invariant, LIMITS } from "@dister/types";
+import { diskError, FILE_MODE, removeFile } from "../sqlite/database-file.ts";
+import type { Pieces } from "./chunk-list.ts";
+import { bodyOfChunk, CHUNK_HEAD_BYTES, refusal } from "./chunks.ts";
+
+// Blocks of equal size, docs/formats/snapshot.md: the head, then one chunk each; only the last can be shorter.
+//
+//  byte 0        4              8              12
+// +-------------+--------------+--------------+------------------------------+----------------------
+// | MAGIC DSNP  | LENGTH (text)|    CRC-32    | what the pieces are, as JSON | zeros to 262,144
+// +-------------+--------------+--------------+------------------------------+----------------------
+const MAGIC = 0x44534e50;
+const HEAD_BYTES = 12;
+const BLOCK_BYTES = LIMITS.snapshotChunkBytes;
+
+/** Chunks of a snapshot in a file. All content is verified by checksums, so the file needs no sync. */
+export class PieceFile implements Pieces {
+  readonly #path: string;
+  readonly #handle: FileHandle;
+  #count = 0;
+  #pendingWrite: Promise<unknown> = Promise.resolve();
+  #closed = false;
+  #removed = false;
+
+  /** Creates an empty file and replaces an existing one. @throws DisterError `DISTER_ERR_DISK`. */
+  static async create(path: string): Promise<PieceFile> {
+    removeFile(path);
+    return new PieceFile(path, await guarded("create", path, () => open(path, "wx+", FILE_MODE)));
+  }
+
+  /** Opens a file and reads its head; undefined if the file or a valid head is missing. */
+  static async open(path: string): Promise<{ file: PieceFile; head: string } | undefined> {
+    let handle: FileHandle;
+    try {
+      handle = await open(path, "r+");
+    } catch {
+      return undefined;
+    }
+    const file = new PieceFile(path, handle);
+    const head = await file.#readHead().catch(() => undefined);
+    if (head !== undefined) return { file, head };
+    file.close();
+    return undefined;
+  }
+
+  private constructor(path: string, handle: FileHandle) {
+    this.#path = path;
+    this.#handle = handle;
+  }
+
+  get removed(): boolean {
+    return this.#removed;
+  }
+
+  get count(): number {
+    return this.#count;
+  }
+
+  /** Sets the number of chunks without verification; each is verified when it is read. */
+  expect(count: number): void {
+    this.#count = count;
+  }
+
+  /** Counts the valid chunks from the start, at most `countMax`; later chunks are overwritten. */
+  async countSound(countMax: number): Promise<void> {
+    for (this.#count = 0; this.#count < countMax; this.#count++) {
+      try {
+        await this.#readAt(this.#count);
+      } catch {
+        return;
+      }
+    }
+  }
+
+  /** Writes the head, which identifies the snapshot. */
+  async writeHead(text: string): Promise<void> {
+    const body = Buffer.from(text);
+    invariant(HEAD_BYTES + body.length <= BLOCK_BYTES, `invalid head length ${body.length}`);
+    const head = Buffer.alloc(HEAD_BYTES);
+    head.writeUInt32BE(MAGIC, 0);
+    head.writeUInt32BE(body.length, 4);
+    head.writeUInt32BE(crc32(body), 8);
+    await this.#write(Buffer.concat([head, body]), 0);
+  }
+
+  async append(piece: Uint8Array): Promise<void> {
+    await this.#write(piece, BLOCK_BYTES * (this.#count + 1));
+    this.#count++;
+  }
+
+  async read(at: number): Promise<Uint8Array> {
+    invariant(at < this.#count, `invalid chunk number ${at} of ${this.#count}`);
+    return this.#readAt(at);
+  }
+
+  async settled(): Promise<void> {
+    await this.#pendingWrite.catch(() => undefined);
+  }
+
+  close(): void {
+    if (this.#closed) return;
+    this.#closed = true;
+    // Closing waits for pending operations, and later ones fail. The result is irrelevant.
+    this.#handle.close().catch(() => undefined);
+  }
+
+  remove(): void {
+    if (this.#removed) return;
+    this.#removed = true;
+    try {
+      // In this order, the blocks of the file are freed by the close, in another thread.
+      removeFile(this.#path);
+    } finally {
+      this.close();
+    }
+  }
+
+  async #write(bytes: Uint8Array, position: number): Promise<void> {
+    const writing = guarded("write", this.#path, async () => {
+      for (let at = 0; at < bytes.length; ) {
+        at += (await this.#handle.write(bytes, at, bytes.length - at, position + at)).bytesWritten;
+      }
+    });
+    this.#pendingWrite = writing;
+    await writing;
+  }
+
+  async #readAt(at: number): Promise<Uint8Array> {
+    const block = Buffer.allocUnsafeSlow(BLOCK_BYTES);
+    const bytes = await this.#readBlock(block, BLOCK_BYTES * (at + 1));
+    if (bytes < CHUNK_HEAD_BYTES) throw refusal(`missing chunk ${at} in ${this.#path}`);
+    // A short last chunk can be followed by the rest of a longer, older one.
+    const piece = block.subarray(0, Math.min(bytes, CHUNK_HEAD_BYTES + block.readUInt32BE(0)));
+    bodyOfChunk(piece, at);
+    return piece;
+  }
+
+  async #readHead(): Promise<string | undefined> {
+    const block = Buffer.allocUnsafeSlow(BLOCK_BYTES);
+    const bytes = await this.#readBlock(block, 0);
+    if (bytes < HEAD_BYTES || block.readUInt32BE(0) !== MAGIC) return undefined;
+    const body = block.subarray(HEAD_BYTES, HEAD_BYTES + block.readUInt32BE(4));
+    return crc32(body) === block.readUInt32BE(8) ? body.toString() : undefined;
+  }
+
+  /** Reads a block, which can end early at the end of the file, and returns the number of bytes. */
+  #readBlock(block: Buffer, position: number): Promise<number> {
+    return guarded("read", this.#path, async () => {
+      let filled = 0;
+      while (filled < block.length) {
+        const { bytesRead } = await this.#handle.read(block, filled, block.length - filled, position + filled);
+        if (bytesRead === 0) break;
+        filled += bytesRead;
+      }
+      return filled;
+    });
+  }
+}
+
+async function guarded<T>(operation: string, path: string, run: () => Promise<T>): Promise<T> {
+  try {
+    return await run();
+  } catch (cause) {
+    throw diskError(operation, path, cause);
+  }
+}

@@ -1,21 +1,23 @@
 // The arrows of ARCHITECTURE.md. Siblings never import siblings; only `server` joins them, only the daemon picks parts.
 const MAY = {
   types: [],
+  model: ["types"],
+  testing: ["types"],
   wire: ["types"],
   log: ["types"],
   raft: ["types"],
-  store: ["types"],
+  store: ["types", "model"],
   balance: ["types"],
   health: ["types"],
-  consul: ["types"],
-  dns: ["types"],
-  client: ["types", "balance"],
-  server: ["types", "raft", "store", "balance", "health"],
+  consul: ["types", "model"],
+  dns: ["types", "model"],
+  client: ["types", "model", "balance"],
+  server: ["types", "model", "raft", "store", "balance", "health"],
 };
 const APPS = {
-  daemon: ["types", "wire", "log", "store", "server", "consul", "dns", "console"],
-  cli: ["types", "client", "consul"],
-  console: ["types", "client"],
+  daemon: ["types", "model", "wire", "log", "store", "server", "consul", "dns", "console"],
+  cli: ["types", "model", "client", "consul"],
+  console: ["types", "model", "client"],
 };
 const folder = (names) => names.map((name) => (name in APPS ? `^apps/${name}/` : `^packages/${name}/`));
 const rule = (name, from, allowed) => ({

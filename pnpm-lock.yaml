@@ -66,6 +66,9 @@ importers:
       '@dister/consul':
         specifier: workspace:*
         version: link:../../packages/consul
+      '@dister/model':
+        specifier: workspace:*
+        version: link:../../packages/model
       '@dister/types':
         specifier: workspace:*
         version: link:../../packages/types
@@ -85,6 +88,9 @@ importers:
       '@dister/daemon':
         specifier: workspace:*
         version: link:../daemon
+      '@dister/testing':
+        specifier: workspace:*
+        version: link:../../packages/testing
 
   apps/console:
     dependencies:
@@ -116,6 +122,9 @@ importers:
       '@dister/log':
         specifier: workspace:*
         version: link:../../packages/log
+      '@dister/model':
+        specifier: workspace:*
+        version: link:../../packages/model
       '@dister/server':
         specifier: workspace:*
         version: link:../../packages/server
@@ -138,6 +147,9 @@ importers:
       '@dister/raft':
         specifier: workspace:*
         version: link:../../packages/raft
+      '@dister/testing':
+        specifier: workspace:*
+        version: link:../../packages/testing
     optionalDependencies:
       mysql2:
         specifier: ^3.24.6
@@ -185,9 +197,16 @@ importers:
       '@dister/types':
         specifier: workspace:*
         version: link:../types
+    devDependencies:
+      '@dister/testing':
+        specifier: workspace:*
+        version: link:../testing
 
   packages/client:
     dependencies:
+      '@dister/model':
+        specifier: workspace:*
+        version: link:../model
       '@dister/types':
         specifier: workspace:*
         version: link:../types
@@ -195,9 +214,15 @@ importers:
       '@dister/balance':
         specifier: workspace:*
         version: link:../balance
+      '@dister/testing':
+        specifier: workspace:*
+        version: link:../testing
 
   packages/consul:
     dependencies:
+      '@dister/model':
+        specifier: workspace:*
+        version: link:../model
       '@dister/types':
         specifier: workspace:*
         version: link:../types
@@ -205,9 +230,15 @@ importers:
       '@dister/store':
         specifier: workspace:*
         version: link:../store
+      '@dister/testing':
+        specifier: workspace:*
+        version: link:../testing
 
   packages/dns:
     dependencies:
+      '@dister/model':
+        specifier: workspace:*
+        version: link:../model
       '@dister/types':
         specifier: workspace:*
         version: link:../types
@@ -215,6 +246,9 @@ importers:
         specifier: ^5.6.1
         version: 5.6.1
     devDependencies:
+      '@dister/testing':
+        specifier: workspace:*
+        version: link:../testing
       '@types/dns-packet':
         specifier: ^5.6.5
         version: 5.6.5
@@ -225,6 +259,9 @@ importers:
         specifier: workspace:*
         version: link:../types
     devDependencies:
+      '@dister/testing':
+        specifier: workspace:*
+        version: link:../testing
       '@grpc/grpc-js':
         specifier: ^1.14.7
         version: 1.14.7
@@ -246,12 +283,30 @@ importers:
       '@dister/types':
         specifier: workspace:*
         version: link:../types
+    devDependencies:
+      '@dister/testing':
+        specifier: workspace:*
+        version: link:../testing
+
+  packages/model:
+    dependencies:
+      '@dister/types':
+        specifier: workspace:*
+        version: link:../types
+    devDependencies:
+      '@dister/testing':
+        specifier: workspace:*
+        version: link:../testing
 
   packages/raft:
     dependencies:
       '@dister/types':
         specifier: workspace:*
         version: link:../types
+    devDependencies:
+      '@dister/testing':
+        specifier: workspace:*
+        version: link:../testing
 
   packages/server:
     dependencies:
@@ -261,6 +316,9 @@ importers:
       '@dister/health':
         specifier: workspace:*
         version: link:../health
+      '@dister/model':
+        specifier: workspace:*
+        version: link:../model
       '@dister/raft':
         specifier: workspace:*
         version: link:../raft
@@ -283,6 +341,9 @@ importers:
       '@dister/client':
         specifier: workspace:*
         version: link:../client
+      '@dister/testing':
+        specifier: workspace:*
+        version: link:../testing
       '@redocly/openapi-core':
         specifier: ^2.76.0
         version: 2.76.0
@@ -295,6 +356,9 @@ importers:
 
   packages/store:
     dependencies:
+      '@dister/model':
+        specifier: workspace:*
+        version: link:../model
       '@dister/types':
         specifier: workspace:*
         version: link:../types
@@ -302,9 +366,18 @@ importers:
         specifier: ^13.2.0
         version: 13.2.0
     devDependencies:
+      '@dister/testing':
+        specifier: workspace:*
+        version: link:../testing
       '@types/better-sqlite3':
         specifier: ^9.6.0
         version: 9.6.0
+
+  packages/testing:
+    dependencies:
+      '@dister/types':
+        specifier: workspace:*
+        version: link:../types
 
   packages/types:
     dependencies:
@@ -317,6 +390,10 @@ importers:
       '@dister/types':
         specifier: workspace:*
         version: link:../types
+    devDependencies:
+      '@dister/testing':
+        specifier: workspace:*
+        version: link:../testing
 
   tools/bench: {}
 
@@ -328,6 +405,12 @@ importers:
       '@dister/linearizability':
         specifier: workspace:*
         version: link:../linearizability
+      '@dister/model':
+        specifier: workspace:*
+        version: link:../../packages/model
+      '@dister/testing':
+        specifier: workspace:*
+        version: link:../../packages/testing
       '@dister/types':
         specifier: workspace:*
         version: link:../../packages/types
@@ -349,6 +432,9 @@ importers:
       '@dister/log':
         specifier: workspace:*
         version: link:../../packages/log
+      '@dister/model':
+        specifier: workspace:*
+        version: link:../../packages/model
       '@dister/raft':
         specifier: workspace:*
         version: link:../../packages/raft
@@ -358,6 +444,9 @@ importers:
       '@dister/store':
         specifier: workspace:*
         version: link:../../packages/store
+      '@dister/testing':
+        specifier: workspace:*
+        version: link:../../packages/testing
       '@dister/types':
         specifier: workspace:*
         version: link:../../packages/types

@@ -22,7 +22,7 @@ export default defineConfig({
   ssr: { resolve: { conditions: ["@dister/source"] } },
   test: {
     projects: [
-      ...["types", "wire", "raft", "log", "balance", "client", "consul", "dns"].map((name) =>
+      ...["types", "model", "testing", "wire", "raft", "log", "balance", "client", "consul", "dns"].map((name) =>
         project(`packages/${name}`, shared),
       ),
       project("tools/linearizability", shared),

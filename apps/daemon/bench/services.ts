@@ -1,6 +1,7 @@
 // The leader of three nodes checks 10,000 instances every two seconds, while 200 of them start and stop at random.
 // Measures late checks, the event loop delay, the number of published changes, and their propagation time.
 // Usage: node --conditions=@dister/source bench/services.ts [instances] [flapping] [seconds] [observers]
+
 import { fork } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";

@@ -1,5 +1,6 @@
+import { sleep } from "@dister/model";
 import { AdapterServer, type ApiOptions } from "@dister/server";
-import { type Backend, type Clock, DisterError, type Logger, type Rng, sleep, writtenAddress } from "@dister/types";
+import { type Backend, type Clock, DisterError, type Logger, type Rng, writtenAddress } from "@dister/types";
 import type { Config } from "@dister/types/schemas";
 
 interface AdapterComponents {

@@ -1,7 +1,7 @@
 import { mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { ManualClock } from "@dister/types/testing";
+import { ManualClock } from "@dister/testing";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { FileWatch } from "./file-watch.ts";
 

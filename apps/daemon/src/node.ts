@@ -15,8 +15,7 @@ import {
 } from "@dister/server";
 import { openStore, STATE_VERSION, type Store, takeFileLock } from "@dister/store";
 import { DisterError, type FileSystem, type Logger, NO_LOGGER, ROLE } from "@dister/types";
-import type { Config } from "@dister/types/schemas";
-import { CONFIG_DEFAULTS, ConfigSchema, parseOrThrow } from "@dister/types/schemas";
+import { CONFIG_DEFAULTS, type Config, ConfigSchema, parseOrThrow } from "@dister/types/schemas";
 import { assertNodeVersion, systemClock as clock, systemRng as rng } from "@dister/types/system";
 import { TcpPeers } from "@dister/wire";
 import { openAdapters } from "./adapters.ts";

@@ -1,4 +1,5 @@
-import { isLoopback, type Logger } from "@dister/types";
+import { isLoopback } from "@dister/model";
+import type { Logger } from "@dister/types";
 import type { Config } from "@dister/types/schemas";
 import { exposedApis } from "./listen-rules.ts";
 import { requiresCredentials, SECRET_KEYS, secretList } from "./secrets.ts";

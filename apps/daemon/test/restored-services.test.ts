@@ -2,8 +2,9 @@ import { existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { NodeFileSystem, openLog } from "@dister/log";
+import { isAvailable, stateOf } from "@dister/model";
 import { backupStream, encodeCommand, openStore } from "@dister/store";
-import { type Command, ENTRY_KIND, isAvailable, type LogEntry, NO_LOGGER, stateOf } from "@dister/types";
+import { type Command, ENTRY_KIND, type LogEntry, NO_LOGGER } from "@dister/types";
 import { CONFIG_DEFAULTS, type Config, ServiceConfigSchema } from "@dister/types/schemas";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { offlineParts } from "../src/offline/offline-parts.ts";

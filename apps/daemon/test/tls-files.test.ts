@@ -3,9 +3,9 @@ import { mkdtempSync, readFileSync, renameSync, rmSync, statSync, utimesSync, wr
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { ManualClock } from "@dister/testing";
 import type { LogFields, Logger } from "@dister/types";
 import { CONFIG_DEFAULTS } from "@dister/types/schemas";
-import { ManualClock } from "@dister/types/testing";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { TlsFiles } from "../src/tls-files.ts";
 

@@ -1,4 +1,4 @@
-import { SeededRng } from "@dister/types/testing";
+import { SeededRng } from "@dister/testing";
 import { type Balancer, type BalancerOptions, type Candidate, createBalancer } from "../src/index.ts";
 
 export interface Server extends Candidate {

@@ -1,4 +1,5 @@
-import { DisterError, LIMITS, type ReplyMetadata, RequestNumbers, sleep } from "@dister/types";
+import { RequestNumbers, sleep } from "@dister/model";
+import { DisterError, LIMITS, type ReplyMetadata } from "@dister/types";
 import { networkOutcome, type Outcome, outcomeOf } from "./reply.ts";
 import { checkedTimeout, invalid, type Settings } from "./settings.ts";
 

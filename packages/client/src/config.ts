@@ -1,5 +1,4 @@
-import type { WatchEvent } from "@dister/types";
-import { DisterError, isDisterError, type KvRecord } from "@dister/types";
+import { DisterError, isDisterError, type KvRecord, type WatchEvent } from "@dister/types";
 import type { CallOptions } from "./caller.ts";
 import type { KvClient } from "./kv.ts";
 import type { Watched, WatchOptions } from "./watch.ts";

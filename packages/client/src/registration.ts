@@ -1,4 +1,5 @@
-import { DisterError, isDisterError, sleep } from "@dister/types";
+import { sleep } from "@dister/model";
+import { DisterError, isDisterError } from "@dister/types";
 import type { CallOptions } from "./caller.ts";
 import { acquireLease, type LeaseOptions, type LeaseParts, type RenewedLease } from "./lease.ts";
 import type { ModeOptions, ServiceDefinition, ServiceNodeDefinition, ServicesClient } from "./services.ts";

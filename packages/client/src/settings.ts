@@ -1,4 +1,5 @@
-import { type Clock, DEFAULT_PORTS, DisterError, isLoopback, type Rng } from "@dister/types";
+import { isLoopback } from "@dister/model";
+import { type Clock, DEFAULT_PORTS, DisterError, type Rng } from "@dister/types";
 import { type TokenSource, tokenFromEnvironment } from "./token-source.ts";
 
 /** Options for the connection to a cluster. */

@@ -1,13 +1,11 @@
+import { follow, sleep, type Watches } from "@dister/model";
 import {
   type DisterError,
-  follow,
   isDisterError,
   LIMITS,
   type LogId,
-  sleep,
   type WatchChanges,
   type WatchEvent,
-  type Watches,
   type WatchQuery,
   type WatchState,
   type WatchTarget,

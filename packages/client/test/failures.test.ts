@@ -1,6 +1,6 @@
 import { getEventListeners } from "node:events";
+import { ManualClock } from "@dister/testing";
 import { type DisterError, ERRORS, type ErrorCode, isDisterError } from "@dister/types";
-import { ManualClock } from "@dister/types/testing";
 import { describe, expect, test } from "vitest";
 import { createClient } from "../src/index.ts";
 import { deadUrl, fakeNode, fastClient } from "./fake-node.ts";

@@ -1,4 +1,5 @@
-import { type AdapterReply, CATALOG_META, checksOf, NODES_SERVICE } from "@dister/types";
+import { CATALOG_META, NODES_SERVICE } from "@dister/model";
+import { type AdapterReply, checksOf } from "@dister/types";
 import type { Catalog, Lookup } from "./catalog.ts";
 import { checkDefinitionOf, checksIn, statusIn } from "./check-definition.ts";
 import { type CheckStatus, checkIdsOf, type Entry, SERF_CHECK } from "./checks.ts";

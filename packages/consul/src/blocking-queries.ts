@@ -1,11 +1,5 @@
-import {
-  type AdapterReply,
-  type AdapterRequest,
-  type Backend,
-  type Clock,
-  type Rng,
-  WaitingWatches,
-} from "@dister/types";
+import { WaitingWatches } from "@dister/model";
+import type { AdapterReply, AdapterRequest, Backend, Clock, Rng } from "@dister/types";
 import { ChangeIndexes } from "./change-indexes.ts";
 import { durationMs } from "./duration.ts";
 import { Refusal } from "./refusal.ts";

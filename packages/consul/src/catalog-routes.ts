@@ -1,4 +1,5 @@
-import { type AdapterReply, type BackendCall, CATALOG_META, type CatalogNode, NODES_SERVICE } from "@dister/types";
+import { CATALOG_META, type CatalogNode, NODES_SERVICE } from "@dister/model";
+import type { AdapterReply, BackendCall } from "@dister/types";
 import { type Catalog, entriesOf } from "./catalog.ts";
 import { checksIn, fixedCheckOf } from "./check-definition.ts";
 import { type Entry, SERF_CHECK } from "./checks.ts";

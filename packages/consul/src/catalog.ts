@@ -1,18 +1,13 @@
+import { type CatalogNode, CatalogNodes, isLoopback, NODES_SERVICE, nodeNameOf, ServiceIndex } from "@dister/model";
 import {
   type Backend,
   type BackendCall,
-  type CatalogNode,
-  CatalogNodes,
   type Clock,
   DisterError,
   type InstanceChecks,
   instanceAddress,
-  isLoopback,
   type Member,
-  NODES_SERVICE,
-  nodeNameOf,
   type Service,
-  ServiceIndex,
   type ServiceInstance,
 } from "@dister/types";
 import { checkIdsOf, type Entry, fixedChecksOf, statusOf } from "./checks.ts";

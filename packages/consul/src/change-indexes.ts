@@ -1,11 +1,5 @@
-import {
-  type BackendState,
-  type ChangeEvent,
-  instancesNotIn,
-  logIdIndex,
-  NODES_SERVICE,
-  nodeNameOf,
-} from "@dister/types";
+import { instancesNotIn, NODES_SERVICE, nodeNameOf } from "@dister/model";
+import { type BackendState, type ChangeEvent, logIdIndex } from "@dister/types";
 
 /** Deletions of each kind that are remembered. */
 const MARKS_MAX = 10_000;

@@ -1,11 +1,5 @@
-import {
-  CATALOG_META,
-  type InstanceChecks,
-  NODES_SERVICE,
-  type Service,
-  type ServiceInstance,
-  type ServiceNode,
-} from "@dister/types";
+import { CATALOG_META, NODES_SERVICE } from "@dister/model";
+import type { InstanceChecks, Service, ServiceInstance, ServiceNode } from "@dister/types";
 import { defaultCheckId, serviceIdOf, unescapedId } from "./ids.ts";
 
 /** From best to worst. */

@@ -1,10 +1,8 @@
+import { CATALOG_META, type CatalogNode, NODES_SERVICE } from "@dister/model";
 import {
-  CATALOG_META,
-  type CatalogNode,
   DisterError,
   INSTANCE_STATE_FIELDS,
   type InstanceConfig,
-  NODES_SERVICE,
   type ServiceConfig,
   type ServiceInstance,
 } from "@dister/types";

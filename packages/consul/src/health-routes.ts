@@ -1,4 +1,4 @@
-import type { CatalogNode } from "@dister/types";
+import type { CatalogNode } from "@dister/model";
 import { entriesIn } from "./catalog.ts";
 import { type Entry, STATUSES } from "./checks.ts";
 import { Refusal } from "./refusal.ts";

@@ -1,4 +1,5 @@
-import { type InstanceConfig, nodeNameOf } from "@dister/types";
+import { nodeNameOf } from "@dister/model";
+import type { InstanceConfig } from "@dister/types";
 
 /** Ids of Consul can have spaces, those of dister cannot. */
 export function escapedId(id: string): string {

@@ -1,5 +1,6 @@
 import { isUtf8 } from "node:buffer";
-import { type BackendState, type Comparison, compareText, type KvRecord, type TxnOperation } from "@dister/types";
+import { compareText } from "@dister/model";
+import type { BackendState, Comparison, KvRecord, TxnOperation } from "@dister/types";
 import { Refusal } from "./refusal.ts";
 import { leaseIdOf } from "./session-id.ts";
 

@@ -1,12 +1,5 @@
-import {
-  type AdapterReply,
-  afterFolder,
-  type BackendState,
-  DisterError,
-  folderOf,
-  type KvPageQuery,
-  type KvRecord,
-} from "@dister/types";
+import { afterFolder, folderOf, type KvPageQuery } from "@dister/model";
+import { type AdapterReply, type BackendState, DisterError, type KvRecord } from "@dister/types";
 import { FlagsSchema, isBase64, KeySchema, parseOrThrow } from "@dister/types/schemas";
 import { Fields, parseJson } from "./fields.ts";
 import { type KvOperation, VERBS } from "./kv-plan.ts";

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
+import { CATALOG_META } from "@dister/model";
 import {
   type BackendCall,
-  CATALOG_META,
   type InstanceName,
   LIMITS,
   type Need,

@@ -1,4 +1,5 @@
-import type { AdapterReply, Backend, BackendCall, Need, WaitTarget } from "@dister/types";
+import type { WaitTarget } from "@dister/model";
+import type { AdapterReply, Backend, BackendCall, Need } from "@dister/types";
 import type { Catalog } from "./catalog.ts";
 import type { ChangeIndexes } from "./change-indexes.ts";
 import type { Fields } from "./fields.ts";

@@ -1,4 +1,4 @@
-import { type CatalogNode, NODES_SERVICE } from "@dister/types";
+import { type CatalogNode, NODES_SERVICE } from "@dister/model";
 import type { Catalog } from "./catalog.ts";
 import type { Entry } from "./checks.ts";
 import { Refusal } from "./refusal.ts";

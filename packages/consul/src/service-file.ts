@@ -1,4 +1,5 @@
-import { DisterError, isDisterError, isLoopback, type ServiceConfig, writtenAddress } from "@dister/types";
+import { isLoopback } from "@dister/model";
+import { DisterError, isDisterError, type ServiceConfig, writtenAddress } from "@dister/types";
 import { type CheckDefinition, type CheckInput, checkDefinitionOf, checksIn } from "./check-definition.ts";
 import { Draft } from "./draft.ts";
 import { Fields } from "./fields.ts";

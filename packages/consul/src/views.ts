@@ -1,13 +1,5 @@
-import {
-  CATALOG_META,
-  type CatalogNode,
-  type InstanceChecks,
-  instanceAddress,
-  NODES_SERVICE,
-  publicMeta,
-  type ServiceInstance,
-  weightsOf,
-} from "@dister/types";
+import { CATALOG_META, type CatalogNode, NODES_SERVICE, publicMeta, weightsOf } from "@dister/model";
+import { type InstanceChecks, instanceAddress, type ServiceInstance } from "@dister/types";
 import type { Catalog } from "./catalog.ts";
 import { type CheckState, checksOfEntry, type Entry, metaJson, SERF_CHECK } from "./checks.ts";
 import { serviceIdOf } from "./ids.ts";

@@ -1,4 +1,5 @@
 import { encodeCommand, openStore, type Store } from "@dister/store";
+import { ManualClock } from "@dister/testing";
 import {
   type Backend,
   type Command,
@@ -10,7 +11,6 @@ import {
   NO_LOGGER,
   ROLE,
 } from "@dister/types";
-import { ManualClock } from "@dister/types/testing";
 import { onTestFinished, vi } from "vitest";
 import { ConsulApi, type ConsulOptions } from "../src/index.ts";
 

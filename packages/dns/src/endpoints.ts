@@ -1,4 +1,5 @@
-import { CATALOG_META, type CatalogNodes, instanceAddress, isAvailable, type Service, weightsOf } from "@dister/types";
+import { CATALOG_META, type CatalogNodes, isAvailable, weightsOf } from "@dister/model";
+import { instanceAddress, type Service } from "@dister/types";
 import { type Host, hostOf } from "./host.ts";
 
 const WEIGHT_MAX = 65_535;

@@ -1,15 +1,12 @@
+import { CatalogNodes, NODES_SERVICE, publicMeta, ServiceIndex } from "@dister/model";
 import {
   type Backend,
   type BackendState,
-  CatalogNodes,
   type Clock,
   instanceAddress,
   logIdIndex,
-  NODES_SERVICE,
-  publicMeta,
   type Rng,
   type Service,
-  ServiceIndex,
 } from "@dister/types";
 import { type Endpoint, endpointsOf } from "./endpoints.ts";
 import { type Host, hostOf, hostOfHex, isDnsName, reverseHex } from "./host.ts";

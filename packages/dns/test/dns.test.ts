@@ -1,16 +1,9 @@
 import { Resolver } from "node:dns/promises";
 import { connect } from "node:net";
 import { buffer } from "node:stream/consumers";
-import {
-  DEFAULT_PORTS,
-  DisterError,
-  NO_LOGGER,
-  NODES_SERVICE,
-  ROLE,
-  type Service,
-  type ServiceInstance,
-} from "@dister/types";
-import { SeededRng } from "@dister/types/testing";
+import { NODES_SERVICE } from "@dister/model";
+import { SeededRng } from "@dister/testing";
+import { DEFAULT_PORTS, DisterError, NO_LOGGER, ROLE, type Service, type ServiceInstance } from "@dister/types";
 import packet, { type Answer, type Packet } from "dns-packet";
 import fc from "fast-check";
 import { expect, onTestFinished, test } from "vitest";

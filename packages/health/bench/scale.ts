@@ -4,6 +4,7 @@
  *
  * `pnpm bench` in packages/health; `TARGETS`, `INTERVAL_MS` and `SECONDS` change the load.
  */
+
 import { fork } from "node:child_process";
 import { once } from "node:events";
 import { createServer } from "node:net";

@@ -1,4 +1,4 @@
-import { ManualClock } from "@dister/types/testing";
+import { ManualClock } from "@dister/testing";
 import { describe, expect, test } from "vitest";
 import { TtlReports } from "./ttl-reports.ts";
 

@@ -1,6 +1,6 @@
 import type { Socket } from "node:net";
+import { SeededRng } from "@dister/testing";
 import { ServiceConfigSchema } from "@dister/types/schemas";
-import { SeededRng } from "@dister/types/testing";
 import { describe, expect, test } from "vitest";
 import { OUTPUT_CHARS_MAX, type ProbedType, type ProbeResult, probeFor, TARGET_BYTES_MAX } from "../src/index.ts";
 import { listen, type TestServer, until } from "./servers.ts";

@@ -1,6 +1,6 @@
 import { getEventListeners } from "node:events";
+import { ManualClock } from "@dister/testing";
 import { DisterError } from "@dister/types";
-import { ManualClock } from "@dister/types/testing";
 import { expect, test } from "vitest";
 import { type NameLookup, tcpProbe } from "../src/index.ts";
 import { deadPort, listen, until } from "./servers.ts";

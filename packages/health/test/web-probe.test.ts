@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { createServer } from "node:https";
 import type { AddressInfo, Socket } from "node:net";
 import { createSecureContext } from "node:tls";
-import { ManualClock } from "@dister/types/testing";
+import { ManualClock } from "@dister/testing";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { BODY_BYTES_MAX, OUTPUT_CHARS_MAX, webProbe } from "../src/index.ts";
 import { CERTIFICATE, CERTIFICATE_KEY } from "./certificate.ts";

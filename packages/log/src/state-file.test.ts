@@ -1,5 +1,5 @@
+import { MemoryFileSystem } from "@dister/testing";
 import { isDisterError, NO_LOGGER } from "@dister/types";
-import { MemoryFileSystem } from "@dister/types/testing";
 import { beforeEach, describe, expect, test } from "vitest";
 import type { LogContext } from "./log-context.ts";
 import { LOG_DEFAULTS } from "./options.ts";

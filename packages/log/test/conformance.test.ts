@@ -1,9 +1,9 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { MemoryFileSystem, MemoryLogStore } from "@dister/testing";
+import { fileSystemConformance, logStoreConformance } from "@dister/testing/conformance";
 import { type FileSystem, NO_LOGGER } from "@dister/types";
-import { fileSystemConformance, logStoreConformance } from "@dister/types/conformance";
-import { MemoryFileSystem, MemoryLogStore } from "@dister/types/testing";
 import { describe, test } from "vitest";
 import { type DiskLog, NodeFileSystem, openLog } from "../src/index.ts";
 

@@ -1,5 +1,5 @@
+import { type CrashChoice, SeededRng } from "@dister/testing";
 import { isDisterError } from "@dister/types";
-import { type CrashChoice, SeededRng } from "@dister/types/testing";
 import { describe, expect, test } from "vitest";
 import { ITEM_BYTES } from "../src/item.ts";
 import { RECORD_HEADER_BYTES } from "../src/record.ts";

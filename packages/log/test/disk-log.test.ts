@@ -1,5 +1,5 @@
+import { MemoryLogStore } from "@dister/testing";
 import { LIMITS, type LogEntry } from "@dister/types";
-import { MemoryLogStore } from "@dister/types/testing";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { viewOf } from "../src/item.ts";

@@ -1,4 +1,4 @@
-import { SeededRng } from "@dister/types/testing";
+import { SeededRng } from "@dister/testing";
 import { type Damage, damagedBy, drawDamage, SECTOR_BYTES } from "./fuzz-damage.ts";
 import { Dice, type Image } from "./fuzz-disk.ts";
 import { type History, historyOf } from "./fuzz-history.ts";

@@ -1,5 +1,5 @@
+import { MemoryFileSystem } from "@dister/testing";
 import { isDisterError, NO_LOGGER } from "@dister/types";
-import { MemoryFileSystem } from "@dister/types/testing";
 import { expect } from "vitest";
 import { type DiskLog, fileNameOf, type LogOptions, openLog } from "../src/index.ts";
 

@@ -1,5 +1,5 @@
+import type { MemoryFileSystem } from "@dister/testing";
 import { DisterError, type FileHandle, type FileSystem, type Logger, NO_LOGGER } from "@dister/types";
-import type { MemoryFileSystem } from "@dister/types/testing";
 import { describe, expect, test } from "vitest";
 import { type DiskLog, openLog } from "../src/index.ts";
 import { DATA_OFFSET, FIRST_RECORDS_END, IDENTITY, LogLab } from "./log-lab.ts";

@@ -5,8 +5,9 @@
  *
  *     node --conditions=@dister/source bench/core.ts [proposals] [batch]
  */
+
+import { SeededRng } from "@dister/testing";
 import { type Envelope, HARD_STATE_START, LOG_START, type LogEntry, type Member, membershipOf } from "@dister/types";
-import { SeededRng } from "@dister/types/testing";
 import { type LogReader, RaftCore, raftOptions } from "../src/index.ts";
 
 const PROPOSALS = Number(process.argv[2] ?? 200_000);

@@ -1,5 +1,5 @@
+import { MemoryLogStore } from "@dister/testing";
 import { ENTRY_KIND, type LogEntry, type LogPosition, NO_LOGGER } from "@dister/types";
-import { MemoryLogStore } from "@dister/types/testing";
 import { expect, test } from "vitest";
 import { KeyMap } from "../test/key-map.ts";
 import { reconcileLogAndState } from "./start-state.ts";

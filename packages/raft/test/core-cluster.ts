@@ -1,3 +1,4 @@
+import { MemoryLogStore, SeededRng } from "@dister/testing";
 import {
   decodeMembership,
   ENTRY_KIND,
@@ -11,7 +12,6 @@ import {
   type SnapshotHeader,
   type SnapshotReply,
 } from "@dister/types";
-import { MemoryLogStore, SeededRng } from "@dister/types/testing";
 import { RaftCore, type RaftOptions, type ReadState, raftOptions } from "../src/index.ts";
 
 /** Times for tests of the core, independent of the defaults. */

@@ -1,3 +1,4 @@
+import { MemoryLogStore, SeededRng } from "@dister/testing";
 import {
   type Envelope,
   type HardState,
@@ -9,7 +10,6 @@ import {
   type Rng,
   voterIds,
 } from "@dister/types";
-import { MemoryLogStore, SeededRng } from "@dister/types/testing";
 import { type CoreStatus, RaftCore, type RaftOptions, type ReadState, type Ready, raftOptions } from "../src/index.ts";
 import { members, nodeId, TEST_TIMES } from "./core-cluster.ts";
 import { voteReply } from "./messages.ts";

@@ -1,3 +1,4 @@
+import { type ManualClock, MemoryLogStore, type MemoryNetwork, type MemoryPeer, SeededRng } from "@dister/testing";
 import {
   type LogEntry,
   type Member,
@@ -8,13 +9,6 @@ import {
   type NodeInfo,
   type TransportReceiver,
 } from "@dister/types";
-import {
-  type ManualClock,
-  MemoryLogStore,
-  type MemoryNetwork,
-  type MemoryPeer,
-  SeededRng,
-} from "@dister/types/testing";
 import { RaftNode, type RaftNodeOptions } from "../src/index.ts";
 import { nodeId } from "./core-cluster.ts";
 import { KeyMap } from "./key-map.ts";

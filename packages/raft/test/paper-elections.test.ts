@@ -1,5 +1,5 @@
+import { MemoryLogStore, SeededRng } from "@dister/testing";
 import { membershipOf, NO_MEMBERSHIP, type RaftMessage, voterIds } from "@dister/types";
-import { MemoryLogStore, SeededRng } from "@dister/types/testing";
 import { describe, expect, it } from "vitest";
 import { RaftCore, raftOptions } from "../src/index.ts";
 import { CoreCluster, member, members, nodeId, TEST_TIMES } from "./core-cluster.ts";

@@ -1,5 +1,5 @@
+import { SeededRng } from "@dister/testing";
 import { LIMITS, type Membership, membershipOf, type NodeId } from "@dister/types";
-import { SeededRng } from "@dister/types/testing";
 import { describe, expect, it } from "vitest";
 import { Configurations, membershipObjection } from "../src/core/configurations.ts";
 import { committedIndex, quorumSize, voteResult } from "../src/core/quorum.ts";

@@ -1,4 +1,4 @@
-import { ManualClock } from "@dister/types/testing";
+import { ManualClock } from "@dister/testing";
 import { expect, it } from "vitest";
 import { Trial, trial } from "./memory-trial.ts";
 

@@ -1,5 +1,5 @@
+import { SeededRng } from "@dister/testing";
 import { type LogEntry, type Membership, NO_LOGGER, withMembers } from "@dister/types";
-import { SeededRng } from "@dister/types/testing";
 import { describe, expect, it } from "vitest";
 import { reconcileLogAndState } from "../src/start-state.ts";
 import { CoreCluster, type SimNode } from "./core-cluster.ts";

@@ -1,4 +1,4 @@
-import { SeededRng } from "@dister/types/testing";
+import { SeededRng } from "@dister/testing";
 import { describe, expect, it } from "vitest";
 import { CoreCluster, type SimNode } from "./core-cluster.ts";
 import { Invariants } from "./invariants.ts";

@@ -1,5 +1,5 @@
+import { SeededRng } from "@dister/testing";
 import { isDisterError, type Membership, membershipOf } from "@dister/types";
-import { SeededRng } from "@dister/types/testing";
 import { describe, expect, it } from "vitest";
 import { CoreCluster, member, nodeId, type SimNode } from "./core-cluster.ts";
 import { Invariants } from "./invariants.ts";

@@ -6,9 +6,9 @@
  */
 import { RaftNode } from "@dister/raft";
 import { encodeCommand, openStore } from "@dister/store";
+import { MemoryLogStore, MemoryNetwork, SeededRng } from "@dister/testing";
 import { type CommandOutcome, type Member, membershipOf, NO_LOGGER } from "@dister/types";
 import { systemClock as clock, systemRng as rng } from "@dister/types/system";
-import { MemoryLogStore, MemoryNetwork, SeededRng } from "@dister/types/testing";
 import { ClusterEventReporter } from "../src/observe/cluster-event-reporter.ts";
 import { InstrumentedLog } from "../src/observe/instrumented-log.ts";
 import { Metrics } from "../src/observe/metrics.ts";

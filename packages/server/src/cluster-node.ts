@@ -1,3 +1,4 @@
+import { sleep } from "@dister/model";
 import { COMPACTION_DEFAULTS, type CoreStatus, RaftNode } from "@dister/raft";
 import { decodeCommand } from "@dister/store";
 import {
@@ -16,7 +17,6 @@ import {
   type ObservedAddress,
   RAFT_ROLE,
   type Rng,
-  sleep,
   stateVersionOf,
   voterIds,
 } from "@dister/types";

@@ -1,5 +1,5 @@
+import { SeededRng } from "@dister/testing";
 import { type KvRecord, logIdIndex } from "@dister/types";
-import { SeededRng } from "@dister/types/testing";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { MemoryCluster, request, type TestClient, type TestNode, until } from "./memory-cluster.ts";
 

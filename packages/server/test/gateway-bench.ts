@@ -1,4 +1,5 @@
 import { decodeCommand } from "@dister/store";
+import { ManualClock } from "@dister/testing";
 import {
   type Command,
   type CommandOutcome,
@@ -7,7 +8,6 @@ import {
   membershipOf,
   type StampedCommand,
 } from "@dister/types";
-import { ManualClock } from "@dister/types/testing";
 import { expect } from "vitest";
 import { decodeBatch, encodeResults } from "../src/gateway/forwarded-writes.ts";
 import { Gateway } from "../src/gateway/gateway.ts";

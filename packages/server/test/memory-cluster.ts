@@ -1,4 +1,5 @@
 import { openStore, type Store } from "@dister/store";
+import { MemoryFileSystem, MemoryLogStore, MemoryNetwork, type MemoryPeer, SeededRng } from "@dister/testing";
 import {
   type Clock,
   type Logger,
@@ -11,7 +12,6 @@ import {
   type Role,
 } from "@dister/types";
 import { systemRng } from "@dister/types/system";
-import { MemoryFileSystem, MemoryLogStore, MemoryNetwork, type MemoryPeer, SeededRng } from "@dister/types/testing";
 import { Api } from "../src/api/api.ts";
 import { memberRoutes } from "../src/api/member-routes.ts";
 import {

@@ -1,5 +1,5 @@
+import { ManualClock } from "@dister/testing";
 import type { LogFields, Logger } from "@dister/types";
-import { ManualClock } from "@dister/types/testing";
 import { afterEach, describe, expect, it } from "vitest";
 import { MemoryCluster, request, type TestNode, until } from "./memory-cluster.ts";
 

@@ -1,5 +1,5 @@
+import type { MemoryPeer } from "@dister/testing";
 import { type ErrorCode, isDisterError, type NodeInfo, ROLE, type Role } from "@dister/types";
-import type { MemoryPeer } from "@dister/types/testing";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { encodeForwarded } from "../src/client-node/forwarded.ts";
 import { PEER_CALLS, type PeerCall } from "../src/cluster/peer-calls.ts";

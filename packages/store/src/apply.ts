@@ -1,3 +1,4 @@
+import { parseRequestId, storedRequestId } from "@dister/model";
 import {
   type AccessCommand,
   type ChangeEvent,
@@ -10,10 +11,8 @@ import {
   isDisterError,
   type LogEntry,
   type Membership,
-  parseRequestId,
   readEntry,
   type StampedCommand,
-  storedRequestId,
 } from "@dister/types";
 import { assertAuthorized, changedAccess } from "./access/commands.ts";
 import type { ChangeFeed } from "./change-feed.ts";

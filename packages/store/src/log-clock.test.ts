@@ -1,4 +1,4 @@
-import { ManualClock } from "@dister/types/testing";
+import { ManualClock } from "@dister/testing";
 import { expect, test } from "vitest";
 import { LogClock } from "./log-clock.ts";
 

@@ -1,3 +1,4 @@
+import { parseRequestId } from "@dister/model";
 import {
   type Access,
   type ChangeEvent,
@@ -11,7 +12,6 @@ import {
   type Lock,
   type Logger,
   type LogId,
-  parseRequestId,
   type Service,
   type StateDigest,
   type StateReader,

@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { copyFileSync, existsSync, readFileSync, statSync, truncateSync, writeFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
-import { SeededRng } from "@dister/types/testing";
+import { SeededRng } from "@dister/testing";
 import { beforeEach, describe, expect, test } from "vitest";
 import { type Store, stateHash } from "../src/index.ts";
 import { crashEntry, lastWrittenAt } from "./crash-entries.ts";

@@ -1,3 +1,4 @@
+import { parseRequestId } from "@dister/model";
 import {
   type ChangeEvent,
   type Command,
@@ -19,7 +20,6 @@ import {
   type LockClaim,
   type LogEntry,
   type Membership,
-  parseRequestId,
   REDACTED,
   type Service,
   type ServiceConfig,

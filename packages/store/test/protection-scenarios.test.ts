@@ -1,4 +1,5 @@
-import { type Command, type InstanceMode, isAvailable, type ServiceConfig } from "@dister/types";
+import { isAvailable } from "@dister/model";
+import type { Command, InstanceMode, ServiceConfig } from "@dister/types";
 import { describe, expect } from "vitest";
 import type { Store } from "../src/index.ts";
 import { check, type EntryMaker, someNode, someService } from "./check.ts";

@@ -1,4 +1,5 @@
-import { type Command, isAvailable, protectionOf, type Service, type ServiceConfig } from "@dister/types";
+import { isAvailable, protectionOf } from "@dister/model";
+import type { Command, Service, ServiceConfig } from "@dister/types";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { protectedService } from "../src/services/protection.ts";

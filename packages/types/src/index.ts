@@ -1,89 +1,15 @@
+export type { AccessCommand } from "./access/commands.ts";
 export {
   type Access,
   type AccessRole,
   ANONYMOUS,
   type AuditView,
   type Authorization,
-  isExpired,
-  type Need,
   NO_ACCESS_CONTROL,
-  PREFIX_RIGHTS,
-  RIGHTS,
-  type Right,
   type Rule,
-  rulesOf,
-  storedRequestId,
   type Token,
   type TokenView,
-} from "./access.ts";
-export { BACKUP } from "./backup.ts";
-export type { BalanceCandidate, BalanceExplanation, BalancePolicy } from "./balance.ts";
-export {
-  CATALOG_META,
-  type CatalogNode,
-  CatalogNodes,
-  NODES_SERVICE,
-  nodeNameOf,
-  publicMeta,
-  weightsOf,
-} from "./catalog.ts";
-export type { CheckResults, InstanceChecks, ObserverChecks, ServiceChecks } from "./checks.ts";
-export {
-  type AccessCommand,
-  type Command,
-  type CommandOutcome,
-  type Comparison,
-  type InstanceDeleteCommand,
-  type InstanceModeCommand,
-  type InstanceName,
-  type InstanceSetCommand,
-  type KvDeleteCommand,
-  type KvSetCommand,
-  type LeaseAddCommand,
-  type LeaseEndCommand,
-  type LeaseId,
-  type LockOperation,
-  type ModeChange,
-  NEW_LEASE,
-  type PutOperation,
-  type ServiceCommand,
-  type ServiceDeleteCommand,
-  type ServiceSetCommand,
-  type ServiceStatusCommand,
-  type StampedCommand,
-  type StatusChange,
-  type TxnCommand,
-  type TxnOperation,
-} from "./command.ts";
-export { compareText } from "./compare-text.ts";
-export type { Backend, BackendCall, BackendState, Caller } from "./contracts/backend.ts";
-export type { Clock, Timer } from "./contracts/clock.ts";
-export type { FileHandle, FileSystem } from "./contracts/file-system.ts";
-export type { AdapterReply, AdapterRequest, HttpAdapter } from "./contracts/http-adapter.ts";
-export type { LogCheck, LogRecovery, LogStore, LogWrite } from "./contracts/log-store.ts";
-export { type LogFields, type Logger, NO_LOGGER } from "./contracts/logger.ts";
-export type { PeerRpc, RpcHandler } from "./contracts/peer-rpc.ts";
-export type { Rng } from "./contracts/rng.ts";
-export type {
-  OutgoingSnapshot,
-  SnapshotContent,
-  SnapshotSink,
-  SnapshotSource,
-  StateMachine,
-} from "./contracts/state-machine.ts";
-export type {
-  ChangeEvent,
-  Changes,
-  KeyVersion,
-  KvRecord,
-  Lease,
-  LeaseOptions,
-  Lock,
-  LockClaim,
-  StateDigest,
-  StateReader,
-} from "./contracts/state-reader.ts";
-export type { PiecesFrom, Transport, TransportReceiver } from "./contracts/transport.ts";
+} from "./access/records.ts";
 export {
   DisterError,
   ERRORS,
@@ -92,22 +18,25 @@ export {
   type ErrorKind,
   invariant,
   isDisterError,
-} from "./errors.ts";
-export { afterFolder, folderOf, folderPage, type KvPage, type KvPageQuery } from "./folder-page.ts";
-export { groupUri } from "./group-uri.ts";
+} from "./base/errors.ts";
 export {
   type ClusterId,
   hexIdOf,
   isHexId,
+  type LeaseId,
   LOG_ID_RANDOM_SIZE,
   type LogId,
   logIdIndex,
   logIdOf,
+  NEW_LEASE,
   type NodeId,
-} from "./ids.ts";
-export { type Check, checksOf, INSTANCE_STATE_FIELDS, nodeIdentity } from "./instance-checks.ts";
-export { instanceAddress, instanceIds, writtenAddress } from "./instance-id.ts";
-export { LIMITS } from "./limits.ts";
+} from "./base/ids.ts";
+export { LIMITS } from "./base/limits.ts";
+export { leaseNeeds, type Need, PREFIX_RIGHTS, RIGHTS, type Right } from "./base/permission.ts";
+export { REDACTED } from "./base/redacted.ts";
+export type { Propagation, ReplyMetadata } from "./base/reply.ts";
+export { BACKUP } from "./cluster/backup.ts";
+export { groupUri } from "./cluster/group-uri.ts";
 export {
   ENTRY_KIND,
   type EntryKind,
@@ -118,8 +47,7 @@ export {
   type LogEntry,
   type LogPosition,
   readEntry,
-} from "./log-entry.ts";
-export { isLoopback } from "./loopback.ts";
+} from "./cluster/log-entry.ts";
 export {
   decodeMembership,
   encodeMembership,
@@ -132,9 +60,8 @@ export {
   stateVersionOf,
   voterIds,
   withMembers,
-} from "./membership.ts";
-export { MSG_HEAD, type Msg } from "./msg.ts";
-export { leaseNeeds, registrationNeeds } from "./needs.ts";
+} from "./cluster/membership.ts";
+export { MSG_HEAD, type Msg } from "./cluster/msg.ts";
 export {
   DEFAULT_PORTS,
   type NodeInfo,
@@ -148,7 +75,7 @@ export {
   roleName,
   STATUS,
   type Status,
-} from "./node-info.ts";
+} from "./cluster/node-info.ts";
 export type {
   AppendReply,
   AppendRequest,
@@ -169,49 +96,79 @@ export type {
   TimeoutNow,
   VoteReply,
   VoteRequest,
-} from "./raft-message.ts";
-export { REDACTED } from "./redacted.ts";
-export type { Propagation, ReplyMetadata } from "./reply.ts";
-export { type OpenRequest, parseRequestId, type RequestIdParts, RequestNumbers } from "./request-id.ts";
+} from "./cluster/raft-message.ts";
+export type { Clock, Timer } from "./contracts/clock.ts";
+export type { FileHandle, FileSystem } from "./contracts/file-system.ts";
+export type { LogCheck, LogRecovery, LogStore, LogWrite } from "./contracts/log-store.ts";
+export { type LogFields, type Logger, NO_LOGGER } from "./contracts/logger.ts";
+export type { PeerRpc, RpcHandler } from "./contracts/peer-rpc.ts";
+export type { Rng } from "./contracts/rng.ts";
+export type { Scheduler } from "./contracts/scheduler.ts";
+export type {
+  OutgoingSnapshot,
+  SnapshotContent,
+  SnapshotSink,
+  SnapshotSource,
+  StateMachine,
+} from "./contracts/state-machine.ts";
+export type { PiecesFrom, Transport, TransportReceiver } from "./contracts/transport.ts";
+export type {
+  Comparison,
+  KvDeleteCommand,
+  KvSetCommand,
+  LockOperation,
+  PutOperation,
+  TxnCommand,
+  TxnOperation,
+} from "./keys/commands.ts";
+export type { KeyVersion, KvRecord } from "./keys/records.ts";
+export type { LeaseAddCommand, LeaseEndCommand } from "./leases/commands.ts";
+export type { Lease, LeaseOptions, Lock, LockClaim, LockView } from "./leases/records.ts";
+export type { BalancePolicy } from "./schemas/api.ts";
+export type { BalanceCandidate, BalanceExplanation } from "./services/balance.ts";
+export type { CheckResults, InstanceChecks, ObserverChecks, ServiceChecks } from "./services/checks.ts";
+export type {
+  InstanceDeleteCommand,
+  InstanceModeCommand,
+  InstanceName,
+  InstanceSetCommand,
+  ModeChange,
+  ServiceCommand,
+  ServiceDeleteCommand,
+  ServiceSetCommand,
+  ServiceStatusCommand,
+  StatusChange,
+} from "./services/commands.ts";
+export { type Check, checksOf, INSTANCE_STATE_FIELDS } from "./services/instance-checks.ts";
+export { instanceAddress, instanceIds, writtenAddress } from "./services/instance-id.ts";
+export type { CheckConfig, ServiceNode, ServiceType } from "./services/instance-schema.ts";
+export { registrationNeeds } from "./services/needs.ts";
 export {
-  forgets,
   INSTANCE_MODES,
-  type InstanceConfig,
   type InstanceMode,
   type InstanceState,
   type InstanceView,
-  instancesNotIn,
-  isAvailable,
-  isForgotten,
-  isProtectionOver,
-  PROTECTED_INSTANCES_MIN,
-  type Protection,
-  protectionOf,
-  redactNode,
-  SECRET_NODE_FIELDS,
+  NUMBER_FIELDS,
   type Service,
-  type ServiceConfig,
   type ServiceInstance,
-  type ServiceNode,
-  type ServiceType,
   type ServiceView,
-  secretAudience,
-  stateOf,
-  viewInstance,
-  viewService,
-} from "./service.ts";
-export { ServiceIndex } from "./service-index.ts";
-export { hasSettings } from "./service-settings.ts";
-export { sleep } from "./sleep.ts";
-export { joinTags, splitTags } from "./tags.ts";
-export { untilTick } from "./until-tick.ts";
-export { WaitingWatches, type WaitTarget } from "./waiting-watches.ts";
-export { type LockView, type WatchEvent, type WatchQuery, type WatchTarget, watchParameters } from "./watch.ts";
+  type WithNumbers,
+} from "./services/records.ts";
+export type { InstanceConfig, ServiceConfig } from "./services/service-schema.ts";
+export { hasSettings } from "./services/service-settings.ts";
+export { joinTags, splitTags } from "./services/tags.ts";
+export { CHECK_HEADERS_MAX, parseCheckHeaders, parseExpectedStatus } from "./services/web-check.ts";
+export type { Backend, BackendCall, BackendState, Caller } from "./state/backend.ts";
+export type { Command, CommandOutcome, StampedCommand } from "./state/command.ts";
+export type { AdapterReply, AdapterRequest, HttpAdapter } from "./state/http-adapter.ts";
+export type { ChangeEvent, Changes, StateDigest, StateReader } from "./state/state-reader.ts";
+export { untilTick } from "./system/until-tick.ts";
 export {
-  follow,
   type WatchBatch,
   type WatchChanges,
-  type Watches,
+  type WatchEvent,
+  type WatchQuery,
   type WatchState,
-} from "./watches.ts";
-export { CHECK_HEADERS_MAX, parseCheckHeaders, parseExpectedStatus } from "./web-check.ts";
+  type WatchTarget,
+  watchParameters,
+} from "./watches/events.ts";

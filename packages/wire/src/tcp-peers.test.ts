@@ -1,4 +1,5 @@
 import { crc32 } from "node:zlib";
+import { ManualClock, SeededRng } from "@dister/testing";
 import {
   LIMITS,
   NO_LOGGER,
@@ -8,7 +9,6 @@ import {
   type TransportReceiver,
 } from "@dister/types";
 import { systemClock, systemRng } from "@dister/types/system";
-import { ManualClock, SeededRng } from "@dister/types/testing";
 import { afterEach, describe, expect, test } from "vitest";
 import { A, B, infoOf, Lines, open, until } from "../test/lab.ts";
 import { decodeFailure, encodeCall } from "./call-codec.ts";

@@ -1,4 +1,4 @@
-import { peerRpcConformance, transportConformance } from "@dister/types/conformance";
+import { peerRpcConformance, transportConformance } from "@dister/testing/conformance";
 import { describe, test } from "vitest";
 import { authority, nodePem } from "./certificates.ts";
 import { tcpLab, tlsOf } from "./lab.ts";

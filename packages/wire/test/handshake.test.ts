@@ -1,7 +1,7 @@
 import { connect, createServer, type Server, type Socket } from "node:net";
+import { ManualClock } from "@dister/testing";
 import { LIMITS, MSG_HEAD, NO_LOGGER, type NodeInfo } from "@dister/types";
 import { systemClock, systemRng } from "@dister/types/system";
-import { ManualClock } from "@dister/types/testing";
 import { encodeFrame, encodeMsg, encodeRaftFrame, FRAME_KIND, FrameDecoder, TcpPeers } from "@dister/wire";
 import { afterEach, describe, expect, test } from "vitest";
 import { A, at, B, C, infoOf, Lines, open, refusal, until } from "./lab.ts";

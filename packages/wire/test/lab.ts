@@ -1,5 +1,5 @@
+import type { PeerLab, PeerNode } from "@dister/testing/conformance";
 import { isDisterError, type LogFields, type Logger, NO_LOGGER, type NodeInfo } from "@dister/types";
-import type { PeerLab, PeerNode } from "@dister/types/conformance";
 import { systemClock, systemRng } from "@dister/types/system";
 import {
   type PeerTls,

@@ -1,8 +1,8 @@
 import { once } from "node:events";
 import { connect, createServer, type Server, type Socket } from "node:net";
 import { deflateRawSync } from "node:zlib";
+import { ManualClock } from "@dister/testing";
 import { LIMITS, type Msg } from "@dister/types";
-import { ManualClock } from "@dister/types/testing";
 import { encodeFrame, encodeMsg, FRAME_FLAG, FRAME_KIND, receive, send } from "@dister/wire";
 import { afterEach, describe, expect, test } from "vitest";
 import { A, infoOf, until } from "./lab.ts";

@@ -6,8 +6,8 @@ import {
   createServer as createTlsServer,
   type TLSSocket,
 } from "node:tls";
+import { ManualClock } from "@dister/testing";
 import { LIMITS } from "@dister/types";
-import { ManualClock } from "@dister/types/testing";
 import { type PeerTls, type TcpPeers, TlsCredentials, type TlsPem } from "@dister/wire";
 import { afterEach, describe, expect, test } from "vitest";
 import { authority, certificate, nodePem } from "./certificates.ts";

@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { SeededRng } from "@dister/types/testing";
+import { SeededRng } from "@dister/testing";
 
 /** Random choices that are reproducible with the seed. */
 export class Chance {

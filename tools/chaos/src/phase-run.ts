@@ -1,5 +1,5 @@
 import { monitorEventLoopDelay } from "node:perf_hooks";
-import { sleep } from "@dister/types";
+import { sleep } from "@dister/model";
 import { systemClock } from "@dister/types/system";
 import { Chance } from "./chance.ts";
 import { nodeDifferences, waitForQuiet } from "./check/equal-nodes.ts";

@@ -1,4 +1,4 @@
-import { sleep } from "@dister/types";
+import { sleep } from "@dister/model";
 import { systemClock } from "@dister/types/system";
 
 /** Waits for a condition; returns false on a timeout or when the signal is aborted. */

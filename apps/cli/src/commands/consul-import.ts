@@ -1,5 +1,6 @@
 import type { ServiceDefinition } from "@dister/client";
-import { DisterError, redactNode } from "@dister/types";
+import { redactNode } from "@dister/model";
+import { DisterError } from "@dister/types";
 import type { Connection } from "../connection.ts";
 import type { Io } from "../io.ts";
 import { indented, type Reply } from "../output.ts";

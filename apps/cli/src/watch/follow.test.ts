@@ -1,5 +1,5 @@
 import type { WatchEvent } from "@dister/client";
-import { ManualClock } from "@dister/types/testing";
+import { ManualClock } from "@dister/testing";
 import { expect, test } from "vitest";
 import { Capture } from "../../test/capture.ts";
 import { followEvents } from "./follow.ts";

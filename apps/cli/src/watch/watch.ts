@@ -1,4 +1,5 @@
-import { type Clock, isDisterError, sleep } from "@dister/types";
+import { sleep } from "@dister/model";
+import { type Clock, isDisterError } from "@dister/types";
 import { timeText } from "../commands/units.ts";
 import { EXIT, type ExitCode } from "../exit-code.ts";
 import { failureOf, type RequestContext } from "../failure.ts";

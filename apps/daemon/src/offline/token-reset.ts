@@ -1,7 +1,8 @@
 import { join } from "node:path";
+import { sleep } from "@dister/model";
 import { type ApiOptions, IdentityFile, newToken, type Writes } from "@dister/server";
 import { decodeCommand, encodeCommand } from "@dister/store";
-import { type Clock, type Command, type FileSystem, isDisterError, type Logger, sleep } from "@dister/types";
+import { type Clock, type Command, type FileSystem, isDisterError, type Logger } from "@dister/types";
 import { dataFolders, LOCK_NAME, unusable } from "./data-folders.ts";
 import type { OfflineParts } from "./offline-parts.ts";
 

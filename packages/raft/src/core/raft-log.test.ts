@@ -1,5 +1,5 @@
+import { MemoryLogStore } from "@dister/testing";
 import { ENTRY_KIND, type LogEntry } from "@dister/types";
-import { MemoryLogStore } from "@dister/types/testing";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { RaftLog } from "./raft-log.ts";

@@ -1,9 +1,9 @@
+import { isExpired } from "@dister/model";
 import {
   type Access,
   ANONYMOUS,
   type Clock,
   DisterError,
-  isExpired,
   type Need,
   NO_ACCESS_CONTROL,
   PREFIX_RIGHTS,

@@ -1,6 +1,7 @@
 import type { IncomingMessage } from "node:http";
 import { Socket } from "node:net";
-import { type Caller, isLoopback } from "@dister/types";
+import { isLoopback } from "@dister/model";
+import type { Caller } from "@dister/types";
 import { FORWARDED_HEADER } from "../client-node/forwarded.ts";
 
 const BEARER = /^bearer +/i;

@@ -1,3 +1,4 @@
+import { rulesOf } from "@dister/model";
 import {
   type Access,
   ANONYMOUS,
@@ -7,7 +8,6 @@ import {
   RIGHTS,
   type Right,
   type Rule,
-  rulesOf,
   type StateReader,
   type Token,
 } from "@dister/types";

@@ -1,3 +1,4 @@
+import type { KvPage, KvPageQuery, Watches } from "@dister/model";
 import type {
   Access,
   Caller,
@@ -6,8 +7,6 @@ import type {
   CommandOutcome,
   ErrorCode,
   KeyVersion,
-  KvPage,
-  KvPageQuery,
   KvRecord,
   Lease,
   LeaseId,
@@ -20,7 +19,6 @@ import type {
   Service,
   ServiceChecks,
   StateReader,
-  Watches,
 } from "@dister/types";
 import type { LockRequest, ServiceReport } from "@dister/types/schemas";
 import type { Permit } from "../access/permit.ts";

@@ -1,5 +1,5 @@
+import { ManualClock, SeededRng } from "@dister/testing";
 import { type Service, type ServiceInstance, STATUS } from "@dister/types";
-import { ManualClock, SeededRng } from "@dister/types/testing";
 import fastify from "fastify";
 import { expect, it } from "vitest";
 import { serviceOf } from "../../test/service-of.ts";

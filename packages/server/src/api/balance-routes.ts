@@ -1,12 +1,11 @@
 import type { Explanation } from "@dister/balance";
+import { stateOf, viewInstance } from "@dister/model";
 import {
   type BalanceCandidate,
   type BalanceExplanation,
   DisterError,
   type Service,
   type ServiceInstance,
-  stateOf,
-  viewInstance,
 } from "@dister/types";
 import { BalanceQuerySchema, REPLIES } from "@dister/types/schemas";
 import type { LatenciesMs } from "../balance/asked-latencies.ts";

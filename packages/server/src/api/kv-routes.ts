@@ -1,17 +1,8 @@
 import { isUtf8 } from "node:buffer";
+import { folderOf, type KvPage, type KvPageQuery } from "@dister/model";
+import { type Command, DisterError, type KeyVersion, type KvRecord, LIMITS, type WatchTarget } from "@dister/types";
 import {
-  type Command,
-  DisterError,
-  folderOf,
-  type KeyVersion,
-  type KvPage,
-  type KvPageQuery,
-  type KvRecord,
-  LIMITS,
-  type WatchTarget,
-} from "@dister/types";
-import type { ApiReply } from "@dister/types/schemas";
-import {
+  type ApiReply,
   isKey,
   isValue,
   KeyQuerySchema,

@@ -1,7 +1,7 @@
 import { EventEmitter, once } from "node:events";
 import type { Readable } from "node:stream";
 import { text } from "node:stream/consumers";
-import { ManualClock } from "@dister/types/testing";
+import { ManualClock } from "@dister/testing";
 import { expect, it } from "vitest";
 import { EventLoopYielder } from "./event-loop-yielder.ts";
 import { LargeReplies } from "./large-replies.ts";

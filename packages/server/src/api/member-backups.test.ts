@@ -1,6 +1,6 @@
 import { encodeCommand, inspectBackup, openStore } from "@dister/store";
+import { ManualClock, SeededRng } from "@dister/testing";
 import { ENTRY_KIND, NO_LOGGER } from "@dister/types";
-import { ManualClock, SeededRng } from "@dister/types/testing";
 import { expect, onTestFinished, test } from "vitest";
 import type { Self } from "../cluster/self.ts";
 import type { MemberState } from "../member-state.ts";

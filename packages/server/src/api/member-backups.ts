@@ -1,14 +1,7 @@
 import { setImmediate } from "node:timers/promises";
+import { SECRET_NODE_FIELDS } from "@dister/model";
 import { type BackupFacts, backupStream } from "@dister/store";
-import {
-  type Check,
-  DisterError,
-  LIMITS,
-  type LogId,
-  SECRET_NODE_FIELDS,
-  type Service,
-  type SnapshotSource,
-} from "@dister/types";
+import { type Check, DisterError, LIMITS, type LogId, type Service, type SnapshotSource } from "@dister/types";
 import type { MemberState } from "../member-state.ts";
 import type { NodeComponents } from "../node-components.ts";
 import type { Backup, Backups, Consistency } from "./api-node.ts";

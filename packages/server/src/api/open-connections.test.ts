@@ -1,8 +1,8 @@
 import { once } from "node:events";
 import { createServer, type RequestListener } from "node:http";
 import { type AddressInfo, connect, type Socket } from "node:net";
+import { ManualClock } from "@dister/testing";
 import { LIMITS } from "@dister/types";
-import { ManualClock } from "@dister/types/testing";
 import { afterEach, expect, it } from "vitest";
 import { OpenConnections } from "./open-connections.ts";
 

@@ -1,12 +1,5 @@
-import {
-  checksOf,
-  instanceAddress,
-  joinTags,
-  type Service,
-  type ServiceInstance,
-  viewInstance,
-  writtenAddress,
-} from "@dister/types";
+import { viewInstance } from "@dister/model";
+import { checksOf, instanceAddress, joinTags, type Service, type ServiceInstance, writtenAddress } from "@dister/types";
 
 /** One item of the Prometheus HTTP service discovery format. */
 export interface TargetGroup {

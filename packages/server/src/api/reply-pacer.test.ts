@@ -1,5 +1,5 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { ManualClock } from "@dister/types/testing";
+import { ManualClock } from "@dister/testing";
 import { expect, test } from "vitest";
 import { ReplyPacer } from "./reply-pacer.ts";
 

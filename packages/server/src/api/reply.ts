@@ -1,3 +1,4 @@
+import { viewInstance, viewService } from "@dister/model";
 import {
   DisterError,
   type InstanceView,
@@ -6,8 +7,6 @@ import {
   type Service,
   type ServiceInstance,
   type ServiceView,
-  viewInstance,
-  viewService,
 } from "@dister/types";
 import type { ApiReply } from "@dister/types/schemas";
 import type { FastifyReply } from "fastify";

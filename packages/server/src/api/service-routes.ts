@@ -1,4 +1,5 @@
-import { type Command, isAvailable, LIMITS, type Service, type ServiceInstance } from "@dister/types";
+import { isAvailable } from "@dister/model";
+import { type Command, LIMITS, type Service, type ServiceInstance } from "@dister/types";
 import {
   ChecksQuerySchema,
   InstanceNamesSchema,

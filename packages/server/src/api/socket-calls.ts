@@ -1,5 +1,6 @@
 import { setImmediate } from "node:timers/promises";
-import { type Caller, DisterError, follow, isDisterError, LIMITS, type Logger, type Watches } from "@dister/types";
+import { follow, type Watches } from "@dister/model";
+import { type Caller, DisterError, isDisterError, LIMITS, type Logger } from "@dister/types";
 import {
   type ApiReply,
   parseOrThrow,

@@ -1,4 +1,4 @@
-import type { Watches } from "@dister/types";
+import type { Watches } from "@dister/model";
 import { DisterError, type LogId, type WatchTarget } from "@dister/types";
 import type { FastifyRequest } from "fastify";
 import { FORWARDED_HEADER } from "../client-node/forwarded.ts";

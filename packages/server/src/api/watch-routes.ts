@@ -1,6 +1,7 @@
 import { once } from "node:events";
 import type { ServerResponse } from "node:http";
-import { type Caller, DisterError, follow, type Logger, type WatchBatch, type Watches } from "@dister/types";
+import { follow, type Watches } from "@dister/model";
+import { type Caller, DisterError, type Logger, type WatchBatch } from "@dister/types";
 import { REPLIES, WatchQuerySchema } from "@dister/types/schemas";
 import type { FastifyReply } from "fastify";
 import { FORWARDED_HEADER } from "../client-node/forwarded.ts";

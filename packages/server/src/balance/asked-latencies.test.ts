@@ -1,5 +1,5 @@
+import { ManualClock } from "@dister/testing";
 import type { Service } from "@dister/types";
-import { ManualClock } from "@dister/types/testing";
 import { describe, expect, it } from "vitest";
 import { serviceOf } from "../../test/service-of.ts";
 import { AskedLatencies, type LatenciesCall, latenciesReply } from "./asked-latencies.ts";

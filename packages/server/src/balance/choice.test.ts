@@ -1,6 +1,6 @@
 import { createBalancer } from "@dister/balance";
+import { SeededRng } from "@dister/testing";
 import type { Service, ServiceInstance } from "@dister/types";
-import { SeededRng } from "@dister/types/testing";
 import { describe, expect, it } from "vitest";
 import { serviceOf } from "../../test/service-of.ts";
 import { choicesOf } from "./choice.ts";

@@ -1,12 +1,6 @@
 import type { Candidate } from "@dister/balance";
-import {
-  instanceAddress,
-  isAvailable,
-  type Service,
-  type ServiceInstance,
-  STATUS,
-  writtenAddress,
-} from "@dister/types";
+import { isAvailable } from "@dister/model";
+import { instanceAddress, type Service, type ServiceInstance, STATUS, writtenAddress } from "@dister/types";
 import type { LatenciesMs } from "./asked-latencies.ts";
 import type { BackSinceMs } from "./recovery-times.ts";
 

@@ -1,4 +1,5 @@
-import { type Clock, checksOf, isAvailable, type Service, type ServiceInstance, STATUS } from "@dister/types";
+import { isAvailable } from "@dister/model";
+import { type Clock, checksOf, type Service, type ServiceInstance, STATUS } from "@dister/types";
 
 /** Monotonic time of the last recovery by instance id. Instances that never failed are missing. */
 export type BackSinceMs = ReadonlyMap<string, number>;

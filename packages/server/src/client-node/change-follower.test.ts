@@ -1,6 +1,6 @@
 import { setImmediate as turn } from "node:timers/promises";
+import { ManualClock } from "@dister/testing";
 import { type LogId, NO_LOGGER, type Service } from "@dister/types";
-import { ManualClock } from "@dister/types/testing";
 import { expect, it, onTestFinished } from "vitest";
 import { serviceOf } from "../../test/service-of.ts";
 import {

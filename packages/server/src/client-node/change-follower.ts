@@ -1,5 +1,5 @@
-import type { Clock, Logger, LogId, NodeId, Service } from "@dister/types";
-import { isDisterError, sleep } from "@dister/types";
+import { sleep } from "@dister/model";
+import { type Clock, isDisterError, type Logger, type LogId, type NodeId, type Service } from "@dister/types";
 import {
   CLIENT_ATTEMPT_MS,
   CLIENT_CALL,

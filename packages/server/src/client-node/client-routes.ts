@@ -1,4 +1,5 @@
-import type { Caller, Logger, Watches } from "@dister/types";
+import type { Watches } from "@dister/model";
+import type { Caller, Logger } from "@dister/types";
 import { AnyQuerySchema, KvQuerySchema } from "@dister/types/schemas";
 import type { FastifyReply, FastifyRequest } from "fastify";
 import { tokenHeader } from "../access/caller.ts";

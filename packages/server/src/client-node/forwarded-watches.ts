@@ -1,8 +1,8 @@
+import type { Watches } from "@dister/model";
 import {
   type Caller,
   type LogId,
   type WatchChanges,
-  type Watches,
   type WatchQuery,
   type WatchState,
   watchParameters,

@@ -1,12 +1,5 @@
-import {
-  type Clock,
-  DisterError,
-  type ErrorCode,
-  isDisterError,
-  type LogId,
-  type NodeId,
-  RequestNumbers,
-} from "@dister/types";
+import { RequestNumbers } from "@dister/model";
+import { type Clock, DisterError, type ErrorCode, isDisterError, type LogId, type NodeId } from "@dister/types";
 import type { ApiReply } from "@dister/types/schemas";
 import { classifyError, retryUntilKnown } from "../gateway/retry.ts";
 import { CLIENT_ATTEMPT_MS, CLIENT_CALL } from "../watch/calls.ts";

@@ -1,5 +1,5 @@
+import { SeededRng } from "@dister/testing";
 import type { KvRecord } from "@dister/types";
-import { SeededRng } from "@dister/types/testing";
 import { describe, expect, it } from "vitest";
 import { KeyCache } from "./key-cache.ts";
 

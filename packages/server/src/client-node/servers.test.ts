@@ -1,5 +1,5 @@
+import { ManualClock } from "@dister/testing";
 import { NO_LOGGER, type NodeInfo, type PeerRpc } from "@dister/types";
-import { ManualClock } from "@dister/types/testing";
 import { beforeEach, expect, it } from "vitest";
 import type { KnownPeer } from "../cluster/peer-directory.ts";
 import { Servers } from "./servers.ts";

@@ -1,4 +1,5 @@
 import { rankByKey } from "@dister/balance";
+import { sleep } from "@dister/model";
 import {
   type Clock,
   type ClusterId,
@@ -10,7 +11,6 @@ import {
   type NodeInfo,
   type PeerRpc,
   ROLE,
-  sleep,
 } from "@dister/types";
 import type { Discovery } from "../cluster/discovery.ts";
 import { JsonRpc } from "../cluster/json-rpc.ts";

@@ -1,5 +1,5 @@
+import { ManualClock } from "@dister/testing";
 import { DisterError, NO_LOGGER, type PeerAddress, type PeerRpc, type Transport } from "@dister/types";
-import { ManualClock } from "@dister/types/testing";
 import { beforeEach, describe, expect, it } from "vitest";
 import { nodeInfo } from "../../test/node-info.ts";
 import { Discovery } from "./discovery.ts";

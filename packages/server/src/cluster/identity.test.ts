@@ -1,3 +1,4 @@
+import { MemoryFileSystem, SeededRng } from "@dister/testing";
 import {
   DEFAULT_PORTS,
   type FileSystem,
@@ -7,7 +8,6 @@ import {
   NO_MEMBERSHIP,
   ROLE,
 } from "@dister/types";
-import { MemoryFileSystem, SeededRng } from "@dister/types/testing";
 import { describe, expect, it } from "vitest";
 import { type FoundingProposal, IdentityFile } from "./identity.ts";
 

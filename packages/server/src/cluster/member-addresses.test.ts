@@ -1,6 +1,6 @@
 import { setImmediate as turn } from "node:timers/promises";
+import { ManualClock } from "@dister/testing";
 import { DEFAULT_PORTS, DisterError, type Member, type PeerAddress, type PeerRpc, type Transport } from "@dister/types";
-import { ManualClock } from "@dister/types/testing";
 import { beforeEach, describe, expect, it } from "vitest";
 import { nodeInfo } from "../../test/node-info.ts";
 import { MemberAddresses } from "./member-addresses.ts";

@@ -1,5 +1,5 @@
+import { ManualClock } from "@dister/testing";
 import { DisterError, type Membership, membershipOf, NO_LOGGER, type PeerRpc, ROLE } from "@dister/types";
-import { ManualClock } from "@dister/types/testing";
 import { expect, it } from "vitest";
 import { MemberCheck } from "./member-check.ts";
 

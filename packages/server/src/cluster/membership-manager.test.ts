@@ -1,5 +1,5 @@
+import { ManualClock } from "@dister/testing";
 import { DEFAULT_PORTS, type Member, membershipOf, NO_LOGGER, type PeerRpc, ROLE } from "@dister/types";
-import { ManualClock } from "@dister/types/testing";
 import { expect, it } from "vitest";
 import { MembershipManager } from "./membership-manager.ts";
 import { NO_CLEANUP } from "./membership-update.ts";

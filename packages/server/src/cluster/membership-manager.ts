@@ -1,3 +1,4 @@
+import { sleep } from "@dister/model";
 import type { CoreStatus, RaftNode } from "@dister/raft";
 import {
   type Clock,
@@ -12,7 +13,6 @@ import {
   type NodeInfo,
   type PeerRpc,
   ROLE,
-  sleep,
   stateVersionOf,
   type Timer,
   type Transport,

@@ -1,5 +1,5 @@
+import { ManualClock } from "@dister/testing";
 import { type Member, membershipOf, type StateDigest } from "@dister/types";
-import { ManualClock } from "@dister/types/testing";
 import { expect, it } from "vitest";
 import { LogLines } from "../../test/log-lines.ts";
 import { COMPARE_MS, StateComparison } from "./state-comparison.ts";

@@ -1,3 +1,4 @@
+import { type OpenRequest, parseRequestId, RequestNumbers, sleep, storedRequestId } from "@dister/model";
 import type { RaftNode } from "@dister/raft";
 import { commandStateVersion, decodeCommand, encodeCommand, LogClock, restampCommand } from "@dister/store";
 import {
@@ -10,15 +11,10 @@ import {
   LIMITS,
   logIdIndex,
   type NodeId,
-  type OpenRequest,
   type PeerRpc,
-  parseRequestId,
-  RequestNumbers,
   type StampedCommand,
   type StateReader,
-  sleep,
   stateVersionOf,
-  storedRequestId,
 } from "@dister/types";
 import { Deadlines } from "./deadlines.ts";
 import { decodeBatch, decodeResults, encodeBatch, encodeResults, PROPOSE_METHOD } from "./forwarded-writes.ts";

@@ -1,13 +1,5 @@
-import {
-  DisterError,
-  folderPage,
-  type KvPage,
-  type KvPageQuery,
-  type KvRecord,
-  LIMITS,
-  type ReplyMetadata,
-  type Service,
-} from "@dister/types";
+import { folderPage, type KvPage, type KvPageQuery } from "@dister/model";
+import { DisterError, type KvRecord, LIMITS, type ReplyMetadata, type Service } from "@dister/types";
 import type { Answer, Consistency, KeyHistory, Reads } from "../api/api-node.ts";
 import { EventLoopYielder } from "../api/event-loop-yielder.ts";
 import type { MemberState } from "../member-state.ts";

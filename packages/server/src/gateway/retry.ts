@@ -1,4 +1,5 @@
-import { type Clock, DisterError, isDisterError, sleep } from "@dister/types";
+import { sleep } from "@dister/model";
+import { type Clock, DisterError, isDisterError } from "@dister/types";
 
 /** Delay between two attempts. */
 export const RETRY_MS = 15;

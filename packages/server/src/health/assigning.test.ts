@@ -1,4 +1,5 @@
 import type { TtlReport } from "@dister/health";
+import { ManualClock, SeededRng } from "@dister/testing";
 import {
   type Command,
   type Member,
@@ -9,7 +10,6 @@ import {
   ROLE,
   type Service,
 } from "@dister/types";
-import { ManualClock, SeededRng } from "@dister/types/testing";
 import { afterEach, describe, expect, it } from "vitest";
 import { OneService } from "../../test/one-service.ts";
 import { serviceOf } from "../../test/service-of.ts";

@@ -1,6 +1,6 @@
+import { SeededRng } from "@dister/testing";
 import { type Command, type CommandOutcome, membershipOf, NO_LOGGER, type Service, STATUS } from "@dister/types";
 import { systemClock } from "@dister/types/system";
-import { SeededRng } from "@dister/types/testing";
 import { afterEach, describe, expect, it, vi } from "vitest";
 import { OneService } from "../../test/one-service.ts";
 import { serviceOf } from "../../test/service-of.ts";

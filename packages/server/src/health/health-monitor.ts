@@ -1,4 +1,5 @@
 import { type TtlReport, TtlReports } from "@dister/health";
+import { viewInstance } from "@dister/model";
 import type { CoreStatus } from "@dister/raft";
 import {
   type CheckResults,
@@ -15,7 +16,6 @@ import {
   type StateReader,
   stateVersionOf,
   type Timer,
-  viewInstance,
 } from "@dister/types";
 import type { ServiceReport } from "@dister/types/schemas";
 import type { LatenciesMs } from "../balance/asked-latencies.ts";

@@ -1,5 +1,5 @@
+import { ManualClock, SeededRng } from "@dister/testing";
 import type { Service, ServiceInstance } from "@dister/types";
-import { ManualClock, SeededRng } from "@dister/types/testing";
 import { describe, expect, it } from "vitest";
 import { serviceOf } from "../../test/service-of.ts";
 import { Instances, type KnownInstance } from "./instances.ts";

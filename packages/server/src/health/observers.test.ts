@@ -1,5 +1,5 @@
+import { SeededRng } from "@dister/testing";
 import { membershipOf, ROLE } from "@dister/types";
-import { SeededRng } from "@dister/types/testing";
 import { describe, expect, it } from "vitest";
 import { type ObserverPool, observersOf, poolOf } from "./observers.ts";
 

@@ -1,13 +1,5 @@
-import {
-  type Clock,
-  forgets,
-  isForgotten,
-  isProtectionOver,
-  type Logger,
-  protectionOf,
-  type Service,
-  type Timer,
-} from "@dister/types";
+import { forgets, isForgotten, isProtectionOver, protectionOf } from "@dister/model";
+import type { Clock, Logger, Service, Timer } from "@dister/types";
 import type { Gateway } from "../gateway/gateway.ts";
 import { instanceKey } from "./instances.ts";
 

@@ -1,5 +1,5 @@
+import { ManualClock, SeededRng } from "@dister/testing";
 import type { NodeId } from "@dister/types";
-import { ManualClock, SeededRng } from "@dister/types/testing";
 import { afterEach, describe, expect, it } from "vitest";
 import { LogLines } from "../../test/log-lines.ts";
 import { JsonRpc } from "../cluster/json-rpc.ts";

@@ -1,4 +1,5 @@
 import { encodeCommand } from "@dister/store";
+import { ManualClock, SeededRng } from "@dister/testing";
 import {
   type Command,
   LIMITS,
@@ -7,7 +8,6 @@ import {
   type Status,
   type StatusChange,
 } from "@dister/types";
-import { ManualClock, SeededRng } from "@dister/types/testing";
 import { afterEach, describe, expect, it } from "vitest";
 import { LogLines } from "../../test/log-lines.ts";
 import { serviceOf } from "../../test/service-of.ts";

@@ -1,4 +1,4 @@
-import type { Watches } from "@dister/types";
+import type { Watches } from "@dister/model";
 import {
   type Clock,
   DisterError,

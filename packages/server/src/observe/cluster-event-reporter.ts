@@ -1,5 +1,6 @@
+import { sleep } from "@dister/model";
 import type { CoreStatus, RaftObserver } from "@dister/raft";
-import { type Clock, type Logger, type Member, type NodeId, ROLE, sleep, voterIds } from "@dister/types";
+import { type Clock, type Logger, type Member, type NodeId, ROLE, voterIds } from "@dister/types";
 import type { JsonRpc } from "../cluster/json-rpc.ts";
 import { CommitTimes } from "./commit-times.ts";
 import { LeaderHistory, type Leadership, type Moment } from "./leader-history.ts";

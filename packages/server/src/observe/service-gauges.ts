@@ -1,5 +1,6 @@
 import { setImmediate } from "node:timers/promises";
-import { type InstanceState, LIMITS, type Service, stateOf } from "@dister/types";
+import { stateOf } from "@dister/model";
+import { type InstanceState, LIMITS, type Service } from "@dister/types";
 import { Counter, Gauge, type Registry } from "prom-client";
 import type { LatenciesMs } from "../balance/asked-latencies.ts";
 

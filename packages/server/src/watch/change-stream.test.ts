@@ -1,6 +1,6 @@
 import { setImmediate as turn } from "node:timers/promises";
+import { ManualClock } from "@dister/testing";
 import type { Changes, LogId, NodeInfo, Propagation } from "@dister/types";
-import { ManualClock } from "@dister/types/testing";
 import { describe, expect, it } from "vitest";
 import { FOLLOW_WAIT_MS } from "./calls.ts";
 import { ChangeStream } from "./change-stream.ts";

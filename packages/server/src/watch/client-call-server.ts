@@ -1,4 +1,5 @@
-import { DisterError, logIdIndex, type NodeId, type NodeInfo, redactNode, type Service } from "@dister/types";
+import { redactNode } from "@dister/model";
+import { DisterError, logIdIndex, type NodeId, type NodeInfo, type Service } from "@dister/types";
 import { ForwardedRequestSchema, parseOrThrow } from "@dister/types/schemas";
 import type { ServiceReads } from "../api/api-node.ts";
 import {

@@ -1,6 +1,6 @@
 import { encodeCommand, openStore } from "@dister/store";
+import { ManualClock } from "@dister/testing";
 import { ENTRY_KIND, LIMITS, NO_LOGGER } from "@dister/types";
-import { ManualClock } from "@dister/types/testing";
 import { expect, onTestFinished, test } from "vitest";
 import type { MemberState } from "../member-state.ts";
 import { MemberWatches } from "./member-watches.ts";

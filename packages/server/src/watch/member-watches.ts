@@ -1,17 +1,15 @@
-import {
-  type ChangeEvent,
-  type Clock,
-  compareText,
-  type LogId,
-  type Service,
-  type StateReader,
-  WaitingWatches,
-  type WatchChanges,
-  type WatchEvent,
-  type Watches,
-  type WatchQuery,
-  type WatchState,
-  type WatchTarget,
+import { compareText, WaitingWatches, type Watches } from "@dister/model";
+import type {
+  ChangeEvent,
+  Clock,
+  LogId,
+  Service,
+  StateReader,
+  WatchChanges,
+  WatchEvent,
+  WatchQuery,
+  WatchState,
+  WatchTarget,
 } from "@dister/types";
 import type { Reads } from "../api/api-node.ts";
 import type { MemberState } from "../member-state.ts";

@@ -1,6 +1,6 @@
 import { setImmediate as turn } from "node:timers/promises";
+import { ManualClock } from "@dister/testing";
 import { DisterError, membershipOf, type PeerRpc, type Propagation, ROLE } from "@dister/types";
-import { ManualClock } from "@dister/types/testing";
 import { describe, expect, it } from "vitest";
 import { PropagationTracker } from "./propagation.ts";
 

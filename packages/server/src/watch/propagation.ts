@@ -1,3 +1,4 @@
+import { sleep } from "@dister/model";
 import {
   isDisterError,
   type LogId,
@@ -6,7 +7,6 @@ import {
   type Membership,
   type NodeId,
   type Propagation,
-  sleep,
 } from "@dister/types";
 import { JsonRpc } from "../cluster/json-rpc.ts";
 import type { Self } from "../cluster/self.ts";

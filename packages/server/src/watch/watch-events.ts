@@ -1,17 +1,15 @@
 import { isDeepStrictEqual } from "node:util";
-import {
-  type ChangeEvent,
-  instancesNotIn,
-  type KvRecord,
-  type Lock,
-  type LockView,
-  type LogId,
-  type ServiceInstance,
-  viewInstance,
-  viewService,
-  type WatchEvent,
-  type WatchQuery,
-  type WatchTarget,
+import { instancesNotIn, viewInstance, viewService } from "@dister/model";
+import type {
+  ChangeEvent,
+  KvRecord,
+  Lock,
+  LockView,
+  LogId,
+  ServiceInstance,
+  WatchEvent,
+  WatchQuery,
+  WatchTarget,
 } from "@dister/types";
 
 type WatchedEvent = Exclude<ChangeEvent, { type: "lease" }>;

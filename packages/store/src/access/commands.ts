@@ -1,12 +1,5 @@
-import {
-  type Access,
-  type AccessCommand,
-  type Authorization,
-  DisterError,
-  isExpired,
-  LIMITS,
-  rulesOf,
-} from "@dister/types";
+import { isExpired, rulesOf } from "@dister/model";
+import { type Access, type AccessCommand, type Authorization, DisterError, LIMITS } from "@dister/types";
 import { accessText } from "./table.ts";
 
 /**

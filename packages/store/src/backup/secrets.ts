@@ -1,6 +1,7 @@
 import { createCipheriv, createDecipheriv, scrypt } from "node:crypto";
 import { promisify } from "node:util";
-import { DisterError, SECRET_NODE_FIELDS, type ServiceConfig } from "@dister/types";
+import { SECRET_NODE_FIELDS } from "@dister/model";
+import { DisterError, type ServiceConfig } from "@dister/types";
 import { parseDefinition, stringifyDefinition } from "../services/service-definition.ts";
 import { refusal } from "../snapshot/chunks.ts";
 

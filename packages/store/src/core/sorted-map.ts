@@ -1,4 +1,4 @@
-import { compareText } from "@dister/types";
+import { compareText } from "@dister/model";
 
 /** Values in a block; a larger one is divided. In a single list, releasing 100,000 locks would move gigabytes. */
 const BLOCK_MAX = 512;

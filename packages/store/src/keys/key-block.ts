@@ -1,4 +1,5 @@
-import { compareText, type KvRecord } from "@dister/types";
+import { compareText } from "@dister/model";
+import type { KvRecord } from "@dister/types";
 import { BytesError } from "../codec/bytes.ts";
 import { attributesOf, attributesText } from "./key-attributes.ts";
 

@@ -1,4 +1,4 @@
-import { compareText } from "@dister/types";
+import { compareText } from "@dister/model";
 import { describe, expect, test } from "vitest";
 import { rangeOf } from "./key-range.ts";
 

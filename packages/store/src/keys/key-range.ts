@@ -1,4 +1,4 @@
-import { compareText } from "@dister/types";
+import { compareText } from "@dister/model";
 
 /**
  * A range of keys for one seek: from `from` (or after it, if exclusive) to before `to`; undefined `to`: to the end.

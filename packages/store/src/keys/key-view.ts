@@ -1,4 +1,5 @@
-import { compareText, invariant, type KvRecord, type StateReader } from "@dister/types";
+import { compareText } from "@dister/model";
+import { invariant, type KvRecord, type StateReader } from "@dister/types";
 import type { KeyBlock } from "./key-block.ts";
 import { type KeyRange, rangeOf } from "./key-range.ts";
 

@@ -1,4 +1,5 @@
-import { LIMITS, parseRequestId } from "@dister/types";
+import { parseRequestId } from "@dister/model";
+import { LIMITS } from "@dister/types";
 import { beforeEach, expect, test } from "vitest";
 import { freeze, RequestIds } from "./request-ids.ts";
 

@@ -1,4 +1,5 @@
-import { type CommandOutcome, DisterError, LIMITS, type RequestIdParts } from "@dister/types";
+import type { RequestIdParts } from "@dister/model";
+import { type CommandOutcome, DisterError, LIMITS } from "@dister/types";
 
 /** The retained outcomes of a session. A request id without a number has the number 0 in a session of its own. */
 export interface Session {

@@ -1,9 +1,8 @@
+import { compareText, isForgotten } from "@dister/model";
 import {
   type ChangeEvent,
-  compareText,
   DisterError,
   type InstanceName,
-  isForgotten,
   type LeaseId,
   LIMITS,
   type ModeChange,

@@ -1,10 +1,5 @@
-import {
-  isProtectionOver,
-  PROTECTED_INSTANCES_MIN,
-  protectionOf,
-  type Service,
-  type ServiceInstance,
-} from "@dister/types";
+import { isProtectionOver, PROTECTED_INSTANCES_MIN, protectionOf } from "@dister/model";
+import type { Service, ServiceInstance } from "@dister/types";
 
 /** The entry that causes a change. */
 export interface Moment {

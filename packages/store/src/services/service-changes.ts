@@ -1,3 +1,4 @@
+import { nodeIdentity, SECRET_NODE_FIELDS, secretAudience } from "@dister/model";
 import {
   type Check,
   checksOf,
@@ -6,15 +7,12 @@ import {
   type InstanceConfig,
   type InstanceMode,
   LIMITS,
-  nodeIdentity,
   REDACTED,
-  SECRET_NODE_FIELDS,
   type Service,
   type ServiceConfig,
   type ServiceInstance,
   type Status,
   type StatusChange,
-  secretAudience,
 } from "@dister/types";
 import { type Moment, protectedService } from "./protection.ts";
 

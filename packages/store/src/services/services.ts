@@ -1,4 +1,5 @@
-import { compareText, forgets, type LeaseId, type Service } from "@dister/types";
+import { compareText, forgets } from "@dister/model";
+import type { LeaseId, Service } from "@dister/types";
 import { Attachments } from "../core/attachments.ts";
 import { SortedMap } from "../core/sorted-map.ts";
 

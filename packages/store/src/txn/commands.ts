@@ -1,8 +1,8 @@
+import { compareText } from "@dister/model";
 import {
   type ChangeEvent,
   type CommandOutcome,
   type Comparison,
-  compareText,
   DisterError,
   type KvRecord,
   type Lease,

@@ -1,4 +1,4 @@
-import type { HardState, LogEntry, LogPosition } from "../log-entry.ts";
+import type { HardState, LogEntry, LogPosition } from "../cluster/log-entry.ts";
 
 /** Data that becomes durable together. */
 export interface LogWrite {

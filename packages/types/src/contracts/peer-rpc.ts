@@ -1,5 +1,5 @@
-import type { NodeId } from "../ids.ts";
-import type { NodeInfo, Ports } from "../node-info.ts";
+import type { NodeId } from "../base/ids.ts";
+import type { NodeInfo, Ports } from "../cluster/node-info.ts";
 
 /**
  * Handles a call. A thrown DisterError reaches the caller with code, details, and message; other errors become internal

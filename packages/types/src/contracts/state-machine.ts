@@ -1,5 +1,5 @@
-import type { LogEntry, LogPosition } from "../log-entry.ts";
-import type { Membership } from "../membership.ts";
+import type { LogEntry, LogPosition } from "../cluster/log-entry.ts";
+import type { Membership } from "../cluster/membership.ts";
 
 /** A readable snapshot. */
 export interface SnapshotSource {

@@ -1,6 +1,6 @@
-import type { NodeId } from "../ids.ts";
-import type { PeerAddress } from "../membership.ts";
-import type { RaftMessage, SnapshotOffer, SnapshotReply } from "../raft-message.ts";
+import type { NodeId } from "../base/ids.ts";
+import type { PeerAddress } from "../cluster/membership.ts";
+import type { RaftMessage, SnapshotOffer, SnapshotReply } from "../cluster/raft-message.ts";
 
 /** Returns the chunks of a snapshot from number `first` on, 0 to the offered number of chunks. */
 export type PiecesFrom = (first: number) => AsyncIterable<Uint8Array>;

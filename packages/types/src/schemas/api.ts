@@ -1,10 +1,10 @@
 import * as z from "zod";
-import { LIMITS } from "../limits.ts";
-import type { ReplyMetadata } from "../reply.ts";
-import { INSTANCE_MODES } from "../service.ts";
-import { splitTags } from "../tags.ts";
-import { integerText } from "./integer-text.ts";
-import { ServiceConfigSchema } from "./service.ts";
+import { LIMITS } from "../base/limits.ts";
+import type { ReplyMetadata } from "../base/reply.ts";
+import { integerText } from "../schema/integer-text.ts";
+import { INSTANCE_MODES } from "../services/records.ts";
+import { ServiceConfigSchema } from "../services/service-schema.ts";
+import { splitTags } from "../services/tags.ts";
 
 const encoder = new TextEncoder();
 /** Short text is not encoded: a UTF-16 code unit has at most three bytes in UTF-8. */

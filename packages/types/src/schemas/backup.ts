@@ -1,6 +1,6 @@
 import * as z from "zod";
-import { isHexId } from "../ids.ts";
-import { LIMITS } from "../limits.ts";
+import { isHexId } from "../base/ids.ts";
+import { LIMITS } from "../base/limits.ts";
 
 const count = z.int().min(0);
 const id = z.string().refine(isHexId, { error: "16 hexadecimal digits" });

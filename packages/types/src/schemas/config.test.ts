@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
+import { parseOrThrow } from "../schema/problem.ts";
 import { CONFIG_DEFAULTS, ConfigSchema } from "./config.ts";
-import { parseOrThrow } from "./problem.ts";
 
 const read = (config: object): unknown => parseOrThrow(ConfigSchema, config, "configuration");
 

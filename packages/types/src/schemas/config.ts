@@ -1,6 +1,6 @@
 import * as z from "zod";
-import { LIMITS } from "../limits.ts";
-import { DEFAULT_PORTS } from "../node-info.ts";
+import { LIMITS } from "../base/limits.ts";
+import { DEFAULT_PORTS } from "../cluster/node-info.ts";
 
 const port = z.int().min(1).max(65_535);
 const ROLES = { server: 0, client: 1, monitor: 2 } as const;

@@ -1,8 +1,8 @@
 import * as z from "zod";
-import { ERRORS, type ErrorCode } from "../errors.ts";
-import { ServiceNodeSchema } from "./instance.ts";
-import { NodeInfoSchema } from "./peer.ts";
-import { ServiceConfigSchema } from "./service.ts";
+import { ERRORS, type ErrorCode } from "../base/errors.ts";
+import { NodeInfoSchema } from "../cluster/schemas.ts";
+import { ServiceNodeSchema } from "../services/instance-schema.ts";
+import { ServiceConfigSchema } from "../services/service-schema.ts";
 
 const count = z.int().min(0);
 const logid = count.describe("Log id of the state or the write.");

@@ -1,4 +1,4 @@
-import { DisterError } from "../errors.ts";
+import { DisterError } from "../base/errors.ts";
 
 /**
  * Rejects unsupported versions of Node.js, on which the database crashes the process without a message.

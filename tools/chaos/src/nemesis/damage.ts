@@ -1,6 +1,6 @@
 import { closeSync, existsSync, fdatasyncSync, openSync, readSync, writeSync } from "node:fs";
 import { join } from "node:path";
-import { sleep } from "@dister/types";
+import { sleep } from "@dister/model";
 import { systemClock } from "@dister/types/system";
 import type { Chance } from "../chance.ts";
 import type { Cluster } from "../cluster.ts";

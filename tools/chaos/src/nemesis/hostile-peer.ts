@@ -1,3 +1,4 @@
+import { sleep } from "@dister/model";
 import {
   DEFAULT_PORTS,
   hexIdOf,
@@ -7,7 +8,6 @@ import {
   RAFT_ROLE,
   type RaftMessage,
   ROLE,
-  sleep,
 } from "@dister/types";
 import { systemClock, systemRng } from "@dister/types/system";
 import { TcpPeers } from "@dister/wire";

@@ -1,4 +1,4 @@
-import { sleep } from "@dister/types";
+import { sleep } from "@dister/model";
 import { systemClock } from "@dister/types/system";
 import type { Direction } from "../network/link.ts";
 import { needsLinux } from "./needs-linux.ts";

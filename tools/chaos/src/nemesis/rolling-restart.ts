@@ -1,4 +1,4 @@
-import { sleep } from "@dister/types";
+import { sleep } from "@dister/model";
 import { systemClock } from "@dister/types/system";
 import type { Nemesis, NemesisContext } from "./nemesis.ts";
 

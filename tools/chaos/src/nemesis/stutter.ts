@@ -1,4 +1,4 @@
-import { sleep } from "@dister/types";
+import { sleep } from "@dister/model";
 import { systemClock } from "@dister/types/system";
 import { drawNodes, type Nemesis, type NemesisContext } from "./nemesis.ts";
 

@@ -1,5 +1,5 @@
 import { type AppendAttempt, checkAppend, type ListRead } from "@dister/linearizability";
-import { sleep } from "@dister/types";
+import { sleep } from "@dister/model";
 import { systemClock } from "@dister/types/system";
 import { Client, isAbsent, type Workload, type WorkloadParts } from "./workload.ts";
 

@@ -1,6 +1,6 @@
 import type { Client, Lock } from "@dister/client";
 import { checkLocks, type GuardedWrite, type LockHold } from "@dister/linearizability";
-import { sleep } from "@dister/types";
+import { sleep } from "@dister/model";
 import { systemClock } from "@dister/types/system";
 import { PausableProcess } from "./pausable-process.ts";
 import { type SdkAnswer, SdkCalls } from "./sdk.ts";

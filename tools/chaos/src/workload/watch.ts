@@ -1,6 +1,6 @@
 import type { ConnectedClient, WatchEvent } from "@dister/client";
 import { checkWatches, type KeyChange, type WatchedEvent, type WatchStream } from "@dister/linearizability";
-import { sleep } from "@dister/types";
+import { sleep } from "@dister/model";
 import { systemClock } from "@dister/types/system";
 import type { Call } from "../api.ts";
 import { waitFor } from "../wait-for.ts";

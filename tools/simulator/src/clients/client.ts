@@ -1,6 +1,7 @@
+import type { OpenRequest } from "@dister/model";
 import type { Applied } from "@dister/raft";
 import { encodeCommand } from "@dister/store";
-import { type Command, type CommandOutcome, type Comparison, logIdIndex, type OpenRequest } from "@dister/types";
+import { type Command, type CommandOutcome, type Comparison, logIdIndex } from "@dister/types";
 import type { Cluster } from "../simulation/cluster.ts";
 import type { Machine } from "../simulation/machine.ts";
 import type { Process } from "../simulation/process.ts";

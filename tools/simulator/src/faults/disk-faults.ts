@@ -1,4 +1,4 @@
-import { SECTOR_BYTES } from "@dister/types/testing";
+import { SECTOR_BYTES } from "@dister/testing";
 import type { Cluster } from "../simulation/cluster.ts";
 import { NORMAL_DISK } from "../simulation/disk.ts";
 import type { Machine } from "../simulation/machine.ts";

@@ -7,6 +7,7 @@ import {
   PeerDirectory,
   Self,
 } from "@dister/server";
+import { type CrashChoice, type ManualClock, MemoryFileSystem, type MemoryNetwork } from "@dister/testing";
 import {
   type Clock,
   DisterError,
@@ -18,7 +19,6 @@ import {
   type PeerRpc,
   type Ports,
 } from "@dister/types";
-import { type CrashChoice, type ManualClock, MemoryFileSystem, type MemoryNetwork } from "@dister/types/testing";
 import { processFiles } from "../simulation/process-files.ts";
 import type { Random } from "../simulation/random.ts";
 

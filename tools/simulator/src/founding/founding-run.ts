@@ -1,5 +1,5 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { ManualClock, MemoryNetwork } from "@dister/types/testing";
+import { ManualClock, MemoryNetwork } from "@dister/testing";
 import { Random } from "../simulation/random.ts";
 import { FoundingInvariants } from "./founding-invariants.ts";
 import { FoundingNode } from "./founding-node.ts";

@@ -1,6 +1,7 @@
 import { openLog } from "@dister/log";
 import { RaftNode } from "@dister/raft";
 import { openStore } from "@dister/store";
+import type { CrashChoice } from "@dister/testing";
 import {
   type Clock,
   type CommandOutcome,
@@ -13,7 +14,6 @@ import {
   NO_MEMBERSHIP,
   type NodeId,
 } from "@dister/types";
-import type { CrashChoice } from "@dister/types/testing";
 import { MachineDisk } from "./disk.ts";
 import type { DatabaseImage } from "./instrumented-state.ts";
 import type { InvariantChecker } from "./invariant-checker.ts";

@@ -1,4 +1,4 @@
-import { SeededRng } from "@dister/types/testing";
+import { SeededRng } from "@dister/testing";
 
 /** Random numbers for one purpose. Separate sequences keep the rest of a run unchanged when a fault is removed. */
 export class Random extends SeededRng {

@@ -1,0 +1,104 @@
+// How the catalog of Consul is stored in services and instances; shared by its HTTP API and DNS (docs/reference/consul.md).
+
+import {
+  type Backend,
+  instanceAddress,
+  type Member,
+  type Service,
+  type ServiceInstance,
+  type ServiceNode,
+} from "@dister/types";
+
+/** The service with an instance for each node that is not a member, or has metadata, checks, or maintenance of its own. */
+export const NODES_SERVICE = "consul.nodes";
+
+/** Names in `meta` for the fields that only Consul has. Its own names have no dots. */
+export const CATALOG_META = Object.freeze({
+  prefix: "consul.",
+  node: "consul.node",
+  nodeId: "consul.node-id",
+  warningWeight: "consul.warning-weight",
+  /** Present if a fixed check has a warning. */
+  warning: "consul.warning",
+  /** Present if the host is that of the node. */
+  nodeAddress: "consul.node-address",
+  tagOverride: "consul.tag-override",
+  taggedAddresses: "consul.tagged-addresses",
+  reason: "consul.maintenance-reason",
+  /** Followed by a number: a check that only has a registered status. */
+  fixedCheck: "consul.check.",
+} as const);
+
+/** A machine with instances. */
+export interface CatalogNode {
+  readonly name: string;
+  readonly address: string;
+  readonly member?: Member | undefined;
+  /** Its instance of {@link NODES_SERVICE}. */
+  readonly entry?: { readonly service: Service; readonly instance: ServiceInstance } | undefined;
+}
+
+/** The node at which an instance was registered; its host if it was not registered through the Consul API. */
+export function nodeNameOf(instance: ServiceNode): string {
+  return instance.meta?.[CATALOG_META.node] ?? instanceAddress(instance).host ?? "";
+}
+
+/** The metadata of the application. */
+export function publicMeta(instance: ServiceNode | undefined): Record<string, string> {
+  const entries = Object.entries(instance?.meta ?? {});
+  return Object.fromEntries(entries.filter(([name]) => !name.startsWith(CATALOG_META.prefix)));
+}
+
+export function weightsOf({ priority, meta }: ServiceNode): { passing: number; warning: number } {
+  const warning = meta?.[CATALOG_META.warningWeight] ?? "";
+  return { passing: Number(priority), warning: Number(/^\d{1,7}$/.test(warning) ? warning : priority) };
+}
+
+/** The members and the registered nodes at one moment. Names are case-insensitive. */
+export class CatalogNodes {
+  readonly #members: readonly Member[];
+  readonly #service: Service | undefined;
+  readonly #byName = new Map<string, CatalogNode>();
+
+  /** Returns the current nodes: `known` if they are unchanged. */
+  static of(
+    backend: Pick<Backend, "members"> & { state: Pick<Backend["state"], "service"> },
+    known?: CatalogNodes,
+  ): CatalogNodes {
+    const [members, service] = [backend.members(), backend.state.service(NODES_SERVICE)];
+    return known && known.#members === members && known.#service === service
+      ? known
+      : new CatalogNodes(members, service);
+  }
+
+  private constructor(members: readonly Member[], service: Service | undefined) {
+    this.#members = members;
+    this.#service = service;
+    for (const instance of service?.node ?? [])
+      this.#add({ ...impliedBy(instance), entry: { service: service!, instance } });
+    for (const member of members) {
+      this.#add({ name: member.name, address: member.address.host, member, entry: this.get(member.name)?.entry });
+    }
+  }
+
+  all(): CatalogNode[] {
+    return [...this.#byName.values()];
+  }
+
+  get(name: string): CatalogNode | undefined {
+    return this.#byName.get(name.toLowerCase());
+  }
+
+  /** The node of an instance; an unknown one has the address of the instance. */
+  nodeOf(instance: ServiceNode): CatalogNode {
+    return this.get(nodeNameOf(instance)) ?? impliedBy(instance);
+  }
+
+  #add(node: CatalogNode): void {
+    this.#byName.set(node.name.toLowerCase(), node);
+  }
+}
+
+function impliedBy(instance: ServiceNode): CatalogNode {
+  return { name: nodeNameOf(instance), address: instanceAddress(instance).host ?? "" };
+}

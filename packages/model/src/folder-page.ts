@@ -1,0 +1,47 @@
+import { type KvRecord, LIMITS, type StateReader } from "@dister/types";
+
+/** Selects the keys with a prefix that sort after `after`. */
+export interface KvPageQuery {
+  readonly prefix: string;
+  readonly after: string;
+  /** Maximum number of keys. A page with large values is shorter (`LIMITS.pageBytesMax`). */
+  readonly limit: number;
+  /** Of the keys with this text after the prefix, the page has only the first of each folder. */
+  readonly separator?: string | undefined;
+}
+
+/** Keys, sorted by their UTF-8 bytes. */
+export interface KvPage {
+  readonly records: readonly KvRecord[];
+  /** True if more keys follow. */
+  readonly more: boolean;
+}
+
+const UTF8 = new TextEncoder();
+/** Sorts after the rest of any key: the last code point, which has four bytes, up to the longest key. */
+const AFTER_ALL = "\u{10FFFF}".repeat(LIMITS.keyBytesMax / 4);
+
+/** Returns a page with only the first key of each folder. It seeks past the others, so their number does not matter. */
+export function folderPage(state: Pick<StateReader, "kvPage">, query: KvPageQuery): KvPage {
+  const records: KvRecord[] = [];
+  for (let bytes = 0; ; ) {
+    const after = afterFolder(records.at(-1)?.key ?? query.after, query);
+    const [record] = state.kvPage({ prefix: query.prefix, after, limit: 1 });
+    if (record === undefined) return { records, more: false };
+    if (records.length === query.limit || bytes >= LIMITS.pageBytesMax) return { records, more: true };
+    records.push(record);
+    bytes += UTF8.encode(folderOf(record.key, query) ?? record.key + record.value).length;
+  }
+}
+
+/** Returns the `after` of the page that follows a key and its folder. */
+export function afterFolder(key: string, query: KvPageQuery): string {
+  return folderOf(key, query)?.concat(AFTER_ALL) ?? key;
+}
+
+/** Returns a key up to and including its first separator after the prefix; undefined without one. */
+export function folderOf(key: string, { prefix, separator }: KvPageQuery): string | undefined {
+  if (separator === undefined || !key.startsWith(prefix)) return undefined;
+  const at = key.indexOf(separator, prefix.length);
+  return at < 0 ? undefined : key.slice(0, at + separator.length);
+}

@@ -1,0 +1,124 @@
+import { isDisterError, LIMITS } from "@dister/types";
+
+/** The parts of a request id. */
+export interface RequestIdParts {
+  /** The whole id if it has no number. */
+  readonly session: string;
+  /** 1 or more; 0 without a number. */
+  readonly number: number;
+  /** Lowest number of the session that can still be repeated; 0 without a number. */
+  readonly openFrom: number;
+}
+
+const DIGITS_MAX = 15;
+const TILDE = 0x7e;
+const ZERO = 0x30;
+
+/**
+ * Splits `<session>~<number>~<lowest open number>`, as created by {@link RequestNumbers}. Any other text is an id without
+ * a number.
+ */
+export function parseRequestId(requestId: string): RequestIdParts {
+  const second = tildeBefore(requestId, requestId.length);
+  const first = tildeBefore(requestId, second);
+  const number = first > 0 ? numberIn(requestId, first + 1, second) : 0;
+  const openFrom = number > 0 ? numberIn(requestId, second + 1, requestId.length) : 0;
+  if (openFrom === 0 || openFrom > number) return { session: requestId, number: 0, openFrom: 0 };
+  return { session: requestId.slice(0, first), number, openFrom };
+}
+
+/** Negative without a tilde. By hand, because every member parses the id of every write. */
+function tildeBefore(text: string, end: number): number {
+  let at = end - 1;
+  while (at >= 0 && text.charCodeAt(at) !== TILDE) at--;
+  return at;
+}
+
+/** Returns 0 for anything but digits without a leading zero. */
+function numberIn(text: string, start: number, end: number): number {
+  if (end - start > DIGITS_MAX) return 0;
+  let number = 0;
+  for (let at = start; at < end; at++) {
+    const digit = text.charCodeAt(at) - ZERO;
+    number = number * 10 + digit;
+    if (digit < 0 || digit > 9 || number === 0) return 0;
+  }
+  return number;
+}
+
+interface Session {
+  readonly name: string;
+  last: number;
+  openFrom: number;
+  /** Numbers of the open requests. */
+  readonly open: Set<number>;
+}
+
+/** A request that can still be repeated. */
+export interface OpenRequest {
+  readonly id: string;
+  readonly number: number;
+  readonly session: Session;
+}
+
+/**
+ * Creates the request ids of one client. They include which outcomes the client has received, so that the cluster does not
+ * retain these for `LIMITS.requestIdRetentionMs` (Raft dissertation §6.3).
+ */
+export class RequestNumbers {
+  readonly #name: string;
+  #sessions = 1;
+  #session: Session;
+
+  /** @param name - unique for each client and start, 1 to 60 visible ASCII characters. */
+  constructor(name: string) {
+    this.#name = name;
+    this.#session = newSession(name);
+  }
+
+  /** Runs one request with a new id. After `DISTER_ERR_UNKNOWN_OUTCOME`, the id remains valid for repetitions. */
+  async run<T>(request: (requestId: string) => Promise<T>): Promise<T> {
+    const open = this.open();
+    let isKnown = false;
+    try {
+      const result = await request(open.id);
+      isKnown = true;
+      return result;
+    } catch (error) {
+      isKnown = isDisterError(error) && error.code !== "DISTER_ERR_UNKNOWN_OUTCOME";
+      throw error;
+    } finally {
+      this.settle(open, isKnown);
+    }
+  }
+
+  open(): OpenRequest {
+    // A slow request would retain the outcomes of all later ones of its session.
+    if (this.#session.last - this.#session.openFrom >= LIMITS.requestsOpenMax / 2) this.#renew();
+    const session = this.#session;
+    const number = ++session.last;
+    session.open.add(number);
+    return { id: `${session.name}~${number}~${session.openFrom}`, number, session };
+  }
+
+  /**
+   * Call this when the request will not be repeated by this client.
+   * @param isKnown - false if its outcome is unknown: the id then remains valid for its user.
+   */
+  settle({ session, number }: OpenRequest, isKnown: boolean): void {
+    if (!isKnown) {
+      if (session === this.#session) this.#renew();
+      return;
+    }
+    session.open.delete(number);
+    while (session.openFrom <= session.last && !session.open.has(session.openFrom)) session.openFrom++;
+  }
+
+  #renew(): void {
+    this.#session = newSession(`${this.#name}.${this.#sessions++}`);
+  }
+}
+
+function newSession(name: string): Session {
+  return { name, last: 0, openFrom: 1, open: new Set() };
+}

@@ -1,0 +1,173 @@
+import {
+  checksOf,
+  type InstanceState,
+  type InstanceView,
+  NUMBER_FIELDS,
+  REDACTED,
+  type Service,
+  type ServiceConfig,
+  type ServiceInstance,
+  type ServiceNode,
+  type ServiceType,
+  type ServiceView,
+  type WithNumbers,
+} from "@dister/types";
+
+export function stateOf({ mode, checked, status, checks, warning }: ServiceInstance): InstanceState {
+  if (mode !== "active") return mode;
+  if (!checked && checks?.length !== 0) return "unknown";
+  if (warning) return "warning";
+  return status === 1 ? "passing" : "critical";
+}
+
+/** Whether the state of an instance allows choosing it. */
+export function isAvailable({ mode, status, retained }: ServiceInstance): boolean {
+  return mode === "active" && (status === 1 || retained);
+}
+
+/** The instances that one version of a service does not share with another, which are usually few. */
+export function instancesNotIn(service: Service | null, other: Service | null): ServiceInstance[] {
+  const moved = new Set(other?.node.filter((one, at) => one !== service?.node[at]));
+  return service?.node.filter((one, at) => one !== other?.node[at] && !moved.has(one)) ?? [];
+}
+
+/** Settings of mass-failure protection with defaults; null if it is off. */
+export interface Protection {
+  /**
+   * Protection starts when more than this percentage of the instances in use became critical within the window, 1 to
+   * 99.
+   */
+  readonly percent: number;
+  readonly windowMs: number;
+  /** Protection ends after this time if checks reach their targets. */
+  readonly limitMs: number;
+}
+
+/** Services with fewer instances are not protected. */
+export const PROTECTED_INSTANCES_MIN = 3;
+
+export function protectionOf({ protect }: Pick<ServiceConfig, "protect">): Protection | null {
+  if (protect === "off") return null;
+  const { percent = "50", window = "60000", limit = "300000" } = protect ?? {};
+  return { percent: Number(percent), windowMs: Number(window), limitMs: Number(limit) };
+}
+
+/**
+ * Whether an active protection has reached its time limit and checks reach their targets: an instance in use has been
+ * passing for one window, or for the limit if that is shorter. A fresh recovery proves nothing about the other
+ * instances, which are checked in turn, and the recovered instance would receive all of their traffic.
+ * @param nowMs - log time.
+ */
+export function isProtectionOver({ protectedMs, node }: Service, settings: Protection, nowMs: number): boolean {
+  const { windowMs, limitMs } = settings;
+  if (nowMs - protectedMs <= limitMs) return false;
+  const steadyMs = Math.min(windowMs, limitMs);
+  return node.some(
+    ({ mode, checked, status, statusChangedAtMs }) =>
+      mode === "active" && checked && status === 1 && nowMs - statusChangedAtMs >= steadyMs,
+  );
+}
+
+/**
+ * Whether an instance has been critical for as long as `forget` allows. Not during mass-failure protection,
+ * and not in maintenance.
+ * @param nowMs - log time.
+ */
+export function isForgotten(
+  { checked, status, mode, statusChangedAtMs, forget: own }: ServiceInstance,
+  { forget: ofService, protectedMs }: Pick<Service, "forget" | "protectedMs">,
+  nowMs: number,
+): boolean {
+  const forget = own ?? ofService;
+  if (forget === undefined || protectedMs > 0 || !checked || status === 1 || mode === "maintenance") return false;
+  return nowMs - statusChangedAtMs >= Number(forget);
+}
+
+/** Whether a service has instances that {@link isForgotten} can select later. */
+export function forgets({ forget, node }: Service): boolean {
+  return node.some((instance) => instance.status === 0 && (instance.forget ?? forget) !== undefined);
+}
+
+/** Fields of an instance or a check that replies, events, and log lines never include. */
+export const SECRET_NODE_FIELDS = Object.freeze(["pass", "headers"] as const);
+
+/**
+ * The target that receives the secrets of a check. A stored secret can only replace a redacted one for the same target.
+ * Loopback addresses are different targets on each member.
+ */
+export function secretAudience(type: ServiceType, node: Partial<ServiceNode>): string {
+  const { host, port, url, user, script, tls, member } = node;
+  return JSON.stringify([type, host, port, url, user, script, tls, member]);
+}
+
+/** Copies the definition of an instance without its secrets. */
+export function redactNode<T extends ServiceNode>(node: T): T {
+  const shown = redacted(node);
+  return node.checks === undefined ? shown : { ...shown, checks: node.checks.map(redacted) };
+}
+
+function redacted<T extends object>(fields: T): T {
+  const shown = { ...fields } as Record<string, unknown>;
+  for (const field of SECRET_NODE_FIELDS) if (shown[field] !== undefined) shown[field] = REDACTED;
+  return shown as T;
+}
+
+export function viewInstance(instance: ServiceInstance): InstanceView {
+  const {
+    definedIndex: _index,
+    checked: _checked,
+    statusChangedAtMs: _changed,
+    sinceMs,
+    failedAtMs: _fell,
+    mode: _mode,
+    retained: _kept,
+    warning: _warning,
+    checks,
+    ...node
+  } = redactNode(instance);
+  // A spread with further fields is slower, and a listing has thousands.
+  return Object.assign(
+    withNumbers(node),
+    checks && { checks: checks.map((check) => withNumbers({ ...check })) },
+    { status: isAvailable(instance) ? 1 : 0, state: stateOf(instance) } as const,
+    sinceMs === 0 ? {} : { since: new Date(sinceMs).toISOString() },
+  );
+}
+
+export function viewService(service: Service): ServiceView {
+  const {
+    definedIndex: _defined,
+    modifyIndex: _modified,
+    protectedMs,
+    protectedSinceMs,
+    node,
+    protect,
+    ...config
+  } = service;
+  const retained = node.filter((instance) => instance.retained).map(({ id }) => id);
+  return Object.assign(
+    withNumbers(config),
+    protect === undefined ? {} : { protect: protect === "off" ? protect : withNumbers({ ...protect }) },
+    protectedMs === 0 ? {} : { protection: { since: new Date(protectedSinceMs).toISOString(), retained } },
+    { node: node.map(viewInstance) },
+  );
+}
+
+/** Converts in place. */
+function withNumbers<T extends object>(definition: T): WithNumbers<T> {
+  const shown = definition as Record<string, unknown>;
+  for (const field of NUMBER_FIELDS) if (shown[field] !== undefined) shown[field] = Number(shown[field]);
+  return shown as WithNumbers<T>;
+}
+
+const TIMING_FIELDS: ReadonlySet<string> = new Set(["interval", "timeout", "rise", "fall", "jitter"]);
+
+/** Identifies what is checked, independent of timing and of the order of fields: while it is equal, results remain valid. */
+export function nodeIdentity(service: Pick<ServiceConfig, "type">, instance: ServiceNode): string {
+  const targets = checksOf(service, instance).map((check) =>
+    Object.entries(check)
+      .filter(([field, value]) => !TIMING_FIELDS.has(field) && value !== undefined)
+      .sort(([a], [b]) => (a < b ? -1 : 1)),
+  );
+  return JSON.stringify([instance.host, instance.port, targets]);
+}

@@ -1,0 +1,36 @@
+import { setImmediate } from "node:timers/promises";
+import { ManualClock } from "@dister/testing";
+import { describe, expect, it } from "vitest";
+import { TurnScheduler } from "./turn-scheduler.ts";
+
+describe("the scheduler", () => {
+  it("gives all tasks one budget per turn, and continues them in order", async () => {
+    const clock = new ManualClock();
+    const scheduler = new TurnScheduler(clock);
+    const done: number[] = [];
+    for (let task = 0; task < 40; task++) {
+      void scheduler.next().then(() => {
+        clock.advance(1);
+        done.push(task);
+      });
+    }
+    const perTurn: number[] = [];
+    while (done.length < 40) {
+      const before = done.length;
+      await setImmediate();
+      perTurn.push(done.length - before);
+    }
+    expect(done).toEqual([...Array(40).keys()]);
+    expect(Math.max(...perTurn)).toBe(4);
+  });
+
+  it("is busy when the slices of a turn have used the budget, and not in the next turn", async () => {
+    const clock = new ManualClock();
+    const scheduler = new TurnScheduler(clock);
+    expect(scheduler.isBusy).toBe(false);
+    clock.advance(4);
+    expect(scheduler.isBusy).toBe(true);
+    await scheduler.next();
+    expect(scheduler.isBusy).toBe(false);
+  });
+});

@@ -1,0 +1,102 @@
+import { type ErrorCode, type FileSystem, isDisterError } from "@dister/types";
+import { expect, expectEqual, type Suite, withFresh } from "./suite.ts";
+
+/** A file system and an empty directory in it. */
+export interface FileSystemSubject {
+  readonly fileSystem: FileSystem;
+  readonly folder: string;
+}
+
+/** Tests for every `FileSystem`. Survival of power loss is excluded: it requires a disk that can lose data. */
+export function fileSystemConformance(suite: Suite<FileSystemSubject>): void {
+  const check = (name: string, run: (subject: FileSystemSubject) => Promise<void> | void): void =>
+    suite.test(`FileSystem: ${name}`, () => withFresh(suite, run));
+
+  check("makeDirectory creates parents and accepts an existing directory", ({ fileSystem, folder }) => {
+    fileSystem.makeDirectory(`${folder}/a/b`);
+    fileSystem.makeDirectory(`${folder}/a/b`);
+    expectEqual(fileSystem.list(`${folder}/a`), ["b"], "names");
+    expect(fileSystem.exists(`${folder}/a/b`), "the directory exists");
+    expect(!fileSystem.exists(`${folder}/a/c`), "another directory does not exist");
+  });
+
+  check("writeAt writes buffers consecutively, and readAt reads from any position", ({ fileSystem, folder }) => {
+    const file = fileSystem.open(`${folder}/f`, "create");
+    file.writeAt([Uint8Array.of(1, 2), new Uint8Array(0), Uint8Array.of(3)], 4);
+    expectEqual(file.size(), 7, "size");
+    const target = new Uint8Array(4);
+    expectEqual(file.readAt(target, 3), 4, "bytes read");
+    expectEqual([...target], [0, 1, 2, 3], "what was read");
+    file.close();
+  });
+
+  check("readAt returns fewer bytes at the end of the file and none after it", ({ fileSystem, folder }) => {
+    const file = fileSystem.open(`${folder}/f`, "create");
+    file.writeAt([Uint8Array.of(1, 2, 3)], 0);
+    expectEqual(file.readAt(new Uint8Array(10), 1), 2, "bytes at the end");
+    expectEqual(file.readAt(new Uint8Array(10), 3), 0, "bytes after the end");
+    file.close();
+  });
+
+  check("truncate shortens a file or extends it with zeros", async ({ fileSystem, folder }) => {
+    const file = fileSystem.open(`${folder}/f`, "create");
+    file.writeAt([Uint8Array.of(1, 2, 3)], 0);
+    file.truncate(1);
+    file.truncate(3);
+    await file.datasync();
+    file.datasyncNow();
+    const target = new Uint8Array(3);
+    file.readAt(target, 0);
+    expectEqual([...target], [1, 0, 0], "content");
+    file.close();
+  });
+
+  check(
+    "open fails with create for an existing name, and with write and read for a missing one",
+    ({ fileSystem, folder }) => {
+      fileSystem.open(`${folder}/f`, "create").close();
+      expectCode(() => fileSystem.open(`${folder}/f`, "create"), "DISTER_ERR_DISK");
+      expectCode(() => fileSystem.open(`${folder}/g`, "write"), "DISTER_ERR_DISK");
+      expectCode(() => fileSystem.open(`${folder}/g`, "read"), "DISTER_ERR_DISK");
+    },
+  );
+
+  check("rename replaces an existing file, and remove deletes it", ({ fileSystem, folder }) => {
+    for (const [name, byte] of [
+      ["a", 1],
+      ["b", 2],
+    ] as const) {
+      const file = fileSystem.open(`${folder}/${name}`, "create");
+      file.writeAt([Uint8Array.of(byte)], 0);
+      file.close();
+    }
+    fileSystem.rename(`${folder}/a`, `${folder}/b`);
+    fileSystem.syncDirectory(folder);
+    expectEqual(fileSystem.list(folder), ["b"], "names");
+    const file = fileSystem.open(`${folder}/b`, "read");
+    const target = new Uint8Array(1);
+    file.readAt(target, 0);
+    file.close();
+    expectEqual(target[0], 1, "content");
+    fileSystem.remove(`${folder}/b`);
+    expectEqual(fileSystem.list(folder), [], "names");
+    expectCode(() => fileSystem.remove(`${folder}/b`), "DISTER_ERR_DISK");
+  });
+
+  check("a lock excludes other callers in the same process until it is released", ({ fileSystem, folder }) => {
+    const release = fileSystem.lock(`${folder}/lock`);
+    expectCode(() => fileSystem.lock(`${folder}/lock`), "DISTER_ERR_LOCKED");
+    release();
+    fileSystem.lock(`${folder}/lock`)();
+  });
+}
+
+function expectCode(run: () => unknown, code: ErrorCode): void {
+  let caught: unknown;
+  try {
+    run();
+  } catch (error) {
+    caught = error;
+  }
+  expect(isDisterError(caught, code), `fails with ${code}, got ${String(caught)}`);
+}

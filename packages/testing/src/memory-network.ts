@@ -1,0 +1,135 @@
+import type { Clock, NodeId, NodeInfo, PeerAddress, Rng } from "@dister/types";
+import { type MemoryLane, MemoryPeer, type MemoryWires } from "./memory-peer.ts";
+
+/** Behavior of one direction between two nodes. */
+export interface LinkBehavior {
+  /** Minimum and maximum delay of a message in milliseconds; random per message, ordered per port. */
+  readonly delayMsMin: number;
+  readonly delayMsMax: number;
+  /** Share of lost messages, 0 to 1. Chunks of a snapshot are never lost: they use one stream. */
+  readonly dropRate: number;
+  /** Share of duplicated Raft messages, 0 to 1. */
+  readonly doubleRate: number;
+}
+
+const QUIET: LinkBehavior = Object.freeze({ delayMsMin: 0, delayMsMax: 1, dropRate: 0, doubleRate: 0 });
+
+/**
+ * An in-memory network whose members are both Transport and PeerRpc. Runs with a manual clock and a seeded rng are
+ * reproducible. A cut is silent: messages in transit are lost, and no node is notified. Peers detect a closed member.
+ */
+export class MemoryNetwork implements MemoryWires {
+  readonly clock: Clock;
+  readonly reconnectMs: number;
+  readonly #rng: Rng;
+  readonly #usual: LinkBehavior;
+  readonly #behaviors = new Map<string, LinkBehavior>();
+  readonly #cuts = new Set<string>();
+  readonly #queues = new Map<string, (() => void)[]>();
+  readonly #busyUntil = new Map<string, number>();
+  readonly #members = new Map<NodeId, MemoryPeer>();
+
+  /** @param options - default behavior of links, and the pause between connection attempts. */
+  constructor(
+    components: { clock: Clock; rng: Rng },
+    options: Partial<LinkBehavior> & { readonly reconnectMs?: number } = {},
+  ) {
+    this.clock = components.clock;
+    this.#rng = components.rng;
+    const { reconnectMs = 50, ...behavior } = options;
+    this.reconnectMs = reconnectMs;
+    this.#usual = { ...QUIET, ...behavior };
+  }
+
+  /** Starts a member; a previous one with the same id must be closed. `self` is called for every connection. */
+  join(self: () => NodeInfo): MemoryPeer {
+    const { id } = self();
+    if (this.#members.has(id)) throw new Error(`${id} is already in the network`);
+    const member = new MemoryPeer(this, self);
+    this.#members.set(id, member);
+    return member;
+  }
+
+  /** Drops all messages in one direction, including those in transit. */
+  cut(from: NodeId, to: NodeId): void {
+    this.#cuts.add(`${from}>${to}`);
+  }
+
+  /** Ends a cut in one direction. */
+  heal(from: NodeId, to: NodeId): void {
+    this.#cuts.delete(`${from}>${to}`);
+  }
+
+  /** Ends all cuts and resets all links to the default behavior. */
+  healAll(): void {
+    this.#cuts.clear();
+    this.#behaviors.clear();
+  }
+
+  /** Changes the behavior of one direction; omitted fields have their defaults. */
+  setLink(from: NodeId, to: NodeId, behavior: Partial<LinkBehavior>): void {
+    this.#behaviors.set(`${from}>${to}`, { ...this.#usual, ...behavior });
+  }
+
+  /** Breaks the connections between two nodes, like a TCP reset: both are notified and reconnect. */
+  reset(a: NodeId, b: NodeId): void {
+    this.#members.get(a)?.broken(b);
+    this.#members.get(b)?.broken(a);
+  }
+
+  isCut(from: NodeId, to: NodeId): boolean {
+    return this.#cuts.has(`${from}>${to}`);
+  }
+
+  memberAt(address: { host: string; raftPort: number }): MemoryPeer | undefined {
+    for (const member of this.#members.values()) {
+      const own = member.address();
+      if (own.host === address.host && own.ports.raft === address.raftPort) return member;
+    }
+    return undefined;
+  }
+
+  member(id: NodeId, address: PeerAddress): MemoryPeer | undefined {
+    const found = this.memberAt({ host: address.host, raftPort: address.ports.raft });
+    return found?.id === id ? found : undefined;
+  }
+
+  leave(member: MemoryPeer, silent: boolean): void {
+    if (this.#members.get(member.id) !== member) return;
+    this.#members.delete(member.id);
+    if (silent) return;
+    for (const other of this.#members.values()) {
+      this.carry({ from: member.id, to: other.id, name: "close", lossy: false }, () => other.lost(member));
+    }
+  }
+
+  carry(lane: MemoryLane, arrive: () => void): void {
+    const link = `${lane.from}>${lane.to}`;
+    const behavior = this.#behaviors.get(link) ?? this.#usual;
+    // Always draw all numbers, so that a cut does not change later messages.
+    const [drop, double, spread] = [this.#rng.next(), this.#rng.next(), this.#rng.next()];
+    if (this.#cuts.has(link) || (lane.lossy && drop < behavior.dropRate)) return;
+    const times = lane.lossy && lane.doubles === true && double < behavior.doubleRate ? 2 : 1;
+    const delayMs = behavior.delayMsMin + spread * (behavior.delayMsMax - behavior.delayMsMin);
+    for (let time = 0; time < times; time++) {
+      this.#enqueue(`${link} ${lane.name}`, delayMs, () => {
+        if (!this.#cuts.has(link)) arrive();
+      });
+    }
+  }
+
+  /** Each timer delivers the head of its queue, which preserves the order for any clock resolution. */
+  #enqueue(name: string, delayMs: number, arrive: () => void): void {
+    const now = this.clock.nowMs();
+    const at = Math.max(now + delayMs, this.#busyUntil.get(name) ?? 0);
+    this.#busyUntil.set(name, at);
+    let queue = this.#queues.get(name);
+    if (queue === undefined) {
+      queue = [];
+      this.#queues.set(name, queue);
+    }
+    queue.push(arrive);
+    const line = queue;
+    this.clock.setTimer(at - now, () => line.shift()?.());
+  }
+}

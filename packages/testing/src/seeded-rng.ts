@@ -1,0 +1,23 @@
+import type { Rng } from "@dister/types";
+
+/** Reproducible random numbers (xorshift family, 32 bits of state mixed per draw). */
+export class SeededRng implements Rng {
+  #state: number;
+
+  /** @param seed - any integer; equal seeds give equal sequences. */
+  constructor(seed: number) {
+    this.#state = (seed ^ 0x9e3779b9) >>> 0;
+  }
+
+  next(): number {
+    this.#state = (this.#state + 0x6d2b79f5) >>> 0;
+    let mixed = this.#state;
+    mixed = Math.imul(mixed ^ (mixed >>> 15), mixed | 1);
+    mixed ^= mixed + Math.imul(mixed ^ (mixed >>> 7), mixed | 61);
+    return ((mixed ^ (mixed >>> 14)) >>> 0) / 0x1_0000_0000;
+  }
+
+  bytes(count: number): Uint8Array {
+    return Uint8Array.from({ length: count }, () => Math.floor(this.next() * 256));
+  }
+}

@@ -1,0 +1,10 @@
+import type { AccessRole, Token } from "./records.ts";
+
+/** Commands for tokens and roles. Each is rejected if it would leave tokens, but none with the right `admin`. */
+export type AccessCommand =
+  /** @param isFirst - rejects the command if the cluster already has another token. */
+  | { readonly type: "tokenAdd"; readonly token: Token; readonly isFirst: boolean }
+  | { readonly type: "tokenDelete"; readonly ids: readonly string[] }
+  | { readonly type: "roleSet"; readonly role: AccessRole }
+  /** Rejected while a token has one of the roles. */
+  | { readonly type: "roleDelete"; readonly names: readonly string[] };

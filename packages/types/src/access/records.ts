@@ -1,0 +1,67 @@
+import type { PREFIX_RIGHTS, Right } from "../base/permission.ts";
+
+/** A right, optionally with a space and a prefix: `kv:read app/`. */
+export type Rule = Right | `${(typeof PREFIX_RIGHTS)[number]} ${string}`;
+
+/** Name of callers without a token, and of the role with their rules. */
+export const ANONYMOUS = "anonymous";
+
+/** A token as the cluster stores it. It never changes. */
+export interface Token {
+  /** Public, 16 hexadecimal digits. */
+  readonly id: string;
+  /** SHA-256 of the secret in hexadecimal. */
+  readonly hash: string;
+  /** Tokens with the same name share their leases, so that one can replace the other. */
+  readonly name: string;
+  readonly rules: readonly Rule[];
+  readonly roles: readonly string[];
+  /** End of validity in milliseconds since 1970, by the wall clock like that of a certificate; 0: never. */
+  readonly expiresMs: number;
+}
+
+/** A token in replies. */
+export interface TokenView extends Omit<Token, "hash" | "expiresMs"> {
+  /** ISO 8601 in UTC; null: never. */
+  readonly expires: string | null;
+}
+
+/** A name for a list of rules. */
+export interface AccessRole {
+  readonly name: string;
+  readonly rules: readonly Rule[];
+}
+
+/** Tokens and roles. Access control is on if there is a token. A change replaces the whole object. */
+export interface Access {
+  /** Index of the last entry that changed the rules of existing callers; 0 for none. */
+  readonly rulesIndex: number;
+  /** By id, oldest first. */
+  readonly tokens: ReadonlyMap<string, Token>;
+  readonly roles: ReadonlyMap<string, AccessRole>;
+}
+
+export const NO_ACCESS_CONTROL: Access = Object.freeze({ rulesIndex: 0, tokens: new Map(), roles: new Map() });
+
+/** The basis on which a node has allowed a command. The state machine refuses the command if it no longer holds. */
+export interface Authorization {
+  /** Id of the token; empty without one. */
+  readonly token: string;
+  readonly rulesIndex: number;
+}
+
+/** A record of the audit trail in replies. */
+export interface AuditView {
+  /** ISO 8601 in UTC. */
+  readonly time: string;
+  /** Id of the token that the caller has sent, valid or not. */
+  readonly token: string | null;
+  readonly address: string;
+  readonly call: string;
+  /** The first names, each truncated. */
+  readonly names: readonly string[];
+  /** Number of names that are not in `names`. */
+  readonly omitted: number;
+  /** `ok`, or the code of the error. */
+  readonly outcome: string;
+}

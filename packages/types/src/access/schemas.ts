@@ -1,0 +1,49 @@
+import * as z from "zod";
+import { isHexId } from "../base/ids.ts";
+import { LIMITS } from "../base/limits.ts";
+import { PREFIX_RIGHTS, RIGHTS } from "../base/permission.ts";
+import { ANONYMOUS, type Rule } from "./records.ts";
+
+const RULE = new RegExp(`^(?:${RIGHTS.join("|")}|(?:${PREFIX_RIGHTS.join("|")}) \\S.*)$`);
+const TEN_YEARS_MS = 3_650 * 86_400_000;
+
+const RuleSchema = z
+  .string()
+  .max(LIMITS.keyBytesMax)
+  .regex(RULE, { error: `one of ${RIGHTS.join(", ")}; the first four optionally with a space and a prefix` })
+  .refine((rule) => rule.isWellFormed() && !rule.endsWith("*"), { error: "a prefix of well-formed text, without *" })
+  .transform((rule) => rule as Rule);
+
+const name = z
+  .string()
+  .max(LIMITS.nameCharsMax)
+  .regex(/^[\w.:@-]+$/, { error: "letters, digits and _ . : @ -" });
+const list = <T extends z.ZodType>(one: T) => z.array(one).max(LIMITS.rulesMax);
+
+/** Body of `POST /token`. */
+export const NewTokenSchema = z
+  .strictObject({
+    name: name
+      .refine((text) => text !== ANONYMOUS, { error: "another name" })
+      .describe("Its user. Tokens with the same name share their leases."),
+    rules: list(RuleSchema).default([]),
+    roles: list(name).default([]),
+    ttl: z.int().min(1_000).max(TEN_YEARS_MS).optional().describe("Milliseconds until it expires; default: never."),
+  })
+  .refine(({ rules, roles }) => rules.length + roles.length > 0, { path: ["rules"], error: "a rule, or a role" });
+
+/** Body of `DELETE /token`. An error does not repeat the text, which can be a secret. */
+export const TokenIdsSchema = list(z.string())
+  .min(1)
+  .refine((ids) => ids.every(isHexId), { error: "ids of tokens, 16 hexadecimal digits each" });
+
+/** Body of `POST /role`. */
+export const RoleSchema = z
+  .strictObject({ name, rules: list(RuleSchema) })
+  .refine((role) => role.name !== ANONYMOUS || !role.rules.includes("admin"), {
+    path: ["rules"],
+    error: `rules without admin for the role ${ANONYMOUS}`,
+  });
+
+/** Body of `DELETE /role`. */
+export const RoleNamesSchema = list(name).min(1);

@@ -1,0 +1,45 @@
+/** Permanent identity of a node: 16 uppercase hexadecimal digits, created once and stored on disk. */
+export type NodeId = string;
+
+/** Identity of a cluster: 16 uppercase hexadecimal digits; empty for a node without a cluster. */
+export type ClusterId = string;
+
+/**
+ * Identity of a log entry: `index * 10000 + r`, where `r` is the random number of the entry.
+ * Logs with different entries at the same index have different log ids (in practice, not provably).
+ */
+export type LogId = number;
+
+/** Number of values of `r`: `0 <= r < LOG_ID_RANDOM_SIZE`. */
+export const LOG_ID_RANDOM_SIZE = 10_000;
+
+/** Combines an index (1 or more) and the random number of the entry into a log id. */
+export function logIdOf(index: number, r: number): LogId {
+  return index * LOG_ID_RANDOM_SIZE + r;
+}
+
+/** The index of a log id. */
+export function logIdIndex(logId: LogId): number {
+  return Math.floor(logId / LOG_ID_RANDOM_SIZE);
+}
+
+const HEX_ID = /^[0-9A-F]{16}$/;
+
+/** True for a well-formed node id or cluster id. */
+export function isHexId(value: string): boolean {
+  return HEX_ID.test(value);
+}
+
+/** Formats eight random bytes as a node id or cluster id. */
+export function hexIdOf(bytes: Uint8Array): string {
+  if (bytes.length !== 8) throw new RangeError(`invalid id length: got ${bytes.length} bytes, expected 8`);
+  let id = "";
+  for (const byte of bytes) id += byte.toString(16).padStart(2, "0");
+  return id.toUpperCase();
+}
+
+/** Identifies a lease: the log id of the command that created it. */
+export type LeaseId = LogId;
+
+/** The lease that the same transaction creates. */
+export const NEW_LEASE: LeaseId = 0;

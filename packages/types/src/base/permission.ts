@@ -1,0 +1,19 @@
+import { type LeaseId, type LogId, NEW_LEASE } from "./ids.ts";
+
+/** Rights that a rule can limit to names with a prefix. Locks count as keys of the same name. */
+export const PREFIX_RIGHTS = Object.freeze(["kv:read", "kv:write", "service:read", "service:write"] as const);
+/** All rights. None includes another one. */
+export const RIGHTS = Object.freeze([...PREFIX_RIGHTS, "checks", "operate", "admin"] as const);
+export type Right = (typeof RIGHTS)[number];
+
+/** What a call requires of its caller. */
+export type Need =
+  /** @param name - a name, or a prefix of names; default: all. */
+  | { readonly right: Right; readonly name?: string }
+  /** Ownership of a lease; without an id, the right to create one. */
+  | { readonly right: "lease"; readonly id?: LogId };
+
+/** What the use of a lease needs, in every API. */
+export function leaseNeeds(id: LeaseId | undefined): Need[] {
+  return id === undefined || id === NEW_LEASE ? [] : [{ right: "lease", id }];
+}

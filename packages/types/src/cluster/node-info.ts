@@ -1,0 +1,72 @@
+import type { ClusterId, LogId, NodeId } from "../base/ids.ts";
+
+/** Cluster role: a server votes and stores data, a client stores nothing, a monitor stores data and never votes. */
+export const ROLE = Object.freeze({ server: 0, client: 1, monitor: 2 } as const);
+export type Role = (typeof ROLE)[keyof typeof ROLE];
+
+/** Raft role. A learner is reported as a follower. */
+export const RAFT_ROLE = Object.freeze({ follower: 0, candidate: 1, leader: 2 } as const);
+export type RaftRole = (typeof RAFT_ROLE)[keyof typeof RAFT_ROLE];
+
+/** Status of a node or of an instance of a service, with the values of the original. */
+export const STATUS = Object.freeze({ dead: 0, alive: 1 } as const);
+export type Status = (typeof STATUS)[keyof typeof STATUS];
+
+/** TCP ports of a node, 1 to 65535. */
+export interface Ports {
+  /** Hello messages, heartbeats, votes, comparisons: small messages that never queue after bulk data. */
+  readonly raft: number;
+  /** Log entries, snapshots, forwarded writes and reads. */
+  readonly repl: number;
+  /** HTTP API. */
+  readonly api: number;
+}
+
+/** Default ports. */
+export const DEFAULT_PORTS: Ports = Object.freeze({ raft: 4166, repl: 4167, api: 4168 });
+
+/** Information that a node sends in every hello; the first ten fields have the names of the original's JSON. */
+export interface NodeInfo {
+  readonly name: string;
+  readonly group: string;
+  readonly id: NodeId;
+  /** Address for peers; empty until a peer sets it to the address of the connection. */
+  readonly ip: string;
+  readonly status: Status;
+  readonly role: Role;
+  readonly raft: RaftRole;
+  /** Log id of the last entry in this node's log, 0 for an empty log. */
+  readonly logid: LogId;
+  /** Log id of the last change to any service that this node has applied, 0 for none. */
+  readonly serviceid: LogId;
+  /** Version of the software, for display. */
+  readonly version: string;
+  readonly ports: Ports;
+  /** Cluster of the node, empty for none. */
+  readonly cluster: ClusterId;
+  /** Newest state version that the node supports, 1 to 255; see `Membership.stateVersion`. */
+  readonly stateVersion: number;
+  /**
+   * Random id of the process, 16 hexadecimal digits. Two of them at the same time for one node id mean that two
+   * processes use one data directory.
+   */
+  readonly boot: string;
+}
+
+/** The address at which a node was observed. */
+export interface ObservedAddress {
+  /** Address of the connection. */
+  readonly host: string;
+  /** True if the node has a configured address, which is its `ip`; false if its `ip` is the observed address. */
+  readonly named: boolean;
+}
+
+/** Display name of a role, as in the original. */
+export function roleName(role: Role): string {
+  return ["server", "client", "monitor"][role] ?? "unknown";
+}
+
+/** Display name of a Raft role, as in the original. */
+export function raftRoleName(role: RaftRole): string {
+  return ["follower", "candidate", "leader"][role] ?? "unknown";
+}

@@ -1,0 +1,175 @@
+import type { NodeId } from "../base/ids.ts";
+import type { SnapshotContent } from "../contracts/state-machine.ts";
+import type { LogEntry, LogPosition } from "./log-entry.ts";
+import type { Membership } from "./membership.ts";
+
+interface WithTerm {
+  /** Term of the sender; 0 only where the comment of a message allows it. */
+  readonly term: number;
+}
+
+/** RequestVote (Raft §5.2) or, with `pre`, a pre-vote (dissertation §9.6). */
+export interface VoteRequest extends WithTerm {
+  readonly type: "vote";
+  /** With `pre`, `term` is the term of the possible election; the sender has not adopted it. */
+  readonly pre: boolean;
+  readonly last: LogPosition;
+  /** True for a campaign at the request of the old leader: voters then grant votes although a leader is active. */
+  readonly transfer: boolean;
+}
+
+/** Reply to a vote request. */
+export interface VoteReply extends WithTerm {
+  readonly type: "voteReply";
+  readonly pre: boolean;
+  readonly granted: boolean;
+  /** Term of the request; replies to earlier rounds are ignored. */
+  readonly asked: number;
+}
+
+/** AppendEntries (Raft §5.3). */
+export interface AppendRequest extends WithTerm {
+  readonly type: "append";
+  /** Position before the first of `entries`. */
+  readonly prev: LogPosition;
+  /** Consecutive from `prev.index + 1`; empty to send the commit index or to probe. */
+  readonly entries: readonly LogEntry[];
+  readonly commit: number;
+}
+
+/** Reply to AppendEntries. */
+export interface AppendReply extends WithTerm {
+  readonly type: "appendReply";
+  readonly ok: boolean;
+  /**
+   * ok: highest index that matches the leader's log and is durable here. Not ok: `prev.index` of the rejected request.
+   */
+  readonly index: number;
+  /**
+   * Not ok: where the leader can continue: the last position here whose term is not above the rejected term. Ok:
+   * `{index: 0, term: 0}`.
+   */
+  readonly hint: LogPosition;
+}
+
+/** Heartbeat of a leader; also confirms reads. */
+export interface Heartbeat extends WithTerm {
+  readonly type: "heartbeat";
+  /** At most the matching index of the receiver, so that it never commits entries that do not match. */
+  readonly commit: number;
+  /** Number of the read round that this heartbeat confirms, 0 for none. Unique within a term. */
+  readonly round: number;
+}
+
+/** Reply to a heartbeat. */
+export interface HeartbeatReply extends WithTerm {
+  readonly type: "heartbeatReply";
+  readonly round: number;
+}
+
+/**
+ * Reply to appends and heartbeats of a node whose log lost acknowledged entries: it revokes all earlier
+ * acknowledgments, and the node counts towards no majority until it sends normal replies again.
+ */
+export interface DamagedReply extends WithTerm {
+  readonly type: "damagedReply";
+  /** Highest index that matches the log of the leader of this term, 0 for none. */
+  readonly matched: number;
+  /** With `matched` 0: where the leader can continue, as in {@link AppendReply}; otherwise `{index: 0, term: 0}`. */
+  readonly hint: LogPosition;
+}
+
+/** A request of a follower for a read index (dissertation §6.4). */
+export interface ReadIndexRequest extends WithTerm {
+  readonly type: "readIndex";
+  /** Unique among the requests of the sender since its start. */
+  readonly id: number;
+}
+
+/** Reply to a read index request; `index` -1: not available now. */
+export interface ReadIndexReply extends WithTerm {
+  readonly type: "readIndexReply";
+  readonly id: number;
+  readonly index: number;
+}
+
+/** Requests an immediate election campaign of the receiver (dissertation §3.10). */
+export interface TimeoutNow extends WithTerm {
+  readonly type: "timeoutNow";
+}
+
+/** Comparison round: requests the log position and the score of a peer. `term` has no effect on the receiver. */
+export interface CompareRequest extends WithTerm {
+  readonly type: "compare";
+  /** Number of the sender's round; replies to earlier rounds are ignored. */
+  readonly round: number;
+}
+
+/** Reply to a comparison. `term` has no effect on the receiver. */
+export interface CompareReply extends WithTerm {
+  readonly type: "compareReply";
+  readonly round: number;
+  readonly last: LogPosition;
+  /**
+   * Number of peers that replied in the sender's last comparison round, and the sum of their response times in
+   * microseconds.
+   */
+  readonly scoreCount: number;
+  readonly score: number;
+  /** True if the sender has a leader and does not suspect it. */
+  readonly leaderAlive: boolean;
+}
+
+/**
+ * Requests that the receiver campaigns first, as the best connected of the most up-to-date members. The receiver runs a
+ * normal pre-vote. `term` has no effect on the receiver.
+ */
+export interface CampaignRequest extends WithTerm {
+  readonly type: "stand";
+}
+
+/** All messages between Raft cores. The union is closed: a codec supports exactly these. */
+export type RaftMessage =
+  | VoteRequest
+  | VoteReply
+  | AppendRequest
+  | AppendReply
+  | Heartbeat
+  | HeartbeatReply
+  | DamagedReply
+  | ReadIndexRequest
+  | ReadIndexReply
+  | TimeoutNow
+  | CompareRequest
+  | CompareReply
+  | CampaignRequest;
+
+export type RaftMessageType = RaftMessage["type"];
+
+/** Header of a snapshot, sent before its chunks (InstallSnapshot, Raft §7). */
+export interface SnapshotHeader {
+  readonly term: number;
+  /** Last entry in the snapshot. */
+  readonly position: LogPosition;
+  /** Membership as of `position`. */
+  readonly membership: Membership;
+}
+
+/** Offer of a snapshot, sent before its chunks: the header and the identity of the content. */
+export interface SnapshotOffer extends SnapshotHeader {
+  readonly content: SnapshotContent;
+}
+
+/** Reply of the receiver, sent when the snapshot is durable and in use, or rejected. */
+export interface SnapshotReply {
+  readonly term: number;
+  readonly ok: boolean;
+  /** Highest index at which both logs match. */
+  readonly index: number;
+}
+
+/** A message with its receiver. */
+export interface Envelope {
+  readonly to: NodeId;
+  readonly message: RaftMessage;
+}

@@ -1,0 +1,60 @@
+import * as z from "zod";
+import { isHexId } from "../base/ids.ts";
+import { LIMITS } from "../base/limits.ts";
+import { type Membership, parseMembership } from "./membership.ts";
+import { RAFT_ROLE, ROLE, STATUS } from "./node-info.ts";
+
+/*
+ * JSON messages between servers. The sender can be older, newer, faulty, or hostile: unknown fields are ignored, known
+ * fields have bounds.
+ */
+
+const hexId = z.string().refine(isHexId, { error: "16 hexadecimal digits" });
+const text = z.string().max(LIMITS.nameCharsMax * 4);
+const port = z.int().min(0).max(65_535);
+const count = z.int().min(0);
+
+/** Information from a node about itself and others. */
+export const NodeInfoSchema = z.object({
+  name: text,
+  group: text,
+  id: hexId,
+  ip: text,
+  status: z.literal(Object.values(STATUS)),
+  role: z.literal(Object.values(ROLE)),
+  raft: z.literal(Object.values(RAFT_ROLE)),
+  logid: count,
+  serviceid: count,
+  version: text,
+  ports: z.object({ raft: port, repl: port, api: port }),
+  cluster: z.union([hexId, z.literal("")]),
+  stateVersion: z.int().min(1).max(255),
+  boot: hexId,
+});
+
+/** All nodes known to a peer, including itself. */
+export const NodeInfosSchema = z.array(NodeInfoSchema).max(10_000);
+
+/** A membership, validated like one from the log. */
+const MembershipSchema = z.unknown().transform((value, context): Membership => {
+  try {
+    return parseMembership(value);
+  } catch (error) {
+    context.addIssue({ code: "custom", message: (error as Error).message });
+    return z.NEVER;
+  }
+});
+
+/** A proposal to found a cluster. */
+export const FoundingProposalSchema = z.object({ clusterId: hexId, membership: MembershipSchema });
+
+/** An HTTP request that a client node forwards, without its body. */
+export const ForwardedRequestSchema = z.object({
+  method: z.string().max(16),
+  url: z
+    .string()
+    .startsWith("/")
+    .max(64 * 1024),
+  headers: z.record(z.string().max(64), z.string().max(1024)),
+  minLogId: count,
+});

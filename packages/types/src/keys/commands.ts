@@ -1,0 +1,83 @@
+import type { LeaseId } from "../base/ids.ts";
+import type { KvRecord } from "./records.ts";
+
+/** Sets all pairs atomically. */
+export interface KvSetCommand {
+  readonly type: "kvSet";
+  /** Keys and values; the last value of a repeated key counts. */
+  readonly pairs: readonly (readonly [key: string, value: string])[];
+}
+
+/** Deletes keys atomically; missing keys are ignored. */
+export interface KvDeleteCommand {
+  readonly type: "kvDelete";
+  readonly keys: readonly string[];
+}
+
+/** A condition. A missing key or lock has the number 0, and its value is different from every text. */
+export interface Comparison {
+  /**
+   * A field of a key; `token`: the fencing token of a lock; `delay`: the remaining delay of a lock in milliseconds; `count`:
+   * the number of keys with a prefix.
+   */
+  readonly field:
+    | "value"
+    | "version"
+    | "createIndex"
+    | "modifyIndex"
+    | "lease"
+    | "lockIndex"
+    | "token"
+    | "delay"
+    | "count";
+  /** The key, the lock, or the prefix. */
+  readonly name: string;
+  readonly is: "=" | "!=" | "<" | ">";
+  /** A text for `value`, otherwise a number. */
+  readonly to: string | number;
+}
+
+export interface PutOperation {
+  readonly type: "put";
+  readonly key: string;
+  readonly value: string;
+  readonly encoding?: KvRecord["encoding"];
+  readonly flags?: KvRecord["flags"];
+  readonly lockIndex?: KvRecord["lockIndex"];
+  /** Lease that deletes the key when it ends; without one, the key is permanent, even if it had a lease before. */
+  readonly lease?: LeaseId;
+}
+
+export interface LockOperation {
+  readonly type: "lock";
+  readonly name: string;
+  readonly lease: LeaseId;
+  /** Text for others, such as the address of an elected leader. */
+  readonly value: string;
+  /** Time for which the lock remains free after the lease of its holder has expired, in log time. */
+  readonly delayMs: number;
+  /** Whether to wait for the lock, behind all earlier claims. */
+  readonly waits: boolean;
+}
+
+export type TxnOperation =
+  | PutOperation
+  | { readonly type: "delete"; readonly key: string }
+  /** At most `LIMITS.keysPerWriteMax` keys. */
+  | { readonly type: "deletePrefix"; readonly prefix: string }
+  /** Returns the record, which includes the effect of earlier operations. */
+  | { readonly type: "get"; readonly key: string }
+  | LockOperation
+  /** Releases a lock, or gives up waiting for it. */
+  | { readonly type: "unlock"; readonly name: string; readonly lease: LeaseId };
+
+/** Runs one of two lists of operations atomically, and can create a lease for them. */
+export interface TxnCommand {
+  readonly type: "txn";
+  readonly compare: readonly Comparison[];
+  /** Operations if all comparisons are true. */
+  readonly then: readonly TxnOperation[];
+  readonly else: readonly TxnOperation[];
+  /** With `then`: creates a lease, {@link NEW_LEASE} in the operations. Its id is the log id of the command. */
+  readonly ttlMs?: number;
+}

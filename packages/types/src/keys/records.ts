@@ -1,0 +1,28 @@
+import type { LeaseId } from "../base/ids.ts";
+
+/** A key with its history. Indexes are log indexes. */
+export interface KvRecord {
+  readonly key: string;
+  readonly value: string;
+  /** Present for bytes, whose value is their base64 text. */
+  readonly encoding?: "base64";
+  /** Lease that deletes or releases the key when it ends. */
+  readonly lease?: LeaseId;
+  /** A number for the application, 1 to 2^64 - 1 in decimal; absent for 0. */
+  readonly flags?: string;
+  /** How often sessions of the Consul API have acquired the key; absent for 0. */
+  readonly lockIndex?: number;
+  /** Entry that created the key; a deleted key starts again. */
+  readonly createIndex: number;
+  /** Entry that last wrote the key. */
+  readonly modifyIndex: number;
+  /** Number of writes since the key was created, from 1. */
+  readonly version: number;
+}
+
+/** An earlier version of a key. */
+export interface KeyVersion extends KvRecord {
+  /** Entry that replaced or deleted this version, and its wall clock in milliseconds since 1970. */
+  readonly untilIndex: number;
+  readonly untilMs: number;
+}

@@ -1,0 +1,140 @@
+import * as z from "zod";
+import { NEW_LEASE } from "../base/ids.ts";
+import { LIMITS } from "../base/limits.ts";
+import { integerText } from "../schema/integer-text.ts";
+import { KeySchema, ValueSchema } from "../schemas/api.ts";
+import type { Comparison, TxnCommand, TxnOperation } from "./commands.ts";
+
+const BASE64 = /^(?:[A-Za-z\d+/]{4})*(?:[A-Za-z\d+/]{2}==|[A-Za-z\d+/]{3}=)?$/;
+
+/** Id of a lease, from 1. */
+export const LeaseIdSchema = z.int().min(1).describe("Id of a lease.");
+/** Time to live in milliseconds. */
+export const TtlSchema = z
+  .int()
+  .min(LIMITS.leaseTtlMsMin)
+  .max(LIMITS.leaseTtlMsMax)
+  .describe("Milliseconds after the last renewal at which the new lease expires.");
+
+/** Text, because the numbers of JSON lose digits above 2^53. */
+export const FlagsSchema = z
+  .string()
+  .refine((text) => /^(?:0|[1-9]\d{0,19})$/.test(text) && BigInt(text) < 2n ** 64n, {
+    error: "a number from 0 to 18446744073709551615, as text",
+  })
+  .describe("A number from 0 to 2^64 - 1 that is stored with the value.");
+
+const number = z.int().min(0).optional();
+const is = z.enum(["=", "!=", "<", ">"]).default("=");
+
+const KeyComparisonSchema = z
+  .strictObject({
+    key: KeySchema,
+    is: is.describe("Relation between the field of the key and the given value; default: equal."),
+    value: ValueSchema.optional(),
+    version: number.describe("Number of writes since the key was created; 0: the key does not exist."),
+    createIndex: number,
+    modifyIndex: number,
+    lease: number.describe("Id of its lease; 0: none."),
+    exists: z.boolean().optional(),
+  })
+  .transform(({ key: name, is: relation, exists, ...fields }, context): Comparison => {
+    const given = Object.entries(fields).filter(([, to]) => to !== undefined);
+    if (exists !== undefined) given.push(["version", 0]);
+    const [field, to] = given[0] ?? [];
+    if (given.length !== 1 || to === undefined) {
+      context.addIssue("exactly one of value, version, createIndex, modifyIndex, lease, exists");
+      return z.NEVER;
+    }
+    if (exists !== undefined && relation !== "=") context.addIssue("exists without is");
+    return { field: field as Comparison["field"], name, is: exists === true ? "!=" : relation, to };
+  });
+
+const LockComparisonSchema = z
+  .strictObject({
+    lock: KeySchema,
+    token: z.int().min(0).describe("Fencing token of its holder; 0: the lock is free."),
+  })
+  .transform(({ lock: name, token: to }): Comparison => ({ field: "token", name, is: "=", to }));
+
+const ComparisonSchema = z.union([KeyComparisonSchema, LockComparisonSchema], {
+  error: "a key with value, version, createIndex, modifyIndex, lease, or exists; or a lock with its token",
+});
+
+const OperationSchema = z.discriminatedUnion(
+  "op",
+  [
+    z
+      .strictObject({
+        op: z.literal("put"),
+        key: KeySchema,
+        value: ValueSchema,
+        encoding: z.literal("base64").optional().describe("The value is bytes in base64."),
+        lease: LeaseIdSchema.optional(),
+        flags: FlagsSchema.optional(),
+      })
+      .refine(({ encoding, value }) => encoding === undefined || isBase64(value), { path: ["value"], error: "base64" }),
+    z.strictObject({ op: z.literal("delete"), key: KeySchema }),
+    z.strictObject({ op: z.literal("deletePrefix"), prefix: z.string().max(LIMITS.keyBytesMax) }),
+    z.strictObject({ op: z.literal("get"), key: KeySchema }),
+  ],
+  { error: "an operation with op: put, delete, deletePrefix, or get" },
+);
+type Operation = z.output<typeof OperationSchema>;
+
+const list = <T extends z.ZodType>(one: T) => z.array(one).max(LIMITS.txnOperationsMax).default([]);
+
+/** Body of `POST /txn`. */
+export const TxnSchema = z
+  .strictObject({
+    compare: list(ComparisonSchema).describe("Conditions on the state before the transaction."),
+    then: list(OperationSchema).describe("Operations if all conditions are true."),
+    else: list(OperationSchema).describe("Operations otherwise."),
+    ttl: TtlSchema.optional().describe("Creates a lease for all keys that `then` writes without a lease."),
+  })
+  .transform(({ compare, then, else: otherwise, ttl: ttlMs }): TxnCommand => {
+    const lease = ttlMs === undefined ? undefined : NEW_LEASE;
+    return {
+      ...{ type: "txn", compare, then: then.map((one) => operationOf(one, lease)) },
+      else: otherwise.map((one) => operationOf(one, undefined)),
+      ...(ttlMs === undefined ? {} : { ttlMs }),
+    };
+  });
+
+function operationOf({ op: type, ...fields }: Operation, newLease: number | undefined): TxnOperation {
+  const lease = type === "put" ? ((fields as { lease?: number }).lease ?? newLease) : undefined;
+  return { type, ...fields, ...(lease === undefined ? {} : { lease }) } as TxnOperation;
+}
+
+/** Query of `POST /kv` and `DELETE /kv`: conditions for every key of the body. */
+export const KvConditionsSchema = z.strictObject({
+  ifVersion: integerText(0).optional().describe("Only if the key has this version."),
+  ifModifyIndex: integerText(0).optional().describe("Only if the key was last written by this log entry."),
+  ifAbsent: z.literal("1").optional().describe("1: only if the key does not exist."),
+  fence: z
+    .string()
+    .regex(/^.+:\d{1,16}$/, { error: "the name of a lock, a colon, and its token" })
+    .transform((text) => {
+      const at = text.lastIndexOf(":");
+      return { lock: text.slice(0, at), token: Number(text.slice(at + 1)) };
+    })
+    .optional()
+    .describe("`<lock>:<token>`: only while the lock is held with this token."),
+});
+export type KvConditions = z.output<typeof KvConditionsSchema>;
+
+/** Query of `POST /kv`. */
+export const KvWriteQuerySchema = KvConditionsSchema.extend({
+  ttl: integerText(LIMITS.leaseTtlMsMin, LIMITS.leaseTtlMsMax)
+    .optional()
+    .describe("Creates a lease that deletes the keys this many milliseconds after its last renewal."),
+  lease: integerText(1).optional().describe("Lease that deletes the keys when it ends."),
+  encoding: z.literal("base64").optional().describe("The values are bytes in base64."),
+  flags: FlagsSchema.optional(),
+});
+export type KvWriteQuery = z.output<typeof KvWriteQuerySchema>;
+
+/** True for canonical base64. */
+export function isBase64(text: string): boolean {
+  return BASE64.test(text);
+}

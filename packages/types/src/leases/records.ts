@@ -1,0 +1,50 @@
+import type { LeaseId, LogId, NodeId } from "../base/ids.ts";
+import type { InstanceName } from "../services/commands.ts";
+
+/** What the creator of a lease determines. */
+export interface LeaseOptions {
+  /** Time after the last renewal at which the lease expires; 0: never. */
+  readonly ttlMs: number;
+  readonly name?: string;
+  /** Its keys remain without a lease when it ends. */
+  readonly keepsKeys?: true;
+  /** When it ends, the locks with the names of its keys are delayed by this time. */
+  readonly lockDelayMs?: number;
+  /** It expires when this member is removed. */
+  readonly member?: NodeId;
+  /** It expires when one of these is removed or critical. */
+  readonly instances?: readonly InstanceName[];
+}
+
+export interface Lease extends LeaseOptions {
+  readonly id: LeaseId;
+  /** Name of the token that created it; absent without one. */
+  readonly owner?: string;
+}
+
+/** A lease that holds a lock or waits for it. */
+export interface LockClaim {
+  readonly lease: LeaseId;
+  readonly value: string;
+  readonly delayMs: number;
+  /** Fencing token: log id of the entry that granted the lock, higher than that of every earlier holder; 0 while waiting. */
+  readonly token: LogId;
+}
+
+/** A lock that is held, claimed, or delayed. */
+export interface Lock {
+  readonly name: string;
+  /** The holder, unless the lock is delayed, and then all others in the order of their claims. */
+  readonly claims: readonly LockClaim[];
+  /** Log time until which the lock remains free; 0 without a delay. */
+  readonly delayedUntilMs: number;
+}
+
+/** A lock in replies. */
+export interface LockView {
+  readonly name: string;
+  /** Null for a free lock. */
+  readonly holder: Omit<LockClaim, "delayMs"> | null;
+  /** Number of leases that wait for the lock. */
+  readonly waiting: number;
+}

@@ -1,0 +1,33 @@
+import type { InstanceView } from "./records.ts";
+
+/** The part of one instance of a service in a choice. */
+export interface BalanceCandidate {
+  /** The instance's id. */
+  readonly id: string;
+  /** Host name or address, null when the node has none. */
+  readonly host: string | null;
+  readonly port: number | null;
+  /** The node's `priority`. */
+  readonly weight: number;
+  /** The weight after slow start and latency; 0 for an excluded instance. */
+  readonly effectiveWeight: number;
+  /** Why it is excluded, for example `critical` or `weight 0`; null when it is eligible. */
+  readonly excluded: string | null;
+  /** 1 for the first choice, 2 for the second …; null when not chosen. */
+  readonly chosen: number | null;
+  /** The fields above as text. */
+  readonly summary: string;
+}
+
+/** A choice among the instances of a service, with its reasons: the reply of `GET /balance?explain=1`. */
+export interface BalanceExplanation {
+  readonly policy: string;
+  /** The chosen instances in order, without passwords; empty when none is eligible. */
+  readonly chosen: readonly InstanceView[];
+  /** All instances, in the order of the service. */
+  readonly candidates: readonly BalanceCandidate[];
+  /** Sum of the effective weights. */
+  readonly totalWeight: number;
+  /** One sentence for each of `chosen`; a single one when nothing was chosen. */
+  readonly draws: readonly string[];
+}

@@ -1,0 +1,50 @@
+import type { NodeId } from "../base/ids.ts";
+import type { Status } from "../cluster/node-info.ts";
+import type { ServiceType } from "./instance-schema.ts";
+import type { InstanceState } from "./records.ts";
+
+/** Result of the checks that one observer runs for an instance. */
+export interface ObserverChecks {
+  /** The observer. */
+  readonly node: NodeId;
+  readonly state: "passing" | "warning" | "critical" | "unknown";
+  /** Reason for the result of the last check: one line; of the target's reply it contains at most the status code. */
+  readonly output: string;
+  /** Smoothed duration of the successful checks in milliseconds; null before the first success. */
+  readonly latencyMs: number | null;
+  /** Number of checks by this observer since the instance was last redefined. */
+  readonly checks: number;
+}
+
+/** Results of one of the `checks` of an instance. */
+export interface CheckResults {
+  readonly id: string;
+  readonly type: ServiceType;
+  /** Decision of its observers. */
+  readonly state: ObserverChecks["state"];
+  readonly observers: readonly ObserverChecks[];
+}
+
+/** An instance with its check results: an element of the reply of `GET /service/checks`. */
+export interface InstanceChecks {
+  readonly id: string;
+  readonly state: InstanceState;
+  /** 1: can be chosen. */
+  readonly status: Status;
+  /** Time of the last status change by checks, ISO 8601; absent before the first result. */
+  readonly since?: string;
+  /** Critical but still in use, because its service is protected. */
+  readonly retained: boolean;
+  /** Observers that have reported; a majority of all assigned observers decides. */
+  readonly observers: readonly ObserverChecks[];
+  /** For an instance with `checks`; its own `observers` are then empty. */
+  readonly checks?: readonly CheckResults[];
+}
+
+export interface ServiceChecks {
+  readonly name: string;
+  readonly type?: ServiceType | undefined;
+  /** True during a mass failure that is attributed to the network, see docs/guides/health-checks.md. */
+  readonly protected: boolean;
+  readonly instances: readonly InstanceChecks[];
+}

@@ -1,0 +1,41 @@
+import type { CheckConfig, ServiceNode, ServiceType } from "./instance-schema.ts";
+
+/** A check with all defaults. Its target is `url` for `web`, `script` for `custom`, none for `ttl`, otherwise `host` and `port`. */
+export type Check = CheckConfig & Pick<ServiceNode, "interval" | "timeout" | "rise" | "fall"> & { id: string };
+
+/** Fields with the state of an instance, which its definition does not have. */
+export const INSTANCE_STATE_FIELDS = Object.freeze([
+  "definedIndex",
+  "checked",
+  "warning",
+  "statusChangedAtMs",
+  "sinceMs",
+  "failedAtMs",
+  "mode",
+  "retained",
+] as const);
+
+/** Fields of an instance that are not part of its checks. */
+const OWN_FIELDS: ReadonlySet<string> = new Set([
+  ...["id", "tags", "meta", "status", "start", "lease", "priority", "forget", "member", "checks"],
+  ...INSTANCE_STATE_FIELDS,
+]);
+
+interface Typed {
+  readonly type?: ServiceType | undefined;
+}
+
+/**
+ * Returns the checks of an instance, with their secrets: its `checks`, or else one of the type of its service. The fields of
+ * the instance are their defaults.
+ */
+export function checksOf({ type }: Typed, instance: ServiceNode): Check[] {
+  const checks = instance.checks ?? (type === undefined ? [] : [{ type }]);
+  const fields = Object.keys(instance).filter((field) => !OWN_FIELDS.has(field)) as (keyof ServiceNode)[];
+  return checks.map((check, at) => {
+    // A loop, because this runs for thousands of instances while one command is applied.
+    const defaults: Record<string, unknown> = Object.setPrototypeOf({ id: String(at + 1) }, null);
+    for (const field of fields) defaults[field] = instance[field];
+    return Object.assign(defaults, check) as Check;
+  });
+}

@@ -1,0 +1,209 @@
+import * as z from "zod";
+import { isHexId } from "../base/ids.ts";
+import { LIMITS } from "../base/limits.ts";
+import { WEB_CHECK_FIELDS } from "./web-check-schema.ts";
+
+/** A number or numeric text. Stored as text, as in the original; replies have numbers. */
+export const numeric = (what: string, min: number, max: number) =>
+  z
+    .union([z.string(), z.number()], { error: `${what} from ${min} to ${max}` })
+    .meta({ minimum: min, maximum: max })
+    .transform((value) => String(value).trim())
+    .refine((text) => /^\d{1,15}$/.test(text) && Number(text) >= min && Number(text) <= max, {
+      error: `${what} from ${min} to ${max}`,
+    });
+
+/** Text that is valid everywhere in the system: well-formed, without NUL. */
+export const text = (max: number) =>
+  z
+    .string()
+    .max(max)
+    .refine((value) => value.isWellFormed() && !value.includes("\u0000"), { error: "well-formed text without NUL" });
+
+/** Text that a check sends to its target: a line break could inject another command. */
+const sentText = (max: number) => text(max).regex(/^\P{Cc}*$/u, { error: "text without control characters" });
+
+/** Rejects `host:port` and addresses in brackets, which would be resolved as names. */
+const isHostAlone = (value: string): boolean => !/[[\]]/.test(value) && value.split(":").length !== 2;
+
+const hostName = text(255)
+  .regex(/^[^\s/?#@\\\p{Cc}]+$/u, { error: "a host name or address" })
+  .refine(isHostAlone, { error: "a host name or address without port; IPv6 without brackets" });
+
+/** Service types; each has its own check. */
+const ServiceTypeSchema = z.enum(["tcp", "web", "mysql", "pgsql", "redis", "grpc", "custom", "ttl"]);
+export type ServiceType = z.infer<typeof ServiceTypeSchema>;
+
+const webUrl = z
+  .string()
+  .max(2_048)
+  .regex(/^\P{Cc}*$/u, { error: "a URL without control characters" })
+  .refine(
+    (value) => {
+      if (!URL.canParse(value)) return false;
+      const { protocol, username, password, hostname } = new URL(value);
+      if (hostname.length > 255) return false;
+      return (protocol === "http:" || protocol === "https:") && username === "" && password === "";
+    },
+    { error: "an http or https URL without user and password, with a host of at most 255 characters" },
+  );
+
+/** Error for invalid names in `meta`. */
+const META_NAME = { error: "a name of letters, digits, and _ . : / -, starting with a letter or digit" };
+
+/** Fields with an empty text in the original if they have no value. */
+const MAY_BE_EMPTY = ["host", "port", "url", "script"] as const;
+
+function withoutEmpty(node: unknown, context: z.RefinementCtx): unknown {
+  if (typeof node !== "object" || node === null || Array.isArray(node)) return node;
+  const { meta } = node as { meta?: unknown };
+  // The schema below silently drops a field with this name.
+  if (typeof meta === "object" && meta !== null && Object.hasOwn(meta, "__proto__")) {
+    context.addIssue({ code: "custom", path: ["meta", "__proto__"], message: META_NAME.error });
+  }
+  const entries = Object.entries(node).filter(
+    ([field, value]) =>
+      !(value === "" && MAY_BE_EMPTY.some((one) => one === field)) && !(field === "tls" && value === false),
+  );
+  return Object.fromEntries(entries);
+}
+
+const idText = z
+  .string()
+  .max(LIMITS.instanceIdCharsMax)
+  .regex(/^[^\s\p{Cc}]+$/u, { error: "text without spaces and control characters" })
+  .refine((value) => value.isWellFormed(), { error: "well-formed text" });
+
+export const typeName = z
+  .string()
+  .transform((value) => value.toLowerCase())
+  .pipe(ServiceTypeSchema)
+  .describe(ServiceTypeSchema.options.join(", "));
+
+export const forgetTime = numeric("milliseconds", 60_000, 31_536_000_000).optional();
+
+const ADDRESS_FIELDS = {
+  host: hostName.optional().describe("Host name or address."),
+  port: numeric("a port", 1, 65_535).optional().describe("TCP port."),
+};
+
+/** What a check sends and expects. */
+export const TARGET_FIELDS = {
+  user: sentText(255).optional().describe("User for checks with a login."),
+  pass: sentText(1_024)
+    .optional()
+    .describe("Password for checks with a login; never returned. `******` keeps the stored one."),
+  database: sentText(255).optional().describe("Database for checks with a login."),
+  tls: z
+    .union([z.literal(true), hostName], { error: "true, or the name in the certificate" })
+    .transform(String)
+    .optional()
+    .describe("true: the check uses TLS. A name: also expects this name in the certificate instead of `host`."),
+  url: webUrl.optional().describe("URL of a `web` check."),
+  ...WEB_CHECK_FIELDS,
+  service: sentText(255).optional().describe("Service name in a `grpc` check; default: the server as a whole."),
+  script: text(1_024).optional().describe("Command of a `custom` check."),
+  result: z
+    .literal("exit-code")
+    .optional()
+    .describe("The exit code of a `custom` check decides instead of its output: 0 is passing, 1 a warning."),
+  ttl: numeric("milliseconds", LIMITS.checkIntervalMsMin, LIMITS.checkIntervalMsMax)
+    .optional()
+    .describe("Milliseconds for which a report of a `ttl` instance is valid."),
+};
+
+const TIMING_FIELDS = {
+  interval: numeric("milliseconds", LIMITS.checkIntervalMsMin, LIMITS.checkIntervalMsMax).describe(
+    "Milliseconds between two checks.",
+  ),
+  timeout: numeric("milliseconds", 10, 60_000).describe("Timeout of a check in milliseconds."),
+  rise: numeric("a count", 1, 100).describe("Consecutive successes until an instance is alive."),
+  fall: numeric("a count", 1, 100).describe("Consecutive failures until an instance is dead."),
+  jitter: numeric("percent of the interval", 0, 50).describe(
+    "Maximum random delay of each check, in percent of the interval; default: 10.",
+  ),
+};
+
+const CheckSchema = z
+  .preprocess(
+    withoutEmpty,
+    z.strictObject({
+      id: idText.optional().describe("Identifies the check within its instance; default: its position, from 1."),
+      type: typeName,
+      name: text(255).optional().describe("Name for people."),
+      notes: text(1_024).optional().describe("Description for people."),
+      ...ADDRESS_FIELDS,
+      ...TARGET_FIELDS,
+      ...z.object(TIMING_FIELDS).partial().shape,
+    }),
+  )
+  .meta({ id: "Check", description: "Address and timing default to those of the instance." });
+/** An element of `checks` as stored. */
+export type CheckConfig = z.infer<typeof CheckSchema>;
+
+const InstanceFieldsSchema = z
+  .strictObject({
+    id: idText.optional().describe("Identifies the instance within its service; default: its address."),
+    tags: z
+      .array(sentText(LIMITS.tagCharsMax).min(1))
+      .max(LIMITS.instanceTagsMax)
+      .transform((tags) => [...new Set(tags)])
+      .optional()
+      .describe("Tags for the policy `first` and for Prometheus."),
+    meta: z
+      .record(z.string().regex(/^[A-Za-z0-9][\w.:/-]{0,127}$/, META_NAME), text(1_024))
+      .refine((meta) => Object.keys(meta).length <= LIMITS.instanceMetaMax, {
+        error: `at most ${LIMITS.instanceMetaMax} names`,
+      })
+      .optional()
+      .describe("Custom metadata by name."),
+    ...ADDRESS_FIELDS,
+    ...TARGET_FIELDS,
+    member: z
+      .string()
+      .refine(isHexId, { error: "the id of a member, 16 hexadecimal digits" })
+      .optional()
+      .describe("Member that checks a loopback address; default: the node that receives the registration."),
+    lease: z
+      .union([z.string(), z.number()], { error: "the id of a lease" })
+      .transform((id) => String(Number(id)))
+      .refine((id) => Number.isSafeInteger(Number(id)) && Number(id) > 0, { error: "the id of a lease" })
+      .optional()
+      .describe("Lease that removes the instance when it ends."),
+    priority: numeric("a weight", 0, 1_000_000).default("100").describe("Weight for balancing; 0 is never chosen."),
+    interval: TIMING_FIELDS.interval.default("2000"),
+    timeout: TIMING_FIELDS.timeout.default("2000"),
+    rise: TIMING_FIELDS.rise.default("1"),
+    fall: TIMING_FIELDS.fall.default("2"),
+    jitter: TIMING_FIELDS.jitter.optional(),
+    forget: forgetTime.describe("Milliseconds as critical after which it is removed; default: as its service."),
+    checks: z
+      .array(CheckSchema)
+      .max(LIMITS.instanceChecksMax)
+      .optional()
+      .describe("Checks in place of the one of the service's type; without any, `start` is the status for good."),
+    start: z
+      .enum(["critical", "passing"], { error: "critical or passing" })
+      .optional()
+      .describe("Status before the first check result; default: critical, and passing without checks."),
+    status: z
+      .union([z.literal(0), z.literal(1), z.literal("0"), z.literal("1")], { error: "0 or 1" })
+      .transform((value) => Number(value) as 0 | 1)
+      .default(0)
+      .describe("1: can be chosen; 0: not. Set by checks and modes, ignored in a registration."),
+    state: z
+      .unknown()
+      .transform(() => undefined)
+      .optional()
+      .meta({ type: "string", description: "State in replies; ignored in a registration." }),
+    since: z
+      .unknown()
+      .transform(() => undefined)
+      .optional()
+      .meta({ type: "string", description: "Time of the last status change; ignored in a registration." }),
+  })
+  .transform(({ state: _state, since: _since, ...node }) => node);
+
+/** An instance of a service as stored, with numbers as text. */
+export const ServiceNodeSchema = z.preprocess(withoutEmpty, InstanceFieldsSchema).meta({ id: "Instance" });
+export type ServiceNode = z.infer<typeof ServiceNodeSchema>;

@@ -1,0 +1,157 @@
+import { describe, expect, it } from "vitest";
+import { ServiceNodeSchema } from "./instance-schema.ts";
+import { ServiceConfigSchema } from "./service-schema.ts";
+
+const node = (more: object = {}): unknown => ({ host: "h", port: 1, ...more });
+const reads = (more: object): boolean => ServiceNodeSchema.safeParse(node(more)).success;
+
+describe("the definition of a service", () => {
+  it("a service stores numbers as text and fills in defaults", () => {
+    expect(ServiceConfigSchema.parse({ name: "db", type: "TCP", node: [node({ port: 5432, rise: "3" })] })).toEqual({
+      name: "db",
+      type: "tcp",
+      node: [
+        {
+          id: "h:5432",
+          host: "h",
+          port: "5432",
+          priority: "100",
+          interval: "2000",
+          timeout: "2000",
+          rise: "3",
+          fall: "2",
+          status: 0,
+        },
+      ],
+    });
+  });
+
+  it("a service is unchanged when it is parsed again, for example from a reply", () => {
+    const once = ServiceConfigSchema.parse({ name: "w", type: "web", node: [{ url: "https://h/x?y=1", priority: 0 }] });
+    expect(ServiceConfigSchema.parse(once)).toEqual(once);
+  });
+
+  it.each(["db", "a.b", "A_1", "x:y", "a-b", "__proto__", "constructor"])("the service name %s is valid", (name) => {
+    expect(ServiceConfigSchema.safeParse({ name, type: "tcp", node: [node()] }).success).toBe(true);
+  });
+
+  it.each(["", " ", "a/b", "a b", "é", "a\n", "n".repeat(129)])("the service name %j is rejected", (name) => {
+    expect(ServiceConfigSchema.safeParse({ name, type: "tcp", node: [node()] }).success).toBe(false);
+  });
+
+  it.each(["a b", "_a", "", "é", "__proto__"])("the meta name %j is rejected with its path", (name) => {
+    const read = ServiceNodeSchema.safeParse(node({ meta: JSON.parse(`{${JSON.stringify(name)}:"x"}`) }));
+    expect(read.error?.issues[0]?.path).toEqual(["meta", name]);
+  });
+
+  it.each(["h", "10.0.0.1", "::1", "2001:db8::5", "fe80::1%eth0", "höst"])("the host %s is valid", (host) => {
+    expect(reads({ host })).toBe(true);
+  });
+
+  it.each(["[::1]", "h:80", "10.0.0.1:80", "[::1]:80", "a b", "u@h"])("the host %s is rejected", (host) => {
+    expect(reads({ host })).toBe(false);
+  });
+
+  it.each([100, "100", " 100 ", 86_400_000])("the interval %j is valid", (interval) => {
+    expect(reads({ interval })).toBe(true);
+  });
+
+  it.each([
+    "0",
+    0,
+    -1,
+    "-1",
+    99,
+    "99.5",
+    100.5,
+    "1e3",
+    "0x64",
+    "1_000",
+    "２０００",
+    "2000abc",
+    "",
+    Number.NaN,
+    Number.POSITIVE_INFINITY,
+    true,
+    null,
+    [],
+    {},
+  ])("the interval %j is rejected (X13)", (interval) => {
+    expect(reads({ interval })).toBe(false);
+  });
+
+  it.each(["http://h/", "https://h:8443/x", "http://[::1]:80/"])("the url %s is valid", (url) => {
+    expect(ServiceNodeSchema.safeParse({ url }).success).toBe(true);
+  });
+
+  it.each([
+    "h",
+    "//h/",
+    "ftp://h/",
+    "file:///etc/passwd",
+    "gopher://h/",
+    "javascript:alert(1)",
+    "http://u@h/",
+    "http://u:p@h/",
+  ])("the url %j is rejected (X9)", (url) => {
+    expect(ServiceNodeSchema.safeParse({ url }).success).toBe(false);
+  });
+});
+
+describe("the type of a service", () => {
+  const reads = (type: string, fields: object): string => {
+    const read = ServiceConfigSchema.safeParse({ name: "s", type, node: [fields] });
+    return read.success ? "" : read.error.issues.map(({ path }) => path.join(".")).join();
+  };
+
+  it.each([
+    ["mysql", { host: "h", port: "3306", user: "root", pass: "", database: "shop" }],
+    ["PgSQL", { host: "h", port: 5432, user: "u" }],
+    ["redis", { host: "h", port: 6379, pass: "p" }],
+    ["grpc", { host: "h", port: 50_051, service: "shop.Cart" }],
+    ["custom", { script: "/usr/local/bin/check --all" }],
+    ["ttl", { host: "worker-1", ttl: 30_000 }],
+    ["web", { url: "http://h/", method: "head", headers: "a: b\nc: d", expect: "200-299,401", equals: "" }],
+  ])("the type %s is valid", (type, fields) => {
+    expect(reads(type, fields)).toBe("");
+  });
+
+  it.each([
+    ["mysql", { host: "h", port: 1 }, "node.0.user"],
+    ["pgsql", { host: "h", port: 1, user: "" }, "node.0.user"],
+    ["redis", { port: 1 }, "node.0.host"],
+    ["grpc", { host: "h" }, "node.0.port"],
+    ["custom", {}, "node.0.script"],
+    ["ttl", { host: "h" }, "node.0.ttl"],
+    ["web", { url: "" }, "node.0.url"],
+    ["ttl", { host: "h", ttl: 99 }, "node.0.ttl"],
+    ["ftp", { host: "h", port: 1 }, "type"],
+    ["web", { url: "http://h/", method: "POST" }, "node.0.method"],
+    ["web", { url: "http://h/", headers: "transfer-encoding: chunked" }, "node.0.headers"],
+    ["web", { url: "http://h/", headers: "a: b\u0000" }, "node.0.headers"],
+    ["web", { url: "http://h/", headers: "a: 1\n".repeat(21) }, "node.0.headers"],
+    ["web", { url: "http://h/", expect: "20x" }, "node.0.expect"],
+    ["web", { url: "http://h/", expect: "299-200" }, "node.0.expect"],
+    ["web", { url: "http://h/", contains: "" }, "node.0.contains"],
+    ["web", { url: "http://h/a\r\nb" }, "node.0.url"],
+    ["redis", { host: "h", port: 1, pass: "a\r\nFLUSHALL" }, "node.0.pass"],
+    ["redis", { host: "h", port: 1, user: "a\n" }, "node.0.user"],
+    ["pgsql", { host: "h", port: 1, user: "u", database: "a\n" }, "node.0.database"],
+    ["grpc", { host: "h", port: 1, service: "a\u007f" }, "node.0.service"],
+    ["redis", { host: "h", port: 1, tls: "a b" }, "node.0.tls"],
+    ["redis", { host: "h", port: 1, tls: 1 }, "node.0.tls"],
+    ["web", { url: "https://h/", tls: true }, "node.0.tls"],
+  ])("type %s with %j is rejected at %s", (type, fields, field) => {
+    expect(reads(type, fields)).toBe(field);
+  });
+
+  it.each([
+    [true, "true"],
+    ["true", "true"],
+    ["db.example", "db.example"],
+    [false, undefined],
+  ])("tls %j is stored as text", (tls, kept) => {
+    const node = { host: "h", port: 1, tls };
+    expect(ServiceConfigSchema.parse({ name: "s", type: "redis", node: [node] }).node[0]!.tls).toBe(kept);
+  });
+});

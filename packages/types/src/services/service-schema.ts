@@ -1,0 +1,109 @@
+import * as z from "zod";
+import { LIMITS } from "../base/limits.ts";
+import { checksOf } from "./instance-checks.ts";
+import { instanceIds } from "./instance-id.ts";
+import {
+  forgetTime,
+  numeric,
+  type ServiceNode,
+  ServiceNodeSchema,
+  type ServiceType,
+  TARGET_FIELDS,
+  text,
+  typeName,
+} from "./instance-schema.ts";
+import { hasSettings } from "./service-settings.ts";
+
+/** Fields that each check requires. */
+const NEEDED = {
+  tcp: ["host", "port"],
+  web: ["url"],
+  mysql: ["host", "port", "user"],
+  pgsql: ["host", "port", "user"],
+  redis: ["host", "port"],
+  grpc: ["host", "port"],
+  custom: ["script"],
+  ttl: ["host", "ttl"],
+} as const satisfies Record<ServiceType, readonly string[]>;
+
+/** Types whose checks support `tls`. */
+const TLS_TYPES: ReadonlySet<ServiceType> = new Set(["tcp", "mysql", "pgsql", "redis", "grpc"]);
+
+type Reject = (path: (string | number)[], expected: string) => void;
+
+function validateChecks(type: ServiceType | undefined, node: ServiceNode, reject: Reject): void {
+  const unused = node.checks && Object.keys(TARGET_FIELDS).find((field) => field in node);
+  if (unused !== undefined) reject([unused], "no value next to checks: move it into a check");
+  checksOf({ type }, node).forEach((check, at, all) => {
+    const path = node.checks === undefined ? [] : ["checks", at];
+    for (const field of NEEDED[check.type]) {
+      if (!check[field]) reject([...path, field], `a value, required by type ${check.type}`);
+    }
+    if (check.tls !== undefined && !TLS_TYPES.has(check.type)) {
+      const types = [...TLS_TYPES].join(", ");
+      reject([...path, "tls"], `for a service of type ${types}; a web check uses TLS with an https address`);
+    }
+    if (all.findIndex(({ id }) => id === check.id) < at) reject([...path, "id"], "a unique id");
+  });
+}
+
+/** Mass-failure protection of a service, see docs/guides/health-checks.md. */
+const ProtectSchema = z.union(
+  [
+    z.literal("off"),
+    z.strictObject({
+      percent: numeric("percent", 1, 99).optional(),
+      window: numeric("milliseconds", 1_000, 86_400_000).optional(),
+      limit: numeric("milliseconds", 1_000, 2_592_000_000).optional(),
+    }),
+  ],
+  { error: "off, or an object with percent, window, and limit" },
+);
+
+/** A registered service: `{name, type, node: [{…}]}`, the format of the original. Every instance has an id. */
+export const ServiceConfigSchema = z
+  .strictObject({
+    name: text(LIMITS.nameCharsMax).regex(/^[\w.:-]+$/, { error: "letters, digits and _ . : -" }),
+    type: typeName.optional(),
+    protect: ProtectSchema.optional().describe(
+      "Mass-failure protection: off, or its settings. It starts if more than `percent` (50) fail within `window` ms (60000) and " +
+        "ends after at most `limit` ms (300000) if some are passing.",
+    ),
+    slowstart: numeric("milliseconds", 0, 3_600_000)
+      .optional()
+      .describe("Milliseconds in which the weight of a recovered instance grows to its full value; default: at once."),
+    forget: forgetTime.describe("Milliseconds after which a critical instance is removed; default: never."),
+    protection: z
+      .unknown()
+      .transform(() => undefined)
+      .optional()
+      .meta({ type: "object", description: "Active protection in replies; ignored in a registration." }),
+    node: z.array(ServiceNodeSchema).max(LIMITS.serviceNodesMax),
+  })
+  .superRefine((service, context) => {
+    if (service.type === undefined && service.node.some(({ checks }) => checks === undefined)) {
+      context.addIssue({ code: "custom", path: ["type"], message: "a type, unless all instances have checks" });
+    }
+    if (service.node.length === 0 && !hasSettings(service)) {
+      context.addIssue({ code: "custom", path: ["node"], message: "an instance, or protect, slowstart, or forget" });
+    }
+    const ids = new Set<string>();
+    service.node.forEach((node, position) => {
+      validateChecks(service.type, node, (path, message) =>
+        context.addIssue({ code: "custom", path: ["node", position, ...path], message }),
+      );
+      if (node.id === undefined) return;
+      if (ids.has(node.id)) {
+        context.addIssue({ code: "custom", path: ["node", position, "id"], message: "a unique id" });
+      }
+      ids.add(node.id);
+    });
+  })
+  .transform(({ protection: _protection, node, ...service }) => {
+    const ids = instanceIds(node);
+    return { ...service, node: node.map((one, position) => ({ ...one, id: ids[position]! })) };
+  })
+  .meta({ id: "Service" });
+export type ServiceConfig = z.infer<typeof ServiceConfigSchema>;
+/** A registered instance, with its id. */
+export type InstanceConfig = ServiceConfig["node"][number];

@@ -1,0 +1,36 @@
+import * as z from "zod";
+import { REDACTED } from "../base/redacted.ts";
+import { CHECK_HEADERS_MAX, parseCheckHeaders, parseExpectedStatus } from "./web-check.ts";
+
+/** Fields of an instance that only `web` checks use. */
+export const WEB_CHECK_FIELDS = {
+  method: z
+    .string()
+    .transform((value) => value.toUpperCase())
+    .pipe(z.enum(["GET", "HEAD", "OPTIONS"], { error: "GET, HEAD, or OPTIONS" }))
+    .optional()
+    .describe("Method of a `web` check; default: GET."),
+  headers: z
+    .string()
+    .max(4_096)
+    .refine((value) => value === REDACTED || parseCheckHeaders(value) !== undefined, {
+      error: `at most ${CHECK_HEADERS_MAX} lines 'name: value', without connection headers`,
+    })
+    .optional()
+    .describe("Headers of a `web` check, one per line; never returned. `******` keeps the stored ones."),
+  expect: z
+    .string()
+    .max(100)
+    .refine((value) => parseExpectedStatus(value) !== undefined, {
+      error: "comma-separated statuses and ranges, for example 200 or 200-299,401",
+    })
+    .optional()
+    .describe("Expected statuses of a `web` check; default: 200. With the default and with `2xx`, 429 is a warning."),
+  contains: z
+    .string()
+    .min(1)
+    .max(1_024)
+    .optional()
+    .describe("Text that the response body of a `web` check must contain."),
+  equals: z.string().max(1_024).optional().describe("Exact response body of a `web` check."),
+};

@@ -1,0 +1,84 @@
+import type { ErrorCode } from "../base/errors.ts";
+import type { LeaseId, NodeId } from "../base/ids.ts";
+import type { Need } from "../base/permission.ts";
+import type { Member } from "../cluster/membership.ts";
+import type { Lease } from "../leases/records.ts";
+import type { ServiceReport } from "../schemas/api.ts";
+import type { ServiceChecks } from "../services/checks.ts";
+import type { Command, CommandOutcome } from "./command.ts";
+import type { StateReader } from "./state-reader.ts";
+
+/** The sender of a request. */
+export interface Caller {
+  /** Its token, unverified. */
+  readonly secret: string | undefined;
+  readonly address: string;
+  /** `tls` and `plain` are from other machines; `peer`: a client node has verified the channel and forwarded the request. */
+  readonly channel: "loopback" | "tls" | "plain" | "peer";
+}
+
+export type BackendState = Pick<
+  StateReader,
+  | "appliedLogId"
+  | "kv"
+  | "kvPage"
+  | "kvFrozen"
+  | "kvModifyIndex"
+  | "service"
+  | "services"
+  | "lease"
+  | "leases"
+  | "onChange"
+  | "onReset"
+>;
+
+/** One request with the rights of its caller. */
+export interface BackendCall {
+  /**
+   * Sets and verifies the needs of the request; without any, only the caller.
+   * @throws DisterError `DISTER_ERR_TOKEN`, `DISTER_ERR_DENIED`, `DISTER_ERR_FORBIDDEN`.
+   */
+  require(needs: readonly Need[]): Promise<void> | undefined;
+  /** Whether the caller has a right, by the local state. */
+  allows(need: Need): boolean;
+  /** Writes if the caller still has the last needs. Every error except `DISTER_ERR_UNKNOWN_OUTCOME` means no effect. */
+  write(command: Command): Promise<CommandOutcome>;
+  /** For the audit trail. */
+  end(outcome: "ok" | ErrorCode): void;
+}
+
+/**
+ * A node as the adapters for other protocols use it: `@dister/consul` and `@dister/dns`.
+ *
+ * Duties:
+ * 1. `state` includes a write when `write` resolves. Its records are replaced and never modified.
+ * 2. A rejection by the state machine is thrown; a false comparison is an outcome.
+ * 3. Calls outlast a change of the leader, and fail with a `DisterError` after some seconds without one.
+ * 4. The backend runs the checks of instances, and ends leases as their options demand.
+ */
+export interface Backend {
+  readonly self: NodeId;
+  readonly state: BackendState;
+  /** The same list until it changes; empty without a cluster. */
+  members(): readonly Member[];
+  /** The leader, and the milliseconds since its last message or, without one, since its loss. */
+  leader(): { readonly id: NodeId | null; readonly silentMs: number };
+  /**
+   * Resolves when `state` can be read.
+   * @param consistency - `linearizable`: it has every acknowledged write; `local`: it had them at some time since the start.
+   */
+  sync(consistency: "linearizable" | "local"): Promise<void>;
+  /** Whether callers without a token have a right. */
+  isPublic(need: Need): boolean;
+  /**
+   * Starts a request. Its token is ignored while the cluster has no tokens.
+   * @param name - method and route, for the audit trail.
+   */
+  open(caller: Caller, name: string): BackendCall;
+  /** @throws DisterError `DISTER_ERR_LEASE_NOT_FOUND`. */
+  renew(id: LeaseId): Promise<Lease>;
+  /** Reports the status of `ttl` checks. */
+  report(reports: readonly ServiceReport[]): Promise<void>;
+  /** Results of single checks, which are not part of the state. Makes one attempt. */
+  checks(service: string): Promise<ServiceChecks>;
+}

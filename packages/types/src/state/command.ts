@@ -1,0 +1,48 @@
+import type { AccessCommand } from "../access/commands.ts";
+import type { Authorization } from "../access/records.ts";
+import type { ErrorCode } from "../base/errors.ts";
+import type { LogId } from "../base/ids.ts";
+import type { KvDeleteCommand, KvSetCommand, TxnCommand } from "../keys/commands.ts";
+import type { KvRecord } from "../keys/records.ts";
+import type { LeaseAddCommand, LeaseEndCommand } from "../leases/commands.ts";
+import type { ServiceCommand } from "../services/commands.ts";
+
+/** All commands of the state machine. */
+export type Command =
+  | KvSetCommand
+  | KvDeleteCommand
+  | TxnCommand
+  | LeaseAddCommand
+  | LeaseEndCommand
+  | ServiceCommand
+  | AccessCommand;
+
+/** A command as stored in the log, with the values that must be equal on every node. */
+export interface StampedCommand {
+  /**
+   * Unique id of the request, 1 to `LIMITS.requestIdCharsMax` characters; a repeated id is applied only once. See
+   * {@link parseRequestId}.
+   */
+  readonly requestId: string;
+  /** Log time: milliseconds since founding, the only clock of the state machine. */
+  readonly timeMs: number;
+  /** Wall clock of the leader, in milliseconds since 1970. It decides nothing but the expiry of tokens. */
+  readonly wallMs: number;
+  /** Absent for commands of the cluster itself. */
+  readonly authorization?: Authorization | undefined;
+  readonly command: Command;
+}
+
+/** Result of a command: equal on every node, and returned again for a repeated request id. */
+export interface CommandOutcome {
+  /** Log id of the entry that was applied. */
+  readonly logId: LogId;
+  /** Present if the state machine rejected the command. */
+  readonly error?: { readonly code: ErrorCode; readonly message: string };
+  /** Number of keys, services, instances, leases, or locks that changed; 0 for a rejected command. */
+  readonly changed: number;
+  /** Position of the first comparison of a transaction that was false. */
+  readonly failed?: number;
+  /** Results of the `get` operations of a transaction, in order; null for a missing key. */
+  readonly records?: readonly (KvRecord | null)[];
+}

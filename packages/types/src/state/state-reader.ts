@@ -1,0 +1,131 @@
+import type { Access } from "../access/records.ts";
+import type { LeaseId, LogId } from "../base/ids.ts";
+import type { Membership } from "../cluster/membership.ts";
+import type { KeyVersion, KvRecord } from "../keys/records.ts";
+import type { Lease, Lock } from "../leases/records.ts";
+import type { Service } from "../services/records.ts";
+import type { CommandOutcome } from "./command.ts";
+
+/** A change, in log order. */
+export type ChangeEvent =
+  | {
+      readonly type: "kv";
+      readonly logId: LogId;
+      readonly key: string;
+      readonly record: KvRecord | null;
+      readonly previous: KvRecord | null;
+      /** Present if the lease of a deleted key has expired. */
+      readonly isExpiry?: true;
+    }
+  | { readonly type: "lock"; readonly logId: LogId; readonly name: string; readonly lock: Lock | null }
+  | { readonly type: "members"; readonly logId: LogId; readonly membership: Membership }
+  | { readonly type: "lease"; readonly logId: LogId; readonly id: LeaseId; readonly lease: Lease | null }
+  | {
+      readonly type: "service";
+      readonly logId: LogId;
+      readonly name: string;
+      readonly service: Service | null;
+      readonly previous: Service | null;
+    };
+
+/** Changes after a log id. */
+export type Changes =
+  | {
+      readonly compacted: false;
+      /** In log order; the events of an entry are never split. */
+      readonly events: readonly ChangeEvent[];
+      /** Where to continue: all changes up to this log id are included. */
+      readonly throughLogId: LogId;
+    }
+  | {
+      /** The history does not reach back far enough: the caller must read the state again. */
+      readonly compacted: true;
+      /** Oldest log id with a complete history. */
+      readonly oldestLogId: LogId;
+    };
+
+/** Digest of the state at a log index. */
+export interface StateDigest {
+  /** Only digests of the same version can be compared. */
+  readonly version: number;
+  readonly index: number;
+  readonly hash: number;
+}
+
+/**
+ * Reads the applied state. All reads are synchronous: reads in one turn of the event loop see the same log id.
+ *
+ * Duties:
+ * 1. Only applied entries are visible.
+ * 2. Keys are sorted by their UTF-8 bytes, services by name.
+ * 3. Change events follow the visible change, once each, in log order; a listener that throws does not affect others.
+ * 4. Changes after a log id are complete or `compacted`. A restored snapshot emits no change events: it calls the reset
+ *    listeners, and the history before it is compacted.
+ */
+export interface StateReader {
+  /** Log id of the last applied entry, 0 for none. */
+  appliedLogId(): LogId;
+  /** Log id of the last entry that changed a service, 0 for none. */
+  serviceLogId(): LogId;
+  kv(key: string): KvRecord | undefined;
+  /**
+   * Earlier versions of a key, also of a deleted one, oldest first; limited by `LIMITS.keyVersionsMax` and others. An entry
+   * that is being applied can have displaced the oldest ones already.
+   */
+  kvVersions(key: string): readonly KeyVersion[];
+  /**
+   * Returns keys with `prefix` that sort after `after`, at most `limit`. The page ends with the record that brings keys
+   * and values to `bytesMax` bytes.
+   */
+  kvPage(query: { prefix: string; after: string; limit: number; bytesMax?: number }): KvRecord[];
+  /**
+   * Returns the current keys with a prefix, for pages of that prefix in later turns. Copies no key and needs no closing. A page
+   * can throw `DISTER_ERR_BUSY` after 128 MiB of the state have been replaced.
+   */
+  kvFrozen(prefix: string): Pick<StateReader, "kvPage">;
+  /** Highest modify index of the keys with a prefix: 0 without any, undefined for more than `keysMax`. */
+  kvModifyIndex(prefix: string, keysMax: number): number | undefined;
+  /** Whether keys with `prefix` exist that sort after `after`; reads no values. */
+  kvHasMore(query: { prefix: string; after: string }): boolean;
+  kvCount(): number;
+  services(): Service[];
+  service(name: string): Service | undefined;
+  leases(): Iterable<Lease>;
+  lease(id: LeaseId): Lease | undefined;
+  /** Number of keys that depend on a lease. It can include a part of an entry that is being applied. */
+  leaseKeyCount(id: LeaseId): number;
+  /** Sorted by name. */
+  locks(): Lock[];
+  lock(name: string): Lock | undefined;
+  /** Tokens and roles: the same object until they change. */
+  access(): Access;
+  /** Outcome of an applied request, as long as its id is retained. */
+  outcome(requestId: string): CommandOutcome | undefined;
+
+  /** The newest digests of the state, oldest first. Members with the same index must have the same hash. */
+  digests(): readonly StateDigest[];
+
+  /** Approximate memory of keys and services. */
+  stateBytes(): number;
+
+  /**
+   * The last outcome of a request that was refused without being remembered; only the newest ones of this node. Such a
+   * request can be repeated with the same id.
+   */
+  refusal(requestId: string): CommandOutcome | undefined;
+
+  /** Highest timestamp of all applied commands, in milliseconds since founding. */
+  logTimeMs(): number;
+  /** Subscribes to changes; returns the function that unsubscribes. */
+  onChange(listener: (event: ChangeEvent) => void): () => void;
+  /** Subscribes to restores, with the new log id of the state; returns the function that unsubscribes. */
+  onReset(listener: (logId: LogId) => void): () => void;
+  /**
+   * Returns the changes after a log id from memory: the newest `LIMITS.changesRetainedMax` events, fewer if they are
+   * large.
+   * @param logId - 0 or a log id of this cluster, possibly not applied on this node yet.
+   * @param limit - approximate number of events; the events of one entry are never split.
+   * @param hasKey - changes of other keys are omitted, but count for the limit.
+   */
+  changesSince(logId: LogId, limit: number, hasKey?: (key: string) => boolean): Changes;
+}

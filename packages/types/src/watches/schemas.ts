@@ -1,0 +1,43 @@
+import * as z from "zod";
+import { integerText } from "../schema/integer-text.ts";
+import { waitText } from "../schemas/api.ts";
+import type { WatchTarget } from "./events.ts";
+
+/** Query of `GET /watch`. */
+export const WatchQuerySchema = z
+  .strictObject({
+    k: z.string().min(1).optional().describe("Follows a key."),
+    prefix: z.string().optional().describe("Follows all keys with this prefix."),
+    service: z.string().min(1).optional().describe("Follows a service; `*`: all services."),
+    lock: z.string().min(1).optional().describe("Follows a lock."),
+    members: z.literal("1").optional().describe("1: follows the members of the cluster."),
+    from: integerText(0).optional().describe("Only changes after this log id; default: first the current state."),
+    previous: z
+      .literal("1")
+      .optional()
+      .describe("1: includes the value before each change of a key, service, or instance."),
+    instances: z.literal("1").optional().describe("1, with `service`: only the changed instances."),
+    wait: waitText
+      .optional()
+      .describe("Returns the next changes as JSON instead of a stream, after at most this many milliseconds."),
+    after: z.string().optional().describe("With `wait`, without `from`: continues the state after `next`."),
+  })
+  .transform(({ k, prefix, service, lock, members, previous, instances, ...rest }, context) => {
+    const targets: WatchTarget[] = [
+      ...(k === undefined ? [] : [{ type: "key", name: k } as const]),
+      ...(prefix === undefined ? [] : [{ type: "prefix", name: prefix } as const]),
+      ...(service === undefined ? [] : [service === "*" ? SERVICES : ({ type: "service", name: service } as const)]),
+      ...(lock === undefined ? [] : [{ type: "lock", name: lock } as const]),
+      ...(members === undefined ? [] : [{ type: "members" } as const]),
+    ];
+    if (targets.length !== 1) {
+      context.addIssue("exactly one of k, prefix, service, lock, members");
+      return z.NEVER;
+    }
+    if (instances !== undefined && service === undefined) {
+      context.addIssue({ code: "custom", path: ["instances"], message: "no value without service" });
+    }
+    return { target: targets[0]!, previous: previous !== undefined, instances: instances !== undefined, ...rest };
+  });
+
+const SERVICES: WatchTarget = { type: "services" };

@@ -9,9 +9,9 @@ import { encodeCommand, openStore } from "@dister/store";
 import { MemoryLogStore, MemoryNetwork, SeededRng } from "@dister/testing";
 import { type CommandOutcome, type Member, membershipOf, NO_LOGGER } from "@dister/types";
 import { systemClock as clock, systemRng as rng } from "@dister/types/system";
-import { ClusterEventReporter } from "../src/observe/cluster-event-reporter.ts";
-import { InstrumentedLog } from "../src/observe/instrumented-log.ts";
-import { Metrics } from "../src/observe/metrics.ts";
+import { ClusterEventReporter } from "../src/features/admin/cluster-event-reporter.ts";
+import { InstrumentedLog } from "../src/metrics/instrumented-log.ts";
+import { Metrics } from "../src/metrics/metrics.ts";
 
 const WRITES = Number(process.argv[2] ?? 30_000);
 const CONCURRENCY = Number(process.argv[3] ?? 64);

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { connect, createClient, tokenFromEnvironment } from "@dister/client";
 import { NO_LOGGER } from "@dister/types";
 import { afterAll, describe, expect, it, onTestFinished, vi } from "vitest";
-import { Api } from "../src/api/api.ts";
+import { Api } from "../src/transport/api.ts";
 import { apiOf, MemoryCluster, ready, request, until } from "./memory-cluster.ts";
 import { bearer, securedCluster, type TestToken } from "./secured-cluster.ts";
 import { Connection } from "./socket-connection.ts";

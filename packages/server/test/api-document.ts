@@ -1,9 +1,9 @@
 import { NO_LOGGER } from "@dister/types";
 import { Ajv2020, type ValidateFunction } from "ajv/dist/2020.js";
-import { clientAuthority } from "../src/access/authority.ts";
-import { Api } from "../src/api/api.ts";
 import type { ApiNode } from "../src/api/api-node.ts";
 import { memberRoutes } from "../src/api/member-routes.ts";
+import { clientAuthority } from "../src/dispatch/authority.ts";
+import { Api } from "../src/transport/api.ts";
 import { SteadyClock } from "./steady-clock.ts";
 
 interface Operation {

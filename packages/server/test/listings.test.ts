@@ -1,6 +1,6 @@
 import { createClient } from "@dister/client";
 import { afterAll, expect, test } from "vitest";
-import { RecentAudit } from "../src/access/recent-audit.ts";
+import { RecentAudit } from "../src/dispatch/recent-audit.ts";
 import { securedCluster } from "./secured-cluster.ts";
 
 const { cluster, nodes, root } = await securedCluster();

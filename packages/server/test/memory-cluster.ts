@@ -12,7 +12,6 @@ import {
   type Role,
 } from "@dister/types";
 import { systemRng } from "@dister/types/system";
-import { Api } from "../src/api/api.ts";
 import { memberRoutes } from "../src/api/member-routes.ts";
 import {
   type AuditRecord,
@@ -25,6 +24,7 @@ import {
   type NodeOptions,
   Self,
 } from "../src/index.ts";
+import { Api } from "../src/transport/api.ts";
 import { assertDocumented } from "./api-document.ts";
 import { SteadyClock } from "./steady-clock.ts";
 

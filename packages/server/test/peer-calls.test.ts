@@ -2,7 +2,7 @@ import type { MemoryPeer } from "@dister/testing";
 import { type ErrorCode, isDisterError, type NodeInfo, ROLE, type Role } from "@dister/types";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { encodeForwarded } from "../src/client-node/forwarded.ts";
-import { PEER_CALLS, type PeerCall } from "../src/cluster/peer-calls.ts";
+import { PEER_CALLS, type PeerCall } from "../src/peers/peer-calls.ts";
 import { MemoryCluster, request, type TestNode, until } from "./memory-cluster.ts";
 
 let cluster: MemoryCluster;

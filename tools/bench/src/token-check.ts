@@ -1,8 +1,8 @@
 import { randomBytes } from "node:crypto";
-import { MemberAuthority } from "../../../packages/server/src/access/authority.ts";
-import { callerOf } from "../../../packages/server/src/access/caller.ts";
-import { Permit } from "../../../packages/server/src/access/permit.ts";
-import { newToken } from "../../../packages/server/src/access/token-secret.ts";
+import { MemberAuthority } from "../../../packages/server/src/dispatch/authority.ts";
+import { Permit } from "../../../packages/server/src/dispatch/permit.ts";
+import { newToken } from "../../../packages/server/src/dispatch/token-secret.ts";
+import { callerOf } from "../../../packages/server/src/transport/caller.ts";
 import { open } from "./client.ts";
 import { fill, load } from "./load.ts";
 import { System } from "./systems.ts";

@@ -21,9 +21,9 @@ import type {
   StateReader,
 } from "@dister/types";
 import type { LockRequest, ServiceReport } from "@dister/types/schemas";
-import type { Permit } from "../access/permit.ts";
-import type { HelloAddress } from "../cluster/peer-address.ts";
-import type { Metrics } from "../observe/metrics.ts";
+import type { HelloAddress } from "../cluster/discovery/peer-address.ts";
+import type { Permit } from "../dispatch/permit.ts";
+import type { Metrics } from "../metrics/metrics.ts";
 
 /** `linearizable` includes every acknowledged write, `local` what this node has applied. */
 export type Consistency = "linearizable" | "local";

@@ -1,11 +1,11 @@
 import type { IncomingHttpHeaders } from "node:http";
 import type { Socket } from "node:net";
 import type { Caller } from "@dister/types";
-import { callerOf } from "../access/caller.ts";
+import { callerOf } from "../transport/caller.ts";
+import { headerLines, headersOf } from "../transport/errors.ts";
+import { http } from "../transport/node-http.ts";
+import type { OpenConnections } from "../transport/open-connections.ts";
 import { DIRECT_HEADERS, type DirectKv, type DirectReply, isDirect } from "./direct-kv.ts";
-import { headerLines, headersOf } from "./errors.ts";
-import { http } from "./node-http.ts";
-import type { OpenConnections } from "./open-connections.ts";
 import { PlainRequests } from "./plain-request.ts";
 
 interface DirectConnectionParts {

@@ -1,12 +1,12 @@
 import type { IncomingHttpHeaders, IncomingMessage, ServerResponse } from "node:http";
 import { type Caller, DisterError, isDisterError, type Logger, type LogId } from "@dister/types";
-import { callerOf } from "../access/caller.ts";
-import { type AccessControl, Permit } from "../access/permit.ts";
+import { type AccessControl, Permit } from "../dispatch/permit.ts";
+import { pairsOf } from "../features/keys/kv-routes.ts";
+import { callerOf } from "../transport/caller.ts";
+import { headersOf, REPLY_HEADERS, refusalOf } from "../transport/errors.ts";
+import { isLocalHost } from "../transport/guard.ts";
+import { KEYS_BODY, parseSmallBody } from "../transport/json-body.ts";
 import type { ApiNode } from "./api-node.ts";
-import { headersOf, REPLY_HEADERS, refusalOf } from "./errors.ts";
-import { isLocalHost } from "./guard.ts";
-import { KEYS_BODY, parseSmallBody } from "./json-body.ts";
-import { pairsOf } from "./kv-routes.ts";
 import type { PlainRequest } from "./plain-request.ts";
 import { valueReply } from "./reply.ts";
 import { readKey, SIMPLE_READ, type SimpleKv, writePairs } from "./simple-kv.ts";

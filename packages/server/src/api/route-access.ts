@@ -1,10 +1,10 @@
 import { Readable } from "node:stream";
 import { type ErrorCode, isDisterError } from "@dister/types";
 import type { FastifyInstance, FastifyReply, FastifyRequest, RouteOptions } from "fastify";
-import { callerOf } from "../access/caller.ts";
-import { type AccessControl, Permit } from "../access/permit.ts";
 import { callOf, HEARTBEATS, rightOf, WITHOUT_COMMAND } from "../access/route-rights.ts";
-import { headersOf, refusalOf } from "./errors.ts";
+import { type AccessControl, Permit } from "../dispatch/permit.ts";
+import { callerOf } from "../transport/caller.ts";
+import { headersOf, refusalOf } from "../transport/errors.ts";
 
 declare module "fastify" {
   interface FastifyRequest {

@@ -8,7 +8,7 @@ import type {
   RawRequestDefaultExpression,
   RawServerDefault,
 } from "fastify";
-import type { BodyLimits } from "./json-body.ts";
+import type { BodyLimits } from "../transport/json-body.ts";
 
 export type Schema = Parameters<typeof parseOrThrow>[0];
 

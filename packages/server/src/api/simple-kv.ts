@@ -1,4 +1,4 @@
-import type { Permit } from "../access/permit.ts";
+import type { Permit } from "../dispatch/permit.ts";
 import type { Consistency, KeyReads, WriteSource, Writes } from "./api-node.ts";
 
 /** Reads and writes of keys without the routes. */

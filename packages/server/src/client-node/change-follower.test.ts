@@ -10,7 +10,7 @@ import {
   type FollowCall,
   type FollowReply,
   type ServicesReply,
-} from "../watch/calls.ts";
+} from "../features/watches/calls.ts";
 import { ChangeFollower, type FollowedServers } from "./change-follower.ts";
 import { KeyCache } from "./key-cache.ts";
 import { Registry } from "./registry.ts";

@@ -11,7 +11,7 @@ import {
   type ServiceReply,
   type ServicesCall,
   type ServicesReply,
-} from "../watch/calls.ts";
+} from "../features/watches/calls.ts";
 import type { KeyCache } from "./key-cache.ts";
 import type { Registry } from "./registry.ts";
 import type { Servers } from "./servers.ts";

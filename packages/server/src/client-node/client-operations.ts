@@ -1,6 +1,6 @@
 import type { ClusterId, LogId, NodeId, NodeInfo } from "@dister/types";
 import type { Health } from "../api/api-node.ts";
-import type { Self } from "../cluster/self.ts";
+import type { Self } from "../cluster/identity/self.ts";
 import type { ChangeFollower } from "./change-follower.ts";
 import type { KeyCache } from "./key-cache.ts";
 import type { Registry } from "./registry.ts";

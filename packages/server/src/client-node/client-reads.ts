@@ -6,7 +6,7 @@ import {
   type ServiceReply,
   type ServicesCall,
   type ServicesReply,
-} from "../watch/calls.ts";
+} from "../features/watches/calls.ts";
 import type { ChangeFollower } from "./change-follower.ts";
 import { dataOf, errorOf, type Forwarder } from "./forwarder.ts";
 import type { KeyCache } from "./key-cache.ts";

@@ -7,7 +7,7 @@ import {
   type WatchState,
   watchParameters,
 } from "@dister/types";
-import { tokenHeader } from "../access/caller.ts";
+import { tokenHeader } from "../transport/caller.ts";
 import { dataOf, errorOf, type Forwarder } from "./forwarder.ts";
 
 /** Watches of a client node, continued at any server. */

@@ -1,8 +1,8 @@
 import { RequestNumbers } from "@dister/model";
 import { type Clock, DisterError, type ErrorCode, isDisterError, type LogId, type NodeId } from "@dister/types";
 import type { ApiReply } from "@dister/types/schemas";
+import { CLIENT_ATTEMPT_MS, CLIENT_CALL } from "../features/watches/calls.ts";
 import { classifyError, retryUntilKnown } from "../gateway/retry.ts";
-import { CLIENT_ATTEMPT_MS, CLIENT_CALL } from "../watch/calls.ts";
 import { decodeForwarded, encodeForwarded, type ForwardedReply, type ForwardedRequest } from "./forwarded.ts";
 import type { Servers } from "./servers.ts";
 

@@ -1,7 +1,7 @@
 import { ManualClock } from "@dister/testing";
 import { NO_LOGGER, type NodeInfo, type PeerRpc } from "@dister/types";
 import { beforeEach, expect, it } from "vitest";
-import type { KnownPeer } from "../cluster/peer-directory.ts";
+import type { KnownPeer } from "../cluster/discovery/peer-directory.ts";
 import { Servers } from "./servers.ts";
 
 const [OLD, NEW, THIRD] = ["000000000000000A", "000000000000000B", "000000000000000C"] as const;

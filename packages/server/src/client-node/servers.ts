@@ -12,12 +12,12 @@ import {
   type PeerRpc,
   ROLE,
 } from "@dister/types";
-import type { Discovery } from "../cluster/discovery.ts";
-import { JsonRpc } from "../cluster/json-rpc.ts";
-import type { PeerCall } from "../cluster/peer-calls.ts";
-import type { KnownPeer, PeerDirectory } from "../cluster/peer-directory.ts";
+import type { Discovery } from "../cluster/discovery/discovery.ts";
+import type { KnownPeer, PeerDirectory } from "../cluster/discovery/peer-directory.ts";
+import { CLIENT_ATTEMPT_MS } from "../features/watches/calls.ts";
 import { classifyError, RETRY_MS } from "../gateway/retry.ts";
-import { CLIENT_ATTEMPT_MS } from "../watch/calls.ts";
+import { JsonRpc } from "../peers/json-rpc.ts";
+import type { PeerCall } from "../peers/peer-calls.ts";
 
 /** Time for which a failed server is ranked last, in milliseconds. */
 const AVOID_MS = 2_000;

@@ -2,9 +2,9 @@ import { folderPage, type KvPage, type KvPageQuery } from "@dister/model";
 import { DisterError, type KvRecord, LIMITS, type ReplyMetadata, type Service } from "@dister/types";
 import type { Answer, Consistency, KeyHistory, Reads } from "../api/api-node.ts";
 import { EventLoopYielder } from "../api/event-loop-yielder.ts";
-import type { MemberState } from "../member-state.ts";
-import type { NodeComponents } from "../node-components.ts";
-import type { LeaderHistory } from "../observe/leader-history.ts";
+import type { LeaderHistory } from "../features/admin/leader-history.ts";
+import type { MemberState } from "../node/member-state.ts";
+import type { NodeComponents } from "../node/node-components.ts";
 
 interface MemberReadsParts extends Pick<NodeComponents, "state" | "clock"> {
   readonly member: MemberState;

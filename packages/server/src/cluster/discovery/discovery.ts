@@ -1,0 +1,134 @@
+import { type Clock, type Logger, type NodeInfo, type PeerRpc, type Timer, untilTick } from "@dister/types";
+import { NodeInfosSchema, parseOrThrow } from "@dister/types/schemas";
+import { JsonRpc } from "../../peers/json-rpc.ts";
+import type { Self } from "../identity/self.ts";
+import { HelloRound } from "./hello-round.ts";
+import type { HostNetwork } from "./host-network.ts";
+import { LanScan } from "./lan-scan.ts";
+import type { HelloAddress } from "./peer-address.ts";
+import type { KnownPeer, PeerDirectory } from "./peer-directory.ts";
+import { PeerNames } from "./peer-names.ts";
+
+/** Milliseconds between two searches: without a cluster, and in one. */
+const SEARCH_MS = 100;
+const SEARCH_MS_FORMED = 250;
+const CALL_MS = 1_000;
+
+export interface DiscoveryParts {
+  readonly self: Self;
+  readonly directory: PeerDirectory;
+  readonly rpc: PeerRpc;
+  readonly network: HostNetwork;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+/**
+ * Finds the other nodes of the group. Sends hellos to the configured addresses, scans the local network if enabled, and
+ * asks known nodes for their peers. In a cluster, it contacts only configured addresses that are not connected and
+ * further addresses of members.
+ */
+export class Discovery {
+  readonly #parts: DiscoveryParts;
+  readonly #json: JsonRpc;
+  readonly #names: PeerNames;
+  readonly #hellos: HelloRound;
+  readonly #scan: LanScan | null;
+  readonly #hasCluster: () => boolean;
+  #timer: Timer | null = null;
+  #stopped = false;
+
+  /**
+   * @param options - `peers` are the configured addresses. `scan` enables the scan of the local network. `hasCluster`
+   *   ends the search; by default, it is true for a member of a cluster.
+   */
+  constructor(
+    parts: DiscoveryParts,
+    options: { peers: readonly HelloAddress[]; scan: boolean; hasCluster?: () => boolean },
+  ) {
+    this.#parts = parts;
+    this.#hasCluster = options.hasCluster ?? (() => parts.self.cluster !== "");
+    const { directory, rpc, clock } = parts;
+    this.#json = new JsonRpc(rpc);
+    this.#names = new PeerNames(parts, options.peers);
+    const hello = (address: HelloAddress): Promise<NodeInfo> => this.hello(address);
+    this.#hellos = new HelloRound({ clock, hello, isUp: (id) => directory.isUp(id) });
+    this.#scan = options.scan ? this.#makeScan() : null;
+    this.#json.serve<null, NodeInfo[]>("peers", (from) => this.#peersFor(from));
+  }
+
+  start(): void {
+    this.#timer = this.#parts.clock.setTimer(0, () => this.#search());
+  }
+
+  stop(): void {
+    this.#stopped = true;
+    this.#scan?.stop();
+    this.#timer?.cancel();
+  }
+
+  /** True after every source of addresses was tried once. */
+  get searchedOnce(): boolean {
+    return this.#names.lookedUp && this.#hellos.isTried && (this.#scan?.finishedOnce ?? true);
+  }
+
+  /** The address and the configured names that resolve to it. They stay the same when a node is replaced. */
+  aliasesOf(address: HelloAddress): string[] {
+    return [`${address.host} ${address.raftPort}`, ...this.#names.namesOf(address)];
+  }
+
+  /** Sends a hello to the address and adds the node there to the directory. */
+  async hello(address: HelloAddress, options?: { timeoutMs: number }): Promise<NodeInfo> {
+    const info = await this.#parts.rpc.hello(address, options);
+    this.#parts.directory.observeIndirectly(info);
+    return info;
+  }
+
+  /** Refreshes the information about all known nodes and gets their peers. */
+  async refresh(): Promise<void> {
+    const { directory } = this.#parts;
+    const ask = async ({ info, address }: KnownPeer): Promise<void> => {
+      const answer = await this.#json.call<null, unknown>(info.id, "peers", null, CALL_MS);
+      for (const other of parseOrThrow(NodeInfosSchema, answer, "peers")) {
+        if (other.id === info.id) directory.observe(other, { host: address.host, named: other.ip !== "" });
+        else directory.observeIndirectly(other);
+      }
+    };
+    await Promise.allSettled(directory.all().map(ask));
+  }
+
+  #peersFor(from: NodeInfo): NodeInfo[] {
+    const { directory, self } = this.#parts;
+    directory.observeIndirectly(from); // The caller is a known node, too.
+    const known = directory.all().map(({ info, address }) => ({ ...info, ip: address.host }));
+    return [self.info(), ...known];
+  }
+
+  #search(): void {
+    if (this.#stopped) return;
+    const isFormed = this.#hasCluster();
+    if (isFormed) this.#scan?.stop();
+    else this.#scan?.start();
+    this.#names.refresh((address) => isFormed && this.#hellos.isSettled(address));
+    this.#hellos.setAddresses(this.#names.addresses());
+    this.#hellos.run();
+    this.#parts.directory.refresh();
+    const { clock } = this.#parts;
+    this.#timer = clock.setTimer(isFormed ? untilTick(clock, SEARCH_MS_FORMED) : SEARCH_MS, () => this.#search());
+  }
+
+  #makeScan(): LanScan {
+    const { network, clock, logger, self, directory } = this.#parts;
+    const raftPort = self.info().ports.raft;
+    return new LanScan({
+      network,
+      clock,
+      logger,
+      hello: (host, timeoutMs) => this.hello({ host, raftPort }, { timeoutMs }),
+      isConnected: (host) =>
+        directory.all().some(({ info, address }) => {
+          return address.host === host && address.ports.raft === raftPort && directory.isUp(info.id);
+        }),
+    });
+  }
+}

@@ -1,0 +1,240 @@
+import {
+  type Clock,
+  DisterError,
+  hexIdOf,
+  type Logger,
+  type Member,
+  type Membership,
+  membershipOf,
+  type NodeId,
+  type NodeInfo,
+  type PeerRpc,
+  parseMembership,
+  type Rng,
+  ROLE,
+  stateVersionOf,
+  type Timer,
+} from "@dister/types";
+import { JsonRpc } from "../../peers/json-rpc.ts";
+import type { Discovery } from "../discovery/discovery.ts";
+import { addressOf } from "../discovery/peer-address.ts";
+import type { PeerDirectory } from "../discovery/peer-directory.ts";
+import type { FoundingProposal, IdentityFile } from "../identity/identity.ts";
+import type { Self } from "../identity/self.ts";
+import { decideFounding, type FounderState, foundersLost, isFounded, missingFounders } from "./founding-decision.ts";
+
+/** The delay between steps doubles: the first search for peers usually ends within milliseconds. */
+const FIRST_STEP_MS = 10;
+const STEP_MS = 100;
+const CALL_MS = 1_000;
+
+export function memberOf(info: NodeInfo, voter: boolean): Member {
+  const { id, name, role, stateVersion } = info;
+  return { id, name, role, voter, address: addressOf(info), ...(stateVersion === 1 ? {} : { stateVersion }) };
+}
+
+/** Founds a cluster with the agreement of all founders, or joins an existing one. Discovery finds the candidates. */
+export class Formation {
+  readonly #identity: IdentityFile;
+  readonly #self: Self;
+  readonly #directory: PeerDirectory;
+  readonly #discovery: Discovery;
+  readonly #json: JsonRpc;
+  readonly #clock: Clock;
+  readonly #rng: Rng;
+  readonly #logger: Logger;
+  readonly #minNode: number;
+  readonly #formed: () => void;
+  #timer: Timer | null = null;
+  #stopped = false;
+  #waitingFor = "starting";
+
+  /** @param formed - called once, after the membership in a cluster is durable in the identity file. */
+  constructor(
+    parts: {
+      identity: IdentityFile;
+      self: Self;
+      directory: PeerDirectory;
+      discovery: Discovery;
+      rpc: PeerRpc;
+      clock: Clock;
+      rng: Rng;
+      logger: Logger;
+    },
+    options: { minNode: number; formed: () => void },
+  ) {
+    this.#identity = parts.identity;
+    this.#self = parts.self;
+    this.#directory = parts.directory;
+    this.#discovery = parts.discovery;
+    this.#json = new JsonRpc(parts.rpc);
+    this.#clock = parts.clock;
+    this.#rng = parts.rng;
+    this.#logger = parts.logger;
+    this.#minNode = options.minNode;
+    this.#formed = options.formed;
+    this.#serve();
+  }
+
+  /** Reason for the wait, as text for operators. */
+  get waitingFor(): string {
+    return this.#waitingFor;
+  }
+
+  start(): void {
+    this.#timer = this.#clock.setTimer(0, () => void this.#tick());
+  }
+
+  stop(): void {
+    this.#stopped = true;
+    this.#timer?.cancel();
+  }
+
+  #serve(): void {
+    const state = (): FounderState => {
+      const { clusterId, accepted } = this.#identity.current;
+      return { clusterId, accepted: accepted?.clusterId ?? "" };
+    };
+    this.#json.serve<null, FounderState>("founding.state", state);
+    this.#json.serve<{ lowest: NodeId }, boolean>("founding.ready", (_from, { lowest }) => this.#isReadyFor(lowest));
+    this.#json.serve<FoundingProposal, FounderState>("founding.accept", (_from, proposal) => {
+      if (state().accepted === "" && state().clusterId === "") this.#accept(proposal);
+      return state();
+    });
+  }
+
+  /** True if this node would accept a proposal of `lowest`. Checked first because an acceptance is permanent. */
+  #isReadyFor(lowest: NodeId): boolean {
+    const { clusterId, accepted } = this.#identity.current;
+    if (clusterId !== "" || accepted !== null || this.#self.role !== ROLE.server) return false;
+    // A node that has found a cluster is about to join it, or has joined already.
+    if (this.#directory.formed().length > 0) return false;
+    const known = [this.#self.id, ...this.#directory.freeServers().map(({ info }) => info.id)].sort();
+    return known[0]! >= lowest;
+  }
+
+  #accept(proposal: FoundingProposal): void {
+    const isFounder = proposal.membership.members.some((member) => member.id === this.#self.id);
+    if (!isFounder) throw new DisterError("DISTER_ERR_FOUNDING", { reason: "this node is not one of the founders" });
+    this.#identity.accept(proposal);
+    const founders = proposal.membership.members.length;
+    this.#logger.info("founding proposal accepted", { cluster: proposal.clusterId, founders });
+  }
+
+  async #tick(delayMs = FIRST_STEP_MS): Promise<void> {
+    if (this.#stopped || this.#identity.current.clusterId !== "") return;
+    try {
+      await this.#step();
+    } catch (error) {
+      this.#logger.debug("founding step failed, retrying", { error });
+    }
+    if (this.#stopped) return;
+    this.#timer = this.#clock.setTimer(delayMs, () => void this.#tick(Math.min(2 * delayMs, STEP_MS)));
+  }
+
+  async #step(): Promise<void> {
+    await this.#discovery.refresh();
+    const { accepted } = this.#identity.current;
+    if (accepted !== null) return this.#completeFounding(accepted);
+    if (this.#self.role !== ROLE.server) {
+      const [known] = this.#directory.formed();
+      if (known !== undefined) return this.#join(known.info.cluster);
+      return this.#wait("a cluster to join: only servers can found one");
+    }
+    const step = decideFounding({
+      self: this.#self.id,
+      minNode: this.#minNode,
+      free: this.#directory.freeServers().map(({ info }) => info),
+      formed: this.#directory.formed().map(({ info }) => info),
+      searchedOnce: this.#discovery.searchedOnce,
+    });
+    if (step.do === "wait") return this.#wait(step.reason);
+    if (step.do === "join") return this.#join(step.cluster);
+    return this.#propose(step.founders);
+  }
+
+  /** Logs each new reason once. */
+  #wait(reason: string): void {
+    if (this.#waitingFor === reason) return;
+    this.#waitingFor = reason;
+    this.#logger.info("waiting for a cluster", { reason });
+  }
+
+  async #propose(founders: readonly NodeId[]): Promise<void> {
+    const others = founders.filter((id) => id !== this.#self.id);
+    const lowest = this.#self.id;
+    const ready = await Promise.all(
+      others.map((id) => this.#json.call<unknown, boolean>(id, "founding.ready", { lowest }, CALL_MS)),
+    );
+    if (!ready.every(Boolean)) return this.#wait("another server is not ready to found a cluster");
+    const members = others.map((id) => memberOf(this.#directory.get(id)!.info, true));
+    const own = { ...this.#self.info(), ip: await this.#ownAddress(others) };
+    const founding = [memberOf(own, true), ...members];
+    const membership = membershipOf(founding, Math.min(...founding.map(stateVersionOf)));
+    const proposal = { clusterId: hexIdOf(this.#rng.bytes(8)), membership };
+    this.#accept(proposal);
+    await this.#completeFounding(proposal);
+  }
+
+  /** This node's address as seen by its peers, unless `Ip` is configured. */
+  async #ownAddress(others: readonly NodeId[]): Promise<string> {
+    const configured = this.#self.info().ip;
+    if (configured !== "") return configured;
+    if (others.length === 0) return "127.0.0.1";
+    const seen = await this.#json.call<null, NodeInfo[]>(others[0]!, "peers", null, CALL_MS);
+    const own = seen.find((info) => info.id === this.#self.id);
+    if (own === undefined)
+      throw new DisterError("DISTER_ERR_FOUNDING", { reason: "no peer knows this node's address yet" });
+    return own.ip;
+  }
+
+  /** Sends the proposal to every founder. Any founder can complete the founding. */
+  async #completeFounding(proposal: FoundingProposal): Promise<void> {
+    const states = new Map<NodeId, FounderState>();
+    states.set(this.#self.id, { clusterId: this.#identity.current.clusterId, accepted: proposal.clusterId });
+    for (const member of proposal.membership.members) {
+      if (member.id !== this.#self.id && this.#directory.get(member.id) === undefined) {
+        await this.#discovery
+          .hello({ host: member.address.host, raftPort: member.address.ports.raft })
+          .catch(() => undefined);
+      }
+    }
+    await Promise.all(
+      proposal.membership.members.map(async ({ id }) => {
+        if (id === this.#self.id) return;
+        const call = this.#json.call<FoundingProposal, FounderState>(id, "founding.accept", proposal, CALL_MS);
+        const state = await call.catch(() => undefined);
+        if (state !== undefined) states.set(id, state);
+      }),
+    );
+    const lost = foundersLost(proposal, states);
+    if (lost.length > 0) {
+      return this.#wait(
+        `${lost.join(", ")} accepted another founding proposal: run \`dister node reset\` here to join that cluster`,
+      );
+    }
+    if (!isFounded(proposal, states)) return this.#wait(missingFounders(proposal, states));
+    this.#enter(proposal.clusterId, "cluster founded");
+  }
+
+  async #join(cluster: string): Promise<void> {
+    for (const { info } of this.#directory.formed()) {
+      if (info.cluster !== cluster) continue;
+      try {
+        const own = this.#self.info();
+        const answer = await this.#json.call<NodeInfo, Membership>(info.id, "cluster.join", own, 5 * CALL_MS);
+        for (const member of parseMembership(answer).members) this.#directory.isMember(member);
+        return this.#enter(cluster, "joined the cluster");
+      } catch (error) {
+        this.#wait(`cluster ${cluster} to take this node in: ${(error as Error).message}`);
+      }
+    }
+  }
+
+  #enter(cluster: string, message: string): void {
+    this.#identity.setCluster(cluster);
+    this.#waitingFor = "";
+    this.#logger.info(message, { cluster });
+    this.#formed();
+  }
+}

@@ -1,0 +1,114 @@
+import { DEFAULT_PORTS, membershipOf, type NodeInfo, ROLE } from "@dister/types";
+import { describe, expect, it } from "vitest";
+import { nodeInfo } from "../../../test/node-info.ts";
+import { decideFounding, type FounderState, foundersLost, isFounded } from "./founding-decision.ts";
+
+const ID = { a: "000000000000000A", b: "000000000000000B", c: "000000000000000C", d: "000000000000000D" };
+const OURS = "1111111111111111";
+const OTHER = "2222222222222222";
+
+const info = (id: string, cluster = ""): NodeInfo => nodeInfo({ name: id, id, cluster, boot: id });
+
+function decide(
+  minNode: number,
+  free: string[],
+  more: { self?: string; formed?: NodeInfo[]; searched?: boolean } = {},
+) {
+  const { self = ID.a, formed = [], searched = true } = more;
+  return decideFounding({ self, minNode, free: free.map((id) => info(id)), formed, searchedOnce: searched });
+}
+
+describe("decideFounding", () => {
+  it.each([
+    [1, [], [ID.a]],
+    [1, [ID.b], [ID.a, ID.b]],
+    [2, [ID.b], [ID.a, ID.b]],
+    [2, [ID.c, ID.b], [ID.a, ID.b, ID.c]],
+    [3, [ID.b, ID.c], [ID.a, ID.b, ID.c]],
+    [5, [ID.b, ID.c, ID.d, "000000000000000E"], [ID.a, ID.b, ID.c, ID.d, "000000000000000E"]],
+  ])("with MinNode %i and %j found, the server with the lowest id proposes all, sorted", (minNode, free, founders) => {
+    expect(decide(minNode, free)).toEqual({ do: "propose", founders });
+  });
+
+  it.each([
+    [2, [], "found 0 of the 1 other servers that MinNode requires: start the others, and list a running one in Peers"],
+    [
+      3,
+      [ID.b],
+      "found 1 of the 2 other servers that MinNode requires: start the others, and list a running one in Peers",
+    ],
+    [
+      5,
+      [ID.b, ID.c, ID.d],
+      "found 3 of the 4 other servers that MinNode requires: start the others, and list a running one in Peers",
+    ],
+  ])("with MinNode %i and %j found, the server waits and reports how many are missing", (minNode, free, reason) => {
+    expect(decide(minNode, free)).toEqual({ do: "wait", reason });
+  });
+
+  it("a server without the lowest id does not propose", () => {
+    expect(decide(2, [ID.a], { self: ID.b })).toEqual({ do: "wait", reason: `${ID.a} proposes the cluster` });
+  });
+
+  it("a server completes the first search before it founds a cluster, even alone", () => {
+    expect(decide(1, [], { searched: false })).toEqual({ do: "wait", reason: "searching for other servers" });
+  });
+
+  it("a server joins an existing cluster for any MinNode and any number of free servers", () => {
+    const formed = [info(ID.c, OURS), info(ID.d, OURS)];
+    expect(decide(1, [ID.b], { formed })).toEqual({ do: "join", cluster: OURS });
+    expect(decide(5, [], { formed, searched: false })).toEqual({ do: "join", cluster: OURS });
+  });
+
+  it("a server joins none of several clusters of its group and reports them", () => {
+    const step = decide(1, [], { formed: [info(ID.c, OURS), info(ID.d, OTHER)] });
+    expect(step).toEqual({
+      do: "wait",
+      reason: "found 2 clusters of this group: keep one, and run `dister node reset` on the nodes of the others",
+    });
+  });
+});
+
+describe("founding states", () => {
+  const address = { host: "127.0.0.1", ports: DEFAULT_PORTS };
+  const members = [ID.a, ID.b, ID.c].map((id) => ({ id, name: id, role: ROLE.server, voter: true, address }));
+  const proposal = { clusterId: OURS, membership: membershipOf(members) };
+  const accepted = (cluster: string): FounderState => ({ clusterId: "", accepted: cluster });
+  const states = (...each: (FounderState | undefined)[]): Map<string, FounderState> => {
+    const found = new Map<string, FounderState>();
+    [ID.a, ID.b, ID.c].forEach((id, position) => {
+      const state = each[position];
+      if (state !== undefined) found.set(id, state);
+    });
+    return found;
+  };
+
+  it.each([
+    ["all accepted", states(accepted(OURS), accepted(OURS), accepted(OURS)), true],
+    ["one is silent", states(accepted(OURS), accepted(OURS)), false],
+    ["a majority accepted and one has not yet", states(accepted(OURS), accepted(OURS), accepted("")), false],
+    ["one accepted elsewhere", states(accepted(OURS), accepted(OURS), accepted(OTHER)), false],
+    ["no founder answered", states(), false],
+    ["one is in the cluster, the others are silent", states(accepted(OURS), { clusterId: OURS, accepted: OURS }), true],
+    ["one belongs to another cluster", states(accepted(OURS), { clusterId: OTHER, accepted: "" }), false],
+  ])("%s: founded is %s", (_name, found, founded) => {
+    expect(isFounded(proposal, found)).toBe(founded);
+  });
+
+  it("founders that accepted another proposal or are in another cluster are lost", () => {
+    const lost = states(accepted(OTHER), { clusterId: OTHER, accepted: "" }, accepted(OURS));
+    expect(foundersLost(proposal, lost)).toEqual([ID.a, ID.b]);
+  });
+
+  it("founders that are silent, undecided, or in this cluster are not lost", () => {
+    expect(foundersLost(proposal, states(undefined, accepted(""), { clusterId: OURS, accepted: OURS }))).toEqual([]);
+  });
+
+  it("two clusters with a common founder cannot both be founded", () => {
+    const other = { clusterId: OTHER, membership: proposal.membership };
+    for (const b of [accepted(""), accepted(OURS), accepted(OTHER)]) {
+      const both = states(accepted(OURS), b, accepted(OTHER));
+      expect(isFounded(proposal, both) && isFounded(other, both)).toBe(false);
+    }
+  });
+});

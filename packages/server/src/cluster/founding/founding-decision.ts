@@ -1,0 +1,75 @@
+import type { ClusterId, NodeId, NodeInfo } from "@dister/types";
+import type { FoundingProposal } from "../identity/identity.ts";
+
+/** Answer of a founder to a proposal. */
+export interface FounderState {
+  readonly clusterId: ClusterId;
+  /** Cluster id of the accepted proposal, empty for none. */
+  readonly accepted: ClusterId;
+}
+
+export type FoundingStep =
+  | { readonly do: "wait"; readonly reason: string }
+  | { readonly do: "join"; readonly cluster: ClusterId }
+  | { readonly do: "propose"; readonly founders: readonly NodeId[] };
+
+/**
+ * Decides the next step of a server without an accepted proposal. Only the server with the lowest id proposes, so that
+ * there is normally one proposal. This is not guaranteed: therefore, a founder accepts only one proposal, and all
+ * founders must accept it.
+ */
+export function decideFounding(parts: {
+  self: NodeId;
+  minNode: number;
+  free: readonly NodeInfo[];
+  formed: readonly NodeInfo[];
+  searchedOnce: boolean;
+}): FoundingStep {
+  const clusters = new Set(parts.formed.map((info) => info.cluster));
+  if (clusters.size > 1) {
+    return {
+      do: "wait",
+      reason: `found ${clusters.size} clusters of this group: keep one, and run \`dister node reset\` on the nodes of the others`,
+    };
+  }
+  const [cluster] = clusters;
+  if (cluster !== undefined) return { do: "join", cluster };
+  const founders = [parts.self, ...parts.free.map((info) => info.id)].sort();
+  if (founders.length < parts.minNode) {
+    const found = founders.length - 1;
+    const reason = `found ${found} of the ${parts.minNode - 1} other servers that MinNode requires: start the others, and list a running one in Peers`;
+    return { do: "wait", reason };
+  }
+  if (!parts.searchedOnce) return { do: "wait", reason: "searching for other servers" };
+  if (founders[0] !== parts.self) return { do: "wait", reason: `${founders[0]} proposes the cluster` };
+  return { do: "propose", founders };
+}
+
+/** True if all founders have accepted the proposal. A founder that is already in the cluster implies this. */
+export function isFounded(proposal: FoundingProposal, states: ReadonlyMap<NodeId, FounderState>): boolean {
+  const founders = proposal.membership.members.map((member) => member.id);
+  const formed = founders.some((id) => states.get(id)?.clusterId === proposal.clusterId);
+  return formed || founders.every((id) => states.get(id)?.accepted === proposal.clusterId);
+}
+
+/** Founders that have not accepted yet and what to do about them, as text for operators. */
+export function missingFounders(proposal: FoundingProposal, states: ReadonlyMap<NodeId, FounderState>): string {
+  const missing = proposal.membership.members.filter(({ id }) => states.get(id)?.accepted !== proposal.clusterId);
+  const names = missing.map(({ id, name, address }) => `${name} (${id}, at ${address.host}:${address.ports.raft})`);
+  return (
+    `founder ${names.join(" and ")} to accept cluster ${proposal.clusterId}: restart it or, if it is lost, ` +
+    "run `dister node reset` on every waiting founder"
+  );
+}
+
+/** Founders that cannot accept the proposal because they have accepted another one. */
+export function foundersLost(proposal: FoundingProposal, states: ReadonlyMap<NodeId, FounderState>): NodeId[] {
+  return proposal.membership.members
+    .map((member) => member.id)
+    .filter((id) => {
+      const state = states.get(id);
+      if (state === undefined) return false;
+      const elsewhere = state.clusterId !== "" && state.clusterId !== proposal.clusterId;
+      return elsewhere || (state.accepted !== "" && state.accepted !== proposal.clusterId);
+    });
+}

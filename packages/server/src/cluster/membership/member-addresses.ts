@@ -1,0 +1,125 @@
+import type { Clock, Member, NodeId, PeerAddress, PeerRpc, Ports } from "@dister/types";
+import { JsonRpc } from "../../peers/json-rpc.ts";
+import type { PeerDirectory } from "../discovery/peer-directory.ts";
+import type { Self } from "../identity/self.ts";
+
+/** Time for which an address check is valid, in milliseconds. */
+const ANSWER_HOLDS_MS = 60_000;
+const CALL_MS = 3_000;
+
+/** Address of the caller as seen by a peer. */
+interface SeenAddress {
+  /** Remote host of the connection; empty if not connected. */
+  readonly host: string;
+}
+
+interface Check {
+  /** Host in the log that was checked. */
+  readonly host: string;
+  readonly atMs: number;
+  /** Null until the check has ended. */
+  readonly isRight: boolean | null;
+  /** Host to use instead, empty if unknown. */
+  readonly better: string;
+}
+
+/**
+ * Finds wrong member addresses in the log, for the leader. An address that a node has configured is right. Another
+ * address is wrong only if the node is connected elsewhere and does not answer at the address in the log. Thus, two
+ * working addresses never alternate, whichever node leads and however nodes see each other.
+ */
+export class MemberAddresses {
+  readonly #self: Self;
+  readonly #directory: PeerDirectory;
+  readonly #rpc: PeerRpc;
+  readonly #json: JsonRpc;
+  readonly #clock: Clock;
+  readonly #checks = new Map<NodeId, Check>();
+
+  constructor(parts: { self: Self; directory: PeerDirectory; rpc: PeerRpc; clock: Clock }) {
+    this.#self = parts.self;
+    this.#directory = parts.directory;
+    this.#rpc = parts.rpc;
+    this.#json = new JsonRpc(parts.rpc);
+    this.#clock = parts.clock;
+    this.#json.serve<null, SeenAddress>("address.seen", ({ id }) => {
+      return { host: this.#directory.isUp(id) ? (this.#directory.get(id)?.address.host ?? "") : "" };
+    });
+  }
+
+  /**
+   * The address that should replace that of the member in the log; null if the address in the log is right or not yet
+   * known to be wrong.
+   */
+  correction(member: Member): PeerAddress | null {
+    const seen = member.id === this.#self.id ? this.#own() : this.#other(member.id);
+    if (seen === null) return null;
+    const { named, host, ports } = seen;
+    if (named !== "") return correct(member, { host: named, ports });
+    // The node itself reports its ports.
+    if (host === member.address.host) return correct(member, { host, ports });
+    const check = this.#check(member, host);
+    const isWrong = check.isRight === false && check.better !== "";
+    return correct(member, { host: isWrong ? check.better : member.address.host, ports });
+  }
+
+  #other(id: NodeId): { named: string; host: string; ports: Ports } | null {
+    const known = this.#directory.get(id);
+    if (known === undefined || !this.#directory.isUp(id)) return null;
+    return { named: known.named, host: known.address.host, ports: known.info.ports };
+  }
+
+  /** Without a configured address, only the peers know this node's host. */
+  #own(): { named: string; host: string; ports: Ports } {
+    const { ip, ports } = this.#self.info();
+    return { named: ip, host: "", ports: { ...ports, ...this.#rpc.ports() } };
+  }
+
+  #check(member: Member, elsewhere: string): Check {
+    const { host } = member.address;
+    const nowMs = this.#clock.nowMs();
+    const known = this.#checks.get(member.id);
+    if (known?.host === host && nowMs - known.atMs < ANSWER_HOLDS_MS) return known;
+    const asked: Check = { host, atMs: nowMs, isRight: null, better: "" };
+    this.#checks.set(member.id, asked);
+    const answer = member.id === this.#self.id ? this.#observedByOthers(host) : this.#reachableAt(member, elsewhere);
+    void answer.then((found) => this.#checks.set(member.id, { host, atMs: this.#clock.nowMs(), ...found }));
+    return asked;
+  }
+
+  /** Checks whether the member answers at the address in the log. */
+  async #reachableAt({ id, address }: Member, elsewhere: string): Promise<Pick<Check, "isRight" | "better">> {
+    try {
+      const info = await this.#rpc.hello({ host: address.host, raftPort: address.ports.raft });
+      return { isRight: info.id === id, better: elsewhere };
+    } catch {
+      return { isRight: false, better: elsewhere };
+    }
+  }
+
+  /**
+   * Checks whether any peer reaches this node at the address in the log. Otherwise, the most frequent address is
+   * better.
+   */
+  async #observedByOthers(host: string): Promise<Pick<Check, "isRight" | "better">> {
+    const peers = this.#directory.all().filter(({ info }) => this.#directory.isUp(info.id));
+    const asked = peers.map(({ info }) => this.#json.call<null, SeenAddress>(info.id, "address.seen", null, CALL_MS));
+    const votes = new Map<string, number>();
+    for (const answer of await Promise.allSettled(asked)) {
+      if (answer.status === "rejected" || answer.value.host === "") continue;
+      votes.set(answer.value.host, (votes.get(answer.value.host) ?? 0) + 1);
+    }
+    const [most] = [...votes].sort(([a, x], [b, y]) => y - x || (a < b ? -1 : 1));
+    return { isRight: most === undefined || votes.has(host), better: most?.[0] ?? "" };
+  }
+}
+
+function correct({ address }: Member, right: PeerAddress): PeerAddress | null {
+  const { host, ports } = address;
+  const isSame =
+    host === right.host &&
+    ports.raft === right.ports.raft &&
+    ports.repl === right.ports.repl &&
+    ports.api === right.ports.api;
+  return isSame ? null : right;
+}

@@ -1,0 +1,62 @@
+import type { Clock, Logger, Membership, NodeId, PeerRpc } from "@dister/types";
+import { JsonRpc } from "../../peers/json-rpc.ts";
+import type { MembersView } from "./membership-manager.ts";
+
+const CALL_MS = 1_000;
+/** Time for which a result is valid, in milliseconds. */
+const HOLDS_MS = 10_000;
+/** Maximum number of cached results; the oldest is dropped. */
+const KNOWN_MAX = 1_000;
+
+interface Finding {
+  readonly atMs: number;
+  /** Null until the first answer of a member. */
+  isMember: boolean | null;
+}
+
+/**
+ * Decides whether to accept Raft messages and snapshots from a node that is in no membership known here. It can be a
+ * stranger, or a member that joined while this node was down, so the known members are asked. Until they answer, its
+ * messages are dropped; Raft repeats them.
+ */
+export class MemberCheck {
+  readonly #json: JsonRpc;
+  readonly #isUp: (id: NodeId) => boolean;
+  readonly #clock: Clock;
+  readonly #logger: Logger;
+  readonly #findings = new Map<NodeId, Finding>();
+
+  constructor(parts: { rpc: PeerRpc; isUp: (id: NodeId) => boolean; clock: Clock; logger: Logger }) {
+    this.#json = new JsonRpc(parts.rpc);
+    this.#isUp = parts.isUp;
+    this.#clock = parts.clock;
+    this.#logger = parts.logger;
+  }
+
+  /** @param known - the newest membership of this node, without `id`. */
+  accepts(id: NodeId, known: Membership): boolean {
+    const finding = this.#findings.get(id);
+    const nowMs = this.#clock.nowMs();
+    if (finding !== undefined && nowMs - finding.atMs < HOLDS_MS) return finding.isMember === true;
+    const asked: Finding = { atMs: nowMs, isMember: finding?.isMember ?? null };
+    this.#findings.delete(id);
+    this.#findings.set(id, asked);
+    const [oldest] = this.#findings.keys();
+    if (this.#findings.size > KNOWN_MAX && oldest !== undefined) this.#findings.delete(oldest);
+    void this.#queryMembers(id, known).then((isMember) => {
+      asked.isMember = isMember;
+      if (!isMember) this.#logger.warn("Raft messages from a non-member ignored", { node: id });
+    });
+    return asked.isMember === true;
+  }
+
+  async #queryMembers(id: NodeId, known: Membership): Promise<boolean> {
+    const up = known.members.filter((member) => this.#isUp(member.id));
+    const views = await Promise.allSettled(
+      up.map((member) => this.#json.call<null, MembersView>(member.id, "members.view", null, CALL_MS)),
+    );
+    // If all other members were replaced while this node was down, none of them can confirm the new ones, and this node
+    // must be reset to join again. Credentials alone are no proof: a stolen machine has them, too.
+    return views.some((view) => view.status === "fulfilled" && view.value.ids.includes(id));
+  }
+}

@@ -1,0 +1,379 @@
+import { sleep } from "@dister/model";
+import type { CoreStatus, RaftNode } from "@dister/raft";
+import {
+  type Clock,
+  type CommandOutcome,
+  DisterError,
+  isDisterError,
+  LIMITS,
+  type Logger,
+  type Member,
+  type Membership,
+  type NodeId,
+  type NodeInfo,
+  type PeerRpc,
+  ROLE,
+  stateVersionOf,
+  type Timer,
+  type Transport,
+  untilTick,
+  voterIds,
+  withMembers,
+} from "@dister/types";
+import { JsonRpc } from "../../peers/json-rpc.ts";
+import type { PeerDirectory } from "../discovery/peer-directory.ts";
+import { memberOf } from "../founding/formation.ts";
+import type { Self } from "../identity/self.ts";
+import type { DuplicateIdentityCheck } from "./duplicate-identity-check.ts";
+import { MemberAddresses } from "./member-addresses.ts";
+import { type CleanupPolicy, formerMember, nextMembershipUpdate } from "./membership-update.ts";
+import { answering, quorumOf } from "./quorum.ts";
+import { RoleReconciler } from "./role-reconciler.ts";
+
+const RECONCILE_MS = 100;
+/** The interval in a cluster with a leader: every timer wakes an idle node. */
+const STEADY_RECONCILE_MS = 250;
+const CALL_MS = 5_000;
+/** Milliseconds between two checks for a removal of this node, without a leader. */
+const ASK_MS = 1_000;
+
+/** The committed membership as known by a node. */
+export interface MembersView {
+  readonly ids: readonly NodeId[];
+  /** Index of its entry, 0 if none is known to be committed. */
+  readonly index: number;
+}
+
+/**
+ * Manages the membership: adds nodes as learners, promotes servers that have caught up to voters, and removes members.
+ * The leader makes every change through the log; other nodes forward requests to it, with one hop.
+ */
+export class MembershipManager {
+  readonly #raft: RaftNode<CommandOutcome>;
+  readonly #self: Self;
+  readonly #directory: PeerDirectory;
+  readonly #addresses: MemberAddresses;
+  readonly #transport: Transport;
+  readonly #json: JsonRpc;
+  readonly #duplicates: DuplicateIdentityCheck;
+  readonly #cleanup: CleanupPolicy;
+  readonly #roles: RoleReconciler;
+  readonly #clock: Clock;
+  readonly #logger: Logger;
+  #timer: Timer | null = null;
+  #stopped = false;
+  #wasRemoved = false;
+  /** Index of a membership without this node, as reported by other members; 0 for none. */
+  #removedAt = 0;
+  #removalCheckedMs = Number.NEGATIVE_INFINITY;
+  #damaged: ReadonlyMap<NodeId, "damaged" | "lost data"> = new Map();
+  /** Removed nodes that may not have received their removal yet. */
+  readonly #leaving = new Set<NodeId>();
+  #changes: Promise<unknown> = Promise.resolve();
+
+  constructor(
+    parts: {
+      raft: RaftNode<CommandOutcome>;
+      self: Self;
+      directory: PeerDirectory;
+      transport: Transport;
+      rpc: PeerRpc;
+      duplicates: DuplicateIdentityCheck;
+      clock: Clock;
+      logger: Logger;
+    },
+    options: { cleanup: CleanupPolicy },
+  ) {
+    this.#raft = parts.raft;
+    this.#self = parts.self;
+    this.#directory = parts.directory;
+    this.#addresses = new MemberAddresses(parts);
+    this.#transport = parts.transport;
+    this.#json = new JsonRpc(parts.rpc);
+    this.#duplicates = parts.duplicates;
+    this.#cleanup = options.cleanup;
+    this.#roles = new RoleReconciler(parts);
+    this.#clock = parts.clock;
+    this.#logger = parts.logger;
+    this.#json.serve<NodeInfo, Membership>("cluster.join", (from, info) => this.#onJoin(from, info));
+    this.#json.serve<readonly string[], null>("members.remove", (_from, names) =>
+      this.#onLeader(() => this.#remove(names)),
+    );
+    this.#json.serve<null, MembersView>("members.view", () => {
+      const { membership, membershipIndex, commitIndex } = this.#raft.status();
+      const ids = membership.members.map(({ id }) => id);
+      return { ids, index: commitIndex >= membershipIndex ? membershipIndex : 0 };
+    });
+  }
+
+  start(): void {
+    this.statusChanged(this.#raft.status());
+    this.#timer = this.#clock.setTimer(RECONCILE_MS, () => void this.#reconcile());
+  }
+
+  stop(): void {
+    this.#stopped = true;
+    this.#timer?.cancel();
+  }
+
+  /** Connects to the members after a change of role or membership. */
+  statusChanged(status: CoreStatus): void {
+    for (const member of status.membership.members) this.#directory.isMember(member);
+  }
+
+  /** True if this node is not in the committed membership, according to its log or to a member with a newer log. */
+  get isRemoved(): boolean {
+    const isInLog = this.#raft.membership.members.some(({ id }) => id === this.#self.id);
+    if (isInLog && this.#removedAt === 0) return false; // Called for every read: avoid Raft's full status.
+    const { membership, membershipIndex, commitIndex } = this.#raft.status();
+    if (isInLog) return this.#removedAt > membershipIndex;
+    // The leader may have stopped sending before this node received the commit of its own removal.
+    return membership.members.length > 0 && Math.max(commitIndex, this.#removedAt) >= membershipIndex;
+  }
+
+  /**
+   * Removes members by id, name, host or host:raftPort, one after the other.
+   * @throws DisterError `DISTER_ERR_INVALID` for an unknown member; then nothing is removed. `DISTER_ERR_MEMBERSHIP` if
+   *   the remaining reachable voters would have no majority.
+   */
+  async remove(names: readonly string[]): Promise<void> {
+    const { leader } = this.#raft;
+    if (leader === null) throw new DisterError("DISTER_ERR_NO_LEADER");
+    if (leader === this.#self.id) return this.#remove(names).then(() => undefined);
+    await this.#json.call<readonly string[], null>(leader, "members.remove", names, CALL_MS);
+  }
+
+  async #onLeader<T>(work: () => Promise<T>): Promise<T> {
+    const { leader } = this.#raft;
+    if (leader === null) throw new DisterError("DISTER_ERR_NO_LEADER");
+    if (leader !== this.#self.id) throw new DisterError("DISTER_ERR_NOT_LEADER", { leader });
+    return work();
+  }
+
+  /**
+   * Adds a node that wants to join; `from.ip` is its observed address.
+   * @returns the membership, because a node that contacted a follower may know no other member, and the log comes from
+   *   the leader.
+   */
+  async #onJoin(from: NodeInfo, joining: NodeInfo): Promise<Membership> {
+    const info = { ...joining, ip: joining.ip === "" ? from.ip : joining.ip };
+    const { leader } = this.#raft;
+    if (leader === null) throw new DisterError("DISTER_ERR_NO_LEADER");
+    if (leader !== this.#self.id) {
+      return this.#json.call<NodeInfo, Membership>(leader, "cluster.join", info, CALL_MS);
+    }
+    if (info.role === ROLE.client) {
+      throw new DisterError("DISTER_ERR_MEMBERSHIP", { reason: "a client node cannot be a member" });
+    }
+    this.#directory.observeIndirectly(info);
+    await this.#change((membership) => {
+      if (membership.members.some((member) => member.id === info.id)) return membership;
+      this.#assertRoomFor(info, membership);
+      this.#logger.info("adding a learner", { node: info.id, name: info.name });
+      return withMembers(membership, [...membership.members, memberOf(info, false)]);
+    });
+    return this.#raft.membership;
+  }
+
+  async #remove(names: readonly string[]): Promise<null> {
+    const ids = new Set(names.map((name) => findMember(this.#raft.status().membership, name).id));
+    // This node comes last: only the leader can remove members.
+    if (ids.delete(this.#self.id)) ids.add(this.#self.id);
+    for (const id of ids) {
+      await this.#change((membership) => {
+        const left = withMembers(
+          membership,
+          membership.members.filter((member) => member.id !== id),
+        );
+        this.#assertQuorum(left);
+        this.#logger.info("removing a member", { node: id });
+        return left;
+      });
+      if (id !== this.#self.id) this.#leaving.add(id);
+    }
+    return null;
+  }
+
+  /**
+   * Disconnects from removed nodes after Raft has sent them their removal or given up; earlier, they would never
+   * receive it.
+   */
+  #disconnectRemoved(status: CoreStatus): void {
+    for (const id of this.#leaving) {
+      if (status.progress.some((peer) => peer.id === id)) continue;
+      this.#leaving.delete(id);
+      if (!status.membership.members.some((member) => member.id === id)) this.#directory.forget(id);
+    }
+  }
+
+  /** A node that was down during its removal receives no messages from the leader, so it asks other members. */
+  async #checkRemoval(status: CoreStatus): Promise<void> {
+    const nowMs = this.#clock.nowMs();
+    if (status.leader !== null || this.isRemoved || nowMs - this.#removalCheckedMs < ASK_MS) return;
+    const others = status.membership.members.filter(({ id }) => id !== this.#self.id && this.#transport.isUp(id));
+    if (others.length === 0) return;
+    this.#removalCheckedMs = nowMs;
+    const asked = others.map(({ id }) => this.#json.call<null, MembersView>(id, "members.view", null, ASK_MS));
+    for (const answer of await Promise.allSettled(asked)) {
+      if (answer.status === "rejected" || answer.value.ids.includes(this.#self.id)) continue;
+      this.#removedAt = Math.max(this.#removedAt, answer.value.index);
+    }
+  }
+
+  /** Logs each removal once. */
+  #reportRemoval(): void {
+    const { isRemoved } = this;
+    if (isRemoved && !this.#wasRemoved) {
+      const { cluster } = this.#self.info();
+      this.#logger.warn("this node was removed from the cluster", { cluster });
+    }
+    this.#wasRemoved = isRemoved;
+  }
+
+  /** Rejects a change after which no majority is reachable: no further change would be possible. */
+  #assertQuorum(membership: Membership): void {
+    const voters = voterIds(membership);
+    const { reached, needed, isMajority } = quorumOf(voters, this.#answering(this.#raft.status()));
+    if (voters.length === 0)
+      throw new DisterError("DISTER_ERR_MEMBERSHIP", { reason: "the last voter cannot be removed" });
+    if (isMajority) return;
+    const reason = `of the ${voters.length} voters left, ${reached.length} would be reachable and ${needed} are needed`;
+    throw new DisterError("DISTER_ERR_MEMBERSHIP", { reason });
+  }
+
+  /** Logs each change in the condition of the members' logs once. */
+  #reportDamage({ progress }: CoreStatus): void {
+    const damaged = new Map<NodeId, "damaged" | "lost data">();
+    for (const { id, damaged: isDamaged, lostData } of progress) {
+      if (isDamaged) damaged.set(id, "damaged");
+      if (lostData) damaged.set(id, "lost data");
+    }
+    for (const [id, problem] of damaged) {
+      if (this.#damaged.get(id) === problem) continue;
+      if (problem === "damaged") this.#logger.warn("repairing the damaged log of a member", { node: id });
+      else this.#logger.error("a member lost acknowledged log entries and does not count", { node: id });
+    }
+    for (const id of this.#damaged.keys()) {
+      if (!damaged.has(id) && progress.some((peer) => peer.id === id)) {
+        this.#logger.info("log of a member repaired", { node: id });
+      }
+    }
+    this.#damaged = damaged;
+  }
+
+  /** Runs changes one after the other, each based on the membership at that time. */
+  #change(make: (membership: Membership) => Membership): Promise<void> {
+    const change = this.#changes.then(async () => {
+      const deadlineMs = this.#clock.nowMs() + CALL_MS;
+      for (;;) {
+        const { membership } = this.#raft.status();
+        const to = make(membership);
+        if (to === membership) return;
+        try {
+          await this.#raft.changeMembership(to);
+          return;
+        } catch (error) {
+          // A leader that removes itself steps down on commit and cannot confirm the outcome.
+          if (isDisterError(error, "DISTER_ERR_UNKNOWN_OUTCOME") && this.#isCommitted(to)) return;
+          const again = isDisterError(error, "DISTER_ERR_MEMBERSHIP_PENDING") && this.#clock.nowMs() < deadlineMs;
+          if (!again) throw error;
+          await sleep(this.#clock, RECONCILE_MS);
+        }
+      }
+    });
+    this.#changes = change.catch(() => undefined);
+    return change;
+  }
+
+  #connected({ membership }: CoreStatus): NodeId[] {
+    return membership.members.map(({ id }) => id).filter((id) => this.#transport.isUp(id));
+  }
+
+  #answering(status: CoreStatus): (id: NodeId) => boolean {
+    return answering(status, (id) => this.#transport.isUp(id));
+  }
+
+  #isCommitted(wanted: Membership): boolean {
+    const { membership, membershipIndex, commitIndex } = this.#raft.status();
+    return commitIndex >= membershipIndex && JSON.stringify(membership) === JSON.stringify(wanted);
+  }
+
+  async #reconcile(): Promise<void> {
+    if (this.#stopped) return;
+    try {
+      const status = this.#raft.status();
+      this.#disconnectRemoved(status);
+      this.#reportDamage(status);
+      this.#duplicates.check(this.#connected(status));
+      if (status.role === "leader") await this.#updateMembership(status);
+      else await this.#checkRemoval(status);
+      this.#reportRemoval();
+    } catch (error) {
+      this.#logger.debug("membership change failed, retrying", { error });
+    }
+    const delayMs = this.#raft.leader === null ? RECONCILE_MS : untilTick(this.#clock, STEADY_RECONCILE_MS);
+    if (!this.#stopped) this.#timer = this.#clock.setTimer(delayMs, () => void this.#reconcile());
+  }
+
+  /** Makes the next change; it is dropped if the membership changes first. */
+  async #updateMembership(status: CoreStatus): Promise<void> {
+    const connectedPeer = (id: NodeId) => (this.#transport.isUp(id) ? this.#directory.get(id) : undefined);
+    const self = this.#self.info();
+    const known = { self, connectedPeer, answers: this.#answering(status) };
+    if (this.#roles.reconcile(status, known)) return;
+    const update = nextMembershipUpdate(status, {
+      ...known,
+      corrected: (member) => this.#addresses.correction(member),
+      cleanup: this.#cleanup,
+    });
+    if (update === null) return;
+    await this.#change((membership) => {
+      if (membership !== status.membership) return membership;
+      this.#logger.info(update.message, update.fields);
+      return update.to;
+    });
+  }
+
+  /**
+   * A node that has lost its data returns with a new id at the address of its old one. It is added, but gets no vote
+   * before the old member is removed: that one would count towards the majority forever.
+   */
+  #assertRoomFor(info: NodeInfo, membership: Membership): void {
+    const required = stateVersionOf(membership);
+    if (info.stateVersion < required) {
+      const reason = `software that supports up to ${info.stateVersion} cannot join: install the version of the members (${this.#self.info().version})`;
+      throw new DisterError("DISTER_ERR_STATE_VERSION", { required, reason });
+    }
+    const same = formerMember(memberOf(info, false), membership, (id) => this.#transport.isUp(id));
+    if (same !== undefined && this.#transport.isUp(same.id)) {
+      const { host, ports } = same.address;
+      const reason = `member ${same.id} is connected at the address ${host}:${ports.raft} of this node`;
+      throw new DisterError("DISTER_ERR_MEMBERSHIP", { reason });
+    }
+    if (membership.members.length >= LIMITS.membersMax) {
+      throw new DisterError("DISTER_ERR_MEMBERSHIP", { reason: `a cluster has at most ${LIMITS.membersMax} members` });
+    }
+    if (same !== undefined) {
+      this.#logger.warn("a member came back without its data", { node: info.id, former: same.id });
+    }
+  }
+}
+
+/** Finds a member by its unique id, or by a name or address that matches only one member. */
+function findMember({ members }: Membership, name: string): Member {
+  const wanted = name.trim();
+  const byId = members.find(({ id }) => id === wanted);
+  if (byId !== undefined) return byId;
+  const matches = members.filter(({ name: known, address: { host, ports } }) =>
+    [known, host, `${host}:${ports.raft}`, `[${host}]:${ports.raft}`].includes(wanted),
+  );
+  if (matches.length === 1) return matches[0]!;
+  const shown = matches.map(
+    ({ id, name: known, address: { host, ports } }) => `${id} (${known}, ${host}:${ports.raft})`,
+  );
+  const allowed =
+    matches.length === 0
+      ? "id, name, host or host:raftPort of a member"
+      : `one member, by its id: ${shown.join(" or ")}`;
+  throw new DisterError("DISTER_ERR_INVALID", { field: "node", got: JSON.stringify(name), allowed });
+}

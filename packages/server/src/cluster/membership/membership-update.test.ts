@@ -1,0 +1,196 @@
+import type { CoreStatus } from "@dister/raft";
+import { type Member, type Membership, membershipOf, type NodeInfo, ROLE, type Role } from "@dister/types";
+import { describe, expect, it } from "vitest";
+import { nodeInfo } from "../../../test/node-info.ts";
+import { type MembershipFacts, NO_CLEANUP, nextMembershipUpdate } from "./membership-update.ts";
+import { answering } from "./quorum.ts";
+
+const idOf = (n: number): string => n.toString(16).toUpperCase().padStart(16, "0");
+
+function member(n: number, rest: Partial<Member> = {}): Member {
+  const address = { host: `10.0.0.${n}`, ports: { raft: 1, repl: 2, api: 3 } };
+  return { id: idOf(n), name: `n${n}`, role: ROLE.server, voter: true, address, ...rest };
+}
+
+function info({ id, name, role, address }: Member, stateVersion = 1): NodeInfo {
+  return nodeInfo({ id, name, role, ip: address.host, ports: address.ports, stateVersion, boot: id });
+}
+
+type Progress = CoreStatus["progress"][number];
+
+/** A leader, node 1, with the given members; by default, all peers are healthy and up to date. */
+class Scene {
+  membership: Membership;
+  readonly peers = new Map<string, Partial<Progress>>();
+  readonly away = new Set<string>();
+  readonly addresses = new Map<string, Member["address"]>();
+  readonly versions = new Map<string, number>();
+  cleanup = NO_CLEANUP;
+
+  constructor(...members: Member[]) {
+    this.membership = membershipOf(members);
+  }
+
+  next(): { message: string; to: Membership } | null {
+    const [self] = this.membership.members;
+    const progress = this.membership.members.slice(1).map(({ id }): Progress => {
+      const usual = { match: 1_000, next: 1_001, state: "replicate", silentMs: 10, damaged: false, lostData: false };
+      return { id, ...usual, ...this.peers.get(id) } as Progress;
+    });
+    const status = { membership: this.membership, progress, lastIndex: 1_000 };
+    const versionOf = (id: string): number => this.versions.get(id) ?? 1;
+    const facts: MembershipFacts = {
+      answers: answering({ id: self!.id, progress }, (id) => !this.away.has(id)),
+      self: info(self!, versionOf(self!.id)),
+      connectedPeer: (id) => {
+        const one = this.membership.members.find((known) => known.id === id)!;
+        if (this.away.has(id)) return undefined;
+        return { info: info(one, versionOf(id)) };
+      },
+      corrected: ({ id, address }) => {
+        const right = this.addresses.get(id);
+        return right === undefined || right.host === address.host ? null : right;
+      },
+      cleanup: this.cleanup,
+    };
+    return nextMembershipUpdate(status, facts);
+  }
+}
+
+const voters = (membership: Membership | undefined): number[] =>
+  (membership?.members ?? []).filter(({ voter }) => voter).map(({ id }) => Number.parseInt(id, 16));
+
+describe("promotion of learners", () => {
+  const scene = (rest: Partial<Member> = {}): Scene => new Scene(member(1), member(2, { voter: false, ...rest }));
+
+  it("a learner that is active and has caught up becomes a voter (M7)", () => {
+    expect(voters(scene().next()?.to)).toEqual([1, 2]);
+  });
+
+  it.each<[string, Partial<Progress>]>([
+    ["its log is too far behind", { match: 935 }],
+    ["it receives a snapshot", { state: "snapshot" }],
+    ["it has been silent for a second", { silentMs: 1_000 }],
+  ])("a learner gets no vote while %s", (_name, peer) => {
+    const waiting = scene();
+    waiting.peers.set(idOf(2), peer);
+    expect(waiting.next()).toBeNull();
+  });
+
+  it("a monitor never becomes a voter", () => {
+    expect(scene({ role: ROLE.monitor as Role }).next()).toBeNull();
+  });
+
+  it.each<[string, Partial<Member>, number]>([
+    ["with its address, at once", { address: member(3).address }, 10],
+    ["with its name at another address, after a minute", { name: "n3" }, 60_000],
+  ])("a learner replaces a disconnected member %s", (_how, same, silentMs) => {
+    const scene = new Scene(member(1), member(2, { voter: false, ...same }), member(3), member(4));
+    scene.away.add(idOf(3));
+    scene.peers.set(idOf(3), { silentMs: silentMs - 1 });
+    if (silentMs > 10) expect(scene.next()).toBeNull();
+    scene.peers.set(idOf(3), { silentMs });
+    const { to } = scene.next()!;
+    expect(to.members.map(({ id }) => id)).toEqual([idOf(1), idOf(2), idOf(4)]);
+    scene.membership = to;
+    expect(voters(scene.next()?.to)).toEqual([1, 2, 4]);
+  });
+
+  it("a learner replaces neither a connected member with its name nor one that the majority needs", () => {
+    const namesake = new Scene(member(1), member(2, { voter: false, name: "n3" }), member(3));
+    expect(voters(namesake.next()?.to)).toEqual([1, 2, 3]);
+    const alone = new Scene(member(1), member(2, { voter: false, address: member(3).address }), member(3), member(4));
+    for (const id of [3, 4]) alone.away.add(idOf(id));
+    expect(alone.next()).toBeNull();
+  });
+});
+
+describe("updates of member information", () => {
+  it("the address of a member is updated only if it has changed", () => {
+    const scene = new Scene(member(1), member(2));
+    expect(scene.next()).toBeNull();
+    const address = { host: "10.9.9.9", ports: { raft: 1, repl: 2, api: 3 } };
+    scene.addresses.set(idOf(2), address);
+    const { to, message } = scene.next()!;
+    expect(message).toBe("a member's address changed");
+    expect(to.members.map((one) => one.address.host)).toEqual(["10.0.0.1", "10.9.9.9"]);
+  });
+
+  it("the state version rises only after every member supports it", () => {
+    const scene = new Scene(member(1), member(2), member(3, { role: ROLE.monitor, voter: false }));
+    const steps: string[] = [];
+    const settle = (): void => {
+      for (let step = scene.next(); step !== null; step = scene.next()) {
+        steps.push(step.message);
+        scene.membership = step.to;
+      }
+    };
+    scene.versions.set(idOf(1), 3).set(idOf(2), 2);
+    settle();
+    expect(scene.membership.stateVersion).toBeUndefined();
+    scene.away.add(idOf(1)).add(idOf(2));
+    scene.versions.set(idOf(3), 4);
+    settle();
+    expect(scene.membership.stateVersion).toBe(2);
+    expect(steps.filter((step) => step === "raising the state version")).toHaveLength(1);
+    // A downgraded member does not lower the state version.
+    scene.away.clear();
+    scene.versions.set(idOf(2), 1);
+    settle();
+    expect(scene.membership.stateVersion).toBe(2);
+  });
+});
+
+describe("removal of dead members", () => {
+  const scene = (count: number, gone: readonly number[]): Scene => {
+    const made = new Scene(...Array.from({ length: count }, (_, at) => member(at + 1)));
+    made.cleanup = { deadAfterMs: 60_000, minVoters: 3 };
+    for (const n of gone) {
+      made.peers.set(idOf(n), { silentMs: 60_000 });
+      made.away.add(idOf(n));
+    }
+    return made;
+  };
+
+  it("dead members stay unless the cleanup is enabled", () => {
+    const off = scene(5, [5]);
+    off.cleanup = NO_CLEANUP;
+    expect(off.next()).toBeNull();
+  });
+
+  it("dead members are removed one at a time while enough voters remain", () => {
+    const five = scene(5, [4, 5]);
+    const first = five.next()!;
+    expect([first.message, voters(first.to)]).toEqual(["removing a dead member", [1, 2, 3, 5]]);
+    five.membership = first.to;
+    const second = five.next()!;
+    expect(voters(second.to)).toEqual([1, 2, 3]);
+    five.membership = second.to;
+    expect(five.next()).toBeNull();
+  });
+
+  it.each<[string, Scene]>([
+    ["fewer voters than configured would remain", scene(3, [3])],
+    ["half of the remaining members are silent, as in a network partition", scene(5, [3, 4, 5])],
+    ["it is connected", Object.assign(scene(5, [5]), { away: new Set<string>() })],
+    [
+      "it has not been silent for long enough",
+      (() => {
+        const short = scene(5, [5]);
+        short.peers.set(idOf(5), { silentMs: 59_999 });
+        return short;
+      })(),
+    ],
+  ])("a silent member stays when %s", (_name, made) => {
+    expect(made.next()).toBeNull();
+  });
+
+  it("the minimum number of voters does not apply to a dead monitor", () => {
+    const made = scene(2, []);
+    const monitor = member(3, { voter: false, role: ROLE.monitor });
+    made.membership = membershipOf([...made.membership.members, monitor]);
+    made.peers.set(monitor.id, { silentMs: 60_000 });
+    made.away.add(monitor.id);
+    expect(made.next()?.to.members).toHaveLength(2);
+  });
+});

@@ -1,0 +1,91 @@
+import type { CoreStatus } from "@dister/raft";
+import type { OtherClusters } from "../../cluster/discovery/other-clusters.ts";
+import type { MemberState } from "../../node/member-state.ts";
+import type { NodeComponents } from "../../node/node-components.ts";
+import type { ChangeStream } from "../watches/change-stream.ts";
+import type { LeaderHistory, Leadership, Moment } from "./leader-history.ts";
+import { leaderlessReason } from "./leaderless.ts";
+import { type MembersReportParts, membersReport } from "./members-report.ts";
+
+export interface StatusReportParts extends MembersReportParts, Pick<NodeComponents, "state" | "host"> {
+  readonly otherClusters: OtherClusters;
+  readonly history: LeaderHistory;
+  readonly changes: ChangeStream;
+}
+
+/** Returns the content of `GET /cluster/status`. */
+export async function statusReport(parts: StatusReportParts): Promise<object> {
+  const { self, state, identity, transport, clock, host, member } = parts;
+  const { status } = member;
+  const isUp = (id: string): boolean => id === self.id || transport.isUp(id);
+  const ids = (status?.membership.members ?? []).map(({ id }) => id);
+  const [members, disk] = await Promise.all([
+    status === null || member.isRemoved ? [] : membersReport(parts),
+    host?.disk().catch(() => null) ?? null,
+  ]);
+  return {
+    node: self.info(),
+    cluster: identity.current.clusterId || null,
+    waitingFor: waitingFor(member, isUp),
+    otherClusters: parts.otherClusters.all,
+    raft: status === null ? null : raftReport(status, clock.nowMs()),
+    ...leaderReport(parts),
+    members,
+    up: ids.filter(isUp),
+    appliedLogId: state.appliedLogId(),
+    durableIndex: state.durable().index,
+    keys: state.kvCount(),
+    services: state.services().length,
+    clients: parts.changes.following,
+    disk,
+  };
+}
+
+function waitingFor(member: MemberState, isUp: (id: string) => boolean): string | null {
+  const { status, notReady } = member;
+  if (notReady === "no leader" && status !== null) return leaderlessReason(status, isUp);
+  return notReady ?? null;
+}
+
+/** Raft status. Monotonic times are converted to durations, because they are local to the process. */
+function raftReport(status: CoreStatus, nowMs: number): object {
+  const { comparison, ...rest } = status;
+  const { endedMs, ...round } = comparison ?? { endedMs: 0 };
+  return {
+    ...rest,
+    roleForMs: nowMs - status.roleSinceMs,
+    comparison: comparison === null ? null : { ...round, endedForMs: Math.round(nowMs - endedMs) },
+  };
+}
+
+/** Current leadership or leaderless period, and previous leaders. */
+function leaderReport({ history, clock, member }: StatusReportParts): object {
+  const now = { nowMs: clock.nowMs(), wallMs: clock.wallMs() };
+  const { status } = member;
+  const { current, leaderless } = history;
+  const nameOf = (id: string): string | null => status?.membership.members.find((one) => one.id === id)?.name ?? null;
+  return {
+    leadership:
+      current === null
+        ? null
+        : { ...leadershipReport(current), name: nameOf(current.leader), forMs: forMs(current.since, now) },
+    leaderless:
+      leaderless === null || status === null
+        ? null
+        : { since: iso(leaderless.at), forMs: forMs(leaderless.at, now), reason: leaderless.reason },
+    leaders: history.all.map((one) => ({ ...leadershipReport(one), name: nameOf(one.leader) })),
+  };
+}
+
+function leadershipReport({ term, leader, reason, since, ended }: Leadership): object {
+  const until = ended === null ? null : { until: iso(ended.at), reason: ended.reason };
+  return { term, leader, reason, since: iso(since), ended: until };
+}
+
+function forMs(since: Moment, now: Moment): number {
+  return Math.round(now.nowMs - since.nowMs);
+}
+
+function iso({ wallMs }: Moment): string {
+  return new Date(wallMs).toISOString();
+}

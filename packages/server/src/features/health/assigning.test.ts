@@ -1,0 +1,378 @@
+import type { TtlReport } from "@dister/health";
+import { ManualClock, SeededRng } from "@dister/testing";
+import {
+  type Command,
+  type Member,
+  membershipOf,
+  NO_LOGGER,
+  type NodeId,
+  type NodeInfo,
+  ROLE,
+  type Service,
+} from "@dister/types";
+import { afterEach, describe, expect, it } from "vitest";
+import { OneService } from "../../../test/one-service.ts";
+import { serviceOf } from "../../../test/service-of.ts";
+import { JsonRpc } from "../../peers/json-rpc.ts";
+import { HealthMonitor, type HealthOptions } from "./health-monitor.ts";
+import { PART_CHECKS, PART_MS } from "./parts.ts";
+import { VOTES_METHOD } from "./report-sender.ts";
+
+let stop = (): void => {};
+afterEach(() => stop());
+
+const ADDRESS = { host: "h", ports: { raft: 1, repl: 2, api: 3 } };
+const member = (id: NodeId, more: Partial<Member> = {}): Member => ({
+  id,
+  name: id,
+  role: ROLE.server,
+  voter: true,
+  address: ADDRESS,
+  ...more,
+});
+
+const PROGRESS = { match: 0, next: 1, state: "replicate", damaged: false, lostData: false } as const;
+
+/** The monitor of node A; tests use only its list of checks. */
+class Bench extends OneService {
+  readonly clock = new ManualClock();
+  readonly written: Command[] = [];
+  readonly sent: unknown[] = [];
+  members: Member[];
+  leader: NodeId | null = "A";
+  stateVersion = 1;
+  /** Silence of unreachable members. */
+  readonly silentMs = new Map<NodeId, number>();
+  readonly monitor: HealthMonitor;
+  readonly #handlers = new Map<string, (from: NodeInfo, body: Uint8Array) => Promise<Uint8Array>>();
+
+  constructor(service: Service, members: Member[], options: Partial<HealthOptions> = {}) {
+    super(service);
+    this.members = members;
+    this.monitor = new HealthMonitor(
+      {
+        self: "A",
+        raft: {
+          status: () => ({
+            role: this.leader === "A" ? "leader" : "follower",
+            leader: this.leader,
+            membership: membershipOf(this.members, this.stateVersion),
+            progress: this.members.map(({ id }) => ({ ...PROGRESS, id, silentMs: this.silentMs.get(id) ?? 0 })),
+          }),
+        },
+        json: new JsonRpc({
+          serve: (method, handler) => void this.#handlers.set(method, handler),
+          call: (_to, _method, body) => {
+            this.sent.push(JSON.parse(new TextDecoder().decode(body)));
+            return Promise.reject(new Error("unreachable"));
+          },
+        }),
+        state: this.reader,
+        gateway: {
+          writeAsLeader: async (command) => {
+            this.written.push(command);
+            return { logId: 1, changed: 1 };
+          },
+          logTimeMs: () => this.clock.nowMs(),
+        },
+        clock: this.clock,
+        rng: new SeededRng(1),
+        logger: NO_LOGGER,
+      },
+      { observers: 3, jitter: 0, ...options },
+    );
+    stop = () => this.monitor.stop();
+    this.monitor.start();
+  }
+
+  /** The leader forwards the reports of applications. */
+  async forwardReports(leader: NodeId, reports: readonly TtlReport[]): Promise<void> {
+    const body = new TextEncoder().encode(JSON.stringify({ reports, isLast: true }));
+    await this.#handlers.get("health.ttlReports")!({ id: leader } as NodeInfo, body);
+  }
+
+  /** Another observer sends its result to this node, the leader. */
+  async sendReport(observer: NodeId, id: string, status: 0 | 1): Promise<void> {
+    const vote = { key: `${this.service.name}/${id}`, definedIndex: 1, status, output: "", latencyMs: null, checks: 1 };
+    const body = new TextEncoder().encode(JSON.stringify({ votes: [vote] }));
+    await this.#handlers.get(VOTES_METHOD)!({ id: observer } as NodeInfo, body);
+  }
+
+  pass(ms: number): Promise<void> {
+    return this.clock.pass(ms, 50);
+  }
+
+  get targets(): number {
+    return this.monitor.stats().targets;
+  }
+}
+
+/** An interval that is longer than any test: no check starts. */
+const tcp = { host: "127.0.0.1", port: 1, interval: 86_400_000, start: "passing" };
+
+describe("check assignment", () => {
+  const many = serviceOf({
+    name: "web",
+    type: "tcp",
+    node: Array.from({ length: 200 }, (_, n) => ({ ...tcp, id: `i${n}` })),
+  });
+
+  it("a server checks its share, which changes with the servers", async () => {
+    const bench = new Bench(
+      many,
+      ["A", "B", "C", "D", "E", "F"].map((id) => member(id)),
+    );
+    expect(bench.targets).toBeGreaterThan(70);
+    expect(bench.targets).toBeLessThan(130);
+    bench.members = bench.members.slice(0, 3);
+    bench.monitor.statusChanged();
+    expect(bench.targets).toBe(200);
+    bench.members = bench.members.slice(1);
+    bench.monitor.statusChanged();
+    expect(bench.targets).toBe(0);
+  });
+
+  it("many checks are started and stopped in parts, also if the leader changes in between", async () => {
+    const node = Array.from({ length: 1_100 }, (_, n) => ({ ...tcp, id: `i${n}` }));
+    const bench = new Bench(serviceOf({ name: "web", type: "tcp", node }), [member("A"), member("B")], {
+      observers: 1,
+    });
+    expect(bench.targets).toBe(PART_CHECKS);
+    bench.clock.advance(PART_MS);
+    for (const [leader, targets] of [
+      ["B", 0],
+      ["A", 1_100],
+    ] as const) {
+      bench.leader = leader;
+      bench.monitor.statusChanged();
+      await bench.pass(100);
+      expect(bench.targets).toBe(targets);
+    }
+    bench.put({ ...serviceOf({ name: "web", type: "tcp", node: node.slice(0, 1) }), definedIndex: 2 });
+    await bench.pass(500);
+    expect(bench.targets).toBe(1);
+  });
+
+  it("the assignment does not depend on the leader", () => {
+    const bench = new Bench(
+      many,
+      ["A", "B", "C", "D", "E", "F"].map((id) => member(id)),
+    );
+    const before = bench.targets;
+    for (const leader of [null, "B", "A"]) {
+      bench.leader = leader;
+      bench.monitor.statusChanged();
+      expect(bench.targets).toBe(before);
+    }
+  });
+
+  it("only voters get checks", () => {
+    const others = [
+      member("B", { voter: false }),
+      member("C", { voter: false, role: ROLE.monitor }),
+      member("D", { voter: false }),
+    ];
+    expect(new Bench(many, [member("A"), ...others]).targets).toBe(200);
+    expect(new Bench(many, [member("A", { voter: false }), member("B"), member("C")]).targets).toBe(0);
+  });
+
+  it("the leader takes over the checks of a service that changes to type ttl", async () => {
+    const node = Array.from({ length: 20 }, (_, n) => ({ ...tcp, id: `i${n}` }));
+    const bench = new Bench(
+      serviceOf({ name: "web", type: "tcp", node }),
+      ["A", "B", "C"].map((id) => member(id)),
+    );
+    bench.leader = "B";
+    bench.monitor.statusChanged();
+    expect(bench.targets).toBe(20);
+    const reported = node.map((one) => ({ ...one, ttl: 1_000, interval: 100 }));
+    bench.put({ ...serviceOf({ name: "web", type: "ttl", node: reported }, { definedIndex: 9 }), definedIndex: 9 });
+    await bench.pass(100);
+    expect(bench.targets).toBe(0);
+    bench.leader = "A";
+    bench.monitor.statusChanged();
+    expect(bench.targets).toBe(20);
+  });
+
+  it("with several machines, a server checks the loopback addresses that were registered at it", async () => {
+    const members = ["A", "B", "C"].map((id, at) => ({ ...member(id), address: { ...ADDRESS, host: `10.0.0.${at}` } }));
+    const node = ["A", "A", "B", "C"].map((at, n) => ({ ...tcp, id: `i${n}`, member: at.padStart(16, "0") }));
+    const service = serviceOf({ name: "web", type: "tcp", node });
+    const own = { ...service, node: service.node.map((one) => ({ ...one, member: one.member!.slice(-1) })) };
+    const bench = new Bench(own, members, { observers: 1 });
+    expect(bench.targets).toBe(2);
+    bench.leader = "B";
+    bench.monitor.statusChanged();
+    expect(bench.targets).toBe(2);
+    bench.members = members.map((one) => ({ ...one, address: ADDRESS }));
+    bench.monitor.statusChanged();
+    expect(bench.targets).toBe(0);
+  });
+
+  it("a stopped monitor checks nothing, even after changes of Raft's status", () => {
+    const bench = new Bench(
+      many,
+      ["A", "B", "C"].map((id) => member(id)),
+    );
+    bench.monitor.stop();
+    for (const leader of ["B", null, "A"]) {
+      bench.leader = leader;
+      bench.monitor.statusChanged();
+    }
+    expect([bench.targets, bench.clock.pending]).toEqual([0, 0]);
+  });
+});
+
+describe("ttl checks and leader changes", () => {
+  const reporting = serviceOf(
+    { name: "mailer", type: "ttl", node: [{ id: "m", host: "m", ttl: 10_000, interval: 1_000, fall: 1 }] },
+    { checked: true, status: 1 },
+  );
+
+  it("a new leader marks an application as critical only after a complete ttl without a report", async () => {
+    const bench = new Bench(
+      reporting,
+      ["A", "B", "C"].map((id) => member(id)),
+    );
+    bench.monitor.report([{ name: "mailer", id: "m", status: 1 }]);
+    await bench.pass(9_000);
+    bench.leader = "B";
+    bench.monitor.statusChanged();
+    await bench.pass(60_000);
+    bench.leader = "A";
+    bench.monitor.statusChanged();
+    await bench.pass(10_000);
+    expect(bench.written).toEqual([]);
+    await bench.pass(3_000);
+    expect(bench.written[0]).toMatchObject({ changes: [{ id: "m", status: 0 }] });
+  });
+
+  it("the ttl of an application continues from its last report on the next leader", async () => {
+    const bench = new Bench(
+      reporting,
+      ["A", "B", "C"].map((id) => member(id)),
+    );
+    bench.leader = "B";
+    bench.monitor.statusChanged();
+    await bench.forwardReports("B", [{ key: "mailer/m", ok: true, ageMs: 8_000 }]);
+    // Only the leader has all reports.
+    await bench.forwardReports("C", []);
+    bench.leader = "A";
+    bench.monitor.statusChanged();
+    await bench.pass(2_000);
+    expect(bench.written).toEqual([]);
+    await bench.pass(2_500);
+    expect(bench.written[0]).toMatchObject({ changes: [{ id: "m", status: 0 }] });
+  });
+
+  it("a new leader publishes a reported failure at once, before it has assigned all checks", async () => {
+    const ttl = { host: "h.invalid", port: 1, ttl: 600_000, interval: 60_000, fall: 1 };
+    const node = Array.from({ length: 1_000 }, (_, at) => ({ ...ttl, id: `m${at}` }));
+    const bench = new Bench(serviceOf({ name: "mailer", type: "ttl", node }), [member("A")]);
+    bench.monitor.report([0, 1, 0].map((status) => ({ name: "mailer", id: "m999", status: status as 0 | 1 })));
+    await bench.pass(200);
+    expect(bench.written[0]).toMatchObject({ changes: [{ id: "m999", status: 0 }] });
+  });
+
+  it("a snapshot replaces the checks, and removes the reports of those that it lacks", async () => {
+    const bench = new Bench(reporting, [member("A"), member("B")]);
+    bench.leader = "B";
+    bench.monitor.statusChanged();
+    await bench.forwardReports("B", [{ key: "mailer/m", ok: true, output: "", ageMs: 0 }]);
+    bench.reset(serviceOf({ name: "web", type: "tcp", node: ["1", "2"].map((id) => ({ ...tcp, id })) }));
+    await bench.pass(100);
+    expect(bench.targets).toBe(2);
+    bench.sent.length = 0;
+    bench.leader = "A";
+    bench.monitor.statusChanged();
+    expect(JSON.stringify(bench.sent)).not.toContain("mailer/m");
+  });
+
+  it("the leader forwards many reports in parts", async () => {
+    const node = Array.from({ length: 1_000 }, (_, at) => ({
+      id: `m${at}`,
+      host: "h.invalid",
+      port: 1,
+      ttl: 600_000,
+      interval: 1_000,
+    }));
+    const bench = new Bench(serviceOf({ name: "mailer", type: "ttl", node }), [member("A"), member("B")]);
+    await bench.pass(5_000);
+    expect(bench.sent.slice(-3)).toMatchObject([
+      { reports: { length: 250 }, isLast: false },
+      { reports: { length: 250 }, isLast: false },
+      { reports: [], isLast: true },
+    ]);
+  });
+
+  it("an application that keeps reporting causes no writes", async () => {
+    const bench = new Bench(
+      reporting,
+      ["A", "B", "C"].map((id) => member(id)),
+    );
+    for (let nth = 0; nth < 20; nth++) {
+      bench.monitor.report([{ name: "mailer", id: "m", status: 1 }]);
+      await bench.pass(5_000);
+    }
+    expect(bench.written).toEqual([]);
+  });
+});
+
+describe("published results", () => {
+  /** Scripts are disabled here: every check fails without running anything. */
+  const script = { id: "a", script: "/bin/true", interval: 10_000 };
+  const scripts = (more: object = {}) =>
+    serviceOf({ name: "job", type: "custom", node: [{ ...script, ...more }] }, { checked: true, status: 1 });
+  const three = ["A", "B", "C"].map((id) => member(id));
+  const DEAD = { type: "serviceStatus", changes: [{ service: "job", id: "a", definedIndex: 1, status: 0 }] };
+
+  it("a known result is published when a removal of servers turns its observers into a majority", async () => {
+    const bench = new Bench(scripts({ fall: 1 }), three);
+    await bench.pass(20_000);
+    expect(bench.written).toEqual([]);
+    bench.members = bench.members.slice(0, 1);
+    bench.monitor.statusChanged();
+    await bench.pass(200);
+    expect(bench.written[0]).toEqual(DEAD);
+  });
+
+  it("reports from before a reassignment are not counted", async () => {
+    const bench = new Bench(scripts({ fall: 2, interval: 1_000 }), three);
+    await bench.sendReport("B", "a", 0);
+    for (const members of [
+      ["A", "C"],
+      ["A", "B", "C"],
+    ]) {
+      bench.members = members.map((id) => member(id));
+      bench.monitor.statusChanged();
+    }
+    await bench.pass(3_000);
+    expect(bench.written).toEqual([]);
+    await bench.sendReport("B", "a", 0);
+    await bench.pass(200);
+    expect(bench.written[0]).toEqual(DEAD);
+  });
+
+  it("a new leader does not publish an outdated status from its state", async () => {
+    const bench = new Bench(scripts({ fall: 2 }), three, { observers: 1, dampingMs: 0 });
+    // The previous leader published it; this one applies it after its election.
+    const node = bench.service.node.map((one) => ({
+      ...one,
+      status: 0 as const,
+      statusChangedAtMs: bench.clock.wallMs(),
+    }));
+    bench.put({ ...bench.service, node });
+    await bench.pass(60_000);
+    expect(bench.written).toEqual([]);
+  });
+
+  it("the rise count starts from the published status, even if that changes after the election", async () => {
+    const node = { id: "m", host: "m", ttl: 60_000, interval: 1_000, rise: 3 };
+    const mailer = serviceOf({ name: "mailer", type: "ttl", node: [node] }, { checked: true, status: 1 });
+    const bench = new Bench(mailer, three, { observers: 1, dampingMs: 0 });
+    bench.put({ ...mailer, node: mailer.node.map((one) => ({ ...one, status: 0 as const, statusChangedAtMs: 1 })) });
+    bench.monitor.report([{ name: "mailer", id: "m", status: 1 }]);
+    while (bench.written.length === 0) await bench.pass(50);
+    expect(bench.monitor.checksOf(bench.service).instances[0]!.observers[0]!.checks).toBe(3);
+  });
+});

@@ -1,0 +1,294 @@
+import { ManualClock } from "@dister/testing";
+import type { Command, NodeId, Service, Status, StatusChange } from "@dister/types";
+import { afterEach, describe, expect, it } from "vitest";
+import { LogLines } from "../../../test/log-lines.ts";
+import { serviceOf } from "../../../test/service-of.ts";
+import { HealthAggregator } from "./health-aggregator.ts";
+import { Instances } from "./instances.ts";
+import type { ObserverReport } from "./observer-reports.ts";
+
+let stop = (): void => {};
+afterEach(() => stop());
+
+/** A leader with three observers and one service whose instances are passing. */
+class Bench {
+  readonly clock = new ManualClock();
+  readonly lines = new LogLines();
+  readonly instances = new Instances(this.clock);
+  readonly writes: (readonly StatusChange[])[] = [];
+  readonly own = new Map<string, ObserverReport>();
+  observers: NodeId[] = ["A", "B", "C"];
+  readonly silentMs = new Map<NodeId, number>();
+  stateVersion = 2;
+  service: Service;
+  aggregator: HealthAggregator;
+
+  constructor(ids: readonly string[] = ["1", "2"]) {
+    const node = ids.map((id) => ({ id, host: "h", port: 1 }));
+    this.service = serviceOf({ name: "web", type: "tcp", node }, { checked: true, status: 1 });
+    this.instances.load([this.service]);
+    this.aggregator = this.lead();
+  }
+
+  lead(): HealthAggregator {
+    const aggregator = new HealthAggregator(
+      {
+        self: "A",
+        state: { services: () => [this.service] },
+        gateway: { writeAsLeader: (command) => this.#write(command), logTimeMs: () => this.clock.nowMs() },
+        clock: this.clock,
+        logger: this.lines.logger,
+        instances: this.instances,
+        checker: { vote: (key) => this.own.get(key) },
+        observersOf: () => this.observers,
+        peers: () => this.observers.map((id) => ({ id, silentMs: this.silentMs.get(id) ?? 0 })),
+        stateVersion: () => this.stateVersion,
+      },
+      { dampingMs: 5_000 },
+    );
+    stop = () => aggregator.stop();
+    return aggregator;
+  }
+
+  vote(id: string, status: Status | null, output = "refused"): ObserverReport {
+    return { key: `web/${id}`, definedIndex: 1, status, output, latencyMs: null, checks: 1 };
+  }
+
+  checkHere(id: string, status: Status): void {
+    this.own.set(`web/${id}`, this.vote(id, status));
+    this.aggregator.schedule(`web/${id}`);
+  }
+
+  pass(ms: number): Promise<void> {
+    return this.clock.pass(ms, 20);
+  }
+
+  async #write(command: Command) {
+    if (command.type !== "serviceStatus") throw new Error(command.type);
+    this.writes.push(command.changes);
+    const node = this.service.node.map((one) => {
+      const change = command.changes.find(({ id }) => id === one.id);
+      return change === undefined
+        ? one
+        : { ...one, status: change.status ?? 0, statusChangedAtMs: this.clock.wallMs() };
+    });
+    this.service = { ...this.service, node };
+    for (const { key } of this.instances.update("web", this.service).changed) this.aggregator.schedule(key);
+    return { requestId: "r", logId: 1, changed: command.changes.length };
+  }
+}
+
+const dead = (id: string): StatusChange[] => [{ service: "web", id, definedIndex: 1, status: 0 }];
+
+describe("HealthAggregator with three observers", () => {
+  it("a result of only one observer is not published, even if it is the leader", async () => {
+    const bench = new Bench();
+    bench.checkHere("1", 0);
+    bench.aggregator.record("B", [bench.vote("1", 1)]);
+    await bench.pass(10_000);
+    expect(bench.writes).toEqual([]);
+  });
+
+  it("a result of two observers is published and logged with their number", async () => {
+    const bench = new Bench();
+    bench.checkHere("1", 0);
+    bench.aggregator.record("C", [bench.vote("1", 0, "timed out")]);
+    await bench.pass(200);
+    expect(bench.writes).toEqual([dead("1")]);
+    expect(bench.lines.all).toContainEqual([
+      "info",
+      "instance changed",
+      { service: "web", instance: "1", status: 0, output: "refused (critical for 2 of 3)" },
+    ]);
+  });
+
+  it("the leader requests all reports only at the first contact with an observer", () => {
+    const bench = new Bench();
+    expect(bench.aggregator.record("B", [])).toBe(true);
+    expect(bench.aggregator.record("B", [])).toBe(false);
+    expect(bench.aggregator.record("C", [])).toBe(true);
+  });
+
+  it("the reports of a silent observer are dropped, and all are requested when it returns", async () => {
+    const bench = new Bench();
+    bench.aggregator.record("B", [bench.vote("1", 0)]);
+    bench.aggregator.record("C", []);
+    for (let nth = 0; nth < 5; nth++) {
+      await bench.pass(2_000);
+      bench.aggregator.record("C", []);
+    }
+    // The report of B may be outdated, and A alone is no majority.
+    bench.checkHere("1", 0);
+    await bench.pass(1_000);
+    expect(bench.writes).toEqual([]);
+    expect(bench.aggregator.record("C", [])).toBe(false);
+    expect(bench.aggregator.record("B", [])).toBe(true);
+    bench.aggregator.record("B", [bench.vote("1", 0)]);
+    await bench.pass(200);
+    expect(bench.writes).toEqual([dead("1")]);
+  });
+
+  it("empty reports keep the previous ones of an observer valid", async () => {
+    const bench = new Bench();
+    bench.aggregator.record("B", [bench.vote("1", 0)]);
+    for (let nth = 0; nth < 20; nth++) {
+      await bench.pass(2_000);
+      bench.aggregator.record("B", []);
+    }
+    bench.checkHere("1", 0);
+    await bench.pass(200);
+    expect(bench.writes).toEqual([dead("1")]);
+  });
+
+  it("a new leader publishes nothing before a majority has reported", async () => {
+    const bench = new Bench();
+    bench.aggregator.record("B", [bench.vote("1", 0)]);
+    bench.aggregator.stop();
+    bench.aggregator = bench.lead();
+    bench.checkHere("1", 0);
+    await bench.pass(10_000);
+    expect(bench.writes).toEqual([]);
+    bench.aggregator.record("B", [bench.vote("1", 0)]);
+    await bench.pass(200);
+    expect(bench.writes).toEqual([dead("1")]);
+  });
+
+  it("a result is published at once when fewer observers turn it into a majority", async () => {
+    const bench = new Bench();
+    bench.checkHere("1", 0);
+    await bench.pass(1_000);
+    expect(bench.writes).toEqual([]);
+    bench.observers = ["A"];
+    bench.aggregator.assignmentChanged(["web/1"]);
+    await bench.pass(200);
+    expect(bench.writes).toEqual([dead("1")]);
+  });
+
+  it("reports from before a reassignment are not counted", async () => {
+    const bench = new Bench();
+    bench.aggregator.record("C", [bench.vote("1", 0)]);
+    for (const observers of [
+      ["A", "B", "D"],
+      ["A", "B", "C"],
+    ]) {
+      bench.observers = observers;
+      bench.aggregator.assignmentChanged(["web/1"]);
+    }
+    bench.checkHere("1", 0);
+    await bench.pass(1_000);
+    expect(bench.writes).toEqual([]);
+  });
+
+  it("a late report of a former observer is not counted when it observes again", async () => {
+    const bench = new Bench();
+    bench.observers = ["A", "B", "D"];
+    bench.aggregator.record("C", [bench.vote("1", 0)]);
+    bench.observers = ["A", "B", "C"];
+    bench.aggregator.assignmentChanged(["web/1"]);
+    bench.checkHere("1", 0);
+    await bench.pass(1_000);
+    expect(bench.writes).toEqual([]);
+  });
+
+  it("a stopped aggregator writes nothing", async () => {
+    const bench = new Bench();
+    bench.checkHere("1", 0);
+    bench.aggregator.record("B", [bench.vote("1", 0)]);
+    bench.aggregator.stop();
+    await bench.pass(1_000);
+    expect([bench.writes, bench.clock.pending]).toEqual([[], 0]);
+  });
+});
+
+describe("HealthAggregator with another member that checks loopback addresses", () => {
+  it("the result of the checking member is published", async () => {
+    const bench = new Bench();
+    bench.observers = ["B"];
+    bench.aggregator.record("B", [bench.vote("1", 0, "timed out after 100 ms")]);
+    await bench.pass(200);
+    expect(bench.writes).toEqual([dead("1")]);
+  });
+
+  it("instances are critical while the checking member is down", async () => {
+    const bench = new Bench(["1"]);
+    bench.observers = ["B"];
+    bench.aggregator.record("B", [bench.vote("1", 1)]);
+    await bench.pass(4_000);
+    expect(bench.writes).toEqual([]);
+    bench.silentMs.set("B", 6_001);
+    await bench.pass(5_000);
+    expect(bench.writes).toEqual([dead("1")]);
+    bench.silentMs.delete("B");
+    bench.aggregator.record("B", [bench.vote("1", 1)]);
+    await bench.pass(6_000);
+    expect(bench.service.node[0]!.status).toBe(1);
+  });
+
+  it("instances are critical after the removal of the checking member", async () => {
+    const bench = new Bench(["1"]);
+    bench.observers = [];
+    bench.aggregator.assignmentChanged(["web/1"]);
+    await bench.pass(200);
+    expect(bench.writes).toEqual([dead("1")]);
+  });
+});
+
+describe("HealthAggregator with a critical instance", () => {
+  const reachable = (id: string): StatusChange[] => dead(id).map((change) => ({ ...change, reachable: true }));
+
+  it.each([
+    ["it refuses all connections", ["connect ECONNREFUSED", "connect ECONNREFUSED", "status 503"], reachable("1")],
+    [
+      "it refuses two connections",
+      ["connect ECONNREFUSED", "connect ECONNREFUSED", "timed out after 9 ms"],
+      reachable("1"),
+    ],
+    ["it refuses one connection", ["connect ECONNREFUSED", "timed out after 9 ms", "connect EHOSTUNREACH"], dead("1")],
+  ])(
+    "a majority of the observers decides whether a critical instance is reachable: %s",
+    async (_what, outputs, written) => {
+      const bench = new Bench();
+      for (const [at, output] of outputs.entries()) {
+        bench.aggregator.record(bench.observers[at]!, [bench.vote("1", 0, output)]);
+      }
+      await bench.pass(200);
+      expect(bench.writes).toEqual([written]);
+    },
+  );
+
+  it("reachability is not published before all members support it", async () => {
+    const bench = new Bench();
+    bench.stateVersion = 1;
+    for (const id of ["B", "C"]) bench.aggregator.record(id, [bench.vote("1", 0, "connect ECONNREFUSED")]);
+    await bench.pass(200);
+    expect(bench.writes).toEqual([dead("1")]);
+  });
+
+  it("a critical instance that becomes reachable is published once", async () => {
+    const bench = new Bench(["1"]);
+    bench.observers = ["B"];
+    const put = (failedAtMs: number): void => {
+      bench.service = { ...bench.service, node: bench.service.node.map((one) => ({ ...one, status: 0, failedAtMs })) };
+      bench.instances.load([bench.service]);
+    };
+    put(7);
+    bench.aggregator.record("B", [bench.vote("1", 0, "connect ECONNREFUSED")]);
+    await bench.pass(100);
+    expect(bench.writes[0]).toEqual(reachable("1"));
+    put(0);
+    const { length } = bench.writes;
+    await bench.pass(10_000);
+    expect(bench.writes).toHaveLength(length);
+  });
+});
+
+it("a warning needs a majority of observers with a warning or a failure", async () => {
+  const bench = new Bench();
+  bench.checkHere("1", 1);
+  bench.aggregator.record("B", [{ ...bench.vote("1", 1), warning: true }]);
+  await bench.pass(100);
+  expect(bench.writes).toEqual([]);
+  bench.aggregator.record("C", [bench.vote("1", 0)]);
+  await bench.pass(100);
+  expect(bench.writes[0]).toEqual([{ service: "web", id: "1", definedIndex: 1, status: 1, warning: true }]);
+});

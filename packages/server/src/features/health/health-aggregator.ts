@@ -1,0 +1,176 @@
+import { isReachable } from "@dister/health";
+import type { PeerProgress } from "@dister/raft";
+import { type Clock, type Logger, type NodeId, type Service, STATUS, type Timer } from "@dister/types";
+import type { Gateway } from "../../gateway/gateway.ts";
+import type { Checker } from "./checker.ts";
+import { type Instances, instanceKeyOf, type KnownCheck, type KnownInstance } from "./instances.ts";
+import { majorityStatus, type NamedReport, type ObserverReport, ObserverReports } from "./observer-reports.ts";
+import { ProtectionWatch } from "./protection-watch.ts";
+import { type Decision, StatusPublisher } from "./status-publisher.ts";
+
+/** Maximum time between two reports of an observer, in milliseconds. */
+export const VOTES_EVERY_MS = 2_000;
+/** Time after which the reports of a silent observer are dropped, in milliseconds. */
+const SILENT_MS = 3 * VOTES_EVERY_MS;
+/** First state version with instances that are critical but reachable. */
+const REACHABLE_STATE_VERSION = 2;
+
+export interface HealthAggregatorParts {
+  readonly self: NodeId;
+  readonly state: { services(): Service[] };
+  readonly gateway: Pick<Gateway, "writeAsLeader" | "logTimeMs">;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly instances: Instances;
+  readonly checker: Pick<Checker, "vote">;
+  /** Observers of a check. */
+  readonly observersOf: (known: KnownCheck) => readonly NodeId[];
+  /** Silence of the other members. */
+  readonly peers: () => readonly Pick<PeerProgress, "id" | "silentMs">[];
+  /** Current state version. */
+  readonly stateVersion: () => number;
+}
+
+/** Collects the reports of the observers on the leader, decides by their majority, and replicates changes. */
+export class HealthAggregator {
+  readonly #parts: HealthAggregatorParts;
+  readonly #reports = new ObserverReports();
+  readonly #publisher: StatusPublisher;
+  readonly #protection: ProtectionWatch;
+  readonly #reportedMs = new Map<NodeId, number>();
+  #timer: Timer;
+
+  constructor(parts: HealthAggregatorParts, { dampingMs }: { dampingMs: number }) {
+    this.#parts = parts;
+    const { gateway, clock, logger, instances, state } = parts;
+    const decide = (known: KnownInstance) => this.#decide(known);
+    this.#publisher = new StatusPublisher({ gateway, clock, logger, instances, decide }, dampingMs);
+    this.#protection = new ProtectionWatch({ state, gateway, clock, logger, recheck: (key) => this.schedule(key) });
+    this.#timer = clock.setTimer(VOTES_EVERY_MS, () => this.#decideDue());
+  }
+
+  /** Schedules a decision after a change of an instance's status or check result. */
+  schedule(key: string): void {
+    this.#publisher.schedule(instanceKeyOf(key));
+  }
+
+  serviceChanged(name: string, service: Service | null): void {
+    this.#protection.serviceChanged(name, service);
+  }
+
+  /** Call this with the keys of checks that have changed, or whose observers have. */
+  assignmentChanged(scope: readonly string[]): void {
+    const { instances, observersOf } = this.#parts;
+    this.#reports.keep((key) => {
+      const known = instances.check(key);
+      return known === undefined ? [] : observersOf(known);
+    }, scope);
+    // The same reports can now be a majority.
+    for (const key of scope) this.schedule(key);
+  }
+
+  /** @returns true if the observer should send all its reports, because the previous ones are not known here. */
+  record(observer: NodeId, votes: readonly ObserverReport[]): boolean {
+    const isNew = !this.#reportedMs.has(observer);
+    this.#reportedMs.set(observer, this.#parts.clock.nowMs());
+    const { instances, observersOf } = this.#parts;
+    for (const vote of votes) {
+      // A former observer continues a check until it has assigned all of them again.
+      const known = instances.check(vote.key);
+      if (known !== undefined && !observersOf(known).includes(observer)) continue;
+      this.#reports.record(observer, vote);
+      this.schedule(vote.key);
+    }
+    return isNew;
+  }
+
+  /** The known reports of the observers of a check. */
+  votesOf(known: KnownCheck): NamedReport[] {
+    return this.#votesOf(known, this.#parts.observersOf(known));
+  }
+
+  stop(): void {
+    this.#timer.cancel();
+    this.#publisher.stop();
+    this.#protection.stop();
+  }
+
+  #votesOf(known: KnownCheck, observers: readonly NodeId[]): NamedReport[] {
+    const { self, checker } = this.#parts;
+    const own = checker.vote(known.key);
+    if (own !== undefined) this.#reports.record(self, own);
+    return this.#reports.of(known, observers);
+  }
+
+  /** The worst result of the checks of an instance; null without checks. */
+  #decide({ instance, checks }: KnownInstance): Decision | null {
+    const results = checks.map((check) => ({ id: check.definition.id, decision: this.decisionOf(check) }));
+    const [worst] = results.sort((a, b) => severityOf(b.decision) - severityOf(a.decision));
+    if (!worst?.decision) return null;
+    const { id, decision } = worst;
+    return instance.checks === undefined ? decision : { ...decision, output: `check ${id}: ${decision.output}` };
+  }
+
+  /** Result of a check by the majority of its observers; null while undecided. */
+  decisionOf(known: KnownCheck): Decision | null {
+    const observers = this.#parts.observersOf(known);
+    const votes = this.#votesOf(known, observers);
+    const status = majorityStatus(votes, observers.length);
+    if (status === null) return this.#uncheckedOf(observers);
+    const notPassing = votes.filter(([, vote]) => vote.warning || vote.status === STATUS.dead);
+    const warning = status === STATUS.alive && 2 * notPassing.length > observers.length;
+    const agreeing = votes.filter(([, vote]) => vote.status === status && (vote.warning ?? false) === warning);
+    const output = agreeing[0]?.[1].output ?? "";
+    const answers = status === STATUS.alive ? [] : agreeing.filter(([, vote]) => isReachable(vote.output));
+    const reachable = 2 * answers.length > observers.length && this.#parts.stateVersion() >= REACHABLE_STATE_VERSION;
+    if (observers.length === 1) return { status, output, reachable, warning };
+    const state = warning ? "warning" : status === STATUS.alive ? "passing" : "critical";
+    return { status, output: `${output} (${state} for ${agreeing.length} of ${observers.length})`, reachable, warning };
+  }
+
+  /**
+   * An instance that only one member can check is critical while that member is down, because both are on the same
+   * machine.
+   */
+  #uncheckedOf([observer, ...others]: readonly NodeId[]): Decision | null {
+    if (others.length > 0) return null;
+    if (observer === undefined) {
+      return { status: STATUS.dead, output: "the checking member was removed" };
+    }
+    if (observer === this.#parts.self || !this.#silentPeers().has(observer)) return null;
+    return { status: STATUS.dead, output: `the checking member is down: ${observer}` };
+  }
+
+  #silentPeers(): ReadonlySet<NodeId> {
+    const silent = this.#parts.peers().filter(({ silentMs }) => silentMs > SILENT_MS);
+    return new Set(silent.map(({ id }) => id));
+  }
+
+  #decideDue(): void {
+    const { clock } = this.#parts;
+    this.#timer = clock.setTimer(VOTES_EVERY_MS, () => this.#decideDue());
+    for (const [observer, reportedMs] of this.#reportedMs) {
+      if (clock.nowMs() - reportedMs <= SILENT_MS) continue;
+      this.#reportedMs.delete(observer);
+      this.#reports.forget(observer);
+    }
+    this.#decideSilent();
+  }
+
+  #decideSilent(): void {
+    const { instances, observersOf } = this.#parts;
+    const silent = this.#silentPeers();
+    if (silent.size === 0) return;
+    for (const known of instances.checks()) {
+      const [observer, ...others] = observersOf(known);
+      if (others.length === 0 && observer !== undefined && silent.has(observer)) this.schedule(known.key);
+    }
+  }
+}
+
+/** One failure decides, even while other checks have no result. A response proves that the network is not its cause. */
+function severityOf(decision: Decision | null): number {
+  if (decision === null) return 2;
+  if (decision.status === STATUS.dead) return decision.reachable ? 4 : 3;
+  return decision.warning ? 1 : 0;
+}

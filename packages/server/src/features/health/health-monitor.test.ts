@@ -1,0 +1,121 @@
+import { SeededRng } from "@dister/testing";
+import { type Command, type CommandOutcome, membershipOf, NO_LOGGER, type Service, STATUS } from "@dister/types";
+import { systemClock } from "@dister/types/system";
+import { afterEach, describe, expect, it, vi } from "vitest";
+import { OneService } from "../../../test/one-service.ts";
+import { serviceOf } from "../../../test/service-of.ts";
+import { JsonRpc } from "../../peers/json-rpc.ts";
+import { HealthMonitor, type HealthOptions } from "./health-monitor.ts";
+
+/** A service with one instance that counts as passing, on a loopback port without a listener. */
+function passingService(): Service {
+  const node = [{ id: "a", host: "127.0.0.1", port: 1, interval: 100, timeout: 100, fall: 1 }];
+  return serviceOf({ name: "gone", type: "tcp", node }, { status: STATUS.alive, checked: true, definedIndex: 5 });
+}
+
+let stop = (): void => {};
+afterEach(() => stop());
+
+/** One service and its monitor. */
+class Bench extends OneService {
+  readonly written: Command[] = [];
+
+  /** Applies the written status to all instances. */
+  apply(): void {
+    this.put({
+      ...this.service,
+      node: this.service.node.map((one) => ({ ...one, status: STATUS.dead, statusChangedAtMs: 1 })),
+    });
+  }
+
+  monitor(
+    write: (command: Command) => Promise<CommandOutcome>,
+    {
+      role = "leader" as "leader" | "follower",
+      ...options
+    }: Partial<HealthOptions> & { role?: "leader" | "follower" } = {},
+  ): HealthMonitor {
+    const membership = membershipOf([]);
+    const monitor = new HealthMonitor(
+      {
+        self: "a",
+        raft: { status: () => ({ role, leader: role === "leader" ? "a" : "b", membership, progress: [] }) },
+        json: new JsonRpc({ serve: () => undefined, call: () => Promise.reject(new Error("unreachable")) }),
+        state: this.reader,
+        gateway: {
+          writeAsLeader: (command) => {
+            this.written.push(command);
+            return write(command);
+          },
+          logTimeMs: () => 1,
+        },
+        clock: systemClock,
+        rng: new SeededRng(1),
+        logger: NO_LOGGER,
+      },
+      options,
+    );
+    stop = () => monitor.stop();
+    monitor.start();
+    return monitor;
+  }
+}
+
+const done: CommandOutcome = { logId: 60_000, changed: 1 };
+const DEAD = { type: "serviceStatus", changes: [{ service: "gone", id: "a", definedIndex: 5, status: STATUS.dead }] };
+
+describe("HealthMonitor", () => {
+  it("a decision is written once, even if it is repeated during the write", async () => {
+    const bench = new Bench(passingService());
+    bench.monitor(async () => {
+      await new Promise((resolve) => setTimeout(resolve, 350)); // Meanwhile, three checks have the same result.
+      bench.apply();
+      return done;
+    });
+    await vi.waitFor(() => expect(bench.service.node[0]!.status).toBe(STATUS.dead), 10_000);
+    await new Promise((resolve) => setTimeout(resolve, 250));
+    expect(bench.written).toEqual([DEAD]);
+  });
+
+  it("a failed write of a decision is repeated", async () => {
+    const bench = new Bench(passingService());
+    bench.monitor(() => (bench.written.length < 3 ? Promise.reject(new Error("no leader")) : Promise.resolve(done)));
+    await vi.waitFor(() => expect(bench.written.length).toBeGreaterThanOrEqual(3), 10_000);
+    expect(bench.written.slice(0, 3)).toEqual([DEAD, DEAD, DEAD]);
+  });
+
+  it("a decision about a replaced definition is not written again", async () => {
+    const bench = new Bench(passingService());
+    bench.monitor(async () => {
+      const node = bench.service.node.map((one) => ({ ...one, definedIndex: 6, interval: "60000" }));
+      bench.put({ ...bench.service, node, definedIndex: 6 });
+      throw new Error("unknown outcome");
+    });
+    await vi.waitFor(() => expect(bench.written).toHaveLength(1), 10_000);
+    await new Promise((resolve) => setTimeout(resolve, 350));
+    expect(bench.written).toHaveLength(1);
+  });
+
+  it("a follower checks nothing", async () => {
+    const bench = new Bench(passingService());
+    bench.monitor(() => Promise.resolve(done), { role: "follower" });
+    await new Promise((resolve) => setTimeout(resolve, 150));
+    expect(bench.written).toEqual([]);
+  });
+
+  it.each([
+    ["off", "off", STATUS.alive, STATUS.dead],
+    ["allowed", ["/usr/bin/printf"], STATUS.dead, STATUS.alive],
+    ["allowed for another executable", ["/bin/printf"], STATUS.alive, STATUS.dead],
+  ] as const)(
+    "the configuration of the node decides whether the script of a service runs: %s (X10)",
+    async (_what, custom, before, after) => {
+      const node = [{ id: "a", script: "/usr/bin/printf 1", interval: 100, fall: 1 }];
+      const state = { status: before, checked: true, definedIndex: 5 };
+      const bench = new Bench(serviceOf({ name: "gone", type: "custom", node }, state));
+      bench.monitor(async () => done, { custom });
+      await vi.waitFor(() => expect(bench.written.length).toBeGreaterThan(0), 10_000);
+      expect(bench.written[0]).toEqual({ ...DEAD, changes: [{ ...DEAD.changes[0], status: after }] });
+    },
+  );
+});

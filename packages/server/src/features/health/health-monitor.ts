@@ -1,0 +1,376 @@
+import { type TtlReport, TtlReports } from "@dister/health";
+import { viewInstance } from "@dister/model";
+import type { CoreStatus } from "@dister/raft";
+import {
+  type CheckResults,
+  type Clock,
+  DisterError,
+  type InstanceChecks,
+  LIMITS,
+  type Logger,
+  NO_MEMBERSHIP,
+  type NodeId,
+  type Rng,
+  type Service,
+  type ServiceChecks,
+  type StateReader,
+  stateVersionOf,
+  type Timer,
+} from "@dister/types";
+import type { ServiceReport } from "@dister/types/schemas";
+import type { Gateway } from "../../gateway/gateway.ts";
+import type { JsonRpc } from "../../peers/json-rpc.ts";
+import type { PeerCall } from "../../peers/peer-calls.ts";
+import type { LatenciesMs } from "../services/asked-latencies.ts";
+import { Checker, type CheckerOptions } from "./checker.ts";
+import { HealthAggregator, VOTES_EVERY_MS } from "./health-aggregator.ts";
+import { Instances, instanceKey, type KnownCheck } from "./instances.ts";
+import { meanLatencyMs, type ObserverReport } from "./observer-reports.ts";
+import { isRanked, isSamePool, type ObserverPool, observersOf, poolOf } from "./observers.ts";
+import { nextPart, PART_CHECKS, PART_MS } from "./parts.ts";
+import { ReportSender, type ReportsCall, type ReportsReply, VOTES_METHOD } from "./report-sender.ts";
+
+/** Time in which new and removed instances are batched, in milliseconds. */
+const REDEFINE_MS = 50;
+
+/** Call that replicates the reports of applications, so that the next leader continues from them. */
+const TTL_REPORTS_METHOD = "health.ttlReports";
+/** The same for reports with a new status, at once: an application may report a failure only once. */
+const TTL_CHANGES_METHOD = "health.ttlChanges";
+
+interface TtlReportsPart {
+  readonly reports: readonly TtlReport[];
+  readonly isLast: boolean;
+}
+
+type TtlChange = Parameters<TtlReports["report"]>;
+
+/** Settings for the health checks of services. */
+export interface HealthOptions extends CheckerOptions {
+  /** Number of servers that check each instance; 1: only the leader. Must be the same on every server. */
+  readonly observers: number;
+  /** Minimum time between two published changes of an instance, in milliseconds. */
+  readonly dampingMs: number;
+}
+
+export const HEALTH_DEFAULTS: HealthOptions = Object.freeze({
+  custom: "off",
+  targets: [],
+  secureContext: null,
+  observers: 1,
+  dampingMs: 5_000,
+  jitter: 0.1,
+  openMax: LIMITS.checksOpenMax,
+});
+
+export interface HealthParts {
+  readonly self: NodeId;
+  readonly raft: { status(): Pick<CoreStatus, "role" | "leader" | "membership" | "progress"> };
+  readonly state: Pick<StateReader, "services" | "service" | "onChange" | "onReset">;
+  readonly gateway: Pick<Gateway, "writeAsLeader" | "logTimeMs">;
+  readonly json: JsonRpc;
+  readonly clock: Clock;
+  readonly rng: Rng;
+  readonly logger: Logger;
+}
+
+/**
+ * Checks the instances that are assigned to this node. On the leader, it also replicates the results of all observers,
+ * but only changes.
+ */
+export class HealthMonitor {
+  readonly #parts: HealthParts;
+  readonly #options: HealthOptions;
+  readonly #instances: Instances;
+  readonly #checker: Checker;
+  readonly #reports: TtlReports;
+  readonly #sender: ReportSender;
+  #aggregator: HealthAggregator | null = null;
+  #pool: ObserverPool;
+  /** Cached observers per check key. They are the same for all checks with one key. */
+  readonly #ranked = new Map<string, readonly NodeId[]>();
+  readonly #stopListening: (() => void)[] = [];
+  #reassigning: Timer | null = null;
+  #redefining: Timer | null = null;
+  /** Keys of the added, changed, and removed checks of the next batch. */
+  readonly #redefined = new Set<string>();
+  /** Set while this node is the leader. */
+  #forwarding: Timer | null = null;
+  #stopped = false;
+
+  constructor(parts: HealthParts, options: Partial<HealthOptions> = {}) {
+    this.#parts = parts;
+    this.#options = { ...HEALTH_DEFAULTS, ...options };
+    const { clock, rng, logger, json } = parts;
+    this.#instances = new Instances(clock);
+    this.#pool = poolOf(NO_MEMBERSHIP, null, this.#options.observers);
+    this.#reports = new TtlReports(clock);
+    const onState = (key: string): void => this.#resultChanged(key);
+    this.#checker = new Checker({ clock, rng, logger, reports: this.#reports, onState }, this.#options);
+    this.#sender = this.#makeSender();
+    json.serve<ReportsCall, ReportsReply>(VOTES_METHOD, (from, { votes }) => {
+      return { wantsAll: this.#leader().record(from.id, votes) };
+    });
+    json.serve<TtlReportsPart, null>(TTL_REPORTS_METHOD, (from, { reports, isLast }) => {
+      const known = reports.filter(({ key }) => this.#instances.check(key) !== undefined);
+      if (from.id === this.#pool.leader) this.#reports.merge(known, isLast);
+      return null;
+    });
+    json.serve<readonly TtlChange[], null>(TTL_CHANGES_METHOD, (from, changes) => {
+      if (from.id === this.#pool.leader) for (const change of changes) this.#reports.report(...change);
+      return null;
+    });
+  }
+
+  start(): void {
+    const { state } = this.#parts;
+    this.#instances.load(state.services());
+    this.#stopListening.push(
+      state.onChange((event) => {
+        if (event.type === "service") this.#serviceChanged(event.name, event.service);
+      }),
+      state.onReset(() => {
+        this.#instances.load(state.services());
+        this.#ranked.clear();
+        this.#redefine([...this.#checker.keys(), ...this.#reports.keys()]);
+        this.#reassignLater(this.#instances.checks());
+      }),
+    );
+    this.statusChanged();
+  }
+
+  stop(): void {
+    this.#stopped = true;
+    for (const end of this.#stopListening) end();
+    this.#reassigning?.cancel();
+    this.#redefining?.cancel();
+    this.#forwarding?.cancel();
+    this.#sender.stop();
+    this.#aggregator?.stop();
+    this.#aggregator = null;
+    this.#checker.stop();
+  }
+
+  /** Call this after a change of Raft's status: the leader or the observers may have changed. */
+  statusChanged(): void {
+    // Raft stops after the checks; ignore its last changes.
+    if (this.#stopped) return;
+    const { role, leader, membership } = this.#parts.raft.status();
+    const before = this.#pool;
+    this.#pool = poolOf(membership, leader, before.observers);
+    const leads = role === "leader";
+    if (leads !== (this.#aggregator !== null)) this.#startAggregating(leads);
+    const sameMembers = isSamePool(before, this.#pool);
+    if (before.leader === leader && sameMembers) return;
+    if (!sameMembers) this.#ranked.clear();
+    this.#reassign();
+    if (before.leader !== leader) this.#sender.sendAll();
+  }
+
+  /**
+   * Records reports of applications about themselves, all or none. A new status is checked at once.
+   * @throws DisterError `DISTER_ERR_NOT_LEADER`, `DISTER_ERR_SERVICE_NOT_FOUND`, or `DISTER_ERR_INVALID` if it is not
+   *   an instance of type `ttl`.
+   */
+  report(reports: readonly ServiceReport[]): void {
+    this.#leader();
+    const all = reports.map((report, position): TtlChange => {
+      const { status, output = "" } = report;
+      return [this.#reportedKey(report, position), status === "warning" ? status : status === 1, output];
+    });
+    const changes = all.filter((report) => this.#reports.report(...report));
+    if (changes.length === 0) return;
+    const keys = [...new Set(changes.map(([key]) => key))];
+    // A new leader may not have reached these checks yet.
+    this.#assign(keys);
+    for (const key of keys) this.#checker.checkNow(key);
+    this.#broadcast(TTL_CHANGES_METHOD, changes);
+  }
+
+  /** Latency of the first probe of each instance of a service, as known by this node. */
+  latenciesOf(service: Service): LatenciesMs {
+    const aggregator = this.#aggregator;
+    return service.node.map(({ id }) => {
+      const checks = this.#instances.get(instanceKey(service.name, id))?.checks ?? [];
+      const known = checks.find(({ type }) => type !== "ttl") ?? checks[0];
+      return aggregator === null || known === undefined ? undefined : meanLatencyMs(aggregator.votesOf(known));
+    });
+  }
+
+  /**
+   * Check results of a service.
+   * @throws DisterError `DISTER_ERR_NOT_LEADER`.
+   */
+  checksOf({ name, type, node, protectedMs }: Service): ServiceChecks {
+    const aggregator = this.#leader();
+    const checks = node.map((instance): InstanceChecks => {
+      const known = this.#instances.get(instanceKey(name, instance.id));
+      const { id, state, status, since } = viewInstance(instance);
+      const results = known?.checks.map((check) => resultsOf(check, aggregator)) ?? [];
+      const details =
+        instance.checks === undefined ? { observers: results[0]?.observers ?? [] } : { observers: [], checks: results };
+      return { id, state, status, ...(since === undefined ? {} : { since }), retained: instance.retained, ...details };
+    });
+    return { name, type, protected: protectedMs > 0, instances: checks };
+  }
+
+  /** Statistics of this node's checks. */
+  stats(): ReturnType<Checker["stats"]> {
+    return this.#checker.stats();
+  }
+
+  #leader(): HealthAggregator {
+    if (this.#aggregator === null) throw new DisterError("DISTER_ERR_NOT_LEADER", { leader: "another node" });
+    return this.#aggregator;
+  }
+
+  #startAggregating(leads: boolean): void {
+    this.#aggregator?.stop();
+    this.#aggregator = null;
+    this.#forwarding?.cancel();
+    if (!leads) return this.#reports.pause();
+    this.#reports.resume();
+    this.#forward();
+    const { self, raft, state, gateway, clock, logger } = this.#parts;
+    this.#aggregator = new HealthAggregator(
+      {
+        ...{ self, state, gateway, clock, logger, instances: this.#instances, checker: this.#checker },
+        observersOf: (known) => this.#observersOf(known),
+        peers: () => raft.status().progress,
+        stateVersion: () => stateVersionOf(raft.status().membership),
+      },
+      this.#options,
+    );
+  }
+
+  /** Sends the reports of applications to all other members periodically; the next call compensates for lost ones. */
+  #forward(rest?: Iterator<TtlReport>): void {
+    const all = rest ?? this.#reports.all();
+    const reports = nextPart(all);
+    const isLast = reports.length < PART_CHECKS;
+    const { clock } = this.#parts;
+    this.#forwarding = isLast
+      ? clock.setTimer(VOTES_EVERY_MS, () => this.#forward())
+      : clock.setTimer(PART_MS, () => this.#forward(all));
+    if (reports.length > 0 || rest !== undefined) this.#broadcast(TTL_REPORTS_METHOD, { reports, isLast });
+  }
+
+  #broadcast(method: PeerCall, reports: TtlReportsPart | readonly TtlChange[]): void {
+    const { self, json, raft } = this.#parts;
+    for (const { id } of raft.status().membership.members) {
+      if (id === self) continue;
+      json.call(id, method, reports, VOTES_EVERY_MS).catch(() => undefined);
+    }
+  }
+
+  #serviceChanged(name: string, service: Service | null): void {
+    const { redefined, changed, replaced = [] } = this.#instances.update(name, service);
+    for (const known of changed) {
+      if (!redefined) for (const check of known.checks) this.#checker.setPublished(check);
+      this.#aggregator?.schedule(known.key);
+    }
+    this.#aggregator?.serviceChanged(name, service);
+    if (redefined) this.#redefine([...replaced, ...changed].flatMap(({ checks }) => checks.map(({ key }) => key)));
+  }
+
+  #redefine(keys: Iterable<string>, delayMs = REDEFINE_MS): void {
+    for (const key of keys) this.#redefined.add(key);
+    this.#redefining ??= this.#parts.clock.setTimer(delayMs, () => {
+      this.#redefining = null;
+      const part = nextPart(this.#redefined.keys());
+      for (const key of part) {
+        this.#redefined.delete(key);
+        if (this.#instances.check(key) === undefined) this.#ranked.delete(key);
+      }
+      this.#assign(part);
+      if (this.#redefined.size > 0) this.#redefine([], PART_MS);
+    });
+  }
+
+  /** Assigns all checks after a change of the leader or the observers. */
+  #reassign(rest: Iterator<KnownCheck> = this.#instances.checks()): void {
+    this.#reassigning?.cancel();
+    const keys = nextPart(rest).map(({ key }) => key);
+    this.#assign(keys);
+    if (keys.length === PART_CHECKS) this.#reassignLater(rest);
+  }
+
+  #reassignLater(rest: Iterator<KnownCheck>): void {
+    this.#reassigning?.cancel();
+    this.#reassigning = this.#parts.clock.setTimer(PART_MS, () => this.#reassign(rest));
+  }
+
+  /** Starts and stops these checks according to the current assignment. */
+  #assign(keys: readonly string[]): void {
+    const checks = keys.map((key) => this.#instances.check(key)).filter((known) => known !== undefined);
+    const own = checks.filter((known) => this.#observersOf(known).includes(this.#parts.self));
+    this.#checker.update(own, keys);
+    this.#reports.keep((key) => this.#isReported(key), keys);
+    this.#aggregator?.assignmentChanged(keys);
+  }
+
+  #isReported(key: string): boolean {
+    return this.#instances.check(key)?.type === "ttl";
+  }
+
+  #observersOf(known: KnownCheck): readonly NodeId[] {
+    if (!isRanked(known, this.#pool)) return observersOf(known, this.#pool);
+    const cached = this.#ranked.get(known.key);
+    if (cached !== undefined) return cached;
+    const observers = observersOf(known, this.#pool);
+    this.#ranked.set(known.key, observers);
+    return observers;
+  }
+
+  /** Handles a new check result of this node. */
+  #resultChanged(key: string): void {
+    if (this.#aggregator !== null) this.#aggregator.schedule(key);
+    else this.#sender.changed(key);
+  }
+
+  #makeSender(): ReportSender {
+    const { json, clock, logger, self } = this.#parts;
+    return new ReportSender({
+      json,
+      clock,
+      logger,
+      leader: () => (this.#pool.leader === self ? null : this.#pool.leader),
+      keys: () => this.#checker.keys(),
+      vote: (key) => this.#checker.vote(key),
+    });
+  }
+
+  #reportedKey({ name, id, host, port, check }: ServiceReport, position: number): string {
+    const service = this.#parts.state.service(name);
+    if (service === undefined) throw new DisterError("DISTER_ERR_SERVICE_NOT_FOUND", { name });
+    const found = service.node.find((instance) =>
+      id === undefined ? instance.host === host && (instance.port ?? "") === (port ?? "") : instance.id === id,
+    );
+    const checks = (found && this.#instances.get(instanceKey(name, found.id))?.checks) ?? [];
+    const reported = checks.filter(({ type }) => type === "ttl");
+    const named = reported.filter(({ definition }) => check === undefined || definition.id === check);
+    if (named.length === 1) return named[0]!.key;
+    if (reported.length > 0) {
+      const allowed = `one of ${reported.map(({ definition }) => definition.id).join(", ")}`;
+      throw new DisterError("DISTER_ERR_INVALID", { field: `${position}.check`, got: check ?? "nothing", allowed });
+    }
+    const field = `${position}.${id === undefined ? "host" : "id"}`;
+    const got = found === undefined ? `no instance of ${name}` : `an instance of type ${checks[0]?.type ?? "none"}`;
+    const allowed = "an instance with a check of type ttl, as registered";
+    throw new DisterError("DISTER_ERR_INVALID", { field, got, allowed });
+  }
+}
+
+function resultsOf(check: KnownCheck, aggregator: HealthAggregator): CheckResults {
+  const observers = aggregator.votesOf(check).map(([node, vote]) => {
+    const latencyMs = vote.latencyMs === null ? null : Math.round(vote.latencyMs * 1_000) / 1_000;
+    return { node, state: resultState(vote), output: vote.output, latencyMs, checks: vote.checks };
+  });
+  return { id: check.definition.id, type: check.type, state: resultState(aggregator.decisionOf(check)), observers };
+}
+
+function resultState(result: Pick<ObserverReport, "status" | "warning"> | null): CheckResults["state"] {
+  if (result === null || result.status === null) return "unknown";
+  if (result.warning) return "warning";
+  return result.status === 0 ? "critical" : "passing";
+}

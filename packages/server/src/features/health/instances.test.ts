@@ -1,0 +1,130 @@
+import { ManualClock, SeededRng } from "@dister/testing";
+import type { Service, ServiceInstance } from "@dister/types";
+import { describe, expect, it } from "vitest";
+import { serviceOf } from "../../../test/service-of.ts";
+import { Instances, type KnownInstance } from "./instances.ts";
+
+/** A service with instances on these ports, which are also their ids. */
+function web(ports: readonly number[], definedIndex: number, name = "web"): Service {
+  const node = ports.map((port) => ({ id: String(port), host: "h", port }));
+  return { ...serviceOf({ name, type: "tcp", node }, { definedIndex, modifyIndex: definedIndex }), definedIndex };
+}
+
+function withResult(service: Service, id: string, result: Partial<ServiceInstance>): Service {
+  return { ...service, node: service.node.map((one) => (one.id === id ? { ...one, checked: true, ...result } : one)) };
+}
+
+const sorted = (instances: Instances): Omit<KnownInstance, "changedMs">[] =>
+  [...instances.all()].map(({ changedMs: _changedMs, ...known }) => known).sort((a, b) => (a.key < b.key ? -1 : 1));
+
+describe("Instances", () => {
+  it("a status change affects one instance, and a new definition all instances of the service", () => {
+    const instances = new Instances(new ManualClock());
+    const first = web([1, 2, 3], 5);
+    expect(instances.update("web", first)).toMatchObject({ redefined: true });
+    const second = withResult(first, "2", { status: 1, statusChangedAtMs: 9 });
+    const { redefined, changed } = instances.update("web", second);
+    expect([redefined, changed.map(({ key }) => key)]).toEqual([false, ["web/2"]]);
+    expect(instances.get("web/2")!.instance).toBe(second.node[1]);
+    expect(instances.update("web", web([3, 4], 6))).toMatchObject({ redefined: true });
+    expect(sorted(instances).map(({ key }) => key)).toEqual(["web/3", "web/4"]);
+    expect(instances.update("web", null)).toMatchObject({
+      redefined: true,
+      changed: [],
+      replaced: expect.arrayContaining([expect.objectContaining({ service: "web" })]),
+    });
+    expect(sorted(instances)).toEqual([]);
+  });
+
+  it("services that were not used since the load can be read, changed, and removed during an iteration", () => {
+    const instances = new Instances(new ManualClock());
+    instances.load(["a", "b", "c", "d", "e"].map((name) => web([1], 5, name)));
+    expect(instances.get("d/1")?.service).toBe("d");
+    const all = instances.all();
+    expect(all.next().value).toMatchObject({ key: "d/1" });
+    expect(instances.get("a/1")?.service).toBe("a");
+    expect(instances.update("b", null).replaced).toMatchObject([{ key: "b/1" }]);
+    instances.update("c", web([1], 6, "c"));
+    expect([...all].map(({ key }) => key)).toEqual(["a/1", "c/1", "e/1"]);
+  });
+
+  it("the instances after any changes equal those of a fresh load", () => {
+    const rng = new SeededRng(11);
+    const below = (n: number): number => Math.floor(rng.next() * n);
+    for (let round = 0; round < 30; round++) {
+      const clock = new ManualClock();
+      const followed = new Instances(clock);
+      const services = new Map<string, Service>();
+      followed.load([]);
+      for (let index = 1; index <= 60; index++) {
+        clock.advance(below(1_000));
+        const name = `s${below(3)}`;
+        const old = services.get(name);
+        const kind = below(10);
+        if (old === undefined || kind < 2) {
+          const ports = [1, 2, 3, 4, 5].filter(() => rng.next() < 0.6);
+          services.set(name, web(ports.length === 0 ? [1] : ports, index, name));
+        } else if (kind === 2) services.delete(name);
+        else {
+          const { id } = old.node[below(old.node.length)]!;
+          const status = below(2) === 0 ? (0 as const) : (1 as const);
+          services.set(
+            name,
+            withResult(old, id, { status, statusChangedAtMs: clock.wallMs(), retained: rng.next() < 0.1 }),
+          );
+        }
+        followed.update(name, services.get(name) ?? null);
+        if (below(20) === 0) followed.load([...services.values()]);
+        const fresh = new Instances(clock);
+        fresh.load([...services.values()]);
+        expect(sorted(followed)).toEqual(sorted(fresh));
+      }
+    }
+  });
+});
+
+describe("KnownInstance.changedMs", () => {
+  const since = (clock: ManualClock, agoMs: number) => ({
+    status: 1 as const,
+    statusChangedAtMs: clock.wallMs() - agoMs,
+    sinceMs: clock.wallMs() - agoMs,
+  });
+
+  it("the time of a status change is that on this node's clock and is not affected by other changes", () => {
+    const clock = new ManualClock();
+    const instances = new Instances(clock);
+    const service = web([1], 5);
+    instances.load([service]);
+    expect(instances.get("web/1")!.changedMs).toBe(Number.NEGATIVE_INFINITY);
+    clock.advance(1_000);
+    const passing = withResult(service, "1", since(clock, -3_600_000));
+    instances.update("web", passing);
+    expect(instances.get("web/1")!.changedMs).toBe(1_000);
+    clock.advance(1_000);
+    instances.update("web", withResult(passing, "1", { mode: "draining" }));
+    expect(instances.get("web/1")!.changedMs).toBe(1_000);
+    instances.update("web", { ...withResult(passing, "1", { priority: "7" }), definedIndex: 6 });
+    expect(instances.get("web/1")!.changedMs).toBe(1_000);
+  });
+
+  it("a new status has a new time, even while log time stands still", () => {
+    const clock = new ManualClock();
+    const instances = new Instances(clock);
+    const service = web([1], 5);
+    instances.update("web", withResult(service, "1", { status: 1, statusChangedAtMs: 7 }));
+    clock.advance(500);
+    instances.update("web", withResult(service, "1", { status: 0, statusChangedAtMs: 7 }));
+    expect(instances.get("web/1")!.changedMs).toBe(500);
+  });
+
+  it("the time of a change before the load comes from the wall clock and is never in the future", () => {
+    const clock = new ManualClock();
+    clock.advance(10_000);
+    const instances = new Instances(clock);
+    instances.load([withResult(web([1], 5), "1", since(clock, 3_000))]);
+    expect(instances.get("web/1")!.changedMs).toBe(7_000);
+    const ahead = new Instances(clock);
+    ahead.load([withResult(web([1], 5), "1", since(clock, -3_600_000))]);
+    expect(ahead.get("web/1")!.changedMs).toBe(10_000);
+  });
+});

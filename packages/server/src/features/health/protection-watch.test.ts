@@ -1,0 +1,150 @@
+import { ManualClock } from "@dister/testing";
+import { type Command, type Service, STATUS, type Status } from "@dister/types";
+import { afterEach, describe, expect, it } from "vitest";
+import { LogLines } from "../../../test/log-lines.ts";
+import { serviceOf } from "../../../test/service-of.ts";
+import { ProtectionWatch } from "./protection-watch.ts";
+
+const LIMIT_MS = 10_000;
+
+class Bench {
+  readonly clock = new ManualClock();
+  readonly lines = new LogLines();
+  readonly written: Command[] = [];
+  services: Service[] = [];
+  fails = 0;
+  readonly rechecked: string[] = [];
+
+  watch(): ProtectionWatch {
+    const watch = new ProtectionWatch({
+      state: { services: () => this.services },
+      gateway: {
+        writeAsLeader: async (command) => {
+          this.written.push(command);
+          if (this.fails-- > 0) throw new Error("no leader");
+          return { logId: 1, changed: 0 };
+        },
+        logTimeMs: () => this.clock.nowMs() + 1_000,
+      },
+      clock: this.clock,
+      logger: this.lines.logger,
+      recheck: (key) => void this.rechecked.push(key),
+    });
+    stop = () => watch.stop();
+    return watch;
+  }
+
+  /** Four instances, three of which are retained during a protection. */
+  service(protectedMs: number, passing: Status = STATUS.alive): Service {
+    const node = [1, 2, 3, 4].map((port) => ({ id: String(port), host: "h", port }));
+    const made = serviceOf({ name: "web", type: "tcp", protect: { limit: LIMIT_MS }, node }, { checked: true });
+    const instances = made.node.map((one, at) => ({
+      ...one,
+      status: at === 0 ? passing : STATUS.dead,
+      retained: at > 0 && protectedMs > 0,
+    }));
+    return { ...made, protectedMs, node: instances };
+  }
+
+  pass(ms: number): Promise<void> {
+    return this.clock.pass(ms, 500);
+  }
+}
+
+let stop = (): void => {};
+afterEach(() => stop());
+
+const END: Command = { type: "serviceStatus", changes: [] };
+
+describe("ProtectionWatch", () => {
+  it("the start and the end of a protection are logged once each", () => {
+    const bench = new Bench();
+    const watch = bench.watch();
+    watch.serviceChanged("web", bench.service(0));
+    expect(bench.lines.all).toEqual([]);
+    const since = bench.clock.nowMs() + 1_000;
+    for (let nth = 0; nth < 3; nth++) watch.serviceChanged("web", bench.service(since));
+    for (let nth = 0; nth < 3; nth++) watch.serviceChanged("web", bench.service(0));
+    expect(bench.lines.all).toMatchObject([
+      ["warn", "service protected", { service: "web", instances: 4, kept: 3 }],
+      ["info", "service protection ended", { service: "web", instances: 4, kept: 0 }],
+    ]);
+  });
+
+  it("the removal of a protected service logs the end of its protection", () => {
+    const bench = new Bench();
+    bench.services = [bench.service(bench.clock.nowMs() + 1_000)];
+    bench.watch().serviceChanged("web", null);
+    expect(bench.lines.messages).toEqual(["service protected", "service protection ended"]);
+  });
+
+  it("a protection ends after its time limit if an instance is passing, with retries", async () => {
+    const bench = new Bench();
+    bench.services = [bench.service(bench.clock.nowMs() + 1_000)];
+    bench.fails = 2;
+    const watch = bench.watch();
+    await bench.pass(LIMIT_MS);
+    expect(bench.written).toEqual([]);
+    await bench.pass(3_000);
+    expect(bench.written).toEqual([END, END, END]);
+    expect(
+      bench.lines.messages.filter((line) => line === "cannot end protections or remove instances, retrying"),
+    ).toHaveLength(2);
+    watch.serviceChanged("web", bench.service(0));
+    await bench.pass(10_000);
+    expect(bench.written).toHaveLength(3);
+  });
+
+  it("a protection does not end while no instance is passing", async () => {
+    const bench = new Bench();
+    bench.services = [bench.service(bench.clock.nowMs() + 1_000, STATUS.dead)];
+    bench.watch();
+    await bench.pass(10 * LIMIT_MS);
+    expect(bench.written).toEqual([]);
+  });
+
+  it("an instance in maintenance does not count as passing", async () => {
+    const bench = new Bench();
+    const service = bench.service(bench.clock.nowMs() + 1_000);
+    bench.services = [{ ...service, node: service.node.map((one) => ({ ...one, mode: "maintenance" as const })) }];
+    bench.watch();
+    await bench.pass(2 * LIMIT_MS);
+    expect(bench.written).toEqual([]);
+  });
+
+  it("each retained instance is rechecked periodically", async () => {
+    const bench = new Bench();
+    bench.services = [bench.service(bench.clock.nowMs() + 1_000)];
+    bench.watch();
+    await bench.pass(1_000);
+    expect(bench.rechecked).toEqual(["web/2", "web/3", "web/4"]);
+  });
+
+  it("instances that are critical for too long are removed, with retries", async () => {
+    const bench = new Bench();
+    const service = { ...bench.service(0), forget: "60000" };
+    const sinceMs = bench.clock.nowMs() + 1_000;
+    bench.services = [{ ...service, node: service.node.map((one) => ({ ...one, statusChangedAtMs: sinceMs })) }];
+    bench.fails = 1;
+    const watch = bench.watch();
+    await bench.pass(59_000);
+    expect(bench.written).toEqual([]);
+    await bench.pass(2_000);
+    expect(bench.written).toEqual([END, END]);
+    expect(bench.lines.all[0]).toMatchObject([
+      ...["warn", "removing instances that were critical for too long"],
+      { count: 3, first: ["web/2", "web/3", "web/4"] },
+    ]);
+    watch.serviceChanged("web", null);
+    await bench.pass(60_000);
+    expect(bench.written).toHaveLength(2);
+  });
+
+  it("a stopped watch writes nothing", async () => {
+    const bench = new Bench();
+    bench.services = [bench.service(bench.clock.nowMs() + 1_000)];
+    bench.watch().stop();
+    await bench.pass(2 * LIMIT_MS);
+    expect([bench.written, bench.clock.pending]).toEqual([[], 0]);
+  });
+});

@@ -1,0 +1,91 @@
+import { forgets, isForgotten, isProtectionOver, protectionOf } from "@dister/model";
+import type { Clock, Logger, Service, Timer } from "@dister/types";
+import type { Gateway } from "../../gateway/gateway.ts";
+import { instanceKey } from "./instances.ts";
+
+const CHECK_MS = 1_000;
+
+interface WatchParts {
+  readonly state: { services(): Service[] };
+  readonly gateway: Pick<Gateway, "writeAsLeader" | "logTimeMs">;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  /** Called periodically for each retained instance, which may be reachable again. */
+  readonly recheck: (key: string) => void;
+}
+
+/**
+ * Logs the start and end of protections. Lets the state machine, which has no clock of its own, end them after their time
+ * limit and remove instances that have been critical for too long.
+ */
+export class ProtectionWatch {
+  readonly #parts: WatchParts;
+  readonly #protected = new Map<string, Service>();
+  /** Services that forget critical instances. */
+  readonly #forgetting = new Map<string, Service>();
+  #timer: Timer;
+  #stopped = false;
+
+  constructor(parts: WatchParts) {
+    this.#parts = parts;
+    for (const service of parts.state.services()) {
+      if (service.protectedMs > 0 || forgets(service)) this.serviceChanged(service.name, service);
+    }
+    this.#timer = parts.clock.setTimer(CHECK_MS, () => void this.#check());
+  }
+
+  serviceChanged(name: string, service: Service | null): void {
+    const { logger } = this.#parts;
+    if (service === null || !forgets(service)) this.#forgetting.delete(name);
+    else this.#forgetting.set(name, service);
+    const was = this.#protected.get(name);
+    if (service === null || service.protectedMs === 0) {
+      this.#protected.delete(name);
+      if (was !== undefined) logger.info("service protection ended", { service: name, ...counts(service) });
+      return;
+    }
+    this.#protected.set(name, service);
+    if (was === undefined) {
+      const reason = "too many instances became critical at once and remain in use: see the health checks guide";
+      logger.warn("service protected", { service: name, ...counts(service), reason });
+    }
+  }
+
+  stop(): void {
+    this.#stopped = true;
+    this.#timer.cancel();
+  }
+
+  async #check(): Promise<void> {
+    const { gateway, logger, recheck } = this.#parts;
+    for (const { name, node } of this.#protected.values()) {
+      for (const { id, retained } of node) if (retained) recheck(instanceKey(name, id));
+    }
+    const nowMs = gateway.logTimeMs();
+    const forgotten = [...this.#forgetting.values()].flatMap((service) =>
+      service.node.filter((one) => isForgotten(one, service, nowMs)).map(({ id }) => instanceKey(service.name, id)),
+    );
+    if (forgotten.length > 0) {
+      logger.warn("removing instances that were critical for too long", {
+        count: forgotten.length,
+        first: forgotten.slice(0, 10),
+      });
+    }
+    if (forgotten.length > 0 || [...this.#protected.values()].some((service) => isOver(service, nowMs))) {
+      await gateway.writeAsLeader({ type: "serviceStatus", changes: [] }).catch((error: unknown) => {
+        if (!this.#stopped) logger.warn("cannot end protections or remove instances, retrying", { error });
+      });
+    }
+    if (!this.#stopped) this.#timer = this.#parts.clock.setTimer(CHECK_MS, () => void this.#check());
+  }
+}
+
+function isOver(service: Service, nowMs: number): boolean {
+  const settings = protectionOf(service);
+  return settings !== null && isProtectionOver(service, settings, nowMs);
+}
+
+function counts(service: Service | null): { instances: number; kept: number } {
+  const instances = service?.node ?? [];
+  return { instances: instances.length, kept: instances.filter(({ retained }) => retained).length };
+}

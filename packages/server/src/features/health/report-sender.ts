@@ -1,0 +1,127 @@
+import type { Clock, Logger, NodeId, Timer } from "@dister/types";
+import type { JsonRpc } from "../../peers/json-rpc.ts";
+import { VOTES_EVERY_MS } from "./health-aggregator.ts";
+import type { ObserverReport } from "./observer-reports.ts";
+import { nextPart } from "./parts.ts";
+
+/** Call that sends the reports of an observer to the leader. */
+export const VOTES_METHOD = "health.votes";
+
+export interface ReportsCall {
+  readonly votes: readonly ObserverReport[];
+}
+export interface ReportsReply {
+  /** The leader has no reports of this observer and requests all. */
+  readonly wantsAll: boolean;
+}
+
+/** Time in which changes are batched, in milliseconds. */
+const COALESCE_MS = 20;
+const CALL_MS = 1_500;
+/** Time to the next call after one with too many reports, and after a failed one, in milliseconds. */
+const MORE_MS = 20;
+const RETRY_MS = 500;
+/** Maximum number of reports in one call. More than a part, because each call waits for its reply. */
+const VOTES_MAX = 1_000;
+/** Time after which all reports are repeated, for latencies and outputs, in milliseconds. */
+const ALL_EVERY_MS = 5 * VOTES_EVERY_MS;
+
+interface SenderParts {
+  readonly json: JsonRpc;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  /** The leader; null for none or if it is this node. Then nothing is sent. */
+  readonly leader: () => NodeId | null;
+  readonly keys: () => Iterable<string>;
+  readonly vote: (key: string) => ObserverReport | undefined;
+}
+
+/** Sends the check results of this node to the leader: changes at once, all results periodically. */
+export class ReportSender {
+  readonly #parts: SenderParts;
+  readonly #changed = new Set<string>();
+  /** The keys that are left while all reports are sent. */
+  #rest: Iterator<string> | undefined;
+  #timer: Timer | null = null;
+  /** Due time of the timer. */
+  #dueMs = 0;
+  #sending = false;
+  #stopped = false;
+  /** Last time all reports were sent. */
+  #allMs: number;
+
+  constructor(parts: SenderParts) {
+    this.#parts = parts;
+    this.#allMs = parts.clock.nowMs();
+    this.#plan(VOTES_EVERY_MS);
+  }
+
+  changed(key: string): void {
+    this.#changed.add(key);
+    this.#plan(COALESCE_MS);
+  }
+
+  /** Sends all reports, for a new leader. */
+  sendAll(): void {
+    this.#addAll();
+    this.#plan(COALESCE_MS);
+  }
+
+  stop(): void {
+    this.#stopped = true;
+    this.#timer?.cancel();
+  }
+
+  #plan(ms: number): void {
+    if (this.#stopped || this.#sending) return;
+    const { clock } = this.#parts;
+    const dueMs = clock.nowMs() + ms;
+    if (this.#timer !== null && this.#dueMs <= dueMs) return;
+    this.#timer?.cancel();
+    this.#dueMs = dueMs;
+    this.#timer = clock.setTimer(ms, () => void this.#send());
+  }
+
+  async #send(): Promise<void> {
+    const { json, clock, leader, vote, logger } = this.#parts;
+    const to = leader();
+    if (clock.nowMs() - this.#allMs >= ALL_EVERY_MS) this.#addAll();
+    const sent = this.#takeKeys();
+    this.#sending = true;
+    this.#timer = null;
+    let nextMs = VOTES_EVERY_MS;
+    // A node without checks sends nothing, not even empty reports.
+    const [anyKey] = this.#parts.keys();
+    try {
+      if (to !== null && anyKey !== undefined) {
+        const votes = sent.map(vote).filter((one) => one !== undefined);
+        const reply = await json.call<ReportsCall, ReportsReply>(to, VOTES_METHOD, { votes }, CALL_MS);
+        if (reply.wantsAll) this.#addAll();
+        if (this.#changed.size > 0 || this.#rest !== undefined) nextMs = MORE_MS;
+      }
+    } catch (error) {
+      for (const key of sent) this.#changed.add(key);
+      nextMs = RETRY_MS;
+      logger.debug("cannot send reports to the leader, retrying", { leader: to, error });
+    }
+    this.#sending = false;
+    this.#plan(nextMs);
+  }
+
+  #addAll(): void {
+    this.#allMs = this.#parts.clock.nowMs();
+    this.#rest = this.#parts.keys()[Symbol.iterator]();
+  }
+
+  /** The keys of the next call: changed ones first. */
+  #takeKeys(): string[] {
+    while (this.#rest !== undefined && this.#changed.size < VOTES_MAX) {
+      const next = this.#rest.next();
+      if (next.done) this.#rest = undefined;
+      else this.#changed.add(next.value);
+    }
+    const keys = nextPart(this.#changed.keys(), VOTES_MAX);
+    for (const key of keys) this.#changed.delete(key);
+    return keys;
+  }
+}

@@ -1,0 +1,212 @@
+import { ManualClock, SeededRng } from "@dister/testing";
+import { type Service, type ServiceInstance, STATUS } from "@dister/types";
+import { describe, expect, it } from "vitest";
+import { serviceOf } from "../../../test/service-of.ts";
+import { ServiceBalancers } from "./service-balancers.ts";
+
+/** A service with passing instances on these ports. */
+function service(ports: readonly number[], modifyIndex = 1): Service {
+  const node = ports.map((port) => ({ host: "h", port }));
+  return serviceOf({ name: "s", type: "tcp", node }, { status: STATUS.alive, checked: true, modifyIndex });
+}
+const weights = (balancers: ServiceBalancers, latenciesMs: readonly number[]): number[] =>
+  balancers
+    .of(service([1, 2]), { policy: "latency", latenciesMs })
+    .explain()
+    .candidates.map(({ effectiveWeight }) => effectiveWeight);
+
+it("changed latencies take effect without a change of the service", () => {
+  const balancers = new ServiceBalancers(new SeededRng(1), new ManualClock());
+  expect(weights(balancers, [10, 10])).toEqual([100, 100]);
+  expect(weights(balancers, [10, 40])).toEqual([100, 25]);
+  expect(weights(balancers, [])).toEqual([100, 100]);
+});
+
+it("round-robin continues after a change of the service and restarts after its deletion", () => {
+  const balancers = new ServiceBalancers(new SeededRng(1), new ManualClock());
+  const next = (of: Service): string | undefined =>
+    balancers.of(of, { policy: "round-robin" }).pick()?.port ?? undefined;
+  expect([next(service([1, 2, 3])), next(service([1, 2, 3]))]).toEqual(["1", "2"]);
+  expect(next(service([4, 3, 2, 1], 2))).toBe("3");
+  balancers.changed("s", null);
+  expect(next(service([1, 2, 3], 3))).toBe("1");
+});
+
+describe("slow start", () => {
+  const node = [1, 2].map((port) => ({ host: "h", port }));
+  const alive = { status: STATUS.alive, checked: true } as const;
+  const old = serviceOf({ name: "s", type: "tcp", node, slowstart: 10_000 }, { ...alive, statusChangedAtMs: 1 });
+
+  /** Balancers of a node and a service whose first instance changes. */
+  class Bench {
+    readonly clock = new ManualClock();
+    readonly #balancers = new ServiceBalancers(new SeededRng(1), this.clock);
+    #service = old;
+
+    /** Changes the first instance without a balancing request. */
+    update(first: Partial<ServiceInstance>): void {
+      const { statusChangedAtMs: sinceMs } = first;
+      const changed = sinceMs === undefined ? first : { ...first, sinceMs };
+      const node = [{ ...this.#service.node[0]!, ...changed }, old.node[1]!];
+      this.#service = { ...this.#service, node, modifyIndex: this.#service.modifyIndex + 1 };
+      this.#balancers.changed("s", this.#service);
+    }
+
+    /** Registers the service again in reverse order. */
+    reverse(): void {
+      const [modifyIndex, node] = [this.#service.modifyIndex + 1, [...this.#service.node].reverse()];
+      this.#service = { ...this.#service, node, modifyIndex, definedIndex: modifyIndex };
+      this.#balancers.changed("s", this.#service);
+    }
+
+    weights(): number[] {
+      const { candidates } = this.#balancers.of(this.#service, { policy: "priority" }).explain();
+      return candidates.map(({ effectiveWeight }) => Math.round(effectiveWeight));
+    }
+
+    ramp(): number[] {
+      return [0, 5_000, 5_000].map((passesMs) => {
+        this.clock.advance(passesMs);
+        return this.weights()[0]!;
+      });
+    }
+  }
+
+  it("gradually restores the weight of a recovered instance", () => {
+    const bench = new Bench();
+    bench.update({ statusChangedAtMs: bench.clock.wallMs() });
+    expect(bench.weights()).toEqual([10, 100]);
+    expect(bench.ramp()).toEqual([10, 55, 100]);
+  });
+
+  it.each([-3_600_000, -10_000, 10_000, 3_600_000])(
+    "has the configured duration if the clock of the leader differs by %i ms",
+    (skewMs) => {
+      const bench = new Bench();
+      bench.update({ status: STATUS.dead, statusChangedAtMs: bench.clock.wallMs() + skewMs });
+      bench.clock.advance(20_000);
+      bench.update({ ...alive, statusChangedAtMs: bench.clock.wallMs() + skewMs });
+      expect(bench.ramp()).toEqual([10, 55, 100]);
+    },
+  );
+
+  it("has the configured duration if the clock of this node is behind or jumps", () => {
+    const bench = new Bench();
+    bench.update({ statusChangedAtMs: bench.clock.wallMs() + 3_600_000 });
+    expect(bench.weights()).toEqual([10, 100]);
+    bench.clock.advance(5_000);
+    bench.clock.jumpWall(-86_400_000);
+    expect(bench.weights()).toEqual([55, 100]);
+    bench.update({ tags: ["another"] });
+    expect(bench.weights()).toEqual([55, 100]);
+    bench.clock.advance(5_000);
+    expect(bench.weights()).toEqual([100, 100]);
+  });
+
+  it("continues after a registration in another order", () => {
+    const bench = new Bench();
+    bench.update({ status: STATUS.dead });
+    bench.update({ ...alive, statusChangedAtMs: bench.clock.wallMs() + 3_600_000 });
+    bench.clock.advance(5_000);
+    bench.reverse();
+    expect(bench.weights()).toEqual([100, 55]);
+  });
+
+  it("restarts with each recovery, also if the log time does not advance", () => {
+    const bench = new Bench();
+    const statusChangedAtMs = bench.clock.wallMs();
+    bench.update({ statusChangedAtMs });
+    expect(bench.ramp()).toEqual([10, 55, 100]);
+    bench.update({ status: STATUS.dead, statusChangedAtMs });
+    bench.update({ ...alive, statusChangedAtMs });
+    expect(bench.ramp()).toEqual([10, 55, 100]);
+  });
+
+  it("starts for a recovery without an observed failure", () => {
+    const bench = new Bench();
+    bench.update({});
+    bench.clock.advance(60_000);
+    bench.update({ statusChangedAtMs: bench.clock.wallMs() - 30_000 });
+    expect(bench.ramp()).toEqual([10, 55, 100]);
+  });
+
+  it("does not apply to instances that stayed in use: protected, or used before their first check", () => {
+    for (const before of [
+      { status: STATUS.dead, retained: true },
+      { checked: false, sinceMs: 0 },
+    ]) {
+      const bench = new Bench();
+      bench.update(before);
+      bench.clock.advance(60_000);
+      bench.update({ ...alive, retained: false, statusChangedAtMs: bench.clock.wallMs() });
+      expect(bench.weights()).toEqual([100, 100]);
+    }
+  });
+
+  it("does not apply to instances that recover shortly after the end of a protection", () => {
+    const bench = new Bench();
+    bench.update({ status: STATUS.dead, retained: true, interval: "10000", rise: "2", timeout: "1000" });
+    bench.clock.advance(60_000);
+    bench.update({ retained: false });
+    bench.clock.advance(20_000);
+    bench.reverse();
+    bench.reverse();
+    bench.update({ ...alive, statusChangedAtMs: bench.clock.wallMs() });
+    expect(bench.weights()).toEqual([100, 100]);
+  });
+
+  it("applies to instances that were out of use after a protection: for long, by an operator, or by replacement", () => {
+    for (const [between, forMs] of [
+      [{ retained: false }, 30_000],
+      [{ retained: false, mode: "draining" }, 0],
+      [{ retained: false, checked: false, statusChangedAtMs: 0, definedIndex: 9, port: "9" }, 0],
+    ] as const) {
+      const bench = new Bench();
+      bench.update({ status: STATUS.dead, retained: true });
+      bench.update(between);
+      bench.clock.advance(forMs);
+      bench.update({ ...alive, mode: "active", statusChangedAtMs: bench.clock.wallMs() });
+      expect(bench.ramp()).toEqual([10, 55, 100]);
+    }
+  });
+
+  it("applies to instances that fail again after a protection", () => {
+    const bench = new Bench();
+    bench.update({ status: STATUS.dead, retained: true });
+    bench.update({ retained: false });
+    bench.update({ ...alive, statusChangedAtMs: bench.clock.wallMs() });
+    expect(bench.weights()).toEqual([100, 100]);
+    bench.update({ status: STATUS.dead });
+    bench.update({ ...alive, statusChangedAtMs: bench.clock.wallMs() + 1 });
+    expect(bench.ramp()).toEqual([10, 55, 100]);
+  });
+
+  it("applies to instances that were unknown and not in use", () => {
+    const bench = new Bench();
+    bench.update({ status: STATUS.dead, checked: false, statusChangedAtMs: 0 });
+    bench.update({ ...alive, statusChangedAtMs: bench.clock.wallMs() });
+    expect(bench.ramp()).toEqual([10, 55, 100]);
+  });
+});
+
+it("policy first prefers instances by the requested tag order", () => {
+  const balancers = new ServiceBalancers(new SeededRng(1), new ManualClock());
+  const node = ["x", "y"].map((tag, at) => ({ host: "h", port: at + 1, tags: [tag] }));
+  const of = serviceOf({ name: "s", type: "tcp", node }, { status: STATUS.alive, checked: true });
+  const first = (tagOrder: string[]) => balancers.of(of, { policy: "first", tagOrder }).pick()?.id;
+  expect([first(["y", "x"]), first(["x"]), first(["y"]), first(["none"])]).toEqual(["h:2", "h:1", "h:2", "h:1"]);
+});
+
+it("balancers are cached for a limited number of tag orders", () => {
+  const balancers = new ServiceBalancers(new SeededRng(1), new ManualClock());
+  const by = (...tagOrder: string[]) => balancers.of(service([1, 2]), { policy: "first", tagOrder });
+  const turns = balancers.of(service([1, 2]), { policy: "round-robin" });
+  expect(by("a", "b")).toBe(by("a", "b"));
+  expect(by("a", "b")).not.toBe(by("a"));
+  expect(by("")).not.toBe(balancers.of(service([1, 2]), { policy: "first" }));
+  const first = by("first");
+  for (let nth = 0; nth < 100; nth++) by(`t${nth}`);
+  expect(by("t99")).toBe(by("t99"));
+  expect(by("first")).not.toBe(first);
+  expect(balancers.of(service([1, 2]), { policy: "round-robin" })).toBe(turns);
+});

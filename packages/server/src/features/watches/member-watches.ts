@@ -1,0 +1,146 @@
+import { compareText, WaitingWatches, type Watches } from "@dister/model";
+import type {
+  ChangeEvent,
+  Clock,
+  LogId,
+  Service,
+  StateReader,
+  WatchChanges,
+  WatchEvent,
+  WatchQuery,
+  WatchState,
+  WatchTarget,
+} from "@dister/types";
+import type { Reads } from "../../api/api-node.ts";
+import type { MemberState } from "../../node/member-state.ts";
+import { isWatched, isWatchedKey, putEvent, watchEventOf, watchEventsOf } from "./watch-events.ts";
+
+/** Changes that are searched at once. */
+const SEARCHED_MAX = 1_000;
+const PAGE_KEYS = 500;
+const PAGE_INSTANCES = 200;
+/** Characters of values after which the other changes are returned later. */
+const CHARS_MAX = 512 * 1024;
+
+interface MemberWatchesParts {
+  readonly state: StateReader;
+  readonly reads: Pick<Reads, "kvPage">;
+  readonly member: MemberState;
+  readonly clock: Clock;
+}
+
+/** Watches of a member: of the state that it has applied itself. */
+export class MemberWatches implements Watches {
+  readonly #parts: MemberWatchesParts;
+  readonly #waiting: WaitingWatches;
+
+  constructor(parts: MemberWatchesParts) {
+    this.#parts = parts;
+    this.#waiting = new WaitingWatches(parts.clock, () => parts.state.appliedLogId());
+    parts.state.onChange((event) => this.#waiting.changed(event));
+    parts.state.onReset((logId) => this.#waiting.wakeAll(logId));
+  }
+
+  async changes(query: WatchQuery, from: LogId, waitMs: number): Promise<WatchChanges> {
+    const found = this.#since(query, from);
+    if (found.compacted || found.events.length > 0 || waitMs === 0) return found;
+    // The target has not changed up to this log id, so it does not matter whether the history still has that part.
+    const unchanged = await this.#waiting.next([query.target], waitMs);
+    const next = this.#since(query, Math.max(found.logid, unchanged));
+    if (next.compacted || next.events.length > 0) return next;
+    // Without a leader, this node may have missed changes.
+    const { raft, gateway } = this.#parts.member.services;
+    if (raft.leader === null) await gateway.readBarrier();
+    return next;
+  }
+
+  async state(query: WatchQuery, after?: string): Promise<WatchState> {
+    const { target } = query;
+    const { reads, state } = this.#parts;
+    if (target.type === "prefix") {
+      const page = { prefix: target.name, after: after ?? "", limit: PAGE_KEYS };
+      const { value, logId: logid } = await reads.kvPage(page, after === undefined ? "linearizable" : "local");
+      const events = value.records.map((record) => putEvent(record, logid));
+      return { events, logid, next: value.more ? value.records.at(-1)!.key : null };
+    }
+    if (after === undefined) await this.#parts.member.services.gateway.readBarrier();
+    if (target.type === "services") return this.#services(query, after ?? "");
+    return { events: this.#current(target, query), logid: state.appliedLogId(), next: null };
+  }
+
+  /** Ends all waits. */
+  stop(): void {
+    this.#waiting.stop();
+  }
+
+  /** A part of the services after a name, because all of them can have many thousands of instances. */
+  #services(query: WatchQuery, after: string): WatchState {
+    const { state } = this.#parts;
+    const logId = state.appliedLogId();
+    const events: WatchEvent[] = [];
+    let instances = 0;
+    for (const service of state.services()) {
+      if (compareText(service.name, after) <= 0) continue;
+      if (instances >= PAGE_INSTANCES) return { events, logid: logId, next: after };
+      events.push(...serviceEvents(service, logId, query));
+      instances += service.node.length || 1;
+      after = service.name;
+    }
+    return { events, logid: logId, next: null };
+  }
+
+  #current(target: Exclude<WatchTarget, { type: "prefix" | "services" }>, query: WatchQuery): WatchEvent[] {
+    const { state, member } = this.#parts;
+    const logId = state.appliedLogId();
+    switch (target.type) {
+      case "key": {
+        const record = state.kv(target.name);
+        return record === undefined ? [] : [putEvent(record, logId)];
+      }
+      case "service": {
+        const service = state.service(target.name);
+        return service === undefined ? [] : serviceEvents(service, logId, query);
+      }
+      case "lock": {
+        const lock = state.lock(target.name) ?? null;
+        return lock === null ? [] : [watchEventOf({ type: "lock", logId, name: target.name, lock })];
+      }
+      case "members":
+        return [watchEventOf({ type: "members", logId, membership: member.services.raft.membership })];
+    }
+  }
+
+  #since(query: WatchQuery, from: LogId): WatchChanges {
+    const { state } = this.#parts;
+    const events: WatchEvent[] = [];
+    let logid = from;
+    let chars = 0;
+    for (;;) {
+      const start = logid;
+      const changes = state.changesSince(start, SEARCHED_MAX, (key) => isWatchedKey(query.target, key));
+      if (changes.compacted) return { compacted: true, logid: state.appliedLogId() };
+      for (const event of changes.events) {
+        if (chars > CHARS_MAX && events.length > 0 && event.logId > logid) return { compacted: false, events, logid };
+        logid = event.logId;
+        if (!isWatched(query.target, event)) continue;
+        events.push(...watchEventsOf(event, query));
+        chars += charsOf(event, query);
+      }
+      logid = changes.throughLogId;
+      if (events.length > 0 || logid === start) return { compacted: false, events, logid };
+    }
+  }
+}
+
+/** Approximate size of a change; for instances, the work of finding the changed ones. */
+function charsOf(event: ChangeEvent, { previous, instances }: WatchQuery): number {
+  if (event.type === "service") return ((event.service ?? event.previous)?.node.length ?? 0) * (instances ? 10 : 200);
+  if (event.type !== "kv") return 0;
+  return (event.record?.value.length ?? 0) + (previous ? (event.previous?.value.length ?? 0) : 0);
+}
+
+/** A service as a part of the current state. */
+function serviceEvents(service: Service, logId: LogId, query: WatchQuery): WatchEvent[] {
+  const event = { type: "service", logId, name: service.name, service, previous: null } as const;
+  return watchEventsOf(event, { ...query, previous: false });
+}

@@ -1,0 +1,108 @@
+import { sleep } from "@dister/model";
+import {
+  isDisterError,
+  type LogId,
+  logIdIndex,
+  type Member,
+  type Membership,
+  type NodeId,
+  type Propagation,
+} from "@dister/types";
+import type { Self } from "../../cluster/identity/self.ts";
+import type { Gateway } from "../../gateway/gateway.ts";
+import type { NodeComponents } from "../../node/node-components.ts";
+import { JsonRpc } from "../../peers/json-rpc.ts";
+import type { AppliedCall } from "./calls.ts";
+import type { ChangeStream } from "./change-stream.ts";
+
+/** Call that waits until a member and its followers have a change. */
+const APPLIED_METHOD = "watchers.acknowledged";
+/** Additional time for the answer of a member, in milliseconds. */
+const ANSWER_MS = 500;
+const RETRY_MS = 100;
+
+export interface PropagationNode {
+  readonly components: Pick<NodeComponents, "rpc" | "clock"> & { readonly self: Pick<Self, "id"> };
+  readonly member: {
+    readonly raft: { readonly membership: Membership };
+    readonly gateway: Pick<Gateway, "applied">;
+  };
+  readonly clients: { readonly changes: Pick<ChangeStream, "waitUntilSent"> };
+}
+
+/** Waits until a change has reached all members and the client nodes that follow them. */
+export class PropagationTracker {
+  readonly #node: PropagationNode;
+  readonly #json: JsonRpc;
+
+  constructor(node: PropagationNode) {
+    this.#node = node;
+    this.#json = new JsonRpc(node.components.rpc);
+    this.#json.serve<AppliedCall, Propagation>(APPLIED_METHOD, (_from, call) => this.#propagationHere(call));
+  }
+
+  /** Waits for all members; unreachable ones are reported as pending. */
+  async waitUntilAcknowledged(logId: LogId, waitMs: number): Promise<Propagation> {
+    const deadlineMs = this.#node.components.clock.nowMs() + waitMs;
+    const { raft } = this.#node.member;
+    const { members } = raft.membership;
+    const answers = await Promise.all(
+      members.map((member) => this.#propagationAt(member, { raft, logId, deadlineMs })),
+    );
+    return {
+      acknowledged: answers.reduce((sum, { acknowledged }) => sum + acknowledged, 0),
+      pending: answers.flatMap(({ pending }) => pending),
+    };
+  }
+
+  /** Retries until the deadline: a restarting or disconnected member can return at any moment. */
+  async #propagationAt(
+    { id, name }: Member,
+    { raft, logId, deadlineMs }: { raft: PropagationNode["member"]["raft"]; logId: LogId; deadlineMs: number },
+  ): Promise<Propagation> {
+    const { clock, self } = this.#node.components;
+    for (;;) {
+      const call: AppliedCall = { logId, waitMs: Math.max(0, deadlineMs - clock.nowMs()) };
+      try {
+        return await (id === self.id ? this.#propagationHere(call) : this.#ask(id, call));
+      } catch (error) {
+        // Final errors: this node is stopping, or the member runs an older version.
+        const final = id === self.id ? "DISTER_ERR_STOPPED" : "DISTER_ERR_PEER_METHOD";
+        if (isDisterError(error, final) || clock.nowMs() + RETRY_MS >= deadlineMs)
+          return { acknowledged: 0, pending: [name] };
+      }
+      await sleep(clock, RETRY_MS);
+      // A removed member no longer counts.
+      if (!raft.membership.members.some((member) => member.id === id)) return { acknowledged: 0, pending: [] };
+    }
+  }
+
+  #ask(to: NodeId, call: AppliedCall): Promise<Propagation> {
+    return this.#json.call<AppliedCall, Propagation>(to, APPLIED_METHOD, call, call.waitMs + ANSWER_MS);
+  }
+
+  /** This member counts as one: its later replies include the change. */
+  async #propagationHere({ logId, waitMs }: AppliedCall): Promise<Propagation> {
+    const { clients, components } = this.#node;
+    const { clock } = components;
+    const deadlineMs = clock.nowMs() + waitMs;
+    await this.#applied(logId, deadlineMs);
+    const { acknowledged, pending } = await clients.changes.waitUntilSent(
+      logId,
+      Math.max(0, deadlineMs - clock.nowMs()),
+    );
+    return { acknowledged: acknowledged + 1, pending };
+  }
+
+  /** The gateway has a shorter time limit than this wait, so repeat the call. */
+  async #applied(logId: LogId, deadlineMs: number): Promise<void> {
+    const { clock } = this.#node.components;
+    for (;;) {
+      try {
+        return await this.#node.member.gateway.applied(logIdIndex(logId), deadlineMs - clock.nowMs());
+      } catch (error) {
+        if (!isDisterError(error, "DISTER_ERR_TIMEOUT") || clock.nowMs() >= deadlineMs) throw error;
+      }
+    }
+  }
+}

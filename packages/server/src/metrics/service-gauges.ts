@@ -1,0 +1,151 @@
+import { setImmediate } from "node:timers/promises";
+import { stateOf } from "@dister/model";
+import { type InstanceState, LIMITS, type Service } from "@dister/types";
+import { Counter, Gauge, type Registry } from "prom-client";
+import type { LatenciesMs } from "../features/services/asked-latencies.ts";
+
+/** Statistics of the checks that a member runs. */
+export interface CheckStats {
+  /** Number of instances that this node checks. */
+  readonly targets: number;
+  /** Number of started checks. */
+  readonly checks: number;
+  /** Number of checks that started late. */
+  readonly late: number;
+  /** Maximum delay of a check in milliseconds. */
+  readonly worstMs: number;
+}
+
+const NO_CHECKS: CheckStats = { targets: 0, checks: 0, late: 0, worstMs: 0 };
+
+/** Source of the service metrics. */
+export interface ServiceMetricsSource {
+  /** Services in the local state, sorted by name. */
+  services(): readonly Service[];
+  /** Null on a node that runs no checks. */
+  checks(): CheckStats | null;
+  /** Latencies of successful checks by position in the service; undefined if unknown. */
+  latenciesMs(service: Service): LatenciesMs;
+}
+
+const MS_PER_SECOND = 1_000;
+/** Services whose metrics are collected in one turn of the event loop, in about 1 ms. */
+const SERVICES_PER_TURN = 100;
+/** Every state has a series, also without instances, because alerts cannot compare a missing series. */
+const NO_INSTANCES: Readonly<Record<InstanceState, number>> = {
+  passing: 0,
+  warning: 0,
+  critical: 0,
+  unknown: 0,
+  draining: 0,
+  maintenance: 0,
+};
+
+/** The largest metric as text: the registry would format its 6,000 series in one turn, in 14 ms. */
+export async function instanceCountsText(source: Pick<ServiceMetricsSource, "services">): Promise<string> {
+  const name = "dister_service_instances";
+  const lines = [`# HELP ${name} Instances of a service by state.`, `# TYPE ${name} gauge`];
+  for (const [at, service] of source.services().slice(0, LIMITS.metricServicesMax).entries()) {
+    if (at % SERVICES_PER_TURN === 0) await setImmediate();
+    const counts = { ...NO_INSTANCES };
+    for (const instance of service.node) counts[stateOf(instance)] += 1;
+    // Names of services have no character that a label must escape.
+    for (const [state, count] of Object.entries(counts))
+      lines.push(`${name}{service="${service.name}",state="${state}"} ${count}`);
+  }
+  return lines.join("\n");
+}
+
+/** Other gauges of each service, from the local state. */
+export function serviceGauges(registry: Registry, source: ServiceMetricsSource): void {
+  const registers = [registry];
+  const shown = (): readonly Service[] => source.services().slice(0, LIMITS.metricServicesMax);
+  new Gauge({
+    name: "dister_service_protected",
+    help: "1 while critical instances of a service stay in use during a mass failure.",
+    labelNames: ["service"],
+    registers,
+    collect() {
+      this.reset();
+      for (const { name, protectedMs } of shown()) this.set({ service: name }, protectedMs > 0 ? 1 : 0);
+    },
+  });
+  new Gauge({
+    name: "dister_services_left_out",
+    help: "Services without metrics because of the limit.",
+    registers,
+    collect() {
+      this.set(Math.max(0, source.services().length - LIMITS.metricServicesMax));
+    },
+  });
+}
+
+/** Check latency of each instance, on the leader, and the number of omitted instances. */
+export function latencyGauges(registry: Registry, source: ServiceMetricsSource): void {
+  const registers = [registry];
+  let omitted = 0;
+  new Gauge({
+    name: "dister_check_latency_seconds",
+    help: "Smoothed time of the successful checks of an instance, on the leader.",
+    labelNames: ["service", "instance"],
+    registers,
+    async collect() {
+      this.reset();
+      let shown = 0;
+      omitted = 0;
+      for (const [at, service] of source.services().entries()) {
+        if ((at + 1) % SERVICES_PER_TURN === 0) await setImmediate();
+        // Omitted instances are only counted. Reading the latencies of ten thousand would block the event loop.
+        const latenciesMs = shown < LIMITS.metricInstancesMax ? source.latenciesMs(service) : null;
+        service.node.forEach(({ id }, position) => {
+          const ms = latenciesMs?.[position];
+          if (shown === LIMITS.metricInstancesMax) omitted++;
+          else if (ms !== undefined) {
+            this.set({ service: service.name, instance: id }, ms / MS_PER_SECOND);
+            shown++;
+          }
+        });
+      }
+    },
+  });
+  // Registered last, because a scrape reads the metrics in this order.
+  new Gauge({
+    name: "dister_check_latency_left_out",
+    help: "Instances without check latency because of the limit.",
+    registers,
+    collect() {
+      this.set(omitted);
+    },
+  });
+}
+
+/** Counters and gauges of the checks that this node runs. */
+export function checkMetrics(registry: Registry, source: ServiceMetricsSource): void {
+  const registers = [registry];
+  const stats = (): CheckStats => source.checks() ?? NO_CHECKS;
+  const counter = (name: string, help: string, read: () => number): void => {
+    new Counter({
+      name,
+      help,
+      registers,
+      collect() {
+        this.reset();
+        this.inc(read());
+      },
+    });
+  };
+  const gauge = (name: string, help: string, read: () => number): void => {
+    new Gauge({
+      name,
+      help,
+      registers,
+      collect() {
+        this.set(read());
+      },
+    });
+  };
+  counter("dister_checks_total", "Checks that this node started.", () => stats().checks);
+  counter("dister_checks_late_total", "Checks that this node started late.", () => stats().late);
+  gauge("dister_check_targets", "Instances that this node checks.", () => stats().targets);
+  gauge("dister_check_lateness_max_seconds", "Maximum delay of a check.", () => stats().worstMs / MS_PER_SECOND);
+}

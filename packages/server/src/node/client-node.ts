@@ -1,0 +1,209 @@
+import {
+  type Caller,
+  type Clock,
+  hexIdOf,
+  type NodeInfo,
+  type ObservedAddress,
+  type Rng,
+  type Timer,
+} from "@dister/types";
+import type { Latencies } from "../api/api-node.ts";
+import { ChangeFollower } from "../client-node/change-follower.ts";
+import { ClientMetrics } from "../client-node/client-metrics.ts";
+import { ClientOperations } from "../client-node/client-operations.ts";
+import { ClientReads } from "../client-node/client-reads.ts";
+import { clientRoutes } from "../client-node/client-routes.ts";
+import { ForwardedWatches } from "../client-node/forwarded-watches.ts";
+import { dataOf, Forwarder } from "../client-node/forwarder.ts";
+import { KeyCache } from "../client-node/key-cache.ts";
+import { Registry } from "../client-node/registry.ts";
+import { Servers } from "../client-node/servers.ts";
+import { Discovery } from "../cluster/discovery/discovery.ts";
+import type { HelloAddress } from "../cluster/discovery/peer-address.ts";
+import { PeerDirectory } from "../cluster/discovery/peer-directory.ts";
+import { clientAuthority } from "../dispatch/authority.ts";
+import { AskedLatencies, LATENCIES_CALL_MS, LATENCIES_METHOD } from "../features/services/asked-latencies.ts";
+import { Metrics } from "../metrics/metrics.ts";
+import { SlownessMonitor } from "../metrics/slowness-monitor.ts";
+import { PeerCalls } from "../peers/peer-calls.ts";
+import { Api, type ApiOptions } from "../transport/api.ts";
+import { tokenHeader } from "../transport/caller.ts";
+import type { NodeComponents } from "./node-components.ts";
+
+/** The components of a client node. The caller closes them after the node has stopped. */
+export type ClientComponents = Omit<NodeComponents, "log" | "state">;
+
+export interface ClientNodeOptions {
+  /** Addresses of servers; one that answers reports the others. */
+  readonly peers: readonly HelloAddress[];
+  /** Scan the local network for servers; default: false. */
+  readonly scan?: boolean;
+  readonly api: ApiOptions;
+  /** Approximate memory of the key cache in bytes; 0: no cache. */
+  readonly cacheBytes: number;
+  /** Time for which a request waits for an available server; default: 4,000 ms. */
+  readonly holdMs?: number;
+  /** True if the connections to servers cross a network without TLS: requests with a token are then refused. */
+  readonly isUnencrypted?: boolean;
+}
+
+/** Milliseconds between two refreshes of the known servers: normally, and while none or a new one is connected. */
+const REFRESH_MS = 2_000;
+const SEARCH_MS = 100;
+/** Time after which the status is returned without the members, in milliseconds. */
+const MEMBERS_HOLD_MS = 500;
+
+/**
+ * A node without data and membership: it finds the servers of the cluster and serves the same API on its own machine by
+ * forwarding requests. Its in-memory keys and services follow the changes in the cluster.
+ */
+export class ClientNode {
+  readonly directory: PeerDirectory;
+  readonly discovery: Discovery;
+  readonly latencies: Latencies;
+  readonly operations: ClientOperations;
+  readonly metrics: Metrics;
+  readonly rng: Rng;
+  readonly clock: Clock;
+  readonly #servers: Servers;
+  readonly #follower: ChangeFollower;
+  readonly #api: Api;
+  readonly #slowness: SlownessMonitor;
+  #timer: Timer | null = null;
+  #stopping = false;
+
+  constructor(components: ClientComponents, options: ClientNodeOptions) {
+    const { self, clock, network, rng, logger, transport } = components;
+    this.rng = rng;
+    this.clock = clock;
+    const cache = new KeyCache(options.cacheBytes);
+    const registry = new Registry();
+    this.metrics = new Metrics({
+      status: () => null,
+      notReady: () => this.notReady,
+      keyCount: () => cache.size,
+      stateBytes: () => cache.bytes,
+      peersUp: () => this.#servers.connected.length,
+      host: components.host,
+      services: () => registry.all(),
+      checks: () => null,
+      latenciesMs: () => [],
+    });
+    this.#slowness = new SlownessMonitor({ clock, logger, onDelay: (ms) => this.metrics.eventLoopDelayed(ms / 1_000) });
+    const rpc = new PeerCalls(components.rpc, {
+      ended: (method, outcome) => this.metrics.call(method, outcome),
+      isMember: () => false,
+      hasTokens: () => false,
+    });
+    // A client node has no own cluster; `Servers` selects the one to follow.
+    this.directory = new PeerDirectory({ self: self.id, transport, others: { take: () => false }, clock });
+    const { directory } = this;
+    this.discovery = new Discovery(
+      { self, directory, rpc, network, clock, logger },
+      { peers: options.peers, scan: options.scan ?? false, hasCluster: () => this.#servers.connected.length > 0 },
+    );
+    this.#servers = new Servers(
+      { directory, discovery: this.discovery, rpc, clock, logger },
+      {
+        holdMs: options.holdMs ?? 4_000,
+        replaced: () => {
+          follower.reset();
+          reads.reset();
+        },
+      },
+    );
+    const servers = this.#servers;
+    this.#follower = new ChangeFollower({ servers, cache, registry, clock, logger });
+    const follower = this.#follower;
+    this.operations = new ClientOperations({
+      ...{ self, servers, follower, cache, registry },
+      isStopping: () => this.#stopping,
+    });
+    const tally = new ClientMetrics(this.metrics.registry, {
+      cacheBytes: () => cache.bytes,
+      cacheKeys: () => cache.size,
+      servers: () => servers.connected.length,
+      ageSeconds: () => (follower.ageMs ?? 0) / 1_000,
+    });
+    const session = hexIdOf(rng.bytes(8));
+    const forwarder = new Forwarder({
+      ...{ servers, clock, session },
+      leader: () => follower.leader,
+      minLogId: () => reads.minLogId,
+    });
+    const reads = new ClientReads({ forwarder, servers, follower, cache, registry, tally });
+    this.latencies = new AskedLatencies(clock, async (call) => {
+      const [server] = servers.ranked(call.name);
+      if (server === undefined) throw servers.unavailable();
+      return servers.call(server, LATENCIES_METHOD, call, LATENCIES_CALL_MS);
+    });
+    const { latencies, metrics } = this;
+    const operations = {
+      health: () => this.operations.health(),
+      status: async (caller: Caller) => ({ ...this.operations.view, members: await membersOf(forwarder, caller) }),
+    };
+    const watchesOf = (caller: Caller) => new ForwardedWatches(forwarder, caller);
+    const node = { reads, latencies, operations, metrics, rng, clock, watchesOf, logger, follower };
+    const authority = clientAuthority(options.isUnencrypted === true);
+    this.#api = new Api(node, options.api, (server) => clientRoutes(server, node, forwarder), { watchesOf, authority });
+  }
+
+  /**
+   * Opens the API and searches for servers.
+   * @returns the address of the API, for example `http://127.0.0.1:4168`.
+   */
+  async start(): Promise<string> {
+    const url = await this.#api.listen();
+    this.discovery.start();
+    this.#refresh();
+    this.#follower.start();
+    this.#slowness.start();
+    return url;
+  }
+
+  /** Reason why the node is not ready, undefined if it is. */
+  get notReady(): string | undefined {
+    return this.operations.health().reason ?? undefined;
+  }
+
+  /** Records a node of the group. The owner of the transport must call this for every handshake. */
+  observe(info: NodeInfo, sighting?: ObservedAddress): void {
+    this.directory.observe(info, sighting);
+  }
+
+  /** Stops gracefully after answering the pending requests. */
+  async stop(): Promise<void> {
+    if (this.#stopping) return;
+    this.#stopping = true;
+    await this.#api.close();
+    this.#servers.stop();
+    this.#timer?.cancel();
+    this.discovery.stop();
+    this.#slowness.stop();
+  }
+
+  /** Refreshes the known servers, which may have joined a cluster or gained new members. */
+  #refresh(): void {
+    const known = this.directory.all().length;
+    void this.discovery.refresh().finally(() => {
+      if (this.#stopping) return;
+      this.#servers.refresh();
+      const isSettled = this.#servers.connected.length > 0 && this.directory.all().length === known;
+      const restMs = isSettled ? REFRESH_MS : SEARCH_MS;
+      this.#timer = this.clock.setTimer(restMs, () => this.#refresh());
+    });
+  }
+}
+
+/** The members according to a server; empty if no server answers soon. */
+async function membersOf(forwarder: Forwarder, caller: Caller): Promise<unknown> {
+  const request = {
+    method: "GET",
+    url: "/node",
+    headers: tokenHeader(caller),
+    body: new Uint8Array(0),
+    holdMs: MEMBERS_HOLD_MS,
+  };
+  const reply = await forwarder.send(request).catch(() => undefined);
+  return reply?.status === 200 ? dataOf(reply) : [];
+}

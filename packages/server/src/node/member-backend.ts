@@ -1,0 +1,121 @@
+import {
+  type Backend,
+  type BackendCall,
+  type BackendState,
+  type Caller,
+  type Clock,
+  isDisterError,
+  type Lease,
+  type LeaseId,
+  type LogId,
+  type Member,
+  type Need,
+  NO_MEMBERSHIP,
+  type NodeId,
+  type ServiceChecks,
+} from "@dister/types";
+import type { ServiceReport } from "@dister/types/schemas";
+import type { Consistency, Operations, Writes } from "../api/api-node.ts";
+import { type AccessControl, Permit } from "../dispatch/permit.ts";
+import type { LeaderHistory } from "../features/admin/leader-history.ts";
+import { retryUntilKnown } from "../gateway/retry.ts";
+import type { MemberState } from "./member-state.ts";
+
+/** Time for which a report waits for a leader. */
+const REPORT_MS = 3_000;
+
+interface MemberBackendParts {
+  readonly self: { readonly id: NodeId };
+  readonly state: BackendState;
+  readonly member: MemberState;
+  readonly history: LeaderHistory;
+  readonly control: AccessControl;
+  readonly writes: Writes;
+  readonly operations: Pick<Operations, "report" | "checks">;
+  readonly clock: Clock;
+}
+
+/** A member for the adapters of other protocols. */
+export class MemberBackend implements Backend {
+  readonly self: NodeId;
+  readonly state: BackendState;
+  readonly #parts: MemberBackendParts;
+  /** Until it resolves, the state can be empty or as old as the last stop. */
+  #firstSync: Promise<void> | undefined;
+
+  constructor(parts: MemberBackendParts) {
+    this.self = parts.self.id;
+    this.state = parts.state;
+    this.#parts = parts;
+  }
+
+  members(): readonly Member[] {
+    return (this.#parts.member.current?.raft.membership ?? NO_MEMBERSHIP).members;
+  }
+
+  leader(): ReturnType<Backend["leader"]> {
+    const { member, history, clock } = this.#parts;
+    const { status } = member;
+    const lostMs = history.leaderless === null ? 0 : clock.nowMs() - history.leaderless.at.nowMs;
+    return { id: status?.leader ?? null, silentMs: status?.leaderSilentMs ?? lostMs };
+  }
+
+  async sync(consistency: Consistency): Promise<void> {
+    const { gateway } = this.#parts.member.services;
+    if (consistency === "linearizable") return gateway.readBarrier();
+    this.#firstSync ??= gateway.readBarrier().catch((error: unknown) => {
+      this.#firstSync = undefined;
+      throw error;
+    });
+    return this.#firstSync;
+  }
+
+  isPublic(need: Need): boolean {
+    try {
+      this.#parts.control.authority.authorize(undefined, [need]);
+      return true;
+    } catch (error) {
+      if (isDisterError(error)) return false;
+      throw error;
+    }
+  }
+
+  open({ secret, address, channel }: Caller, name: string): BackendCall {
+    const { control, writes } = this.#parts;
+    const caller = {
+      address,
+      channel,
+      // The first token of the cluster can arrive during the request.
+      get secret() {
+        return control.authority.isOn ? secret : undefined;
+      },
+    };
+    const permit = new Permit(control, caller, name);
+    let logId: LogId | undefined;
+    return {
+      require: (needs) => permit.require(needs),
+      allows: (need) => permit.confirm().allows(need, this.state),
+      write: async (command) => {
+        permit.isAudited = true;
+        const outcome = await writes.write(command, { address, requestId: undefined, permit });
+        logId = outcome.logId;
+        return outcome;
+      },
+      end: (outcome) => permit.end(outcome, logId),
+    };
+  }
+
+  async renew(id: LeaseId): Promise<Lease> {
+    return (await this.#parts.member.services.leases.renew([id]))[0]!;
+  }
+
+  async report(reports: readonly ServiceReport[]): Promise<void> {
+    const { clock, operations } = this.#parts;
+    const attempt = () => operations.report(reports).then(() => true);
+    await retryUntilKnown({ clock, holdMs: REPORT_MS, requestId: "", isRead: true, attempt });
+  }
+
+  checks(service: string): Promise<ServiceChecks> {
+    return this.#parts.operations.checks(service);
+  }
+}

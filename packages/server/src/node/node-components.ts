@@ -1,0 +1,31 @@
+import type {
+  Clock,
+  CommandOutcome,
+  Logger,
+  LogStore,
+  PeerRpc,
+  Rng,
+  StateMachine,
+  StateReader,
+  Transport,
+} from "@dister/types";
+import type { HostNetwork } from "../cluster/discovery/host-network.ts";
+import type { IdentityFile } from "../cluster/identity/identity.ts";
+import type { Self } from "../cluster/identity/self.ts";
+import type { HostStats } from "../metrics/host-stats.ts";
+
+/** The parts of a node, created and closed by its owner. */
+export interface NodeComponents {
+  readonly identity: IdentityFile;
+  readonly self: Self;
+  readonly log: LogStore;
+  readonly state: StateMachine<CommandOutcome> & StateReader;
+  readonly transport: Transport;
+  readonly rpc: PeerRpc;
+  readonly network: HostNetwork;
+  readonly clock: Clock;
+  readonly rng: Rng;
+  readonly logger: Logger;
+  /** Disk and connection figures for the status and the metrics, which omit them otherwise. */
+  readonly host?: HostStats | undefined;
+}

@@ -1,0 +1,26 @@
+import type { RaftOptions } from "@dister/raft";
+import type { HelloAddress } from "../cluster/discovery/peer-address.ts";
+import type { CleanupPolicy } from "../cluster/membership/membership-update.ts";
+import type { HealthOptions } from "../features/health/health-monitor.ts";
+import type { GatewayOptions } from "../gateway/gateway.ts";
+import type { ApiOptions } from "../transport/api.ts";
+
+/** Options of a node. */
+export interface NodeOptions {
+  /** Number of servers that found a cluster; 1 for a standalone node. */
+  readonly minNode: number;
+  /** Seed addresses for discovery. */
+  readonly peers: readonly HelloAddress[];
+  /** Searches the local network while the node belongs to no cluster. Default: false. */
+  readonly scan?: boolean;
+  readonly api: ApiOptions;
+  readonly raft?: Partial<RaftOptions>;
+  /** Automatic removal of dead members. Default: never. */
+  readonly cleanup?: CleanupPolicy;
+  readonly checks?: Partial<HealthOptions>;
+  readonly gateway?: Partial<GatewayOptions>;
+  /** Key of the group. It encrypts the passwords of checks in backups, which omit them without it. */
+  readonly secret?: string;
+  /** Receives the failure of disk, database, or an assertion. The node has stopped; end the process. */
+  readonly onFatal: (error: unknown) => void;
+}

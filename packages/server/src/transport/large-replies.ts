@@ -1,0 +1,102 @@
+import { Readable } from "node:stream";
+import { type Clock, DisterError, LIMITS } from "@dister/types";
+import type { EventLoopYielder } from "../api/event-loop-yielder.ts";
+import { charsOf, jsonPieces, PIECE_CHARS, piecesOf } from "./json-pieces.ts";
+
+/** A reply without progress for this time is aborted if a new one needs its memory. */
+const STALLED_MS = 1_000;
+/** Memory for encoded bytes in the stream and the response, in addition to the values. */
+const BUFFER_BYTES = 256 * 1024;
+/** Limits a piece of short texts that take long to find, such as the names of folders. */
+const PIECE_TEXTS = 200;
+
+interface Response {
+  destroy(): unknown;
+}
+
+interface LargeReply {
+  readonly response: Response;
+  readonly bytes: number;
+  progressAtMs: number;
+}
+
+/**
+ * Encodes replies. A large one is encoded while its client reads it, one piece per turn of the event loop, and counts
+ * towards `LIMITS.httpRepliesBytesMax` until then.
+ */
+export class LargeReplies {
+  readonly #clock: Pick<Clock, "nowMs">;
+  readonly #yielder: EventLoopYielder;
+  readonly #bytesMax: number;
+  readonly #active = new Set<LargeReply>();
+  #bytes = 0;
+
+  constructor(
+    parts: { clock: Pick<Clock, "nowMs">; yielder: EventLoopYielder },
+    bytesMax: number = LIMITS.httpRepliesBytesMax,
+  ) {
+    this.#clock = parts.clock;
+    this.#yielder = parts.yielder;
+    this.#bytesMax = bytesMax;
+  }
+
+  /**
+   * @returns the JSON text of a small value, or a stream for a large one.
+   * @throws DisterError `DISTER_ERR_BUSY` if there is not enough memory for a large one.
+   */
+  encode(value: unknown, response: Response): string | Readable {
+    const pieces = jsonPieces(value);
+    const first = pieces.next().value ?? "";
+    return first.length < PIECE_CHARS ? first : this.#stream(first, pieces, response, charsOf(value));
+  }
+
+  /** True while less than half of the memory is in use. */
+  get hasRoom(): boolean {
+    return this.#bytes < this.#bytesMax / 2;
+  }
+
+  /** As {@link encode}, for the parts of a text. */
+  join(texts: Iterable<string>, response: Response): string | Readable {
+    const pieces = piecesOf(texts, PIECE_TEXTS);
+    const [first, second] = [pieces.next().value ?? "", pieces.next().value];
+    return second === undefined ? first : this.#stream(first + second, pieces, response, first.length + second.length);
+  }
+
+  #stream(first: string, pieces: Iterator<string, void>, response: Response, bytes: number): Readable {
+    const reply = this.#reserve(response, bytes + BUFFER_BYTES);
+    const stream = Readable.from(this.#spread(first, pieces, reply), { objectMode: false });
+    // The generator does not run at all if the client disconnects before the first piece.
+    return stream.once("close", () => this.#release(reply));
+  }
+
+  async *#spread(first: string, rest: Iterator<string, void>, reply: LargeReply): AsyncGenerator<string> {
+    yield first;
+    for (;;) {
+      await this.#yielder.next();
+      reply.progressAtMs = this.#clock.nowMs();
+      const { value, done } = rest.next();
+      if (done === true) return;
+      yield value;
+    }
+  }
+
+  #reserve(response: Response, bytes: number): LargeReply {
+    const nowMs = this.#clock.nowMs();
+    while (this.#bytes > 0 && this.#bytes + bytes > this.#bytesMax) {
+      const [slowest] = [...this.#active].sort((a, b) => a.progressAtMs - b.progressAtMs);
+      if (slowest === undefined || nowMs - slowest.progressAtMs < STALLED_MS) {
+        throw new DisterError("DISTER_ERR_BUSY", { what: "sending large replies", limit: `${this.#bytesMax} bytes` });
+      }
+      slowest.response.destroy();
+      this.#release(slowest);
+    }
+    const reply = { response, bytes, progressAtMs: nowMs };
+    this.#active.add(reply);
+    this.#bytes += bytes;
+    return reply;
+  }
+
+  #release(reply: LargeReply): void {
+    if (this.#active.delete(reply)) this.#bytes -= reply.bytes;
+  }
+}

@@ -45,7 +45,9 @@ export function failureOf(error: unknown, request: RequestContext): Failure {
     return { message, code: "DISTER_ERR_INTERNAL", exitCode: EXIT.failed, text: `ERROR: ${message}` };
   }
   if (error.code === "DISTER_ERR_PEER_UNREACHABLE" && isLocal(error)) return unreachableFailure(error, request.urls);
-  const exitCode = request.change && mayBeApplied(error) ? EXIT.unknown : exitCodeOf(error);
+  // The reply of a node does not include whether its call to an unreachable peer was sent.
+  const isUnknown = error.effect === "unknown" && error.code !== "DISTER_ERR_PEER_UNREACHABLE";
+  const exitCode = request.change && isUnknown ? EXIT.unknown : exitCodeOf(error);
   const hint = HINTS[error.code] ?? "";
   return { message: error.message, code: error.code, exitCode, text: `ERROR: ${error.message}${hint}` };
 }
@@ -84,12 +86,6 @@ function exitCodeOf(error: DisterError): ExitCode {
     default:
       return EXIT.failed;
   }
-}
-
-/** True for an error of the node, or of a proxy, after which a write may have been applied. */
-function mayBeApplied(error: DisterError): boolean {
-  if (error.code === "DISTER_ERR_TIMEOUT" || error.code === "DISTER_ERR_MESSAGE") return true;
-  return error.status >= 500 && !error.retryable;
 }
 
 /** True for an error of this process. An error that a node sent has a complete message and no details. */

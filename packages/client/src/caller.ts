@@ -107,13 +107,13 @@ export class Caller {
       const limitMs = Math.max(1, Math.min(shareMs, deadlineMs - clock.nowMs()));
       const limits = { ...options, timeoutMs: limitMs, requestId, readResponse };
       const outcome = await this.#attempt(urls[position]!, call, limits);
-      if (outcome.kind === "data" || !outcome.retryable) this.#preferred = position;
+      if (outcome.kind === "data" || !outcome.error.retryable) this.#preferred = position;
       if (outcome.kind === "data") {
         options.onMetadata?.(outcome.metadata);
         return outcome.data;
       }
-      if (!outcome.retryable) throw callError(outcome.error, maybeApplied, requestId);
-      maybeApplied ||= outcome.maybeApplied;
+      if (!outcome.error.retryable) throw callError(outcome.error, maybeApplied, requestId);
+      maybeApplied ||= outcome.error.effect === "unknown";
 
       const pauseMs = this.#pauseAfter(attempt);
       const isLast = attempt >= retries || clock.nowMs() + pauseMs >= deadlineMs;
@@ -169,7 +169,7 @@ export class Caller {
       if (controller.signal.reason !== TIME_OVER) return networkOutcome(url, thrown);
       const what = `${call.method} ${call.path}`;
       const error = new DisterError("DISTER_ERR_TIMEOUT", { what, timeoutMs: Math.round(timeoutMs) });
-      return { kind: "error", error, retryable: true, maybeApplied: true, data: undefined };
+      return { kind: "error", error, data: undefined };
     } finally {
       timer.cancel();
       signal?.removeEventListener("abort", abort);

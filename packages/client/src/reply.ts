@@ -6,33 +6,11 @@ export type Outcome =
   | {
       readonly kind: "error";
       readonly error: DisterError;
-      /** True if the same request can succeed at another node or later. */
-      readonly retryable: boolean;
-      /** False if the request was certainly not applied. */
-      readonly maybeApplied: boolean;
       /** Data of the reply in addition to the error. */
       readonly data: unknown;
     };
 
-/** Retryable errors that prove that nothing was written. */
-const NOT_APPLIED: ReadonlySet<ErrorCode> = new Set([
-  "DISTER_ERR_NO_LEADER",
-  "DISTER_ERR_NO_SERVER",
-  "DISTER_ERR_NOT_LEADER",
-  "DISTER_ERR_NOT_FORMED",
-  "DISTER_ERR_BUSY",
-  "DISTER_ERR_STATE_FULL",
-  "DISTER_ERR_TRANSFERRING",
-  "DISTER_ERR_MEMBERSHIP_PENDING",
-]);
-
-const failed = (error: DisterError, maybeApplied: boolean, data?: unknown): Outcome => ({
-  kind: "error",
-  error,
-  retryable: error.retryable,
-  maybeApplied,
-  data,
-});
+const failed = (error: DisterError, data?: unknown): Outcome => ({ kind: "error", error, data });
 
 /** Decodes a reply of the API, or of another server at its address. */
 export function outcomeOf(url: string, status: number, text: string): Outcome {
@@ -41,14 +19,11 @@ export function outcomeOf(url: string, status: number, text: string): Outcome {
     const { result: _result, message: _message, data, ...metadata } = reply;
     return { kind: "data", data, metadata };
   }
-  if (reply?.["result"] === 0) {
-    const error = errorOf(reply["code"], reply["message"]);
-    return failed(error, !NOT_APPLIED.has(error.code), reply["data"]);
-  }
+  if (reply?.["result"] === 0) return failed(errorOf(reply["code"], reply["message"]), reply["data"]);
   const reason = `status ${status}, not a reply of dister`;
   // The reply of a proxy, or of a node that is shutting down.
-  if (status >= 500) return failed(new DisterError("DISTER_ERR_PEER_UNREACHABLE", { peer: url, reason }), true);
-  return failed(new DisterError("DISTER_ERR_MESSAGE", { reason }), true);
+  if (status >= 500) return failed(new DisterError("DISTER_ERR_PEER_UNREACHABLE", { peer: url, reason }));
+  return failed(new DisterError("DISTER_ERR_MESSAGE", { reason }));
 }
 
 /** Converts a network error to an outcome. */
@@ -58,15 +33,14 @@ export function networkOutcome(url: string, thrown: unknown): Outcome {
   // fetch blocks ports of other protocols: nothing was sent, and retries are useless.
   const isBadPort = leaf["message"] === "bad port";
   const reason = code ?? (isBadPort ? "fetch blocks this port: use another API port" : "connection failed");
-  const error = new DisterError("DISTER_ERR_PEER_UNREACHABLE", { peer: url, reason }, { cause: thrown });
   // Without a connection, nothing was sent. Browsers do not report this, so there the write may have been applied.
-  const connected =
+  const sent =
     !isBadPort &&
     !/CERT|^UNABLE_TO_VERIFY/.test(code ?? "") &&
     leaf["syscall"] !== "connect" &&
     leaf["syscall"] !== "getaddrinfo" &&
     code !== "UND_ERR_CONNECT_TIMEOUT";
-  return failed(error, connected);
+  return failed(new DisterError("DISTER_ERR_PEER_UNREACHABLE", { peer: url, reason, sent }, { cause: thrown }));
 }
 
 function parsed(text: string): Readonly<Record<string, unknown>> | undefined {

@@ -76,7 +76,7 @@ export class RequestNumbers {
     this.#session = newSession(name);
   }
 
-  /** Runs one request with a new id. After `DISTER_ERR_UNKNOWN_OUTCOME`, the id remains valid for repetitions. */
+  /** Runs one request with a new id. After an error with an unknown effect, the id remains valid for repetitions. */
   async run<T>(request: (requestId: string) => Promise<T>): Promise<T> {
     const open = this.open();
     let isKnown = false;
@@ -85,7 +85,7 @@ export class RequestNumbers {
       isKnown = true;
       return result;
     } catch (error) {
-      isKnown = isDisterError(error) && error.code !== "DISTER_ERR_UNKNOWN_OUTCOME";
+      isKnown = isDisterError(error) && error.effect !== "unknown";
       throw error;
     } finally {
       this.settle(open, isKnown);

@@ -15,6 +15,7 @@ export {
   ERRORS,
   type ErrorCode,
   type ErrorDetails,
+  type ErrorEffect,
   type ErrorKind,
   invariant,
   isDisterError,

@@ -11,7 +11,7 @@ export type CallEvent =
     }
   | { readonly kind: "failure"; readonly sent: boolean };
 
-/** The only error codes after which a write may still be applied, according to docs/reference/errors.md. */
+/** Stricter than the catalog: a write that is applied after a fault such as `DISTER_ERR_INTERNAL` is a finding. */
 const UNKNOWN_CODES: ReadonlySet<string> = new Set(["DISTER_ERR_UNKNOWN_OUTCOME", "DISTER_ERR_TIMEOUT"]);
 
 /**

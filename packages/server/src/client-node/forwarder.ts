@@ -93,7 +93,7 @@ export class Forwarder {
       throw error;
     } catch (error) {
       this.#servers.recordFailure(server, error);
-      const isUnsent = isDisterError(error, "DISTER_ERR_PEER_UNREACHABLE") && error.details["sent"] === false;
+      const isUnsent = isDisterError(error, "DISTER_ERR_PEER_UNREACHABLE") && error.effect === "none";
       throw isUnsent ? this.#servers.unavailable(error) : error;
     }
   }

@@ -279,7 +279,7 @@ export class Gateway {
         assertRetry(write, error, this.#clock.nowMs());
         this.#clock.setTimer(RETRY_MS, () => this.#repeat(write));
       } catch (final) {
-        const isKnown = isDisterError(final) && final.code !== "DISTER_ERR_UNKNOWN_OUTCOME";
+        const isKnown = isDisterError(final) && final.effect !== "unknown";
         if (write.numbered !== undefined) this.#requests.settle(write.numbered, isKnown);
         write.reject(final);
       }

@@ -1,17 +1,8 @@
 import { sleep } from "@dister/model";
-import { type Clock, DisterError, isDisterError } from "@dister/types";
+import { type Clock, DisterError, ERRORS, isDisterError } from "@dister/types";
 
 /** Delay between two attempts. */
 export const RETRY_MS = 15;
-
-/** Errors that guarantee that the request had no effect, so that a retry is safe. */
-const NOT_DONE = new Set([
-  "DISTER_ERR_NOT_LEADER",
-  "DISTER_ERR_NO_LEADER",
-  "DISTER_ERR_NO_SERVER",
-  "DISTER_ERR_TRANSFERRING",
-  "DISTER_ERR_NOT_FORMED",
-]);
 
 /** The attempts of one request. */
 export interface Attempts {
@@ -28,7 +19,7 @@ export interface Attempts {
 /**
  * Retries a request until its outcome is known or `holdMs` have passed. The state machine applies each request id only once.
  * @param parts.attempt - makes one attempt; returns undefined if the request was accepted but its outcome is unknown yet.
- * @throws DisterError every code except `DISTER_ERR_UNKNOWN_OUTCOME` guarantees that the request had no effect.
+ * @throws DisterError whose `effect` covers all attempts.
  */
 export async function retryUntilKnown<T>(
   parts: Pick<Attempts, "requestId" | "isRead" | "isRepeatable"> & {
@@ -69,12 +60,10 @@ export function assertRetry(attempts: Attempts, error: unknown, nowMs: number): 
   if (nowMs >= attempts.deadlineMs) throw attempts.maybeDone ? unknownOutcome(requestId) : error;
 }
 
-/** Effect of a failed attempt: none, unknown, or final if a retry cannot succeed. */
+/** Effect of a failed attempt: none, unknown, or final if an immediate retry cannot succeed. */
 export function classifyError(error: unknown): "notDone" | "unknown" | "final" {
-  if (!isDisterError(error)) return "final";
-  if (NOT_DONE.has(error.code)) return "notDone";
-  if (error.code === "DISTER_ERR_PEER_UNREACHABLE") return error.details["sent"] === false ? "notDone" : "unknown";
-  return error.code === "DISTER_ERR_UNKNOWN_OUTCOME" || error.code === "DISTER_ERR_TIMEOUT" ? "unknown" : "final";
+  if (!isDisterError(error) || !ERRORS[error.code].failover) return "final";
+  return error.effect === "none" ? "notDone" : "unknown";
 }
 
 export function unknownOutcome(requestId: string, cause?: unknown): DisterError {

@@ -3,14 +3,15 @@ import { describe, expect, it } from "vitest";
 import { DisterError, ERRORS, type ErrorCode, invariant, isDisterError } from "./errors.ts";
 
 describe("the error catalog", () => {
-  it("the error catalog equals docs/reference/errors.md: code, status, retryable, and message", async () => {
+  it("the error catalog equals docs/reference/errors.md: code, status, retryable, effect, and message", async () => {
     const text = await readFile(new URL("../../../../docs/reference/errors.md", import.meta.url), "utf8");
-    const rows = [...text.matchAll(/^\| `(DISTER_ERR_\w+)` +\| (\d+) +\| (yes|no) +\| (.*?) +\|$/gm)];
-    const documented = rows.map(([, code, status, retryable, message]) => [code, Number(status), retryable, message]);
+    const rows = [...text.matchAll(/^\| `(DISTER_ERR_\w+)` +\| (\d+) +\| (yes|no) +\| (\w+) +\| (.*?) +\|$/gm)];
+    const documented = rows.map(([, code, status, ...rest]) => [code, Number(status), ...rest]);
     const defined = Object.entries(ERRORS).map(([code, kind]) => [
       code,
       kind.status,
       kind.retryable ? "yes" : "no",
+      kind.effect,
       kind.message,
     ]);
     const byCode = (a: unknown[], b: unknown[]): number => (String(a[0]) < String(b[0]) ? -1 : 1);
@@ -50,6 +51,14 @@ describe("a DisterError", () => {
       cause,
     });
     expect(error).toBeInstanceOf(Error);
+  });
+
+  it.each([
+    [{ sent: false }, "none"],
+    [{ sent: true }, "unknown"],
+    [{}, "unknown"],
+  ])("a call to an unreachable peer with the details %o has the effect %s", (details, effect) => {
+    expect(new DisterError("DISTER_ERR_PEER_UNREACHABLE", details).effect).toBe(effect);
   });
 
   it("a DisterError keeps placeholders without a detail and ignores prototype fields", () => {

@@ -1,87 +1,106 @@
+/**
+ * What a failed call has done: `none` if it had no effect, `unknown` if it can have taken effect, `decided` if the error is
+ * the result of evaluating it against the state.
+ */
+export type ErrorEffect = "none" | "unknown" | "decided";
+
 /** An entry of the error catalog. `message` has `{name}` placeholders for `details`. */
 export interface ErrorKind {
   readonly message: string;
   /** HTTP status of a reply with this error. */
   readonly status: number;
+  readonly effect: ErrorEffect;
   /** True if the same request can succeed later. */
   readonly retryable: boolean;
+  /** True if a change of the leader or server ends the error within moments, so that nodes retry the call themselves. */
+  readonly failover: boolean;
 }
 
-const kind = (status: number, message: string, retryable = false): ErrorKind =>
-  Object.freeze({ message, status, retryable });
+const kind =
+  (effect: ErrorEffect, retry: "never" | "later" | "failover") =>
+  (status: number, message: string): ErrorKind =>
+    Object.freeze({ message, status, effect, retryable: retry !== "never", failover: retry === "failover" });
+
+const rejected = kind("none", "never");
+const unavailable = kind("none", "later");
+const misdirected = kind("none", "failover");
+const decided = kind("decided", "never");
+const interrupted = kind("unknown", "failover");
+const fault = kind("unknown", "never");
 
 /** The error catalog: the only definition of each code. A test keeps docs/reference/errors.md equal. */
 export const ERRORS = Object.freeze({
-  DISTER_ERR_INVALID: kind(400, "invalid {field}: got {got}, expected {allowed}"),
-  DISTER_ERR_CONFIG: kind(500, "invalid {key}: got {got}, expected {allowed}"),
-  DISTER_ERR_BODY: kind(400, "invalid request body: {reason}"),
-  DISTER_ERR_TOO_LARGE: kind(413, "{field} too large: {bytes} bytes, expected at most {allowed}"),
-  DISTER_ERR_ROUTE: kind(404, "unknown endpoint: {method} {path}"),
-  DISTER_ERR_METHOD: kind(405, "invalid method: got {method}, expected {allowed} for {path}"),
-  DISTER_ERR_MEDIA_TYPE: kind(415, "invalid content-type: got {got}, expected {allowed}"),
-  DISTER_ERR_FORBIDDEN: kind(403, "refused: {reason}"),
-  DISTER_ERR_TOKEN: kind(401, "invalid token: got {got}, expected a valid token in the header Authorization: Bearer"),
-  DISTER_ERR_DENIED: kind(403, "permission denied: {caller} lacks {need}"),
-  DISTER_ERR_RULES_CHANGED: kind(503, "access rules changed during the request", true),
+  DISTER_ERR_INVALID: rejected(400, "invalid {field}: got {got}, expected {allowed}"),
+  DISTER_ERR_CONFIG: rejected(500, "invalid {key}: got {got}, expected {allowed}"),
+  DISTER_ERR_BODY: rejected(400, "invalid request body: {reason}"),
+  DISTER_ERR_TOO_LARGE: rejected(413, "{field} too large: {bytes} bytes, expected at most {allowed}"),
+  DISTER_ERR_ROUTE: rejected(404, "unknown endpoint: {method} {path}"),
+  DISTER_ERR_METHOD: rejected(405, "invalid method: got {method}, expected {allowed} for {path}"),
+  DISTER_ERR_MEDIA_TYPE: rejected(415, "invalid content-type: got {got}, expected {allowed}"),
+  DISTER_ERR_FORBIDDEN: rejected(403, "refused: {reason}"),
+  DISTER_ERR_TOKEN: rejected(
+    401,
+    "invalid token: got {got}, expected a valid token in the header Authorization: Bearer",
+  ),
+  DISTER_ERR_DENIED: rejected(403, "permission denied: {caller} lacks {need}"),
+  DISTER_ERR_RULES_CHANGED: unavailable(503, "access rules changed during the request"),
 
-  DISTER_ERR_KEY_NOT_FOUND: kind(404, "data not found"),
-  DISTER_ERR_TOO_MANY_KEYS: kind(400, "too large data size, need a key, a prefix or a page to search"),
-  DISTER_ERR_CONFLICT: kind(409, "condition not met: {reason}"),
-  DISTER_ERR_LEASE_NOT_FOUND: kind(404, "no lease {id}: it has ended, or never existed"),
-  DISTER_ERR_LOCK_HELD: kind(409, "lock '{name}' is held by another lease"),
-  DISTER_ERR_SERVICE_NOT_FOUND: kind(404, "no service named '{name}'"),
-  DISTER_ERR_INSTANCE_NOT_FOUND: kind(404, "service '{name}' has no instance '{id}'"),
-  DISTER_ERR_NO_HEALTHY_NODE: kind(503, "no nodes of this service are alive", true),
+  DISTER_ERR_KEY_NOT_FOUND: decided(404, "data not found"),
+  DISTER_ERR_TOO_MANY_KEYS: rejected(400, "too large data size, need a key, a prefix or a page to search"),
+  DISTER_ERR_CONFLICT: decided(409, "condition not met: {reason}"),
+  DISTER_ERR_LEASE_NOT_FOUND: decided(404, "no lease {id}: it has ended, or never existed"),
+  DISTER_ERR_LOCK_HELD: decided(409, "lock '{name}' is held by another lease"),
+  DISTER_ERR_SERVICE_NOT_FOUND: decided(404, "no service named '{name}'"),
+  DISTER_ERR_INSTANCE_NOT_FOUND: decided(404, "service '{name}' has no instance '{id}'"),
+  DISTER_ERR_NO_HEALTHY_NODE: unavailable(503, "no nodes of this service are alive"),
 
-  DISTER_ERR_NO_LEADER: kind(503, "leader not found, please try again after leader election done", true),
-  DISTER_ERR_NO_SERVER: kind(503, "this client node has no available server: {reason}", true),
-  DISTER_ERR_NOT_LEADER: kind(503, "this node is not the leader, {leader} is", true),
-  DISTER_ERR_NOT_FORMED: kind(503, "this node is not part of a cluster: {reason}", true),
-  DISTER_ERR_UNKNOWN_OUTCOME: kind(
+  DISTER_ERR_NO_LEADER: misdirected(503, "leader not found, please try again after leader election done"),
+  DISTER_ERR_NO_SERVER: misdirected(503, "this client node has no available server: {reason}"),
+  DISTER_ERR_NOT_LEADER: misdirected(503, "this node is not the leader, {leader} is"),
+  DISTER_ERR_NOT_FORMED: misdirected(503, "this node is not part of a cluster: {reason}"),
+  DISTER_ERR_UNKNOWN_OUTCOME: interrupted(
     504,
     "the outcome of request {requestId} is unknown; repeating it with the same id is safe",
-    true,
   ),
-  DISTER_ERR_STALE: kind(503, "the state of this node is {ageMs} ms old, expected at most {allowed}", true),
-  DISTER_ERR_TIMEOUT: kind(504, "{what} took longer than {timeoutMs} ms", true),
-  DISTER_ERR_BUSY: kind(503, "{what} is at its limit of {limit}", true),
-  DISTER_ERR_TRANSFERRING: kind(503, "leadership transfer in progress", true),
-  DISTER_ERR_STOPPED: kind(503, "{what} has stopped", true),
+  DISTER_ERR_STALE: unavailable(503, "the state of this node is {ageMs} ms old, expected at most {allowed}"),
+  DISTER_ERR_TIMEOUT: interrupted(504, "{what} took longer than {timeoutMs} ms"),
+  DISTER_ERR_BUSY: unavailable(503, "{what} is at its limit of {limit}"),
+  DISTER_ERR_TRANSFERRING: misdirected(503, "leadership transfer in progress"),
+  DISTER_ERR_STOPPED: unavailable(503, "{what} has stopped"),
 
-  DISTER_ERR_MEMBERSHIP_PENDING: kind(503, "another membership change is in progress", true),
-  DISTER_ERR_MEMBERSHIP: kind(409, "membership change rejected: {reason}"),
-  DISTER_ERR_STATE_VERSION: kind(409, "the cluster's state version is {required}: {reason}"),
-  DISTER_ERR_FOUNDING: kind(409, "founding proposal rejected: {reason}"),
-  DISTER_ERR_IDENTITY: kind(500, "unusable data directory: {reason}"),
-  DISTER_ERR_OUTDATED: kind(500, "the data directory is an old copy: {reason}"),
-  DISTER_ERR_DIVERGED: kind(500, "the state at index {index} differs from that of a majority of the members"),
+  DISTER_ERR_MEMBERSHIP_PENDING: unavailable(503, "another membership change is in progress"),
+  DISTER_ERR_MEMBERSHIP: rejected(409, "membership change rejected: {reason}"),
+  DISTER_ERR_STATE_VERSION: rejected(409, "the cluster's state version is {required}: {reason}"),
+  DISTER_ERR_FOUNDING: rejected(409, "founding proposal rejected: {reason}"),
+  DISTER_ERR_IDENTITY: rejected(500, "unusable data directory: {reason}"),
+  DISTER_ERR_OUTDATED: rejected(500, "the data directory is an old copy: {reason}"),
+  DISTER_ERR_DIVERGED: fault(500, "the state at index {index} differs from that of a majority of the members"),
 
-  DISTER_ERR_PEER_UNREACHABLE: kind(503, "peer {peer} is not reachable: {reason}", true),
-  DISTER_ERR_PEER_METHOD: kind(501, "peer {peer} does not support the method {method}"),
-  DISTER_ERR_PEER_FORBIDDEN: kind(403, "call {method} rejected: got a {caller}, expected a {allowed}"),
-  DISTER_ERR_HANDSHAKE: kind(403, "handshake with {peer} rejected: {reason}"),
-  DISTER_ERR_FRAME: kind(400, "bad frame: {reason}"),
-  DISTER_ERR_MESSAGE: kind(400, "bad message: {reason}"),
+  DISTER_ERR_PEER_UNREACHABLE: interrupted(503, "peer {peer} is not reachable: {reason}"),
+  DISTER_ERR_PEER_METHOD: rejected(501, "peer {peer} does not support the method {method}"),
+  DISTER_ERR_PEER_FORBIDDEN: rejected(403, "call {method} rejected: got a {caller}, expected a {allowed}"),
+  DISTER_ERR_HANDSHAKE: rejected(403, "handshake with {peer} rejected: {reason}"),
+  DISTER_ERR_FRAME: fault(400, "bad frame: {reason}"),
+  DISTER_ERR_MESSAGE: fault(400, "bad message: {reason}"),
 
-  DISTER_ERR_LOG_GAP: kind(500, "log entries must follow index {lastIndex}, got {index}"),
-  DISTER_ERR_LOG_COMPACTED: kind(500, "log entry {index} is compacted, the first entry is {firstIndex}"),
-  DISTER_ERR_LOG_CORRUPT: kind(500, "the log is damaged: {file} at byte {offset}: {reason}"),
-  DISTER_ERR_LOCKED: kind(500, "{path} is in use by process {pid}"),
-  DISTER_ERR_DISK_FULL: kind(507, "no space left for {path}", true),
-  DISTER_ERR_STATE_FULL: kind(
+  DISTER_ERR_LOG_GAP: fault(500, "log entries must follow index {lastIndex}, got {index}"),
+  DISTER_ERR_LOG_COMPACTED: fault(500, "log entry {index} is compacted, the first entry is {firstIndex}"),
+  DISTER_ERR_LOG_CORRUPT: fault(500, "the log is damaged: {file} at byte {offset}: {reason}"),
+  DISTER_ERR_LOCKED: rejected(500, "{path} is in use by process {pid}"),
+  DISTER_ERR_DISK_FULL: kind("unknown", "later")(507, "no space left for {path}"),
+  DISTER_ERR_STATE_FULL: unavailable(
     507,
     "the state is full: {bytes} bytes, expected at most {allowed} (State.bytesMax); delete keys first",
-    true,
   ),
-  DISTER_ERR_DISK: kind(500, "{operation} of {path} failed: {reason}"),
-  DISTER_ERR_STORE: kind(500, "unusable database: {reason}"),
-  DISTER_ERR_SNAPSHOT: kind(500, "snapshot rejected: {reason}"),
-  DISTER_ERR_COMMAND: kind(500, "invalid command in a log entry: {reason}"),
-  DISTER_ERR_ENTRY: kind(
+  DISTER_ERR_DISK: fault(500, "{operation} of {path} failed: {reason}"),
+  DISTER_ERR_STORE: fault(500, "unusable database: {reason}"),
+  DISTER_ERR_SNAPSHOT: fault(500, "snapshot rejected: {reason}"),
+  DISTER_ERR_COMMAND: fault(500, "invalid command in a log entry: {reason}"),
+  DISTER_ERR_ENTRY: fault(
     500,
     "log entry {index} is committed but no member can apply it: {reason}; `dister recover` continues with all entries before it",
   ),
-  DISTER_ERR_INTERNAL: kind(500, "internal error"),
+  DISTER_ERR_INTERNAL: fault(500, "internal error"),
 } as const satisfies Record<string, ErrorKind>);
 
 /** All codes of a {@link DisterError}. */
@@ -119,6 +138,11 @@ export class DisterError extends Error {
   /** True if the same request can succeed later. */
   get retryable(): boolean {
     return ERRORS[this.code].retryable;
+  }
+
+  /** As in the catalog, but `none` for a call that was never sent (`details.sent` is false). */
+  get effect(): ErrorEffect {
+    return this.details["sent"] === false ? "none" : ERRORS[this.code].effect;
   }
 }
 

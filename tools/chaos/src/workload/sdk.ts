@@ -22,13 +22,6 @@ export interface SdkAnswer<T> {
   readonly endMs: number;
 }
 
-/** Codes that are valid results. */
-const RESULTS: ReadonlySet<string> = new Set([
-  "DISTER_ERR_CONFLICT",
-  "DISTER_ERR_LOCK_HELD",
-  "DISTER_ERR_LEASE_NOT_FOUND",
-]);
-
 /** Runs and counts the calls of one workload. */
 export class SdkCalls {
   readonly #name: string;
@@ -51,7 +44,7 @@ export class SdkCalls {
       // An invalid request is a bug of this tool, not a finding.
       invariant(code !== "DISTER_ERR_INVALID" && code !== "DISTER_ERR_BODY", `${this.#name}: ${error.message}`);
       const outcome = outcomeOf({ kind: "reply", status: 0, result: 0, code });
-      if (RESULTS.has(code)) this.#tally.count(this.#name, "ok", false);
+      if (error.effect === "decided") this.#tally.count(this.#name, "ok", false);
       else {
         this.#tally.count(this.#name, outcome, false);
         this.#tally.reason(code);

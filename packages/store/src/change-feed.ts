@@ -1,54 +1,10 @@
 import { type ChangeEvent, type Changes, LIMITS, type Logger, type LogId } from "@dister/types";
-import { RecordSlot } from "./keys/record-slot.ts";
 
 /**
  * Maximum number of characters of keys and values in the history, because few large values use as much memory as many
  * small ones.
  */
 const HISTORY_CHARS_MAX = 32 * 1024 * 1024;
-
-/** The events of a larger batch are retained as they are. */
-const SLOT_EVENTS_MAX = 1_000;
-
-type KeyEvent = Extract<ChangeEvent, { type: "kv" }>;
-
-/** Reusable memory for the change of a key, see {@link RecordSlot}. */
-class ChangeSlot {
-  readonly type = "slot";
-  readonly #record: RecordSlot;
-  readonly #previous: RecordSlot;
-  #isExpiry = false;
-  logId: LogId = 0;
-  key = "";
-  weight = 0;
-
-  constructor(slots: Iterator<RecordSlot, never>) {
-    this.#record = slots.next().value;
-    this.#previous = slots.next().value;
-  }
-
-  set(event: KeyEvent): this {
-    this.logId = event.logId;
-    this.key = event.key;
-    this.weight = weightOf(event);
-    this.#isExpiry = event.isExpiry === true;
-    this.#record.set(event.record);
-    this.#previous.set(event.previous);
-    return this;
-  }
-
-  get(): KeyEvent {
-    const { logId, key } = this;
-    const event = { type: "kv", logId, key, record: this.#record.get(), previous: this.#previous.get() } as const;
-    return this.#isExpiry ? { ...event, isExpiry: true } : event;
-  }
-
-  clear(): this {
-    this.#record.set(null);
-    this.#previous.set(null);
-    return this;
-  }
-}
 
 /** Notifies listeners of changes and retains the newest events, limited by number and size. */
 export class ChangeFeed {
@@ -59,13 +15,11 @@ export class ChangeFeed {
   #delivering = false;
   readonly #resetListeners = new Set<(logId: LogId) => void>();
   /** Oldest first, starting at `#first`; complete after `#oldest` up to `#newest`. */
-  #history: (ChangeEvent | ChangeSlot | undefined)[] = [];
+  #history: (ChangeEvent | undefined)[] = [];
   #first = 0;
   #oldest: LogId;
   #newest: LogId;
   #chars = 0;
-  readonly #recordSlots = RecordSlot.supply();
-  readonly #freeSlots: ChangeSlot[] = [];
 
   /** @param logId - log id up to which there is no history. */
   constructor(logger: Logger, logId: LogId) {
@@ -91,10 +45,8 @@ export class ChangeFeed {
 
   /** Adds all events up to `throughLogId`, in log order, and notifies the listeners. */
   publish(events: readonly ChangeEvent[], throughLogId: LogId): void {
-    // Copying all events of a large entry would take longer than the collection that it saves.
-    const usesSlots = events.length <= SLOT_EVENTS_MAX;
     for (const event of events) {
-      this.#history.push(usesSlots && event.type === "kv" ? this.#takeSlot().set(event) : event);
+      this.#history.push(event);
       this.#chars += weightOf(event);
     }
     this.#newest = throughLogId;
@@ -127,21 +79,14 @@ export class ChangeFeed {
     const events: ChangeEvent[] = [];
     for (let at = start; at < end; at++) {
       const event = history[at]!;
-      if ((event.type === "slot" || event.type === "kv") && hasKey?.(event.key) === false) continue;
-      events.push(event.type === "slot" ? event.get() : event);
+      if (event.type !== "kv" || hasKey?.(event.key) !== false) events.push(event);
     }
     return { compacted: false, events, throughLogId };
   }
 
-  #takeSlot(): ChangeSlot {
-    return this.#freeSlots.pop() ?? new ChangeSlot(this.#recordSlots);
-  }
-
   #removeOldest(): void {
-    const event = this.#history[this.#first]!;
+    this.#chars -= weightOf(this.#history[this.#first]!);
     this.#history[this.#first++] = undefined;
-    this.#chars -= event.type === "slot" ? event.weight : weightOf(event);
-    if (event.type === "slot") this.#freeSlots.push(event.clear());
   }
 
   /** Removes the oldest entries. */

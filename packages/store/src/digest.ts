@@ -1,25 +1,23 @@
-import { crc32 } from "node:zlib";
-import type { LogEntry, Service, StateDigest } from "@dister/types";
-import { accessText } from "./access/table.ts";
+import type { LogEntry, StateDigest } from "@dister/types";
+import type { Table } from "./core/table.ts";
 import { TurnBudget } from "./core/turn-budget.ts";
-import type { KeyView } from "./keys/key-view.ts";
-import { rowOfService } from "./services/service-row.ts";
 import { bytesOfState, type State } from "./state.ts";
+import { TABLES } from "./tables.ts";
 
 /** Version of the digest; increases when equal states get a different one. */
-const VERSION = 3;
+const VERSION = 4;
 /** Minimum number of entries between two digests. */
 const ENTRIES_MIN = 256;
-/** Entries per key and service between two digests, so that the cost per entry is constant. */
-const ENTRIES_PER_ROW = 4;
+/** Entries per record between two digests, so that the cost per entry is constant. */
+const ENTRIES_PER_RECORD = 4;
 /** Bytes of the state that are read per entry. */
 const BYTES_PER_ENTRY = 256;
 /** Enough for members that are some seconds behind. */
 const KEPT = 64;
 
 /**
- * Digests of the keys, services, and tokens at certain log indexes, which depend only on the state, so that members can compare
- * them. They find differences that the checksums of rows do not, such as a flipped bit in memory.
+ * Digests of the tables at certain log indexes, which depend only on the state, so that members can compare them. They find
+ * differences that the checksums of rows do not, such as a flipped bit in memory.
  */
 export class StateDigests {
   #computed: readonly StateDigest[] = [];
@@ -41,35 +39,25 @@ export class StateDigests {
 
   /** Starts a digest if one is due at the applied index. A digest that takes too long replaces the next one. */
   applied(state: State): void {
-    const { keys, services } = state;
     const { index } = state.applied;
-    const entries = Math.max(
-      (keys.size + services.size + state.access.tokens.size) * ENTRIES_PER_ROW,
-      bytesOfState(state) / BYTES_PER_ENTRY,
-    );
-    let interval = ENTRIES_MIN;
-    while (interval < entries) interval *= 2;
-    if (index % interval !== 0 || this.#isRunning) return;
+    if (index % ENTRIES_MIN !== 0 || this.#isRunning) return;
+    const entriesFor = (table: Table<State>) => (table.weight ?? table.count)(state) * ENTRIES_PER_RECORD;
+    const entries = TABLES.reduce((sum, table) => sum + (table.isHistory ? 0 : entriesFor(table)), 0);
+    if (!isDue(index, Math.max(entries, bytesOfState(state) / BYTES_PER_ENTRY))) return;
+    // A history that grows with every entry would postpone all digests if it counted like the other tables.
+    const tables = TABLES.filter((table) => !table.isHistory || isDue(index, entriesFor(table)));
+    const checksums = tables.map((table) => table.checksums(state));
     this.#isRunning = true;
-    void this.#compute(state, keys.frozen(), services.values());
+    void this.#compute(index, checksums);
   }
 
-  async #compute({ applied: { index }, access }: State, keys: KeyView, services: Iterable<Service>): Promise<void> {
+  async #compute(index: number, checksums: readonly Iterable<readonly [number, number]>[]): Promise<void> {
     const turns = new TurnBudget();
-    // Continued from block to block, because the division into blocks differs between members.
-    const checksums = { records: crc32(accessText(access)), values: 0 };
-    for (const [kind, part] of partsOf(keys)) {
-      checksums[kind] = crc32(part, checksums[kind]);
-      if (turns.isOver(part.length)) await turns.next();
-    }
-    let hash = (checksums.records + checksums.values) >>> 0;
-    for (const service of services) {
-      // One instance at a time, because a service can have thousands.
-      const parts = service.node.length === 0 ? [[]] : service.node.map((instance) => [instance]);
-      for (const [position, node] of parts.entries()) {
-        const { definition, state } = rowOfService({ ...service, node });
-        hash = (hash + crc32(definition + state, position)) >>> 0;
-        if (turns.isOver(definition.length)) await turns.next();
+    let hash = 0;
+    for (const ofTable of checksums) {
+      for (const [summand, bytes] of ofTable) {
+        hash = (hash + summand) >>> 0;
+        if (turns.isOver(bytes)) await turns.next();
       }
     }
     this.#computed = [...this.#computed, { version: VERSION, index, hash }].slice(-KEPT);
@@ -77,12 +65,9 @@ export class StateDigests {
   }
 }
 
-function* partsOf({ blocks }: KeyView): Generator<["records", Buffer] | ["values", string]> {
-  for (const block of blocks) {
-    if (block.count > 0) yield ["records", block.bytes];
-    for (let position = 0; position < block.count; position++) {
-      const value = block.largeValue(position);
-      if (value !== undefined) yield ["values", value];
-    }
-  }
+/** Whether an index is a multiple of the first power of two that is at least `entriesMin`. */
+function isDue(index: number, entriesMin: number): boolean {
+  let interval = ENTRIES_MIN;
+  while (interval < entriesMin) interval *= 2;
+  return index % interval === 0;
 }

@@ -1,9 +1,15 @@
 /** The state machine in SQLite, and the codec of its commands. */
 export { type BackupTarget, inspectBackup, restoreBackup, type VerifiedBackup } from "./backup/restore.ts";
 export { type BackupFacts, backupStream } from "./backup/stream.ts";
-export { decodeCommand, encodeCommand, restampCommand } from "./command-codec.ts";
+export {
+  commandGrowth,
+  commandStateVersion,
+  decodeCommand,
+  encodeCommand,
+  restampCommand,
+  STATE_VERSION,
+} from "./commands.ts";
 export { LogClock } from "./log-clock.ts";
 export { stateHash } from "./snapshot/state-hash.ts";
 export { takeFileLock } from "./sqlite/file-lock.ts";
-export { commandStateVersion, STATE_VERSION } from "./state-version.ts";
 export { openStore, type Store, type StoreComponents, type StoreOptions } from "./store.ts";

@@ -16,6 +16,7 @@ import {
   type StateDigest,
   type StateReader,
 } from "@dister/types";
+import { getAccess } from "./access/table.ts";
 import { ChangeFeed } from "./change-feed.ts";
 import { StateDigests } from "./digest.ts";
 import { rangeOf } from "./keys/key-range.ts";
@@ -23,23 +24,22 @@ import { bytesOfState, type State } from "./state.ts";
 
 /** The methods of a store that read. */
 export class StoreReader implements StateReader {
-  /** The current state, or the preceding one while a large entry is applied in several turns. */
-  protected visible: State;
+  protected state: State;
   protected isClosed = false;
   protected readonly feed: ChangeFeed;
   protected readonly stateDigests: StateDigests = new StateDigests();
 
   protected constructor(logger: Logger, state: State) {
-    this.visible = state;
+    this.state = state;
     this.feed = new ChangeFeed(logger, state.appliedLogId);
   }
 
   appliedLogId(): LogId {
-    return this.visible.appliedLogId;
+    return this.state.appliedLogId;
   }
 
   serviceLogId(): LogId {
-    return this.visible.serviceLogId;
+    return this.state.serviceLogId;
   }
 
   kv(key: string): KvRecord | undefined {
@@ -47,9 +47,7 @@ export class StoreReader implements StateReader {
   }
 
   kvVersions(key: string): readonly KeyVersion[] {
-    const { versions, applied } = this.visible;
-    // An entry that is being applied has added versions already.
-    return versions.of(key).filter(({ untilIndex }) => untilIndex <= applied.index);
+    return this.state.versions.of(key);
   }
 
   kvPage(query: { prefix: string; after: string; limit: number; bytesMax?: number }): KvRecord[] {
@@ -71,48 +69,48 @@ export class StoreReader implements StateReader {
 
   get #keys(): State["keys"] {
     this.assertOpen();
-    return this.visible.keys;
+    return this.state.keys;
   }
 
   kvCount(): number {
-    return this.visible.keys.size;
+    return this.state.keys.size;
   }
 
   /** Returned services share their instances with the state and must not be modified. */
   services(): Service[] {
-    return this.visible.services.values();
+    return this.state.services.values();
   }
 
   service(name: string): Service | undefined {
-    return this.visible.services.get(name);
+    return this.state.services.get(name);
   }
 
   leases(): Iterable<Lease> {
-    return this.visible.leases.values();
+    return this.state.leases.values();
   }
 
   lease(id: LeaseId): Lease | undefined {
-    return this.visible.leases.get(id);
+    return this.state.leases.get(id);
   }
 
   leaseKeyCount(id: LeaseId): number {
-    return this.visible.leasedKeys.count(id);
+    return this.state.leasedKeys.count(id);
   }
 
   locks(): Lock[] {
-    return this.visible.locks.values();
+    return this.state.locks.values();
   }
 
   lock(name: string): Lock | undefined {
-    return this.visible.locks.get(name);
+    return this.state.locks.get(name);
   }
 
   access(): Access {
-    return this.visible.access;
+    return getAccess(this.state);
   }
 
   outcome(requestId: string): CommandOutcome | undefined {
-    return this.visible.requests.outcome(parseRequestId(requestId));
+    return this.state.requests.outcome(parseRequestId(requestId));
   }
 
   digests(): readonly StateDigest[] {
@@ -120,15 +118,15 @@ export class StoreReader implements StateReader {
   }
 
   stateBytes(): number {
-    return bytesOfState(this.visible);
+    return bytesOfState(this.state);
   }
 
   logTimeMs(): number {
-    return this.visible.logTimeMs;
+    return this.state.logTimeMs;
   }
 
   refusal(requestId: string): CommandOutcome | undefined {
-    return this.visible.requests.refusal(requestId);
+    return this.state.requests.refusal(requestId);
   }
 
   onChange(listener: (event: ChangeEvent) => void): () => void {

@@ -1,4 +1,3 @@
-import { setImmediate as nextTurn } from "node:timers/promises";
 import {
   type CommandOutcome,
   DisterError,
@@ -14,8 +13,7 @@ import {
   type SnapshotSource,
   type StateMachine,
 } from "@dister/types";
-import { type Application, applyEntries } from "./apply.ts";
-import { ChangedRows } from "./changed-rows.ts";
+import { applyEntries } from "./apply.ts";
 import { TurnBudget } from "./core/turn-budget.ts";
 import { StoreReader } from "./reader.ts";
 import { refusal } from "./snapshot/chunks.ts";
@@ -23,14 +21,15 @@ import type { Filled } from "./snapshot/filler.ts";
 import { IncomingPieces } from "./snapshot/incoming.ts";
 import { OutgoingSnapshotFile } from "./snapshot/outgoing.ts";
 import { StoreSnapshotSink } from "./snapshot/sink.ts";
-import { type SavedState, StoreSnapshotSource, savedStateOf } from "./snapshot/source.ts";
+import { describeState, type SavedState, StoreSnapshotSource } from "./snapshot/source.ts";
+import { writeChanges } from "./sqlite/checkpoint.ts";
 import { type Database, MEMORY_PATH } from "./sqlite/database.ts";
 import { databaseError } from "./sqlite/database-error.ts";
 import { incomingPath, prepareFile, replaceDatabase } from "./sqlite/database-file.ts";
-import { type Loaded, load } from "./sqlite/load.ts";
-import { FilePersister, MemoryPersister, PERSIST_BYTES, type Persister } from "./sqlite/persister.ts";
-import { type RowChange, sizeOf } from "./sqlite/row-writer.ts";
-import type { State } from "./state.ts";
+import { load } from "./sqlite/load.ts";
+import { FilePersister, MemoryPersister, type Persister } from "./sqlite/persister.ts";
+import { emptyState, type State } from "./state.ts";
+import { TABLES } from "./tables.ts";
 
 export interface StoreOptions {
   /**
@@ -70,18 +69,13 @@ export class Store extends StoreReader implements StateMachine<CommandOutcome> {
   readonly #logger: Logger;
   readonly #options: StoreOptions;
   readonly #snapshots = new Set<StoreSnapshotSource>();
-  #state: State;
-  /** Changes that the database does not have yet. */
-  #rows = new ChangedRows();
-  /** Set while a large entry is applied in several turns. Work on the database waits for its end. */
-  #applying: Promise<unknown> | undefined;
   #persister: Persister;
-  /** Ends with the last work on the database, see {@link Store.#inTurn}. */
+  /** Ends with the last work on the database, see {@link Store.#serialize}. */
   #lastWork: Promise<unknown> = Promise.resolve();
   /** The state in the database. */
   #saved: SavedState;
   #durable: LogPosition;
-  #sink: StoreSnapshotSink | undefined;
+  #sink: StoreSnapshotSink<State> | undefined;
   readonly #incoming: IncomingPieces;
   #outgoing: OutgoingSnapshotFile | undefined;
   /** The outgoing snapshot that is being built; concurrent requests wait for it. */
@@ -89,30 +83,33 @@ export class Store extends StoreReader implements StateMachine<CommandOutcome> {
   #restoring: Promise<unknown> = Promise.resolve();
   /** Reason why the store accepts no more entries. */
   #stopped: Error | undefined;
+  /** True after a bug has left a part of an entry in the state, which must not be saved. */
+  #isDamaged = false;
   #isReplacingFile = false;
 
   static open(components: StoreComponents, options: StoreOptions): Store {
     if (options.image !== undefined) invariant(options.path === MEMORY_PATH, "only a state in memory has an image");
     prepareFile(options.path);
-    return new Store(components, options, load(options));
+    return new Store(components, options);
   }
 
-  private constructor({ logger }: StoreComponents, options: StoreOptions, { state, persister }: Loaded) {
+  private constructor({ logger }: StoreComponents, options: StoreOptions) {
+    const state = emptyState();
+    const persister = load(state, TABLES, options);
     super(logger, state);
     this.#logger = logger;
     this.#options = options;
     this.#incoming = new IncomingPieces(options.path, logger);
-    this.#state = state;
     this.#persister = persister;
-    this.#saved = savedStateOf(state);
+    this.#saved = describeState(state, TABLES);
     this.#durable = state.applied;
     logger.info("store opened", { path: options.path, applied: state.applied.index, keys: state.keys.size });
   }
 
   /** Loads the incoming and outgoing snapshots of an earlier process; must be called first. */
   async adoptPieces(): Promise<void> {
-    await this.#incoming.adopt(this.#state.applied.index);
-    this.#outgoing = await OutgoingSnapshotFile.adopt(this.#options.path, this.#state.applied);
+    await this.#incoming.adopt(this.state.applied.index);
+    this.#outgoing = await OutgoingSnapshotFile.adopt(this.#options.path, this.state.applied);
   }
 
   /** True while a snapshot replaces the database file, until the listeners of `onReset` are called. */
@@ -121,7 +118,7 @@ export class Store extends StoreReader implements StateMachine<CommandOutcome> {
   }
 
   applied(): LogPosition {
-    return this.visible.applied;
+    return this.state.applied;
   }
 
   durable(): LogPosition {
@@ -129,54 +126,38 @@ export class Store extends StoreReader implements StateMachine<CommandOutcome> {
   }
 
   restoredFrom(): LogPosition {
-    return this.#state.restoredFrom;
+    return this.state.restoredFrom;
   }
 
   membership(): Membership | undefined {
-    return this.#state.membership;
+    return this.state.membership;
   }
 
   /**
-   * Applies entries in memory; they are durable after the next checkpoint. An entry that changes many keys takes several
-   * turns of the event loop and becomes visible at its end; all others at once. Every failure is final.
+   * Applies entries in memory, in the turn of the call; they are durable after the next checkpoint. Every failure is final.
    * @throws DisterError `DISTER_ERR_ENTRY`, which changes nothing; `DISTER_ERR_STOPPED` after a failure or after `close`.
    */
   async apply(entries: readonly LogEntry[]): Promise<readonly (CommandOutcome | undefined)[]> {
     this.#assertRunning();
-    if (entries.length === 0) return [];
-    invariant(this.#applying === undefined, "the preceding entries are applied");
-    let expected = this.#state.applied.index;
+    let expected = this.state.applied.index;
     for (const { index } of entries) invariant(index === ++expected, "entries are consecutive", index);
     const outcomes: (CommandOutcome | undefined)[] = [];
-    for (const part of this.stateDigests.divide(entries)) {
-      const application = applyEntries({ state: this.#state, rows: this.#rows, feed: this.feed, outcomes }, part);
-      if (!this.#step(application)) {
-        this.#applying = this.#finish(application);
-        await this.#applying;
-      }
-      this.stateDigests.applied(this.#state);
-    }
-    return outcomes;
-  }
-
-  /** Applies entries up to the next pause. @returns true at their end. */
-  #step(application: Application): boolean {
-    this.visible = this.#state;
     try {
-      const { done, value } = application.next();
-      if (!done) this.visible = value;
-      return done === true;
+      for (const part of this.stateDigests.divide(entries)) {
+        const applied = applyEntries(this.state, part);
+        outcomes.push(...applied.outcomes);
+        this.stateDigests.applied(this.state);
+        this.feed.publish(applied.events, this.state.appliedLogId);
+      }
+      return outcomes;
     } catch (error) {
       // Other errors are bugs, and the state can have a part of the entries.
-      if (!isDisterError(error, "DISTER_ERR_ENTRY")) this.isClosed = true;
+      if (!isDisterError(error, "DISTER_ERR_ENTRY")) {
+        this.#isDamaged = true;
+        this.isClosed = true;
+      }
       throw this.#stop(error);
     }
-  }
-
-  async #finish(application: Application): Promise<void> {
-    do await nextTurn();
-    while (!this.#step(application));
-    this.#applying = undefined;
   }
 
   /**
@@ -194,45 +175,29 @@ export class Store extends StoreReader implements StateMachine<CommandOutcome> {
   /** Writes all changes. */
   #persist(onStart?: () => void): Promise<void> {
     this.#assertRunning();
-    return this.#inTurn(() => {
+    return this.#serialize(() => {
       onStart?.();
       return this.#persistChanges();
     });
   }
 
-  /** Runs work on the database after all earlier work on it, and between two entries. A failed entry cancels it. */
-  #inTurn(work: () => Promise<void>): Promise<void> {
-    const done = this.#lastWork.then(async () => {
-      while (this.#applying !== undefined) await this.#applying;
-      return work();
-    });
+  /** Runs work on the database after all earlier work on it. */
+  #serialize(work: () => Promise<void>): Promise<void> {
+    const done = this.#lastWork.then(work);
     this.#lastWork = done.catch(() => undefined);
     return done;
   }
 
   async #persistChanges(): Promise<void> {
-    if (this.#durable.index === this.#state.applied.index) return;
+    if (this.#isDamaged) throw this.#stopped;
+    if (this.#durable.index === this.state.applied.index) return;
     try {
-      const rows = this.#rows;
-      this.#rows = new ChangedRows();
-      const saved = savedStateOf(this.#state);
-      const turns = new TurnBudget();
-      let changes: RowChange[] = [];
-      let bytes = 0;
-      const { keys, versions } = this.#state;
-      for (const change of rows.changes({ ...this.#state }, keys.takeChanges(), versions.takeChanges())) {
-        changes.push(change);
-        const size = sizeOf(change);
-        bytes += size;
-        if (this.#options.path !== MEMORY_PATH && turns.isOver(size)) await turns.next();
-        if (bytes < PERSIST_BYTES) continue;
-        await this.#persister.write(changes);
-        [changes, bytes] = [[], 0];
-      }
-      await this.#persister.write(changes);
+      const saved = describeState(this.state, TABLES);
+      const turns = this.#options.path === MEMORY_PATH ? undefined : new TurnBudget();
+      await writeChanges(this.state, { tables: TABLES, persister: this.#persister, turns });
       const isDurable = await this.#persister.commit();
       this.#saved = saved;
-      if (isDurable) this.#durable = saved.applied;
+      if (isDurable) this.#durable = saved.position;
     } catch (error) {
       throw this.#stop(error);
     }
@@ -283,6 +248,7 @@ export class Store extends StoreReader implements StateMachine<CommandOutcome> {
     try {
       reader = this.#persister.openReader();
       const source = new StoreSnapshotSource(reader, this.#saved, {
+        tables: TABLES,
         pieceBytes: this.#options.pieceBytes,
         onClose: (closed) => this.#snapshots.delete(closed),
       });
@@ -301,8 +267,15 @@ export class Store extends StoreReader implements StateMachine<CommandOutcome> {
       this.#sink?.suspend();
       const pieces = await this.#incoming.of(announced);
       this.#assertRunning();
-      const use = (filled: Filled): Promise<void> => this.#inTurn(() => this.#replace(position, filled));
-      this.#sink = new StoreSnapshotSink({ path: this.#options.path, announced, pieces, use });
+      const use = (filled: Filled<State>): Promise<void> => this.#serialize(() => this.#replace(position, filled));
+      this.#sink = new StoreSnapshotSink({
+        path: this.#options.path,
+        tables: TABLES,
+        emptyState,
+        announced,
+        pieces,
+        use,
+      });
       return this.#sink;
     });
     this.#restoring = next.catch(() => undefined);
@@ -340,9 +313,9 @@ export class Store extends StoreReader implements StateMachine<CommandOutcome> {
   }
 
   /** Replaces the state and the database. A failure after the old database is closed is final. */
-  async #replace(position: LogPosition, { inMemory, state }: Filled): Promise<void> {
+  async #replace(position: LogPosition, { inMemory, state }: Filled<State>): Promise<void> {
     this.#assertRunning();
-    if (position.index < this.#state.applied.index) throw refusal("older than the state");
+    if (position.index < this.state.applied.index) throw refusal("older than the state");
     this.#endSnapshots();
     this.discardOutgoing();
     const { path } = this.#options;
@@ -357,10 +330,8 @@ export class Store extends StoreReader implements StateMachine<CommandOutcome> {
     } finally {
       this.#isReplacingFile = false;
     }
-    this.#state = state;
-    this.visible = state;
-    this.#rows = new ChangedRows();
-    this.#saved = savedStateOf(state);
+    this.state = state;
+    this.#saved = describeState(state, TABLES);
     this.#durable = state.applied;
     this.#logger.info("store restored from a snapshot", { index: position.index, keys: state.keys.size });
     this.feed.reset(state.appliedLogId);
@@ -375,7 +346,7 @@ export class Store extends StoreReader implements StateMachine<CommandOutcome> {
   #stop(thrown: unknown): unknown {
     const cause = databaseError(thrown, this.#options.path);
     this.#stopped = new DisterError("DISTER_ERR_STOPPED", { what: "the store" }, { cause });
-    this.#logger.error("store stopped", { applied: this.#state.applied.index, error: cause });
+    this.#logger.error("store stopped", { applied: this.state.applied.index, error: cause });
     return cause;
   }
 

@@ -96,8 +96,12 @@ export class NaiveState {
     const logId = this.#appliedLogId;
     if (number > 0 && number < session.openFrom) {
       const allowed = `a number from ${session.openFrom} on, because the client has confirmed all earlier outcomes`;
-      const { code, message } = new DisterError("DISTER_ERR_INVALID", { field: "request id", got: number, allowed });
-      return { logId, changed: 0, error: { code, message } };
+      const { code, message, details } = new DisterError("DISTER_ERR_INVALID", {
+        field: "request id",
+        got: number,
+        allowed,
+      });
+      return { logId, changed: 0, error: { code, message, details } };
     }
     const outcome = { logId, ...this.#runOrRefuse(command) };
     session.lastMs = this.#nowMs;
@@ -125,7 +129,7 @@ export class NaiveState {
     } catch (error) {
       if (!isDisterError(error)) throw error;
       this.#services = before;
-      return { changed: 0, error: { code: error.code, message: error.message } };
+      return { changed: 0, error: { code: error.code, message: error.message, details: error.details } };
     }
   }
 

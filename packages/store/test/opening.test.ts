@@ -12,9 +12,13 @@ import { dirname } from "node:path";
 import { setImmediate } from "node:timers/promises";
 import { NO_MEMBERSHIP } from "@dister/types";
 import { beforeEach, describe, expect, test } from "vitest";
+import { encode } from "../src/codec/codec.ts";
+import type { RowChange } from "../src/core/table.ts";
 import { stateHash } from "../src/index.ts";
+import { LEASE_TABLE } from "../src/leases/table.ts";
+import { SERVICE_STATE_TABLE, SERVICE_TABLE } from "../src/services/table.ts";
 import { type Database, openForWriting } from "../src/sqlite/database.ts";
-import { type RowChange, RowWriter } from "../src/sqlite/row-writer.ts";
+import { RowWriter } from "../src/sqlite/row-writer.ts";
 import { commandEntry, open, setEntry, TIME_MS, textOf, transfer } from "./harness.ts";
 import { temporaryFolder } from "./temporary-folder.ts";
 
@@ -123,9 +127,9 @@ describe("P5: opening refuses", () => {
   }
 
   test("P5: opening rejects a newer format and does not modify the database", async () => {
-    const path = await changed((db) => db.pragma("user_version = 6"));
+    const path = await changed((db) => db.pragma("user_version = 7"));
     const before = readFileSync(path);
-    await refused(path, /unsupported format 6, expected 5/);
+    await refused(path, /unsupported format 7, expected 6/);
     expect(readFileSync(path).equals(before)).toBe(true);
   });
 
@@ -180,8 +184,8 @@ describe("P5: opening refuses", () => {
   });
 
   const service = (name: string, definition: string, state: string): RowChange[] => [
-    ["servicePut", name, definition, 1],
-    ["serviceStatePut", name, state, 1],
+    ["service", name, encode(SERVICE_TABLE.codec, { name, definition, definedIndex: 1 })],
+    ["service_state", name, encode(SERVICE_STATE_TABLE.codec, { name, state, modifyIndex: 1 })],
   ];
   const states = [
     ...["{", "{}", "null", "[]", "[[0,0]]", "[[0,0],[1,0,0,0,0],[1,0,0,0,0]]", "[0,[1,0,0,0,0]]"],
@@ -198,15 +202,18 @@ describe("P5: opening refuses", () => {
       service("s", `{"name":"s","type":"tcp","node":[]}`, "[[0,0]]").slice(0, 1),
       service("s", "{}", "[[0,0]]").slice(1),
       ...states.map((state) => service("s", `{"name":"s","type":"tcp","node":[{"id":"a","status":0}]}`, state)),
-      [["membershipPut", "{}"]],
-      [["requestPut", "x", 1, 1, "{"]],
-      [["requestPut", "x", 1, 1, "{}"]],
+      // A membership `{}`, an incomplete session, text in place of bytes, and a row under another key.
+      [["head", 0, Buffer.from("01 0101 01 00 00 0000 027b7d".replaceAll(" ", ""), "hex")]],
+      [["request", "x", Buffer.from("0001780101", "hex")]],
+      [["request", "x", "{}"]],
+      [["lease", 2, encode(LEASE_TABLE.codec, { id: 1, ttlMs: 0 })]],
     ];
     for (const rows of cases) {
       folder = temporaryFolder();
       const path = await changed((db) => {
         const writer = new RowWriter(db);
-        for (const row of rows) writer.write(row);
+        writer.write(rows);
+        writer.commit();
       });
       await refused(path, /invalid row/);
     }

@@ -1,7 +1,9 @@
 import { statSync } from "node:fs";
 import { type Command, LIMITS, type ServiceConfig } from "@dister/types";
 import { beforeEach, expect, test } from "vitest";
+import { decode } from "../src/codec/codec.ts";
 import { encodeCommand, stateHash } from "../src/index.ts";
+import { SERVICE_TABLE } from "../src/services/table.ts";
 import { openForWriting } from "../src/sqlite/database.ts";
 import { commandEntry, open, textOf, transfer } from "./harness.ts";
 import { temporaryFolder } from "./temporary-folder.ts";
@@ -36,20 +38,20 @@ test("a status change does not write the definition", async () => {
   await store.apply([commandEntry(1, { type: "serviceSet", services: [config] })]);
   await store.checkpoint();
   const other = openForWriting(path);
-  const definition = () => other.prepare("SELECT definition FROM service").pluck().get();
-  const states = () => other.prepare("SELECT state FROM service_state").pluck().get();
+  const definition = () => other.prepare("SELECT cell FROM service").pluck().get();
+  const states = () => other.prepare("SELECT cell FROM service_state").pluck().get();
   // Any write would replace this marker.
-  other.exec("UPDATE service SET definition = 'untouched'");
+  other.exec("UPDATE service SET cell = 'untouched'");
   const before = states();
   for (const [at, command] of [status(1, ids), mode("draining", ids[6]!), status(0, ids)].entries()) {
     await store.apply([commandEntry(2 + at, command)]);
     await store.checkpoint();
     expect(definition()).toBe("untouched");
   }
-  expect(states()).not.toBe(before);
+  expect(states()).not.toEqual(before);
   await store.apply([commandEntry(5, { type: "instanceSet", services: [{ ...config, node: [config.node[7]!] }] })]);
   await store.checkpoint();
-  expect(definition()).toBe(JSON.stringify(config));
+  expect(decode(SERVICE_TABLE.codec, definition() as Buffer).definition).toBe(JSON.stringify(config));
   other.close();
 });
 

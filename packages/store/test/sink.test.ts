@@ -1,10 +1,13 @@
 import { existsSync, rmSync, symlinkSync } from "node:fs";
 import { NO_MEMBERSHIP } from "@dister/types";
 import { beforeEach, expect, test } from "vitest";
-import { membershipJson } from "../src/codec/membership-json.ts";
-import { ChunkCutter } from "../src/snapshot/chunks.ts";
-import { encodeRecord, noRows, type SnapshotRecord } from "../src/snapshot/records.ts";
+import { KEY_TABLE, VERSION_TABLE } from "../src/keys/table.ts";
+import { LEASE_TABLE, LOCK_TABLE } from "../src/leases/table.ts";
+import { REQUEST_TABLE } from "../src/requests/table.ts";
+import { SERVICE_STATE_TABLE, SERVICE_TABLE } from "../src/services/table.ts";
+import { encodeRecord } from "../src/snapshot/records.ts";
 import { open, setEntry, writeAll } from "./harness.ts";
+import { chunksOf, headerRecord, rowRecord, session } from "./snapshot-records.ts";
 import { temporaryFolder } from "./temporary-folder.ts";
 
 let folder: ReturnType<typeof temporaryFolder>;
@@ -14,49 +17,45 @@ beforeEach(() => {
 
 const position = { index: 9, term: 1 };
 const kvRow = (key: string) => ({ key, value: "1", createIndex: 1, modifyIndex: 1, version: 1 });
-const kv = (key: string): SnapshotRecord => ({ type: "kv", row: kvRow(key) });
-const service = (name: string, definition: string, state: { state?: string } = {}): SnapshotRecord => ({
-  type: "service",
-  row: { name, definition, defined_index: 1, state: "[[0,0]]", modify_index: 1, ...state },
-});
-const request = (session: string, outcomes = "[[0,5,1]]"): SnapshotRecord => ({
-  type: "request",
-  row: { session, time_ms: 1, open_from: 1, outcomes },
-});
-
-const lease: SnapshotRecord = { type: "lease", row: { id: 1, ttlMs: 1_000 } };
-const lock = (claims = "[]"): SnapshotRecord => ({ type: "lock", row: { name: "l", delayed_until_ms: 9, claims } });
+const kv = (key: string) => rowRecord(KEY_TABLE, kvRow(key));
+const versions = rowRecord(VERSION_TABLE, [{ record: kvRow("a"), untilIndex: 2, untilMs: 0 }]);
+const service = (name: string, definition: string) => rowRecord(SERVICE_TABLE, { name, definition, definedIndex: 1 });
+const serviceState = rowRecord(SERVICE_STATE_TABLE, { name: "s", state: "[[0,0]]", modifyIndex: 1 });
+const request = (id: string) => rowRecord(REQUEST_TABLE, session(id));
+const lease = rowRecord(LEASE_TABLE, { id: 1, ttlMs: 1_000 });
+const lock = (...leases: number[]) =>
+  rowRecord(LOCK_TABLE, {
+    name: "l",
+    delayedUntilMs: 9,
+    claims: leases.map((id) => ({ lease: id, token: 1, delayMs: 0, value: "" })),
+  });
+const raw = ({ tag }: { tag: number }, hex: string) => encodeRecord(tag, Buffer.from(hex.replaceAll(" ", ""), "hex"));
 
 /** A snapshot with valid chunks, order, counts, and hash, and any rows. */
-function snapshotOf(rows: readonly SnapshotRecord[]): Uint8Array[] {
-  const counts = noRows();
-  for (const { type } of rows) if (type in counts) counts[type as keyof typeof counts]++;
-  const cutter = new ChunkCutter();
-  const log = { appliedLogId: 90_000, serviceLogId: 0, logTimeMs: 1 };
-  const head = { position, ...log, membershipJson: membershipJson(NO_MEMBERSHIP), rows: counts };
-  for (const record of [{ type: "header", ...head } as const, ...rows]) cutter.add(encodeRecord(record));
-  cutter.add(encodeRecord({ type: "end", rows: counts, hash: cutter.digest() }));
-  return cutter.end();
-}
+const snapshotOf = (rows: readonly Buffer[]) => chunksOf([headerRecord(position, rows), ...rows]);
 
-const refused: [what: string, rows: SnapshotRecord[]][] = [
-  ["a duplicate key", [kv("a"), kv("a")]],
-  ["a key of an unknown lease", [{ type: "kv", row: { ...kvRow("a"), lease: 5 } }]],
-  ["a duplicate lease", [lease, lease]],
-  ["a duplicate lock", [lock(), lock()]],
-  ["a claim of an unknown lease", [lock(`[[5,1,0,""]]`)]],
-  ["claims that are not JSON", [lock("{")]],
-  ["a claim without a value", [lease, lock("[[1,1,0]]")]],
-  ["a duplicate service", [service("s", `{"name":"s","type":"tcp","node":[]}`), service("s", "{}")]],
-  ["an invalid definition", [service("s", "{}")]],
-  ["a service with a different name", [service("s", `{"name":"t","type":"tcp","node":[]}`)]],
-  ["a duplicate session", [request("a"), request("a")]],
-  ["outcomes that are not JSON", [request("a", "{")]],
-  ["an outcome without a number", [request("a", "[[5,1]]")]],
-  ["a rejection without a message", [request("a", `[[0,5,0,"DISTER_ERR_INVALID"]]`)]],
+const DEFINITION = `{"name":"s","type":"tcp","node":[]}`;
+const refused: [what: string, rows: Buffer[], reason: string][] = [
+  ["a duplicate key", [kv("a"), kv("a")], "duplicate"],
+  ["duplicate versions", [versions, versions], "duplicate"],
+  ["an empty list of versions", [raw(VERSION_TABLE, "00")], "versions of 0 keys"],
+  ["a key of an unknown lease", [rowRecord(KEY_TABLE, { ...kvRow("a"), lease: 5 })], "unknown lease"],
+  ["a duplicate lease", [lease, lease], "duplicate"],
+  ["a duplicate lock", [lock(), lock()], "duplicate"],
+  ["a claim of an unknown lease", [lock(5)], "unknown lease"],
+  ["too many claims", [raw(LOCK_TABLE, "01 6c ffff03")], "claims"],
+  ["a claim without a value", [lease, raw(LOCK_TABLE, "01 6c 01 01")], "incomplete"],
+  ["a duplicate service", [service("s", DEFINITION), service("s", "{}"), serviceState], "duplicate"],
+  ["a service without a state", [service("s", DEFINITION)], "no state"],
+  ["an invalid definition", [service("s", "{}"), serviceState], "invalid fields"],
+  ["a service with a different name", [service("s", DEFINITION.replace('"s"', '"t"')), serviceState], "different name"],
+  ["a duplicate session", [request("a"), request("a")], "duplicate"],
+  ["details that are not JSON", [raw(REQUEST_TABLE, "00 01 61 01 01 01  00 01 05 00 01 45 00 01 7b")], "a JSON object"],
+  ["an outcome without a number", [raw(REQUEST_TABLE, "00 01 61 01 01 01")], "incomplete"],
+  ["a rejection without a message", [raw(REQUEST_TABLE, "00 01 61 01 01 01  00 01 05 00 01 45")], "incomplete"],
 ];
 
-for (const [what, rows] of refused) {
+for (const [what, rows, reason] of refused) {
   test(`S2: a snapshot with ${what} is rejected, and the old state remains in use`, async () => {
     const path = folder.file("state.db");
     const store = await open(path);
@@ -66,7 +65,10 @@ for (const [what, rows] of refused) {
       for (const chunk of snapshotOf(rows)) await sink.write(chunk);
       await sink.commit();
     })();
-    await expect(restored).rejects.toMatchObject({ code: "DISTER_ERR_SNAPSHOT" });
+    await expect(restored).rejects.toMatchObject({
+      code: "DISTER_ERR_SNAPSHOT",
+      message: expect.stringContaining(reason),
+    });
     expect(existsSync(`${path}.incoming`)).toBe(false);
     await store.apply([setEntry(2, ["mine", "2"])]);
     expect(store.kv("mine")?.value).toBe("2");
@@ -90,10 +92,10 @@ test("a failure of the thread that writes a snapshot keeps the old state, and th
   expect([store.kv("mine"), store.kv("a")?.value]).toEqual([undefined, "1"]);
 });
 
-test("a restored rejection has its code and message", async () => {
+test("a restored rejection has its code, message, and details", async () => {
   const store = await open(folder.file("state.db"));
   const sink = await store.restore(position, NO_MEMBERSHIP);
-  for (const chunk of snapshotOf([request("a", `[[0,5,0,"DISTER_ERR_INVALID","no"]]`)])) await sink.write(chunk);
-  await sink.commit();
-  expect(store.outcome("a")).toEqual({ logId: 5, changed: 0, error: { code: "DISTER_ERR_INVALID", message: "no" } });
+  const error = { code: "DISTER_ERR_INVALID", message: "no", details: { field: "f", got: 1 } } as const;
+  await writeAll(sink, snapshotOf([rowRecord(REQUEST_TABLE, session("a", { logId: 5, changed: 0, error }))]));
+  expect(store.outcome("a")).toEqual({ logId: 5, changed: 0, error });
 });

@@ -232,7 +232,7 @@ describe("a write", () => {
   it("that was refused without being remembered fails at once, also through a follower", async () => {
     const bench = new Bench();
     bench.leader = OTHER;
-    const error = { code: "DISTER_ERR_BUSY", message: "full" } as const;
+    const error = { code: "DISTER_ERR_BUSY", message: "full", details: { limit: 1 } } as const;
     bench.answer = (_attempt, { requestId }) => {
       bench.refusals.set(requestId, { logId: 70_001, changed: 0, error });
       return 7;
@@ -249,7 +249,7 @@ describe("a write", () => {
     bench.outcomes.set("r1", {
       logId: 1,
       changed: 0,
-      error: { code: "DISTER_ERR_INVALID", message: "no" },
+      error: { code: "DISTER_ERR_INVALID", message: "no", details: {} },
     });
     bench.answer = () => 7;
     expect(await bench.run(bench.gateway.write(COMMAND, "r1"))).toMatchObject({

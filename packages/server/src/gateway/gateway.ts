@@ -1,6 +1,13 @@
 import { type OpenRequest, parseRequestId, RequestNumbers, sleep, storedRequestId } from "@dister/model";
 import type { RaftNode } from "@dister/raft";
-import { commandStateVersion, decodeCommand, encodeCommand, LogClock, restampCommand } from "@dister/store";
+import {
+  commandGrowth,
+  commandStateVersion,
+  decodeCommand,
+  encodeCommand,
+  LogClock,
+  restampCommand,
+} from "@dister/store";
 import {
   type Authorization,
   type Clock,
@@ -27,13 +34,6 @@ export interface GatewayOptions {
   readonly stateVersionOf: (command: Command) => number;
   /** Approximate memory of the state beyond which keys can only be deleted; default: no limit. */
   readonly stateBytesMax: number;
-}
-
-function writesKeys(command: Command): boolean {
-  return (
-    command.type === "kvSet" ||
-    (command.type === "txn" && [...command.then, ...command.else].some(({ type }) => type === "put"))
-  );
 }
 
 /** Registrations continue when keys have used all memory, because services depend on them. */
@@ -297,7 +297,7 @@ export class Gateway {
     if (numbered !== undefined) this.#requests.settle(numbered, true);
     const { error } = outcome;
     if (error === undefined) resolve(outcome);
-    else reject(new DisterError(error.code, {}, { message: error.message }));
+    else reject(new DisterError(error.code, error.details, { message: error.message }));
   }
 
   /** Handles a batch of writes from another node. They are not forwarded again. */
@@ -373,9 +373,8 @@ export class Gateway {
   #assertRoom({ command, requestId, authorization }: Write): void {
     const bytes = this.#state.stateBytes();
     const allowed = this.#options.stateBytesMax;
-    const isRegistration = command.type === "serviceSet" || command.type === "instanceSet";
-    if (bytes <= (isRegistration ? allowed * SERVICES_SHARE : allowed)) return;
-    if (!isRegistration && !writesKeys(command)) return;
+    const growth = commandGrowth(command);
+    if (growth === "nothing" || bytes <= (growth === "services" ? allowed * SERVICES_SHARE : allowed)) return;
     // A repeated write gets its first outcome.
     if (this.#state.outcome(storedRequestId(requestId, authorization)) !== undefined) return;
     throw new DisterError("DISTER_ERR_STATE_FULL", { bytes, allowed });

@@ -1,49 +1,85 @@
 import { isExpired, rulesOf } from "@dister/model";
-import { type Access, type AccessCommand, type Authorization, DisterError, LIMITS } from "@dister/types";
-import { accessText } from "./table.ts";
+import { type Access, type AccessCommand, type Authorization, LIMITS } from "@dister/types";
+import { encode, flag } from "../codec/codec.ts";
+import { list, struct } from "../codec/composite.ts";
+import { type ApplyContext, type CommandDefinitions, Rejection } from "../core/command.ts";
+import { NAME } from "../core/fields.ts";
+import { ACCESS_TABLE, type AccessState, getAccess, ROLE, setAccess, TOKEN, TOKEN_ID } from "./table.ts";
+
+export const ACCESS_COMMANDS: CommandDefinitions<AccessCommand["type"], AccessState> = {
+  tokenAdd: {
+    tag: 11,
+    since: 1,
+    codec: struct({ token: TOKEN, isFirst: flag }),
+    grows: "nothing",
+    apply({ token, isFirst }, context) {
+      const { tokens } = getAccess(context.state);
+      if (tokens.has(token.id)) return 0;
+      if (isFirst && tokens.size > 0) throw conflict("the cluster already has tokens");
+      update(context, { tokens: new Map(tokens).set(token.id, token) });
+      return 1;
+    },
+  },
+  tokenDelete: {
+    tag: 12,
+    since: 1,
+    codec: struct({ ids: list(TOKEN_ID, LIMITS.rulesMax) }),
+    grows: "nothing",
+    apply({ ids }, context) {
+      const tokens = new Map(getAccess(context.state).tokens);
+      const deleted = ids.filter((id) => tokens.delete(id)).length;
+      if (deleted > 0) update(context, { tokens });
+      return deleted;
+    },
+  },
+  roleSet: {
+    tag: 13,
+    since: 1,
+    codec: struct({ role: ROLE }),
+    grows: "nothing",
+    apply({ role }, context) {
+      update(context, { roles: new Map(getAccess(context.state).roles).set(role.name, role) });
+      return 1;
+    },
+  },
+  roleDelete: {
+    tag: 14,
+    since: 1,
+    codec: struct({ names: list(NAME, LIMITS.rulesMax) }),
+    grows: "nothing",
+    apply({ names }, context) {
+      const roles = new Map(getAccess(context.state).roles);
+      const deleted = names.filter((name) => roles.delete(name)).length;
+      if (deleted > 0) update(context, { roles });
+      return deleted;
+    },
+  },
+};
 
 /**
  * Verifies that the decision of the node that allowed a command still holds at its place in the log.
- * @throws DisterError `DISTER_ERR_TOKEN`, `DISTER_ERR_RULES_CHANGED`.
+ * @returns the name of the token; undefined without one.
+ * @throws Rejection `DISTER_ERR_TOKEN`, `DISTER_ERR_RULES_CHANGED`.
  */
-export function assertAuthorized(access: Access, { token: id, rulesIndex }: Authorization, wallMs: number): void {
-  if (id !== "") {
-    const token = access.tokens.get(id);
-    if (token === undefined) throw new DisterError("DISTER_ERR_TOKEN", { got: "a revoked token" });
-    if (isExpired(token, wallMs)) throw new DisterError("DISTER_ERR_TOKEN", { got: "an expired token" });
+export function authorizedCaller(state: AccessState, given: Authorization, wallMs: number): string | undefined {
+  const { tokens, rulesIndex } = getAccess(state);
+  const token = tokens.get(given.token);
+  if (given.token !== "") {
+    if (token === undefined) throw new Rejection("DISTER_ERR_TOKEN", { got: "a revoked token" });
+    if (isExpired(token, wallMs)) throw new Rejection("DISTER_ERR_TOKEN", { got: "an expired token" });
   }
-  if (rulesIndex !== access.rulesIndex) throw new DisterError("DISTER_ERR_RULES_CHANGED");
+  if (given.rulesIndex !== rulesIndex) throw new Rejection("DISTER_ERR_RULES_CHANGED");
+  return token?.name;
 }
 
-/**
- * Returns the tokens and roles after the command at a log index, and the number of changed ones.
- * @throws DisterError `DISTER_ERR_CONFLICT`, `DISTER_ERR_TOO_LARGE`.
- */
-export function changedAccess(before: Access, command: AccessCommand, index: number): [Access, changed: number] {
-  const [tokens, roles] = [new Map(before.tokens), new Map(before.roles)];
-  let changed = 1;
-  switch (command.type) {
-    case "tokenAdd":
-      if (tokens.has(command.token.id)) return [before, 0];
-      if (command.isFirst && tokens.size > 0) throw conflict("the cluster already has tokens");
-      tokens.set(command.token.id, command.token);
-      break;
-    case "tokenDelete":
-      changed = command.ids.filter((id) => tokens.delete(id)).length;
-      break;
-    case "roleSet":
-      roles.set(command.role.name, command.role);
-      break;
-    case "roleDelete":
-      changed = command.names.filter((name) => roles.delete(name)).length;
-      break;
-  }
-  if (changed === 0) return [before, 0];
-  const isOn = before.tokens.size > 0;
-  const keepsRules = isOn && (command.type === "tokenAdd" || command.type === "tokenDelete");
-  const after = { rulesIndex: keepsRules ? before.rulesIndex : index, tokens, roles };
-  assertUsable(after, isOn || tokens.size > 0);
-  return [after, changed];
+/** @throws Rejection `DISTER_ERR_CONFLICT`, `DISTER_ERR_TOO_LARGE`. */
+function update({ state }: ApplyContext<AccessState>, change: Pick<Access, "tokens"> | Pick<Access, "roles">): void {
+  const before = getAccess(state);
+  const wasOn = before.tokens.size > 0;
+  const keepsRules = wasOn && "tokens" in change;
+  const after = { ...before, ...change, rulesIndex: keepsRules ? before.rulesIndex : state.applied.index };
+  assertUsable(after, wasOn || after.tokens.size > 0);
+  setAccess(state, after);
 }
 
 function assertUsable(access: Access, isOn: boolean): void {
@@ -52,14 +88,14 @@ function assertUsable(access: Access, isOn: boolean): void {
     const missing = roles.find((role) => !access.roles.has(role));
     if (missing !== undefined) throw conflict(`token '${name}' requires the role '${missing}' to exist`);
   }
-  // This also keeps access control on for good.
-  if (isOn && !tokens.some((token) => rulesOf(token, access).includes("admin"))) {
-    throw conflict("one token must keep the right admin");
+  // A token with an expiry does not count, because no command could prevent its end. This also keeps access control on.
+  if (isOn && !tokens.some((token) => token.expiresMs === 0 && rulesOf(token, access).includes("admin"))) {
+    throw conflict("one token must keep the right admin and never expire");
   }
-  const [bytes, allowed] = [accessText(access).length, LIMITS.accessBytesMax];
-  if (bytes > allowed) throw new DisterError("DISTER_ERR_TOO_LARGE", { field: "tokens and roles", bytes, allowed });
+  const [bytes, allowed] = [encode(ACCESS_TABLE.codec, access).length, LIMITS.accessBytesMax];
+  if (bytes > allowed) throw new Rejection("DISTER_ERR_TOO_LARGE", { field: "tokens and roles", bytes, allowed });
 }
 
-function conflict(reason: string): DisterError {
-  return new DisterError("DISTER_ERR_CONFLICT", { reason });
+function conflict(reason: string): Rejection {
+  return new Rejection("DISTER_ERR_CONFLICT", { reason });
 }

@@ -1,10 +1,13 @@
 import { DisterError, isDisterError, type LogPosition, type Membership, type SnapshotSink } from "@dister/types";
 import type { BackupHead } from "@dister/types/schemas";
+import { KEY_TABLE } from "../keys/table.ts";
+import { SERVICE_TABLE } from "../services/table.ts";
 import { refusal } from "../snapshot/chunks.ts";
 import { SnapshotReader } from "../snapshot/reader.ts";
-import { SnapshotRewriter } from "../snapshot/rewriter.ts";
+import type { State } from "../state.ts";
+import { TABLES } from "../tables.ts";
 import { BackupReader } from "./reader.ts";
-import { secretsDecryption } from "./secrets.ts";
+import { secretsDecryption, secretsRewriter } from "./secrets.ts";
 
 /** A complete and valid backup. */
 export interface VerifiedBackup {
@@ -35,13 +38,13 @@ export async function restoreBackup(
   secrets: readonly string[] = [],
 ): Promise<VerifiedBackup> {
   let sink: SnapshotSink | undefined;
-  let rewriter: SnapshotRewriter | undefined;
+  let rewriter: ReturnType<typeof secretsRewriter> | undefined;
   try {
     const sound = await readParts(pieces, async ({ index, term, salt }, membership) => {
       const made = await target.restore({ index, term }, membership);
       sink = made;
       if (salt === undefined) return made;
-      rewriter = new SnapshotRewriter(await secretsDecryption(secrets, Buffer.from(salt, "hex")));
+      rewriter = secretsRewriter(await secretsDecryption(secrets, Buffer.from(salt, "hex")));
       return { write: async (chunk) => writeAll(made, rewriter!.write(chunk)) };
     });
     await writeAll(sink!, rewriter?.end() ?? []);
@@ -58,9 +61,9 @@ export async function restoreBackup(
  * @throws DisterError `DISTER_ERR_SNAPSHOT` with position and reason.
  */
 export async function inspectBackup(pieces: AsyncIterable<Uint8Array>): Promise<VerifiedBackup> {
-  let reader: SnapshotReader | undefined;
+  let reader: SnapshotReader<State> | undefined;
   const sound = await readParts(pieces, async ({ index, term }, membership) => {
-    const made = new SnapshotReader({ position: { index, term }, membership });
+    const made = new SnapshotReader(TABLES, { position: { index, term }, membership });
     reader = made;
     return {
       async write(chunk) {
@@ -70,7 +73,8 @@ export async function inspectBackup(pieces: AsyncIterable<Uint8Array>): Promise<
   });
   const { rows, appliedLogId } = reader!.finish();
   const { keys, services, logid } = sound.head;
-  if (rows.kv !== keys || rows.service !== services || appliedLogId !== logid) {
+  const count = ({ tag }: { tag: number }): number => rows.get(tag) ?? 0;
+  if (count(KEY_TABLE) !== keys || count(SERVICE_TABLE) !== services || appliedLogId !== logid) {
     throw refusal("the head has a different number of keys or services, or a different log id");
   }
   return sound;

@@ -3,7 +3,10 @@ import { promisify } from "node:util";
 import { SECRET_NODE_FIELDS } from "@dister/model";
 import { DisterError, type ServiceConfig } from "@dister/types";
 import { parseDefinition, stringifyDefinition } from "../services/service-definition.ts";
+import type { DefinitionRow } from "../services/service-row.ts";
+import { SERVICE_TABLE } from "../services/table.ts";
 import { refusal } from "../snapshot/chunks.ts";
+import { SnapshotRewriter } from "../snapshot/rewriter.ts";
 
 /** Converts the definition of a service from a snapshot. */
 export type RewriteDefinition = (definition: string) => string;
@@ -16,6 +19,11 @@ const TAG_BYTES = 16;
 const SCRYPT = Object.freeze({ N: 2 ** 15, r: 8, p: 3, maxmem: 64 * 1024 * 1024 });
 
 const deriveKey = promisify<string, Uint8Array, number, object, Buffer>(scrypt);
+
+/** Rewrites the only rows of a snapshot that can have secrets. */
+export function secretsRewriter(rewrite: RewriteDefinition): SnapshotRewriter<DefinitionRow> {
+  return new SnapshotRewriter(SERVICE_TABLE, (row) => ({ ...row, definition: rewrite(row.definition) }));
+}
 
 /** Removes the secrets from a definition. */
 export const omitSecrets: RewriteDefinition = (definition) =>

@@ -1,9 +1,8 @@
 import { createHash } from "node:crypto";
 import { BACKUP, invariant, type SnapshotSource } from "@dister/types";
 import type { BackupHead } from "@dister/types/schemas";
-import { SnapshotRewriter } from "../snapshot/rewriter.ts";
 import { encodeBackupHead } from "./head.ts";
-import { omitSecrets, type RewriteDefinition, secretsEncryption } from "./secrets.ts";
+import { omitSecrets, type RewriteDefinition, secretsEncryption, secretsRewriter } from "./secrets.ts";
 
 const LENGTH_BYTES = 4;
 
@@ -59,7 +58,7 @@ async function* chunksOf(
   rewrite: RewriteDefinition | undefined,
 ): AsyncGenerator<Uint8Array> {
   if (rewrite === undefined) return yield* chunks;
-  const rewriter = new SnapshotRewriter(rewrite);
+  const rewriter = secretsRewriter(rewrite);
   for await (const chunk of chunks) yield* rewriter.write(chunk);
   yield* rewriter.end();
 }

@@ -3,19 +3,40 @@ import { isUtf8 } from "node:buffer";
 /** Invalid bytes; callers convert it to the error of their format. */
 export class BytesError extends Error {}
 
+/** A value that a format does not allow, whether it is written or read. */
+export class InvalidValue extends BytesError {
+  readonly got: string;
+  readonly allowed: string;
+  /** Path from the outermost codec, such as `.pairs[0].key`. */
+  #path = "";
+
+  constructor(got: string, allowed: string) {
+    super();
+    this.got = got;
+    this.allowed = allowed;
+    this.within("");
+  }
+
+  get field(): string {
+    return this.#path.replace(/^\./, "") || "value";
+  }
+
+  /** Adds the step from the enclosing value to the start of the path. */
+  within(step: string): this {
+    this.#path = step + this.#path;
+    this.message = `invalid ${this.field}: got ${this.got}, expected ${this.allowed}`;
+    return this;
+  }
+}
+
 /** Length of the largest varint: 2^53 - 1 has eight groups of seven bits. */
 const VARINT_BYTES_MAX = 8;
-export const TIME_BYTES = 6;
 const FIRST_CAPACITY = 256;
 
-/** Writes the primitives of commands and snapshots, see docs/formats/command.md, "Primitives". */
+/** Writes the primitives of all formats, see docs/formats/command.md, "Primitives". The codecs check the values. */
 export class ByteWriter {
-  #bytes: Buffer;
+  #bytes: Buffer = Buffer.allocUnsafe(FIRST_CAPACITY);
   #length = 0;
-
-  constructor(capacityBytes: number = FIRST_CAPACITY) {
-    this.#bytes = Buffer.allocUnsafe(capacityBytes);
-  }
 
   byte(value: number): void {
     this.#reserve(1);
@@ -24,7 +45,6 @@ export class ByteWriter {
 
   /** An integer from 0 to 2^53 - 1: seven bits per byte, lowest first. */
   varint(value: number): void {
-    if (!Number.isSafeInteger(value) || value < 0) throw new BytesError(`invalid unsigned integer ${value}`);
     this.#reserve(VARINT_BYTES_MAX);
     let rest = value;
     // Bit operations are limited to 32 bits, so use division for the upper part.
@@ -39,20 +59,14 @@ export class ByteWriter {
     this.#bytes[this.#length++] = rest;
   }
 
-  /** Milliseconds, 48 bits. */
-  time(valueMs: number): void {
-    if (!Number.isSafeInteger(valueMs) || valueMs < 0 || valueMs >= 2 ** (8 * TIME_BYTES)) {
-      throw new BytesError(`invalid time ${valueMs}`);
-    }
-    this.#reserve(TIME_BYTES);
-    this.#length = this.#bytes.writeUIntBE(valueMs, this.#length, TIME_BYTES);
+  /** An integer of a fixed size, big-endian. */
+  fixed(value: number, bytes: number): void {
+    this.#reserve(bytes);
+    this.#length = this.#bytes.writeUIntBE(value, this.#length, bytes);
   }
 
-  /** Length in bytes, then UTF-8. Rejects text that UTF-8 cannot represent. */
-  text(value: string): void {
-    if (!value.isWellFormed()) throw new BytesError("text with half of a surrogate pair");
-    const bytes = Buffer.byteLength(value);
-    this.varint(bytes);
+  /** @param bytes - length of the well-formed text in UTF-8. */
+  utf8(value: string, bytes: number): void {
     this.#reserve(bytes);
     this.#length += this.#bytes.write(value, this.#length);
   }
@@ -61,10 +75,6 @@ export class ByteWriter {
     this.#reserve(value.length);
     this.#bytes.set(value, this.#length);
     this.#length += value.length;
-  }
-
-  get length(): number {
-    return this.#length;
   }
 
   /** Returns the output. That of a grown buffer is copied, so that it does not retain the unused half. */
@@ -96,7 +106,7 @@ export class ByteReader {
     return this.#bytes[this.#at++]!;
   }
 
-  varint(max = Number.MAX_SAFE_INTEGER): number {
+  varint(): number {
     let value = 0;
     let scale = 1;
     for (let count = 1; ; count++) {
@@ -109,19 +119,16 @@ export class ByteReader {
       if (count === VARINT_BYTES_MAX) throw new BytesError("number with too many bytes");
       scale *= 128;
     }
-    if (value > max) throw new BytesError(`invalid number: got ${value}, expected at most ${max}`);
     return value;
   }
 
-  time(): number {
-    this.#need(TIME_BYTES);
-    const value = this.#bytes.readUIntBE(this.#at, TIME_BYTES);
-    this.#at += TIME_BYTES;
-    return value;
+  fixed(bytes: number): number {
+    this.#need(bytes);
+    this.#at += bytes;
+    return this.#bytes.readUIntBE(this.#at - bytes, bytes);
   }
 
-  text(bytesMax: number): string {
-    const bytes = this.varint(bytesMax);
+  utf8(bytes: number): string {
     this.#need(bytes);
     const start = this.#at;
     this.#at += bytes;

@@ -1,16 +1,22 @@
 import { compareText } from "@dister/model";
+import { RowMap, type Rows } from "./row-map.ts";
 
 /** Values in a block; a larger one is divided. In a single list, releasing 100,000 locks would move gigabytes. */
 const BLOCK_MAX = 512;
 
 /** Values by name, sorted by the UTF-8 bytes of the names. */
 export class SortedMap<Value extends { readonly name: string }> {
-  readonly #byName = new Map<string, Value>();
+  readonly #byName = new RowMap<string, Value>();
   /** All values in order. A block is empty only if it is the only one. */
   readonly #blocks: Value[][] = [[]];
 
   get size(): number {
     return this.#byName.size;
+  }
+
+  /** For checkpoints and digests. */
+  get rows(): Rows<Value> {
+    return this.#byName;
   }
 
   get(name: string): Value | undefined {

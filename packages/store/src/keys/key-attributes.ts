@@ -1,30 +1,56 @@
-import type { KvRecord } from "@dister/types";
-import { BytesError } from "../codec/bytes.ts";
+import { type KvRecord, LIMITS, type PutOperation } from "@dister/types";
+import { InvalidValue } from "../codec/bytes.ts";
+import { type Codec, constant, refine, text, uint } from "../codec/codec.ts";
+import { type Fields, optional, struct } from "../codec/composite.ts";
+import { KEY, NAME } from "../core/fields.ts";
 
-/** The optional fields of a key. */
-export type KeyAttributes = Pick<KvRecord, "encoding" | "lease" | "flags" | "lockIndex">;
+/** The optional fields of a key that its writer determines. */
+export type GivenAttributes = Omit<PutOperation, "type" | "key" | "value">;
 
-export const ATTRIBUTES_BYTES_MAX = 64;
-const TEXT = /^(b)?(?:l([1-9]\d*))?(?:f([1-9]\d*))?(?:i([1-9]\d*))?$/;
+/** All optional fields of a key. */
+export type KeyAttributes = Pick<KvRecord, keyof GivenAttributes | "owner" | "author">;
 
-/** Encodes attributes for rows and snapshots; empty for most keys (docs/formats/snapshot.md). */
-export function attributesText({ encoding, lease, flags, lockIndex }: KeyAttributes): string {
-  return (
-    (encoding ? "b" : "") + (lease ? `l${lease}` : "") + (flags ? `f${flags}` : "") + (lockIndex ? `i${lockIndex}` : "")
-  );
+/** A value as text or as bytes in base64, which is longer by a third; see {@link checkValueSize}. */
+export const VALUE: Codec<string> = text(0, 4 * Math.ceil(LIMITS.valueBytesMax / 3));
+
+const FLAGS = refine(text(1, 20), (flags) => {
+  if (!/^(?:0|[1-9]\d*)$/.test(flags)) throw new InvalidValue(flags, "decimal digits without leading zeros");
+});
+
+/** `lease` is first, so that its bit is `LEASE_BIT`. */
+export const GIVEN_ATTRIBUTES: Fields<GivenAttributes> = {
+  lease: optional(uint()),
+  encoding: optional(constant("base64")),
+  flags: optional(FLAGS),
+  lockIndex: optional(uint()),
+};
+
+/** Set in the first byte of encoded attributes if they have a lease. */
+export const LEASE_BIT = 1;
+
+const ATTRIBUTE_FIELDS: Fields<KeyAttributes> = { ...GIVEN_ATTRIBUTES, owner: optional(NAME), author: optional(NAME) };
+
+export const ATTRIBUTES: Codec<KeyAttributes> = struct<KeyAttributes>(ATTRIBUTE_FIELDS);
+
+export const KV_RECORD: Codec<KvRecord> = refine(
+  struct<KvRecord>({
+    key: KEY,
+    value: VALUE,
+    createIndex: uint(),
+    modifyIndex: uint(),
+    version: uint(),
+    ...ATTRIBUTE_FIELDS,
+  }),
+  checkValueSize,
+);
+
+export function hasAttributes({ lease, encoding, flags, lockIndex, owner, author }: KeyAttributes): boolean {
+  return (lease ?? encoding ?? flags ?? lockIndex ?? owner ?? author) !== undefined;
 }
 
-/**
- * Decodes the output of {@link attributesText}.
- * @throws BytesError
- */
-export function attributesOf(text: string): KeyAttributes {
-  const [all, isBase64, lease, flags, lockIndex] = TEXT.exec(text) ?? [];
-  if (all === undefined) throw new BytesError("invalid attributes of a key");
-  return {
-    ...(isBase64 && { encoding: "base64" }),
-    ...(lease && { lease: Number(lease) }),
-    ...(flags && { flags }),
-    ...(lockIndex && { lockIndex: Number(lockIndex) }),
-  };
+/** Limits a value by its own bytes, not by those of its base64 text. @throws InvalidValue */
+export function checkValueSize({ value, encoding }: Pick<PutOperation, "value" | "encoding">): void {
+  const bytes = Buffer.byteLength(value, encoding);
+  if (bytes <= LIMITS.valueBytesMax) return;
+  throw new InvalidValue(`${bytes} bytes`, `0 to ${LIMITS.valueBytesMax} bytes`).within(".value");
 }

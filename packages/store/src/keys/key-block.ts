@@ -1,18 +1,19 @@
 import { compareText } from "@dister/model";
 import type { KvRecord } from "@dister/types";
 import { BytesError } from "../codec/bytes.ts";
-import { attributesOf, attributesText } from "./key-attributes.ts";
+import { decode, encode } from "../codec/codec.ts";
+import { ATTRIBUTES, hasAttributes, LEASE_BIT } from "./key-attributes.ts";
 
-//  byte 0       2              4                   5              11             17        23
+//  byte 0       2              4                   6              12             18        24
 // +------------+--------------+-------------------+--------------+--------------+---------+-----+-------+------------+
 // | KEY LENGTH | VALUE LENGTH | ATTRIBUTES LENGTH | CREATE INDEX | MODIFY INDEX | VERSION | key | value | attributes |
 // +------------+--------------+-------------------+--------------+--------------+---------+-----+-------+------------+
 const VALUE_LENGTH_AT = 2;
 const ATTRIBUTES_LENGTH_AT = 4;
-const CREATE_INDEX_AT = 5;
-const MODIFY_INDEX_AT = 11;
-const VERSION_AT = 17;
-const HEAD_BYTES = 23;
+const CREATE_INDEX_AT = 6;
+const MODIFY_INDEX_AT = 12;
+const VERSION_AT = 18;
+const HEAD_BYTES = 24;
 const NUMBER_BYTES = 6;
 /** VALUE LENGTH of a record whose value is large. */
 const LARGE = 0xffff;
@@ -22,6 +23,7 @@ export const SMALL_VALUE_BYTES_MAX = 512;
 /** A block of this size fits into one page of the database. */
 const BLOCK_BYTES_MAX = 3_968;
 const CAPACITY_STEP = 512;
+const NO_ATTRIBUTES = new Uint8Array(0);
 
 /** Sorted records in one buffer, which has the same bytes in memory and in the database. */
 export class KeyBlock {
@@ -95,8 +97,9 @@ export class KeyBlock {
     return this.#bytes.readUIntBE(this.#offsets[position]! + MODIFY_INDEX_AT, NUMBER_BYTES);
   }
 
-  hasAttributes(position: number): boolean {
-    return this.#bytes[this.#offsets[position]! + ATTRIBUTES_LENGTH_AT] !== 0;
+  hasLease(position: number): boolean {
+    const length = lengthAt(this.#bytes, this.#offsets[position]! + ATTRIBUTES_LENGTH_AT);
+    return length > 0 && (this.#bytes[this.#offsets[position + 1]! - length]! & LEASE_BIT) !== 0;
   }
 
   record(position: number, key: string = this.key(position)): KvRecord {
@@ -111,8 +114,8 @@ export class KeyBlock {
       modifyIndex: this.modifyIndex(position),
       version: bytes.readUIntBE(at + VERSION_AT, NUMBER_BYTES),
     };
-    if (!this.hasAttributes(position)) return record;
-    return { ...record, ...attributesOf(bytes.toString("latin1", attributesAt, this.#offsets[position + 1])) };
+    const end = this.#offsets[position + 1]!;
+    return attributesAt === end ? record : Object.assign(record, decode(ATTRIBUTES, bytes.subarray(attributesAt, end)));
   }
 
   /**
@@ -127,7 +130,7 @@ export class KeyBlock {
     const keyBytes = found < 0 ? Buffer.byteLength(key) : lengthAt(this.#bytes, at);
     const valueBytes = Buffer.byteLength(value);
     const isLarge = valueBytes > SMALL_VALUE_BYTES_MAX;
-    const attributes = attributesText(record);
+    const attributes = hasAttributes(record) ? encode(ATTRIBUTES, record) : NO_ATTRIBUTES;
     const valueAt = at + HEAD_BYTES + keyBytes;
     const attributesAt = valueAt + (isLarge ? 0 : valueBytes);
     if (found < 0) {
@@ -139,13 +142,13 @@ export class KeyBlock {
     const bytes = this.#bytes;
     bytes.writeUInt16BE(keyBytes, at);
     bytes.writeUInt16BE(isLarge ? LARGE : valueBytes, at + VALUE_LENGTH_AT);
-    bytes[at + ATTRIBUTES_LENGTH_AT] = attributes.length;
+    bytes.writeUInt16BE(attributes.length, at + ATTRIBUTES_LENGTH_AT);
     bytes.writeUIntBE(record.createIndex, at + CREATE_INDEX_AT, NUMBER_BYTES);
     bytes.writeUIntBE(record.modifyIndex, at + MODIFY_INDEX_AT, NUMBER_BYTES);
     bytes.writeUIntBE(record.version, at + VERSION_AT, NUMBER_BYTES);
     if (found < 0) bytes.write(key, at + HEAD_BYTES, keyBytes);
     if (!isLarge) bytes.write(value, valueAt, valueBytes);
-    if (attributes !== "") bytes.write(attributes, attributesAt, attributes.length);
+    if (attributes.length > 0) bytes.set(attributes, attributesAt);
     return position;
   }
 
@@ -210,7 +213,7 @@ function offsetsOf(bytes: Buffer): number[] {
   const offsets = [0];
   let at = 0;
   while (at + HEAD_BYTES <= bytes.length) {
-    at += HEAD_BYTES + lengthAt(bytes, at) + smallLengthOf(bytes, at) + bytes[at + ATTRIBUTES_LENGTH_AT]!;
+    at += HEAD_BYTES + lengthAt(bytes, at) + smallLengthOf(bytes, at) + lengthAt(bytes, at + ATTRIBUTES_LENGTH_AT);
     offsets.push(at);
   }
   if (at !== bytes.length) throw new BytesError("incomplete block of keys");

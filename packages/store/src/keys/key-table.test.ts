@@ -2,13 +2,15 @@ import type { KvRecord } from "@dister/types";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { MEMORY_PATH, openForWriting } from "../sqlite/database.ts";
-import { Tables } from "../sqlite/row-reader.ts";
+import { rowReader } from "../sqlite/row-reader.ts";
 import { RowWriter } from "../sqlite/row-writer.ts";
 import { createTables } from "../sqlite/schema.ts";
 import { type KeyBlock, SMALL_VALUE_BYTES_MAX } from "./key-block.ts";
 import { rangeOf } from "./key-range.ts";
+import { savedBlocks, savedRecords } from "./key-rows.ts";
 import { KeyTable } from "./key-table.ts";
 import { REPLACED_BYTES_MAX } from "./listings.ts";
+import { KEY_TABLE } from "./table.ts";
 
 const byBytes = (a: string, b: string): number => Buffer.compare(Buffer.from(a), Buffer.from(b));
 const recordOf = (key: string, value: string): KvRecord => ({
@@ -29,7 +31,11 @@ const changes = fc.array(
     value: fc
       .tuple(unit, fc.constantFrom(0, 1, 100, SMALL_VALUE_BYTES_MAX, SMALL_VALUE_BYTES_MAX + 1))
       .map(([char, count]) => char.repeat(count)),
-    attributes: fc.constantFrom({}, { lease: 7, flags: "18446744073709551615" }),
+    attributes: fc.constantFrom(
+      {},
+      { lease: 7, flags: "18446744073709551615" },
+      { owner: "o".repeat(128), author: "é".repeat(128) },
+    ),
     deletesPrefix: fc.option(name, { freq: 2 }).map((prefix) => (prefix?.length === 2 ? prefix : null)),
   }),
   { maxLength: 150, size: "max" },
@@ -66,18 +72,18 @@ test("a checkpoint saves the keys of its start, whatever changes before its rows
   fc.assert(
     fc.property(fc.array(fc.tuple(changes, changes, fc.boolean()), { minLength: 3, maxLength: 3 }), (rounds) => {
       const db = openForWriting(MEMORY_PATH);
-      createTables(db);
-      const [writer, tables] = [new RowWriter(db), new Tables(db)];
+      createTables(db, [KEY_TABLE]);
+      const [writer, read] = [new RowWriter(db), rowReader(db)];
       let [table, model] = [new KeyTable(), new Map<string, KvRecord>()];
       for (const [beforeRead, beforeWrite, isCrash] of rounds) {
         const [saved, bytes, taken] = [change(table, model, []), table.bytes, table.takeChanges()];
         change(table, model, beforeRead);
         const rows = [...taken];
         change(table, model, beforeWrite);
-        for (const row of rows) writer.write(row);
+        writer.write(rows);
         const loaded = new KeyTable();
-        const leased = loaded.restore(tables.everyKeyBlock());
-        expect([all(loaded), [...tables.everyKv()], loaded.bytes]).toEqual([saved, saved, bytes]);
+        const leased = loaded.restore(savedBlocks(read));
+        expect([all(loaded), [...savedRecords(read)], loaded.bytes]).toEqual([saved, saved, bytes]);
         expect(leased).toEqual(saved.filter(({ lease }) => lease));
         if (!isCrash) continue;
         [table, model] = [loaded, new Map(saved.map((record) => [record.key, record]))];
@@ -91,10 +97,10 @@ test("a checkpoint saves the keys of its start, whatever changes before its rows
 
 test("the rows of emptied blocks are deleted", () => {
   const [table, db] = [new KeyTable(), openForWriting(MEMORY_PATH)];
-  createTables(db);
+  createTables(db, [KEY_TABLE]);
   const writer = new RowWriter(db);
   const savedRows = (): unknown => {
-    for (const row of table.takeChanges()) writer.write(row);
+    writer.write([...table.takeChanges()]);
     return db.prepare("SELECT count(*) FROM key_block").pluck().get();
   };
   const keys = Array.from({ length: 500 }, (_, at) => `k${at}`);
@@ -151,8 +157,8 @@ test("a listing that is not read ends before it retains too many replaced values
 });
 
 test.each([
-  ["survives copies of blocks that it does not have", (table: KeyTable) => table.copy(), false],
-  ["ends if listings retain too many blocks", (table: KeyTable) => table.copy().listing(rangeOf("", "")), true],
+  ["survives copies of blocks that it does not have", (table: KeyTable) => table.frozen(), false],
+  ["ends if listings retain too many blocks", (table: KeyTable) => table.listing(rangeOf("", "")), true],
 ])("a listing %s", (_name, freeze, ends) => {
   const [table, value] = [new KeyTable(), "x".repeat(SMALL_VALUE_BYTES_MAX)];
   for (const key of "abcdefg") table.set(recordOf(key, value));
@@ -174,13 +180,13 @@ test("half of a surrogate pair does not find the key with a replacement characte
 test.each([
   ["DELETE FROM large_value", "a key has no value"],
   ["DELETE FROM key_block", "a value has no key"],
-  ["UPDATE key_block SET from_key = 'l'", "wrong checksum"],
-  ["UPDATE key_block SET records = zeroblob(24)", "wrong checksum"],
+  ["UPDATE key_block SET key = 'l'", "wrong checksum"],
+  ["UPDATE key_block SET cell = zeroblob(24)", "wrong checksum"],
 ])("keys are not loaded after %s", (damage, reason) => {
   const [table, db] = [new KeyTable(), openForWriting(MEMORY_PATH)];
-  createTables(db);
+  createTables(db, [KEY_TABLE]);
   table.set(recordOf("k", "x".repeat(1_000)));
-  for (const row of table.takeChanges()) new RowWriter(db).write(row);
-  expect(() => new KeyTable().restore(new Tables(db.exec(damage)).everyKeyBlock())).toThrow(reason);
+  new RowWriter(db).write([...table.takeChanges()]);
+  expect(() => new KeyTable().restore(savedBlocks(rowReader(db.exec(damage))))).toThrow(reason);
   db.close();
 });

@@ -1,13 +1,13 @@
 import type { KvRecord } from "@dister/types";
-import type { KeyBlockRow } from "../sqlite/row-reader.ts";
-import type { RowChange } from "../sqlite/row-writer.ts";
+import type { RowChange } from "../core/table.ts";
 import { KeyBlock } from "./key-block.ts";
 import type { KeyRange } from "./key-range.ts";
+import { blockChanges, type SavedBlock } from "./key-rows.ts";
 import { KeyView } from "./key-view.ts";
 import { Listings } from "./listings.ts";
 
 /** Memory of a key besides its record, if deletions have left only a few keys in each block. */
-const KEY_BYTES = 227;
+const KEY_BYTES = 226;
 
 /**
  * All keys, sorted by their UTF-8 bytes. They are in blocks outside of the heap, which the garbage collector does not visit,
@@ -15,7 +15,7 @@ const KEY_BYTES = 227;
  * the only one that can be empty.
  */
 export class KeyTable extends KeyView {
-  #listings = new Listings();
+  readonly #listings = new Listings();
   /** Rows that the database lacks; an empty block or null: deleted. */
   #changedBlocks = new Map<string, KeyBlock>();
   #changedValues = new Map<string, string | null>();
@@ -26,8 +26,8 @@ export class KeyTable extends KeyView {
   /** Key of the last write if it was new; otherwise empty. */
   #added = "";
 
-  constructor(blocks: KeyBlock[] = [new KeyBlock("", Buffer.alloc(0))], bounds: string[] = [""]) {
-    super(blocks, bounds);
+  constructor() {
+    super([new KeyBlock("", Buffer.alloc(0))], [""]);
   }
 
   get size(): number {
@@ -82,7 +82,7 @@ export class KeyTable extends KeyView {
 
   /** Returns what a database lacks that has the changes of all earlier calls. Later changes do not affect the result. */
   takeChanges(): Generator<RowChange> {
-    const changes = changesOf(this.#changedBlocks, this.#changedValues);
+    const changes = blockChanges(this.#changedBlocks, this.#changedValues);
     this.#changedBlocks = new Map();
     this.#changedValues = new Map();
     this.#generation++;
@@ -96,16 +96,6 @@ export class KeyTable extends KeyView {
     return new KeyView(this.blocks.slice(start, end), this.bounds.slice(start, end));
   }
 
-  /** As {@link frozen}, with all methods that read. */
-  copy(): KeyTable {
-    const copy = new KeyTable(this.blocks.slice(), this.bounds.slice());
-    copy.#listings = this.#listings;
-    copy.#size = this.#size;
-    copy.#bytes = this.#bytes;
-    copy.#generation = this.#generation++;
-    return copy;
-  }
-
   /** As {@link frozen}, for readers outside of the store, see {@link Listings}. */
   listing(range: KeyRange): Pick<KeyView, "kvPage"> {
     const generation = this.#generation;
@@ -114,10 +104,10 @@ export class KeyTable extends KeyView {
 
   /**
    * Fills a new table with the rows of a database.
-   * @returns the records that have attributes.
+   * @returns the records that have a lease.
    */
-  restore(rows: Iterable<KeyBlockRow>): KvRecord[] {
-    const withAttributes: KvRecord[] = [];
+  restore(rows: Iterable<SavedBlock>): KvRecord[] {
+    const leased: KvRecord[] = [];
     for (const { block, readLargeValue } of rows) {
       const at = block.from === "" ? 0 : this.blocks.length;
       this.blocks[at] = block;
@@ -127,10 +117,10 @@ export class KeyTable extends KeyView {
       for (let position = 0; position < block.count; position++) {
         if (block.isLarge(position)) block.setLargeValue(position, readLargeValue(block.key(position)));
         this.#bytes += bytesOfText(block.largeValue(position));
-        if (block.hasAttributes(position)) withAttributes.push(block.record(position));
+        if (block.hasLease(position)) leased.push(block.record(position));
       }
     }
-    return withAttributes;
+    return leased;
   }
 
   #largeChanged(key: string, old: string | undefined, value: string | undefined): void {
@@ -159,11 +149,4 @@ export class KeyTable extends KeyView {
 function bytesOfText(text: string | undefined): number {
   if (text === undefined) return 0;
   return text.length * (Buffer.byteLength(text) === text.length ? 1 : 2);
-}
-
-function* changesOf(blocks: Map<string, KeyBlock>, values: Map<string, string | null>): Generator<RowChange> {
-  for (const [from, block] of blocks) {
-    yield block.count > 0 ? ["keyBlockPut", from, block.bytes] : ["keyBlockDelete", from];
-  }
-  for (const [key, value] of values) yield value === null ? ["largeValueDelete", key] : ["largeValuePut", key, value];
 }

@@ -1,12 +1,15 @@
 import { type KeyVersion, LIMITS } from "@dister/types";
 import { expect, test } from "vitest";
-import { KeyVersions } from "./key-versions.ts";
+import { KeyVersions, type SavedVersion } from "./key-versions.ts";
 
 const version = (key: string, untilIndex: number, value = ""): KeyVersion => ({
   ...{ key, value, createIndex: 1, modifyIndex: 1, version: 1 },
   ...{ untilIndex, untilMs: 0 },
 });
 const add = (versions: KeyVersions, one: KeyVersion): void => versions.add(one, one.untilIndex, one.untilMs);
+const flat = ({ record, untilIndex, untilMs }: SavedVersion): KeyVersion => ({ ...record, untilIndex, untilMs });
+const changesOf = (versions: KeyVersions) =>
+  new Map(Array.from(versions.rows.takeChanges(), ([key, list]) => [key, list?.map(flat)]));
 const countOf = (versions: KeyVersions, key: string): number => versions.of(key).length;
 
 test("a key that is written often displaces its own versions, not those of others", () => {
@@ -20,19 +23,19 @@ test("beyond the limits of all keys, the oldest entries are forgotten first, als
   const live = new KeyVersions();
   for (let index = 1; index <= LIMITS.versionsMax; index++) add(live, version(`k${index % 5_000}`, index));
   const restored = new KeyVersions();
-  for (let at = 4_999; at >= 0; at--) restored.restore(live.of(`k${at}`));
+  for (const row of [...live.rows.frozen()].reverse()) restored.restore(row);
   restored.restored();
   for (const versions of [live, restored]) {
-    versions.takeChanges();
+    versions.rows.takeChanges();
     add(versions, version("new", LIMITS.versionsMax + 1));
-    expect([...versions.takeChanges()].map(([key]) => key)).toEqual(["k1", "new"]);
+    expect([...changesOf(versions).keys()].sort()).toEqual(["k1", "new"]);
     expect(versions.of("k1").map(({ untilIndex }) => untilIndex)).toEqual([5_001]);
   }
 });
 
 test("a database is notified only of removed versions that it has", () => {
   const versions = new KeyVersions();
-  const changes = () => new Map(versions.takeChanges());
+  const changes = () => changesOf(versions);
   add(versions, version("stored", 1));
   expect(changes()).toEqual(new Map([["stored", [version("stored", 1)]]]));
   for (let index = 2; index <= LIMITS.versionsMax + 3; index++) add(versions, version(`k${index}`, index));
@@ -52,9 +55,9 @@ test("a checkpoint reads the versions of its start, even if all of them are disp
   const versions = new KeyVersions();
   const first = [version("a", 1, "one"), version("a", 2, "two"), version("b", 3, "three")];
   for (const one of first) add(versions, one);
-  const changes = versions.takeChanges();
+  const changes = versions.rows.takeChanges();
   for (let index = 4; index <= 2 * LIMITS.versionsMax; index++) add(versions, version(`k${index}`, index, "other"));
-  expect([...changes].flatMap(([, list]) => list)).toEqual(first);
+  expect([...changes].flatMap(([, list]) => list!.map(flat))).toEqual(first);
 });
 
 test("large values are limited by their size", () => {
@@ -64,5 +67,5 @@ test("large values are limited by their size", () => {
   expect(countOf(versions, "large")).toBe(1);
   for (let index = 6; index <= 100; index++) add(versions, version(`k${index}`, index, half));
   expect(countOf(versions, "large")).toBe(0);
-  expect(versions.size).toBe(31);
+  expect(versions.rows.size).toBe(31);
 });

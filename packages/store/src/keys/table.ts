@@ -1,42 +1,56 @@
-import type { KeyVersion } from "@dister/types";
-import { BytesError } from "../codec/bytes.ts";
-import type { VersionRow } from "../sqlite/rows.ts";
-import { attributesOf, attributesText } from "./key-attributes.ts";
+import { type KvRecord, LIMITS } from "@dister/types";
+import { InvalidValue } from "../codec/bytes.ts";
+import { encode, refine, uint } from "../codec/codec.ts";
+import { list, struct } from "../codec/composite.ts";
+import { assertLeaseRestored, type LeaseIds } from "../core/fields.ts";
+import { mapLazily } from "../core/row-map.ts";
+import { defineTable, type Table } from "../core/table.ts";
+import { KV_RECORD } from "./key-attributes.ts";
+import type { KeysState } from "./key-changes.ts";
+import { BLOCK_TABLE, blockChecksums, LARGE_VALUE_TABLE, savedBlocks, savedRecords } from "./key-rows.ts";
+import type { SavedVersion } from "./key-versions.ts";
 
-type Packed = readonly [
-  ...[value: string, attributes: string, createIndex: number, modifyIndex: number, version: number],
-  ...[untilIndex: number, untilMs: number],
-];
+/** The only table whose rows in the database are not those of a snapshot: it saves whole blocks. */
+export const KEY_TABLE: Table<KeysState & LeaseIds, KvRecord> = {
+  name: "kv",
+  tag: 2,
+  codec: KV_RECORD,
+  sqlTables: [BLOCK_TABLE, LARGE_VALUE_TABLE],
+  count: ({ keys }) => keys.size,
+  takeChanges: ({ keys }) => keys.takeChanges(),
+  load(state, read) {
+    for (const record of state.keys.restore(savedBlocks(read))) attach(state, record);
+  },
+  saved: (read) => mapLazily(savedRecords(read), (record) => encode(KV_RECORD, record)),
+  checksums: ({ keys }) => blockChecksums(keys.frozen().blocks),
+  restore(state, record) {
+    state.keys.set(record);
+    attach(state, record);
+  },
+  isPlausible: ({ createIndex, modifyIndex, version }, { position }) =>
+    createIndex >= 1 && createIndex <= modifyIndex && modifyIndex <= position.index && version >= 1,
+};
 
-export function rowOfVersions(key: string, versions: readonly KeyVersion[]): VersionRow {
-  const packed = versions.map((one): Packed => {
-    const { value, createIndex, modifyIndex, version, untilIndex, untilMs } = one;
-    return [value, attributesText(one), createIndex, modifyIndex, version, untilIndex, untilMs];
-  });
-  return { key, versions: JSON.stringify(packed) };
-}
+const VERSION = struct<SavedVersion>({ record: KV_RECORD, untilIndex: uint(), untilMs: uint() });
 
-/**
- * Decodes the output of {@link rowOfVersions}.
- * @throws BytesError
- */
-export function versionsOf({ key, versions: json }: VersionRow): KeyVersion[] {
-  let packed: unknown;
-  try {
-    packed = JSON.parse(json);
-  } catch {
-    throw new BytesError("versions of a key are not valid JSON");
-  }
-  if (!Array.isArray(packed) || packed.length === 0 || !packed.every(isPacked)) {
-    throw new BytesError("invalid versions of a key");
-  }
-  return packed.map(([value, attributes, createIndex, modifyIndex, version, untilIndex, untilMs]) => ({
-    ...{ key, value, createIndex, modifyIndex, version, ...attributesOf(attributes) },
-    ...{ untilIndex, untilMs },
-  }));
-}
+/** A row has the earlier versions of one key, oldest first. */
+export const VERSION_TABLE: Table<KeysState, readonly SavedVersion[]> = defineTable({
+  name: "version",
+  tag: 8,
+  codec: refine(list(VERSION, LIMITS.keyVersionsMax), (versions) => {
+    const { size } = new Set(versions.map(({ record }) => record.key));
+    if (size !== 1) throw new InvalidValue(`versions of ${size} keys`, "those of one");
+  }),
+  keyOf: (versions) => versions[0]!.record.key,
+  rows: ({ versions }) => versions.rows,
+  restore: ({ versions }, row) => versions.restore(row),
+  restored: ({ versions }) => versions.restored(),
+  weight: ({ versions }) => versions.count,
+  isHistory: true,
+});
 
-function isPacked(one: unknown): one is Packed {
-  if (!Array.isArray(one) || one.length !== 7 || typeof one[0] !== "string" || typeof one[1] !== "string") return false;
-  return one.slice(2).every((value) => Number.isSafeInteger(value) && value >= 0);
+function attach(state: KeysState & LeaseIds, { key, lease }: KvRecord): void {
+  if (lease === undefined) return;
+  assertLeaseRestored(state, lease);
+  state.leasedKeys.add(lease, key);
 }

@@ -1,12 +1,12 @@
-import { DisterError, type LeaseId, LIMITS, type Lock, type LockClaim, type LockOperation } from "@dister/types";
+import { type LeaseId, LIMITS, type Lock, type LockClaim, type LockOperation } from "@dister/types";
 import { Attachments } from "../core/attachments.ts";
+import { busy } from "../core/command.ts";
+import type { Rows } from "../core/row-map.ts";
 import { SortedMap } from "../core/sorted-map.ts";
+import type { StateHead } from "../core/state-head.ts";
 
-/** The entry that changes a lock. */
-interface Moment {
-  readonly logId: number;
-  readonly timeMs: number;
-}
+/** Log id and log time of the entry that changes a lock. */
+type Timestamp = Pick<StateHead, "appliedLogId" | "logTimeMs">;
 
 /** All locks that are held, claimed, or delayed. */
 export class Locks {
@@ -15,8 +15,8 @@ export class Locks {
   readonly #delayed = new Set<string>();
   #claims = 0;
 
-  get size(): number {
-    return this.#byName.size;
+  get rows(): Rows<Lock> {
+    return this.#byName.rows;
   }
 
   get(name: string): Lock | undefined {
@@ -38,7 +38,7 @@ export class Locks {
     return [...this.#delayed].filter((name) => this.#byName.get(name)!.delayedUntilMs <= timeMs);
   }
 
-  /** @throws DisterError `DISTER_ERR_BUSY` for another claim beyond a limit. */
+  /** @throws Rejection `DISTER_ERR_BUSY` for another claim beyond a limit. */
   assertRoom(name: string): void {
     const isFull = (this.get(name)?.claims.length ?? 0) >= LIMITS.claimsPerLockMax;
     if (isFull) throw busy(`the number of claims for lock '${name}'`, LIMITS.claimsPerLockMax);
@@ -56,7 +56,7 @@ export class Locks {
    * Adds a claim behind all others, or changes the value and the delay of an existing one.
    * @returns the changed lock.
    */
-  claim({ name, lease, value, delayMs }: LockOperation, moment: Moment): Lock {
+  claim({ name, lease, value, delayMs }: LockOperation, now: Timestamp): Lock {
     const lock = this.get(name) ?? { name, claims: [], delayedUntilMs: 0 };
     const known = lock.claims.findIndex((claim) => claim.lease === lease);
     if (known < 0) {
@@ -65,7 +65,7 @@ export class Locks {
     }
     const claim = { lease, value, delayMs, token: lock.claims[known]?.token ?? 0 };
     const claims = known < 0 ? [...lock.claims, claim] : lock.claims.with(known, claim);
-    return this.#put(granted({ ...lock, claims }, moment))!;
+    return this.#put(granted({ ...lock, claims }, now))!;
   }
 
   /**
@@ -73,15 +73,15 @@ export class Locks {
    * @param isExpiry - starts the delay if the lease held the lock.
    * @returns the lock, null if nothing is left of it; undefined without such a claim.
    */
-  release(name: string, lease: LeaseId, moment: Moment, isExpiry = false): Lock | null | undefined {
+  release(name: string, lease: LeaseId, now: Timestamp, isExpiry = false): Lock | null | undefined {
     const lock = this.get(name);
     const claim = lock?.claims.find((one) => one.lease === lease);
     if (lock === undefined || claim === undefined) return undefined;
     this.#claims--;
     this.#ofLease.delete(lease, name);
     const isDelayed = isExpiry && claim.token > 0 && claim.delayMs > 0;
-    const delayedUntilMs = isDelayed ? moment.timeMs + claim.delayMs : lock.delayedUntilMs;
-    return this.#put(granted({ ...lock, claims: lock.claims.filter((one) => one !== claim), delayedUntilMs }, moment));
+    const delayedUntilMs = isDelayed ? now.logTimeMs + claim.delayMs : lock.delayedUntilMs;
+    return this.#put(granted({ ...lock, claims: lock.claims.filter((one) => one !== claim), delayedUntilMs }, now));
   }
 
   /** Grants a lock to no further claim before a log time; a holder keeps it. */
@@ -91,8 +91,8 @@ export class Locks {
   }
 
   /** Ends the delay of a lock if it is over. @returns as {@link release}. */
-  endDelay(name: string, moment: Moment): Lock | null {
-    return this.#put(granted(this.get(name)!, moment));
+  endDelay(name: string, now: Timestamp): Lock | null {
+    return this.#put(granted(this.get(name)!, now));
   }
 
   #put(lock: Lock): Lock | null {
@@ -109,14 +109,10 @@ export class Locks {
 }
 
 /** Grants a free lock to the first claim, unless it is delayed. */
-function granted(lock: Lock, { logId, timeMs }: Moment): Lock {
-  if (lock.delayedUntilMs > timeMs) return lock;
+function granted(lock: Lock, { appliedLogId: logId, logTimeMs }: Timestamp): Lock {
+  if (lock.delayedUntilMs > logTimeMs) return lock;
   const [first] = lock.claims;
   const isFree = first !== undefined && first.token === 0;
   const claims: readonly LockClaim[] = isFree ? lock.claims.with(0, { ...first, token: logId }) : lock.claims;
   return { ...lock, claims, delayedUntilMs: 0 };
-}
-
-function busy(what: string, limit: number): DisterError {
-  return new DisterError("DISTER_ERR_BUSY", { what, limit });
 }

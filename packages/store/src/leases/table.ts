@@ -1,31 +1,63 @@
-import type { Lock, LockClaim } from "@dister/types";
-import { BytesError } from "../codec/bytes.ts";
-import type { LockRow } from "../sqlite/rows.ts";
+import {
+  type InstanceName,
+  type Lease,
+  type LeaseOptions,
+  LIMITS,
+  type Lock,
+  type LockClaim,
+  logIdIndex,
+} from "@dister/types";
+import { constant, text, uint } from "../codec/codec.ts";
+import { type Fields, list, optional, struct } from "../codec/composite.ts";
+import { assertLeaseRestored, INSTANCE_NAME, KEY, NAME } from "../core/fields.ts";
+import { defineTable, type Table } from "../core/table.ts";
+import type { LeasesState } from "./lease-changes.ts";
 
-type PackedClaim = readonly [lease: number, token: number, delayMs: number, value: string];
+/** The name of a lease and those of its instances together. */
+export const LEASE_BYTES_MAX: number = 16 * 1024;
 
-export function rowOfLock({ name, claims, delayedUntilMs }: Lock): LockRow {
-  const packed = claims.map(({ lease, token, delayMs, value }): PackedClaim => [lease, token, delayMs, value]);
-  return { name, delayed_until_ms: delayedUntilMs, claims: JSON.stringify(packed) };
-}
+export const LEASE_OPTIONS: Fields<LeaseOptions> = {
+  ttlMs: uint(LIMITS.leaseTtlMsMax),
+  name: optional(text(0, LEASE_BYTES_MAX)),
+  keepsKeys: optional(constant(true)),
+  lockDelayMs: optional(uint(LIMITS.leaseTtlMsMax)),
+  member: optional(NAME),
+  instances: optional(list(struct<InstanceName>(INSTANCE_NAME), LEASE_BYTES_MAX)),
+};
 
-/**
- * Decodes the output of {@link rowOfLock}.
- * @throws BytesError
- */
-export function lockOf({ name, delayed_until_ms: delayedUntilMs, claims: json }: LockRow): Lock {
-  let packed: unknown;
-  try {
-    packed = JSON.parse(json);
-  } catch {
-    throw new BytesError("claims of a lock are not valid JSON");
-  }
-  if (!Array.isArray(packed) || !packed.every(isClaim)) throw new BytesError("invalid claims of a lock");
-  const claims = packed.map(([lease, token, delayMs, value]): LockClaim => ({ lease, value, delayMs, token }));
-  return { name, claims, delayedUntilMs };
-}
+/** What the claimant of a lock determines. */
+export const CLAIM_OPTIONS: Fields<Omit<LockClaim, "token">> = {
+  lease: uint(),
+  value: text(0, LIMITS.lockValueBytesMax),
+  delayMs: uint(LIMITS.leaseTtlMsMax),
+};
 
-function isClaim(one: unknown): one is PackedClaim {
-  if (!Array.isArray(one) || one.length !== 4 || typeof one[3] !== "string") return false;
-  return one.slice(0, 3).every((value) => Number.isSafeInteger(value) && value >= 0);
-}
+export const LEASE_TABLE: Table<LeasesState, Lease> = defineTable({
+  name: "lease",
+  tag: 6,
+  codec: struct<Lease>({ id: uint(), ...LEASE_OPTIONS, owner: optional(NAME) }),
+  keyOf: ({ id }) => id,
+  rows: ({ leases }) => leases,
+  restore: ({ leases }, lease) => leases.set(lease.id, lease),
+  isPlausible: ({ id }, { position }) => logIdIndex(id) <= position.index,
+});
+
+export const LOCK_TABLE: Table<LeasesState, Lock> = defineTable({
+  name: "lock",
+  tag: 7,
+  codec: struct<Lock>({
+    name: KEY,
+    // The limit of claims is checked before a transaction, which can then add one for each of its operations.
+    claims: list(
+      struct<LockClaim>({ ...CLAIM_OPTIONS, token: uint() }),
+      LIMITS.claimsPerLockMax + LIMITS.keysPerWriteMax,
+    ),
+    delayedUntilMs: uint(),
+  }),
+  keyOf: ({ name }) => name,
+  rows: ({ locks }) => locks.rows,
+  restore(state, lock) {
+    for (const { lease } of lock.claims) assertLeaseRestored(state, lease);
+    state.locks.restore(lock);
+  },
+});

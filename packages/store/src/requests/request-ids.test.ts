@@ -1,7 +1,7 @@
 import { parseRequestId } from "@dister/model";
 import { LIMITS } from "@dister/types";
 import { beforeEach, expect, test } from "vitest";
-import { freeze, RequestIds } from "./request-ids.ts";
+import { RequestIds } from "./request-ids.ts";
 
 let requests: RequestIds;
 beforeEach(() => {
@@ -11,7 +11,7 @@ beforeEach(() => {
 const known = (id: string) => requests.outcome(parseRequestId(id))?.logId;
 function add(id: string, timeMs = 0, logId = 1) {
   requests.assertAcceptable(parseRequestId(id));
-  return requests.add(parseRequestId(id), { logId, changed: 1 }, timeMs);
+  requests.add(parseRequestId(id), { logId, changed: 1 }, { timeMs });
 }
 
 test("outcomes below the lowest open number are forgotten, and their numbers are refused", () => {
@@ -56,16 +56,21 @@ test("too many sessions displace those of the oldest second, also after a restar
     restored.restore({ id: `s${at}`, timeMs: 1_000, openFrom: 1, outcomes: new Map() });
   restored.startAt(2_000);
   for (const one of [requests, restored]) {
-    const removed = one.expire(2_000);
-    expect([removed.length, removed[0], one.has("newest")]).toEqual([count + 1, "oldest", true]);
+    expect(one.size).toBe(count + 2);
+    one.expire(2_000);
+    expect(Array.from(one.frozen(), ({ id }) => id)).toEqual(["newest"]);
   }
 });
 
-test("a frozen session is not changed by later requests", () => {
-  const saved = freeze(add("s~1~1", 0));
+test.each([
+  ["digest", () => [...requests.frozen()][0]!],
+  ["checkpoint", () => [...requests.takeChanges()][0]![1]!],
+])("a session that a %s reads is not changed by later requests", (_reader, take) => {
+  add("s~1~1", 0);
+  const saved = take();
   add("s~2~2", 60_000, 2);
   expect([saved.timeMs, saved.openFrom, [...saved.outcomes.keys()]]).toEqual([0, 1, [1]]);
   expect([known("s~1~1"), known("s~2~2")]).toEqual([undefined, 2]);
   requests.expire(LIMITS.requestIdRetentionMs + 1_000);
-  expect(requests.has("s")).toBe(true);
+  expect(known("s~2~2")).toBe(2);
 });

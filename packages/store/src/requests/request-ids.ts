@@ -1,9 +1,13 @@
 import type { RequestIdParts } from "@dister/model";
-import { type CommandOutcome, DisterError, LIMITS } from "@dister/types";
+import { type CommandOutcome, LIMITS } from "@dister/types";
+import { busy, Rejection } from "../core/command.ts";
+import { RowMap, type Rows } from "../core/row-map.ts";
 
 /** The retained outcomes of a session. A request id without a number has the number 0 in a session of its own. */
 export interface Session {
   readonly id: string;
+  /** Name of the token of its requests, whose id is a part of `id`; absent without one. */
+  readonly owner?: string | undefined;
   /** Log time of its last command. */
   readonly timeMs: number;
   /** Requests with lower numbers are finished, and their outcomes are not retained. */
@@ -18,22 +22,24 @@ interface MutableSession extends Session {
   readonly outcomes: Map<number, CommandOutcome>;
   /** Size of the records in the outcomes, as JSON. */
   recordBytes: number;
-  /** True if a checkpoint is writing it: it is then copied before the next change. */
-  isFrozen: boolean;
+  /** When it was created or copied, see `RequestIds.#generation`. */
+  readonly generation: number;
 }
 
 /** Sessions expire together with all others of the same second. */
 const SECOND_MS = 1_000;
-/** Refusals that are retained by this node only. */
-const REFUSALS_MAX = 1_000;
-const NONE: readonly string[] = [];
+/** Rejections that are not stored in the state, but retained by this node. */
+const UNSTORED_MAX = 1_000;
+const NEW_SESSION: Pick<Session, "openFrom" | "outcomes"> = { openFrom: 1, outcomes: new Map() };
 
 /**
  * The outcomes that repeated requests get. A session expires when `LIMITS.requestIdRetentionMs` and up to a second have
  * passed since its last command, depending only on log time, or earlier if there are too many sessions.
  */
-export class RequestIds {
-  readonly #sessions = new Map<string, MutableSession>();
+export class RequestIds implements Rows<Session> {
+  readonly #sessions = new RowMap<string, MutableSession>();
+  /** Increases whenever sessions are passed to a reader. Those of earlier generations are copied before a change. */
+  #generation = 0;
   /** Sessions by the second of their last command. */
   readonly #bySecond = new Map<number, Set<MutableSession>>();
   #second = 0;
@@ -46,6 +52,16 @@ export class RequestIds {
 
   get size(): number {
     return this.#sessions.size;
+  }
+
+  frozen(): Iterable<Session> {
+    this.#generation++;
+    return this.#sessions.frozen();
+  }
+
+  takeChanges(): Iterable<readonly [string, Session | undefined]> {
+    this.#generation++;
+    return this.#sessions.takeChanges();
   }
 
   /** Size of all retained records of transactions. */
@@ -66,12 +82,12 @@ export class RequestIds {
     this.#refusals.delete(requestId);
     this.#refusals.set(requestId, outcome);
     const [oldest] = this.#refusals.keys();
-    if (this.#refusals.size > REFUSALS_MAX) this.#refusals.delete(oldest!);
+    if (this.#refusals.size > UNSTORED_MAX) this.#refusals.delete(oldest!);
   }
 
   /**
    * Rejects a request that cannot be remembered or is finished.
-   * @throws DisterError `DISTER_ERR_BUSY`, `DISTER_ERR_INVALID`.
+   * @throws Rejection `DISTER_ERR_BUSY`, `DISTER_ERR_INVALID`.
    */
   assertAcceptable({ session: id, number, openFrom }: RequestIdParts): void {
     if (number === 0) {
@@ -81,7 +97,7 @@ export class RequestIds {
     const finished = this.#sessions.get(id)?.openFrom ?? 1;
     if (number < finished) {
       const allowed = `a number from ${finished} on, because the client has confirmed all earlier outcomes`;
-      throw new DisterError("DISTER_ERR_INVALID", { field: "request id", got: number, allowed });
+      throw new Rejection("DISTER_ERR_INVALID", { field: "request id", got: number, allowed });
     }
     if (number - openFrom >= LIMITS.requestsOpenMax) {
       throw busy("the number of open requests of a session", LIMITS.requestsOpenMax);
@@ -91,7 +107,7 @@ export class RequestIds {
   /**
    * Rejects a request that returns records while its session retains too many. The lowest open one always passes, so that the
    * client can confirm the others.
-   * @throws DisterError `DISTER_ERR_BUSY`.
+   * @throws Rejection `DISTER_ERR_BUSY`.
    */
   assertRoomForRecords({ session: id, number, openFrom }: RequestIdParts): void {
     if (number === openFrom || (this.#sessions.get(id)?.recordBytes ?? 0) < LIMITS.sessionRecordsBytesMax) return;
@@ -99,14 +115,15 @@ export class RequestIds {
   }
 
   /** Remembers the outcome of a new request and forgets those that its client has confirmed. */
-  add({ session: id, number, openFrom }: RequestIdParts, outcome: CommandOutcome, timeMs: number): Session {
-    const session = this.#toChange(id, timeMs);
+  add(request: RequestIdParts, outcome: CommandOutcome, { timeMs, owner }: Pick<Session, "timeMs" | "owner">): void {
+    const { session: id, number, openFrom } = request;
+    const known = this.#sessions.get(id);
+    const session = known === undefined ? this.#copy({ id, owner, timeMs, ...NEW_SESSION }, 0) : this.#toChange(known);
     this.#touch(session, timeMs);
     confirm(session, openFrom);
     if (number === 0) this.#plain++;
     session.outcomes.set(number, outcome);
     if (outcome.records !== undefined || session.recordBytes > 0) this.#countRecords(session);
-    return session;
   }
 
   #countRecords(session: MutableSession): void {
@@ -121,11 +138,9 @@ export class RequestIds {
   }
 
   /** Adds a session of a saved state. */
-  restore({ id, timeMs, openFrom, outcomes }: Session): void {
-    if (outcomes.has(0)) this.#plain++;
-    this.#countRecords(
-      this.#put({ id, timeMs, openFrom, outcomes: new Map(outcomes), isFrozen: false, recordBytes: 0 }),
-    );
+  restore(session: Session): void {
+    if (session.outcomes.has(0)) this.#plain++;
+    this.#countRecords(this.#copy(session, 0));
   }
 
   /** Sets the log time of a saved state, which has no expired sessions. */
@@ -133,50 +148,46 @@ export class RequestIds {
     this.#second = Math.floor(logTimeMs / SECOND_MS);
   }
 
-  has(id: string): boolean {
-    return this.#sessions.has(id);
-  }
-
-  /** Removes the expired sessions and returns their ids. */
-  expire(logTimeMs: number): readonly string[] {
+  /** Removes the expired sessions. */
+  expire(logTimeMs: number): void {
     const second = Math.floor(logTimeMs / SECOND_MS);
-    if (second === this.#second && this.#sessions.size <= LIMITS.requestSessionsMax) return NONE;
-    const expired: string[] = [];
     if (second !== this.#second) {
       this.#second = second;
       for (const last of this.#bySecond.keys()) {
-        if (second - last > LIMITS.requestIdRetentionMs / SECOND_MS) this.#remove(last, expired);
+        if (second - last > LIMITS.requestIdRetentionMs / SECOND_MS) this.#remove(last);
       }
     }
-    while (this.#sessions.size > LIMITS.requestSessionsMax) this.#remove(Math.min(...this.#bySecond.keys()), expired);
-    return expired;
+    while (this.#sessions.size > LIMITS.requestSessionsMax) this.#remove(Math.min(...this.#bySecond.keys()));
   }
 
-  #remove(second: number, removed: string[]): void {
+  #remove(second: number): void {
     for (const { id, outcomes, recordBytes } of this.#bySecond.get(second)!) {
       this.#sessions.delete(id);
       this.#recordBytes -= recordBytes;
       if (outcomes.has(0)) this.#plain--;
-      removed.push(id);
     }
     this.#bySecond.delete(second);
   }
 
-  #toChange(id: string, timeMs: number): MutableSession {
-    const known = this.#sessions.get(id);
-    if (known?.isFrozen === false) return known;
-    if (known !== undefined) this.#bySecond.get(secondOf(known))!.delete(known);
-    const { openFrom = 1, outcomes = [], recordBytes = 0 } = known ?? {};
-    const copy = { id, timeMs: known?.timeMs ?? timeMs, openFrom, outcomes: new Map(outcomes), recordBytes };
-    return this.#put({ ...copy, isFrozen: false });
+  #toChange(session: MutableSession): MutableSession {
+    if (session.generation === this.#generation) return session;
+    this.#bySecond.get(secondOf(session))!.delete(session);
+    return this.#copy(session, session.recordBytes);
   }
 
-  #put(session: MutableSession): MutableSession {
-    this.#sessions.set(session.id, session);
+  /** Stores a copy that can be changed until the next reader gets it. */
+  #copy({ id, owner, timeMs, openFrom, outcomes }: Session, recordBytes: number): MutableSession {
+    const generation = this.#generation;
+    const session = { id, owner, timeMs, openFrom, outcomes: new Map(outcomes), recordBytes, generation };
+    this.#sessions.set(id, session);
+    this.#addToSecond(session);
+    return session;
+  }
+
+  #addToSecond(session: MutableSession): void {
     const sessions = this.#bySecond.get(secondOf(session));
     if (sessions === undefined) this.#bySecond.set(secondOf(session), new Set([session]));
     else sessions.add(session);
-    return session;
   }
 
   #touch(session: MutableSession, timeMs: number): void {
@@ -186,14 +197,8 @@ export class RequestIds {
     const sessions = this.#bySecond.get(last)!;
     sessions.delete(session);
     if (sessions.size === 0) this.#bySecond.delete(last);
-    this.#put(session);
+    this.#addToSecond(session);
   }
-}
-
-/** Returns a session that later requests do not change. */
-export function freeze(session: Session): Session {
-  (session as MutableSession).isFrozen = true;
-  return session;
 }
 
 function secondOf({ timeMs }: Session): number {
@@ -210,8 +215,4 @@ function confirm(session: MutableSession, openFrom: number): void {
     }
   } else for (let number = session.openFrom; number < openFrom; number++) session.outcomes.delete(number);
   session.openFrom = openFrom;
-}
-
-function busy(what: string, limit: number): DisterError {
-  return new DisterError("DISTER_ERR_BUSY", { what, limit });
 }

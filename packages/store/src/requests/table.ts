@@ -1,47 +1,72 @@
-import type { CommandOutcome, ErrorCode } from "@dister/types";
-import { BytesError } from "../codec/bytes.ts";
-import type { RequestRow } from "../sqlite/rows.ts";
-import type { Session } from "./request-ids.ts";
+import { type CommandOutcome, type ErrorCode, type ErrorDetails, LIMITS } from "@dister/types";
+import { InvalidValue } from "../codec/bytes.ts";
+import { type Codec, convert, text, uint } from "../codec/codec.ts";
+import { list, nullable, optional, pair, struct } from "../codec/composite.ts";
+import type { Rejection } from "../core/command.ts";
+import { NAME } from "../core/fields.ts";
+import type { StateHead } from "../core/state-head.ts";
+import { defineTable, ROW_BYTES_MAX, type Table } from "../core/table.ts";
+import { KV_RECORD } from "../keys/key-attributes.ts";
+import type { RequestIds, Session } from "./request-ids.ts";
 
-/** An outcome with the number of its request, and the code and the message of a rejection or the result of a transaction. */
-type Packed =
-  | readonly [number: number, logId: number, changed: number, result?: Pick<CommandOutcome, "failed" | "records">]
-  | readonly [number: number, logId: number, changed: number, code: ErrorCode, message: string];
+type OutcomeError = NonNullable<CommandOutcome["error"]>;
 
-export function rowOfSession({ id, timeMs, openFrom, outcomes }: Session): RequestRow {
-  const packed = [...outcomes].map(([number, { logId, changed, error, ...result }]): Packed => {
-    if (error !== undefined) return [number, logId, changed, error.code, error.message];
-    return Object.keys(result).length === 0 ? [number, logId, changed] : [number, logId, changed, result];
-  });
-  return { session: id, time_ms: timeMs, open_from: openFrom, outcomes: JSON.stringify(packed) };
+/** Stored UTF-16 units of each text of a rejection, which can contain long names. */
+const ERROR_TEXT_CHARS_MAX = 300;
+
+const TEXT = text(0, ROW_BYTES_MAX);
+
+const DETAILS = convert<ErrorDetails, string>(TEXT, { pack: JSON.stringify, unpack: parseDetails });
+
+const OUTCOME = struct<CommandOutcome>({
+  logId: uint(),
+  changed: uint(),
+  error: optional(struct<OutcomeError>({ code: TEXT as Codec<ErrorCode>, message: TEXT, details: DETAILS })),
+  failed: optional(uint()),
+  records: optional(list(nullable(KV_RECORD), LIMITS.keysPerWriteMax)),
+});
+
+export const REQUEST_TABLE: Table<StateHead & { readonly requests: RequestIds }, Session> = defineTable({
+  name: "request",
+  tag: 4,
+  codec: struct<Session>({
+    id: TEXT,
+    owner: optional(NAME),
+    timeMs: uint(),
+    openFrom: uint(),
+    // One more for the number 0, because a request id without a number can be the name of a session.
+    outcomes: convert<Session["outcomes"], readonly (readonly [number, CommandOutcome])[]>(
+      list(pair(uint(), OUTCOME), LIMITS.requestsOpenMax + 1),
+      { pack: (outcomes) => [...outcomes], unpack: (pairs) => new Map(pairs) },
+    ),
+  }),
+  keyOf: ({ id }) => id,
+  rows: ({ requests }) => requests,
+  restore: ({ requests }, session) => requests.restore(session),
+  restored: ({ requests, logTimeMs }) => requests.startAt(logTimeMs),
+  isPlausible: ({ timeMs }, { logTimeMs }) => timeMs <= logTimeMs,
+  isHistory: true,
+});
+
+/** Returns a rejection as it is stored and repeated. */
+export function outcomeError({ code, message, details }: Rejection): OutcomeError {
+  const entries = Object.entries(details).map(([name, value]) => [
+    name,
+    typeof value === "string" ? cut(value) : value,
+  ]);
+  return { code, message: cut(message), details: Object.fromEntries(entries) };
 }
 
-/**
- * Decodes the output of {@link rowOfSession}.
- * @throws BytesError
- */
-export function sessionOf(row: RequestRow): Session {
-  const outcomes = new Map<number, CommandOutcome>();
-  for (const [number, logId, changed, more, message] of parsePacked(row.outcomes)) {
-    const rest = typeof more === "string" ? { error: { code: more, message: message! } } : more;
-    outcomes.set(number, { logId, changed, ...rest });
-  }
-  return { id: row.session, timeMs: row.time_ms, openFrom: row.open_from, outcomes };
+/** The cut can divide a surrogate pair, which no codec accepts. */
+function cut(text: string): string {
+  return text.slice(0, ERROR_TEXT_CHARS_MAX).toWellFormed();
 }
 
-function parsePacked(json: string): Packed[] {
-  let packed: unknown;
+function parseDetails(json: string): ErrorDetails {
   try {
-    packed = JSON.parse(json);
+    if (json.startsWith("{")) return JSON.parse(json);
   } catch {
-    throw new BytesError("outcomes of a session are not valid JSON");
+    // Reported below.
   }
-  if (!Array.isArray(packed) || !packed.every(isPacked)) throw new BytesError("invalid outcomes of a session");
-  return packed;
-}
-
-function isPacked(one: unknown): one is Packed {
-  if (!Array.isArray(one) || !one.slice(0, 3).every((value) => Number.isSafeInteger(value) && value >= 0)) return false;
-  if (one.length === 5) return typeof one[3] === "string" && typeof one[4] === "string";
-  return one.length === 3 || (one.length === 4 && typeof one[3] === "object" && one[3] !== null);
+  throw new InvalidValue("other text", "a JSON object");
 }

@@ -1,68 +1,50 @@
 import { compareText, isForgotten } from "@dister/model";
 import {
-  type ChangeEvent,
-  DisterError,
   type InstanceName,
   type LeaseId,
   LIMITS,
   type ModeChange,
   type Service,
-  type ServiceCommand,
   type ServiceConfig,
   type ServiceInstance,
   type StatusChange,
 } from "@dister/types";
-import type { ChangedRows } from "../changed-rows.ts";
-import type { State } from "../state.ts";
+import { type ApplyContext, Rejection } from "../core/command.ts";
+import type { LeaseIds } from "../core/fields.ts";
 import { type Moment, protectedService } from "./protection.ts";
 import { registered, withInstances, withMode, withoutInstances, withResult } from "./service-changes.ts";
-import { rowOfService } from "./service-row.ts";
+import { definitionJson } from "./service-row.ts";
+import type { Services } from "./services.ts";
 
-/** Applies commands for services. Throws an error of the catalog before any change if a command is rejected. */
+/** The part of the state that services use. */
+export interface ServicesState extends LeaseIds {
+  readonly services: Services;
+}
+
+type Context = ApplyContext<ServicesState>;
+
+/** Applies one command for services. The methods return the number of changed services or instances. */
 export class ServiceApplier {
-  readonly #state: State;
-  readonly #rows: ChangedRows;
-  readonly #events: ChangeEvent[];
-  /** Wall clock of the current command. */
-  #wallMs = 0;
+  readonly #state: Context["state"];
+  readonly #events: Context["events"];
+  readonly #wallMs: number;
 
-  /** @param parts.events - list to which change events are appended. */
-  constructor(parts: { state: State; rows: ChangedRows; events: ChangeEvent[] }) {
-    this.#state = parts.state;
-    this.#rows = parts.rows;
-    this.#events = parts.events;
+  constructor({ state, events, wallMs }: Context) {
+    this.#state = state;
+    this.#events = events;
+    this.#wallMs = wallMs;
   }
 
   /** Removes the instances that depend on a lease. */
-  endLease(lease: LeaseId, wallMs: number): void {
+  endLease(lease: LeaseId): void {
     for (const name of this.#state.services.ofLease(lease).sort(compareText)) {
       const { node } = this.#state.services.get(name)!;
       const ended = node.filter((instance) => instance.lease === String(lease));
-      const instances = ended.map(({ id }) => ({ service: name, id }));
-      this.run({ type: "instanceDelete", instances }, wallMs);
+      this.instanceDelete(ended.map(({ id }) => ({ service: name, id })));
     }
   }
 
-  /** @returns the number of changed services or instances. */
-  run(command: ServiceCommand, wallMs: number): number {
-    this.#wallMs = wallMs;
-    switch (command.type) {
-      case "serviceSet":
-        return this.#serviceSet(command.services);
-      case "serviceDelete":
-        return this.#serviceDelete(command.names);
-      case "serviceStatus":
-        return this.#serviceStatus(command.changes);
-      case "instanceSet":
-        return this.#instanceSet(command.services);
-      case "instanceDelete":
-        return this.#instanceDelete(command.instances);
-      case "instanceMode":
-        return this.#instanceMode(command.changes);
-    }
-  }
-
-  #serviceSet(services: readonly ServiceConfig[]): number {
+  serviceSet(services: readonly ServiceConfig[]): number {
     const last = new Map(services.map((service) => [service.name, service]));
     const { services: known } = this.#state;
     const made = [...last.values()].map((given) => registered(given, known.get(given.name), this.#moment));
@@ -70,7 +52,7 @@ export class ServiceApplier {
     return made.length;
   }
 
-  #instanceSet(services: readonly ServiceConfig[]): number {
+  instanceSet(services: readonly ServiceConfig[]): number {
     const made = new Map<string, Service>();
     for (const given of services) {
       made.set(
@@ -82,7 +64,7 @@ export class ServiceApplier {
     return services.reduce((sum, { node }) => sum + node.length, 0);
   }
 
-  #instanceDelete(instances: readonly InstanceName[]): number {
+  instanceDelete(instances: readonly InstanceName[]): number {
     let changed = 0;
     for (const [name, ids] of idsByService(instances)) {
       const old = this.#state.services.get(name);
@@ -91,35 +73,34 @@ export class ServiceApplier {
       const removed = old.node.length - (left?.node.length ?? 0);
       if (removed === 0) continue;
       changed += removed;
-      if (left === undefined) this.#serviceDelete([name]);
-      else this.#put(left, rowOfService(left).definition);
+      if (left === undefined) this.serviceDelete([name]);
+      else this.#put(left, definitionJson(left));
     }
     return changed;
   }
 
-  #instanceMode(changes: readonly ModeChange[]): number {
+  instanceMode(changes: readonly ModeChange[]): number {
     const known = new Map<string, ReadonlySet<string>>();
     for (const { service: name, id } of changes) {
       const ids = known.get(name) ?? new Set(this.#state.services.get(name)?.node.map((instance) => instance.id));
-      if (!ids.has(id)) throw new DisterError("DISTER_ERR_INSTANCE_NOT_FOUND", { name, id });
+      if (!ids.has(id)) throw new Rejection("DISTER_ERR_INSTANCE_NOT_FOUND", { name, id });
       known.set(name, ids);
     }
     return this.#changeInstances(changes, (instance, { mode }) => withMode(instance, mode));
   }
 
-  #serviceDelete(names: readonly string[]): number {
+  serviceDelete(names: readonly string[]): number {
     let changed = 0;
     for (const name of names) {
       if (this.#state.services.get(name) === undefined) continue;
       this.#serviceEvent(name, null);
       this.#state.services.delete(name);
-      this.#rows.deleteService(name);
       changed++;
     }
     return changed;
   }
 
-  #serviceStatus(changes: readonly StatusChange[]): number {
+  serviceStatus(changes: readonly StatusChange[]): number {
     const timed = this.#state.services.timedNames();
     const changed = this.#changeInstances(changes, (instance, change) =>
       instance.definedIndex === change.definedIndex ? withResult(instance, change, this.#moment) : undefined,
@@ -177,7 +158,7 @@ export class ServiceApplier {
   #forget(name: string): void {
     const service = this.#state.services.get(name)!;
     const gone = service.node.filter((instance) => isForgotten(instance, service, this.#state.logTimeMs));
-    this.#instanceDelete(gone.map(({ id }) => ({ service: name, id })));
+    this.instanceDelete(gone.map(({ id }) => ({ service: name, id })));
   }
 
   get #moment(): Moment {
@@ -188,7 +169,7 @@ export class ServiceApplier {
   #putDefined(services: readonly Service[]): void {
     for (const { lease } of services.flatMap(({ node }) => node)) {
       if (lease === undefined || this.#state.leases.has(Number(lease))) continue;
-      throw new DisterError("DISTER_ERR_LEASE_NOT_FOUND", { id: lease });
+      throw new Rejection("DISTER_ERR_LEASE_NOT_FOUND", { id: lease });
     }
     const definitions = services.map(checkedDefinition);
     for (const [at, service] of services.entries()) this.#put(service, definitions[at]);
@@ -198,7 +179,6 @@ export class ServiceApplier {
   #put(service: Service, definition?: string): void {
     this.#serviceEvent(service.name, service);
     this.#state.services.set(service, definition);
-    this.#rows.setService(service, definition !== undefined);
   }
 
   /** Call this before the state changes. */
@@ -222,13 +202,13 @@ function copyOf(service: Service | undefined): Copy {
 
 /**
  * Returns the definition of a service. Restored secrets and separately added instances can make it larger than any command.
- * @throws DisterError `DISTER_ERR_TOO_LARGE`.
+ * @throws Rejection `DISTER_ERR_TOO_LARGE`.
  */
 function checkedDefinition(service: Service): string {
-  const { definition } = rowOfService(service);
+  const definition = definitionJson(service);
   const [bytes, allowed] = [Buffer.byteLength(definition), LIMITS.serviceBytesMax];
   if (bytes <= allowed) return definition;
-  throw new DisterError("DISTER_ERR_TOO_LARGE", { field: `service ${service.name}`, bytes, allowed });
+  throw new Rejection("DISTER_ERR_TOO_LARGE", { field: `service ${service.name}`, bytes, allowed });
 }
 
 function idsByService(instances: readonly InstanceName[]): Map<string, Set<string>> {

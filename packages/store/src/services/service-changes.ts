@@ -2,7 +2,6 @@ import { nodeIdentity, SECRET_NODE_FIELDS, secretAudience } from "@dister/model"
 import {
   type Check,
   checksOf,
-  DisterError,
   hasSettings,
   type InstanceConfig,
   type InstanceMode,
@@ -14,11 +13,12 @@ import {
   type Status,
   type StatusChange,
 } from "@dister/types";
+import { Rejection } from "../core/command.ts";
 import { type Moment, protectedService } from "./protection.ts";
 
 /**
  * Returns a service after its complete registration: unchanged instances keep their state.
- * @throws DisterError `DISTER_ERR_INVALID` for a redacted secret without a stored one.
+ * @throws Rejection `DISTER_ERR_INVALID` for a redacted secret without a stored one.
  */
 export function registered(given: ServiceConfig, old: Service | undefined, moment: Moment): Service {
   const { node, ...config } = given;
@@ -27,7 +27,7 @@ export function registered(given: ServiceConfig, old: Service | undefined, momen
 
 /**
  * Returns a service after the registration of some of its instances; without `old`, a new service with them.
- * @throws DisterError `DISTER_ERR_INVALID` as above, for a different type, and for too many instances.
+ * @throws Rejection `DISTER_ERR_INVALID` as above, for a different type, and for too many instances.
  */
 export function withInstances(given: ServiceConfig, old: Service | undefined, moment: Moment): Service {
   if (old === undefined) return registered(given, old, moment);
@@ -161,6 +161,6 @@ function defined(
   );
 }
 
-function refusal(field: string, got: string, allowed: string): DisterError {
-  return new DisterError("DISTER_ERR_INVALID", { field, got, allowed });
+function refusal(field: string, got: string, allowed: string): Rejection {
+  return new Rejection("DISTER_ERR_INVALID", { field, got, allowed });
 }

@@ -1,5 +1,5 @@
 import { INSTANCE_STATE_FIELDS, LIMITS, type ServiceConfig } from "@dister/types";
-import { BytesError } from "../codec/bytes.ts";
+import { InvalidValue } from "../codec/bytes.ts";
 
 /** Encodes a service for commands, the database, and snapshots: JSON with fields in this order. */
 export function stringifyDefinition({ name, type, protect, slowstart, forget, node }: ServiceConfig): string {
@@ -9,17 +9,17 @@ export function stringifyDefinition({ name, type, protect, slowstart, forget, no
 /**
  * Decodes the output of {@link stringifyDefinition}. Validates only the shape on which applying depends: registrations
  * are validated before the proposal, and another version of the software must not decide differently later.
- * @throws BytesError
+ * @throws InvalidValue
  */
 export function parseDefinition(json: string): ServiceConfig {
   let read: unknown;
   try {
     read = JSON.parse(json);
   } catch {
-    throw new BytesError("service is not valid JSON");
+    throw new InvalidValue("text that is not valid JSON", "a service");
   }
-  if (!isDefinition(read)) throw new BytesError("invalid fields of a service");
-  if (stringifyDefinition(read) !== json) throw new BytesError("service is not in canonical form");
+  if (!isDefinition(read)) throw new InvalidValue("invalid fields of a service", "a valid definition");
+  if (stringifyDefinition(read) !== json) throw new InvalidValue("other JSON", "the canonical form");
   return read;
 }
 

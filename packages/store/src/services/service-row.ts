@@ -1,15 +1,28 @@
 import type { InstanceMode, Service, ServiceInstance } from "@dister/types";
 import { BytesError } from "../codec/bytes.ts";
-import type { ServiceRow } from "../sqlite/rows.ts";
 import { parseDefinition, stringifyDefinition } from "./service-definition.ts";
+
+/** The part of a service that only a registration changes. */
+export interface DefinitionRow {
+  readonly name: string;
+  /** JSON; in a backup, its secrets are encrypted. */
+  readonly definition: string;
+  readonly definedIndex: number;
+}
+
+/** The part of a service that a status change affects. */
+export interface StatusRow {
+  readonly name: string;
+  /** JSON of the protection and the states of the instances. */
+  readonly state: string;
+  readonly modifyIndex: number;
+}
 
 /** Bits of the state of an instance (docs/formats/snapshot.md). */
 const BIT = Object.freeze({ status: 1, checked: 2, retained: 4, draining: 8, maintenance: 16, warning: 32 } as const);
 const BITS_MAX = 63;
 
-/** Creates the row of a service. */
-export function rowOfService(service: Service): ServiceRow {
-  const { name, definedIndex } = service;
+export function definitionJson(service: Service): string {
   // Only the definition: the state of an instance changes often and is stored separately.
   const node = service.node.map(
     ({
@@ -27,32 +40,29 @@ export function rowOfService(service: Service): ServiceRow {
       status: 0 as const,
     }),
   );
-  const definition = stringifyDefinition({ ...service, node });
-  return { name, definition, defined_index: definedIndex, ...stateRowOfService(service) };
+  return stringifyDefinition({ ...service, node });
 }
 
-/** Creates the columns that a status change affects. */
-export function stateRowOfService(service: Service): Pick<ServiceRow, "state" | "modify_index"> {
-  return {
-    state: JSON.stringify([[service.protectedMs, service.protectedSinceMs], ...service.node.map(packState)]),
-    modify_index: service.modifyIndex,
-  };
+export function statusRow(service: Service): StatusRow {
+  const state = JSON.stringify([[service.protectedMs, service.protectedSinceMs], ...service.node.map(packState)]);
+  return { name: service.name, state, modifyIndex: service.modifyIndex };
 }
 
 /**
- * Decodes the output of {@link rowOfService}.
+ * Joins the rows of a service.
  * @throws BytesError
  */
-export function serviceOf(row: ServiceRow): Service {
-  const definition = parseDefinition(row.definition);
+export function serviceOf({ definition: json, definedIndex }: DefinitionRow, row: StatusRow): Service {
+  const definition = parseDefinition(json);
   if (definition.name !== row.name) throw new BytesError("service has a different name");
+  if (definedIndex > row.modifyIndex) throw new BytesError("definition is newer than its service");
   const [[protectedMs, protectedSinceMs], ...states] = parseState(row.state, definition.node.length);
   const node = definition.node.map((config, at): ServiceInstance => ({ ...config, ...unpackState(states[at]!) }));
   return {
     ...definition,
     node,
-    definedIndex: row.defined_index,
-    modifyIndex: row.modify_index,
+    definedIndex,
+    modifyIndex: row.modifyIndex,
     protectedMs,
     protectedSinceMs,
   };

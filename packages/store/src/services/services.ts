@@ -1,13 +1,16 @@
 import { compareText, forgets } from "@dister/model";
 import type { LeaseId, Service } from "@dister/types";
 import { Attachments } from "../core/attachments.ts";
+import { RowMap, type Rows } from "../core/row-map.ts";
 import { SortedMap } from "../core/sorted-map.ts";
+import type { DefinitionRow } from "./service-row.ts";
 
 /** Memory of the objects of a service per byte of its definition. */
 const DEFINITION_FACTOR = 4;
 
 /** All services by name, their approximate memory, and which of them change with time. */
 export class Services {
+  readonly definitions: RowMap<string, DefinitionRow> = new RowMap();
   readonly #byName = new SortedMap<Service>();
   readonly #bytesOf = new Map<string, number>();
   readonly #timed = new Set<string>();
@@ -16,6 +19,10 @@ export class Services {
 
   get size(): number {
     return this.#byName.size;
+  }
+
+  get rows(): Rows<Service> {
+    return this.#byName.rows;
   }
 
   /** Approximate memory. */
@@ -35,6 +42,7 @@ export class Services {
     if (protectedMs > 0 || forgets(service)) this.#timed.add(name);
     else this.#timed.delete(name);
     if (definition === undefined) return;
+    this.definitions.set(name, { name, definition, definedIndex: service.definedIndex });
     const bytes = Buffer.byteLength(definition) * DEFINITION_FACTOR;
     this.#bytes += bytes - (this.#bytesOf.get(name) ?? 0);
     this.#bytesOf.set(name, bytes);
@@ -45,6 +53,7 @@ export class Services {
     if (old === undefined) return false;
     for (const { lease } of old.node) this.#ofLease.delete(Number(lease), name);
     this.#byName.delete(name);
+    this.definitions.delete(name);
     this.#timed.delete(name);
     this.#bytes -= this.#bytesOf.get(name)!;
     this.#bytesOf.delete(name);

@@ -1,5 +1,5 @@
 import type { Logger } from "@dister/types";
-import { membershipJson } from "../codec/membership-json.ts";
+import { membershipJson } from "../core/state-head.ts";
 import { MEMORY_PATH } from "../sqlite/database.ts";
 import { incomingPiecesPath, removeFile } from "../sqlite/database-file.ts";
 import { PieceFile } from "./chunk-file.ts";

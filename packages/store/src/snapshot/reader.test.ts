@@ -1,51 +1,29 @@
 import { LIMITS, NO_MEMBERSHIP } from "@dister/types";
 import { describe, expect, test } from "vitest";
-import { membershipJson } from "../codec/membership-json.ts";
-import { ChunkCutter } from "./chunks.ts";
+import { chunksOf, headerRecord, rowRecord, session } from "../../test/snapshot-records.ts";
+import { KEY_TABLE } from "../keys/table.ts";
+import { REQUEST_TABLE } from "../requests/table.ts";
+import { SERVICE_STATE_TABLE, SERVICE_TABLE } from "../services/table.ts";
+import { TABLES } from "../tables.ts";
 import { SnapshotReader } from "./reader.ts";
-import { encodeRecord, noRows, type SnapshotRecord } from "./records.ts";
+import { END_TAG, encodeRecord } from "./records.ts";
 
 const position = { index: 9, term: 2 };
 const announced = { position, membership: NO_MEMBERSHIP };
 
-const END = { ...noRows(), kv: 1, service: 1, request: 1 };
-const header = (change: object = {}): SnapshotRecord => ({
-  type: "header",
-  position,
-  appliedLogId: 90_000,
-  serviceLogId: 0,
-  logTimeMs: 5,
-  membershipJson: membershipJson(NO_MEMBERSHIP),
-  rows: END,
-  ...change,
-});
-const kv = (change: object = {}): SnapshotRecord => ({
-  type: "kv",
-  row: { key: "a", value: "1", createIndex: 1, modifyIndex: 9, version: 1, ...change },
-});
-const service = (change: object = {}): SnapshotRecord => ({
-  type: "service",
-  row: { name: "s", definition: "{}", defined_index: 1, state: "[[0,0]]", modify_index: 9, ...change },
-});
-const request = (change: object = {}): SnapshotRecord => ({
-  type: "request",
-  row: { session: "r", time_ms: 5, open_from: 1, outcomes: "[]", ...change },
-});
-
-/** Valid chunks of possibly invalid records. */
-function chunksOf(records: readonly SnapshotRecord[], end: object | undefined = { rows: END }): Uint8Array[] {
-  const cutter = new ChunkCutter();
-  for (const record of records) cutter.add(encodeRecord(record));
-  const last = { type: "end", rows: END, hash: cutter.digest(), ...end } as SnapshotRecord;
-  if (end !== undefined) cutter.add(encodeRecord(last));
-  return cutter.end();
-}
+const kv = (change: object = {}) =>
+  rowRecord(KEY_TABLE, { key: "a", value: "1", createIndex: 1, modifyIndex: 9, version: 1, ...change });
+const service = (change: object = {}) =>
+  rowRecord(SERVICE_TABLE, { name: "s", definition: "{}", definedIndex: 1, ...change });
+const request = (change: object = {}) => rowRecord(REQUEST_TABLE, { ...session("r"), ...change });
+const header = (change: object = {}) => headerRecord(position, [kv(), service(), request()], change);
+const withHeader = (rows: readonly Buffer[]) => [headerRecord(position, rows), ...rows];
 
 function read(chunks: readonly Uint8Array[]): string[] {
-  const reader = new SnapshotReader(announced);
-  const types = chunks.flatMap((chunk) => Array.from(reader.read(chunk), ({ type }) => type));
+  const reader = new SnapshotReader(TABLES, announced);
+  const names = chunks.flatMap((chunk) => Array.from(reader.read(chunk), ({ table }) => table.name));
   reader.finish();
-  return types;
+  return names;
 }
 
 const refused = (chunks: readonly Uint8Array[], reason: RegExp) =>
@@ -61,11 +39,9 @@ test("SnapshotReader accepts records that continue in the next chunk, also withi
   const body = 12;
   for (let spare = 0; spare < 20; spare++) {
     // The key's record ends `spare` bytes before the first chunk does.
-    const fixed = encodeRecord(header()).length + encodeRecord(kv()).length + encodeRecord(kv({ value: "" })).length;
+    const fixed = header().length + kv().length + kv({ value: "" }).length;
     const value = "x".repeat(LIMITS.snapshotChunkBytes - body - spare - fixed - 2);
-    const chunks = chunksOf([header({ rows: { ...END, kv: 2 } }), kv(), kv({ value }), service(), request()], {
-      rows: { ...END, kv: 2 },
-    });
+    const chunks = chunksOf(withHeader([kv(), kv({ value }), service(), request()]));
     expect(chunks).toHaveLength(2);
     expect(read(chunks)).toEqual(["kv", "kv", "service", "request"]);
   }
@@ -74,12 +50,8 @@ test("SnapshotReader accepts records that continue in the next chunk, also withi
 describe("invalid snapshots", () => {
   test("SnapshotReader rejects a wrong version, position, or membership, and a misplaced header", () => {
     const other = chunksOf([header(), kv(), service(), request()]);
-    // The version is the first byte after the headers of chunk and record; the checksum must be valid.
-    const records = encodeRecord(header());
-    records[5] = 1;
-    const cutter = new ChunkCutter();
-    cutter.add(records);
-    refused(cutter.end(), /version 1/);
+    // The version is the first byte after the tag and the length.
+    refused(chunksOf([header().fill(1, 5, 6)]), /version 1/);
     refused(chunksOf([header({ position: { index: 8, term: 2 } })]), /index 8/);
     refused(chunksOf([header({ position: { index: 9, term: 1 } })]), /term 1/);
     refused(chunksOf([header({ membershipJson: "{}" })]), /membership/);
@@ -94,35 +66,37 @@ describe("invalid snapshots", () => {
     for (const [bytes, reason] of [
       ["7f 00000000", /unknown record type 127/],
       ["02 7fffffff", /invalid record length 2147483647/],
-      ["02 0000000a 01 61 01 31 01 01 01 00 00 00", /unexpected bytes/],
-      ["02 00000006 01 61 01 31 01 01", /incomplete data/],
+      ["02 0000000a 00 01 61 01 31 01 01 01 00 00", /unexpected bytes/],
+      ["02 00000007 00 01 61 01 31 01 01", /incomplete data/],
     ] as const) {
-      const cutter = new ChunkCutter();
-      cutter.add(encodeRecord(header()));
-      cutter.add(Buffer.from(bytes.replaceAll(" ", ""), "hex"));
-      refused(cutter.end(), reason);
+      refused(chunksOf([header(), Buffer.from(bytes.replaceAll(" ", ""), "hex")]), reason);
     }
   });
 
-  test("SnapshotReader rejects missing and additional rows, and different counts at start and end", () => {
+  test("SnapshotReader rejects missing and additional rows", () => {
     refused(chunksOf([header(), kv(), service()]), /wrong number of rows in request/);
     refused(chunksOf([header(), kv(), kv({ key: "b" }), service(), request()]), /wrong number of rows in kv/);
-    refused(chunksOf([header({ rows: { ...END, service: 2 } }), kv(), service(), request()]), /rows in service/);
-    refused(chunksOf([header(), kv(), service(), request()], { rows: { ...END, request: 0 } }), /rows in request/);
+    refused(chunksOf([headerRecord(position, [service(), service()]), service()]), /rows in service/);
+    refused(chunksOf([headerRecord(position, []), request()]), /rows in request/);
   });
 
   test("SnapshotReader rejects a wrong hash, a missing end, and bytes after the end", () => {
     const records = [header(), kv(), service(), request()];
-    refused(chunksOf(records, { hash: Buffer.alloc(32) }), /hash/);
-    const unended = new ChunkCutter();
-    for (const record of records) unended.add(encodeRecord(record));
-    refused(unended.end(), /missing end/);
+    refused(
+      chunksOf(records, () => [encodeRecord(END_TAG, Buffer.alloc(32))]),
+      /hash/,
+    );
+    refused(
+      chunksOf(records, () => []),
+      /missing end/,
+    );
     refused([], /missing end/);
-    const cutter = new ChunkCutter();
-    for (const record of records) cutter.add(encodeRecord(record));
-    cutter.add(encodeRecord({ type: "end", rows: END, hash: cutter.digest() }));
-    cutter.add(Uint8Array.of(1));
-    refused(cutter.end(), /bytes after its end/);
+    for (const more of [Uint8Array.of(1), request()]) {
+      refused(
+        chunksOf(records, (hash) => [encodeRecord(END_TAG, hash), more]),
+        /bytes after its end/,
+      );
+    }
   });
 
   test("SnapshotReader rejects repeated, missing, truncated, and too long chunks", () => {
@@ -142,18 +116,18 @@ describe("invalid snapshots", () => {
   });
 
   test("SnapshotReader rejects rows newer than the snapshot", () => {
-    const rows = [header(), kv(), service(), request()];
-    const changed: SnapshotRecord[] = [
+    const changed = [
       kv({ modifyIndex: 10 }),
       kv({ createIndex: 0 }),
       kv({ createIndex: 5, modifyIndex: 4 }),
       kv({ version: 0 }),
-      service({ modify_index: 10 }),
-      service({ defined_index: 0 }),
-      request({ time_ms: 6 }),
+      rowRecord(SERVICE_STATE_TABLE, { name: "s", state: "[[0,0]]", modifyIndex: 10 }),
+      service({ definedIndex: 10 }),
+      service({ definedIndex: 0 }),
+      request({ timeMs: 6 }),
     ];
     for (const row of changed) {
-      refused(chunksOf(rows.map((record) => (record.type === row.type ? row : record))), /newer than the snapshot/);
+      refused(chunksOf(withHeader([row])), /newer than the snapshot/);
     }
   });
 });

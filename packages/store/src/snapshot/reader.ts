@@ -1,138 +1,99 @@
 import { createHash } from "node:crypto";
-import { type LogPosition, logIdIndex, type Membership, type SnapshotContent } from "@dister/types";
 import { BytesError } from "../codec/bytes.ts";
-import { membershipJson } from "../codec/membership-json.ts";
-import { bodyOfChunk, refusal } from "./chunks.ts";
-import {
-  decodeRecord,
-  noRows,
-  RECORD_HEAD_BYTES,
-  ROW_TYPES,
-  type RowCounts,
-  type RowType,
-  recordLength,
-  type SnapshotHead,
-  type SnapshotRecord,
-} from "./records.ts";
+import { decode } from "../codec/codec.ts";
+import { membershipJson } from "../core/state-head.ts";
+import type { Table } from "../core/table.ts";
+import type { Announced } from "./chunk-list.ts";
+import { refusal } from "./chunks.ts";
+import { END_TAG, HEADER, HEADER_TAG, RecordSplitter, type SnapshotHeader, type SnapshotRecord } from "./records.ts";
 
-/** A record that is stored as a row. */
-export type RowRecord = Extract<SnapshotRecord, { type: RowType }>;
-
-/** Order of the records. */
-const ORDER: readonly SnapshotRecord["type"][] = ["header", ...ROW_TYPES, "end"];
+export interface SnapshotRow<S> {
+  readonly table: Table<S>;
+  readonly row: unknown;
+  /** Encoded size. */
+  readonly bytes: number;
+}
 
 /**
  * Decodes the records of a snapshot and verifies the chunks, the order of the records, their counts, the hash, and the
  * announced identity of the snapshot.
  */
-export class SnapshotReader {
-  readonly #position: LogPosition;
-  readonly #membershipJson: string;
-  readonly #content: SnapshotContent | undefined;
+export class SnapshotReader<S> {
+  readonly #tables: readonly Table<S>[];
+  readonly #announced: Announced;
+  readonly #splitter = new RecordSplitter();
   readonly #hash = createHash("sha256");
-  readonly #rows = noRows();
-  #head: SnapshotHead | undefined;
-  #stage: SnapshotRecord["type"] = "header";
-  #sequence = 0;
-  /** The start of a record that continues in the next chunk. */
-  #rest: Buffer = Buffer.alloc(0);
+  /** Number of rows so far, by the position of their table. */
+  readonly #counts: number[];
+  #header: SnapshotHeader | undefined;
+  /** Position of the table of the last row. */
+  #current = 0;
+  #isComplete = false;
 
-  constructor(announced: { position: LogPosition; membership: Membership; content?: SnapshotContent | undefined }) {
-    this.#position = announced.position;
-    this.#membershipJson = membershipJson(announced.membership);
-    this.#content = announced.content;
+  constructor(tables: readonly Table<S>[], announced: Announced) {
+    this.#tables = tables;
+    this.#announced = announced;
+    this.#counts = tables.map(() => 0);
   }
 
   /**
    * Returns the rows that this chunk completes.
    * @throws DisterError `DISTER_ERR_SNAPSHOT`; the reader is then unusable.
    */
-  *read(chunk: Uint8Array): Generator<RowRecord> {
+  *read(chunk: Uint8Array): Generator<SnapshotRow<S>> {
     try {
-      const body = bodyOfChunk(chunk, this.#sequence++);
-      const bytes = Buffer.concat([this.#rest, body]);
-      let at = 0;
-      for (let length = 0; bytes.length - at >= RECORD_HEAD_BYTES; at += length) {
-        length = recordLength(bytes.subarray(at));
-        if (bytes.length - at < length) break;
-        const record = decodeRecord(bytes.subarray(at, at + length));
-        this.#enter(record);
-        if (record.type === "end") this.#end(record, bytes.subarray(0, at));
-        else if (record.type === "header") this.#begin(record);
-        else yield this.#count(record);
+      for (const record of this.#splitter.split(chunk)) {
+        if (this.#isComplete) throw refusal("unexpected bytes after its end");
+        if ((record.tag === HEADER_TAG) !== (this.#header === undefined)) throw refusal("header out of order");
+        if (this.#header === undefined) this.#begin(decode(HEADER, record.body));
+        else if (record.tag === END_TAG) this.#end(record.body, this.#header);
+        else yield this.#row(record, this.#header);
+        this.#hash.update(record.bytes);
       }
-      this.#hash.update(bytes.subarray(0, at));
-      this.#rest = bytes.subarray(at);
-      if (this.#stage === "end" && this.#rest.length > 0) throw refusal("unexpected bytes after its end");
+      if (this.#isComplete && this.#splitter.hasRest) throw refusal("unexpected bytes after its end");
     } catch (error) {
-      if (error instanceof BytesError) throw refusal(error.message);
-      throw error;
+      throw error instanceof BytesError ? refusal(error.message) : error;
     }
   }
 
   /**
-   * Returns the head of a complete snapshot.
+   * Returns the header of a complete snapshot.
    * @throws DisterError `DISTER_ERR_SNAPSHOT` if the end is missing.
    */
-  finish(): SnapshotHead {
-    if (this.#head === undefined || this.#stage !== "end") throw refusal("incomplete: missing end");
-    return this.#head;
+  finish(): SnapshotHeader {
+    if (this.#header === undefined || !this.#isComplete) throw refusal("incomplete: missing end");
+    return this.#header;
   }
 
-  #enter({ type }: SnapshotRecord): void {
-    const [from, to] = [ORDER.indexOf(this.#stage), ORDER.indexOf(type)];
-    const first = this.#head === undefined;
-    if (first ? type !== "header" : to < from || type === "header" || this.#stage === "end") {
-      throw refusal(`record of type ${type} out of order`);
-    }
-    this.#stage = type;
-  }
-
-  #begin(head: SnapshotHead): void {
-    const { index, term } = head.position;
-    if (index !== this.#position.index || term !== this.#position.term) {
+  #begin(header: SnapshotHeader): void {
+    const { position, membership } = this.#announced;
+    const { index, term } = header.position;
+    if (index !== position.index || term !== position.term) {
       throw refusal(`unexpected position: index ${index}, term ${term}`);
     }
-    if (head.membershipJson !== this.#membershipJson) throw refusal("unexpected membership");
-    this.#head = head;
+    if (header.membershipJson !== membershipJson(membership)) throw refusal("unexpected membership");
+    this.#header = header;
   }
 
-  #count(record: RowRecord): RowRecord {
-    this.#rows[record.type]++;
-    const { index } = this.#position;
-    if (!isPlausible(record, index, this.#head!.logTimeMs)) {
-      throw refusal(`row of ${record.type} is newer than the snapshot`);
-    }
-    return record;
+  #row({ tag, body }: SnapshotRecord, header: SnapshotHeader): SnapshotRow<S> {
+    const at = this.#tables.findIndex((table) => table.tag === tag);
+    const table = this.#tables[at];
+    if (table === undefined) throw refusal(`unknown record type ${tag}`);
+    if (at < this.#current) throw refusal(`record of type ${table.name} out of order`);
+    this.#current = at;
+    this.#counts[at]!++;
+    const row = decode(table.codec, body);
+    if (table.isPlausible?.(row, header) === false) throw refusal(`row of ${table.name} is newer than the snapshot`);
+    return { table, row, bytes: body.length };
   }
 
-  #end({ rows, hash }: { rows: RowCounts; hash: Uint8Array }, before: Buffer): void {
-    for (const table of ROW_TYPES) {
-      if (rows[table] !== this.#rows[table] || this.#head!.rows[table] !== this.#rows[table]) {
-        throw refusal(`wrong number of rows in ${table}`);
-      }
+  #end(hash: Buffer, { rows }: SnapshotHeader): void {
+    for (const [at, { tag, name }] of this.#tables.entries()) {
+      if (this.#counts[at] !== (rows.get(tag) ?? 0)) throw refusal(`wrong number of rows in ${name}`);
     }
-    if (!this.#hash.copy().update(before).digest().equals(hash)) throw refusal("wrong hash");
-    const announced = this.#content?.digest;
-    if (announced !== undefined && Buffer.from(hash).toString("hex") !== announced) {
-      throw refusal("unexpected content");
-    }
-  }
-}
-
-function isPlausible({ type, row }: RowRecord, index: number, timeMs: number): boolean {
-  switch (type) {
-    case "kv":
-      return row.createIndex >= 1 && row.createIndex <= row.modifyIndex && row.modifyIndex <= index && row.version >= 1;
-    case "service":
-      return row.defined_index >= 1 && row.defined_index <= row.modify_index && row.modify_index <= index;
-    case "request":
-      return row.time_ms <= timeMs;
-    case "lease":
-      return logIdIndex(row.id) <= index;
-    case "access":
-    case "lock":
-    case "version":
-      return true;
+    if (!this.#hash.copy().digest().equals(hash)) throw refusal("wrong hash");
+    const announced = this.#announced.content?.digest;
+    if (announced !== undefined && hash.toString("hex") !== announced) throw refusal("unexpected content");
+    this.#isComplete = true;
   }
 }

@@ -1,49 +1,29 @@
-import { type KvRecord, type Lease, LIMITS, type LogId, type LogPosition } from "@dister/types";
-import { ByteReader, BytesError, ByteWriter } from "../codec/bytes.ts";
-import { ATTRIBUTES_BYTES_MAX, attributesOf, attributesText } from "../keys/key-attributes.ts";
-import { leaseAttributesOf, leaseAttributesText } from "../leases/lease-attributes.ts";
-import type { LockRow, RequestRow, ServiceRow, VersionRow } from "../sqlite/rows.ts";
+import type { LogId, LogPosition } from "@dister/types";
+import { BytesError } from "../codec/bytes.ts";
+import { type Codec, convert, refine, text, uint } from "../codec/codec.ts";
+import { list, pair, struct } from "../codec/composite.ts";
+import { POSITION } from "../core/state-head.ts";
+import { ROW_BYTES_MAX } from "../core/table.ts";
+import { bodyOfChunk } from "./chunks.ts";
 
 //  byte 0       1                    5
 // +------------+--------------------+-----------------------+
-// | TYPE       | LENGTH (fields)    | fields of the type    |   docs/formats/snapshot.md
+// | TAG        | LENGTH (body)      | body                  |   docs/formats/snapshot.md
 // +------------+--------------------+-----------------------+
-export const RECORD_HEAD_BYTES = 5;
+const RECORD_HEAD_BYTES = 5;
 
-/** Version of the snapshot format: the first field of the first record. */
-const SNAPSHOT_VERSION = 3;
+/** The first record. All records between it and the end are rows, with the tags of their tables. */
+export const HEADER_TAG = 1;
+/** The last record: SHA-256 of the stream before it. */
+export const END_TAG = 255;
 
-export const RECORD_TYPE = Object.freeze({
-  header: 1,
-  kv: 2,
-  service: 3,
-  request: 4,
-  end: 5,
-  lease: 6,
-  lock: 7,
-  version: 8,
-  access: 9,
-} as const);
+export const SNAPSHOT_VERSION = 4;
 
-const HASH_BYTES = 32;
-/** The largest record is a service: its definition, and four numbers of state per instance. */
-const STATE_BYTES_MAX = LIMITS.serviceNodesMax * 64;
-/** Encrypted secrets in a backup are longer by a third, because they are in base64. */
-const DEFINITION_BYTES_MAX = Math.ceil((LIMITS.serviceBytesMax * 4) / 3);
-const RECORD_BYTES_MAX = DEFINITION_BYTES_MAX + STATE_BYTES_MAX + 64 * 1024;
+/** Number of rows by the tag of their table; empty tables are absent. */
+export type RowCounts = ReadonlyMap<number, number>;
 
-/** Number of rows per table. */
-export type RowCounts = Readonly<Record<RowType, number>>;
-
-/** Types of the records with rows, in their order: keys, locks, and services depend on leases. */
-export const ROW_TYPES = ["lease", "lock", "kv", "version", "service", "request", "access"] as const;
-export type RowType = (typeof ROW_TYPES)[number];
-
-export function noRows(): Record<RowType, number> {
-  return { lease: 0, lock: 0, kv: 0, version: 0, service: 0, request: 0, access: 0 };
-}
-
-export interface SnapshotHead {
+export interface SnapshotHeader {
+  readonly version: number;
   readonly position: LogPosition;
   readonly appliedLogId: LogId;
   readonly serviceLogId: LogId;
@@ -52,159 +32,63 @@ export interface SnapshotHead {
   readonly rows: RowCounts;
 }
 
-export type SnapshotRecord =
-  | ({ readonly type: "header" } & SnapshotHead)
-  | { readonly type: "kv"; readonly row: KvRecord }
-  | { readonly type: "version"; readonly row: VersionRow }
-  | { readonly type: "lease"; readonly row: Lease }
-  | { readonly type: "access"; readonly row: string }
-  | { readonly type: "lock"; readonly row: LockRow }
-  | { readonly type: "service"; readonly row: ServiceRow }
-  | { readonly type: "request"; readonly row: RequestRow }
-  /** `hash` covers the stream before this record. */
-  | { readonly type: "end"; readonly rows: RowCounts; readonly hash: Uint8Array };
+export interface SnapshotRecord {
+  readonly tag: number;
+  readonly body: Buffer;
+  /** The record with its tag and length. */
+  readonly bytes: Buffer;
+}
 
-/** Encodes a record with its header. */
-export function encodeRecord(record: SnapshotRecord): Uint8Array {
-  const out = new ByteWriter();
-  for (let at = 0; at < RECORD_HEAD_BYTES; at++) out.byte(0);
-  writeFields(out, record);
-  const bytes = out.finish();
-  bytes[0] = RECORD_TYPE[record.type];
-  bytes.writeUInt32BE(bytes.length - RECORD_HEAD_BYTES, 1);
+export const HEADER: Codec<SnapshotHeader> = struct<SnapshotHeader>({
+  version: refine(uint(), (version) => {
+    if (version !== SNAPSHOT_VERSION)
+      throw new BytesError(`unsupported version ${version}, expected ${SNAPSHOT_VERSION}`);
+  }),
+  position: POSITION,
+  appliedLogId: uint(),
+  serviceLogId: uint(),
+  logTimeMs: uint(),
+  membershipJson: text(0, ROW_BYTES_MAX),
+  rows: convert<RowCounts, readonly (readonly [number, number])[]>(list(pair(uint(END_TAG), uint()), END_TAG), {
+    pack: (counts) => [...counts],
+    unpack: (pairs) => new Map(pairs),
+  }),
+});
+
+export function encodeRecord(tag: number, body: Uint8Array): Buffer {
+  const bytes = Buffer.allocUnsafe(RECORD_HEAD_BYTES + body.length);
+  bytes[0] = tag;
+  bytes.writeUInt32BE(body.length, 1);
+  bytes.set(body, RECORD_HEAD_BYTES);
   return bytes;
 }
 
-/**
- * Returns the length of the record at the start of these bytes, with its header.
- * @param head - at least `RECORD_HEAD_BYTES` bytes.
- * @throws BytesError if the length is invalid.
- */
-export function recordLength(head: Buffer): number {
-  const length = head.readUInt32BE(1);
-  if (length > RECORD_BYTES_MAX) throw new BytesError(`invalid record length ${length}`);
-  return RECORD_HEAD_BYTES + length;
-}
+/** Verifies consecutive chunks and divides their stream into records. */
+export class RecordSplitter {
+  #sequence = 0;
+  /** The start of a record that continues in the next chunk. */
+  #rest: Buffer = Buffer.alloc(0);
 
-/**
- * Decodes a complete record.
- * @throws BytesError
- */
-export function decodeRecord(bytes: Buffer): SnapshotRecord {
-  const read = new ByteReader(bytes.subarray(RECORD_HEAD_BYTES));
-  const record = readFields(read, bytes[0]!);
-  read.end();
-  return record;
-}
-
-function writeFields(out: ByteWriter, record: SnapshotRecord): void {
-  switch (record.type) {
-    case "header":
-      out.varint(SNAPSHOT_VERSION);
-      for (const number of [record.position.index, record.position.term]) out.varint(number);
-      for (const number of [record.appliedLogId, record.serviceLogId, record.logTimeMs]) out.varint(number);
-      out.text(record.membershipJson);
-      writeCounts(out, record.rows);
-      break;
-    case "kv":
-      out.text(record.row.key);
-      out.text(record.row.value);
-      for (const number of [record.row.createIndex, record.row.modifyIndex, record.row.version]) out.varint(number);
-      out.text(attributesText(record.row));
-      break;
-    case "version":
-      out.text(record.row.key);
-      out.text(record.row.versions);
-      break;
-    case "lease":
-      for (const number of [record.row.id, record.row.ttlMs]) out.varint(number);
-      out.text(leaseAttributesText(record.row));
-      break;
-    case "access":
-      out.text(record.row);
-      break;
-    case "lock":
-      out.text(record.row.name);
-      out.varint(record.row.delayed_until_ms);
-      out.text(record.row.claims);
-      break;
-    case "service":
-      out.text(record.row.name);
-      out.text(record.row.definition);
-      out.varint(record.row.defined_index);
-      out.text(record.row.state);
-      out.varint(record.row.modify_index);
-      break;
-    case "request":
-      out.text(record.row.session);
-      for (const number of [record.row.time_ms, record.row.open_from]) out.varint(number);
-      out.text(record.row.outcomes);
-      break;
-    case "end":
-      writeCounts(out, record.rows);
-      out.raw(record.hash);
-      break;
+  /** True while a record is incomplete. */
+  get hasRest(): boolean {
+    return this.#rest.length > 0;
   }
-}
 
-function readFields(read: ByteReader, type: number): SnapshotRecord {
-  switch (type) {
-    case RECORD_TYPE.header:
-      return readHeader(read);
-    case RECORD_TYPE.kv: {
-      const [key, value] = [read.text(LIMITS.keyBytesMax), read.text(LIMITS.valueBytesMax)];
-      const [createIndex, modifyIndex, version] = [read.varint(), read.varint(), read.varint()];
-      const attributes = attributesOf(read.text(ATTRIBUTES_BYTES_MAX));
-      return { type: "kv", row: { key, value, createIndex, modifyIndex, version, ...attributes } };
+  /**
+   * Returns the records that this chunk completes.
+   * @throws BytesError for an invalid length; DisterError `DISTER_ERR_SNAPSHOT` for a damaged chunk.
+   */
+  *split(chunk: Uint8Array): Generator<SnapshotRecord> {
+    const stream = Buffer.concat([this.#rest, bodyOfChunk(chunk, this.#sequence++)]);
+    let at = 0;
+    while (stream.length - at >= RECORD_HEAD_BYTES) {
+      const length = stream.readUInt32BE(at + 1);
+      if (length > ROW_BYTES_MAX) throw new BytesError(`invalid record length ${length}`);
+      const end = at + RECORD_HEAD_BYTES + length;
+      if (end > stream.length) break;
+      yield { tag: stream[at]!, body: stream.subarray(at + RECORD_HEAD_BYTES, end), bytes: stream.subarray(at, end) };
+      at = end;
     }
-    case RECORD_TYPE.version:
-      return { type: "version", row: { key: read.text(LIMITS.keyBytesMax), versions: read.text(RECORD_BYTES_MAX) } };
-    case RECORD_TYPE.lease: {
-      const [id, ttlMs, attributes] = [read.varint(), read.varint(), read.text(RECORD_BYTES_MAX)];
-      return { type: "lease", row: { id, ttlMs, ...leaseAttributesOf(attributes) } };
-    }
-    case RECORD_TYPE.access:
-      return { type: "access", row: read.text(LIMITS.accessBytesMax) };
-    case RECORD_TYPE.lock: {
-      const [name, delayed_until_ms] = [read.text(LIMITS.keyBytesMax), read.varint()];
-      return { type: "lock", row: { name, delayed_until_ms, claims: read.text(RECORD_BYTES_MAX) } };
-    }
-    case RECORD_TYPE.service: {
-      const [name, definition] = [read.text(RECORD_BYTES_MAX), read.text(RECORD_BYTES_MAX)];
-      const [defined_index, state, modify_index] = [read.varint(), read.text(RECORD_BYTES_MAX), read.varint()];
-      return { type: "service", row: { name, definition, defined_index, state, modify_index } };
-    }
-    case RECORD_TYPE.request: {
-      const session = read.text(RECORD_BYTES_MAX);
-      const [time_ms, open_from, outcomes] = [read.varint(), read.varint(), read.text(RECORD_BYTES_MAX)];
-      return { type: "request", row: { session, time_ms, open_from, outcomes } };
-    }
-    case RECORD_TYPE.end:
-      return { type: "end", rows: readCounts(read), hash: read.raw(HASH_BYTES) };
-    default:
-      throw new BytesError(`unknown record type ${type}`);
+    this.#rest = stream.subarray(at);
   }
-}
-
-function readHeader(read: ByteReader): SnapshotRecord {
-  const version = read.varint();
-  if (version !== SNAPSHOT_VERSION)
-    throw new BytesError(`unsupported version ${version}, expected ${SNAPSHOT_VERSION}`);
-  return {
-    type: "header",
-    position: { index: read.varint(), term: read.varint() },
-    appliedLogId: read.varint(),
-    serviceLogId: read.varint(),
-    logTimeMs: read.varint(),
-    membershipJson: read.text(RECORD_BYTES_MAX),
-    rows: readCounts(read),
-  };
-}
-
-function writeCounts(out: ByteWriter, rows: RowCounts): void {
-  for (const type of ROW_TYPES) out.varint(rows[type]);
-}
-
-function readCounts(read: ByteReader): RowCounts {
-  return Object.fromEntries(ROW_TYPES.map((type) => [type, read.varint()])) as RowCounts;
 }

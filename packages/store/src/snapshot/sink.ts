@@ -1,27 +1,27 @@
 import { isDisterError, type SnapshotSink } from "@dister/types";
+import type { StateHead } from "../core/state-head.ts";
 import { databaseError } from "../sqlite/database-error.ts";
 import { incomingPath } from "../sqlite/database-file.ts";
-import type { Announced, Pieces } from "./chunk-list.ts";
+import type { Pieces } from "./chunk-list.ts";
 import { bodyOfChunk, refusal } from "./chunks.ts";
-import { type Filled, SnapshotFiller } from "./filler.ts";
+import { type Filled, type FillerOptions, SnapshotFiller } from "./filler.ts";
 
 /** Parameters from the store of a sink. */
-interface SinkOptions {
+interface SinkOptions<S> extends FillerOptions<S> {
   readonly path: string;
-  readonly announced: Announced;
   /** Destination of the chunks; existing ones count as received. */
   readonly pieces: Pieces;
   /** Replaces the current database with the new one. */
-  readonly use: (filled: Filled) => Promise<void>;
+  readonly use: (filled: Filled<S>) => Promise<void>;
 }
 
 /** Receives a snapshot: first all chunks, then builds a new database next to the current one. */
-export class StoreSnapshotSink implements SnapshotSink {
-  readonly #options: SinkOptions;
+export class StoreSnapshotSink<S extends StateHead> implements SnapshotSink {
+  readonly #options: SinkOptions<S>;
   readonly #incoming: string;
   #ended: Error | undefined;
 
-  constructor(options: SinkOptions) {
+  constructor(options: SinkOptions<S>) {
     this.#options = options;
     this.#incoming = incomingPath(options.path);
   }
@@ -42,7 +42,7 @@ export class StoreSnapshotSink implements SnapshotSink {
 
   commit(): Promise<void> {
     return this.#step(async () => {
-      const filler = new SnapshotFiller(this.#incoming, this.#options.announced);
+      const filler = new SnapshotFiller(this.#incoming, this.#options);
       try {
         const filled = await filler.fill(this.#options.pieces, () => this.#assertActive());
         this.#ended = refusal("already restored");

@@ -1,27 +1,30 @@
 import { invariant, type LogPosition, type Membership, NO_MEMBERSHIP, type SnapshotSource } from "@dister/types";
-import { membershipJson } from "../codec/membership-json.ts";
+import { encode } from "../codec/codec.ts";
+import { membershipJson, type StateHead } from "../core/state-head.ts";
+import type { ReadRows, Table } from "../core/table.ts";
 import { TurnBudget } from "../core/turn-budget.ts";
 import type { Database } from "../sqlite/database.ts";
-import { Tables } from "../sqlite/row-reader.ts";
-import { readable, type State } from "../state.ts";
+import { readHead, rowReader, withRowErrors } from "../sqlite/row-reader.ts";
 import { ChunkCutter, refusal } from "./chunks.ts";
-import type { RowRecord } from "./reader.ts";
-import { encodeRecord, noRows, ROW_TYPES, type RowCounts, type SnapshotHead } from "./records.ts";
+import { END_TAG, encodeRecord, HEADER, HEADER_TAG, SNAPSHOT_VERSION, type SnapshotHeader } from "./records.ts";
 
 /** Facts about the state in the database. */
-export interface SavedState {
-  readonly applied: LogPosition;
-  readonly membership: Membership | undefined;
-  readonly rows: RowCounts;
+export interface SavedState extends Omit<SnapshotHeader, "version" | "membershipJson"> {
+  readonly membership: Membership;
 }
 
-export function savedStateOf(state: State): SavedState {
-  const { applied, membership, leases, locks, keys, versions, services, requests } = state;
-  const rows = {
-    ...{ lease: leases.size, lock: locks.size, kv: keys.size, version: versions.size },
-    ...{ service: services.size, request: requests.size, access: state.access.rulesIndex === 0 ? 0 : 1 },
-  };
-  return { applied, membership, rows };
+interface SourceOptions {
+  readonly tables: readonly Pick<Table<never>, "tag" | "saved">[];
+  readonly pieceBytes: number | undefined;
+  readonly onClose: (source: StoreSnapshotSource) => void;
+}
+
+/** Describes the state for a snapshot of its checkpoint. */
+export function describeState<S extends StateHead>(state: S, tables: readonly Table<S>[]): SavedState {
+  const { applied: position, appliedLogId, serviceLogId, logTimeMs, membership = NO_MEMBERSHIP } = state;
+  const counts = tables.map((table) => [table.tag, table.count(state)] as const);
+  const rows = new Map(counts.filter(([, count]) => count > 0));
+  return { position, appliedLogId, serviceLogId, logTimeMs, membership, rows };
 }
 
 /** A snapshot of the state at the start of its read transaction. */
@@ -30,9 +33,8 @@ export class StoreSnapshotSource implements SnapshotSource {
   readonly membership: Membership;
   readonly chunks: AsyncIterable<Uint8Array>;
   readonly #reader: Database;
-  readonly #records: Generator<RowRecord>;
-  readonly #onClose: (source: StoreSnapshotSource) => void;
-  readonly #pieceBytes: number | undefined;
+  readonly #records: Generator<Uint8Array>;
+  readonly #options: SourceOptions;
   #closed = false;
   #digest: string | undefined;
 
@@ -40,28 +42,16 @@ export class StoreSnapshotSource implements SnapshotSource {
    * @param reader - a connection with an open transaction, for this snapshot only.
    * @param saved - the state in the database. The first read happens here, so both have the same position.
    */
-  constructor(
-    reader: Database,
-    saved: SavedState,
-    options: { readonly pieceBytes: number | undefined; readonly onClose: (source: StoreSnapshotSource) => void },
-  ) {
-    const tables = new Tables(reader);
-    const { applied, appliedLogId, serviceLogId, logTimeMs } = tables.positions();
-    invariant(applied.index === saved.applied.index, "the snapshot and the saved state have the same position");
-    this.position = applied;
-    this.membership = saved.membership ?? NO_MEMBERSHIP;
+  constructor(reader: Database, saved: SavedState, options: SourceOptions) {
+    const read = rowReader(reader);
+    const index = withRowErrors(() => readHead(read))?.applied.index ?? 0;
+    invariant(index === saved.position.index, "the snapshot and the saved state have the same position");
+    this.position = saved.position;
+    this.membership = saved.membership;
     this.#reader = reader;
-    this.#records = recordsOf(tables);
-    this.#onClose = options.onClose;
-    this.#pieceBytes = options.pieceBytes;
-    this.chunks = this.#produce({
-      position: applied,
-      appliedLogId,
-      serviceLogId,
-      logTimeMs,
-      membershipJson: membershipJson(this.membership),
-      rows: saved.rows,
-    });
+    this.#options = options;
+    this.#records = savedRecords(read, saved, options.tables);
+    this.chunks = this.#produce();
   }
 
   /** SHA-256 of the content in hexadecimal; undefined until all chunks are read. */
@@ -75,31 +65,23 @@ export class StoreSnapshotSource implements SnapshotSource {
     // End the iteration first: a connection with an active statement cannot be closed.
     this.#records.return(undefined);
     this.#reader.close();
-    this.#onClose(this);
+    this.#options.onClose(this);
   }
 
-  async *#produce(head: SnapshotHead): AsyncGenerator<Uint8Array> {
-    const cutter = new ChunkCutter(this.#pieceBytes);
-    const rows = noRows();
-    cutter.add(encodeRecord({ type: "header", ...head }));
+  async *#produce(): AsyncGenerator<Uint8Array> {
+    const cutter = new ChunkCutter(this.#options.pieceBytes);
     const turns = new TurnBudget();
     for (;;) {
       if (this.#closed) throw refusal("closed before all chunks were read");
-      const { value: record, done } = readable(() => this.#records.next());
+      const { value: record, done } = withRowErrors(() => this.#records.next());
       if (done === true) break;
-      rows[record.type]++;
-      const bytes = encodeRecord(record);
-      cutter.add(bytes);
+      cutter.add(record);
       // `yield*` would wait for a promise after every record.
       for (const chunk of cutter.take()) yield chunk;
-      if (turns.isOver(bytes.length)) await turns.next();
+      if (turns.isOver(record.length)) await turns.next();
     }
-    invariant(
-      ROW_TYPES.every((type) => rows[type] === head.rows[type]),
-      "the number of rows equals the count",
-    );
     const hash = cutter.digest();
-    cutter.add(encodeRecord({ type: "end", rows, hash }));
+    cutter.add(encodeRecord(END_TAG, hash));
     this.#digest = Buffer.from(hash).toString("hex");
     const last = cutter.end();
     // All rows are read: release the write-ahead log.
@@ -108,12 +90,16 @@ export class StoreSnapshotSource implements SnapshotSource {
   }
 }
 
-function* recordsOf(tables: Tables): Generator<RowRecord> {
-  for (const row of tables.everyLease()) yield { type: "lease", row };
-  for (const row of tables.everyLock()) yield { type: "lock", row };
-  for (const row of tables.everyKv()) yield { type: "kv", row };
-  for (const row of tables.everyVersion()) yield { type: "version", row };
-  for (const row of tables.everyService()) yield { type: "service", row };
-  for (const row of tables.everyRequest()) yield { type: "request", row };
-  for (const row of tables.everyAccess()) yield { type: "access", row };
+/** Iterates over all records but the end. */
+function* savedRecords(read: ReadRows, saved: SavedState, tables: SourceOptions["tables"]): Generator<Uint8Array> {
+  const header = { ...saved, version: SNAPSHOT_VERSION, membershipJson: membershipJson(saved.membership) };
+  yield encodeRecord(HEADER_TAG, encode(HEADER, header));
+  for (const table of tables) {
+    let count = 0;
+    for (const row of table.saved(read)) {
+      yield encodeRecord(table.tag, row);
+      count++;
+    }
+    invariant(count === (saved.rows.get(table.tag) ?? 0), "the number of rows equals the count");
+  }
 }

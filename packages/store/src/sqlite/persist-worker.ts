@@ -1,17 +1,18 @@
 import { parentPort, workerData } from "node:worker_threads";
+import type { RowChange } from "../core/table.ts";
 import { type Database, openForFilling, openForWriting, useWriteAheadLog } from "./database.ts";
 import type { PersistOptions, PersistReply } from "./persister.ts";
-import { CheckpointWriter, type RowChange } from "./row-writer.ts";
+import { RowWriter } from "./row-writer.ts";
 
 // Writes the database of a `FilePersister`. Without dependencies on other packages, the sources run as they are.
 
 const { path, isFilling } = workerData as PersistOptions;
-let opened: { readonly db: Database; readonly writer: CheckpointWriter } | undefined;
+let opened: { readonly db: Database; readonly writer: RowWriter } | undefined;
 
-function open(): { readonly db: Database; readonly writer: CheckpointWriter } {
+function open(): { readonly db: Database; readonly writer: RowWriter } {
   const db = isFilling ? openForFilling(path) : openForWriting(path);
   if (!isFilling) useWriteAheadLog(db);
-  return { db, writer: new CheckpointWriter(db) };
+  return { db, writer: new RowWriter(db) };
 }
 
 function handle(message: RowChange[] | "commit" | "close"): boolean {

@@ -1,6 +1,7 @@
 import { Worker } from "node:worker_threads";
+import type { RowChange } from "../core/table.ts";
 import { type Database, openForReading } from "./database.ts";
-import { CheckpointWriter, type RowChange } from "./row-writer.ts";
+import { RowWriter } from "./row-writer.ts";
 
 /** Writes changed rows to the database. */
 export interface Persister {
@@ -16,17 +17,14 @@ export interface Persister {
   close(): Promise<void>;
 }
 
-/** Size of the pieces in which rows are passed to the writer, which limits its memory and the time to copy one. */
-export const PERSIST_BYTES: number = 256 * 1024;
-
 /** Writes to a database in memory. */
 export class MemoryPersister implements Persister {
   readonly #db: Database;
-  readonly #writer: CheckpointWriter;
+  readonly #writer: RowWriter;
 
   constructor(db: Database) {
     this.#db = db;
-    this.#writer = new CheckpointWriter(db);
+    this.#writer = new RowWriter(db);
   }
 
   async write(changes: RowChange[]): Promise<void> {

@@ -1,6 +1,6 @@
 import type { AccessRole, Token } from "./records.ts";
 
-/** Commands for tokens and roles. Each is rejected if it would leave tokens, but none with the right `admin`. */
+/** Commands for tokens and roles. Each is rejected unless a token that never expires keeps the right `admin`. */
 export type AccessCommand =
   /** @param isFirst - rejects the command if the cluster already has another token. */
   | { readonly type: "tokenAdd"; readonly token: Token; readonly isFirst: boolean }

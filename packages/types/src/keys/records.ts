@@ -12,6 +12,10 @@ export interface KvRecord {
   readonly flags?: string;
   /** How often sessions of the Consul API have acquired the key; absent for 0. */
   readonly lockIndex?: number;
+  /** Name of the first token that wrote the key since it was created; absent if none did. */
+  readonly owner?: string;
+  /** Name of the token that wrote this version; absent without one. */
+  readonly author?: string;
   /** Entry that created the key; a deleted key starts again. */
   readonly createIndex: number;
   /** Entry that last wrote the key. */

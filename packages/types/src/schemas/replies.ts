@@ -43,6 +43,8 @@ const KeyRecordSchema = z
     lease: count.optional().describe("Lease that deletes or releases the key when it ends."),
     flags: z.string().optional().describe("A number from 1 to 2^64 - 1."),
     lockIndex: count.optional().describe("How often sessions of the Consul API have acquired the key."),
+    owner: z.string().optional().describe("Name of the first token that wrote the key."),
+    author: z.string().optional().describe("Name of the token that wrote this version."),
     createIndex: count,
     modifyIndex: count,
     version: count.describe("Number of writes since the key was created."),

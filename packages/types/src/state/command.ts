@@ -1,6 +1,6 @@
 import type { AccessCommand } from "../access/commands.ts";
 import type { Authorization } from "../access/records.ts";
-import type { ErrorCode } from "../base/errors.ts";
+import type { ErrorCode, ErrorDetails } from "../base/errors.ts";
 import type { LogId } from "../base/ids.ts";
 import type { KvDeleteCommand, KvSetCommand, TxnCommand } from "../keys/commands.ts";
 import type { KvRecord } from "../keys/records.ts";
@@ -38,7 +38,7 @@ export interface CommandOutcome {
   /** Log id of the entry that was applied. */
   readonly logId: LogId;
   /** Present if the state machine rejected the command. */
-  readonly error?: { readonly code: ErrorCode; readonly message: string };
+  readonly error?: { readonly code: ErrorCode; readonly message: string; readonly details: ErrorDetails };
   /** Number of keys, services, instances, leases, or locks that changed; 0 for a rejected command. */
   readonly changed: number;
   /** Position of the first comparison of a transaction that was false. */

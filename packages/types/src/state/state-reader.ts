@@ -68,10 +68,7 @@ export interface StateReader {
   /** Log id of the last entry that changed a service, 0 for none. */
   serviceLogId(): LogId;
   kv(key: string): KvRecord | undefined;
-  /**
-   * Earlier versions of a key, also of a deleted one, oldest first; limited by `LIMITS.keyVersionsMax` and others. An entry
-   * that is being applied can have displaced the oldest ones already.
-   */
+  /** Earlier versions of a key, also of a deleted one, oldest first; limited by `LIMITS.keyVersionsMax` and others. */
   kvVersions(key: string): readonly KeyVersion[];
   /**
    * Returns keys with `prefix` that sort after `after`, at most `limit`. The page ends with the record that brings keys

@@ -2,12 +2,14 @@ import { type Command, INSTANCE_MODES, LIMITS, type ServiceConfig, type StampedC
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { txn } from "../test/history.ts";
-import { decodeCommand, encodeCommand } from "./command-codec.ts";
+import { decodeCommand, encodeCommand } from "./commands.ts";
 
 // 1,790,000,000,000 ms = 0x01a0c4506c00. The same bytes, written by hand, are in docs/formats/command.md.
 const TIME_MS = 1_790_000_000_000;
 /** Log time of one day, and the wall clock. */
 const TIME = "000005265c00 01a0c4506c00";
+/** Version 3, no authorization, the times, and the request id `r1`. */
+const HEAD = `03 00 ${TIME} 02 7231`;
 
 /** A minimal definition: required fields are validated before a command exists. */
 const definition = (fields: object) =>
@@ -16,7 +18,7 @@ const definition = (fields: object) =>
 const GOLDEN: readonly [name: string, hex: string, command: Command][] = [
   [
     "kvSet",
-    `02 01 ${TIME} 02 7231  02  01 61 01 31  02 c3a9 00`,
+    `${HEAD} 01  02  01 61 01 31  02 c3a9 00`,
     {
       type: "kvSet",
       pairs: [
@@ -27,7 +29,7 @@ const GOLDEN: readonly [name: string, hex: string, command: Command][] = [
   ],
   [
     "kvDelete",
-    `02 02 ${TIME} 02 7231  01  09 5f5f70726f746f5f5f`,
+    `${HEAD} 02  01  09 5f5f70726f746f5f5f`,
     {
       type: "kvDelete",
       keys: ["__proto__"],
@@ -36,14 +38,14 @@ const GOLDEN: readonly [name: string, hex: string, command: Command][] = [
   [
     "serviceSet",
     // {"name":"s","type":"tcp","node":[{"id":"h:1","host":"h","status":0}]}
-    `02 03 ${TIME} 02 7231  01  45 7b226e616d65223a2273222c2274797065223a22746370222c226e6f6465223a5b7b226964223a22683a31222c22686f7374223a2268222c22737461747573223a307d5d7d`,
+    `${HEAD} 03  01  45 7b226e616d65223a2273222c2274797065223a22746370222c226e6f6465223a5b7b226964223a22683a31222c22686f7374223a2268222c22737461747573223a307d5d7d`,
     { type: "serviceSet", services: [definition({ node: [{ id: "h:1", host: "h", status: 0 }] })] },
   ],
-  ["serviceDelete", `02 04 ${TIME} 02 7231  01  03 776562`, { type: "serviceDelete", names: ["web"] }],
+  ["serviceDelete", `${HEAD} 04  01  03 776562`, { type: "serviceDelete", names: ["web"] }],
   [
     "serviceStatus",
     // definedIndex 300 = 0b10_0101100: ac 02
-    `02 05 ${TIME} 02 7231  03  03 776562 03 683a31 ac02 01  03 776562 01 61 00 02  03 776562 01 62 07 03`,
+    `${HEAD} 05  03  00 03 776562 03 683a31 ac02 01  00 03 776562 01 61 00 02  01 03 776562 01 62 07 00`,
     {
       type: "serviceStatus",
       changes: [
@@ -56,12 +58,12 @@ const GOLDEN: readonly [name: string, hex: string, command: Command][] = [
   [
     "instanceSet",
     // {"name":"s","type":"tcp","protect":"off","node":[{"status":0,"id":"a"}]}
-    `02 06 ${TIME} 02 7231  01  48 7b226e616d65223a2273222c2274797065223a22746370222c2270726f74656374223a226f6666222c226e6f6465223a5b7b22737461747573223a302c226964223a2261227d5d7d`,
+    `${HEAD} 06  01  48 7b226e616d65223a2273222c2274797065223a22746370222c2270726f74656374223a226f6666222c226e6f6465223a5b7b22737461747573223a302c226964223a2261227d5d7d`,
     { type: "instanceSet", services: [definition({ protect: "off", node: [{ status: 0, id: "a" }] })] },
   ],
   [
     "instanceDelete",
-    `02 07 ${TIME} 02 7231  02  03 776562 03 683a31  03 776562 02 c3a9`,
+    `${HEAD} 07  02  03 776562 03 683a31  03 776562 02 c3a9`,
     {
       type: "instanceDelete",
       instances: [
@@ -72,7 +74,7 @@ const GOLDEN: readonly [name: string, hex: string, command: Command][] = [
   ],
   [
     "instanceMode",
-    `02 08 ${TIME} 02 7231  03  03 776562 03 683a31 00  03 776562 01 61 01  03 776562 01 62 02`,
+    `${HEAD} 08  03  03 776562 03 683a31 00  03 776562 01 61 01  03 776562 01 62 02`,
     {
       type: "instanceMode",
       changes: [
@@ -84,7 +86,7 @@ const GOLDEN: readonly [name: string, hex: string, command: Command][] = [
   ],
   [
     "txn",
-    `02 09 ${TIME} 02 7231  01 00 01 61 00 01 31  03 00 01 6b 01 76 01 01 00 00 03 01 6b 04 01 6c 07 01 61 00 01  01 02 00  e807`,
+    `${HEAD} 09  01  01 01 00 01 61 00 01 31  03 00 03 01 6b 01 76 00 03 01 6b 04 01 6c 07 01 61 00 01  01 02 00  e807`,
     {
       type: "txn",
       compare: [{ field: "value", name: "a", is: "=", to: "1" }],
@@ -97,12 +99,8 @@ const GOLDEN: readonly [name: string, hex: string, command: Command][] = [
       ttlMs: 1_000,
     },
   ],
-  [
-    "leaseAdd",
-    `02 0f ${TIME} 02 7231  e807  0c 7b226e616d65223a226e227d`,
-    { type: "leaseAdd", lease: { ttlMs: 1_000, name: "n" } },
-  ],
-  ["leaseEnd", `02 0a ${TIME} 02 7231  02 07 08 01`, { type: "leaseEnd", leases: [7, 8], isExpiry: true }],
+  ["leaseAdd", `${HEAD} 0f  01  e807  01 6e`, { type: "leaseAdd", lease: { ttlMs: 1_000, name: "n" } }],
+  ["leaseEnd", `${HEAD} 0a  02 07 08 01`, { type: "leaseEnd", leases: [7, 8], isExpiry: true }],
 ];
 
 const bytesOf = (hex: string) => Buffer.from(hex.replaceAll(" ", ""), "hex");
@@ -129,63 +127,64 @@ describe("golden bytes of commands", () => {
 
 describe("decodeCommand", () => {
   test("decodeCommand rejects an unknown version", () => {
-    expect(refused(`01 02 ${TIME} 02 7231 00`)).toThrow(refusal("unknown version 1"));
+    expect(refused(`02 00 ${TIME} 02 7231 02 00`)).toThrow(refusal("unknown version 2"));
   });
 
   test("decodeCommand rejects an unknown type", () => {
-    expect(refused(`02 00 ${TIME} 02 7231 00`)).toThrow(refusal("unknown type 0"));
-    expect(refused(`02 7f ${TIME} 02 7231 00`)).toThrow(refusal("unknown type 127"));
+    expect(refused(`${HEAD} 00 00`)).toThrow(refusal("command.type: got 0"));
+    expect(refused(`${HEAD} 7f 00`)).toThrow(refusal("command.type: got 127"));
   });
 
   test("decodeCommand rejects bytes after the last field", () => {
-    expect(refused(`02 02 ${TIME} 02 7231 00 00`)).toThrow(refusal("1 unexpected bytes"));
+    expect(refused(`${HEAD} 02 00 00`)).toThrow(refusal("1 unexpected bytes"));
   });
 
   test("decodeCommand rejects a number with leading zeros or above 2^53 - 1", () => {
-    expect(refused(`02 02 ${TIME} 02 7231 8000`)).toThrow(refusal("leading zeros"));
-    expect(refused(`02 05 ${TIME} 02 7231 01 01 61 01 61 ffffffffffffff7f 00`)).toThrow(refusal("expected at most"));
-    expect(refused(`02 05 ${TIME} 02 7231 01 01 61 01 61 ffffffffffffffff01 00`)).toThrow(refusal("too many bytes"));
+    expect(refused(`${HEAD} 02 8000`)).toThrow(refusal("leading zeros"));
+    expect(refused(`${HEAD} 05 01 00 01 61 01 61 ffffffffffffff7f 00`)).toThrow(refusal("expected an integer"));
+    expect(refused(`${HEAD} 05 01 00 01 61 01 61 ffffffffffffffff01 00`)).toThrow(refusal("too many bytes"));
   });
 
   test("decodeCommand rejects invalid UTF-8 and accepts U+FFFD", () => {
     for (const broken of ["01 ff", "02 c3c3", "03 eda080", "02 c080", "03 f09f98"]) {
-      expect(refused(`02 02 ${TIME} 02 7231 01 ${broken}`), broken).toThrow(refusal("invalid UTF-8"));
+      expect(refused(`${HEAD} 02 01 ${broken}`), broken).toThrow(refusal("invalid UTF-8"));
     }
-    expect(decodeCommand(bytesOf(`02 02 ${TIME} 02 7231 01 03 efbfbd`)).command).toEqual({
+    expect(decodeCommand(bytesOf(`${HEAD} 02 01 03 efbfbd`)).command).toEqual({
       type: "kvDelete",
       keys: ["\uFFFD"],
     });
   });
 
   test("decodeCommand rejects an empty or too long request id, and an empty key", () => {
-    expect(refused(`02 02 ${TIME} 00 00`)).toThrow(refusal("request id length 0"));
-    expect(refused(`02 02 ${TIME} 8101 ${"61".repeat(129)} 00`)).toThrow(refusal("request id length 129"));
-    expect(refused(`02 02 ${TIME} 02 7231 01 00`)).toThrow(refusal("empty text"));
-    expect(refused(`02 01 ${TIME} 02 7231 01 00 00`)).toThrow(refusal("empty text"));
-    expect(refused(`02 04 ${TIME} 02 7231 01 00`)).toThrow(refusal("empty text"));
+    expect(refused(`03 00 ${TIME} 00 02 00`)).toThrow(refusal("requestId: got 0 bytes"));
+    expect(refused(`03 00 ${TIME} 8101 ${"61".repeat(129)} 02 00`)).toThrow(refusal("requestId: got 129 char"));
+    expect(refused(`${HEAD} 02 01 00`)).toThrow(refusal("got 0 bytes"));
+    expect(refused(`${HEAD} 01 01 00 00`)).toThrow(refusal("got 0 bytes"));
+    expect(refused(`${HEAD} 04 01 00`)).toThrow(refusal("got 0 bytes"));
   });
 
   test("decodeCommand rejects a key of 1025 bytes and more than 10,000 keys", () => {
-    expect(refused(`02 02 ${TIME} 02 7231 01 8108 ${"61".repeat(1025)}`)).toThrow(
-      refusal("got 1025, expected at most 1024"),
-    );
-    expect(refused(`02 02 ${TIME} 02 7231 914e`)).toThrow(refusal("got 10001, expected at most 10000"));
+    expect(refused(`${HEAD} 02 01 8108 ${"61".repeat(1025)}`)).toThrow(refusal("got 1025 bytes, expected 1 to 1024"));
+    expect(refused(`${HEAD} 02 914e`)).toThrow(refusal("got 10001 elements, expected at most 10000"));
   });
 
   test("decodeCommand rejects an unknown status and an unknown mode", () => {
-    expect(refused(`02 05 ${TIME} 02 7231 01 01 61 01 61 00 05`)).toThrow(refusal("got 5, expected at most 4"));
-    expect(refused(`02 08 ${TIME} 02 7231 01 01 61 01 61 03`)).toThrow(refusal("got 3, expected at most 2"));
+    expect(refused(`${HEAD} 05 01 00 01 61 01 61 00 03`)).toThrow(
+      refusal("status: got 3, expected an integer from 0 to 2"),
+    );
+    expect(refused(`${HEAD} 08 01 01 61 01 61 03`)).toThrow(refusal("mode: got 3, expected an integer from 0 to 2"));
   });
 
   test.each(["05", "07", "08"])(
     "decodeCommand rejects in type %s: an empty name, an empty id, an id of 901 bytes, 10,001 instances",
     (type) => {
-      expect(refused(`02 ${type} ${TIME} 02 7231 01 00 01 61 00 00`)).toThrow(refusal("empty text"));
-      expect(refused(`02 ${type} ${TIME} 02 7231 01 01 61 00 00 00`)).toThrow(refusal("empty text"));
-      expect(refused(`02 ${type} ${TIME} 02 7231 01 01 61 8507 ${"61".repeat(901)} 00 00`)).toThrow(
-        refusal("got 901, expected at most 900"),
+      const one = `${HEAD} ${type} 01 ${type === "05" ? "00" : ""}`;
+      expect(refused(`${one} 00 01 61 00 00`)).toThrow(refusal("got 0 bytes"));
+      expect(refused(`${one} 01 61 00 00 00`)).toThrow(refusal("got 0 bytes"));
+      expect(refused(`${one} 01 61 8507 ${"61".repeat(901)} 00 00`)).toThrow(
+        refusal("got 901 bytes, expected 1 to 900"),
       );
-      expect(refused(`02 ${type} ${TIME} 02 7231 914e`)).toThrow(refusal("got 10001, expected at most 10000"));
+      expect(refused(`${HEAD} ${type} 914e`)).toThrow(refusal("got 10001 elements, expected at most 10000"));
     },
   );
 
@@ -193,7 +192,7 @@ describe("decodeCommand", () => {
     const withService = (json: string, type = "03") => {
       const bytes = Buffer.from(json);
       const length = bytes.length < 128 ? [bytes.length] : [(bytes.length & 0x7f) | 0x80, bytes.length >> 7];
-      return `02 ${type} ${TIME} 02 7231 01 ${Buffer.from(length).toString("hex")} ${bytes.toString("hex")}`;
+      return `${HEAD} ${type} 01 ${Buffer.from(length).toString("hex")} ${bytes.toString("hex")}`;
     };
     expect(refused(withService("{"))).toThrow(refusal("not valid JSON"));
     const withNode = (node: string) => `{"name":"s","type":"tcp","node":[${node}]}`;
@@ -239,37 +238,41 @@ describe("decodeCommand", () => {
 describe("encodeCommand", () => {
   const encode = (command: Command, given: Partial<StampedCommand> = {}) =>
     expect(() => encodeCommand({ requestId: "r1", timeMs: 1, wallMs: 1, command, ...given }));
+  const invalid = (message: string) =>
+    expect.objectContaining({ code: "DISTER_ERR_INVALID", message: expect.stringContaining(message) });
   const nothing: Command = { type: "kvDelete", keys: [] };
 
   test("encodeCommand rejects invalid request ids, times, and keys", () => {
-    encode(nothing, { requestId: "" }).toThrow(refusal("request id"));
-    encode(nothing, { requestId: "x".repeat(129) }).toThrow(refusal("request id"));
-    encode(nothing, { timeMs: -1 }).toThrow(refusal("invalid time"));
-    encode(nothing, { timeMs: 1.5 }).toThrow(refusal("invalid time"));
-    encode(nothing, { wallMs: -1 }).toThrow(refusal("invalid time"));
-    encode({ type: "kvDelete", keys: [""] }).toThrow(refusal("0 bytes"));
-    encode({ type: "kvDelete", keys: ["é".repeat(513)] }).toThrow(refusal("1026 bytes"));
-    encode({ type: "kvDelete", keys: new Array(10_001).fill("a") }).toThrow(refusal("10001"));
+    encode(nothing, { requestId: "" }).toThrow(invalid("requestId"));
+    encode(nothing, { requestId: "x".repeat(129) }).toThrow(invalid("requestId"));
+    encode(nothing, { timeMs: -1 }).toThrow(invalid("invalid timeMs"));
+    encode(nothing, { timeMs: 1.5 }).toThrow(invalid("invalid timeMs"));
+    encode(nothing, { wallMs: -1 }).toThrow(invalid("invalid wallMs"));
+    encode({ type: "kvDelete", keys: [""] }).toThrow(invalid("0 bytes"));
+    encode({ type: "kvDelete", keys: ["é".repeat(513)] }).toThrow(invalid("1026 bytes"));
+    encode({ type: "kvDelete", keys: new Array(10_001).fill("a") }).toThrow(invalid("10001"));
   });
 
   test("encodeCommand rejects instances without a name, with an unknown mode, duplicate, or too many", () => {
     const web = { service: "web", id: "a" };
-    encode({ type: "instanceDelete", instances: [{ ...web, id: "" }] }).toThrow(refusal("0 bytes"));
-    encode({ type: "instanceDelete", instances: [{ ...web, service: "" }] }).toThrow(refusal("0 bytes"));
-    encode({ type: "instanceDelete", instances: [{ ...web, id: "\uD800" }] }).toThrow(refusal("surrogate"));
-    encode({ type: "instanceDelete", instances: new Array(10_001).fill(web) }).toThrow(refusal("10001"));
-    encode({ type: "instanceMode", changes: [{ ...web, mode: "gone" as "active" }] }).toThrow(refusal("choice gone"));
+    encode({ type: "instanceDelete", instances: [{ ...web, id: "" }] }).toThrow(invalid("0 bytes"));
+    encode({ type: "instanceDelete", instances: [{ ...web, service: "" }] }).toThrow(invalid("0 bytes"));
+    encode({ type: "instanceDelete", instances: [{ ...web, id: "\uD800" }] }).toThrow(invalid("surrogate"));
+    encode({ type: "instanceDelete", instances: new Array(10_001).fill(web) }).toThrow(invalid("10001"));
+    encode({ type: "instanceMode", changes: [{ ...web, mode: "gone" as "active" }] }).toThrow(
+      invalid("mode: got gone"),
+    );
     encode({ type: "serviceStatus", changes: [{ ...web, definedIndex: 1, status: 2 as 1 }] }).toThrow(
-      refusal("status 2"),
+      invalid("status: got 2"),
     );
     const twins = definition({ node: [1, 2].map(() => ({ id: "a", status: 0 })) });
-    encode({ type: "instanceSet", services: [twins] }).toThrow(refusal("invalid fields of a service"));
+    encode({ type: "instanceSet", services: [twins] }).toThrow(invalid("invalid fields of a service"));
   });
 
   test("encodeCommand rejects text that UTF-8 cannot represent", () => {
-    encode({ type: "kvSet", pairs: [["a", "\uD800"]] }).toThrow(refusal("surrogate"));
-    encode({ type: "kvDelete", keys: ["\uDC00a"] }).toThrow(refusal("surrogate"));
-    encode(nothing, { requestId: "\uD800" }).toThrow(refusal("surrogate"));
+    encode({ type: "kvSet", pairs: [["a", "\uD800"]] }).toThrow(invalid("surrogate"));
+    encode({ type: "kvDelete", keys: ["\uDC00a"] }).toThrow(invalid("surrogate"));
+    encode(nothing, { requestId: "\uD800" }).toThrow(invalid("surrogate"));
   });
 
   test("encodeCommand rejects a value one byte above the limit and accepts the largest value", () => {
@@ -281,7 +284,7 @@ describe("encodeCommand", () => {
       command: { type: "kvSet", pairs: [["k".repeat(LIMITS.keyBytesMax), largest]] },
     };
     expect(decodeCommand(encodeCommand(stamped))).toEqual(stamped);
-    encode({ type: "kvSet", pairs: [["k", `${largest}x`]] }).toThrow(refusal("1048577 bytes"));
+    encode({ type: "kvSet", pairs: [["k", `${largest}x`]] }).toThrow(invalid("1048577 bytes"));
   });
 
   test("encodeCommand rejects a command larger than an entry", () => {

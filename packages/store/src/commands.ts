@@ -1,0 +1,106 @@
+import { type Authorization, type Command, DisterError, LIMITS, type StampedCommand } from "@dister/types";
+import { ACCESS_COMMANDS } from "./access/commands.ts";
+import { TOKEN_ID } from "./access/table.ts";
+import { ByteReader, BytesError, ByteWriter, InvalidValue } from "./codec/bytes.ts";
+import { chars, TIME_BYTES, time, uint } from "./codec/codec.ts";
+import { optional, struct, union } from "./codec/composite.ts";
+import type { CommandDefinition, CommandDefinitions, Growth } from "./core/command.ts";
+import { KEY_COMMANDS } from "./keys/commands.ts";
+import { LEASE_COMMANDS } from "./leases/commands.ts";
+import { SERVICE_COMMANDS } from "./services/commands.ts";
+import type { State } from "./state.ts";
+import { TXN_COMMANDS } from "./txn/commands.ts";
+
+/** Every command of the state machine. A type of `Command` without a definition does not compile. */
+const COMMANDS: CommandDefinitions<Command["type"], State> = {
+  ...KEY_COMMANDS,
+  ...TXN_COMMANDS,
+  ...LEASE_COMMANDS,
+  ...SERVICE_COMMANDS,
+  ...ACCESS_COMMANDS,
+};
+
+/**
+ * Newest version of commands and snapshots that this package supports. Increases with each command, or field of one,
+ * that older versions cannot decode. The active version of a cluster is `Membership.stateVersion`.
+ * @see docs/formats/membership.md
+ */
+export const STATE_VERSION = 2;
+
+//  byte 0     1         2          8           14
+// +---------+---------+----------+------------+------------+-----------------+-----+--------------------+
+// | VERSION | PRESENT | LOG TIME | WALL CLOCK | REQUEST ID | (AUTHORIZATION) | TAG | fields of the type |
+// +---------+---------+----------+------------+------------+-----------------+-----+--------------------+
+const VERSION = 3;
+const LOG_TIME_AT = 2;
+
+const STAMPED_COMMAND = struct<StampedCommand>({
+  timeMs: time,
+  wallMs: time,
+  requestId: chars(LIMITS.requestIdCharsMax),
+  authorization: optional(struct<Authorization>({ token: TOKEN_ID, rulesIndex: uint() })),
+  command: union<Command>(COMMANDS),
+});
+
+export function definitionOf({ type }: Command): CommandDefinition<Command, State> {
+  // The compiler cannot relate the type of a command to that of its definition.
+  return COMMANDS[type] as unknown as CommandDefinition<Command, State>;
+}
+
+/** Returns the minimum active state version for proposing a command. */
+export function commandStateVersion(command: Command): number {
+  const { since } = definitionOf(command);
+  return typeof since === "function" ? since(command) : since;
+}
+
+/** Returns the memory that a command can increase. */
+export function commandGrowth(command: Command): Growth {
+  const { grows } = definitionOf(command);
+  return typeof grows === "function" ? grows(command) : grows;
+}
+
+/**
+ * Encodes a command as the payload of a log entry. Rejects everything that {@link decodeCommand} would reject, because
+ * an undecodable entry in the log would stop all nodes.
+ * @throws DisterError `DISTER_ERR_INVALID` with the field, `DISTER_ERR_TOO_LARGE` above `LIMITS.entryPayloadBytesMax`.
+ * @see docs/formats/command.md
+ */
+export function encodeCommand(stamped: StampedCommand): Uint8Array {
+  const out = new ByteWriter();
+  out.byte(VERSION);
+  try {
+    STAMPED_COMMAND.write(out, stamped);
+  } catch (error) {
+    if (!(error instanceof InvalidValue)) throw error;
+    throw new DisterError("DISTER_ERR_INVALID", { field: error.field, got: error.got, allowed: error.allowed });
+  }
+  const payload = out.finish();
+  const allowed = LIMITS.entryPayloadBytesMax;
+  if (payload.length <= allowed) return payload;
+  throw new DisterError("DISTER_ERR_TOO_LARGE", { field: "command", bytes: payload.length, allowed });
+}
+
+/**
+ * Decodes the payload of a command entry. Strict: each command has exactly one encoding.
+ * @throws DisterError `DISTER_ERR_COMMAND` for an unknown version or type, an exceeded limit, and missing or extra
+ *   bytes.
+ */
+export function decodeCommand(payload: Uint8Array): StampedCommand {
+  try {
+    if (payload.length > LIMITS.entryPayloadBytesMax) throw new BytesError(`${payload.length} bytes exceed the limit`);
+    const input = new ByteReader(payload);
+    const version = input.byte();
+    if (version !== VERSION) throw new BytesError(`unknown version ${version}`);
+    const stamped = STAMPED_COMMAND.read(input);
+    input.end();
+    return stamped;
+  } catch (error) {
+    throw error instanceof BytesError ? new DisterError("DISTER_ERR_COMMAND", { reason: error.message }) : error;
+  }
+}
+
+/** Replaces the times of a valid payload in place, so that the leader does not encode a forwarded command again. */
+export function restampCommand(payload: Buffer, { timeMs, wallMs }: Pick<StampedCommand, "timeMs" | "wallMs">): void {
+  payload.writeUIntBE(timeMs, LOG_TIME_AT, TIME_BYTES);
+  payload.writeUIntBE(wallMs, LOG_TIME_AT + TIME_BYTES, TIME_BYTES);
+}

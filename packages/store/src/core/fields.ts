@@ -1,0 +1,24 @@
+import { type InstanceName, type LeaseId, LIMITS } from "@dister/types";
+import { BytesError } from "../codec/bytes.ts";
+import { type Codec, chars, text } from "../codec/codec.ts";
+import type { Fields } from "../codec/composite.ts";
+
+// The fields that commands and rows of several features have.
+
+/** A key, or the name of a lock. */
+export const KEY: Codec<string> = text(1, LIMITS.keyBytesMax);
+
+/** Name of a service, token, or role. Owners and authors are names of tokens. */
+export const NAME: Codec<string> = chars(LIMITS.nameCharsMax);
+
+export const INSTANCE_NAME: Fields<InstanceName> = { service: NAME, id: chars(LIMITS.instanceIdCharsMax) };
+
+/** The part of the state that features use whose records can depend on a lease. */
+export interface LeaseIds {
+  readonly leases: { has(id: LeaseId): boolean };
+}
+
+/** @throws BytesError if a saved row refers to a missing lease. */
+export function assertLeaseRestored({ leases }: LeaseIds, id: LeaseId): void {
+  if (!leases.has(id)) throw new BytesError(`unknown lease ${id}`);
+}

@@ -1,0 +1,73 @@
+/** Primary key of a row; rows are sorted by it, text by its UTF-8 bytes. */
+export type RowKey = string | number;
+
+/** The rows of a table in memory. Later changes do not affect what the methods return. */
+export interface Rows<Row> {
+  readonly size: number;
+  /** All rows, in any order. */
+  frozen(): Iterable<Row>;
+  /** Returns what a database lacks that has the changes of all earlier calls; undefined: the row is deleted. */
+  takeChanges(): Iterable<readonly [RowKey, Row | undefined]>;
+}
+
+/** A map that records its changes for the next checkpoint. Its rows must be replaced, never modified. */
+export class RowMap<Key extends RowKey, Row> implements Rows<Row> {
+  readonly #rows = new Map<Key, Row>();
+  /** The changed keys; true if the database has a row for one. */
+  #changed = new Map<Key, boolean>();
+
+  get size(): number {
+    return this.#rows.size;
+  }
+
+  get(key: Key): Row | undefined {
+    return this.#rows.get(key);
+  }
+
+  has(key: Key): boolean {
+    return this.#rows.has(key);
+  }
+
+  /** In the order of insertion. */
+  values(): Iterable<Row> {
+    return this.#rows.values();
+  }
+
+  set(key: Key, row: Row): void {
+    if (!this.#changed.has(key)) this.#changed.set(key, this.#rows.has(key));
+    this.#rows.set(key, row);
+  }
+
+  /** @returns whether the row existed. */
+  delete(key: Key): boolean {
+    if (!this.#rows.delete(key)) return false;
+    if (this.#changed.get(key) === false) this.#changed.delete(key);
+    else this.#changed.set(key, true);
+    return true;
+  }
+
+  frozen(): Row[] {
+    return [...this.#rows.values()];
+  }
+
+  takeChanges(): Iterable<readonly [Key, Row | undefined]> {
+    const keys = [...this.#changed.keys()];
+    const rows = keys.map((key) => this.#rows.get(key));
+    this.#changed = new Map();
+    return mapLazily(keys.entries(), ([at, key]) => [key, rows[at]]);
+  }
+}
+
+/** Presents rows in another form, which is computed only when a row is read. */
+export function mapRows<From, To>(rows: Rows<From>, toRow: (from: From) => To): Rows<To> {
+  return {
+    size: rows.size,
+    frozen: () => mapLazily(rows.frozen(), toRow),
+    takeChanges: () => mapLazily(rows.takeChanges(), ([key, row]) => [key, row === undefined ? undefined : toRow(row)]),
+  };
+}
+
+/** Converts each element when it is read, so that the reader can divide the work into turns. */
+export function* mapLazily<From, To>(elements: Iterable<From>, convert: (element: From) => To): Generator<To> {
+  for (const element of elements) yield convert(element);
+}

@@ -1,0 +1,37 @@
+import { decodeMembership, encodeMembership, type LogId, type LogPosition, type Membership } from "@dister/types";
+import { type Codec, convert, text, uint } from "../codec/codec.ts";
+import { optional, struct } from "../codec/composite.ts";
+import { ROW_BYTES_MAX } from "./table.ts";
+
+/** The part of the state that belongs to no table. */
+export interface StateHead {
+  applied: LogPosition;
+  appliedLogId: LogId;
+  serviceLogId: LogId;
+  /** Log time: the highest timestamp of all commands, milliseconds since founding. */
+  logTimeMs: number;
+  /** Position of the last restored snapshot; it differs between members. */
+  restoredFrom: LogPosition;
+  membership: Membership | undefined;
+}
+
+export const POSITION: Codec<LogPosition> = struct<LogPosition>({ index: uint(), term: uint() });
+
+const MEMBERSHIP: Codec<Membership> = convert(text(1, ROW_BYTES_MAX), {
+  pack: membershipJson,
+  unpack: (json) => decodeMembership(Buffer.from(json)),
+});
+
+export const STATE_HEAD: Codec<StateHead> = struct<StateHead>({
+  applied: POSITION,
+  appliedLogId: uint(),
+  serviceLogId: uint(),
+  logTimeMs: uint(),
+  restoredFrom: POSITION,
+  membership: optional(MEMBERSHIP),
+});
+
+/** The payload of the log entry of a membership, as text. */
+export function membershipJson(membership: Membership): string {
+  return Buffer.from(encodeMembership(membership)).toString();
+}

@@ -1,0 +1,102 @@
+import { crc32 } from "node:zlib";
+import type { LogPosition } from "@dister/types";
+import { BytesError } from "../codec/bytes.ts";
+import { type Codec, decode, encode } from "../codec/codec.ts";
+import { mapLazily, type RowKey, type Rows } from "./row-map.ts";
+
+/** Limit of an encoded row. The limits of the commands keep every row below it. */
+export const ROW_BYTES_MAX: number = 32 * 1024 * 1024;
+
+export type Cell = Uint8Array | string;
+
+/** A row for a table of the database, as plain data that can be sent to a worker thread; null deletes it. */
+export type RowChange = readonly [sqlTable: string, key: RowKey, cell: Cell | null];
+
+/**
+ * Iterates over a table of the database, sorted by key.
+ * @throws BytesError for a damaged row.
+ */
+export type ReadRows = (sqlTable: string) => Generator<readonly [key: RowKey, cell: Cell]>;
+
+/** What every kind of state declares. @typeParam S - the part of the state that it uses. */
+interface TableBasics<S, Row> {
+  /** For the database and for messages. */
+  readonly name: string;
+  /** Identifies its rows in snapshots: 2 to 254, never reused. */
+  readonly tag: number;
+  readonly codec: Codec<Row>;
+  /**
+   * Adds a saved row to a state that has the rows of all preceding tables.
+   * @throws BytesError if it contradicts them.
+   */
+  restore(state: S, row: Row): void;
+  /** Runs after the last row of all tables is restored. @throws BytesError */
+  restored?(state: S): void;
+  /** Whether a snapshot of this position can have the row; default: true. */
+  isPlausible?(row: Row, snapshot: { readonly position: LogPosition; readonly logTimeMs: number }): boolean;
+  /** Number of records that a digest has to read; default: the number of rows. */
+  weight?(state: S): number;
+  /** True if every write can add a row. While such a table is large, only some digests include it. */
+  readonly isHistory?: true;
+}
+
+/** A kind of state with one row in the database for each row in memory. */
+export interface TableDefinition<S, Row> extends TableBasics<S, Row> {
+  keyOf(row: Row): RowKey;
+  rows(state: S): Rows<Row>;
+}
+
+/**
+ * A kind of state as checkpoints, loading, snapshots, and digests use it; see {@link defineTable}. Later changes of the state do
+ * not affect what its methods return.
+ */
+export interface Table<S, Row = unknown> extends TableBasics<S, Row> {
+  readonly sqlTables: readonly string[];
+  count(state: S): number;
+  /** Returns what a database lacks that has the changes of all earlier calls. */
+  takeChanges(state: S): Iterable<RowChange>;
+  /** Fills a new state from the database. @throws BytesError */
+  load(state: S, read: ReadRows): void;
+  /** Iterates over the encoded rows in the database, in the same order on every member. @throws BytesError */
+  saved(read: ReadRows): Iterable<Uint8Array>;
+  /** Iterates over parts of a checksum that depends only on the rows, each with the number of bytes read for it. */
+  checksums(state: S): Iterable<readonly [summand: number, bytes: number]>;
+}
+
+export function defineTable<S, Row>(definition: TableDefinition<S, Row>): Table<S, Row> {
+  const { name, codec, keyOf, rows } = definition;
+  const table: Table<S, Row> = {
+    ...definition,
+    sqlTables: [name],
+    count: (state) => rows(state).size,
+    takeChanges: (state) =>
+      mapLazily(rows(state).takeChanges(), ([key, row]) => [name, key, row === undefined ? null : encode(codec, row)]),
+    load(state, read) {
+      for (const [key, cell] of read(name)) {
+        const row = decode(codec, bytesIn(cell));
+        if (keyOf(row) !== key) throw new BytesError(`row of ${name} has a different key`);
+        restoreRow(table, state, row);
+      }
+    },
+    saved: (read) => mapLazily(read(name), ([, cell]) => bytesIn(cell)),
+    checksums: (state) =>
+      mapLazily(rows(state).frozen(), (row) => {
+        const bytes = encode(codec, row);
+        return [crc32(bytes, table.tag), bytes.length];
+      }),
+  };
+  return table;
+}
+
+/** @throws BytesError for an invalid or duplicate row. */
+export function restoreRow<S, Row>(table: Table<S, Row>, state: S, row: Row): void {
+  const count = table.count(state);
+  table.restore(state, row);
+  if (table.count(state) === count) throw new BytesError(`duplicate row of ${table.name}`);
+}
+
+/** @throws BytesError for a cell with text. */
+export function bytesIn(cell: Cell): Buffer {
+  if (cell instanceof Buffer) return cell;
+  throw new BytesError("text in place of bytes");
+}

@@ -1,0 +1,69 @@
+import { crc32 } from "node:zlib";
+import type { KvRecord } from "@dister/types";
+import { BytesError } from "../codec/bytes.ts";
+import { bytesIn, type ReadRows, type RowChange } from "../core/table.ts";
+import { KeyBlock } from "./key-block.ts";
+
+// In the database, keys are whole blocks and their large values: docs/formats/database.md.
+export const BLOCK_TABLE = "key_block";
+export const LARGE_VALUE_TABLE = "large_value";
+
+/** A block without its large values, which can be a hundred megabytes. */
+export interface SavedBlock {
+  readonly block: KeyBlock;
+  /** Must be called for each of them, in order. */
+  readonly readLargeValue: (key: string) => string;
+}
+
+/** @param blocks - an empty one is deleted. @param largeValues - null: deleted. */
+export function* blockChanges(
+  blocks: ReadonlyMap<string, KeyBlock>,
+  largeValues: ReadonlyMap<string, string | null>,
+): Generator<RowChange> {
+  for (const [from, block] of blocks) yield [BLOCK_TABLE, from, block.count > 0 ? block.bytes : null];
+  for (const [key, value] of largeValues) yield [LARGE_VALUE_TABLE, key, value];
+}
+
+/** Iterates over the blocks in order. @throws BytesError */
+export function* savedBlocks(read: ReadRows): Generator<SavedBlock> {
+  const values = read(LARGE_VALUE_TABLE);
+  const readLargeValue = (key: string): string => {
+    const next = values.next();
+    if (next.done || next.value[0] !== key) throw new BytesError("a key has no value");
+    return String(next.value[1]);
+  };
+  try {
+    for (const [from, cell] of read(BLOCK_TABLE)) {
+      yield { block: new KeyBlock(String(from), bytesIn(cell)), readLargeValue };
+    }
+    if (!values.next().done) throw new BytesError("a value has no key");
+  } finally {
+    values.return(undefined);
+  }
+}
+
+/** Iterates over the keys in order. @throws BytesError */
+export function* savedRecords(read: ReadRows): Generator<KvRecord> {
+  for (const { block, readLargeValue } of savedBlocks(read)) {
+    for (let position = 0; position < block.count; position++) {
+      const record = block.record(position);
+      yield block.isLarge(position) ? { ...record, value: readLargeValue(record.key) } : record;
+    }
+  }
+}
+
+/** As `Table.checksums`. The checksums continue from block to block, because the division into blocks differs between members. */
+export function* blockChecksums(blocks: readonly KeyBlock[]): Generator<[summand: number, bytes: number]> {
+  let [ofRecords, ofLargeValues] = [0, 0];
+  for (const block of blocks) {
+    if (block.count > 0) ofRecords = crc32(block.bytes, ofRecords);
+    yield [0, block.byteLength];
+    for (let position = 0; position < block.count; position++) {
+      const value = block.largeValue(position);
+      if (value === undefined) continue;
+      ofLargeValues = crc32(value, ofLargeValues);
+      yield [0, value.length];
+    }
+  }
+  yield [ofRecords + ofLargeValues, 0];
+}

@@ -1,0 +1,53 @@
+import { compareText } from "@dister/model";
+import { type LeaseEndCommand, type LeaseOptions, LIMITS } from "@dister/types";
+import { InvalidValue } from "../codec/bytes.ts";
+import { flag, refine, uint } from "../codec/codec.ts";
+import { list, struct } from "../codec/composite.ts";
+import { type ApplyContext, type CommandDefinitions, Rejection } from "../core/command.ts";
+import { addLease, endLease, type LeasesState, lockChanged } from "./lease-changes.ts";
+import { LEASE_BYTES_MAX, LEASE_OPTIONS } from "./table.ts";
+
+const NEW_LEASE = refine(struct<LeaseOptions>(LEASE_OPTIONS), ({ name = "", instances = [] }) => {
+  const bytes = Buffer.byteLength(name + instances.map(({ service, id }) => service + id).join(""));
+  if (bytes > LEASE_BYTES_MAX) throw new InvalidValue(`names of ${bytes} bytes`, `at most ${LEASE_BYTES_MAX}`);
+});
+
+export const LEASE_COMMANDS: CommandDefinitions<"leaseAdd" | "leaseEnd", LeasesState> = {
+  leaseAdd: {
+    tag: 15,
+    since: 1,
+    codec: struct({ lease: NEW_LEASE }),
+    grows: "nothing",
+    apply({ lease }, context) {
+      addLease(context, lease);
+      return 1;
+    },
+  },
+  leaseEnd: {
+    tag: 10,
+    since: 1,
+    codec: struct({ leases: list(uint(), LIMITS.leasesPerWriteMax), isExpiry: flag }),
+    grows: "nothing",
+    apply: endLeases,
+  },
+};
+
+/** @returns the number of ended leases and ended delays of locks. */
+function endLeases({ leases, isExpiry }: Omit<LeaseEndCommand, "type">, context: ApplyContext<LeasesState>): number {
+  const { state } = context;
+  const keys = leases.reduce((sum, id) => sum + state.leasedKeys.count(id), 0);
+  if (leases.length > 1 && !isExpiry && keys > LIMITS.keysPerWriteMax) {
+    const allowed = `leases with at most ${LIMITS.keysPerWriteMax} keys together`;
+    throw new Rejection("DISTER_ERR_INVALID", { field: "leases", got: `${keys} keys`, allowed });
+  }
+  let ended = 0;
+  for (const id of leases) {
+    const lease = state.leases.get(id);
+    if (lease === undefined) continue;
+    endLease(context, lease, isExpiry);
+    ended++;
+  }
+  const due = state.locks.due(state.logTimeMs).sort(compareText);
+  for (const name of due) lockChanged(context, name, state.locks.endDelay(name, state));
+  return ended + due.length;
+}

@@ -1,0 +1,51 @@
+import { compareText } from "@dister/model";
+import { type Lease, type LeaseId, type LeaseOptions, LIMITS, type Lock } from "@dister/types";
+import { type ApplyContext, busy } from "../core/command.ts";
+import type { RowMap } from "../core/row-map.ts";
+import { deleteKeys, type KeysState, putKey } from "../keys/key-changes.ts";
+import { ServiceApplier, type ServicesState } from "../services/apply-services.ts";
+import type { Locks } from "./locks.ts";
+
+/** The leases, and everything that can depend on one. */
+export interface LeasesState extends KeysState, ServicesState {
+  readonly leases: RowMap<LeaseId, Lease>;
+  readonly locks: Locks;
+}
+
+type Context = ApplyContext<LeasesState>;
+
+/**
+ * Creates a lease whose id is the log id of the command, and whose owner is the caller.
+ * @throws Rejection `DISTER_ERR_BUSY`.
+ */
+export function addLease({ state, events, caller }: Context, options: LeaseOptions): void {
+  if (state.leases.size >= LIMITS.leasesMax) throw busy("the number of leases", LIMITS.leasesMax);
+  const id = state.appliedLogId;
+  const lease = { id, ...options, ...(caller && { owner: caller }) };
+  state.leases.set(id, lease);
+  events.push({ type: "lease", logId: id, id, lease });
+}
+
+/** Ends a lease with its keys, claims, and instances. */
+export function endLease(context: Context, lease: Lease, isExpiry: boolean): void {
+  const { state, events } = context;
+  const { id, keepsKeys, lockDelayMs } = lease;
+  for (const key of state.leasedKeys.of(id).sort(compareText)) {
+    if (keepsKeys) {
+      const { lease: _ended, ...record } = state.keys.get(key)!;
+      putKey(context, record);
+    } else deleteKeys(context, [key], isExpiry);
+    if (lockDelayMs) lockChanged(context, key, state.locks.delay(key, state.logTimeMs + lockDelayMs));
+  }
+  for (const name of state.locks.ofLease(id).sort(compareText)) {
+    lockChanged(context, name, state.locks.release(name, id, state, isExpiry) ?? null);
+  }
+  new ServiceApplier(context).endLease(id);
+  state.leases.delete(id);
+  events.push({ type: "lease", logId: state.appliedLogId, id, lease: null });
+}
+
+/** @param lock - null if nothing is left of it. */
+export function lockChanged({ state, events }: Context, name: string, lock: Lock | null): void {
+  events.push({ type: "lock", logId: state.appliedLogId, name, lock });
+}

@@ -33,8 +33,8 @@ function reporting(): { metrics: Metrics; reporter: ClusterEventReporter } {
     checks: () => null,
     latenciesMs: () => [],
   });
-  const json = { call: () => Promise.reject(new Error("no peer")) };
-  return { metrics, reporter: new ClusterEventReporter({ self: id, clock, logger: NO_LOGGER, json, metrics }) };
+  const peers = { call: () => Promise.reject(new Error("no peer")) };
+  return { metrics, reporter: new ClusterEventReporter({ self: id, clock, logger: NO_LOGGER, peers, metrics }) };
 }
 
 function commandOf(number: number): Uint8Array {

@@ -26,5 +26,6 @@ export { type ClientComponents, ClientNode, type ClientNodeOptions } from "./nod
 export { ClusterNode } from "./node/member-node.ts";
 export type { NodeComponents } from "./node/node-components.ts";
 export type { NodeOptions } from "./node/node-options.ts";
+export { Peers } from "./peers/peers.ts";
 export { AdapterServer } from "./transport/adapter-server.ts";
 export type { ApiOptions } from "./transport/api.ts";

@@ -11,6 +11,7 @@ import {
 import { expect } from "vitest";
 import { decodeBatch, encodeResults } from "../src/gateway/forwarded-writes.ts";
 import { Gateway } from "../src/gateway/gateway.ts";
+import { peersOver } from "./peers-over.ts";
 
 export const SELF = "000000000000000A";
 export const OTHER = "000000000000000B";
@@ -66,7 +67,7 @@ export class Bench {
           logTimeMs: () => LOG_TIME_MS,
           onChange: () => () => {},
         },
-        rpc: { call: (to, method, body) => this.#call(to, method, body) },
+        peers: peersOver({ call: (to, method, body) => this.#call(to, method, body) }),
         clock: this.clock,
         isUp: () => this.leaderUp,
         self: SELF,

@@ -1,5 +1,5 @@
 import type { MemoryPeer } from "@dister/testing";
-import { type ErrorCode, isDisterError, type NodeInfo, ROLE, type Role } from "@dister/types";
+import { type ErrorCode, isDisterError, type NodeInfo, type PeerRpc, ROLE, type Role } from "@dister/types";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { encodeForwarded } from "../src/client-node/forwarded.ts";
 import { PEER_CALLS, type PeerCall } from "../src/peers/peer-calls.ts";
@@ -32,7 +32,7 @@ const argumentOf: Partial<Record<PeerCall, unknown>> = {
 const jsonOf = (method: PeerCall): Uint8Array => Buffer.from(JSON.stringify(argumentOf[method] ?? null));
 
 /** Result of a call: the reply as text or the error code. */
-async function outcomeOf(peer: MemoryPeer, to: TestNode, method: PeerCall, body = jsonOf(method)): Promise<string> {
+async function outcomeOf(peer: PeerRpc, to: TestNode, method: PeerCall, body = jsonOf(method)): Promise<string> {
   try {
     return new TextDecoder().decode(await peer.call(to.id, method, body, { timeoutMs: 3_000 }));
   } catch (error) {
@@ -56,6 +56,20 @@ it("A1: each call between nodes is restricted to its allowed callers", async () 
   }
   const members = server!.node.status!.membership.members.map(({ name }) => name);
   expect(members).toEqual(["node1", "node2", "node3"]);
+});
+
+it("each call between nodes rejects malformed requests of an allowed caller", async () => {
+  const [server, member] = await cluster.found(3);
+  const { rpc } = member!.node.components;
+  const wrongTypes = ["7", '"text"', "{}", "[{}]", '{"name":7,"to":7,"after":[],"lowest":7,"votes":[7]}'];
+  for (const method of METHODS) {
+    const isJson = PEER_CALLS[method].request !== "bytes";
+    for (const body of ["{", "\xff", ...wrongTypes]) {
+      const code = isJson && wrongTypes.includes(body) ? "DISTER_ERR_INVALID" : "DISTER_ERR_MESSAGE";
+      const outcome = await outcomeOf(rpc, server!, method, Buffer.from(body, "latin1"));
+      expect([method, body, outcome]).toEqual([method, body, code]);
+    }
+  }
 });
 
 it("B15: replies to client nodes never include passwords of checks", async () => {

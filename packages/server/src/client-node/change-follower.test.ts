@@ -4,13 +4,12 @@ import { type LogId, NO_LOGGER, type Service } from "@dister/types";
 import { expect, it, onTestFinished } from "vitest";
 import { serviceOf } from "../../test/service-of.ts";
 import {
-  CLIENT_CALL,
   FOLLOW_FRESH_MS,
   FOLLOW_SILENT_MS_MAX,
-  type FollowCall,
   type FollowReply,
   type ServicesReply,
-} from "../features/watches/calls.ts";
+} from "../peers/client-messages.ts";
+import type { PeerRequest } from "../peers/peer-calls.ts";
 import { ChangeFollower, type FollowedServers } from "./change-follower.ts";
 import { KeyCache } from "./key-cache.ts";
 import { Registry } from "./registry.ts";
@@ -38,8 +37,8 @@ it("a client node has applied all changes up to the log id of its next poll, als
     stopped = true;
   });
   const call = async (method: string, question: unknown): Promise<unknown> => {
-    if (method === CLIENT_CALL.services) return lists.shift();
-    const { after } = question as FollowCall;
+    if (method === "client.services") return lists.shift();
+    const { after } = question as PeerRequest<"client.follow">;
     polls.push({ after, modifyIndex: registry.get("web")?.modifyIndex, throughLogId: follower.throughLogId });
     return answers.shift() ?? new Promise(() => undefined);
   };
@@ -73,7 +72,7 @@ it("a client node counts as current from the start of a poll, so that a delayed 
     stopped = true;
   });
   const call = (method: string): Promise<unknown> =>
-    method === CLIENT_CALL.services
+    method === "client.services"
       ? Promise.resolve({ services: [service(1)], more: false, logId: 10 })
       : new Promise<FollowReply>((resolve) => replies.push(resolve));
   const servers: FollowedServers = {

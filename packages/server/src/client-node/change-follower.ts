@@ -1,23 +1,11 @@
 import { sleep } from "@dister/model";
 import { type Clock, isDisterError, type Logger, type LogId, type NodeId, type Service } from "@dister/types";
-import {
-  CLIENT_ATTEMPT_MS,
-  CLIENT_CALL,
-  FOLLOW_FRESH_MS,
-  FOLLOW_WAIT_MS,
-  type FollowCall,
-  type FollowReply,
-  type ServiceCall,
-  type ServiceReply,
-  type ServicesCall,
-  type ServicesReply,
-} from "../features/watches/calls.ts";
+import { FOLLOW_FRESH_MS, type ServicesReply } from "../peers/client-messages.ts";
+import type { PeerRequest } from "../peers/peer-calls.ts";
 import type { KeyCache } from "./key-cache.ts";
 import type { Registry } from "./registry.ts";
 import type { Servers } from "./servers.ts";
 
-/** Time after which a hanging server is replaced, in milliseconds. */
-const FOLLOW_TIMEOUT_MS = FOLLOW_WAIT_MS + CLIENT_ATTEMPT_MS;
 /** Pause between two polls, in milliseconds, which batches changes. */
 const FOLLOW_REST_MS = 5;
 const RETRY_MS = 50;
@@ -142,12 +130,7 @@ export class ChangeFollower {
   async #follow(server: NodeId): Promise<void> {
     const after = this.#after ?? (await this.#load(server));
     const polledMs = this.#clock.nowMs();
-    const reply = await this.#servers.call<FollowCall, FollowReply>(
-      server,
-      CLIENT_CALL.follow,
-      { after },
-      FOLLOW_TIMEOUT_MS,
-    );
+    const reply = await this.#servers.call(server, "client.follow", { after });
     if (!reply.compacted && reply.hasTokens && !this.#hasTokens) this.#dropData();
     if (reply.compacted) {
       this.#logger.info("missed changes, reloading the cache and the services", { server, after });
@@ -189,8 +172,8 @@ export class ChangeFollower {
     let from: LogId | undefined;
     for (let name: string | undefined = ""; name !== undefined; ) {
       const minLogId = Math.max(this.#throughLogId, this.#newestLogId);
-      const call: ServicesCall = { consistency: "local", minLogId, after: name };
-      const reply: ServicesReply = await this.#servers.call(server, CLIENT_CALL.services, call, CLIENT_ATTEMPT_MS);
+      const call: PeerRequest<"client.services"> = { consistency: "local", minLogId, after: name };
+      const reply: ServicesReply = await this.#servers.call(server, "client.services", call);
       from ??= reply.logId;
       this.#newestLogId = Math.max(this.#newestLogId, reply.logId);
       for (const service of reply.services) services.set(service.name, service);
@@ -214,13 +197,8 @@ export class ChangeFollower {
       await Promise.all(
         changed.slice(at, at + SERVICES_AT_ONCE).map(async ([name, changedAt]) => {
           const minLogId = Math.max(changedAt, this.#newestLogId);
-          const call: ServiceCall = { consistency: "local", minLogId, name };
-          const reply = await this.#servers.call<ServiceCall, ServiceReply>(
-            server,
-            CLIENT_CALL.service,
-            call,
-            CLIENT_ATTEMPT_MS,
-          );
+          const call: PeerRequest<"client.service"> = { consistency: "local", minLogId, name };
+          const reply = await this.#servers.call(server, "client.service", call);
           this.#newestLogId = Math.max(this.#newestLogId, reply.logId);
           if (loading === null) this.#registry.set(name, reply.service);
           else if (reply.service === null) loading.delete(name);

@@ -1,7 +1,7 @@
 import { DisterError, type LogId, type Service, STATUS } from "@dister/types";
 import { beforeEach, describe, expect, it } from "vitest";
 import { serviceOf } from "../../test/service-of.ts";
-import type { ServiceReply } from "../features/watches/calls.ts";
+import type { ServiceReply } from "../peers/client-messages.ts";
 import { ClientReads } from "./client-reads.ts";
 import { KeyCache } from "./key-cache.ts";
 import { Registry } from "./registry.ts";

@@ -1,12 +1,6 @@
 import type { KvRecord, LogId, ReplyMetadata, Service } from "@dister/types";
 import type { Answer, Consistency, KeyReads, ServiceReads } from "../api/api-node.ts";
-import {
-  CLIENT_CALL,
-  type ServiceCall,
-  type ServiceReply,
-  type ServicesCall,
-  type ServicesReply,
-} from "../features/watches/calls.ts";
+import type { PeerRequest } from "../peers/peer-calls.ts";
 import type { ChangeFollower } from "./change-follower.ts";
 import { dataOf, errorOf, type Forwarder } from "./forwarder.ts";
 import type { KeyCache } from "./key-cache.ts";
@@ -101,8 +95,8 @@ export class ClientReads implements ServiceReads, KeyReads {
       consistency,
       () => this.#registry.get(name),
       async (holdMs) => {
-        const call: ServiceCall = { name, consistency, minLogId: this.#returnedServices };
-        const asked = this.#servers.ask<ServiceCall, ServiceReply>(name, CLIENT_CALL.service, call, holdMs);
+        const call: PeerRequest<"client.service"> = { name, consistency, minLogId: this.#returnedServices };
+        const asked = this.#servers.ask(name, "client.service", call, holdMs);
         const { service, logId } = await asked;
         return { value: service ?? undefined, logId };
       },
@@ -180,8 +174,8 @@ export class ClientReads implements ServiceReads, KeyReads {
       const logIds = new Set<LogId>();
       let after = "";
       for (;;) {
-        const call: ServicesCall = { after, consistency, minLogId: this.#returnedServices };
-        const asked = this.#servers.ask<ServicesCall, ServicesReply>("services", CLIENT_CALL.services, call, holdMs);
+        const call: PeerRequest<"client.services"> = { after, consistency, minLogId: this.#returnedServices };
+        const asked = this.#servers.ask("services", "client.services", call, holdMs);
         const part = await asked;
         services.push(...part.services);
         logIds.add(part.logId);

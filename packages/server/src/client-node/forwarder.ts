@@ -1,8 +1,8 @@
 import { RequestNumbers } from "@dister/model";
 import { type Clock, DisterError, type ErrorCode, isDisterError, type LogId, type NodeId } from "@dister/types";
 import type { ApiReply } from "@dister/types/schemas";
-import { CLIENT_ATTEMPT_MS, CLIENT_CALL } from "../features/watches/calls.ts";
 import { classifyError, retryUntilKnown } from "../gateway/retry.ts";
+import { CLIENT_ATTEMPT_MS } from "../peers/client-messages.ts";
 import { decodeForwarded, encodeForwarded, type ForwardedReply, type ForwardedRequest } from "./forwarded.ts";
 import type { Servers } from "./servers.ts";
 
@@ -23,7 +23,7 @@ type Request = Omit<ForwardedRequest, "minLogId"> & { readonly waitMs?: number; 
  * retried until their outcome is known or the time limit is reached; others only if they were certainly not executed.
  */
 export class Forwarder {
-  readonly #servers: Pick<Servers, "ranked" | "recordFailure" | "unavailable" | "callRaw" | "holdMs">;
+  readonly #servers: Pick<Servers, "ranked" | "recordFailure" | "unavailable" | "call" | "holdMs">;
   readonly #leader: () => NodeId | null;
   readonly #minLogId: () => LogId;
   readonly #clock: Clock;
@@ -35,7 +35,7 @@ export class Forwarder {
    * @param parts.session - unique for each start of any node.
    */
   constructor(parts: {
-    servers: Pick<Servers, "ranked" | "recordFailure" | "unavailable" | "callRaw" | "holdMs">;
+    servers: Pick<Servers, "ranked" | "recordFailure" | "unavailable" | "call" | "holdMs">;
     leader: () => NodeId | null;
     minLogId: () => LogId;
     clock: Clock;
@@ -85,7 +85,7 @@ export class Forwarder {
     if (server === undefined) throw this.#servers.unavailable();
     try {
       const reply = decodeForwarded<ForwardedReply>(
-        await this.#servers.callRaw(server, CLIENT_CALL.request, bytes, timeoutMs),
+        await this.#servers.call(server, "client.request", bytes, timeoutMs),
       );
       const error = reply.status < 500 ? undefined : errorOf(reply);
       if (error === undefined || !this.#servers.recordFailure(server, error) || classifyError(error) === "final")

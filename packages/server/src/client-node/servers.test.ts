@@ -1,6 +1,7 @@
 import { ManualClock } from "@dister/testing";
-import { NO_LOGGER, type NodeInfo, type PeerRpc } from "@dister/types";
+import { NO_LOGGER, type NodeInfo } from "@dister/types";
 import { beforeEach, expect, it } from "vitest";
+import { peersOver } from "../../test/peers-over.ts";
 import type { KnownPeer } from "../cluster/discovery/peer-directory.ts";
 import { Servers } from "./servers.ts";
 
@@ -26,7 +27,7 @@ beforeEach(() => {
   const discovery = {
     aliasesOf: ({ host }: { host: string }) => [host, ...(resolved.includes(host) ? ["dister.invalid"] : [])],
   };
-  const parts = { directory, discovery, rpc: {} as PeerRpc, clock: new ManualClock(), logger: NO_LOGGER };
+  const parts = { directory, discovery, peers: peersOver({}), clock: new ManualClock(), logger: NO_LOGGER };
   servers = new Servers(parts, { holdMs: 1_000, replaced: () => replaced++ });
   servers.refresh();
   expect(servers.cluster).toBe(OLD);

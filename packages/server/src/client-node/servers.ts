@@ -9,15 +9,14 @@ import {
   type Logger,
   type NodeId,
   type NodeInfo,
-  type PeerRpc,
   ROLE,
 } from "@dister/types";
 import type { Discovery } from "../cluster/discovery/discovery.ts";
 import type { KnownPeer, PeerDirectory } from "../cluster/discovery/peer-directory.ts";
-import { CLIENT_ATTEMPT_MS } from "../features/watches/calls.ts";
 import { classifyError, RETRY_MS } from "../gateway/retry.ts";
-import { JsonRpc } from "../peers/json-rpc.ts";
-import type { PeerCall } from "../peers/peer-calls.ts";
+import { CLIENT_ATTEMPT_MS } from "../peers/client-messages.ts";
+import type { PeerCall, PeerReply, PeerRequest } from "../peers/peer-calls.ts";
+import type { Peers } from "../peers/peers.ts";
 
 /** Time for which a failed server is ranked last, in milliseconds. */
 const AVOID_MS = 2_000;
@@ -26,8 +25,7 @@ const AVOID_MS = 2_000;
 export class Servers {
   readonly #directory: Pick<PeerDirectory, "formed">;
   readonly #discovery: Pick<Discovery, "aliasesOf">;
-  readonly #rpc: PeerRpc;
-  readonly #json: JsonRpc;
+  readonly #peers: Peers;
   readonly #clock: Clock;
   readonly #logger: Logger;
   readonly #holdMs: number;
@@ -43,7 +41,7 @@ export class Servers {
     parts: {
       directory: Pick<PeerDirectory, "formed">;
       discovery: Pick<Discovery, "aliasesOf">;
-      rpc: PeerRpc;
+      peers: Peers;
       clock: Clock;
       logger: Logger;
     },
@@ -51,8 +49,7 @@ export class Servers {
   ) {
     this.#directory = parts.directory;
     this.#discovery = parts.discovery;
-    this.#rpc = parts.rpc;
-    this.#json = new JsonRpc(parts.rpc);
+    this.#peers = parts.peers;
     this.#clock = parts.clock;
     this.#logger = parts.logger;
     this.#holdMs = options.holdMs;
@@ -147,14 +144,9 @@ export class Servers {
     return true;
   }
 
-  /** Calls one server with a binary body. */
-  async callRaw(to: NodeId, method: PeerCall, body: Uint8Array, timeoutMs: number): Promise<Uint8Array> {
-    return this.#rpc.call(to, method, body, { timeoutMs }).catch(rethrowAsUnavailable);
-  }
-
-  /** Calls one server with a JSON body. */
-  async call<Q, A>(to: NodeId, method: PeerCall, question: Q, timeoutMs: number): Promise<A> {
-    return this.#json.call<Q, A>(to, method, question, timeoutMs).catch(rethrowAsUnavailable);
+  /** Calls one server. */
+  call<N extends PeerCall>(to: NodeId, name: N, request: PeerRequest<N>, timeoutMs?: number): Promise<PeerReply<N>> {
+    return this.#peers.call(to, name, request, timeoutMs).catch(rethrowAsUnavailable);
   }
 
   /**
@@ -163,7 +155,12 @@ export class Servers {
    * @throws DisterError an error that every server would return; `DISTER_ERR_NO_SERVER`, `DISTER_ERR_NO_LEADER`, or
    *   `DISTER_ERR_TIMEOUT` after the time limit.
    */
-  async ask<Q, A>(key: string, method: PeerCall, question: Q, holdMs: number = this.#holdMs): Promise<A> {
+  async ask<N extends PeerCall>(
+    key: string,
+    name: N,
+    request: PeerRequest<N>,
+    holdMs: number = this.#holdMs,
+  ): Promise<PeerReply<N>> {
     const deadlineMs = this.#clock.nowMs() + holdMs;
     for (;;) {
       let failure: unknown = this.unavailable();
@@ -171,7 +168,7 @@ export class Servers {
         const leftMs = deadlineMs - this.#clock.nowMs();
         if (leftMs <= 0) break;
         try {
-          return await this.call<Q, A>(id, method, question, Math.min(CLIENT_ATTEMPT_MS, leftMs));
+          return await this.call(id, name, request, Math.min(CLIENT_ATTEMPT_MS, leftMs));
         } catch (error) {
           if (!this.recordFailure(id, error)) throw error;
           failure = isDisterError(error, "DISTER_ERR_PEER_UNREACHABLE") ? this.unavailable(error) : error;

@@ -1,8 +1,5 @@
 import { DisterError, type ErrorCode, type ErrorDetails } from "@dister/types";
 
-/** Method for forwarded writes. */
-export const PROPOSE_METHOD = "propose";
-
 /** Log index of a forwarded command, or the error of the leader. */
 type Result = number | { readonly code: ErrorCode; readonly message: string; readonly details: ErrorDetails };
 

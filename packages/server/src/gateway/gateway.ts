@@ -18,13 +18,13 @@ import {
   LIMITS,
   logIdIndex,
   type NodeId,
-  type PeerRpc,
   type StampedCommand,
   type StateReader,
   stateVersionOf,
 } from "@dister/types";
+import type { Peers } from "../peers/peers.ts";
 import { Deadlines } from "./deadlines.ts";
-import { decodeBatch, decodeResults, encodeBatch, encodeResults, PROPOSE_METHOD } from "./forwarded-writes.ts";
+import { decodeBatch, decodeResults, encodeBatch, encodeResults } from "./forwarded-writes.ts";
 import { type Attempts, assertRetry, classifyError, RETRY_MS, unknownOutcome } from "./retry.ts";
 
 export interface GatewayOptions {
@@ -69,8 +69,6 @@ type GatewayRaft = Pick<
   "leader" | "proposeAll" | "whenApplied" | "readBarrier" | "membership"
 >;
 
-/** Time limit of one attempt. A new leader can exist by then, and the retry has the same request id. */
-const ATTEMPT_MS = 1_500;
 /** Maximum delay of a reply that its caller needs only to end its call. Such replies share one packet. */
 export const LATE_REPLY_MS = 20;
 
@@ -84,7 +82,7 @@ export const LATE_REPLY_MS = 20;
 export class Gateway {
   readonly #raft: GatewayRaft;
   readonly #state: Pick<StateReader, "outcome" | "refusal" | "stateBytes">;
-  readonly #rpc: Pick<PeerRpc, "call">;
+  readonly #peers: Pick<Peers, "call">;
   readonly #defer: (run: () => void) => void;
   readonly #clock: Clock;
   readonly #isUp: (peer: NodeId) => boolean;
@@ -106,7 +104,7 @@ export class Gateway {
     parts: {
       raft: GatewayRaft;
       state: Pick<StateReader, "outcome" | "refusal" | "stateBytes" | "logTimeMs" | "onChange">;
-      rpc: Pick<PeerRpc, "call">;
+      peers: Pick<Peers, "call">;
       clock: Clock;
       isUp: (peer: NodeId) => boolean;
       self: NodeId;
@@ -126,7 +124,7 @@ export class Gateway {
     this.#deadlines = new Deadlines(parts.clock);
     const defaults = { holdMs: 4_000, stateVersionOf: commandStateVersion, stateBytesMax: Number.POSITIVE_INFINITY };
     this.#options = { ...defaults, ...options };
-    this.#rpc = parts.rpc;
+    this.#peers = parts.peers;
     this.#defer = parts.defer ?? setImmediate;
   }
 
@@ -242,7 +240,7 @@ export class Gateway {
   async #callLeader(leader: NodeId, { payloads }: Batch): Promise<Result[]> {
     let results: Result[];
     try {
-      const reply = await this.#rpc.call(leader, PROPOSE_METHOD, encodeBatch(payloads), { timeoutMs: ATTEMPT_MS });
+      const reply = await this.#peers.call(leader, "propose", encodeBatch(payloads));
       results = decodeResults(reply).map(ofLeader);
     } catch (error) {
       throw ofLeader(error);

@@ -22,10 +22,11 @@ import { Discovery } from "../cluster/discovery/discovery.ts";
 import type { HelloAddress } from "../cluster/discovery/peer-address.ts";
 import { PeerDirectory } from "../cluster/discovery/peer-directory.ts";
 import { clientAuthority } from "../dispatch/authority.ts";
-import { AskedLatencies, LATENCIES_CALL_MS, LATENCIES_METHOD } from "../features/services/asked-latencies.ts";
+import { AskedLatencies } from "../features/services/asked-latencies.ts";
 import { Metrics } from "../metrics/metrics.ts";
 import { SlownessMonitor } from "../metrics/slowness-monitor.ts";
-import { PeerCalls } from "../peers/peer-calls.ts";
+import type { ClientNodeCall } from "../peers/peer-calls.ts";
+import { Peers } from "../peers/peers.ts";
 import { Api, type ApiOptions } from "../transport/api.ts";
 import { tokenHeader } from "../transport/caller.ts";
 import type { NodeComponents } from "./node-components.ts";
@@ -90,20 +91,21 @@ export class ClientNode {
       latenciesMs: () => [],
     });
     this.#slowness = new SlownessMonitor({ clock, logger, onDelay: (ms) => this.metrics.eventLoopDelayed(ms / 1_000) });
-    const rpc = new PeerCalls(components.rpc, {
-      ended: (method, outcome) => this.metrics.call(method, outcome),
-      isMember: () => false,
-      hasTokens: () => false,
+    const peers = new Peers({
+      rpc: components.rpc,
+      self: self.id,
+      onEnded: (method, outcome) => this.metrics.call(method, outcome),
     });
+    peers.serve<ClientNodeCall>({ peers: (_request, from) => this.discovery.peersFor(from) });
     // A client node has no own cluster; `Servers` selects the one to follow.
     this.directory = new PeerDirectory({ self: self.id, transport, others: { take: () => false }, clock });
     const { directory } = this;
     this.discovery = new Discovery(
-      { self, directory, rpc, network, clock, logger },
+      { self, directory, peers, network, clock, logger },
       { peers: options.peers, scan: options.scan ?? false, hasCluster: () => this.#servers.connected.length > 0 },
     );
     this.#servers = new Servers(
-      { directory, discovery: this.discovery, rpc, clock, logger },
+      { directory, discovery: this.discovery, peers, clock, logger },
       {
         holdMs: options.holdMs ?? 4_000,
         replaced: () => {
@@ -135,7 +137,7 @@ export class ClientNode {
     this.latencies = new AskedLatencies(clock, async (call) => {
       const [server] = servers.ranked(call.name);
       if (server === undefined) throw servers.unavailable();
-      return servers.call(server, LATENCIES_METHOD, call, LATENCIES_CALL_MS);
+      return servers.call(server, "balance.latencies", call);
     });
     const { latencies, metrics } = this;
     const operations = {

@@ -20,17 +20,7 @@ import {
   stateVersionOf,
   voterIds,
 } from "@dister/types";
-import type {
-  ApiNode,
-  Backups,
-  Latencies,
-  Leases,
-  Members,
-  Operations,
-  Reads,
-  WriteSource,
-  Writes,
-} from "../api/api-node.ts";
+import type { ApiNode, Backups, Leases, Members, Operations, Reads, WriteSource, Writes } from "../api/api-node.ts";
 import { memberRoutes } from "../api/member-routes.ts";
 import { Discovery } from "../cluster/discovery/discovery.ts";
 import { OtherClusters } from "../cluster/discovery/other-clusters.ts";
@@ -47,6 +37,7 @@ import { ClusterEventReporter } from "../features/admin/cluster-event-reporter.t
 import { MemberBackups } from "../features/admin/member-backups.ts";
 import { MemberList } from "../features/admin/member-list.ts";
 import { MemberOperations } from "../features/admin/member-operations.ts";
+import { leaderView } from "../features/admin/members-report.ts";
 import { HealthMonitor } from "../features/health/health-monitor.ts";
 import { withCheckingMember } from "../features/health/loopback-checks.ts";
 import { LeaseKeeper } from "../features/leases/lease-keeper.ts";
@@ -55,14 +46,13 @@ import { MemberLatencies } from "../features/services/member-latencies.ts";
 import { ClientCallServer } from "../features/watches/client-call-server.ts";
 import { MemberWatches } from "../features/watches/member-watches.ts";
 import { PropagationTracker } from "../features/watches/propagation.ts";
-import { PROPOSE_METHOD } from "../gateway/forwarded-writes.ts";
 import { Gateway } from "../gateway/gateway.ts";
 import { MemberReads } from "../gateway/member-reads.ts";
 import { InstrumentedLog } from "../metrics/instrumented-log.ts";
 import { Metrics } from "../metrics/metrics.ts";
 import { SlownessMonitor } from "../metrics/slowness-monitor.ts";
-import { JsonRpc } from "../peers/json-rpc.ts";
-import { PeerCalls } from "../peers/peer-calls.ts";
+import type { PeerHandlers } from "../peers/peer-calls.ts";
+import { Peers } from "../peers/peers.ts";
 import { Api } from "../transport/api.ts";
 import { MemberBackend } from "./member-backend.ts";
 import { MemberState } from "./member-state.ts";
@@ -79,12 +69,13 @@ const OWN_MACHINE: ReadonlySet<string> = new Set(["127.0.0.1", "::1", "::ffff:12
 export class ClusterNode implements ApiNode {
   readonly components: NodeComponents;
   readonly directory: PeerDirectory;
+  readonly #peers: Peers;
   readonly #duplicates: DuplicateIdentityCheck;
   readonly #transferTarget = new TransferTarget();
   readonly discovery: Discovery;
   readonly metrics: Metrics;
   readonly reads: Reads;
-  readonly latencies: Latencies;
+  readonly latencies: MemberLatencies;
   readonly backups: Backups;
   readonly writes: Writes;
   readonly authority: Authority;
@@ -106,44 +97,43 @@ export class ClusterNode implements ApiNode {
   #started = false;
   #stopping = false;
 
-  constructor(parts: NodeComponents, options: NodeOptions) {
-    this.metrics = this.#makeMetrics(parts);
-    const components = {
-      ...parts,
-      rpc: new PeerCalls(parts.rpc, {
-        ended: (method, outcome) => this.metrics.call(method, outcome),
-        isMember: (id) => this.#member.services.raft.membership.members.some((member) => member.id === id),
-        hasTokens: () => this.authority.isOn,
-      }),
-    };
+  constructor(components: NodeComponents, options: NodeOptions) {
+    this.metrics = this.#makeMetrics(components);
+    this.#peers = new Peers({
+      rpc: components.rpc,
+      self: components.self.id,
+      member: () => this.#member.services,
+      hasTokens: () => this.authority.isOn,
+      onEnded: (method, outcome) => this.metrics.call(method, outcome),
+    });
+    const peers = this.#peers;
     this.components = components;
     this.#options = options;
-    const { self, clock, transport, identity, rpc, network, rng, logger } = components;
+    const { self, clock, transport, identity, network, rng, logger } = components;
     const otherClusters = new OtherClusters({ self, clock, logger });
     this.directory = new PeerDirectory({ self: self.id, transport, others: otherClusters, clock });
-    this.#duplicates = new DuplicateIdentityCheck({ self, directory: this.directory, rpc }, (error) =>
+    this.#duplicates = new DuplicateIdentityCheck({ self, directory: this.directory, peers }, (error) =>
       options.onFatal(error),
     );
     const { directory } = this;
     this.discovery = new Discovery(
-      { self, directory, rpc, network, clock, logger },
+      { self, directory, peers, network, clock, logger },
       { peers: options.peers, scan: options.scan ?? false },
     );
     this.#formation = new Formation(
-      { identity, self, directory, discovery: this.discovery, rpc, clock, rng, logger },
+      { identity, self, directory, discovery: this.discovery, peers, clock, rng, logger },
       { minNode: options.minNode, formed: () => this.#enterCluster() },
     );
     this.#slowness = new SlownessMonitor({ clock, logger, onDelay: (ms) => this.metrics.eventLoopDelayed(ms / 1_000) });
-    this.#log = new InstrumentedLog(parts.log, clock, (write) => {
+    this.#log = new InstrumentedLog(components.log, clock, (write) => {
       this.metrics.stored(write.durationMs / 1_000);
       this.#slowness.stored(write);
     });
     const { metrics } = this;
-    const json = new JsonRpc(rpc);
-    this.#events = new ClusterEventReporter({ self: self.id, clock, logger, json, metrics });
+    this.#events = new ClusterEventReporter({ self: self.id, clock, logger, peers, metrics });
     const member = this.#member;
     const { history } = this.#events;
-    const shared = { ...components, member, history, directory, discovery: this.discovery, otherClusters, json };
+    const shared = { ...components, member, history, directory, discovery: this.discovery, otherClusters, peers };
     this.reads = new MemberReads(shared);
     this.latencies = new MemberLatencies(shared);
     this.backups = new MemberBackups(shared, options.secret);
@@ -163,7 +153,7 @@ export class ClusterNode implements ApiNode {
     });
     const { changes } = this.clients;
     const propagation = new PropagationTracker({
-      ...{ components, clients: this.clients },
+      ...{ components, peers, clients: this.clients },
       get member() {
         return member.services;
       },
@@ -186,9 +176,53 @@ export class ClusterNode implements ApiNode {
       writes: this.writes,
       operations: this.operations,
     });
-    json.serve<null, NodeInfo>("node.info", () => self.info());
-    rpc.serve(PROPOSE_METHOD, (_from, body) => member.services.gateway.proposeForPeer(body));
+    peers.serve(this.#peerHandlers(propagation));
     self.attach(components.log, components.state);
+  }
+
+  #peerHandlers(propagation: PropagationTracker): PeerHandlers {
+    const { self, state, clock } = this.components;
+    const { clients, latencies } = this;
+    const member = this.#member;
+    return {
+      peers: (_request, from) => this.discovery.peersFor(from),
+      "node.info": () => self.info(),
+      "address.seen": (_request, from) => ({ host: this.directory.connectedHost(from.id) }),
+      "identity.duplicate": (_request, from) => this.#duplicates.findDuplicate(from),
+      "founding.state": () => this.#formation.state,
+      "founding.ready": ({ lowest }) => this.#formation.isReadyFor(lowest),
+      "founding.accept": (proposal) => this.#formation.receiveProposal(proposal),
+
+      "cluster.join": (info, from) => member.services.membership.join(info, from),
+      "cluster.leader": () => leaderView(member.services.raft.status(), clock),
+      "cluster.transfer": ({ to }) => member.services.raft.transferLeadership(to ?? undefined),
+      "members.add": (info) => member.services.membership.add(info),
+      "members.remove": (names) => member.services.membership.remove(names),
+      // A removed node replies, too: it can have the newest membership that the caller reaches.
+      "members.view": () => (member.current ?? member.services).membership.view(),
+
+      propose: (batch) => member.services.gateway.proposeForPeer(batch),
+      "state.digests": () => state.digests(),
+      "lease.renew": (ids) => member.services.leases.renewAsLeader(ids),
+      "watchers.acknowledged": (request) => propagation.propagationHere(request),
+
+      "health.votes": ({ votes }, from) => member.services.health.receiveVotes(from.id, votes),
+      "health.ttlReports": (part, from) => member.services.health.receiveTtlReports(from.id, part),
+      "health.ttlChanges": (changes, from) => member.services.health.receiveTtlChanges(from.id, changes),
+      "health.report": (reports) => member.services.health.report(reports),
+      "health.checks": ({ name }) => {
+        const service = state.service(name);
+        if (service === undefined) throw new DisterError("DISTER_ERR_SERVICE_NOT_FOUND", { name });
+        return member.services.health.checksOf(service);
+      },
+      "health.latencies": (call) => latencies.reply(call, (service) => member.services.health.latenciesOf(service)),
+      "balance.latencies": (call) => latencies.reply(call, (service) => latencies.of(service)),
+
+      "client.request": (body, from) => clients.request(body, from),
+      "client.service": (call) => clients.service(call),
+      "client.services": (call) => clients.services(call),
+      "client.follow": (call, from) => clients.follow(call, from),
+    };
   }
 
   #makeMetrics(parts: NodeComponents): Metrics {
@@ -283,8 +317,9 @@ export class ClusterNode implements ApiNode {
   }
 
   async #startRaft(): Promise<void> {
-    const { identity, self, state, transport, rpc, clock, rng, logger } = this.components;
-    const members = new MemberCheck({ rpc, isUp: (id) => transport.isUp(id), clock, logger });
+    const { identity, self, state, transport, clock, rng, logger } = this.components;
+    const peers = this.#peers;
+    const members = new MemberCheck({ peers, isUp: (id) => transport.isUp(id), clock, logger });
     const raft = await RaftNode.start<CommandOutcome>(
       { log: this.#log, stateMachine: state, transport, clock, rng, logger },
       {
@@ -303,20 +338,19 @@ export class ClusterNode implements ApiNode {
     );
     const session = hexIdOf(rng.bytes(8));
     const isUp = (peer: string): boolean => transport.isUp(peer);
-    const gateway = new Gateway({ raft, state, rpc, clock, isUp, self: self.id, session }, this.#options.gateway);
+    const gateway = new Gateway({ raft, state, peers, clock, isUp, self: self.id, session }, this.#options.gateway);
     const membership = new MembershipManager(
-      { raft, self, directory: this.directory, transport, rpc, duplicates: this.#duplicates, clock, logger },
+      { raft, self, directory: this.directory, transport, peers, duplicates: this.#duplicates, clock, logger },
       { cleanup: this.#options.cleanup ?? NO_CLEANUP },
     );
     const health = new HealthMonitor(
-      { self: self.id, raft, state, gateway, json: new JsonRpc(rpc), clock, rng, logger },
+      { self: self.id, raft, state, gateway, peers, clock, rng, logger },
       this.#options.checks,
     );
-    const comparison = new StateComparison(
-      { self: self.id, raft, state, json: new JsonRpc(rpc), isUp, clock, logger },
-      (error) => this.#options.onFatal(error),
+    const comparison = new StateComparison({ self: self.id, raft, state, peers, isUp, clock, logger }, (error) =>
+      this.#options.onFatal(error),
     );
-    const leases = new LeaseKeeper({ self: self.id, raft, state, gateway, json: new JsonRpc(rpc), clock, logger });
+    const leases = new LeaseKeeper({ raft, state, gateway, peers, clock, logger });
     self.setRaftRole(() => this.#member.status?.raftRole ?? RAFT_ROLE.follower);
     this.#member.enter({ raft, gateway, membership, health, comparison, leases });
     membership.start();

@@ -1,22 +1,34 @@
-import {
-  DisterError,
-  invariant,
-  isDisterError,
-  type NodeId,
-  type NodeInfo,
-  type PeerRpc,
-  ROLE,
-  type RpcHandler,
-  roleName,
+import type {
+  Lease,
+  Membership,
+  NodeId,
+  NodeInfo,
+  PeerAddress,
+  Propagation,
+  ServiceChecks,
+  StateDigest,
 } from "@dister/types";
+import { LIMITS } from "@dister/types";
+import { FoundingProposalSchema, NamesSchema, NodeInfoSchema, ServiceReportsSchema } from "@dister/types/schemas";
+import * as z from "zod";
 import {
-  FoundingProposalSchema,
-  NamesSchema,
-  NodeInfoSchema,
-  type parseOrThrow,
-  ServiceReportsSchema,
-} from "@dister/types/schemas";
-import type { CallOutcome } from "../metrics/metrics.ts";
+  CLIENT_ATTEMPT_MS,
+  FOLLOW_WAIT_MS,
+  type FollowReply,
+  ReadCallSchema,
+  type ServiceReply,
+  type ServicesReply,
+} from "./client-messages.ts";
+import {
+  type FounderState,
+  LatenciesCallSchema,
+  type LatenciesReply,
+  type LeaderView,
+  type MembersView,
+  ObserverReportSchema,
+  TtlChangeSchema,
+  TtlReportSchema,
+} from "./member-messages.ts";
 
 /**
  * Allowed callers: any node of the group, including client nodes; servers and monitors, which can be founding or
@@ -24,125 +36,181 @@ import type { CallOutcome } from "../metrics/metrics.ts";
  */
 export type PeerCaller = "node" | "server" | "member";
 
-interface PeerCallRule {
+/** The declaration of a call between nodes. */
+export interface PeerCallKind {
   readonly from: PeerCaller;
+  /** Schema of a JSON request. With `bytes`, request and reply are binary, and the handler validates the request. */
+  readonly request: z.ZodType | "bytes";
+  readonly reply: Reply<unknown>;
+  /** Default time limit of the caller. */
+  readonly timeoutMs: number;
+  /** Only the leader runs the handler; other nodes reject the call. */
+  readonly at?: "leader";
+  /** The leader first confirms with a majority that it still leads, within the time limit. */
+  readonly readBarrier?: true;
   /** The reply has data that needs a token, so a client node only gets it while the cluster has no tokens. */
   readonly hasData?: true;
-  /** Schema of a JSON body that affects decisions or data. */
-  readonly question?: Parameters<typeof parseOrThrow>[0];
 }
 
-/**
- * Every call between nodes and its allowed callers. A call without an entry neither compiles nor starts. For Raft
- * messages and snapshots, see {@link MemberCheck}.
- */
+/** Carries the type of a reply; there is no value. */
+interface Reply<T> {
+  readonly type?: T;
+}
+
+const reply = <T>(): Reply<T> => ({});
+
+/** Every call between nodes. For Raft messages and snapshots, see `MemberCheck`. */
 export const PEER_CALLS = Object.freeze({
-  peers: { from: "node" },
-  "balance.latencies": { from: "node", hasData: true },
-  // With the rights of the token in the request.
-  "client.request": { from: "node" },
-  "client.service": { from: "node", hasData: true },
-  "client.services": { from: "node", hasData: true },
-  // Without names in a cluster with tokens.
-  "client.follow": { from: "node" },
+  /** The called node and all nodes known to it. */
+  peers: { from: "node", request: z.null(), reply: reply<readonly NodeInfo[]>(), timeoutMs: 1_000 },
+  /** Latencies of the instances of a service, from the cache of any member. */
+  "balance.latencies": {
+    from: "node",
+    hasData: true,
+    request: LatenciesCallSchema,
+    reply: reply<LatenciesReply>(),
+    timeoutMs: 300,
+  },
+  /** A request of the API, with the rights of the token in it. */
+  "client.request": { from: "node", request: "bytes", reply: reply<Uint8Array>(), timeoutMs: CLIENT_ATTEMPT_MS },
+  "client.service": {
+    from: "node",
+    hasData: true,
+    request: ReadCallSchema.extend({ name: z.string() }),
+    reply: reply<ServiceReply>(),
+    timeoutMs: CLIENT_ATTEMPT_MS,
+  },
+  /** The services after a name. */
+  "client.services": {
+    from: "node",
+    hasData: true,
+    request: ReadCallSchema.extend({ after: z.string() }),
+    reply: reply<ServicesReply>(),
+    timeoutMs: CLIENT_ATTEMPT_MS,
+  },
+  /** Polls for changes after a log id. The server replies at the next change, or when its wait ends. */
+  "client.follow": {
+    from: "node",
+    request: z.object({ after: z.int().min(0) }),
+    reply: reply<FollowReply>(),
+    timeoutMs: FOLLOW_WAIT_MS + CLIENT_ATTEMPT_MS,
+  },
 
-  "node.info": { from: "server" },
-  "address.seen": { from: "server" },
-  "identity.twin": { from: "server" },
-  "founding.state": { from: "server" },
-  "founding.ready": { from: "server" },
-  "founding.accept": { from: "server", question: FoundingProposalSchema },
-  "cluster.join": { from: "server", question: NodeInfoSchema },
-  // Also for a node that was removed while it was down.
-  "members.view": { from: "server" },
+  "node.info": { from: "server", request: z.null(), reply: reply<NodeInfo>(), timeoutMs: 1_000 },
+  /** Remote host of the connection to the caller; empty if not connected. */
+  "address.seen": { from: "server", request: z.null(), reply: reply<{ readonly host: string }>(), timeoutMs: 3_000 },
+  /** Address of another process with the id of the caller; null for none. */
+  "identity.duplicate": { from: "server", request: z.null(), reply: reply<PeerAddress | null>(), timeoutMs: 2_000 },
+  "founding.state": { from: "server", request: z.null(), reply: reply<FounderState>(), timeoutMs: 1_000 },
+  /** Whether the called node would accept a proposal of the node `lowest`. */
+  "founding.ready": {
+    from: "server",
+    request: z.object({ lowest: NodeInfoSchema.shape.id }),
+    reply: reply<boolean>(),
+    timeoutMs: 1_000,
+  },
+  "founding.accept": {
+    from: "server",
+    request: FoundingProposalSchema,
+    reply: reply<FounderState>(),
+    timeoutMs: 1_000,
+  },
+  /** A node requests its membership from any member. */
+  "cluster.join": { from: "server", request: NodeInfoSchema, reply: reply<Membership>(), timeoutMs: 5_000 },
+  /** Also for a node that was removed while it was down. */
+  "members.view": { from: "server", request: z.null(), reply: reply<MembersView>(), timeoutMs: 1_000 },
 
-  propose: { from: "member" },
-  "state.digests": { from: "member" },
-  "lease.renew": { from: "member" },
-  "members.remove": { from: "member", question: NamesSchema },
-  "cluster.leader": { from: "member" },
-  "cluster.transfer": { from: "member" },
-  "health.votes": { from: "member" },
-  "health.report": { from: "member", question: ServiceReportsSchema },
-  "health.checks": { from: "member" },
-  "health.ttlChanges": { from: "member" },
-  "health.ttlReports": { from: "member" },
-  "watchers.acknowledged": { from: "member" },
-} as const satisfies Record<string, PeerCallRule>);
+  /** A batch of forwarded writes; Raft rejects them on a follower. A new leader can exist after the time limit. */
+  propose: { from: "member", request: "bytes", reply: reply<Uint8Array>(), timeoutMs: 1_500 },
+  "state.digests": { from: "member", request: z.null(), reply: reply<readonly StateDigest[]>(), timeoutMs: 1_000 },
+  /** The leader replicates the reports of applications, so that the next leader continues from them. */
+  "health.ttlReports": {
+    from: "member",
+    request: z.object({ reports: z.array(TtlReportSchema), isLast: z.boolean() }),
+    reply: reply<void>(),
+    timeoutMs: 2_000,
+  },
+  /** The same for reports with a new status, at once: an application may report a failure only once. */
+  "health.ttlChanges": { from: "member", request: z.array(TtlChangeSchema), reply: reply<void>(), timeoutMs: 2_000 },
+  /** Waits until a member and its followers have the changes up to a log id, or for `waitMs`. */
+  "watchers.acknowledged": {
+    from: "member",
+    request: z.object({ logId: z.int().min(0), waitMs: z.number().min(0) }),
+    reply: reply<Propagation>(),
+    timeoutMs: LIMITS.propagationWaitMsMax,
+  },
 
-export type PeerCall = keyof typeof PEER_CALLS;
+  "members.add": {
+    from: "member",
+    at: "leader",
+    request: NodeInfoSchema,
+    reply: reply<Membership>(),
+    timeoutMs: 5_000,
+  },
+  "members.remove": { from: "member", at: "leader", request: NamesSchema, reply: reply<void>(), timeoutMs: 5_000 },
+  "cluster.leader": { from: "member", at: "leader", request: z.null(), reply: reply<LeaderView>(), timeoutMs: 1_000 },
+  "cluster.transfer": {
+    from: "member",
+    at: "leader",
+    request: z.object({ to: z.string().nullable() }),
+    reply: reply<NodeId>(),
+    timeoutMs: 2_000,
+  },
+  "lease.renew": {
+    from: "member",
+    at: "leader",
+    // A later leader starts the time of each lease after the barrier, so that none expires earlier than its owner expects.
+    readBarrier: true,
+    request: z.array(z.int().min(0)).max(LIMITS.leasesPerWriteMax),
+    reply: reply<readonly Lease[]>(),
+    timeoutMs: 1_500,
+  },
+  /** The check results of an observer. `wantsAll`: the leader has none of this observer and requests all. */
+  "health.votes": {
+    from: "member",
+    at: "leader",
+    request: z.object({ votes: z.array(ObserverReportSchema) }),
+    reply: reply<{ readonly wantsAll: boolean }>(),
+    timeoutMs: 1_500,
+  },
+  "health.report": {
+    from: "member",
+    at: "leader",
+    request: ServiceReportsSchema,
+    reply: reply<void>(),
+    timeoutMs: 2_000,
+  },
+  "health.checks": {
+    from: "member",
+    at: "leader",
+    request: z.object({ name: z.string() }),
+    reply: reply<ServiceChecks>(),
+    timeoutMs: 2_000,
+  },
+  "health.latencies": {
+    from: "member",
+    at: "leader",
+    request: LatenciesCallSchema,
+    reply: reply<LatenciesReply>(),
+    timeoutMs: 300,
+  },
+} as const satisfies Record<string, PeerCallKind>);
 
-export function ruleOf(method: string): PeerCallRule {
-  invariant(Object.hasOwn(PEER_CALLS, method), `no rule for call ${method}`);
-  return PEER_CALLS[method as PeerCall];
-}
+type Calls = typeof PEER_CALLS;
 
-export interface PeerCallsOptions {
-  /** Called when an outgoing call has ended. */
-  readonly ended: (method: string, outcome: CallOutcome) => void;
-  /** @throws DisterError `DISTER_ERR_NOT_FORMED` while this node belongs to no cluster. */
-  readonly isMember: (id: NodeId) => boolean;
-  readonly hasTokens: () => boolean;
-}
+export type PeerCall = keyof Calls;
+/** The calls that only the leader handles. */
+export type LeaderCall = { [N in PeerCall]: Calls[N] extends { at: "leader" } ? N : never }[PeerCall];
+/** The calls that a client node handles. */
+export type ClientNodeCall = "peers";
 
-/** Checks the permission of incoming calls and counts outgoing ones. */
-export class PeerCalls implements PeerRpc {
-  readonly #rpc: PeerRpc;
-  readonly #options: PeerCallsOptions;
+export type PeerRequest<N extends PeerCall> = Calls[N]["request"] extends z.ZodType<infer T> ? Readonly<T> : Uint8Array;
+export type PeerReply<N extends PeerCall> = Calls[N]["reply"] extends Reply<infer T> ? T : never;
 
-  constructor(rpc: PeerRpc, options: PeerCallsOptions) {
-    this.#rpc = rpc;
-    this.#options = options;
-  }
+/** The leader also runs its handlers for itself, without a connection, so they get only the id of the caller. */
+export type PeerHandler<N extends PeerCall> = (
+  request: PeerRequest<N>,
+  from: N extends LeaderCall ? Pick<NodeInfo, "id"> : NodeInfo,
+) => PeerReply<N> | Promise<PeerReply<N>>;
 
-  serve(method: string, handler: RpcHandler): void {
-    const { from: allowed, hasData } = ruleOf(method);
-    this.#rpc.serve(method, async (from, body) => {
-      if (!this.#isAllowed(from, allowed)) {
-        const caller = allowed === "member" ? `${roleName(from.role)} that is not a member` : roleName(from.role);
-        throw new DisterError("DISTER_ERR_PEER_FORBIDDEN", { method, caller, allowed });
-      }
-      const reply = await handler(from, body);
-      // After the read, whose state can be newer than the one before it.
-      if (hasData && from.role === ROLE.client && this.#options.hasTokens()) {
-        throw new DisterError("DISTER_ERR_TOKEN", { got: "none" });
-      }
-      return reply;
-    });
-  }
-
-  /** The handshake has verified that the credentials allow this role. */
-  #isAllowed({ id, role }: NodeInfo, allowed: PeerCaller): boolean {
-    if (allowed === "node") return true;
-    return role !== ROLE.client && (allowed === "server" || this.#options.isMember(id));
-  }
-
-  call(to: NodeId, method: string, body: Uint8Array, options: { timeoutMs: number }): Promise<Uint8Array> {
-    return this.#counted(method, this.#rpc.call(to, method, body, options));
-  }
-
-  hello(address: { host: string; raftPort: number }, options?: { timeoutMs: number }): Promise<NodeInfo> {
-    return this.#counted("hello", this.#rpc.hello(address, options));
-  }
-
-  ports(): ReturnType<PeerRpc["ports"]> {
-    return this.#rpc.ports();
-  }
-
-  async #counted<T>(method: string, call: Promise<T>): Promise<T> {
-    try {
-      const answer = await call;
-      this.#options.ended(method, "ok");
-      return answer;
-    } catch (error) {
-      this.#options.ended(method, outcomeOf(error));
-      throw error;
-    }
-  }
-}
-
-function outcomeOf(error: unknown): CallOutcome {
-  if (isDisterError(error, "DISTER_ERR_TIMEOUT")) return "timeout";
-  if (isDisterError(error, "DISTER_ERR_PEER_UNREACHABLE")) return "unreachable";
-  return isDisterError(error, "DISTER_ERR_BUSY") ? "busy" : "refused";
-}
+export type PeerHandlers<Served extends PeerCall = PeerCall> = { readonly [N in Served]: PeerHandler<N> };

@@ -5,13 +5,13 @@ import {
   IdentityFile,
   OtherClusters,
   PeerDirectory,
+  Peers,
   Self,
 } from "@dister/server";
 import { type CrashChoice, type ManualClock, MemoryFileSystem, type MemoryNetwork } from "@dister/testing";
 import {
   type Clock,
   DisterError,
-  encodeMembership,
   isDisterError,
   NO_LOGGER,
   NO_MEMBERSHIP,
@@ -113,16 +113,23 @@ export class FoundingProcess {
     };
     const others = new OtherClusters({ self: this.#self, clock, logger: NO_LOGGER });
     this.#directory = new PeerDirectory({ self: this.#self.id, transport: peer, others, clock });
-    const shared = { self: this.#self, directory: this.#directory, rpc, clock, logger: NO_LOGGER };
+    const calls = new Peers({ rpc, self: this.#self.id });
+    const shared = { self: this.#self, directory: this.#directory, peers: calls, clock, logger: NO_LOGGER };
     const addresses = peers.map((number) => ({ host: "10.0.0.1", raftPort: portsOf(number).raft }));
     this.#discovery = new Discovery({ ...shared, network: NO_NETWORK }, { peers: addresses, scan: false });
     this.#formation = new Formation(
       { ...shared, identity: this.identity, discovery: this.#discovery, rng },
       { minNode, formed: () => {} },
     );
-    rpc.serve("cluster.join", async () => {
-      if (!environment.acceptsMembers(this.identity.current.clusterId)) throw new DisterError("DISTER_ERR_NO_LEADER");
-      return encodeMembership(NO_MEMBERSHIP);
+    calls.serve<"peers" | "founding.state" | "founding.ready" | "founding.accept" | "cluster.join">({
+      peers: (_request, from) => this.#discovery.peersFor(from),
+      "founding.state": () => this.#formation.state,
+      "founding.ready": ({ lowest }) => this.#formation.isReadyFor(lowest),
+      "founding.accept": (proposal) => this.#formation.receiveProposal(proposal),
+      "cluster.join": () => {
+        if (!environment.acceptsMembers(this.identity.current.clusterId)) throw new DisterError("DISTER_ERR_NO_LEADER");
+        return NO_MEMBERSHIP;
+      },
     });
     this.#discovery.start();
     this.#formation.start();

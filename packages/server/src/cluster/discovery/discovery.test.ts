@@ -2,6 +2,7 @@ import { ManualClock } from "@dister/testing";
 import { DisterError, NO_LOGGER, type PeerAddress, type PeerRpc, type Transport } from "@dister/types";
 import { beforeEach, describe, expect, it } from "vitest";
 import { nodeInfo } from "../../../test/node-info.ts";
+import { peersOver } from "../../../test/peers-over.ts";
 import type { Self } from "../identity/self.ts";
 import { Discovery } from "./discovery.ts";
 import type { HelloAddress } from "./peer-address.ts";
@@ -55,7 +56,7 @@ function discover(options: { peers?: HelloAddress[]; scan?: boolean; hasCluster?
     interfaces: () => [{ address: "10.0.0.1", prefixLength: 28, internal: false }],
   };
   directory = new PeerDirectory({ self: SELF, transport, others: { take: () => false }, clock });
-  const parts = { self, directory, rpc, network, clock, logger: NO_LOGGER };
+  const parts = { self, directory, peers: peersOver(rpc), network, clock, logger: NO_LOGGER };
   return new Discovery(parts, { peers: [], scan: false, ...options });
 }
 

@@ -1,6 +1,6 @@
-import { type Clock, type Logger, type NodeInfo, type PeerRpc, type Timer, untilTick } from "@dister/types";
+import { type Clock, type Logger, type NodeInfo, type Timer, untilTick } from "@dister/types";
 import { NodeInfosSchema, parseOrThrow } from "@dister/types/schemas";
-import { JsonRpc } from "../../peers/json-rpc.ts";
+import type { Peers } from "../../peers/peers.ts";
 import type { Self } from "../identity/self.ts";
 import { HelloRound } from "./hello-round.ts";
 import type { HostNetwork } from "./host-network.ts";
@@ -12,12 +12,11 @@ import { PeerNames } from "./peer-names.ts";
 /** Milliseconds between two searches: without a cluster, and in one. */
 const SEARCH_MS = 100;
 const SEARCH_MS_FORMED = 250;
-const CALL_MS = 1_000;
 
 export interface DiscoveryParts {
   readonly self: Self;
   readonly directory: PeerDirectory;
-  readonly rpc: PeerRpc;
+  readonly peers: Peers;
   readonly network: HostNetwork;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -30,7 +29,6 @@ export interface DiscoveryParts {
  */
 export class Discovery {
   readonly #parts: DiscoveryParts;
-  readonly #json: JsonRpc;
   readonly #names: PeerNames;
   readonly #hellos: HelloRound;
   readonly #scan: LanScan | null;
@@ -48,13 +46,11 @@ export class Discovery {
   ) {
     this.#parts = parts;
     this.#hasCluster = options.hasCluster ?? (() => parts.self.cluster !== "");
-    const { directory, rpc, clock } = parts;
-    this.#json = new JsonRpc(rpc);
+    const { directory, clock } = parts;
     this.#names = new PeerNames(parts, options.peers);
     const hello = (address: HelloAddress): Promise<NodeInfo> => this.hello(address);
     this.#hellos = new HelloRound({ clock, hello, isUp: (id) => directory.isUp(id) });
     this.#scan = options.scan ? this.#makeScan() : null;
-    this.#json.serve<null, NodeInfo[]>("peers", (from) => this.#peersFor(from));
   }
 
   start(): void {
@@ -79,7 +75,7 @@ export class Discovery {
 
   /** Sends a hello to the address and adds the node there to the directory. */
   async hello(address: HelloAddress, options?: { timeoutMs: number }): Promise<NodeInfo> {
-    const info = await this.#parts.rpc.hello(address, options);
+    const info = await this.#parts.peers.hello(address, options);
     this.#parts.directory.observeIndirectly(info);
     return info;
   }
@@ -87,17 +83,18 @@ export class Discovery {
   /** Refreshes the information about all known nodes and gets their peers. */
   async refresh(): Promise<void> {
     const { directory } = this.#parts;
-    const ask = async ({ info, address }: KnownPeer): Promise<void> => {
-      const answer = await this.#json.call<null, unknown>(info.id, "peers", null, CALL_MS);
-      for (const other of parseOrThrow(NodeInfosSchema, answer, "peers")) {
+    const refresh = async ({ info, address }: KnownPeer): Promise<void> => {
+      const reply = await this.#parts.peers.call(info.id, "peers", null);
+      for (const other of parseOrThrow(NodeInfosSchema, reply, "peers")) {
         if (other.id === info.id) directory.observe(other, { host: address.host, named: other.ip !== "" });
         else directory.observeIndirectly(other);
       }
     };
-    await Promise.allSettled(directory.all().map(ask));
+    await Promise.allSettled(directory.all().map(refresh));
   }
 
-  #peersFor(from: NodeInfo): NodeInfo[] {
+  /** Returns this node and all known ones. */
+  peersFor(from: NodeInfo): NodeInfo[] {
     const { directory, self } = this.#parts;
     directory.observeIndirectly(from); // The caller is a known node, too.
     const known = directory.all().map(({ info, address }) => ({ ...info, ip: address.host }));

@@ -94,12 +94,12 @@ describe("PeerDirectory", () => {
 
   it("the address in the log is tried for an unknown member, but ports from the node itself are preferred", () => {
     const member: Member = { id: B, name: "b", role: 0, voter: true, address: { host: "10.0.0.2", ports: PORTS } };
-    directory.isMember(member);
+    directory.addMember(member);
     expect(set.get(B)).toEqual(member.address);
     expect(directory.get(B)).toBeUndefined();
     const ports = { raft: 5166, repl: 5167, api: 5168 };
     directory.observe(infoOf("10.0.0.2", { ports }), { host: "10.0.0.2", named: false });
-    directory.isMember(member);
+    directory.addMember(member);
     expect(set.get(B)?.ports).toEqual(ports);
   });
 
@@ -122,7 +122,7 @@ describe("PeerDirectory", () => {
 
   it("a node that has been gone for ten minutes is forgotten unless it is a member or still reported", () => {
     const member: Member = { id: B, name: "b", role: 0, voter: true, address: { host: "10.0.0.2", ports: PORTS } };
-    directory.isMember(member);
+    directory.addMember(member);
     const [gone, reported] = ["00000000000000CC", "00000000000000DD"];
     directory.observeIndirectly({ ...infoOf("10.0.0.3"), id: gone });
     for (let minute = 0; minute < 15; minute++) {

@@ -93,7 +93,7 @@ export class PeerDirectory {
   }
 
   /** Records the address of a member in the log. Information from the node itself is newer. */
-  isMember({ id, address }: Member): void {
+  addMember({ id, address }: Member): void {
     if (id === this.#self) return;
     const entry = this.#entry(id, address);
     if (entry.info === null) entry.ports = address.ports;
@@ -122,6 +122,11 @@ export class PeerDirectory {
 
   isUp(id: NodeId): boolean {
     return this.#transport.isUp(id);
+  }
+
+  /** Remote host of the connection to a node; empty if it is not connected. */
+  connectedHost(id: NodeId): string {
+    return this.isUp(id) ? (this.get(id)?.address.host ?? "") : "";
   }
 
   get(id: NodeId): KnownPeer | undefined {

@@ -4,29 +4,27 @@ import {
   hexIdOf,
   type Logger,
   type Member,
-  type Membership,
   membershipOf,
   type NodeId,
   type NodeInfo,
-  type PeerRpc,
   parseMembership,
   type Rng,
   ROLE,
   stateVersionOf,
   type Timer,
 } from "@dister/types";
-import { JsonRpc } from "../../peers/json-rpc.ts";
+import type { FounderState } from "../../peers/member-messages.ts";
+import type { Peers } from "../../peers/peers.ts";
 import type { Discovery } from "../discovery/discovery.ts";
 import { addressOf } from "../discovery/peer-address.ts";
 import type { PeerDirectory } from "../discovery/peer-directory.ts";
 import type { FoundingProposal, IdentityFile } from "../identity/identity.ts";
 import type { Self } from "../identity/self.ts";
-import { decideFounding, type FounderState, foundersLost, isFounded, missingFounders } from "./founding-decision.ts";
+import { decideFounding, foundersLost, isFounded, missingFounders } from "./founding-decision.ts";
 
 /** The delay between steps doubles: the first search for peers usually ends within milliseconds. */
 const FIRST_STEP_MS = 10;
 const STEP_MS = 100;
-const CALL_MS = 1_000;
 
 export function memberOf(info: NodeInfo, voter: boolean): Member {
   const { id, name, role, stateVersion } = info;
@@ -39,7 +37,7 @@ export class Formation {
   readonly #self: Self;
   readonly #directory: PeerDirectory;
   readonly #discovery: Discovery;
-  readonly #json: JsonRpc;
+  readonly #peers: Peers;
   readonly #clock: Clock;
   readonly #rng: Rng;
   readonly #logger: Logger;
@@ -56,7 +54,7 @@ export class Formation {
       self: Self;
       directory: PeerDirectory;
       discovery: Discovery;
-      rpc: PeerRpc;
+      peers: Peers;
       clock: Clock;
       rng: Rng;
       logger: Logger;
@@ -67,13 +65,12 @@ export class Formation {
     this.#self = parts.self;
     this.#directory = parts.directory;
     this.#discovery = parts.discovery;
-    this.#json = new JsonRpc(parts.rpc);
+    this.#peers = parts.peers;
     this.#clock = parts.clock;
     this.#rng = parts.rng;
     this.#logger = parts.logger;
     this.#minNode = options.minNode;
     this.#formed = options.formed;
-    this.#serve();
   }
 
   /** Reason for the wait, as text for operators. */
@@ -90,21 +87,19 @@ export class Formation {
     this.#timer?.cancel();
   }
 
-  #serve(): void {
-    const state = (): FounderState => {
-      const { clusterId, accepted } = this.#identity.current;
-      return { clusterId, accepted: accepted?.clusterId ?? "" };
-    };
-    this.#json.serve<null, FounderState>("founding.state", state);
-    this.#json.serve<{ lowest: NodeId }, boolean>("founding.ready", (_from, { lowest }) => this.#isReadyFor(lowest));
-    this.#json.serve<FoundingProposal, FounderState>("founding.accept", (_from, proposal) => {
-      if (state().accepted === "" && state().clusterId === "") this.#accept(proposal);
-      return state();
-    });
+  get state(): FounderState {
+    const { clusterId, accepted } = this.#identity.current;
+    return { clusterId, accepted: accepted?.clusterId ?? "" };
+  }
+
+  /** Accepts the proposal of another founder, unless this node has accepted one or belongs to a cluster. */
+  receiveProposal(proposal: FoundingProposal): FounderState {
+    if (this.state.accepted === "" && this.state.clusterId === "") this.#accept(proposal);
+    return this.state;
   }
 
   /** True if this node would accept a proposal of `lowest`. Checked first because an acceptance is permanent. */
-  #isReadyFor(lowest: NodeId): boolean {
+  isReadyFor(lowest: NodeId): boolean {
     const { clusterId, accepted } = this.#identity.current;
     if (clusterId !== "" || accepted !== null || this.#self.role !== ROLE.server) return false;
     // A node that has found a cluster is about to join it, or has joined already.
@@ -163,9 +158,7 @@ export class Formation {
   async #propose(founders: readonly NodeId[]): Promise<void> {
     const others = founders.filter((id) => id !== this.#self.id);
     const lowest = this.#self.id;
-    const ready = await Promise.all(
-      others.map((id) => this.#json.call<unknown, boolean>(id, "founding.ready", { lowest }, CALL_MS)),
-    );
+    const ready = await Promise.all(others.map((id) => this.#peers.call(id, "founding.ready", { lowest })));
     if (!ready.every(Boolean)) return this.#wait("another server is not ready to found a cluster");
     const members = others.map((id) => memberOf(this.#directory.get(id)!.info, true));
     const own = { ...this.#self.info(), ip: await this.#ownAddress(others) };
@@ -181,7 +174,7 @@ export class Formation {
     const configured = this.#self.info().ip;
     if (configured !== "") return configured;
     if (others.length === 0) return "127.0.0.1";
-    const seen = await this.#json.call<null, NodeInfo[]>(others[0]!, "peers", null, CALL_MS);
+    const seen = await this.#peers.call(others[0]!, "peers", null);
     const own = seen.find((info) => info.id === this.#self.id);
     if (own === undefined)
       throw new DisterError("DISTER_ERR_FOUNDING", { reason: "no peer knows this node's address yet" });
@@ -202,7 +195,7 @@ export class Formation {
     await Promise.all(
       proposal.membership.members.map(async ({ id }) => {
         if (id === this.#self.id) return;
-        const call = this.#json.call<FoundingProposal, FounderState>(id, "founding.accept", proposal, CALL_MS);
+        const call = this.#peers.call(id, "founding.accept", proposal);
         const state = await call.catch(() => undefined);
         if (state !== undefined) states.set(id, state);
       }),
@@ -222,8 +215,8 @@ export class Formation {
       if (info.cluster !== cluster) continue;
       try {
         const own = this.#self.info();
-        const answer = await this.#json.call<NodeInfo, Membership>(info.id, "cluster.join", own, 5 * CALL_MS);
-        for (const member of parseMembership(answer).members) this.#directory.isMember(member);
+        const membership = await this.#peers.call(info.id, "cluster.join", own);
+        for (const member of parseMembership(membership).members) this.#directory.addMember(member);
         return this.#enter(cluster, "joined the cluster");
       } catch (error) {
         this.#wait(`cluster ${cluster} to take this node in: ${(error as Error).message}`);

@@ -1,7 +1,8 @@
 import { DEFAULT_PORTS, membershipOf, type NodeInfo, ROLE } from "@dister/types";
 import { describe, expect, it } from "vitest";
 import { nodeInfo } from "../../../test/node-info.ts";
-import { decideFounding, type FounderState, foundersLost, isFounded } from "./founding-decision.ts";
+import type { FounderState } from "../../peers/member-messages.ts";
+import { decideFounding, foundersLost, isFounded } from "./founding-decision.ts";
 
 const ID = { a: "000000000000000A", b: "000000000000000B", c: "000000000000000C", d: "000000000000000D" };
 const OURS = "1111111111111111";

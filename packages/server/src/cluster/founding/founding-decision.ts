@@ -1,12 +1,6 @@
 import type { ClusterId, NodeId, NodeInfo } from "@dister/types";
+import type { FounderState } from "../../peers/member-messages.ts";
 import type { FoundingProposal } from "../identity/identity.ts";
-
-/** Answer of a founder to a proposal. */
-export interface FounderState {
-  readonly clusterId: ClusterId;
-  /** Cluster id of the accepted proposal, empty for none. */
-  readonly accepted: ClusterId;
-}
 
 export type FoundingStep =
   | { readonly do: "wait"; readonly reason: string }

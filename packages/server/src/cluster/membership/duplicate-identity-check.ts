@@ -1,9 +1,7 @@
-import { DisterError, type NodeId, type NodeInfo, type PeerAddress, type PeerRpc } from "@dister/types";
-import { JsonRpc } from "../../peers/json-rpc.ts";
+import { DisterError, type NodeId, type NodeInfo, type PeerAddress } from "@dister/types";
+import type { Peers } from "../../peers/peers.ts";
 import type { PeerDirectory } from "../discovery/peer-directory.ts";
 import type { Self } from "../identity/self.ts";
-
-const CALL_MS = 1_000;
 
 /**
  * Detects a copied data folder: two processes with one node id would vote twice. Each node asks each connected peer
@@ -13,7 +11,7 @@ const CALL_MS = 1_000;
 export class DuplicateIdentityCheck {
   readonly #self: Self;
   readonly #directory: PeerDirectory;
-  readonly #json: JsonRpc;
+  readonly #peers: Peers;
   readonly #onDuplicate: (error: DisterError) => void;
   /** Peers that were asked since they connected. */
   #asked: ReadonlySet<NodeId> = new Set();
@@ -22,14 +20,13 @@ export class DuplicateIdentityCheck {
    * @param onDuplicate - called once per peer that is connected to another process with this id; the node must stop.
    */
   constructor(
-    parts: { self: Self; directory: PeerDirectory; rpc: PeerRpc },
+    parts: { self: Self; directory: PeerDirectory; peers: Peers },
     onDuplicate: (error: DisterError) => void,
   ) {
     this.#self = parts.self;
     this.#directory = parts.directory;
-    this.#json = new JsonRpc(parts.rpc);
+    this.#peers = parts.peers;
     this.#onDuplicate = onDuplicate;
-    this.#json.serve<null, PeerAddress | null>("identity.twin", (from) => this.#duplicateOf(from));
   }
 
   /** Asks the peers that have connected since the last call. */
@@ -40,10 +37,8 @@ export class DuplicateIdentityCheck {
   }
 
   async #ask(peer: NodeId): Promise<void> {
-    // An older version or a stopping peer; the next connection repeats the question.
-    const other = await this.#json
-      .call<null, PeerAddress | null>(peer, "identity.twin", null, 2 * CALL_MS)
-      .catch(() => null);
+    // An older version or a stopping peer; the next connection repeats the request.
+    const other = await this.#peers.call(peer, "identity.duplicate", null).catch(() => null);
     if (other === null) return;
     const { id } = this.#self;
     const reason =
@@ -53,8 +48,8 @@ export class DuplicateIdentityCheck {
   }
 
   /** Address of another process that uses the id of `from`, as seen on this node's own connection; null for none. */
-  async #duplicateOf(from: NodeInfo): Promise<PeerAddress | null> {
-    const current = await this.#json.call<null, NodeInfo>(from.id, "node.info", null, CALL_MS).catch(() => undefined);
+  async findDuplicate(from: NodeInfo): Promise<PeerAddress | null> {
+    const current = await this.#peers.call(from.id, "node.info", null).catch(() => undefined);
     if (current === undefined || current.boot === from.boot) return null;
     const host = this.#directory.get(from.id)?.address.host ?? current.ip;
     return { host, ports: current.ports };

@@ -3,6 +3,7 @@ import { ManualClock } from "@dister/testing";
 import { DEFAULT_PORTS, DisterError, type Member, type PeerAddress, type PeerRpc, type Transport } from "@dister/types";
 import { beforeEach, describe, expect, it } from "vitest";
 import { nodeInfo } from "../../../test/node-info.ts";
+import { peersOver } from "../../../test/peers-over.ts";
 import { PeerDirectory } from "../discovery/peer-directory.ts";
 import type { Self } from "../identity/self.ts";
 import { MemberAddresses } from "./member-addresses.ts";
@@ -55,7 +56,7 @@ beforeEach(() => {
     others: { take: () => false },
     clock,
   });
-  addresses = new MemberAddresses({ self, directory, rpc, clock });
+  addresses = new MemberAddresses({ self, directory, peers: peersOver(rpc), clock });
 });
 
 /** The correction after the check has ended. */

@@ -1,17 +1,10 @@
-import type { Clock, Member, NodeId, PeerAddress, PeerRpc, Ports } from "@dister/types";
-import { JsonRpc } from "../../peers/json-rpc.ts";
+import type { Clock, Member, NodeId, PeerAddress, Ports } from "@dister/types";
+import type { Peers } from "../../peers/peers.ts";
 import type { PeerDirectory } from "../discovery/peer-directory.ts";
 import type { Self } from "../identity/self.ts";
 
 /** Time for which an address check is valid, in milliseconds. */
 const ANSWER_HOLDS_MS = 60_000;
-const CALL_MS = 3_000;
-
-/** Address of the caller as seen by a peer. */
-interface SeenAddress {
-  /** Remote host of the connection; empty if not connected. */
-  readonly host: string;
-}
 
 interface Check {
   /** Host in the log that was checked. */
@@ -31,20 +24,15 @@ interface Check {
 export class MemberAddresses {
   readonly #self: Self;
   readonly #directory: PeerDirectory;
-  readonly #rpc: PeerRpc;
-  readonly #json: JsonRpc;
+  readonly #peers: Peers;
   readonly #clock: Clock;
   readonly #checks = new Map<NodeId, Check>();
 
-  constructor(parts: { self: Self; directory: PeerDirectory; rpc: PeerRpc; clock: Clock }) {
+  constructor(parts: { self: Self; directory: PeerDirectory; peers: Peers; clock: Clock }) {
     this.#self = parts.self;
     this.#directory = parts.directory;
-    this.#rpc = parts.rpc;
-    this.#json = new JsonRpc(parts.rpc);
+    this.#peers = parts.peers;
     this.#clock = parts.clock;
-    this.#json.serve<null, SeenAddress>("address.seen", ({ id }) => {
-      return { host: this.#directory.isUp(id) ? (this.#directory.get(id)?.address.host ?? "") : "" };
-    });
   }
 
   /**
@@ -72,7 +60,7 @@ export class MemberAddresses {
   /** Without a configured address, only the peers know this node's host. */
   #own(): { named: string; host: string; ports: Ports } {
     const { ip, ports } = this.#self.info();
-    return { named: ip, host: "", ports: { ...ports, ...this.#rpc.ports() } };
+    return { named: ip, host: "", ports: { ...ports, ...this.#peers.ports() } };
   }
 
   #check(member: Member, elsewhere: string): Check {
@@ -90,7 +78,7 @@ export class MemberAddresses {
   /** Checks whether the member answers at the address in the log. */
   async #reachableAt({ id, address }: Member, elsewhere: string): Promise<Pick<Check, "isRight" | "better">> {
     try {
-      const info = await this.#rpc.hello({ host: address.host, raftPort: address.ports.raft });
+      const info = await this.#peers.hello({ host: address.host, raftPort: address.ports.raft });
       return { isRight: info.id === id, better: elsewhere };
     } catch {
       return { isRight: false, better: elsewhere };
@@ -103,7 +91,7 @@ export class MemberAddresses {
    */
   async #observedByOthers(host: string): Promise<Pick<Check, "isRight" | "better">> {
     const peers = this.#directory.all().filter(({ info }) => this.#directory.isUp(info.id));
-    const asked = peers.map(({ info }) => this.#json.call<null, SeenAddress>(info.id, "address.seen", null, CALL_MS));
+    const asked = peers.map(({ info }) => this.#peers.call(info.id, "address.seen", null));
     const votes = new Map<string, number>();
     for (const answer of await Promise.allSettled(asked)) {
       if (answer.status === "rejected" || answer.value.host === "") continue;

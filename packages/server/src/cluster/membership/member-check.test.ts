@@ -1,6 +1,7 @@
 import { ManualClock } from "@dister/testing";
 import { DisterError, type Membership, membershipOf, NO_LOGGER, type PeerRpc, ROLE } from "@dister/types";
 import { expect, it } from "vitest";
+import { peersOver } from "../../../test/peers-over.ts";
 import { MemberCheck } from "./member-check.ts";
 
 const idOf = (number: number): string => number.toString(16).toUpperCase().padStart(16, "0");
@@ -25,7 +26,10 @@ function checkOf(views: Record<string, readonly string[] | undefined>) {
       return new TextEncoder().encode(JSON.stringify({ ids, index: 1 }));
     },
   };
-  return { clock, check: new MemberCheck({ rpc, isUp: (id) => id in views, clock, logger: NO_LOGGER }) };
+  return {
+    clock,
+    check: new MemberCheck({ peers: peersOver(rpc), isUp: (id) => id in views, clock, logger: NO_LOGGER }),
+  };
 }
 
 const settled = () => new Promise((resolve) => setImmediate(resolve));

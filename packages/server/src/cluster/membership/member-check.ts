@@ -1,8 +1,6 @@
-import type { Clock, Logger, Membership, NodeId, PeerRpc } from "@dister/types";
-import { JsonRpc } from "../../peers/json-rpc.ts";
-import type { MembersView } from "./membership-manager.ts";
+import type { Clock, Logger, Membership, NodeId } from "@dister/types";
+import type { Peers } from "../../peers/peers.ts";
 
-const CALL_MS = 1_000;
 /** Time for which a result is valid, in milliseconds. */
 const HOLDS_MS = 10_000;
 /** Maximum number of cached results; the oldest is dropped. */
@@ -20,14 +18,14 @@ interface Finding {
  * messages are dropped; Raft repeats them.
  */
 export class MemberCheck {
-  readonly #json: JsonRpc;
+  readonly #peers: Peers;
   readonly #isUp: (id: NodeId) => boolean;
   readonly #clock: Clock;
   readonly #logger: Logger;
   readonly #findings = new Map<NodeId, Finding>();
 
-  constructor(parts: { rpc: PeerRpc; isUp: (id: NodeId) => boolean; clock: Clock; logger: Logger }) {
-    this.#json = new JsonRpc(parts.rpc);
+  constructor(parts: { peers: Peers; isUp: (id: NodeId) => boolean; clock: Clock; logger: Logger }) {
+    this.#peers = parts.peers;
     this.#isUp = parts.isUp;
     this.#clock = parts.clock;
     this.#logger = parts.logger;
@@ -52,9 +50,7 @@ export class MemberCheck {
 
   async #queryMembers(id: NodeId, known: Membership): Promise<boolean> {
     const up = known.members.filter((member) => this.#isUp(member.id));
-    const views = await Promise.allSettled(
-      up.map((member) => this.#json.call<null, MembersView>(member.id, "members.view", null, CALL_MS)),
-    );
+    const views = await Promise.allSettled(up.map((member) => this.#peers.call(member.id, "members.view", null)));
     // If all other members were replaced while this node was down, none of them can confirm the new ones, and this node
     // must be reset to join again. Credentials alone are no proof: a stolen machine has them, too.
     return views.some((view) => view.status === "fulfilled" && view.value.ids.includes(id));

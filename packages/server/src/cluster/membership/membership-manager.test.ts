@@ -1,6 +1,7 @@
 import { ManualClock } from "@dister/testing";
 import { DEFAULT_PORTS, type Member, membershipOf, NO_LOGGER, type PeerRpc, ROLE } from "@dister/types";
 import { expect, it } from "vitest";
+import { peersOver } from "../../../test/peers-over.ts";
 import { MembershipManager } from "./membership-manager.ts";
 import { NO_CLEANUP } from "./membership-update.ts";
 
@@ -21,10 +22,10 @@ it("a removed node finds out from the members if it received its removal, but no
   };
   const status = { role: "follower", leader: null, progress: [], membership, membershipIndex: 3, commitIndex: 2 };
   const parts = {
-    ...{ rpc, clock, logger: NO_LOGGER, self: { id: SELF }, transport: { isUp: () => true } },
+    ...{ peers: peersOver(rpc), clock, logger: NO_LOGGER, self: { id: SELF }, transport: { isUp: () => true } },
     ...{
       raft: { status: () => status, membership },
-      directory: { isMember: () => {}, refresh: () => {}, all: () => [] },
+      directory: { addMember: () => {}, refresh: () => {}, all: () => [] },
     },
     duplicates: { check: () => {} },
   };

@@ -11,7 +11,6 @@ import {
   type Membership,
   type NodeId,
   type NodeInfo,
-  type PeerRpc,
   ROLE,
   stateVersionOf,
   type Timer,
@@ -20,7 +19,8 @@ import {
   voterIds,
   withMembers,
 } from "@dister/types";
-import { JsonRpc } from "../../peers/json-rpc.ts";
+import type { MembersView } from "../../peers/member-messages.ts";
+import type { Peers } from "../../peers/peers.ts";
 import type { PeerDirectory } from "../discovery/peer-directory.ts";
 import { memberOf } from "../founding/formation.ts";
 import type { Self } from "../identity/self.ts";
@@ -33,20 +33,14 @@ import { RoleReconciler } from "./role-reconciler.ts";
 const RECONCILE_MS = 100;
 /** The interval in a cluster with a leader: every timer wakes an idle node. */
 const STEADY_RECONCILE_MS = 250;
-const CALL_MS = 5_000;
+/** Time for which a change waits for the end of an earlier one. */
+const CHANGE_WAIT_MS = 5_000;
 /** Milliseconds between two checks for a removal of this node, without a leader. */
 const ASK_MS = 1_000;
 
-/** The committed membership as known by a node. */
-export interface MembersView {
-  readonly ids: readonly NodeId[];
-  /** Index of its entry, 0 if none is known to be committed. */
-  readonly index: number;
-}
-
 /**
  * Manages the membership: adds nodes as learners, promotes servers that have caught up to voters, and removes members.
- * The leader makes every change through the log; other nodes forward requests to it, with one hop.
+ * The leader makes every change through the log.
  */
 export class MembershipManager {
   readonly #raft: RaftNode<CommandOutcome>;
@@ -54,7 +48,7 @@ export class MembershipManager {
   readonly #directory: PeerDirectory;
   readonly #addresses: MemberAddresses;
   readonly #transport: Transport;
-  readonly #json: JsonRpc;
+  readonly #peers: Peers;
   readonly #duplicates: DuplicateIdentityCheck;
   readonly #cleanup: CleanupPolicy;
   readonly #roles: RoleReconciler;
@@ -77,7 +71,7 @@ export class MembershipManager {
       self: Self;
       directory: PeerDirectory;
       transport: Transport;
-      rpc: PeerRpc;
+      peers: Peers;
       duplicates: DuplicateIdentityCheck;
       clock: Clock;
       logger: Logger;
@@ -89,21 +83,12 @@ export class MembershipManager {
     this.#directory = parts.directory;
     this.#addresses = new MemberAddresses(parts);
     this.#transport = parts.transport;
-    this.#json = new JsonRpc(parts.rpc);
+    this.#peers = parts.peers;
     this.#duplicates = parts.duplicates;
     this.#cleanup = options.cleanup;
     this.#roles = new RoleReconciler(parts);
     this.#clock = parts.clock;
     this.#logger = parts.logger;
-    this.#json.serve<NodeInfo, Membership>("cluster.join", (from, info) => this.#onJoin(from, info));
-    this.#json.serve<readonly string[], null>("members.remove", (_from, names) =>
-      this.#onLeader(() => this.#remove(names)),
-    );
-    this.#json.serve<null, MembersView>("members.view", () => {
-      const { membership, membershipIndex, commitIndex } = this.#raft.status();
-      const ids = membership.members.map(({ id }) => id);
-      return { ids, index: commitIndex >= membershipIndex ? membershipIndex : 0 };
-    });
   }
 
   start(): void {
@@ -118,7 +103,7 @@ export class MembershipManager {
 
   /** Connects to the members after a change of role or membership. */
   statusChanged(status: CoreStatus): void {
-    for (const member of status.membership.members) this.#directory.isMember(member);
+    for (const member of status.membership.members) this.#directory.addMember(member);
   }
 
   /** True if this node is not in the committed membership, according to its log or to a member with a newer log. */
@@ -131,37 +116,23 @@ export class MembershipManager {
     return membership.members.length > 0 && Math.max(commitIndex, this.#removedAt) >= membershipIndex;
   }
 
-  /**
-   * Removes members by id, name, host or host:raftPort, one after the other.
-   * @throws DisterError `DISTER_ERR_INVALID` for an unknown member; then nothing is removed. `DISTER_ERR_MEMBERSHIP` if
-   *   the remaining reachable voters would have no majority.
-   */
-  async remove(names: readonly string[]): Promise<void> {
-    const { leader } = this.#raft;
-    if (leader === null) throw new DisterError("DISTER_ERR_NO_LEADER");
-    if (leader === this.#self.id) return this.#remove(names).then(() => undefined);
-    await this.#json.call<readonly string[], null>(leader, "members.remove", names, CALL_MS);
-  }
-
-  async #onLeader<T>(work: () => Promise<T>): Promise<T> {
-    const { leader } = this.#raft;
-    if (leader === null) throw new DisterError("DISTER_ERR_NO_LEADER");
-    if (leader !== this.#self.id) throw new DisterError("DISTER_ERR_NOT_LEADER", { leader });
-    return work();
+  view(): MembersView {
+    const { membership, membershipIndex, commitIndex } = this.#raft.status();
+    const ids = membership.members.map(({ id }) => id);
+    return { ids, index: commitIndex >= membershipIndex ? membershipIndex : 0 };
   }
 
   /**
-   * Adds a node that wants to join; `from.ip` is its observed address.
+   * Forwards the request of a node to join to the leader; `from.ip` is its observed address.
    * @returns the membership, because a node that contacted a follower may know no other member, and the log comes from
    *   the leader.
    */
-  async #onJoin(from: NodeInfo, joining: NodeInfo): Promise<Membership> {
-    const info = { ...joining, ip: joining.ip === "" ? from.ip : joining.ip };
-    const { leader } = this.#raft;
-    if (leader === null) throw new DisterError("DISTER_ERR_NO_LEADER");
-    if (leader !== this.#self.id) {
-      return this.#json.call<NodeInfo, Membership>(leader, "cluster.join", info, CALL_MS);
-    }
+  join(joining: NodeInfo, from: NodeInfo): Promise<Membership> {
+    return this.#peers.atLeader("members.add", { ...joining, ip: joining.ip === "" ? from.ip : joining.ip });
+  }
+
+  /** On the leader, adds a node as a learner, unless it is a member. */
+  async add(info: NodeInfo): Promise<Membership> {
     if (info.role === ROLE.client) {
       throw new DisterError("DISTER_ERR_MEMBERSHIP", { reason: "a client node cannot be a member" });
     }
@@ -175,7 +146,12 @@ export class MembershipManager {
     return this.#raft.membership;
   }
 
-  async #remove(names: readonly string[]): Promise<null> {
+  /**
+   * On the leader, removes members by id, name, host or host:raftPort, one after the other.
+   * @throws DisterError `DISTER_ERR_INVALID` for an unknown member; then nothing is removed. `DISTER_ERR_MEMBERSHIP` if
+   *   the remaining reachable voters would have no majority.
+   */
+  async remove(names: readonly string[]): Promise<void> {
     const ids = new Set(names.map((name) => findMember(this.#raft.status().membership, name).id));
     // This node comes last: only the leader can remove members.
     if (ids.delete(this.#self.id)) ids.add(this.#self.id);
@@ -191,7 +167,6 @@ export class MembershipManager {
       });
       if (id !== this.#self.id) this.#leaving.add(id);
     }
-    return null;
   }
 
   /**
@@ -213,7 +188,7 @@ export class MembershipManager {
     const others = status.membership.members.filter(({ id }) => id !== this.#self.id && this.#transport.isUp(id));
     if (others.length === 0) return;
     this.#removalCheckedMs = nowMs;
-    const asked = others.map(({ id }) => this.#json.call<null, MembersView>(id, "members.view", null, ASK_MS));
+    const asked = others.map(({ id }) => this.#peers.call(id, "members.view", null));
     for (const answer of await Promise.allSettled(asked)) {
       if (answer.status === "rejected" || answer.value.ids.includes(this.#self.id)) continue;
       this.#removedAt = Math.max(this.#removedAt, answer.value.index);
@@ -264,7 +239,7 @@ export class MembershipManager {
   /** Runs changes one after the other, each based on the membership at that time. */
   #change(make: (membership: Membership) => Membership): Promise<void> {
     const change = this.#changes.then(async () => {
-      const deadlineMs = this.#clock.nowMs() + CALL_MS;
+      const deadlineMs = this.#clock.nowMs() + CHANGE_WAIT_MS;
       for (;;) {
         const { membership } = this.#raft.status();
         const to = make(membership);

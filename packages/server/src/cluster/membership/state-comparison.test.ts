@@ -19,8 +19,7 @@ async function compare(own: StateDigest[], ...others: (StateDigest[] | null)[]):
       self: "a",
       raft: { membership: membershipOf(members) },
       state: { digests: () => own },
-      json: {
-        serve: () => undefined,
+      peers: {
         call: async (id) => {
           const answer = others[ids.indexOf(id) - 1];
           if (!answer) throw new Error("no answer");

@@ -8,17 +8,16 @@ import {
   type StateReader,
   type Timer,
 } from "@dister/types";
-import type { JsonRpc } from "../../peers/json-rpc.ts";
+import type { Peers } from "../../peers/peers.ts";
 
 /** Time between two comparisons. */
 export const COMPARE_MS = 10_000;
-const CALL_MS = 1_000;
 
 interface Parts {
   readonly self: NodeId;
   readonly raft: { readonly membership: Membership };
   readonly state: Pick<StateReader, "digests">;
-  readonly json: Pick<JsonRpc, "serve" | "call">;
+  readonly peers: Pick<Peers, "call">;
   readonly isUp: (id: NodeId) => boolean;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -40,7 +39,6 @@ export class StateComparison {
   constructor(parts: Parts, onDifferent: (error: DisterError) => void) {
     this.#parts = parts;
     this.#onDifferent = onDifferent;
-    parts.json.serve<null, readonly StateDigest[]>("state.digests", () => parts.state.digests());
   }
 
   start(): void {
@@ -59,17 +57,13 @@ export class StateComparison {
   }
 
   async #compare(): Promise<void> {
-    const { self, raft, state, json, isUp, logger } = this.#parts;
+    const { self, raft, state, peers, isUp, logger } = this.#parts;
     const own = state.digests().filter(({ index }) => index > this.#compared);
     const { members } = raft.membership;
     if (own.length === 0 || members.length < 2) return;
     const others = members.filter(({ id }) => id !== self && isUp(id));
     // A member that does not answer is compared next time.
-    const answers = await Promise.all(
-      others.map(({ id }) =>
-        json.call<null, readonly StateDigest[]>(id, "state.digests", null, CALL_MS).catch(() => []),
-      ),
-    );
+    const answers = await Promise.all(others.map(({ id }) => peers.call(id, "state.digests", null).catch(() => [])));
     const majority = Math.floor(members.length / 2) + 1;
     for (const { version, index, hash } of own.toReversed()) {
       const isSame = (one: StateDigest): boolean => one.version === version && one.index === index;

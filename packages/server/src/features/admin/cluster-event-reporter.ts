@@ -3,22 +3,11 @@ import type { CoreStatus, RaftObserver } from "@dister/raft";
 import { type Clock, type Logger, type Member, type NodeId, ROLE, voterIds } from "@dister/types";
 import { CommitTimes } from "../../metrics/commit-times.ts";
 import type { Metrics } from "../../metrics/metrics.ts";
-import type { JsonRpc } from "../../peers/json-rpc.ts";
+import type { Peers } from "../../peers/peers.ts";
 import { LeaderHistory, type Leadership, type Moment } from "./leader-history.ts";
 
-const CALL_MS = 1_000;
 const ATTEMPTS_MAX = 3;
 const RETRY_MS = 200;
-
-/** Term, election reason, and duration of a leadership, as the leader reports them. */
-export interface LeadershipInfo {
-  readonly term: number;
-  readonly reason: string;
-  readonly ledForMs: number;
-}
-
-/** Method that returns the {@link LeadershipInfo} of the leader. */
-export const LEADER_METHOD = "cluster.leader";
 
 /** Reports events of Raft as log lines, metrics, and leader history, each event once. */
 export class ClusterEventReporter {
@@ -26,7 +15,7 @@ export class ClusterEventReporter {
   readonly #self: NodeId;
   readonly #clock: Clock;
   readonly #logger: Logger;
-  readonly #json: Pick<JsonRpc, "call">;
+  readonly #peers: Pick<Peers, "call">;
   readonly #metrics: Metrics;
   readonly #commits: CommitTimes;
   #members: readonly Member[] = [];
@@ -35,11 +24,11 @@ export class ClusterEventReporter {
   #campaignedInTerm = 0;
   #stopped = false;
 
-  constructor(parts: { self: NodeId; clock: Clock; logger: Logger; json: Pick<JsonRpc, "call">; metrics: Metrics }) {
+  constructor(parts: { self: NodeId; clock: Clock; logger: Logger; peers: Pick<Peers, "call">; metrics: Metrics }) {
     this.#self = parts.self;
     this.#clock = parts.clock;
     this.#logger = parts.logger;
-    this.#json = parts.json;
+    this.#peers = parts.peers;
     this.#metrics = parts.metrics;
     this.history = new LeaderHistory(this.#now());
     this.#commits = new CommitTimes((durationMs) => this.#metrics.committed(durationMs / 1_000));
@@ -113,7 +102,7 @@ export class ClusterEventReporter {
     for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
       if (this.#stopped || this.history.current?.term !== term) return;
       try {
-        const info = await this.#json.call<null, LeadershipInfo>(leader, LEADER_METHOD, null, CALL_MS);
+        const info = await this.#peers.call(leader, "cluster.leader", null);
         if (info.term !== term) return;
         const { nowMs, wallMs } = this.#now();
         const since = { nowMs: nowMs - info.ledForMs, wallMs: wallMs - Math.round(info.ledForMs) };

@@ -35,6 +35,6 @@ export class MemberList implements Members {
   }
 
   remove(names: readonly string[]): Promise<void> {
-    return this.#parts.member.services.membership.remove(names);
+    return this.#parts.peers.atLeader("members.remove", names);
   }
 }

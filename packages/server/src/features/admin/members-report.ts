@@ -4,31 +4,22 @@ import type { NodeView } from "../../api/api-node.ts";
 import type { PeerDirectory } from "../../cluster/discovery/peer-directory.ts";
 import type { MemberState } from "../../node/member-state.ts";
 import type { NodeComponents } from "../../node/node-components.ts";
-import type { JsonRpc } from "../../peers/json-rpc.ts";
-import { LEADER_METHOD, type LeadershipInfo } from "./cluster-event-reporter.ts";
+import type { LeaderView } from "../../peers/member-messages.ts";
+import type { Peers } from "../../peers/peers.ts";
 
 /** A member that does not respond within this time is shown as dead, with its last known data. */
 const CALL_MS = 300;
 
-/** Replication progress of the members, as the leader reports it. */
-interface LeaderView extends LeadershipInfo, Pick<CoreStatus, "lastIndex" | "progress"> {}
-
 export interface MembersReportParts extends Pick<NodeComponents, "self" | "transport" | "identity" | "clock"> {
-  readonly json: JsonRpc;
+  readonly peers: Peers;
   readonly directory: PeerDirectory;
   readonly member: MemberState;
 }
 
-/** Serves {@link LEADER_METHOD} for other nodes. */
-export function serveLeaderView({ json, member, clock }: MembersReportParts): void {
-  json.serve<null, LeaderView>(LEADER_METHOD, () => viewOf(member.services.raft.status(), clock));
-}
-
-function viewOf(status: CoreStatus, clock: Pick<Clock, "nowMs">): LeaderView {
+/** @param status - of the leader. */
+export function leaderView(status: CoreStatus, clock: Pick<Clock, "nowMs">): LeaderView {
   const { term, reason, roleSinceMs, lastIndex, progress } = status;
-  const ledForMs = status.role === "leader" ? clock.nowMs() - roleSinceMs : 0;
-  // Term 0 marks a node that is not the leader.
-  return { term: status.role === "leader" ? term : 0, reason, ledForMs, lastIndex, progress };
+  return { term, reason, ledForMs: clock.nowMs() - roleSinceMs, lastIndex, progress };
 }
 
 /**
@@ -44,7 +35,7 @@ export async function membersReport(parts: MembersReportParts): Promise<NodeView
   }
   const [infos, view] = await Promise.all([
     Promise.all(members.map((member) => infoOf(member, parts))),
-    leaderView(status, parts),
+    parts.peers.atLeader("cluster.leader", null, CALL_MS).catch(() => null),
   ]);
   const lastIndex = Math.max(
     view?.lastIndex ?? 0,
@@ -67,22 +58,15 @@ export async function membersReport(parts: MembersReportParts): Promise<NodeView
   });
 }
 
-async function leaderView(status: CoreStatus, { json, clock }: MembersReportParts): Promise<LeaderView | null> {
-  if (status.role === "leader") return viewOf(status, clock);
-  if (status.leader === null) return null;
-  const view = await json.call<null, LeaderView>(status.leader, LEADER_METHOD, null, CALL_MS).catch(() => null);
-  return view === null || view.term === 0 ? null : view;
-}
-
 async function infoOf(member: Member, parts: MembersReportParts): Promise<NodeInfo> {
-  const { self, transport, identity, directory, json } = parts;
+  const { self, transport, identity, directory, peers } = parts;
   const { id, name, role, address } = member;
   // Name and address of the replicated membership identify a member in requests, so they replace those of the node.
   const replicated = { name, ip: address.host, ports: address.ports };
   if (id === self.id) return { ...self.info(), ...replicated };
   try {
     if (!transport.isUp(id)) throw new Error("not connected");
-    return { ...(await json.call<null, NodeInfo>(id, "node.info", null, CALL_MS)), ...replicated };
+    return { ...(await peers.call(id, "node.info", null, CALL_MS)), ...replicated };
   } catch {
     const lastKnown = directory.get(id)?.info;
     const { group, clusterId } = identity.current;

@@ -1,22 +1,12 @@
 import type { TtlReport } from "@dister/health";
 import { ManualClock, SeededRng } from "@dister/testing";
-import {
-  type Command,
-  type Member,
-  membershipOf,
-  NO_LOGGER,
-  type NodeId,
-  type NodeInfo,
-  ROLE,
-  type Service,
-} from "@dister/types";
+import { type Command, type Member, membershipOf, NO_LOGGER, type NodeId, ROLE, type Service } from "@dister/types";
 import { afterEach, describe, expect, it } from "vitest";
 import { OneService } from "../../../test/one-service.ts";
+import { peersOver } from "../../../test/peers-over.ts";
 import { serviceOf } from "../../../test/service-of.ts";
-import { JsonRpc } from "../../peers/json-rpc.ts";
 import { HealthMonitor, type HealthOptions } from "./health-monitor.ts";
 import { PART_CHECKS, PART_MS } from "./parts.ts";
-import { VOTES_METHOD } from "./report-sender.ts";
 
 let stop = (): void => {};
 afterEach(() => stop());
@@ -44,7 +34,6 @@ class Bench extends OneService {
   /** Silence of unreachable members. */
   readonly silentMs = new Map<NodeId, number>();
   readonly monitor: HealthMonitor;
-  readonly #handlers = new Map<string, (from: NodeInfo, body: Uint8Array) => Promise<Uint8Array>>();
 
   constructor(service: Service, members: Member[], options: Partial<HealthOptions> = {}) {
     super(service);
@@ -60,8 +49,7 @@ class Bench extends OneService {
             progress: this.members.map(({ id }) => ({ ...PROGRESS, id, silentMs: this.silentMs.get(id) ?? 0 })),
           }),
         },
-        json: new JsonRpc({
-          serve: (method, handler) => void this.#handlers.set(method, handler),
+        peers: peersOver({
           call: (_to, _method, body) => {
             this.sent.push(JSON.parse(new TextDecoder().decode(body)));
             return Promise.reject(new Error("unreachable"));
@@ -87,15 +75,13 @@ class Bench extends OneService {
 
   /** The leader forwards the reports of applications. */
   async forwardReports(leader: NodeId, reports: readonly TtlReport[]): Promise<void> {
-    const body = new TextEncoder().encode(JSON.stringify({ reports, isLast: true }));
-    await this.#handlers.get("health.ttlReports")!({ id: leader } as NodeInfo, body);
+    this.monitor.receiveTtlReports(leader, { reports: [...reports], isLast: true });
   }
 
   /** Another observer sends its result to this node, the leader. */
   async sendReport(observer: NodeId, id: string, status: 0 | 1): Promise<void> {
     const vote = { key: `${this.service.name}/${id}`, definedIndex: 1, status, output: "", latencyMs: null, checks: 1 };
-    const body = new TextEncoder().encode(JSON.stringify({ votes: [vote] }));
-    await this.#handlers.get(VOTES_METHOD)!({ id: observer } as NodeInfo, body);
+    this.monitor.receiveVotes(observer, [vote]);
   }
 
   pass(ms: number): Promise<void> {

@@ -3,8 +3,8 @@ import { type Command, type CommandOutcome, membershipOf, NO_LOGGER, type Servic
 import { systemClock } from "@dister/types/system";
 import { afterEach, describe, expect, it, vi } from "vitest";
 import { OneService } from "../../../test/one-service.ts";
+import { peersOver } from "../../../test/peers-over.ts";
 import { serviceOf } from "../../../test/service-of.ts";
-import { JsonRpc } from "../../peers/json-rpc.ts";
 import { HealthMonitor, type HealthOptions } from "./health-monitor.ts";
 
 /** A service with one instance that counts as passing, on a loopback port without a listener. */
@@ -40,7 +40,7 @@ class Bench extends OneService {
       {
         self: "a",
         raft: { status: () => ({ role, leader: role === "leader" ? "a" : "b", membership, progress: [] }) },
-        json: new JsonRpc({ serve: () => undefined, call: () => Promise.reject(new Error("unreachable")) }),
+        peers: peersOver({ serve: () => undefined, call: () => Promise.reject(new Error("unreachable")) }),
         state: this.reader,
         gateway: {
           writeAsLeader: (command) => {

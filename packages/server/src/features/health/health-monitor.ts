@@ -19,8 +19,9 @@ import {
 } from "@dister/types";
 import type { ServiceReport } from "@dister/types/schemas";
 import type { Gateway } from "../../gateway/gateway.ts";
-import type { JsonRpc } from "../../peers/json-rpc.ts";
-import type { PeerCall } from "../../peers/peer-calls.ts";
+import type { TtlChange } from "../../peers/member-messages.ts";
+import type { PeerRequest } from "../../peers/peer-calls.ts";
+import type { Peers } from "../../peers/peers.ts";
 import type { LatenciesMs } from "../services/asked-latencies.ts";
 import { Checker, type CheckerOptions } from "./checker.ts";
 import { HealthAggregator, VOTES_EVERY_MS } from "./health-aggregator.ts";
@@ -28,22 +29,10 @@ import { Instances, instanceKey, type KnownCheck } from "./instances.ts";
 import { meanLatencyMs, type ObserverReport } from "./observer-reports.ts";
 import { isRanked, isSamePool, type ObserverPool, observersOf, poolOf } from "./observers.ts";
 import { nextPart, PART_CHECKS, PART_MS } from "./parts.ts";
-import { ReportSender, type ReportsCall, type ReportsReply, VOTES_METHOD } from "./report-sender.ts";
+import { ReportSender } from "./report-sender.ts";
 
 /** Time in which new and removed instances are batched, in milliseconds. */
 const REDEFINE_MS = 50;
-
-/** Call that replicates the reports of applications, so that the next leader continues from them. */
-const TTL_REPORTS_METHOD = "health.ttlReports";
-/** The same for reports with a new status, at once: an application may report a failure only once. */
-const TTL_CHANGES_METHOD = "health.ttlChanges";
-
-interface TtlReportsPart {
-  readonly reports: readonly TtlReport[];
-  readonly isLast: boolean;
-}
-
-type TtlChange = Parameters<TtlReports["report"]>;
 
 /** Settings for the health checks of services. */
 export interface HealthOptions extends CheckerOptions {
@@ -68,7 +57,7 @@ export interface HealthParts {
   readonly raft: { status(): Pick<CoreStatus, "role" | "leader" | "membership" | "progress"> };
   readonly state: Pick<StateReader, "services" | "service" | "onChange" | "onReset">;
   readonly gateway: Pick<Gateway, "writeAsLeader" | "logTimeMs">;
-  readonly json: JsonRpc;
+  readonly peers: Peers;
   readonly clock: Clock;
   readonly rng: Rng;
   readonly logger: Logger;
@@ -101,25 +90,13 @@ export class HealthMonitor {
   constructor(parts: HealthParts, options: Partial<HealthOptions> = {}) {
     this.#parts = parts;
     this.#options = { ...HEALTH_DEFAULTS, ...options };
-    const { clock, rng, logger, json } = parts;
+    const { clock, rng, logger } = parts;
     this.#instances = new Instances(clock);
     this.#pool = poolOf(NO_MEMBERSHIP, null, this.#options.observers);
     this.#reports = new TtlReports(clock);
     const onState = (key: string): void => this.#resultChanged(key);
     this.#checker = new Checker({ clock, rng, logger, reports: this.#reports, onState }, this.#options);
     this.#sender = this.#makeSender();
-    json.serve<ReportsCall, ReportsReply>(VOTES_METHOD, (from, { votes }) => {
-      return { wantsAll: this.#leader().record(from.id, votes) };
-    });
-    json.serve<TtlReportsPart, null>(TTL_REPORTS_METHOD, (from, { reports, isLast }) => {
-      const known = reports.filter(({ key }) => this.#instances.check(key) !== undefined);
-      if (from.id === this.#pool.leader) this.#reports.merge(known, isLast);
-      return null;
-    });
-    json.serve<readonly TtlChange[], null>(TTL_CHANGES_METHOD, (from, changes) => {
-      if (from.id === this.#pool.leader) for (const change of changes) this.#reports.report(...change);
-      return null;
-    });
   }
 
   start(): void {
@@ -167,6 +144,22 @@ export class HealthMonitor {
     if (before.leader !== leader) this.#sender.sendAll();
   }
 
+  /** Handles `health.votes`. */
+  receiveVotes(from: NodeId, votes: readonly ObserverReport[]): { wantsAll: boolean } {
+    return { wantsAll: this.#leader().record(from, votes) };
+  }
+
+  /** Handles `health.ttlReports`. */
+  receiveTtlReports(from: NodeId, { reports, isLast }: PeerRequest<"health.ttlReports">): void {
+    const known = reports.filter(({ key }) => this.#instances.check(key) !== undefined);
+    if (from === this.#pool.leader) this.#reports.merge(known, isLast);
+  }
+
+  /** Handles `health.ttlChanges`. */
+  receiveTtlChanges(from: NodeId, changes: readonly TtlChange[]): void {
+    if (from === this.#pool.leader) for (const change of changes) this.#reports.report(...change);
+  }
+
   /**
    * Records reports of applications about themselves, all or none. A new status is checked at once.
    * @throws DisterError `DISTER_ERR_NOT_LEADER`, `DISTER_ERR_SERVICE_NOT_FOUND`, or `DISTER_ERR_INVALID` if it is not
@@ -184,7 +177,7 @@ export class HealthMonitor {
     // A new leader may not have reached these checks yet.
     this.#assign(keys);
     for (const key of keys) this.#checker.checkNow(key);
-    this.#broadcast(TTL_CHANGES_METHOD, changes);
+    this.#broadcast("health.ttlChanges", changes);
   }
 
   /** Latency of the first probe of each instance of a service, as known by this node. */
@@ -252,14 +245,14 @@ export class HealthMonitor {
     this.#forwarding = isLast
       ? clock.setTimer(VOTES_EVERY_MS, () => this.#forward())
       : clock.setTimer(PART_MS, () => this.#forward(all));
-    if (reports.length > 0 || rest !== undefined) this.#broadcast(TTL_REPORTS_METHOD, { reports, isLast });
+    if (reports.length > 0 || rest !== undefined) this.#broadcast("health.ttlReports", { reports, isLast });
   }
 
-  #broadcast(method: PeerCall, reports: TtlReportsPart | readonly TtlChange[]): void {
-    const { self, json, raft } = this.#parts;
+  #broadcast<N extends "health.ttlReports" | "health.ttlChanges">(name: N, reports: PeerRequest<N>): void {
+    const { self, peers, raft } = this.#parts;
     for (const { id } of raft.status().membership.members) {
       if (id === self) continue;
-      json.call(id, method, reports, VOTES_EVERY_MS).catch(() => undefined);
+      peers.call(id, name, reports).catch(() => undefined);
     }
   }
 
@@ -329,9 +322,9 @@ export class HealthMonitor {
   }
 
   #makeSender(): ReportSender {
-    const { json, clock, logger, self } = this.#parts;
+    const { peers, clock, logger, self } = this.#parts;
     return new ReportSender({
-      json,
+      peers,
       clock,
       logger,
       leader: () => (this.#pool.leader === self ? null : this.#pool.leader),

@@ -1,22 +1,8 @@
 import { type NodeId, STATUS, type Status } from "@dister/types";
+import type { ObserverReport } from "../../peers/member-messages.ts";
 import type { KnownCheck } from "./instances.ts";
 
-/** Result of a check at one observer. */
-export interface ObserverReport {
-  readonly key: string;
-  /** `definedIndex` of the checked instance. */
-  readonly definedIndex: number;
-  /** Null before the checks have a result. */
-  readonly status: Status | null;
-  /** With status 1: its last success had a warning. */
-  readonly warning?: boolean;
-  /** Output of its last check. */
-  readonly output: string;
-  /** Average latency of its successful checks in milliseconds, smoothed; null before the first. */
-  readonly latencyMs: number | null;
-  /** Number of completed checks. */
-  readonly checks: number;
-}
+export type { ObserverReport };
 
 /** The reports of all observers, on the leader. */
 export class ObserverReports {

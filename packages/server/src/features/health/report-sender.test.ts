@@ -2,9 +2,10 @@ import { ManualClock, SeededRng } from "@dister/testing";
 import type { NodeId } from "@dister/types";
 import { afterEach, describe, expect, it } from "vitest";
 import { LogLines } from "../../../test/log-lines.ts";
-import { JsonRpc } from "../../peers/json-rpc.ts";
+import { peersOver } from "../../../test/peers-over.ts";
+import type { PeerReply, PeerRequest } from "../../peers/peer-calls.ts";
 import type { ObserverReport } from "./observer-reports.ts";
-import { ReportSender, type ReportsCall, type ReportsReply, VOTES_METHOD } from "./report-sender.ts";
+import { ReportSender } from "./report-sender.ts";
 
 let stop = (): void => {};
 afterEach(() => stop());
@@ -16,22 +17,22 @@ class Bench {
   readonly votes = new Map<string, ObserverReport>();
   readonly calls: { readonly atMs: number; readonly to: NodeId; readonly keys: string[] }[] = [];
   leader: NodeId | null = "L";
-  answer: (call: ReportsCall) => ReportsReply = () => ({ wantsAll: false });
+  answer: (call: PeerRequest<"health.votes">) => PeerReply<"health.votes"> = () => ({ wantsAll: false });
   readonly sender: ReportSender;
 
   constructor(count: number) {
     for (let n = 0; n < count; n++) this.find(`web/${n}`, 1);
-    const json = new JsonRpc({
+    const peers = peersOver({
       serve: () => undefined,
       call: async (to, method, body) => {
-        expect(method).toBe(VOTES_METHOD);
-        const call = JSON.parse(new TextDecoder().decode(body)) as ReportsCall;
+        expect(method).toBe("health.votes");
+        const call = JSON.parse(new TextDecoder().decode(body)) as PeerRequest<"health.votes">;
         this.calls.push({ atMs: this.clock.nowMs(), to, keys: call.votes.map(({ key }) => key) });
         return new TextEncoder().encode(JSON.stringify(this.answer(call)));
       },
     });
     this.sender = new ReportSender({
-      json,
+      peers,
       clock: this.clock,
       logger: this.lines.logger,
       leader: () => this.leader,

@@ -1,23 +1,11 @@
 import type { Clock, Logger, NodeId, Timer } from "@dister/types";
-import type { JsonRpc } from "../../peers/json-rpc.ts";
+import type { Peers } from "../../peers/peers.ts";
 import { VOTES_EVERY_MS } from "./health-aggregator.ts";
 import type { ObserverReport } from "./observer-reports.ts";
 import { nextPart } from "./parts.ts";
 
-/** Call that sends the reports of an observer to the leader. */
-export const VOTES_METHOD = "health.votes";
-
-export interface ReportsCall {
-  readonly votes: readonly ObserverReport[];
-}
-export interface ReportsReply {
-  /** The leader has no reports of this observer and requests all. */
-  readonly wantsAll: boolean;
-}
-
 /** Time in which changes are batched, in milliseconds. */
 const COALESCE_MS = 20;
-const CALL_MS = 1_500;
 /** Time to the next call after one with too many reports, and after a failed one, in milliseconds. */
 const MORE_MS = 20;
 const RETRY_MS = 500;
@@ -27,7 +15,7 @@ const VOTES_MAX = 1_000;
 const ALL_EVERY_MS = 5 * VOTES_EVERY_MS;
 
 interface SenderParts {
-  readonly json: JsonRpc;
+  readonly peers: Peers;
   readonly clock: Clock;
   readonly logger: Logger;
   /** The leader; null for none or if it is this node. Then nothing is sent. */
@@ -83,7 +71,7 @@ export class ReportSender {
   }
 
   async #send(): Promise<void> {
-    const { json, clock, leader, vote, logger } = this.#parts;
+    const { peers, clock, leader, vote, logger } = this.#parts;
     const to = leader();
     if (clock.nowMs() - this.#allMs >= ALL_EVERY_MS) this.#addAll();
     const sent = this.#takeKeys();
@@ -95,7 +83,7 @@ export class ReportSender {
     try {
       if (to !== null && anyKey !== undefined) {
         const votes = sent.map(vote).filter((one) => one !== undefined);
-        const reply = await json.call<ReportsCall, ReportsReply>(to, VOTES_METHOD, { votes }, CALL_MS);
+        const reply = await peers.call(to, "health.votes", { votes });
         if (reply.wantsAll) this.#addAll();
         if (this.#changed.size > 0 || this.#rest !== undefined) nextMs = MORE_MS;
       }

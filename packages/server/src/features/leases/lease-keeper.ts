@@ -6,16 +6,14 @@ import {
   type LeaseId,
   LIMITS,
   type Logger,
-  type NodeId,
   type StateReader,
   type Timer,
 } from "@dister/types";
 import type { Gateway } from "../../gateway/gateway.ts";
 import { retryUntilKnown } from "../../gateway/retry.ts";
-import type { JsonRpc } from "../../peers/json-rpc.ts";
+import { PEER_CALLS } from "../../peers/peer-calls.ts";
+import type { Peers } from "../../peers/peers.ts";
 
-const RENEW_METHOD = "lease.renew";
-const RENEW_MS = 1_500;
 /** Shortest time between two searches for expired leases, which limits their cost. */
 const SEARCH_MS = 100;
 /** Keys after which the other expired leases end later: deleting this many takes about 2 ms. */
@@ -25,14 +23,13 @@ const KEYS_MAX = 1_000;
 const ORPHANED = Number.NEGATIVE_INFINITY;
 
 export interface LeaseKeeperParts {
-  readonly self: NodeId;
-  readonly raft: { status(): Pick<CoreStatus, "role" | "leader" | "term" | "membership"> };
+  readonly raft: { status(): Pick<CoreStatus, "role" | "membership"> };
   readonly state: Pick<
     StateReader,
     "lease" | "leases" | "leaseKeyCount" | "locks" | "service" | "onChange" | "onReset"
   >;
-  readonly gateway: Pick<Gateway, "writeAsLeader" | "readBarrier" | "logTimeMs">;
-  readonly json: JsonRpc;
+  readonly gateway: Pick<Gateway, "writeAsLeader" | "logTimeMs">;
+  readonly peers: Pick<Peers, "atLeader">;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -58,7 +55,6 @@ export class LeaseKeeper {
 
   constructor(parts: LeaseKeeperParts) {
     this.#parts = parts;
-    parts.json.serve<readonly LeaseId[], readonly Lease[]>(RENEW_METHOD, (_from, ids) => this.#renewHere(ids));
   }
 
   start(): void {
@@ -96,32 +92,24 @@ export class LeaseKeeper {
    * @throws DisterError `DISTER_ERR_LEASE_NOT_FOUND` if one has ended, then none is renewed; `DISTER_ERR_NO_LEADER`.
    */
   renew(ids: readonly LeaseId[]): Promise<readonly Lease[]> {
-    const { raft, self, json, clock } = this.#parts;
-    const attempt = async (): Promise<readonly Lease[]> => {
-      const { leader } = raft.status();
-      if (leader === null) throw new DisterError("DISTER_ERR_NO_LEADER");
-      if (leader === self) return this.#renewHere(ids);
-      return json.call<readonly LeaseId[], readonly Lease[]>(leader, RENEW_METHOD, ids, RENEW_MS);
-    };
-    return retryUntilKnown({ clock, holdMs: RENEW_MS, requestId: "", isRead: true, attempt });
+    const { peers, clock } = this.#parts;
+    const attempt = (): Promise<readonly Lease[]> => peers.atLeader("lease.renew", ids);
+    const holdMs = PEER_CALLS["lease.renew"].timeoutMs;
+    return retryUntilKnown({ clock, holdMs, requestId: "", isRead: true, attempt });
   }
 
-  async #renewHere(ids: readonly LeaseId[]): Promise<readonly Lease[]> {
-    const { raft, state, gateway, clock } = this.#parts;
-    const startMs = clock.nowMs();
-    const { term } = raft.status();
-    // A later leader starts the time of the lease after this, so that it cannot expire earlier than its owner expects.
-    await gateway.readBarrier(RENEW_MS);
+  /** Handles `lease.renew`, after its read barrier. */
+  renewAsLeader(ids: readonly LeaseId[]): readonly Lease[] {
+    const { state, clock } = this.#parts;
     const expiresMs = this.#expiresMs;
-    if (expiresMs === null || raft.status().term !== term)
-      throw new DisterError("DISTER_ERR_NOT_LEADER", { leader: "" });
+    if (expiresMs === null) throw new DisterError("DISTER_ERR_NO_LEADER");
     const leases = ids.map((id) => {
       const lease = state.lease(id);
       const isEnding = this.#ending.has(id) || expiresMs.get(id) === ORPHANED;
       if (lease === undefined || isEnding) throw new DisterError("DISTER_ERR_LEASE_NOT_FOUND", { id });
       return lease;
     });
-    for (const { id, ttlMs } of leases) expiresMs.set(id, Math.max(expiresMs.get(id) ?? 0, startMs + ttlMs));
+    for (const { id, ttlMs } of leases) expiresMs.set(id, Math.max(expiresMs.get(id) ?? 0, clock.nowMs() + ttlMs));
     return leases;
   }
 

@@ -2,7 +2,8 @@ import { ManualClock } from "@dister/testing";
 import type { Service } from "@dister/types";
 import { describe, expect, it } from "vitest";
 import { serviceOf } from "../../../test/service-of.ts";
-import { AskedLatencies, type LatenciesCall, latenciesReply } from "./asked-latencies.ts";
+import type { LatenciesCall } from "../../peers/member-messages.ts";
+import { AskedLatencies, latenciesReply } from "./asked-latencies.ts";
 
 function service(definedIndex: number, name = "db", count = 2): Service {
   const node = Array.from({ length: count }, (_, at) => ({ host: "h", port: at + 1 }));

@@ -1,21 +1,8 @@
 import type { Clock, Service } from "@dister/types";
+import type { LatenciesCall, LatenciesReply } from "../../peers/member-messages.ts";
 
 /** Latencies in milliseconds by position; undefined if unknown. */
 export type LatenciesMs = readonly (number | undefined)[];
-
-/** Method that returns the latencies of a service. */
-export const LATENCIES_METHOD = "balance.latencies";
-/** Time limit of the call. */
-export const LATENCIES_CALL_MS = 300;
-
-export interface LatenciesCall {
-  readonly name: string;
-  readonly definedIndex: number;
-}
-export interface LatenciesReply {
-  /** By position, null if unknown; empty if the node has another definition of the service or none. */
-  readonly latenciesMs: readonly (number | null)[];
-}
 
 /** Reply without any latency. */
 export const NOTHING_KNOWN: LatenciesReply = { latenciesMs: [] };

@@ -2,7 +2,7 @@ import { setImmediate as turn } from "node:timers/promises";
 import { ManualClock } from "@dister/testing";
 import type { Changes, LogId, NodeInfo, Propagation } from "@dister/types";
 import { describe, expect, it } from "vitest";
-import { FOLLOW_WAIT_MS } from "./calls.ts";
+import { FOLLOW_WAIT_MS } from "../../peers/client-messages.ts";
 import { ChangeStream } from "./change-stream.ts";
 
 /** A change stream whose clients poll on request of the test. */

@@ -1,5 +1,5 @@
 import type { Clock, LogId, NodeId, NodeInfo, Propagation, StateReader } from "@dister/types";
-import { FOLLOW_SILENT_MS_MAX, FOLLOW_WAIT_MS, type FollowReply } from "./calls.ts";
+import { FOLLOW_SILENT_MS_MAX, FOLLOW_WAIT_MS, type FollowReply } from "../../peers/client-messages.ts";
 
 /** Approximate maximum of changes in one reply: an entry is never split. */
 const CHANGES_MAX = 1_000;

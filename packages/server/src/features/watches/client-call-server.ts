@@ -10,25 +10,21 @@ import {
 } from "../../client-node/forwarded.ts";
 import type { MemberServices } from "../../node/member-state.ts";
 import type { NodeComponents } from "../../node/node-components.ts";
-import { JsonRpc } from "../../peers/json-rpc.ts";
 import {
-  CLIENT_CALL,
   CLIENT_HOLD_MS,
-  type FollowCall,
   type FollowReply,
   type ReadCall,
-  type ServiceCall,
   type ServiceReply,
-  type ServicesCall,
   type ServicesReply,
-} from "./calls.ts";
+} from "../../peers/client-messages.ts";
+import type { PeerRequest } from "../../peers/peer-calls.ts";
 import { ChangeStream } from "./change-stream.ts";
 
 /** Maximum length of a reply in characters, apart from its last item: well below a frame. */
 const REPLY_CHARS_MAX = 4 * 1024 * 1024;
 
 interface ClientCallNode {
-  readonly components: Pick<NodeComponents, "rpc" | "state" | "clock">;
+  readonly components: Pick<NodeComponents, "state" | "clock">;
   readonly reads: ServiceReads;
   /** @throws DisterError `DISTER_ERR_NOT_FORMED`. */
   member(): Pick<MemberServices, "gateway" | "raft">;
@@ -47,14 +43,9 @@ export class ClientCallServer {
   constructor(node: ClientCallNode) {
     this.#node = node;
     this.changes = new ChangeStream(node.components);
-    const json = new JsonRpc(node.components.rpc);
-    node.components.rpc.serve(CLIENT_CALL.request, (from, body) => this.#request(from, body));
-    json.serve<ServiceCall, ServiceReply>(CLIENT_CALL.service, (_from, call) => this.#service(call));
-    json.serve<ServicesCall, ServicesReply>(CLIENT_CALL.services, (_from, call) => this.#services(call));
-    json.serve<FollowCall, FollowReply>(CLIENT_CALL.follow, (from, call) => this.#follow(from, call));
   }
 
-  async #follow(from: NodeInfo, { after }: FollowCall): Promise<FollowReply> {
+  async follow({ after }: PeerRequest<"client.follow">, from: NodeInfo): Promise<FollowReply> {
     const reply = await this.changes.follow(from, after, () => this.#leader());
     const { state } = this.#node.components;
     if (state.access().tokens.size === 0) return reply;
@@ -62,7 +53,7 @@ export class ClientCallServer {
     return { compacted: false, keys: [], services: [], throughLogId, leader: this.#leader(), hasTokens: true };
   }
 
-  async #request(from: NodeInfo, body: Uint8Array): Promise<Uint8Array> {
+  async request(body: Uint8Array, from: NodeInfo): Promise<Uint8Array> {
     const forwarded = decodeForwarded<ForwardedRequest>(body);
     const request = { ...parseOrThrow(ForwardedRequestSchema, forwarded, "request"), body: forwarded.body };
     const { gateway } = this.#node.member();
@@ -70,13 +61,13 @@ export class ClientCallServer {
     return encodeForwarded(await this.#node.answer(request, from.ip));
   }
 
-  async #service(call: ServiceCall): Promise<ServiceReply> {
+  async service(call: PeerRequest<"client.service">): Promise<ServiceReply> {
     await this.#ready(call);
     const { value, logId } = await this.#node.reads.service(call.name, "local");
     return { service: value === undefined ? null : withoutSecrets(value), logId };
   }
 
-  async #services(call: ServicesCall): Promise<ServicesReply> {
+  async services(call: PeerRequest<"client.services">): Promise<ServicesReply> {
     await this.#ready(call);
     const { value, logId } = await this.#node.reads.services("local");
     const after = Buffer.from(call.after);

@@ -2,6 +2,7 @@ import { setImmediate as turn } from "node:timers/promises";
 import { ManualClock } from "@dister/testing";
 import { DisterError, membershipOf, type PeerRpc, type Propagation, ROLE } from "@dister/types";
 import { describe, expect, it } from "vitest";
+import { peersOver } from "../../../test/peers-over.ts";
 import { PropagationTracker } from "./propagation.ts";
 
 const HOLD_MS = 4_000;
@@ -31,7 +32,8 @@ class Bench {
       ports: () => ({ raft: 1, repl: 2, api: 3 }),
     };
     this.watchers = new PropagationTracker({
-      components: { rpc, clock: this.clock, self: { id: "A" } },
+      peers: peersOver(rpc),
+      components: { clock: this.clock, self: { id: "A" } },
       member: {
         raft: {
           get membership() {

@@ -11,18 +11,19 @@ import {
 import type { Self } from "../../cluster/identity/self.ts";
 import type { Gateway } from "../../gateway/gateway.ts";
 import type { NodeComponents } from "../../node/node-components.ts";
-import { JsonRpc } from "../../peers/json-rpc.ts";
-import type { AppliedCall } from "./calls.ts";
+import type { PeerRequest } from "../../peers/peer-calls.ts";
+import type { Peers } from "../../peers/peers.ts";
 import type { ChangeStream } from "./change-stream.ts";
 
-/** Call that waits until a member and its followers have a change. */
-const APPLIED_METHOD = "watchers.acknowledged";
+type AppliedCall = PeerRequest<"watchers.acknowledged">;
+
 /** Additional time for the answer of a member, in milliseconds. */
 const ANSWER_MS = 500;
 const RETRY_MS = 100;
 
 export interface PropagationNode {
-  readonly components: Pick<NodeComponents, "rpc" | "clock"> & { readonly self: Pick<Self, "id"> };
+  readonly components: Pick<NodeComponents, "clock"> & { readonly self: Pick<Self, "id"> };
+  readonly peers: Pick<Peers, "call">;
   readonly member: {
     readonly raft: { readonly membership: Membership };
     readonly gateway: Pick<Gateway, "applied">;
@@ -33,12 +34,9 @@ export interface PropagationNode {
 /** Waits until a change has reached all members and the client nodes that follow them. */
 export class PropagationTracker {
   readonly #node: PropagationNode;
-  readonly #json: JsonRpc;
 
   constructor(node: PropagationNode) {
     this.#node = node;
-    this.#json = new JsonRpc(node.components.rpc);
-    this.#json.serve<AppliedCall, Propagation>(APPLIED_METHOD, (_from, call) => this.#propagationHere(call));
   }
 
   /** Waits for all members; unreachable ones are reported as pending. */
@@ -64,7 +62,7 @@ export class PropagationTracker {
     for (;;) {
       const call: AppliedCall = { logId, waitMs: Math.max(0, deadlineMs - clock.nowMs()) };
       try {
-        return await (id === self.id ? this.#propagationHere(call) : this.#ask(id, call));
+        return await (id === self.id ? this.propagationHere(call) : this.#ask(id, call));
       } catch (error) {
         // Final errors: this node is stopping, or the member runs an older version.
         const final = id === self.id ? "DISTER_ERR_STOPPED" : "DISTER_ERR_PEER_METHOD";
@@ -78,11 +76,11 @@ export class PropagationTracker {
   }
 
   #ask(to: NodeId, call: AppliedCall): Promise<Propagation> {
-    return this.#json.call<AppliedCall, Propagation>(to, APPLIED_METHOD, call, call.waitMs + ANSWER_MS);
+    return this.#node.peers.call(to, "watchers.acknowledged", call, call.waitMs + ANSWER_MS);
   }
 
   /** This member counts as one: its later replies include the change. */
-  async #propagationHere({ logId, waitMs }: AppliedCall): Promise<Propagation> {
+  async propagationHere({ logId, waitMs }: AppliedCall): Promise<Propagation> {
     const { clients, components } = this.#node;
     const { clock } = components;
     const deadlineMs = clock.nowMs() + waitMs;

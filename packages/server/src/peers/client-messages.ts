@@ -1,13 +1,7 @@
-import type { LogId, NodeId, Service } from "@dister/types";
-import type { Consistency } from "../../api/api-node.ts";
+/** Requests, replies, and time limits of the calls from client nodes to servers. */
 
-/** Calls from client nodes to servers: forwarded HTTP requests, and updates for the registry and the cache. */
-export const CLIENT_CALL = {
-  request: "client.request",
-  service: "client.service",
-  services: "client.services",
-  follow: "client.follow",
-} as const;
+import type { LogId, NodeId, Service } from "@dister/types";
+import * as z from "zod";
 
 /**
  * Time limit of a server for a client's call, in milliseconds, so that the client can retry at another server in time.
@@ -29,46 +23,28 @@ export const FOLLOW_SILENT_MS_MAX = 3 * FOLLOW_WAIT_MS;
  */
 export const FOLLOW_FRESH_MS = FOLLOW_SILENT_MS_MAX - 100;
 
-export interface ReadCall {
-  readonly consistency: Consistency;
-  /**
-   * The server answers after it has applied this log id, so that the readers of a client node never see an older state.
-   */
-  readonly minLogId: LogId;
-}
+export const ReadCallSchema = z.object({
+  consistency: z.enum(["linearizable", "local"]),
+  /** The server replies after it has applied this log id, so that the readers of a client node never see an older state. */
+  minLogId: z.int().min(0),
+});
+export type ReadCall = z.output<typeof ReadCallSchema>;
 
 export interface ReadReply {
   readonly logId: LogId;
 }
 
-export interface ServiceCall extends ReadCall {
-  readonly name: string;
-}
 export interface ServiceReply extends ReadReply {
   /** Without secrets. */
   readonly service: Service | null;
 }
 
-export interface ServicesCall extends ReadCall {
-  /** Only services after this name. */
-  readonly after: string;
-}
 export interface ServicesReply extends ReadReply {
   /** Sorted by name, without secrets; a part of the list if it is large. */
   readonly services: readonly Service[];
   readonly more: boolean;
 }
 
-/** Waits until all followers have received the changes up to a log id, or for `waitMs`. */
-export interface AppliedCall {
-  readonly logId: LogId;
-  readonly waitMs: number;
-}
-
-/** Polls for changes after a log id. The server answers at the next change, or when the wait ends. */
-export interface FollowCall {
-  readonly after: LogId;
-}
 export type FollowReply =
   | { readonly compacted: true }
   | {

@@ -1,0 +1,65 @@
+/** Requests and replies of the calls between servers. Unknown fields of a request are ignored. */
+
+import type { CoreStatus } from "@dister/raft";
+import { type ClusterId, type NodeId, STATUS } from "@dister/types";
+import * as z from "zod";
+
+/** Reply of a founder to a proposal. */
+export interface FounderState {
+  readonly clusterId: ClusterId;
+  /** Cluster id of the accepted proposal, empty for none. */
+  readonly accepted: ClusterId;
+}
+
+/** The committed membership as known by a node. */
+export interface MembersView {
+  readonly ids: readonly NodeId[];
+  /** Index of its entry, 0 if none is known to be committed. */
+  readonly index: number;
+}
+
+/** A leadership and the replication progress of the members, as the leader reports them. */
+export interface LeaderView extends Pick<CoreStatus, "term" | "reason" | "lastIndex" | "progress"> {
+  readonly ledForMs: number;
+}
+
+export const LatenciesCallSchema = z.object({ name: z.string(), definedIndex: z.int().min(0) });
+export type LatenciesCall = z.output<typeof LatenciesCallSchema>;
+
+export interface LatenciesReply {
+  /** By position, null if unknown; empty if the node has another definition of the service or none. */
+  readonly latenciesMs: readonly (number | null)[];
+}
+
+export const ObserverReportSchema = z.object({
+  key: z.string(),
+  /** `definedIndex` of the checked instance. */
+  definedIndex: z.int().min(0),
+  /** Null before the checks have a result. */
+  status: z.literal(Object.values(STATUS)).nullable(),
+  /** With status 1: its last success had a warning. */
+  warning: z.boolean().optional(),
+  /** Output of its last check. */
+  output: z.string(),
+  /** Average latency of its successful checks in milliseconds, smoothed; null before the first. */
+  latencyMs: z.number().nullable(),
+  /** Number of completed checks. */
+  checks: z.int().min(0),
+});
+
+/** Result of a check at one observer. */
+export type ObserverReport = Readonly<z.output<typeof ObserverReportSchema>>;
+
+const ttlStatus = z.literal([true, false, "warning"]);
+
+/** A `TtlReport` of `@dister/health`. */
+export const TtlReportSchema = z.object({
+  key: z.string(),
+  ok: ttlStatus.nullable(),
+  ageMs: z.number(),
+  output: z.string().optional(),
+});
+
+/** Key of a check, its new status, and the output of the application. */
+export const TtlChangeSchema = z.tuple([z.string(), ttlStatus, z.string()]);
+export type TtlChange = z.output<typeof TtlChangeSchema>;

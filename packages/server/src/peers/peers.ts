@@ -1,0 +1,184 @@
+import type { CoreStatus } from "@dister/raft";
+import {
+  DisterError,
+  invariant,
+  isDisterError,
+  type NodeId,
+  type NodeInfo,
+  type PeerRpc,
+  ROLE,
+  roleName,
+} from "@dister/types";
+import { parseOrThrow } from "@dister/types/schemas";
+import type { CallOutcome } from "../metrics/metrics.ts";
+import {
+  type LeaderCall,
+  PEER_CALLS,
+  type PeerCall,
+  type PeerCaller,
+  type PeerCallKind,
+  type PeerHandlers,
+  type PeerReply,
+  type PeerRequest,
+} from "./peer-calls.ts";
+
+/** The parts of a member that its calls depend on. */
+export interface PeerMember {
+  readonly raft: Pick<CoreStatus, "leader" | "membership"> & { status(): Pick<CoreStatus, "term"> };
+  readonly gateway: { readBarrier(holdMs: number): Promise<void> };
+}
+
+export interface PeersParts {
+  readonly rpc: PeerRpc;
+  readonly self: NodeId;
+  /**
+   * Absent on a node that never becomes a member.
+   * @throws DisterError `DISTER_ERR_NOT_FORMED` while this node belongs to no cluster.
+   */
+  readonly member?: () => PeerMember;
+  /** Absent on a node that serves no data. */
+  readonly hasTokens?: () => boolean;
+  /** Called when an outgoing call has ended. */
+  readonly onEnded?: (method: string, outcome: CallOutcome) => void;
+}
+
+/** A handler of any call. The schema of the call guarantees the type of its request. */
+type Handler = (request: unknown, from: Pick<NodeInfo, "id">) => unknown;
+
+/** Sends and serves the calls of {@link PEER_CALLS}. Checks the caller and the request of each incoming call. */
+export class Peers {
+  readonly #parts: PeersParts;
+  readonly #handlers = new Map<PeerCall, Handler>();
+
+  constructor(parts: PeersParts) {
+    this.#parts = parts;
+  }
+
+  /** Registers the handlers of all calls, or of those in the type argument. */
+  serve<Served extends PeerCall = PeerCall>(handlers: NoInfer<PeerHandlers<Served>>): void {
+    for (const [name, handler] of Object.entries(handlers) as [PeerCall, Handler][]) {
+      this.#handlers.set(name, handler);
+      this.#parts.rpc.serve(name, (from, body) => this.#receive(name, from, body));
+    }
+  }
+
+  /**
+   * Calls another node.
+   * @param timeoutMs - overrides the time limit in the table.
+   * @throws DisterError as {@link PeerRpc.call}.
+   */
+  async call<N extends PeerCall>(
+    to: NodeId,
+    name: N,
+    request: PeerRequest<N>,
+    timeoutMs?: number,
+  ): Promise<PeerReply<N>> {
+    const kind: PeerCallKind = PEER_CALLS[name];
+    const options = { timeoutMs: timeoutMs ?? kind.timeoutMs };
+    const reply = await this.#counted(name, this.#parts.rpc.call(to, name, encode(kind, request), options));
+    return (kind.request === "bytes" ? reply : parseJson(reply)) as PeerReply<N>;
+  }
+
+  /**
+   * Runs a call on the leader, forwarding it if necessary, in one attempt.
+   * @throws DisterError `DISTER_ERR_NOT_FORMED`, `DISTER_ERR_NO_LEADER`, `DISTER_ERR_NOT_LEADER`, or as {@link Peers.call}.
+   */
+  async atLeader<N extends LeaderCall>(name: N, request: PeerRequest<N>, timeoutMs?: number): Promise<PeerReply<N>> {
+    const leader = this.#leader();
+    if (leader !== this.#parts.self) return this.call(leader, name, request, timeoutMs);
+    return (await this.#run(name, request, { id: leader })) as PeerReply<N>;
+  }
+
+  /** See {@link PeerRpc.hello}. */
+  hello(address: { host: string; raftPort: number }, options?: { timeoutMs: number }): Promise<NodeInfo> {
+    return this.#counted("hello", this.#parts.rpc.hello(address, options));
+  }
+
+  /** See {@link PeerRpc.ports}. */
+  ports(): ReturnType<PeerRpc["ports"]> {
+    return this.#parts.rpc.ports();
+  }
+
+  async #receive(name: PeerCall, from: NodeInfo, body: Uint8Array): Promise<Uint8Array> {
+    const kind: PeerCallKind = PEER_CALLS[name];
+    if (!this.#isAllowed(from, kind.from)) {
+      const caller = kind.from === "member" ? `${roleName(from.role)} that is not a member` : roleName(from.role);
+      throw new DisterError("DISTER_ERR_PEER_FORBIDDEN", { method: name, caller, allowed: kind.from });
+    }
+    const request = kind.request === "bytes" ? body : parseOrThrow(kind.request, parseJson(body), name);
+    const reply = await this.#run(name, request, from);
+    // After the read, whose state can be newer than the one before it.
+    if (kind.hasData && from.role === ROLE.client && this.#parts.hasTokens?.()) {
+      throw new DisterError("DISTER_ERR_TOKEN", { got: "none" });
+    }
+    return encode(kind, reply);
+  }
+
+  /** The handshake has verified that the credentials allow this role. */
+  #isAllowed({ id, role }: NodeInfo, allowed: PeerCaller): boolean {
+    if (allowed === "node") return true;
+    if (role === ROLE.client) return false;
+    return allowed === "server" || this.#member().raft.membership.members.some((member) => member.id === id);
+  }
+
+  async #run(name: PeerCall, request: unknown, from: Pick<NodeInfo, "id">): Promise<unknown> {
+    const kind: PeerCallKind = PEER_CALLS[name];
+    const handler = this.#handlers.get(name);
+    invariant(handler !== undefined, "a call has a handler");
+    if (kind.at === "leader") this.#assertLeader();
+    if (kind.readBarrier) {
+      const { raft, gateway } = this.#member();
+      const { term } = raft.status();
+      await gateway.readBarrier(kind.timeoutMs);
+      // A follower passes a barrier, too: through the new leader.
+      this.#assertLeader();
+      if (raft.status().term !== term) throw new DisterError("DISTER_ERR_NO_LEADER");
+    }
+    return handler(request, from);
+  }
+
+  #assertLeader(): void {
+    const leader = this.#leader();
+    if (leader !== this.#parts.self) throw new DisterError("DISTER_ERR_NOT_LEADER", { leader });
+  }
+
+  #leader(): NodeId {
+    const { leader } = this.#member().raft;
+    if (leader === null) throw new DisterError("DISTER_ERR_NO_LEADER");
+    return leader;
+  }
+
+  #member(): PeerMember {
+    invariant(this.#parts.member !== undefined, "only a member handles the calls of members");
+    return this.#parts.member();
+  }
+
+  async #counted<T>(method: string, call: Promise<T>): Promise<T> {
+    try {
+      const reply = await call;
+      this.#parts.onEnded?.(method, "ok");
+      return reply;
+    } catch (error) {
+      this.#parts.onEnded?.(method, classifyFailure(error));
+      throw error;
+    }
+  }
+}
+
+function encode(kind: PeerCallKind, message: unknown): Uint8Array {
+  return kind.request === "bytes" ? (message as Uint8Array) : new TextEncoder().encode(JSON.stringify(message ?? null));
+}
+
+function parseJson(body: Uint8Array): unknown {
+  try {
+    return JSON.parse(new TextDecoder("utf-8", { fatal: true }).decode(body));
+  } catch (cause) {
+    throw new DisterError("DISTER_ERR_MESSAGE", { reason: "the body of a call is not valid JSON" }, { cause });
+  }
+}
+
+function classifyFailure(error: unknown): CallOutcome {
+  if (isDisterError(error, "DISTER_ERR_TIMEOUT")) return "timeout";
+  if (isDisterError(error, "DISTER_ERR_PEER_UNREACHABLE")) return "unreachable";
+  return isDisterError(error, "DISTER_ERR_BUSY") ? "busy" : "refused";
+}

@@ -1,6 +1,5 @@
-import type { LogEntry, StateDigest } from "@dister/types";
+import type { LogEntry, Scheduler, StateDigest } from "@dister/types";
 import type { Table } from "./core/table.ts";
-import { TurnBudget } from "./core/turn-budget.ts";
 import { bytesOfState, type State } from "./state.ts";
 import { TABLES } from "./tables.ts";
 
@@ -20,8 +19,13 @@ const KEPT = 64;
  * differences that the checksums of rows do not, such as a flipped bit in memory.
  */
 export class StateDigests {
+  readonly #scheduler: Scheduler;
   #computed: readonly StateDigest[] = [];
   #isRunning = false;
+
+  constructor(scheduler: Scheduler) {
+    this.#scheduler = scheduler;
+  }
 
   /** The newest digests, oldest first. */
   get all(): readonly StateDigest[] {
@@ -51,13 +55,12 @@ export class StateDigests {
     void this.#compute(index, checksums);
   }
 
-  async #compute(index: number, checksums: readonly Iterable<readonly [number, number]>[]): Promise<void> {
-    const turns = new TurnBudget();
+  async #compute(index: number, checksums: readonly Iterable<number>[]): Promise<void> {
     let hash = 0;
     for (const ofTable of checksums) {
-      for (const [summand, bytes] of ofTable) {
+      for (const summand of ofTable) {
         hash = (hash + summand) >>> 0;
-        if (turns.isOver(bytes)) await turns.next();
+        if (this.#scheduler.isBusy) await this.#scheduler.next();
       }
     }
     this.#computed = [...this.#computed, { version: VERSION, index, hash }].slice(-KEPT);

@@ -12,6 +12,7 @@ import {
   type Lock,
   type Logger,
   type LogId,
+  type Scheduler,
   type Service,
   type StateDigest,
   type StateReader,
@@ -27,9 +28,10 @@ export class StoreReader implements StateReader {
   protected state: State;
   protected isClosed = false;
   protected readonly feed: ChangeFeed;
-  protected readonly stateDigests: StateDigests = new StateDigests();
+  protected readonly stateDigests: StateDigests;
 
-  protected constructor(logger: Logger, state: State) {
+  protected constructor(state: State, { logger, scheduler }: { logger: Logger; scheduler: Scheduler }) {
+    this.stateDigests = new StateDigests(scheduler);
     this.state = state;
     this.feed = new ChangeFeed(logger, state.appliedLogId);
   }

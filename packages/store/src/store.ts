@@ -1,3 +1,4 @@
+import { TurnScheduler } from "@dister/model";
 import {
   type CommandOutcome,
   DisterError,
@@ -8,17 +9,17 @@ import {
   type LogPosition,
   type Membership,
   type OutgoingSnapshot,
+  type Scheduler,
   type SnapshotContent,
   type SnapshotSink,
   type SnapshotSource,
   type StateMachine,
 } from "@dister/types";
 import { applyEntries } from "./apply.ts";
-import { TurnBudget } from "./core/turn-budget.ts";
 import { StoreReader } from "./reader.ts";
-import { refusal } from "./snapshot/chunks.ts";
-import type { Filled } from "./snapshot/filler.ts";
-import { IncomingPieces } from "./snapshot/incoming.ts";
+import { snapshotError } from "./snapshot/chunks.ts";
+import type { RestoredState } from "./snapshot/filler.ts";
+import { IncomingChunks } from "./snapshot/incoming.ts";
 import { OutgoingSnapshotFile } from "./snapshot/outgoing.ts";
 import { StoreSnapshotSink } from "./snapshot/sink.ts";
 import { describeState, type SavedState, StoreSnapshotSource } from "./snapshot/source.ts";
@@ -43,11 +44,13 @@ export interface StoreOptions {
    * With `:memory:`: size of snapshot chunks, 64 bytes to `LIMITS.snapshotChunkBytes` (default). Must be equal on all
    * nodes of a cluster, because their snapshots of one position are equal chunk by chunk.
    */
-  readonly pieceBytes?: number;
+  readonly chunkBytes?: number;
 }
 
 export interface StoreComponents {
   readonly logger: Logger;
+  /** Divides checkpoints, snapshots, and digests into turns of the event loop; default: one for this store alone. */
+  readonly scheduler?: Scheduler;
 }
 
 /**
@@ -57,7 +60,7 @@ export interface StoreComponents {
  */
 export async function openStore(given: { components: StoreComponents; options: StoreOptions }): Promise<Store> {
   const store = Store.open(given.components, given.options);
-  await store.adoptPieces();
+  await store.adoptSnapshots();
   return store;
 }
 
@@ -67,6 +70,7 @@ export async function openStore(given: { components: StoreComponents; options: S
  */
 export class Store extends StoreReader implements StateMachine<CommandOutcome> {
   readonly #logger: Logger;
+  readonly #scheduler: Scheduler;
   readonly #options: StoreOptions;
   readonly #snapshots = new Set<StoreSnapshotSource>();
   #persister: Persister;
@@ -76,7 +80,7 @@ export class Store extends StoreReader implements StateMachine<CommandOutcome> {
   #saved: SavedState;
   #durable: LogPosition;
   #sink: StoreSnapshotSink<State> | undefined;
-  readonly #incoming: IncomingPieces;
+  readonly #incoming: IncomingChunks;
   #outgoing: OutgoingSnapshotFile | undefined;
   /** The outgoing snapshot that is being built; concurrent requests wait for it. */
   #building: Promise<OutgoingSnapshotFile> | undefined;
@@ -93,13 +97,15 @@ export class Store extends StoreReader implements StateMachine<CommandOutcome> {
     return new Store(components, options);
   }
 
-  private constructor({ logger }: StoreComponents, options: StoreOptions) {
+  private constructor(components: StoreComponents, options: StoreOptions) {
+    const { logger, scheduler = new TurnScheduler({ nowMs: () => performance.now() }) } = components;
     const state = emptyState();
     const persister = load(state, TABLES, options);
-    super(logger, state);
+    super(state, { logger, scheduler });
+    this.#scheduler = scheduler;
     this.#logger = logger;
     this.#options = options;
-    this.#incoming = new IncomingPieces(options.path, logger);
+    this.#incoming = new IncomingChunks(options.path, logger);
     this.#persister = persister;
     this.#saved = describeState(state, TABLES);
     this.#durable = state.applied;
@@ -107,7 +113,7 @@ export class Store extends StoreReader implements StateMachine<CommandOutcome> {
   }
 
   /** Loads the incoming and outgoing snapshots of an earlier process; must be called first. */
-  async adoptPieces(): Promise<void> {
+  async adoptSnapshots(): Promise<void> {
     await this.#incoming.adopt(this.state.applied.index);
     this.#outgoing = await OutgoingSnapshotFile.adopt(this.#options.path, this.state.applied);
   }
@@ -193,8 +199,9 @@ export class Store extends StoreReader implements StateMachine<CommandOutcome> {
     if (this.#durable.index === this.state.applied.index) return;
     try {
       const saved = describeState(this.state, TABLES);
-      const turns = this.#options.path === MEMORY_PATH ? undefined : new TurnBudget();
-      await writeChanges(this.state, { tables: TABLES, persister: this.#persister, turns });
+      // `image` must not see a part of a checkpoint.
+      const scheduler = this.#options.path === MEMORY_PATH ? undefined : this.#scheduler;
+      await writeChanges(this.state, { tables: TABLES, persister: this.#persister, scheduler });
       const isDurable = await this.#persister.commit();
       this.#saved = saved;
       if (isDurable) this.#durable = saved.position;
@@ -249,7 +256,8 @@ export class Store extends StoreReader implements StateMachine<CommandOutcome> {
       reader = this.#persister.openReader();
       const source = new StoreSnapshotSource(reader, this.#saved, {
         tables: TABLES,
-        pieceBytes: this.#options.pieceBytes,
+        scheduler: this.#scheduler,
+        chunkBytes: this.#options.chunkBytes,
         onClose: (closed) => this.#snapshots.delete(closed),
       });
       this.#snapshots.add(source);
@@ -262,20 +270,15 @@ export class Store extends StoreReader implements StateMachine<CommandOutcome> {
 
   async restore(position: LogPosition, membership: Membership, content?: SnapshotContent): Promise<SnapshotSink> {
     this.#assertRunning();
-    const announced = { position, membership, content };
+    const meta = { position, membership, content };
     const next = this.#restoring.then(async () => {
       this.#sink?.suspend();
-      const pieces = await this.#incoming.of(announced);
+      const chunks = await this.#incoming.of(meta);
       this.#assertRunning();
-      const use = (filled: Filled<State>): Promise<void> => this.#serialize(() => this.#replace(position, filled));
-      this.#sink = new StoreSnapshotSink({
-        path: this.#options.path,
-        tables: TABLES,
-        emptyState,
-        announced,
-        pieces,
-        use,
-      });
+      const use = (restored: RestoredState<State>): Promise<void> =>
+        this.#serialize(() => this.#replace(position, restored));
+      const parts = { path: this.#options.path, tables: TABLES, emptyState, scheduler: this.#scheduler };
+      this.#sink = new StoreSnapshotSink({ ...parts, meta, chunks, use });
       return this.#sink;
     });
     this.#restoring = next.catch(() => undefined);
@@ -313,9 +316,9 @@ export class Store extends StoreReader implements StateMachine<CommandOutcome> {
   }
 
   /** Replaces the state and the database. A failure after the old database is closed is final. */
-  async #replace(position: LogPosition, { inMemory, state }: Filled<State>): Promise<void> {
+  async #replace(position: LogPosition, { inMemory, state }: RestoredState<State>): Promise<void> {
     this.#assertRunning();
-    if (position.index < this.state.applied.index) throw refusal("older than the state");
+    if (position.index < this.state.applied.index) throw snapshotError("older than the state");
     this.#endSnapshots();
     this.discardOutgoing();
     const { path } = this.#options;

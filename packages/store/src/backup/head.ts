@@ -2,7 +2,7 @@ import { isUtf8 } from "node:buffer";
 import { crc32 } from "node:zlib";
 import { BACKUP, decodeMembership, encodeMembership, invariant, type Membership } from "@dister/types";
 import { type BackupHead, BackupHeadSchema } from "@dister/types/schemas";
-import { refusal } from "../snapshot/chunks.ts";
+import { snapshotError } from "../snapshot/chunks.ts";
 
 //  byte 0                 8             12            16
 // +----------------------+-------------+-------------+-----------------+-----------+
@@ -30,14 +30,14 @@ export function encodeBackupHead(head: BackupHead): Buffer {
  */
 export function backupHeadLength(bytes: Buffer): number | undefined {
   const magic = bytes.subarray(0, MAGIC.length);
-  if (!magic.equals(MAGIC.subarray(0, magic.length))) throw refusal("not a dister backup");
+  if (!magic.equals(MAGIC.subarray(0, magic.length))) throw snapshotError("not a dister backup");
   if (bytes.length < BACKUP.fixedBytes) return undefined;
   const format = bytes.readUInt32BE(8);
   if (format < 1 || format > BACKUP.format) {
-    throw refusal(`unsupported format ${format}, expected 1 to ${BACKUP.format}`);
+    throw snapshotError(`unsupported format ${format}, expected 1 to ${BACKUP.format}`);
   }
   const length = bytes.readUInt32BE(12);
-  if (length > BACKUP.headBytesMax) throw refusal(`damaged head: invalid length ${length}`);
+  if (length > BACKUP.headBytesMax) throw snapshotError(`damaged head: invalid length ${length}`);
   return BACKUP.fixedBytes + length + CRC_BYTES;
 }
 
@@ -48,15 +48,15 @@ export function backupHeadLength(bytes: Buffer): number | undefined {
 export function decodeBackupHead(bytes: Buffer): { head: BackupHead; membership: Membership } {
   const crcAt = bytes.length - CRC_BYTES;
   if (crc32(bytes.subarray(0, crcAt)) !== bytes.readUInt32BE(crcAt)) {
-    throw refusal("damaged head: wrong checksum");
+    throw snapshotError("damaged head: wrong checksum");
   }
   const text = bytes.subarray(BACKUP.fixedBytes, crcAt);
   const read = isUtf8(text) ? BackupHeadSchema.safeParse(parsed(text.toString())) : undefined;
-  if (read?.success !== true) throw refusal("invalid head");
+  if (read?.success !== true) throw snapshotError("invalid head");
   try {
     return { head: read.data, membership: decodeMembership(encodeMembership(read.data.membership as Membership)) };
   } catch (error) {
-    throw refusal(`invalid head: ${(error as Error).message}`);
+    throw snapshotError(`invalid head: ${(error as Error).message}`);
   }
 }
 

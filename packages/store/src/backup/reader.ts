@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { BACKUP, LIMITS, type Membership } from "@dister/types";
 import type { BackupHead } from "@dister/types/schemas";
-import { refusal } from "../snapshot/chunks.ts";
+import { snapshotError } from "../snapshot/chunks.ts";
 import { backupHeadLength, decodeBackupHead } from "./head.ts";
 
 /** Parts of a backup, in this order: one head, its chunks, one end. */
@@ -36,20 +36,20 @@ export class BackupReader {
   finish(): void {
     if (this.#stage === "over") return;
     const bytes = this.#offset + this.#rest.length;
-    throw refusal(bytes === 0 ? "empty file" : `incomplete: it ends at byte ${bytes}`);
+    throw snapshotError(bytes === 0 ? "empty file" : `incomplete: it ends at byte ${bytes}`);
   }
 
   #next(): BackupPart | undefined {
     if (this.#stage === "head") return this.#head();
     if (this.#stage === "over") {
-      if (this.#rest.length > 0) throw refusal(`unexpected bytes after its end at byte ${this.#offset}`);
+      if (this.#rest.length > 0) throw snapshotError(`unexpected bytes after its end at byte ${this.#offset}`);
       return undefined;
     }
     if (this.#rest.length < LENGTH_BYTES) return undefined;
     const length = this.#rest.readUInt32BE(0);
     if (length === 0) return this.#end();
     if (length > LIMITS.snapshotChunkBytes) {
-      throw refusal(`damaged at byte ${this.#offset}: invalid chunk length ${length}`);
+      throw snapshotError(`damaged at byte ${this.#offset}: invalid chunk length ${length}`);
     }
     if (this.#rest.length < LENGTH_BYTES + length) return undefined;
     const offset = this.#offset;
@@ -75,9 +75,9 @@ export class BackupReader {
     const bytes = Number(end.readBigUInt64BE(2 * LENGTH_BYTES));
     if (chunks !== this.#chunks || bytes !== this.#offset) {
       const counted = `${this.#chunks} chunks and ${this.#offset} bytes`;
-      throw refusal(`damaged at byte ${offset}: got ${counted}, expected ${chunks} chunks and ${bytes} bytes`);
+      throw snapshotError(`damaged at byte ${offset}: got ${counted}, expected ${chunks} chunks and ${bytes} bytes`);
     }
-    if (!hash.equals(found)) throw refusal("damaged: wrong checksum of the file");
+    if (!hash.equals(found)) throw snapshotError("damaged: wrong checksum of the file");
     this.#stage = "over";
     return { type: "end", bytes, sha256: found.toString("hex") };
   }

@@ -2,7 +2,7 @@ import { DisterError, isDisterError, type LogPosition, type Membership, type Sna
 import type { BackupHead } from "@dister/types/schemas";
 import { KEY_TABLE } from "../keys/table.ts";
 import { SERVICE_TABLE } from "../services/table.ts";
-import { refusal } from "../snapshot/chunks.ts";
+import { snapshotError } from "../snapshot/chunks.ts";
 import { SnapshotReader } from "../snapshot/reader.ts";
 import type { State } from "../state.ts";
 import { TABLES } from "../tables.ts";
@@ -27,20 +27,20 @@ type ChunkWriter = Pick<SnapshotSink, "write">;
 
 /**
  * Restores a complete backup into a state machine; the state is in use when the promise resolves.
- * @param pieces - the file in any division.
+ * @param file - in parts of any size.
  * @param secrets - one of them decrypts the secrets of checks; without any, encrypted secrets are removed.
  * @throws DisterError `DISTER_ERR_SNAPSHOT` with position and reason, `DISTER_ERR_CONFIG` for a wrong secret; the
  *   target is then unchanged. Errors of the target.
  */
 export async function restoreBackup(
-  pieces: AsyncIterable<Uint8Array>,
+  file: AsyncIterable<Uint8Array>,
   target: BackupTarget,
   secrets: readonly string[] = [],
 ): Promise<VerifiedBackup> {
   let sink: SnapshotSink | undefined;
   let rewriter: ReturnType<typeof secretsRewriter> | undefined;
   try {
-    const sound = await readParts(pieces, async ({ index, term, salt }, membership) => {
+    const verified = await readParts(file, async ({ index, term, salt }, membership) => {
       const made = await target.restore({ index, term }, membership);
       sink = made;
       if (salt === undefined) return made;
@@ -49,7 +49,7 @@ export async function restoreBackup(
     });
     await writeAll(sink!, rewriter?.end() ?? []);
     await sink!.commit();
-    return sound;
+    return verified;
   } catch (error) {
     sink?.abort();
     throw error;
@@ -60,9 +60,9 @@ export async function restoreBackup(
  * Verifies a complete backup, with all checks of a restore.
  * @throws DisterError `DISTER_ERR_SNAPSHOT` with position and reason.
  */
-export async function inspectBackup(pieces: AsyncIterable<Uint8Array>): Promise<VerifiedBackup> {
+export async function inspectBackup(file: AsyncIterable<Uint8Array>): Promise<VerifiedBackup> {
   let reader: SnapshotReader<State> | undefined;
-  const sound = await readParts(pieces, async ({ index, term }, membership) => {
+  const verified = await readParts(file, async ({ index, term }, membership) => {
     const made = new SnapshotReader(TABLES, { position: { index, term }, membership });
     reader = made;
     return {
@@ -72,12 +72,12 @@ export async function inspectBackup(pieces: AsyncIterable<Uint8Array>): Promise<
     };
   });
   const { rows, appliedLogId } = reader!.finish();
-  const { keys, services, logid } = sound.head;
+  const { keys, services, logid } = verified.head;
   const count = ({ tag }: { tag: number }): number => rows.get(tag) ?? 0;
   if (count(KEY_TABLE) !== keys || count(SERVICE_TABLE) !== services || appliedLogId !== logid) {
-    throw refusal("the head has a different number of keys or services, or a different log id");
+    throw snapshotError("the head has a different number of keys or services, or a different log id");
   }
-  return sound;
+  return verified;
 }
 
 async function writeAll(sink: ChunkWriter, chunks: readonly Uint8Array[]): Promise<void> {
@@ -85,15 +85,15 @@ async function writeAll(sink: ChunkWriter, chunks: readonly Uint8Array[]): Promi
 }
 
 async function readParts(
-  pieces: AsyncIterable<Uint8Array>,
+  file: AsyncIterable<Uint8Array>,
   begin: (head: BackupHead, membership: Membership) => Promise<ChunkWriter>,
 ): Promise<VerifiedBackup> {
   const reader = new BackupReader();
   let head: BackupHead | undefined;
   let into: ChunkWriter | undefined;
   let end: { bytes: number; sha256: string } | undefined;
-  for await (const piece of pieces) {
-    for (const part of reader.push(piece)) {
+  for await (const bytes of file) {
+    for (const part of reader.push(bytes)) {
       if (part.type === "head") {
         head = part.head;
         into = await begin(head, part.membership);

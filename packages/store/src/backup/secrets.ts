@@ -5,7 +5,7 @@ import { DisterError, type ServiceConfig } from "@dister/types";
 import { parseDefinition, stringifyDefinition } from "../services/service-definition.ts";
 import type { DefinitionRow } from "../services/service-row.ts";
 import { SERVICE_TABLE } from "../services/table.ts";
-import { refusal } from "../snapshot/chunks.ts";
+import { snapshotError } from "../snapshot/chunks.ts";
 import { SnapshotRewriter } from "../snapshot/rewriter.ts";
 
 /** Converts the definition of a service from a snapshot. */
@@ -72,7 +72,7 @@ export async function secretsDecryption(candidates: readonly string[], salt: Uin
 function decrypt(parts: { keys: Buffer[]; nonce: Buffer; encrypted: string; definition: ServiceConfig }): unknown[] {
   const { keys, nonce, encrypted, definition } = parts;
   const bytes = Buffer.from(encrypted, "base64");
-  if (bytes.length < TAG_BYTES) throw refusal(`incomplete secrets of service ${definition.name}`);
+  if (bytes.length < TAG_BYTES) throw snapshotError(`incomplete secrets of service ${definition.name}`);
   for (const key of keys) {
     const decipher = createDecipheriv(CIPHER, key, nonce, { authTagLength: TAG_BYTES })
       .setAAD(Buffer.from(stringifyDefinition(definition)))
@@ -123,6 +123,6 @@ function parseEncrypted(text: string): ServiceConfig & { secrets?: string } {
     !read.node.every(isInstance) ||
     !["undefined", "string"].includes(typeof read.secrets)
   )
-    throw refusal("invalid fields of a service");
+    throw snapshotError("invalid fields of a service");
   return read;
 }

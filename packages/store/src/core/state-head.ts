@@ -17,7 +17,7 @@ export interface StateHead {
 
 export const POSITION: Codec<LogPosition> = struct<LogPosition>({ index: uint(), term: uint() });
 
-const MEMBERSHIP: Codec<Membership> = convert(text(1, ROW_BYTES_MAX), {
+export const MEMBERSHIP: Codec<Membership> = convert(text(1, ROW_BYTES_MAX), {
   pack: membershipJson,
   unpack: (json) => decodeMembership(Buffer.from(json)),
 });

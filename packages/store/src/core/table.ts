@@ -59,8 +59,8 @@ export interface Table<S, Row = unknown> extends TableBasics<S, Row> {
   load(state: S, read: ReadRows): void;
   /** Iterates over the encoded rows in the database, in the same order on every member. @throws BytesError */
   saved(read: ReadRows): Iterable<Uint8Array>;
-  /** Iterates over parts of a checksum that depends only on the rows, each with the number of bytes read for it. */
-  checksums(state: S): Iterable<readonly [summand: number, bytes: number]>;
+  /** Iterates over numbers whose sum depends only on the rows. Each takes little time to compute. */
+  checksums(state: S): Iterable<number>;
 }
 
 export function defineTable<S, Row>(definition: TableDefinition<S, Row>): Table<S, Row> {
@@ -79,11 +79,7 @@ export function defineTable<S, Row>(definition: TableDefinition<S, Row>): Table<
       }
     },
     saved: (read) => mapLazily(read(name), ([, cell]) => bytesIn(cell)),
-    checksums: (state) =>
-      mapLazily(rows(state).frozen(), (row) => {
-        const bytes = encode(codec, row);
-        return [crc32(bytes, table.tag), bytes.length];
-      }),
+    checksums: (state) => mapLazily(rows(state).frozen(), (row) => crc32(encode(codec, row), table.tag)),
   };
   return table;
 }

@@ -52,18 +52,21 @@ export function* savedRecords(read: ReadRows): Generator<KvRecord> {
   }
 }
 
-/** As `Table.checksums`. The checksums continue from block to block, because the division into blocks differs between members. */
-export function* blockChecksums(blocks: readonly KeyBlock[]): Generator<[summand: number, bytes: number]> {
+/**
+ * As `Table.checksums`. The checksums continue from block to block, because the division into blocks differs between
+ * members; the zeros before the result let the caller pause.
+ */
+export function* blockChecksums(blocks: readonly KeyBlock[]): Generator<number> {
   let [ofRecords, ofLargeValues] = [0, 0];
   for (const block of blocks) {
     if (block.count > 0) ofRecords = crc32(block.bytes, ofRecords);
-    yield [0, block.byteLength];
+    yield 0;
     for (let position = 0; position < block.count; position++) {
       const value = block.largeValue(position);
       if (value === undefined) continue;
       ofLargeValues = crc32(value, ofLargeValues);
-      yield [0, value.length];
+      yield 0;
     }
   }
-  yield [ofRecords + ofLargeValues, 0];
+  yield ofRecords + ofLargeValues;
 }

@@ -1,22 +1,23 @@
 import { type FileHandle, open } from "node:fs/promises";
 import { crc32 } from "node:zlib";
 import { invariant, LIMITS } from "@dister/types";
+import { decode, encode } from "../codec/codec.ts";
 import { diskError, FILE_MODE, removeFile } from "../sqlite/database-file.ts";
-import type { Pieces } from "./chunk-list.ts";
-import { bodyOfChunk, CHUNK_HEAD_BYTES, refusal } from "./chunks.ts";
+import { type ChunkList, SNAPSHOT_META, type SnapshotMeta } from "./chunk-list.ts";
+import { bodyOfChunk, CHUNK_HEAD_BYTES, snapshotError } from "./chunks.ts";
 
 // Blocks of equal size, docs/formats/snapshot.md: the head, then one chunk each; only the last can be shorter.
 //
 //  byte 0        4              8              12
 // +-------------+--------------+--------------+------------------------------+----------------------
-// | MAGIC DSNP  | LENGTH (text)|    CRC-32    | what the pieces are, as JSON | zeros to 262,144
+// | MAGIC DSNP  | LENGTH (meta)|    CRC-32    | identity of the snapshot     | zeros to 262,144
 // +-------------+--------------+--------------+------------------------------+----------------------
 const MAGIC = 0x44534e50;
 const HEAD_BYTES = 12;
 const BLOCK_BYTES = LIMITS.snapshotChunkBytes;
 
 /** Chunks of a snapshot in a file. All content is verified by checksums, so the file needs no sync. */
-export class PieceFile implements Pieces {
+export class ChunkFile implements ChunkList {
   readonly #path: string;
   readonly #handle: FileHandle;
   #count = 0;
@@ -25,22 +26,22 @@ export class PieceFile implements Pieces {
   #removed = false;
 
   /** Creates an empty file and replaces an existing one. @throws DisterError `DISTER_ERR_DISK`. */
-  static async create(path: string): Promise<PieceFile> {
+  static async create(path: string): Promise<ChunkFile> {
     removeFile(path);
-    return new PieceFile(path, await guarded("create", path, () => open(path, "wx+", FILE_MODE)));
+    return new ChunkFile(path, await guarded("create", path, () => open(path, "wx+", FILE_MODE)));
   }
 
   /** Opens a file and reads its head; undefined if the file or a valid head is missing. */
-  static async open(path: string): Promise<{ file: PieceFile; head: string } | undefined> {
+  static async open(path: string): Promise<{ file: ChunkFile; meta: SnapshotMeta } | undefined> {
     let handle: FileHandle;
     try {
       handle = await open(path, "r+");
     } catch {
       return undefined;
     }
-    const file = new PieceFile(path, handle);
-    const head = await file.#readHead().catch(() => undefined);
-    if (head !== undefined) return { file, head };
+    const file = new ChunkFile(path, handle);
+    const meta = await file.#readHead().catch(() => undefined);
+    if (meta !== undefined) return { file, meta };
     file.close();
     return undefined;
   }
@@ -64,7 +65,7 @@ export class PieceFile implements Pieces {
   }
 
   /** Counts the valid chunks from the start, at most `countMax`; later chunks are overwritten. */
-  async countSound(countMax: number): Promise<void> {
+  async countValidChunks(countMax: number): Promise<void> {
     for (this.#count = 0; this.#count < countMax; this.#count++) {
       try {
         await this.#readAt(this.#count);
@@ -75,8 +76,8 @@ export class PieceFile implements Pieces {
   }
 
   /** Writes the head, which identifies the snapshot. */
-  async writeHead(text: string): Promise<void> {
-    const body = Buffer.from(text);
+  async writeHead(meta: SnapshotMeta): Promise<void> {
+    const body = encode(SNAPSHOT_META, meta);
     invariant(HEAD_BYTES + body.length <= BLOCK_BYTES, `invalid head length ${body.length}`);
     const head = Buffer.alloc(HEAD_BYTES);
     head.writeUInt32BE(MAGIC, 0);
@@ -85,8 +86,8 @@ export class PieceFile implements Pieces {
     await this.#write(Buffer.concat([head, body]), 0);
   }
 
-  async append(piece: Uint8Array): Promise<void> {
-    await this.#write(piece, BLOCK_BYTES * (this.#count + 1));
+  async append(chunk: Uint8Array): Promise<void> {
+    await this.#write(chunk, BLOCK_BYTES * (this.#count + 1));
     this.#count++;
   }
 
@@ -130,19 +131,19 @@ export class PieceFile implements Pieces {
   async #readAt(at: number): Promise<Uint8Array> {
     const block = Buffer.allocUnsafeSlow(BLOCK_BYTES);
     const bytes = await this.#readBlock(block, BLOCK_BYTES * (at + 1));
-    if (bytes < CHUNK_HEAD_BYTES) throw refusal(`missing chunk ${at} in ${this.#path}`);
+    if (bytes < CHUNK_HEAD_BYTES) throw snapshotError(`missing chunk ${at} in ${this.#path}`);
     // A short last chunk can be followed by the rest of a longer, older one.
-    const piece = block.subarray(0, Math.min(bytes, CHUNK_HEAD_BYTES + block.readUInt32BE(0)));
-    bodyOfChunk(piece, at);
-    return piece;
+    const chunk = block.subarray(0, Math.min(bytes, CHUNK_HEAD_BYTES + block.readUInt32BE(0)));
+    bodyOfChunk(chunk, at);
+    return chunk;
   }
 
-  async #readHead(): Promise<string | undefined> {
+  async #readHead(): Promise<SnapshotMeta | undefined> {
     const block = Buffer.allocUnsafeSlow(BLOCK_BYTES);
     const bytes = await this.#readBlock(block, 0);
     if (bytes < HEAD_BYTES || block.readUInt32BE(0) !== MAGIC) return undefined;
     const body = block.subarray(HEAD_BYTES, HEAD_BYTES + block.readUInt32BE(4));
-    return crc32(body) === block.readUInt32BE(8) ? body.toString() : undefined;
+    return crc32(body) === block.readUInt32BE(8) ? decode(SNAPSHOT_META, body) : undefined;
   }
 
   /** Reads a block, which can end early at the end of the file, and returns the number of bytes. */

@@ -1,19 +1,28 @@
 import { invariant, type LogPosition, type Membership, type SnapshotContent } from "@dister/types";
+import { type Codec, text, uint } from "../codec/codec.ts";
+import { optional, struct } from "../codec/composite.ts";
+import { MEMBERSHIP, POSITION } from "../core/state-head.ts";
 import { bodyOfChunk } from "./chunks.ts";
 
 /** Identity of a snapshot, known before its chunks. */
-export interface Announced {
+export interface SnapshotMeta {
   readonly position: LogPosition;
   readonly membership: Membership;
   readonly content?: SnapshotContent | undefined;
 }
 
-/** The chunks of one snapshot in order: in a file ({@link PieceFile}) or in memory ({@link MemoryPieces}). */
-export interface Pieces {
+export const SNAPSHOT_META: Codec<SnapshotMeta> = struct<SnapshotMeta>({
+  position: POSITION,
+  membership: MEMBERSHIP,
+  content: optional(struct<SnapshotContent>({ digest: text(0, 64), pieceCount: uint(), byteCount: uint() })),
+});
+
+/** The chunks of one snapshot in order: in a file ({@link ChunkFile}) or in memory ({@link MemoryChunks}). */
+export interface ChunkList {
   /** Number of readable chunks. */
   readonly count: number;
   /** Appends the next chunk; one call at a time. */
-  append(piece: Uint8Array): Promise<void>;
+  append(chunk: Uint8Array): Promise<void>;
   /**
    * Returns a chunk by its number, from 0.
    * @throws DisterError `DISTER_ERR_SNAPSHOT` if the chunk is damaged.
@@ -30,8 +39,8 @@ export interface Pieces {
 }
 
 /** Chunks for an in-memory database: small, and lost with the process. */
-export class MemoryPieces implements Pieces {
-  #pieces: Uint8Array[] = [];
+export class MemoryChunks implements ChunkList {
+  #chunks: Uint8Array[] = [];
   #removed = false;
 
   get removed(): boolean {
@@ -39,18 +48,18 @@ export class MemoryPieces implements Pieces {
   }
 
   get count(): number {
-    return this.#pieces.length;
+    return this.#chunks.length;
   }
 
-  async append(piece: Uint8Array): Promise<void> {
-    this.#pieces.push(piece.slice());
+  async append(chunk: Uint8Array): Promise<void> {
+    this.#chunks.push(chunk.slice());
   }
 
   async read(at: number): Promise<Uint8Array> {
-    const piece = this.#pieces[at];
-    invariant(piece !== undefined, `invalid chunk number ${at} of ${this.#pieces.length}`);
-    bodyOfChunk(piece, at);
-    return piece;
+    const chunk = this.#chunks[at];
+    invariant(chunk !== undefined, `invalid chunk number ${at} of ${this.#chunks.length}`);
+    bodyOfChunk(chunk, at);
+    return chunk;
   }
 
   async settled(): Promise<void> {}
@@ -58,7 +67,7 @@ export class MemoryPieces implements Pieces {
   close(): void {}
 
   remove(): void {
-    this.#pieces = [];
+    this.#chunks = [];
     this.#removed = true;
   }
 }

@@ -12,7 +12,7 @@ export const CHUNK_HEAD_BYTES = 12;
 const BODY_BYTES_MAX = LIMITS.snapshotChunkBytes - CHUNK_HEAD_BYTES;
 
 /** The error for an unusable snapshot. */
-export function refusal(reason: string): DisterError {
+export function snapshotError(reason: string): DisterError {
   return new DisterError("DISTER_ERR_SNAPSHOT", { reason });
 }
 
@@ -88,12 +88,12 @@ export class ChunkCutter {
 export function bodyOfChunk(bytes: Uint8Array, sequence: number): Buffer {
   const chunk = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
   if (chunk.length <= CHUNK_HEAD_BYTES || chunk.length > CHUNK_HEAD_BYTES + BODY_BYTES_MAX) {
-    throw refusal(`invalid chunk length ${chunk.length}`);
+    throw snapshotError(`invalid chunk length ${chunk.length}`);
   }
-  if (chunk.readUInt32BE(0) !== chunk.length - CHUNK_HEAD_BYTES) throw refusal("wrong length of a chunk");
-  if (chunk.readUInt32BE(CRC_AT) !== checksum(chunk)) throw refusal("wrong checksum of a chunk");
+  if (chunk.readUInt32BE(0) !== chunk.length - CHUNK_HEAD_BYTES) throw snapshotError("wrong length of a chunk");
+  if (chunk.readUInt32BE(CRC_AT) !== checksum(chunk)) throw snapshotError("wrong checksum of a chunk");
   const got = chunk.readUInt32BE(4);
-  if (got !== sequence) throw refusal(`unexpected chunk ${got}, expected ${sequence}`);
+  if (got !== sequence) throw snapshotError(`unexpected chunk ${got}, expected ${sequence}`);
   return chunk.subarray(CHUNK_HEAD_BYTES);
 }
 

@@ -1,20 +1,20 @@
+import type { Scheduler } from "@dister/types";
 import type { StateHead } from "../core/state-head.ts";
 import { restoreRow, type Table } from "../core/table.ts";
-import { TurnBudget } from "../core/turn-budget.ts";
 import { writeChanges } from "../sqlite/checkpoint.ts";
 import { type Database, MEMORY_PATH, openForFilling } from "../sqlite/database.ts";
 import { prepareIncoming, removeDatabase, syncFile } from "../sqlite/database-file.ts";
 import { FilePersister, MemoryPersister, type Persister } from "../sqlite/persister.ts";
 import { withRowErrors } from "../sqlite/row-reader.ts";
 import { createTables } from "../sqlite/schema.ts";
-import type { Announced, Pieces } from "./chunk-list.ts";
+import type { ChunkList, SnapshotMeta } from "./chunk-list.ts";
 import { SnapshotReader } from "./reader.ts";
 
 /** Chunks between background syncs, which keep the final sync short. */
-const PIECES_PER_SYNC = 64;
+const CHUNKS_PER_SYNC = 64;
 
 /** The state of a filled database. A database in a file is closed and durable. */
-export interface Filled<S> {
+export interface RestoredState<S> {
   readonly inMemory: Persister | undefined;
   readonly state: S;
 }
@@ -22,7 +22,8 @@ export interface Filled<S> {
 export interface FillerOptions<S> {
   readonly tables: readonly Table<S>[];
   readonly emptyState: () => S;
-  readonly announced: Announced;
+  readonly meta: SnapshotMeta;
+  readonly scheduler: Scheduler;
 }
 
 /**
@@ -44,28 +45,27 @@ export class SnapshotFiller<S extends StateHead> {
    * @param assertActive - throws if the transfer has ended; called after every wait.
    * @throws DisterError `DISTER_ERR_SNAPSHOT`, `DISTER_ERR_STORE` for invalid rows, and errors of the disk.
    */
-  async fill(pieces: Pieces, assertActive: () => void): Promise<Filled<S>> {
-    const { tables, announced } = this.#options;
+  async fill(chunks: ChunkList, assertActive: () => void): Promise<RestoredState<S>> {
+    const { tables, meta, scheduler } = this.#options;
     const isFile = this.#path !== MEMORY_PATH;
     const state = this.#options.emptyState();
-    const reader = new SnapshotReader(tables, announced);
-    const turns = new TurnBudget();
-    const write = () => writeChanges(state, { tables, persister: this.#persister, turns: isFile ? turns : undefined });
-    for (let at = 0; at < pieces.count; at++) {
-      const piece = await pieces.read(at);
+    const reader = new SnapshotReader(tables, meta);
+    const write = () => writeChanges(state, { tables, persister: this.#persister, scheduler });
+    for (let at = 0; at < chunks.count; at++) {
+      const chunk = await chunks.read(at);
       assertActive();
-      for (const { table, row, bytes } of reader.read(piece)) {
+      for (const { table, row } of reader.read(chunk)) {
         withRowErrors(() => restoreRow(table, state, row));
-        if (!turns.isOver(bytes)) continue;
-        await turns.next();
+        if (!scheduler.isBusy) continue;
+        await scheduler.next();
         assertActive();
       }
       await write();
-      if (isFile && at % PIECES_PER_SYNC === PIECES_PER_SYNC - 1) await syncFile(this.#path);
+      if (isFile && at % CHUNKS_PER_SYNC === CHUNKS_PER_SYNC - 1) await syncFile(this.#path);
       assertActive();
     }
     const { position, appliedLogId, serviceLogId, logTimeMs } = reader.finish();
-    const { membership } = announced;
+    const { membership } = meta;
     const head: StateHead = {
       applied: position,
       appliedLogId,

@@ -1,6 +1,4 @@
 import {
-  type DisterError,
-  decodeMembership,
   isDisterError,
   type LogPosition,
   type Membership,
@@ -9,10 +7,9 @@ import {
 } from "@dister/types";
 import { MEMORY_PATH } from "../sqlite/database.ts";
 import { outgoingPath, removeFile } from "../sqlite/database-file.ts";
-import { PieceFile } from "./chunk-file.ts";
-import { type Announced, MemoryPieces, type Pieces } from "./chunk-list.ts";
-import { refusal } from "./chunks.ts";
-import { headOf } from "./incoming.ts";
+import { ChunkFile } from "./chunk-file.ts";
+import { type ChunkList, MemoryChunks, type SnapshotMeta } from "./chunk-list.ts";
+import { snapshotError } from "./chunks.ts";
 import type { StoreSnapshotSource } from "./source.ts";
 
 /**
@@ -23,14 +20,14 @@ export class OutgoingSnapshotFile implements OutgoingSnapshot {
   readonly position: LogPosition;
   readonly membership: Membership;
   readonly content: SnapshotContent;
-  readonly #pieces: Pieces;
+  readonly #chunks: ChunkList;
   #removed = false;
 
-  private constructor(announced: Required<Announced>, pieces: Pieces) {
-    this.position = announced.position;
-    this.membership = announced.membership;
-    this.content = announced.content!;
-    this.#pieces = pieces;
+  private constructor(meta: SnapshotMeta, chunks: ChunkList) {
+    this.position = meta.position;
+    this.membership = meta.membership;
+    this.content = meta.content!;
+    this.#chunks = chunks;
   }
 
   /**
@@ -39,21 +36,21 @@ export class OutgoingSnapshotFile implements OutgoingSnapshot {
    *   file is then removed.
    */
   static async build(path: string, source: StoreSnapshotSource): Promise<OutgoingSnapshotFile> {
-    const file = path === MEMORY_PATH ? undefined : await PieceFile.create(outgoingPath(path));
-    const pieces = file ?? new MemoryPieces();
+    const file = path === MEMORY_PATH ? undefined : await ChunkFile.create(outgoingPath(path));
+    const chunks = file ?? new MemoryChunks();
     try {
       let byteCount = 0;
-      for await (const piece of source.chunks) {
-        await pieces.append(piece);
-        byteCount += piece.length;
+      for await (const chunk of source.chunks) {
+        await chunks.append(chunk);
+        byteCount += chunk.length;
       }
-      const content = { digest: source.digest!, pieceCount: pieces.count, byteCount };
-      const announced = { position: source.position, membership: source.membership, content };
+      const content = { digest: source.digest!, pieceCount: chunks.count, byteCount };
+      const meta = { position: source.position, membership: source.membership, content };
       // The head is written last, so a file with a head is complete.
-      await file?.writeHead(headOf(announced));
-      return new OutgoingSnapshotFile(announced, pieces);
+      await file?.writeHead(meta);
+      return new OutgoingSnapshotFile(meta, chunks);
     } catch (error) {
-      pieces.remove();
+      chunks.remove();
       throw error;
     }
   }
@@ -61,11 +58,10 @@ export class OutgoingSnapshotFile implements OutgoingSnapshot {
   /** Loads the snapshot of an earlier process. Removes it if it is incomplete or newer than the state. */
   static async adopt(path: string, applied: LogPosition): Promise<OutgoingSnapshotFile | undefined> {
     if (path === MEMORY_PATH) return undefined;
-    const found = await PieceFile.open(outgoingPath(path));
-    const announced = found && announcedBy(found.head);
-    if (found !== undefined && announced !== undefined && announced.position.index <= applied.index) {
-      found.file.expect(announced.content.pieceCount);
-      return new OutgoingSnapshotFile(announced, found.file);
+    const found = await ChunkFile.open(outgoingPath(path));
+    if (found?.meta.content !== undefined && found.meta.position.index <= applied.index) {
+      found.file.expect(found.meta.content.pieceCount);
+      return new OutgoingSnapshotFile(found.meta, found.file);
     }
     found?.file.close();
     removeFile(outgoingPath(path));
@@ -81,13 +77,13 @@ export class OutgoingSnapshotFile implements OutgoingSnapshot {
 
   close(): void {
     this.#removed = true;
-    this.#pieces.close();
+    this.#chunks.close();
   }
 
   remove(): void {
     if (this.#removed) return;
     this.#removed = true;
-    this.#pieces.remove();
+    this.#chunks.remove();
   }
 
   /** True if the snapshot is no longer available. */
@@ -97,33 +93,16 @@ export class OutgoingSnapshotFile implements OutgoingSnapshot {
 
   async #read(at: number): Promise<Uint8Array> {
     try {
-      return await this.#pieces.read(at);
+      return await this.#chunks.read(at);
     } catch (error) {
       this.#assertAvailable();
       // Remove an unreadable file, so that the next request builds a new snapshot.
       this.remove();
-      throw refusal(`read failed: ${isDisterError(error) ? error.message : "disk error"}`);
+      throw snapshotError(`read failed: ${isDisterError(error) ? error.message : "disk error"}`);
     }
   }
 
   #assertAvailable(): void {
-    if (this.#removed) throw discarded();
-  }
-}
-
-function discarded(): DisterError {
-  return refusal("discarded during the transfer");
-}
-
-function announcedBy(head: string): (Required<Announced> & { content: SnapshotContent }) | undefined {
-  try {
-    const { v, index, term, membership, digest, pieceCount, byteCount } = JSON.parse(head);
-    const numbers = [index, term, pieceCount, byteCount];
-    if (v !== 1 || !numbers.every((number) => Number.isSafeInteger(number) && number >= 0)) return undefined;
-    if (typeof digest !== "string" || !/^[0-9a-f]{64}$/.test(digest)) return undefined;
-    const content = { digest, pieceCount, byteCount };
-    return { position: { index, term }, membership: decodeMembership(Buffer.from(membership)), content };
-  } catch {
-    return undefined;
+    if (this.#removed) throw snapshotError("discarded during the transfer");
   }
 }

@@ -1,7 +1,7 @@
 import { BytesError } from "../codec/bytes.ts";
 import { decode, encode } from "../codec/codec.ts";
 import type { Table } from "../core/table.ts";
-import { ChunkCutter, refusal } from "./chunks.ts";
+import { ChunkCutter, snapshotError } from "./chunks.ts";
 import { END_TAG, encodeRecord, RecordSplitter, type SnapshotRecord } from "./records.ts";
 
 /**
@@ -27,7 +27,7 @@ export class SnapshotRewriter<Row> {
     try {
       for (const record of this.#splitter.split(chunk)) this.#cutter.add(this.#rewritten(record));
     } catch (error) {
-      throw error instanceof BytesError ? refusal(error.message) : error;
+      throw error instanceof BytesError ? snapshotError(error.message) : error;
     }
     return this.#cutter.take();
   }

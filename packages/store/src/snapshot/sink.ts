@@ -2,17 +2,17 @@ import { isDisterError, type SnapshotSink } from "@dister/types";
 import type { StateHead } from "../core/state-head.ts";
 import { databaseError } from "../sqlite/database-error.ts";
 import { incomingPath } from "../sqlite/database-file.ts";
-import type { Pieces } from "./chunk-list.ts";
-import { bodyOfChunk, refusal } from "./chunks.ts";
-import { type Filled, type FillerOptions, SnapshotFiller } from "./filler.ts";
+import type { ChunkList } from "./chunk-list.ts";
+import { bodyOfChunk, snapshotError } from "./chunks.ts";
+import { type FillerOptions, type RestoredState, SnapshotFiller } from "./filler.ts";
 
 /** Parameters from the store of a sink. */
 interface SinkOptions<S> extends FillerOptions<S> {
   readonly path: string;
   /** Destination of the chunks; existing ones count as received. */
-  readonly pieces: Pieces;
+  readonly chunks: ChunkList;
   /** Replaces the current database with the new one. */
-  readonly use: (filled: Filled<S>) => Promise<void>;
+  readonly use: (restored: RestoredState<S>) => Promise<void>;
 }
 
 /** Receives a snapshot: first all chunks, then builds a new database next to the current one. */
@@ -27,16 +27,16 @@ export class StoreSnapshotSink<S extends StateHead> implements SnapshotSink {
   }
 
   get pieceCount(): number {
-    return this.#options.pieces.count;
+    return this.#options.chunks.count;
   }
 
   write(chunk: Uint8Array): Promise<void> {
     return this.#step(async () => {
-      const { pieces, announced } = this.#options;
-      bodyOfChunk(chunk, pieces.count);
-      const countMax = announced.content?.pieceCount ?? Number.MAX_SAFE_INTEGER;
-      if (pieces.count >= countMax) throw refusal(`too many chunks: expected ${countMax}`);
-      await pieces.append(chunk);
+      const { chunks, meta } = this.#options;
+      bodyOfChunk(chunk, chunks.count);
+      const countMax = meta.content?.pieceCount ?? Number.MAX_SAFE_INTEGER;
+      if (chunks.count >= countMax) throw snapshotError(`too many chunks: expected ${countMax}`);
+      await chunks.append(chunk);
     });
   }
 
@@ -44,10 +44,10 @@ export class StoreSnapshotSink<S extends StateHead> implements SnapshotSink {
     return this.#step(async () => {
       const filler = new SnapshotFiller(this.#incoming, this.#options);
       try {
-        const filled = await filler.fill(this.#options.pieces, () => this.#assertActive());
-        this.#ended = refusal("already restored");
-        this.#options.pieces.remove();
-        await this.#options.use(filled);
+        const restored = await filler.fill(this.#options.chunks, () => this.#assertActive());
+        this.#ended = snapshotError("already restored");
+        this.#options.chunks.remove();
+        await this.#options.use(restored);
       } catch (error) {
         await filler.discard();
         throw error;
@@ -57,13 +57,13 @@ export class StoreSnapshotSink<S extends StateHead> implements SnapshotSink {
 
   abort(): void {
     if (this.#ended !== undefined) return;
-    this.#ended = refusal("aborted");
-    this.#options.pieces.remove();
+    this.#ended = snapshotError("aborted");
+    this.#options.chunks.remove();
   }
 
   suspend(): void {
-    if (this.#options.announced.content === undefined) return this.abort();
-    this.#ended ??= refusal("suspended");
+    if (this.#options.meta.content === undefined) return this.abort();
+    this.#ended ??= snapshotError("suspended");
   }
 
   #assertActive(): void {
@@ -79,7 +79,7 @@ export class StoreSnapshotSink<S extends StateHead> implements SnapshotSink {
       const error = sinkError(databaseError(thrown, this.#incoming));
       if (this.#ended === undefined) {
         this.#ended = error;
-        this.#options.pieces.remove();
+        this.#options.chunks.remove();
       }
       throw error;
     }
@@ -89,5 +89,5 @@ export class StoreSnapshotSink<S extends StateHead> implements SnapshotSink {
 /** Attributes rows that the database rejects to the snapshot, not to the store. */
 function sinkError(error: unknown): Error {
   const refused = isDisterError(error, "DISTER_ERR_STORE");
-  return refused ? refusal(String(error.details["reason"])) : (error as Error);
+  return refused ? snapshotError(String(error.details["reason"])) : (error as Error);
 }

@@ -1,11 +1,17 @@
-import { invariant, type LogPosition, type Membership, NO_MEMBERSHIP, type SnapshotSource } from "@dister/types";
+import {
+  invariant,
+  type LogPosition,
+  type Membership,
+  NO_MEMBERSHIP,
+  type Scheduler,
+  type SnapshotSource,
+} from "@dister/types";
 import { encode } from "../codec/codec.ts";
 import { membershipJson, type StateHead } from "../core/state-head.ts";
 import type { ReadRows, Table } from "../core/table.ts";
-import { TurnBudget } from "../core/turn-budget.ts";
 import type { Database } from "../sqlite/database.ts";
 import { readHead, rowReader, withRowErrors } from "../sqlite/row-reader.ts";
-import { ChunkCutter, refusal } from "./chunks.ts";
+import { ChunkCutter, snapshotError } from "./chunks.ts";
 import { END_TAG, encodeRecord, HEADER, HEADER_TAG, SNAPSHOT_VERSION, type SnapshotHeader } from "./records.ts";
 
 /** Facts about the state in the database. */
@@ -15,7 +21,8 @@ export interface SavedState extends Omit<SnapshotHeader, "version" | "membership
 
 interface SourceOptions {
   readonly tables: readonly Pick<Table<never>, "tag" | "saved">[];
-  readonly pieceBytes: number | undefined;
+  readonly scheduler: Scheduler;
+  readonly chunkBytes: number | undefined;
   readonly onClose: (source: StoreSnapshotSource) => void;
 }
 
@@ -69,16 +76,16 @@ export class StoreSnapshotSource implements SnapshotSource {
   }
 
   async *#produce(): AsyncGenerator<Uint8Array> {
-    const cutter = new ChunkCutter(this.#options.pieceBytes);
-    const turns = new TurnBudget();
+    const { scheduler, chunkBytes } = this.#options;
+    const cutter = new ChunkCutter(chunkBytes);
     for (;;) {
-      if (this.#closed) throw refusal("closed before all chunks were read");
+      if (this.#closed) throw snapshotError("closed before all chunks were read");
       const { value: record, done } = withRowErrors(() => this.#records.next());
       if (done === true) break;
       cutter.add(record);
       // `yield*` would wait for a promise after every record.
       for (const chunk of cutter.take()) yield chunk;
-      if (turns.isOver(record.length)) await turns.next();
+      if (scheduler.isBusy) await scheduler.next();
     }
     const hash = cutter.digest();
     cutter.add(encodeRecord(END_TAG, hash));

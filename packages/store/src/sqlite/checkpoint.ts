@@ -1,7 +1,7 @@
+import type { Scheduler } from "@dister/types";
 import { encode } from "../codec/codec.ts";
 import { STATE_HEAD, type StateHead } from "../core/state-head.ts";
 import type { RowChange, Table } from "../core/table.ts";
-import type { TurnBudget } from "../core/turn-budget.ts";
 import type { Persister } from "./persister.ts";
 import { HEAD_TABLE } from "./schema.ts";
 
@@ -11,23 +11,22 @@ const BATCH_BYTES = 256 * 1024;
 /**
  * Adds the head and the changed rows of a state to the transaction of a persister. Each row is written once, however often it
  * has changed. The changes are those at the time of the call: the state can change while they are written.
- * @param parts.turns - undefined: never waits for a later turn of the event loop.
+ * @param parts.scheduler - undefined: never waits for a later turn of the event loop.
  */
 export async function writeChanges<S extends StateHead>(
   state: S,
-  parts: { tables: readonly Table<S>[]; persister: Persister; turns: TurnBudget | undefined },
+  parts: { tables: readonly Table<S>[]; persister: Persister; scheduler: Scheduler | undefined },
 ): Promise<void> {
-  const { tables, persister, turns } = parts;
+  const { tables, persister, scheduler } = parts;
   const changes = tables.map((table) => table.takeChanges(state));
   let batch: RowChange[] = [[HEAD_TABLE, 0, encode(STATE_HEAD, state)]];
   let batchBytes = 0;
   for (const ofTable of changes) {
     for (const change of ofTable) {
       const [, key, cell] = change;
-      const bytes = String(key).length + (cell?.length ?? 0);
       batch.push(change);
-      batchBytes += bytes;
-      if (turns?.isOver(bytes)) await turns.next();
+      batchBytes += String(key).length + (cell?.length ?? 0);
+      if (scheduler?.isBusy) await scheduler.next();
       if (batchBytes < BATCH_BYTES) continue;
       await persister.write(batch);
       [batch, batchBytes] = [[], 0];

@@ -16,7 +16,7 @@ export function incomingPath(path: string): string {
 }
 
 /** File with the received chunks of an incomplete snapshot; it survives the process. */
-export function incomingPiecesPath(path: string): string {
+export function incomingChunksPath(path: string): string {
   return `${path}.incoming-pieces`;
 }
 

@@ -14,6 +14,7 @@ import {
   NO_MEMBERSHIP,
   type NodeId,
 } from "@dister/types";
+import { countingScheduler } from "./counting-scheduler.ts";
 import { MachineDisk } from "./disk.ts";
 import type { DatabaseImage } from "./instrumented-state.ts";
 import type { InvariantChecker } from "./invariant-checker.ts";
@@ -117,8 +118,8 @@ export class Machine {
       if (!process.isAlive) return;
       const { image } = this;
       const state = await openStore({
-        components: { logger },
-        options: { path: ":memory:", pieceBytes: PIECE_BYTES, ...(image === null ? {} : { image }) },
+        components: { logger, scheduler: countingScheduler() },
+        options: { path: ":memory:", chunkBytes: PIECE_BYTES, ...(image === null ? {} : { image }) },
       });
       if (!process.isAlive) return void state.close();
       process.opened(log, state);

@@ -28,12 +28,34 @@ const rule = (name, from, allowed) => ({
   to: { path: "^(packages|apps|tools)/", pathNot: [from, ...folder(allowed)] },
 });
 
+// The folders of the store, each with those that it may import. `backup` also uses the list of tables in the root.
+const STORE_FOLDERS = {
+  codec: [],
+  core: ["codec"],
+  sqlite: ["codec", "core"],
+  snapshot: ["codec", "core", "sqlite"],
+  access: ["codec", "core"],
+  keys: ["codec", "core"],
+  services: ["codec", "core"],
+  requests: ["codec", "core", "keys"],
+  leases: ["codec", "core", "keys", "services"],
+  txn: ["codec", "core", "keys", "leases", "requests"],
+  backup: ["codec", "core", "snapshot", "keys", "services", "tables\\.ts", "state\\.ts"],
+};
+const storeRule = ([name, allowed]) => ({
+  name: `store-${name}`,
+  severity: "error",
+  from: { path: `^packages/store/src/${name}/`, pathNot: "\\.test\\.ts$" },
+  to: { path: "^packages/store/src/", pathNot: `^packages/store/src/(${[name, ...allowed].join("|")})(/|$)` },
+});
+
 export default {
   forbidden: [
     { name: "no-circle", severity: "error", from: {}, to: { circular: true, dependencyTypesNot: ["type-only"] } },
     { name: "no-unresolvable", severity: "error", from: {}, to: { couldNotResolve: true } },
     ...Object.entries(MAY).map(([name, allowed]) => rule(`packages-${name}`, `^packages/${name}/`, allowed)),
     ...Object.entries(APPS).map(([name, allowed]) => rule(`apps-${name}`, `^apps/${name}/`, allowed)),
+    ...Object.entries(STORE_FOLDERS).map(storeRule),
     {
       name: "no-deep-import",
       comment:

@@ -49,6 +49,8 @@ interface Link {
 interface Call {
   readonly to: NodeId;
   readonly timer: Timer;
+  /** For the handler. */
+  readonly closing: AbortController;
   settle(result: Uint8Array | DisterError): void;
 }
 
@@ -178,10 +180,11 @@ export class MemoryPeer implements Transport, PeerRpc {
       const timer = this.#wires.clock.setTimer(leftMs, () => {
         settle(new DisterError("DISTER_ERR_TIMEOUT", { what: `call ${method}`, timeoutMs: options.timeoutMs }));
       });
-      this.#calls.set(number, { to, timer, settle });
+      const closing = new AbortController();
+      this.#calls.set(number, { to, timer, closing, settle });
       const [info, copy] = [this.#self(), body.slice()];
       this.#wires.carry({ from: this.id, to, name: "call", lossy: true }, () => {
-        void target.#answer(info, method, copy).then((result) => {
+        void target.#answer(info, method, copy, closing.signal).then((result) => {
           this.#wires.carry({ from: to, to: this.id, name: "call", lossy: true }, () => settle(result));
         });
       });
@@ -294,12 +297,17 @@ export class MemoryPeer implements Transport, PeerRpc {
     }
   }
 
-  async #answer(from: NodeInfo, method: string, body: Uint8Array): Promise<Uint8Array | DisterError> {
+  async #answer(
+    from: NodeInfo,
+    method: string,
+    body: Uint8Array,
+    closed: AbortSignal,
+  ): Promise<Uint8Array | DisterError> {
     const handler = this.#handlers.get(method);
     if (this.#closed) return new Promise(() => {});
     if (handler === undefined) return new DisterError("DISTER_ERR_PEER_METHOD", { peer: this.id, method });
     try {
-      return (await handler(from, body)).slice();
+      return (await handler(from, body, closed)).slice();
     } catch (error) {
       if (!isDisterError(error)) return new DisterError("DISTER_ERR_INTERNAL");
       return new DisterError(error.code, error.details, { message: error.message });
@@ -321,7 +329,10 @@ export class MemoryPeer implements Transport, PeerRpc {
   }
 
   #failCalls(peer: NodeId, reason: string): void {
-    for (const call of [...this.#calls.values()]) if (call.to === peer) call.settle(unreachable(peer, reason, true));
+    for (const call of [...this.#calls.values()].filter(({ to }) => to === peer)) {
+      call.settle(unreachable(peer, reason, true));
+      call.closing.abort();
+    }
   }
 
   async *#stream(target: MemoryPeer, chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {

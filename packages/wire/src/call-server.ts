@@ -1,13 +1,20 @@
+import { setMaxListeners } from "node:events";
 import { DisterError, isDisterError, LIMITS, type Logger, type NodeInfo, type RpcHandler } from "@dister/types";
 import { decodeCall, encodeFailureFrame } from "./call-codec.ts";
 import type { Connection } from "./connection.ts";
 import { encodeFrame, FRAME_KIND, type Frame } from "./frame.ts";
 
+/** The calls of one connection. */
+interface Caller {
+  running: number;
+  readonly closed: AbortSignal;
+}
+
 /** Runs the handlers for calls from other nodes and sends their replies. */
 export class CallServer {
   readonly #logger: Logger;
   readonly #handlers = new Map<string, RpcHandler>();
-  readonly #running = new WeakMap<Connection, number>();
+  readonly #callers = new WeakMap<Connection, Caller>();
 
   constructor(logger: Logger) {
     this.#logger = logger;
@@ -21,16 +28,27 @@ export class CallServer {
   take(connection: Connection, from: NodeInfo, ownId: () => string, frame: Frame): void {
     const { method, body } = decodeCall(frame.body);
     const handler = this.#handlers.get(method);
-    const running = this.#running.get(connection) ?? 0;
+    const caller = this.#callers.get(connection) ?? this.#accept(connection);
     if (handler === undefined) {
       this.#fail(connection, frame, new DisterError("DISTER_ERR_PEER_METHOD", { peer: ownId(), method }));
-    } else if (running >= LIMITS.peerCallsMax) {
+    } else if (caller.running >= LIMITS.peerCallsMax) {
       const details = { what: `calls of peer ${from.id}`, limit: LIMITS.peerCallsMax };
       this.#fail(connection, frame, new DisterError("DISTER_ERR_BUSY", details));
     } else {
-      this.#running.set(connection, running + 1);
-      void this.#run({ connection, frame, method }, () => handler(from, body));
+      caller.running++;
+      void this.#run({ connection, frame, method }, () => handler(from, body, caller.closed)).then(
+        () => caller.running--,
+      );
     }
+  }
+
+  #accept(connection: Connection): Caller {
+    const closing = new AbortController();
+    const caller = { running: 0, closed: closing.signal };
+    setMaxListeners(LIMITS.peerCallsMax, closing.signal);
+    connection.onClose(() => closing.abort());
+    this.#callers.set(connection, caller);
+    return caller;
   }
 
   async #run(
@@ -46,8 +64,6 @@ export class CallServer {
         this.#logger.error("call handler failed", { method, reason });
       }
       this.#fail(connection, frame, error);
-    } finally {
-      this.#running.set(connection, (this.#running.get(connection) ?? 1) - 1);
     }
   }
 

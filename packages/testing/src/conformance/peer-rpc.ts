@@ -148,6 +148,20 @@ function answerChecks(check: LabCheck): void {
 }
 
 function failureChecks(check: LabCheck): void {
+  check("the signal of a handler aborts when its caller has closed the connection", async (lab) => {
+    const { a, b } = await pair(lab);
+    let signal: AbortSignal | undefined;
+    b.rpc.serve("wait", (_from, _body, closed) => {
+      signal = closed;
+      return never();
+    });
+    follow(a.rpc.call(B, "wait", bytes(), { timeoutMs: 600_000 }));
+    await lab.until(() => signal !== undefined, "the handler runs");
+    expect(signal?.aborted === false, "the signal has not aborted yet");
+    a.transport.removePeer(B);
+    await lab.until(() => signal?.aborted === true, "the signal aborts");
+  });
+
   check("a DisterError of the peer arrives with code, details, and message", async (lab) => {
     const { a, b } = await pair(lab);
     b.rpc.serve("refuse", () =>

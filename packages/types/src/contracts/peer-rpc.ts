@@ -4,8 +4,9 @@ import type { NodeInfo, Ports } from "../cluster/node-info.ts";
 /**
  * Handles a call. A thrown DisterError reaches the caller with code, details, and message; other errors become internal
  * errors.
+ * @param closed - aborts when the connection of the call has closed. All its calls share it.
  */
-export type RpcHandler = (from: NodeInfo, body: Uint8Array) => Promise<Uint8Array>;
+export type RpcHandler = (from: NodeInfo, body: Uint8Array, closed: AbortSignal) => Promise<Uint8Array>;
 
 /**
  * Calls between nodes: forwarded writes and reads, joining, founding.

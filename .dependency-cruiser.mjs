@@ -42,12 +42,27 @@ const STORE_FOLDERS = {
   txn: ["codec", "core", "keys", "leases", "requests"],
   backup: ["codec", "core", "snapshot", "keys", "services", "tables\\.ts", "state\\.ts"],
 };
-const storeRule = ([name, allowed]) => ({
-  name: `store-${name}`,
-  severity: "error",
-  from: { path: `^packages/store/src/${name}/`, pathNot: "\\.test\\.ts$" },
-  to: { path: "^packages/store/src/", pathNot: `^packages/store/src/(${[name, ...allowed].join("|")})(/|$)` },
-});
+// The folders of types and of the server, lowest first: each imports only those before it.
+const TYPES_FOLDERS = [
+  ...["base", "schema", "cluster", "contracts", "system", "config"],
+  ...["access", "keys", "services", "leases", "watches", "admin", "state", "api", "schemas"],
+];
+const SERVER_FOLDERS = [
+  ...["metrics", "peers", "cluster/identity", "cluster/discovery", "cluster/founding", "cluster/membership"],
+  ...["cluster/member-state\\.ts", "gateway", "dispatch", "transport"],
+  ...["watches", "client-nodes", "keys", "leases", "services", "health", "tokens", "admin"].map(
+    (name) => `features/${name}`,
+  ),
+  ...["client-node", "node"],
+];
+const layers = (names) => Object.fromEntries(names.map((name, at) => [name, names.slice(0, at)]));
+const folderRules = (name, folders) =>
+  Object.entries(folders).map(([folder, allowed]) => ({
+    name: `${name}-${folder}`,
+    severity: "error",
+    from: { path: `^packages/${name}/src/${folder}(/|$)`, pathNot: "\\.test\\.ts$" },
+    to: { path: `^packages/${name}/src/`, pathNot: `^packages/${name}/src/(${[folder, ...allowed].join("|")})(/|$)` },
+  }));
 
 export default {
   forbidden: [
@@ -55,7 +70,16 @@ export default {
     { name: "no-unresolvable", severity: "error", from: {}, to: { couldNotResolve: true } },
     ...Object.entries(MAY).map(([name, allowed]) => rule(`packages-${name}`, `^packages/${name}/`, allowed)),
     ...Object.entries(APPS).map(([name, allowed]) => rule(`apps-${name}`, `^apps/${name}/`, allowed)),
-    ...Object.entries(STORE_FOLDERS).map(storeRule),
+    ...folderRules("types", layers(TYPES_FOLDERS)),
+    ...folderRules("store", STORE_FOLDERS),
+    ...folderRules("server", layers(SERVER_FOLDERS)),
+    {
+      name: "features-know-no-transport",
+      comment: "features get a call from the dispatcher, never a socket",
+      severity: "error",
+      from: { path: "^packages/server/src/features/", pathNot: "\\.test\\.ts$" },
+      to: { path: "^packages/server/src/transport/" },
+    },
     {
       name: "no-deep-import",
       comment:

@@ -1,4 +1,4 @@
 import { defineConfig, library } from "../../tsup.base.ts";
 
-const folders = ["schemas", "system"];
+const folders = ["api", "schemas", "system"];
 export default defineConfig(library("src/index.ts", ...folders.map((folder) => `src/${folder}/index.ts`)));

@@ -1,11 +1,20 @@
 import { sleep } from "@dister/model";
 import { AdapterServer, type ApiOptions } from "@dister/server";
-import { type Backend, type Clock, DisterError, type Logger, type Rng, writtenAddress } from "@dister/types";
+import {
+  type Backend,
+  type Clock,
+  DisterError,
+  type Logger,
+  type Rng,
+  type Scheduler,
+  writtenAddress,
+} from "@dister/types";
 import type { Config } from "@dister/types/schemas";
 
 interface AdapterComponents {
   readonly backend: Backend;
   readonly clock: Clock;
+  readonly scheduler: Scheduler;
   readonly rng: Rng;
   readonly logger: Logger;
 }
@@ -43,7 +52,7 @@ export async function openAdapters(
   if (Consul.port > 0) {
     const { ConsulApi } = await import("@dister/consul");
     const adapter = new ConsulApi(components, { datacenter, legacyGet: Consul.legacyGet });
-    await open("Consul", new AdapterServer({ adapter, clock: components.clock }, { ...api, ...Consul }));
+    await open("Consul", new AdapterServer({ ...components, adapter }, { ...api, ...Consul }));
   }
   if (Dns.port > 0) {
     const { DnsServer } = await import("@dister/dns");

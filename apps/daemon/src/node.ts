@@ -3,18 +3,19 @@ import { join } from "node:path";
 import { getHeapStatistics } from "node:v8";
 import { consoleFolder } from "@dister/console";
 import { NodeFileSystem, openLog } from "@dister/log";
+import { TurnScheduler } from "@dister/model";
 import {
   type ApiOptions,
   type ClientComponents,
   ClientNode,
-  ClusterNode,
   type HelloAddress,
   IdentityFile,
+  MemberNode,
   parsePeerAddress,
   Self,
 } from "@dister/server";
 import { openStore, STATE_VERSION, type Store, takeFileLock } from "@dister/store";
-import { DisterError, type FileSystem, type Logger, NO_LOGGER, ROLE } from "@dister/types";
+import { DisterError, type FileSystem, type Logger, NO_LOGGER, ROLE, type Scheduler } from "@dister/types";
 import { CONFIG_DEFAULTS, type Config, ConfigSchema, parseOrThrow } from "@dister/types/schemas";
 import { assertNodeVersion, systemClock as clock, systemRng as rng } from "@dister/types/system";
 import { TcpPeers } from "@dister/wire";
@@ -39,7 +40,7 @@ export interface RunningNode {
   readonly url: string;
   /** Unique id of the node. */
   readonly id: string;
-  readonly node: ClusterNode | ClientNode;
+  readonly node: MemberNode | ClientNode;
   /** Rejects with the reason if the node stops after a fatal error. Never resolves. */
   readonly failed: Promise<never>;
   /** Reloads the certificate files now instead of within seconds of a change; no effect without `Tls`. */
@@ -109,7 +110,7 @@ async function compose(
   const name = config.Name || hostname();
   const { Ip: ip, Role: role, Ports: ports } = config;
   const self = new Self({ identity, name, ip, role, version: VERSION, ports, stateVersion: STATE_VERSION, rng });
-  const observer: { node: ClusterNode | ClientNode | null } = { node: null };
+  const observer: { node: MemberNode | ClientNode | null } = { node: null };
   const peers = await TcpPeers.listen({
     components: { clock, rng, logger: logger.child({ part: "peers" }) },
     options: {
@@ -127,7 +128,9 @@ async function compose(
   });
   closers.push(() => peers.close());
   const host = hostStats(folder, () => peers.connections());
-  const parts = { identity, self, transport: peers, rpc: peers, network: machineNetwork, clock, rng, logger, host };
+  const scheduler = new TurnScheduler(clock);
+  const network = machineNetwork;
+  const parts = { identity, self, transport: peers, rpc: peers, network, clock, scheduler, rng, logger, host };
   const api = { ...apiOptions(config), audit, tls: tls && (() => tls.current.context) };
   if (role === ROLE.client) {
     const node = clientNode(config, parts, api);
@@ -139,14 +142,14 @@ async function compose(
     return { url, id: nodeId, node, failed, reload: () => tls?.reload(), stop: () => closeAll(closers) };
   }
 
-  const { log, store } = await openData({ fileSystem, folder, identity, logger }, closers);
+  const { log, store } = await openData({ fileSystem, folder, identity, scheduler, logger }, closers);
 
   let fail: (reason: unknown) => void = () => {};
   const failed = new Promise<never>((_resolve, reject) => {
     fail = reject;
   });
   failed.catch(() => undefined);
-  const node = new ClusterNode(
+  const node = new MemberNode(
     { ...parts, log, state: store },
     {
       minNode: config.MinNode,
@@ -171,17 +174,17 @@ async function compose(
     setImmediate(() => void closeAll(closers).catch(() => undefined));
   });
   closers.push(() => watch.close());
-  await openAdapters({ backend: node.backend, clock, rng, logger }, { config, api }, closers);
+  await openAdapters({ backend: node.backend, scheduler, clock, rng, logger }, { config, api }, closers);
   const running = new AbortController();
   closers.push(() => running.abort());
-  void addPendingToken({ fileSystem, writes: node.writes, clock, logger, audit }, folder, running.signal);
+  void addPendingToken({ fileSystem, node, clock, logger, audit }, folder, running.signal);
   logger.info("node started", { node: nodeId, name, group: config.Group, cluster: clusterId || null, api: url });
   return { url, id: nodeId, node, failed, reload: () => tls?.reload(), stop: () => closeAll(closers) };
 }
 
 /** Opens the log and the database of a member. */
 async function openData(
-  parts: { fileSystem: FileSystem; folder: string; identity: IdentityFile; logger: Logger },
+  parts: { fileSystem: FileSystem; folder: string; identity: IdentityFile; scheduler: Scheduler; logger: Logger },
   closers: (() => unknown)[],
 ) {
   const { fileSystem, folder, identity, logger } = parts;
@@ -199,7 +202,7 @@ async function openData(
   closers.push(() => log.close());
   identity.setLogMade();
   const store = await openStore({
-    components: { logger: logger.child({ part: "store" }) },
+    components: { scheduler: parts.scheduler, logger: logger.child({ part: "store" }) },
     options: { path: join(folder, "state.db") },
   });
   closers.push(() => store.close());

@@ -2,7 +2,7 @@ import { closeSync, cpSync, openSync, readdirSync, readFileSync, renameSync, rmS
 import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { crc32 } from "node:zlib";
-import type { NodeView } from "@dister/server";
+import type { NodeView } from "@dister/types";
 import { afterEach, describe, expect, it } from "vitest";
 import { api, DaemonCluster, until } from "./daemons.ts";
 

@@ -1,6 +1,6 @@
 import { afterFolder, folderOf, type KvPageQuery } from "@dister/model";
 import { type AdapterReply, type BackendState, DisterError, type KvRecord } from "@dister/types";
-import { FlagsSchema, isBase64, KeySchema, parseOrThrow } from "@dister/types/schemas";
+import { FlagsSchema, isBase64Value, KeySchema, parseOrThrow } from "@dister/types/schemas";
 import { Fields, parseJson } from "./fields.ts";
 import { type KvOperation, VERBS } from "./kv-plan.ts";
 import { transact } from "./kv-transaction.ts";
@@ -148,7 +148,7 @@ function operationsOf(body: string): KvOperation[] {
       throw unsupported(`Operation ${at}`, "transactions have only KV operations");
     const [verb, value] = [fields.text("Verb") ?? "", fields.text("Value") ?? ""];
     if (!Object.hasOwn(VERBS, verb)) throw fields.invalid("Verb", Object.keys(VERBS).join(", "));
-    if (!isBase64(value)) throw fields.invalid("Value", "base64");
+    if (!isBase64Value(value)) throw fields.invalid("Value", "base64");
     return validated({
       verb: verb as KvOperation["verb"],
       key: fields.text("Key") ?? "",

@@ -6,7 +6,7 @@ import {
   type KvRecord,
   leaseNeeds,
   logIdIndex,
-  type Need,
+  type Permission,
 } from "@dister/types";
 import { type KvError, type KvOperation, KvPlan, PENDING, VERBS } from "./kv-plan.ts";
 import { leaseIdOf } from "./session-id.ts";
@@ -40,7 +40,7 @@ export async function transact(
   throw new DisterError("DISTER_ERR_BUSY", { what: "the number of conflicts with other writes", limit: ATTEMPTS_MAX });
 }
 
-function needsOf({ verb, key: name, session }: KvOperation): Need[] {
+function needsOf({ verb, key: name, session }: KvOperation): Permission[] {
   const usesSession = verb === "lock" || verb === "unlock";
   return [...VERBS[verb].map((right) => ({ right, name })), ...(usesSession ? leaseNeeds(leaseIdOf(session)) : [])];
 }

@@ -4,7 +4,7 @@ import {
   type BackendCall,
   type InstanceName,
   LIMITS,
-  type Need,
+  type Permission,
   registrationNeeds,
   type ServiceConfig,
   type ServiceInstance,
@@ -106,7 +106,7 @@ export function reportOf(
   return { name, id, check, status: REPORTED_STATUS[status], output: oneLine(output) };
 }
 
-export function writeNeeds(entries: readonly Entry[]): Need[] {
+export function writeNeeds(entries: readonly Entry[]): Permission[] {
   return entries.map(({ service }) => ({ right: "service:write", name: service.name }));
 }
 

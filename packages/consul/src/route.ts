@@ -1,5 +1,5 @@
 import type { WaitTarget } from "@dister/model";
-import type { AdapterReply, Backend, BackendCall, Need } from "@dister/types";
+import type { AdapterReply, Backend, BackendCall, Permission } from "@dister/types";
 import type { Catalog } from "./catalog.ts";
 import type { ChangeIndexes } from "./change-indexes.ts";
 import type { Fields } from "./fields.ts";
@@ -18,7 +18,7 @@ export interface Call {
 
 /** A read that can wait for a change of its result. */
 export interface Query {
-  readonly needs: readonly Need[];
+  readonly needs: readonly Permission[];
   /** Everything that can raise the index. */
   readonly targets: readonly WaitTarget[];
   /** A log index from the last change of the result up to the current one. */

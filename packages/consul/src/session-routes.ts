@@ -7,7 +7,7 @@ import {
   LIMITS,
   leaseNeeds,
   logIdIndex,
-  type Need,
+  type Permission,
 } from "@dister/types";
 import type { Catalog } from "./catalog.ts";
 import { checkIdsOf, type Entry, SERF_CHECK, statusOf } from "./checks.ts";
@@ -28,7 +28,7 @@ const NAME_CHARS_MAX = 512;
 export function sessionRoutes(parts: RouteParts): Routes {
   const { backend, catalog, indexes } = parts;
   const { state } = backend;
-  const query = (needs: Need[], leases: () => Lease[]): Query => ({
+  const query = (needs: Permission[], leases: () => Lease[]): Query => ({
     needs,
     targets: [{ type: "leases" }],
     index: () => indexes.last.leases,

@@ -21,8 +21,16 @@ const UTF8 = new TextEncoder();
 /** Sorts after the rest of any key: the last code point, which has four bytes, up to the longest key. */
 const AFTER_ALL = "\u{10FFFF}".repeat(LIMITS.keyBytesMax / 4);
 
+/** Returns a page of keys, limited by their number and size. */
+export function readPage(state: Pick<StateReader, "kvPage" | "kvHasMore">, query: KvPageQuery): KvPage {
+  if (query.separator !== undefined) return folderPage(state, query);
+  const records = state.kvPage({ ...query, bytesMax: LIMITS.pageBytesMax });
+  const last = records.at(-1);
+  return { records, more: last !== undefined && state.kvHasMore({ prefix: query.prefix, after: last.key }) };
+}
+
 /** Returns a page with only the first key of each folder. It seeks past the others, so their number does not matter. */
-export function folderPage(state: Pick<StateReader, "kvPage">, query: KvPageQuery): KvPage {
+function folderPage(state: Pick<StateReader, "kvPage">, query: KvPageQuery): KvPage {
   const records: KvRecord[] = [];
   for (let bytes = 0; ; ) {
     const after = afterFolder(records.at(-1)?.key ?? query.after, query);

@@ -9,7 +9,7 @@ export {
   weightsOf,
 } from "./catalog.ts";
 export { compareText } from "./compare-text.ts";
-export { afterFolder, folderOf, folderPage, type KvPage, type KvPageQuery } from "./folder-page.ts";
+export { afterFolder, folderOf, type KvPage, type KvPageQuery, readPage } from "./folder-page.ts";
 export { isLoopback } from "./loopback.ts";
 export { type OpenRequest, parseRequestId, type RequestIdParts, RequestNumbers } from "./request-id.ts";
 export {

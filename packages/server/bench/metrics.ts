@@ -4,6 +4,7 @@
  *
  *     node --conditions=@dister/source bench/metrics.ts [writes] [concurrency]
  */
+
 import { RaftNode } from "@dister/raft";
 import { encodeCommand, openStore } from "@dister/store";
 import { MemoryLogStore, MemoryNetwork, SeededRng } from "@dister/testing";
@@ -28,6 +29,7 @@ function reporting(): { metrics: Metrics; reporter: ClusterEventReporter } {
     keyCount: () => 0,
     stateBytes: () => 0,
     peersUp: () => 0,
+    openRequests: () => 0,
     host: undefined,
     services: () => [],
     checks: () => null,

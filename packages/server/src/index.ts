@@ -1,14 +1,3 @@
-export type {
-  Answer,
-  ApiNode,
-  Consistency,
-  Health,
-  Members,
-  NodeView,
-  Operations,
-  Reads,
-  Writes,
-} from "./api/api-node.ts";
 export { Discovery } from "./cluster/discovery/discovery.ts";
 export type { HostNetwork, InterfaceAddress } from "./cluster/discovery/host-network.ts";
 export { OtherClusters } from "./cluster/discovery/other-clusters.ts";
@@ -18,14 +7,17 @@ export { Formation } from "./cluster/founding/formation.ts";
 export { type FoundingProposal, type Identity, IdentityFile } from "./cluster/identity/identity.ts";
 export { Self } from "./cluster/identity/self.ts";
 export { type CleanupPolicy, NO_CLEANUP } from "./cluster/membership/membership-update.ts";
-export type { AuditRecord } from "./dispatch/permit.ts";
+export type { Writes } from "./dispatch/call.ts";
+export type { AuditRecord } from "./dispatch/request-auth.ts";
 export { newToken } from "./dispatch/token-secret.ts";
+export type { Health } from "./features/admin/node-handlers.ts";
 export { Gateway, type GatewayOptions } from "./gateway/gateway.ts";
+export { type Answer, Reads } from "./gateway/reads.ts";
 export type { DiskUsage, HostStats } from "./metrics/host-stats.ts";
 export { type ClientComponents, ClientNode, type ClientNodeOptions } from "./node/client-node.ts";
-export { ClusterNode } from "./node/member-node.ts";
+export { MemberNode } from "./node/member-node.ts";
 export type { NodeComponents } from "./node/node-components.ts";
 export type { NodeOptions } from "./node/node-options.ts";
 export { Peers } from "./peers/peers.ts";
 export { AdapterServer } from "./transport/adapter-server.ts";
-export type { ApiOptions } from "./transport/api.ts";
+export type { ApiOptions } from "./transport/http-api.ts";

@@ -1,7 +1,7 @@
-import { PREFIX_RIGHTS, RIGHTS, type Rule } from "@dister/types";
+import { operationsByRoute, PREFIX_RIGHTS, RIGHTS, type Rule } from "@dister/types";
+import { OPERATIONS } from "@dister/types/api";
 import fc from "fast-check";
 import { afterAll, expect, test } from "vitest";
-import { ROUTE_RIGHTS } from "../src/access/route-rights.ts";
 import { bearer, securedCluster, type TestToken } from "./secured-cluster.ts";
 import { Connection } from "./socket-connection.ts";
 
@@ -144,8 +144,9 @@ async function send(rows: readonly Row[], url: string, isSocket: boolean, token?
 const ways = [...nodes, client].flatMap(({ url }) => [false, true].map((isSocket) => [url, isSocket] as const));
 
 test("the table of this test has every route that is not public", () => {
+  const guarded = [...operationsByRoute()].filter(([, [name]]) => OPERATIONS[name!].needs !== "public");
   const routes = rowsOf("*", "", 1).map(([call]) => call.split("?")[0]);
-  expect(new Set(routes)).toEqual(new Set(Object.keys(ROUTE_RIGHTS).filter((call) => ROUTE_RIGHTS[call] !== "public")));
+  expect(new Set(routes)).toEqual(new Set(guarded.map(([route]) => route)));
 });
 
 test("no request passes without a token, or with a wrong secret for a known id", async () => {

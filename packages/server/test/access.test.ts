@@ -2,10 +2,8 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { connect, createClient, tokenFromEnvironment } from "@dister/client";
-import { NO_LOGGER } from "@dister/types";
 import { afterAll, describe, expect, it, onTestFinished, vi } from "vitest";
-import { Api } from "../src/transport/api.ts";
-import { apiOf, MemoryCluster, ready, request, until } from "./memory-cluster.ts";
+import { MemoryCluster, ready, request, until } from "./memory-cluster.ts";
 import { bearer, securedCluster, type TestToken } from "./secured-cluster.ts";
 import { Connection } from "./socket-connection.ts";
 
@@ -19,7 +17,7 @@ const statusOf = async (token: TestToken, method: string, path: string, body?: u
 /** Lets a member decide once more by its current tokens after a change, like one that lags behind. */
 async function laggingBehind(change: () => Promise<unknown>, upTo: "write" | "read") {
   const member = follower();
-  await member.node.readAccess();
+  await member.node.backend.sync("linearizable");
   const old = vi.spyOn(member.state, "access").mockReturnValue(member.state.access());
   onTestFinished(() => old.mockRestore());
   await change();
@@ -32,16 +30,6 @@ async function laggingBehind(change: () => Promise<unknown>, upTo: "write" | "re
   return member;
 }
 
-it("a route without a declared right prevents the start", () => {
-  const { node } = nodes[0]!;
-  const parts = { metrics: node.metrics, clock: node.clock, logger: NO_LOGGER };
-  const options = { host: "127.0.0.1", port: 0, hosts: [], origins: [] };
-  const rest = { watchesOf: () => node.watches, authority: node.authority };
-  expect(() => new Api(parts, options, (server) => server.get("/new", () => ""), rest)).toThrow(
-    "no right for route GET /new",
-  );
-});
-
 it("the first token is created once, at a server, and ends the cache of a client node", async () => {
   const open = new MemoryCluster();
   onTestFinished(() => open.close());
@@ -52,9 +40,6 @@ it("the first token is created once, at a server, and ends the cache of a client
   await request(cache, "GET", "/kv?k=k");
   expect((await request(cache, "POST", "/token/bootstrap", {}, { "x-dister-forwarded": "loopback" })).status).toBe(403);
   expect((await request(cache, "POST", "/token", { name: "first", rules: ["admin"] })).status).toBe(403);
-  const headers = { "x-dister-forwarded": "", "X-Dister-Forwarded": "loopback" };
-  const forged = { method: "POST", url: "/token/bootstrap", headers, body: new Uint8Array(0) };
-  expect((await apiOf(server!, 1_000).answer(forged, { address: "", channel: "peer" })).status).toBe(403);
   const attempts = await Promise.all([1, 2, 3].map(() => request(server!, "POST", "/token/bootstrap")));
   expect(attempts.filter(({ status }) => status === 200)).toHaveLength(1);
   await until(async () => (await request(cache, "GET", "/kv?k=k&consistency=local")).status === 401);
@@ -184,7 +169,7 @@ it("a list with a prefix has only what the prefix allows", async () => {
 it("the role anonymous has the rules of requests without a token", async () => {
   expect((await asRoot("POST", "/role", { name: "anonymous", rules: ["admin"] })).status).toBe(400);
   await asRoot("POST", "/role", { name: "anonymous", rules: ["kv:write old/"] });
-  await Promise.all(nodes.map(({ node }) => node.readAccess()));
+  await Promise.all(nodes.map(({ node }) => node.backend.sync("linearizable")));
   expect((await request(client, "POST", "/kv", { "old/a": "" })).status).toBe(200);
   expect((await request(client, "POST", "/kv", { "new/a": "" })).status).toBe(403);
   await asRoot("DELETE", "/role", ["anonymous"]);
@@ -224,4 +209,36 @@ it("a line of the audit trail is short, even for a large request", async () => {
   );
   expect(cluster.audit.at(-1)).toMatchObject({ call: "DELETE /kv", omitted: 480 });
   expect(JSON.stringify(cluster.audit.at(-1)).length).toBeLessThan(5_000);
+});
+
+it("a caller is identified before its body is parsed", async () => {
+  const broken = `{"id":7,"op":"txn.run","body":[${"{},".repeat(9_900)}`;
+  for (const node of [follower(), client]) expect((await request(node, "POST", "/txn", broken)).status).toBe(401);
+  const socket = await Connection.open(follower().url);
+  socket.send(broken);
+  socket.send({ id: 8, method: "AUTH", token: root.secret });
+  socket.send(broken);
+  expect(await socket.of(7, 2)).toMatchObject([{ code: "DISTER_ERR_TOKEN" }, { code: "DISTER_ERR_BODY" }]);
+  socket.close();
+});
+
+it("parameters of another operation of the same route do not widen a read by name", async () => {
+  const token = await tokenWith(["kv:read a", "service:read a"]);
+  const socket = await Connection.open(follower().url);
+  socket.send({ id: "auth", method: "AUTH", token: token.secret });
+  const calls = [
+    ["service.all", { name: "a" }],
+    ["service.list", { name: "a" }],
+    ["service.get", { name: "b", prefix: "a" }],
+    ["kv.all", { prefix: "a" }],
+    ["kv.list", { k: "a" }],
+    ["kv.get", { k: "b", prefix: "a" }],
+    ["lock.list", { name: "a" }],
+    ["lock.get", { name: "b", prefix: "a" }],
+  ] as const;
+  for (const [op, query] of calls) {
+    socket.send({ id: op, op, query });
+    expect(await socket.of(op)).toMatchObject([{ code: expect.stringMatching(/DENIED|INVALID/) }]);
+  }
+  socket.close();
 });

@@ -1,10 +1,5 @@
-import { NO_LOGGER } from "@dister/types";
 import { Ajv2020, type ValidateFunction } from "ajv/dist/2020.js";
-import type { ApiNode } from "../src/api/api-node.ts";
-import { memberRoutes } from "../src/api/member-routes.ts";
-import { clientAuthority } from "../src/dispatch/authority.ts";
-import { Api } from "../src/transport/api.ts";
-import { SteadyClock } from "./steady-clock.ts";
+import { openApiDocument } from "../src/features/admin/openapi.ts";
 
 interface Operation {
   readonly operationId: string;
@@ -25,23 +20,6 @@ interface Call {
   readonly received: unknown;
 }
 
-/** `/openapi.json` of a member that is not running. */
-async function apiDocument(): Promise<ApiDocument> {
-  const node = { version: "0.0.0", reads: { onServiceChanged: () => undefined } } as unknown as ApiNode;
-  const parts = { metrics: { request: () => undefined }, clock: new SteadyClock(), logger: NO_LOGGER };
-  const options = { host: "127.0.0.1", port: 0, hosts: [], origins: [] };
-  const api = new Api(parts, options, (server) => memberRoutes(server, node, NO_LOGGER), {
-    watchesOf: () => node.watches,
-    authority: clientAuthority(false),
-  });
-  const reply = await api.answer(
-    { method: "GET", url: "/openapi.json", headers: {}, body: new Uint8Array(0) },
-    { address: "", channel: "peer" },
-  );
-  await api.close();
-  return JSON.parse(Buffer.from(reply.body).toString("utf8")) as ApiDocument;
-}
-
 /** Does not allow fields that are not in the document, except next to `data`. */
 function complete(_key: string, schema: unknown): unknown {
   const { properties, additionalProperties } = (schema ?? {}) as {
@@ -57,7 +35,7 @@ function complete(_key: string, schema: unknown): unknown {
 let loading: Promise<{ document: ApiDocument; ajv: Ajv2020 }> | undefined;
 
 async function load(): Promise<{ document: ApiDocument; ajv: Ajv2020 }> {
-  const document = await apiDocument();
+  const document = openApiDocument("0.0.0") as Partial<ApiDocument> as ApiDocument;
   const ajv = new Ajv2020({ strict: false, validateSchema: false, validateFormats: false });
   ajv.addSchema(JSON.parse(JSON.stringify(document), complete) as object, "api");
   return { document, ajv };

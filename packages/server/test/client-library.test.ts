@@ -122,10 +122,7 @@ for (const transport of ["HTTP", "a WebSocket"]) {
     it("reports a lease that someone has ended", async () => {
       const lease = await client.lease({ ttlMs: 1_000 });
       await client.kv.set(`${name}/leased`, "1", { lease: lease.id });
-      await nodes[0]!.node.writes.write(
-        { type: "leaseEnd", leases: [lease.id], isExpiry: false },
-        { address: "", requestId: undefined },
-      );
+      await nodes[0]!.node.write({ type: "leaseEnd", leases: [lease.id], isExpiry: false });
       await until(() => lease.signal.aborted);
       expect(lease.signal.reason).toMatchObject({ code: "DISTER_ERR_LEASE_NOT_FOUND" });
       expect(await client.kv.get(`${name}/leased`)).toBeUndefined();
@@ -214,10 +211,7 @@ describe("an instance that joins a service", () => {
     const client = createClient({ urls: nodes.map(({ url }) => url) });
     const registration = await client.join({ name: "own", type: "ttl", node: node("a") }, { ttlMs: 1_000 });
     const lease = Number((await client.services.get("own"))?.node[0]?.lease);
-    await nodes[0]!.node.writes.write(
-      { type: "leaseEnd", leases: [lease], isExpiry: true },
-      { address: "", requestId: undefined },
-    );
+    await nodes[0]!.node.write({ type: "leaseEnd", leases: [lease], isExpiry: true });
     await until(async () => (await client.services.get("own"))?.node.some((one) => Number(one.lease) > lease) === true);
     await registration.drain({ waitMs: 1_000 });
     expect((await client.services.get("own"))?.node[0]?.state).toBe("draining");

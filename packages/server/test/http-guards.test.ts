@@ -33,6 +33,7 @@ function expectForbidden(reply: RawReply, message: RegExp): void {
     message: expect.stringMatching(message),
     data: null,
     code: "DISTER_ERR_FORBIDDEN",
+    details: { reason: expect.any(String) },
   });
 }
 

@@ -1,12 +1,17 @@
-import { LIMITS } from "@dister/types";
-import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
-import { MemoryCluster, request, type TestNode } from "./memory-cluster.ts";
+import { once } from "node:events";
+import { connect } from "node:net";
+import { text } from "node:stream/consumers";
+import { LIMITS, type Logger, NO_LOGGER } from "@dister/types";
+import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from "vitest";
+import { MemoryCluster, request, type TestNode, until } from "./memory-cluster.ts";
 import { exchange, exchangeAll, jsonOf, type RawReply } from "./raw-http.ts";
 
 let cluster: MemoryCluster;
 let node: TestNode;
+const errors: string[] = [];
+const logger: Logger = { ...NO_LOGGER, error: (message) => void errors.push(message), child: () => logger };
 beforeAll(async () => {
-  cluster = new MemoryCluster();
+  cluster = new MemoryCluster({ loggerOf: () => logger });
   [node] = (await cluster.found(1)) as [TestNode];
 });
 afterAll(() => cluster.close());
@@ -15,7 +20,7 @@ afterEach(async () => {
   // The node still accepts writes and reads, and has not stopped.
   expect((await request(node, "POST", "/kv", { still: "here" })).status).toBe(200);
   expect((await request(node, "GET", "/kv?k=still")).body.data).toBe("here");
-  expect(node.fatal).toEqual([]);
+  expect([node.fatal, errors]).toEqual([[], []]);
 });
 
 const HEAD = ["Host: localhost", "Content-Type: application/json"];
@@ -31,7 +36,13 @@ function send(method: string, path: string, body: string | Buffer): Promise<RawR
 function expectError(reply: RawReply, status: number, code: string, message: RegExp = /./): void {
   const body = jsonOf(reply);
   expect([reply.status, body.code]).toEqual([status, code]);
-  expect(body).toEqual({ result: 0, message: expect.stringMatching(message), data: null, code });
+  expect(body).toEqual({
+    result: 0,
+    message: expect.stringMatching(message),
+    data: null,
+    code,
+    details: expect.any(Object),
+  });
   expect(body.message).not.toMatch(/\bat .*[:/]\d+|node_modules|\.ts\b|Error:|undefined|\[object/);
   expect(body.message.length).toBeLessThan(600);
 }
@@ -308,7 +319,12 @@ describe("ambiguous requests (X14)", () => {
     ["a TLS hello", "\u0016\u0003\u0001\u0002\u0000\u0001"],
   ])("%s: the request is rejected and the connection closes", async (_name, text) => {
     const reply = await exchange(node.url, Buffer.from(text, "latin1"));
-    expectError(reply, 400, "DISTER_ERR_INVALID", /^invalid request: got other bytes, expected an HTTP\/1\.1 request$/);
+    expectError(
+      reply,
+      400,
+      "DISTER_ERR_INVALID",
+      /^invalid request: got malformed HTTP, expected an HTTP\/1\.1 request$/,
+    );
     expect(reply.headers["connection"]).toBe("close");
   });
 
@@ -348,15 +364,60 @@ describe("ambiguous requests (X14)", () => {
 });
 
 describe("a client that disconnects", () => {
-  it("during a body has no effect", async () => {
-    const { connect } = await import("node:net");
-    const { port } = new URL(node.url);
+  it("during a body has no effect, and is no error of the node", async () => {
+    const counted = vi.spyOn(node.node.metrics, "request");
     for (let client = 0; client < 20; client++) {
-      const socket = connect(Number(port), "127.0.0.1");
-      await new Promise<void>((resolve) => socket.once("connect", () => resolve()));
-      socket.write(["POST /kv HTTP/1.1", ...HEAD, "Content-Length: 100", "", '{"left":"'].join("\r\n"));
-      socket.destroy();
+      const socket = connect(Number(new URL(node.url).port), "127.0.0.1");
+      socket.write(
+        ["POST /kv HTTP/1.1", ...HEAD, "Expect: 100-continue", "Content-Length: 100", "", '{"left":"'].join("\r\n"),
+      );
+      await once(socket, "data");
+      if (client % 2 === 0) socket.destroy();
+      else socket.resetAndDestroy();
     }
+    await until(() => counted.mock.calls.filter(([, status]) => status === 499).length === 20);
     expect((await request(node, "GET", "/kv?k=left")).status).toBe(404);
+  });
+
+  it("only on its own side gets its reply", async () => {
+    const socket = connect(Number(new URL(node.url).port), "127.0.0.1");
+    socket.end(["POST /kv HTTP/1.1", ...HEAD, "Content-Length: 9", "", '{"a":"1"}'].join("\r\n"));
+    expect(await text(socket)).toMatch(/^HTTP\/1.1 200 /);
+  });
+});
+
+describe("values at the limits of a command", () => {
+  it.each(["l:9999999999999999", `${"l".repeat(1_100)}:1`, "free:0", "%00:1"])(
+    "the fence %# is invalid",
+    async (fence) => {
+      for (const [method, path, body] of [
+        ["POST", "/kv", '{"fenced":"1"}'],
+        ["DELETE", "/kv", '["still"]'],
+        ["PUT", "/kv/fenced", "1"],
+        ["DELETE", "/kv/still", "{}"],
+      ] as const) {
+        expectError(await send(method, `${path}?fence=${fence}`, body), 400, "DISTER_ERR_INVALID", /^invalid fence: /);
+      }
+    },
+  );
+
+  it.each(["é".repeat(600), "\ud800"])("a prefix that no key can have is invalid", async (prefix) => {
+    const body = JSON.stringify({ then: [{ op: "deletePrefix", prefix }] });
+    expectError(await send("POST", "/txn", body), 400, "DISTER_ERR_INVALID", /^invalid then.0.prefix: /);
+  });
+
+  it.each([
+    [LIMITS.valueBytesMax, [200, 200, 200]],
+    [LIMITS.valueBytesMax + 1, [413, 400, 400]],
+  ])("a value of %i real bytes gets %j", async (bytes, statuses) => {
+    const value = Buffer.alloc(bytes, 0xff);
+    const put = { op: "put", key: "b", value: value.toString("base64"), encoding: "base64" };
+    const replies = [
+      await send("PUT", "/kv/b", value),
+      await send("POST", "/kv?encoding=base64", JSON.stringify({ b: put.value })),
+      await send("POST", "/txn", JSON.stringify({ compare: [{ key: "b", value: put.value }], then: [put] })),
+    ];
+    expect(replies.map(({ status }) => status)).toEqual(statuses);
+    expect((await (await fetch(`${node.url}/kv/b?raw=1`)).arrayBuffer()).byteLength).toBe(LIMITS.valueBytesMax);
   });
 });

@@ -5,7 +5,7 @@ import { connect } from "node:net";
 import { text as textOf } from "node:stream/consumers";
 import { LIMITS } from "@dister/types";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { apiOf, MemoryCluster, type Reply, request, type TestNode, until } from "./memory-cluster.ts";
+import { MemoryCluster, type Reply, ready, request, type TestNode, until } from "./memory-cluster.ts";
 import { exchange } from "./raw-http.ts";
 
 let cluster: MemoryCluster;
@@ -46,8 +46,9 @@ describe("large values", () => {
   });
 
   it("are aborted if the client does not read them", async () => {
-    const api = apiOf(node, 200);
-    const socket = connect(Number(new URL(await api.listen()).port), "127.0.0.1");
+    const impatient = await cluster.startClient(9, { peers: [1], idleMs: 2_000 });
+    await ready(impatient);
+    const socket = connect(Number(new URL(impatient.url).port), "127.0.0.1");
     // The first replies fill the buffers of the system.
     socket.write("GET /kv?prefix=large/ HTTP/1.1\r\nHost: localhost\r\n\r\n".repeat(20));
     socket.on("error", () => undefined);
@@ -56,7 +57,7 @@ describe("large values", () => {
       socket.write(" ");
       return socket.destroyed;
     });
-    await api.close();
+    await impatient.stop();
   });
 });
 

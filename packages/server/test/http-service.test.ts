@@ -123,7 +123,13 @@ describe("/service", () => {
     const { status, body } = await request(follower, "GET", "/service?name=unknown");
     expect([status, body]).toEqual([
       404,
-      { result: 0, message: "no service named 'unknown'", data: null, code: "DISTER_ERR_SERVICE_NOT_FOUND" },
+      {
+        result: 0,
+        message: "no service named 'unknown'",
+        details: { name: "unknown" },
+        data: null,
+        code: "DISTER_ERR_SERVICE_NOT_FOUND",
+      },
     ]);
   });
 
@@ -400,8 +406,7 @@ describe("health checks and /balance", () => {
     await register([{ name: "old", type: "tcp", node: [entry(1, { interval: 60_000, user: "u" })] }]);
     const current = follower.state.service("old")!.node[0]!.definedIndex;
     expect(current).toBeGreaterThan(old);
-    const from = { address: "127.0.0.1", requestId: undefined };
-    const write = (changes: StatusChange[]) => follower.node.writes.write({ type: "serviceStatus", changes }, from);
+    const write = (changes: StatusChange[]) => follower.node.write({ type: "serviceStatus", changes });
     const change = { service: "old", id: follower.state.service("old")!.node[0]!.id, status: 1 as const };
     const late = await write([{ ...change, definedIndex: old }]);
     expect(late.changed).toBe(0);

@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { connect } from "node:net";
-import { LIMITS } from "@dister/types";
-import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
+import { LIMITS, SOCKET_PROTOCOL } from "@dister/types";
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import { WebSocket as NodeSocket } from "ws";
 import { MemoryCluster, ready, request, type TestClient, type TestNode, until } from "./memory-cluster.ts";
 import { exchange } from "./raw-http.ts";
@@ -72,13 +72,13 @@ describe("a WebSocket", () => {
     for (const message of ["{", "[]", '{"id":1}', '{"id":1,"method":"GET","path":"kv"}', '{"id":{},"method":"GET"}']) {
       socket.send(message);
     }
-    socket.send({ id: 2, method: "GET", path: "/metrics" });
+    socket.send({ id: 2, method: "GET", path: "/cluster/snapshot" });
     socket.send({ id: 3, method: "GET", path: "/kv?k=none" });
     await Promise.all([socket.of(2), socket.of(3)]);
     const replies = socket.messages.toSorted((a, b) => Number(a.id) - Number(b.id));
     expect(replies.map(({ status, code }) => [status, code].join(" "))).toEqual([
       ...["400 DISTER_ERR_BODY", "400 DISTER_ERR_INVALID", "400 DISTER_ERR_INVALID", "400 DISTER_ERR_INVALID"],
-      ...["400 DISTER_ERR_INVALID", "400 DISTER_ERR_INVALID", "404 DISTER_ERR_KEY_NOT_FOUND"],
+      ...["400 DISTER_ERR_INVALID", "404 DISTER_ERR_ROUTE", "404 DISTER_ERR_KEY_NOT_FOUND"],
     ]);
     socket.close();
   });
@@ -142,4 +142,63 @@ it("calls on a WebSocket do not start while its client receives nothing", async 
   socket.resume();
   await until(() => started.mock.calls.length >= 800);
   socket.close();
+});
+
+describe("a WebSocket with the subprotocol", () => {
+  async function open() {
+    const socket = new NodeSocket(`${nodes[1]!.url}/ws`, [SOCKET_PROTOCOL]);
+    const frames: { id: unknown }[][] = [];
+    socket.on("message", (frame: Buffer) =>
+      frames.push(
+        frame
+          .toString()
+          .split("\n")
+          .map((line) => JSON.parse(line)),
+      ),
+    );
+    onTestFinished(() => socket.close());
+    await once(socket, "open");
+    const send = (...messages: unknown[]): void => socket.send(messages.map((one) => JSON.stringify(one)).join("\n"));
+    return { frames, send };
+  }
+
+  it("has the replies of a turn in one frame", async () => {
+    const { frames, send } = await open();
+    // A process that was paused between the two has used the budget of its turn.
+    await until(async () => {
+      frames.length = 0;
+      send({ id: 1, op: "node.live" }, { id: 2, op: "node.live" });
+      await until(() => frames.flat().length === 2);
+      return frames.length === 1;
+    });
+  });
+
+  it("answers each invalid message of a frame, and runs the others", async () => {
+    const { frames, send } = await open();
+    send(
+      null,
+      { id: 1, op: "constructor" },
+      { id: 2, op: "kv.get", query: 7 },
+      { id: 3, op: "kv.get" },
+      { id: 4, op: "node.live" },
+    );
+    await until(() => frames.flat().length === 5);
+    expect(frames.flat().toSorted((a, b) => Number(a.id) - Number(b.id))).toMatchObject([
+      { id: null, status: 400 },
+      { id: 1, status: 404, code: "DISTER_ERR_ROUTE" },
+      { id: 2, status: 400, details: { field: "query" } },
+      { id: 3, status: 400, details: { field: "k" } },
+      { id: 4, status: 200 },
+    ]);
+  });
+
+  it("ends a wait at CANCEL, without a reply", async () => {
+    const { frames, send } = await open();
+    const counted = vi.spyOn(nodes[1]!.node.metrics, "request");
+    send({ id: 1, op: "kv.get", query: { k: "quiet", index: 2 ** 50, wait: 600_000 } }, { id: 1, method: "CANCEL" });
+    await until(() => counted.mock.calls.some(([route, status]) => route === "GET /kv" && status === 499));
+    send({ id: 2, op: "node.live" });
+    await until(() => frames.length > 0);
+    expect(frames).toMatchObject([[{ id: 2 }]]);
+  });
 });

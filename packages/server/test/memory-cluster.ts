@@ -1,3 +1,4 @@
+import { TurnScheduler } from "@dister/model";
 import { openStore, type Store } from "@dister/store";
 import { MemoryFileSystem, MemoryLogStore, MemoryNetwork, type MemoryPeer, SeededRng } from "@dister/testing";
 import {
@@ -12,19 +13,17 @@ import {
   type Role,
 } from "@dister/types";
 import { systemRng } from "@dister/types/system";
-import { memberRoutes } from "../src/api/member-routes.ts";
 import {
   type AuditRecord,
   type CleanupPolicy,
   ClientNode,
-  ClusterNode,
   type HostNetwork,
   type HostStats,
   IdentityFile,
+  MemberNode,
   type NodeOptions,
   Self,
 } from "../src/index.ts";
-import { Api } from "../src/transport/api.ts";
 import { assertDocumented } from "./api-document.ts";
 import { SteadyClock } from "./steady-clock.ts";
 
@@ -48,7 +47,7 @@ interface Disk {
 export interface TestNode {
   readonly number: number;
   readonly id: NodeId;
-  readonly node: ClusterNode;
+  readonly node: MemberNode;
   readonly url: string;
   readonly fatal: unknown[];
   /** Local state of this node. */
@@ -141,6 +140,7 @@ export class MemoryCluster {
       cleanup?: CleanupPolicy;
       checks?: NodeOptions["checks"];
       consoleFolder?: string | undefined;
+      idleMs?: number;
     },
   ): Promise<TestNode> {
     const { fileSystem, log, state } = await this.#disk(number);
@@ -158,6 +158,7 @@ export class MemoryCluster {
       peers: peers.map((one) => ({ host: this.#ipOf(one), raftPort: 10_000 + one })),
       api: {
         ...{ host: "127.0.0.1", port: 0, hosts: ["api.test"], origins: ["http://console.test"] },
+        idleMs: options.idleMs,
         audit: (record) => this.audit.push(record),
         ...(options.consoleFolder === undefined ? {} : { consoleFolder: options.consoleFolder }),
       },
@@ -168,7 +169,7 @@ export class MemoryCluster {
       ...(options.checks === undefined ? {} : { checks: options.checks }),
       onFatal: (error) => fatal.push(error),
     };
-    const node = new ClusterNode(
+    const node = new MemberNode(
       {
         identity,
         self,
@@ -178,6 +179,7 @@ export class MemoryCluster {
         rpc,
         network: NO_NETWORK,
         clock: this.#clock,
+        scheduler: new TurnScheduler(this.#clock),
         rng: systemRng,
         logger: this.#loggerOf(name),
         host: { ...HOST },
@@ -215,7 +217,7 @@ export class MemoryCluster {
   /** Starts a client node with the addresses of some servers. */
   async startClient(
     number: number,
-    options: { peers: readonly number[]; group?: string; cacheBytes?: number; holdMs?: number },
+    options: { peers: readonly number[]; group?: string; cacheBytes?: number; holdMs?: number; idleMs?: number },
   ): Promise<TestClient> {
     const { fileSystem } = await this.#disk(number);
     const group = options.group ?? "test";
@@ -236,13 +238,20 @@ export class MemoryCluster {
         rpc,
         network: NO_NETWORK,
         clock: this.#clock,
+        scheduler: new TurnScheduler(this.#clock),
         rng: systemRng,
         logger,
         host: HOST,
       },
       {
         peers: options.peers.map((one) => ({ host: this.#ipOf(one), raftPort: 10_000 + one })),
-        api: { host: "127.0.0.1", port: 0, hosts: ["api.test"], origins: ["http://console.test"] },
+        api: {
+          host: "127.0.0.1",
+          port: 0,
+          hosts: ["api.test"],
+          origins: ["http://console.test"],
+          idleMs: options.idleMs,
+        },
         cacheBytes: options.cacheBytes ?? 1024 * 1024,
         holdMs: options.holdMs ?? 2_000,
       },
@@ -350,15 +359,4 @@ export async function request<T = unknown>(
 function showLog(name: string): Logger {
   const line = (message: string, fields?: object): void => console.log(name, message, fields ?? "");
   return { debug: line, info: line, warn: line, error: line, child: () => showLog(name) };
-}
-
-/** A second API of a member on a free port, with a short idle timeout. */
-export function apiOf({ node }: TestNode, idleMs: number): Api {
-  const options = { host: "127.0.0.1", port: 0, hosts: [], origins: [], idleMs };
-  const parts = { metrics: node.metrics, clock: node.clock, logger: NO_LOGGER };
-  return new Api(parts, options, (server) => memberRoutes(server, node, NO_LOGGER), {
-    watchesOf: () => node.watches,
-    kv: node,
-    authority: node.authority,
-  });
 }

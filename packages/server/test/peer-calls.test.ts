@@ -1,8 +1,8 @@
 import type { MemoryPeer } from "@dister/testing";
-import { type ErrorCode, isDisterError, type NodeInfo, type PeerRpc, ROLE, type Role } from "@dister/types";
+import { type ErrorCode, isDisterError, type NodeInfo, type PeerRpc, ROLE, ROUTES, type Role } from "@dister/types";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { encodeForwarded } from "../src/client-node/forwarded.ts";
 import { PEER_CALLS, type PeerCall } from "../src/peers/peer-calls.ts";
+import { encodeForwarded } from "../src/transport/forwarded.ts";
 import { MemoryCluster, request, type TestNode, until } from "./memory-cluster.ts";
 
 let cluster: MemoryCluster;
@@ -79,14 +79,10 @@ it("B15: replies to client nodes never include passwords of checks", async () =>
   await request(server!, "POST", "/kv", { a: "1" });
   const client = await stranger(ROLE.client, server!);
   const answers = await Promise.all(METHODS.map((method) => outcomeOf(client, server!, method)));
-  for (const url of [
-    "/service",
-    "/service?name=db",
-    "/service/checks?name=db",
-    "/cluster/status",
-    "/cluster/snapshot",
-  ]) {
-    const request = encodeForwarded({ method: "GET", url, headers: {}, body: new Uint8Array(0), minLogId: 0 });
+  for (const operation of ["service.all", "service.get", "check.list", "cluster.status", "cluster.snapshot"] as const) {
+    const query = operation === "service.get" || operation === "check.list" ? { name: "db" } : {};
+    const head = { id: 1, operation, route: ROUTES[operation].routes[0], query, minLogId: 0 };
+    const request = encodeForwarded(head, new Uint8Array(0));
     answers.push(await outcomeOf(client, server!, "client.request", request));
   }
   expect(answers.at(-1)).toContain("client nodes have no backups");

@@ -1,5 +1,5 @@
 import type { Rule } from "@dister/types";
-import { MemoryCluster, type Reply, ready, request } from "./memory-cluster.ts";
+import { MemoryCluster, type MemoryClusterParts, type Reply, ready, request } from "./memory-cluster.ts";
 
 export interface TestToken {
   readonly id: string;
@@ -9,8 +9,8 @@ export interface TestToken {
 export const bearer = ({ secret }: Pick<TestToken, "secret">) => ({ authorization: `Bearer ${secret}` });
 
 /** Three members and a client node, with access control. */
-export async function securedCluster() {
-  const cluster = new MemoryCluster();
+export async function securedCluster(parts: Partial<MemoryClusterParts> = {}) {
+  const cluster = new MemoryCluster(parts);
   const nodes = await cluster.found(3);
   const client = await cluster.startClient(9, { peers: [1, 2, 3] });
   await ready(client);

@@ -10,6 +10,8 @@ export {
   type Token,
   type TokenView,
 } from "./access/records.ts";
+export type { ClientStatus, MemberStatus, NodeView } from "./admin/status.ts";
+export type { OperationBody, OperationInput, OperationQuery, OperationReply } from "./api/operations.ts";
 export {
   DisterError,
   ERRORS,
@@ -33,9 +35,18 @@ export {
   type NodeId,
 } from "./base/ids.ts";
 export { LIMITS } from "./base/limits.ts";
-export { leaseNeeds, type Need, PREFIX_RIGHTS, RIGHTS, type Right } from "./base/permission.ts";
+export { leaseNeeds, type Permission, PREFIX_RIGHTS, RIGHTS, type Right } from "./base/permission.ts";
 export { REDACTED } from "./base/redacted.ts";
-export type { Propagation, ReplyMetadata } from "./base/reply.ts";
+export type { ApiReply, Propagation, ReplyMetadata } from "./base/reply.ts";
+export {
+  type Effect,
+  isOperationName,
+  type OperationName,
+  operationsByRoute,
+  ROUTES,
+  type Route,
+  SOCKET_PROTOCOL,
+} from "./base/routes.ts";
 export { BACKUP } from "./cluster/backup.ts";
 export { groupUri } from "./cluster/group-uri.ts";
 export {
@@ -91,6 +102,7 @@ export type {
   RaftMessageType,
   ReadIndexReply,
   ReadIndexRequest,
+  SnapshotContent,
   SnapshotHeader,
   SnapshotOffer,
   SnapshotReply,
@@ -105,13 +117,7 @@ export { type LogFields, type Logger, NO_LOGGER } from "./contracts/logger.ts";
 export type { PeerRpc, RpcHandler } from "./contracts/peer-rpc.ts";
 export type { Rng } from "./contracts/rng.ts";
 export type { Scheduler } from "./contracts/scheduler.ts";
-export type {
-  OutgoingSnapshot,
-  SnapshotContent,
-  SnapshotSink,
-  SnapshotSource,
-  StateMachine,
-} from "./contracts/state-machine.ts";
+export type { OutgoingSnapshot, SnapshotSink, SnapshotSource, StateMachine } from "./contracts/state-machine.ts";
 export type { PiecesFrom, Transport, TransportReceiver } from "./contracts/transport.ts";
 export type {
   Comparison,
@@ -125,7 +131,7 @@ export type {
 export type { KeyVersion, KvRecord } from "./keys/records.ts";
 export type { LeaseAddCommand, LeaseEndCommand } from "./leases/commands.ts";
 export type { Lease, LeaseOptions, Lock, LockClaim, LockView } from "./leases/records.ts";
-export type { BalancePolicy } from "./schemas/api.ts";
+export type { Consistency } from "./schema/query.ts";
 export type { BalanceCandidate, BalanceExplanation } from "./services/balance.ts";
 export type { CheckResults, InstanceChecks, ObserverChecks, ServiceChecks } from "./services/checks.ts";
 export type {
@@ -143,7 +149,6 @@ export type {
 export { type Check, checksOf, INSTANCE_STATE_FIELDS } from "./services/instance-checks.ts";
 export { instanceAddress, instanceIds, writtenAddress } from "./services/instance-id.ts";
 export type { CheckConfig, ServiceNode, ServiceType } from "./services/instance-schema.ts";
-export { registrationNeeds } from "./services/needs.ts";
 export {
   INSTANCE_MODES,
   type InstanceMode,
@@ -155,6 +160,8 @@ export {
   type ServiceView,
   type WithNumbers,
 } from "./services/records.ts";
+export { registrationNeeds } from "./services/registration-needs.ts";
+export type { BalancePolicy, ServiceReport } from "./services/schemas.ts";
 export type { InstanceConfig, ServiceConfig } from "./services/service-schema.ts";
 export { hasSettings } from "./services/service-settings.ts";
 export { joinTags, splitTags } from "./services/tags.ts";

@@ -1,8 +1,8 @@
 import { randomBytes } from "node:crypto";
-import { MemberAuthority } from "../../../packages/server/src/dispatch/authority.ts";
-import { Permit } from "../../../packages/server/src/dispatch/permit.ts";
+import { MemberAuthorizer } from "../../../packages/server/src/dispatch/authorizer.ts";
+import { RequestAuth } from "../../../packages/server/src/dispatch/request-auth.ts";
 import { newToken } from "../../../packages/server/src/dispatch/token-secret.ts";
-import { callerOf } from "../../../packages/server/src/transport/caller.ts";
+import { identifyCaller } from "../../../packages/server/src/transport/caller.ts";
 import { open } from "./client.ts";
 import { fill, load } from "./load.ts";
 import { System } from "./systems.ts";
@@ -18,7 +18,7 @@ const { token, secret } = newToken(
 const access = { rulesIndex: 1, tokens: new Map([[token.id, token]]), roles: new Map() };
 const state = { access: () => access, lease: () => undefined, appliedLogId: () => 0 };
 const clock = { wallMs: Date.now };
-const control = { authority: new MemberAuthority({ state, clock, readBarrier: async () => undefined }), clock };
+const control = { authorizer: new MemberAuthorizer({ state, clock, readBarrier: async () => undefined }), clock };
 
 const system = await System.dister("dister", { nodes: 1 });
 try {
@@ -28,9 +28,9 @@ try {
   const request = { socket: await open(system.ports[0]!), headers: { authorization: `Bearer ${secret}` } };
   const startMs = performance.now();
   for (let count = 0; count < CHECKS; count++) {
-    const permit = new Permit(control, callerOf(request), "GET /kv");
-    await permit.require([{ right: "kv:read", name: "team9/key" }]);
-    permit.confirm();
+    const auth = new RequestAuth(control, identifyCaller(request), "GET /kv");
+    await auth.require([{ right: "kv:read", name: "team9/key" }]);
+    auth.confirm();
   }
   const checkUs = ((performance.now() - startMs) * 1_000) / CHECKS;
   const percent = ((100 * checkUs) / cpuUs).toFixed(1);

@@ -2,7 +2,7 @@ import { isUtf8 } from "node:buffer";
 import { stat } from "node:fs/promises";
 import type { Client, Operation } from "@dister/client";
 import { DisterError, LIMITS } from "@dister/types";
-import { FlagsSchema, isBase64, KeySchema, parseOrThrow, ValueSchema } from "@dister/types/schemas";
+import { Base64ValueSchema, FlagsSchema, KeySchema, parseOrThrow, ValueSchema } from "@dister/types/schemas";
 import type { Io } from "../io.ts";
 import { readJson } from "../json-text.ts";
 import type { Reply } from "../output.ts";
@@ -96,12 +96,12 @@ function putOf(line: Buffer, where: string): Put {
   if (unknown !== undefined) throw invalid(where, `the field ${JSON.stringify(unknown.slice(0, 80))}`);
   const pair = {
     key: parseOrThrow(KeySchema, key, `key (${where})`),
-    value: parseOrThrow(ValueSchema, value, `value (${where})`),
+    value: parseOrThrow(encoding === "base64" ? Base64ValueSchema : ValueSchema, value, `value (${where})`),
   };
   const more = flags === undefined ? {} : { flags: parseOrThrow(FlagsSchema, flags, `flags (${where})`) };
   if (encoding === undefined) return { op: "put", ...pair, ...more };
-  if (encoding === "base64" && isBase64(pair.value)) return { op: "put", ...pair, ...more, encoding };
-  const got = encoding === "base64" ? "a value that is not base64" : JSON.stringify(encoding).slice(0, 80);
+  if (encoding === "base64") return { op: "put", ...pair, ...more, encoding };
+  const got = JSON.stringify(encoding).slice(0, 80);
   throw new DisterError("DISTER_ERR_INVALID", { field: `encoding (${where})`, got, allowed: "base64" });
 }
 

@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { sleep } from "@dister/model";
-import { type ApiOptions, IdentityFile, newToken, type Writes } from "@dister/server";
+import { type ApiOptions, IdentityFile, type MemberNode, newToken } from "@dister/server";
 import { decodeCommand, encodeCommand } from "@dister/store";
 import { type Clock, type Command, type FileSystem, isDisterError, type Logger } from "@dister/types";
 import { dataFolders, LOCK_NAME, unusable } from "./data-folders.ts";
@@ -36,7 +36,7 @@ export function resetToken({ fileSystem, rng }: OfflineParts, savePath: string):
 
 interface PendingTokenParts {
   readonly fileSystem: FileSystem;
-  readonly writes: Writes;
+  readonly node: Pick<MemberNode, "write">;
   readonly clock: Clock;
   readonly logger: Logger;
   readonly audit: ApiOptions["audit"];
@@ -44,7 +44,7 @@ interface PendingTokenParts {
 
 /** Adds the token of {@link resetToken}, if there is one, as soon as the cluster has a leader. Never rejects. */
 export async function addPendingToken(parts: PendingTokenParts, folder: string, signal: AbortSignal): Promise<void> {
-  const { fileSystem, writes, clock, logger, audit } = parts;
+  const { fileSystem, node, clock, logger, audit } = parts;
   const path = join(folder, FILE_NAME);
   while (!signal.aborted && fileSystem.exists(path)) {
     try {
@@ -53,7 +53,7 @@ export async function addPendingToken(parts: PendingTokenParts, folder: string, 
       file.readAt(bytes, 0);
       file.close();
       const { command, requestId } = decodeCommand(bytes);
-      await writes.write(command, { address: "", requestId: undefined });
+      await node.write(command);
       const source = { wallMs: clock.wallMs(), token: null, address: "", call: "token reset" };
       audit?.({ ...source, names: [requestId], outcome: "ok", isRefused: false });
       fileSystem.remove(path);

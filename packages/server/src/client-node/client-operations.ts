@@ -1,31 +1,10 @@
-import type { ClusterId, LogId, NodeId, NodeInfo } from "@dister/types";
-import type { Health } from "../api/api-node.ts";
+import type { ClientStatus } from "@dister/types";
 import type { Self } from "../cluster/identity/self.ts";
+import type { Health } from "../features/admin/node-handlers.ts";
 import type { ChangeFollower } from "./change-follower.ts";
 import type { KeyCache } from "./key-cache.ts";
 import type { Registry } from "./registry.ts";
 import type { Servers } from "./servers.ts";
-
-/** Status of a client node. */
-export interface ClientView {
-  readonly node: NodeInfo;
-  readonly cluster: ClusterId | null;
-  readonly waitingFor: string | null;
-  /** A client node is not a member. */
-  readonly raft: null;
-  /** Connected servers. */
-  readonly up: readonly NodeId[];
-  /** The cache and the services are complete up to this log id. */
-  readonly appliedLogId: LogId;
-  readonly services: number;
-  readonly client: {
-    readonly following: NodeId | null;
-    readonly leader: NodeId | null;
-    readonly ageMs: number | null;
-    readonly servers: readonly Pick<NodeInfo, "id" | "name" | "ip" | "ports">[];
-    readonly cache: { readonly keys: number; readonly bytes: number; readonly bytesMax: number };
-  };
-}
 
 interface ClientParts {
   readonly self: Pick<Self, "info">;
@@ -61,7 +40,7 @@ export class ClientOperations {
   }
 
   /** The status without the members. */
-  get view(): ClientView {
+  get view(): Omit<ClientStatus, "members"> {
     const { self, servers, follower, cache, registry } = this.#parts;
     const { connected } = servers;
     return {

@@ -13,7 +13,7 @@ function web(mode: "active" | "draining", modifyIndex: number): Service {
 }
 
 /** Reads of services do not use it. */
-const NO_FORWARDER = { send: () => expect.fail("unexpected request") };
+const NO_FORWARDER = { read: () => expect.fail("unexpected request") };
 
 /** A client node that is complete up to a log id, and a server with a delayed answer. */
 class Bench {

@@ -1,8 +1,9 @@
-import type { KvRecord, LogId, ReplyMetadata, Service } from "@dister/types";
-import type { Answer, Consistency, KeyReads, ServiceReads } from "../api/api-node.ts";
+import type { Consistency, KvRecord, LogId, ReplyMetadata, Service } from "@dister/types";
+import type { ServiceReads } from "../features/services/service-reads.ts";
+import type { Answer } from "../gateway/reads.ts";
 import type { PeerRequest } from "../peers/peer-calls.ts";
 import type { ChangeFollower } from "./change-follower.ts";
-import { dataOf, errorOf, type Forwarder } from "./forwarder.ts";
+import { type Forwarder, replyData } from "./forwarder.ts";
 import type { KeyCache } from "./key-cache.ts";
 import type { Registry } from "./registry.ts";
 import type { Servers } from "./servers.ts";
@@ -19,8 +20,8 @@ const LIST_ATTEMPTS = 5;
  * least as new as everything that this node has returned or written. Thus, its readers never see older keys or
  * services, and they see their own writes.
  */
-export class ClientReads implements ServiceReads, KeyReads {
-  readonly #forwarder: Pick<Forwarder, "send">;
+export class ClientReads implements ServiceReads {
+  readonly #forwarder: Pick<Forwarder, "read">;
   readonly #servers: Pick<Servers, "ask" | "holdMs">;
   readonly #follower: Pick<ChangeFollower, "throughLogId" | "following" | "ageMs" | "isFresh">;
   readonly #cache: KeyCache;
@@ -31,7 +32,7 @@ export class ClientReads implements ServiceReads, KeyReads {
   #returnedServices: LogId = 0;
 
   constructor(parts: {
-    forwarder: Pick<Forwarder, "send">;
+    forwarder: Pick<Forwarder, "read">;
     servers: Pick<Servers, "ask" | "holdMs">;
     follower: Pick<ChangeFollower, "throughLogId" | "following" | "ageMs" | "isFresh">;
     cache: KeyCache;
@@ -74,12 +75,8 @@ export class ClientReads implements ServiceReads, KeyReads {
   }
 
   async #readKey(key: string, consistency: Consistency): Promise<{ record: KvRecord | null; logId: LogId }> {
-    const url = `/kv?${new URLSearchParams({ k: key, meta: "1", consistency }).toString()}`;
-    const reply = await this.#forwarder.send({ method: "GET", url, headers: {}, body: new Uint8Array(0) });
-    const error = errorOf(reply);
-    if (error !== undefined && error.code !== "DISTER_ERR_KEY_NOT_FOUND") throw error;
-    const record = error === undefined ? (dataOf(reply) as KvRecord) : null;
-    return { record, logId: Number(reply.headers["x-dister-logid"]) };
+    const reply = await this.#forwarder.read("kv.record", { k: key, consistency }, { secret: undefined });
+    return { record: reply.body.code === "DISTER_ERR_KEY_NOT_FOUND" ? null : replyData(reply), logId: reply.logId! };
   }
 
   async services(consistency: Consistency): Promise<Answer<readonly Service[]>> {

@@ -1,9 +1,19 @@
 import { RequestNumbers } from "@dister/model";
-import { type Clock, DisterError, type ErrorCode, isDisterError, type LogId, type NodeId } from "@dister/types";
-import type { ApiReply } from "@dister/types/schemas";
+import {
+  type Clock,
+  DisterError,
+  isDisterError,
+  type LogId,
+  type NodeId,
+  type OperationName,
+  type OperationQuery,
+  type OperationReply,
+  ROUTES,
+} from "@dister/types";
+import type { ApiRequest, Reply } from "../dispatch/request.ts";
 import { classifyError, retryUntilKnown } from "../gateway/retry.ts";
 import { CLIENT_ATTEMPT_MS } from "../peers/client-messages.ts";
-import { decodeForwarded, encodeForwarded, type ForwardedReply, type ForwardedRequest } from "./forwarded.ts";
+import { encodeForwarded } from "../transport/forwarded.ts";
 import type { Servers } from "./servers.ts";
 
 /**
@@ -11,105 +21,123 @@ import type { Servers } from "./servers.ts";
  * hop to the leader.
  */
 const SINGLE_ATTEMPT_MS = 6_000;
+const NO_BODY = new Uint8Array(0);
 
-const READS = new Set(["GET", "HEAD"]);
-/** Writes with a request id, which the state machine applies only once however often they are sent. */
-const REPEATABLE = /^\/(?:kv|service|txn|lease|lock|role)(?:[/?]|$)/;
+/** A request for a server. */
+interface Outgoing extends Pick<ApiRequest, "operation" | "route" | "query"> {
+  readonly secret: string | undefined;
+  readonly body?: Uint8Array;
+  readonly requestId?: string | undefined;
+  /** For a request that the server can hold: for how long, and the signal that ends the wait. */
+  readonly wait?: { readonly ms: number; readonly signal: AbortSignal } | undefined;
+  /** Time limit for all attempts; default: as configured. */
+  readonly holdMs?: number;
+}
 
-type Request = Omit<ForwardedRequest, "minLogId"> & { readonly waitMs?: number; readonly holdMs?: number };
+interface ForwarderParts {
+  readonly servers: Pick<Servers, "ranked" | "recordFailure" | "unavailable" | "call" | "holdMs">;
+  /** Preferred server for writes. */
+  readonly leader: () => NodeId | null;
+  /** Log id that a server must have applied before it answers a read. */
+  readonly minLogId: () => LogId;
+  readonly clock: Clock;
+  /** Unique for each start of any node. */
+  readonly session: string;
+}
 
-/**
- * Forwards HTTP requests of a client node to a server, and to another one if that fails. Repeatable requests are
- * retried until their outcome is known or the time limit is reached; others only if they were certainly not executed.
- */
+/** Forwards requests of a client node to a server, and to another one if that fails and their effect allows it. */
 export class Forwarder {
-  readonly #servers: Pick<Servers, "ranked" | "recordFailure" | "unavailable" | "call" | "holdMs">;
-  readonly #leader: () => NodeId | null;
-  readonly #minLogId: () => LogId;
-  readonly #clock: Clock;
+  readonly #parts: ForwarderParts;
   readonly #requests: RequestNumbers;
+  #lastId = 0;
 
-  /**
-   * @param parts.leader - preferred server for writes.
-   * @param parts.minLogId - log id that a server must have applied before it answers a read.
-   * @param parts.session - unique for each start of any node.
-   */
-  constructor(parts: {
-    servers: Pick<Servers, "ranked" | "recordFailure" | "unavailable" | "call" | "holdMs">;
-    leader: () => NodeId | null;
-    minLogId: () => LogId;
-    clock: Clock;
-    session: string;
-  }) {
-    this.#servers = parts.servers;
-    this.#leader = parts.leader;
-    this.#minLogId = parts.minLogId;
-    this.#clock = parts.clock;
+  constructor(parts: ForwarderParts) {
+    this.#parts = parts;
     this.#requests = new RequestNumbers(parts.session);
   }
 
   /**
-   * @param request.waitMs - additional time for which the server may hold the request.
-   * @param request.holdMs - time limit for all attempts; default: as configured.
+   * Returns the reply of a server, also one with an error that every server would return.
    * @throws DisterError if certainly not executed: `DISTER_ERR_NO_SERVER`, `DISTER_ERR_NO_LEADER`; if the outcome is
    *   unknown: `DISTER_ERR_UNKNOWN_OUTCOME`, with the request id for a retry.
    */
-  send(request: Request): Promise<ForwardedReply> {
-    const id = request.headers["x-request-id"];
-    if (id !== undefined || READS.has(request.method)) return this.#send(request, id ?? "of a read");
-    return this.#requests.run((requestId) => this.#send(request, requestId));
+  send(request: Outgoing): Promise<Reply> {
+    if (ROUTES[request.operation].effect !== "command" || request.requestId !== undefined) return this.#send(request);
+    return this.#requests.run((attemptId) => this.#send(request, attemptId));
   }
 
-  async #send(request: Request, requestId: string): Promise<ForwardedReply> {
-    const { waitMs = 0, holdMs = this.#servers.holdMs, ...rest } = request;
-    const isRead = READS.has(request.method);
-    const isRepeatable = isRead || REPEATABLE.test(request.url);
-    const headers = isRead ? request.headers : { ...request.headers, "x-request-id": requestId };
-    const bytes = encodeForwarded({ ...rest, headers, minLogId: isRead ? this.#minLogId() : 0 });
-    const attemptMs = waitMs + (isRepeatable ? CLIENT_ATTEMPT_MS : SINGLE_ATTEMPT_MS);
+  /** As {@link send}, for a read that this node needs itself. */
+  read<Name extends OperationName>(
+    operation: Name,
+    query: { readonly [Field in keyof OperationQuery<Name>]: string },
+    more: Pick<Outgoing, "secret" | "wait" | "holdMs">,
+  ): Promise<Reply<OperationReply<Name>>> {
+    return this.send({ operation, route: ROUTES[operation].routes[0], query, ...more }) as Promise<
+      Reply<OperationReply<Name>>
+    >;
+  }
+
+  #send(request: Outgoing, attemptId?: string): Promise<Reply> {
+    const { servers, clock, leader, minLogId } = this.#parts;
+    const { body = NO_BODY, wait, holdMs = servers.holdMs, ...head } = request;
+    const { effect } = ROUTES[request.operation];
+    const isOnce = effect === "once";
+    const waitMs = wait?.ms ?? 0;
+    const id = ++this.#lastId;
+    const requestId = request.requestId ?? attemptId ?? String(id);
+    const bytes = encodeForwarded({ ...head, id, attemptId, minLogId: effect === "read" ? minLogId() : 0 }, body);
+    const attempt = (deadlineMs: number): Promise<Reply> => {
+      const [server] =
+        effect === "read" ? servers.ranked(JSON.stringify(request.query)) : servers.ranked(requestId, leader());
+      const timeoutMs = isOnce ? SINGLE_ATTEMPT_MS : Math.min(waitMs + CLIENT_ATTEMPT_MS, deadlineMs - clock.nowMs());
+      return this.#attempt(server, { id, bytes, timeoutMs: Math.max(1, timeoutMs), isOnce }, wait?.signal);
+    };
+    const isRead = effect === "read" || effect === "renewal";
     return retryUntilKnown({
-      clock: this.#clock,
+      clock,
       holdMs: holdMs + waitMs,
       requestId,
       isRead,
-      isRepeatable,
-      attempt: (deadlineMs) => {
-        const [server] = this.#servers.ranked(isRead ? request.url : requestId, isRead ? null : this.#leader());
-        const leftMs = isRepeatable ? deadlineMs - this.#clock.nowMs() : attemptMs;
-        return this.#attempt(server, bytes, Math.max(1, Math.min(attemptMs, leftMs)));
-      },
+      isRepeatable: !isOnce,
+      attempt,
     });
   }
 
-  async #attempt(server: NodeId | undefined, bytes: Uint8Array, timeoutMs: number): Promise<ForwardedReply> {
-    if (server === undefined) throw this.#servers.unavailable();
+  async #attempt(
+    server: NodeId | undefined,
+    { id, bytes, timeoutMs, isOnce }: { id: number; bytes: Uint8Array; timeoutMs: number; isOnce: boolean },
+    signal: AbortSignal | undefined,
+  ): Promise<Reply> {
+    const { servers } = this.#parts;
+    if (signal?.aborted) throw new DisterError("DISTER_ERR_CANCELED");
+    if (server === undefined) throw servers.unavailable();
+    const cancel = (): void => void servers.call(server, "client.cancel", { id }).catch(() => undefined);
+    signal?.addEventListener("abort", cancel);
+    let reply: Reply;
     try {
-      const reply = decodeForwarded<ForwardedReply>(
-        await this.#servers.call(server, "client.request", bytes, timeoutMs),
-      );
-      const error = reply.status < 500 ? undefined : errorOf(reply);
-      if (error === undefined || !this.#servers.recordFailure(server, error) || classifyError(error) === "final")
-        return reply;
-      throw error;
+      reply = JSON.parse(Buffer.from(await servers.call(server, "client.request", bytes, timeoutMs)).toString());
     } catch (error) {
-      this.#servers.recordFailure(server, error);
+      servers.recordFailure(server, error);
       const isUnsent = isDisterError(error, "DISTER_ERR_PEER_UNREACHABLE") && error.effect === "none";
-      throw isUnsent ? this.#servers.unavailable(error) : error;
+      throw isUnsent ? servers.unavailable(error) : error;
+    } finally {
+      signal?.removeEventListener("abort", cancel);
     }
+    const error = reply.status < 500 ? undefined : replyError(reply);
+    // The unreachable peer can be the one that the request names, as for a new member.
+    if (error === undefined || (isOnce && error.code === "DISTER_ERR_PEER_UNREACHABLE")) return reply;
+    if (servers.recordFailure(server, error) && classifyError(error) !== "final") throw error;
+    return reply;
   }
 }
 
-/** Error in a reply of the API, undefined for none. */
-export function errorOf({ status, body }: ForwardedReply): DisterError | undefined {
-  if (status < 400) return undefined;
-  // The reply to HEAD has no body.
-  const { code, message } = JSON.parse(Buffer.from(body).toString("utf8") || "{}") as ApiReply;
-  // A stopping server has certainly not executed the request, so another one can.
-  const known = code === "DISTER_ERR_STOPPED" ? "DISTER_ERR_NO_SERVER" : ((code ?? "DISTER_ERR_INTERNAL") as ErrorCode);
-  return new DisterError(known, {}, { message });
+/** Returns the data of a reply, or throws its error. */
+export function replyData<T>(reply: Reply<T>): T {
+  if (reply.body.result === 0) throw replyError(reply);
+  return reply.body.data;
 }
 
-/** Data in a reply of the API. */
-export function dataOf({ body }: ForwardedReply): unknown {
-  return (JSON.parse(Buffer.from(body).toString("utf8")) as ApiReply).data;
+function replyError({ body: { code = "DISTER_ERR_INTERNAL", message, details } }: Reply): DisterError {
+  // A stopping server has certainly not executed the request, so another one can.
+  return new DisterError(code === "DISTER_ERR_STOPPED" ? "DISTER_ERR_NO_SERVER" : code, details, { message });
 }

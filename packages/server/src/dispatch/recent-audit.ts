@@ -1,5 +1,5 @@
 import type { AuditView } from "@dister/types";
-import type { AuditRecord } from "./permit.ts";
+import type { AuditRecord } from "./request-auth.ts";
 
 const RECORDS_MAX = 500;
 

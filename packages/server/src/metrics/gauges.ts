@@ -11,6 +11,8 @@ export interface MetricsSource {
   stateBytes(): number;
   /** Number of connected members. */
   peersUp(): number;
+  /** Requests that wait, run, or stream. */
+  openRequests(): number;
   readonly host: HostStats | undefined;
 }
 
@@ -88,6 +90,9 @@ export function peerGauges(registry: Registry, source: MetricsSource): void {
 
 /** Gauges of the process, the disk, and the connections. */
 export function hostGauges(registry: Registry, source: MetricsSource): void {
+  gauge(registry, "dister_requests_open", "Requests of the API that wait, run, or stream.", () =>
+    source.openRequests(),
+  );
   gauge(registry, "dister_ready", "1 if this node is ready.", () => (source.notReady() === undefined ? 1 : 0));
   gauge(registry, "dister_kv_keys", "Keys in the applied state.", () => source.keyCount());
   gauge(registry, "dister_state_bytes", "Approximate memory of keys and services.", () => source.stateBytes());

@@ -49,11 +49,8 @@ export class Metrics {
     apply: this.#histograms.apply.series(),
     batch: this.#histograms.batch.series(),
   };
-  /** By route. */
-  readonly #requests = new Map<
-    string,
-    { readonly method: string; readonly status: number; readonly series: Series }[]
-  >();
+  /** By method and route, then by status. */
+  readonly #requests = new Map<string, Map<number, Series>>();
   /** In microseconds. */
   readonly #delay = createHistogram();
   #term = 0;
@@ -141,14 +138,15 @@ export class Metrics {
     this.#counters.calls.inc({ method, outcome });
   }
 
-  request({ method, route, status }: { method: string; route: string; status: number }, seconds: number): void {
-    const ofRoute = this.#requests.get(route) ?? [];
-    let known = ofRoute.find((one) => one.status === status && one.method === method);
-    if (known === undefined) {
-      known = { method, status, series: this.#histograms.requests.series({ method, route, status }) };
-      this.#requests.set(route, [...ofRoute, known]);
+  request(call: string, status: number, seconds: number): void {
+    const byStatus = this.#requests.get(call) ?? new Map<number, Series>();
+    let series = byStatus.get(status);
+    if (series === undefined) {
+      const [method, route] = call.split(" ") as [string, string];
+      series = this.#histograms.requests.series({ method, route, status });
+      this.#requests.set(call, byStatus.set(status, series));
     }
-    known.series.observe(seconds);
+    series.observe(seconds);
   }
 
   eventLoopDelayed(seconds: number): void {

@@ -2,7 +2,6 @@ import { setImmediate } from "node:timers/promises";
 import { stateOf } from "@dister/model";
 import { type InstanceState, LIMITS, type Service } from "@dister/types";
 import { Counter, Gauge, type Registry } from "prom-client";
-import type { LatenciesMs } from "../features/services/asked-latencies.ts";
 
 /** Statistics of the checks that a member runs. */
 export interface CheckStats {
@@ -25,7 +24,7 @@ export interface ServiceMetricsSource {
   /** Null on a node that runs no checks. */
   checks(): CheckStats | null;
   /** Latencies of successful checks by position in the service; undefined if unknown. */
-  latenciesMs(service: Service): LatenciesMs;
+  latenciesMs(service: Service): readonly (number | undefined)[];
 }
 
 const MS_PER_SECOND = 1_000;

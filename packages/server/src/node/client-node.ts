@@ -1,34 +1,24 @@
-import {
-  type Caller,
-  type Clock,
-  hexIdOf,
-  type NodeInfo,
-  type ObservedAddress,
-  type Rng,
-  type Timer,
-} from "@dister/types";
-import type { Latencies } from "../api/api-node.ts";
+import { type Clock, hexIdOf, type NodeInfo, type ObservedAddress, type Timer } from "@dister/types";
 import { ChangeFollower } from "../client-node/change-follower.ts";
 import { ClientMetrics } from "../client-node/client-metrics.ts";
 import { ClientOperations } from "../client-node/client-operations.ts";
 import { ClientReads } from "../client-node/client-reads.ts";
-import { clientRoutes } from "../client-node/client-routes.ts";
-import { ForwardedWatches } from "../client-node/forwarded-watches.ts";
-import { dataOf, Forwarder } from "../client-node/forwarder.ts";
+import { Forwarder } from "../client-node/forwarder.ts";
+import { clientHandlers } from "../client-node/handlers.ts";
 import { KeyCache } from "../client-node/key-cache.ts";
 import { Registry } from "../client-node/registry.ts";
 import { Servers } from "../client-node/servers.ts";
 import { Discovery } from "../cluster/discovery/discovery.ts";
 import type { HelloAddress } from "../cluster/discovery/peer-address.ts";
 import { PeerDirectory } from "../cluster/discovery/peer-directory.ts";
-import { clientAuthority } from "../dispatch/authority.ts";
-import { AskedLatencies } from "../features/services/asked-latencies.ts";
+import { clientAuthorizer } from "../dispatch/authorizer.ts";
+import { Dispatcher } from "../dispatch/dispatcher.ts";
+import { LatencyCache } from "../features/services/latency-cache.ts";
 import { Metrics } from "../metrics/metrics.ts";
 import { SlownessMonitor } from "../metrics/slowness-monitor.ts";
 import type { ClientNodeCall } from "../peers/peer-calls.ts";
 import { Peers } from "../peers/peers.ts";
-import { Api, type ApiOptions } from "../transport/api.ts";
-import { tokenHeader } from "../transport/caller.ts";
+import { type ApiOptions, HttpApi } from "../transport/http-api.ts";
 import type { NodeComponents } from "./node-components.ts";
 
 /** The components of a client node. The caller closes them after the node has stopped. */
@@ -51,8 +41,6 @@ export interface ClientNodeOptions {
 /** Milliseconds between two refreshes of the known servers: normally, and while none or a new one is connected. */
 const REFRESH_MS = 2_000;
 const SEARCH_MS = 100;
-/** Time after which the status is returned without the members, in milliseconds. */
-const MEMBERS_HOLD_MS = 500;
 
 /**
  * A node without data and membership: it finds the servers of the cluster and serves the same API on its own machine by
@@ -61,22 +49,20 @@ const MEMBERS_HOLD_MS = 500;
 export class ClientNode {
   readonly directory: PeerDirectory;
   readonly discovery: Discovery;
-  readonly latencies: Latencies;
   readonly operations: ClientOperations;
   readonly metrics: Metrics;
-  readonly rng: Rng;
-  readonly clock: Clock;
+  readonly #clock: Clock;
   readonly #servers: Servers;
   readonly #follower: ChangeFollower;
-  readonly #api: Api;
+  readonly #dispatcher: Dispatcher;
+  readonly #api: HttpApi;
   readonly #slowness: SlownessMonitor;
   #timer: Timer | null = null;
   #stopping = false;
 
   constructor(components: ClientComponents, options: ClientNodeOptions) {
-    const { self, clock, network, rng, logger, transport } = components;
-    this.rng = rng;
-    this.clock = clock;
+    const { self, clock, scheduler, network, rng, logger, transport } = components;
+    this.#clock = clock;
     const cache = new KeyCache(options.cacheBytes);
     const registry = new Registry();
     this.metrics = new Metrics({
@@ -85,6 +71,7 @@ export class ClientNode {
       keyCount: () => cache.size,
       stateBytes: () => cache.bytes,
       peersUp: () => this.#servers.connected.length,
+      openRequests: () => this.#dispatcher.openCount,
       host: components.host,
       services: () => registry.all(),
       checks: () => null,
@@ -134,20 +121,19 @@ export class ClientNode {
       minLogId: () => reads.minLogId,
     });
     const reads = new ClientReads({ forwarder, servers, follower, cache, registry, tally });
-    this.latencies = new AskedLatencies(clock, async (call) => {
+    const latencies = new LatencyCache(clock, async (call) => {
       const [server] = servers.ranked(call.name);
       if (server === undefined) throw servers.unavailable();
       return servers.call(server, "balance.latencies", call);
     });
-    const { latencies, metrics } = this;
-    const operations = {
-      health: () => this.operations.health(),
-      status: async (caller: Caller) => ({ ...this.operations.view, members: await membersOf(forwarder, caller) }),
-    };
-    const watchesOf = (caller: Caller) => new ForwardedWatches(forwarder, caller);
-    const node = { reads, latencies, operations, metrics, rng, clock, watchesOf, logger, follower };
-    const authority = clientAuthority(options.isUnencrypted === true);
-    this.#api = new Api(node, options.api, (server) => clientRoutes(server, node, forwarder), { watchesOf, authority });
+    const { operations, metrics } = this;
+    const { audit, insecure } = options.api;
+    this.#dispatcher = new Dispatcher({
+      control: { authorizer: clientAuthorizer(options.isUnencrypted === true), clock, audit, insecure },
+      ...{ metrics, scheduler, clock, logger },
+      ...clientHandlers({ reads, forwarder, follower, operations, latencies, metrics, self, rng, clock }),
+    });
+    this.#api = new HttpApi({ dispatcher: this.#dispatcher, scheduler, clock, logger }, options.api);
   }
 
   /**
@@ -169,8 +155,8 @@ export class ClientNode {
   }
 
   /** Records a node of the group. The owner of the transport must call this for every handshake. */
-  observe(info: NodeInfo, sighting?: ObservedAddress): void {
-    this.directory.observe(info, sighting);
+  observe(info: NodeInfo, address?: ObservedAddress): void {
+    this.directory.observe(info, address);
   }
 
   /** Stops gracefully after answering the pending requests. */
@@ -192,20 +178,7 @@ export class ClientNode {
       this.#servers.refresh();
       const isSettled = this.#servers.connected.length > 0 && this.directory.all().length === known;
       const restMs = isSettled ? REFRESH_MS : SEARCH_MS;
-      this.#timer = this.clock.setTimer(restMs, () => this.#refresh());
+      this.#timer = this.#clock.setTimer(restMs, () => this.#refresh());
     });
   }
-}
-
-/** The members according to a server; empty if no server answers soon. */
-async function membersOf(forwarder: Forwarder, caller: Caller): Promise<unknown> {
-  const request = {
-    method: "GET",
-    url: "/node",
-    headers: tokenHeader(caller),
-    body: new Uint8Array(0),
-    holdMs: MEMBERS_HOLD_MS,
-  };
-  const reply = await forwarder.send(request).catch(() => undefined);
-  return reply?.status === 200 ? dataOf(reply) : [];
 }

@@ -4,22 +4,26 @@ import {
   type BackendState,
   type Caller,
   type Clock,
+  type Consistency,
   isDisterError,
   type Lease,
   type LeaseId,
   type LogId,
   type Member,
-  type Need,
   NO_MEMBERSHIP,
   type NodeId,
+  type Permission,
   type ServiceChecks,
 } from "@dister/types";
 import type { ServiceReport } from "@dister/types/schemas";
-import type { Consistency, Operations, Writes } from "../api/api-node.ts";
-import { type AccessControl, Permit } from "../dispatch/permit.ts";
+import type { MemberState } from "../cluster/member-state.ts";
+import type { Writes } from "../dispatch/call.ts";
+import { type AccessControl, RequestAuth } from "../dispatch/request-auth.ts";
 import type { LeaderHistory } from "../features/admin/leader-history.ts";
+import type { LeaseKeeper } from "../features/leases/lease-keeper.ts";
+import type { Gateway } from "../gateway/gateway.ts";
 import { retryUntilKnown } from "../gateway/retry.ts";
-import type { MemberState } from "./member-state.ts";
+import type { Peers } from "../peers/peers.ts";
 
 /** Time for which a report waits for a leader. */
 const REPORT_MS = 3_000;
@@ -27,11 +31,11 @@ const REPORT_MS = 3_000;
 interface MemberBackendParts {
   readonly self: { readonly id: NodeId };
   readonly state: BackendState;
-  readonly member: MemberState;
+  readonly member: MemberState<{ readonly gateway: Gateway; readonly leases: LeaseKeeper }>;
   readonly history: LeaderHistory;
   readonly control: AccessControl;
   readonly writes: Writes;
-  readonly operations: Pick<Operations, "report" | "checks">;
+  readonly peers: Pick<Peers, "atLeader">;
   readonly clock: Clock;
 }
 
@@ -70,9 +74,9 @@ export class MemberBackend implements Backend {
     return this.#firstSync;
   }
 
-  isPublic(need: Need): boolean {
+  isPublic(need: Permission): boolean {
     try {
-      this.#parts.control.authority.authorize(undefined, [need]);
+      this.#parts.control.authorizer.authorize(undefined, [need]);
       return true;
     } catch (error) {
       if (isDisterError(error)) return false;
@@ -87,21 +91,21 @@ export class MemberBackend implements Backend {
       channel,
       // The first token of the cluster can arrive during the request.
       get secret() {
-        return control.authority.isOn ? secret : undefined;
+        return control.authorizer.isOn ? secret : undefined;
       },
     };
-    const permit = new Permit(control, caller, name);
+    const auth = new RequestAuth(control, caller, name);
     let logId: LogId | undefined;
     return {
-      require: (needs) => permit.require(needs),
-      allows: (need) => permit.confirm().allows(need, this.state),
+      require: (needs) => auth.require(needs),
+      allows: (need) => auth.confirm().allows(need, this.state),
       write: async (command) => {
-        permit.isAudited = true;
-        const outcome = await writes.write(command, { address, requestId: undefined, permit });
+        auth.isAudited = true;
+        const outcome = await writes.write(command, { address, auth });
         logId = outcome.logId;
         return outcome;
       },
-      end: (outcome) => permit.end(outcome, logId),
+      end: (outcome) => auth.end(outcome, logId),
     };
   }
 
@@ -110,12 +114,12 @@ export class MemberBackend implements Backend {
   }
 
   async report(reports: readonly ServiceReport[]): Promise<void> {
-    const { clock, operations } = this.#parts;
-    const attempt = () => operations.report(reports).then(() => true);
+    const { clock, peers } = this.#parts;
+    const attempt = () => peers.atLeader("health.report", reports).then(() => true);
     await retryUntilKnown({ clock, holdMs: REPORT_MS, requestId: "", isRead: true, attempt });
   }
 
   checks(service: string): Promise<ServiceChecks> {
-    return this.#parts.operations.checks(service);
+    return this.#parts.peers.atLeader("health.checks", { name: service });
   }
 }

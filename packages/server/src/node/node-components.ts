@@ -5,6 +5,7 @@ import type {
   LogStore,
   PeerRpc,
   Rng,
+  Scheduler,
   StateMachine,
   StateReader,
   Transport,
@@ -24,6 +25,7 @@ export interface NodeComponents {
   readonly rpc: PeerRpc;
   readonly network: HostNetwork;
   readonly clock: Clock;
+  readonly scheduler: Scheduler;
   readonly rng: Rng;
   readonly logger: Logger;
   /** Disk and connection figures for the status and the metrics, which omit them otherwise. */

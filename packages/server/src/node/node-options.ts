@@ -3,7 +3,7 @@ import type { HelloAddress } from "../cluster/discovery/peer-address.ts";
 import type { CleanupPolicy } from "../cluster/membership/membership-update.ts";
 import type { HealthOptions } from "../features/health/health-monitor.ts";
 import type { GatewayOptions } from "../gateway/gateway.ts";
-import type { ApiOptions } from "../transport/api.ts";
+import type { ApiOptions } from "../transport/http-api.ts";
 
 /** Options of a node. */
 export interface NodeOptions {

@@ -1,14 +1,14 @@
-import type {
-  Lease,
-  Membership,
-  NodeId,
-  NodeInfo,
-  PeerAddress,
-  Propagation,
-  ServiceChecks,
-  StateDigest,
+import {
+  type Lease,
+  LIMITS,
+  type Membership,
+  type NodeId,
+  type NodeInfo,
+  type PeerAddress,
+  type Propagation,
+  type ServiceChecks,
+  type StateDigest,
 } from "@dister/types";
-import { LIMITS } from "@dister/types";
 import { FoundingProposalSchema, NamesSchema, NodeInfoSchema, ServiceReportsSchema } from "@dister/types/schemas";
 import * as z from "zod";
 import {
@@ -73,6 +73,13 @@ export const PEER_CALLS = Object.freeze({
   },
   /** A request of the API, with the rights of the token in it. */
   "client.request": { from: "node", request: "bytes", reply: reply<Uint8Array>(), timeoutMs: CLIENT_ATTEMPT_MS },
+  /** The caller of a forwarded request is gone. */
+  "client.cancel": {
+    from: "node",
+    request: z.object({ id: z.int() }),
+    reply: reply<void>(),
+    timeoutMs: CLIENT_ATTEMPT_MS,
+  },
   "client.service": {
     from: "node",
     hasData: true,
@@ -207,10 +214,11 @@ export type ClientNodeCall = "peers";
 export type PeerRequest<N extends PeerCall> = Calls[N]["request"] extends z.ZodType<infer T> ? Readonly<T> : Uint8Array;
 export type PeerReply<N extends PeerCall> = Calls[N]["reply"] extends Reply<infer T> ? T : never;
 
-/** The leader also runs its handlers for itself, without a connection, so they get only the id of the caller. */
+/** The leader also runs its handlers for itself, without a connection, so they get only the id of the caller, and no signal for the end of its connection. */
 export type PeerHandler<N extends PeerCall> = (
   request: PeerRequest<N>,
   from: N extends LeaderCall ? Pick<NodeInfo, "id"> : NodeInfo,
+  closed: N extends LeaderCall ? undefined : AbortSignal,
 ) => PeerReply<N> | Promise<PeerReply<N>>;
 
 export type PeerHandlers<Served extends PeerCall = PeerCall> = { readonly [N in Served]: PeerHandler<N> };

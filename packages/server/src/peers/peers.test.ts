@@ -91,7 +91,11 @@ describe("a call at the leader", () => {
   ])("a member whose leader is %s rejects a call for the leader and does not forward it", async (leader, code) => {
     const member = new Member();
     member.raft.leader = leader;
-    const call = member.served.get("lease.renew")!(nodeInfo({ id: "B" }), Buffer.from("[1]"));
+    const call = member.served.get("lease.renew")!(
+      nodeInfo({ id: "B" }),
+      Buffer.from("[1]"),
+      new AbortController().signal,
+    );
     await expect(call).rejects.toMatchObject({ code });
     expect(member.events).toEqual([]);
   });

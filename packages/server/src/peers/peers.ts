@@ -43,7 +43,7 @@ export interface PeersParts {
 }
 
 /** A handler of any call. The schema of the call guarantees the type of its request. */
-type Handler = (request: unknown, from: Pick<NodeInfo, "id">) => unknown;
+type Handler = (request: unknown, from: Pick<NodeInfo, "id">, closed?: AbortSignal) => unknown;
 
 /** Sends and serves the calls of {@link PEER_CALLS}. Checks the caller and the request of each incoming call. */
 export class Peers {
@@ -58,7 +58,7 @@ export class Peers {
   serve<Served extends PeerCall = PeerCall>(handlers: NoInfer<PeerHandlers<Served>>): void {
     for (const [name, handler] of Object.entries(handlers) as [PeerCall, Handler][]) {
       this.#handlers.set(name, handler);
-      this.#parts.rpc.serve(name, (from, body) => this.#receive(name, from, body));
+      this.#parts.rpc.serve(name, (from, body, closed) => this.#receive(name, from, body, closed));
     }
   }
 
@@ -99,14 +99,14 @@ export class Peers {
     return this.#parts.rpc.ports();
   }
 
-  async #receive(name: PeerCall, from: NodeInfo, body: Uint8Array): Promise<Uint8Array> {
+  async #receive(name: PeerCall, from: NodeInfo, body: Uint8Array, closed: AbortSignal): Promise<Uint8Array> {
     const kind: PeerCallKind = PEER_CALLS[name];
     if (!this.#isAllowed(from, kind.from)) {
       const caller = kind.from === "member" ? `${roleName(from.role)} that is not a member` : roleName(from.role);
       throw new DisterError("DISTER_ERR_PEER_FORBIDDEN", { method: name, caller, allowed: kind.from });
     }
     const request = kind.request === "bytes" ? body : parseOrThrow(kind.request, parseJson(body), name);
-    const reply = await this.#run(name, request, from);
+    const reply = await this.#run(name, request, from, closed);
     // After the read, whose state can be newer than the one before it.
     if (kind.hasData && from.role === ROLE.client && this.#parts.hasTokens?.()) {
       throw new DisterError("DISTER_ERR_TOKEN", { got: "none" });
@@ -121,7 +121,7 @@ export class Peers {
     return allowed === "server" || this.#member().raft.membership.members.some((member) => member.id === id);
   }
 
-  async #run(name: PeerCall, request: unknown, from: Pick<NodeInfo, "id">): Promise<unknown> {
+  async #run(name: PeerCall, request: unknown, from: Pick<NodeInfo, "id">, closed?: AbortSignal): Promise<unknown> {
     const kind: PeerCallKind = PEER_CALLS[name];
     const handler = this.#handlers.get(name);
     invariant(handler !== undefined, "a call has a handler");
@@ -134,7 +134,7 @@ export class Peers {
       this.#assertLeader();
       if (raft.status().term !== term) throw new DisterError("DISTER_ERR_NO_LEADER");
     }
-    return handler(request, from);
+    return handler(request, from, closed);
   }
 
   #assertLeader(): void {

@@ -1,17 +1,10 @@
-import { once } from "node:events";
-import type { IncomingMessage, Server, ServerResponse } from "node:http";
-import { pipeline, Readable } from "node:stream";
-import { type AdapterReply, type Clock, type HttpAdapter, LIMITS } from "@dister/types";
-import { EventLoopYielder } from "../api/event-loop-yielder.ts";
-import type { ApiOptions } from "./api.ts";
-import { callerOf } from "./caller.ts";
-import { REPLY_HEADERS } from "./errors.ts";
-import { allowedOrigin } from "./guard.ts";
-import { ANSWER_MS, httpServer } from "./http-server.ts";
-import { JsonBodies, RAW_BODY } from "./json-body.ts";
-import { LargeReplies } from "./large-replies.ts";
+import type { IncomingMessage, ServerResponse } from "node:http";
+import { type AdapterReply, type HttpAdapter, LIMITS } from "@dister/types";
+import { identifyCaller } from "./caller.ts";
+import type { ApiOptions } from "./http-api.ts";
+import { HttpListener, type ListenerParts } from "./http-listener.ts";
 import { OpenConnections } from "./open-connections.ts";
-import { ReplyPacer } from "./reply-pacer.ts";
+import { allowedOrigin } from "./origin.ts";
 
 /** Longer than any blocking query. Clients that were written for Go's server do not expect idle connections to close. */
 const IDLE_MS = 15 * 60_000;
@@ -21,53 +14,47 @@ type AdapterServerOptions = Pick<ApiOptions, "host" | "port" | "hosts" | "tls" |
 /** Serves an adapter on a port of its own, with the limits and the TLS of the API. Web pages have no access. */
 export class AdapterServer {
   readonly #adapter: HttpAdapter;
-  readonly #options: AdapterServerOptions;
-  readonly #connections: OpenConnections;
-  readonly #bodies: JsonBodies;
-  readonly #replies: LargeReplies;
-  readonly #pacer: ReplyPacer;
-  readonly #server: Server;
+  readonly #hosts: readonly string[];
+  readonly #listener: HttpListener;
 
-  constructor({ adapter, clock }: { adapter: HttpAdapter; clock: Clock }, options: AdapterServerOptions) {
-    const { tls, openFilesMax } = options;
-    const yielder = new EventLoopYielder();
-    this.#adapter = adapter;
-    this.#options = options;
+  constructor(parts: ListenerParts & { readonly adapter: HttpAdapter }, options: AdapterServerOptions) {
+    const { openFilesMax } = options;
+    this.#adapter = parts.adapter;
+    this.#hosts = options.hosts;
     // Half the share of the API, which leaves file descriptors for checks and the disk.
-    this.#connections = new OpenConnections(clock, openFilesMax && openFilesMax / 2, {
+    const connections = new OpenConnections(parts.clock, openFilesMax && openFilesMax / 2, {
       max: LIMITS.adapterConnectionsMax,
       isSilent: true,
     });
-    this.#bodies = new JsonBodies(yielder);
-    this.#replies = new LargeReplies({ clock, yielder });
-    this.#pacer = new ReplyPacer(clock, () => this.#replies.hasRoom);
-    const listener = (request: IncomingMessage, response: ServerResponse) => void this.#answer(request, response);
-    this.#server = httpServer(listener, this.#connections, { tls, idleMs: IDLE_MS, keepAliveMs: IDLE_MS });
+    this.#listener = new HttpListener(
+      { ...parts, connections, handle: (request, response) => void this.#answer(request, response) },
+      { ...options, idleMs: IDLE_MS, keepAliveMs: IDLE_MS },
+    );
   }
 
   /** @throws Error of Node.js, such as `EADDRINUSE`. */
   async listen(): Promise<void> {
-    await once(this.#server.listen(this.#options.port, this.#options.host), "listening");
+    await this.#listener.listen();
   }
 
   /** Stops the adapter, and completes active requests. */
   async close(): Promise<void> {
-    const closed = new Promise((resolve) => this.#server.close(resolve));
-    this.#connections.end(ANSWER_MS);
+    const closed = this.#listener.close();
     this.#adapter.stop();
     await closed;
   }
 
   async #answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const { method = "", url = "", headers, socket } = request;
-    const gone = new AbortController();
-    response.once("close", () => response.writableFinished || gone.abort());
-    const body = (bytesMax: number) =>
-      this.#bodies.read(request, Number(headers["content-length"] ?? 0), { ...RAW_BODY, bytesMax }) as Promise<Buffer>;
-    const given = { method, url, headers, caller: callerOf(request), signal: gone.signal, body };
+    const listener = this.#listener;
     try {
-      allowedOrigin({ headers, url, socket }, { hosts: this.#options.hosts, origins: [] });
-      this.#send(await this.#adapter.handle({ ...given, turn: () => this.#pacer.next() }), response);
+      allowedOrigin(request, { hosts: this.#hosts, origins: [] });
+      const reply = await this.#adapter.handle({
+        ...{ method, url, headers, caller: identifyCaller(request), signal: listener.signalOf(socket) },
+        body: (bytesMax) => listener.bodies.read(request, bytesMax),
+        turn: () => listener.replies.turn(),
+      });
+      this.#send(reply, response);
     } catch (error) {
       this.#send(this.#adapter.refusal(error), response);
     }
@@ -75,11 +62,7 @@ export class AdapterServer {
 
   #send({ status, headers, body }: AdapterReply, response: ServerResponse): void {
     if (response.destroyed) return;
-    const payload = body instanceof Uint8Array ? body : this.#replies.join(body, response);
-    const length = payload instanceof Readable ? {} : { "content-length": Buffer.byteLength(payload) };
-    response.writeHead(status, { ...REPLY_HEADERS, ...headers, ...length });
-    // A failure closes the connection, which is all that the client can still receive.
-    if (payload instanceof Readable) pipeline(payload, response, () => undefined);
-    else response.end(payload);
+    const payload = body instanceof Uint8Array ? body : this.#listener.replies.join(body, response);
+    this.#listener.send(response, status, headers, payload);
   }
 }

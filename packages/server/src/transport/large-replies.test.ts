@@ -1,9 +1,9 @@
 import { EventEmitter, once } from "node:events";
 import type { Readable } from "node:stream";
 import { text } from "node:stream/consumers";
+import { TurnScheduler } from "@dister/model";
 import { ManualClock } from "@dister/testing";
 import { expect, it } from "vitest";
-import { EventLoopYielder } from "../api/event-loop-yielder.ts";
 import { LargeReplies } from "./large-replies.ts";
 
 const MIB = 1024 * 1024;
@@ -18,7 +18,7 @@ class FakeSocket extends EventEmitter {
 
 function bench() {
   const clock = new ManualClock();
-  const replies = new LargeReplies({ clock, yielder: new EventLoopYielder() }, 3 * MIB);
+  const replies = new LargeReplies({ clock, scheduler: new TurnScheduler(clock) }, 3 * MIB);
   const send = () => {
     const socket = new FakeSocket();
     return { socket, reply: replies.encode(large, socket) as Readable };

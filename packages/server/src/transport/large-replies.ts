@@ -1,7 +1,7 @@
 import { Readable } from "node:stream";
-import { type Clock, DisterError, LIMITS } from "@dister/types";
-import type { EventLoopYielder } from "../api/event-loop-yielder.ts";
-import { charsOf, jsonPieces, PIECE_CHARS, piecesOf } from "./json-pieces.ts";
+import { sleep } from "@dister/model";
+import { type Clock, DisterError, LIMITS, type Scheduler } from "@dister/types";
+import { charsOf, isSmall, jsonPieces, PIECE_CHARS, piecesOf } from "../dispatch/json-pieces.ts";
 
 /** A reply without progress for this time is aborted if a new one needs its memory. */
 const STALLED_MS = 1_000;
@@ -9,6 +9,8 @@ const STALLED_MS = 1_000;
 const BUFFER_BYTES = 256 * 1024;
 /** Limits a piece of short texts that take long to find, such as the names of folders. */
 const PIECE_TEXTS = 200;
+/** Time between two requests without room. Some must continue, because they displace the replies that are not read. */
+const FULL_MS = 10;
 
 interface Response {
   destroy(): unknown;
@@ -21,22 +23,23 @@ interface LargeReply {
 }
 
 /**
- * Encodes replies. A large one is encoded while its client reads it, one piece per turn of the event loop, and counts
+ * Encodes replies. A large one is encoded while its client reads it, in slices, and counts
  * towards `LIMITS.httpRepliesBytesMax` until then.
  */
 export class LargeReplies {
-  readonly #clock: Pick<Clock, "nowMs">;
-  readonly #yielder: EventLoopYielder;
+  readonly #clock: Pick<Clock, "nowMs" | "setTimer">;
+  readonly #scheduler: Scheduler;
   readonly #bytesMax: number;
   readonly #active = new Set<LargeReply>();
   #bytes = 0;
+  #lastTurn = Promise.resolve();
 
   constructor(
-    parts: { clock: Pick<Clock, "nowMs">; yielder: EventLoopYielder },
+    parts: { clock: Pick<Clock, "nowMs" | "setTimer">; scheduler: Scheduler },
     bytesMax: number = LIMITS.httpRepliesBytesMax,
   ) {
     this.#clock = parts.clock;
-    this.#yielder = parts.yielder;
+    this.#scheduler = parts.scheduler;
     this.#bytesMax = bytesMax;
   }
 
@@ -45,13 +48,21 @@ export class LargeReplies {
    * @throws DisterError `DISTER_ERR_BUSY` if there is not enough memory for a large one.
    */
   encode(value: unknown, response: Response): string | Readable {
+    if (isSmall(value)) return JSON.stringify(value);
     const pieces = jsonPieces(value);
     const first = pieces.next().value ?? "";
     return first.length < PIECE_CHARS ? first : this.#stream(first, pieces, response, charsOf(value));
   }
 
-  /** True while less than half of the memory is in use. */
-  get hasRoom(): boolean {
+  /** Resolves when the node has time and memory for a reply that can be large: one change can wake thousands of requests. */
+  async turn(): Promise<void> {
+    await this.#scheduler.next();
+    if (this.#hasRoom) return;
+    this.#lastTurn = this.#lastTurn.then(() => (this.#hasRoom ? this.#scheduler.next() : sleep(this.#clock, FULL_MS)));
+    await this.#lastTurn;
+  }
+
+  get #hasRoom(): boolean {
     return this.#bytes < this.#bytesMax / 2;
   }
 
@@ -72,7 +83,7 @@ export class LargeReplies {
   async *#spread(first: string, rest: Iterator<string, void>, reply: LargeReply): AsyncGenerator<string> {
     yield first;
     for (;;) {
-      await this.#yielder.next();
+      await this.#scheduler.next();
       reply.progressAtMs = this.#clock.nowMs();
       const { value, done } = rest.next();
       if (done === true) return;

@@ -15,7 +15,7 @@ afterEach(() => {
 async function serve(listener: RequestListener, openFilesMax?: number) {
   const clock = new ManualClock();
   const connections = new OpenConnections(clock, openFilesMax);
-  const server = connections.attach(createServer(connections.inTurn(listener)));
+  const server = connections.attach(createServer(connections.serialize(listener)));
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   closers.push(() => server.close());
   const open = async (localAddress = "127.0.0.1"): Promise<Socket> => {

@@ -1,7 +1,8 @@
 import type { IncomingMessage, RequestListener, Server, ServerResponse } from "node:http";
 import type { Socket } from "node:net";
 import { type Clock, DisterError, LIMITS } from "@dister/types";
-import { rawRefusal } from "./errors.ts";
+import { errorBody } from "../dispatch/request.ts";
+import { rawError } from "./http-errors.ts";
 
 /** A request that takes longer than this can be aborted for a new connection. */
 const LONG_REQUEST_MS = 10_000;
@@ -14,8 +15,8 @@ const OPEN_FILES_PART = 1 / 3;
 interface Connection {
   readonly socket: Socket;
   readonly address: string;
-  /** The active request and its start time. Without `request`, it is not one of `node:http`. */
-  current: { readonly request?: IncomingMessage; readonly sinceMs: number } | null;
+  /** The active request and its start time. */
+  current: { readonly request: IncomingMessage; readonly sinceMs: number } | null;
   /** Handlers of pipelined requests. */
   readonly waiting: (() => void)[];
   /** Number of its last reply among those of all connections; 0 without any. */
@@ -56,7 +57,7 @@ export class OpenConnections {
   }
 
   /** Wraps a request listener so that each connection has one active request. */
-  inTurn(listener: RequestListener): RequestListener {
+  serialize(listener: RequestListener): RequestListener {
     return (request, response) => {
       const connection = this.#connections.get(request.socket);
       if (connection === undefined || request.socket.destroyed) return;
@@ -65,22 +66,6 @@ export class OpenConnections {
       else if (connection.waiting.length < LIMITS.httpPipelinedMax) connection.waiting.push(answer);
       else request.socket.destroy();
     };
-  }
-
-  /**
-   * Starts a complete request that is answered without `node:http`; {@link finish} ends it.
-   * @returns false if the connection was refused, or if the node is stopping.
-   */
-  begin(socket: Socket): boolean {
-    const connection = this.#connections.get(socket);
-    if (connection === undefined || this.#ending) return false;
-    connection.current = { sinceMs: this.#clock.nowMs() };
-    return true;
-  }
-
-  finish(socket: Socket): void {
-    const connection = this.#connections.get(socket);
-    if (connection !== undefined) this.#next(connection);
   }
 
   /** Counts a connection that has become a WebSocket as one long request. */
@@ -110,7 +95,7 @@ export class OpenConnections {
     // Node.js closes a connection after its last reply. If the client is still sending, that would lose the reply.
     const destroySoon = socket.destroySoon.bind(socket);
     socket.destroySoon = () => {
-      if (this.#connections.get(socket)?.current?.request?.complete === false) socket.end();
+      if (this.#connections.get(socket)?.current?.request.complete === false) socket.end();
       else destroySoon();
     };
   }
@@ -208,6 +193,6 @@ export class OpenConnections {
 
 function refuse(socket: Socket, limit: number): void {
   const busy = new DisterError("DISTER_ERR_BUSY", { what: "the number of HTTP connections", limit });
-  socket.end(rawRefusal(busy));
+  socket.end(rawError(busy.status, errorBody(busy)));
   socket.destroySoon();
 }

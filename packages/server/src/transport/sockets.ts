@@ -1,32 +1,29 @@
 import type { IncomingMessage } from "node:http";
 import type { Duplex } from "node:stream";
-import { type Caller, type Clock, DisterError, isDisterError, LIMITS, type Logger, type Timer } from "@dister/types";
+import { type Caller, type Clock, DisterError, LIMITS, type Logger, SOCKET_PROTOCOL, type Timer } from "@dister/types";
 import { type WebSocket, WebSocketServer } from "ws";
-import type { ForwardedReply, ForwardedRequest } from "../client-node/forwarded.ts";
-import { type AccessControl, Permit } from "../dispatch/permit.ts";
-import { callerOf } from "./caller.ts";
-import { rawRefusal } from "./errors.ts";
-import { allowedOrigin, type GuardOptions } from "./guard.ts";
-import { SocketCalls, type SocketNode } from "./socket-calls.ts";
+import { identifyCaller } from "./caller.ts";
+import { rawError } from "./http-errors.ts";
+import { allowedOrigin, type OriginOptions } from "./origin.ts";
+import { SOCKET_ROUTE, SocketSession, type SocketSessionParts } from "./socket-session.ts";
 
 /** Interval of pings. A connection without a reply to the last one is closed. */
 const PING_MS = 20_000;
 
-interface SocketParts {
-  readonly node: SocketNode;
-  /** Answers a request like the HTTP API. */
-  readonly answer: (request: Omit<ForwardedRequest, "minLogId">, from: Caller) => Promise<ForwardedReply>;
-  readonly control: AccessControl;
+interface SocketParts extends Omit<SocketSessionParts, "count"> {
   readonly clock: Clock;
   readonly logger: Logger;
 }
 
-/** `/ws`: WebSockets with any number of calls of the HTTP API and watches at the same time. */
+/** `/ws`: WebSockets with any number of calls and watches at the same time. */
 export class Sockets {
   readonly #parts: SocketParts;
-  readonly #options: GuardOptions;
+  readonly #options: OriginOptions;
   readonly #server = new WebSocketServer({
-    ...{ noServer: true, perMessageDeflate: false, maxPayload: LIMITS.socketMessageBytesMax },
+    noServer: true,
+    perMessageDeflate: false,
+    maxPayload: LIMITS.socketMessageBytesMax,
+    handleProtocols: (offered) => offered.has(SOCKET_PROTOCOL) && SOCKET_PROTOCOL,
   });
   /** Sockets that have sent something since the last ping. */
   readonly #alive = new Set<WebSocket>();
@@ -34,7 +31,7 @@ export class Sockets {
   #timer: Timer | null = null;
   #isClosed = false;
 
-  constructor(parts: SocketParts, options: GuardOptions) {
+  constructor(parts: SocketParts, options: OriginOptions) {
     this.#parts = parts;
     this.#options = options;
   }
@@ -45,33 +42,32 @@ export class Sockets {
       const url = request.url ?? "";
       if (this.#isClosed) throw new DisterError("DISTER_ERR_STOPPED", { what: "the node" });
       if (url !== "/ws") throw new DisterError("DISTER_ERR_ROUTE", { method: "upgrade of", path: url.slice(0, 200) });
-      allowedOrigin({ headers: request.headers, url, socket: request.socket }, this.#options);
+      allowedOrigin(request, this.#options);
     } catch (error) {
-      if (!isDisterError(error)) throw error;
-      new Permit(this.#parts.control, callerOf(request), "GET /ws").end(error.code);
+      const { status, body } = this.#parts.dispatcher.refuse(identifyCaller(request), SOCKET_ROUTE, error);
       // After an upgrade request, Node.js neither handles errors of the connection nor closes it.
-      socket.on("error", () => undefined).end(rawRefusal(error), () => socket.destroy());
+      socket.on("error", () => undefined).end(rawError(status, body), () => socket.destroy());
       return false;
     }
-    this.#server.handleUpgrade(request, socket, head, (webSocket) => this.#accept(webSocket, callerOf(request)));
+    this.#server.handleUpgrade(request, socket, head, (webSocket) => this.#accept(webSocket, identifyCaller(request)));
     return true;
   }
 
   #accept(socket: WebSocket, caller: Caller): void {
     const { logger } = this.#parts;
-    const calls = new SocketCalls({ ...this.#parts, count: this.#count }, socket, caller);
+    const session = new SocketSession({ ...this.#parts, count: this.#count }, socket, caller);
     this.#alive.add(socket);
     this.#timer ??= this.#parts.clock.setTimer(PING_MS, () => this.#ping());
     socket.on("pong", () => this.#alive.add(socket));
     socket.on("error", (error) => logger.debug("WebSocket failed", { error }));
     socket.on("close", () => {
       this.#alive.delete(socket);
-      calls.end();
+      session.end();
     });
     socket.on("message", (data: Buffer, isBinary) => {
       this.#alive.add(socket);
       if (isBinary) socket.close(1003, "expected text");
-      else calls.take(data);
+      else session.receive(data.toString());
     });
   }
 

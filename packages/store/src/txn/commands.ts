@@ -59,7 +59,8 @@ export const TXN_COMMANDS: CommandDefinitions<"txn", TxnState> = {
     tag: 9,
     since: 1,
     codec: struct({
-      compare: list(COMPARISON, LIMITS.keysPerWriteMax),
+      // A conditional write has two for each key, and its fence.
+      compare: list(COMPARISON, 2 * LIMITS.keysPerWriteMax + 1),
       then: OPERATIONS,
       else: OPERATIONS,
       ttlMs: optional(TTL),

@@ -2,22 +2,18 @@ import * as z from "zod";
 import { isHexId } from "../base/ids.ts";
 import { LIMITS } from "../base/limits.ts";
 import { PREFIX_RIGHTS, RIGHTS } from "../base/permission.ts";
+import { chars } from "../schema/chars.ts";
 import { ANONYMOUS, type Rule } from "./records.ts";
 
 const RULE = new RegExp(`^(?:${RIGHTS.join("|")}|(?:${PREFIX_RIGHTS.join("|")}) \\S.*)$`);
 const TEN_YEARS_MS = 3_650 * 86_400_000;
 
-const RuleSchema = z
-  .string()
-  .max(LIMITS.keyBytesMax)
+export const RuleSchema = chars(LIMITS.keyBytesMax)
   .regex(RULE, { error: `one of ${RIGHTS.join(", ")}; the first four optionally with a space and a prefix` })
   .refine((rule) => rule.isWellFormed() && !rule.endsWith("*"), { error: "a prefix of well-formed text, without *" })
   .transform((rule) => rule as Rule);
 
-const name = z
-  .string()
-  .max(LIMITS.nameCharsMax)
-  .regex(/^[\w.:@-]+$/, { error: "letters, digits and _ . : @ -" });
+const name = chars(LIMITS.nameCharsMax).regex(/^[\w.:@-]+$/, { error: "letters, digits and _ . : @ -" });
 const list = <T extends z.ZodType>(one: T) => z.array(one).max(LIMITS.rulesMax);
 
 /** Body of `POST /token`. */

@@ -66,6 +66,7 @@ export const ERRORS = Object.freeze({
   DISTER_ERR_TIMEOUT: interrupted(504, "{what} took longer than {timeoutMs} ms"),
   DISTER_ERR_BUSY: unavailable(503, "{what} is at its limit of {limit}"),
   DISTER_ERR_TRANSFERRING: misdirected(503, "leadership transfer in progress"),
+  DISTER_ERR_CANCELED: fault(499, "the caller has canceled the request"),
   DISTER_ERR_STOPPED: unavailable(503, "{what} has stopped"),
 
   DISTER_ERR_MEMBERSHIP_PENDING: unavailable(503, "another membership change is in progress"),

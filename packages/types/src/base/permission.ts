@@ -7,13 +7,23 @@ export const RIGHTS = Object.freeze([...PREFIX_RIGHTS, "checks", "operate", "adm
 export type Right = (typeof RIGHTS)[number];
 
 /** What a call requires of its caller. */
-export type Need =
+export type Permission =
   /** @param name - a name, or a prefix of names; default: all. */
   | { readonly right: Right; readonly name?: string }
   /** Ownership of a lease; without an id, the right to create one. */
   | { readonly right: "lease"; readonly id?: LogId };
 
 /** What the use of a lease needs, in every API. */
-export function leaseNeeds(id: LeaseId | undefined): Need[] {
+export function leaseNeeds(id: LeaseId | undefined): Permission[] {
   return id === undefined || id === NEW_LEASE ? [] : [{ right: "lease", id }];
+}
+
+/** The same right for each name. */
+export function each(right: Right, names: readonly string[]): Permission[] {
+  return names.map((name) => ({ right, name }));
+}
+
+/** The needs of an operation that are the same for all its requests. */
+export function only(right: Right): () => Permission[] {
+  return () => [{ right }];
 }

@@ -1,3 +1,5 @@
+import type { ErrorCode, ErrorDetails } from "./errors.ts";
+
 /** Metadata that a reply of the HTTP API has in addition to its value. */
 export interface ReplyMetadata {
   /** From the cache of a client node. */
@@ -25,4 +27,16 @@ export interface Propagation {
   readonly acknowledged: number;
   /** Names of nodes without an acknowledgment at the end of the wait. */
   readonly pending: readonly string[];
+}
+
+/** Every reply of the HTTP API. */
+export interface ApiReply<T = unknown> extends ReplyMetadata {
+  /** 1: success; 0: failure, with the reason in `message`. */
+  readonly result: 0 | 1;
+  readonly message: string;
+  readonly data: T;
+  /** Only if `result` is 0: a code of the error catalog. */
+  readonly code?: ErrorCode;
+  /** With `code`: the variable parts of the message. */
+  readonly details?: ErrorDetails;
 }

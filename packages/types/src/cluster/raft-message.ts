@@ -1,5 +1,4 @@
 import type { NodeId } from "../base/ids.ts";
-import type { SnapshotContent } from "../contracts/state-machine.ts";
 import type { LogEntry, LogPosition } from "./log-entry.ts";
 import type { Membership } from "./membership.ts";
 
@@ -172,4 +171,14 @@ export interface SnapshotReply {
 export interface Envelope {
   readonly to: NodeId;
   readonly message: RaftMessage;
+}
+
+/** Identifies the content of a snapshot before its chunks are read. */
+export interface SnapshotContent {
+  /** SHA-256 of the content, 64 lowercase hexadecimal digits; equal on every node for the same position. */
+  readonly digest: string;
+  /** Number of chunks, 1 or more. */
+  readonly pieceCount: number;
+  /** Total size of all chunks. */
+  readonly byteCount: number;
 }

@@ -1,6 +1,7 @@
 import * as z from "zod";
 import { isHexId } from "../base/ids.ts";
 import { LIMITS } from "../base/limits.ts";
+import { count } from "../schema/reply.ts";
 import { type Membership, parseMembership } from "./membership.ts";
 import { RAFT_ROLE, ROLE, STATUS } from "./node-info.ts";
 
@@ -12,7 +13,6 @@ import { RAFT_ROLE, ROLE, STATUS } from "./node-info.ts";
 const hexId = z.string().refine(isHexId, { error: "16 hexadecimal digits" });
 const text = z.string().max(LIMITS.nameCharsMax * 4);
 const port = z.int().min(0).max(65_535);
-const count = z.int().min(0);
 
 /** Information from a node about itself and others. */
 export const NodeInfoSchema = z.object({
@@ -48,13 +48,20 @@ const MembershipSchema = z.unknown().transform((value, context): Membership => {
 /** A proposal to found a cluster. */
 export const FoundingProposalSchema = z.object({ clusterId: hexId, membership: MembershipSchema });
 
-/** An HTTP request that a client node forwards, without its body. */
-export const ForwardedRequestSchema = z.object({
-  method: z.string().max(16),
-  url: z
-    .string()
-    .startsWith("/")
-    .max(64 * 1024),
-  headers: z.record(z.string().max(64), z.string().max(1024)),
-  minLogId: count,
+/** Body of `POST /node` and `DELETE /node`. */
+export const NamesSchema = z.array(z.string().min(1).max(255)).min(1).max(1_000);
+
+/** Body of `POST /cluster/transfer`; optional. */
+export const TransferSchema = z
+  .strictObject({ to: z.string().min(1).max(255).nullish().describe("Id of the voter to become the leader.") })
+  .nullish();
+
+/** A member in replies. */
+export const MemberSchema = z.object({
+  id: z.string(),
+  name: z.string(),
+  role: NodeInfoSchema.shape.role,
+  voter: z.boolean(),
+  address: z.object({ host: z.string(), ports: NodeInfoSchema.shape.ports }),
+  stateVersion: count.exactOptional(),
 });

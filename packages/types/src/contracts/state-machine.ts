@@ -1,5 +1,6 @@
 import type { LogEntry, LogPosition } from "../cluster/log-entry.ts";
 import type { Membership } from "../cluster/membership.ts";
+import type { SnapshotContent } from "../cluster/raft-message.ts";
 
 /** A readable snapshot. */
 export interface SnapshotSource {
@@ -9,16 +10,6 @@ export interface SnapshotSource {
   readonly chunks: AsyncIterable<Uint8Array>;
   /** Releases the resources of the snapshot; required, also after an error. */
   close(): void;
-}
-
-/** Identifies the content of a snapshot before its chunks are read. */
-export interface SnapshotContent {
-  /** SHA-256 of the content, 64 lowercase hexadecimal digits; equal on every node for the same position. */
-  readonly digest: string;
-  /** Number of chunks, 1 or more. */
-  readonly pieceCount: number;
-  /** Total size of all chunks. */
-  readonly byteCount: number;
 }
 
 /** A snapshot that is ready to send, completely or from any chunk on, any number of times. */

@@ -1,11 +1,9 @@
 import * as z from "zod";
 import { NEW_LEASE } from "../base/ids.ts";
 import { LIMITS } from "../base/limits.ts";
-import { integerText } from "../schema/integer-text.ts";
-import { KeySchema, ValueSchema } from "../schemas/api.ts";
+import { integerText } from "../schema/query.ts";
 import type { Comparison, TxnCommand, TxnOperation } from "./commands.ts";
-
-const BASE64 = /^(?:[A-Za-z\d+/]{4})*(?:[A-Za-z\d+/]{2}==|[A-Za-z\d+/]{3}=)?$/;
+import { BASE64_VALUE, isBase64Value, isKey, isValue, KeySchema, PrefixSchema, TEXT_VALUE } from "./schemas.ts";
 
 /** Id of a lease, from 1. */
 export const LeaseIdSchema = z.int().min(1).describe("Id of a lease.");
@@ -31,7 +29,10 @@ const KeyComparisonSchema = z
   .strictObject({
     key: KeySchema,
     is: is.describe("Relation between the field of the key and the given value; default: equal."),
-    value: ValueSchema.optional(),
+    value: z
+      .string()
+      .refine((value) => isValue(value) || isBase64Value(value), { error: "a value of text, or of bytes in base64" })
+      .optional(),
     version: number.describe("Number of writes since the key was created; 0: the key does not exist."),
     createIndex: number,
     modifyIndex: number,
@@ -68,19 +69,23 @@ const OperationSchema = z.discriminatedUnion(
       .strictObject({
         op: z.literal("put"),
         key: KeySchema,
-        value: ValueSchema,
+        value: z.string(),
         encoding: z.literal("base64").optional().describe("The value is bytes in base64."),
         lease: LeaseIdSchema.optional(),
         flags: FlagsSchema.optional(),
       })
-      .refine(({ encoding, value }) => encoding === undefined || isBase64(value), { path: ["value"], error: "base64" }),
+      .refine(({ encoding, value }) => encoding !== undefined || isValue(value), { path: ["value"], error: TEXT_VALUE })
+      .refine(({ encoding, value }) => encoding === undefined || isBase64Value(value), {
+        path: ["value"],
+        error: BASE64_VALUE,
+      }),
     z.strictObject({ op: z.literal("delete"), key: KeySchema }),
-    z.strictObject({ op: z.literal("deletePrefix"), prefix: z.string().max(LIMITS.keyBytesMax) }),
+    z.strictObject({ op: z.literal("deletePrefix"), prefix: PrefixSchema }),
     z.strictObject({ op: z.literal("get"), key: KeySchema }),
   ],
   { error: "an operation with op: put, delete, deletePrefix, or get" },
 );
-type Operation = z.output<typeof OperationSchema>;
+type TxnStep = z.output<typeof OperationSchema>;
 
 const list = <T extends z.ZodType>(one: T) => z.array(one).max(LIMITS.txnOperationsMax).default([]);
 
@@ -101,10 +106,12 @@ export const TxnSchema = z
     };
   });
 
-function operationOf({ op: type, ...fields }: Operation, newLease: number | undefined): TxnOperation {
+function operationOf({ op: type, ...fields }: TxnStep, newLease: number | undefined): TxnOperation {
   const lease = type === "put" ? ((fields as { lease?: number }).lease ?? newLease) : undefined;
   return { type, ...fields, ...(lease === undefined ? {} : { lease }) } as TxnOperation;
 }
+
+const FENCE = "the name of a lock, a colon, and its token from 1";
 
 /** Query of `POST /kv` and `DELETE /kv`: conditions for every key of the body. */
 export const KvConditionsSchema = z.strictObject({
@@ -113,11 +120,13 @@ export const KvConditionsSchema = z.strictObject({
   ifAbsent: z.literal("1").optional().describe("1: only if the key does not exist."),
   fence: z
     .string()
-    .regex(/^.+:\d{1,16}$/, { error: "the name of a lock, a colon, and its token" })
+    .regex(/^.+:\d{1,16}$/, { error: FENCE })
     .transform((text) => {
       const at = text.lastIndexOf(":");
       return { lock: text.slice(0, at), token: Number(text.slice(at + 1)) };
     })
+    // 0 is the token of a free lock, and what a script sends for a variable that is not set.
+    .refine(({ lock, token }) => isKey(lock) && Number.isSafeInteger(token) && token > 0, { error: FENCE })
     .optional()
     .describe("`<lock>:<token>`: only while the lock is held with this token."),
 });
@@ -133,8 +142,3 @@ export const KvWriteQuerySchema = KvConditionsSchema.extend({
   flags: FlagsSchema.optional(),
 });
 export type KvWriteQuery = z.output<typeof KvWriteQuerySchema>;
-
-/** True for canonical base64. */
-export function isBase64(text: string): boolean {
-  return BASE64.test(text);
-}

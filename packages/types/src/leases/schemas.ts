@@ -1,17 +1,14 @@
 import * as z from "zod";
 import { LIMITS } from "../base/limits.ts";
+import { KeySchema } from "../keys/schemas.ts";
 import { LeaseIdSchema, TtlSchema } from "../keys/txn-schema.ts";
-import { integerText } from "../schema/integer-text.ts";
-import { KeySchema, waitText } from "../schemas/api.ts";
+import { waitText } from "../schema/query.ts";
 
 /** Body of `POST /lease`. */
 export const LeaseSchema = z.strictObject({ ttl: TtlSchema });
 
 /** Body of `POST /lease/renew` and `DELETE /lease`. */
 export const LeaseIdsSchema = z.array(LeaseIdSchema).min(1).max(LIMITS.leasesPerWriteMax);
-
-/** Query of `GET /lease`. */
-export const LeaseQuerySchema = z.strictObject({ id: integerText(1).optional() });
 
 /** Query of `GET /lock`. */
 export const LockQuerySchema = z.strictObject({ name: z.string().optional(), prefix: z.string().optional() });

@@ -1,6 +1,5 @@
 import type { z } from "zod";
 import { DisterError } from "../base/errors.ts";
-import { instanceAddress, writtenAddress } from "../services/instance-id.ts";
 
 /** A validation error, with the placeholders of the error catalog. */
 export interface Problem {
@@ -15,10 +14,10 @@ const SECRET = /pass|pwd|secret|token|headers|\bauth|cred|api.?key/i;
 /** Text in place of checks can be their JSON, with secrets. */
 const WHOLE_CHECK = /\.checks(?:\.\d+)?$/;
 const SHOWN_CHARS_MAX = 80;
-const FIELD_CHARS_MAX = 200;
+export const FIELD_CHARS_MAX = 200;
 
 /** Prints single values only: lists and objects can be large and can contain secrets. */
-function shown(value: unknown): string {
+export function shown(value: unknown): string {
   if (value === undefined) return "nothing";
   if (Array.isArray(value)) return `a list of ${value.length}`;
   if (value === null) return "null";
@@ -39,11 +38,11 @@ function withoutCredentials(text: string): string {
   return `${scheme}***${text.slice(at)}`;
 }
 
-function shortened(text: string, charsMax: number): string {
+export function shortened(text: string, charsMax: number): string {
   return text.length > charsMax ? `${text.slice(0, charsMax - 3)}...` : text;
 }
 
-function at(input: unknown, path: readonly PropertyKey[]): unknown {
+export function valueAt(input: unknown, path: readonly PropertyKey[]): unknown {
   let value = input;
   for (const step of path) {
     if (typeof value !== "object" || value === null || !Object.hasOwn(value, step)) return undefined;
@@ -68,7 +67,7 @@ export function firstProblem(error: z.ZodError, input: unknown, whole: string): 
   const path = issue.code === "unrecognized_keys" ? [...issue.path, issue.keys[0]!] : issue.path;
   const field = path.length === 0 ? whole : path.map(String).join(".");
   // An invalid name is reported itself, not the value under it.
-  const came = issue.code === "invalid_key" ? String(path.at(-1)) : at(input, path);
+  const came = issue.code === "invalid_key" ? String(path.at(-1)) : valueAt(input, path);
   const got = SECRET.test(field) || (typeof came === "string" && WHOLE_CHECK.test(field)) ? "[redacted]" : shown(came);
   return { field: shortened(field, FIELD_CHARS_MAX), got, allowed: allowedBy(issue) };
 }
@@ -82,35 +81,4 @@ export function parseOrThrow<S extends z.ZodType>(schema: S, input: unknown, who
   const read = schema.safeParse(input);
   if (read.success) return read.data;
   throw new DisterError("DISTER_ERR_INVALID", { ...firstProblem(read.error, input, whole) });
-}
-
-/**
- * Like {@link parseOrThrow}, for a body with services: errors also name the service and the instance, for example
- * `0.node.2.port (service web, instance 10.0.0.7:80)`.
- */
-export function parseServices<S extends z.ZodType>(schema: S, body: unknown): z.output<S> {
-  const read = schema.safeParse(body);
-  if (read.success) return read.data;
-  const problem = firstProblem(read.error, body, "body");
-  const [service, , instance] = (read.error.issues[0]?.path ?? []).map((step) => Number(step));
-  const name = at(body, [service ?? -1, "name"]);
-  const node = at(body, [service ?? -1, "node", instance ?? -1]);
-  const owners = [typeof name === "string" ? `service ${shown(name)}` : "", instanceName(node)].filter(
-    (one) => one !== "",
-  );
-  const field = owners.length === 0 ? problem.field : `${problem.field} (${owners.join(", ")})`;
-  throw new DisterError("DISTER_ERR_INVALID", { ...problem, field: shortened(field, 2 * FIELD_CHARS_MAX) });
-}
-
-/** Identifies an instance by its id, or by the address from which its id is derived. */
-function instanceName(node: unknown): string {
-  if (typeof node !== "object" || node === null) return "";
-  const { id, ...where } = node as Record<string, unknown>;
-  if (typeof id === "string") return `instance ${shown(id)}`;
-  const { host, port } = instanceAddress({
-    host: typeof where["host"] === "string" ? where["host"] : undefined,
-    port: ["string", "number"].includes(typeof where["port"]) ? String(where["port"]) : undefined,
-    url: typeof where["url"] === "string" ? where["url"] : undefined,
-  });
-  return host === null ? "" : `instance ${shown(writtenAddress(host, port))}`;
 }

@@ -1,10 +1,30 @@
 /** Schemas for validation, types, and documentation. Loads zod; the main entry does not. */
 
 export { NewTokenSchema, RoleNamesSchema, RoleSchema, TokenIdsSchema } from "../access/schemas.ts";
-export { ForwardedRequestSchema, FoundingProposalSchema, NodeInfoSchema, NodeInfosSchema } from "../cluster/schemas.ts";
+export type { ApiReply } from "../base/reply.ts";
+export { type BackupHead, BackupHeadSchema, SnapshotQuerySchema } from "../cluster/backup-schema.ts";
+export {
+  FoundingProposalSchema,
+  NamesSchema,
+  NodeInfoSchema,
+  NodeInfosSchema,
+  TransferSchema,
+} from "../cluster/schemas.ts";
+export { CONFIG_DEFAULTS, type Config, ConfigSchema } from "../config/config.ts";
+export {
+  Base64ValueSchema,
+  isBase64Value,
+  isKey,
+  isValue,
+  KeyQuerySchema,
+  KeySchema,
+  KvDeleteSchema,
+  KvPairsSchema,
+  KvQuerySchema,
+  ValueSchema,
+} from "../keys/schemas.ts";
 export {
   FlagsSchema,
-  isBase64,
   type KvConditions,
   KvConditionsSchema,
   type KvWriteQuery,
@@ -13,7 +33,6 @@ export {
 } from "../keys/txn-schema.ts";
 export {
   LeaseIdsSchema,
-  LeaseQuerySchema,
   LeaseSchema,
   LockQuerySchema,
   type LockRequest,
@@ -22,41 +41,24 @@ export {
   UnlockSchema,
 } from "../leases/schemas.ts";
 export { type JsonSchema, jsonSchemaOf } from "../schema/json-schema.ts";
-export { firstProblem, parseOrThrow, parseServices } from "../schema/problem.ts";
+export { firstProblem, parseOrThrow } from "../schema/problem.ts";
+export { NoQuerySchema } from "../schema/query.ts";
 export { ServiceNodeSchema } from "../services/instance-schema.ts";
-export { ServiceConfigSchema } from "../services/service-schema.ts";
-export { WatchQuerySchema } from "../watches/schemas.ts";
 export {
-  AnyQuerySchema,
-  type ApiReply,
   type BalancePolicy,
   BalanceQuerySchema,
   ChecksQuerySchema,
   InstanceNamesSchema,
   InstancesSchema,
-  isKey,
-  isValue,
-  KeyQuerySchema,
-  KeySchema,
-  KvDeleteSchema,
-  KvPairsSchema,
-  KvQuerySchema,
   ModeChangesSchema,
-  NamesSchema,
-  NodeQuerySchema,
-  NoQuerySchema,
-  RequestIdSchema,
   ServiceListSchema,
   ServiceNamesSchema,
   ServiceQuerySchema,
   type ServiceReport,
   ServiceReportsSchema,
   ServicesSchema,
-  TransferSchema,
-  ValueSchema,
   WaitQuerySchema,
-} from "./api.ts";
-export { type BackupHead, BackupHeadSchema, SnapshotQuerySchema } from "./backup.ts";
-export { CONFIG_DEFAULTS, type Config, ConfigSchema } from "./config.ts";
-export { ErrorReplySchema, REPLIES } from "./replies.ts";
-export { type SocketCall, SocketCallSchema } from "./socket.ts";
+} from "../services/schemas.ts";
+export { parseServices } from "../services/service-problem.ts";
+export { ServiceConfigSchema } from "../services/service-schema.ts";
+export { WatchQuerySchema } from "../watches/schemas.ts";

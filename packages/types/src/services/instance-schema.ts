@@ -1,6 +1,7 @@
 import * as z from "zod";
 import { isHexId } from "../base/ids.ts";
 import { LIMITS } from "../base/limits.ts";
+import { chars } from "../schema/chars.ts";
 import { WEB_CHECK_FIELDS } from "./web-check-schema.ts";
 
 /** A number or numeric text. Stored as text, as in the original; replies have numbers. */
@@ -15,10 +16,9 @@ export const numeric = (what: string, min: number, max: number) =>
 
 /** Text that is valid everywhere in the system: well-formed, without NUL. */
 export const text = (max: number) =>
-  z
-    .string()
-    .max(max)
-    .refine((value) => value.isWellFormed() && !value.includes("\u0000"), { error: "well-formed text without NUL" });
+  chars(max).refine((value) => value.isWellFormed() && !value.includes("\u0000"), {
+    error: "well-formed text without NUL",
+  });
 
 /** Text that a check sends to its target: a line break could inject another command. */
 const sentText = (max: number) => text(max).regex(/^\P{Cc}*$/u, { error: "text without control characters" });
@@ -31,7 +31,7 @@ const hostName = text(255)
   .refine(isHostAlone, { error: "a host name or address without port; IPv6 without brackets" });
 
 /** Service types; each has its own check. */
-const ServiceTypeSchema = z.enum(["tcp", "web", "mysql", "pgsql", "redis", "grpc", "custom", "ttl"]);
+export const ServiceTypeSchema = z.enum(["tcp", "web", "mysql", "pgsql", "redis", "grpc", "custom", "ttl"]);
 export type ServiceType = z.infer<typeof ServiceTypeSchema>;
 
 const webUrl = z
@@ -68,9 +68,7 @@ function withoutEmpty(node: unknown, context: z.RefinementCtx): unknown {
   return Object.fromEntries(entries);
 }
 
-const idText = z
-  .string()
-  .max(LIMITS.instanceIdCharsMax)
+const idText = chars(LIMITS.instanceIdCharsMax)
   .regex(/^[^\s\p{Cc}]+$/u, { error: "text without spaces and control characters" })
   .refine((value) => value.isWellFormed(), { error: "well-formed text" });
 

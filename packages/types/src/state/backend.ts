@@ -1,10 +1,10 @@
 import type { ErrorCode } from "../base/errors.ts";
 import type { LeaseId, NodeId } from "../base/ids.ts";
-import type { Need } from "../base/permission.ts";
+import type { Permission } from "../base/permission.ts";
 import type { Member } from "../cluster/membership.ts";
 import type { Lease } from "../leases/records.ts";
-import type { ServiceReport } from "../schemas/api.ts";
 import type { ServiceChecks } from "../services/checks.ts";
+import type { ServiceReport } from "../services/schemas.ts";
 import type { Command, CommandOutcome } from "./command.ts";
 import type { StateReader } from "./state-reader.ts";
 
@@ -38,9 +38,9 @@ export interface BackendCall {
    * Sets and verifies the needs of the request; without any, only the caller.
    * @throws DisterError `DISTER_ERR_TOKEN`, `DISTER_ERR_DENIED`, `DISTER_ERR_FORBIDDEN`.
    */
-  require(needs: readonly Need[]): Promise<void> | undefined;
+  require(needs: readonly Permission[]): Promise<void> | undefined;
   /** Whether the caller has a right, by the local state. */
-  allows(need: Need): boolean;
+  allows(need: Permission): boolean;
   /** Writes if the caller still has the last needs. Every error except `DISTER_ERR_UNKNOWN_OUTCOME` means no effect. */
   write(command: Command): Promise<CommandOutcome>;
   /** For the audit trail. */
@@ -69,7 +69,7 @@ export interface Backend {
    */
   sync(consistency: "linearizable" | "local"): Promise<void>;
   /** Whether callers without a token have a right. */
-  isPublic(need: Need): boolean;
+  isPublic(need: Permission): boolean;
   /**
    * Starts a request. Its token is ignored while the cluster has no tokens.
    * @param name - method and route, for the audit trail.

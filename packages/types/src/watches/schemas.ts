@@ -1,6 +1,5 @@
 import * as z from "zod";
-import { integerText } from "../schema/integer-text.ts";
-import { waitText } from "../schemas/api.ts";
+import { integerText, waitText } from "../schema/query.ts";
 import type { WatchTarget } from "./events.ts";
 
 /** Query of `GET /watch`. */

@@ -4,7 +4,7 @@ import { type Clock, type Logger, type Member, type NodeId, ROLE, voterIds } fro
 import { CommitTimes } from "../../metrics/commit-times.ts";
 import type { Metrics } from "../../metrics/metrics.ts";
 import type { Peers } from "../../peers/peers.ts";
-import { LeaderHistory, type Leadership, type Moment } from "./leader-history.ts";
+import { LeaderHistory, type Leadership, type Timestamp } from "./leader-history.ts";
 
 const ATTEMPTS_MAX = 3;
 const RETRY_MS = 200;
@@ -140,7 +140,7 @@ export class ClusterEventReporter {
     return this.#members.find((member) => member.id === id)?.name ?? null;
   }
 
-  #now(): Moment {
+  #now(): Timestamp {
     return { nowMs: this.#clock.nowMs(), wallMs: this.#clock.wallMs() };
   }
 }

@@ -5,7 +5,7 @@ import type { NodeId } from "@dister/types";
 const ENTRIES_MAX = 10;
 
 /** One moment on the monotonic and the wall clock. */
-export interface Moment {
+export interface Timestamp {
   readonly nowMs: number;
   readonly wallMs: number;
 }
@@ -17,9 +17,9 @@ export interface Leadership {
   /** Why it was elected, as observed by this node, later as reported by the leader. */
   readonly reason: string;
   /** Start of the leadership, or when this node first observed it. */
-  readonly since: Moment;
+  readonly since: Timestamp;
   /** When and why it ended; null for the current leader. */
-  readonly ended: { readonly at: Moment; readonly reason: string } | null;
+  readonly ended: { readonly at: Timestamp; readonly reason: string } | null;
 }
 
 /** Leader change due to a new status. */
@@ -31,9 +31,9 @@ export interface LeaderChange {
 /** The last leaders, with the reasons for their election and loss. Kept in memory only. */
 export class LeaderHistory {
   #entries: Leadership[] = [];
-  readonly #startedAt: Moment;
+  readonly #startedAt: Timestamp;
 
-  constructor(startedAt: Moment) {
+  constructor(startedAt: Timestamp) {
     this.#startedAt = startedAt;
   }
 
@@ -44,9 +44,15 @@ export class LeaderHistory {
   }
 
   /** Since when and why there is no leader; null if there is one. */
-  get leaderless(): { readonly at: Moment; readonly reason: string } | null {
+  get leaderless(): { readonly at: Timestamp; readonly reason: string } | null {
     const last = this.#entries.at(-1);
     return last === undefined ? { at: this.#startedAt, reason: "start" } : last.ended;
+  }
+
+  /** Milliseconds since the last leader was lost; undefined if there is one, or has been none since the start. */
+  leaderlessMs(nowMs: number): number | undefined {
+    const ended = this.#entries.at(-1)?.ended;
+    return ended ? Math.round(nowMs - ended.at.nowMs) : undefined;
   }
 
   /** Newest first. */
@@ -60,7 +66,7 @@ export class LeaderHistory {
    */
   observe(
     { term, leader, reason }: Pick<CoreStatus, "term" | "leader" | "reason">,
-    at: Moment,
+    at: Timestamp,
     endReason: string = reason,
   ): LeaderChange {
     const { current } = this;
@@ -82,7 +88,7 @@ export class LeaderHistory {
     readonly term: number;
     readonly leader: NodeId;
     readonly reason: string;
-    readonly since: Moment;
+    readonly since: Timestamp;
   }): void {
     this.#entries = this.#entries.map((one) => {
       const isMatch = one.term === report.term && one.leader === report.leader;

@@ -1,16 +1,29 @@
 import type { CoreStatus } from "@dister/raft";
-import { type Clock, logIdIndex, type Member, type NodeInfo, RAFT_ROLE, STATUS, stateVersionOf } from "@dister/types";
-import type { NodeView } from "../../api/api-node.ts";
+import {
+  type Clock,
+  logIdIndex,
+  type Member,
+  type NodeInfo,
+  type NodeView,
+  RAFT_ROLE,
+  STATUS,
+  stateVersionOf,
+  type Transport,
+} from "@dister/types";
 import type { PeerDirectory } from "../../cluster/discovery/peer-directory.ts";
-import type { MemberState } from "../../node/member-state.ts";
-import type { NodeComponents } from "../../node/node-components.ts";
+import type { IdentityFile } from "../../cluster/identity/identity.ts";
+import type { Self } from "../../cluster/identity/self.ts";
+import type { MemberState } from "../../cluster/member-state.ts";
 import type { LeaderView } from "../../peers/member-messages.ts";
 import type { Peers } from "../../peers/peers.ts";
 
 /** A member that does not respond within this time is shown as dead, with its last known data. */
 const CALL_MS = 300;
 
-export interface MembersReportParts extends Pick<NodeComponents, "self" | "transport" | "identity" | "clock"> {
+export interface MembersReportParts {
+  readonly self: Self;
+  readonly identity: IdentityFile;
+  readonly transport: Pick<Transport, "isUp">;
   readonly peers: Peers;
   readonly directory: PeerDirectory;
   readonly member: MemberState;

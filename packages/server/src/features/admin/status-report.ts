@@ -1,20 +1,24 @@
 import type { CoreStatus } from "@dister/raft";
+import type { Clock, MemberStatus, StateMachine, StateReader } from "@dister/types";
 import type { OtherClusters } from "../../cluster/discovery/other-clusters.ts";
-import type { MemberState } from "../../node/member-state.ts";
-import type { NodeComponents } from "../../node/node-components.ts";
-import type { ChangeStream } from "../watches/change-stream.ts";
-import type { LeaderHistory, Leadership, Moment } from "./leader-history.ts";
+import type { MemberState } from "../../cluster/member-state.ts";
+import type { HostStats } from "../../metrics/host-stats.ts";
+import type { ChangeStream } from "../client-nodes/change-stream.ts";
+import type { LeaderHistory, Leadership, Timestamp } from "./leader-history.ts";
 import { leaderlessReason } from "./leaderless.ts";
 import { type MembersReportParts, membersReport } from "./members-report.ts";
 
-export interface StatusReportParts extends MembersReportParts, Pick<NodeComponents, "state" | "host"> {
+export interface StatusReportParts extends MembersReportParts {
+  readonly state: StateReader & Pick<StateMachine, "durable">;
+  readonly host?: HostStats | undefined;
+  readonly clock: Clock;
   readonly otherClusters: OtherClusters;
   readonly history: LeaderHistory;
   readonly changes: ChangeStream;
 }
 
 /** Returns the content of `GET /cluster/status`. */
-export async function statusReport(parts: StatusReportParts): Promise<object> {
+export async function statusReport(parts: StatusReportParts): Promise<MemberStatus> {
   const { self, state, identity, transport, clock, host, member } = parts;
   const { status } = member;
   const isUp = (id: string): boolean => id === self.id || transport.isUp(id);
@@ -48,18 +52,25 @@ function waitingFor(member: MemberState, isUp: (id: string) => boolean): string 
 }
 
 /** Raft status. Monotonic times are converted to durations, because they are local to the process. */
-function raftReport(status: CoreStatus, nowMs: number): object {
+function raftReport(status: CoreStatus, nowMs: number): MemberStatus["raft"] {
   const { comparison, ...rest } = status;
-  const { endedMs, ...round } = comparison ?? { endedMs: 0 };
   return {
     ...rest,
     roleForMs: nowMs - status.roleSinceMs,
-    comparison: comparison === null ? null : { ...round, endedForMs: Math.round(nowMs - endedMs) },
+    comparison:
+      comparison === null
+        ? null
+        : {
+            round: comparison.round,
+            decides: comparison.decides,
+            peers: comparison.peers,
+            endedForMs: Math.round(nowMs - comparison.endedMs),
+          },
   };
 }
 
 /** Current leadership or leaderless period, and previous leaders. */
-function leaderReport({ history, clock, member }: StatusReportParts): object {
+function leaderReport({ history, clock, member }: StatusReportParts) {
   const now = { nowMs: clock.nowMs(), wallMs: clock.wallMs() };
   const { status } = member;
   const { current, leaderless } = history;
@@ -77,15 +88,15 @@ function leaderReport({ history, clock, member }: StatusReportParts): object {
   };
 }
 
-function leadershipReport({ term, leader, reason, since, ended }: Leadership): object {
+function leadershipReport({ term, leader, reason, since, ended }: Leadership) {
   const until = ended === null ? null : { until: iso(ended.at), reason: ended.reason };
   return { term, leader, reason, since: iso(since), ended: until };
 }
 
-function forMs(since: Moment, now: Moment): number {
+function forMs(since: Timestamp, now: Timestamp): number {
   return Math.round(now.nowMs - since.nowMs);
 }
 
-function iso({ wallMs }: Moment): string {
+function iso({ wallMs }: Timestamp): string {
   return new Date(wallMs).toISOString();
 }

@@ -22,7 +22,7 @@ import type { Gateway } from "../../gateway/gateway.ts";
 import type { TtlChange } from "../../peers/member-messages.ts";
 import type { PeerRequest } from "../../peers/peer-calls.ts";
 import type { Peers } from "../../peers/peers.ts";
-import type { LatenciesMs } from "../services/asked-latencies.ts";
+import type { LatenciesMs } from "../services/latency-cache.ts";
 import { Checker, type CheckerOptions } from "./checker.ts";
 import { HealthAggregator, VOTES_EVERY_MS } from "./health-aggregator.ts";
 import { Instances, instanceKey, type KnownCheck } from "./instances.ts";

@@ -1,7 +1,7 @@
 import type { Candidate } from "@dister/balance";
 import { isAvailable } from "@dister/model";
 import { instanceAddress, type Service, type ServiceInstance, STATUS, writtenAddress } from "@dister/types";
-import type { LatenciesMs } from "./asked-latencies.ts";
+import type { LatenciesMs } from "./latency-cache.ts";
 import type { BackSinceMs } from "./recovery-times.ts";
 
 /** An instance as a balancing candidate. */

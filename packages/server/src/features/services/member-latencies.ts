@@ -1,26 +1,26 @@
-import type { Service } from "@dister/types";
-import type { Latencies } from "../../api/api-node.ts";
-import type { NodeComponents } from "../../node/node-components.ts";
+import type { Clock, Service, StateReader } from "@dister/types";
 import type { LatenciesCall, LatenciesReply } from "../../peers/member-messages.ts";
 import type { Peers } from "../../peers/peers.ts";
-import { AskedLatencies, type LatenciesMs, latenciesReply, NOTHING_KNOWN } from "./asked-latencies.ts";
+import { type LatenciesMs, LatencyCache, latenciesReply, NOTHING_KNOWN } from "./latency-cache.ts";
 
-interface MemberLatenciesParts extends Pick<NodeComponents, "state" | "clock"> {
+interface MemberLatenciesParts {
+  readonly state: Pick<StateReader, "service">;
+  readonly clock: Clock;
   readonly peers: Pick<Peers, "atLeader">;
 }
 
 /** Latencies of instances, requested from the leader. */
-export class MemberLatencies implements Latencies {
+export class MemberLatencies {
   readonly #state: MemberLatenciesParts["state"];
-  readonly #asked: AskedLatencies;
+  readonly #cache: LatencyCache;
 
   constructor({ peers, clock, state }: MemberLatenciesParts) {
     this.#state = state;
-    this.#asked = new AskedLatencies(clock, (call) => peers.atLeader("health.latencies", call));
+    this.#cache = new LatencyCache(clock, (call) => peers.atLeader("health.latencies", call));
   }
 
   of(service: Service): Promise<LatenciesMs> {
-    return this.#asked.of(service);
+    return this.#cache.of(service);
   }
 
   /** Replies to another node with the latencies from a source. */

@@ -1,7 +1,7 @@
 import { type Balancer, createBalancer, type Policy } from "@dister/balance";
 import type { Clock, Rng, Service } from "@dister/types";
-import type { LatenciesMs } from "./asked-latencies.ts";
 import { type Choice, choicesOf } from "./choice.ts";
+import type { LatenciesMs } from "./latency-cache.ts";
 import { RecoveryTimes } from "./recovery-times.ts";
 
 interface CachedBalancer {

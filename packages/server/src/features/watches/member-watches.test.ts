@@ -2,7 +2,7 @@ import { encodeCommand, openStore } from "@dister/store";
 import { ManualClock } from "@dister/testing";
 import { ENTRY_KIND, LIMITS, NO_LOGGER } from "@dister/types";
 import { expect, onTestFinished, test } from "vitest";
-import type { MemberState } from "../../node/member-state.ts";
+import type { MemberState } from "../../cluster/member-state.ts";
 import { MemberWatches } from "./member-watches.ts";
 
 const QUIET = { target: { type: "key", name: "quiet" }, previous: false } as const;
@@ -12,7 +12,7 @@ async function open() {
   onTestFinished(() => state.close());
   const clock = new ManualClock();
   const member = { services: { raft: { leader: "a" } } } as MemberState;
-  const reads = { kvPage: () => Promise.reject(new Error("unused")) };
+  const reads = { ready: () => undefined, applied: async () => undefined };
   const write = async (keys: readonly string[]): Promise<void> => {
     const index = state.applied().index + 1;
     const command = { type: "kvSet", pairs: keys.map((key) => [key, ""] as const) } as const;

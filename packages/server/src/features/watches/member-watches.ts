@@ -1,4 +1,4 @@
-import { compareText, WaitingWatches, type Watches } from "@dister/model";
+import { compareText, readPage, WaitingWatches, type Watches } from "@dister/model";
 import type {
   ChangeEvent,
   Clock,
@@ -11,8 +11,10 @@ import type {
   WatchState,
   WatchTarget,
 } from "@dister/types";
-import type { Reads } from "../../api/api-node.ts";
-import type { MemberState } from "../../node/member-state.ts";
+import type { WaitingRead } from "@dister/types/api";
+import type { MemberState } from "../../cluster/member-state.ts";
+import type { Call } from "../../dispatch/call.ts";
+import type { Reads } from "../../gateway/reads.ts";
 import { isWatched, isWatchedKey, putEvent, watchEventOf, watchEventsOf } from "./watch-events.ts";
 
 /** Changes that are searched at once. */
@@ -24,13 +26,13 @@ const CHARS_MAX = 512 * 1024;
 
 interface MemberWatchesParts {
   readonly state: StateReader;
-  readonly reads: Pick<Reads, "kvPage">;
+  readonly reads: Pick<Reads, "ready" | "applied">;
   readonly member: MemberState;
   readonly clock: Clock;
 }
 
 /** Watches of a member: of the state that it has applied itself. */
-export class MemberWatches implements Watches {
+export class MemberWatches {
   readonly #parts: MemberWatchesParts;
   readonly #waiting: WaitingWatches;
 
@@ -41,29 +43,50 @@ export class MemberWatches implements Watches {
     parts.state.onReset((logId) => this.#waiting.wakeAll(logId));
   }
 
-  async changes(query: WatchQuery, from: LogId, waitMs: number): Promise<WatchChanges> {
+  /** The watches of a call, whose waits end with it. */
+  of(call: Call): Watches {
+    return {
+      changes: (query, from, waitMs) => this.changes(query, from, waitMs, call.signal),
+      state: (query, after) => this.#state(query, after, call),
+    };
+  }
+
+  /** Waits until the state is recent enough for a read: a long poll is a read after the next change. */
+  beforeRead(target: WatchTarget, { index, minIndex }: WaitingRead, call: Call): Promise<unknown> | undefined {
+    const applied = minIndex === undefined ? undefined : this.#parts.reads.applied(minIndex);
+    if (index === undefined) return applied;
+    return Promise.resolve(applied).then(() =>
+      this.changes({ target, previous: false }, index, call.waitMs, call.signal),
+    );
+  }
+
+  /** As {@link Watches.changes}; the signal ends the wait with `DISTER_ERR_STOPPED`. */
+  async changes(query: WatchQuery, from: LogId, waitMs: number, signal?: AbortSignal): Promise<WatchChanges> {
     const found = this.#since(query, from);
     if (found.compacted || found.events.length > 0 || waitMs === 0) return found;
     // The target has not changed up to this log id, so it does not matter whether the history still has that part.
-    const unchanged = await this.#waiting.next([query.target], waitMs);
+    const unchanged = await this.#waiting.next([query.target], waitMs, signal);
     const next = this.#since(query, Math.max(found.logid, unchanged));
     if (next.compacted || next.events.length > 0) return next;
     // Without a leader, this node may have missed changes.
-    const { raft, gateway } = this.#parts.member.services;
-    if (raft.leader === null) await gateway.readBarrier();
+    if (this.#parts.member.services.raft.leader === null) await this.#parts.reads.ready("linearizable");
     return next;
   }
 
-  async state(query: WatchQuery, after?: string): Promise<WatchState> {
+  async #state(query: WatchQuery, after: string | undefined, call: Call): Promise<WatchState> {
     const { target } = query;
     const { reads, state } = this.#parts;
+    await reads.ready(after === undefined ? "linearizable" : "local");
+    if (call.isBusy) await call.turn();
     if (target.type === "prefix") {
-      const page = { prefix: target.name, after: after ?? "", limit: PAGE_KEYS };
-      const { value, logId: logid } = await reads.kvPage(page, after === undefined ? "linearizable" : "local");
-      const events = value.records.map((record) => putEvent(record, logid));
-      return { events, logid, next: value.more ? value.records.at(-1)!.key : null };
+      const logid = state.appliedLogId();
+      const { records, more } = readPage(state, { prefix: target.name, after: after ?? "", limit: PAGE_KEYS });
+      return {
+        events: records.map((record) => putEvent(record, logid)),
+        logid,
+        next: more ? records.at(-1)!.key : null,
+      };
     }
-    if (after === undefined) await this.#parts.member.services.gateway.readBarrier();
     if (target.type === "services") return this.#services(query, after ?? "");
     return { events: this.#current(target, query), logid: state.appliedLogId(), next: null };
   }

@@ -1,0 +1,116 @@
+import type { Watches } from "@dister/model";
+import { type OperationInput, type OperationName, watchParameters } from "@dister/types";
+import { operationNamed, SMALL_BODY, type WaitingRead } from "@dister/types/api";
+import type { Self } from "../cluster/identity/self.ts";
+import type { Call, Handler, Handlers } from "../dispatch/call.ts";
+import { bodyBytes } from "../dispatch/dispatcher.ts";
+import { nodeHandlers } from "../features/admin/node-handlers.ts";
+import { found, replyWithValue } from "../features/keys/handlers.ts";
+import { type BalanceParts, balanceHandlers } from "../features/services/balance-handlers.ts";
+import { serviceReadHandlers } from "../features/services/read-handlers.ts";
+import { watchHandlers } from "../features/watches/handlers.ts";
+import type { Metrics } from "../metrics/metrics.ts";
+import type { ClientOperations } from "./client-operations.ts";
+import type { ClientReads } from "./client-reads.ts";
+import { type Forwarder, replyData } from "./forwarder.ts";
+
+/** Time after which the status is returned without the members, in milliseconds. */
+const MEMBERS_HOLD_MS = 500;
+
+interface ClientParts extends BalanceParts {
+  readonly reads: ClientReads;
+  readonly forwarder: Forwarder;
+  readonly follower: { readonly hasTokens: boolean };
+  readonly operations: ClientOperations;
+  readonly metrics: Pick<Metrics, "text">;
+  readonly self: Pick<Self, "info">;
+}
+
+/** A client node answers for itself and from its copy of keys and services. It forwards everything else to a server. */
+export function clientHandlers(parts: ClientParts) {
+  const { reads, forwarder, follower, operations } = parts;
+
+  const forward = async (call: Call, sent?: unknown): Promise<unknown> => {
+    const { operation, route, query, caller } = call.request;
+    const body = bodyBytes(sent, operationNamed(operation).body?.limits ?? SMALL_BODY);
+    const wait = call.waitMs > 0 ? { ms: call.waitMs, signal: call.signal } : undefined;
+    const reply = await forwarder.send({
+      operation,
+      route,
+      query,
+      body,
+      wait,
+      secret: caller.secret,
+      requestId: call.requestId,
+    });
+    const { result: _result, message: _message, data: _data, ...metadata } = reply.body;
+    if (reply.logId !== undefined) reads.answered(reply.logId);
+    call.logId = reply.logId;
+    call.metadata = metadata;
+    return replyData(reply);
+  };
+
+  /** This node has no rights of its own. */
+  const needsServer = (call: Call): boolean => call.auth.caller.secret !== undefined || follower.hasTokens;
+
+  /** The copy has only keys that this node has read, and services without their log ids, so it cannot wait for a state. */
+  const cached =
+    <Name extends OperationName>(handler: Handler<Name>): Handler<Name> =>
+    (input, call) => {
+      const { index, minIndex } = input.query as WaitingRead;
+      if (!needsServer(call) && (index ?? minIndex) === undefined) return handler(input, call);
+      return forward(call) as ReturnType<Handler<Name>>;
+    };
+
+  /** A server verifies the right `operate`, by a read that needs it. */
+  const assertOperator = async (call: Call): Promise<void> => {
+    if (needsServer(call)) replyData(await forwarder.read("member.list", {}, { secret: call.auth.caller.secret }));
+  };
+
+  const readKey = async ({ k, consistency, maxStale }: OperationInput<"kv.get">["query"], call: Call) =>
+    call.accept(await reads.kv(k, consistency), maxStale);
+  const services = { ...serviceReadHandlers(reads), ...balanceHandlers(parts) };
+  const node = nodeHandlers({ ...parts, health: () => operations.health() });
+
+  const handlers: Partial<Handlers> = {
+    ...node,
+    "node.metrics": async (_input, call) => {
+      await assertOperator(call);
+      return parts.metrics.text();
+    },
+    "cluster.status": async (_input, call) => {
+      await assertOperator(call);
+      const listing = forwarder.read("member.list", {}, { secret: call.auth.caller.secret, holdMs: MEMBERS_HOLD_MS });
+      const members = await listing.then(replyData).catch(() => []);
+      return { ...operations.view, members };
+    },
+    "kv.get": cached<"kv.get">(async ({ query }, call) => replyWithValue(await readKey(query, call), call)),
+    "kv.record": cached<"kv.record">(async ({ query }, call) => found(await readKey(query, call))),
+    "service.get": cached<"service.get">(services["service.get"]),
+    "service.list": cached<"service.list">(services["service.list"]),
+    "service.all": cached<"service.all">(services["service.all"]),
+    "service.targets": cached<"service.targets">(services["service.targets"]),
+    "balance.pick": cached<"balance.pick">(services["balance.pick"]),
+    "balance.pickMany": cached<"balance.pickMany">(services["balance.pickMany"]),
+    "balance.explain": cached<"balance.explain">(services["balance.explain"]),
+    ...watchHandlers((call) => forwardedWatches(forwarder, call)),
+  };
+  return { handlers, forward };
+}
+
+/** Watches of a client node, continued at any server. */
+function forwardedWatches(forwarder: Forwarder, call: Call): Watches {
+  const { secret } = call.auth.caller;
+  return {
+    async changes(query, from, waitMs) {
+      const parameters = { ...watchParameters(query), from: String(from), wait: String(waitMs) };
+      return replyData(
+        await forwarder.read("watch.changes", parameters, { secret, wait: { ms: waitMs, signal: call.signal } }),
+      );
+    },
+    async state(query, after) {
+      const parameters = { ...watchParameters(query), ...(after !== undefined && { after }) };
+      return replyData(await forwarder.read("watch.state", parameters, { secret }));
+    },
+  };
+}

@@ -1,0 +1,108 @@
+import { isExpired } from "@dister/model";
+import {
+  type Access,
+  ANONYMOUS,
+  type Clock,
+  DisterError,
+  NO_ACCESS_CONTROL,
+  type Permission,
+  PREFIX_RIGHTS,
+  type StateReader,
+} from "@dister/types";
+import { type LeaseOwners, Policy } from "./policy.ts";
+import { tokenIdOf, tokenOf } from "./token-secret.ts";
+
+/** Decides what callers may do. */
+export interface Authorizer {
+  /** True if this node has tokens. */
+  readonly isOn: boolean;
+  /**
+   * Decides by the local state.
+   * @throws DisterError `DISTER_ERR_TOKEN`, `DISTER_ERR_DENIED`.
+   */
+  authorize(secret: string | undefined, needs: readonly Permission[]): Policy;
+  /** Resolves when the local state has every acknowledged change of tokens and roles. */
+  refresh(): Promise<void>;
+}
+
+/**
+ * A client node has neither tokens nor rights: the server that gets its requests decides.
+ * @param isUnencrypted - true if a forwarded token could be read on the network.
+ */
+export function clientAuthorizer(isUnencrypted: boolean): Authorizer {
+  const everything = new Policy(undefined, NO_ACCESS_CONTROL);
+  return {
+    isOn: false,
+    refresh: async () => undefined,
+    authorize(secret) {
+      if (secret === undefined || !isUnencrypted) return everything;
+      throw new DisterError("DISTER_ERR_FORBIDDEN", { reason: "this client node needs Tls to forward tokens" });
+    },
+  };
+}
+
+interface MemberAuthorizerParts {
+  readonly state: LeaseOwners & Pick<StateReader, "access">;
+  readonly clock: Pick<Clock, "wallMs">;
+  readonly readBarrier: () => Promise<void>;
+}
+
+/** The authorizer of a member. */
+export class MemberAuthorizer implements Authorizer {
+  readonly #parts: MemberAuthorizerParts;
+  /** Only valid secrets, so that their number is bounded. */
+  readonly #policies = new Map<string | undefined, Policy>();
+  #access: Access | undefined;
+
+  constructor(parts: MemberAuthorizerParts) {
+    this.#parts = parts;
+  }
+
+  get isOn(): boolean {
+    return this.#parts.state.access().tokens.size > 0;
+  }
+
+  refresh(): Promise<void> {
+    return this.#parts.readBarrier();
+  }
+
+  authorize(secret: string | undefined, needs: readonly Permission[]): Policy {
+    const { state, clock } = this.#parts;
+    const access = state.access();
+    if (access !== this.#access) this.#policies.clear();
+    this.#access = access;
+    const policy = this.#policies.get(secret) ?? this.#findPolicy(secret, access);
+    const { token } = policy;
+    if (token === undefined && policy.rules.length === 0) throw invalidToken("none");
+    if (token !== undefined && isExpired(token, clock.wallMs())) throw invalidToken("an expired token");
+    for (const need of needs) {
+      if (policy.allows(need, state)) continue;
+      const caller = token === undefined ? `the role ${ANONYMOUS}` : `token '${token.name}' (${token.id})`;
+      throw new DisterError("DISTER_ERR_DENIED", { caller, need: describe(need) });
+    }
+    return policy;
+  }
+
+  #findPolicy(secret: string | undefined, access: Access): Policy {
+    const token = secret === undefined ? undefined : tokenOf(secret, access);
+    if (secret !== undefined && token === undefined) {
+      if (access.tokens.size === 0) throw invalidToken("one for a cluster that has no tokens");
+      throw invalidToken(tokenIdOf(secret) === undefined ? "other text" : "an unknown or revoked token");
+    }
+    const policy = new Policy(token, access);
+    this.#policies.set(secret, policy);
+    return policy;
+  }
+}
+
+function invalidToken(got: string): DisterError {
+  return new DisterError("DISTER_ERR_TOKEN", { got });
+}
+
+function describe(need: Permission): string {
+  if (need.right === "lease") {
+    return need.id === undefined ? "kv:write or service:write" : `the ownership of lease ${need.id}`;
+  }
+  if (!PREFIX_RIGHTS.some((right) => right === need.right)) return `the right ${need.right}`;
+  return `${need.right} for ${need.name ? `'${need.name.slice(0, 200)}'` : "all names"}`;
+}

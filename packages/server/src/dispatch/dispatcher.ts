@@ -1,0 +1,213 @@
+import {
+  type Caller,
+  type Clock,
+  DisterError,
+  isDisterError,
+  type Logger,
+  ROUTES,
+  type Scheduler,
+} from "@dister/types";
+import { type BodyLimits, operationNamed, RequestIdSchema, SMALL_BODY } from "@dister/types/api";
+import { parseOrThrow, ValueSchema } from "@dister/types/schemas";
+import type { Metrics } from "../metrics/metrics.ts";
+import { Call, type Handlers, type Writes } from "./call.ts";
+import { decodeUtf8, parseJson } from "./json-text.ts";
+import { type ApiRequest, errorBody, type Reply } from "./request.ts";
+import { type AccessControl, RequestAuth } from "./request-auth.ts";
+
+interface SharedParts {
+  readonly control: AccessControl;
+  readonly metrics: Pick<Metrics, "request">;
+  readonly scheduler: Scheduler;
+  readonly clock: Pick<Clock, "nowMs">;
+  readonly logger: Logger;
+}
+
+/** A member handles every operation. A client node forwards those without a handler, and does not parse their bodies. */
+export type DispatcherParts = SharedParts &
+  (
+    | { readonly handlers: Handlers; readonly writes: Writes; readonly forward?: undefined }
+    | { readonly handlers: Partial<Handlers>; readonly forward: (call: Call, body: unknown) => Promise<unknown> }
+  );
+
+/** Larger bodies are parsed and validated in a slice of their own. */
+const SMALL_BODY_BYTES = 64 * 1024;
+
+/**
+ * The one path of every request, whatever its transport: identify the caller, then read and validate, check the needs, run the
+ * handler, check again, audit, reply, count. It is the only place that turns an error into a reply.
+ */
+export class Dispatcher {
+  readonly #parts: DispatcherParts;
+  #isStopped = false;
+  #openCount = 0;
+
+  constructor(parts: DispatcherParts) {
+    this.#parts = parts;
+  }
+
+  /** Number of requests that wait, run, or stream. */
+  get openCount(): number {
+    return this.#openCount;
+  }
+
+  /** Handles a request, and resolves when its reply has been passed to the transport. Never rejects. */
+  async dispatch(request: ApiRequest): Promise<void> {
+    const call = new Call(this.#parts, request);
+    const startMs = this.#parts.clock.nowMs();
+    let reply: Reply;
+    this.#openCount++;
+    try {
+      const data = await this.#run(call);
+      if (operationNamed(request.operation).stream !== undefined) {
+        await this.#stream(call, data as AsyncIterable<unknown>, startMs);
+        this.#openCount--;
+        return;
+      }
+      if (call.auth.isReading) call.auth.confirm();
+      reply = { status: 200, logId: call.logId, body: { result: 1, message: "ok", data, ...call.metadata } };
+    } catch (error) {
+      reply = this.#failure(call, error);
+    }
+    call.auth.end(reply.body.code ?? "ok", reply.logId);
+    try {
+      const sending = request.send(reply);
+      if (sending !== undefined) await sending;
+    } catch (error) {
+      reply = this.#failure(call, error);
+      await request.send(reply);
+    }
+    this.#count(request, reply.status, startMs);
+    this.#openCount--;
+  }
+
+  /**
+   * Verifies only the caller, for a transport that must parse a message to find its operation.
+   * @throws DisterError as {@link RequestAuth.require}; no promise is returned in the usual case.
+   */
+  identify(caller: Caller): Promise<void> | undefined {
+    return new RequestAuth(this.#parts.control, caller, "").require([]);
+  }
+
+  /**
+   * Returns the reply to a request that a transport has rejected, and records it.
+   * @param route - method and route, from a fixed set.
+   */
+  refuse(caller: Caller, route: string, error: unknown): Reply {
+    const known = this.#known(error, route);
+    new RequestAuth(this.#parts.control, caller, route).end(known.code);
+    this.#parts.metrics.request(route, known.status, 0);
+    return { status: known.status, logId: undefined, body: errorBody(known) };
+  }
+
+  /** Rejects all further requests. */
+  stop(): void {
+    this.#isStopped = true;
+  }
+
+  async #run(call: Call): Promise<unknown> {
+    const { request, auth } = call;
+    const { control, handlers, forward, scheduler } = this.#parts;
+    const operation = operationNamed(request.operation);
+    const { effect } = ROUTES[request.operation];
+    if (this.#isStopped) throw new DisterError("DISTER_ERR_STOPPED", { what: "the node" });
+
+    // Each `await` costs a tenth of a small read, so the usual case has none.
+    const identifying = operation.needs === "public" ? undefined : auth.require([]);
+    if (identifying !== undefined) await identifying;
+
+    let sent = effect === "read" ? undefined : request.body(operation.body?.limits ?? SMALL_BODY);
+    if (sent instanceof Promise) sent = await sent;
+    const query = parseOrThrow(operation.query, request.query, "query");
+    if (effect === "command") call.requestId = parseRequestId(request);
+    call.waitMs = operation.waitMs?.(query) ?? 0;
+    if (call.waitMs > 0) request.hold?.(call.waitMs);
+
+    const handler = handlers[request.operation] as ((input: object, call: Call) => unknown) | undefined;
+    if (handler === undefined) return forward?.(call, sent);
+    if (sent instanceof Uint8Array && sent.length > SMALL_BODY_BYTES) await scheduler.next();
+    const input = { query, body: operation.body?.parse(decodeBody(sent, operation.body.limits), query) };
+
+    if (operation.needs !== "public") {
+      const needs = operation.needs(input);
+      auth.isAudited = effect === "read" ? needs[0]?.right === "admin" : effect !== "renewal";
+      // No state machine verifies these calls, so they need the current rules.
+      const needsBarrier =
+        (effect === "renewal" || effect === "once") && (!operation.worksAlone || control.authorizer.isOn);
+      if (needsBarrier) await control.authorizer.refresh();
+      const authorizing = auth.require(needs);
+      if (authorizing !== undefined) await authorizing;
+      auth.isReading = effect === "read";
+    }
+    const message = operation.stream && request.withoutStreams[operation.stream];
+    if (message !== undefined) throw new DisterError("DISTER_ERR_ROUTE", {}, { message });
+    return await handler(input, call);
+  }
+
+  /** The first value decides about the status of the reply: an error before it is thrown. */
+  async #stream(call: Call, values: AsyncIterable<unknown>, startMs: number): Promise<void> {
+    const { request, auth } = call;
+    let isStarted = false;
+    let last: Reply = { status: 200, logId: undefined, body: { result: 1, message: "ok", data: null } };
+    try {
+      for await (const value of values) {
+        call.signal.throwIfAborted();
+        auth.confirm();
+        if (!isStarted) {
+          auth.end("ok", call.logId);
+          this.#count(request, 200, startMs);
+          isStarted = true;
+        }
+        await request.push?.(value, call.logId);
+      }
+    } catch (error) {
+      if (!isStarted) throw error;
+      last = this.#failure(call, error);
+      auth.end(last.body.code!);
+    }
+    await request.send(last);
+  }
+
+  #count({ route }: ApiRequest, status: number, startMs: number): void {
+    this.#parts.metrics.request(route, status, (this.#parts.clock.nowMs() - startMs) / 1_000);
+  }
+
+  #failure({ request, auth, logId, errorData }: Call, error: unknown): Reply {
+    const isGone = (!isDisterError(error) || error.code === "DISTER_ERR_STOPPED") && request.signal.aborted;
+    const known = isGone ? new DisterError("DISTER_ERR_CANCELED") : this.#known(error, request.route);
+    try {
+      // An error also reveals something, such as a missing key.
+      if (auth.isReading) auth.confirm();
+    } catch (revoked) {
+      const denial = this.#known(revoked, request.route);
+      return { status: denial.status, logId: undefined, body: errorBody(denial) };
+    }
+    return { status: known.status, logId, body: errorBody(known, errorData) };
+  }
+
+  /** Other errors become internal errors, without their message. */
+  #known(error: unknown, route: string): DisterError {
+    if (isDisterError(error)) return error;
+    this.#parts.logger.error("request failed", { route, error });
+    return new DisterError("DISTER_ERR_INTERNAL");
+  }
+}
+
+function parseRequestId({ requestId, attemptId }: ApiRequest): string | undefined {
+  const id = requestId ?? attemptId;
+  return id === undefined ? undefined : parseOrThrow(RequestIdSchema, id, "x-request-id");
+}
+
+/** Returns the JSON value of a body, or its bytes if the limits are those of any content. */
+function decodeBody(sent: unknown, limits: BodyLimits): unknown {
+  if (limits.valuesMax === undefined) return bodyBytes(sent, limits);
+  return sent instanceof Uint8Array ? parseJson(decodeUtf8(sent), limits) : sent;
+}
+
+/** Returns a body as HTTP would have carried it. */
+export function bodyBytes(sent: unknown, { valuesMax }: BodyLimits): Uint8Array {
+  if (sent === undefined) return new Uint8Array(0);
+  if (sent instanceof Uint8Array) return sent;
+  if (valuesMax !== undefined) return Buffer.from(JSON.stringify(sent));
+  return Buffer.from(parseOrThrow(ValueSchema, sent, "body"));
+}

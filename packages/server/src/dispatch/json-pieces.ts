@@ -1,0 +1,134 @@
+import { DisterError, LIMITS, type Scheduler } from "@dister/types";
+
+/** Approximate length of a piece. Encoding it takes less than 2 ms, even if every character is escaped. */
+export const PIECE_CHARS = 64 * 1024;
+/** Values up to this length are encoded in one step. */
+const SMALL_CHARS = 16 * 1024;
+/** Estimated length of a number, name, or bracket. */
+const TOKEN_CHARS = 8;
+
+/** A reply as one message must fit into a frame between nodes. */
+const MESSAGE_BYTES_MAX = LIMITS.frameBytesMax - 64 * 1024;
+
+/** A value whose lists can be any iterables, and whose records can be {@link LazyFields}. */
+export type Lazy<T> = T extends readonly (infer Item)[]
+  ? Iterable<Lazy<Item>>
+  : T extends object
+    ? { readonly [Field in keyof T]: Lazy<T[Field]> } | (string extends keyof T ? LazyFields : never)
+    : T;
+
+/** An object whose fields are generated during encoding. Iterables that are not arrays are lists of this kind. */
+export class LazyFields {
+  readonly entries: Iterable<readonly [name: string, value: unknown]>;
+
+  constructor(entries: Iterable<readonly [name: string, value: unknown]>) {
+    this.entries = entries;
+  }
+}
+
+/**
+ * Encodes a value lazily in pieces, with the result of `JSON.stringify`. `toJSON` is not supported. Only the last piece is
+ * shorter than `PIECE_CHARS`.
+ */
+export function jsonPieces(value: unknown): Generator<string, void> {
+  return piecesOf(fragments(value));
+}
+
+/** True for a value without generated parts that `JSON.stringify` encodes in no time. */
+export function isSmall(value: unknown): boolean {
+  return charsOf(value, SMALL_CHARS, SMALL_CHARS + 1) <= SMALL_CHARS;
+}
+
+/**
+ * Encodes a value in slices, for a transport that sends a reply as one message.
+ * @throws DisterError `DISTER_ERR_TOO_LARGE`.
+ */
+export async function encodeInSlices(value: unknown, scheduler: Scheduler): Promise<Buffer> {
+  const parts: Buffer[] = [];
+  let bytes = 0;
+  for (const piece of jsonPieces(value)) {
+    parts.push(Buffer.from(piece));
+    bytes += parts.at(-1)!.length;
+    if (bytes > MESSAGE_BYTES_MAX)
+      throw new DisterError("DISTER_ERR_TOO_LARGE", { field: "reply", bytes, allowed: MESSAGE_BYTES_MAX });
+    if (scheduler.isBusy) await scheduler.next();
+  }
+  return Buffer.concat(parts, bytes);
+}
+
+/** Joins texts lazily. A piece ends at `PIECE_CHARS`, or after `textsMax` texts. */
+export function* piecesOf(texts: Iterable<string>, textsMax = Number.POSITIVE_INFINITY): Generator<string, void> {
+  let [piece, count] = ["", 0];
+  for (const text of texts) {
+    piece += text;
+    if (piece.length < PIECE_CHARS && ++count < textsMax) continue;
+    yield piece;
+    [piece, count] = ["", 0];
+  }
+  yield piece;
+}
+
+function* fragments(value: unknown): Generator<string, void> {
+  if (isSmall(value)) yield JSON.stringify(value) ?? "null";
+  else if (typeof value === "string") yield* stringFragments(value);
+  else if (isIterable(value)) yield* listFragments(value);
+  else yield* objectFragments(value instanceof LazyFields ? value.entries : Object.entries(value as object));
+}
+
+function* listFragments(items: Iterable<unknown>): Generator<string, void> {
+  let before = "[";
+  for (const item of items) {
+    yield before;
+    yield* fragments(item);
+    before = ",";
+  }
+  yield before === "[" ? "[]" : "]";
+}
+
+function* objectFragments(entries: Iterable<readonly [string, unknown]>): Generator<string, void> {
+  let before = "{";
+  for (const [name, value] of entries) {
+    if (value === undefined) continue;
+    yield `${before}${JSON.stringify(name)}:`;
+    yield* fragments(value);
+    before = ",";
+  }
+  yield before === "{" ? "{}" : "}";
+}
+
+function* stringFragments(text: string): Generator<string, void> {
+  yield '"';
+  for (let from = 0; from < text.length; ) {
+    // Keeps surrogate pairs together, because single surrogates would be escaped.
+    const isCut = /[\uD800-\uDBFF]/.test(text.charAt(from + SMALL_CHARS - 1));
+    const to = from + SMALL_CHARS - (isCut ? 1 : 0);
+    yield JSON.stringify(text.slice(from, to)).slice(1, -1);
+    from = to;
+  }
+  yield '"';
+}
+
+/**
+ * Estimates the length of a value in JSON.
+ * @param max - stops counting beyond this length.
+ * @param lazyChars - length of each lazily generated part.
+ */
+export function charsOf(value: unknown, max = Number.POSITIVE_INFINITY, lazyChars = 0): number {
+  if (typeof value === "string") return value.length;
+  if (typeof value !== "object" || value === null) return TOKEN_CHARS;
+  let chars = TOKEN_CHARS;
+  if (Array.isArray(value)) {
+    for (let at = 0; at < value.length && chars <= max; at++) chars += charsOf(value[at], max - chars, lazyChars);
+    return chars;
+  }
+  if (value instanceof LazyFields || isIterable(value)) return lazyChars;
+  for (const name in value) {
+    chars += name.length + charsOf((value as Record<string, unknown>)[name], max - chars, lazyChars);
+    if (chars > max) break;
+  }
+  return chars;
+}
+
+function isIterable(value: unknown): value is Iterable<unknown> {
+  return typeof value === "object" && value !== null && Symbol.iterator in value;
+}

@@ -1,0 +1,54 @@
+import { isUtf8 } from "node:buffer";
+import { DisterError, LIMITS } from "@dister/types";
+import type { BodyLimits } from "@dister/types/api";
+
+/** @throws DisterError `DISTER_ERR_BODY`: replacing invalid bytes with U+FFFD would change the data. */
+export function decodeUtf8(bytes: Uint8Array): string {
+  if (!isUtf8(bytes)) throw bodyError("it is not UTF-8");
+  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString();
+}
+
+/**
+ * Parses JSON after checking its depth and number of values, which determine the time and memory that parsing takes.
+ * @throws DisterError `DISTER_ERR_BODY`, without the content, which can include secrets.
+ */
+export function parseJson(text: string, { valuesMax = 0 }: BodyLimits): unknown {
+  if (text === "") throw bodyError("it is empty");
+  assertShape(text, valuesMax);
+  try {
+    return JSON.parse(text);
+  } catch {
+    throw bodyError("it is not valid JSON");
+  }
+}
+
+/** Syntax errors are left to the parser. */
+function assertShape(text: string, valuesMax: number): void {
+  let depth = 0;
+  let values = 1;
+  for (let at = 0; at < text.length; at++) {
+    const char = text[at];
+    if (char === '"') at = closingQuote(text, at);
+    else if (char === ",") values++;
+    else if (char === "]" || char === "}") depth--;
+    else if (char === "[" || char === "{") {
+      values++;
+      if (++depth > LIMITS.jsonDepthMax) throw bodyError(`it has more than ${LIMITS.jsonDepthMax} levels`);
+    }
+    if (values > valuesMax) throw bodyError(`it has more than ${valuesMax} values`);
+  }
+}
+
+/** Returns the length of the text for a string without an end. */
+function closingQuote(text: string, opening: number): number {
+  for (let at = text.indexOf('"', opening + 1); at >= 0; at = text.indexOf('"', at + 1)) {
+    let backslashes = 0;
+    while (text[at - 1 - backslashes] === "\\") backslashes++;
+    if (backslashes % 2 === 0) return at;
+  }
+  return text.length;
+}
+
+function bodyError(reason: string): DisterError {
+  return new DisterError("DISTER_ERR_BODY", { reason });
+}

@@ -1,0 +1,51 @@
+import { rulesOf } from "@dister/model";
+import {
+  type Access,
+  ANONYMOUS,
+  type Authorization,
+  logIdIndex,
+  type Permission,
+  RIGHTS,
+  type Right,
+  type Rule,
+  type StateReader,
+  type Token,
+} from "@dister/types";
+
+export type LeaseOwners = Pick<StateReader, "lease" | "appliedLogId">;
+
+/** What one caller may do under one version of the tokens and roles. */
+export class Policy {
+  readonly token: Token | undefined;
+  /** Including those of roles. */
+  readonly rules: readonly Rule[];
+  readonly authorization: Authorization;
+  readonly #prefixes = new Map<string, string[]>();
+
+  /** @param token - undefined for callers without one, who may do everything until the cluster has a token. */
+  constructor(token: Token | undefined, access: Access) {
+    this.token = token;
+    this.rules = access.tokens.size === 0 ? RIGHTS : rulesOf(token ?? { rules: [], roles: [ANONYMOUS] }, access);
+    this.authorization = { token: token?.id ?? "", rulesIndex: access.rulesIndex };
+    for (const rule of this.rules) {
+      const [right] = rule.split(" ", 1) as [string];
+      const prefixes = this.#prefixes.get(right) ?? [];
+      prefixes.push(rule.slice(right.length + 1));
+      this.#prefixes.set(right, prefixes);
+    }
+  }
+
+  allows(need: Permission, leases: LeaseOwners): boolean {
+    if (need.right !== "lease") return this.#has(need.right, need.name);
+    if (need.id === undefined) return this.#prefixes.has("kv:write") || this.#prefixes.has("service:write");
+    if (this.#has("admin")) return true;
+    const lease = leases.lease(need.id);
+    if (lease !== undefined) return lease.owner === this.token?.name;
+    // A missing lease of the past has ended for good. One of the future can become that of another owner.
+    return logIdIndex(need.id) <= logIdIndex(leases.appliedLogId());
+  }
+
+  #has(right: Right, name = ""): boolean {
+    return this.#prefixes.get(right)?.some((prefix) => name.startsWith(prefix)) === true;
+  }
+}

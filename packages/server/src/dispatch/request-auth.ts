@@ -1,0 +1,136 @@
+import {
+  type Authorization,
+  type Caller,
+  type Clock,
+  DisterError,
+  type ErrorCode,
+  invariant,
+  isDisterError,
+  type LogId,
+  type Permission,
+} from "@dister/types";
+import type { Authorizer } from "./authorizer.ts";
+import type { Policy } from "./policy.ts";
+import { tokenIdOf } from "./token-secret.ts";
+
+/** A line of the audit trail. It never has values or secrets. */
+export interface AuditRecord {
+  /** Milliseconds since 1970. */
+  readonly wallMs: number;
+  /** Id of the token that the caller has sent, valid or not. */
+  readonly token: string | null;
+  readonly address: string;
+  /** Method and route. */
+  readonly call: string;
+  /** Keys, prefixes, services, locks, leases, members, tokens, or roles. */
+  readonly names: readonly string[];
+  /** Number of further names. */
+  readonly omitted?: number;
+  readonly outcome: "ok" | ErrorCode;
+  /** True if access control has refused the call. */
+  readonly isRefused: boolean;
+  readonly logid?: LogId;
+}
+
+/** What the requests of a node share. */
+export interface AccessControl {
+  readonly authorizer: Authorizer;
+  readonly clock: Pick<Clock, "wallMs">;
+  readonly audit?: ((record: AuditRecord) => void) | undefined;
+  /** Treats other machines like this one: no TLS, and no token unless the cluster has tokens. */
+  readonly insecure?: boolean | undefined;
+}
+
+const DENIALS: ReadonlySet<string> = new Set(["DISTER_ERR_TOKEN", "DISTER_ERR_DENIED", "DISTER_ERR_FORBIDDEN"]);
+/** Limits of a record, so that a few large requests cannot displace the whole trail. */
+const NAMES_MAX = 20;
+const NAME_CHARS_MAX = 200;
+
+/** The access control of one call, from its start to its line in the audit trail. */
+export class RequestAuth {
+  readonly caller: Caller;
+  readonly #control: AccessControl;
+  readonly #call: string;
+  #needs: readonly Permission[] = [];
+  /** Whether the call is recorded even if it is not refused. */
+  isAudited = false;
+  /** True for a read that has been allowed: its rights are checked again before the reply. */
+  isReading = false;
+  /** For the audit trail: what the call has created. */
+  created: string | undefined;
+
+  constructor(control: AccessControl, caller: Caller, call: string) {
+    this.#control = control;
+    this.caller = caller;
+    this.#call = call;
+  }
+
+  /**
+   * Sets and verifies the needs of the call; without any, only the caller. Returns no promise in the usual case.
+   * @throws DisterError as {@link confirm}.
+   */
+  require(needs: readonly Permission[]): Promise<void> | undefined {
+    this.#needs = needs;
+    try {
+      this.confirm();
+      return undefined;
+    } catch (error) {
+      return this.#reconsider(error);
+    }
+  }
+
+  /**
+   * Verifies the needs by the current state. Call it again after a read, whose state can be newer than that of the first check.
+   * @throws DisterError `DISTER_ERR_FORBIDDEN`, `DISTER_ERR_TOKEN`, `DISTER_ERR_DENIED`.
+   */
+  confirm(): Policy {
+    const { secret, channel } = this.caller;
+    const { authorizer, insecure } = this.#control;
+    if (channel === "plain" && !insecure) {
+      throw new DisterError("DISTER_ERR_FORBIDDEN", { reason: "requests from other machines need https" });
+    }
+    if (channel === "tls" && secret === undefined && !insecure) {
+      throw new DisterError("DISTER_ERR_TOKEN", { got: "none from another machine" });
+    }
+    return authorizer.authorize(secret, this.#needs);
+  }
+
+  /** Runs a write with the basis of the decision, and decides again if the rules have changed before it was applied. */
+  async write<T>(write: (authorization: Authorization) => Promise<T>): Promise<T> {
+    invariant(this.#needs.length > 0, "a write declares its needs");
+    try {
+      return await write(this.confirm().authorization);
+    } catch (error) {
+      if (!isDisterError(error, "DISTER_ERR_RULES_CHANGED")) throw error;
+      return write(this.confirm().authorization);
+    }
+  }
+
+  /** Records a denial; in a cluster with tokens, also any other outcome of an audited call. */
+  end(outcome: AuditRecord["outcome"], logid?: LogId): void {
+    const { audit, authorizer, clock } = this.#control;
+    const isRefused = DENIALS.has(outcome);
+    if (audit === undefined || !(isRefused || (this.isAudited && authorizer.isOn))) return;
+    const { secret = "", address } = this.caller;
+    const named = this.#needs.map((need) => (need.right === "lease" ? need.id?.toString() : need.name));
+    const names = [...new Set([...named, this.created])].filter((name) => name !== undefined);
+    audit({
+      ...{ wallMs: clock.wallMs(), token: tokenIdOf(secret) ?? null, address, call: this.#call },
+      ...{
+        names: names.slice(0, NAMES_MAX).map((name) => name.slice(0, NAME_CHARS_MAX)),
+        ...(names.length > NAMES_MAX && { omitted: names.length - NAMES_MAX }),
+      },
+      ...{ outcome, isRefused, ...(logid && { logid }) },
+    });
+  }
+
+  /** This node may lack a token, role, or lease that another one has just acknowledged. */
+  async #reconsider(denial: unknown): Promise<void> {
+    const isDenied = isDisterError(denial, "DISTER_ERR_DENIED");
+    const isUnknown = isDisterError(denial, "DISTER_ERR_TOKEN") && tokenIdOf(this.caller.secret ?? "") !== undefined;
+    if (!isDenied && !isUnknown) throw denial;
+    // Without a leader, the client tries a token that is unknown here at another node.
+    await this.#control.authorizer.refresh().catch((error: unknown) => Promise.reject(isDenied ? denial : error));
+    this.confirm();
+  }
+}

@@ -1,0 +1,57 @@
+import type { ApiReply, Caller, DisterError, LogId, OperationName, Route } from "@dister/types";
+import type { BodyLimits } from "@dister/types/api";
+
+/** A reply, in the form that every transport sends. */
+export interface Reply<Data = unknown> {
+  /** HTTP status. */
+  readonly status: number;
+  /** Log id of the state that was read, or of the write. */
+  readonly logId: LogId | undefined;
+  /** Its data can have parts that are generated while they are encoded, see {@link jsonPieces}. */
+  readonly body: ApiReply<Data>;
+}
+
+/**
+ * A request as a transport passes it to the dispatcher. Nothing in it is validated.
+ *
+ * Duties of the transport:
+ * 1. `signal` aborts when the caller has disconnected or canceled the request.
+ * 2. `body` parses nothing that was not parsed before.
+ * 3. The dispatcher calls `send` last, and once more with the error if it has thrown.
+ */
+export interface ApiRequest {
+  readonly operation: OperationName;
+  /** One of the routes of the operation; its name in metrics and the audit trail. */
+  readonly route: Route;
+  readonly caller: Caller;
+  readonly query: unknown;
+  /** Chosen by the caller, who can repeat the request with it. */
+  readonly requestId: unknown;
+  /** Chosen by the client node that forwards the request, for its own attempts. */
+  readonly attemptId?: string | undefined;
+  /** Log id after which a stream of events continues. */
+  readonly resumeFrom?: LogId | undefined;
+  /** Reasons why this transport cannot carry a kind of stream. */
+  readonly withoutStreams: { readonly events?: string; readonly bytes?: string };
+  /** Can be created at its first use. */
+  readonly signal: AbortSignal;
+  /** True while earlier replies wait for the caller. */
+  readonly isFull?: boolean;
+  /** Resolves when `isFull` has been false. */
+  whenWritable?(): Promise<void>;
+  /** Returns the bytes of the body, the value if it was part of a JSON message, or undefined for none; or a promise of that. */
+  body(limits: BodyLimits): unknown;
+  /** Keeps the connection open while the request waits for this long. */
+  hold?(waitMs: number): void;
+  /** Sends a value of a stream, and resolves when the caller can take more. */
+  push?(value: unknown, logId: LogId | undefined): Promise<void>;
+  /**
+   * Sends the reply, or ends a stream with it.
+   * @throws DisterError `DISTER_ERR_BUSY`, `DISTER_ERR_TOO_LARGE` if nothing was sent.
+   */
+  send(reply: Reply): Promise<void> | void;
+}
+
+export function errorBody({ message, code, details }: DisterError, data: unknown = null): ApiReply {
+  return { result: 0, message, data, code, ...(Object.keys(details).length > 0 && { details }) };
+}

@@ -1,0 +1,90 @@
+import { SECRET_NODE_FIELDS } from "@dister/model";
+import { type BackupFacts, backupStream } from "@dister/store";
+import {
+  type Check,
+  type Clock,
+  type Consistency,
+  DisterError,
+  LIMITS,
+  type Logger,
+  type Rng,
+  type Service,
+  type SnapshotSource,
+  type StateMachine,
+  type StateReader,
+} from "@dister/types";
+import type { Self } from "../../cluster/identity/self.ts";
+import type { Call } from "../../dispatch/call.ts";
+import type { Reads } from "../../gateway/reads.ts";
+
+const SALT_BYTES = 16;
+
+interface BackupsParts {
+  readonly state: Pick<StateMachine, "snapshot"> & Pick<StateReader, "appliedLogId" | "kvCount" | "services">;
+  readonly reads: Pick<Reads, "ready">;
+  readonly self: Pick<Self, "info">;
+  readonly clock: Pick<Clock, "wallMs">;
+  readonly rng: Rng;
+  readonly logger: Logger;
+}
+
+/** Backups of the state that a member has applied itself. */
+export class Backups {
+  readonly #parts: BackupsParts;
+  readonly #secret: string;
+  #underWay = 0;
+
+  /** @param secret - encrypts the secrets of checks; empty: they are left out. */
+  constructor(parts: BackupsParts, secret = "") {
+    this.#parts = parts;
+    this.#secret = secret;
+  }
+
+  /**
+   * Generates a backup file (docs/formats/backup.md) while it is read, and sets the log id of its state on the call.
+   * @throws DisterError `DISTER_ERR_BUSY` beyond `LIMITS.backupsAtOnceMax`, and the errors of reads.
+   */
+  async *stream(consistency: Consistency, call: Pick<Call, "logId">): AsyncGenerator<Uint8Array> {
+    const { state, reads, logger } = this.#parts;
+    await reads.ready(consistency);
+    // Each backup holds a read transaction, so the WAL grows.
+    if (this.#underWay >= LIMITS.backupsAtOnceMax) {
+      throw new DisterError("DISTER_ERR_BUSY", { what: "sending backups", limit: LIMITS.backupsAtOnceMax });
+    }
+    let facts!: BackupFacts;
+    let source: SnapshotSource | undefined;
+    this.#underWay++;
+    try {
+      source = await state.snapshot(() => {
+        const services = state.services();
+        const counts = { logid: state.appliedLogId(), keys: state.kvCount(), services: services.length };
+        facts = { ...counts, ...this.#facts(services.some(hasSecrets)) };
+      });
+      call.logId = facts.logid;
+      yield* backupStream(source, facts, this.#secret);
+      logger.info("backup sent", { logId: facts.logid });
+    } catch (error) {
+      logger.warn("backup aborted", { logId: call.logId, error });
+      throw error;
+    } finally {
+      this.#underWay--;
+      source?.close();
+    }
+  }
+
+  #facts(withSecrets: boolean): Omit<BackupFacts, "logid" | "keys" | "services"> {
+    const { self, clock, rng } = this.#parts;
+    const { group, cluster, id: node, version } = self.info();
+    const facts = { group, cluster, node, version, timeMs: clock.wallMs() };
+    if (!withSecrets) return { ...facts, secrets: "none" };
+    if (this.#secret === "") return { ...facts, secrets: "omitted" };
+    return { ...facts, secrets: "encrypted", salt: Buffer.from(rng.bytes(SALT_BYTES)).toString("hex") };
+  }
+}
+
+function hasSecrets({ node }: Service): boolean {
+  // Not `checksOf`, which takes 20 ms for 10,000 instances.
+  const isSecret = (fields: Pick<Check, (typeof SECRET_NODE_FIELDS)[number]>) =>
+    SECRET_NODE_FIELDS.some((field) => fields[field] !== undefined);
+  return node.some((instance) => isSecret(instance) || instance.checks?.some(isSecret));
+}

@@ -1,0 +1,40 @@
+import { DisterError, type ErrorCode, type NodeId } from "@dister/types";
+import type { Self } from "../../cluster/identity/self.ts";
+import type { Handlers } from "../../dispatch/call.ts";
+import type { Metrics } from "../../metrics/metrics.ts";
+import { openApiDocument } from "./openapi.ts";
+
+/** Whether a node can serve. */
+export interface Health {
+  readonly leader: NodeId | null;
+  /** Why the node is not ready; null if it is. */
+  readonly reason: string | null;
+  /** Error code for the reason. */
+  readonly code: ErrorCode;
+}
+
+interface NodeParts {
+  readonly health: () => Health;
+  readonly metrics: Pick<Metrics, "text">;
+  readonly self: Pick<Self, "info">;
+}
+
+/** The operations about a node itself, whatever its role. The probes use only local memory, so that they are always fast. */
+export function nodeHandlers({ health, metrics, self }: NodeParts): Handlers<"node"> {
+  let document: Record<string, unknown> | undefined;
+  return {
+    "node.live": () => ({ live: true }),
+    "node.ready": (_input, call) => {
+      const { leader, reason, code } = health();
+      const data = { live: true, ready: reason === null, leader, reason } as const;
+      if (reason === null) return data;
+      call.errorData = data;
+      throw new DisterError(code, {}, { message: reason });
+    },
+    "node.metrics": () => metrics.text(),
+    "node.openapi": () => {
+      document ??= openApiDocument(self.info().version);
+      return document;
+    },
+  };
+}

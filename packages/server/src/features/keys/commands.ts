@@ -1,0 +1,37 @@
+import { type Command, type Comparison, NEW_LEASE } from "@dister/types";
+import type { KvConditions, KvWriteQuery } from "@dister/types/schemas";
+
+/** Command that sets pairs, under conditions and with a lease if the query has them. */
+export function setCommand(pairs: readonly (readonly [string, string])[], query: KvWriteQuery): Command {
+  if (Object.keys(query).length === 0) return { type: "kvSet", pairs };
+  const { ttl: ttlMs, lease = ttlMs === undefined ? undefined : NEW_LEASE, encoding, flags, ...conditions } = query;
+  const attributes = {
+    ...(lease === undefined ? {} : { lease }),
+    ...(encoding && { encoding }),
+    ...(flags && { flags }),
+  };
+  const then = [...new Map(pairs)].map(([key, value]) => ({ type: "put", key, value, ...attributes }) as const);
+  const compare = comparisons(then, conditions);
+  return { type: "txn", compare, then, else: [], ...(ttlMs === undefined ? {} : { ttlMs }) };
+}
+
+/** Command that deletes keys, under conditions if the query has them. */
+export function deleteCommand(keys: readonly string[], conditions: KvConditions): Command {
+  if (Object.keys(conditions).length === 0) return { type: "kvDelete", keys };
+  const then = keys.map((key) => ({ type: "delete", key }) as const);
+  return { type: "txn", compare: comparisons(then, conditions), then, else: [] };
+}
+
+function comparisons(
+  keys: readonly { readonly key: string }[],
+  { ifVersion, ifModifyIndex, ifAbsent, fence }: KvConditions,
+): Comparison[] {
+  const numbers = { version: ifAbsent === undefined ? ifVersion : 0, modifyIndex: ifModifyIndex } as const;
+  const ofKeys = keys.flatMap(({ key: name }) =>
+    (["version", "modifyIndex"] as const).flatMap((field): Comparison[] => {
+      const to = numbers[field];
+      return to === undefined ? [] : [{ field, name, is: "=", to }];
+    }),
+  );
+  return fence === undefined ? ofKeys : [{ field: "token", name: fence.lock, is: "=", to: fence.token }, ...ofKeys];
+}

@@ -1,0 +1,130 @@
+import { isUtf8 } from "node:buffer";
+import { folderOf, type KvPage, type KvPageQuery, readPage } from "@dister/model";
+import {
+  type Command,
+  type Comparison,
+  type Consistency,
+  DisterError,
+  type KeyVersion,
+  type KvRecord,
+  LIMITS,
+  type StateReader,
+  type TxnCommand,
+  type WatchTarget,
+} from "@dister/types";
+import type { WaitingRead } from "@dister/types/api";
+import type { Call, Handlers } from "../../dispatch/call.ts";
+import type { Reads } from "../../gateway/reads.ts";
+import type { MemberWatches } from "../watches/member-watches.ts";
+import { deleteCommand, setCommand } from "./commands.ts";
+
+interface KeyParts {
+  readonly state: StateReader;
+  readonly reads: Reads;
+  readonly watches: Pick<MemberWatches, "beforeRead">;
+}
+
+interface ReadQuery extends WaitingRead {
+  readonly consistency: Consistency;
+  readonly maxStale?: number | undefined;
+}
+
+export function keyHandlers({ state, reads, watches }: KeyParts): Handlers<"kv" | "key" | "txn"> {
+  const read = async <T>(target: WatchTarget, query: ReadQuery, call: Call, take: () => T): Promise<T> => {
+    const waiting = watches.beforeRead(target, query, call);
+    if (waiting !== undefined) await waiting;
+    await reads.ready(query.consistency);
+    if (call.isBusy) await call.turn();
+    return call.accept(reads.answer(take(), query.consistency), query.maxStale);
+  };
+  const readKey = (name: string, query: ReadQuery, call: Call) =>
+    read({ type: "key", name }, query, call, () => state.kv(name));
+  const readValue = async (name: string, query: ReadQuery, call: Call) =>
+    replyWithValue(await readKey(name, query, call), call);
+  const readKeys = (page: KvPageQuery, query: ReadQuery, call: Call) =>
+    read({ type: "prefix", name: page.prefix }, query, call, () => readPage(state, page));
+
+  const write = async (command: Command, call: Call) => {
+    const { logId: logid, changed, failed } = await call.write(command);
+    if (failed !== undefined) throw conflict((command as TxnCommand).compare[failed]!, state);
+    return "ttlMs" in command ? { logid, changed, lease: logid } : { logid, changed };
+  };
+
+  return {
+    "kv.get": ({ query }, call) => readValue(query.k, query, call),
+    "kv.record": async ({ query }, call) => found(await readKey(query.k, query, call)),
+    "kv.history": ({ query }, call) =>
+      read({ type: "key", name: query.k }, query, call, () => ({
+        current: state.kv(query.k) ?? null,
+        versions: state
+          .kvVersions(query.k)
+          .slice(-(query.history ?? LIMITS.keyVersionsMax))
+          .reverse()
+          .map(viewVersion),
+      })),
+    "kv.list": async ({ query }, call) => {
+      const { prefix = "", after = "", limit = LIMITS.pageKeysMax, separator, meta } = query;
+      const page = { prefix, after, limit, separator };
+      return viewPage(await readKeys(page, query, call), page, meta === "1");
+    },
+    "kv.all": async ({ query }, call) => {
+      const { records, more } = await readKeys({ prefix: "", after: "", limit: LIMITS.keysListedMax }, query, call);
+      if (more) throw new DisterError("DISTER_ERR_TOO_MANY_KEYS");
+      return Object.fromEntries(records.map(({ key, value }) => [key, value]));
+    },
+    "kv.set": ({ query, body }, call) => write(setCommand(body, query), call),
+    "kv.delete": ({ query, body }, call) => write(deleteCommand(body, query), call),
+
+    "key.get": ({ query }, call) => readValue(query.key, query, call),
+    "key.raw": ({ query }, call) => readValue(query.key, query, call),
+    "key.record": async ({ query }, call) => found(await readKey(query.key, query, call)),
+    "key.put": ({ query: { key, ...query }, body }, call) => {
+      const bytes = Buffer.from(body.buffer, body.byteOffset, body.length);
+      if (isUtf8(bytes) && !bytes.includes(0)) return write(setCommand([[key, bytes.toString()]], query), call);
+      return write(setCommand([[key, bytes.toString("base64")]], { ...query, encoding: "base64" }), call);
+    },
+    "key.delete": ({ query: { key, ...query } }, call) => write(deleteCommand([key], query), call),
+
+    "txn.run": async ({ body: command }, call) => {
+      const { logId: logid, changed, failed, records = [] } = await call.write(command);
+      const lease = failed === undefined && command.ttlMs !== undefined ? { lease: logid } : {};
+      return { succeeded: failed === undefined, logid, changed, ...lease, results: records };
+    },
+  };
+}
+
+/** @throws DisterError `DISTER_ERR_KEY_NOT_FOUND`. */
+export function found(record: KvRecord | undefined): KvRecord {
+  if (record === undefined) throw new DisterError("DISTER_ERR_KEY_NOT_FOUND");
+  return record;
+}
+
+/** Returns the value of a key, and marks the reply if it is bytes. @throws DisterError `DISTER_ERR_KEY_NOT_FOUND`. */
+export function replyWithValue(record: KvRecord | undefined, call: Call): string {
+  const { value, encoding } = found(record);
+  if (encoding !== undefined) call.metadata = { ...call.metadata, encoding };
+  return value;
+}
+
+function viewVersion({ untilMs, ...version }: KeyVersion) {
+  return { ...version, until: new Date(untilMs).toISOString() };
+}
+
+function viewPage({ records, more }: KvPage, query: KvPageQuery, withMetadata: boolean) {
+  const next = more ? records.at(-1)!.key : null;
+  const own = records.filter(({ key }) => folderOf(key, query) === undefined);
+  const items = withMetadata
+    ? own
+    : own.map(({ key, value, encoding }) => ({ key, value, ...(encoding && { encoding }) }));
+  if (query.separator === undefined) return { items, next };
+  return { items, folders: records.flatMap(({ key }) => folderOf(key, query) ?? []), next };
+}
+
+/** Error for a false condition, with the current state of its key. */
+function conflict({ field, name, to }: Comparison, state: Pick<StateReader, "kv">): DisterError {
+  const reason =
+    field === "token"
+      ? `lock '${name}' is not held with token ${to}`
+      : `key '${name}' has ${field} ${state.kv(name)?.[field as "version" | "modifyIndex"] ?? 0}, expected ${to}`;
+  return new DisterError("DISTER_ERR_CONFLICT", { reason });
+}

@@ -1,0 +1,38 @@
+import type { Handlers } from "../../dispatch/call.ts";
+import type { PropagationTracker } from "../client-nodes/propagation.ts";
+import type { MemberWatches } from "../watches/member-watches.ts";
+import { type BalanceParts, balanceHandlers } from "./balance-handlers.ts";
+import { serviceReadHandlers } from "./read-handlers.ts";
+
+interface ServiceParts extends BalanceParts {
+  readonly watches: Pick<MemberWatches, "beforeRead">;
+  readonly propagation: Pick<PropagationTracker, "waitUntilAcknowledged">;
+}
+
+export function serviceHandlers(parts: ServiceParts): Handlers<"service" | "instance" | "balance"> {
+  return {
+    ...serviceReadHandlers(parts.reads, parts.watches),
+    ...balanceHandlers(parts),
+    "service.set": ({ body }, call) => call.writeAndReply({ type: "serviceSet", services: body }),
+    "service.delete": ({ body }, call) => call.writeAndReply({ type: "serviceDelete", names: body }),
+    "instance.set": ({ body }, call) => call.writeAndReply({ type: "instanceSet", services: body }),
+    "instance.delete": ({ body }, call) =>
+      call.writeAndReply({ type: "instanceDelete", instances: body.map(({ name, id }) => ({ service: name, id })) }),
+    "instance.setMode": async ({ body }, call) => {
+      const changes = body.map(({ name, ...change }) => ({ service: name, ...change }));
+      const written = await call.writeAndReply({ type: "instanceMode", changes });
+      if (call.waitMs === 0) return written;
+      const propagation = parts.propagation.waitUntilAcknowledged(written.logid, call.waitMs);
+      return { ...written, propagation: await unlessAborted(propagation, call.signal) };
+    },
+  };
+}
+
+function unlessAborted<T>(work: Promise<T>, signal: AbortSignal): Promise<T> {
+  return new Promise((resolve, reject) => {
+    const abort = (): void => reject(signal.reason as Error);
+    if (signal.aborted) abort();
+    signal.addEventListener("abort", abort);
+    void work.then(resolve, reject).then(() => signal.removeEventListener("abort", abort));
+  });
+}

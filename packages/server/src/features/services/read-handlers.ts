@@ -1,0 +1,92 @@
+import { isAvailable, viewInstance, viewService } from "@dister/model";
+import { LIMITS, type OperationInput, type Service, type ServiceInstance, type ServiceView } from "@dister/types";
+import type { Call, Handlers } from "../../dispatch/call.ts";
+import { type Lazy, LazyFields } from "../../dispatch/json-pieces.ts";
+import type { Answer } from "../../gateway/reads.ts";
+import type { MemberWatches } from "../watches/member-watches.ts";
+import { prometheusTargets } from "./prometheus-targets.ts";
+import { foundService, markProtection, type ServiceReads } from "./service-reads.ts";
+
+/** Services with up to this many instances are converted at once, in less than 0.1 ms. */
+const FEW_INSTANCES = 50;
+
+type ServiceQuery = OperationInput<"service.all">["query"];
+type ServiceRead = "service.targets" | "service.get" | "service.list" | "service.all";
+
+/** @param watches - absent on a client node, which forwards reads that wait. */
+export function serviceReadHandlers(
+  reads: ServiceReads,
+  watches?: Pick<MemberWatches, "beforeRead">,
+): Pick<Handlers, ServiceRead> {
+  const readOne = async (name: string, query: ServiceQuery, call: Call): Promise<Answer<Service | undefined>> => {
+    await watches?.beforeRead({ type: "service", name }, query, call);
+    const answer = await reads.service(name, query.consistency);
+    const service = call.accept(answer, query.maxStale);
+    return { ...answer, value: service && filtered(service, query) };
+  };
+  const readAll = async (query: ServiceQuery, call: Call): Promise<readonly Service[]> => {
+    await watches?.beforeRead({ type: "services" }, query, call);
+    const services = call.accept(await reads.services(query.consistency), query.maxStale);
+    return services
+      .filter(({ name }) => name.startsWith(query.prefix ?? ""))
+      .map((service) => filtered(service, query));
+  };
+
+  return {
+    "service.get": async ({ query }, call) => {
+      const { name = "" } = query;
+      const service = foundService(name, await readOne(name, query, call));
+      markProtection(call, [service]);
+      return lazyView(service);
+    },
+    "service.list": async ({ query }, call) => {
+      const { after = "", limit = LIMITS.pageKeysMax } = query;
+      const { items, next } = firstPage(
+        (await readAll(query, call)).filter(({ name }) => name > after),
+        limit,
+      );
+      markProtection(call, items);
+      return { items: mapLazily(items, lazyView), next };
+    },
+    "service.all": async ({ query }, call) => {
+      const services = await readAll(query, call);
+      markProtection(call, services);
+      return new LazyFields(mapLazily(services, (service) => [service.name, lazyView(service)]));
+    },
+    "service.targets": async ({ query }, call) => {
+      if (!query.name) return prometheusTargets(await readAll(query, call));
+      // An unknown service has no targets, so that Prometheus can be configured before it is registered.
+      const { value: service } = await readOne(query.name, query, call);
+      return prometheusTargets(service === undefined ? [] : [service]);
+    },
+  };
+}
+
+function filtered(service: Service, { passing, tag }: ServiceQuery): Service {
+  if (passing === undefined && tag === undefined) return service;
+  const isChosen = (instance: ServiceInstance): boolean =>
+    (passing === undefined || isAvailable(instance)) && (tag === undefined || instance.tags?.includes(tag) === true);
+  return { ...service, node: service.node.filter(isChosen) };
+}
+
+/** A page is limited by the number of services and of instances. */
+function firstPage(services: readonly Service[], limit: number): { items: readonly Service[]; next: string | null } {
+  let instances = 0;
+  const full = services.findIndex(({ node }, at) => {
+    instances += node.length;
+    return at + 1 === limit || instances >= LIMITS.pageInstancesMax;
+  });
+  const items = full < 0 ? services : services.slice(0, full + 1);
+  return { items, next: items.length < services.length ? items.at(-1)!.name : null };
+}
+
+/** A long list of instances is converted while it is encoded. */
+function lazyView(service: Service): Lazy<ServiceView> {
+  if (service.node.length <= FEW_INSTANCES) return viewService(service);
+  const retained = service.node.filter((instance) => instance.retained);
+  return { ...viewService({ ...service, node: retained }), node: mapLazily(service.node, viewInstance) };
+}
+
+function* mapLazily<Item, Mapped>(items: readonly Item[], map: (item: Item) => Mapped): Generator<Mapped> {
+  for (const item of items) yield map(item);
+}

@@ -1,0 +1,78 @@
+import {
+  type Access,
+  ANONYMOUS,
+  type Clock,
+  DisterError,
+  type Rng,
+  type StateReader,
+  type Token,
+  type TokenView,
+} from "@dister/types";
+import type { Handlers, Writes } from "../../dispatch/call.ts";
+import type { RecentAudit } from "../../dispatch/recent-audit.ts";
+import { newToken } from "../../dispatch/token-secret.ts";
+import type { Reads } from "../../gateway/reads.ts";
+
+interface TokenParts {
+  readonly state: Pick<StateReader, "access">;
+  readonly reads: Reads;
+  readonly writes: Writes;
+  readonly recentAudit: RecentAudit;
+  readonly rng: Rng;
+  readonly clock: Pick<Clock, "wallMs">;
+}
+
+export function tokenHandlers({
+  state,
+  reads,
+  writes,
+  recentAudit,
+  rng,
+  clock,
+}: TokenParts): Handlers<"token" | "role" | "audit"> {
+  const currentAccess = async (): Promise<Access> => {
+    await reads.ready("linearizable");
+    return state.access();
+  };
+
+  return {
+    "token.bootstrap": async (_input, call) => {
+      const { auth } = call;
+      if (auth.caller.channel !== "loopback") throw forbidden("bootstrap needs the loopback address of a server");
+      // Any local program can send this request, which must not fill the log.
+      if ((await currentAccess()).tokens.size > 0) throw forbidden("the cluster already has tokens");
+      const { token, secret } = newToken(rng);
+      auth.isAudited = true;
+      auth.created = token.id;
+      call.logId = (await writes.write({ type: "tokenAdd", token, isFirst: true })).logId;
+      return { ...viewToken(token), secret };
+    },
+    "token.create": async ({ body: { ttl, ...settings } }, call) => {
+      if (call.auth.caller.secret === undefined) throw forbidden("run `dister token bootstrap` first");
+      const { token, secret } = newToken(rng, { ...settings, expiresMs: ttl === undefined ? 0 : clock.wallMs() + ttl });
+      call.auth.created = token.id;
+      await call.write({ type: "tokenAdd", token, isFirst: false });
+      return { ...viewToken(token), secret };
+    },
+    "token.list": async () => [...(await currentAccess()).tokens.values()].map(viewToken),
+    "token.self": (_input, call) => {
+      const { token, rules } = call.auth.confirm();
+      return { id: token?.id ?? null, name: token?.name ?? ANONYMOUS, rules };
+    },
+    "token.revoke": ({ body }, call) => call.writeAndReply({ type: "tokenDelete", ids: body }),
+
+    "role.list": async () => [...(await currentAccess()).roles.values()],
+    "role.set": ({ body }, call) => call.writeAndReply({ type: "roleSet", role: body }),
+    "role.delete": ({ body }, call) => call.writeAndReply({ type: "roleDelete", names: body }),
+
+    "audit.list": () => recentAudit.newestFirst(),
+  };
+}
+
+function viewToken({ id, name, rules, roles, expiresMs }: Token): TokenView {
+  return { id, name, rules, roles, expires: expiresMs === 0 ? null : new Date(expiresMs).toISOString() };
+}
+
+function forbidden(reason: string): DisterError {
+  return new DisterError("DISTER_ERR_FORBIDDEN", { reason });
+}

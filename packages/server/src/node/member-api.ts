@@ -1,0 +1,145 @@
+import { type Authorization, type CommandOutcome, logIdIndex, type NodeId } from "@dister/types";
+import type { Discovery } from "../cluster/discovery/discovery.ts";
+import type { OtherClusters } from "../cluster/discovery/other-clusters.ts";
+import type { PeerDirectory } from "../cluster/discovery/peer-directory.ts";
+import type { MemberState } from "../cluster/member-state.ts";
+import { MemberAuthorizer } from "../dispatch/authorizer.ts";
+import type { Handlers, Writes } from "../dispatch/call.ts";
+import { Dispatcher } from "../dispatch/dispatcher.ts";
+import { RecentAudit } from "../dispatch/recent-audit.ts";
+import type { AccessControl } from "../dispatch/request-auth.ts";
+import { Backups } from "../features/admin/backups.ts";
+import { adminHandlers } from "../features/admin/handlers.ts";
+import type { LeaderHistory } from "../features/admin/leader-history.ts";
+import { type Health, nodeHandlers } from "../features/admin/node-handlers.ts";
+import { ChangeStream } from "../features/client-nodes/change-stream.ts";
+import { ClientCallServer } from "../features/client-nodes/client-call-server.ts";
+import { PropagationTracker } from "../features/client-nodes/propagation.ts";
+import { healthHandlers } from "../features/health/handlers.ts";
+import type { HealthMonitor } from "../features/health/health-monitor.ts";
+import { withCheckingMember } from "../features/health/loopback-checks.ts";
+import { keyHandlers } from "../features/keys/handlers.ts";
+import { leaseHandlers } from "../features/leases/handlers.ts";
+import type { LeaseKeeper } from "../features/leases/lease-keeper.ts";
+import { LockClaims } from "../features/leases/lock-claims.ts";
+import { serviceHandlers } from "../features/services/handlers.ts";
+import { MemberLatencies } from "../features/services/member-latencies.ts";
+import { memberServiceReads } from "../features/services/service-reads.ts";
+import { tokenHandlers } from "../features/tokens/handlers.ts";
+import { watchHandlers } from "../features/watches/handlers.ts";
+import { MemberWatches } from "../features/watches/member-watches.ts";
+import type { Gateway } from "../gateway/gateway.ts";
+import { Reads } from "../gateway/reads.ts";
+import type { Metrics } from "../metrics/metrics.ts";
+import { CLIENT_HOLD_MS } from "../peers/client-messages.ts";
+import type { PeerHandlers } from "../peers/peer-calls.ts";
+import type { Peers } from "../peers/peers.ts";
+import { ForwardedRequests } from "../transport/forwarded.ts";
+import { HttpApi } from "../transport/http-api.ts";
+import { MemberBackend } from "./member-backend.ts";
+import type { NodeComponents } from "./node-components.ts";
+import type { NodeOptions } from "./node-options.ts";
+
+/** Client addresses of programs on this machine. */
+const OWN_MACHINE: ReadonlySet<string> = new Set(["127.0.0.1", "::1", "::ffff:127.0.0.1"]);
+
+/** The parts of a member that exist without its API. */
+interface ClusterParts {
+  readonly member: MemberState<{
+    readonly gateway: Gateway;
+    readonly health: HealthMonitor;
+    readonly leases: LeaseKeeper;
+  }>;
+  readonly peers: Peers;
+  readonly metrics: Metrics;
+  readonly history: LeaderHistory;
+  readonly directory: PeerDirectory;
+  readonly discovery: Discovery;
+  readonly otherClusters: OtherClusters;
+}
+
+export type MemberApi = ReturnType<typeof memberApi>;
+
+/** Joins the features of a member with the dispatcher and its entrances. */
+export function memberApi(components: NodeComponents, cluster: ClusterParts, options: NodeOptions) {
+  const { self, identity, state, transport, host, scheduler, clock, rng, logger } = components;
+  const { member, peers, metrics, history } = cluster;
+
+  const reads = new Reads({ state, member, leaderlessMs: () => history.leaderlessMs(clock.nowMs()) });
+  const writes = memberWrites(self.id, member);
+  const recentAudit = new RecentAudit();
+  const control: AccessControl = {
+    authorizer: new MemberAuthorizer({ state, clock, readBarrier: async () => reads.ready("linearizable") }),
+    clock,
+    insecure: options.api.insecure,
+    audit: (record) => {
+      recentAudit.add(record);
+      options.api.audit?.(record);
+    },
+  };
+
+  const watches = new MemberWatches({ state, reads, member, clock });
+  const changes = new ChangeStream({ state, clock });
+  const clients = new ClientCallServer({ state, member, changes });
+  const propagation = new PropagationTracker({ self: self.id, member, peers, changes, clock });
+  const latencies = new MemberLatencies({ state, peers, clock });
+  const claims = new LockClaims({ state, writes, watches, member, clock });
+  const backups = new Backups({ state, reads, self, clock, rng, logger }, options.secret);
+  const handlers: Handlers = {
+    ...keyHandlers({ state, reads, watches }),
+    ...watchHandlers((call) => watches.of(call)),
+    ...leaseHandlers({ state, reads, claims, member }),
+    ...serviceHandlers({ reads: memberServiceReads(state, reads), watches, latencies, propagation, rng, clock }),
+    ...healthHandlers({ peers, reads }),
+    ...tokenHandlers({ state, reads, writes, recentAudit, rng, clock }),
+    ...adminHandlers({ ...cluster, self, identity, state, transport, host, clock, changes, watches, backups }),
+    ...nodeHandlers({ health: () => memberHealth(member), metrics, self }),
+  };
+
+  const dispatcher = new Dispatcher({ handlers, writes, control, metrics, scheduler, clock, logger });
+  const http = new HttpApi({ dispatcher, scheduler, clock, logger }, options.api);
+  const forwarded = new ForwardedRequests({
+    dispatcher,
+    scheduler,
+    applied: (logId) => member.services.gateway.applied(logIdIndex(logId), CLIENT_HOLD_MS),
+  });
+  const peerHandlers = {
+    "client.request": (bytes, from, closed) => forwarded.answer(bytes, from, closed),
+    "client.cancel": ({ id }, from) => forwarded.cancel(id, from),
+    "client.service": (call) => clients.service(call),
+    "client.services": (call) => clients.services(call),
+    "client.follow": (call, from) => clients.follow(call, from),
+    "watchers.acknowledged": (request) => propagation.propagationHere(request),
+    "health.latencies": (call) => latencies.reply(call, (service) => member.services.health.latenciesOf(service)),
+    "balance.latencies": (call) => latencies.reply(call, (service) => latencies.of(service)),
+  } satisfies Partial<PeerHandlers>;
+  const backend = new MemberBackend({ self, state, member, history, control, writes, peers, clock });
+
+  /** Ends all waits, and completes the other requests. */
+  const close = async (): Promise<void> => {
+    watches.stop();
+    await http.close();
+    changes.wake();
+  };
+  return { dispatcher, http, peerHandlers, backend, writes, close };
+}
+
+function memberWrites(self: NodeId, member: ClusterParts["member"]): Writes {
+  /** Returns the member that runs on the machine of a caller. */
+  const memberAt = (address: string): NodeId | undefined =>
+    OWN_MACHINE.has(address)
+      ? self
+      : member.services.raft.membership.members.find((one) => one.address.host === address)?.id;
+  return {
+    write(command, { address, requestId, auth } = { address: "" }) {
+      const write = (authorization?: Authorization): Promise<CommandOutcome> =>
+        member.services.gateway.write(withCheckingMember(command, memberAt(address)), requestId, authorization);
+      return auth === undefined ? Promise.resolve(undefined).then(write) : auth.write(write);
+    },
+  };
+}
+
+function memberHealth({ status, notReady, isRemoved }: MemberState): Health {
+  const code = status === null || isRemoved ? "DISTER_ERR_NOT_FORMED" : "DISTER_ERR_NO_LEADER";
+  return { leader: status?.leader ?? null, reason: notReady ?? null, code };
+}

@@ -1,0 +1,116 @@
+import { createHash } from "node:crypto";
+import { lstatSync, readdirSync, readFileSync, realpathSync } from "node:fs";
+import type { ServerResponse } from "node:http";
+import { join } from "node:path";
+import { DisterError, type Logger } from "@dister/types";
+import { REPLY_HEADERS } from "./http-errors.ts";
+
+const PREFIX = "/ui/";
+const INDEX = "index.html";
+
+/** Served file types by extension. Other files are ignored. */
+const CONTENT_TYPES: ReadonlyMap<string, string> = new Map([
+  ["html", "text/html; charset=utf-8"],
+  ["css", "text/css; charset=utf-8"],
+  ["js", "text/javascript; charset=utf-8"],
+  ["svg", "image/svg+xml"],
+]);
+
+/** The console has a few small files. The limits protect against a wrong folder. */
+const FILES_MAX = 64;
+const FILE_BYTES_MAX = 1024 * 1024;
+
+const HEADERS = {
+  "content-security-policy": [
+    "default-src 'none'",
+    "script-src 'self'",
+    "style-src 'self'",
+    "connect-src 'self'",
+    "img-src 'self'",
+    "base-uri 'none'",
+    "form-action 'none'",
+    "frame-ancestors 'none'",
+  ].join("; "),
+  "referrer-policy": "no-referrer",
+  "cache-control": "no-cache",
+} as const;
+
+interface PageFile {
+  readonly contentType: string;
+  readonly etag: string;
+  readonly bytes: Buffer;
+}
+
+/**
+ * `/ui/`: the console, a folder of static files. They are read once at the start, and requests select them by name.
+ * Requests never become file paths, which excludes path traversal.
+ */
+export class ConsoleFiles {
+  readonly #files: ReadonlyMap<string, PageFile> | undefined;
+
+  /** @param folder - the built console. If it cannot be read, `/ui/` returns 404 with the reason. */
+  constructor(folder: string, logger: Logger) {
+    this.#files = readFiles(folder, logger);
+  }
+
+  /**
+   * Answers a request for the console, with any query: browsers and proxies add some to bypass caches.
+   * @returns false for other paths.
+   * @throws DisterError `DISTER_ERR_ROUTE`, `DISTER_ERR_METHOD`.
+   */
+  serve(response: ServerResponse): boolean {
+    const { method = "", url = "", headers } = response.req;
+    // Not decoded: file names in the folder need no escapes.
+    const [path] = url.split("?", 1) as [string];
+    if (!`${path}/`.startsWith(PREFIX)) return false;
+    const details = { method, path: path.slice(0, 200) };
+    if (method !== "GET" && method !== "HEAD")
+      throw new DisterError("DISTER_ERR_METHOD", { ...details, allowed: "GET, HEAD" });
+    for (const [name, value] of Object.entries({ ...REPLY_HEADERS, ...HEADERS })) response.setHeader(name, value);
+    if (this.#files === undefined) {
+      throw new DisterError("DISTER_ERR_ROUTE", details, {
+        message: "the console is not built: its folder has no page",
+      });
+    }
+    const file = this.#files.get(path.slice(PREFIX.length) || INDEX);
+    if (file === undefined) throw new DisterError("DISTER_ERR_ROUTE", details);
+    const { etag, contentType, bytes } = file;
+    if (`${path}/` === PREFIX) response.writeHead(302, { location: PREFIX, "content-length": 0 }).end();
+    else if (isKnown(headers["if-none-match"], etag)) response.writeHead(304, { etag }).end();
+    else response.writeHead(200, { etag, "content-type": contentType, "content-length": bytes.length }).end(bytes);
+    return true;
+  }
+}
+
+/** Regular files in the folder by name, without subfolders and symbolic links. */
+function readFiles(folder: string, logger: Logger): ReadonlyMap<string, PageFile> | undefined {
+  try {
+    const root = realpathSync(folder);
+    const files = new Map<string, PageFile>();
+    for (const name of readdirSync(root).slice(0, FILES_MAX)) {
+      const file = readPageFile(root, name);
+      if (file !== undefined) files.set(name, file);
+    }
+    if (!files.has(INDEX)) throw new Error(`there is no ${INDEX}`);
+    return files;
+  } catch (error) {
+    logger.warn("console unavailable", { folder, reason: (error as Error).message });
+    return undefined;
+  }
+}
+
+function readPageFile(root: string, name: string): PageFile | undefined {
+  const contentType = CONTENT_TYPES.get(/^[\w-]+\.([a-z]+)$/.exec(name)?.[1] ?? "");
+  const path = join(root, name);
+  const stat = lstatSync(path);
+  if (contentType === undefined || !stat.isFile() || stat.size > FILE_BYTES_MAX) return undefined;
+  const bytes = readFileSync(path);
+  const digest = createHash("sha256").update(bytes).digest("base64url");
+  return { contentType, etag: `"${digest.slice(0, 22)}"`, bytes };
+}
+
+/** RFC 9110 §13.1.2: a list of tags with weak comparison, or `*`. */
+function isKnown(header: string | undefined, etag: string): boolean {
+  const tags = (header ?? "").split(",").map((tag) => tag.trim().replace(/^W\//, ""));
+  return tags.includes(etag) || tags.includes("*");
+}

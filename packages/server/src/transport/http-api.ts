@@ -1,0 +1,90 @@
+import type { IncomingMessage, ServerResponse } from "node:http";
+import { DisterError, type Logger, writtenAddress } from "@dister/types";
+import type { Dispatcher } from "../dispatch/dispatcher.ts";
+import type { AccessControl } from "../dispatch/request-auth.ts";
+import { identifyCaller } from "./caller.ts";
+import { ConsoleFiles } from "./console-files.ts";
+import { refuseConnection } from "./http-errors.ts";
+import { HttpExchange, sendError } from "./http-exchange.ts";
+import { HttpListener, type ListenerOptions, type ListenerParts } from "./http-listener.ts";
+import { OpenConnections } from "./open-connections.ts";
+import { allowedOrigin, answerCors, type OriginOptions } from "./origin.ts";
+import { Router } from "./router.ts";
+import { Sockets } from "./sockets.ts";
+
+/** A connection with an active request is closed after this time without traffic. */
+const IDLE_MS = 30_000;
+/** Keep-alive time. Longer than that of common proxies, so that they never reuse a connection that is being closed. */
+const KEEP_ALIVE_MS = 72_000;
+
+export interface ApiOptions extends ListenerOptions, OriginOptions, Pick<AccessControl, "audit" | "insecure"> {
+  /** Folder of the built console, served under `/ui/`. */
+  readonly consoleFolder?: string;
+  /** Milliseconds without traffic after which an active connection is closed, 30,000 by default. Long polls extend it. */
+  readonly idleMs?: number | undefined;
+  /** File descriptor limit of the process, if known. The API uses at most a third of it. */
+  readonly openFilesMax?: number | undefined;
+}
+
+interface HttpApiParts extends ListenerParts {
+  readonly dispatcher: Dispatcher;
+  readonly logger: Logger;
+}
+
+/** The port of the API: HTTP requests, WebSockets, and the files of the console. */
+export class HttpApi {
+  readonly #dispatcher: Dispatcher;
+  readonly #options: ApiOptions;
+  readonly #router = new Router();
+  readonly #listener: HttpListener;
+  readonly #sockets: Sockets;
+  readonly #console: ConsoleFiles | undefined;
+
+  constructor(parts: HttpApiParts, options: ApiOptions) {
+    const { consoleFolder, idleMs = IDLE_MS } = options;
+    const connections = new OpenConnections(parts.clock, options.openFilesMax);
+    this.#dispatcher = parts.dispatcher;
+    this.#options = options;
+    this.#listener = new HttpListener(
+      { ...parts, connections, handle: (request, response) => this.#handle(request, response) },
+      { ...options, idleMs, keepAliveMs: KEEP_ALIVE_MS },
+    );
+    this.#sockets = new Sockets({ ...parts, router: this.#router }, options);
+    this.#console = consoleFolder === undefined ? undefined : new ConsoleFiles(consoleFolder, parts.logger);
+    this.#listener.server.on("clientError", refuseConnection).on("upgrade", (request, socket, head) => {
+      if (this.#sockets.upgrade(request, socket, head)) connections.upgraded(request);
+    });
+  }
+
+  /** @returns the URL of the API. */
+  async listen(): Promise<string> {
+    try {
+      const { address, port } = await this.#listener.listen();
+      return `http://${writtenAddress(address === "0.0.0.0" ? "127.0.0.1" : address, port)}`;
+    } catch (cause) {
+      const allowed = `a free port: ${(cause as Error).message}`;
+      throw new DisterError("DISTER_ERR_CONFIG", { key: "Ports.api", got: this.#options.port, allowed }, { cause });
+    }
+  }
+
+  /** Completes active requests and rejects new ones. */
+  close(): Promise<void> {
+    this.#dispatcher.stop();
+    this.#sockets.close();
+    return this.#listener.close();
+  }
+
+  #handle(request: IncomingMessage, response: ServerResponse): void {
+    const { method = "", url = "" } = request;
+    const match = this.#router.find(method, url);
+    try {
+      const origin = allowedOrigin(request, this.#options);
+      if (origin !== undefined && answerCors(response, origin)) return;
+      if (match !== undefined) void this.#dispatcher.dispatch(new HttpExchange(this.#listener, response, match));
+      else if (!this.#console?.serve(response)) throw this.#router.notFound(method, url);
+    } catch (error) {
+      const reply = this.#dispatcher.refuse(identifyCaller(request), match?.route ?? `${method} unknown`, error);
+      sendError(this.#listener, response, reply);
+    }
+  }
+}

@@ -1,0 +1,54 @@
+import type { Socket } from "node:net";
+import { DisterError } from "@dister/types";
+import type { ApiReply } from "@dister/types/schemas";
+import { errorBody } from "../dispatch/request.ts";
+import { http } from "./node-http.ts";
+
+/** Headers of every reply. Other web pages cannot load it as a script, style, or image, or detect that it exists. */
+export const REPLY_HEADERS = {
+  "x-content-type-options": "nosniff",
+  "cross-origin-resource-policy": "same-origin",
+} as const;
+
+export const JSON_REPLY_TYPE = "application/json; charset=utf-8";
+
+export function errorHeaders(status: number, { code, details }: ApiReply): Record<string, string> {
+  return {
+    "content-type": JSON_REPLY_TYPE,
+    ...(code === "DISTER_ERR_METHOD" && { allow: String(details?.["allowed"]) }),
+    ...(status === 401 && { "www-authenticate": 'Bearer realm="dister"' }),
+    ...(status === 503 && { "retry-after": "1" }),
+  };
+}
+
+/** HTTP status by error code of the Node.js parser; 400 for all others. */
+const PARSER_STATUS: Readonly<Record<string, number>> = {
+  HPE_HEADER_OVERFLOW: 431,
+  HPE_CHUNK_EXTENSIONS_OVERFLOW: 413,
+  ERR_HTTP_REQUEST_TIMEOUT: 408,
+};
+
+/** Replies to bytes that are not HTTP and closes the connection, because the start of the next request is unknown. */
+export function refuseConnection(error: Error & { code?: string }, socket: Socket): void {
+  if (error.code === "ECONNRESET" || !socket.writable) {
+    socket.destroy();
+    return;
+  }
+  const status = PARSER_STATUS[error.code ?? ""] ?? 400;
+  const got = status === 408 ? "an incomplete request" : "malformed HTTP";
+  const known = new DisterError("DISTER_ERR_INVALID", { field: "request", got, allowed: "an HTTP/1.1 request" });
+  socket.end(rawError(status, errorBody(known)));
+}
+
+/** A complete HTTP response with `connection: close`, for connections without a parsed request. */
+export function rawError(status: number, body: ApiReply): string {
+  const text = JSON.stringify(body);
+  const headers = {
+    ...REPLY_HEADERS,
+    ...errorHeaders(status, body),
+    connection: "close",
+    "content-length": Buffer.byteLength(text),
+  };
+  const lines = Object.entries(headers).map(([name, value]) => `${name}: ${value}\r\n`);
+  return `HTTP/1.1 ${status} ${http.STATUS_CODES[status]}\r\n${lines.join("")}\r\n${text}`;
+}

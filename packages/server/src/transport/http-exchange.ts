@@ -1,0 +1,143 @@
+import type { IncomingMessage, OutgoingHttpHeaders, ServerResponse } from "node:http";
+import {
+  type ApiReply,
+  type Caller,
+  DisterError,
+  type LogId,
+  type OperationName,
+  ROUTES,
+  type Route,
+  type WatchBatch,
+} from "@dister/types";
+import { type BodyLimits, operationNamed } from "@dister/types/api";
+import type { ApiRequest, Reply } from "../dispatch/request.ts";
+import { identifyCaller } from "./caller.ts";
+import { errorHeaders, JSON_REPLY_TYPE, REPLY_HEADERS } from "./http-errors.ts";
+import type { HttpListener } from "./http-listener.ts";
+import type { Match } from "./router.ts";
+
+/** Idle time of a connection in addition to the wait of its request. */
+const HELD_IDLE_MS = 30_000;
+const BYTES_TYPE = "application/octet-stream";
+const JSON_TYPE = /^application\/json\s*(?:;|$)/i;
+/** `x-accel-buffering`: nginx passes on every event at once. */
+const EVENT_HEADERS = { "content-type": "text/event-stream", "cache-control": "no-store", "x-accel-buffering": "no" };
+
+/** An HTTP request for an operation, and its response. */
+export class HttpExchange implements ApiRequest {
+  readonly operation: OperationName;
+  readonly route: Route;
+  readonly query: unknown;
+  readonly caller: Caller;
+  readonly #listener: HttpListener;
+  readonly #request: IncomingMessage;
+  readonly #response: ServerResponse;
+
+  constructor(listener: HttpListener, response: ServerResponse, { operation, route, query }: Match) {
+    this.operation = operation;
+    this.route = route;
+    this.query = query;
+    this.caller = identifyCaller(response.req);
+    this.#listener = listener;
+    this.#request = response.req;
+    this.#response = response;
+  }
+
+  get requestId(): unknown {
+    return this.#request.headers["x-request-id"];
+  }
+
+  /** A browser repeats the URL with the id of the last event when it reconnects. */
+  get resumeFrom(): LogId | undefined {
+    const last = this.#request.headers["last-event-id"];
+    return typeof last === "string" && /^\d{1,16}$/.test(last) ? Number(last) : undefined;
+  }
+
+  get withoutStreams(): ApiRequest["withoutStreams"] {
+    return this.#request.method === "HEAD" ? { events: "a stream of events needs GET" } : {};
+  }
+
+  get signal(): AbortSignal {
+    return this.#listener.signalOf(this.#request.socket);
+  }
+
+  body({ bytesMax, valuesMax }: BodyLimits): Promise<Buffer> | undefined {
+    const type = this.#request.headers["content-type"];
+    if (type === undefined && !hasBody(this.#request)) return undefined;
+    // A form of a web page can send other types without a preflight request.
+    if (valuesMax !== undefined && !JSON_TYPE.test(type ?? "")) {
+      const got = JSON.stringify((type ?? "nothing").slice(0, 200));
+      throw new DisterError("DISTER_ERR_MEDIA_TYPE", { got, allowed: "application/json" });
+    }
+    return this.#listener.bodies.read(this.#request, bytesMax);
+  }
+
+  hold(waitMs: number): void {
+    this.#request.setTimeout(waitMs + HELD_IDLE_MS);
+  }
+
+  async push(value: unknown, logId: LogId | undefined): Promise<void> {
+    const response = this.#response;
+    const isBytes = value instanceof Uint8Array;
+    if (!response.headersSent) {
+      const headers = isBytes ? { "content-type": BYTES_TYPE, "x-dister-logid": logId } : EVENT_HEADERS;
+      response.writeHead(200, { ...REPLY_HEADERS, ...headers });
+    }
+    if (response.write(isBytes ? value : eventText(value as WatchBatch)) || response.destroyed) return;
+    await new Promise<void>((resolve) => {
+      const resume = (): void => resolve(void response.off("drain", resume).off("close", resume));
+      response.on("drain", resume).on("close", resume);
+    });
+  }
+
+  send(reply: Reply): void {
+    const { bare, stream } = operationNamed(this.operation);
+    const { status, logId, body } = reply;
+    if (this.#response.headersSent) return this.#endStream(body, stream === "bytes");
+    if (status !== 200) return sendError(this.#listener, this.#response, reply);
+    const headers: OutgoingHttpHeaders = { "content-type": bare ?? JSON_REPLY_TYPE };
+    if (logId !== undefined) headers["x-dister-logid"] = logId;
+    // These replies include new secrets.
+    if (ROUTES[this.operation].effect === "once") headers["cache-control"] = "no-store";
+    if (bare === undefined || typeof body.data !== "string") {
+      const payload = this.#listener.replies.encode(bare === undefined ? body : body.data, this.#response);
+      this.#listener.send(this.#response, status, headers, payload);
+    } else if (body.encoding === undefined) this.#listener.send(this.#response, status, headers, body.data);
+    else
+      this.#listener.send(
+        this.#response,
+        status,
+        { ...headers, "content-type": BYTES_TYPE },
+        Buffer.from(body.data, "base64"),
+      );
+  }
+
+  #endStream(last: ApiReply, isBytes: boolean): void {
+    if (last.result === 1) this.#response.end();
+    // Bytes have no place for an error. The client detects the missing end.
+    else if (isBytes) this.#response.destroy();
+    else this.#response.end(`event: error\ndata: ${JSON.stringify(last)}\n\n`);
+  }
+}
+
+export function sendError(listener: HttpListener, response: ServerResponse, { status, logId, body }: Reply): void {
+  const headers: OutgoingHttpHeaders = errorHeaders(status, body);
+  if (logId !== undefined) headers["x-dister-logid"] = logId;
+  if ((!response.req.complete && hasBody(response.req)) || body.code === "DISTER_ERR_STOPPED")
+    headers["connection"] = "close";
+  listener.send(response, status, headers, JSON.stringify(body));
+}
+
+function hasBody({ headers }: IncomingMessage): boolean {
+  return headers["transfer-encoding"] !== undefined || (headers["content-length"] ?? "0") !== "0";
+}
+
+/** Server-sent events. Clients resume after the last id, so only the last event of a log entry has one. */
+function eventText({ events, logid }: WatchBatch): string {
+  const texts = events.map((event, at) => {
+    const next = events[at + 1];
+    const isEnd = logid !== undefined && next?.logid !== event.logid;
+    return `${isEnd ? `id: ${next === undefined ? logid : event.logid}\n` : ""}data: ${JSON.stringify(event)}\n\n`;
+  });
+  return texts.join("");
+}

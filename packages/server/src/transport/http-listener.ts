@@ -1,0 +1,119 @@
+import { once } from "node:events";
+import type { IncomingMessage, OutgoingHttpHeaders, RequestListener, Server, ServerResponse } from "node:http";
+import type { AddressInfo, Socket } from "node:net";
+import { pipeline, Readable } from "node:stream";
+import type { SecureContext } from "node:tls";
+import type { Clock, Scheduler } from "@dister/types";
+import { REPLY_HEADERS } from "./http-errors.ts";
+import { LargeReplies } from "./large-replies.ts";
+import { http } from "./node-http.ts";
+import type { OpenConnections } from "./open-connections.ts";
+import { acceptTls } from "./optional-tls.ts";
+import { RequestBodies } from "./request-bodies.ts";
+
+/** Time limit for active requests when the node stops. */
+const ANSWER_MS = 4_000;
+/** Time limit to receive a complete request. */
+const REQUEST_MS = 30_000;
+
+export interface ListenerOptions {
+  /** Address to listen on. */
+  readonly host: string;
+  /** Port to listen on; 0 selects a free one. */
+  readonly port: number;
+  /** Returns the current certificate. With it, the port also accepts TLS. */
+  readonly tls?: (() => SecureContext) | undefined;
+}
+
+export interface ListenerParts {
+  readonly clock: Clock;
+  readonly scheduler: Scheduler;
+}
+
+/** A port for HTTP with optional TLS, and with limits for connections, bodies, and replies. */
+export class HttpListener {
+  readonly server: Server;
+  readonly bodies: RequestBodies;
+  readonly replies: LargeReplies;
+  readonly connections: OpenConnections;
+  readonly #options: ListenerOptions;
+  readonly #signals = new WeakMap<Socket, AbortSignal>();
+
+  /** @param options.idleMs - time without traffic after which an active connection is closed; `keepAliveMs`: an idle one. */
+  constructor(
+    parts: ListenerParts & { readonly connections: OpenConnections; readonly handle: RequestListener },
+    options: ListenerOptions & { readonly idleMs: number; readonly keepAliveMs: number },
+  ) {
+    const { connections, handle } = parts;
+    this.#options = options;
+    this.connections = connections;
+    this.bodies = new RequestBodies();
+    this.replies = new LargeReplies(parts);
+    // Java and `curl --http2` offer an upgrade to HTTP/2 with ordinary requests.
+    const shouldUpgradeCallback = ({ headers }: IncomingMessage): boolean =>
+      headers.upgrade?.toLowerCase() === "websocket";
+    this.server = http.createServer({ requireHostHeader: false, shouldUpgradeCallback }, connections.serialize(handle));
+    this.server.requestTimeout = REQUEST_MS;
+    this.server.keepAliveTimeout = options.keepAliveMs;
+    // A client that has closed only its own side, as netcat does, still gets the reply.
+    Object.assign(this.server, { httpAllowHalfOpen: true });
+    if (options.tls !== undefined) this.#acceptTls(options.tls);
+    connections.attach(this.server.setTimeout(options.idleMs));
+  }
+
+  /**
+   * @returns the bound address.
+   * @throws Error of Node.js, such as `EADDRINUSE`.
+   */
+  async listen(): Promise<AddressInfo> {
+    await once(this.server.listen(this.#options.port, this.#options.host), "listening");
+    return this.server.address() as AddressInfo;
+  }
+
+  /** Completes active requests. */
+  async close(): Promise<void> {
+    const closed = new Promise((resolve) => this.server.close(resolve));
+    this.connections.end(ANSWER_MS);
+    await closed;
+  }
+
+  /** Returns a signal that aborts when the client has closed its side of a connection. */
+  signalOf(socket: Socket): AbortSignal {
+    let signal = this.#signals.get(socket);
+    if (signal !== undefined) return signal;
+    const gone = new AbortController();
+    const abort = (): void => gone.abort();
+    if (socket.destroyed || socket.readableEnded) abort();
+    else socket.once("end", abort).once("close", abort);
+    signal = gone.signal;
+    this.#signals.set(socket, signal);
+    return signal;
+  }
+
+  /** Sends a complete response. */
+  send(
+    response: ServerResponse,
+    status: number,
+    headers: OutgoingHttpHeaders,
+    payload: string | Uint8Array | Readable,
+  ): void {
+    if (!(payload instanceof Readable)) {
+      response
+        .writeHead(status, { ...REPLY_HEADERS, ...headers, "content-length": Buffer.byteLength(payload) })
+        .end(payload);
+      return;
+    }
+    // A failure closes the connection, which is all that the client can still receive.
+    pipeline(payload, response.writeHead(status, { ...REPLY_HEADERS, ...headers }), () => undefined);
+  }
+
+  #acceptTls(context: () => SecureContext): void {
+    const [serve] = this.server.listeners("connection") as [(this: Server, socket: Socket) => void];
+    this.server.off("connection", serve).on("connection", (plain: Socket) =>
+      acceptTls(plain, context, (socket) => {
+        if (socket !== plain) this.connections.wrapped(plain, socket);
+        serve.call(this.server, socket);
+      }),
+    );
+  }
+}

@@ -1,0 +1,78 @@
+import type { IncomingHttpHeaders, IncomingMessage, ServerResponse } from "node:http";
+import { isIP } from "node:net";
+import { DisterError } from "@dister/types";
+import { REPLY_HEADERS } from "./http-errors.ts";
+
+/** Allowed hosts and web origins, in addition to local programs. */
+export interface OriginOptions {
+  /** Allowed host names besides localhost. IP addresses are always allowed. */
+  readonly hosts: readonly string[];
+  /** Web origins that may call the API from a browser. */
+  readonly origins: readonly string[];
+}
+
+const METHODS = "GET, HEAD, POST, PUT, DELETE";
+
+/**
+ * Rejects requests of web pages, except those of allowed origins.
+ * @returns the origin of a web page that is allowed by the options.
+ * @throws DisterError `DISTER_ERR_FORBIDDEN`.
+ */
+export function allowedOrigin(
+  { headers, url = "", socket }: IncomingMessage,
+  options: OriginOptions,
+): string | undefined {
+  // Prevents DNS rebinding: a page whose name resolves to 127.0.0.1 sends that name as host.
+  const { host = "", origin } = headers;
+  const name = hostName(host);
+  if (name !== "localhost" && !options.hosts.includes(name) && isIP(name) === 0) {
+    throw new DisterError("DISTER_ERR_FORBIDDEN", { reason: `host ${JSON.stringify(name)} is not in Api.hosts` });
+  }
+  if (origin === undefined || isOwnOrigin(origin, host, "encrypted" in socket)) {
+    assertOwnSite(headers, url);
+    return undefined;
+  }
+  if (options.origins.includes(origin)) return origin;
+  throw new DisterError("DISTER_ERR_FORBIDDEN", { reason: `origin ${JSON.stringify(origin)} is not in Api.origins` });
+}
+
+/**
+ * Sets the headers of CORS for a request of an allowed origin.
+ * @returns true for a preflight request, which is answered.
+ */
+export function answerCors(response: ServerResponse, origin: string): boolean {
+  const { method, headers } = response.req;
+  response.setHeader("access-control-allow-origin", origin);
+  response.setHeader("access-control-expose-headers", "x-dister-logid");
+  response.setHeader("vary", "origin");
+  if (method !== "OPTIONS" || headers["access-control-request-method"] === undefined) return false;
+  response.writeHead(204, {
+    ...REPLY_HEADERS,
+    "access-control-allow-methods": METHODS,
+    "access-control-allow-headers": "authorization, content-type, x-request-id",
+    "access-control-max-age": "600",
+  });
+  response.end();
+  return true;
+}
+
+/**
+ * Rejects requests for images, scripts, and objects of other web pages. These have no origin, and the page could detect
+ * whether the URL exists. Only the console can be opened by a link.
+ */
+function assertOwnSite(headers: IncomingHttpHeaders, url: string): void {
+  const site = headers["sec-fetch-site"];
+  if (site === undefined || site === "same-origin" || site === "none") return;
+  if (headers["sec-fetch-dest"] === "document" && /^\/ui(?:[/?]|$)/.test(url)) return;
+  throw new DisterError("DISTER_ERR_FORBIDDEN", { reason: "a web page of another origin sent the request" });
+}
+
+/** True for requests of the console, which has the same origin as the API. */
+function isOwnOrigin(origin: string, host: string, isTls: boolean): boolean {
+  return origin.toLowerCase() === `${isTls ? "https" : "http"}://${host.toLowerCase()}`;
+}
+
+function hostName(header: string): string {
+  const bracketed = /^\[([^\]]*)\](?::\d+)?$/.exec(header);
+  return (bracketed?.[1] ?? header.split(":", 1)[0]!).toLowerCase();
+}

@@ -1,0 +1,52 @@
+import { DisterError, type OperationName, operationsByRoute, type Route } from "@dister/types";
+import { operationNamed } from "@dister/types/api";
+import createRouter from "find-my-way";
+import type { ApiRequest } from "../dispatch/request.ts";
+
+/** The operation of a URL. */
+export type Match = Pick<ApiRequest, "operation" | "route" | "query">;
+
+interface Target {
+  readonly route: Route;
+  readonly operations: OperationName[];
+}
+
+const METHODS = ["GET", "HEAD", "POST", "PUT", "DELETE"] as const;
+type Method = (typeof METHODS)[number];
+
+/** Finds operations by method and URL. */
+export class Router {
+  readonly #router = createRouter({ ignoreTrailingSlash: true });
+
+  constructor() {
+    for (const [route, operations] of operationsByRoute()) {
+      const [method, path] = route.split(" ") as [Method, string];
+      // HEAD would generate and discard a whole stream of bytes.
+      const hasHead = method === "GET" && operationNamed(operations[0]!).stream !== "bytes";
+      this.#router.on(hasHead ? [method, "HEAD"] : method, path, () => undefined, {
+        route,
+        operations,
+      } satisfies Target);
+    }
+  }
+
+  find(method: string, url: string): Match | undefined {
+    const found = this.#router.find(method as Method, url);
+    if (found === null) return undefined;
+    const { route, operations } = found.store as Target;
+    const query: Record<string, unknown> = found.searchParams;
+    const key = found.params["*"];
+    // Like any other parameter that is given twice, a second key is a list, and invalid.
+    if (key !== undefined) query["key"] = "key" in query ? [key, query["key"]] : key;
+    const operation = operations.find((name) => operationNamed(name).when?.(query) ?? true)!;
+    return { operation, route, query };
+  }
+
+  /** The error for a URL without an operation: an unknown path, or a wrong method. */
+  notFound(method: string, url: string): DisterError {
+    const path = url.split("?", 1)[0]!.slice(0, 200);
+    const allowed = METHODS.filter((other) => this.#router.find(other, url) !== null).join(", ");
+    if (allowed === "") return new DisterError("DISTER_ERR_ROUTE", { method, path });
+    return new DisterError("DISTER_ERR_METHOD", { method, path, allowed });
+  }
+}

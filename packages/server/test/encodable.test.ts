@@ -1,0 +1,159 @@
+import { decodeCommand, encodeCommand } from "@dister/store";
+import { type Command, isDisterError, LIMITS, type OperationName, ROUTES } from "@dister/types";
+import { operationNamed } from "@dister/types/api";
+import { parseOrThrow } from "@dister/types/schemas";
+import { systemClock, systemRng } from "@dister/types/system";
+import { expect, it } from "vitest";
+import type { Handlers } from "../src/dispatch/call.ts";
+import { keyHandlers } from "../src/features/keys/handlers.ts";
+import { leaseHandlers } from "../src/features/leases/handlers.ts";
+import { LockClaims } from "../src/features/leases/lock-claims.ts";
+import { serviceHandlers } from "../src/features/services/handlers.ts";
+import { tokenHandlers } from "../src/features/tokens/handlers.ts";
+
+type Json = string | number | boolean | null | readonly Json[] | { readonly [field: string]: Json };
+interface Input {
+  readonly query?: { readonly [field: string]: string };
+  readonly body?: Json;
+}
+
+const conditions = { ifVersion: "1", ifModifyIndex: "1", fence: "lock:1" };
+const timing = { interval: 1_000, timeout: 1_000, rise: 1, fall: 1, jitter: 1 };
+const login = { type: "pgsql", host: "h", port: 1, user: "u", pass: "p", database: "d", tls: "name" };
+const page = {
+  type: "web",
+  url: "http://h/",
+  method: "GET",
+  headers: "a: b",
+  expect: "200",
+  contains: "c",
+  equals: "e",
+};
+const checks = [
+  { ...login, id: "c", name: "n", notes: "n" },
+  page,
+  { type: "custom", script: "s" },
+  { type: "grpc", service: "s" },
+];
+const instance = { id: "i", host: "h", port: 1, tags: ["t"], meta: { m: "v" }, lease: 1, priority: 1, forget: 60_000 };
+const settings = { protect: { percent: 50, window: 1_000, limit: 1_000 }, slowstart: 1, forget: 60_000 };
+const registrations = [
+  { body: [{ name: "s", ...settings, node: [{ ...instance, ...timing, checks }] }] },
+  { body: [{ name: "s", type: "ttl", node: [{ host: "h", ttl: 1_000, member: "A".repeat(16) }] }] },
+];
+const steps = [
+  { op: "put", key: "k", value: "v", lease: 1, flags: "1" },
+  { op: "put", key: "k", value: "AA==", encoding: "base64" },
+  { op: "delete", key: "k" },
+  { op: "deletePrefix", prefix: "p" },
+  { op: "get", key: "k" },
+];
+const compare = [
+  { key: "k", value: "v" },
+  { key: "k", version: 1 },
+  { key: "k", lease: 1 },
+  { lock: "l", token: 1 },
+];
+
+/** Valid requests with every field, for each operation that writes. The test varies them. */
+const VALID: Partial<Record<OperationName, readonly Input[]>> = {
+  "kv.set": [
+    { body: { k: "v" } },
+    { query: { ...conditions, ttl: "1000", flags: "1" }, body: { k: "v" } },
+    { query: { lease: "1", encoding: "base64" }, body: { k: "AA==" } },
+  ],
+  "kv.delete": [{ body: ["k"] }, { query: conditions, body: ["k"] }],
+  "key.put": [{ query: { key: "k", ...conditions, lease: "1" }, body: "v" }],
+  "key.delete": [{ query: { key: "k", ...conditions } }],
+  "txn.run": [{ body: { compare, then: steps, else: steps, ttl: 1_000 } }],
+  "lease.create": [{ body: { ttl: 1_000 } }],
+  "lease.end": [{ body: [1] }],
+  "lock.acquire": [{ body: { name: "l", ttl: 1_000, value: "v", delay: 1 } }, { body: { name: "l", lease: 1 } }],
+  "lock.release": [{ body: [{ name: "l", lease: 1 }] }],
+  "service.set": registrations,
+  "service.delete": [{ body: ["s"] }],
+  "instance.set": registrations,
+  "instance.delete": [{ body: [{ name: "s", id: "i" }] }],
+  "instance.setMode": [{ body: [{ name: "s", id: "i", mode: "draining" }] }],
+  "token.create": [{ body: { name: "t", rules: ["kv:read p"], roles: ["r"], ttl: 1_000 } }],
+  "token.revoke": [{ body: ["A".repeat(16)] }],
+  "role.set": [{ body: { name: "r", rules: ["kv:read p"] } }],
+  "role.delete": [{ body: ["r"] }],
+};
+
+const limits = [...new Set([0, 1, 255, 2 ** 32, 2 ** 53 - 1, ...Object.values(LIMITS)])];
+const numbers = limits.flatMap((limit) => [limit - 1, limit, limit + 1]);
+const lengths = numbers.filter((length) => length >= 0 && length <= 2_049);
+const counts = [8, 100, 101, 1_000, 1_001, 10_000];
+
+/** Generates the value with each of its parts in turn at and around every limit. */
+function* variations(value: Json): Generator<Json> {
+  if (typeof value === "number") yield* numbers;
+  if (typeof value === "string") {
+    for (const one of ["a", "é", "€", "🗝", "\ud800", "\u0000"]) {
+      yield* lengths.map((length) => value + one.repeat(Math.max(0, length - value.length)));
+    }
+    if (/\d$/.test(value)) yield* numbers.map((number) => value.replace(/\d+$/, String(number)));
+  }
+  if (typeof value !== "object" || value === null) return;
+  const entries = Object.entries(value);
+  for (const [at, [name, field]] of entries.entries()) {
+    for (const varied of variations(field))
+      yield Array.isArray(value) ? value.with(at, varied) : Object.fromEntries(entries.with(at, [name, varied]));
+  }
+  for (const count of counts) {
+    const first = entries[0]![1];
+    yield Array.isArray(value)
+      ? Array(count).fill(first)
+      : Object.fromEntries(Array.from({ length: count }, (_, at) => [`k${at}`, first]));
+  }
+}
+
+/** Returns the command of a request; undefined if its schemas reject it. */
+async function commandOf(name: OperationName, { query = {}, body }: Input): Promise<Command | undefined> {
+  const operation = operationNamed(name);
+  let input: object;
+  try {
+    const parsed = parseOrThrow(operation.query, query, "query");
+    input = {
+      query: parsed,
+      body: operation.body?.parse(name === "key.put" ? Buffer.from(body as string) : body, parsed),
+    };
+  } catch (error) {
+    if (isDisterError(error)) return undefined;
+    throw error;
+  }
+  return new Promise((write) => {
+    const capture = (command: Command) => new Promise(() => write(command));
+    const call = { write: capture, writeAndReply: capture, waitMs: 0, auth: { caller: { secret: "" } } };
+    void (HANDLERS[name] as (input: object, call: object) => unknown)(input, call);
+  });
+}
+
+// Before its write, a handler uses only these parts.
+const parts = { clock: systemClock, rng: systemRng, reads: { onServiceChanged: () => undefined } } as never;
+const HANDLERS: Partial<Handlers> = {
+  ...keyHandlers(parts),
+  ...leaseHandlers({ ...(parts as object), claims: new LockClaims(parts) } as never),
+  ...serviceHandlers(parts),
+  ...tokenHandlers(parts),
+};
+
+it("this test has every operation with a command", () => {
+  const commands = Object.entries(ROUTES).filter(([, { effect }]) => effect === "command");
+  expect(Object.keys(VALID).sort()).toEqual([...commands.map(([name]) => name), "token.create"].sort());
+});
+
+it.each(Object.keys(VALID) as OperationName[])("what %s accepts encodes, and what encodes decodes", async (name) => {
+  const assertEncodable = async (input: Input): Promise<void> => {
+    const command = await commandOf(name, input);
+    if (command === undefined) return;
+    const stamped = { requestId: "r", timeMs: 1, wallMs: 1 };
+    const bytes = encodeCommand({ ...stamped, command });
+    expect(Buffer.compare(encodeCommand(decodeCommand(bytes)), bytes)).toBe(0);
+  };
+  for (const valid of VALID[name]!) {
+    expect(await commandOf(name, valid)).toBeDefined();
+    for (const varied of variations(valid as Json)) await assertEncodable(varied as Input);
+  }
+});

@@ -1,0 +1,250 @@
+import {
+  type ErrorCode,
+  type Logger,
+  NO_LOGGER,
+  type OperationBody,
+  type OperationName,
+  type OperationQuery,
+  ROUTES,
+} from "@dister/types";
+import { operationNamed } from "@dister/types/api";
+import { afterAll, describe, expect, it } from "vitest";
+import { type Sent, TRANSPORTS } from "./entrances.ts";
+import { type TestClient, type TestNode, until } from "./memory-cluster.ts";
+import { securedCluster } from "./secured-cluster.ts";
+
+const errors: string[] = [];
+const logger: Logger = { ...NO_LOGGER, error: (message) => void errors.push(message), child: () => logger };
+const { cluster, nodes, client, root, asRoot, tokenWith } = await securedCluster({ loggerOf: () => logger });
+afterAll(() => cluster.close());
+const member = nodes.find((one) => one !== cluster.leader)!;
+// A change of a mode waits for this one.
+await nodes.find((one) => one !== cluster.leader && one !== member)!.kill();
+await asRoot("POST", "/role", { name: "nothing", rules: [] });
+const powerless = await tokenWith([], { name: "powerless", roles: ["nothing"] });
+
+const instance = { id: "a", host: "127.0.0.1", ttl: 3_600_000, start: "passing" };
+const web = { name: "web", type: "ttl", node: [instance] };
+const newLease = async () => (await asRoot<{ id: number }>("POST", "/lease", { ttl: 3_600_000 })).body.data.id;
+const lease = await newLease();
+await asRoot("POST", "/kv", { "app/color": "red" });
+await asRoot("POST", "/kv", { "app/color": "blue" });
+await asRoot("POST", "/service", [web]);
+await asRoot("POST", "/service/report", [{ name: "web", id: "a" }]);
+await asRoot("POST", "/lock", { name: "held", lease });
+await until(() => member.state.service("web")?.node[0]?.checked === true);
+
+interface Sample<Name extends OperationName> {
+  readonly query?: OperationQuery<Name>;
+  readonly body?: OperationBody<Name>;
+  /** Expected error, where a success would change the cluster for the other tests. */
+  readonly code?: ErrorCode;
+  /** Changes with which the call waits for a minute. */
+  readonly waiting?: Pick<Sample<Name>, "query" | "body">;
+}
+
+const FUTURE = 2 ** 50;
+/** A read with these parameters, which can also wait for a change. */
+const poll = <const Query extends object>(query: Query) => ({ query, waiting: { query: { ...query, index: FUTURE } } });
+const other = { ...web, name: "other" };
+
+const SAMPLES: { readonly [Name in OperationName]: Sample<Name> } = {
+  "kv.history": poll({ k: "app/color", history: 1 }),
+  "kv.record": poll({ k: "app/color", meta: "1" }),
+  "kv.get": poll({ k: "app/color" }),
+  "kv.list": poll({ prefix: "app/" }),
+  "kv.all": poll({}),
+  "kv.set": { body: { "new/é": "1" } },
+  "kv.delete": { body: ["missing"] },
+  "key.raw": poll({ key: "app/color", raw: "1" }),
+  "key.record": poll({ key: "app/color", meta: "1" }),
+  "key.get": poll({ key: "app/color" }),
+  "key.put": { query: { key: "new/path" }, body: "text" },
+  "key.delete": { query: { key: "missing" } },
+  "txn.run": { body: { then: [{ op: "get", key: "app/color" }] } },
+  "watch.changes": {
+    query: { k: "app/color", from: 0, wait: 0 },
+    waiting: { query: { k: "quiet", from: FUTURE, wait: 60_000 } },
+  },
+  "watch.state": { query: { k: "app/color", wait: 0 } },
+  "watch.follow": { query: { k: "app/color" }, waiting: { query: { k: "quiet", from: FUTURE } } },
+  "lease.get": { query: { id: lease } },
+  "lease.list": {},
+  "lease.create": { body: { ttl: 3_600_000 } },
+  "lease.renew": { body: [lease] },
+  "lease.end": { body: [lease] },
+  "lock.get": { query: { name: "held" } },
+  "lock.list": {},
+  "lock.acquire": {
+    body: { name: "held", lease },
+    waiting: { query: { wait: 60_000 }, body: { name: "held", ttl: 3_600_000 } },
+  },
+  "lock.release": { body: [{ name: "free", lease }] },
+  "service.targets": poll({ name: "web", format: "prometheus-sd" }),
+  "service.get": poll({ name: "web" }),
+  "service.list": poll({ limit: 1, prefix: "web" }),
+  "service.all": poll({ prefix: "web" }),
+  "service.set": { body: [other] },
+  "service.delete": { body: ["missing"] },
+  "instance.set": { body: [other] },
+  "instance.delete": { body: [{ name: "web", id: "missing" }] },
+  "instance.setMode": { body: [{ name: "web", id: "a", mode: "active" }], waiting: { query: { wait: "60000" } } },
+  "check.list": { query: { name: "web" } },
+  "check.report": { body: [{ name: "web", id: "a" }] },
+  "balance.explain": { query: { name: "web", explain: "1" } },
+  "balance.pickMany": { query: { name: "web", count: 2 } },
+  "balance.pick": { query: { name: "web", policy: "hash", key: "user" } },
+  "token.bootstrap": { code: "DISTER_ERR_FORBIDDEN" },
+  "token.create": { body: { name: "more", rules: ["operate"] } },
+  "token.list": {},
+  "token.self": {},
+  "token.revoke": { body: ["0000000000000000"] },
+  "role.list": {},
+  "role.set": { body: { name: "more", rules: [] } },
+  "role.delete": { body: ["missing"] },
+  "audit.list": {},
+  "member.list": poll({}),
+  "member.add": { body: ["127.0.0.1:1"], code: "DISTER_ERR_PEER_UNREACHABLE" },
+  "member.remove": { body: ["missing"], code: "DISTER_ERR_INVALID" },
+  "cluster.transfer": { body: { to: "missing" }, code: "DISTER_ERR_INVALID" },
+  "cluster.status": {},
+  "cluster.snapshot": {},
+  "node.live": {},
+  "node.ready": {},
+  "node.metrics": {},
+  "node.openapi": {},
+};
+
+/** Their replies are about the node that answers, or change with time. */
+const VARYING: readonly OperationName[] = [
+  "cluster.status",
+  "node.metrics",
+  "audit.list",
+  "member.list",
+  "cluster.snapshot",
+];
+/** A client node answers these itself, after a server has verified the right with another read. */
+const VERIFIED_BY_READ: readonly OperationName[] = ["cluster.status", "node.metrics"];
+
+const ENTRANCES = Object.entries(TRANSPORTS).flatMap(([transport, start]) => [
+  { name: `${transport}, at a member`, start, at: member },
+  { name: `${transport}, at a client node`, start, at: client },
+]);
+type Entrance = (typeof ENTRANCES)[number];
+
+/** Only HTTP at a member carries a stream of bytes. */
+const carries = (entrance: Entrance, operation: OperationName): boolean =>
+  operationNamed(operation).stream !== "bytes" || entrance === ENTRANCES[0];
+
+async function metric({ node }: TestNode | TestClient, series: string): Promise<number> {
+  const line = (await node.metrics.text()).split("\n").find((one) => one.startsWith(`${series} `));
+  return Number(line?.slice(series.length) ?? 0);
+}
+
+async function openRequests(): Promise<number> {
+  const counts = await Promise.all(
+    [client, ...cluster.nodes.values()].map((one) => metric(one, "dister_requests_open")),
+  );
+  return counts.reduce((sum, count) => sum + count);
+}
+
+/** Sends one call, and returns its reply and everything that it has left. */
+async function observe(entrance: Entrance, sent: Sent) {
+  const [method, route] = ROUTES[sent.operation].routes[0].split(" ");
+  const counted = async (): Promise<Map<string, number>> => {
+    const start = `dister_http_request_seconds_count{method="${method}",route="${route}",status="`;
+    const lines = (await entrance.at.node.metrics.text()).split("\n").filter((line) => line.startsWith(start));
+    return new Map(lines.map((line) => [line.slice(start.length, start.length + 3), Number(line.split(" ")[1])]));
+  };
+  const [before, auditFrom] = [await counted(), cluster.audit.length];
+  const call = await entrance.start(entrance.at.url, sent);
+  const received = await call.received;
+  call.leave();
+  await until(async () => (await openRequests()) === 0, `the end of ${sent.operation} over ${entrance.name}`);
+  const statuses = [...(await counted())].flatMap(([status, count]) =>
+    Array(count - (before.get(status) ?? 0)).fill(Number(status)),
+  );
+  const audit = cluster.audit
+    .slice(auditFrom)
+    .map(({ token, call, names, outcome }) => ({ token, call, name: names[0], outcome }));
+  return { received, statuses, audit };
+}
+
+/** Without the numbers and ids that differ between two equal calls. */
+const comparable = (value: unknown): string =>
+  JSON.stringify(value).replaceAll(/dister_[\w-]{60}|[\dA-F]{16}|\d+/g, "0");
+
+describe.each(Object.keys(ROUTES) as OperationName[])("%s", (operation) => {
+  const { code, waiting, ...input } = SAMPLES[operation] as Sample<never>;
+  const { needs, reply, waitMs, stream } = operationNamed(operation);
+  const { effect, routes } = ROUTES[operation];
+  const sent = (secret: string | undefined, more = {}): Sent => ({ operation, ...input, ...more, secret });
+
+  it("has the same reply, audit line, and metric at every entrance", async () => {
+    const outcomes = new Set<string>();
+    for (const entrance of ENTRANCES) {
+      const body = operation === "lease.end" ? { body: [await newLease()] } : {};
+      const { received, statuses, audit } = await observe(entrance, sent(root.secret, body));
+      expect(received.code, entrance.name).toBe(carries(entrance, operation) ? code : "DISTER_ERR_ROUTE");
+      expect(statuses, entrance.name).toEqual([received.status]);
+      if (received.status === 200) expect(reply.safeParse(received.data).error, entrance.name).toBeUndefined();
+      const isAdministrative = /^(?:token.list|role.list|audit.list|cluster.snapshot)$/.test(operation);
+      const isAudited = effect === "command" || effect === "once" || isAdministrative;
+      expect(audit, entrance.name).toMatchObject(
+        isAudited ? [{ token: root.id, call: routes[0], outcome: received.code ?? "ok" }] : [],
+      );
+      if (!VARYING.includes(operation)) outcomes.add(comparable({ received, audit }));
+    }
+    expect([...outcomes].slice(1)).toEqual([]);
+  });
+
+  if (needs !== "public")
+    it("is denied, recorded, and counted in the same way at every entrance", async () => {
+      const callers = [
+        { secret: undefined, token: null, status: 401, code: "DISTER_ERR_TOKEN" },
+        { secret: powerless.secret, token: powerless.id, status: 403, code: "DISTER_ERR_DENIED" },
+      ];
+      for (const { secret, token, status, code } of operation === "token.self" ? callers.slice(0, 1) : callers) {
+        for (const entrance of ENTRANCES) {
+          const call = entrance.at === client && VERIFIED_BY_READ.includes(operation) ? "GET /node" : routes[0];
+          expect(await observe(entrance, sent(secret)), entrance.name).toMatchObject({
+            received: { status, code, data: null, hasLogId: false },
+            statuses: [status],
+            audit: [{ token, call, outcome: code }],
+          });
+        }
+      }
+    });
+
+  if (waitMs !== undefined || stream === "events")
+    it("leaves nothing when its caller disconnects during the wait", async () => {
+      const leases = [...cluster.leader!.state.leases()].length;
+      for (const entrance of ENTRANCES) {
+        const call = await entrance.start(entrance.at.url, sent(root.secret, waiting));
+        const held = entrance.at === client ? 2 : 1;
+        await until(async () => (await openRequests()) === held, `the wait over ${entrance.name}`);
+        call.leave();
+        // The waits are longer than this.
+        await expect.poll(openRequests, { timeout: stream === undefined ? 50_000 : 9_000 }).toBe(0);
+        expect([...cluster.leader!.state.leases()], entrance.name).toHaveLength(leases);
+        expect(cluster.leader!.state.lock("held")?.claims, entrance.name).toHaveLength(1);
+      }
+      expect(errors).toEqual([]);
+    });
+});
+
+it("the waits of a client node end when it is cut off", async () => {
+  const call = await TRANSPORTS.HTTP(client.url, {
+    operation: "kv.get",
+    query: { k: "a", index: FUTURE, wait: 600_000 },
+    secret: root.secret,
+  });
+  await until(async () => (await openRequests()) === 2);
+  for (const { id } of nodes) {
+    cluster.network.cut(client.id, id);
+    cluster.network.reset(client.id, id);
+  }
+  const atMembers = async () => (await openRequests()) - (await metric(client, "dister_requests_open"));
+  await until(async () => (await atMembers()) === 0);
+  call.leave();
+});

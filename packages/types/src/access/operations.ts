@@ -1,0 +1,76 @@
+import { z } from "zod";
+import { each, only } from "../base/permission.ts";
+import { jsonBody, operation } from "../schema/operation.ts";
+import { count, listOf, WrittenSchema } from "../schema/reply.ts";
+import type { AuditView } from "./records.ts";
+import { NewTokenSchema, RoleNamesSchema, RoleSchema, RuleSchema, TokenIdsSchema } from "./schemas.ts";
+
+const name = z.string();
+const rules = listOf(RuleSchema);
+const TokenViewSchema = z.object({ id: name, name, rules, roles: listOf(name), expires: name.nullable() });
+const CreatedTokenSchema = TokenViewSchema.extend({
+  secret: z.string().describe("The token itself; only in this reply."),
+});
+const AuditViewSchema: z.ZodType<AuditView> = z.object({
+  time: z.string(),
+  token: name.nullable(),
+  address: z.string(),
+  call: z.string(),
+  names: listOf(name),
+  omitted: count.describe("Number of names that are not in `names`."),
+  outcome: z.string().describe("`ok`, or the code of the error."),
+});
+
+// The names are for the audit trail: `admin` has no prefix.
+const administersOne = ({ body }: { body: { name: string } }) => each("admin", [body.name]);
+const administersEach = ({ body }: { body: readonly string[] }) => each("admin", body);
+
+/** Tokens, roles, and the audit trail. */
+export const ACCESS_OPERATIONS = {
+  "token.bootstrap": operation({
+    summary: "Creates the first token and turns access control on",
+    reply: CreatedTokenSchema,
+    // Only once, and on the loopback interface of a member.
+    needs: "public",
+  }),
+  "token.create": operation({
+    summary: "Creates a token",
+    body: jsonBody(NewTokenSchema),
+    reply: CreatedTokenSchema,
+    needs: administersOne,
+  }),
+  "token.list": operation({ summary: "Returns the tokens", reply: listOf(TokenViewSchema), needs: only("admin") }),
+  "token.self": operation({
+    summary: "Returns the rules of the caller",
+    reply: z.object({ id: name.nullable(), name, rules: rules.describe("Including those of its roles.") }),
+    needs: () => [],
+  }),
+  "token.revoke": operation({
+    summary: "Revokes tokens",
+    body: jsonBody(TokenIdsSchema),
+    reply: WrittenSchema,
+    needs: administersEach,
+  }),
+  "role.list": operation({
+    summary: "Returns the roles",
+    reply: listOf(z.object({ name, rules })),
+    needs: only("admin"),
+  }),
+  "role.set": operation({
+    summary: "Creates or replaces a role",
+    body: jsonBody(RoleSchema),
+    reply: WrittenSchema,
+    needs: administersOne,
+  }),
+  "role.delete": operation({
+    summary: "Removes roles",
+    body: jsonBody(RoleNamesSchema),
+    reply: WrittenSchema,
+    needs: administersEach,
+  }),
+  "audit.list": operation({
+    summary: "Returns the newest audit records of this node",
+    reply: listOf(AuditViewSchema),
+    needs: only("admin"),
+  }),
+};

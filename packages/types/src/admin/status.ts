@@ -1,0 +1,107 @@
+import { z } from "zod";
+import { NodeInfoSchema } from "../cluster/schemas.ts";
+import { count, listOf } from "../schema/reply.ts";
+
+const id = z.string();
+const time = z.string().describe("ISO 8601 in UTC.");
+const ms = z.number();
+
+/** A member in replies: the fields of the original system and its replication state. */
+export const NodeViewSchema = NodeInfoSchema.extend({
+  voter: z.boolean().describe("Whether it counts towards the majority."),
+  lag: count.nullable().describe("Log entries that it has not stored yet; null if unknown."),
+  silentMs: ms
+    .nullable()
+    .describe(
+      "Milliseconds since its last message to the leader, or of the leader to this node; null without a leader.",
+    ),
+  mark: z.enum(["damaged", "lost data"]).nullable().describe("Damage of its log that the leader has detected."),
+}).meta({ id: "Node" });
+export type NodeView = Readonly<z.output<typeof NodeViewSchema>>;
+
+const LeadershipSchema = z.object({
+  term: count,
+  leader: id,
+  name: z.string().nullable(),
+  reason: z.string(),
+  since: time,
+  ended: z.object({ until: time, reason: z.string() }).nullable(),
+});
+
+const ComparisonSchema = z.object({
+  round: count,
+  decides: z.boolean(),
+  endedForMs: ms,
+  peers: listOf(
+    z.object({
+      id,
+      responseUs: z.number().nullable(),
+      last: z.object({ index: count, term: count }).nullable(),
+      scoreCount: count.nullable(),
+      score: z.number().nullable(),
+    }),
+  ),
+});
+
+/** New versions can add fields of the consensus module without notice. */
+const RaftSchema = z
+  .object({
+    role: z.string(),
+    term: count,
+    leader: id.nullable(),
+    commitIndex: count,
+    appliedIndex: count,
+    lastIndex: count,
+    scoreCount: count,
+    score: z.number(),
+    roleForMs: ms,
+    comparison: ComparisonSchema.nullable(),
+  })
+  .meta({ additionalProperties: true });
+
+const ofEveryNode = {
+  node: NodeInfoSchema,
+  cluster: id.nullable(),
+  waitingFor: z.string().nullable().describe("Why the node is not ready."),
+  members: listOf(NodeViewSchema),
+  up: listOf(id).describe("Connected members."),
+  appliedLogId: count,
+  services: count,
+};
+
+const MemberStatusSchema = z.object({
+  ...ofEveryNode,
+  raft: RaftSchema.nullable(),
+  leadership: LeadershipSchema.extend({ forMs: ms }).nullable(),
+  leaderless: z.object({ since: time, forMs: ms, reason: z.string() }).nullable(),
+  leaders: listOf(LeadershipSchema).describe("Newest first; can include the current leader."),
+  otherClusters: listOf(
+    z.object({ cluster: id, nodes: listOf(z.object({ id, name: z.string(), host: z.string(), raftPort: count })) }),
+  ).describe("Other clusters of the same group that were discovered recently."),
+  durableIndex: count,
+  keys: count,
+  clients: listOf(z.object({ id, name: z.string(), ip: z.string(), version: z.string(), logId: count })).describe(
+    "Client nodes that follow this member.",
+  ),
+  disk: z
+    .object({ folder: z.string(), logBytes: count, stateBytes: count, freeBytes: count, totalBytes: count })
+    .nullable(),
+});
+/** Status of a server or monitor. */
+export type MemberStatus = z.output<typeof MemberStatusSchema>;
+
+const ClientStatusSchema = z.object({
+  ...ofEveryNode,
+  raft: z.null(),
+  client: z.object({
+    following: id.nullable(),
+    leader: id.nullable(),
+    ageMs: ms.nullable(),
+    servers: listOf(NodeInfoSchema.pick({ id: true, name: true, ip: true, ports: true })),
+    cache: z.object({ keys: count, bytes: count, bytesMax: count }),
+  }),
+});
+/** Status of a client node. */
+export type ClientStatus = z.output<typeof ClientStatusSchema>;
+
+export const StatusSchema = z.union([MemberStatusSchema, ClientStatusSchema]);

@@ -1,0 +1,33 @@
+import { z } from "zod";
+import { ERRORS, type ErrorCode } from "../base/errors.ts";
+import { count, logid } from "../schema/reply.ts";
+
+const EnvelopeSchema = z
+  .object({
+    result: z.literal(1),
+    message: z.literal("ok"),
+    cached: z.literal(true).optional().describe("From the cache of a client node."),
+    stale: z
+      .literal(true)
+      .optional()
+      .describe("From a node without a leader or server: recent changes can be missing."),
+    ageMs: count.optional().describe("With `cached` or `stale`: milliseconds since the data was last confirmed."),
+    logid: logid.optional(),
+    encoding: z.literal("base64").optional().describe("The value is bytes in base64."),
+    protected: z.literal(true).optional().describe("Critical instances remain in use during a mass failure."),
+  })
+  .meta({ id: "Reply" });
+
+/** A successful reply with its data. */
+export function envelopeSchema(data: z.ZodType): z.ZodType {
+  return z.intersection(EnvelopeSchema, z.object({ data }));
+}
+
+/** A reply with an error. */
+export const ErrorReplySchema = z.object({
+  result: z.literal(0),
+  message: z.string(),
+  data: z.unknown().describe("Null, except for `/health`."),
+  code: z.enum(Object.keys(ERRORS) as ErrorCode[]),
+  details: z.record(z.string(), z.unknown()).optional().describe("The variable parts of the message."),
+});

@@ -1,0 +1,7 @@
+/** The table of operations. Loads zod; `ROUTES` and the types are also in the main entry, which does not. */
+
+export { type BodyLimits, KEYS_BODY, SMALL_BODY } from "../schema/operation.ts";
+export { pollMs, type WaitingRead } from "../schema/query.ts";
+export { ErrorReplySchema, envelopeSchema } from "./envelope.ts";
+export { type AnyOperation, OPERATIONS, operationNamed } from "./operations.ts";
+export { RequestIdSchema, type SocketMessage, SocketMessageSchema } from "./socket.ts";

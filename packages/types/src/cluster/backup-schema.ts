@@ -1,0 +1,39 @@
+import * as z from "zod";
+import { isHexId } from "../base/ids.ts";
+import { LIMITS } from "../base/limits.ts";
+import { ConsistencySchema } from "../schema/query.ts";
+import { count } from "../schema/reply.ts";
+
+const id = z.string().refine(isHexId, { error: "16 hexadecimal digits" });
+
+/** How a backup stores the passwords and headers of checks. */
+const SecretsSchema = z.enum(["none", "omitted", "encrypted"]);
+
+/** Head of a backup, see docs/formats/backup.md. A format can get additional fields. */
+export const BackupHeadSchema = z
+  .object({
+    group: z.string().max(LIMITS.nameCharsMax).describe("Group of the cluster."),
+    cluster: id.describe("Id of the cluster."),
+    node: id.describe("Id of the node that created the backup."),
+    version: z.string().max(LIMITS.nameCharsMax).describe("Version of the software that created the backup."),
+    timeMs: count.describe("When it was begun by that node's clock, milliseconds since 1970."),
+    index: count.describe("Log index of the state."),
+    term: count.describe("Term of the entry at the index."),
+    logid: count.describe("Log id of the entry at the index."),
+    keys: count,
+    services: count,
+    membership: z.looseObject({ members: z.array(z.unknown()) }).describe("Membership as of the index, as in the log."),
+    secrets: SecretsSchema.describe("How the passwords and headers of checks are stored."),
+    salt: z
+      .string()
+      .regex(/^[0-9a-f]{32}$/)
+      .optional()
+      .describe("Salt for the key of encrypted secrets, in hexadecimal."),
+  })
+  .refine(({ secrets, salt }) => (secrets === "encrypted") === (salt !== undefined));
+export type BackupHead = z.output<typeof BackupHeadSchema>;
+
+/** Query of `GET /cluster/snapshot`. */
+export const SnapshotQuerySchema = z.strictObject({
+  consistency: ConsistencySchema.default("linearizable"),
+});

@@ -1,0 +1,26 @@
+import { each, leaseNeeds, type Permission } from "../base/permission.ts";
+import type { TxnCommand, TxnOperation } from "./commands.ts";
+import type { KvWriteQuery } from "./txn-schema.ts";
+
+/** A condition reveals something about its key or lock, so it counts as a read. */
+export function keyWriteNeeds(keys: readonly string[], query: KvWriteQuery): Permission[] {
+  const { ifVersion, ifModifyIndex, ifAbsent, fence, lease } = query;
+  const compared = (ifVersion ?? ifModifyIndex ?? ifAbsent) === undefined ? [] : keys;
+  return [...each("kv:write", keys), ...each("kv:read", compared.concat(fence?.lock ?? [])), ...leaseNeeds(lease)];
+}
+
+/** Both branches count, whichever runs. */
+export function txnNeeds({ compare, then, else: otherwise, ttlMs }: TxnCommand): Permission[] {
+  const needs = [
+    ...compare.map(({ name }): Permission => ({ right: "kv:read", name })),
+    ...[...then, ...otherwise].flatMap(operationNeeds),
+  ];
+  // An empty transaction is still an entry of the log, like the one that creates a lease.
+  return ttlMs === undefined && needs.length > 0 ? needs : [...needs, { right: "lease" }];
+}
+
+function operationNeeds(operation: TxnOperation): Permission[] {
+  const name = "key" in operation ? operation.key : "prefix" in operation ? operation.prefix : operation.name;
+  const lease = "lease" in operation ? operation.lease : undefined;
+  return [{ right: operation.type === "get" ? "kv:read" : "kv:write", name }, ...leaseNeeds(lease)];
+}

@@ -1,0 +1,125 @@
+import { z } from "zod";
+import { LIMITS } from "../base/limits.ts";
+import { each } from "../base/permission.ts";
+import { jsonBody, KEYS_BODY, operation } from "../schema/operation.ts";
+import { pollMs } from "../schema/query.ts";
+import { count, listOf, next, WrittenSchema } from "../schema/reply.ts";
+import { keyWriteNeeds, txnNeeds } from "./needs.ts";
+import { KeyRecordSchema } from "./replies.ts";
+import { KeyQuerySchema, KeySchema, KvDeleteSchema, KvPairsSchema, KvQuerySchema, parsePairs } from "./schemas.ts";
+import { KvConditionsSchema, type KvWriteQuery, KvWriteQuerySchema, TxnSchema } from "./txn-schema.ts";
+
+const KeyVersionSchema = KeyRecordSchema.extend({
+  untilIndex: count.describe("Log entry that replaced or deleted this version."),
+  until: z.string().describe("Time of that, ISO 8601 in UTC."),
+});
+const { createIndex, modifyIndex, version } = KeyRecordSchema.shape;
+/** Without `meta=1`, only key, value, and encoding. */
+const KeyItemSchema = KeyRecordSchema.extend({
+  createIndex: createIndex.exactOptional(),
+  modifyIndex: modifyIndex.exactOptional(),
+  version: version.exactOptional(),
+});
+
+const readsKey = {
+  query: KvQuerySchema.required({ k: true }),
+  needs: ({ query }: { query: { k: string } }) => each("kv:read", [query.k]),
+  waitMs: pollMs,
+};
+const readsPath = {
+  query: KeyQuerySchema,
+  needs: ({ query }: { query: { key: string } }) => each("kv:read", [query.key]),
+  waitMs: pollMs,
+};
+const writesPath = {
+  reply: WrittenSchema,
+  needs: ({ query }: { query: KvWriteQuery & { key: string } }) => keyWriteNeeds([query.key], query),
+};
+
+/** Keys, values, and transactions. */
+export const KEY_OPERATIONS = {
+  "kv.history": operation({
+    ...readsKey,
+    summary: "Reads the newest versions of a key",
+    when: ({ k, history }) => k !== undefined && history !== undefined,
+    reply: z.object({
+      current: KeyRecordSchema.nullable().describe("Null for a deleted key."),
+      versions: listOf(KeyVersionSchema).describe("Newest first."),
+    }),
+  }),
+  "kv.record": operation({
+    ...readsKey,
+    summary: "Reads a key with its metadata",
+    when: ({ k, meta }) => k !== undefined && meta === "1",
+    reply: KeyRecordSchema,
+  }),
+  "kv.get": operation({ ...readsKey, summary: "Reads a key", when: ({ k }) => k !== undefined, reply: z.string() }),
+  "kv.list": operation({
+    summary: "Reads a page of keys",
+    when: ({ prefix, limit, after, separator, meta }) =>
+      (prefix ?? limit ?? after ?? separator) !== undefined || meta === "1",
+    query: KvQuerySchema.omit({ k: true }),
+    reply: z.object({ items: listOf(KeyItemSchema), folders: listOf(z.string()).exactOptional(), next }),
+    needs: ({ query }) => each("kv:read", [query.prefix ?? ""]),
+    waitMs: pollMs,
+  }),
+  "kv.all": operation({
+    summary: "Reads all keys",
+    query: KvQuerySchema.omit({ k: true, prefix: true, limit: true, after: true, separator: true }),
+    reply: z.record(z.string(), z.string()),
+    needs: () => each("kv:read", [""]),
+    waitMs: pollMs,
+  }),
+  "kv.set": operation({
+    summary: "Writes keys",
+    query: KvWriteQuerySchema,
+    body: { schema: KvPairsSchema, limits: KEYS_BODY, parse: parsePairs },
+    reply: WrittenSchema,
+    needs: ({ query, body }) =>
+      keyWriteNeeds(
+        body.map(([key]) => key),
+        query,
+      ),
+  }),
+  "kv.delete": operation({
+    summary: "Deletes keys",
+    query: KvConditionsSchema,
+    body: jsonBody(KvDeleteSchema, KEYS_BODY),
+    reply: WrittenSchema,
+    needs: ({ query, body }) => keyWriteNeeds(body, query),
+  }),
+  "key.raw": operation({
+    ...readsPath,
+    summary: "Reads only the value of a key",
+    when: ({ raw }) => raw !== undefined,
+    reply: z.string(),
+    bare: "text/plain; charset=utf-8",
+  }),
+  "key.record": operation({
+    ...readsPath,
+    summary: "Reads a key with its metadata",
+    when: ({ meta }) => meta === "1",
+    reply: KeyRecordSchema,
+  }),
+  "key.get": operation({ ...readsPath, summary: "Reads a key", reply: z.string() }),
+  "key.put": operation({
+    ...writesPath,
+    summary: "Writes a key with the body as its value",
+    query: KvWriteQuerySchema.omit({ encoding: true }).extend({ key: KeySchema }),
+    body: { schema: z.string(), limits: { bytesMax: LIMITS.valueBytesMax }, parse: (bytes) => bytes as Uint8Array },
+  }),
+  "key.delete": operation({
+    ...writesPath,
+    summary: "Deletes a key",
+    query: KvConditionsSchema.extend({ key: KeySchema }),
+  }),
+  "txn.run": operation({
+    summary: "Compares keys and then runs operations atomically",
+    body: jsonBody(TxnSchema, KEYS_BODY),
+    reply: WrittenSchema.extend({
+      succeeded: z.boolean().describe("All comparisons were true."),
+      results: listOf(KeyRecordSchema.nullable()).describe("Records of the `get` operations; null for missing keys."),
+    }),
+    needs: ({ body }) => txnNeeds(body),
+  }),
+};

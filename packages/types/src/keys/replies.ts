@@ -1,0 +1,18 @@
+import { z } from "zod";
+import { count } from "../schema/reply.ts";
+
+export const KeyRecordSchema = z
+  .object({
+    key: z.string(),
+    value: z.string(),
+    encoding: z.literal("base64").exactOptional().describe("The value is bytes in base64."),
+    lease: count.exactOptional().describe("Lease that deletes or releases the key when it ends."),
+    flags: z.string().exactOptional().describe("A number from 1 to 2^64 - 1."),
+    lockIndex: count.exactOptional().describe("How often sessions of the Consul API have acquired the key."),
+    owner: z.string().exactOptional().describe("Name of the first token that wrote the key."),
+    author: z.string().exactOptional().describe("Name of the token that wrote this version."),
+    createIndex: count,
+    modifyIndex: count,
+    version: count.describe("Number of writes since the key was created."),
+  })
+  .meta({ id: "KeyRecord" });

@@ -1,0 +1,117 @@
+import { z } from "zod";
+import { DisterError } from "../base/errors.ts";
+import { LIMITS } from "../base/limits.ts";
+import { parseOrThrow } from "../schema/problem.ts";
+import { ConsistencySchema, integerText, maxStale, pageLimit, WAITING_READ } from "../schema/query.ts";
+
+const encoder = new TextEncoder();
+/** Short text is not encoded: a UTF-16 code unit has at most three bytes in UTF-8. */
+const fits = (value: string, bytesMax: number): boolean =>
+  value.length * 3 <= bytesMax || encoder.encode(value).length <= bytesMax;
+
+/** The check of {@link KeySchema}, without the cost of a schema. */
+export function isKey(key: string): boolean {
+  return key !== "" && key.isWellFormed() && !key.includes("\u0000") && fits(key, LIMITS.keyBytesMax);
+}
+
+/** The check of {@link ValueSchema}, without the cost of a schema. */
+export function isValue(value: unknown): boolean {
+  return typeof value === "string" && value.isWellFormed() && fits(value, LIMITS.valueBytesMax);
+}
+
+/** True for base64 with padding, of at most `LIMITS.valueBytesMax` bytes. */
+export function isBase64Value(text: string): boolean {
+  const padding = /^[A-Za-z\d+/]*(={0,2})$/.exec(text)?.[1]?.length;
+  return padding !== undefined && text.length % 4 === 0 && (text.length / 4) * 3 - padding <= LIMITS.valueBytesMax;
+}
+export const TEXT_VALUE = `well-formed text of at most ${LIMITS.valueBytesMax} bytes`;
+export const BASE64_VALUE = `base64 of at most ${LIMITS.valueBytesMax} bytes`;
+
+/** A key: well-formed text without NUL, 1 to `LIMITS.keyBytesMax` bytes of UTF-8. */
+export const KeySchema = z
+  .string()
+  .min(1)
+  .refine(isKey, {
+    error: `1 to ${LIMITS.keyBytesMax} bytes of well-formed text without NUL`,
+  });
+
+/** The start of keys; can be empty. */
+export const PrefixSchema = z.string().refine((prefix) => prefix === "" || isKey(prefix), {
+  error: `at most ${LIMITS.keyBytesMax} bytes of well-formed text without NUL`,
+});
+
+/** A value: well-formed text of at most `LIMITS.valueBytesMax` bytes of UTF-8; can be empty. */
+export const ValueSchema = z.string().refine(isValue, {
+  error: TEXT_VALUE,
+});
+
+/** A value of bytes. */
+export const Base64ValueSchema = z.string().refine(isBase64Value, { error: BASE64_VALUE });
+
+/** Body of `POST /kv`. */
+export const KvPairsSchema = z
+  .record(KeySchema, ValueSchema)
+  .refine(
+    (pairs) => {
+      const { length } = Object.keys(pairs);
+      return length >= 1 && length <= LIMITS.keysPerWriteMax;
+    },
+    { error: `1 to ${LIMITS.keysPerWriteMax} pairs` },
+  )
+  .meta({ minProperties: 1, maxProperties: LIMITS.keysPerWriteMax });
+
+/** Validates like {@link KvPairsSchema}, but several times faster and with the key in each error. */
+export function parsePairs(
+  body: unknown,
+  { encoding }: { readonly encoding?: unknown },
+): [key: string, value: string][] {
+  if (typeof body !== "object" || body === null || Array.isArray(body)) {
+    throw new DisterError("DISTER_ERR_BODY", { reason: 'it is not an object of keys and values, {"key":"value"}' });
+  }
+  const keys = Object.keys(body);
+  if (keys.length === 0 || keys.length > LIMITS.keysPerWriteMax) {
+    const allowed = `1 to ${LIMITS.keysPerWriteMax} pairs`;
+    throw new DisterError("DISTER_ERR_INVALID", { field: "body", got: `${keys.length} pairs`, allowed });
+  }
+  return keys.map((key) => {
+    const value = (body as Record<string, string>)[key]!;
+    if (!isKey(key)) parseOrThrow(KeySchema, key, "key");
+    if (encoding !== undefined) parseOrThrow(Base64ValueSchema, value, `value of ${key.slice(0, 80)}`);
+    else if (!isValue(value)) parseOrThrow(ValueSchema, value, `value of ${key.slice(0, 80)}`);
+    return [key, value];
+  });
+}
+
+/** Body of `DELETE /kv`. */
+export const KvDeleteSchema = z.array(KeySchema).min(1).max(LIMITS.keysPerWriteMax);
+
+/** Query of `GET /kv`. */
+export const KvQuerySchema = z.strictObject({
+  k: z.string().optional().describe("The key to read."),
+  prefix: z.string().optional().describe("Only keys with this prefix."),
+  limit: pageLimit.describe("Keys in one page."),
+  after: z.string().optional().describe("Only keys after this one: the last key of the previous page."),
+  separator: z
+    .string()
+    .min(1)
+    .max(16)
+    .optional()
+    .describe("Groups keys with this text after the prefix into `folders`."),
+  history: integerText(1, LIMITS.keyVersionsMax).optional().describe("With `k`: number of earlier versions to return."),
+  meta: z.enum(["0", "1"]).optional().describe("1: include createIndex, modifyIndex, and version."),
+  consistency: ConsistencySchema.default("linearizable"),
+  ...{ ...WAITING_READ, maxStale },
+});
+
+/** Query of `GET /kv/<key>`. */
+export const KeyQuerySchema = KvQuerySchema.omit({
+  k: true,
+  prefix: true,
+  limit: true,
+  after: true,
+  history: true,
+  separator: true,
+}).extend({
+  key: z.string(),
+  raw: z.literal("1").optional().describe("1: returns only the value."),
+});

@@ -1,0 +1,18 @@
+import { z } from "zod";
+import { count } from "../schema/reply.ts";
+
+export const LeaseViewSchema = z
+  .object({
+    id: count,
+    ttl: count.describe("Milliseconds; 0 for a session of the Consul API without a TTL."),
+    owner: z.string().exactOptional().describe("Name of the token that created it."),
+  })
+  .meta({ id: "Lease" });
+export const fencingToken = count.describe("Fencing token, higher than that of every earlier holder.");
+export const LockViewSchema = z
+  .object({
+    name: z.string(),
+    holder: z.object({ lease: count, token: fencingToken, value: z.string() }).nullable(),
+    waiting: count.describe("Number of leases that wait for the lock."),
+  })
+  .meta({ id: "Lock" });

@@ -1,0 +1,66 @@
+import type { z } from "zod";
+import { LIMITS } from "../base/limits.ts";
+import type { Permission } from "../base/permission.ts";
+import { parseOrThrow } from "./problem.ts";
+import { NoQuerySchema } from "./query.ts";
+
+/** Limits of a request body. */
+export interface BodyLimits {
+  readonly bytesMax: number;
+  /** Number of JSON values, including nested ones; parsing 20,000 takes up to 10 ms. Absent for bytes of any content type. */
+  readonly valuesMax?: number;
+}
+/** For a list of names. */
+export const SMALL_BODY: BodyLimits = { bytesMax: LIMITS.httpSmallBodyBytesMax, valuesMax: 2_000 };
+/** For keys. It exceeds the limit of keys, so that the error can report their number. */
+export const KEYS_BODY: BodyLimits = { bytesMax: LIMITS.httpBodyBytesMax, valuesMax: 2 * LIMITS.keysPerWriteMax };
+
+/** The body of a request: a client sends the input of `schema`, the handler gets `Parsed`. */
+export interface Body<Schema extends z.ZodType = z.ZodType, Parsed = unknown, Query = never> {
+  readonly schema: Schema;
+  readonly limits: BodyLimits;
+  /** @throws DisterError `DISTER_ERR_INVALID`, `DISTER_ERR_BODY`. */
+  readonly parse: (body: unknown, query: Query) => Parsed;
+}
+
+export function jsonBody<Schema extends z.ZodType>(
+  schema: Schema,
+  limits = SMALL_BODY,
+): Body<Schema, z.output<Schema>, unknown> {
+  return { schema, limits, parse: (body) => parseOrThrow(schema, body, "body") };
+}
+
+/** An operation of the API. Its name, route, and effect are in {@link ROUTES}. */
+export interface Operation<Query extends z.ZodType, Sent extends z.ZodType, Parsed, Reply extends z.ZodType> {
+  /** One line. */
+  readonly summary: string;
+  /** Whether a request with these unvalidated parameters is for this operation; absent for the last one of a route. */
+  readonly when?: (query: Readonly<Record<string, unknown>>) => boolean;
+  /** Parameters, each as text. */
+  readonly query: Query;
+  readonly body?: Body<Sent, Parsed, z.output<Query>>;
+  /** `data` of a successful reply. New versions can add fields. */
+  readonly reply: Reply;
+  /** What the caller needs in addition to being known; `public`: not even a token. */
+  readonly needs: "public" | ((input: { query: z.output<Query>; body: Parsed }) => readonly Permission[]);
+  /** Milliseconds for which the node can hold the request on purpose. */
+  readonly waitMs?: (query: z.output<Query>) => number;
+  /** Over HTTP, the reply is the data itself with this media type. Base64 data is sent as its bytes. */
+  readonly bare?: string;
+  /** The reply is a stream of values of `reply`. */
+  readonly stream?: "events" | "bytes";
+  /** For the effect `once`: a node without tokens needs no read barrier, and so no cluster. */
+  readonly worksAlone?: true;
+}
+
+/** Declares an operation, by default without parameters. */
+export function operation<
+  Reply extends z.ZodType,
+  Query extends z.ZodType = typeof NoQuerySchema,
+  Sent extends z.ZodType = z.ZodUndefined,
+  Parsed = undefined,
+>(
+  declared: Omit<Operation<Query, Sent, Parsed, Reply>, "query"> & { readonly query?: Query },
+): NoInfer<Operation<Query, Sent, Parsed, Reply>> {
+  return { query: NoQuerySchema as z.ZodType as Query, ...declared };
+}

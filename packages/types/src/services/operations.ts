@@ -1,0 +1,126 @@
+import { z } from "zod";
+import { LIMITS } from "../base/limits.ts";
+import { each, type Permission } from "../base/permission.ts";
+import { jsonBody, operation } from "../schema/operation.ts";
+import { pollMs } from "../schema/query.ts";
+import { count, listOf, next, WrittenSchema } from "../schema/reply.ts";
+import { registrationNeeds } from "./registration-needs.ts";
+import { BalanceExplanationSchema, InstanceViewSchema, ServiceChecksSchema, ServiceViewSchema } from "./replies.ts";
+import {
+  BalanceQuerySchema,
+  ChecksQuerySchema,
+  InstanceNamesSchema,
+  InstancesSchema,
+  ModeChangesSchema,
+  ServiceListSchema,
+  ServiceNamesSchema,
+  ServiceQuerySchema,
+  ServiceReportsSchema,
+  ServicesSchema,
+  WaitQuerySchema,
+} from "./schemas.ts";
+import { parseServices } from "./service-problem.ts";
+import type { ServiceConfig } from "./service-schema.ts";
+
+/** For instances with up to 15 fields on average. */
+const SERVICES_BODY = { bytesMax: LIMITS.httpBodyBytesMax, valuesMax: 15 * LIMITS.serviceNodesPerWriteMax };
+
+/** A list of services, with errors that name the service and the instance. */
+function registration(schema: z.ZodType<ServiceConfig[]>) {
+  return {
+    body: { schema: ServiceListSchema, limits: SERVICES_BODY, parse: (body: unknown) => parseServices(schema, body) },
+    reply: WrittenSchema,
+    needs: ({ body }: { body: ServiceConfig[] }) => registrationNeeds(body),
+  };
+}
+
+const writesNamed = ({ body }: { body: readonly { name: string }[] }) =>
+  body.map(({ name }): Permission => ({ right: "service:write", name }));
+const readsNamed = ({ query }: { query: { name: string } }) => each("service:read", [query.name]);
+
+type ServiceQuery = z.output<typeof ServiceQuerySchema>;
+const readsMany = {
+  query: ServiceQuerySchema,
+  needs: ({ query }: { query: ServiceQuery }) => each("service:read", [query.prefix ?? ""]),
+  waitMs: pollMs,
+};
+const chooses = { query: BalanceQuerySchema, needs: readsNamed };
+
+/** Services, instances, checks, and balancing. */
+export const SERVICE_OPERATIONS = {
+  "service.targets": operation({
+    ...readsMany,
+    summary: "Returns instances as targets for Prometheus",
+    when: ({ format }) => format !== undefined,
+    needs: ({ query }) => each("service:read", [query.name || query.prefix || ""]),
+    reply: listOf(z.object({ targets: listOf(z.string()), labels: z.record(z.string(), z.string()) })),
+    bare: "application/json; charset=utf-8",
+  }),
+  "service.get": operation({
+    ...readsMany,
+    summary: "Returns a service",
+    when: ({ name }) => Boolean(name),
+    needs: ({ query }) => each("service:read", [query.name ?? ""]),
+    reply: ServiceViewSchema,
+  }),
+  "service.list": operation({
+    ...readsMany,
+    summary: "Returns a page of services",
+    when: ({ limit, after }) => (limit ?? after) !== undefined,
+    reply: z.object({ items: listOf(ServiceViewSchema), next }),
+  }),
+  "service.all": operation({
+    ...readsMany,
+    summary: "Returns services by name",
+    reply: z.record(z.string(), ServiceViewSchema),
+  }),
+  "service.set": operation({ ...registration(ServicesSchema), summary: "Registers or replaces services" }),
+  "service.delete": operation({
+    summary: "Removes services",
+    body: jsonBody(ServiceNamesSchema, SERVICES_BODY),
+    reply: WrittenSchema,
+    needs: ({ body }) => each("service:write", body),
+  }),
+  "instance.set": operation({ ...registration(InstancesSchema), summary: "Adds or replaces instances" }),
+  "instance.delete": operation({
+    summary: "Removes instances",
+    body: jsonBody(InstanceNamesSchema, SERVICES_BODY),
+    reply: WrittenSchema,
+    needs: writesNamed,
+  }),
+  "instance.setMode": operation({
+    summary: "Takes instances out of use, or puts them back",
+    query: WaitQuerySchema,
+    body: jsonBody(ModeChangesSchema, SERVICES_BODY),
+    reply: WrittenSchema.extend({
+      propagation: z.object({ acknowledged: count, pending: listOf(z.string()) }).exactOptional(),
+    }),
+    needs: writesNamed,
+    waitMs: ({ wait }) => wait,
+  }),
+  "check.list": operation({
+    summary: "Returns check results",
+    query: ChecksQuerySchema,
+    reply: ServiceChecksSchema,
+    needs: readsNamed,
+  }),
+  "check.report": operation({
+    summary: "Reports the status of instances",
+    body: jsonBody(ServiceReportsSchema, SERVICES_BODY),
+    reply: z.object({ taken: count.describe("Number of reports.") }),
+    needs: writesNamed,
+  }),
+  "balance.explain": operation({
+    ...chooses,
+    summary: "Chooses instances and returns the reasons",
+    when: ({ explain }) => explain === "1",
+    reply: BalanceExplanationSchema,
+  }),
+  "balance.pickMany": operation({
+    ...chooses,
+    summary: "Chooses distinct instances",
+    when: (query) => query["count"] !== undefined,
+    reply: listOf(InstanceViewSchema),
+  }),
+  "balance.pick": operation({ ...chooses, summary: "Chooses an instance", reply: InstanceViewSchema }),
+};

@@ -1,0 +1,23 @@
+import { leaseNeeds, type Permission } from "../base/permission.ts";
+import { checksOf } from "./instance-checks.ts";
+import { instanceAddress } from "./instance-id.ts";
+import type { InstanceConfig, ServiceConfig } from "./service-schema.ts";
+
+/** What a registration needs, in every API. */
+export function registrationNeeds(services: readonly ServiceConfig[]): Permission[] {
+  return services.flatMap((service): Permission[] => [
+    { right: "service:write", name: service.name },
+    ...service.node.flatMap(({ lease }) => leaseNeeds(lease === undefined ? undefined : Number(lease))),
+    ...(service.node.every((instance) => checksOnlyItself(service, instance)) ? [] : [{ right: "checks" } as const]),
+  ]);
+}
+
+/** True if the checks run no program, and connect to nothing but the address that the users of the instance get. */
+function checksOnlyItself(service: ServiceConfig, instance: InstanceConfig): boolean {
+  const own = instanceAddress(instance);
+  return checksOf(service, instance).every(({ type, url, host, port }) => {
+    if (type === "ttl" || type === "custom") return type === "ttl";
+    const checked = instanceAddress(type === "web" ? { url } : { host, port });
+    return own.host === checked.host && own.port === checked.port;
+  });
+}

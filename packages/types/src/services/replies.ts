@@ -1,0 +1,54 @@
+// A reply can be registered again, so the schemas of a registration describe it. Their output is the stored form.
+
+import { z } from "zod";
+import { count, listOf } from "../schema/reply.ts";
+import type { BalanceExplanation } from "./balance.ts";
+import type { ServiceChecks } from "./checks.ts";
+import { ServiceNodeSchema, ServiceTypeSchema } from "./instance-schema.ts";
+import type { InstanceView, ServiceView } from "./records.ts";
+import { ServiceConfigSchema } from "./service-schema.ts";
+
+export const ServiceViewSchema = ServiceConfigSchema as z.ZodType as z.ZodType<ServiceView>;
+export const InstanceViewSchema = ServiceNodeSchema as z.ZodType as z.ZodType<InstanceView>;
+
+const name = z.string();
+const checkState = z.enum(["passing", "warning", "critical", "unknown"]);
+const observers = listOf(
+  z.object({ node: name, state: checkState, output: z.string(), checks: count, latencyMs: z.number().nullable() }),
+);
+
+export const ServiceChecksSchema: z.ZodType<ServiceChecks> = z.object({
+  name,
+  type: ServiceTypeSchema.optional(),
+  protected: z.boolean(),
+  instances: listOf(
+    z.object({
+      id: name,
+      state: z.enum([...checkState.options, "draining", "maintenance"]),
+      since: z.string().exactOptional().describe("Time of the last status change by checks."),
+      status: z.literal([0, 1]),
+      retained: z.boolean(),
+      observers,
+      checks: listOf(z.object({ id: name, type: ServiceTypeSchema, state: checkState, observers })).exactOptional(),
+    }),
+  ),
+});
+
+export const BalanceExplanationSchema: z.ZodType<BalanceExplanation> = z.object({
+  policy: z.string(),
+  chosen: listOf(InstanceViewSchema),
+  candidates: listOf(
+    z.object({
+      id: name,
+      host: name.nullable(),
+      port: count.nullable(),
+      weight: z.number(),
+      effectiveWeight: z.number(),
+      excluded: z.string().nullable().describe("Why it cannot be chosen."),
+      chosen: count.nullable().describe("Its position among the chosen instances, from 1."),
+      summary: z.string(),
+    }),
+  ),
+  totalWeight: z.number(),
+  draws: listOf(z.string()),
+});

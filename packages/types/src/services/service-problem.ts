@@ -1,0 +1,35 @@
+import type { z } from "zod";
+import { DisterError } from "../base/errors.ts";
+import { FIELD_CHARS_MAX, firstProblem, shortened, shown, valueAt } from "../schema/problem.ts";
+import { instanceAddress, writtenAddress } from "./instance-id.ts";
+
+/**
+ * Like {@link parseOrThrow}, for a body with services: errors also name the service and the instance, for example
+ * `0.node.2.port (service web, instance 10.0.0.7:80)`.
+ */
+export function parseServices<S extends z.ZodType>(schema: S, body: unknown): z.output<S> {
+  const read = schema.safeParse(body);
+  if (read.success) return read.data;
+  const problem = firstProblem(read.error, body, "body");
+  const [service, , instance] = (read.error.issues[0]?.path ?? []).map((step) => Number(step));
+  const name = valueAt(body, [service ?? -1, "name"]);
+  const node = valueAt(body, [service ?? -1, "node", instance ?? -1]);
+  const owners = [typeof name === "string" ? `service ${shown(name)}` : "", instanceName(node)].filter(
+    (one) => one !== "",
+  );
+  const field = owners.length === 0 ? problem.field : `${problem.field} (${owners.join(", ")})`;
+  throw new DisterError("DISTER_ERR_INVALID", { ...problem, field: shortened(field, 2 * FIELD_CHARS_MAX) });
+}
+
+/** Identifies an instance by its id, or by the address from which its id is derived. */
+function instanceName(node: unknown): string {
+  if (typeof node !== "object" || node === null) return "";
+  const { id, ...where } = node as Record<string, unknown>;
+  if (typeof id === "string") return `instance ${shown(id)}`;
+  const { host, port } = instanceAddress({
+    host: typeof where["host"] === "string" ? where["host"] : undefined,
+    port: ["string", "number"].includes(typeof where["port"]) ? String(where["port"]) : undefined,
+    url: typeof where["url"] === "string" ? where["url"] : undefined,
+  });
+  return host === null ? "" : `instance ${shown(writtenAddress(host, port))}`;
+}

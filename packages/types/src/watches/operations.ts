@@ -1,0 +1,64 @@
+import { z } from "zod";
+import type { Permission } from "../base/permission.ts";
+import { MemberSchema } from "../cluster/schemas.ts";
+import { KeyRecordSchema } from "../keys/replies.ts";
+import { LockViewSchema } from "../leases/replies.ts";
+import { operation } from "../schema/operation.ts";
+import { listOf, logid, next } from "../schema/reply.ts";
+import { InstanceViewSchema, ServiceViewSchema } from "../services/replies.ts";
+import type { WatchEvent, WatchQuery } from "./events.ts";
+import { WatchQuerySchema } from "./schemas.ts";
+
+const name = z.string();
+const previous = KeyRecordSchema.nullable()
+  .exactOptional()
+  .describe("With `previous=1`: the record before the change.");
+const service = ServiceViewSchema.nullable();
+const instance = InstanceViewSchema.nullable();
+const EventSchema: z.ZodType<WatchEvent> = z
+  .discriminatedUnion("type", [
+    KeyRecordSchema.extend({ type: z.literal("put"), logid, previous }),
+    z.object({ type: z.enum(["delete", "expire"]), logid, key: name, previous }),
+    z.object({ type: z.literal("service"), logid, name, service, previous: service.exactOptional() }),
+    z.object({ type: z.literal("instance"), logid, name, id: name, instance, previous: instance.exactOptional() }),
+    z.object({ type: z.literal("lock"), logid, name, lock: LockViewSchema.nullable() }),
+    z.object({ type: z.literal("members"), logid, members: listOf(MemberSchema) }),
+    z.object({ type: z.enum(["progress", "compacted"]), logid }),
+  ])
+  .meta({ id: "Event" });
+const events = listOf(EventSchema);
+
+const watches = {
+  query: WatchQuerySchema,
+  needs: ({ query: { target } }: { query: WatchQuery }): Permission[] => {
+    if (target.type === "members") return [{ right: "operate" }];
+    if (target.type === "services") return [{ right: "service:read" }];
+    return [{ right: target.type === "service" ? "service:read" : "kv:read", name: target.name }];
+  },
+};
+
+/** Watches of keys, services, a lock, or the members. */
+export const WATCH_OPERATIONS = {
+  "watch.changes": operation({
+    ...watches,
+    summary: "Returns the next changes",
+    when: ({ wait, from }) => wait !== undefined && from !== undefined,
+    reply: z.union([
+      z.object({ compacted: z.literal(false), events, logid }),
+      z.object({ compacted: z.literal(true), logid }),
+    ]),
+    waitMs: ({ wait = 0 }) => wait,
+  }),
+  "watch.state": operation({
+    ...watches,
+    summary: "Returns a part of the current state as events",
+    when: ({ wait }) => wait !== undefined,
+    reply: z.object({ events, logid, next }),
+  }),
+  "watch.follow": operation({
+    ...watches,
+    summary: "Follows keys, services, a lock, or the members",
+    reply: z.object({ events, logid: logid.exactOptional() }),
+    stream: "events",
+  }),
+};

@@ -119,9 +119,9 @@ describe("a state that differs from that of the other members", () => {
     await api(three.url(different), "POST", "/kv", { key: "right" });
     await three.kill(different, "SIGTERM");
     const db = new DatabaseSync(join(three.slots[different]!.folder, "dister.db", "state.db"));
-    const { records } = db.prepare("SELECT records FROM key_block").get() as { records: Uint8Array };
-    const changed = Buffer.from(Buffer.from(records).toString("latin1").replace("right", "wrong"), "latin1");
-    db.prepare("UPDATE key_block SET records = ?, checksum = ?").run(changed, crc32(changed));
+    const { key, cell } = db.prepare("SELECT key, cell FROM key_block").get() as { key: string; cell: Uint8Array };
+    const changed = Buffer.from(Buffer.from(cell).toString("latin1").replace("right", "wrong"), "latin1");
+    db.prepare("UPDATE key_block SET cell = ?, checksum = ?").run(changed, crc32(changed, crc32(`${key}\0`)));
     db.close();
     three.run(different);
     await three.ready([different]);

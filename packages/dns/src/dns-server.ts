@@ -2,8 +2,8 @@ import { createSocket, type RemoteInfo, type Socket as UdpSocket } from "node:dg
 import { once } from "node:events";
 import { type AddressInfo, createServer, isIPv6, type Server, type Socket } from "node:net";
 import { pipeline } from "node:stream";
-import { setImmediate as nextTurn } from "node:timers/promises";
-import { isDisterError, type Logger, type Rng } from "@dister/types";
+import { TurnScheduler } from "@dister/model";
+import { isDisterError, type Logger, type Rng, type Scheduler } from "@dister/types";
 import { systemClock } from "@dister/types/system";
 import { decodeQuery, encodeReply, QUERY_BYTES_MAX, RCODE } from "./message.ts";
 import { type DnsBackend, Zone, type ZoneOptions } from "./zone.ts";
@@ -12,6 +12,8 @@ export interface DnsComponents {
   readonly backend: DnsBackend;
   readonly rng: Pick<Rng, "next">;
   readonly logger: Logger;
+  /** Default: one of its own. */
+  readonly scheduler?: Scheduler;
 }
 
 export interface DnsOptions extends ZoneOptions {
@@ -33,6 +35,7 @@ const LENGTH_BYTES = 2;
 export class DnsServer {
   readonly #components: DnsComponents;
   readonly #options: DnsOptions;
+  readonly #scheduler: Scheduler;
   readonly #zone: Zone;
   readonly #tcp: Server;
   readonly #connections = new Set<Socket>();
@@ -42,6 +45,7 @@ export class DnsServer {
   constructor(components: DnsComponents, options: DnsOptions) {
     this.#components = components;
     this.#options = options;
+    this.#scheduler = components.scheduler ?? new TurnScheduler(systemClock);
     this.#zone = new Zone({ ...components, clock: systemClock }, options);
     this.#tcp = createServer({ allowHalfOpen: true, noDelay: true }, (socket) => this.#accept(socket));
   }
@@ -103,7 +107,7 @@ export class DnsServer {
     pipeline(this.#replies(socket), socket, () => this.#connections.delete(socket.destroy()));
   }
 
-  /** One reply per turn of the event loop, and only while the client reads them. */
+  /** Replies only while the client reads them. */
   async *#replies(socket: Socket): AsyncGenerator<Buffer> {
     let received = Buffer.alloc(0);
     for await (const chunk of socket.iterator({ destroyOnReturn: false })) {
@@ -116,7 +120,7 @@ export class DnsServer {
         if (reply === undefined) return;
         yield Buffer.concat([Buffer.of(reply.length >> 8, reply.length & 0xff), reply]);
         received = received.subarray(end);
-        await nextTurn();
+        if (this.#scheduler.isBusy) await this.#scheduler.next();
       }
     }
   }

@@ -5,11 +5,12 @@
  *     node --conditions=@dister/source bench/metrics.ts [writes] [concurrency]
  */
 
+import { TurnScheduler } from "@dister/model";
 import { RaftNode } from "@dister/raft";
 import { encodeCommand, openStore } from "@dister/store";
 import { MemoryLogStore, MemoryNetwork, SeededRng } from "@dister/testing";
 import { type CommandOutcome, type Member, membershipOf, NO_LOGGER } from "@dister/types";
-import { systemClock as clock, systemRng as rng } from "@dister/types/system";
+import { systemClock as clock, systemRng as rng, systemClock } from "@dister/types/system";
 import { ClusterEventReporter } from "../src/features/admin/cluster-event-reporter.ts";
 import { InstrumentedLog } from "../src/metrics/instrumented-log.ts";
 import { Metrics } from "../src/metrics/metrics.ts";
@@ -23,18 +24,21 @@ const ports = { raft: 1, repl: 2, api: 3 };
 const member: Member = { id, name: "n1", role: 0, voter: true, address: { host: "127.0.0.1", ports } };
 
 function reporting(): { metrics: Metrics; reporter: ClusterEventReporter } {
-  const metrics = new Metrics({
-    status: () => null,
-    notReady: () => undefined,
-    keyCount: () => 0,
-    stateBytes: () => 0,
-    peersUp: () => 0,
-    openRequests: () => 0,
-    host: undefined,
-    services: () => [],
-    checks: () => null,
-    latenciesMs: () => [],
-  });
+  const metrics = new Metrics(
+    {
+      status: () => null,
+      notReady: () => undefined,
+      keyCount: () => 0,
+      stateBytes: () => 0,
+      peersUp: () => 0,
+      openRequests: () => 0,
+      host: undefined,
+      services: () => [],
+      checks: () => null,
+      latenciesMs: () => [],
+    },
+    new TurnScheduler(systemClock),
+  );
   const peers = { call: () => Promise.reject(new Error("no peer")) };
   return { metrics, reporter: new ClusterEventReporter({ self: id, clock, logger: NO_LOGGER, peers, metrics }) };
 }

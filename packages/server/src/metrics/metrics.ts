@@ -1,16 +1,10 @@
 import { createHistogram } from "node:perf_hooks";
-import { setImmediate } from "node:timers/promises";
 import type { ChangeReason, CoreStatus, SnapshotTransfer } from "@dister/raft";
+import type { Scheduler } from "@dister/types";
 import { Counter, Gauge, Registry } from "prom-client";
 import { hostGauges, type MetricsSource, peerGauges, raftGauges } from "./gauges.ts";
 import { Histogram, type Series } from "./histogram.ts";
-import {
-  checkMetrics,
-  instanceCountsText,
-  latencyGauges,
-  type ServiceMetricsSource,
-  serviceGauges,
-} from "./service-gauges.ts";
+import { checkMetrics, latencyGauges, type ServiceMetricsSource, serviceGauges } from "./service-gauges.ts";
 
 export type { MetricsSource } from "./gauges.ts";
 
@@ -40,7 +34,7 @@ const REASON_LABELS: Readonly<Record<ChangeReason, string>> = {
 /** Prometheus metrics of a node. Their names are a public interface, see docs/reference/metrics.md. */
 export class Metrics {
   readonly registry: Registry = new Registry();
-  readonly #source: ServiceMetricsSource;
+  readonly #scheduler: Scheduler;
   readonly #counters: ReturnType<typeof countersOf>;
   readonly #histograms = histogramsOf();
   readonly #times = {
@@ -56,8 +50,8 @@ export class Metrics {
   #term = 0;
   #text: Promise<string> | undefined;
 
-  constructor(source: MetricsSource & ServiceMetricsSource) {
-    this.#source = source;
+  constructor(source: MetricsSource & ServiceMetricsSource, scheduler: Scheduler) {
+    this.#scheduler = scheduler;
     this.#counters = countersOf(this.registry);
     raftGauges(this.registry, source);
     peerGauges(this.registry, source);
@@ -78,7 +72,7 @@ export class Metrics {
   }
 
   /**
-   * Text of all metrics in the Prometheus format. Each metric is collected in its own turn of the event loop, and
+   * Text of all metrics in the Prometheus format. They are collected in slices, and
    * concurrent calls share the result.
    */
   text(): Promise<string> {
@@ -89,10 +83,10 @@ export class Metrics {
   }
 
   async #collect(): Promise<string> {
-    const texts = [await instanceCountsText(this.#source)];
+    const texts: string[] = [];
     for (const { name } of this.registry.getMetricsAsArray()) {
       texts.push(await this.registry.getSingleMetricAsString(name));
-      await setImmediate();
+      if (this.#scheduler.isBusy) await this.#scheduler.next();
     }
     for (const histogram of Object.values(this.#histograms)) texts.push(histogram.text());
     return `${texts.join("\n\n")}\n`;

@@ -2,7 +2,7 @@ import { LIMITS, type Service } from "@dister/types";
 import { Registry } from "prom-client";
 import { describe, expect, it } from "vitest";
 import { serviceOf } from "../../test/service-of.ts";
-import { type CheckStats, checkMetrics, instanceCountsText, latencyGauges, serviceGauges } from "./service-gauges.ts";
+import { type CheckStats, checkMetrics, latencyGauges, serviceGauges } from "./service-gauges.ts";
 
 async function exported(
   services: readonly Service[],
@@ -18,7 +18,7 @@ async function exported(
   serviceGauges(registry, source);
   checkMetrics(registry, source);
   latencyGauges(registry, source);
-  return `${await instanceCountsText(source)}\n${await registry.metrics()}`;
+  return registry.metrics();
 }
 
 function web(ids: readonly string[], name = "web"): Service {

@@ -1,4 +1,3 @@
-import { setImmediate } from "node:timers/promises";
 import { stateOf } from "@dister/model";
 import { type InstanceState, LIMITS, type Service } from "@dister/types";
 import { Counter, Gauge, type Registry } from "prom-client";
@@ -28,8 +27,6 @@ export interface ServiceMetricsSource {
 }
 
 const MS_PER_SECOND = 1_000;
-/** Services whose metrics are collected in one turn of the event loop, in about 1 ms. */
-const SERVICES_PER_TURN = 100;
 /** Every state has a series, also without instances, because alerts cannot compare a missing series. */
 const NO_INSTANCES: Readonly<Record<InstanceState, number>> = {
   passing: 0,
@@ -40,25 +37,24 @@ const NO_INSTANCES: Readonly<Record<InstanceState, number>> = {
   maintenance: 0,
 };
 
-/** The largest metric as text: the registry would format its 6,000 series in one turn, in 14 ms. */
-export async function instanceCountsText(source: Pick<ServiceMetricsSource, "services">): Promise<string> {
-  const name = "dister_service_instances";
-  const lines = [`# HELP ${name} Instances of a service by state.`, `# TYPE ${name} gauge`];
-  for (const [at, service] of source.services().slice(0, LIMITS.metricServicesMax).entries()) {
-    if (at % SERVICES_PER_TURN === 0) await setImmediate();
-    const counts = { ...NO_INSTANCES };
-    for (const instance of service.node) counts[stateOf(instance)] += 1;
-    // Names of services have no character that a label must escape.
-    for (const [state, count] of Object.entries(counts))
-      lines.push(`${name}{service="${service.name}",state="${state}"} ${count}`);
-  }
-  return lines.join("\n");
-}
-
-/** Other gauges of each service, from the local state. */
+/** Gauges of each service, from the local state. */
 export function serviceGauges(registry: Registry, source: ServiceMetricsSource): void {
   const registers = [registry];
   const shown = (): readonly Service[] => source.services().slice(0, LIMITS.metricServicesMax);
+  new Gauge({
+    name: "dister_service_instances",
+    help: "Instances of a service by state.",
+    labelNames: ["service", "state"],
+    registers,
+    collect() {
+      this.reset();
+      for (const { name: service, node } of shown()) {
+        const counts = { ...NO_INSTANCES };
+        for (const instance of node) counts[stateOf(instance)] += 1;
+        for (const [state, count] of Object.entries(counts)) this.set({ service, state }, count);
+      }
+    },
+  });
   new Gauge({
     name: "dister_service_protected",
     help: "1 while critical instances of a service stay in use during a mass failure.",
@@ -88,12 +84,11 @@ export function latencyGauges(registry: Registry, source: ServiceMetricsSource):
     help: "Smoothed time of the successful checks of an instance, on the leader.",
     labelNames: ["service", "instance"],
     registers,
-    async collect() {
+    collect() {
       this.reset();
       let shown = 0;
       omitted = 0;
-      for (const [at, service] of source.services().entries()) {
-        if ((at + 1) % SERVICES_PER_TURN === 0) await setImmediate();
+      for (const service of source.services()) {
         // Omitted instances are only counted. Reading the latencies of ten thousand would block the event loop.
         const latenciesMs = shown < LIMITS.metricInstancesMax ? source.latenciesMs(service) : null;
         service.node.forEach(({ id }, position) => {

@@ -65,18 +65,21 @@ export class ClientNode {
     this.#clock = clock;
     const cache = new KeyCache(options.cacheBytes);
     const registry = new Registry();
-    this.metrics = new Metrics({
-      status: () => null,
-      notReady: () => this.notReady,
-      keyCount: () => cache.size,
-      stateBytes: () => cache.bytes,
-      peersUp: () => this.#servers.connected.length,
-      openRequests: () => this.#dispatcher.openCount,
-      host: components.host,
-      services: () => registry.all(),
-      checks: () => null,
-      latenciesMs: () => [],
-    });
+    this.metrics = new Metrics(
+      {
+        status: () => null,
+        notReady: () => this.notReady,
+        keyCount: () => cache.size,
+        stateBytes: () => cache.bytes,
+        peersUp: () => this.#servers.connected.length,
+        openRequests: () => this.#dispatcher.openCount,
+        host: components.host,
+        services: () => registry.all(),
+        checks: () => null,
+        latenciesMs: () => [],
+      },
+      scheduler,
+    );
     this.#slowness = new SlownessMonitor({ clock, logger, onDelay: (ms) => this.metrics.eventLoopDelayed(ms / 1_000) });
     const peers = new Peers({
       rpc: components.rpc,

@@ -161,18 +161,21 @@ export class MemberNode {
   }
 
   #makeMetrics(parts: NodeComponents): Metrics {
-    return new Metrics({
-      status: () => this.#member.status,
-      notReady: () => this.notReady,
-      keyCount: () => parts.state.kvCount(),
-      stateBytes: () => parts.state.stateBytes(),
-      peersUp: () => this.#peersUp(),
-      openRequests: () => this.#api.dispatcher.openCount,
-      host: parts.host,
-      services: () => (this.#member.isRemoved ? [] : parts.state.services()),
-      checks: () => this.#member.current?.health.stats() ?? null,
-      latenciesMs: (service) => this.#member.current?.health.latenciesOf(service) ?? [],
-    });
+    return new Metrics(
+      {
+        status: () => this.#member.status,
+        notReady: () => this.notReady,
+        keyCount: () => parts.state.kvCount(),
+        stateBytes: () => parts.state.stateBytes(),
+        peersUp: () => this.#peersUp(),
+        openRequests: () => this.#api.dispatcher.openCount,
+        host: parts.host,
+        services: () => (this.#member.isRemoved ? [] : parts.state.services()),
+        checks: () => this.#member.current?.health.stats() ?? null,
+        latenciesMs: (service) => this.#member.current?.health.latenciesOf(service) ?? [],
+      },
+      parts.scheduler,
+    );
   }
 
   /**

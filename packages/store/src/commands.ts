@@ -1,8 +1,8 @@
 import { type Authorization, type Command, DisterError, LIMITS, type StampedCommand } from "@dister/types";
 import { ACCESS_COMMANDS } from "./access/commands.ts";
-import { TOKEN_ID } from "./access/table.ts";
+import { TOKEN_ID_BYTES } from "./access/table.ts";
 import { ByteReader, BytesError, ByteWriter, InvalidValue } from "./codec/bytes.ts";
-import { chars, TIME_BYTES, time, uint } from "./codec/codec.ts";
+import { chars, TIME_BYTES, text, time, uint } from "./codec/codec.ts";
 import { optional, struct, union } from "./codec/composite.ts";
 import type { CommandDefinition, CommandDefinitions, Growth } from "./core/command.ts";
 import { KEY_COMMANDS } from "./keys/commands.ts";
@@ -38,7 +38,7 @@ const STAMPED_COMMAND = struct<StampedCommand>({
   timeMs: time,
   wallMs: time,
   requestId: chars(LIMITS.requestIdCharsMax),
-  authorization: optional(struct<Authorization>({ token: TOKEN_ID, rulesIndex: uint() })),
+  authorization: optional(struct<Authorization>({ token: text(0, TOKEN_ID_BYTES), rulesIndex: uint() })),
   command: union<Command>(COMMANDS),
 });
 

@@ -90,3 +90,18 @@ test("tokens, roles, and the owners of leases survive a restart and a snapshot",
     expect([...copy.leases()]).toMatchObject([{ owner: "user-a" }]);
   }
 });
+
+test.each([
+  ["has expired", 999],
+  ["will expire", 1_001],
+])("a token that %s does not count as the remaining admin", async (_when, expiresMs) => {
+  const store = await open();
+  const admins: Command = { type: "roleSet", role: { name: "r", rules: ["admin"] } };
+  for (const command of [admins, add("root", { rules: [], roles: ["r"] }), add("b", { expiresMs })]) {
+    expect(await run(store, command)).toBe(1);
+  }
+  expect(await run(store, { type: "tokenDelete", ids: ["root"] })).toBe("DISTER_ERR_CONFLICT");
+  expect(await run(store, ROLE)).toBe("DISTER_ERR_CONFLICT");
+  await run(store, add("c"));
+  expect(await run(store, { type: "tokenDelete", ids: ["root"] })).toBe(1);
+});

@@ -1,3 +1,4 @@
+import { ENTRY_KIND, type LogEntry } from "@dister/types";
 import { expect, test } from "vitest";
 import { commandEntry, open, setEntry, transfer } from "./harness.ts";
 
@@ -27,4 +28,28 @@ test("digests depend on the settings of a service without instances", async () =
     await expect.poll(() => store.digests()).toHaveLength(1);
   }
   expect(stores[0]!.digests()).not.toEqual(stores[1]!.digests());
+});
+
+/** Two histories that differ only in one table. Their first entry creates the lease 10,001. */
+const lock = (value: string) => ({ type: "lock", name: "l", lease: 10_001, value, delayMs: 0, waits: true }) as const;
+const DIFFERENCES: [table: string, entriesOf: (text: string) => LogEntry[]][] = [
+  ["leases", (name) => [commandEntry(2, { type: "leaseAdd", lease: { ttlMs: 0, name } })]],
+  ["locks", (value) => [commandEntry(2, { type: "txn", compare: [], then: [lock(value)], else: [] })]],
+  ["earlier versions", (value) => [setEntry(2, ["k", value]), setEntry(3, ["k", "same"])]],
+  ["request ids", (requestId) => [commandEntry(2, { type: "kvDelete", keys: [] }, { requestId })]],
+  ["roles", (name) => [commandEntry(2, { type: "roleSet", role: { name, rules: [] } })]],
+];
+
+test.each(DIFFERENCES)("digests depend on %s", async (_table, entriesOf) => {
+  const hashes: number[] = [];
+  for (const text of ["a", "a", "b"]) {
+    const store = await open();
+    await store.apply([commandEntry(1, { type: "leaseAdd", lease: { ttlMs: 0 } }), ...entriesOf(text)]);
+    for (let index = store.applied().index + 1; index <= 256; index++) {
+      await store.apply([{ index, term: 1, r: 0, kind: ENTRY_KIND.empty, payload: new Uint8Array() }]);
+    }
+    await expect.poll(() => store.digests()).toHaveLength(1);
+    hashes.push(store.digests()[0]!.hash);
+  }
+  expect(hashes.map((hash) => hash === hashes[0])).toEqual([true, true, false]);
 });

@@ -12,8 +12,8 @@ export interface AccessState {
 
 const ONLY_ROW = 0;
 
-/** Empty in an authorization without a token. */
-export const TOKEN_ID: Codec<string> = text(0, 16);
+export const TOKEN_ID_BYTES = 16;
+export const TOKEN_ID: Codec<string> = text(1, TOKEN_ID_BYTES);
 
 /** A right, and a prefix whose UTF-16 units have at most three bytes each. */
 const RULES = list(text(1, 3 * LIMITS.keyBytesMax) as Codec<Rule>, LIMITS.rulesMax);

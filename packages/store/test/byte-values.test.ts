@@ -1,0 +1,32 @@
+import { type Command, LIMITS, type PutOperation } from "@dister/types";
+import { expect, test } from "vitest";
+import { commandEntry, open, transfer } from "./harness.ts";
+import { temporaryFolder } from "./temporary-folder.ts";
+
+const base64Of = (bytes: number): string => Buffer.alloc(bytes, 0xff).toString("base64");
+const put = (given: Pick<PutOperation, "value" | "encoding">): Command => ({
+  type: "txn",
+  compare: [{ field: "value", name: "k", is: "!=", to: given.value }],
+  then: [{ type: "put", key: "k", ...given }],
+  else: [],
+});
+
+test("the largest value of bytes is stored, also as an earlier version, and survives a restart and a snapshot", async () => {
+  const path = temporaryFolder().file("state.db");
+  const [store, copy] = [await open(path), await open()];
+  const values = [LIMITS.valueBytesMax, LIMITS.valueBytesMax - 1].map(base64Of);
+  await store.apply(values.map((value, at) => commandEntry(at + 1, put({ value, encoding: "base64" }))));
+  await transfer(store, copy);
+  await store.close();
+  for (const other of [copy, await open(path)]) {
+    const stored = [...other.kvVersions("k"), other.kv("k")!];
+    expect(stored.map(({ value }) => Buffer.byteLength(value, "base64"))).toEqual([1_048_576, 1_048_575]);
+  }
+});
+
+test.each<[string, Pick<PutOperation, "value" | "encoding">]>([
+  ["bytes", { value: base64Of(LIMITS.valueBytesMax + 1), encoding: "base64" }],
+  ["text", { value: "x".repeat(LIMITS.valueBytesMax + 1) }],
+])("a value of %s that is one byte too long is rejected", (_kind, given) => {
+  expect(() => commandEntry(1, put(given))).toThrow("then[0].value: got 1048577 bytes, expected 0 to 1048576 bytes");
+});

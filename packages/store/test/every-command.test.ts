@@ -1,0 +1,151 @@
+import { type Command, type DisterError, INSTANCE_MODES, LIMITS, type Rule, type StampedCommand } from "@dister/types";
+import fc from "fast-check";
+import { expect, test } from "vitest";
+import type { Variant } from "../src/codec/composite.ts";
+import { decodeCommand, encodeCommand, stateHash } from "../src/index.ts";
+import { someService } from "./check.ts";
+import { commandEntry, open, transfer } from "./harness.ts";
+
+/** Mostly one of the usual values, and sometimes one at or beyond a limit. */
+const mostly = <T>(usual: readonly T[], extreme: readonly T[]): fc.Arbitrary<T> =>
+  fc.oneof({ weight: 9, arbitrary: fc.constantFrom(...usual) }, { weight: 1, arbitrary: fc.constantFrom(...extreme) });
+const few = <T>(element: fc.Arbitrary<T>) => fc.array(element, { maxLength: 3 });
+const around = (limit: number): number[] => [limit, limit + 1];
+
+const LENGTHS = [16, LIMITS.nameCharsMax, LIMITS.instanceIdCharsMax, LIMITS.keyBytesMax].flatMap(around);
+const text = mostly(
+  ["a", "b", "é\u{1F600}", "__proto__"],
+  ["", "\0", "\uD800", "é".repeat(600), "\u{1F600}".repeat(200), ...LENGTHS.map((length) => "x".repeat(length))],
+);
+/** 10,001 is the lease that the first entry of a test creates. */
+const number = mostly([0, 1, 10_001], [-1, 0.5, Number.NaN, ...around(LIMITS.leaseTtlMsMax), ...around(2 ** 53 - 1)]);
+const rules = few(fc.oneof(fc.constant("admin"), text)) as fc.Arbitrary<Rule[]>;
+const instance = { service: text, id: text };
+const services = few(text.map((name) => someService(name, [1, 2])));
+const is = fc.constantFrom("=", "!=", "<", ">");
+
+const comparison = fc.oneof(
+  fc.record({ field: fc.constant("value"), name: text, is, to: text }),
+  fc.record({ field: fc.constantFrom("version", "lease", "token", "delay", "count"), name: text, is, to: number }),
+);
+const putOptions = {
+  encoding: fc.constant("base64"),
+  flags: mostly(["0", "18446744073709551615"], ["", "01", "-1", "1".repeat(21)]),
+  lockIndex: number,
+  lease: number,
+};
+const operations = few(
+  fc.oneof(
+    fc.record(
+      { type: fc.constant("put"), key: text, value: text, ...putOptions },
+      { requiredKeys: ["type", "key", "value"] },
+    ),
+    fc.record({ type: fc.constantFrom("delete", "get"), key: text }),
+    fc.record({ type: fc.constant("deletePrefix"), prefix: text }),
+    fc.record({
+      type: fc.constant("lock"),
+      name: text,
+      lease: number,
+      value: text,
+      delayMs: number,
+      waits: fc.boolean(),
+    }),
+    fc.record({ type: fc.constant("unlock"), name: text, lease: number }),
+  ),
+);
+const leaseOptions = {
+  name: text,
+  keepsKeys: fc.constant(true),
+  lockDelayMs: number,
+  member: text,
+  instances: few(fc.record(instance)),
+};
+
+/** A new type of command does not compile without an entry. */
+const FIELDS: { readonly [Type in Command["type"]]: fc.Arbitrary<Variant<Command, Type>> } = {
+  kvSet: fc.record({ pairs: few(fc.tuple(text, text)) }),
+  kvDelete: fc.record({ keys: few(text) }),
+  txn: fc.record(
+    { compare: few(comparison), then: operations, else: operations, ttlMs: number },
+    { requiredKeys: ["compare", "then", "else"] },
+  ),
+  leaseAdd: fc.record({ lease: fc.record({ ttlMs: number, ...leaseOptions }, { requiredKeys: ["ttlMs"] }) }),
+  leaseEnd: fc.record({ leases: few(number), isExpiry: fc.boolean() }),
+  serviceSet: fc.record({ services }),
+  serviceDelete: fc.record({ names: few(text) }),
+  serviceStatus: fc.record({
+    changes: few(fc.record({ ...instance, definedIndex: number, status: fc.constantFrom(0, 1, null) })),
+  }),
+  instanceSet: fc.record({ services }),
+  instanceDelete: fc.record({ instances: few(fc.record(instance)) }),
+  instanceMode: fc.record({ changes: few(fc.record({ ...instance, mode: fc.constantFrom(...INSTANCE_MODES) })) }),
+  tokenAdd: fc.record({
+    token: fc.record({ id: text, hash: text, name: text, rules, roles: few(text), expiresMs: number }),
+    isFirst: fc.boolean(),
+  }),
+  tokenDelete: fc.record({ ids: few(text) }),
+  roleSet: fc.record({ role: fc.record({ name: text, rules }) }),
+  roleDelete: fc.record({ names: few(text) }),
+};
+
+const TYPES = Object.keys(FIELDS) as Command["type"][];
+const commandOf = (type: Command["type"]) =>
+  (FIELDS[type] as fc.Arbitrary<object>).map((fields) => ({ type, ...fields }) as Command);
+const stamp = (command: Command): StampedCommand => ({ requestId: "r", timeMs: 1, wallMs: 2, command });
+
+/** Undefined for a command that is rejected as it must be. */
+function encoded(command: Command): Uint8Array | undefined {
+  try {
+    return encodeCommand(stamp(command));
+  } catch (error) {
+    expect(error).toMatchObject({ code: "DISTER_ERR_INVALID" });
+    expect((error as DisterError).details["field"]).toMatch(/^command\.\w+/);
+    return undefined;
+  }
+}
+
+test.each(TYPES)("a command %s is rejected with its field, or is equal after encoding and decoding", (type) => {
+  const results = new Set<string>();
+  fc.assert(
+    fc.property(commandOf(type), (command) => {
+      const payload = encoded(command);
+      results.add(payload === undefined ? "rejected" : "encoded");
+      if (payload !== undefined) expect(decodeCommand(payload)).toEqual(stamp(command));
+    }),
+    { numRuns: 2_000 },
+  );
+  expect([...results].sort()).toEqual(["encoded", "rejected"]);
+});
+
+test("all commands that encode can be applied, and the state after them can be saved and restored", async () => {
+  await fc.assert(
+    fc.asyncProperty(fc.array(fc.oneof(...TYPES.map(commandOf)), { minLength: 100 }), async (commands) => {
+      const [store, copy] = [await open(), await open()];
+      const valid: Command[] = [{ type: "leaseAdd", lease: { ttlMs: 0 } }, ...commands.filter(encoded)];
+      await store.apply(valid.map((command, at) => commandEntry(at + 1, command)));
+      await transfer(store, copy);
+      expect(await stateHash(copy)).toBe(await stateHash(store));
+    }),
+    { numRuns: 30 },
+  );
+});
+
+test.each<[field: string, command: Command]>([
+  ["command.ttlMs", { type: "txn", compare: [], then: [], else: [], ttlMs: LIMITS.leaseTtlMsMax + 1 }],
+  [
+    "command.then[0].prefix",
+    { type: "txn", compare: [], then: [{ type: "deletePrefix", prefix: "\uD800" }], else: [] },
+  ],
+  [
+    "command.pairs[1].key",
+    {
+      type: "kvSet",
+      pairs: [
+        ["a", ""],
+        ["", ""],
+      ],
+    },
+  ],
+])("the error for an invalid %s names this field", (field, command) => {
+  expect(() => encodeCommand(stamp(command))).toThrow(`invalid ${field}: got`);
+});

@@ -36,8 +36,8 @@ export class BackupCheck {
     if (bytes.length < BACKUP.fixedBytes) return;
     if (bytes.toString("latin1", 0, BACKUP.magic.length) !== BACKUP.magic) throw refusal("it is not a dister backup");
     const format = bytes.readUInt32BE(8);
-    if (format < 1 || format > BACKUP.format) {
-      throw refusal(`unsupported format: got ${format}, expected 1 to ${BACKUP.format}`);
+    if (format !== BACKUP.format) {
+      throw refusal(`unsupported format: got ${format}, expected ${BACKUP.format}`);
     }
     const length = bytes.readUInt32BE(12);
     if (length > BACKUP.headBytesMax) throw refusal("its head is damaged");

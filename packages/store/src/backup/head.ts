@@ -33,8 +33,8 @@ export function backupHeadLength(bytes: Buffer): number | undefined {
   if (!magic.equals(MAGIC.subarray(0, magic.length))) throw snapshotError("not a dister backup");
   if (bytes.length < BACKUP.fixedBytes) return undefined;
   const format = bytes.readUInt32BE(8);
-  if (format < 1 || format > BACKUP.format) {
-    throw snapshotError(`unsupported format ${format}, expected 1 to ${BACKUP.format}`);
+  if (format !== BACKUP.format) {
+    throw snapshotError(`unsupported format ${format}, expected ${BACKUP.format}`);
   }
   const length = bytes.readUInt32BE(12);
   if (length > BACKUP.headBytesMax) throw snapshotError(`damaged head: invalid length ${length}`);

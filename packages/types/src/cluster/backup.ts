@@ -4,8 +4,8 @@ const KIB = 1024;
 export const BACKUP = Object.freeze({
   /** The first eight bytes of every backup. */
   magic: "DISTERBK",
-  /** Format of new backups; all formats from 1 to this one can be read. */
-  format: 2,
+  /** The only format that is written and read; earlier ones were never released. */
+  format: 3,
   /** Magic, format, and length of the head's text. */
   fixedBytes: 16,
   /** Text of the head; the membership is its largest part. */

@@ -46,7 +46,7 @@ test("the owner of a key is its first writer with a token, and each version has 
   for (const other of [copy, await open(path)]) expect(namesOf(other, "k")).toEqual(expected);
 });
 
-test("a key that outlives its lease keeps its owner, and a restart tells leased keys from others", async () => {
+test("a key that outlives its lease keeps its owner, and a restart finds the keys of a lease", async () => {
   const path = temporaryFolder().file("state.db");
   const first = await withTokens(path);
   const lease = await run(first, { type: "leaseAdd", lease: { ttlMs: 0, keepsKeys: true } }, "bob");

@@ -4,7 +4,7 @@ import { type Command, DisterError, type ErrorCode, type Member, membershipOf } 
 import { describe, expect, it } from "vitest";
 import { type Answer, Bench, COMMAND, HOLD_MS, LOG_TIME_MS, OTHER, SELF } from "../../test/gateway-bench.ts";
 import { encodeBatch } from "./forwarded-writes.ts";
-import { LATE_REPLY_MS } from "./gateway.ts";
+import { RETRY_MS } from "./retry.ts";
 
 function failing(code: ErrorCode, times: number, then: Answer, details = {}): Answer {
   return (attempt, stamped) => (attempt <= times ? new DisterError(code, details) : then(attempt, stamped));
@@ -249,12 +249,13 @@ describe("a write", () => {
     bench.outcomes.set("r1", {
       logId: 1,
       changed: 0,
-      error: { code: "DISTER_ERR_INVALID", message: "no", details: {} },
+      error: { code: "DISTER_ERR_INVALID", message: "no", details: { field: "key" } },
     });
     bench.answer = () => 7;
     expect(await bench.run(bench.gateway.write(COMMAND, "r1"))).toMatchObject({
       code: "DISTER_ERR_INVALID",
       message: "no",
+      details: { field: "key" },
     });
   });
 });
@@ -295,7 +296,7 @@ describe("a forwarded write", () => {
     expect(bench.attempts.map(({ stamped }) => stamped.requestId)).toEqual(["old", "new"]);
   });
 
-  it("is acknowledged when this node has applied it, and not repeated if the reply is lost afterwards", async () => {
+  it("that this node has applied is acknowledged and not repeated if its reply is lost", async () => {
     const bench = new Bench();
     bench.leader = OTHER;
     bench.answer = () => 7;
@@ -307,13 +308,13 @@ describe("a forwarded write", () => {
       [5, "S~1~1"],
       [10, "S~2~1"],
     ] as const) {
-      bench.clock.setTimer(atMs, () => {
-        bench.apply(requestId);
-        bench.gateway.entriesApplied();
-      });
+      bench.clock.setTimer(atMs, () => bench.apply(requestId));
     }
     const writes = Promise.all([bench.gateway.write(COMMAND), bench.gateway.write(COMMAND)]);
-    expect([await bench.run(writes), bench.clock.nowMs()]).toMatchObject([[{ changed: 1 }, { changed: 1 }], 10]);
+    expect([await bench.run(writes), bench.clock.nowMs()]).toMatchObject([
+      [{ changed: 1 }, { changed: 1 }],
+      50 + RETRY_MS,
+    ]);
     await bench.run(sleep(bench.clock, HOLD_MS));
     expect(bench.attempts).toHaveLength(2);
   });
@@ -324,20 +325,7 @@ describe("a forwarded write", () => {
     bench.outcomes.set("daily", { logId: 10_001, changed: 5 });
     bench.answer = () => 7;
     bench.replied = () => sleep(bench.clock, 50).then(() => void bench.apply("daily"));
-    bench.clock.setTimer(5, () => bench.gateway.entriesApplied());
     expect(await bench.run(bench.gateway.write(COMMAND, "daily"))).toEqual({ logId: 70_001, changed: 1 });
-  });
-
-  it.each([
-    ["that is applied", "T~1~1", undefined, LATE_REPLY_MS],
-    ["without a number", "plain", undefined, 0],
-    ["that is refused by the state machine", "T~1~1", 7, 0],
-    ["that is not appended", "T~1~1", new DisterError("DISTER_ERR_BUSY"), 0],
-  ])("%s gets its reply late only if the caller does not need it", async (_name, requestId, answer, delayMs) => {
-    const bench = new Bench();
-    if (answer !== undefined) bench.answer = () => answer;
-    await bench.run(forward(bench, encodeCommand({ requestId, timeMs: 0, wallMs: 0, command: COMMAND })));
-    expect(bench.clock.nowMs()).toBe(delayMs);
   });
 
   it("that is incomplete is rejected", async () => {

@@ -1,4 +1,4 @@
-import { type OpenRequest, parseRequestId, RequestNumbers, sleep, storedRequestId } from "@dister/model";
+import { type OpenRequest, RequestNumbers, sleep, storedRequestId } from "@dister/model";
 import type { RaftNode } from "@dister/raft";
 import {
   commandGrowth,
@@ -69,9 +69,6 @@ type GatewayRaft = Pick<
   "leader" | "proposeAll" | "whenApplied" | "readBarrier" | "membership"
 >;
 
-/** Maximum delay of a reply that its caller needs only to end its call. Such replies share one packet. */
-export const LATE_REPLY_MS = 20;
-
 /**
  * Accepts reads and writes on any node. Writes are forwarded to the leader and acknowledged when this node has applied
  * them, so that clients read their own writes. Retries have the same request id, which the state machine applies only
@@ -93,9 +90,6 @@ export class Gateway {
   readonly #options: GatewayOptions;
   /** Writes of this turn. */
   #queue: OpenWrite[] = [];
-  /** Forwarded batches without a result, and the functions that complete them. */
-  readonly #forwarded = new Map<Batch, (results: Result[]) => void>();
-  #lateReplies: Promise<void> | undefined;
   /** The barrier for the reads of this turn, until it starts. */
   #nextBarrier: Promise<void> | undefined;
 
@@ -203,41 +197,8 @@ export class Gateway {
     }
   }
 
-  /** Resolves with the log index or the error of each write when this node has applied them, usually before the reply. */
-  #forward(leader: NodeId, batch: Batch): Promise<Result[]> {
-    return new Promise((resolve, reject) => {
-      this.#forwarded.set(batch, resolve);
-      void this.#callLeader(leader, batch)
-        .then(resolve, reject)
-        .then(() => this.#forwarded.delete(batch));
-    });
-  }
-
-  /** Call this when this node has applied entries. */
-  entriesApplied(): void {
-    for (const [batch, resolve] of this.#forwarded) {
-      const indexes = this.#appliedIndexes(batch.writes);
-      if (indexes === undefined) continue;
-      this.#forwarded.delete(batch);
-      resolve(indexes);
-    }
-  }
-
-  /**
-   * Returns the log indexes of writes if the state has all their outcomes. A request id without a number does not count,
-   * because its outcome can be that of an earlier write, which is about to expire.
-   */
-  #appliedIndexes(writes: readonly Write[]): number[] | undefined {
-    const indexes: number[] = [];
-    for (const { requestId, authorization } of writes) {
-      const outcome = this.#state.outcome(storedRequestId(requestId, authorization));
-      if (outcome === undefined || parseRequestId(requestId).number === 0) return undefined;
-      indexes.push(logIdIndex(outcome.logId));
-    }
-    return indexes;
-  }
-
-  async #callLeader(leader: NodeId, { payloads }: Batch): Promise<Result[]> {
+  /** Resolves with the log index or the error of each write when this node has applied them. */
+  async #forward(leader: NodeId, { payloads }: Batch): Promise<Result[]> {
     let results: Result[];
     try {
       const reply = await this.#peers.call(leader, "propose", encodeBatch(payloads));
@@ -301,22 +262,12 @@ export class Gateway {
   /** Handles a batch of writes from another node. They are not forwarded again. */
   async proposeForPeer(body: Uint8Array): Promise<Uint8Array> {
     const times = this.#times();
-    const writes: Write[] = [];
     const stamp = (payload: Buffer): Uint8Array => {
-      writes.push(decodeCommand(payload));
-      this.#assertPossible(writes.at(-1)!);
+      this.#assertPossible(decodeCommand(payload));
       restampCommand(payload, times);
       return payload;
     };
-    const results = await this.#raft.proposeAll(decodeBatch(body), stamp);
-    // The caller finds these outcomes in its own state.
-    if (results.every((result) => typeof result === "number") && this.#appliedIndexes(writes) !== undefined) {
-      this.#lateReplies ??= sleep(this.#clock, LATE_REPLY_MS).then(() => {
-        this.#lateReplies = undefined;
-      });
-      await this.#lateReplies;
-    }
-    return encodeResults(results);
+    return encodeResults(await this.#raft.proposeAll(decodeBatch(body), stamp));
   }
 
   /**

@@ -230,7 +230,6 @@ export class MemberNode {
         foundingMembership: identity.foundingMembership,
         ...(this.#options.raft === undefined ? {} : { raft: this.#options.raft }),
         onStatus: (status) => this.#onStatus(status),
-        onApplied: () => this.#member.current?.gateway.entriesApplied(),
         observer: this.#events.observer,
         acceptsUnknown: (from, known) => members.accepts(from, known),
         checkCommand: decodeCommand,

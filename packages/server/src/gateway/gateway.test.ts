@@ -244,6 +244,18 @@ describe("a write", () => {
     expect(await bench.run(bench.gateway.write(COMMAND, "r1"))).toMatchObject({ changed: 1 });
   });
 
+  it("that was refused without being remembered has an unknown outcome while an earlier attempt can still arrive", async () => {
+    const bench = new Bench();
+    bench.leader = OTHER;
+    const error = { code: "DISTER_ERR_BUSY", message: "full", details: {} } as const;
+    bench.answer = failing("DISTER_ERR_TIMEOUT", 1, (_attempt, { requestId }) => {
+      bench.refusals.set(requestId, { logId: 70_001, changed: 0, error });
+      return 7;
+    });
+    const failure = await bench.run(bench.gateway.write(COMMAND, "r1"));
+    expect(failure).toMatchObject({ code: "DISTER_ERR_UNKNOWN_OUTCOME", cause: { code: "DISTER_ERR_BUSY" } });
+  });
+
   it("fails with the error of the state machine", async () => {
     const bench = new Bench();
     bench.outcomes.set("r1", {

@@ -219,16 +219,22 @@ export class Gateway {
   #complete(writes: readonly OpenWrite[], results: readonly Result[]): void {
     for (const [at, write] of writes.entries()) {
       const result = results[at];
-      const outcome = typeof result === "number" ? this.#outcomeAt(result, write) : undefined;
-      if (outcome !== undefined) this.#resolve(write, outcome);
-      else this.#retry([write], typeof result === "number" ? undefined : result);
+      if (typeof result === "number") this.#completeAt(result, write);
+      else this.#retry([write], result);
     }
   }
 
-  #outcomeAt(index: number, { requestId, authorization }: Write): CommandOutcome | undefined {
-    const stored = storedRequestId(requestId, authorization);
+  /** Completes a write whose entry this node has applied. */
+  #completeAt(index: number, write: OpenWrite): void {
+    const stored = storedRequestId(write.requestId, write.authorization);
     const refusal = this.#state.refusal(stored);
-    return refusal !== undefined && logIdIndex(refusal.logId) === index ? refusal : this.#state.outcome(stored);
+    // The state does not retain a refusal, so it does not prevent an earlier attempt from being applied later.
+    if (refusal?.error !== undefined && logIdIndex(refusal.logId) === index) {
+      return this.#retry([write], toError(refusal.error));
+    }
+    const outcome = this.#state.outcome(stored);
+    if (outcome === undefined) this.#retry([write], undefined);
+    else this.#resolve(write, outcome);
   }
 
   /** Repeats or rejects writes after an attempt without an outcome. */
@@ -256,7 +262,7 @@ export class Gateway {
     if (numbered !== undefined) this.#requests.settle(numbered, true);
     const { error } = outcome;
     if (error === undefined) resolve(outcome);
-    else reject(new DisterError(error.code, error.details, { message: error.message }));
+    else reject(toError(error));
   }
 
   /** Handles a batch of writes from another node. They are not forwarded again. */
@@ -360,6 +366,10 @@ function addTo(batches: Batch[], write: OpenWrite, payload: Uint8Array): void {
   last.writes.push(write);
   last.payloads.push(payload);
   last.bytes += payload.length;
+}
+
+function toError({ code, details, message }: NonNullable<CommandOutcome["error"]>): DisterError {
+  return new DisterError(code, details, { message });
 }
 
 /** A stopping leader rejects writes, so they are retried with the next one. */

@@ -19,8 +19,8 @@ const SEARCH_MS = 100;
 /** Keys after which the other expired leases end later: deleting this many takes about 2 ms. */
 const KEYS_MAX = 1_000;
 
-/** Expiry of a lease that has lost its member or an instance. */
-const ORPHANED = Number.NEGATIVE_INFINITY;
+/** Expiry of a lease that cannot be renewed: it has lost its member or an instance, or its end was proposed. */
+const OVER = Number.NEGATIVE_INFINITY;
 
 export interface LeaseKeeperParts {
   readonly raft: { status(): Pick<CoreStatus, "role" | "membership"> };
@@ -47,7 +47,7 @@ export class LeaseKeeper {
   readonly #delays = new Map<string, number>();
   /** Leases that depend on instances. */
   readonly #dependent = new Map<LeaseId, Lease>();
-  /** Leases whose end is being written: they cannot be renewed any more. */
+  /** Leases whose end is being written. */
   readonly #ending = new Set<LeaseId>();
   #timer: Timer | null = null;
   #dueMs = Number.POSITIVE_INFINITY;
@@ -105,8 +105,8 @@ export class LeaseKeeper {
     if (expiresMs === null) throw new DisterError("DISTER_ERR_NO_LEADER");
     const leases = ids.map((id) => {
       const lease = state.lease(id);
-      const isEnding = this.#ending.has(id) || expiresMs.get(id) === ORPHANED;
-      if (lease === undefined || isEnding) throw new DisterError("DISTER_ERR_LEASE_NOT_FOUND", { id });
+      if (lease === undefined || expiresMs.get(id) === OVER)
+        throw new DisterError("DISTER_ERR_LEASE_NOT_FOUND", { id });
       return lease;
     });
     for (const { id, ttlMs } of leases) expiresMs.set(id, Math.max(expiresMs.get(id) ?? 0, clock.nowMs() + ttlMs));
@@ -148,7 +148,7 @@ export class LeaseKeeper {
     const hasInstances = instances.every((name) =>
       state.service(name.service)?.node.some((one) => one.id === name.id && (one.status === 1 || one.retained)),
     );
-    if (!hasMember || !hasInstances) this.#expire(id, ORPHANED);
+    if (!hasMember || !hasInstances) this.#expire(id, OVER);
   }
 
   #expire(id: LeaseId, atMs: number): void {
@@ -194,7 +194,11 @@ export class LeaseKeeper {
     }
     this.#schedule(nextMs);
     if (leases.length === 0 && !isDelayOver) return;
-    for (const id of leases) this.#ending.add(id);
+    for (const id of leases) {
+      this.#ending.add(id);
+      // Also after the write has failed: its entry can still be committed.
+      this.#expiresMs!.set(id, OVER);
+    }
     try {
       await gateway.writeAsLeader({ type: "leaseEnd", leases, isExpiry: true });
       if (leases.length > 0) logger.info("leases expired", { count: leases.length, first: leases.slice(0, 10) });

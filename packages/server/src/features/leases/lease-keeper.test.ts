@@ -1,0 +1,44 @@
+import type { CoreStatus } from "@dister/raft";
+import { ManualClock } from "@dister/testing";
+import { type Command, DisterError, type Lease, NO_LOGGER, NO_MEMBERSHIP } from "@dister/types";
+import { expect, it } from "vitest";
+import { peersOver } from "../../../test/peers-over.ts";
+import { LeaseKeeper } from "./lease-keeper.ts";
+
+const LEASE: Lease = { id: 70_001, ttlMs: 1_000 };
+
+it("a lease whose end has an unknown outcome is not renewed, and its end is written again", async () => {
+  const clock = new ManualClock();
+  const written: Command[] = [];
+  const status: Pick<CoreStatus, "role" | "membership"> = { role: "leader", membership: NO_MEMBERSHIP };
+  const keeper = new LeaseKeeper({
+    raft: { status: () => status },
+    state: {
+      lease: () => LEASE,
+      leases: () => [LEASE].values(),
+      leaseKeyCount: () => 0,
+      locks: () => [],
+      service: () => undefined,
+      onChange: () => () => {},
+      onReset: () => () => {},
+    },
+    gateway: {
+      logTimeMs: () => 1,
+      async writeAsLeader(command) {
+        written.push(command);
+        throw new DisterError("DISTER_ERR_UNKNOWN_OUTCOME");
+      },
+    },
+    peers: peersOver({}),
+    clock,
+    logger: NO_LOGGER,
+  });
+  keeper.start();
+  await clock.pass(500, 10);
+  expect(keeper.renewAsLeader([LEASE.id])).toEqual([LEASE]);
+  await clock.pass(1_050, 10);
+  expect(written).toEqual([{ type: "leaseEnd", leases: [LEASE.id], isExpiry: true }]);
+  expect(() => keeper.renewAsLeader([LEASE.id])).toThrow("no lease 70001");
+  await clock.pass(100, 10);
+  expect(written).toHaveLength(2);
+});

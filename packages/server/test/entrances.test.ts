@@ -23,7 +23,7 @@ await nodes.find((one) => one !== cluster.leader && one !== member)!.kill();
 await asRoot("POST", "/role", { name: "nothing", rules: [] });
 const powerless = await tokenWith([], { name: "powerless", roles: ["nothing"] });
 
-const instance = { id: "a", host: "127.0.0.1", ttl: 3_600_000, start: "passing" };
+const instance = { id: "a", host: "127.0.0.1", ttl: 3_600_000, start: "passing" as const };
 const web = { name: "web", type: "ttl", node: [instance] };
 const newLease = async () => (await asRoot<{ id: number }>("POST", "/lease", { ttl: 3_600_000 })).body.data.id;
 const lease = await newLease();

@@ -68,6 +68,12 @@ function withoutEmpty(node: unknown, context: z.RefinementCtx): unknown {
   return Object.fromEntries(entries);
 }
 
+/** Keeps the input type of the schema, against which clients are compiled. */
+function ignoringEmpty<Schema extends z.ZodType>(schema: Schema) {
+  type Input = Omit<z.input<Schema>, "tls"> & { tls?: boolean | string | undefined };
+  return z.preprocess<unknown, Schema, Input>(withoutEmpty, schema);
+}
+
 const idText = chars(LIMITS.instanceIdCharsMax)
   .regex(/^[^\s\p{Cc}]+$/u, { error: "text without spaces and control characters" })
   .refine((value) => value.isWellFormed(), { error: "well-formed text" });
@@ -122,20 +128,17 @@ const TIMING_FIELDS = {
   ),
 };
 
-const CheckSchema = z
-  .preprocess(
-    withoutEmpty,
-    z.strictObject({
-      id: idText.optional().describe("Identifies the check within its instance; default: its position, from 1."),
-      type: typeName,
-      name: text(255).optional().describe("Name for people."),
-      notes: text(1_024).optional().describe("Description for people."),
-      ...ADDRESS_FIELDS,
-      ...TARGET_FIELDS,
-      ...z.object(TIMING_FIELDS).partial().shape,
-    }),
-  )
-  .meta({ id: "Check", description: "Address and timing default to those of the instance." });
+const CheckSchema = ignoringEmpty(
+  z.strictObject({
+    id: idText.optional().describe("Identifies the check within its instance; default: its position, from 1."),
+    type: typeName,
+    name: text(255).optional().describe("Name for people."),
+    notes: text(1_024).optional().describe("Description for people."),
+    ...ADDRESS_FIELDS,
+    ...TARGET_FIELDS,
+    ...z.object(TIMING_FIELDS).partial().shape,
+  }),
+).meta({ id: "Check", description: "Address and timing default to those of the instance." });
 /** An element of `checks` as stored. */
 export type CheckConfig = z.infer<typeof CheckSchema>;
 
@@ -203,5 +206,5 @@ const InstanceFieldsSchema = z
   .transform(({ state: _state, since: _since, ...node }) => node);
 
 /** An instance of a service as stored, with numbers as text. */
-export const ServiceNodeSchema = z.preprocess(withoutEmpty, InstanceFieldsSchema).meta({ id: "Instance" });
+export const ServiceNodeSchema = ignoringEmpty(InstanceFieldsSchema).meta({ id: "Instance" });
 export type ServiceNode = z.infer<typeof ServiceNodeSchema>;

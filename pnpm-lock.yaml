@@ -217,6 +217,12 @@ importers:
       '@dister/testing':
         specifier: workspace:*
         version: link:../testing
+      '@types/ws':
+        specifier: ^8.18.2
+        version: 8.18.2
+      ws:
+        specifier: ^8.23.4
+        version: 8.23.4
 
   packages/consul:
     dependencies:
@@ -398,7 +404,14 @@ importers:
         specifier: workspace:*
         version: link:../testing
 
-  tools/bench: {}
+  tools/bench:
+    dependencies:
+      '@dister/client':
+        specifier: workspace:*
+        version: link:../../packages/client
+      '@dister/types':
+        specifier: workspace:*
+        version: link:../../packages/types
 
   tools/chaos:
     dependencies:

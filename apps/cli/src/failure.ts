@@ -1,3 +1,4 @@
+import { ReplyError } from "@dister/client";
 import { DisterError, type ErrorCode, isDisterError } from "@dister/types";
 import { CommanderError } from "commander";
 import { EXIT, type ExitCode } from "./exit-code.ts";
@@ -29,11 +30,6 @@ export interface RequestContext {
   readonly change: boolean;
 }
 
-const HINTS: Partial<Record<ErrorCode, string>> = {
-  DISTER_ERR_UNKNOWN_OUTCOME: "\nTo find out, repeat the command with this id as --request-id.",
-  DISTER_ERR_TOKEN: "\nThe token comes from DISTER_TOKEN_FILE or DISTER_TOKEN.",
-};
-
 /** Maps an error to its message and exit code. */
 export function failureOf(error: unknown, request: RequestContext): Failure {
   if (error instanceof CommanderError) return usageFailure(error.message.replace(/^error: /, "").replaceAll("\n", " "));
@@ -45,11 +41,17 @@ export function failureOf(error: unknown, request: RequestContext): Failure {
     return { message, code: "DISTER_ERR_INTERNAL", exitCode: EXIT.failed, text: `ERROR: ${message}` };
   }
   if (error.code === "DISTER_ERR_PEER_UNREACHABLE" && isLocal(error)) return unreachableFailure(error, request.urls);
-  // The reply of a node does not include whether its call to an unreachable peer was sent.
+  // After an unreachable peer, the write was either not sent or is safe to repeat.
   const isUnknown = error.effect === "unknown" && error.code !== "DISTER_ERR_PEER_UNREACHABLE";
   const exitCode = request.change && isUnknown ? EXIT.unknown : exitCodeOf(error);
-  const hint = HINTS[error.code] ?? "";
+  const hint = hintText(error);
   return { message: error.message, code: error.code, exitCode, text: `ERROR: ${error.message}${hint}` };
+}
+
+function hintText({ code, details }: DisterError): string {
+  if (code === "DISTER_ERR_TOKEN") return "\nThe token comes from DISTER_TOKEN_FILE or DISTER_TOKEN.";
+  const isRepeatable = code === "DISTER_ERR_UNKNOWN_OUTCOME" && "requestId" in details;
+  return isRepeatable ? "\nTo find out, repeat the command with this id as --request-id." : "";
 }
 
 function usageFailure(message: string): Failure {
@@ -80,7 +82,8 @@ function exitCodeOf(error: DisterError): ExitCode {
     case "DISTER_ERR_UNKNOWN_OUTCOME":
       return EXIT.unknown;
     case "DISTER_ERR_INVALID":
-      return isLocal(error) ? EXIT.usage : EXIT.failed;
+      // Without a field, the error is in a file and not in an argument.
+      return isLocal(error) && "field" in error.details ? EXIT.usage : EXIT.failed;
     case "DISTER_ERR_TIMEOUT":
       return isLocal(error) ? EXIT.unreachable : EXIT.failed;
     default:
@@ -88,7 +91,7 @@ function exitCodeOf(error: DisterError): ExitCode {
   }
 }
 
-/** True for an error of this process. An error that a node sent has a complete message and no details. */
+/** True for an error of this process. */
 function isLocal(error: DisterError): boolean {
-  return Object.keys(error.details).length > 0;
+  return !(error instanceof ReplyError);
 }

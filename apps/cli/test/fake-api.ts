@@ -75,5 +75,5 @@ export class FakeApi {
 }
 
 function error(status: number, code: string, message: string): FakeReply {
-  return { status, body: { result: 0, message, data: null, code } };
+  return { status, body: { result: 0, message, data: null, code, details: { field: "of the node" } } };
 }

@@ -122,7 +122,7 @@ describe("snapshot save", () => {
   test("times out if the transfer stalls", async () => {
     answer = (response) => void response.writeHead(200, stream).write(backup().subarray(0, 100));
     expect(await dister("snapshot", "save", file, "--timeout", "300")).toBe(3);
-    expect(io.err).toContain("the next piece of the snapshot took longer than 300 ms");
+    expect(io.err).toContain("the next chunk of the snapshot took longer than 300 ms");
     expect(readdirSync(folder)).toEqual([]);
   });
 

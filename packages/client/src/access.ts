@@ -1,7 +1,6 @@
-import type { AccessRole, Rule, TokenView } from "@dister/types";
+import type { AccessRole, OperationReply, Rule, TokenView } from "@dister/types";
 import type { Caller, CallOptions, WriteOptions } from "./caller.ts";
 import type { WriteResult } from "./kv.ts";
-import { objectOf } from "./shape.ts";
 
 export interface TokenRequest {
   /** Its user. Tokens with the same name share their leases, so that one can replace the other. */
@@ -13,19 +12,17 @@ export interface TokenRequest {
 }
 
 /** A new token. The cluster cannot return its secret again. */
-export interface NewToken extends TokenView {
-  readonly secret: string;
-}
+export type NewToken = OperationReply<"token.create">;
 
 /** Tokens. All methods except `bootstrap` and `self` need the right `admin`. */
 export interface TokensClient {
   /** Creates the first token, which has all rights, and turns access control on. Needs the loopback address of a server. */
   bootstrap(options?: CallOptions): Promise<NewToken>;
-  /** A retry can leave a second token whose secret is lost. */
+  /** After `DISTER_ERR_UNKNOWN_OUTCOME`, a token whose secret is lost can exist. */
   create(token: TokenRequest, options?: CallOptions): Promise<NewToken>;
   list(options?: CallOptions): Promise<TokenView[]>;
   /** Returns the token of this client with all its rules; the id is null without a token. */
-  self(options?: CallOptions): Promise<{ readonly id: string | null; readonly name: string; readonly rules: Rule[] }>;
+  self(options?: CallOptions): Promise<OperationReply<"token.self">>;
   /** @throws DisterError `DISTER_ERR_CONFLICT` for the last token with the right `admin`. */
   revoke(ids: readonly string[], options?: WriteOptions): Promise<WriteResult>;
 }
@@ -40,22 +37,18 @@ export interface RolesClient {
 }
 
 export function accessClients(caller: Caller): { tokens: TokensClient; roles: RolesClient } {
-  const read =
-    (path: string) =>
-    async <T extends object>(options?: CallOptions) =>
-      objectOf<T>(await caller.read({ method: "GET", path }, options), `GET ${path}`);
-  const write =
-    (method: "POST" | "DELETE", path: string) =>
-    async <T extends object>(body: object, options?: WriteOptions) =>
-      objectOf<T>(await caller.write({ method, path, body: JSON.stringify(body) }, options), `${method} ${path}`);
   return {
     tokens: {
-      bootstrap: (options) => write("POST", "/token/bootstrap")({}, options),
-      create: write("POST", "/token"),
-      list: read("/token"),
-      self: read("/token/self"),
-      revoke: write("DELETE", "/token"),
+      bootstrap: (options) => caller.call("token.bootstrap", {}, options),
+      create: (body, options) => caller.call("token.create", { body }, options),
+      list: (options) => caller.call("token.list", {}, options),
+      self: (options) => caller.call("token.self", {}, options),
+      revoke: (body, options) => caller.call("token.revoke", { body }, options),
     },
-    roles: { list: read("/role"), set: write("POST", "/role"), remove: write("DELETE", "/role") },
+    roles: {
+      list: (options) => caller.call("role.list", {}, options),
+      set: (body, options) => caller.call("role.set", { body }, options),
+      remove: (body, options) => caller.call("role.delete", { body }, options),
+    },
   };
 }

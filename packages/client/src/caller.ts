@@ -1,7 +1,18 @@
 import { RequestNumbers, sleep } from "@dister/model";
-import { DisterError, LIMITS, type ReplyMetadata } from "@dister/types";
-import { networkOutcome, type Outcome, outcomeOf } from "./reply.ts";
+import {
+  type ApiReply,
+  DisterError,
+  LIMITS,
+  type OperationBody,
+  type OperationName,
+  type OperationQuery,
+  type OperationReply,
+  type ReplyMetadata,
+  ROUTES,
+} from "@dister/types";
+import type { Download } from "./http-transport.ts";
 import { checkedTimeout, invalid, type Settings } from "./settings.ts";
+import type { EncodedCall, Outcome, Transport } from "./transport.ts";
 
 /** Options of every call. */
 export interface CallOptions {
@@ -29,95 +40,101 @@ export interface WriteOptions extends CallOptions {
   readonly requestId?: string;
 }
 
-/** A call of the API. */
-export interface Call {
-  readonly method: "GET" | "POST" | "DELETE";
-  /** Starts with a slash. */
-  readonly path: string;
-  readonly query?: Readonly<Record<string, string | number | undefined>>;
-  /** JSON text. */
-  readonly body?: string;
+/** Query and body of an operation, as in the table of operations; each is optional if the operation allows it. */
+export type Input<Name extends OperationName> = Schedule &
+  (Record<string, never> extends OperationQuery<Name> ? Partial<WithQuery<Name>> : WithQuery<Name>) &
+  (undefined extends OperationBody<Name> ? Partial<WithBody<Name>> : WithBody<Name>);
+type WithQuery<Name extends OperationName> = { readonly query: OperationQuery<Name> };
+type WithBody<Name extends OperationName> = { readonly body: OperationBody<Name> };
+
+interface Schedule {
   /** Milliseconds for which the node may delay its reply; added to every limit. */
   readonly holdMs?: number;
+  /** Overrides the number of the client. */
+  readonly retries?: number;
 }
+
+/** `data` of the reply to an operation. A list belongs to the caller, and a stream of bytes is still unread. */
+export type Result<Name extends OperationName> =
+  OperationReply<Name> extends Uint8Array
+    ? Download
+    : OperationReply<Name> extends readonly (infer Item)[]
+      ? Item[]
+      : OperationReply<Name>;
+
+/** Type of `data` if it is not an object. Only this is checked: the fields come from a node of the cluster. */
+const SCALAR_REPLIES: Partial<Record<OperationName, string>> = {
+  "kv.get": "string",
+  "key.raw": "string",
+  "key.get": "string",
+  "node.metrics": "string",
+  "member.add": "null",
+  "member.remove": "null",
+} satisfies { [Name in OperationName as OperationReply<Name> extends object ? never : Name]: string };
 
 /** First and longest delay; the delay doubles after each round, in which every URL is tried once. */
 const PAUSE_MS_FIRST = 50;
 const PAUSE_MS_MAX = 1_000;
 
-/** Abort reason for the time limit of an attempt; compared by identity. */
-const TIME_OVER = Object.freeze(new Error("time over"));
-
 /** Executes calls, with retries, failover, backoff, and time limits. */
 export class Caller {
   readonly #settings: Settings;
+  readonly #transport: Transport;
   readonly #requests = new RequestNumbers(newSession());
   /** Position of the URL that replied last. */
   #preferred = 0;
 
-  constructor(settings: Settings) {
+  constructor(settings: Settings, transport: Transport) {
     this.#settings = settings;
-  }
-
-  /** Sends a read and returns the data of the reply. */
-  read(call: Call, options: MetadataOptions = {}): Promise<unknown> {
-    return this.#run(call, options, undefined);
-  }
-
-  /** Sends a write and returns the data of the reply. All attempts have the same request id. */
-  write(call: Call, options: WriteOptions = {}): Promise<unknown> {
-    const { requestId } = options;
-    if (requestId !== undefined) return this.#run(call, options, checkedId(requestId));
-    return this.#requests.run((id) => this.#run(call, options, id));
-  }
-
-  /** Sends a call to one node, without retries, and returns the outcome. */
-  async sendOnce(call: Call, options: CallOptions = {}): Promise<Outcome> {
-    const timeoutMs = checkedTimeout(options.timeoutMs ?? this.#settings.timeoutMs);
-    return this.#attempt(this.#settings.urls[this.#preferred]!, call, { ...options, timeoutMs });
+    this.#transport = transport;
   }
 
   /**
-   * Sends a call whose reply is a stream, and returns the unread response. Limits and retries end when the stream
-   * starts.
-   * @throws DisterError as {@link Caller.read}.
+   * Calls an operation and returns the data of its reply. Retries follow from its effect: a `read` or `renewal` is repeated
+   * freely, a `command` with one request id, and `once` only after errors without an effect.
    */
-  async open(call: Call, options: CallOptions = {}): Promise<{ readonly url: string; readonly response: Response }> {
-    const readResponse: ReadResponse = async (url, response) =>
-      isStream(response) ? { kind: "data", data: { url, response }, metadata: {} } : textOutcome(url, response);
-    return (await this.#run(call, options, undefined, readResponse)) as { url: string; response: Response };
+  async call<Name extends OperationName>(
+    name: Name,
+    input: Input<Name>,
+    options: MetadataOptions & WriteOptions = {},
+  ): Promise<Result<Name>> {
+    const { query, body } = input as Pick<EncodedCall, "query"> & { readonly body?: unknown };
+    const text = body === undefined ? undefined : JSON.stringify(body);
+    const run = (requestId?: string) =>
+      this.#run({ name, query, body: text, requestId }, input, options) as Promise<Result<Name>>;
+    if (ROUTES[name].effect !== "command") return await run();
+    return await (options.requestId === undefined ? this.#requests.run(run) : run(checkedId(options.requestId)));
   }
 
-  async #run(
-    call: Call,
-    options: MetadataOptions,
-    requestId: string | undefined,
-    readResponse: ReadResponse = textOutcome,
-  ): Promise<unknown> {
-    const { urls, retries, clock } = this.#settings;
+  async #run(call: EncodedCall, schedule: Schedule, options: MetadataOptions): Promise<unknown> {
+    const { urls, clock } = this.#settings;
+    const { holdMs = 0, retries = this.#settings.retries } = schedule;
+    const isOnce = ROUTES[call.name].effect === "once";
     const timeoutMs = checkedTimeout(options.timeoutMs ?? this.#settings.timeoutMs);
-    const holdMs = call.holdMs ?? 0;
     const deadlineMs = clock.nowMs() + timeoutMs + holdMs;
-    const shareMs = timeoutMs / Math.min(urls.length, retries + 1) + holdMs;
+    // A call that is not repeated after a timeout needs no time for other nodes.
+    const shareMs = timeoutMs / (isOnce ? 1 : Math.min(urls.length, retries + 1)) + holdMs;
     const first = this.#preferred;
     let maybeApplied = false;
     for (let attempt = 0; ; attempt++) {
       const position = (first + attempt) % urls.length;
       // A late process can have passed the deadline.
-      const limitMs = Math.max(1, Math.min(shareMs, deadlineMs - clock.nowMs()));
-      const limits = { ...options, timeoutMs: limitMs, requestId, readResponse };
-      const outcome = await this.#attempt(urls[position]!, call, limits);
-      if (outcome.kind === "data" || !outcome.error.retryable) this.#preferred = position;
-      if (outcome.kind === "data") {
-        options.onMetadata?.(outcome.metadata);
-        return outcome.data;
+      const limitMs = attempt === 0 ? shareMs : Math.max(1, Math.min(shareMs, deadlineMs - clock.nowMs()));
+      const outcome = await this.#attempt(call, urls[position]!, { limitMs, signal: options.signal });
+      if (!(outcome instanceof DisterError)) {
+        this.#preferred = position;
+        options.onMetadata?.(replyMetadata(outcome));
+        return checkedData(call.name, outcome.data);
       }
-      if (!outcome.error.retryable) throw callError(outcome.error, maybeApplied, requestId);
-      maybeApplied ||= outcome.error.effect === "unknown";
+      if (!outcome.retryable) {
+        this.#preferred = position;
+        throw maybeApplied ? unknownOutcome(call, outcome) : outcome;
+      }
+      maybeApplied ||= outcome.effect === "unknown";
 
       const pauseMs = this.#pauseAfter(attempt);
-      const isLast = attempt >= retries || clock.nowMs() + pauseMs >= deadlineMs;
-      if (isLast) throw callError(outcome.error, maybeApplied, requestId);
+      const isLast = (isOnce && maybeApplied) || attempt >= retries || clock.nowMs() + pauseMs >= deadlineMs;
+      if (isLast) throw maybeApplied ? unknownOutcome(call, outcome) : outcome;
       // The next attempt throws if the signal was aborted.
       if (pauseMs > 0) await sleep(clock, pauseMs, options.signal);
     }
@@ -132,70 +149,55 @@ export class Caller {
     return Math.min(PAUSE_MS_FIRST * 2 ** round, PAUSE_MS_MAX) * (0.5 + rng.next() * 0.5);
   }
 
-  async #attempt(
+  /** Rejects only with the reason of the signal, or if the token cannot be sent. */
+  #attempt(
+    call: EncodedCall,
     url: string,
-    call: Call,
-    limits: CallOptions & {
-      readonly timeoutMs: number;
-      readonly requestId?: string | undefined;
-      readonly readResponse?: ReadResponse;
-    },
+    { limitMs, signal }: { readonly limitMs: number; readonly signal: AbortSignal | undefined },
   ): Promise<Outcome> {
-    const { signal, timeoutMs, requestId, readResponse = textOutcome } = limits;
-    signal?.throwIfAborted();
-    const authorization = this.#settings.authorization();
-    const controller = new AbortController();
-    const timer = this.#settings.clock.setTimer(timeoutMs, () => controller.abort(TIME_OVER));
-    const abort = (): void => controller.abort(signal?.reason);
-    signal?.addEventListener("abort", abort);
-    try {
-      const response = await this.#settings.fetch(addressOf(url, call), {
-        method: call.method,
-        headers: {
-          accept: "application/json",
-          ...authorization,
-          ...(call.body === undefined ? {} : { "content-type": "application/json" }),
-          ...(requestId === undefined ? {} : { "x-request-id": requestId }),
-        },
-        ...(call.body === undefined ? {} : { body: call.body }),
-        signal: controller.signal,
-        redirect: "error",
-        cache: "no-store",
-        credentials: "omit",
-      });
-      return await readResponse(url, response);
-    } catch (thrown) {
+    return new Promise((resolve, reject) => {
       signal?.throwIfAborted();
-      if (controller.signal.reason !== TIME_OVER) return networkOutcome(url, thrown);
-      const what = `${call.method} ${call.path}`;
-      const error = new DisterError("DISTER_ERR_TIMEOUT", { what, timeoutMs: Math.round(timeoutMs) });
-      return { kind: "error", error, data: undefined };
-    } finally {
-      timer.cancel();
-      signal?.removeEventListener("abort", abort);
-    }
+      const onOutcome = (outcome: Outcome): void => {
+        timer.cancel();
+        signal?.removeEventListener("abort", abort);
+        resolve(outcome);
+      };
+      const abort = (): void => {
+        timer.cancel();
+        cancel();
+        reject(signal!.reason);
+      };
+      const cancel = this.#transport.send({ call, url, token: this.#settings.token(), onOutcome });
+      const timer = this.#settings.clock.setTimer(limitMs, () => {
+        const details = { what: ROUTES[call.name].routes[0], timeoutMs: Math.round(limitMs), sent: cancel() };
+        onOutcome(new DisterError("DISTER_ERR_TIMEOUT", details));
+      });
+      signal?.addEventListener("abort", abort, { once: true });
+    });
   }
 }
 
-/** Converts a response to an outcome, after its headers have arrived. */
-type ReadResponse = (url: string, response: Response) => Promise<Outcome>;
-
-const textOutcome: ReadResponse = async (url, response) => outcomeOf(url, response.status, await response.text());
-
-function isStream({ ok, headers, body }: Response): boolean {
-  return ok && body !== null && headers.get("content-type") === "application/octet-stream";
+/** Returns the error of a call after an attempt that may have been applied. */
+function unknownOutcome({ name, requestId }: EncodedCall, cause: DisterError): DisterError {
+  if (requestId !== undefined) return new DisterError("DISTER_ERR_UNKNOWN_OUTCOME", { requestId }, { cause });
+  const { effect, routes } = ROUTES[name];
+  if (effect !== "once") return cause;
+  const message = `the outcome of ${routes[0]} is unknown: ${cause.message}`;
+  return new DisterError("DISTER_ERR_UNKNOWN_OUTCOME", {}, { cause, message });
 }
 
-/** Returns the error of a call. After an attempt that may have been applied, the outcome of a write is unknown. */
-function callError(error: DisterError, maybeApplied: boolean, requestId: string | undefined): DisterError {
-  if (requestId === undefined || !maybeApplied) return error;
-  return new DisterError("DISTER_ERR_UNKNOWN_OUTCOME", { requestId }, { cause: error });
+function replyMetadata(reply: ApiReply & { readonly id?: number; readonly status?: number }): ReplyMetadata {
+  const { id: _id, status: _status, result: _result, message: _message, data: _data, logid, ...metadata } = reply;
+  // Over a WebSocket, every reply has the log id that HTTP has in a header.
+  return (reply.cached || reply.stale) && logid !== undefined ? { ...metadata, logid } : metadata;
 }
 
-function addressOf(url: string, { path, query = {} }: Call): string {
-  const pairs = Object.entries(query).filter(([, value]) => value !== undefined);
-  const search = pairs.map(([name, value]) => `${name}=${encodeURIComponent(value!)}`).join("&");
-  return url + path + (search === "" ? "" : `?${search}`);
+function checkedData(name: OperationName, data: unknown): unknown {
+  const got = data === null ? "null" : typeof data;
+  const expected = SCALAR_REPLIES[name] ?? "object";
+  if (got === expected) return data;
+  const reason = `invalid reply of ${ROUTES[name].routes[0]}: got ${got}, expected ${expected}`;
+  throw new DisterError("DISTER_ERR_MESSAGE", { reason });
 }
 
 /** Returns a unique name with 122 random bits. */

@@ -5,12 +5,14 @@ import {
   type InstanceView,
   joinTags,
   type LockView,
+  type OperationReply,
   type WatchEvent,
 } from "@dister/types";
 import { accessClients, type RolesClient, type TokensClient } from "./access.ts";
 import { Caller, type CallOptions, type MetadataOptions, type WriteOptions } from "./caller.ts";
 import { type Config, type ConfigOptions, openConfig, type StandardSchema } from "./config.ts";
-import { HttpKv, type KvClient } from "./kv.ts";
+import { HttpTransport } from "./http-transport.ts";
+import { Kv, type KvClient } from "./kv.ts";
 import {
   acquireLease,
   acquireLock,
@@ -20,14 +22,14 @@ import {
   type Lock,
   type LockOptions,
 } from "./lease.ts";
-import { HttpNodes, type NodesClient } from "./nodes.ts";
+import { type NodesClient, nodesClient } from "./nodes.ts";
 import { joinService, type OwnService, type Registration } from "./registration.ts";
-import { HttpServices, type ServicesClient } from "./services.ts";
-import { type ClientComponents, type ClientOptions, checkedName, settingsOf } from "./settings.ts";
-import { objectOf } from "./shape.ts";
+import { type ServicesClient, servicesClient } from "./services.ts";
+import { type ClientComponents, type ClientOptions, checkedName, resolveSettings, type Settings } from "./settings.ts";
 import { downloadSnapshot, type SnapshotDownload, type SnapshotOptions } from "./snapshot.ts";
-import { SocketFetch } from "./socket-fetch.ts";
-import { runTransaction, type Transaction, type TransactionResult } from "./txn.ts";
+import { SocketTransport } from "./socket-transport.ts";
+import { ReplyError, type Transport } from "./transport.ts";
+import type { Transaction, TransactionResult } from "./txn.ts";
 import { type Watched, type WatchOptions, watch } from "./watch.ts";
 
 export interface BalanceOptions extends MetadataOptions {
@@ -42,16 +44,11 @@ export interface BalanceOptions extends MetadataOptions {
   readonly tags?: readonly string[];
 }
 
-/** Readiness of a node. */
-export interface HealthReport {
-  readonly live: boolean;
-  /** True if the node currently serves reads and writes. */
-  readonly ready: boolean;
-  /** Id of the current leader; null if unknown. */
-  readonly leader: string | null;
-  /** Reason if the node is not ready. */
-  readonly reason: string | null;
-}
+/** Readiness of a node. `ready`: it serves reads and writes, otherwise `reason` is set. `leader`: an id, null if unknown. */
+export type HealthReport = OperationReply<"node.ready">;
+
+/** State of a node and its view of the cluster. Only that of a client node has the field `client`. */
+export type NodeStatus = OperationReply<"cluster.status">;
 
 /**
  * The API of a cluster.
@@ -120,7 +117,7 @@ export interface Client {
    */
   health(options?: CallOptions): Promise<HealthReport>;
   /** Returns the state of the node and its view of the cluster, for display and metrics. */
-  status(options?: CallOptions): Promise<Readonly<Record<string, unknown>>>;
+  status(options?: CallOptions): Promise<NodeStatus>;
   /**
    * Returns the complete state at one log id as the bytes of a backup file (docs/formats/backup.md), with backpressure.
    * An interrupted transfer rejects. To verify the file, compare its last 32 bytes with the SHA-256 of the rest.
@@ -143,9 +140,12 @@ export interface ConnectedClient extends Client, Disposable {
  * connection is opened again when it is needed, to any of the URLs.
  */
 export function connect(options: ClientOptions = {}, components: ClientComponents = {}): ConnectedClient {
-  const socket = new SocketFetch(settingsOf(options, components).fetch);
-  const client = createClient({ ...options, fetch: socket.fetch }, components);
+  const settings = resolveSettings(options, components);
+  const http = new HttpTransport(settings.fetch);
+  const socket = new SocketTransport(http);
   const close = (): void => socket.close();
+  // Node.js 20 has no WebSockets.
+  const client = assembleClient(settings, typeof WebSocket === "undefined" ? http : socket);
   return { ...client, close, [Symbol.dispose]: close };
 }
 
@@ -154,58 +154,57 @@ export function connect(options: ClientOptions = {}, components: ClientComponent
  * @throws DisterError `DISTER_ERR_INVALID` with the name of the option.
  */
 export function createClient(options: ClientOptions = {}, components: ClientComponents = {}): Client {
-  const settings = settingsOf(options, components);
-  const caller = new Caller(settings);
+  const settings = resolveSettings(options, components);
+  return assembleClient(settings, new HttpTransport(settings.fetch));
+}
+
+function assembleClient(settings: Settings, transport: Transport): Client {
+  const caller = new Caller(settings, transport);
   const parts = { caller, settings };
-  const [kv, services] = [new HttpKv(caller), new HttpServices(caller)];
-  const follow: Client["watch"] = (watched, call) => watch(parts, watched, call);
+  const kv = new Kv(caller);
+  const services = servicesClient(caller);
+  const follow: Client["watch"] = (watched, options) => watch(parts, watched, options);
   return {
-    ...{ kv, services, nodes: new HttpNodes(caller), watch: follow },
+    kv,
+    services,
+    nodes: nodesClient(caller),
     ...accessClients(caller),
-    join: (service, call) => joinService({ ...parts, services }, service, call),
-    config: (key, schema, call) => openConfig({ kv, watch: follow }, key, schema, call),
-    txn: (transaction, call) => runTransaction(caller, transaction, call),
-    lease: (call) => acquireLease(parts, call),
-    lock: (name, call) => acquireLock(parts, name, call),
-    async holder(name, call) {
-      const data = await caller.read({ method: "GET", path: "/lock", query: { name: checkedName(name) } }, call);
-      return objectOf<LockView>(data, "GET /lock").holder;
+    watch: follow,
+    join: (service, options) => joinService({ ...parts, services }, service, options),
+    config: (key, schema, options) => openConfig({ kv, watch: follow }, key, schema, options),
+    txn: (body, options) => caller.call("txn.run", { body }, options),
+    lease: (options) => acquireLease(parts, options),
+    lock: (name, options) => acquireLock(parts, name, options),
+    async holder(name, options) {
+      const lock = await caller.call("lock.get", { query: { name: checkedName(name) } }, options);
+      return lock.holder;
     },
-    async locks(call) {
-      const query = { prefix: call?.prefix || undefined };
-      return objectOf(await caller.read({ method: "GET", path: "/lock", query }, call), "GET /lock");
-    },
-    leases: async (call) => objectOf(await caller.read({ method: "GET", path: "/lease" }, call), "GET /lease"),
-    audit: async (call) => objectOf(await caller.read({ method: "GET", path: "/audit" }, call), "GET /audit"),
-    async balance(name, options = {}) {
-      const query = balanceQuery(name, options);
-      return objectOf(await caller.read({ method: "GET", path: "/balance", query }, options), "GET /balance");
-    },
+    locks: (options) => caller.call("lock.list", { query: { prefix: options?.prefix || undefined } }, options),
+    leases: (options) => caller.call("lease.list", {}, options),
+    audit: (options) => caller.call("audit.list", {}, options),
+    balance: async (name, options = {}) => caller.call("balance.pick", { query: balanceQuery(name, options) }, options),
     async balanceMany(name, count, options = {}) {
-      const query = { ...balanceQuery(name, options), count };
-      return objectOf(await caller.read({ method: "GET", path: "/balance", query }, options), "GET /balance?count=");
+      return caller.call("balance.pickMany", { query: { ...balanceQuery(name, options), count } }, options);
     },
     async explainBalance(name, options = {}) {
-      const query = { ...balanceQuery(name, options), count: options.count, explain: 1 };
-      return objectOf(await caller.read({ method: "GET", path: "/balance", query }, options), "GET /balance?explain=1");
+      const query = { ...balanceQuery(name, options), count: options.count, explain: "1" } as const;
+      return caller.call("balance.explain", { query }, options);
     },
-    async health(call) {
-      const outcome = await caller.sendOnce({ method: "GET", path: "/health" }, call);
-      const report = outcome.data as HealthReport | null | undefined;
-      if (typeof report === "object" && typeof report?.ready === "boolean") return report;
-      if (outcome.kind === "error") throw outcome.error;
-      return objectOf(outcome.data, "GET /health");
-    },
-    async status(call) {
-      return objectOf(await caller.read({ method: "GET", path: "/cluster/status" }, call), "GET /cluster/status");
-    },
-    snapshot: (call) => downloadSnapshot(caller, settings, call),
-    async transferLeadership(to, call) {
-      const body = JSON.stringify(to === undefined ? {} : { to });
-      const data = await caller.write({ method: "POST", path: "/cluster/transfer", body }, call);
-      return objectOf<{ to: string }>(data, "POST /cluster/transfer").to;
+    health: (options) => caller.call("node.ready", { retries: 0 }, options).catch(unreadyReport),
+    status: (options) => caller.call("cluster.status", {}, options),
+    snapshot: (options) => downloadSnapshot(caller, settings, options),
+    async transferLeadership(to, options) {
+      const transfer = await caller.call("cluster.transfer", { body: { to } }, options);
+      return transfer.to;
     },
   };
+}
+
+/** A node that is not ready sends its report with an error. */
+function unreadyReport(error: unknown): HealthReport {
+  const report = error instanceof ReplyError ? (error.data as HealthReport | null | undefined) : undefined;
+  if (typeof report?.ready !== "boolean") throw error;
+  return report;
 }
 
 function balanceQuery(name: string, { policy, key, tags }: BalanceOptions) {

@@ -20,7 +20,7 @@ type SchemaResult<T> =
 export interface ConfigOptions<T> extends CallOptions {
   /** Value while the key does not exist; default: {@link openConfig} rejects. */
   readonly initial?: T;
-  /** Called when the key has an invalid value, or the token is refused: the last valid value remains in use. */
+  /** Called when the key has an invalid value, or the token is rejected: the last valid value remains in use. */
   readonly onInvalid?: (error: DisterError) => void;
 }
 
@@ -154,7 +154,11 @@ async function parsed<T>(key: string, schema: StandardSchema<T>, { value }: Pick
   try {
     json = JSON.parse(value);
   } catch {
-    throw new DisterError("DISTER_ERR_INVALID", { field: `value of ${key}`, got: "other text", allowed: "JSON" });
+    throw new DisterError("DISTER_ERR_INVALID", {
+      field: `value of ${key}`,
+      got: "malformed text",
+      allowed: "JSON",
+    });
   }
   return validated(key, schema, json);
 }

@@ -1,5 +1,5 @@
-/** Client for the HTTP API. Requires only fetch, not Node.js. */
-export type { AuditView, KvRecord, LockView, Propagation, ReplyMetadata, WatchEvent } from "@dister/types";
+/** Client for the API of a cluster. Requires only fetch, not Node.js. */
+export type { AuditView, KvRecord, LockView, NodeView, Propagation, ReplyMetadata, WatchEvent } from "@dister/types";
 export type { NewToken, RolesClient, TokenRequest, TokensClient } from "./access.ts";
 export type { CallOptions, MetadataOptions, WriteOptions } from "./caller.ts";
 export {
@@ -9,6 +9,7 @@ export {
   connect,
   createClient,
   type HealthReport,
+  type NodeStatus,
 } from "./client.ts";
 export type { Config, ConfigOptions, StandardSchema } from "./config.ts";
 export type {
@@ -24,7 +25,7 @@ export type {
   WriteResult,
 } from "./kv.ts";
 export type { Lease, LeaseOptions, LeaseView, Lock, LockOptions } from "./lease.ts";
-export type { NodesClient, NodeView } from "./nodes.ts";
+export type { NodesClient } from "./nodes.ts";
 export type { OwnService, Registration } from "./registration.ts";
 export type {
   CheckDefinition,
@@ -40,5 +41,6 @@ export type {
 export type { ClientComponents, ClientOptions } from "./settings.ts";
 export type { SnapshotDownload, SnapshotOptions } from "./snapshot.ts";
 export { type TokenSource, tokenFromEnvironment } from "./token-source.ts";
+export { ReplyError } from "./transport.ts";
 export type { Condition, Operation, Transaction, TransactionResult } from "./txn.ts";
 export type { Watched, WatchOptions } from "./watch.ts";

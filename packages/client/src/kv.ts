@@ -1,7 +1,6 @@
-import { isDisterError, type KvRecord, LIMITS } from "@dister/types";
-import type { Call, Caller, MetadataOptions, WriteOptions } from "./caller.ts";
+import { isDisterError, type KvRecord, LIMITS, type OperationReply } from "@dister/types";
+import type { Caller, MetadataOptions, WriteOptions } from "./caller.ts";
 import { checkedName, invalid } from "./settings.ts";
-import { objectOf, textOf } from "./shape.ts";
 
 export interface ReadOptions extends MetadataOptions {
   /**
@@ -36,22 +35,17 @@ export interface KvPair {
   readonly value: string;
 }
 
-export interface KeyHistory {
-  /** Null for a deleted key. */
-  readonly current: KvRecord | null;
-  /** Earlier versions, newest first; `until`: when each was replaced or deleted, ISO 8601 in UTC. */
-  readonly versions: readonly (KvRecord & { readonly untilIndex: number; readonly until: string })[];
-}
+/**
+ * `current`: null for a deleted key. `versions`: the earlier ones, newest first, each with `until`, the time at which it was
+ * replaced or deleted.
+ */
+export type KeyHistory = OperationReply<"kv.history">;
 
-/** Result of a write. */
-export interface WriteResult {
-  /** Log id of the entry that was applied. */
-  readonly logid: number;
-  /** Number of changed keys, services, or instances. */
-  readonly changed: number;
-  /** Id of the new lease, with `ttlMs`. */
-  readonly lease?: number;
-}
+/**
+ * Result of a write. `logid`: the entry that was applied. `changed`: the number of changed keys, services, or instances.
+ * `lease`: with `ttlMs`, the id of the new lease.
+ */
+export type WriteResult = OperationReply<"kv.set">;
 
 /** Conditions for all keys of a write. If one is false, nothing is written: `DISTER_ERR_CONFLICT`. */
 export interface Conditions extends WriteOptions {
@@ -113,7 +107,7 @@ export interface KvClient {
   delete(keys: readonly string[], options?: Conditions): Promise<WriteResult>;
 }
 
-export class HttpKv implements KvClient {
+export class Kv implements KvClient {
   readonly #caller: Caller;
 
   constructor(caller: Caller) {
@@ -122,14 +116,12 @@ export class HttpKv implements KvClient {
 
   async get(key: string, options: ReadOptions = {}): Promise<string | undefined> {
     const query = { k: checkedName(key, "key"), consistency: options.consistency };
-    const data = await this.#find(query, options);
-    return data === undefined ? undefined : textOf(data, "GET /kv");
+    return await this.#caller.call("kv.get", { query }, options).catch(ignoreMissingKey);
   }
 
   async record(key: string, options: ReadOptions = {}): Promise<KvRecord | undefined> {
-    const query = { k: checkedName(key, "key"), consistency: options.consistency, meta: 1 };
-    const data = await this.#find(query, options);
-    return data === undefined ? undefined : objectOf<KvRecord>(data, "GET /kv?meta=1");
+    const query = { k: checkedName(key, "key"), consistency: options.consistency, meta: "1" } as const;
+    return await this.#caller.call("kv.record", { query }, options).catch(ignoreMissingKey);
   }
 
   async history(
@@ -137,17 +129,7 @@ export class HttpKv implements KvClient {
     { limit = LIMITS.keyVersionsMax, ...options }: ReadOptions & { readonly limit?: number } = {},
   ): Promise<KeyHistory> {
     const query = { k: checkedName(key, "key"), history: limit, consistency: options.consistency };
-    return objectOf(await this.#caller.read({ method: "GET", path: "/kv", query }, options), "GET /kv?history=");
-  }
-
-  /** Returns undefined for a missing key. */
-  async #find(query: Call["query"] & {}, options: ReadOptions): Promise<unknown> {
-    try {
-      return await this.#caller.read({ method: "GET", path: "/kv", query }, options);
-    } catch (error) {
-      if (isDisterError(error, "DISTER_ERR_KEY_NOT_FOUND")) return undefined;
-      throw error;
-    }
+    return this.#caller.call("kv.history", { query }, options);
   }
 
   getMany(options: PageOptions & { readonly meta: true }): Promise<Page<KvRecord>>;
@@ -160,19 +142,15 @@ export class HttpKv implements KvClient {
       limit,
       after: optional(after, "after"),
       separator: optional(options.separator, "separator"),
-      meta: meta === true ? 1 : undefined,
+      meta: flag(meta),
       consistency,
     };
-    return objectOf<Page<KvPair>>(
-      await this.#caller.read({ method: "GET", path: "/kv", query }, options),
-      "GET /kv?prefix=",
-    );
+    return this.#caller.call("kv.list", { query }, options);
   }
 
   async all(options: ReadOptions = {}): Promise<Map<string, string>> {
     const query = { consistency: options.consistency };
-    const data = await this.#caller.read({ method: "GET", path: "/kv", query }, options);
-    return new Map(Object.entries(objectOf<Record<string, string>>(data, "GET /kv")));
+    return new Map(Object.entries(await this.#caller.call("kv.all", { query }, options)));
   }
 
   set(key: string, value: string, options?: SetOptions): Promise<WriteResult>;
@@ -181,17 +159,10 @@ export class HttpKv implements KvClient {
     const [pairs, options] =
       typeof first === "string"
         ? ([[[first, second as string]], third] as const)
-        : ([pairsOf(first), (second as SetOptions | undefined) ?? {}] as const);
-    const { ifAbsent, lease, ttlMs: ttl, encoding, flags } = options;
-    const query = {
-      ...conditionsOf(options),
-      ifAbsent: ifAbsent === true ? 1 : undefined,
-      lease,
-      ttl,
-      encoding,
-      flags,
-    };
-    return this.#write({ method: "POST", body: bodyOf(pairs), query }, options);
+        : ([entries(first), (second as SetOptions | undefined) ?? {}] as const);
+    const { ifVersion, ifModifyIndex, fence, ifAbsent, lease, ttlMs: ttl, encoding, flags } = options;
+    const query = { ifVersion, ifModifyIndex, fence, ifAbsent: flag(ifAbsent), lease, ttl, encoding, flags };
+    return await this.#caller.call("kv.set", { query, body: checkedPairs(pairs) }, options);
   }
 
   delete(...keys: string[]): Promise<WriteResult>;
@@ -201,17 +172,17 @@ export class HttpKv implements KvClient {
     const keys = (listed ? args[0] : args) as readonly string[];
     const options = listed ? ((args[1] as Conditions | undefined) ?? {}) : {};
     for (const [position, key] of keys.entries()) checkedName(key, `keys.${position}`);
-    return this.#write({ method: "DELETE", body: JSON.stringify(keys), query: conditionsOf(options) }, options);
-  }
-
-  async #write(call: Omit<Call, "path">, options: WriteOptions): Promise<WriteResult> {
-    const data = await this.#caller.write({ ...call, path: "/kv" }, options);
-    return objectOf<WriteResult>(data, `${call.method} /kv`);
+    const { ifVersion, ifModifyIndex, fence } = options;
+    return this.#caller.call("kv.delete", { query: { ifVersion, ifModifyIndex, fence }, body: keys }, options);
   }
 }
 
-function conditionsOf({ ifVersion, ifModifyIndex, fence }: Conditions): Call["query"] & {} {
-  return { ifVersion, ifModifyIndex, fence };
+function ignoreMissingKey(error: unknown): undefined {
+  if (!isDisterError(error, "DISTER_ERR_KEY_NOT_FOUND")) throw error;
+}
+
+function flag(isSet: boolean | undefined): "1" | undefined {
+  return isSet === true ? "1" : undefined;
 }
 
 /** Converts an empty prefix or start to undefined. */
@@ -219,18 +190,17 @@ function optional(text: string | undefined, field: string): string | undefined {
   return text === undefined || text === "" ? undefined : checkedName(text, field);
 }
 
-function pairsOf(pairs: Pairs): readonly (readonly [string, string])[] {
-  return Symbol.iterator in pairs
-    ? [...(pairs as Iterable<readonly [string, string]>)]
-    : Object.entries(pairs as Readonly<Record<string, string>>);
+function entries(pairs: Pairs): Iterable<readonly [string, string]> {
+  return Symbol.iterator in pairs ? (pairs as Iterable<readonly [string, string]>) : Object.entries(pairs);
 }
 
-/** Encodes pairs separately: in an intermediate object, the key `__proto__` would not set a field. */
-function bodyOf(pairs: readonly (readonly [string, string])[]): string {
-  const written = pairs.map(([key, value]) => {
+function checkedPairs(pairs: Iterable<readonly [string, string]>): Record<string, string> {
+  // Without a prototype, `__proto__` is an ordinary key.
+  const body: Record<string, string> = Object.create(null);
+  for (const [key, value] of pairs) {
     checkedName(key, "key");
-    if (typeof value !== "string") throw invalid(`value of ${key.slice(0, 80)}`, typeof value, "text");
-    return `${JSON.stringify(key)}:${JSON.stringify(value)}`;
-  });
-  return `{${written.join(",")}}`;
+    if (typeof value !== "string") throw invalid(`value of ${key.slice(0, 80)}`, typeof value, "a string");
+    body[key] = value;
+  }
+  return body;
 }

@@ -1,7 +1,6 @@
-import { DisterError, isDisterError, LIMITS, type LogId, type Timer } from "@dister/types";
+import { DisterError, isDisterError, LIMITS, type LogId, type OperationReply, type Timer } from "@dister/types";
 import type { Caller, CallOptions, WriteOptions } from "./caller.ts";
 import { checkedName, invalid, type Settings } from "./settings.ts";
-import { objectOf } from "./shape.ts";
 import { watch } from "./watch.ts";
 
 export interface LeaseOptions extends CallOptions {
@@ -24,14 +23,8 @@ export interface Lease extends AsyncDisposable {
   release(): Promise<void>;
 }
 
-/** A lease in replies. */
-export interface LeaseView {
-  readonly id: LogId;
-  /** Milliseconds. */
-  readonly ttl: number;
-  /** Name of the token that created it. */
-  readonly owner?: string;
-}
+/** A lease in replies: its `ttl` in milliseconds, and as `owner` the name of the token that created it. */
+export type LeaseView = OperationReply<"lease.get">;
 
 export interface LockOptions extends LeaseOptions {
   /** Text that others see, for example the address of an elected leader. */
@@ -70,9 +63,7 @@ export async function acquireLease(parts: LeaseParts, options: LeaseOptions = {}
     throw invalid("ttlMs", String(ttlMs), `milliseconds from ${min} to ${max}`);
   }
   const startMs = parts.settings.clock.nowMs();
-  const body = JSON.stringify({ ttl: ttlMs });
-  const data = await parts.caller.write({ method: "POST", path: "/lease", body }, call);
-  const { id } = objectOf<{ id: LogId }>(data, "POST /lease");
+  const { id } = await parts.caller.call("lease.create", { body: { ttl: ttlMs } }, call);
   return new RenewedLease(parts, id, { ttlMs, startMs });
 }
 
@@ -93,7 +84,7 @@ export async function acquireLock(parts: LeaseParts, name: string, options: Lock
 async function claimLock(parts: LeaseParts, name: string, options: LockOptions): Promise<Lock> {
   const { value = "", waitMs, delayMs = 0, signal } = options;
   const lease = await acquireLease(parts, options);
-  const body = JSON.stringify({ name, lease: lease.id, value, delay: delayMs });
+  const body = { name, lease: lease.id, value, delay: delayMs };
   const { clock } = parts.settings;
   const deadlineMs = clock.nowMs() + (waitMs ?? Number.POSITIVE_INFINITY);
   const both = signal === undefined ? lease.signal : AbortSignal.any([signal, lease.signal]);
@@ -103,9 +94,8 @@ async function claimLock(parts: LeaseParts, name: string, options: LockOptions):
       const wait = Math.min(leftMs, WAIT_MS);
       const isLast = wait === leftMs;
       try {
-        const query = { wait, keep: isLast ? undefined : 1 };
-        const call = { method: "POST", path: "/lock", body, query, holdMs: wait } as const;
-        const { token } = objectOf<{ token: LogId }>(await parts.caller.write(call, { signal: both }), "POST /lock");
+        const query = { wait, keep: isLast ? undefined : "1" } as const;
+        const { token } = await parts.caller.call("lock.acquire", { query, body, holdMs: wait }, { signal: both });
         const lock = new HeldLock(lease, name, token);
         // If the watch fails, the next renewal still detects the end of the lease.
         endWhenLost(parts, lock, lease).catch(() => undefined);
@@ -156,7 +146,7 @@ export class RenewedLease implements Lease {
   async release(options: WriteOptions = {}): Promise<void> {
     if (this.signal.aborted) return;
     this.#end(new DisterError("DISTER_ERR_STOPPED", { what: "the lease" }));
-    await this.#parts.caller.write({ method: "DELETE", path: "/lease", body: JSON.stringify([this.id]) }, options);
+    await this.#parts.caller.call("lease.end", { body: [this.id] }, options);
   }
 
   [Symbol.asyncDispose](): Promise<void> {
@@ -169,8 +159,7 @@ export class RenewedLease implements Lease {
     const leftMs = this.#expiresMs - startMs;
     if (leftMs <= 0) return;
     try {
-      const call = { method: "POST", path: "/lease/renew", body: JSON.stringify([this.id]) } as const;
-      await caller.read(call, { timeoutMs: Math.max(1, leftMs), signal: this.signal });
+      await caller.call("lease.renew", { body: [this.id] }, { timeoutMs: Math.max(1, leftMs), signal: this.signal });
       // From the time of the request on, so that this process stops before the cluster ends the lease.
       this.#expiresMs = Math.max(this.#expiresMs, startMs + this.#ttlMs);
     } catch (error) {

@@ -3,15 +3,14 @@ import {
   type InstanceView,
   isDisterError,
   LIMITS,
-  type Propagation,
+  type OperationReply,
   type ServiceChecks,
   type ServiceType,
   type ServiceView,
 } from "@dister/types";
-import type { Call, Caller, MetadataOptions, WriteOptions } from "./caller.ts";
+import type { Caller, MetadataOptions, WriteOptions } from "./caller.ts";
 import type { ReadOptions, WriteResult } from "./kv.ts";
 import { checkedName, invalid } from "./settings.ts";
-import { objectOf } from "./shape.ts";
 
 /** Definition of an instance. Numbers can be text, and fields can be undefined, as in replies. */
 export interface ServiceNodeDefinition {
@@ -144,16 +143,13 @@ export interface InstanceModeChange extends InstanceName {
 export interface ModeOptions extends WriteOptions {
   /**
    * Milliseconds to wait after the write until all connected nodes have acknowledged it, 0 to
-   * `LIMITS.propagationWaitMsMax`, default
-   * 0. Added to `timeoutMs`.
+   * `LIMITS.propagationWaitMsMax`, default 0. Added to `timeoutMs`.
    */
   readonly waitMs?: number;
 }
 
-export interface ModeResult extends WriteResult {
-  /** Present if `waitMs` is above 0. */
-  readonly propagation?: Propagation;
-}
+/** The result of a write; with `propagation` if `waitMs` is above 0. */
+export type ModeResult = OperationReply<"instance.setMode">;
 
 /** Status report of an application; `status` is 1 (alive) by default. */
 export interface ServiceReport {
@@ -209,81 +205,35 @@ export interface ServicesClient {
   remove(names: string | readonly string[], options?: WriteOptions): Promise<WriteResult>;
 }
 
-export class HttpServices implements ServicesClient {
-  readonly #caller: Caller;
-
-  constructor(caller: Caller) {
-    this.#caller = caller;
-  }
-
-  async list(options: ReadOptions & { readonly prefix?: string } = {}): Promise<ServiceView[]> {
-    const query = { prefix: options.prefix || undefined, consistency: options.consistency };
-    const data = await this.#caller.read({ method: "GET", path: "/service", query }, options);
-    return Object.values(objectOf<Record<string, ServiceView>>(data, "GET /service"));
-  }
-
-  async get(name: string, options: ReadOptions = {}): Promise<ServiceView | undefined> {
-    const query = { name: checkedName(name), consistency: options.consistency };
-    try {
-      const data = await this.#caller.read({ method: "GET", path: "/service", query }, options);
-      return objectOf<ServiceView>(data, "GET /service?name=");
-    } catch (error) {
-      if (isDisterError(error, "DISTER_ERR_SERVICE_NOT_FOUND")) return undefined;
-      throw error;
-    }
-  }
-
-  register(
-    services: ServiceDefinition | readonly ServiceDefinition[],
-    options: WriteOptions = {},
-  ): Promise<WriteResult> {
-    return this.#write({ method: "POST", path: "/service" }, services, options);
-  }
-
-  registerInstances(
-    services: ServiceDefinition | readonly ServiceDefinition[],
-    options: WriteOptions = {},
-  ): Promise<WriteResult> {
-    return this.#write({ method: "POST", path: "/service/instance" }, services, options);
-  }
-
-  removeInstances(instances: InstanceName | readonly InstanceName[], options: WriteOptions = {}): Promise<WriteResult> {
-    return this.#write({ method: "DELETE", path: "/service/instance" }, instances, options);
-  }
-
-  async setMode(
-    changes: InstanceModeChange | readonly InstanceModeChange[],
-    { waitMs = 0, ...options }: ModeOptions = {},
-  ): Promise<ModeResult> {
-    const holdMs = checkedWait(waitMs);
-    const wait = holdMs === 0 ? {} : { query: { wait: holdMs }, holdMs };
-    return this.#write<ModeResult>({ method: "POST", path: "/service/mode", ...wait }, changes, options);
-  }
-
-  async checks(name: string, options: MetadataOptions = {}): Promise<ServiceChecks> {
-    const query = { name: checkedName(name) };
-    const data = await this.#caller.read({ method: "GET", path: "/service/checks", query }, options);
-    return objectOf<ServiceChecks>(data, "GET /service/checks");
-  }
-
-  async report(report: ServiceReport | readonly ServiceReport[], options: WriteOptions = {}): Promise<void> {
-    const body = JSON.stringify([report].flat());
-    await this.#caller.write({ method: "POST", path: "/service/report", body }, options);
-  }
-
-  remove(names: string | readonly string[], options: WriteOptions = {}): Promise<WriteResult> {
-    return this.#write({ method: "DELETE", path: "/service" }, names, options);
-  }
-
-  /** @param items - one item or a list; the API receives a list. */
-  async #write<Result extends WriteResult = WriteResult>(
-    call: Omit<Call, "body">,
-    items: unknown,
-    options: WriteOptions,
-  ): Promise<Result> {
-    const data = await this.#caller.write({ ...call, body: JSON.stringify([items].flat()) }, options);
-    return objectOf<Result>(data, `${call.method} ${call.path}`);
-  }
+export function servicesClient(caller: Caller): ServicesClient {
+  return {
+    async list(options = {}) {
+      const query = { prefix: options.prefix || undefined, consistency: options.consistency };
+      return Object.values(await caller.call("service.all", { query }, options));
+    },
+    async get(name, options = {}) {
+      const query = { name: checkedName(name), consistency: options.consistency };
+      try {
+        return await caller.call("service.get", { query }, options);
+      } catch (error) {
+        if (isDisterError(error, "DISTER_ERR_SERVICE_NOT_FOUND")) return undefined;
+        throw error;
+      }
+    },
+    register: (services, options) => caller.call("service.set", { body: [services].flat() }, options),
+    registerInstances: (services, options) => caller.call("instance.set", { body: [services].flat() }, options),
+    removeInstances: (instances, options) => caller.call("instance.delete", { body: [instances].flat() }, options),
+    async setMode(changes, { waitMs = 0, ...options } = {}) {
+      const holdMs = checkedWait(waitMs);
+      const query = { wait: holdMs || undefined };
+      return caller.call("instance.setMode", { query, body: [changes].flat(), holdMs }, options);
+    },
+    checks: async (name, options) => caller.call("check.list", { query: { name: checkedName(name) } }, options),
+    async report(reports, options) {
+      await caller.call("check.report", { body: [reports].flat() }, options);
+    },
+    remove: (names, options) => caller.call("service.delete", { body: [names].flat() }, options),
+  };
 }
 
 function checkedWait(waitMs: number): number {

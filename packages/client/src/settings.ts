@@ -37,7 +37,7 @@ export interface Settings {
   readonly timeoutMs: number;
   readonly retries: number;
   /** @throws DisterError `DISTER_ERR_INVALID` if the token cannot be sent safely. */
-  readonly authorization: () => Readonly<Record<string, string>>;
+  readonly token: TokenSource;
   readonly fetch: typeof globalThis.fetch;
   readonly clock: Pick<Clock, "nowMs" | "setTimer">;
   readonly rng: Pick<Rng, "next">;
@@ -73,7 +73,7 @@ const platform: Required<ClientComponents> = {
 };
 
 /** @throws DisterError `DISTER_ERR_INVALID` with the name of the option. */
-export function settingsOf(options: ClientOptions, components: ClientComponents): Settings {
+export function resolveSettings(options: ClientOptions, components: ClientComponents): Settings {
   const unknown = Object.keys(options).find((name) => !OPTIONS.includes(name));
   if (unknown !== undefined) throw invalid("option", unknown, `one of ${OPTIONS.join(", ")}`);
   const urls = [options.urls ?? DEFAULTS.urls].flat();
@@ -82,30 +82,30 @@ export function settingsOf(options: ClientOptions, components: ClientComponents)
   if (!Number.isSafeInteger(retries) || retries < 0) {
     throw invalid("retries", String(retries), "an integer from 0");
   }
-  const bases = urls.map((url, position) => baseOf(url, `urls.${position}`));
+  const bases = urls.map((url, position) => baseUrl(url, `urls.${position}`));
   return {
     urls: bases,
-    authorization: authorizationOf(options, bases),
+    token: checkedTokenSource(options, bases),
     timeoutMs: checkedTimeout(options.timeoutMs ?? DEFAULTS.timeoutMs),
     retries,
-    // Resolve fetch at each call, and call it without a receiver, as browsers require.
+    // Resolved at each call, because a program can replace it.
     fetch: options.fetch ?? ((input, init) => globalThis.fetch(input, init)),
     clock: components.clock ?? platform.clock,
     rng: components.rng ?? platform.rng,
   };
 }
 
-function authorizationOf(
+function checkedTokenSource(
   { token = tokenFromEnvironment(), insecure }: ClientOptions,
   urls: readonly string[],
-): Settings["authorization"] {
+): TokenSource {
   const exposed = urls.find((url) => !insecure && url.startsWith("http:") && !isLoopback(new URL(url).hostname));
   return () => {
     const secret = typeof token === "string" ? token : token();
-    if (secret === "") return {};
+    if (secret === "") return secret;
     if (!/^[\x21-\x7e]{1,200}$/.test(secret)) throw invalid("token", "[redacted]", "text that starts with dister_");
     if (exposed !== undefined) throw invalid("address", exposed, "https or a loopback address, to send a token");
-    return { authorization: `Bearer ${secret}` };
+    return secret;
   };
 }
 
@@ -128,7 +128,7 @@ export function checkedName(name: string, field = "name"): string {
   throw invalid(field, typeof name === "string" ? JSON.stringify(name.slice(0, 80)) : typeof name, "well-formed text");
 }
 
-function baseOf(text: string, field: string): string {
+function baseUrl(text: string, field: string): string {
   const url = URL.canParse(text) ? new URL(text) : undefined;
   const usable =
     (url?.protocol === "http:" || url?.protocol === "https:") &&

@@ -1,6 +1,6 @@
 import { DisterError } from "@dister/types";
 import type { Caller, CallOptions } from "./caller.ts";
-import { networkOutcome } from "./reply.ts";
+import { networkError } from "./http-transport.ts";
 import { checkedTimeout, type Settings } from "./settings.ts";
 
 export interface SnapshotOptions extends CallOptions {
@@ -15,7 +15,7 @@ export interface SnapshotDownload {
   /** Log id of the state. */
   readonly logId: number;
   /**
-   * The file in pieces, readable once. `timeoutMs` limits the wait for each piece. Leaving the loop ends the transfer.
+   * The file in chunks, readable once. `timeoutMs` limits the wait for each chunk. Leaving the loop ends the transfer.
    */
   readonly pieces: AsyncIterable<Uint8Array>;
 }
@@ -25,39 +25,38 @@ export async function downloadSnapshot(
   settings: Settings,
   { consistency, ...options }: SnapshotOptions = {},
 ): Promise<SnapshotDownload> {
-  const call = { method: "GET", path: "/cluster/snapshot", query: { consistency } } as const;
-  const { url, response } = await caller.open(call, options);
+  const { url, response } = await caller.call("cluster.snapshot", { query: { consistency } }, options);
   const timeoutMs = checkedTimeout(options.timeoutMs ?? settings.timeoutMs);
   const logId = Number(response.headers.get("x-dister-logid"));
-  return { logId, pieces: piecesOf(response, { url, timeoutMs, signal: options.signal, clock: settings.clock }) };
+  return { logId, pieces: readChunks(response, { url, timeoutMs, signal: options.signal, clock: settings.clock }) };
 }
 
-async function* piecesOf(
+async function* readChunks(
   response: Response,
   limits: { url: string; timeoutMs: number; signal: AbortSignal | undefined; clock: Settings["clock"] },
 ): AsyncGenerator<Uint8Array> {
   const { url, timeoutMs, signal, clock } = limits;
   const reader = response.body!.getReader();
-  let late = false;
+  let isLate = false;
   const abort = (): void => void reader.cancel().catch(() => undefined);
   signal?.addEventListener("abort", abort);
   try {
     for (;;) {
       signal?.throwIfAborted();
       const timer = clock.setTimer(timeoutMs, () => {
-        late = true;
+        isLate = true;
         abort();
       });
       const { done, value } = await reader.read().finally(() => timer.cancel());
       signal?.throwIfAborted();
-      if (late) throw new DisterError("DISTER_ERR_TIMEOUT", { what: "the next piece of the snapshot", timeoutMs });
+      if (isLate) throw new DisterError("DISTER_ERR_TIMEOUT", { what: "the next chunk of the snapshot", timeoutMs });
       if (done) return;
       yield value;
     }
   } catch (thrown) {
     signal?.throwIfAborted();
     if (thrown instanceof DisterError) throw thrown;
-    throw (networkOutcome(url, thrown) as { error: DisterError }).error;
+    throw networkError(url, thrown);
   } finally {
     signal?.removeEventListener("abort", abort);
     abort();

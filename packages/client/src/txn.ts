@@ -1,6 +1,4 @@
-import type { Comparison, KvRecord, LogId } from "@dister/types";
-import type { Caller, WriteOptions } from "./caller.ts";
-import { objectOf } from "./shape.ts";
+import type { Comparison, LogId, OperationReply } from "@dister/types";
 
 /** A condition on a key, with exactly one field besides `key` and `is`, or on the holder of a lock. */
 export type Condition =
@@ -42,22 +40,8 @@ export interface Transaction {
   readonly ttl?: number;
 }
 
-export interface TransactionResult {
-  /** True if all conditions were true. */
-  readonly succeeded: boolean;
-  readonly logid: LogId;
-  readonly changed: number;
-  /** Id of the new lease. */
-  readonly lease?: LogId;
-  /** Results of the `get` operations in order; null for missing keys. */
-  readonly results: readonly (KvRecord | null)[];
-}
-
-export async function runTransaction(
-  caller: Caller,
-  transaction: Transaction,
-  options?: WriteOptions,
-): Promise<TransactionResult> {
-  const call = { method: "POST", path: "/txn", body: JSON.stringify(transaction) } as const;
-  return objectOf(await caller.write(call, options), "POST /txn");
-}
+/**
+ * `succeeded`: all conditions were true. `results`: the records of the `get` operations in order, null for missing keys.
+ * Otherwise like the result of a write.
+ */
+export type TransactionResult = OperationReply<"txn.run">;

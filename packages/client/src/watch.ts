@@ -11,9 +11,8 @@ import {
   type WatchTarget,
   watchParameters,
 } from "@dister/types";
-import type { Caller } from "./caller.ts";
+import type { Caller, CallOptions } from "./caller.ts";
 import { checkedName, invalid, type Settings } from "./settings.ts";
-import { objectOf } from "./shape.ts";
 
 /** What a watch follows: exactly one field. */
 export type Watched =
@@ -51,16 +50,16 @@ export async function* watch(
   watched: Watched,
   { signal, from, previous = false, instances = false, onRefused }: WatchOptions = {},
 ): AsyncGenerator<WatchEvent, void> {
-  const query = { target: targetOf(watched), previous, instances };
+  const query = { target: watchTarget(watched), previous, instances };
   try {
-    for await (const { events } of follow(new HttpWatches(caller, settings, signal, onRefused), query, from))
+    for await (const { events } of follow(new PolledWatches(caller, settings, signal, onRefused), query, from))
       yield* events;
   } catch (error) {
     if (signal?.aborted !== true) throw error;
   }
 }
 
-class HttpWatches implements Watches {
+class PolledWatches implements Watches {
   readonly #caller: Caller;
   readonly #settings: Settings;
   readonly #signal: AbortSignal | undefined;
@@ -78,27 +77,23 @@ class HttpWatches implements Watches {
     this.#signal = signal;
   }
 
-  changes(query: WatchQuery, from: LogId, waitMs: number): Promise<WatchChanges> {
-    return this.#get(query, { from }, waitMs);
+  changes(watched: WatchQuery, from: LogId, waitMs: number): Promise<WatchChanges> {
+    const query = { ...watchParameters(watched), from, wait: waitMs };
+    return this.#repeat((options) => this.#caller.call("watch.changes", { query, holdMs: waitMs }, options));
   }
 
-  state(query: WatchQuery, after?: string): Promise<WatchState> {
-    return this.#get(query, { after }, 0);
+  state(watched: WatchQuery, after?: string): Promise<WatchState> {
+    const query = { ...watchParameters(watched), after, wait: 0 };
+    return this.#repeat((options) => this.#caller.call("watch.state", { query }, options));
   }
 
-  async #get<T extends object>(
-    watched: WatchQuery,
-    more: Readonly<Record<string, string | number | undefined>>,
-    waitMs: number,
-  ): Promise<T> {
-    const query = { ...watchParameters(watched), ...more, wait: waitMs };
-    const signal = this.#signal === undefined ? {} : { signal: this.#signal };
-    const token = () => this.#settings.authorization()["authorization"];
+  async #repeat<T>(call: (options: CallOptions) => Promise<T>): Promise<T> {
+    const options = this.#signal === undefined ? {} : { signal: this.#signal };
+    const { token } = this.#settings;
     for (;;) {
       const sent = token();
       try {
-        const data = await this.#caller.read({ method: "GET", path: "/watch", query, holdMs: waitMs }, signal);
-        return objectOf<T>(data, "GET /watch");
+        return await call(options);
       } catch (error) {
         this.#signal?.throwIfAborted();
         // The token can be replaced and revoked while a request waits.
@@ -117,7 +112,7 @@ class HttpWatches implements Watches {
   }
 }
 
-function targetOf(watched: Watched): WatchTarget {
+function watchTarget(watched: Watched): WatchTarget {
   const [[type, value] = [], ...others] = Object.entries(watched);
   if (others.length > 0) throw invalid("watched", `${others.length + 1} fields`, "one field");
   if (type === "members" || type === "services") return { type };

@@ -2,7 +2,7 @@ import { getEventListeners } from "node:events";
 import { ManualClock } from "@dister/testing";
 import { type DisterError, ERRORS, type ErrorCode, isDisterError } from "@dister/types";
 import { describe, expect, test } from "vitest";
-import { createClient } from "../src/index.ts";
+import { type Client, createClient, ReplyError } from "../src/index.ts";
 import { deadUrl, fakeNode, fastClient } from "./fake-node.ts";
 
 const write = { logid: 10_001, changed: 1 };
@@ -95,6 +95,51 @@ describe("retries", () => {
     const node = await fakeNode({ code: "DISTER_ERR_NO_LEADER" });
     await errorOf(fastClient(node.url, { retries: 0 }).client.kv.get("a"));
     expect(node.requests).toHaveLength(1);
+  });
+});
+
+describe("effects", () => {
+  const once: [string, (client: Client) => Promise<unknown>][] = [
+    ["tokens.bootstrap", (client) => client.tokens.bootstrap()],
+    ["tokens.create", (client) => client.tokens.create({ name: "shop", rules: ["operate"] })],
+    ["nodes.add", (client) => client.nodes.add("h:1")],
+    ["nodes.remove", (client) => client.nodes.remove("x")],
+    ["transferLeadership", (client) => client.transferLeadership()],
+  ];
+
+  test.each(once)("%s is repeated only until an attempt can have taken effect", async (_name, call) => {
+    for (const answer of ["disconnect", { code: "DISTER_ERR_TIMEOUT" }] as const) {
+      const node = await fakeNode({ code: "DISTER_ERR_NO_LEADER" }, answer, { data: {} });
+      const error = await errorOf(call(fastClient([await deadUrl(), node.url]).client));
+      expect([error.code, error.details]).toEqual(["DISTER_ERR_UNKNOWN_OUTCOME", {}]);
+      expect(error.message).not.toContain("safe");
+      expect(node.requests).toHaveLength(2);
+    }
+  });
+
+  test("a call that is not repeated after a timeout has the whole time limit", async () => {
+    const node = await fakeNode("never");
+    const clock = new ManualClock();
+    const client = createClient({ urls: [node.url, await deadUrl()], timeoutMs: 4_000 }, { clock });
+    const adding = errorOf(client.nodes.add("h:1"));
+    await node.got(1);
+    clock.advance(4_000);
+    expect((await adding).message).toContain("POST /node took longer than 4000 ms");
+  });
+
+  test("a report is repeated after a broken connection, without a request id", async () => {
+    const node = await fakeNode("disconnect", { data: { taken: 1 } });
+    await fastClient(node.url).client.services.report({ name: "worker", id: "w1" });
+    expect(node.requests.map(({ headers }) => headers["x-request-id"])).toEqual([undefined, undefined]);
+  });
+
+  test("an error of a node has its details, and differs from an error of the client", async () => {
+    const details = { field: "ttl", got: "1", allowed: "more" };
+    const { client } = fastClient((await fakeNode({ code: "DISTER_ERR_INVALID", status: 400, details })).url);
+    const error = await errorOf(client.kv.set("a", "1"));
+    expect(error.details).toEqual(details);
+    expect(error).toBeInstanceOf(ReplyError);
+    expect(await errorOf(client.kv.set("", "1"))).not.toBeInstanceOf(ReplyError);
   });
 });
 

@@ -17,7 +17,13 @@ export interface ReceivedRequest {
 /** Reaction to a request: data, an error, raw bytes, a closed connection, or no reply. */
 export type Answer =
   | { readonly data: unknown }
-  | { readonly code: string; readonly message?: string; readonly status?: number; readonly data?: unknown }
+  | {
+      readonly code: string;
+      readonly message?: string;
+      readonly status?: number;
+      readonly data?: unknown;
+      readonly details?: object;
+    }
   | { readonly raw: string; readonly status: number; readonly location?: string }
   | "disconnect"
   | "never";
@@ -71,8 +77,8 @@ function respond(response: ServerResponse, answer: Answer): void {
     if (answer.location !== undefined) response.setHeader("location", answer.location);
     response.writeHead(answer.status).end(answer.raw);
   } else if ("code" in answer) {
-    const { code, message = `error ${code}`, status = 503, data = null } = answer;
-    response.writeHead(status).end(JSON.stringify({ result: 0, message, data, code }));
+    const { code, message = `error ${code}`, status = 503, data = null, details } = answer;
+    response.writeHead(status).end(JSON.stringify({ result: 0, message, data, code, details }));
   } else {
     response.writeHead(200).end(JSON.stringify({ result: 1, message: "ok", data: answer.data }));
   }

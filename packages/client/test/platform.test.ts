@@ -1,4 +1,6 @@
+import { execFile } from "node:child_process";
 import { readdirSync, readFileSync } from "node:fs";
+import { promisify } from "node:util";
 import { expect, test } from "vitest";
 
 test("the source imports no Node.js modules, so that it runs in browsers", () => {
@@ -10,4 +12,21 @@ test("the source imports no Node.js modules, so that it runs in browsers", () =>
     expect(source, name).not.toMatch(/from "(node:|@dister\/types\/)/);
     expect(source, name).not.toMatch(/\b(Buffer|process)\./);
   }
+});
+
+test("the client loads no zod", async () => {
+  const program = `
+    import { registerHooks } from "node:module";
+    registerHooks({
+      resolve(specifier, context, next) {
+        console.log(specifier);
+        return next(specifier, context);
+      },
+    });
+    await import("@dister/client");
+    await import("@dister/client/balance");`;
+  const flags = ["--conditions=@dister/source", "--input-type=module", "--eval", program];
+  const { stdout } = await promisify(execFile)(process.execPath, flags, { cwd: import.meta.dirname });
+  expect(stdout).toContain("@dister/types");
+  expect(stdout).not.toContain("zod");
 });

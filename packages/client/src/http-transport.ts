@@ -1,0 +1,99 @@
+import { DisterError, ROUTES } from "@dister/types";
+import { type Attempt, type Cancel, decodeReply, type Outcome, parseJson, type Transport } from "./transport.ts";
+
+/** `data` of a reply that is a stream of bytes. */
+export interface Download {
+  readonly url: string;
+  /** Its body is unread. */
+  readonly response: Response;
+}
+
+/** Sends each call as an HTTP request to the route of its operation. */
+export class HttpTransport implements Transport {
+  readonly #fetch: typeof globalThis.fetch;
+
+  constructor(fetch: typeof globalThis.fetch) {
+    this.#fetch = fetch;
+  }
+
+  send(attempt: Attempt): Cancel {
+    const controller = new AbortController();
+    this.#request(attempt, controller.signal).then(attempt.onOutcome, (thrown) =>
+      attempt.onOutcome(networkError(attempt.url, thrown)),
+    );
+    return () => {
+      controller.abort();
+      return true;
+    };
+  }
+
+  async #request({ call, url, token }: Attempt, signal: AbortSignal): Promise<Outcome> {
+    const { name, query = {}, body, requestId } = call;
+    const [method, path] = ROUTES[name].routes[0].split(" ") as [string, string];
+    // Browsers require a call without a receiver.
+    const fetch = this.#fetch;
+    const response = await fetch(url + path + queryText(query), {
+      method,
+      headers: {
+        accept: "application/json",
+        ...(token !== "" && { authorization: `Bearer ${token}` }),
+        ...(body !== undefined && { "content-type": "application/json" }),
+        ...(requestId !== undefined && { "x-request-id": requestId }),
+      },
+      ...(body !== undefined && { body }),
+      signal,
+      redirect: "error",
+      cache: "no-store",
+      credentials: "omit",
+    });
+    if (name === "cluster.snapshot" && isStream(response)) {
+      return { result: 1, message: "ok", data: { url, response } satisfies Download };
+    }
+    return decodeReply(parseJson(await response.text())) ?? foreignReplyError(url, response.status);
+  }
+}
+
+/** Converts an error of fetch. */
+export function networkError(url: string, thrown: unknown): DisterError {
+  const root = rootCause(thrown);
+  const code = typeof root["code"] === "string" ? root["code"] : undefined;
+  // fetch blocks ports of other protocols: nothing was sent, and retries are useless.
+  const isBadPort = root["message"] === "bad port";
+  const reason = code ?? (isBadPort ? "fetch blocks this port: use another API port" : "connection failed");
+  // Without a connection, nothing was sent. Browsers do not report this, so there the write may have been applied.
+  const sent =
+    !isBadPort &&
+    !/CERT|^UNABLE_TO_VERIFY/.test(code ?? "") &&
+    root["syscall"] !== "connect" &&
+    root["syscall"] !== "getaddrinfo" &&
+    code !== "UND_ERR_CONNECT_TIMEOUT";
+  return new DisterError("DISTER_ERR_PEER_UNREACHABLE", { peer: url, reason, sent }, { cause: thrown });
+}
+
+function queryText(query: NonNullable<Attempt["call"]["query"]>): string {
+  const pairs = Object.entries(query).filter(([, value]) => value !== undefined);
+  const text = pairs.map(([name, value]) => `${name}=${encodeURIComponent(value!)}`).join("&");
+  return text === "" ? "" : `?${text}`;
+}
+
+function isStream({ ok, headers, body }: Response): boolean {
+  return ok && body !== null && headers.get("content-type") === "application/octet-stream";
+}
+
+function foreignReplyError(url: string, status: number): DisterError {
+  const reason = `status ${status}, not a reply of dister`;
+  // The reply of a proxy, or of a node that is shutting down.
+  if (status >= 500) return new DisterError("DISTER_ERR_PEER_UNREACHABLE", { peer: url, reason });
+  return new DisterError("DISTER_ERR_MESSAGE", { reason });
+}
+
+/** fetch wraps the cause, and several addresses of one name wrap it again. */
+function rootCause(thrown: unknown): Readonly<Record<string, unknown>> {
+  let error: unknown = thrown;
+  for (let depth = 0; depth < 5; depth++) {
+    if (error instanceof AggregateError && error.errors.length > 0) error = error.errors[0];
+    else if (error instanceof Error && error.cause !== undefined) error = error.cause;
+    else break;
+  }
+  return typeof error === "object" && error !== null ? (error as Record<string, unknown>) : {};
+}

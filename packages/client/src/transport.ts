@@ -1,0 +1,61 @@
+import { type ApiReply, DisterError, ERRORS, type OperationName } from "@dister/types";
+
+/** A call as it is sent, the same for all attempts. */
+export interface EncodedCall {
+  readonly name: OperationName;
+  readonly query: Readonly<Record<string, string | number | undefined>> | undefined;
+  /** JSON text. */
+  readonly body: string | undefined;
+  readonly requestId: string | undefined;
+}
+
+/** One attempt of a call. */
+export interface Attempt {
+  readonly call: EncodedCall;
+  /** API address of the node. */
+  readonly url: string;
+  /** Empty for none. */
+  readonly token: string;
+  /** Called at most once, and not before `send` has returned. */
+  readonly onOutcome: (outcome: Outcome) => void;
+}
+
+/** A successful reply, or an error. */
+export type Outcome = ApiReply | DisterError;
+
+/** Ends an attempt. Returns false if the call has certainly not been sent. */
+export type Cancel = () => boolean;
+
+/** Sends calls to nodes, without retries and time limits. */
+export interface Transport {
+  send(attempt: Attempt): Cancel;
+}
+
+/** An error that a node has sent. All other errors arise in the client. */
+export class ReplyError extends DisterError {
+  /** `data` of the reply: null, except for the readiness of a node. */
+  readonly data: unknown;
+
+  constructor({ code, details, message, data }: ApiReply) {
+    const isKnown = typeof code === "string" && Object.hasOwn(ERRORS, code);
+    const options = typeof message === "string" && message !== "" ? { message } : {};
+    super(isKnown ? code : "DISTER_ERR_INTERNAL", details ?? {}, options);
+    this.data = data;
+  }
+}
+
+/** Decodes a reply of a node; undefined for any other value. */
+export function decodeReply(value: unknown): Outcome | undefined {
+  const reply = value as ApiReply | null | undefined;
+  if (reply?.result === 1) return reply;
+  return reply?.result === 0 ? new ReplyError(reply) : undefined;
+}
+
+/** Returns undefined for text that is not valid JSON. */
+export function parseJson(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    return undefined;
+  }
+}

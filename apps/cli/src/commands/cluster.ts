@@ -3,23 +3,22 @@ import { DisterError, isHexId } from "@dister/types";
 import { EXIT } from "../exit-code.ts";
 import type { Reply } from "../output.ts";
 import { printable } from "../table.ts";
-import type { StatusReport } from "./status-report.ts";
 import { clientText, statusText } from "./status-text.ts";
 
 /** Shows the leader, the members, and problems. The exit code is `EXIT.noLeader` if there is no leader. */
 export async function showStatus(client: Client): Promise<Reply> {
-  const report = (await client.status()) as Readonly<Record<string, unknown>> & StatusReport;
-  const { node, raft, waitingFor, client: asClient } = report;
-  const leader = raft?.leader ?? asClient?.leader ?? null;
+  const report = await client.status();
+  const { node, raft, waitingFor } = report;
+  const leader = "client" in report ? report.client.leader : (raft?.leader ?? null);
   const exitCode = leader === null ? EXIT.noLeader : EXIT.done;
+  if ("client" in report) return { data: report, text: clientText(report), exitCode };
   if (raft !== null) return { data: report, text: statusText(report), hasStates: true, exitCode };
-  if (asClient !== undefined) return { data: report, text: clientText(report, asClient), exitCode };
   const text = printable(`${node.name} (${node.id}) belongs to no cluster yet: ${waitingFor ?? "starting"}`);
   return { data: report, text, exitCode };
 }
 
 /**
- * Asks the leader to transfer its leadership.
+ * Requests a transfer of leadership.
  * @param to - id or name of the next leader; chosen by the leader if undefined.
  */
 export async function transferLeadership(
@@ -27,12 +26,12 @@ export async function transferLeadership(
   to: string | undefined,
   options: WriteOptions,
 ): Promise<Reply> {
-  const id = to === undefined ? undefined : await idOf(client, to);
+  const id = to === undefined ? undefined : await resolveMemberId(client, to);
   const target = await client.transferLeadership(id, options);
   return { data: { to: target }, text: `leadership transfer to ${target} started` };
 }
 
-async function idOf(client: Client, idOrName: string): Promise<string> {
+async function resolveMemberId(client: Client, idOrName: string): Promise<string> {
   const id = idOrName.toUpperCase();
   if (isHexId(id)) return id;
   const named = (await client.nodes.list()).filter(({ name }) => name === idOrName);

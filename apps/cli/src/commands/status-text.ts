@@ -1,20 +1,19 @@
-import type { NodeView } from "@dister/client";
+import type { ClientStatus, MemberStatus } from "@dister/types";
 import { type Column, printable, tableOf } from "../table.ts";
 import { MEMBER_COLUMNS, memberRow } from "./members.ts";
-import type { ClientReport, StatusReport } from "./status-report.ts";
 import { bytesText, countText, durationText } from "./units.ts";
 
 /** Number of previous leaders in the text; `--json` has more. */
 const PREVIOUS_SHOWN = 4;
 
 /** Formats the status of a member: facts, members, and the last comparison round. */
-export function statusText(report: StatusReport): string {
+export function statusText(report: MemberStatus): string {
   const parts = [factsText(report)];
   if (report.members.length > 0) {
     parts.push(
       tableOf(
         MEMBER_COLUMNS,
-        report.members.map((member) => memberRow(member, leaderOf(report))),
+        report.members.map((member) => memberRow(member, leaderId(report))),
       ),
     );
   }
@@ -24,7 +23,8 @@ export function statusText(report: StatusReport): string {
 }
 
 /** Formats the status of a client node: its servers, and the age of its data. */
-export function clientText(report: StatusReport, { following, leader, ageMs, servers, cache }: ClientReport): string {
+export function clientText(report: ClientStatus): string {
+  const { following, leader, ageMs, servers, cache } = report.client;
   const { node, cluster, waitingFor, services } = report;
   const nameOf = (id: string): string => servers.find((server) => server.id === id)?.name ?? id;
   const age = ageMs === null ? "no data yet" : `up to date ${durationText(ageMs)} ago`;
@@ -39,18 +39,18 @@ export function clientText(report: StatusReport, { following, leader, ageMs, ser
   if (waitingFor !== null) facts.push(["waiting", waitingFor]);
   const members = report.members.map((member) => memberRow(member, leader));
   const table = members.length === 0 ? "" : `\n\n${tableOf(MEMBER_COLUMNS, members)}`;
-  return linesOf(facts) + table;
+  return factLines(facts) + table;
 }
 
-function linesOf(facts: readonly (readonly [string, string])[]): string {
+function factLines(facts: readonly (readonly [string, string])[]): string {
   return facts.map(([title, text]) => `${title.padEnd(8)} ${printable(text)}`).join("\n");
 }
 
-function leaderOf({ raft }: StatusReport): string | null {
+function leaderId({ raft }: MemberStatus): string | null {
   return raft?.leader ?? null;
 }
 
-function factsText(report: StatusReport): string {
+function factsText(report: MemberStatus): string {
   const { node, cluster, members, raft, disk } = report;
   const facts: [string, string][] = [
     ["cluster", cluster === null ? "none" : `${cluster}, ${countText(members.length, "member")}`],
@@ -71,10 +71,10 @@ function factsText(report: StatusReport): string {
     const help = "clusters do not merge: keep one, and run `dister node reset` on the nodes of the other";
     facts.push(["conflict", `cluster ${other} has the same group (${addresses}); ${help}`]);
   }
-  return linesOf(facts);
+  return factLines(facts);
 }
 
-function leaderText({ leadership, leaderless }: StatusReport): string {
+function leaderText({ leadership, leaderless }: MemberStatus): string {
   if (leadership !== null) {
     const { name, leader, term, since, forMs, reason } = leadership;
     return `${name ?? leader} (${leader}), term ${term}, since ${since} (${durationText(forMs)}); elected: ${reason}`;
@@ -83,7 +83,7 @@ function leaderText({ leadership, leaderless }: StatusReport): string {
   return `none since ${leaderless.since} (${durationText(leaderless.forMs)}): ${leaderless.reason}`;
 }
 
-function previousLeaders({ leaders }: StatusReport): string[] {
+function previousLeaders({ leaders }: MemberStatus): string[] {
   const previous = leaders.filter(({ ended }) => ended !== null).slice(0, PREVIOUS_SHOWN);
   return previous.map(({ name, leader, term, since, ended, reason }) => {
     const period = `${since} to ${ended!.until}`;
@@ -91,7 +91,7 @@ function previousLeaders({ leaders }: StatusReport): string[] {
   });
 }
 
-function diskText(disk: NonNullable<StatusReport["disk"]>): string {
+function diskText(disk: NonNullable<MemberStatus["disk"]>): string {
   const { logBytes, stateBytes, freeBytes, totalBytes, folder } = disk;
   const used = `log ${bytesText(logBytes)}, database ${bytesText(stateBytes)}`;
   return `${used}; ${bytesText(freeBytes)} of ${bytesText(totalBytes)} free (${folder})`;
@@ -106,10 +106,10 @@ const SCORE_COLUMNS: readonly Column[] = [
   { title: "Term", align: "right" },
 ];
 
-function scoresText({ raft, members }: StatusReport): string | undefined {
+function scoresText({ raft, members }: MemberStatus): string | undefined {
   if (raft === null || raft.comparison === null) return undefined;
   const { decides, endedForMs, peers } = raft.comparison;
-  const nameOf = (id: string): string => members.find((member: NodeView) => member.id === id)?.name ?? id;
+  const nameOf = (id: string): string => members.find((member) => member.id === id)?.name ?? id;
   const ms = (value: number | null): string => (value === null ? "-" : `${(value / 1_000).toFixed(2)} ms`);
   const rows = peers.map(({ id, responseUs, scoreCount, score, last }) => {
     const log = last === null ? ["-", "-"] : [String(last.index), String(last.term)];

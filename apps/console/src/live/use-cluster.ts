@@ -14,7 +14,7 @@ export function useCluster() {
   const isOperator = !denied("operate");
   const services = useServices();
   const status = useRead(
-    async () => (isOperator ? ((await client.status()) as unknown as Status) : undefined),
+    async (): Promise<Status | undefined> => (isOperator ? client.status() : undefined),
     [],
     REFRESH_MS,
   );

@@ -1,30 +1,13 @@
-import type { NodeView } from "@dister/client";
+import type { NodeStatus, NodeView } from "@dister/client";
+import { type MemberStatus, ROLE } from "@dister/types";
 
-export interface Leadership {
-  readonly term: number;
-  readonly leader: string;
-  readonly name: string | null;
-  readonly reason: string;
-  readonly since: string;
-  readonly ended: { readonly until: string; readonly reason: string } | null;
-}
+export type Leadership = MemberStatus["leaders"][number];
 
-/** The used part of `GET /cluster/status`. A client node lacks the optional fields. */
-export interface Status {
-  readonly node: Pick<NodeView, "id" | "name" | "group">;
-  readonly waitingFor: string | null;
-  readonly members: readonly NodeView[];
-  readonly appliedLogId: number;
-  readonly leaders?: readonly Leadership[];
-  readonly keys?: number;
-  readonly clients?: readonly Pick<NodeView, "id" | "name" | "ip" | "version">[];
-  readonly disk?: Readonly<Record<"logBytes" | "stateBytes" | "freeBytes" | "totalBytes", number>> | null;
-}
-
-const MONITOR = 2;
+/** The status of any node. A client node lacks the fields that only members have. */
+export type Status = NodeStatus & Partial<Omit<MemberStatus, keyof NodeStatus>>;
 
 export function roleOf({ id, voter, role }: NodeView, leader: string | null | undefined): string {
   if (id === leader) return "leader";
   if (voter) return "voter";
-  return role === MONITOR ? "monitor" : "learner";
+  return role === ROLE.monitor ? "monitor" : "learner";
 }

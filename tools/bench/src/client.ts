@@ -1,13 +1,16 @@
 import { connect, type Socket } from "node:net";
 
-/** One connection to a node. It needs little CPU time, because it shares the machine with the servers. */
+/** Name in the header `host`, as behind a load balancer. The connection goes to 127.0.0.1. */
+export const HOST = "dister.example";
+
+/** Sends one call at a time to a node. */
 export interface BenchClient {
-  put(key: string, value: string): Promise<void>;
+  put(key: string, value: string): Promise<unknown>;
   get(key: string, isLocal: boolean): Promise<void>;
   close(): void;
 }
 
-export interface Pending {
+interface Pending {
   resolve(): void;
   reject(error: Error): void;
 }
@@ -19,7 +22,7 @@ export function open(port: number): Promise<Socket> {
   });
 }
 
-/** Sends one HTTP/1.1 request at a time to dister. */
+/** Sends one HTTP/1.1 request at a time to dister. It needs little CPU time, because it shares the machine with the servers. */
 export class HttpClient implements BenchClient {
   readonly #socket: Socket;
   readonly #headers: string;
@@ -31,7 +34,7 @@ export class HttpClient implements BenchClient {
   }
 
   private constructor(socket: Socket, token: string) {
-    this.#headers = `host: localhost${token && `\r\nauthorization: Bearer ${token}`}`;
+    this.#headers = `host: ${HOST}${token && `\r\nauthorization: Bearer ${token}`}`;
     this.#socket = socket;
     socket.setEncoding("latin1").on("data", (text: string) => this.#take(text));
     socket.on("close", () => this.#pending?.reject(new Error("connection closed")));
@@ -44,7 +47,8 @@ export class HttpClient implements BenchClient {
   }
 
   get(key: string, isLocal: boolean): Promise<void> {
-    return this.#send(`GET /kv?k=${key}${isLocal ? "&consistency=local" : ""} HTTP/1.1\r\n${this.#headers}\r\n\r\n`);
+    const query = `k=${encodeURIComponent(key)}${isLocal ? "&consistency=local" : ""}`;
+    return this.#send(`GET /kv?${query} HTTP/1.1\r\n${this.#headers}\r\n\r\n`);
   }
 
   close(): void {

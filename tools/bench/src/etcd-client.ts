@@ -1,5 +1,5 @@
 import type { Socket } from "node:net";
-import { type BenchClient, open } from "./client.ts";
+import { type BenchClient, HOST, open } from "./client.ts";
 
 const FRAME = { data: 0, headers: 1, settings: 4, ping: 6, windowUpdate: 8 } as const;
 const END_STREAM = 1;
@@ -126,7 +126,7 @@ function headersOf(path: string): Buffer {
     Buffer.of(0x83, 0x86, 0x04), // POST, http, and the name `:path`
     text(path),
     Buffer.of(0x01), // `:authority`
-    text("localhost"),
+    text(HOST),
     Buffer.of(0x0f, 0x10), // `content-type`
     text("application/grpc"),
     Buffer.of(0x00),

@@ -1,5 +1,5 @@
 import type { BenchClient } from "./client.ts";
-import { KEYS, type System } from "./systems.ts";
+import { KEYS, type System, type Target } from "./systems.ts";
 
 export const KINDS = ["put", "get", "local-get"] as const;
 export type Kind = (typeof KINDS)[number];
@@ -17,10 +17,10 @@ export interface Measured {
 
 const BATCH_KEYS = 250;
 export const VALUE = "v".repeat(128);
-export const keyAt = (number: number): string => `k${String(number).padStart(6, "0")}`;
+export const keyAt = (number: number): string => `app/k${String(number).padStart(6, "0")}`;
 
-/** Runs requests on this many connections to all nodes in turn, each after the reply to the previous one. */
-export async function load(system: System, kind: Kind, connections: number, seconds: number): Promise<Measured> {
+/** Keeps this many calls in flight, spread over all nodes: each client sends its next call after a reply. */
+export async function load(system: Target, kind: Kind, connections: number, seconds: number): Promise<Measured> {
   const { ports, keys } = system;
   // Another node first in each round: otherwise a single connection would use the leader of one system by chance.
   const first = system.loads++;

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { freePorts } from "../../../apps/daemon/test/daemons.ts";
-import { type BenchClient, HttpClient } from "./client.ts";
+import { type BenchClient, HOST, HttpClient } from "./client.ts";
 import { EtcdClient } from "./etcd-client.ts";
 
 const ROOT = resolve(import.meta.dirname, "../../..");
@@ -15,6 +15,9 @@ const READY_MS = 60_000;
 const PROBE = `--import=${new URL("./step-probe.ts", import.meta.url).href}`;
 
 type Command = (node: number, folder: string) => readonly [program: string, ...args: string[]];
+
+/** What a load needs: nodes, and a way to call them. */
+export type Target = Pick<System, "name" | "connect" | "ports" | "keys" | "loads" | "cpuUs" | "rssMib">;
 
 /** The nodes of a system on this machine, by default three. */
 export class System {
@@ -49,6 +52,12 @@ export class System {
     this.#processes[node] = spawn(program, args, {
       stdio: args.includes(PROBE) ? ["ignore", "ignore", "ignore", "ipc"] : "ignore",
     });
+  }
+
+  /** The same nodes with other clients. */
+  through(name: string, connect: System["connect"]): Target {
+    const { ports, keys } = this;
+    return { name, connect, ports, keys, loads: 0, cpuUs: () => this.cpuUs(), rssMib: (node) => this.rssMib(node) };
   }
 
   /** Durations of the turns of all event loops since the last call, plus at most a millisecond. Requires `isProbed`. */
@@ -96,7 +105,7 @@ export class System {
           ...(options.isProbed ? [PROBE] : []),
           join(root, "apps/daemon/dist/bundled.js"),
           ...[`--Name=node${node}`, `--MinNode=${nodes}`, `--Peers=${peers.join(",")}`, "--Ip=127.0.0.1"],
-          ...[`--SavePath=${folder}`, `--LogPath=${folder}-log`, "--Listen=127.0.0.1"],
+          ...[`--SavePath=${folder}`, `--LogPath=${folder}-log`, "--Listen=127.0.0.1", `--ApiHosts=${HOST}`],
           ...[`--RaftPort=${ports[node]}`, `--ApiPort=${ports[nodes + node]}`, `--ReplPort=${ports[2 * nodes + node]}`],
           ...(node === 0 ? (options.firstFlags ?? []) : []),
         ],

@@ -24,7 +24,7 @@ async function measure(what: string, round: () => Promise<number>): Promise<void
   console.log(`${what}: ${median.toFixed(0)} ms, at most ${worst.toFixed(0)} ms`);
 }
 
-async function timed(run: () => Promise<void>): Promise<number> {
+async function timed(run: () => Promise<unknown>): Promise<number> {
   const startMs = performance.now();
   await run();
   return performance.now() - startMs;

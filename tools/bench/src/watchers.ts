@@ -1,6 +1,7 @@
+import { on, once } from "node:events";
 import { parseArgs } from "node:util";
+import { SOCKET_PROTOCOL } from "@dister/types";
 import { load } from "./load.ts";
-import { SocketClient } from "./socket-client.ts";
 import { System } from "./systems.ts";
 
 /** Measures what watchers of other keys cost: the memory of their node, and the rate of writes. */
@@ -14,15 +15,30 @@ const { values } = parseArgs({
 const PER_SOCKET = 100;
 const WRITERS = 64;
 
+/** Opens a WebSocket with pushed watches, and resolves when each has its first events. */
+async function watchKeys(port: number, keys: readonly string[]): Promise<WebSocket> {
+  const socket = new WebSocket(`ws://127.0.0.1:${port}/ws`, SOCKET_PROTOCOL);
+  await once(socket, "open");
+  socket.send(keys.map((k, id) => JSON.stringify({ id, op: "watch.follow", query: { k } })).join("\n"));
+  const starting = new Set(keys.keys());
+  for await (const [{ data }] of on(socket, "message")) {
+    for (const line of String(data).split("\n")) {
+      const { id, events } = JSON.parse(line) as { id: number; events?: unknown };
+      if (events === undefined) throw new Error(line);
+      starting.delete(id);
+    }
+    if (starting.size === 0) break;
+  }
+  return socket;
+}
+
 const system = await System.dister("dister");
 try {
   /** All at one node, which is the worst case. */
-  const open = async (): Promise<SocketClient[]> => {
-    const sockets: SocketClient[] = [];
-    for (let at = 0; at < Number(values.watchers); at++) {
-      if (at % PER_SOCKET === 0) sockets.push(await SocketClient.connect(system.ports[0]!));
-      await sockets.at(-1)!.watch(`watched/${at}`);
-    }
+  const open = async (): Promise<WebSocket[]> => {
+    const keys = Array.from({ length: Number(values.watchers) }, (_, at) => `watched/${at}`);
+    const sockets: WebSocket[] = [];
+    while (keys.length > 0) sockets.push(await watchKeys(system.ports[0]!, keys.splice(0, PER_SOCKET)));
     return sockets;
   };
   const put = async (): Promise<number> => (await load(system, "put", WRITERS, Number(values.seconds))).perSecond;

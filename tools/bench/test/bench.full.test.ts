@@ -4,9 +4,10 @@ import { expect, test } from "vitest";
 
 test("a short benchmark of three nodes prints a row per workload", async () => {
   const main = new URL("../src/main.ts", import.meta.url).pathname;
-  const options = ["--kinds=put", "--connections=4", "--rounds=1", "--seconds=0.2", "--empty"];
-  const { stdout } = await promisify(execFile)(process.execPath, [main, ...options]);
+  const options = ["--kinds=put", "--connections=4", "--rounds=1", "--seconds=0.2", "--empty", "--against=socket"];
+  const { stdout } = await promisify(execFile)(process.execPath, ["--conditions=@dister/source", main, ...options]);
   expect(stdout).toMatch(/^put, 4 at once, dister +\d+ +[\d.]+/m);
+  expect(stdout).toMatch(/^put, 4 at once, dister by WebSocket( +[\d.]+){7}$/m);
 });
 
 test("a short measurement of starts and failures prints a line per time", async () => {

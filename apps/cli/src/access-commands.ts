@@ -7,7 +7,7 @@ import { sinceText } from "./commands/units.ts";
 import { examples } from "./help.ts";
 import { done, type Reply } from "./output.ts";
 import type { Session } from "./session.ts";
-import { tableOf } from "./table.ts";
+import { formatTable } from "./table.ts";
 
 const RULES = "kv:read, kv:write, service:read, service:write, each optionally with a prefix; checks, operate, admin";
 const DAY_MS = 86_400_000;
@@ -116,7 +116,7 @@ function removed(field: string, got: string, result: { readonly changed: number 
 }
 
 function table(titles: readonly string[], rows: readonly (readonly (string | readonly string[])[])[]): string {
-  return tableOf(
+  return formatTable(
     titles.map((title) => ({ title })),
     rows.map((row) => row.map((cell) => [cell].flat().join(", ") || "-")),
   );

@@ -12,7 +12,7 @@ export function readNonEmpty(text: string): string {
 }
 
 /** Splits `a,b,c`; empty parts are ignored, as in the original system. */
-export function listOf(text: string): string[] {
+export function splitList(text: string): string[] {
   return text
     .split(",")
     .map((part) => part.trim())
@@ -33,7 +33,7 @@ export function readInteger(text: string, min: number, max: number): number {
 
 /** Parses `a,b,c` with at least one part. */
 export function readList(text: string): string[] {
-  const parts = listOf(text);
+  const parts = splitList(text);
   if (parts.length > 0) return parts;
   throw new InvalidArgumentError("Expected at least one value.");
 }

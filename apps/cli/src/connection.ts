@@ -1,7 +1,7 @@
 import { type Client, createClient, tokenFromEnvironment, type WriteOptions } from "@dister/client";
 import { DEFAULT_PORTS } from "@dister/types";
 import { InvalidArgumentError } from "commander";
-import { listOf } from "./arguments.ts";
+import { splitList } from "./arguments.ts";
 import type { Io } from "./io.ts";
 
 /** Options of every command. */
@@ -25,7 +25,7 @@ const ROUNDS = 4;
  * API addresses from `--api`, else from `DISTER_URL`, else that of the local node.
  * @throws CommanderError if `DISTER_URL` is invalid.
  */
-export function urlsOf(options: GlobalOptions, io: Io): readonly string[] {
+export function apiUrls(options: GlobalOptions, io: Io): readonly string[] {
   if (options.api !== undefined) return options.api;
   const text = io.env["DISTER_URL"] ?? "";
   if (text === "") return [`http://127.0.0.1:${DEFAULT_PORTS.api}`];
@@ -54,7 +54,7 @@ export function connect(
 
 /** Parses one `--api`, which is repeatable and accepts a list. */
 export function readApi(text: string, before: readonly string[] = []): readonly string[] {
-  const urls = listOf(text).map(withScheme);
+  const urls = splitList(text).map(withScheme);
   if (urls.length === 0) throw new InvalidArgumentError("Expected an address, for example http://127.0.0.1:4168.");
   try {
     createClient({ urls });

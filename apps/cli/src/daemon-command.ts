@@ -1,6 +1,6 @@
 import { spawn } from "node:child_process";
 import { EXIT, type ExitCode } from "./exit-code.ts";
-import { Refusal } from "./failure.ts";
+import { CommandError } from "./failure.ts";
 import type { Io } from "./io.ts";
 import { daemonScript } from "./up/daemon-script.ts";
 
@@ -28,6 +28,6 @@ export async function runDaemonCommand(args: readonly string[], io: Io, daemon?:
   });
 }
 
-function failed(reason: string): Refusal {
-  return new Refusal("DISTER_ERR_STOPPED", `disterd has stopped: ${reason}`, EXIT.failed);
+function failed(reason: string): CommandError {
+  return new CommandError("DISTER_ERR_STOPPED", `disterd has stopped: ${reason}`, EXIT.failed);
 }

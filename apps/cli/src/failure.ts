@@ -14,7 +14,7 @@ export interface Failure {
 }
 
 /** An error found by the command itself; its message is shown without the prefix `ERROR:`. */
-export class Refusal extends DisterError {
+export class CommandError extends DisterError {
   readonly exitCode: number;
 
   constructor(code: ErrorCode, message: string, exitCode: number) {
@@ -31,9 +31,9 @@ export interface RequestContext {
 }
 
 /** Maps an error to its message and exit code. */
-export function failureOf(error: unknown, request: RequestContext): Failure {
+export function describeError(error: unknown, request: RequestContext): Failure {
   if (error instanceof CommanderError) return usageFailure(error.message.replace(/^error: /, "").replaceAll("\n", " "));
-  if (error instanceof Refusal) {
+  if (error instanceof CommandError) {
     return { message: error.message, code: error.code, exitCode: error.exitCode, text: error.message };
   }
   if (!isDisterError(error)) {
@@ -43,7 +43,7 @@ export function failureOf(error: unknown, request: RequestContext): Failure {
   if (error.code === "DISTER_ERR_PEER_UNREACHABLE" && isLocal(error)) return unreachableFailure(error, request.urls);
   // After an unreachable peer, the write was either not sent or is safe to repeat.
   const isUnknown = error.effect === "unknown" && error.code !== "DISTER_ERR_PEER_UNREACHABLE";
-  const exitCode = request.change && isUnknown ? EXIT.unknown : exitCodeOf(error);
+  const exitCode = request.change && isUnknown ? EXIT.unknown : exitCodeFor(error);
   const hint = hintText(error);
   return { message: error.message, code: error.code, exitCode, text: `ERROR: ${error.message}${hint}` };
 }
@@ -67,7 +67,7 @@ function unreachableFailure(error: DisterError, urls: readonly string[]): Failur
   return { message, code: error.code, exitCode: EXIT.unreachable, text: `ERROR: ${message}\n${cause}${hint}` };
 }
 
-function exitCodeOf(error: DisterError): ExitCode {
+function exitCodeFor(error: DisterError): ExitCode {
   switch (error.code) {
     case "DISTER_ERR_KEY_NOT_FOUND":
     case "DISTER_ERR_SERVICE_NOT_FOUND":

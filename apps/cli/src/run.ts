@@ -1,9 +1,9 @@
 import { systemClock } from "@dister/types/system";
 import { type Command, CommanderError } from "commander";
-import { connect, type GlobalOptions, urlsOf } from "./connection.ts";
+import { apiUrls, connect, type GlobalOptions } from "./connection.ts";
 import { runDaemonCommand } from "./daemon-command.ts";
 import { EXIT } from "./exit-code.ts";
-import { failureOf } from "./failure.ts";
+import { describeError } from "./failure.ts";
 import type { Io } from "./io.ts";
 import { type Reply, showFailure, showReply } from "./output.ts";
 import { buildProgram } from "./program.ts";
@@ -35,7 +35,7 @@ export async function run(argv: readonly string[], io: Io, options: RunOptions =
         return globals().json === true;
       },
       async run(work, { timeout, retries } = {}) {
-        request.urls = urlsOf(globals(), io);
+        request.urls = apiUrls(globals(), io);
         const defaults = timeout === undefined ? {} : { timeout };
         exitCode = await work(connect({ ...defaults, ...globals(), env: io.env }, request.urls, retries));
       },
@@ -102,7 +102,7 @@ export async function run(argv: readonly string[], io: Io, options: RunOptions =
       io.stderr.write(written);
       return EXIT.usage;
     }
-    const failure = failureOf(asUsageError(error), request);
+    const failure = describeError(asUsageError(error), request);
     showFailure(io, json, failure);
     return failure.exitCode;
   }

@@ -10,7 +10,7 @@ import { serviceTable } from "./commands/service-table.ts";
 import { getService, removeServices, replaceServices } from "./commands/services.ts";
 import { examples } from "./help.ts";
 import type { Session } from "./session.ts";
-import { replyOf } from "./view.ts";
+import { viewReply } from "./view.ts";
 
 /** Default time that `service drain` waits for acknowledgements. */
 const WAIT_MS = 5_000;
@@ -38,7 +38,7 @@ function addReadCommands(service: Command, session: Session): void {
     .option(...WATCH)
     .addHelpText("after", examples("dister service ls --watch"))
     .action(({ watch, prefix }: Watched & { prefix: string }) => {
-      if (watch !== true) return session.read(async ({ client }) => replyOf(await serviceTable(client, { prefix })));
+      if (watch !== true) return session.read(async ({ client }) => viewReply(await serviceTable(client, { prefix })));
       return session.watch(({ client }, signal) => serviceTable(client, { prefix, signal, consistency: "local" }));
     });
   service
@@ -53,7 +53,7 @@ function addReadCommands(service: Command, session: Session): void {
         return session.watch(({ client }, signal) => instanceTable(client, name, { signal, consistency: "local" }));
       }
       return session.read(async ({ client }) =>
-        table === true ? replyOf(await instanceTable(client, name)) : getService(client, name),
+        table === true ? viewReply(await instanceTable(client, name)) : getService(client, name),
       );
     });
   service
@@ -63,7 +63,8 @@ function addReadCommands(service: Command, session: Session): void {
     .option(...WATCH)
     .addHelpText("after", examples("dister service checks web"))
     .action((name: string, { watch }: Watched) => {
-      if (watch !== true) return session.read(async ({ client }) => replyOf(await new ChecksTable(client).load(name)));
+      if (watch !== true)
+        return session.read(async ({ client }) => viewReply(await new ChecksTable(client).load(name)));
       let table: ChecksTable | undefined;
       return session.watch(({ client }, signal) => {
         table ??= new ChecksTable(client);
@@ -189,7 +190,7 @@ function addBalance(program: Command, session: Session): void {
         return session.watch(({ client }, signal) => explainBalance(client, name, { ...request, signal }));
       }
       return session.read(async ({ client }) =>
-        explain === true ? replyOf(await explainBalance(client, name, request)) : balance(client, name, request),
+        explain === true ? viewReply(await explainBalance(client, name, request)) : balance(client, name, request),
       );
     });
 }

@@ -7,10 +7,10 @@ export interface Column {
 }
 
 /** Formats a table: each column is as wide as its widest cell, with `gap` between columns. */
-export function tableOf(columns: readonly Column[], rows: readonly (readonly string[])[], gap = "  "): string {
+export function formatTable(columns: readonly Column[], rows: readonly (readonly string[])[], gap = "  "): string {
   const lines = [columns.map(({ title }) => title), ...rows.map((row) => row.map(printable))];
   const widths = columns.map(({ width = 0 }, position) =>
-    lines.reduce((widest, cells) => Math.max(widest, lengthOf(cells[position] ?? "")), width),
+    lines.reduce((widest, cells) => Math.max(widest, displayLength(cells[position] ?? "")), width),
   );
   const last = columns.length - 1;
   return lines
@@ -19,7 +19,7 @@ export function tableOf(columns: readonly Column[], rows: readonly (readonly str
         .map(({ align = "left" }, position) => {
           const text = cells[position] ?? "";
           if (align === "left" && position === last) return text;
-          const space = " ".repeat(widths[position]! - lengthOf(text));
+          const space = " ".repeat(widths[position]! - displayLength(text));
           return align === "left" ? text + space : space + text;
         })
         .join(gap),
@@ -43,6 +43,6 @@ export function firstCharacters(text: string, count: number): string {
 }
 
 /** Length in code points. */
-export function lengthOf(text: string): number {
+export function displayLength(text: string): number {
   return Array.from(text).length;
 }

@@ -1,7 +1,7 @@
 import type { ReplyMetadata } from "@dister/client";
 import type { ExitCode } from "./exit-code.ts";
 import { type Reply, staleText } from "./output.ts";
-import { type Column, printable, tableOf } from "./table.ts";
+import { type Column, formatTable, printable } from "./table.ts";
 
 /** A result in the form of a table, which `--watch` can compare with the next one. */
 export interface View {
@@ -31,7 +31,7 @@ export interface Row {
 }
 
 /** Converts a view to a result. */
-export function replyOf(view: View): Reply {
+export function viewReply(view: View): Reply {
   const { data, exitCode, metadata = {} } = view;
   const text = viewText(view);
   return { data, text, metadata, hasStates: true, ...(exitCode === undefined ? {} : { exitCode }) };
@@ -41,7 +41,7 @@ export function replyOf(view: View): Reply {
 export function viewText({ heading, columns, rows, below = [], empty, metadata = {} }: View): string {
   const stale = staleText(metadata);
   const cells = rows.map((row) => row.cells);
-  const table = rows.length === 0 && empty !== undefined ? empty : tableOf(columns, cells);
+  const table = rows.length === 0 && empty !== undefined ? empty : formatTable(columns, cells);
   return [
     ...(heading === undefined ? [] : [printable(heading), ""]),
     table,
@@ -51,7 +51,7 @@ export function viewText({ heading, columns, rows, below = [], empty, metadata =
 }
 
 /** The value that decides whether a row has changed. */
-export function comparedOf({ cells, compared }: Row): string {
+export function comparedText({ cells, compared }: Row): string {
   return compared ?? JSON.stringify(cells);
 }
 
@@ -59,7 +59,7 @@ export function comparedOf({ cells, compared }: Row): string {
  * The value that decides whether a view has changed: whether it is stale, and its data. Rows with a `compared` value
  * replace the data, which then has measurements.
  */
-export function signatureOf({ data, heading, rows, metadata }: View): string {
+export function viewSignature({ data, heading, rows, metadata }: View): string {
   const measured = rows.some(({ compared }) => compared !== undefined);
-  return JSON.stringify([metadata?.stale === true, measured ? [heading, rows.map(comparedOf)] : data]);
+  return JSON.stringify([metadata?.stale === true, measured ? [heading, rows.map(comparedText)] : data]);
 }

@@ -24,10 +24,10 @@ export function addWatch(program: Command, session: Session): void {
     .option("--lock <name>", "A lock or an election", readNonEmpty)
     .option("--members", "The members of the cluster")
     .addHelpText("after", examples("dister watch --lock backup", "dister watch --service web --json"))
-    .action((flags: WatchFlags) => session.follow(targetOf(flags)));
+    .action((flags: WatchFlags) => session.follow(watchTarget(flags)));
 }
 
-function targetOf(flags: WatchFlags): Watched {
+function watchTarget(flags: WatchFlags): Watched {
   const given = Object.keys(flags).map((name) => `--${name}`);
   if (given.length === 1) return flags.service === true ? { services: true } : (flags as Watched);
   const got = given.length === 0 ? "none" : given.join(" and ");

@@ -78,7 +78,7 @@ describe("kv get", () => {
   test("--raw prints exactly the bytes, and --meta the record", async () => {
     api.on("GET /kv?k=a&meta=1", record);
     const written: (string | Uint8Array)[] = [];
-    Object.assign(io, { stdout: { write: (piece: string | Uint8Array) => written.push(piece) } });
+    Object.assign(io, { stdout: { write: (chunk: string | Uint8Array) => written.push(chunk) } });
     expect(await dister("kv", "get", "a", "--raw")).toBe(0);
     expect(written).toEqual([Buffer.of(0xff, 0, 10)]);
     expect(await dister("kv", "get", "a", "--meta")).toBe(0);

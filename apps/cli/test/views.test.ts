@@ -2,7 +2,7 @@ import { createClient } from "@dister/client";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { explainBalance } from "../src/commands/balance.ts";
 import { ChecksTable } from "../src/commands/checks-table.ts";
-import { signatureOf, type View } from "../src/view.ts";
+import { type View, viewSignature } from "../src/view.ts";
 import { FakeApi } from "./fake-api.ts";
 
 let api: FakeApi;
@@ -16,7 +16,7 @@ async function differ(call: string, load: () => Promise<View>, replies: readonly
   const signatures: string[] = [];
   for (const reply of replies) {
     api.on(call, reply);
-    signatures.push(signatureOf(await load()));
+    signatures.push(viewSignature(await load()));
   }
   return signatures[0] !== signatures[1];
 }

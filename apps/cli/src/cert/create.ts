@@ -47,14 +47,14 @@ export async function createCertificates(options: CreateOptions, nowMs: number):
   const paths = pathsOf(dir, node);
   const taken = [paths.cert, paths.key].find(exists);
   if (taken !== undefined && options.renew !== true) {
-    throw refusal(`${taken} exists: use --renew to replace it`);
+    throw snapshotError(`${taken} exists: use --renew to replace it`);
   }
   const authority = await ensureAuthority(options, ca, nowMs);
   const lifetime = lifetimeOf(options.days, nowMs);
   const caEnds = new Date(new X509Certificate(authority.pair.cert).validTo);
   if (lifetime.to > caEnds) {
     const days = Math.max(0, Math.floor((caEnds.getTime() - nowMs) / DAY_MS));
-    throw refusal(
+    throw snapshotError(
       `invalid --days: got ${options.days}, expected at most ${days}, because ${ca.cert} expires on ${dateOf(caEnds)}`,
     );
   }
@@ -77,7 +77,7 @@ async function ensureAuthority({ group }: CreateOptions, paths: Paths, nowMs: nu
   if (hasCert && hasKey) return { pair: await readAuthority(paths), isNew: false };
   if (hasCert || hasKey) {
     const [there, missing] = hasCert ? [paths.cert, paths.key] : [paths.key, paths.cert];
-    throw refusal(`${there} exists without ${missing}: copy it to this folder, or use --dir for another one`);
+    throw snapshotError(`${there} exists without ${missing}: copy it to this folder, or use --dir for another one`);
   }
   const pair = await createAuthority(`dister CA of ${group}`, lifetimeOf(AUTHORITY_DAYS, nowMs));
   writeNew(paths.key, pair.key, 0o600);
@@ -95,7 +95,7 @@ async function readAuthority(paths: Paths): Promise<CertificateAndKey> {
   } catch {
     usable = false;
   }
-  if (!usable) throw refusal(`${paths.cert} and ${paths.key} are not a CA certificate and its EC or RSA key`);
+  if (!usable) throw snapshotError(`${paths.cert} and ${paths.key} are not a CA certificate and its EC or RSA key`);
   return pair;
 }
 
@@ -151,6 +151,6 @@ function dateOf(at: Date): string {
   return at.toISOString().slice(0, 10);
 }
 
-function refusal(message: string): DisterError {
+function snapshotError(message: string): DisterError {
   return new DisterError("DISTER_ERR_INVALID", {}, { message });
 }

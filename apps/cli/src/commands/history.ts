@@ -2,24 +2,24 @@ import type { Client, KeyHistory, WriteOptions } from "@dister/client";
 import { DisterError, type KvRecord } from "@dister/types";
 import { createTwoFilesPatch } from "diff";
 import { done, type Reply } from "../output.ts";
-import { firstCharacters, tableOf } from "../table.ts";
+import { firstCharacters, formatTable } from "../table.ts";
 
 const SHOWN_CHARACTERS = 60;
 
 /** The current value and the earlier ones, newest first. */
 export async function showHistory(client: Client, key: string): Promise<Reply> {
-  const { current, versions } = await historyOf(client, key);
+  const { current, versions } = await readHistory(client, key);
   const rows = [
     ...(current === null ? [] : [[String(current.modifyIndex), "now", shortened(current)]]),
     ...versions.map((version) => [String(version.modifyIndex), version.until, shortened(version)]),
   ];
   const columns = [{ title: "INDEX" }, { title: "UNTIL" }, { title: "VALUE" }];
-  return { data: { current, versions }, text: tableOf(columns, rows) };
+  return { data: { current, versions }, text: formatTable(columns, rows) };
 }
 
 /** The changes from an earlier value to the current one, as a patch. */
 export async function showDifference(client: Client, key: string, index: number | undefined): Promise<Reply> {
-  const { current, versions } = await historyOf(client, key);
+  const { current, versions } = await readHistory(client, key);
   const old = versionAt(versions, key, index);
   const [from, to] = [`${key} (index ${old.modifyIndex})`, current === null ? "deleted" : `${key} (now)`];
   const text = createTwoFilesPatch(from, to, old.value, current?.value ?? "")
@@ -34,7 +34,7 @@ export async function rollBack(
   { key, index }: { readonly key: string; readonly index: number | undefined },
   write: WriteOptions,
 ): Promise<Reply> {
-  const { current, versions } = await historyOf(client, key);
+  const { current, versions } = await readHistory(client, key);
   const { value, encoding, flags } = versionAt(versions, key, index);
   const condition = current === null ? { ifAbsent: true } : { ifModifyIndex: current.modifyIndex };
   return done(
@@ -42,7 +42,7 @@ export async function rollBack(
   );
 }
 
-async function historyOf(client: Client, key: string): Promise<KeyHistory> {
+async function readHistory(client: Client, key: string): Promise<KeyHistory> {
   const history = await client.kv.history(key);
   if (history.current === null && history.versions.length === 0) throw new DisterError("DISTER_ERR_KEY_NOT_FOUND");
   return history;

@@ -51,10 +51,10 @@ export async function importPairs(client: Client, path: string, io: Pick<Io, "st
 async function repeatableInput(path: string, stdin: Io["stdin"]): Promise<() => AsyncIterable<Uint8Array>> {
   const isFile = path !== "-" && (await stat(path).catch(() => undefined))?.isFile() === true;
   if (isFile) return () => inputAt(path, stdin);
-  const pieces: Uint8Array[] = [];
-  for await (const piece of inputAt(path, stdin)) pieces.push(piece);
+  const chunks: Uint8Array[] = [];
+  for await (const chunk of inputAt(path, stdin)) chunks.push(chunk);
   return async function* () {
-    yield* pieces;
+    yield* chunks;
   };
 }
 
@@ -81,11 +81,11 @@ async function* putsIn(input: AsyncIterable<Uint8Array>): AsyncGenerator<SizedPu
   let number = 0;
   for await (const line of linesOf(input)) {
     number++;
-    if (line.length > 0) yield { put: putOf(line, `line ${number}`), lineBytes: line.length };
+    if (line.length > 0) yield { put: parsePut(line, `line ${number}`), lineBytes: line.length };
   }
 }
 
-function putOf(line: Buffer, where: string): Put {
+function parsePut(line: Buffer, where: string): Put {
   const read = isUtf8(line) ? readJson(line.toString("utf8")) : { error: "other bytes than UTF-8" };
   if ("error" in read) throw invalid(where, `invalid JSON (${read.error.replace("line 1, ", "")})`);
   if (typeof read.value !== "object" || read.value === null || Array.isArray(read.value)) {
@@ -119,14 +119,14 @@ async function* linesOf(input: AsyncIterable<Uint8Array>): AsyncGenerator<Buffer
     bytes += part.length;
     if (bytes > LINE_BYTES_MAX) throw invalid("line", `more than ${LINE_BYTES_MAX} bytes`);
   };
-  for await (const piece of input) {
+  for await (const chunk of input) {
     let start = 0;
-    for (let end = piece.indexOf(NEWLINE); end !== -1; end = piece.indexOf(NEWLINE, start)) {
-      add(piece.subarray(start, end));
+    for (let end = chunk.indexOf(NEWLINE); end !== -1; end = chunk.indexOf(NEWLINE, start)) {
+      add(chunk.subarray(start, end));
       yield Buffer.concat(parts);
       [parts, bytes, start] = [[], 0, end + 1];
     }
-    add(piece.subarray(start));
+    add(chunk.subarray(start));
   }
   yield Buffer.concat(parts);
 }

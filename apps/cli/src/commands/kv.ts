@@ -3,8 +3,8 @@ import { DisterError } from "@dister/types";
 import { EXIT, type ExitCode } from "../exit-code.ts";
 import type { Io } from "../io.ts";
 import { done, indented, type Reply, withMetadataText } from "../output.ts";
-import { firstCharacters, lengthOf, printable, tableOf } from "../table.ts";
-import { bytesOf, type Value } from "./value.ts";
+import { displayLength, firstCharacters, formatTable, printable } from "../table.ts";
+import { type Value, valueBytes } from "./value.ts";
 import { withMetadata } from "./with-metadata.ts";
 
 /** Lists truncate values, as in the original system. */
@@ -25,7 +25,7 @@ export async function getRecord(client: Client, key: string): Promise<Reply> {
 
 /** Writes exactly the bytes of a value. */
 export async function writeRawValue(client: Client, key: string, { stdout }: Pick<Io, "stdout">): Promise<ExitCode> {
-  stdout.write(bytesOf(found(await client.kv.record(key))));
+  stdout.write(valueBytes(found(await client.kv.record(key))));
   return EXIT.done;
 }
 
@@ -103,9 +103,9 @@ class PairTable {
   /** @returns the rows, and before the first ones the titles. */
   add(pairs: readonly KvPair[]): string {
     const isFirst = this.#width === 0;
-    for (const { key } of pairs) this.#width = Math.max(this.#width, lengthOf(printable(key)));
+    for (const { key } of pairs) this.#width = Math.max(this.#width, displayLength(printable(key)));
     const rows = pairs.map(({ key, value }) => [key, firstCharacters(value, SHOWN_CHARACTERS)]);
-    const text = tableOf([{ title: "K", width: this.#width }, { title: "V" }], rows, " : ");
+    const text = formatTable([{ title: "K", width: this.#width }, { title: "V" }], rows, " : ");
     return isFirst ? text : text.slice(text.indexOf("\n") + 1);
   }
 }

@@ -4,7 +4,7 @@ import { constants } from "node:os";
 import { isatty } from "node:tty";
 import type { Client, Lock } from "@dister/client";
 import { EXIT } from "../exit-code.ts";
-import { Refusal } from "../failure.ts";
+import { CommandError } from "../failure.ts";
 import type { Io } from "../io.ts";
 import type { Reply } from "../output.ts";
 
@@ -27,7 +27,7 @@ const [NOT_FOUND, NOT_EXECUTABLE] = [127, 126];
 /**
  * Runs a command while it holds a lock.
  * @returns the exit code of the command, or 128 and the number of the signal that ended it, as a shell does.
- * @throws Refusal with `EXIT.lockLost`. The command has ended.
+ * @throws CommandError with `EXIT.lockLost`. The command has ended.
  * @throws DisterError `DISTER_ERR_LOCK_HELD` after `wait`.
  */
 export async function runWithLock(client: Client, request: LockRequest, io: Io): Promise<number> {
@@ -54,7 +54,7 @@ export async function runWithLock(client: Client, request: LockRequest, io: Io):
 /** The value of the holder of a lock. */
 export async function showLeader(client: Client, name: string): Promise<Reply> {
   const data = await client.holder(name);
-  if (data === null) throw new Refusal("DISTER_ERR_KEY_NOT_FOUND", `${name} has no leader`, EXIT.notFound);
+  if (data === null) throw new CommandError("DISTER_ERR_KEY_NOT_FOUND", `${name} has no leader`, EXIT.notFound);
   return { data, text: data.value };
 }
 
@@ -100,7 +100,7 @@ async function runCommand(
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
     const exitCode = code === "ENOENT" ? NOT_FOUND : NOT_EXECUTABLE;
-    throw new Refusal("DISTER_ERR_INVALID", `cannot run ${JSON.stringify(file)}: ${code}`, exitCode);
+    throw new CommandError("DISTER_ERR_INVALID", `cannot run ${JSON.stringify(file)}: ${code}`, exitCode);
   } finally {
     clearTimeout(kill);
     lock.signal.removeEventListener("abort", end);
@@ -138,9 +138,9 @@ function startGuard(): (target: number) => () => void {
   };
 }
 
-function lost({ name, signal }: Lock): Refusal {
+function lost({ name, signal }: Lock): CommandError {
   const reason = (signal.reason as Error).message;
-  return new Refusal("DISTER_ERR_LEASE_NOT_FOUND", `lock '${name}' lost, command ended: ${reason}`, EXIT.lockLost);
+  return new CommandError("DISTER_ERR_LEASE_NOT_FOUND", `lock '${name}' lost, command ended: ${reason}`, EXIT.lockLost);
 }
 
 function codeOfSignal(signal: NodeJS.Signals): number {

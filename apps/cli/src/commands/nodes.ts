@@ -1,7 +1,7 @@
 import type { Client, WriteOptions } from "@dister/client";
 import { RAFT_ROLE, raftRoleName, roleName, STATUS } from "@dister/types";
 import { done, type Reply } from "../output.ts";
-import { type Column, tableOf } from "../table.ts";
+import { type Column, formatTable } from "../table.ts";
 import { MEMBER_COLUMNS, memberRow } from "./members.ts";
 import { repeatable } from "./repeatable.ts";
 
@@ -22,7 +22,7 @@ export async function listNodes(client: Client): Promise<Reply> {
   const rows = nodes.map(({ id, name, group, ip, role, raft, status }) => {
     return [id, name, group, ip, roleName(role), raftRoleName(raft), status === STATUS.alive ? "alive" : "dead"];
   });
-  return { data: nodes, text: tableOf(COLUMNS, rows, " ") };
+  return { data: nodes, text: formatTable(COLUMNS, rows, " ") };
 }
 
 /** The members with role, status, replication lag, and version. */
@@ -32,7 +32,7 @@ export async function listMembers(client: Client): Promise<Reply> {
   return {
     data: nodes,
     hasStates: true,
-    text: tableOf(
+    text: formatTable(
       MEMBER_COLUMNS,
       nodes.map((node) => memberRow(node, leader)),
     ),

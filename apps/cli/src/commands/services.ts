@@ -2,7 +2,7 @@ import { readFile } from "node:fs/promises";
 import type { Client, ReadOptions, ServiceDefinition, WriteOptions } from "@dister/client";
 import { DisterError, type ServiceView } from "@dister/types";
 import { EXIT } from "../exit-code.ts";
-import { Refusal } from "../failure.ts";
+import { CommandError } from "../failure.ts";
 import { readJson } from "../json-text.ts";
 import { done, indented, type Reply, withMetadataText } from "../output.ts";
 import { type WithMetadata, withMetadata } from "./with-metadata.ts";
@@ -49,14 +49,15 @@ export async function removeServices(client: Client, names: readonly string[], o
  */
 export async function servicesIn(path: string | undefined): Promise<ServiceDefinition | readonly ServiceDefinition[]> {
   if (path === undefined || path === "") {
-    throw new Refusal("DISTER_ERR_INVALID", "please specify the service config file path", EXIT.usage);
+    throw new CommandError("DISTER_ERR_INVALID", "please specify the service config file path", EXIT.usage);
   }
   let text: string;
   try {
     text = await readFile(path, "utf8");
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
-    if (code === "ENOENT") throw new Refusal("DISTER_ERR_INVALID", "service config file does not exist", EXIT.failed);
+    if (code === "ENOENT")
+      throw new CommandError("DISTER_ERR_INVALID", "service config file does not exist", EXIT.failed);
     throw unusable(path, message);
   }
   const read = readJson(text.replace(/^\uFEFF/, ""));

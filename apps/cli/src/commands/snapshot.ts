@@ -25,9 +25,9 @@ export async function saveSnapshot(client: Client, { file, force = false, consis
   try {
     const check = new BackupCheck();
     const { pieces } = await client.snapshot(consistency === undefined ? {} : { consistency });
-    for await (const piece of pieces) {
-      check.add(piece);
-      await target.write(piece);
+    for await (const chunk of pieces) {
+      check.add(chunk);
+      await target.write(chunk);
     }
     const { head, sha256 } = check.finish();
     await target.finish();

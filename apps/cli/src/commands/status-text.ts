@@ -1,5 +1,5 @@
 import type { ClientStatus, MemberStatus } from "@dister/types";
-import { type Column, printable, tableOf } from "../table.ts";
+import { type Column, formatTable, printable } from "../table.ts";
 import { MEMBER_COLUMNS, memberRow } from "./members.ts";
 import { bytesText, countText, durationText } from "./units.ts";
 
@@ -11,7 +11,7 @@ export function statusText(report: MemberStatus): string {
   const parts = [factsText(report)];
   if (report.members.length > 0) {
     parts.push(
-      tableOf(
+      formatTable(
         MEMBER_COLUMNS,
         report.members.map((member) => memberRow(member, leaderId(report))),
       ),
@@ -38,7 +38,7 @@ export function clientText(report: ClientStatus): string {
   ];
   if (waitingFor !== null) facts.push(["waiting", waitingFor]);
   const members = report.members.map((member) => memberRow(member, leader));
-  const table = members.length === 0 ? "" : `\n\n${tableOf(MEMBER_COLUMNS, members)}`;
+  const table = members.length === 0 ? "" : `\n\n${formatTable(MEMBER_COLUMNS, members)}`;
   return factLines(facts) + table;
 }
 
@@ -117,5 +117,5 @@ function scoresText({ raft, members }: MemberStatus): string | undefined {
   });
   const cause = decides ? "suspected leader" : "measurement";
   const own = `this node reached ${countText(raft.scoreCount, "peer")} in ${ms(raft.score)}`;
-  return `last comparison round: ${durationText(endedForMs)} ago (${cause}); ${own}\n${tableOf(SCORE_COLUMNS, rows)}`;
+  return `last comparison round: ${durationText(endedForMs)} ago (${cause}); ${own}\n${formatTable(SCORE_COLUMNS, rows)}`;
 }

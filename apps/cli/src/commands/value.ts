@@ -10,7 +10,7 @@ export interface Value {
 }
 
 /** The bytes of a value. */
-export function bytesOf({ value, encoding }: Value): Uint8Array {
+export function valueBytes({ value, encoding }: Value): Uint8Array {
   return Buffer.from(value, encoding ?? "utf8");
 }
 
@@ -38,19 +38,19 @@ export interface InputLimits extends Pick<Io, "stdin"> {
  * @throws DisterError `DISTER_ERR_INVALID` for an unreadable file, and for too many bytes.
  */
 export async function readInput(path: string, { stdin, field, bytesMax }: InputLimits): Promise<Buffer> {
-  const pieces: Uint8Array[] = [];
+  const chunks: Uint8Array[] = [];
   let length = 0;
-  for await (const piece of inputAt(path, stdin)) {
-    pieces.push(piece);
-    length += piece.length;
+  for await (const chunk of inputAt(path, stdin)) {
+    chunks.push(chunk);
+    length += chunk.length;
     const source = path === "-" ? "standard input" : path;
     if (length > bytesMax) throw tooLarge(field, `more than ${bytesMax} bytes from ${source}`, bytesMax);
   }
-  return Buffer.concat(pieces);
+  return Buffer.concat(chunks);
 }
 
 /**
- * A file, or standard input for `-`, in pieces.
+ * A file, or standard input for `-`, in chunks.
  * @throws DisterError `DISTER_ERR_INVALID` for an unreadable file.
  */
 export async function* inputAt(path: string, stdin: Io["stdin"]): AsyncGenerator<Uint8Array> {

@@ -14,19 +14,19 @@ export class BackupCheck {
   #head: BackupHead | undefined;
 
   /** @throws DisterError `DISTER_ERR_SNAPSHOT` if this is not a backup, or one of an unsupported format. */
-  add(piece: Uint8Array): void {
-    const bytes = Buffer.concat([this.#tail, piece]);
+  add(chunk: Uint8Array): void {
+    const bytes = Buffer.concat([this.#tail, chunk]);
     const end = Math.max(0, bytes.length - BACKUP.hashBytes);
     this.#hash.update(bytes.subarray(0, end));
     this.#tail = bytes.subarray(end);
-    if (this.#beginning !== undefined) this.#readHead(Buffer.concat([this.#beginning, piece]));
+    if (this.#beginning !== undefined) this.#readHead(Buffer.concat([this.#beginning, chunk]));
   }
 
   /** @throws DisterError `DISTER_ERR_SNAPSHOT` if the backup is incomplete or damaged. */
   finish(): { readonly head: BackupHead; readonly sha256: string } {
     const sha256 = this.#tail.toString("hex");
     if (this.#head === undefined || this.#hash.digest("hex") !== sha256) {
-      throw refusal("it is incomplete or damaged");
+      throw snapshotError("it is incomplete or damaged");
     }
     return { head: this.#head, sha256 };
   }
@@ -34,27 +34,28 @@ export class BackupCheck {
   #readHead(bytes: Buffer): void {
     this.#beginning = bytes;
     if (bytes.length < BACKUP.fixedBytes) return;
-    if (bytes.toString("latin1", 0, BACKUP.magic.length) !== BACKUP.magic) throw refusal("it is not a dister backup");
+    if (bytes.toString("latin1", 0, BACKUP.magic.length) !== BACKUP.magic)
+      throw snapshotError("it is not a dister backup");
     const format = bytes.readUInt32BE(8);
     if (format !== BACKUP.format) {
-      throw refusal(`unsupported format: got ${format}, expected ${BACKUP.format}`);
+      throw snapshotError(`unsupported format: got ${format}, expected ${BACKUP.format}`);
     }
     const length = bytes.readUInt32BE(12);
-    if (length > BACKUP.headBytesMax) throw refusal("its head is damaged");
+    if (length > BACKUP.headBytesMax) throw snapshotError("its head is damaged");
     if (bytes.length < BACKUP.fixedBytes + length) return;
     this.#beginning = undefined;
-    this.#head = headOf(bytes.toString("utf8", BACKUP.fixedBytes, BACKUP.fixedBytes + length));
+    this.#head = parseHead(bytes.toString("utf8", BACKUP.fixedBytes, BACKUP.fixedBytes + length));
   }
 }
 
-function headOf(text: string): BackupHead {
+function parseHead(text: string): BackupHead {
   try {
     return BackupHeadSchema.parse(JSON.parse(text));
   } catch {
-    throw refusal("its head is damaged");
+    throw snapshotError("its head is damaged");
   }
 }
 
-function refusal(reason: string): DisterError {
+function snapshotError(reason: string): DisterError {
   return new DisterError("DISTER_ERR_SNAPSHOT", { reason });
 }

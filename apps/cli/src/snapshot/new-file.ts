@@ -38,9 +38,9 @@ export class NewFile {
     return this.#bytes;
   }
 
-  async write(piece: Uint8Array): Promise<void> {
-    for (let at = 0; at < piece.length; ) {
-      const { bytesWritten } = await guard("write", this.#draft, () => this.#handle.write(piece, at));
+  async write(chunk: Uint8Array): Promise<void> {
+    for (let at = 0; at < chunk.length; ) {
+      const { bytesWritten } = await guard("write", this.#draft, () => this.#handle.write(chunk, at));
       at += bytesWritten;
       this.#bytes += bytesWritten;
     }

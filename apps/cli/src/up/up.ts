@@ -8,7 +8,7 @@ import { DEFAULT_PORTS, DisterError } from "@dister/types";
 import { EXIT, type ExitCode } from "../exit-code.ts";
 import type { Io } from "../io.ts";
 import { type Reply, showReply } from "../output.ts";
-import { tableOf } from "../table.ts";
+import { formatTable } from "../table.ts";
 import { daemonScript } from "./daemon-script.ts";
 
 export interface UpOptions {
@@ -192,7 +192,7 @@ function started(
   const at = (i: number): string => (rows[i] ?? rows.at(-1)!).api;
   const target = rows.find(({ leader }) => leader) ?? rows[0]!;
   const api = rows[0]!.ports.api === DEFAULT_PORTS.api ? "" : ` --api ${at(0)}`;
-  const table = tableOf(
+  const table = formatTable(
     ["Node", "Api", "Pid", "Data"].map((title) => ({ title })),
     rows.map((row) => [row.name, row.api, String(row.pid), relative("", row.data)]),
   );

@@ -1,8 +1,8 @@
 import type { Failure } from "../failure.ts";
 import type { Io } from "../io.ts";
 import { staleText } from "../output.ts";
-import { printable, tableOf } from "../table.ts";
-import { comparedOf, type Row, type View, viewText } from "../view.ts";
+import { formatTable, printable } from "../table.ts";
+import { comparedText, type Row, type View, viewText } from "../view.ts";
 import { failureLine, type Presenter } from "./presenter.ts";
 
 /** Output to a file or a pipe: the complete table first, then a line with the time for each new, changed, or removed row. */
@@ -57,7 +57,7 @@ function rowChanges(previous: View, view: View): string[] {
     const known = removed.get(row.key)?.row;
     removed.delete(row.key);
     if (known === undefined) lines.push(`new ${text}`);
-    else if (comparedOf(known) !== comparedOf(row)) lines.push(`now ${text}`);
+    else if (comparedText(known) !== comparedText(row)) lines.push(`now ${text}`);
   }
   return [...lines, ...[...removed.values()].map(({ text }) => `gone ${text}`)];
 }
@@ -70,6 +70,6 @@ interface ShownRow {
 
 function shownRows({ columns, rows }: View): ShownRow[] {
   const cells = rows.map((row) => row.cells);
-  const [, ...texts] = tableOf(columns, cells).split("\n");
+  const [, ...texts] = formatTable(columns, cells).split("\n");
   return rows.map((row, position) => ({ row, text: texts[position]! }));
 }

@@ -1,7 +1,7 @@
 import type { Failure } from "../failure.ts";
 import type { Io } from "../io.ts";
 import { showFailure, showReply } from "../output.ts";
-import { replyOf, signatureOf, type View } from "../view.ts";
+import { type View, viewReply, viewSignature } from "../view.ts";
 import type { Presenter } from "./presenter.ts";
 
 /** Output with `--json`: one document per line for each change, and one when a failure starts. */
@@ -15,10 +15,10 @@ export class JsonLines implements Presenter {
   }
 
   show(view: View): void {
-    const signature = signatureOf(view);
+    const signature = viewSignature(view);
     if (signature === this.#last) return;
     this.#last = signature;
-    showReply(this.#io, true, replyOf(view));
+    showReply(this.#io, true, viewReply(view));
   }
 
   fail(failure: Failure): void {

@@ -1,8 +1,8 @@
 import { colored } from "../colors.ts";
 import type { Failure } from "../failure.ts";
 import type { Io } from "../io.ts";
-import { lengthOf, printable } from "../table.ts";
-import { signatureOf, type View, viewText } from "../view.ts";
+import { displayLength, printable } from "../table.ts";
+import { type View, viewSignature, viewText } from "../view.ts";
 import { failureLine, type Presenter } from "./presenter.ts";
 
 /** Height of a terminal that does not report its size. */
@@ -35,7 +35,7 @@ export class Screen implements Presenter {
   }
 
   show(view: View): void {
-    const signature = signatureOf(view);
+    const signature = viewSignature(view);
     const changed = this.#latest?.signature === signature ? this.#latest.changed : this.#now();
     this.#latest = { text: viewText(view), signature, changed };
     this.#failure = undefined;
@@ -79,7 +79,7 @@ export class Screen implements Presenter {
  */
 function fitting(lines: readonly string[], rows: number, columns: number): readonly string[] {
   const room = Math.max(2, rows - 1);
-  const isCut = lines.slice(1).some((line) => lengthOf(line) > columns);
+  const isCut = lines.slice(1).some((line) => displayLength(line) > columns);
   if (lines.length + (isCut ? 1 : 0) <= room) return isCut ? [...lines, "long lines are truncated"] : lines;
   const left = lines.length - (room - 1);
   return [...lines.slice(0, room - 1), `${left} more lines${isCut ? "; long lines are truncated" : ""}`];

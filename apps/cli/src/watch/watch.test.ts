@@ -1,7 +1,7 @@
 import { DisterError } from "@dister/types";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { Capture } from "../../test/capture.ts";
-import { Refusal } from "../failure.ts";
+import { CommandError } from "../failure.ts";
 import type { Io } from "../io.ts";
 import type { View } from "../view.ts";
 import { watch } from "./watch.ts";
@@ -148,7 +148,7 @@ describe("a watch with a pipe as output", () => {
 describe("a watch ends", () => {
   test.each([
     new DisterError("DISTER_ERR_SERVICE_NOT_FOUND", { name: "web" }),
-    new Refusal("DISTER_ERR_INVALID", "wrong", 2),
+    new CommandError("DISTER_ERR_INVALID", "wrong", 2),
     new TypeError("a bug"),
   ])("if the first request fails for good: %s", async (error) => {
     scene = new Scene(undefined, error, view({}));

@@ -2,7 +2,7 @@ import { sleep } from "@dister/model";
 import { type Clock, isDisterError } from "@dister/types";
 import { timeText } from "../commands/units.ts";
 import { EXIT, type ExitCode } from "../exit-code.ts";
-import { failureOf, type RequestContext } from "../failure.ts";
+import { describeError, type RequestContext } from "../failure.ts";
 import type { Io } from "../io.ts";
 import type { View } from "../view.ts";
 import { ChangeLines } from "./change-lines.ts";
@@ -49,7 +49,7 @@ export async function watch(
         if (!isDisterError(error)) throw error;
         // Repeating the request would fail again: the service does not exist, or an argument is invalid.
         if (isFirst && !error.retryable) throw error;
-        presenter.fail(failureOf(error, request));
+        presenter.fail(describeError(error, request));
       }
       await sleep(clock, POLL_MS, ending.signal);
     }

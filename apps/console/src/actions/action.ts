@@ -14,7 +14,7 @@ export interface Action {
   readonly title: string;
   readonly effect: string;
   /** Why it is not available. */
-  readonly refusal: string | undefined;
+  readonly disabledReason: string | undefined;
   readonly isDestructive?: boolean;
   readonly fields?: readonly Field[];
   diff?(): DiffLine[];

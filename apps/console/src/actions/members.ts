@@ -10,7 +10,7 @@ export function transferLeadership({ id, name }: NodeView): Action {
     verb: "Make leader",
     title: `Transfer leadership to ${name}?`,
     effect: "Writes wait until the transfer is complete.",
-    refusal: denied("operate"),
+    disabledReason: denied("operate"),
     command: () => commandLine("leader transfer", id),
     run: () => client.transferLeadership(id).then(() => `Started the transfer to ${name}`),
   };
@@ -21,7 +21,7 @@ export function removeMember({ id, name }: NodeView): Action {
     verb: "Remove",
     title: `Remove ${name} from the cluster?`,
     effect: "It stops serving, and can join again only after a reset of its data.",
-    refusal: denied("operate"),
+    disabledReason: denied("operate"),
     isDestructive: true,
     command: () => commandLine("node rm", id),
     run: () => client.nodes.remove(id).then(() => `Removed ${name}`),
@@ -38,12 +38,12 @@ export function saveBackup(status: Status | undefined): Action {
       consistency === "local"
         ? "Downloads the state of this node, which can lack the newest writes."
         : "Downloads the state of the cluster with all values. Writes continue meanwhile.",
-    refusal: denied("admin") ?? (status && "client" in status ? "Needs the console of a server" : undefined),
+    disabledReason: denied("admin") ?? (status && "client" in status ? "Needs the console of a server" : undefined),
     command: () => commandLine(`snapshot save${consistency === "local" ? " --consistency local" : ""}`, file),
     async run() {
       const { pieces } = await client.snapshot({ consistency });
       const parts: BlobPart[] = [];
-      for await (const piece of pieces) parts.push(piece as Uint8Array<ArrayBuffer>);
+      for await (const chunk of pieces) parts.push(chunk as Uint8Array<ArrayBuffer>);
       const blob = new Blob(parts);
       const href = URL.createObjectURL(blob);
       Object.assign(document.createElement("a"), { href, download: file }).click();

@@ -15,7 +15,7 @@ export function toggleDrain({ name, node }: ServiceView, { id, state }: Instance
     effect: isOut
       ? "It is chosen again while its checks pass."
       : `It is no longer chosen, which leaves ${name} with ${others} in use. Its checks continue.`,
-    refusal: denied("service:write", name),
+    disabledReason: denied("service:write", name),
     command: () => commandLine(isOut ? "service drain --off" : "service drain", name, id),
     async run() {
       const { propagation } = await client.services.setMode({ name, id, mode }, { waitMs: 5_000 });
@@ -32,7 +32,7 @@ export function register(service?: ServiceView): Action {
     verb: "Register",
     title: "Register instances",
     effect: "Adds these instances, or replaces those with the same id. All others remain.",
-    refusal: denied("service:write", service?.name),
+    disabledReason: denied("service:write", service?.name),
     fields: [{ label: "Definition", initial: JSON.stringify(example, null, 2), isMultiline: true }],
     command: ([json = ""]) => `printf %s ${quoted(json.replace(/\n\s*/g, ""))} | dister service add /dev/stdin`,
     async run([json = ""]) {
@@ -47,7 +47,7 @@ export function removeInstance({ name }: ServiceView, { id }: InstanceView): Act
     verb: "Remove",
     title: `Remove ${id} from ${name}?`,
     effect: "Its definition and checks are deleted. To take it out of use for a while, drain it.",
-    refusal: denied("service:write", name),
+    disabledReason: denied("service:write", name),
     isDestructive: true,
     command: () => commandLine(`service rm --instance=${quoted(id)}`, name),
     run: () => client.services.removeInstances({ name, id }).then(() => `Removed ${id}`),
@@ -59,7 +59,7 @@ export function removeService({ name, node }: ServiceView): Action {
     verb: "Remove service",
     title: `Remove ${name}?`,
     effect: `Deletes its settings and ${countText(node.length, "instance")}. This cannot be undone.`,
-    refusal: denied("service:write", name),
+    disabledReason: denied("service:write", name),
     isDestructive: true,
     command: () => commandLine("service rm", name),
     run: () => client.services.remove(name).then(() => `Removed ${name}`),

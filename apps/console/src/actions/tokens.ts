@@ -16,7 +16,7 @@ export function createToken(): Action {
     title: "Create a token",
     effect:
       "Rules are kv:read, kv:write, service:read, and service:write with an optional prefix; checks, operate, and admin.",
-    refusal: denied("admin") ?? (caller.value?.id ? undefined : "Needs a token: run dister token bootstrap"),
+    disabledReason: denied("admin") ?? (caller.value?.id ? undefined : "Needs a token: run dister token bootstrap"),
     fields: [
       { label: "Name" },
       { label: "Rules, one per line", isMultiline: true },
@@ -34,7 +34,7 @@ export function revokeToken({ id, name }: TokenView): Action {
     verb: "Revoke",
     title: `Revoke the token ${name}?`,
     effect: `${id === caller.value?.id ? "You are signed in with it. " : ""}Its users lose access at once. This cannot be undone.`,
-    refusal: denied("admin"),
+    disabledReason: denied("admin"),
     isDestructive: true,
     command: () => commandLine("token rm", id),
     run: () => client.tokens.revoke([id]).then(() => `Revoked ${name}`),

@@ -1,7 +1,7 @@
 import { connect, type HealthReport } from "@dister/client";
 import { ANONYMOUS, isDisterError, RIGHTS, type Right, type Rule } from "@dister/types";
 import { signal } from "@preact/signals";
-import { prefixesOf, refusalOf } from "../model/rights.ts";
+import { grantedPrefixes, missingRight } from "../model/rights.ts";
 
 const TOKEN_ITEM = "dister-token";
 let token = sessionStorage.getItem(TOKEN_ITEM) ?? "";
@@ -11,13 +11,13 @@ export const client = connect({ urls: location.origin, token: () => token, retri
 
 export const caller = signal<{ id: string | null; name: string; rules: readonly Rule[] }>();
 export const health = signal<HealthReport>();
-/** Set while a token is needed: why the last one was refused, or empty. */
+/** Set while a token is needed: why the last one was rejected, or empty. */
 export const tokenPrompt = signal<string>();
 
-export const denied = (right: Right, name?: string) => refusalOf(caller.value?.rules ?? [], right, name);
-export const prefixes = (right: Right) => prefixesOf(caller.value?.rules ?? [], right);
+export const denied = (right: Right, name?: string) => missingRight(caller.value?.rules ?? [], right, name);
+export const prefixes = (right: Right) => grantedPrefixes(caller.value?.rules ?? [], right);
 
-/** Reads the readiness of the node and the rules of the token. Rejects if the node is unreachable or refuses this page. */
+/** Reads the readiness of the node and the rules of the token. Rejects if the node is unreachable or rejects this page. */
 export async function refreshSession(): Promise<void> {
   health.value = await client.health({ timeoutMs: 5_000 });
   try {
@@ -26,7 +26,7 @@ export async function refreshSession(): Promise<void> {
   } catch (error) {
     if (isDisterError(error, "DISTER_ERR_TOKEN")) return promptForToken(token && error.message);
     if (health.value.ready || isDisterError(error, "DISTER_ERR_FORBIDDEN")) throw error;
-    // A client node without a server has no rules, but can have cached data. It refuses what is not allowed.
+    // A client node without a server has no rules, but can have cached data. It denies what is not allowed.
     caller.value ??= { id: null, name: ANONYMOUS, rules: RIGHTS };
   }
 }

@@ -1,5 +1,5 @@
 import { useEffect, useState } from "preact/hooks";
-import { problemsOf } from "../model/problems.ts";
+import { findProblems } from "../model/problems.ts";
 import { type Sample, withSample } from "../model/samples.ts";
 import type { Status } from "../model/status.ts";
 import { client, denied, health } from "./session.ts";
@@ -25,5 +25,5 @@ export function useCluster() {
       withSample(earlier, Date.now(), status.data, denied("service:read") ? undefined : services.data),
     );
   }, [status.data ?? health.value]);
-  return { services, status, samples, problems: problemsOf(health.value, status.data, services.data ?? []) };
+  return { services, status, samples, problems: findProblems(health.value, status.data, services.data ?? []) };
 }

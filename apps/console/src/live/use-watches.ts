@@ -45,7 +45,7 @@ export function useChanges(targets: readonly Watched[], onChange: () => void): v
   );
 }
 
-/** The client library bridges outages. Other errors are refusals, which the session reports. */
+/** The client library bridges outages. Other errors are denials, which the session reports. */
 async function repeat(task: () => Promise<void>, signal: AbortSignal): Promise<void> {
   while (!signal.aborted) {
     const pauseMs = await task().then(

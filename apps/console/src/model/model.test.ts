@@ -7,8 +7,8 @@ import { commandLine } from "./command-line.ts";
 import { diffLines } from "./diff.ts";
 import { visible } from "./format.ts";
 import { ALL, InstanceMirror, mergeServices } from "./instance-mirror.ts";
-import { problemsOf } from "./problems.ts";
-import { prefixesOf, refusalOf } from "./rights.ts";
+import { findProblems } from "./problems.ts";
+import { grantedPrefixes, missingRight } from "./rights.ts";
 import type { Status } from "./status.ts";
 import { displayOf } from "./value.ts";
 
@@ -47,14 +47,14 @@ test("characters that hide or reorder text are shown as code points", () => {
 
 test("rules grant a right for their prefixes only", () => {
   const rules = ["kv:read a/b", "kv:read a/", "kv:read c d", "admin"] as const;
-  expect(prefixesOf(rules, "kv:read")).toEqual(["a/", "c d"]);
-  expect([undefined, "a/x", "a", ""].map((name) => !refusalOf(rules, "kv:read", name))).toEqual([
+  expect(grantedPrefixes(rules, "kv:read")).toEqual(["a/", "c d"]);
+  expect([undefined, "a/x", "a", ""].map((name) => !missingRight(rules, "kv:read", name))).toEqual([
     true,
     true,
     false,
     false,
   ]);
-  expect(refusalOf(rules, "kv:write", "a/")).toBe("Needs the right kv:write for a/");
+  expect(missingRight(rules, "kv:write", "a/")).toBe("Needs the right kv:write for a/");
 });
 
 test("the state of a watch replaces earlier services only when it is complete", () => {
@@ -79,7 +79,7 @@ test("problems include protection, disk, and lag, with critical ones first", () 
     disk: { freeBytes: 1, totalBytes: 20 },
     members: [{ name: "b", status: 1, lag: 5_000 }],
   };
-  const problems = problemsOf(undefined, status as unknown as Status, [
+  const problems = findProblems(undefined, status as unknown as Status, [
     { name: "web", node: [instance("1", "critical")] },
   ]);
   expect(problems.map(({ title }) => title)).toEqual([

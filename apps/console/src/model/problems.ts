@@ -16,7 +16,7 @@ const LAG_ENTRIES_MAX = 1_000;
 const DISK_FREE_SHARE_MIN = 0.1;
 
 /** Returns what needs attention, critical problems first. */
-export function problemsOf(
+export function findProblems(
   health: HealthReport | undefined,
   status: Status | undefined,
   services: readonly ServiceView[],

@@ -11,9 +11,9 @@ import { Card, Facts, Loaded, Page } from "../parts/layout.tsx";
 import { Table } from "../parts/table.tsx";
 
 export function AccessPage() {
-  const refusal = denied("admin");
+  const denial = denied("admin");
   // No timer: each of these reads adds a record to the audit trail.
-  const access = useRead(() => (refusal ? undefined : Promise.all([client.tokens.list(), client.roles.list()])), []);
+  const access = useRead(() => (denial ? undefined : Promise.all([client.tokens.list(), client.roles.list()])), []);
   const [tokens, roles = []] = access.data ?? [];
   return (
     <Page
@@ -26,7 +26,7 @@ export function AccessPage() {
       tools={<ActionButton action={createToken()} />}
     >
       <Card title="Tokens" note={tokens?.length}>
-        <Loaded from={access} refusal={refusal}>
+        <Loaded from={access} denial={denial}>
           {([rows]) => (
             <Table
               label="Tokens"
@@ -56,7 +56,7 @@ export function AccessPage() {
           </div>
         </Card>
       )}
-      {!refusal && <Audit tokens={tokens ?? []} />}
+      {!denial && <Audit tokens={tokens ?? []} />}
     </Page>
   );
 }

@@ -12,11 +12,11 @@ import { Ago, Tags } from "../parts/labels.tsx";
 import { Card, Loaded } from "../parts/layout.tsx";
 
 export function KeyCards({ name }: { name: string }) {
-  const refusal = denied("kv:read", name);
-  const history = useRead(() => (refusal ? undefined : client.kv.history(name, { consistency: "local" })), [name]);
-  useChanges(refusal ? [] : [{ key: name }], history.refresh);
+  const denial = denied("kv:read", name);
+  const history = useRead(() => (denial ? undefined : client.kv.history(name, { consistency: "local" })), [name]);
+  useChanges(denial ? [] : [{ key: name }], history.refresh);
   return (
-    <Loaded from={history} refusal={refusal}>
+    <Loaded from={history} denial={denial}>
       {({ current, versions }) => (
         <>
           {current ? (

@@ -78,7 +78,7 @@ function Folder({ prefix, after }: { prefix: string; after: string }) {
           </a>
         ))}
       </nav>
-      <Loaded from={page} refusal={roots.length > 0 ? undefined : denied("kv:read", prefix)}>
+      <Loaded from={page} denial={roots.length > 0 ? undefined : denied("kv:read", prefix)}>
         {({ folders = [], items, next }) => (
           <>
             <Table

@@ -21,7 +21,7 @@ export function LocksPage() {
   return (
     <Page title="Locks and leases" note="A lease that is not renewed ends with its locks, keys, and instances.">
       <Card title="Locks" note={locks.data?.length}>
-        <Loaded from={locks} refusal={denied("kv:read")}>
+        <Loaded from={locks} denial={denied("kv:read")}>
           {(rows) => (
             <Table
               label="Locks"
@@ -38,7 +38,7 @@ export function LocksPage() {
         </Loaded>
       </Card>
       <Card title="Leases" note={leases.data?.length}>
-        <Loaded from={leases} refusal={denied("operate")}>
+        <Loaded from={leases} denial={denied("operate")}>
           {(rows) => (
             <Table
               label="Leases"

@@ -28,7 +28,7 @@ export function ServicePage({ services, status }: Cluster) {
   );
   return (
     <Page title={name} note={service && summaryOf(service)} tools={tools}>
-      <Loaded from={services} refusal={denied("service:read", name)}>
+      <Loaded from={services} denial={denied("service:read", name)}>
         {() =>
           service ? (
             <Instances service={service} status={status.data} />

@@ -24,7 +24,7 @@ export function ServicesPage({ services }: Cluster) {
     >
       <InstanceFilters instances={instances} />
       <div class="card">
-        <Loaded from={services} refusal={denied("service:read")}>
+        <Loaded from={services} denial={denied("service:read")}>
           {() => (
             <Table
               label="Services"

@@ -12,19 +12,19 @@ const TOAST_MS = 8_000;
 const pending = signal<Action>();
 const toast = signal("");
 
-/** A refused action remains focusable, so that its reason is available by keyboard and touch. */
+/** A disabled action remains focusable, so that its reason is available by keyboard and touch. */
 export function ActionButton({ action, label = action.verb }: { action: Action; label?: string }) {
-  const { refusal, isDestructive } = action;
+  const { disabledReason, isDestructive } = action;
   const open = (): void => {
-    if (refusal) toast.value = refusal;
+    if (disabledReason) toast.value = disabledReason;
     else pending.value = action;
   };
   return (
     <button
       type="button"
       class={isDestructive ? "destructive" : ""}
-      aria-disabled={!!refusal}
-      title={refusal}
+      aria-disabled={!!disabledReason}
+      title={disabledReason}
       onClick={open}
     >
       {label}

@@ -57,14 +57,14 @@ export function Notice({
 /** Shows the result of a read, or why there is none. */
 export function Loaded<T>({
   from: { data, error },
-  refusal,
+  denial,
   children,
 }: {
   from: Reading<T>;
-  refusal?: string | undefined;
+  denial?: string | undefined;
   children: (data: T) => ComponentChildren;
 }) {
-  if (refusal) return <p class="empty">{visible(refusal)}.</p>;
+  if (denial) return <p class="empty">{visible(denial)}.</p>;
   // The shell reports a lost connection.
   const isReported = data !== undefined && isDisterError(error, "DISTER_ERR_PEER_UNREACHABLE");
   return (

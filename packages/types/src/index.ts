@@ -121,6 +121,7 @@ export type { OutgoingSnapshot, SnapshotSink, SnapshotSource, StateMachine } fro
 export type { PiecesFrom, Transport, TransportReceiver } from "./contracts/transport.ts";
 export type {
   Comparison,
+  KeyCommand,
   KvDeleteCommand,
   KvSetCommand,
   LockOperation,
@@ -129,7 +130,7 @@ export type {
   TxnOperation,
 } from "./keys/commands.ts";
 export type { KeyVersion, KvRecord } from "./keys/records.ts";
-export type { LeaseAddCommand, LeaseEndCommand } from "./leases/commands.ts";
+export type { LeaseAddCommand, LeaseCommand, LeaseEndCommand } from "./leases/commands.ts";
 export type { Lease, LeaseOptions, Lock, LockClaim, LockView } from "./leases/records.ts";
 export type { Consistency } from "./schema/query.ts";
 export type { BalanceCandidate, BalanceExplanation } from "./services/balance.ts";

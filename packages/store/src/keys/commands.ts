@@ -1,11 +1,11 @@
-import { LIMITS } from "@dister/types";
+import { type KeyCommand, LIMITS } from "@dister/types";
 import { text } from "../codec/codec.ts";
 import { list, pair, struct } from "../codec/composite.ts";
 import type { CommandDefinitions } from "../core/command.ts";
 import { KEY } from "../core/fields.ts";
 import { deleteKeys, type KeysState, putKey } from "./key-changes.ts";
 
-export const KEY_COMMANDS: CommandDefinitions<"kvSet" | "kvDelete", KeysState> = {
+export const KEY_COMMANDS: CommandDefinitions<KeyCommand["type"], KeysState> = {
   kvSet: {
     tag: 1,
     since: 1,

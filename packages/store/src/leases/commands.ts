@@ -1,5 +1,5 @@
 import { compareText } from "@dister/model";
-import { type LeaseEndCommand, type LeaseOptions, LIMITS } from "@dister/types";
+import { type LeaseCommand, type LeaseEndCommand, type LeaseOptions, LIMITS } from "@dister/types";
 import { InvalidValue } from "../codec/bytes.ts";
 import { flag, refine, uint } from "../codec/codec.ts";
 import { list, struct } from "../codec/composite.ts";
@@ -12,7 +12,7 @@ const NEW_LEASE = refine(struct<LeaseOptions>(LEASE_OPTIONS), ({ name = "", inst
   if (bytes > LEASE_BYTES_MAX) throw new InvalidValue(`names of ${bytes} bytes`, `at most ${LEASE_BYTES_MAX}`);
 });
 
-export const LEASE_COMMANDS: CommandDefinitions<"leaseAdd" | "leaseEnd", LeasesState> = {
+export const LEASE_COMMANDS: CommandDefinitions<LeaseCommand["type"], LeasesState> = {
   leaseAdd: {
     tag: 15,
     since: 1,

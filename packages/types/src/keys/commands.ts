@@ -14,6 +14,9 @@ export interface KvDeleteCommand {
   readonly keys: readonly string[];
 }
 
+/** Commands for keys, apart from transactions. */
+export type KeyCommand = KvSetCommand | KvDeleteCommand;
+
 /** A condition. A missing key or lock has the number 0, and its value is different from every text. */
 export interface Comparison {
   /**

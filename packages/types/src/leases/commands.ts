@@ -17,3 +17,6 @@ export interface LeaseEndCommand {
   /** True if the owners did not renew the leases in time: only then do locks have a delay. */
   readonly isExpiry: boolean;
 }
+
+/** Commands for leases. */
+export type LeaseCommand = LeaseAddCommand | LeaseEndCommand;

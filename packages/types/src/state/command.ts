@@ -2,20 +2,13 @@ import type { AccessCommand } from "../access/commands.ts";
 import type { Authorization } from "../access/records.ts";
 import type { ErrorCode, ErrorDetails } from "../base/errors.ts";
 import type { LogId } from "../base/ids.ts";
-import type { KvDeleteCommand, KvSetCommand, TxnCommand } from "../keys/commands.ts";
+import type { KeyCommand, TxnCommand } from "../keys/commands.ts";
 import type { KvRecord } from "../keys/records.ts";
-import type { LeaseAddCommand, LeaseEndCommand } from "../leases/commands.ts";
+import type { LeaseCommand } from "../leases/commands.ts";
 import type { ServiceCommand } from "../services/commands.ts";
 
 /** All commands of the state machine. */
-export type Command =
-  | KvSetCommand
-  | KvDeleteCommand
-  | TxnCommand
-  | LeaseAddCommand
-  | LeaseEndCommand
-  | ServiceCommand
-  | AccessCommand;
+export type Command = KeyCommand | TxnCommand | LeaseCommand | ServiceCommand | AccessCommand;
 
 /** A command as stored in the log, with the values that must be equal on every node. */
 export interface StampedCommand {

@@ -10,11 +10,17 @@ export interface Rows<Row> {
   takeChanges(): Iterable<readonly [RowKey, Row | undefined]>;
 }
 
+interface Change<Row> {
+  /** Undefined: deleted. */
+  row: Row | undefined;
+  /** Whether the database has a row with this key. */
+  readonly isSaved: boolean;
+}
+
 /** A map that records its changes for the next checkpoint. Its rows must be replaced, never modified. */
 export class RowMap<Key extends RowKey, Row> implements Rows<Row> {
   readonly #rows = new Map<Key, Row>();
-  /** The changed keys; true if the database has a row for one. */
-  #changed = new Map<Key, boolean>();
+  #changes = new Map<Key, Change<Row>>();
 
   get size(): number {
     return this.#rows.size;
@@ -34,15 +40,17 @@ export class RowMap<Key extends RowKey, Row> implements Rows<Row> {
   }
 
   set(key: Key, row: Row): void {
-    if (!this.#changed.has(key)) this.#changed.set(key, this.#rows.has(key));
+    const change = this.#changes.get(key);
+    if (change === undefined) this.#changes.set(key, { row, isSaved: this.#rows.has(key) });
+    else change.row = row;
     this.#rows.set(key, row);
   }
 
   /** @returns whether the row existed. */
   delete(key: Key): boolean {
     if (!this.#rows.delete(key)) return false;
-    if (this.#changed.get(key) === false) this.#changed.delete(key);
-    else this.#changed.set(key, true);
+    if (this.#changes.get(key)?.isSaved === false) this.#changes.delete(key);
+    else this.#changes.set(key, { row: undefined, isSaved: true });
     return true;
   }
 
@@ -51,10 +59,9 @@ export class RowMap<Key extends RowKey, Row> implements Rows<Row> {
   }
 
   takeChanges(): Iterable<readonly [Key, Row | undefined]> {
-    const keys = [...this.#changed.keys()];
-    const rows = keys.map((key) => this.#rows.get(key));
-    this.#changed = new Map();
-    return mapLazily(keys.entries(), ([at, key]) => [key, rows[at]]);
+    const changes = this.#changes;
+    this.#changes = new Map();
+    return mapLazily(changes, ([key, { row }]) => [key, row]);
   }
 }
 

@@ -95,6 +95,23 @@ test("each check has its own result, and a failure ends the session that depends
   expect(await resolve(0, "web.service.consul")).toBe("ENOTFOUND");
 });
 
+test("a session outlives other checks of its instance, and ends with the removal of its own", async () => {
+  const call = (await start(1)).consul(0);
+  const Checks = ["alive", "ready"].map((CheckID) => ({ CheckID, TTL: "1h", Status: "passing" }));
+  await call(REGISTER, { Name: "web", Checks });
+  const { ID } = (await call("PUT session/create", { Checks: ["alive"] })).json;
+  const shows = (id: string, output: string) =>
+    until(async () => (await call("GET agent/checks")).json[id].Output === output);
+  for (const note of ["cold", "still cold"]) {
+    await call(`PUT agent/check/fail/ready?note=${encodeURIComponent(note)}`);
+    await shows("ready", note);
+  }
+  await call("PUT agent/check/register", { Name: "new", ServiceID: "web", TTL: "1h" });
+  expect((await call(`PUT session/renew/${ID}`)).status).toBe(200);
+  for (const id of ["ready", "new", "alive"]) await call(`PUT agent/check/deregister/${id}`);
+  await until(async () => (await call(`GET session/info/${ID}`)).json.length === 0);
+});
+
 test("a failure that was reported just before the end of the leader is known to the next one", async () => {
   const { cluster, consul } = await start(3);
   const leader = await cluster.leader();

@@ -76,7 +76,10 @@ async function backup(): Promise<string> {
   await store.apply([
     entry(1, { type: "kvSet", pairs: [["a", "1"]] }),
     entry(2, { type: "serviceSet", services: [{ name: "s", type: "tcp", node: [NODE] }] }),
-    entry(3, { type: "serviceStatus", changes: [{ service: "s", id: NODE.id, definedIndex: 2, status: 1 }] }),
+    entry(3, {
+      type: "serviceStatus",
+      changes: [{ service: "s", id: NODE.id, check: "1", definedIndex: 2, status: "passing" }],
+    }),
   ]);
   expect(store.service("s")?.node[0]?.status).toBe(1);
   const source = await store.snapshot();

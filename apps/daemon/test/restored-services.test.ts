@@ -76,7 +76,13 @@ async function restoredFrom(commands: readonly Command[], withoutPasswords = fal
 const service = (name: string, node: object[]) => ServiceConfigSchema.parse({ name, type: "tcp", node });
 const found = (name: string, ids: readonly string[], status: 0 | 1): Command => ({
   type: "serviceStatus",
-  changes: ids.map((id) => ({ service: name, id, definedIndex: 1, status })),
+  changes: ids.map((id) => ({
+    service: name,
+    id,
+    check: "1",
+    definedIndex: 1,
+    status: status === 1 ? "passing" : "critical",
+  })),
 });
 
 it("restored instances are unchecked and not retained, and keep start and mode", async () => {

@@ -107,7 +107,6 @@ function readRoutes({ backend, catalog }: RouteParts): Routes {
     },
     "GET agent/checks": async (call) => {
       const [entries, node, views] = [await own(call), catalog.ownNode, new CheckViews(catalog)];
-      await views.addResults(entries, [node], true);
       return jsonFields(views.ofAll(entries, [node]), (checks) =>
         checks.filter((one) => one.CheckID !== SERF_CHECK.id).map((one) => [one.CheckID, one]),
       );

@@ -63,7 +63,7 @@ export class BlockingQueries {
       // Without a leader, this node may have missed changes.
       if (!isStale && backend.leader().id === null) await backend.sync("linearizable");
     }
-    const reply = await query.reply();
+    const reply = query.reply();
     await access.require(query.needs);
     const leader = backend.leader();
     const headers = {

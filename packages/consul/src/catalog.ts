@@ -2,20 +2,15 @@ import { type CatalogNode, CatalogNodes, isLoopback, NODES_SERVICE, nodeNameOf, 
 import {
   type Backend,
   type BackendCall,
-  type Clock,
   DisterError,
-  type InstanceChecks,
   instanceAddress,
   type Member,
   type Service,
   type ServiceInstance,
 } from "@dister/types";
-import { checkIdsOf, type Entry, fixedChecksOf, statusOf } from "./checks.ts";
+import { checkIdsOf, type Entry, fixedChecksOf } from "./checks.ts";
 import { serviceIdOf } from "./ids.ts";
 import { Refusal } from "./refusal.ts";
-
-/** Services per request for which the leader is asked for the results of single checks. */
-const DETAILED_MAX = 32;
 
 /** Identifies an instance by its own id or that of a check. */
 export interface Lookup {
@@ -33,12 +28,10 @@ export class Catalog {
   readonly #keys = new WeakMap<ServiceInstance, readonly string[]>();
   #nodes: CatalogNodes | undefined;
 
-  constructor({ backend, clock }: { backend: Backend; clock: Clock }, datacenter: string) {
+  constructor(backend: Backend, datacenter: string) {
     this.datacenter = datacenter;
     this.#backend = backend;
-    this.#index = new ServiceIndex({ state: backend.state, clock }, (service, instance) =>
-      this.#keysOf({ service, instance }),
-    );
+    this.#index = new ServiceIndex(backend.state, (service, instance) => this.#keysOf(service, instance));
   }
 
   get nodes(): CatalogNodes {
@@ -74,7 +67,7 @@ export class Catalog {
 
   findAll({ kind, id, node }: Lookup): Entry[] {
     const all = [...this.#entries(`${kind} ${id}`)];
-    return node === undefined ? all : all.filter((entry) => this.#keysOf(entry).includes(nodeKey(node)));
+    return node === undefined ? all : all.filter((entry) => this.#hasKey(entry, nodeKey(node)));
   }
 
   /**
@@ -105,40 +98,26 @@ export class Catalog {
     return near.length === 1 ? near[0] : undefined;
   }
 
-  /** Asks the leader for the results of single checks; those that it does not return are missing. */
-  async resultsOf(
-    entries: Iterable<Entry>,
-    withPassing: boolean,
-  ): Promise<ReadonlyMap<ServiceInstance, InstanceChecks | undefined>> {
-    const services = new Set<Service>();
-    for (const { service, instance } of entries) {
-      if (instance.checks?.length === 0 || (!withPassing && statusOf(instance) === "passing")) continue;
-      if (services.add(service).size === DETAILED_MAX) break;
-    }
-    const results = [...services].map(async ({ name, node }) => {
-      const found = await this.#backend.checks(name).catch(() => undefined);
-      const byId = new Map(found?.instances.map((one) => [one.id, one]));
-      return node.map((instance) => [instance, byId.get(instance.id)] as const);
-    });
-    return new Map((await Promise.all(results)).flat());
-  }
-
   stop(): void {
     this.#index.stop();
   }
 
   #entries(key: string, except?: string): Iterable<Entry> {
     // The index has found the only instance of a service already.
-    const has = (entry: Entry): boolean => entry.service.node.length === 1 || this.#keysOf(entry).includes(key);
+    const has = (entry: Entry): boolean => entry.service.node.length === 1 || this.#hasKey(entry, key);
     return entriesIn(this.#index.get(key), (entry) => entry.service.name !== except && has(entry));
   }
 
-  #keysOf({ service, instance }: Entry): readonly string[] {
+  #hasKey({ service, instance }: Entry, key: string): boolean {
+    return this.#keysOf(service.name, instance).includes(key);
+  }
+
+  #keysOf(service: string, instance: ServiceInstance): readonly string[] {
     const known = this.#keys.get(instance);
     if (known !== undefined) return known;
     const checks = [...checkIdsOf({ instance }), ...fixedChecksOf(instance).map(({ id }) => id)];
     const keys = [nodeKey(nodeNameOf(instance)), ...checks.map((id) => `check ${id}`)];
-    if (service.name !== NODES_SERVICE) keys.push(`service ${serviceIdOf(instance)}`);
+    if (service !== NODES_SERVICE) keys.push(`service ${serviceIdOf(instance)}`);
     this.#keys.set(instance, keys);
     return keys;
   }

@@ -1,5 +1,5 @@
-import { instancesNotIn, NODES_SERVICE, nodeNameOf } from "@dister/model";
-import { type BackendState, type ChangeEvent, logIdIndex } from "@dister/types";
+import { NODES_SERVICE, nodeNameOf } from "@dister/model";
+import { type BackendState, type ChangeEvent, logIdIndex, type ServiceChange } from "@dister/types";
 
 /** Deletions of each kind that are remembered. */
 const MARKS_MAX = 10_000;
@@ -77,15 +77,15 @@ export class ChangeIndexes {
     }
   }
 
-  #serviceChanged({ name, service, previous }: Extract<ChangeEvent, { type: "service" }>, index: number): void {
+  #serviceChanged({ name, service, previous, instances }: ServiceChange, index: number): void {
     const { last, services, nodes } = this.#known;
     last.health = index;
     if (service === null) services.add(name, index);
     if (service?.definedIndex !== previous?.definedIndex) last.definitions = index;
     if (name !== NODES_SERVICE) return;
     last.nodes = index;
-    for (const one of [...instancesNotIn(service, previous), ...instancesNotIn(previous, service)]) {
-      nodes.add(nodeNameOf(one).toLowerCase(), index);
+    for (const one of instances.flatMap((change) => [change.instance, change.previous])) {
+      if (one !== null) nodes.add(nodeNameOf(one).toLowerCase(), index);
     }
   }
 }

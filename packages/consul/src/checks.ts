@@ -1,5 +1,5 @@
 import { CATALOG_META, NODES_SERVICE } from "@dister/model";
-import type { InstanceChecks, Service, ServiceInstance, ServiceNode } from "@dister/types";
+import type { Service, ServiceInstance, ServiceNode } from "@dister/types";
 import { defaultCheckId, serviceIdOf, unescapedId } from "./ids.ts";
 
 /** From best to worst. */
@@ -37,7 +37,7 @@ const RETAINED = "critical, but in use during the mass-failure protection of its
 /** What dister puts before the note of an application. */
 const REPORTED = /^reported [a-z ]+(?:: |$)/;
 
-/** The replicated result of all checks of an instance, without its mode. */
+/** The status of an instance, without its mode. */
 export function statusOf({ status, retained, warning }: ServiceInstance): CheckStatus {
   if (status === 0 && !retained) return "critical";
   return warning ? "warning" : "passing";
@@ -51,34 +51,31 @@ export function checkIdsOf({ instance }: Pick<Entry, "instance">): string[] {
   );
 }
 
-/**
- * The checks of an instance.
- * @param results - from the leader. Without them, or if they differ from the replicated status, every check has that status.
- */
-export function checksOfEntry(entry: Entry, results?: InstanceChecks): CheckState[] {
+/** The status of one check. Without a result, and during a protection, it has that of its instance. */
+export function checkStatus(instance: ServiceInstance, at: number): CheckStatus {
+  const { status = "unknown" } = instance.checkStates[at] ?? {};
+  return status === "unknown" || instance.retained ? statusOf(instance) : status;
+}
+
+export function checksOfEntry(entry: Entry): CheckState[] {
   const { service, instance } = entry;
-  const status = statusOf(instance);
-  const singles = results?.checks?.map(({ state }) => (state === "unknown" ? status : state)) ?? [];
-  const agrees = STATUSES.findLast((one) => singles.includes(one)) === status;
   const checks = checkIdsOf(entry).map((id, at): CheckState => {
     const {
       type = service.type ?? "",
       name = `Service '${service.name}' check`,
       notes = "",
     } = instance.checks?.[at] ?? {};
-    const own = (agrees ? singles[at] : undefined) ?? status;
-    const { output = "" } = (results?.checks?.[at] ?? results)?.observers.find(({ state }) => state === own) ?? {};
     return {
       id,
       name,
       notes,
       type: TYPES[type] ?? type,
-      status: own,
-      output: instance.retained ? RETAINED : output.replace(REPORTED, ""),
+      status: checkStatus(instance, at),
+      output: instance.retained ? RETAINED : instance.checkStates[at]!.output.replace(REPORTED, ""),
     };
   });
   checks.push(...fixedChecksOf(instance));
-  const isOff = instance.mode !== "active" || (status === "critical" && checks.length === 0);
+  const isOff = instance.mode !== "active" || (statusOf(instance) === "critical" && checks.length === 0);
   return isOff ? [...checks, maintenanceCheck(entry)] : checks;
 }
 

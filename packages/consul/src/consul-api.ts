@@ -56,7 +56,7 @@ export class ConsulApi implements HttpAdapter {
     const { backend } = components;
     this.#components = components;
     this.#queries = new BlockingQueries(components);
-    this.#catalog = new Catalog(components, datacenter);
+    this.#catalog = new Catalog(components.backend, datacenter);
     const parts = { backend, catalog: this.#catalog, indexes: this.#queries.indexes };
     const registrar = new Registrar(parts);
     for (const routesOf of [statusRoutes, kvRoutes, sessionRoutes, agentRoutes, catalogRoutes, healthRoutes]) {

@@ -10,13 +10,10 @@ import { CheckViews, viewNode, viewService } from "./views.ts";
 export function healthRoutes(parts: RouteParts): Routes {
   const { catalog, indexes } = parts;
   const anyCheck = allServices(() => indexes.last.health);
-  const checks = async (entries: Iterable<Entry>, nodes: readonly CatalogNode[], state = "any") => {
-    const views = new CheckViews(catalog);
-    await views.addResults(entries, nodes);
-    return jsonList(views.ofAll(entries, nodes), (all) =>
+  const checks = (entries: Iterable<Entry>, nodes: readonly CatalogNode[], state = "any") =>
+    jsonList(new CheckViews(catalog).ofAll(entries, nodes), (all) =>
       all.filter(({ Status }) => state === "any" || Status === state),
     );
-  };
   return {
     "GET health/service/": (call) => serviceHealth(call, parts),
     "GET health/checks/": (call) => ({
@@ -44,15 +41,9 @@ function serviceHealth(call: Call, parts: RouteParts): Query {
   const { catalog } = parts;
   const onlyPassing = call.query.has("passing") && booleanOf(call.query.get("passing") || "true");
   if (onlyPassing === undefined) throw new Refusal(400, "Invalid value for ?passing");
-  const reply = async () => {
+  const reply = () => {
     const views = new CheckViews(catalog);
-    const entries = selected(call, catalog);
-    if (!onlyPassing)
-      await views.addResults(
-        entries,
-        entries.map(({ instance }) => views.nodes.nodeOf(instance)),
-      );
-    return jsonList(entries, (entry) => {
+    return jsonList(selected(call, catalog), (entry) => {
       const node = views.nodes.nodeOf(entry.instance);
       const Checks = [...views.ofNode(node), ...views.ofEntry(entry)];
       if (onlyPassing && Checks.some(({ Status }) => Status !== "passing")) return [];

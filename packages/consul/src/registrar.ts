@@ -35,8 +35,8 @@ export class Registrar {
   }
 
   /** The registered instance that a draft replaces. */
-  stored({ service, id }: InstanceName): ServiceInstance | undefined {
-    return this.#parts.backend.state.service(service)?.node.find((one) => one.id === id);
+  stored(name: InstanceName): ServiceInstance | undefined {
+    return this.#parts.backend.state.instance(name);
   }
 
   /** Registers instances; unchanged ones wake no query. An id that has moved from another service of the caller is removed there. */

@@ -25,8 +25,7 @@ export interface Query {
   index(): number;
   /** True if index and reply take so little time that they need not wait for those of other queries. */
   isSmall?(): boolean;
-  /** Reads the state before its first `await`. */
-  reply(): AdapterReply | Promise<AdapterReply>;
+  reply(): AdapterReply;
 }
 
 /**

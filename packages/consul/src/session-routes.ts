@@ -1,8 +1,8 @@
 import {
   type BackendCall,
-  type InstanceName,
   isDisterError,
   type Lease,
+  type LeaseDependency,
   type LeaseOptions,
   LIMITS,
   leaseNeeds,
@@ -10,7 +10,7 @@ import {
   type Permission,
 } from "@dister/types";
 import type { Catalog } from "./catalog.ts";
-import { checkIdsOf, type Entry, SERF_CHECK, statusOf } from "./checks.ts";
+import { checkIdsOf, checkStatus, type Entry, SERF_CHECK } from "./checks.ts";
 import { NS_PER_MS } from "./duration.ts";
 import type { Fields } from "./fields.ts";
 import { Refusal, unsupported } from "./refusal.ts";
@@ -82,7 +82,7 @@ function leaseOf(fields: Fields, catalog: Catalog, access: BackendCall): LeaseOp
   const node = nodeName === undefined ? catalog.ownNode : catalog.nodes.get(nodeName);
   if (node === undefined) throw new Refusal(500, "Missing node registration");
   if (node.member === undefined) throw unsupported("A session of a node that is not a member");
-  const instances = checkedInstances(fields, (id) => catalog.find({ kind: "check", id, node: node.name }, access));
+  const instances = dependencies(fields, (id) => catalog.find({ kind: "check", id, node: node.name }, access));
   return {
     ttlMs: ttlMs * TTL_FACTOR,
     name,
@@ -99,7 +99,7 @@ function lockDelayOf(fields: Fields): number {
   return isSeconds ? fields.number("LockDelay")! * 1_000 : (fields.durationMs("LockDelay") ?? LOCK_DELAY_MS);
 }
 
-function checkedInstances(fields: Fields, find: (id: string) => Entry | undefined): InstanceName[] {
+function dependencies(fields: Fields, find: (id: string) => Entry | undefined): LeaseDependency[] {
   const ofServices = fields.objects("ServiceChecks").map((check) => check.text("ID") ?? "");
   const ids = new Set([...fields.texts("Checks"), ...fields.texts("NodeChecks"), ...ofServices]);
   ids.delete(SERF_CHECK.id);
@@ -108,8 +108,11 @@ function checkedInstances(fields: Fields, find: (id: string) => Entry | undefine
   return [...ids].map((id) => {
     const entry = find(id);
     if (entry === undefined) throw new Refusal(500, `Missing check '${id}' registration`);
-    if (statusOf(entry.instance) === "critical") throw new Refusal(500, `Check '${id}' is in critical state`);
-    return { service: entry.service.name, id: entry.instance.id };
+    const { service, instance } = entry;
+    const at = checkIdsOf(entry).indexOf(id);
+    if (checkStatus(instance, at) === "critical") throw new Refusal(500, `Check '${id}' is in critical state`);
+    // A check from `catalog/register` has no state of its own.
+    return { service: service.name, id: instance.id, ...(at >= 0 && { check: instance.checkStates[at]!.id }) };
   });
 }
 
@@ -120,8 +123,9 @@ function nodeOf({ member }: Lease, { backend }: RouteParts): string {
 function viewSession(lease: Lease, parts: RouteParts) {
   const { id, name = "", ttlMs, lockDelayMs = 0, keepsKeys, instances = [] } = lease;
   const checks = instances.flatMap((one) => {
-    const instance = parts.backend.state.service(one.service)?.node.find((known) => known.id === one.id);
-    return instance === undefined ? [] : checkIdsOf({ instance });
+    const instance = parts.backend.state.instance(one);
+    if (instance === undefined) return [];
+    return checkIdsOf({ instance }).filter((_id, at) => instance.checkStates[at]!.id === one.check);
   });
   return {
     ID: sessionIdOf(id),

@@ -1,5 +1,5 @@
 import { CATALOG_META, type CatalogNode, NODES_SERVICE, publicMeta, weightsOf } from "@dister/model";
-import { type InstanceChecks, instanceAddress, type ServiceInstance } from "@dister/types";
+import { instanceAddress, type ServiceInstance } from "@dister/types";
 import type { Catalog } from "./catalog.ts";
 import { type CheckState, checksOfEntry, type Entry, metaJson, SERF_CHECK } from "./checks.ts";
 import { serviceIdOf } from "./ids.ts";
@@ -58,21 +58,9 @@ function isServiceAddress(value: unknown): boolean {
 /** Shows checks as they were at its creation. */
 export class CheckViews {
   readonly nodes: Catalog["nodes"];
-  readonly #catalog: Catalog;
-  #results: ReadonlyMap<ServiceInstance, InstanceChecks | undefined> = new Map();
 
   constructor(catalog: Catalog) {
     this.nodes = catalog.nodes;
-    this.#catalog = catalog;
-  }
-
-  /** Adds the results of single checks, by default only where one is not passing. */
-  async addResults(entries: Iterable<Entry>, nodes: readonly CatalogNode[], withPassing = false): Promise<void> {
-    const all = chained(
-      nodes.flatMap((node) => node.entry ?? []),
-      entries,
-    );
-    this.#results = await this.#catalog.resultsOf(all, withPassing);
   }
 
   /** Iterates over the checks of each node, and then of each instance. */
@@ -88,12 +76,8 @@ export class CheckViews {
 
   ofEntry(entry: Entry) {
     const node = this.nodes.nodeOf(entry.instance);
-    return checksOfEntry(entry, this.#results.get(entry.instance)).map((check) => viewCheck(check, node, entry));
+    return checksOfEntry(entry).map((check) => viewCheck(check, node, entry));
   }
-}
-
-function* chained<T>(...lists: Iterable<T>[]): Generator<T> {
-  for (const list of lists) yield* list;
 }
 
 function viewCheck({ id, name, status, notes, output, type }: CheckState, node: CatalogNode, entry?: Entry) {

@@ -58,7 +58,6 @@ export class Agent {
       }),
       renew: async (id) => store.lease(id) ?? Promise.reject(new DisterError("DISTER_ERR_LEASE_NOT_FOUND", { id })),
       report: async () => undefined,
-      checks: () => Promise.reject(new DisterError("DISTER_ERR_NO_LEADER")),
     };
     this.#api = new ConsulApi(
       { backend: this.backend, clock: this.clock, rng: { next: () => 0.999 }, logger: NO_LOGGER },

@@ -77,13 +77,39 @@ test("checks remain until they are replaced or removed, also if they are added a
   expect(await ids()).toEqual([]);
 });
 
+test("each check has its replicated status and output, and a session depends on its own check", async () => {
+  const agent = await Agent.open();
+  await agent.json(REGISTER, { Name: "web", Checks: ["alive", "ready"].map((CheckID) => ({ CheckID, TTL: "5s" })) });
+  const { id, definedIndex } = agent.store.service("web")!.node[0]!;
+  const instance = { service: "web", id };
+  await agent.write({
+    type: "serviceStatus",
+    changes: [
+      { ...instance, definedIndex, check: "alive", status: "passing", output: "reported alive: fine" },
+      { ...instance, definedIndex, check: "ready", status: "critical", output: "reported dead: cold" },
+    ],
+  });
+  expect(await agent.json("GET health/checks/web")).toMatchObject([
+    { CheckID: "alive", Status: "passing", Output: "fine" },
+    { CheckID: "ready", Status: "critical", Output: "cold" },
+  ]);
+  await expect(agent.session({ Checks: ["ready"] })).rejects.toThrow("critical state");
+  const session = await agent.session({ Checks: ["alive"] });
+  expect(await agent.json(`GET session/info/${session}`)).toMatchObject([{ NodeChecks: ["alive"] }]);
+  expect([...agent.store.leases()]).toMatchObject([{ instances: [{ ...instance, check: "alive" }] }]);
+});
+
 test("DeregisterCriticalServiceAfter removes only its own instance", async () => {
   const agent = await Agent.open();
   await agent.json(REGISTER, { Name: "web", ID: "a", Check: { TTL: "5s", DeregisterCriticalServiceAfter: "1s" } });
   await agent.json(REGISTER, { Name: "web", ID: "b", Check: { TTL: "5s" } });
-  const changes = agent.store
-    .service("web")!
-    .node.map(({ id, definedIndex }) => ({ service: "web", id, definedIndex, status: 0 as const }));
+  const changes = agent.store.service("web")!.node.map(({ id, definedIndex, checkStates }) => ({
+    service: "web",
+    id,
+    check: checkStates[0]!.id,
+    definedIndex,
+    status: "critical" as const,
+  }));
   await agent.write({ type: "serviceStatus", changes });
   agent.clock.advance(60_000);
   await agent.write({ type: "serviceStatus", changes: [] });

@@ -46,7 +46,7 @@ export class DnsServer {
     this.#components = components;
     this.#options = options;
     this.#scheduler = components.scheduler ?? new TurnScheduler(systemClock);
-    this.#zone = new Zone({ ...components, clock: systemClock }, options);
+    this.#zone = new Zone(components, options);
     this.#tcp = createServer({ allowHalfOpen: true, noDelay: true }, (socket) => this.#accept(socket));
   }
 

@@ -1,13 +1,5 @@
 import { CatalogNodes, NODES_SERVICE, publicMeta, ServiceIndex } from "@dister/model";
-import {
-  type Backend,
-  type BackendState,
-  type Clock,
-  instanceAddress,
-  logIdIndex,
-  type Rng,
-  type Service,
-} from "@dister/types";
+import { type Backend, type BackendState, instanceAddress, logIdIndex, type Rng, type Service } from "@dister/types";
 import { type Endpoint, endpointsOf } from "./endpoints.ts";
 import { type Host, hostOf, hostOfHex, isDnsName, reverseHex } from "./host.ts";
 import { type Item, RCODE, type Resolution } from "./message.ts";
@@ -20,7 +12,6 @@ export interface DnsBackend extends Pick<Backend, "self" | "members" | "sync" | 
 
 export interface ZoneComponents {
   readonly backend: DnsBackend;
-  readonly clock: Pick<Clock, "setTimer">;
   readonly rng: Pick<Rng, "next">;
 }
 
@@ -49,7 +40,7 @@ export class Zone {
   #nodes: CatalogNodes | undefined;
   #endpoints = new WeakMap<Service, Endpoint[]>();
 
-  constructor({ backend, rng, clock }: ZoneComponents, options: ZoneOptions) {
+  constructor({ backend, rng }: ZoneComponents, options: ZoneOptions) {
     const { domains = ["consul", "dister"], datacenter = "dc1", ttls = [], plainWeights = false } = options;
     this.#backend = backend;
     this.#rng = rng;
@@ -59,7 +50,7 @@ export class Zone {
       ttls,
       plainWeights,
     };
-    this.#index = new ServiceIndex({ state: backend.state, clock }, ({ name }, instance) =>
+    this.#index = new ServiceIndex(backend.state, (name, instance) =>
       name === NODES_SERVICE
         ? []
         : [`name ${name.toLowerCase()}`, `address ${hostOf(instanceAddress(instance).host ?? "")?.hex}`],

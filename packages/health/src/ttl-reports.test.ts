@@ -37,13 +37,19 @@ test("a target without a report has no result for the time of one report, then i
   expect(check()).toMatchObject({ ok: false, output: "no report yet" });
 });
 
-test("keep removes the reports of all other targets", () => {
+test("delete removes the report of one target", () => {
   const { reports, check } = scene();
   reports.report("a", true);
-  reports.keep((key) => key === "a", reports.keys());
+  reports.delete("b");
   expect(check()).toMatchObject({ ok: true });
-  reports.keep((key) => key === "b", reports.keys());
+  reports.delete("a");
   expect(check()).toBeNull();
+});
+
+test("a report is a change if its status or its text is new", () => {
+  const { reports } = scene();
+  const sent = [[true], [true, ""], [true, "x"], [true, "x"], [false, "x"]] as const;
+  expect(sent.map(([ok, output]) => reports.report("a", ok, output))).toEqual([true, false, true, false, true]);
 });
 
 describe("the transfer of reports", () => {

@@ -44,10 +44,11 @@ export class TtlReports {
 
   /**
    * Stores a report; only the last one of a target counts.
-   * @returns true if its status differs from that of the previous one.
+   * @returns true if its status or text differs from that of the previous one.
    */
   report(key: string, ok: boolean | "warning", output = ""): boolean {
-    const isChange = this.#reports.get(key)?.ok !== ok;
+    const last = this.#reports.get(key);
+    const isChange = last?.ok !== ok || (last.output ?? "") !== output;
     this.#set(key, { ok, output: output || undefined, atMs: this.#nowMs() });
     return isChange;
   }
@@ -99,9 +100,8 @@ export class TtlReports {
     this.#completeMs ??= this.#nowMs();
   }
 
-  /** Removes the other targets among the keys of `scope`. */
-  keep(has: (key: string) => boolean, scope: Iterable<string>): void {
-    for (const key of scope) if (!has(key)) this.#reports.delete(key);
+  delete(key: string): void {
+    this.#reports.delete(key);
   }
 
   /** In place, because the garbage collector would copy new objects of all targets after each transfer. */

@@ -14,8 +14,8 @@ export { isLoopback } from "./loopback.ts";
 export { type OpenRequest, parseRequestId, type RequestIdParts, RequestNumbers } from "./request-id.ts";
 export {
   forgets,
-  instancesNotIn,
   isAvailable,
+  isDependencyMet,
   isForgotten,
   isProtectionOver,
   nodeIdentity,
@@ -28,6 +28,7 @@ export {
   stateOf,
   viewInstance,
   viewService,
+  worstStatus,
 } from "./service.ts";
 export { ServiceIndex } from "./service-index.ts";
 export { sleep } from "./sleep.ts";

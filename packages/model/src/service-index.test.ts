@@ -1,4 +1,3 @@
-import { ManualClock } from "@dister/testing";
 import type { ChangeEvent, Service } from "@dister/types";
 import { ServiceConfigSchema } from "@dister/types/schemas";
 import { expect, test } from "vitest";
@@ -7,17 +6,32 @@ import { ServiceIndex } from "./service-index.ts";
 const COUNT = 2_000;
 
 function serviceAt(name: string, host: string, definedIndex = 1): Service {
-  const config = ServiceConfigSchema.parse({ name, type: "tcp", node: [{ host, port: 1 }] });
+  const config = ServiceConfigSchema.parse({ name, type: "tcp", node: [{ id: "i", host, port: 1 }] });
   const times = { statusChangedAtMs: 0, sinceMs: 0, failedAtMs: 0 };
-  const state = { ...times, definedIndex, checked: false, mode: "active", retained: false } as const;
+  const state = {
+    ...times,
+    definedIndex,
+    checked: false,
+    mode: "active",
+    retained: false,
+    position: 0,
+    checkStates: [],
+  } as const;
   const node = config.node.map((instance) => ({ ...instance, ...state }));
-  return { ...config, node, definedIndex, modifyIndex: definedIndex, protectedMs: 0, protectedSinceMs: 0 };
+  return {
+    ...config,
+    node,
+    definedIndex,
+    modifyIndex: definedIndex,
+    nextPosition: 1,
+    protectedMs: 0,
+    protectedSinceMs: 0,
+  };
 }
 
 /** An index by host, directly after a snapshot with many services at host `a`. */
 function restored() {
   const services = new Map<string, Service>();
-  const clock = new ManualClock();
   const on = { change: (_event: ChangeEvent) => {}, reset: (_logId: number) => {} };
   const listen = (listener: Partial<typeof on>) => {
     Object.assign(on, listener);
@@ -29,33 +43,21 @@ function restored() {
     onChange: (change: typeof on.change) => listen({ change }),
     onReset: (reset: typeof on.reset) => listen({ reset }),
   };
-  const hosts: string[] = [];
-  const index = new ServiceIndex({ state, clock }, (_service, { host = "" }) => {
-    hosts.push(host);
-    return [host];
-  });
+  const index = new ServiceIndex(state, (_service, { host = "" }) => [host]);
   for (let at = 0; at < COUNT; at++) services.set(`s${at}`, serviceAt(`s${at}`, "a"));
   on.reset(1);
   const change = (name: string, service: Service | null): void => {
     const previous = services.get(name) ?? null;
     if (service === null) services.delete(name);
     else services.set(name, service);
-    on.change({ type: "service", logId: 2, name, service, previous });
+    const instances = [{ id: "i", instance: service?.node[0] ?? null, previous: previous?.node[0] ?? null }];
+    on.change({ type: "service", logId: 2, name, service, previous, instances });
   };
-  return { index, clock, hosts, change };
+  return { index, change };
 }
 
-test("the services of a snapshot are added in parts", () => {
-  const { clock, hosts } = restored();
-  clock.advance(1);
-  expect(hosts.length).toBeLessThan(COUNT / 2);
-  clock.advance(100);
-  expect(hosts).toHaveLength(COUNT);
-});
-
-test("results are complete before the last part, also for services that changed meanwhile", () => {
-  const { index, clock, change } = restored();
-  clock.advance(1);
+test("an index has the services of a snapshot, and follows their changes", () => {
+  const { index, change } = restored();
   for (const name of ["s0", "s1998"]) change(name, serviceAt(name, "b", 2));
   change("s1999", null);
   expect(index.get("b").map(({ name }) => name)).toEqual(["s0", "s1998"]);

@@ -27,11 +27,25 @@ function stored(config: ServiceConfig, found: Partial<ServiceInstance> = {}): Se
         failedAtMs: NOW_MS,
         mode: "active",
         retained: true,
+        position: 0,
+        checkStates: [],
+        owner: "first",
+        author: "last",
       },
       ...found,
     }),
   );
-  return { ...config, node, definedIndex: 7, modifyIndex: 9, protectedMs: NOW_MS, protectedSinceMs: NOW_MS };
+  return {
+    ...config,
+    node,
+    definedIndex: 7,
+    modifyIndex: 9,
+    nextPosition: 1,
+    owner: "first",
+    author: "last",
+    protectedMs: NOW_MS,
+    protectedSinceMs: NOW_MS,
+  };
 }
 
 const FULL = ServiceConfigSchema.parse({

@@ -1,7 +1,10 @@
 import {
+  CHECK_STATUSES,
+  type CheckStatus,
   checksOf,
   type InstanceState,
   type InstanceView,
+  type LeaseDependency,
   NUMBER_FIELDS,
   REDACTED,
   type Service,
@@ -25,10 +28,16 @@ export function isAvailable({ mode, status, retained }: ServiceInstance): boolea
   return mode === "active" && (status === 1 || retained);
 }
 
-/** The instances that one version of a service does not share with another, which are usually few. */
-export function instancesNotIn(service: Service | null, other: Service | null): ServiceInstance[] {
-  const moved = new Set(other?.node.filter((one, at) => one !== service?.node[at]));
-  return service?.node.filter((one, at) => one !== other?.node[at] && !moved.has(one)) ?? [];
+/** The status of an instance with these checks; unknown without any. */
+export function worstStatus(checks: readonly { readonly status: CheckStatus }[]): CheckStatus {
+  return CHECK_STATUSES.findLast((one) => checks.some(({ status }) => status === one)) ?? "unknown";
+}
+
+/** Whether a lease can continue. A check without a result does not end it, and neither does a retained instance. */
+export function isDependencyMet({ check }: LeaseDependency, instance: ServiceInstance | undefined): boolean {
+  if (instance === undefined) return false;
+  if (check === undefined) return instance.status === 1 || instance.retained;
+  return instance.checkStates.some(({ id, status }) => id === check && (status !== "critical" || instance.retained));
 }
 
 /** Settings of mass-failure protection with defaults; null if it is off. */
@@ -122,6 +131,10 @@ export function viewInstance(instance: ServiceInstance): InstanceView {
     mode: _mode,
     retained: _kept,
     warning: _warning,
+    checkStates: _checkStates,
+    position: _position,
+    owner: _owner,
+    author: _author,
     checks,
     ...node
   } = redactNode(instance);
@@ -138,6 +151,9 @@ export function viewService(service: Service): ServiceView {
   const {
     definedIndex: _defined,
     modifyIndex: _modified,
+    nextPosition: _position,
+    owner: _owner,
+    author: _author,
     protectedMs,
     protectedSinceMs,
     node,

@@ -59,7 +59,12 @@ function statusesOf({ state }: TestNode, name: string): string[] {
   const seen: string[] = [];
   state.onChange((event: ChangeEvent) => {
     if (event.type === "service" && event.name === name)
-      seen.push(event.service?.node.map(({ status }) => status).join() ?? "none");
+      seen.push(
+        state
+          .service(name)
+          ?.node.map(({ status }) => status)
+          .join() ?? "none",
+      );
   });
   return seen;
 }
@@ -183,7 +188,7 @@ describe("damping", () => {
     await everywhere("web", "1");
     const times: number[] = [node!.state.service("web")!.node[0]!.statusChangedAtMs];
     node!.state.onChange((event) => {
-      const sinceMs = event.type === "service" ? event.service?.node[0]?.statusChangedAtMs : undefined;
+      const sinceMs = event.type === "service" ? event.instances[0]?.instance?.statusChangedAtMs : undefined;
       if (sinceMs !== undefined && sinceMs !== times.at(-1)) times.push(sinceMs);
     });
     const observed = async (): Promise<string | undefined> =>

@@ -407,7 +407,12 @@ describe("health checks and /balance", () => {
     const current = follower.state.service("old")!.node[0]!.definedIndex;
     expect(current).toBeGreaterThan(old);
     const write = (changes: StatusChange[]) => follower.node.write({ type: "serviceStatus", changes });
-    const change = { service: "old", id: follower.state.service("old")!.node[0]!.id, status: 1 as const };
+    const change = {
+      service: "old",
+      id: follower.state.service("old")!.node[0]!.id,
+      check: "1",
+      status: "passing" as const,
+    };
     const late = await write([{ ...change, definedIndex: old }]);
     expect(late.changed).toBe(0);
     expect(follower.state.service("old")!.node[0]!.status).toBe(0);

@@ -1,4 +1,5 @@
 import type { ChangeEvent, Service, StateReader } from "@dister/types";
+import { changeOf } from "./service-of.ts";
 
 /** A state with one service that notifies its listeners of changes. */
 export class OneService {
@@ -11,9 +12,9 @@ export class OneService {
   }
 
   put(service: Service): void {
+    const change = changeOf(this.service, service);
     this.service = service;
-    for (const listener of this.#listeners)
-      listener({ type: "service", logId: 1, name: service.name, service, previous: null });
+    for (const listener of this.#listeners) listener(change);
   }
 
   /** Installs a snapshot. */

@@ -1,4 +1,4 @@
-import type { Service, ServiceInstance } from "@dister/types";
+import { checksOf, type Service, type ServiceChange, type ServiceInstance } from "@dister/types";
 import { ServiceConfigSchema } from "@dister/types/schemas";
 
 /**
@@ -10,17 +10,41 @@ export function serviceOf(
   { modifyIndex = 1, definedIndex = 1, ...state }: Partial<ServiceInstance> & { modifyIndex?: number } = {},
 ): Service {
   const config = ServiceConfigSchema.parse(definition);
-  const node = config.node.map((instance): ServiceInstance => {
+  const node = config.node.map((instance, position): ServiceInstance => {
+    const times = { statusChangedAtMs: 0, sinceMs: 0 };
     const initial = {
+      ...times,
       definedIndex,
+      position,
+      checkStates: checksOf(config, instance).map(({ id }) => ({
+        id,
+        status: "unknown" as const,
+        output: "",
+        ...times,
+      })),
       checked: false,
-      statusChangedAtMs: 0,
-      sinceMs: 0,
       failedAtMs: 0,
       mode: "active" as const,
       retained: false,
     };
-    return { ...instance, ...initial, ...state };
+    return withState({ ...instance, ...initial }, state);
   });
-  return { ...config, node, definedIndex, modifyIndex, protectedMs: 0, protectedSinceMs: 0 };
+  return { ...config, node, definedIndex, modifyIndex, nextPosition: node.length, protectedMs: 0, protectedSinceMs: 0 };
+}
+
+/** Changes an instance, and gives all its checks its status. */
+export function withState(instance: ServiceInstance, state: Partial<ServiceInstance>): ServiceInstance {
+  const next = { ...instance, ...state };
+  const found = next.warning ? "warning" : next.status === 1 ? "passing" : "critical";
+  const status = next.checked ? found : "unknown";
+  return { ...next, checkStates: next.checkStates.map((check) => ({ ...check, status })) };
+}
+
+/** The event for a change between two versions of a service, which share their unchanged instances. */
+export function changeOf(previous: Service | null, service: Service | null): ServiceChange {
+  const [before, after] = [previous, service].map((one) => new Map(one?.node.map((node) => [node.id, node])));
+  const instances = [...new Set([...after!.keys(), ...before!.keys()])]
+    .map((id) => ({ id, instance: after!.get(id) ?? null, previous: before!.get(id) ?? null }))
+    .filter((change) => change.instance !== change.previous);
+  return { type: "service", logId: 1, name: (service ?? previous)!.name, service, previous, instances };
 }

@@ -5,6 +5,8 @@ import { type ChangeEvent, type Changes, LIMITS, type Logger, type LogId } from 
  * small ones.
  */
 const HISTORY_CHARS_MAX = 32 * 1024 * 1024;
+/** Size of the objects for the change of an instance, in characters. */
+const INSTANCE_WEIGHT = 100;
 
 /** Notifies listeners of changes and retains the newest events, limited by number and size. */
 export class ChangeFeed {
@@ -144,6 +146,15 @@ function weightOf(event: ChangeEvent): number {
   }
   if (event.type === "lease" || event.type === "members") return 0;
   if (event.type === "lock") return event.name.length + (event.lock?.claims.length ?? 0) * 100;
-  // Approximate size of an instance; an event shares its instances with the state and with other events.
-  return event.name.length + Math.max(event.service?.node.length ?? 0, event.previous?.node.length ?? 0) * 100;
+  // A new version of an instance is part of the state, or the previous one of a later event.
+  return event.instances.reduce((sum, { previous }) => sum + INSTANCE_WEIGHT + charsIn(previous), event.name.length);
+}
+
+/** Characters of all texts in a record. */
+function charsIn(value: unknown): number {
+  if (typeof value === "string") return value.length;
+  if (typeof value !== "object" || value === null) return 0;
+  let chars = 0;
+  for (const field in value) chars += field.length + charsIn((value as Record<string, unknown>)[field]);
+  return chars;
 }

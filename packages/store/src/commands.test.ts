@@ -1,4 +1,12 @@
-import { type Command, INSTANCE_MODES, LIMITS, type ServiceConfig, type StampedCommand } from "@dister/types";
+import {
+  CHECK_STATUSES,
+  type Command,
+  INSTANCE_MODES,
+  INSTANCE_STATE_FIELDS,
+  LIMITS,
+  type ServiceConfig,
+  type StampedCommand,
+} from "@dister/types";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { txn } from "../test/history.ts";
@@ -37,28 +45,28 @@ const GOLDEN: readonly [name: string, hex: string, command: Command][] = [
   ],
   [
     "serviceSet",
-    // {"name":"s","type":"tcp","node":[{"id":"h:1","host":"h","status":0}]}
-    `${HEAD} 03  01  45 7b226e616d65223a2273222c2274797065223a22746370222c226e6f6465223a5b7b226964223a22683a31222c22686f7374223a2268222c22737461747573223a307d5d7d`,
+    // {"id":"h:1","host":"h","status":0}
+    `${HEAD} 03  01  01 01 73 03 746370  01 22 7b226964223a22683a31222c22686f7374223a2268222c22737461747573223a307d`,
     { type: "serviceSet", services: [definition({ node: [{ id: "h:1", host: "h", status: 0 }] })] },
   ],
   ["serviceDelete", `${HEAD} 04  01  03 776562`, { type: "serviceDelete", names: ["web"] }],
   [
     "serviceStatus",
     // definedIndex 300 = 0b10_0101100: ac 02
-    `${HEAD} 05  03  00 03 776562 03 683a31 ac02 01  00 03 776562 01 61 00 02  01 03 776562 01 62 07 00`,
+    `${HEAD} 05  03  01 03 776562 03 683a31 01 31 ac02 00 02 6f6b  00 03 776562 01 61 01 31 00 02  02 03 776562 01 62 01 63 07 03`,
     {
       type: "serviceStatus",
       changes: [
-        { service: "web", id: "h:1", definedIndex: 300, status: 1 },
-        { service: "web", id: "a", definedIndex: 0, status: null },
-        { service: "web", id: "b", definedIndex: 7, status: 0, reachable: true },
+        { service: "web", id: "h:1", check: "1", definedIndex: 300, status: "passing", output: "ok" },
+        { service: "web", id: "a", check: "1", definedIndex: 0, status: "unknown" },
+        { service: "web", id: "b", check: "c", definedIndex: 7, status: "critical", reachable: true },
       ],
     },
   ],
   [
     "instanceSet",
-    // {"name":"s","type":"tcp","protect":"off","node":[{"status":0,"id":"a"}]}
-    `${HEAD} 06  01  48 7b226e616d65223a2273222c2274797065223a22746370222c2270726f74656374223a226f6666222c226e6f6465223a5b7b22737461747573223a302c226964223a2261227d5d7d`,
+    // {"status":0,"id":"a"}
+    `${HEAD} 06  01  03 01 73 03 746370 00  01 15 7b22737461747573223a302c226964223a2261227d`,
     { type: "instanceSet", services: [definition({ protect: "off", node: [{ status: 0, id: "a" }] })] },
   ],
   [
@@ -141,8 +149,8 @@ describe("decodeCommand", () => {
 
   test("decodeCommand rejects a number with leading zeros or above 2^53 - 1", () => {
     expect(refused(`${HEAD} 02 8000`)).toThrow(refusal("leading zeros"));
-    expect(refused(`${HEAD} 05 01 00 01 61 01 61 ffffffffffffff7f 00`)).toThrow(refusal("expected an integer"));
-    expect(refused(`${HEAD} 05 01 00 01 61 01 61 ffffffffffffffff01 00`)).toThrow(refusal("too many bytes"));
+    expect(refused(`${HEAD} 05 01 00 01 61 01 61 01 31 ffffffffffffff7f 00`)).toThrow(refusal("expected an integer"));
+    expect(refused(`${HEAD} 05 01 00 01 61 01 61 01 31 ffffffffffffffff01 00`)).toThrow(refusal("too many bytes"));
   });
 
   test("decodeCommand rejects invalid UTF-8 and accepts U+FFFD", () => {
@@ -169,8 +177,8 @@ describe("decodeCommand", () => {
   });
 
   test("decodeCommand rejects an unknown status and an unknown mode", () => {
-    expect(refused(`${HEAD} 05 01 00 01 61 01 61 00 03`)).toThrow(
-      refusal("status: got 3, expected an integer from 0 to 2"),
+    expect(refused(`${HEAD} 05 01 00 01 61 01 61 01 31 00 04`)).toThrow(
+      refusal("status: got 4, expected an integer from 0 to 3"),
     );
     expect(refused(`${HEAD} 08 01 01 61 01 61 03`)).toThrow(refusal("mode: got 3, expected an integer from 0 to 2"));
   });
@@ -188,50 +196,40 @@ describe("decodeCommand", () => {
     },
   );
 
-  test("decodeCommand rejects a service with invalid JSON, invalid fields, or another encoding", () => {
-    const withService = (json: string, type = "03") => {
+  test("decodeCommand rejects an instance with invalid JSON, invalid fields, or another encoding", () => {
+    const withInstance = (json: string, type = "03") => {
       const bytes = Buffer.from(json);
       const length = bytes.length < 128 ? [bytes.length] : [(bytes.length & 0x7f) | 0x80, bytes.length >> 7];
-      return `${HEAD} ${type} 01 ${Buffer.from(length).toString("hex")} ${bytes.toString("hex")}`;
+      return `${HEAD} ${type} 01 00 01 73 01 ${Buffer.from(length).toString("hex")} ${bytes.toString("hex")}`;
     };
-    expect(refused(withService("{"))).toThrow(refusal("not valid JSON"));
-    const withNode = (node: string) => `{"name":"s","type":"tcp","node":[${node}]}`;
+    expect(refused(withInstance("{"))).toThrow(refusal("not valid JSON"));
     const shapes = [
       "[]",
       "null",
-      `{"name":"s","type":"tcp"}`,
-      `{"name":"s","type":"tcp","node":{}}`,
-      `{"name":"","type":"tcp","node":[]}`,
-      `{"name":"s","type":"tcp","node":[],"more":1}`,
-      `{"name":"s","type":"tcp","protect":"on","node":[]}`,
-      `{"name":"s","type":"tcp","protect":{"percent":50},"node":[]}`,
-      `{"name":"s","type":"tcp","slowstart":5,"node":[]}`,
-      withNode(`{"id":"a","host":"h"}`),
-      withNode(`{"id":"a","host":1,"status":0}`),
-      withNode(`{"id":"a","status":2}`),
-      withNode(`{"host":"h","status":0}`),
-      withNode(`{"id":"","status":0}`),
-      withNode(`{"id":1,"status":0}`),
-      withNode(`{"id":"\\ud800","status":0}`),
-      withNode(`{"id":"${"a".repeat(301)}","status":0}`),
-      withNode(`{"id":"a","status":0},{"id":"a","status":0}`),
-      withNode(`{"id":"a","status":0,"tags":"t"}`),
-      withNode(`{"id":"a","status":0,"tags":[1]}`),
-      withNode(`{"id":"a","status":0,"meta":["m"]}`),
-      withNode(`{"id":"a","status":0,"meta":{"m":1}}`),
+      `{"id":"a","host":"h"}`,
+      `{"id":"a","host":1,"status":0}`,
+      `{"id":"a","status":2}`,
+      `{"host":"h","status":0}`,
+      `{"id":"","status":0}`,
+      `{"id":1,"status":0}`,
+      `{"id":"\\ud800","status":0}`,
+      `{"id":"${"a".repeat(301)}","status":0}`,
+      `{"id":"a","status":0,"tags":"t"}`,
+      `{"id":"a","status":0,"tags":[1]}`,
+      `{"id":"a","status":0,"meta":["m"]}`,
+      `{"id":"a","status":0,"meta":{"m":1}}`,
+      // The row of the instance could not be encoded.
+      `{"id":"a","status":0,"checks":[{"id":""}]}`,
+      `{"id":"a","status":0,"checks":[${new Array(LIMITS.instanceChecksMax + 1).fill("{}").join()}]}`,
       // The state of an instance is not part of its definition.
-      ...["definedIndex", "checked", "statusChangedAtMs", "sinceMs", "failedAtMs", "mode", "retained"].map((field) =>
-        withNode(`{"id":"a","status":0,"${field}":"1"}`),
-      ),
-      `{"name":"\\ud800","type":"tcp","node":[]}`,
+      ...INSTANCE_STATE_FIELDS.map((field) => `{"id":"a","status":0,"${field}":"1"}`),
     ];
     for (const json of shapes) {
-      expect(refused(withService(json)), json).toThrow(refusal("invalid fields of a service"));
-      expect(refused(withService(json, "06")), json).toThrow(refusal("invalid fields of a service"));
+      expect(refused(withInstance(json)), json).toThrow(refusal("invalid fields of an instance"));
+      expect(refused(withInstance(json, "06")), json).toThrow(refusal("invalid fields of an instance"));
     }
-    expect(() => decodeCommand(bytesOf(withService(withNode(`{"id":"${"a".repeat(300)}","status":0}`))))).not.toThrow();
-    expect(refused(withService(`{"type":"tcp","name":"s","node":[]}`))).toThrow(refusal("canonical form"));
-    expect(refused(withService(`{"name":"s","type":"tcp","node":[] }`))).toThrow(refusal("canonical form"));
+    expect(() => decodeCommand(bytesOf(withInstance(`{"id":"${"a".repeat(300)}","status":0}`)))).not.toThrow();
+    expect(refused(withInstance(`{"id":"a","status":0 }`))).toThrow(refusal("canonical form"));
   });
 });
 
@@ -262,11 +260,15 @@ describe("encodeCommand", () => {
     encode({ type: "instanceMode", changes: [{ ...web, mode: "gone" as "active" }] }).toThrow(
       invalid("mode: got gone"),
     );
-    encode({ type: "serviceStatus", changes: [{ ...web, definedIndex: 1, status: 2 as 1 }] }).toThrow(
-      invalid("status: got 2"),
-    );
+    encode({
+      type: "serviceStatus",
+      changes: [{ ...web, check: "1", definedIndex: 1, status: "fine" as "passing" }],
+    }).toThrow(invalid("status: got fine"));
     const twins = definition({ node: [1, 2].map(() => ({ id: "a", status: 0 })) });
-    encode({ type: "instanceSet", services: [twins] }).toThrow(invalid("invalid fields of a service"));
+    encode({ type: "instanceSet", services: [twins] }).toThrow(invalid("a duplicate id"));
+    for (const name of ["", "\uD800", "a/b"]) {
+      encode({ type: "serviceSet", services: [definition({ name, node: [] })] }).toThrow(invalid("services[0].name"));
+    }
   });
 
   test("encodeCommand rejects text that UTF-8 cannot represent", () => {
@@ -304,8 +306,13 @@ const more = fc.record({ tags: fc.array(fc.string()), meta: texts }, { requiredK
 const node = fc
   .tuple(texts, more, id, fc.constantFrom(0, 1))
   .map(([fields, also, its, status]) => ({ ...fields, ...also, id: its, status }));
+const number = fc.nat().map(String);
+const protect = fc.record(
+  { percent: number, window: number, limit: number },
+  { requiredKeys: [], noNullPrototype: true },
+);
 const settings = fc.record(
-  { protect: fc.oneof(fc.constant("off"), texts), slowstart: fc.string() },
+  { protect: fc.oneof(fc.constant("off"), protect), slowstart: number, forget: number },
   { requiredKeys: [], noNullPrototype: true },
 );
 const service = fc
@@ -326,7 +333,9 @@ const command: fc.Arbitrary<Command> = fc.oneof(
         service: name,
         id: text(300),
         definedIndex: integer,
-        status: fc.constantFrom(0 as const, 1 as const, null),
+        check: id,
+        status: fc.constantFrom(...CHECK_STATUSES),
+        output: fc.string(),
       }),
     ),
   }),

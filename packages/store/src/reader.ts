@@ -5,6 +5,7 @@ import {
   type Changes,
   type CommandOutcome,
   DisterError,
+  type InstanceName,
   type KeyVersion,
   type KvRecord,
   type Lease,
@@ -14,6 +15,7 @@ import {
   type LogId,
   type Scheduler,
   type Service,
+  type ServiceInstance,
   type StateDigest,
   type StateReader,
 } from "@dister/types";
@@ -80,11 +82,15 @@ export class StoreReader implements StateReader {
 
   /** Returned services share their instances with the state and must not be modified. */
   services(): Service[] {
-    return this.state.services.values();
+    return this.state.services.values().map(({ whole }) => whole);
   }
 
   service(name: string): Service | undefined {
-    return this.state.services.get(name);
+    return this.state.services.get(name)?.whole;
+  }
+
+  instance(name: InstanceName): ServiceInstance | undefined {
+    return this.state.services.instance(name);
   }
 
   leases(): Iterable<Lease> {

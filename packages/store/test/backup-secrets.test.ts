@@ -106,21 +106,23 @@ describe("the secrets of checks in a backup", SLOW, () => {
     expect(await stateHash(await restored(bytes, "s3cret"))).toBe(await stateHash(from));
   });
 
-  test("secrets of a backup are not decrypted for a changed address", async () => {
+  test("secrets of a backup are not decrypted for a changed address or service", async () => {
     const salt = Buffer.from(SALT, "hex");
-    const definition = JSON.stringify({ name: "db", type: "mysql", node: [instance("a", { pass: "hunter2" })] });
-    const encrypted = (await secretsEncryption("s3cret", salt))(definition);
-    expect((await secretsDecryption(["s3cret"], salt))(encrypted)).toBe(definition);
+    const definition = JSON.stringify(instance("a", { pass: "hunter2" }));
+    const encrypted = (await secretsEncryption("s3cret", salt))(definition, "db");
+    expect((await secretsDecryption(["s3cret"], salt))(encrypted, "db")).toBe(definition);
     const moved = encrypted.replace("127.0.0.1", "127.0.0.2");
     const decrypt = await secretsDecryption(["s3cret"], salt);
-    expect(() => decrypt(moved)).toThrow(DisterError);
+    expect(() => decrypt(moved, "db")).toThrow(DisterError);
+    const again = await secretsDecryption(["s3cret"], salt);
+    expect(() => again(encrypted, "other")).toThrow(DisterError);
   });
 });
 
 test("encrypted secrets match the vector of docs/formats/backup.md", SLOW, async () => {
-  const definition = '{"name":"db","type":"mysql","node":[{"id":"a","pass":"hunter2","status":0}]}';
+  const definition = '{"id":"a","pass":"hunter2","status":0}';
   const encrypt = await secretsEncryption("s3cret", Buffer.from(SALT, "hex"));
-  expect(encrypt(definition)).toBe(
-    '{"name":"db","type":"mysql","node":[{"id":"a","pass":null,"status":0}],"secrets":"6myRt3JjIclGOZc42F7Tr6rw0R7sIvX2PHw2"}',
+  expect(encrypt(definition, "db")).toBe(
+    '{"id":"a","pass":null,"status":0,"secrets":"6myRt3JjIclGOZchshof2++BRxSrCoKtFbhO"}',
   );
 });

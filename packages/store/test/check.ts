@@ -7,6 +7,8 @@ import {
   type Membership,
   membershipOf,
   type ServiceConfig,
+  type Status,
+  type StatusChange,
 } from "@dister/types";
 import { test } from "vitest";
 import type { Store } from "../src/index.ts";
@@ -68,6 +70,11 @@ export class EntryMaker {
   }
 }
 
+/** The result of the only check of an instance; null discards it. */
+export function result(status: Status | null): Pick<StatusChange, "check" | "status"> {
+  return { check: "1", status: status === null ? "unknown" : status === 1 ? "passing" : "critical" };
+}
+
 /** A membership with this number of voters. */
 export function someMembership(voters: number): Membership {
   const members = Array.from({ length: voters }, (_, at) => ({
@@ -110,7 +117,7 @@ export function filling(make: EntryMaker): LogEntry[] {
     make.command({ type: "serviceSet", services: [someService("web", [1, 2]), someService("db", [3])] }),
     make.command({
       type: "serviceStatus",
-      changes: [{ service: "web", id: "2", definedIndex: make.index, status: 1 }],
+      changes: [{ service: "web", id: "2", definedIndex: make.index, ...result(1) }],
     }),
     make.empty(),
   ];

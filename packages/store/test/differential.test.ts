@@ -1,3 +1,5 @@
+import { isDeepStrictEqual } from "node:util";
+import type { ChangeEvent } from "@dister/types";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { type Store, stateHash } from "../src/index.ts";
@@ -23,6 +25,15 @@ function everythingOf(state: Store | NaiveState) {
   };
 }
 
+/** The events of the naive state have all instances of a service. */
+function withRealChanges(event: ChangeEvent): ChangeEvent {
+  if (event.type !== "service") return event;
+  return {
+    ...event,
+    instances: event.instances.filter(({ instance, previous }) => !isDeepStrictEqual(instance, previous)),
+  };
+}
+
 test("C5: the store equals the naive state for any batches and restores", async () => {
   await fc.assert(
     fc.asyncProperty(
@@ -30,7 +41,7 @@ test("C5: the store equals the naive state for any batches and restores", async 
       fc.nat(39),
       async (steps, restoredAt) => {
         const [store, single, naive] = [await open(), await open(), new NaiveState()];
-        const events: unknown[] = [];
+        const events: ChangeEvent[] = [];
         const lateEvents: unknown[] = [];
         store.onChange((event) => events.push(event));
         let late: Store | undefined;
@@ -48,7 +59,7 @@ test("C5: the store equals the naive state for any batches and restores", async 
             missed = events.length;
           }
         }
-        expect(events).toEqual(naive.events);
+        expect(events.map(withRealChanges)).toEqual(naive.events.map(withRealChanges));
         if (late !== undefined) {
           expect(everythingOf(late)).toEqual(everythingOf(naive));
           expect(await stateHash(late)).toBe(await stateHash(store));

@@ -1,4 +1,12 @@
-import { type Command, type DisterError, INSTANCE_MODES, LIMITS, type Rule, type StampedCommand } from "@dister/types";
+import {
+  CHECK_STATUSES,
+  type Command,
+  type DisterError,
+  INSTANCE_MODES,
+  LIMITS,
+  type Rule,
+  type StampedCommand,
+} from "@dister/types";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import type { Variant } from "../src/codec/composite.ts";
@@ -58,7 +66,7 @@ const leaseOptions = {
   keepsKeys: fc.constant(true),
   lockDelayMs: number,
   member: text,
-  instances: few(fc.record(instance)),
+  instances: few(fc.record({ ...instance, check: text }, { requiredKeys: ["service", "id"] })),
 };
 
 /** A new type of command does not compile without an entry. */
@@ -74,7 +82,15 @@ const FIELDS: { readonly [Type in Command["type"]]: fc.Arbitrary<Variant<Command
   serviceSet: fc.record({ services }),
   serviceDelete: fc.record({ names: few(text) }),
   serviceStatus: fc.record({
-    changes: few(fc.record({ ...instance, definedIndex: number, status: fc.constantFrom(0, 1, null) })),
+    changes: few(
+      fc.record({
+        ...instance,
+        check: text,
+        definedIndex: number,
+        status: fc.constantFrom(...CHECK_STATUSES),
+        output: text,
+      }),
+    ),
   }),
   instanceSet: fc.record({ services }),
   instanceDelete: fc.record({ instances: few(fc.record(instance)) }),

@@ -12,6 +12,7 @@ import {
   type TxnOperation,
 } from "@dister/types";
 import fc from "fast-check";
+import { result } from "./check.ts";
 import { commandEntry, membershipEntry, TIME_MS } from "./harness.ts";
 import { NaiveState } from "./naive-state.ts";
 
@@ -95,6 +96,9 @@ const finding = fc.record({
   status: fc.oneof({ weight: 9, arbitrary: fc.constantFrom(0 as const, 1 as const) }, fc.constant(null)),
   isReachable: fc.oneof({ weight: 3, arbitrary: fc.constant(false) }, fc.constant(true)),
   isWarning: fc.boolean(),
+  /** Positions of the checks; an instance can have fewer. */
+  checks: fc.oneof({ weight: 3, arbitrary: fc.constant([0, 1]) }, fc.constantFrom([0], [1])),
+  output: fc.constantFrom("", "", "", "why"),
   isStale: fc.oneof({ weight: 9, arbitrary: fc.constant(false) }, fc.constant(true)),
 });
 type Finding = typeof finding extends fc.Arbitrary<infer T> ? T : never;
@@ -255,12 +259,16 @@ function resolved(described: Described, state: NaiveState): Command {
     return { ...described, services };
   }
   if (described.type !== "serviceStatus") return described;
-  const changes = described.findings.flatMap(({ service: of, ids, status, isReachable, isStale, isWarning }) =>
-    ids.map((its): StatusChange => {
+  const changes = described.findings.flatMap(({ service: of, ids, checks, output, ...finding }) =>
+    ids.flatMap((its) => {
       const known = state.service(of)?.node.find((one) => one.id === its);
-      const change = { service: of, id: its, status, definedIndex: (known?.definedIndex ?? 1) + (isStale ? 1 : 0) };
-      if (isWarning && status === 1) return { ...change, warning: true };
-      return isReachable && status === 0 ? { ...change, reachable: true } : change;
+      const definedIndex = (known?.definedIndex ?? 1) + (finding.isStale ? 1 : 0);
+      return checks.map((at): StatusChange => {
+        const check = known?.checkStates[at]?.id ?? "missing";
+        const change = { service: of, id: its, definedIndex, output, ...result(finding.status), check };
+        if (finding.isWarning && finding.status === 1) return { ...change, status: "warning" };
+        return finding.isReachable && finding.status === 0 ? { ...change, reachable: true } : change;
+      });
     }),
   );
   return { type: "serviceStatus", changes };

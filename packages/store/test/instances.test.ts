@@ -8,7 +8,7 @@ import {
 } from "@dister/types";
 import { describe, expect } from "vitest";
 import type { Store } from "../src/index.ts";
-import { check, type EntryMaker, someNode, someService } from "./check.ts";
+import { check, type EntryMaker, result, someNode, someService } from "./check.ts";
 
 const web = (...node: InstanceConfig[]): ServiceConfig => ({ name: "web", type: "tcp", node });
 const found = (store: Store) =>
@@ -18,7 +18,7 @@ const found = (store: Store) =>
 const idsOf = (store: Store) => store.service("web")?.node.map(({ id }) => id);
 
 function alive(make: EntryMaker, definedIndex: number, ...ids: string[]) {
-  const changes = ids.map((id) => ({ service: "web", id, definedIndex, status: 1 as const }));
+  const changes = ids.map((id) => ({ service: "web", id, definedIndex, ...result(1) }));
   return make.command({ type: "serviceStatus", changes });
 }
 
@@ -53,7 +53,7 @@ describe("identity", () => {
     expect(found(store), "instances").toEqual({ 1: same, 2: same, 3: changed, renamed: [0, false, 3], 5: changed });
     expect(idsOf(store), "order").toEqual(["2", "1", "3", "renamed", "5"]);
     const status = (definedIndex: number) =>
-      make.command({ type: "serviceStatus", changes: [{ service: "web", id: "3", definedIndex, status: 0 }] });
+      make.command({ type: "serviceStatus", changes: [{ service: "web", id: "3", definedIndex, ...result(0) }] });
     await store.apply([status(1)]);
     expect(found(store)["3"], "a result for the previous definition").toEqual(changed);
     await store.apply([status(3)]);
@@ -74,7 +74,7 @@ describe("identity", () => {
     const status = (to: 0 | 1 | null) =>
       make.command({
         type: "serviceStatus",
-        changes: [{ service: "web", id: "1", definedIndex: 1, status: to }],
+        changes: [{ service: "web", id: "1", definedIndex: 1, ...result(to) }],
       });
     await store.apply([make.command({ type: "serviceSet", services: [web(starts, someNode(2))] })]);
     expect(found(store), "before").toEqual({ 1: [1, false, 1], 2: [0, false, 1] });
@@ -100,7 +100,7 @@ describe("identity", () => {
       [5, 0],
     ] as const) {
       make.timeMs = START + second * 1_000;
-      const changes = [{ service: "web", id: "1", definedIndex: 1, status }];
+      const changes = [{ service: "web", id: "1", definedIndex: 1, ...result(status) }];
       await store.apply([make.command({ type: "serviceStatus", changes })]);
       times.push(since() / 1_000);
     }
@@ -128,7 +128,7 @@ describe("members", () => {
     await store.apply([
       make.command({
         type: "serviceStatus",
-        changes: [1, 2].map((id) => ({ service: "web", id: `${id}`, definedIndex: 1, status: 0 as const })),
+        changes: [1, 2].map((id) => ({ service: "web", id: `${id}`, definedIndex: 1, ...result(0) })),
       }),
     ]);
     expect(found(store), "later results").toEqual({ 1: [0, true, 1], 2: [1, true, 3], 3: kept, 4: [0, false, 3] });
@@ -192,7 +192,11 @@ describe("members", () => {
     ]);
     const received: unknown[] = [];
     store.onChange((event) =>
-      received.push(event.type === "service" ? [event.name, event.service?.node.length ?? null] : 0),
+      received.push(
+        event.type === "service"
+          ? [event.service?.name ?? null, event.instances.map(({ id, instance }) => [id, instance])]
+          : 0,
+      ),
     );
     const first = await store.apply([gone("1", "missing", "1"), gone("missing")]);
     expect([first.map((one) => one!.changed), idsOf(store)], "first").toEqual([
@@ -203,8 +207,14 @@ describe("members", () => {
     const last = await store.apply([gone("2", "3"), gone("2")]);
     expect([last.map((one) => one!.changed), store.services()], "last").toEqual([[2, 0], []]);
     expect(received, "received").toEqual([
-      ["web", 2],
-      ["web", null],
+      ["web", [["1", null]]],
+      [
+        null,
+        [
+          ["2", null],
+          ["3", null],
+        ],
+      ],
     ]);
     await store.apply([make.command({ type: "serviceSet", services: [someService("web", [2])] })]);
     expect(found(store), "registered again").toEqual({ 2: [0, false, 7] });
@@ -288,7 +298,7 @@ describe("modes", () => {
       mode(make, "draining", "1", "1"),
     ]);
     expect(
-      results.map((result) => result!.changed),
+      results.map((outcome) => outcome!.changed),
       "changed",
     ).toEqual([1, 1, 0]);
     expect([modesOf(store), store.service("web")!.modifyIndex], "set").toEqual([

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from "node:util";
 import { parseRequestId } from "@dister/model";
 import {
   type ChangeEvent,
@@ -24,13 +25,13 @@ import {
   type Service,
   type ServiceConfig,
   type ServiceInstance,
-  type Status,
   type StatusChange,
   type TxnCommand,
   type TxnOperation,
 } from "@dister/types";
 import { decodeCommand } from "../src/index.ts";
 import { reviewed } from "./naive-protection.ts";
+import { find, NO_RESULT, recordOf, targetsOf, unchecked } from "./naive-records.ts";
 
 /**
  * The state in plain maps, a literal implementation of the documented rules for comparison with the store. Supports
@@ -139,7 +140,10 @@ export class NaiveState {
       const service = this.#services.get(name) ?? null;
       const previous = this.#published.get(name) ?? null;
       this.#published.set(name, service);
-      this.events.push({ type: "service", logId: this.#appliedLogId, name, service, previous });
+      const ids = new Set([...(service?.node ?? []), ...(previous?.node ?? [])].map(({ id }) => id));
+      const instances = [...ids].map((id) => ({ id, instance: find(service, id), previous: find(previous, id) }));
+      const records = { service: recordOf(service), previous: recordOf(previous) };
+      this.events.push({ type: "service", logId: this.#appliedLogId, name, ...records, instances });
     }
     this.#changed = new Set();
   }
@@ -282,7 +286,8 @@ export class NaiveState {
       case "serviceSet": {
         const last = new Map(command.services.map((service) => [service.name, service]));
         for (const given of last.values()) {
-          this.#define({ ...given, node: given.node.map((instance) => this.#registered(given, instance)) });
+          const node = given.node.map((instance, position) => this.#registered(given, instance, position));
+          this.#define({ ...given, node, nextPosition: node.length });
         }
         return last.size;
       }
@@ -338,11 +343,13 @@ export class NaiveState {
       throw refusal(`service ${given.name}, type`, given.type, `${old.type}, as registered`);
     }
     const node = [...(old?.node ?? [])];
+    let nextPosition = old?.nextPosition ?? 0;
     for (const instance of given.node) {
       const at = node.findIndex(({ id }) => id === instance.id);
-      node.splice(at < 0 ? node.length : at, 1, this.#registered({ ...old, ...given }, instance));
+      const position = node[at]?.position ?? nextPosition++;
+      node.splice(at < 0 ? node.length : at, 1, this.#registered({ ...old, ...given }, instance, position));
     }
-    this.#define({ ...old, ...given, node });
+    this.#define({ ...old, ...given, node, nextPosition });
   }
 
   #instanceDelete(instances: readonly InstanceName[]): number {
@@ -359,19 +366,19 @@ export class NaiveState {
   }
 
   #serviceStatus(changes: readonly StatusChange[]): number {
-    const changed = this.#change(changes, (old, { definedIndex, status, reachable, warning }) => {
-      if (old.definedIndex !== definedIndex) return old;
-      let next = old;
-      if (status === null && old.checked) next = { ...old, ...unchecked(old) };
-      if (status !== null && !(old.checked && old.status === status)) {
-        // Failures of instances that are not active do not count.
-        const hasFallen = old.status === 1 && old.mode === "active";
-        const failedAtMs = status === 1 ? 0 : hasFallen ? this.#nowMs : old.failedAtMs;
-        next = { ...old, status, checked: true, statusChangedAtMs: this.#nowMs, sinceMs: this.#wallMs, failedAtMs };
-      }
-      const { warning: hadWarning, ...rest } = next;
-      if (hadWarning !== warning) next = warning ? { ...rest, warning } : rest;
-      return reachable && next.failedAtMs > 0 ? { ...next, failedAtMs: 0 } : next;
+    const changed = this.#change(changes, (old, { check, definedIndex, status, output = "", reachable }) => {
+      if (old.definedIndex !== definedIndex || !old.checkStates.some(({ id }) => id === check)) return old;
+      const checkStates = old.checkStates.map((one) => {
+        if (one.id !== check) return one;
+        if (status === "unknown") return { id: check, ...NO_RESULT };
+        const since = one.status === status ? {} : { statusChangedAtMs: this.#nowMs, sinceMs: this.#wallMs };
+        return { ...one, status, output, ...since };
+      });
+      let next = this.#derived({ ...old, checkStates });
+      const { warning: _warning, ...rest } = next;
+      if (checkStates.every((one) => one.status === "unknown")) next = { ...rest, ...unchecked(old) };
+      if (reachable && next.failedAtMs > 0) next = { ...next, failedAtMs: 0, retained: false };
+      return isDeepStrictEqual(next, old) ? old : next;
     });
     for (const service of changes.length > 0 ? [] : this.services()) {
       const { name, forget, protectedMs } = service;
@@ -404,7 +411,7 @@ export class NaiveState {
   }
 
   /** An instance after its registration, with the known state of its id. */
-  #registered({ name, type, forget }: ServiceConfig, given: InstanceConfig): ServiceInstance {
+  #registered({ name, type, forget }: ServiceConfig, given: InstanceConfig, position: number): ServiceInstance {
     const service = this.#services.get(name);
     const old = service?.node.find(({ id }) => id === given.id);
     const oldTargets = old === undefined ? [] : targetsOf(service?.type, old);
@@ -418,7 +425,11 @@ export class NaiveState {
       (config.checks?.[at] ?? config).pass = stored;
     }
     const { index } = this.#applied;
-    if (old === undefined) return { ...config, ...unchecked(config), mode: "active", definedIndex: index };
+    const checkStates = targetsOf(type, given).map(
+      ({ id }) => old?.checkStates.find((one) => one.id === id) ?? { id, ...NO_RESULT },
+    );
+    const defined = { ...config, checkStates, position };
+    if (old === undefined) return { ...defined, ...unchecked(config), mode: "active", definedIndex: index };
     const { mode, status, checked, sinceMs, failedAtMs, retained, warning } = old;
     const statusChangedAtMs = forget !== undefined && status === 0 ? this.#nowMs : old.statusChangedAtMs;
     const found =
@@ -426,7 +437,30 @@ export class NaiveState {
         ? { status, checked, statusChangedAtMs, sinceMs, failedAtMs, retained, ...(warning && { warning }) }
         : unchecked(config);
     const isSame = old.host === config.host && JSON.stringify(oldTargets) === JSON.stringify(targetsOf(type, config));
-    return { ...config, ...found, mode, definedIndex: isSame ? old.definedIndex : index };
+    return this.#derived({ ...defined, ...found, mode, definedIndex: isSame ? old.definedIndex : index });
+  }
+
+  /** An instance with the status that follows from those of its checks. */
+  #derived(old: ServiceInstance): ServiceInstance {
+    const has = (wanted: string) => old.checkStates.some(({ status }) => status === wanted);
+    if (!has("critical") && (has("unknown") || old.checkStates.length === 0)) return old;
+    const status = has("critical") ? 0 : 1;
+    const { warning: _warning, ...rest } = old;
+    const next: ServiceInstance = status === 1 && has("warning") ? { ...rest, warning: true } : rest;
+    if (old.checked && old.status === status) return next;
+    // Failures of instances that are not active do not count.
+    const hasFallen = old.status === 1 && old.mode === "active";
+    const failedAtMs = status === 1 ? 0 : hasFallen ? this.#nowMs : old.failedAtMs;
+    const retained = status === 0 && old.retained;
+    return {
+      ...next,
+      status,
+      checked: true,
+      statusChangedAtMs: this.#nowMs,
+      sinceMs: this.#wallMs,
+      failedAtMs,
+      retained,
+    };
   }
 
   #addVersion(previous: KvRecord): void {
@@ -451,20 +485,6 @@ export class NaiveState {
     this.#services.set(service.name, reviewed(changed, this.#nowMs, this.#wallMs));
     this.#changed.add(service.name);
   }
-}
-
-/** Of the fields that vary in the histories, these define the targets. */
-function targetsOf(type: ServiceConfig["type"], { checks, host, pass }: InstanceConfig) {
-  return (checks ?? [{ id: "1", type, host, pass }]).map((one, at) => ({
-    id: one.id ?? `${at + 1}`,
-    audience: `${one.type} ${one.host ?? host}`,
-    pass: one.pass,
-  }));
-}
-
-function unchecked({ start, checks }: InstanceConfig) {
-  const status: Status = start === "passing" || (!start && checks?.length === 0) ? 1 : 0;
-  return { status, checked: false, statusChangedAtMs: 0, sinceMs: 0, failedAtMs: 0, retained: false };
 }
 
 function refusal(field: string, got: string, allowed: string): DisterError {

@@ -16,10 +16,11 @@ import { encode } from "../src/codec/codec.ts";
 import type { RowChange } from "../src/core/table.ts";
 import { stateHash } from "../src/index.ts";
 import { LEASE_TABLE } from "../src/leases/table.ts";
-import { SERVICE_STATE_TABLE, SERVICE_TABLE } from "../src/services/table.ts";
+import { INSTANCE_TABLE, SERVICE_TABLE } from "../src/services/table.ts";
 import { type Database, openForWriting } from "../src/sqlite/database.ts";
 import { RowWriter } from "../src/sqlite/row-writer.ts";
 import { commandEntry, open, setEntry, TIME_MS, textOf, transfer } from "./harness.ts";
+import { instanceRow, serviceRow } from "./snapshot-records.ts";
 import { temporaryFolder } from "./temporary-folder.ts";
 
 let folder: ReturnType<typeof temporaryFolder>;
@@ -183,25 +184,23 @@ describe("P5: opening refuses", () => {
     await refused(path, /invalid row: wrong checksum/);
   });
 
-  const service = (name: string, definition: string, state: string): RowChange[] => [
-    ["service", name, encode(SERVICE_TABLE.codec, { name, definition, definedIndex: 1 })],
-    ["service_state", name, encode(SERVICE_STATE_TABLE.codec, { name, state, modifyIndex: 1 })],
-  ];
-  const states = [
-    ...["{", "{}", "null", "[]", "[[0,0]]", "[[0,0],[1,0,0,0,0],[1,0,0,0,0]]", "[0,[1,0,0,0,0]]"],
-    ...["[[-1,0],[1,0,0,0,0]]", "[[1.5,0],[1,0,0,0,0]]"],
-    // Draining and maintenance together, an unknown bit, and a wrong number of values.
-    ...["[[0,0],[1,24,0,0,0]]", "[[0,0],[1,64,0,0,0]]", "[[0,0],[1,0,0,0]]", "[[0,0],[1,0,0,0,0,0]]"],
-    ...["[[0,0],[1,0,0,0,null]]", `[[0,0],"10000"]`],
+  const service: RowChange = ["service", "s", encode(SERVICE_TABLE.codec, serviceRow())];
+  const instance = (cell: Buffer): RowChange => ["instance", "s/a", cell];
+  const sound = encode(INSTANCE_TABLE.codec, instanceRow());
+  /** Each byte of the state of an instance as the start of a longer number, and a row that is too short or too long. */
+  const stateAt = sound.indexOf("}") + 1;
+  const damaged = [
+    ...Array.from(sound.subarray(stateAt), (_, at) => Buffer.from(sound).fill(0xff, stateAt + at, stateAt + at + 1)),
+    sound.subarray(0, -1),
+    Buffer.concat([sound, Buffer.of(0)]),
   ];
 
   test("P5: opening rejects invalid rows", async () => {
     const cases: RowChange[][] = [
-      service("s", "{}", "[[0,0]]"),
-      service("t", `{"name":"s","type":"tcp","node":[]}`, "[[0,0]]"),
-      service("s", `{"name":"s","type":"tcp","node":[]}`, "[[0,0]]").slice(0, 1),
-      service("s", "{}", "[[0,0]]").slice(1),
-      ...states.map((state) => service("s", `{"name":"s","type":"tcp","node":[{"id":"a","status":0}]}`, state)),
+      [service, instance(encode(INSTANCE_TABLE.codec, instanceRow({ definition: "{}" })))],
+      [["service", "t", service[2]]],
+      [instance(sound)],
+      ...damaged.map((cell) => [service, instance(cell)]),
       // A membership `{}`, an incomplete session, text in place of bytes, and a row under another key.
       [["head", 0, Buffer.from("01 0101 01 00 00 0000 027b7d".replaceAll(" ", ""), "hex")]],
       [["request", "x", Buffer.from("0001780101", "hex")]],

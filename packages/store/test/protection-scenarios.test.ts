@@ -2,7 +2,7 @@ import { isAvailable } from "@dister/model";
 import type { Command, InstanceMode, ServiceConfig } from "@dister/types";
 import { describe, expect } from "vitest";
 import type { Store } from "../src/index.ts";
-import { check, type EntryMaker, someNode, someService } from "./check.ts";
+import { check, type EntryMaker, result, someNode, someService } from "./check.ts";
 
 /** A service `s` with its history, one entry per step. */
 class Scenario {
@@ -87,7 +87,7 @@ class Scenario {
     const instances = new Map(this.#store.service("s")?.node.map((instance) => [instance.id, instance]));
     const changes = ids.map((id) => {
       const definedIndex = instances.get(`${id}`)?.definedIndex ?? 0;
-      const change = { service: "s", id: `${id}`, definedIndex, status };
+      const change = { service: "s", id: `${id}`, definedIndex, ...result(status) };
       return isReachable ? { ...change, reachable: true as const } : change;
     });
     await this.#apply({ type: "serviceStatus", changes });

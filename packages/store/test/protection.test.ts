@@ -2,9 +2,10 @@ import { isAvailable, protectionOf } from "@dister/model";
 import type { Command, Service, ServiceConfig } from "@dister/types";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { protectedService } from "../src/services/protection.ts";
+import { result } from "./check.ts";
 import { commandEntry, open, TIME_MS, transfer } from "./harness.ts";
 import { batchesOf, step } from "./history.ts";
+import { reviewed } from "./naive-protection.ts";
 
 test("protection: in any history, a retained instance is critical, active, and belongs to a protected service", async () => {
   let seen = 0;
@@ -35,7 +36,7 @@ function assertSound(service: Service): void {
   expect(protectionOf(service)).not.toBeNull();
   expect(service.node.length).toBeGreaterThanOrEqual(3);
   // Another evaluation at the same time changes nothing.
-  expect(protectedService(service, { timeMs: service.protectedMs, wallMs: 1 })).toEqual(service);
+  expect(reviewed(service, service.protectedMs, 1)).toEqual(service);
 }
 
 const IDS = ["1", "2", "3", "4", "5", "6"];
@@ -85,7 +86,7 @@ test("protection: without removals, mode changes, and new definitions, a service
             const changes = store
               .service("s")!
               .node.filter(({ id }) => ids.includes(id))
-              .map(({ id, definedIndex }) => ({ service: "s", id, definedIndex, status }));
+              .map(({ id, definedIndex }) => ({ service: "s", id, definedIndex, ...result(status) }));
             await apply({ type: "serviceStatus", changes });
           }
           const isAnyServed = store.service("s")!.node.some(isAvailable);
@@ -105,7 +106,7 @@ test("C5: protections that end together emit events in the same order, also on a
   const entry = (command: Command, laterMs = 0) => commandEntry(++index, command, { timeMs: TIME_MS + laterMs });
   const status = (ids: readonly string[], to: 0 | 1): Command => ({
     type: "serviceStatus",
-    changes: names.flatMap((service) => ids.map((id) => ({ service, id, definedIndex: 1, status: to }))),
+    changes: names.flatMap((service) => ids.map((id) => ({ service, id, definedIndex: 1, ...result(to) }))),
   });
   const names = ["c", "a", "b"];
   const services = names.map((name) => ({ ...configOf(IDS.slice(0, 3), "50"), name }));

@@ -1,10 +1,9 @@
 import { statSync } from "node:fs";
 import { type Command, LIMITS, type ServiceConfig } from "@dister/types";
 import { beforeEach, expect, test } from "vitest";
-import { decode } from "../src/codec/codec.ts";
 import { encodeCommand, stateHash } from "../src/index.ts";
-import { SERVICE_TABLE } from "../src/services/table.ts";
 import { openForWriting } from "../src/sqlite/database.ts";
+import { result } from "./check.ts";
 import { commandEntry, open, textOf, transfer } from "./harness.ts";
 import { temporaryFolder } from "./temporary-folder.ts";
 
@@ -28,30 +27,29 @@ const DEFINITION_BYTES = JSON.stringify(config).length;
 function status(to: 0 | 1, of: readonly string[]): Command {
   return {
     type: "serviceStatus",
-    changes: of.map((id) => ({ service: "web", id, definedIndex: 1, status: to })),
+    changes: of.map((id) => ({ service: "web", id, definedIndex: 1, ...result(to) })),
   };
 }
 
-test("a status change does not write the definition", async () => {
+test("a change of one instance writes the row of no other instance", async () => {
   const path = folder.file("state.db");
   const store = await open(path);
   await store.apply([commandEntry(1, { type: "serviceSet", services: [config] })]);
   await store.checkpoint();
   const other = openForWriting(path);
-  const definition = () => other.prepare("SELECT cell FROM service").pluck().get();
-  const states = () => other.prepare("SELECT cell FROM service_state").pluck().get();
   // Any write would replace this marker.
-  other.exec("UPDATE service SET cell = 'untouched'");
-  const before = states();
-  for (const [at, command] of [status(1, ids), mode("draining", ids[6]!), status(0, ids)].entries()) {
-    await store.apply([commandEntry(2 + at, command)]);
-    await store.checkpoint();
-    expect(definition()).toBe("untouched");
-  }
-  expect(states()).not.toEqual(before);
-  await store.apply([commandEntry(5, { type: "instanceSet", services: [{ ...config, node: [config.node[7]!] }] })]);
+  other.exec("UPDATE instance SET cell = 'untouched'");
+  const commands: Command[] = [
+    status(1, [ids[5]!]),
+    mode("draining", ids[6]!),
+    { type: "instanceSet", services: [{ ...config, node: [config.node[7]!] }] },
+    { type: "instanceDelete", instances: [{ service: "web", id: ids[0]! }] },
+  ];
+  await store.apply(commands.map((command, at) => commandEntry(2 + at, command)));
   await store.checkpoint();
-  expect(decode(SERVICE_TABLE.codec, definition() as Buffer).definition).toBe(JSON.stringify(config));
+  const written = other.prepare("SELECT key FROM instance WHERE cell != 'untouched'").pluck().all();
+  expect(written).toEqual(ids.slice(5, 8).map((id) => `web/${id}`));
+  expect(other.prepare("SELECT count(*) FROM instance").pluck().get()).toBe(COUNT - 1);
   other.close();
 });
 
@@ -69,7 +67,7 @@ test("a deleted service leaves no rows, whichever command deletes it", async () 
   expect(store.services().map(({ name }) => name)).toEqual(["c"]);
 });
 
-test("a status change in a service with 10,000 instances writes few bytes per instance", async () => {
+test("a status change in a service with 10,000 instances writes a few pages", async () => {
   const path = folder.file("state.db");
   const written = () => statSync(`${path}-wal`).size;
   let store = await open(path);
@@ -79,12 +77,11 @@ test("a status change in a service with 10,000 instances writes few bytes per in
   await store.close();
   store = await open(path);
   const reader = await store.snapshot();
-  for (const [at, command] of [status(1, ids), status(0, [ids[5]!]), mode("draining", ids[6]!)].entries()) {
+  for (const [at, command] of [status(1, [ids[5]!]), status(0, [ids[5]!]), mode("draining", ids[6]!)].entries()) {
     const before = written();
     await store.apply([commandEntry(2 + at, command)]);
     await store.checkpoint();
-    // A state has about 40 bytes; the write-ahead log adds page headers.
-    expect(written() - before).toBeLessThan(COUNT * 64);
+    expect(written() - before).toBeLessThan(DEFINITION_BYTES / 50);
     expect(written() - before).toBeGreaterThan(0);
   }
   reader.close();

@@ -1,5 +1,5 @@
 import { describe, expect } from "vitest";
-import { check, someNode, someService } from "./check.ts";
+import { check, result, someNode, someService } from "./check.ts";
 
 describe("services", () => {
   check("a registered service starts as dead, regardless of the status in the registration", async (store, make) => {
@@ -14,8 +14,10 @@ describe("services", () => {
       failedAtMs: 0,
       mode: "active" as const,
       retained: false,
+      position: 0,
+      checkStates: [{ id: "1", status: "unknown", statusChangedAtMs: 0, sinceMs: 0, output: "" }],
     };
-    const indexes = { definedIndex: 1, modifyIndex: 1, protectedMs: 0, protectedSinceMs: 0 };
+    const indexes = { definedIndex: 1, modifyIndex: 1, nextPosition: 1, protectedMs: 0, protectedSinceMs: 0 };
     const node = [{ ...someNode(1, 0), ...found }];
     expect(store.service("web"), "service").toEqual({ name: "web", type: "tcp", node, ...indexes });
   });
@@ -27,7 +29,7 @@ describe("services", () => {
         make.command({ type: "serviceSet", services: [someService("web", [1, 2, 3, 4])] }),
         make.command({
           type: "serviceStatus",
-          changes: ["1", "2", "4"].map((id) => ({ service: "web", id, definedIndex: 1, status: 1 as const })),
+          changes: ["1", "2", "4"].map((id) => ({ service: "web", id, definedIndex: 1, ...result(1) })),
         }),
         make.command({
           type: "serviceSet",
@@ -56,7 +58,7 @@ describe("services", () => {
 
   check("a status applies only to the checked definition, and only if it differs", async (store, make) => {
     const status = (service: string, definedIndex: number, id: string, to: 0 | 1) =>
-      ({ service, id, definedIndex, status: to }) as const;
+      ({ service, id, definedIndex, ...result(to) }) as const;
     const results = await store.apply([
       make.command({ type: "serviceSet", services: [someService("web", [1, 2])] }),
       make.command({ type: "serviceStatus", changes: [status("web", 1, "1", 1), status("web", 1, "2", 0)] }),
@@ -65,7 +67,7 @@ describe("services", () => {
       make.command({ type: "serviceStatus", changes: [status("web", 1, "2", 1), status("web", 1, "2", 0)] }),
     ]);
     expect(
-      results.map((result) => result!.changed),
+      results.map((outcome) => outcome!.changed),
       "changed",
     ).toEqual([1, 2, 0, 0, 2]);
     const service = store.service("web")!;
@@ -106,7 +108,7 @@ describe("services", () => {
       make.command({ type: "serviceDelete", names: ["a", "missing", "a"] }),
     ]);
     expect(
-      results.map((result) => result!.changed),
+      results.map((outcome) => outcome!.changed),
       "changed",
     ).toEqual([2, 1]);
     expect(
@@ -120,8 +122,8 @@ describe("services", () => {
     for (const entry of [
       make.set(["a", "1"]),
       make.command({ type: "serviceSet", services: [someService("a", [1])] }),
-      make.command({ type: "serviceStatus", changes: [{ service: "a", id: "1", definedIndex: 2, status: 1 }] }),
-      make.command({ type: "serviceStatus", changes: [{ service: "a", id: "1", definedIndex: 2, status: 1 }] }),
+      make.command({ type: "serviceStatus", changes: [{ service: "a", id: "1", definedIndex: 2, ...result(1) }] }),
+      make.command({ type: "serviceStatus", changes: [{ service: "a", id: "1", definedIndex: 2, ...result(1) }] }),
       make.command({ type: "serviceDelete", names: ["missing"] }),
       make.command({ type: "serviceDelete", names: ["a"] }),
       make.empty(),

@@ -4,10 +4,10 @@ import { beforeEach, expect, test } from "vitest";
 import { KEY_TABLE, VERSION_TABLE } from "../src/keys/table.ts";
 import { LEASE_TABLE, LOCK_TABLE } from "../src/leases/table.ts";
 import { REQUEST_TABLE } from "../src/requests/table.ts";
-import { SERVICE_STATE_TABLE, SERVICE_TABLE } from "../src/services/table.ts";
+import { INSTANCE_TABLE, SERVICE_TABLE } from "../src/services/table.ts";
 import { encodeRecord } from "../src/snapshot/records.ts";
 import { open, setEntry, writeAll } from "./harness.ts";
-import { chunksOf, headerRecord, rowRecord, session } from "./snapshot-records.ts";
+import { chunksOf, headerRecord, instanceRow, rowRecord, serviceRow, session } from "./snapshot-records.ts";
 import { temporaryFolder } from "./temporary-folder.ts";
 
 let folder: ReturnType<typeof temporaryFolder>;
@@ -19,8 +19,8 @@ const position = { index: 9, term: 1 };
 const kvRow = (key: string) => ({ key, value: "1", createIndex: 1, modifyIndex: 1, version: 1 });
 const kv = (key: string) => rowRecord(KEY_TABLE, kvRow(key));
 const versions = rowRecord(VERSION_TABLE, [{ record: kvRow("a"), untilIndex: 2, untilMs: 0 }]);
-const service = (name: string, definition: string) => rowRecord(SERVICE_TABLE, { name, definition, definedIndex: 1 });
-const serviceState = rowRecord(SERVICE_STATE_TABLE, { name: "s", state: "[[0,0]]", modifyIndex: 1 });
+const service = rowRecord(SERVICE_TABLE, serviceRow());
+const instance = (...changes: Parameters<typeof instanceRow>) => rowRecord(INSTANCE_TABLE, instanceRow(...changes));
 const request = (id: string) => rowRecord(REQUEST_TABLE, session(id));
 const lease = rowRecord(LEASE_TABLE, { id: 1, ttlMs: 1_000 });
 const lock = (...leases: number[]) =>
@@ -34,7 +34,6 @@ const raw = ({ tag }: { tag: number }, hex: string) => encodeRecord(tag, Buffer.
 /** A snapshot with valid chunks, order, counts, and hash, and any rows. */
 const snapshotOf = (rows: readonly Buffer[]) => chunksOf([headerRecord(position, rows), ...rows]);
 
-const DEFINITION = `{"name":"s","type":"tcp","node":[]}`;
 const refused: [what: string, rows: Buffer[], reason: string][] = [
   ["a duplicate key", [kv("a"), kv("a")], "duplicate"],
   ["duplicate versions", [versions, versions], "duplicate"],
@@ -45,10 +44,17 @@ const refused: [what: string, rows: Buffer[], reason: string][] = [
   ["a claim of an unknown lease", [lock(5)], "unknown lease"],
   ["too many claims", [raw(LOCK_TABLE, "01 6c ffff03")], "claims"],
   ["a claim without a value", [lease, raw(LOCK_TABLE, "01 6c 01 01")], "incomplete"],
-  ["a duplicate service", [service("s", DEFINITION), service("s", "{}"), serviceState], "duplicate"],
-  ["a service without a state", [service("s", DEFINITION)], "no state"],
-  ["an invalid definition", [service("s", "{}"), serviceState], "invalid fields"],
-  ["a service with a different name", [service("s", DEFINITION.replace('"s"', '"t"')), serviceState], "different name"],
+  ["a duplicate service", [service, service], "duplicate"],
+  ["a duplicate instance", [service, instance(), instance()], "duplicate"],
+  ["an instance without a service", [instance()], "no service"],
+  ["an invalid definition", [service, instance({ definition: "{}" })], "invalid fields"],
+  ["an instance with a different id", [service, instance({ id: "b" })], "different id"],
+  ["a check without a state", [service, instance({}, { checkStates: [] })], "number of checks"],
+  [
+    "an instance of an unknown lease",
+    [service, instance({ definition: '{"id":"a","lease":"5","status":0}' })],
+    "unknown lease",
+  ],
   ["a duplicate session", [request("a"), request("a")], "duplicate"],
   ["details that are not JSON", [raw(REQUEST_TABLE, "00 01 61 01 01 01  00 01 05 00 01 45 00 01 7b")], "a JSON object"],
   ["an outcome without a number", [raw(REQUEST_TABLE, "00 01 61 01 01 01")], "incomplete"],

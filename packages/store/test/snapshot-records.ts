@@ -1,7 +1,8 @@
-import { type CommandOutcome, type LogPosition, NO_MEMBERSHIP } from "@dister/types";
+import { type CommandOutcome, type LogPosition, NO_MEMBERSHIP, type ServiceRecord } from "@dister/types";
 import { encode } from "../src/codec/codec.ts";
 import { membershipJson } from "../src/core/state-head.ts";
 import type { Table } from "../src/core/table.ts";
+import type { InstanceRow } from "../src/services/table.ts";
 import { ChunkCutter } from "../src/snapshot/chunks.ts";
 import {
   END_TAG,
@@ -46,4 +47,26 @@ export function chunksOf(
 /** The row of a request id without a number. */
 export function session(id: string, outcome: CommandOutcome = { logId: 5, changed: 1 }) {
   return { id, timeMs: 5, openFrom: 1, outcomes: new Map([[0, outcome]]) };
+}
+
+export function serviceRow(change: Partial<ServiceRecord> = {}): ServiceRecord {
+  const indexes = { definedIndex: 1, modifyIndex: 1, nextPosition: 1 };
+  return { name: "s", type: "tcp", ...indexes, protectedMs: 0, protectedSinceMs: 0, ...change };
+}
+
+/** An instance of {@link serviceRow}. */
+export function instanceRow(change: Partial<InstanceRow> = {}, state: Partial<InstanceRow["state"]> = {}): InstanceRow {
+  const times = { statusChangedAtMs: 0, sinceMs: 0 };
+  return {
+    service: "s",
+    id: "a",
+    definition: '{"id":"a","status":0}',
+    state: {
+      ...{ position: 0, definedIndex: 1, mode: "active", status: 0, checked: false, retained: false, failedAtMs: 0 },
+      ...times,
+      checkStates: [{ id: "1", status: "unknown", output: "", ...times }],
+      ...state,
+    },
+    ...change,
+  };
 }

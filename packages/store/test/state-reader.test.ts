@@ -1,6 +1,6 @@
 import { type ChangeEvent, entryLogId } from "@dister/types";
 import { describe, expect } from "vitest";
-import { check, someMembership, someService } from "./check.ts";
+import { check, result, someMembership, someService } from "./check.ts";
 import { transfer } from "./harness.ts";
 
 describe("keys", () => {
@@ -140,7 +140,7 @@ describe("changes", () => {
   const short = (event: ChangeEvent) => {
     if (event.type === "kv") return [event.logId, event.key, event.record?.value ?? null];
     return event.type === "service"
-      ? [event.logId, event.name, event.service?.node.map((node) => node.status) ?? null]
+      ? [event.logId, event.name, event.service && event.instances.map(({ instance }) => instance?.status)]
       : event;
   };
 
@@ -154,7 +154,7 @@ describe("changes", () => {
       make.command({ type: "serviceSet", services: [someService("s", [1, 2])] }),
       make.command({
         type: "serviceStatus",
-        changes: ["1", "2"].map((id) => ({ service: "s", id, definedIndex: 4, status: 1 as const })),
+        changes: ["1", "2"].map((id) => ({ service: "s", id, definedIndex: 4, ...result(1) })),
       }),
       make.command({ type: "serviceDelete", names: ["s", "missing"] }),
       make.command({ type: "kvSet", pairs: [["a", "repeated"]] }, "r1"),

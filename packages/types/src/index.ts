@@ -131,7 +131,7 @@ export type {
 } from "./keys/commands.ts";
 export type { KeyVersion, KvRecord } from "./keys/records.ts";
 export type { LeaseAddCommand, LeaseCommand, LeaseEndCommand } from "./leases/commands.ts";
-export type { Lease, LeaseOptions, Lock, LockClaim, LockView } from "./leases/records.ts";
+export type { Lease, LeaseDependency, LeaseOptions, Lock, LockClaim, LockView } from "./leases/records.ts";
 export type { Consistency } from "./schema/query.ts";
 export type { BalanceCandidate, BalanceExplanation } from "./services/balance.ts";
 export type { CheckResults, InstanceChecks, ObserverChecks, ServiceChecks } from "./services/checks.ts";
@@ -151,15 +151,22 @@ export { type Check, checksOf, INSTANCE_STATE_FIELDS } from "./services/instance
 export { instanceAddress, instanceIds, writtenAddress } from "./services/instance-id.ts";
 export type { CheckConfig, ServiceNode, ServiceType } from "./services/instance-schema.ts";
 export {
+  CHECK_STATUSES,
+  type CheckState,
+  type CheckStatus,
   INSTANCE_MODES,
+  type InstanceChange,
   type InstanceMode,
   type InstanceState,
   type InstanceView,
   NUMBER_FIELDS,
   type Service,
   type ServiceInstance,
+  type ServiceRecord,
+  type ServiceSettings,
   type ServiceView,
   type WithNumbers,
+  type Writers,
 } from "./services/records.ts";
 export { registrationNeeds } from "./services/registration-needs.ts";
 export type { BalancePolicy, ServiceReport } from "./services/schemas.ts";
@@ -170,7 +177,7 @@ export { CHECK_HEADERS_MAX, parseCheckHeaders, parseExpectedStatus } from "./ser
 export type { Backend, BackendCall, BackendState, Caller } from "./state/backend.ts";
 export type { Command, CommandOutcome, StampedCommand } from "./state/command.ts";
 export type { AdapterReply, AdapterRequest, HttpAdapter } from "./state/http-adapter.ts";
-export type { ChangeEvent, Changes, StateDigest, StateReader } from "./state/state-reader.ts";
+export type { ChangeEvent, Changes, ServiceChange, StateDigest, StateReader } from "./state/state-reader.ts";
 export { untilTick } from "./system/until-tick.ts";
 export {
   type WatchBatch,

@@ -149,8 +149,10 @@ async function fillState(
  */
 function uncheckedCommands(services: readonly Service[], requestId: string): Uint8Array[] {
   const changes = services.flatMap(({ name: service, node }) =>
-    node.flatMap(({ id, definedIndex, checked }): StatusChange[] =>
-      checked ? [{ service, id, definedIndex, status: null }] : [],
+    node.flatMap(({ id, definedIndex, checked, checkStates }) =>
+      checkStates
+        .filter(({ status }) => checked || status !== "unknown")
+        .map(({ id: check }): StatusChange => ({ service, id, check, definedIndex, status: "unknown" })),
     ),
   );
   const count = Math.ceil(changes.length / STATUSES_PER_COMMAND);

@@ -13,7 +13,6 @@ import {
   NO_MEMBERSHIP,
   type NodeId,
   type Permission,
-  type ServiceChecks,
 } from "@dister/types";
 import type { ServiceReport } from "@dister/types/schemas";
 import type { MemberState } from "../cluster/member-state.ts";
@@ -117,9 +116,5 @@ export class MemberBackend implements Backend {
     const { clock, peers } = this.#parts;
     const attempt = () => peers.atLeader("health.report", reports).then(() => true);
     await retryUntilKnown({ clock, holdMs: REPORT_MS, requestId: "", isRead: true, attempt });
-  }
-
-  checks(service: string): Promise<ServiceChecks> {
-    return this.#parts.peers.atLeader("health.checks", { name: service });
   }
 }

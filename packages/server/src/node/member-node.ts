@@ -220,7 +220,7 @@ export class MemberNode {
   }
 
   async #startRaft(): Promise<void> {
-    const { identity, self, state, transport, clock, rng, logger } = this.components;
+    const { identity, self, state, transport, clock, scheduler, rng, logger } = this.components;
     const peers = this.#peers;
     const members = new MemberCheck({ peers, isUp: (id) => transport.isUp(id), clock, logger });
     const raft = await RaftNode.start<CommandOutcome>(
@@ -246,7 +246,7 @@ export class MemberNode {
       { cleanup: this.#options.cleanup ?? NO_CLEANUP },
     );
     const health = new HealthMonitor(
-      { self: self.id, raft, state, gateway, peers, clock, rng, logger },
+      { self: self.id, raft, state, gateway, peers, clock, scheduler, rng, logger },
       this.#options.checks,
     );
     const comparison = new StateComparison({ self: self.id, raft, state, peers, isUp, clock, logger }, (error) =>

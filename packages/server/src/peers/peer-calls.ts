@@ -137,7 +137,7 @@ export const PEER_CALLS = Object.freeze({
     reply: reply<void>(),
     timeoutMs: 2_000,
   },
-  /** The same for reports with a new status, at once: an application may report a failure only once. */
+  /** The same for reports with a new status or text, at once: an application may report a failure only once. */
   "health.ttlChanges": { from: "member", request: z.array(TtlChangeSchema), reply: reply<void>(), timeoutMs: 2_000 },
   /** Waits until a member and its followers have the changes up to a log id, or for `waitMs`. */
   "watchers.acknowledged": {

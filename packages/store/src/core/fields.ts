@@ -11,7 +11,10 @@ export const KEY: Codec<string> = text(1, LIMITS.keyBytesMax);
 /** Name of a service, token, or role. Owners and authors are names of tokens. */
 export const NAME: Codec<string> = chars(LIMITS.nameCharsMax);
 
-export const INSTANCE_NAME: Fields<InstanceName> = { service: NAME, id: chars(LIMITS.instanceIdCharsMax) };
+/** Id of an instance, or of one of its checks. */
+export const INSTANCE_ID: Codec<string> = chars(LIMITS.instanceIdCharsMax);
+
+export const INSTANCE_NAME: Fields<InstanceName> = { service: NAME, id: INSTANCE_ID };
 
 /** The part of the state that features use whose records can depend on a lease. */
 export interface LeaseIds {

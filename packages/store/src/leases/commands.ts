@@ -8,7 +8,7 @@ import { addLease, endLease, type LeasesState, lockChanged } from "./lease-chang
 import { LEASE_BYTES_MAX, LEASE_OPTIONS } from "./table.ts";
 
 const NEW_LEASE = refine(struct<LeaseOptions>(LEASE_OPTIONS), ({ name = "", instances = [] }) => {
-  const bytes = Buffer.byteLength(name + instances.map(({ service, id }) => service + id).join(""));
+  const bytes = Buffer.byteLength(name + instances.map(({ service, id, check = "" }) => service + id + check).join(""));
   if (bytes > LEASE_BYTES_MAX) throw new InvalidValue(`names of ${bytes} bytes`, `at most ${LEASE_BYTES_MAX}`);
 });
 

@@ -3,7 +3,8 @@ import { type Lease, type LeaseId, type LeaseOptions, LIMITS, type Lock } from "
 import { type ApplyContext, busy } from "../core/command.ts";
 import type { RowMap } from "../core/row-map.ts";
 import { deleteKeys, type KeysState, putKey } from "../keys/key-changes.ts";
-import { ServiceApplier, type ServicesState } from "../services/apply-services.ts";
+import { deleteInstances } from "../services/apply-services.ts";
+import type { ServicesState } from "../services/services.ts";
 import type { Locks } from "./locks.ts";
 
 /** The leases, and everything that can depend on one. */
@@ -40,7 +41,7 @@ export function endLease(context: Context, lease: Lease, isExpiry: boolean): voi
   for (const name of state.locks.ofLease(id).sort(compareText)) {
     lockChanged(context, name, state.locks.release(name, id, state, isExpiry) ?? null);
   }
-  new ServiceApplier(context).endLease(id);
+  deleteInstances(context, state.services.ofLease(id));
   state.leases.delete(id);
   events.push({ type: "lease", logId: state.appliedLogId, id, lease: null });
 }

@@ -1,6 +1,6 @@
 import {
-  type InstanceName,
   type Lease,
+  type LeaseDependency,
   type LeaseOptions,
   LIMITS,
   type Lock,
@@ -9,7 +9,7 @@ import {
 } from "@dister/types";
 import { constant, text, uint } from "../codec/codec.ts";
 import { type Fields, list, optional, struct } from "../codec/composite.ts";
-import { assertLeaseRestored, INSTANCE_NAME, KEY, NAME } from "../core/fields.ts";
+import { assertLeaseRestored, INSTANCE_ID, INSTANCE_NAME, KEY, NAME } from "../core/fields.ts";
 import { defineTable, type Table } from "../core/table.ts";
 import type { LeasesState } from "./lease-changes.ts";
 
@@ -22,7 +22,9 @@ export const LEASE_OPTIONS: Fields<LeaseOptions> = {
   keepsKeys: optional(constant(true)),
   lockDelayMs: optional(uint(LIMITS.leaseTtlMsMax)),
   member: optional(NAME),
-  instances: optional(list(struct<InstanceName>(INSTANCE_NAME), LEASE_BYTES_MAX)),
+  instances: optional(
+    list(struct<LeaseDependency>({ ...INSTANCE_NAME, check: optional(INSTANCE_ID) }), LEASE_BYTES_MAX),
+  ),
 };
 
 /** What the claimant of a lock determines. */

@@ -1,5 +1,7 @@
 import {
+  CHECK_STATUSES,
   INSTANCE_MODES,
+  type InstanceConfig,
   type InstanceName,
   LIMITS,
   type ModeChange,
@@ -8,37 +10,50 @@ import {
   type StatusChange,
 } from "@dister/types";
 import { InvalidValue } from "../codec/bytes.ts";
-import { choice, constant, convert, refine, text, uint } from "../codec/codec.ts";
+import { type Codec, choice, constant, convert, refine, text, uint } from "../codec/codec.ts";
 import { list, optional, struct } from "../codec/composite.ts";
 import type { CommandDefinitions } from "../core/command.ts";
-import { INSTANCE_NAME, NAME } from "../core/fields.ts";
-import { ServiceApplier, type ServicesState } from "./apply-services.ts";
-import { parseDefinition, stringifyDefinition } from "./service-definition.ts";
+import { INSTANCE_ID, INSTANCE_NAME, NAME } from "../core/fields.ts";
+import { deleteInstances, deleteServices, setModes, setStatuses } from "./apply-services.ts";
+import { parseDefinition, SETTINGS } from "./definition.ts";
+import { setInstances, setServices } from "./registration.ts";
+import type { ServicesState } from "./services.ts";
+import { CHECK_OUTPUT } from "./table.ts";
 
 /** Instances in one command: enough for the results of one round of checks of the largest service. */
 const INSTANCES_MAX = LIMITS.serviceNodesMax;
 
 /** The size of a definition is limited by that of its command. */
-const DEFINITION = convert<ServiceConfig, string>(text(0, Number.MAX_SAFE_INTEGER), {
-  pack(service) {
-    const json = stringifyDefinition(service);
+const DEFINITION = convert<InstanceConfig, string>(text(0, Number.MAX_SAFE_INTEGER), {
+  pack(instance) {
+    const json = JSON.stringify(instance);
     parseDefinition(json);
     return json;
   },
   unpack: parseDefinition,
 });
 
+const DEFINITIONS = refine(list(DEFINITION, INSTANCES_MAX), (instances) => {
+  const ids = new Set(instances.map(({ id }) => id));
+  if (ids.size < instances.length) throw new InvalidValue("a duplicate id", "distinct ids");
+});
+
+const SERVICES = list(
+  struct<ServiceConfig>({ ...SETTINGS, node: DEFINITIONS as Codec<InstanceConfig[]> }),
+  LIMITS.servicesPerWriteMax,
+);
+
 const STATUS_CHANGE = refine(
   struct<StatusChange>({
     ...INSTANCE_NAME,
+    check: INSTANCE_ID,
     definedIndex: uint(),
-    status: choice([0, 1, null]),
+    status: choice(CHECK_STATUSES),
+    output: optional(CHECK_OUTPUT),
     reachable: optional(constant(true)),
-    warning: optional(constant(true)),
   }),
-  ({ status, reachable, warning }) => {
-    if (reachable && status !== 0) throw new InvalidValue(`status ${status}`, "0 for a reachable instance");
-    if (warning && status !== 1) throw new InvalidValue(`status ${status}`, "1 with a warning");
+  ({ status, reachable }) => {
+    if (reachable && status !== "critical") throw new InvalidValue(status, "critical for a reachable instance");
   },
 );
 
@@ -48,43 +63,43 @@ export const SERVICE_COMMANDS: CommandDefinitions<ServiceCommand["type"], Servic
   serviceSet: {
     tag: 3,
     since: 1,
-    codec: struct({ services: list(DEFINITION, LIMITS.servicesPerWriteMax) }),
+    codec: struct({ services: SERVICES }),
     grows: "services",
-    apply: ({ services }, context) => new ServiceApplier(context).serviceSet(services),
+    apply: ({ services }, context) => setServices(context, services),
   },
   serviceDelete: {
     tag: 4,
     since: 1,
     codec: struct({ names: list(NAME, LIMITS.servicesPerWriteMax) }),
     grows: "nothing",
-    apply: ({ names }, context) => new ServiceApplier(context).serviceDelete(names),
+    apply: ({ names }, context) => deleteServices(context, names),
   },
   serviceStatus: {
     tag: 5,
     since: ({ changes }) => (changes.some(({ reachable }) => reachable) ? 2 : 1),
     codec: struct({ changes: list(STATUS_CHANGE, INSTANCES_MAX) }),
     grows: "nothing",
-    apply: ({ changes }, context) => new ServiceApplier(context).serviceStatus(changes),
+    apply: ({ changes }, context) => setStatuses(context, changes),
   },
   instanceSet: {
     tag: 6,
     since: 1,
-    codec: struct({ services: list(DEFINITION, LIMITS.servicesPerWriteMax) }),
+    codec: struct({ services: SERVICES }),
     grows: "services",
-    apply: ({ services }, context) => new ServiceApplier(context).instanceSet(services),
+    apply: ({ services }, context) => setInstances(context, services),
   },
   instanceDelete: {
     tag: 7,
     since: 1,
     codec: struct({ instances: list(struct<InstanceName>(INSTANCE_NAME), INSTANCES_MAX) }),
     grows: "nothing",
-    apply: ({ instances }, context) => new ServiceApplier(context).instanceDelete(instances),
+    apply: ({ instances }, context) => deleteInstances(context, instances),
   },
   instanceMode: {
     tag: 8,
     since: 1,
     codec: struct({ changes: list(MODE_CHANGE, INSTANCES_MAX) }),
     grows: "nothing",
-    apply: ({ changes }, context) => new ServiceApplier(context).instanceMode(changes),
+    apply: ({ changes }, context) => setModes(context, changes),
   },
 };

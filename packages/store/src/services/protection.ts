@@ -1,12 +1,11 @@
 import { isProtectionOver, PROTECTED_INSTANCES_MIN, protectionOf } from "@dister/model";
-import type { Service, ServiceInstance } from "@dister/types";
+import type { ServiceInstance, ServiceRecord } from "@dister/types";
+import type { Cause } from "./instance-changes.ts";
+import type { StoredService } from "./stored-service.ts";
 
-/** The entry that causes a change. */
-export interface Moment {
-  readonly index: number;
-  /** Log time. */
-  readonly timeMs: number;
-  readonly wallMs: number;
+/** The protection of a service, and the instances that change with it. */
+export interface ProtectionState extends Pick<ServiceRecord, "protectedMs" | "protectedSinceMs"> {
+  readonly changed: readonly ServiceInstance[];
 }
 
 /**
@@ -18,44 +17,28 @@ export interface Moment {
  * more than this percentage is missing, or after the time limit if checks demonstrably reach their targets: then
  * critical instances are critical.
  */
-export function protectedService(
-  service: Service,
-  { timeMs: nowMs, wallMs }: Pick<Moment, "timeMs" | "wallMs">,
-): Service {
-  const settings = protectionOf(service);
-  if (settings === null || service.node.length < PROTECTED_INSTANCES_MIN) return ended(service);
-  const active = service.node.filter(({ mode }) => mode === "active");
-  const passing = active.filter(({ status }) => status === 1).length;
-  const isOn = service.protectedMs > 0;
-  const sinceMs = isOn ? service.protectedMs : nowMs;
-  const isFailed = (instance: ServiceInstance): boolean => hasFailed(instance, sinceMs - settings.windowMs);
-  const failed = active.filter(isFailed).length;
+export function evaluateProtection(service: StoredService, { timeMs, wallMs }: Cause): ProtectionState {
+  const { record, failed, passingCount } = service;
+  const settings = protectionOf(record);
+  if (settings === null || service.instances.size < PROTECTED_INSTANCES_MIN) return ended(service);
+  const isOn = record.protectedMs > 0;
+  const protectedMs = isOn ? record.protectedMs : timeMs;
+  const counts = ({ mode, failedAtMs }: ServiceInstance): boolean =>
+    mode === "active" && failedAtMs >= protectedMs - settings.windowMs;
+  const failedCount = failed.filter(counts).length;
   // Use integers, because 0.29 * 100 is slightly less than 29: exactly the configured percentage must not start
   // protection.
-  if (failed * 100 <= settings.percent * (passing + failed)) return ended(service);
-  if (isOn && isProtectionOver(service, settings, nowMs)) return ended(service);
+  if (failedCount * 100 <= settings.percent * (passingCount + failedCount)) return ended(service);
+  if (isOn && isProtectionOver(service.whole, settings, timeMs)) return ended(service);
   return {
-    ...service,
-    protectedMs: sinceMs,
-    protectedSinceMs: isOn ? service.protectedSinceMs : wallMs,
-    node: service.node.map((instance) => withRetained(instance, instance.mode === "active" && isFailed(instance))),
+    protectedMs,
+    protectedSinceMs: isOn ? record.protectedSinceMs : wallMs,
+    changed: failed.filter((one) => one.retained !== counts(one)).map((one) => ({ ...one, retained: counts(one) })),
   };
 }
 
-/** Whether an instance in use became critical at or after this log time. */
-function hasFailed({ status, failedAtMs }: ServiceInstance, sinceMs: number): boolean {
-  return status === 0 && failedAtMs > 0 && failedAtMs >= sinceMs;
-}
-
-/**
- * Removes the protection and resets earlier failures: otherwise protection would restart right after the time limit.
- */
-function ended(service: Service): Service {
-  if (service.protectedMs === 0) return service;
-  const node = service.node.map((instance) => withRetained({ ...instance, failedAtMs: 0 }, false));
-  return { ...service, protectedMs: 0, protectedSinceMs: 0, node };
-}
-
-function withRetained(instance: ServiceInstance, retained: boolean): ServiceInstance {
-  return instance.retained === retained ? instance : { ...instance, retained };
+/** Resets the failures of a protected service: otherwise protection would restart right after the time limit. */
+function ended({ record, failed }: StoredService): ProtectionState {
+  const changed = record.protectedMs === 0 ? [] : failed.map((one) => ({ ...one, failedAtMs: 0, retained: false }));
+  return { protectedMs: 0, protectedSinceMs: 0, changed };
 }

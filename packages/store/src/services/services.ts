@@ -1,82 +1,119 @@
-import { compareText, forgets } from "@dister/model";
-import type { LeaseId, Service } from "@dister/types";
+import { compareText } from "@dister/model";
+import type { InstanceName, LeaseId, ServiceInstance, ServiceRecord } from "@dister/types";
 import { Attachments } from "../core/attachments.ts";
+import type { LeaseIds } from "../core/fields.ts";
 import { RowMap, type Rows } from "../core/row-map.ts";
 import { SortedMap } from "../core/sorted-map.ts";
-import type { DefinitionRow } from "./service-row.ts";
+import { StoredService } from "./stored-service.ts";
 
-/** Memory of the objects of a service per byte of its definition. */
+/** Memory of the objects of an instance per byte of its definition. */
 const DEFINITION_FACTOR = 4;
+/** Memory of a service without instances. */
+const SERVICE_BYTES = 1_024;
 
-/** All services by name, their approximate memory, and which of them change with time. */
+/** The part of the state that services use. */
+export interface ServicesState extends LeaseIds {
+  readonly services: Services;
+}
+
+export interface StoredInstance {
+  readonly service: string;
+  readonly instance: ServiceInstance;
+  /** Size of its definition. */
+  readonly bytes: number;
+}
+
+/** All services and instances. */
 export class Services {
-  readonly definitions: RowMap<string, DefinitionRow> = new RowMap();
-  readonly #byName = new SortedMap<Service>();
-  readonly #bytesOf = new Map<string, number>();
-  readonly #timed = new Set<string>();
+  readonly #records = new SortedMap<ServiceRecord>();
+  readonly #instances = new RowMap<string, StoredInstance>();
+  readonly #byName = new Map<string, StoredService>();
+  readonly #protected = new Set<string>();
   readonly #ofLease = new Attachments();
-  #bytes = 0;
+  #definitionBytes = 0;
 
-  get size(): number {
-    return this.#byName.size;
+  get serviceRows(): Rows<ServiceRecord> {
+    return this.#records.rows;
   }
 
-  get rows(): Rows<Service> {
-    return this.#byName.rows;
+  get instanceRows(): Rows<StoredInstance> {
+    return this.#instances;
   }
 
   /** Approximate memory. */
   get bytes(): number {
-    return this.#bytes;
+    return this.#records.size * SERVICE_BYTES + this.#definitionBytes * DEFINITION_FACTOR;
   }
 
-  get(name: string): Service | undefined {
+  get(name: string): StoredService | undefined {
     return this.#byName.get(name);
   }
 
-  /** @param definition - its JSON, unless only the state of the instances has changed. */
-  set(service: Service, definition?: string): void {
-    const { name, protectedMs } = service;
-    if (definition !== undefined) this.#attach(service);
-    this.#byName.set(service);
-    if (protectedMs > 0 || forgets(service)) this.#timed.add(name);
-    else this.#timed.delete(name);
-    if (definition === undefined) return;
-    this.definitions.set(name, { name, definition, definedIndex: service.definedIndex });
-    const bytes = Buffer.byteLength(definition) * DEFINITION_FACTOR;
-    this.#bytes += bytes - (this.#bytesOf.get(name) ?? 0);
-    this.#bytesOf.set(name, bytes);
+  instance({ service, id }: InstanceName): ServiceInstance | undefined {
+    return this.get(service)?.instances.get(id);
   }
 
-  delete(name: string): boolean {
-    const old = this.#byName.get(name);
-    if (old === undefined) return false;
-    for (const { lease } of old.node) this.#ofLease.delete(Number(lease), name);
-    this.#byName.delete(name);
-    this.definitions.delete(name);
-    this.#timed.delete(name);
-    this.#bytes -= this.#bytesOf.get(name)!;
-    this.#bytesOf.delete(name);
-    return true;
-  }
-
-  /** Names of the services with instances that depend on a lease. */
-  ofLease(lease: LeaseId): string[] {
-    return this.#ofLease.of(lease);
-  }
-
-  #attach({ name, node }: Service): void {
-    for (const { lease } of this.#byName.get(name)?.node ?? []) this.#ofLease.delete(Number(lease), name);
-    for (const { lease } of node) if (lease !== undefined) this.#ofLease.add(Number(lease), name);
+  /** Size of the definition of an instance; 0 for a missing one. */
+  instanceBytes(name: InstanceName): number {
+    return this.#instances.get(instanceKey(name))?.bytes ?? 0;
   }
 
   /** Sorted by name. */
-  values(): Service[] {
-    return this.#byName.values();
+  values(): StoredService[] {
+    return this.#records.values().map(({ name }) => this.get(name)!);
   }
 
-  /** Names of the services that are protected, or may have instances to forget, sorted. */
-  timedNames(): string[] {
-    return [...this.#timed].sort(compareText);
+  /** Sorted. */
+  protectedNames(): string[] {
+    return [...this.#protected].sort(compareText);
   }
+
+  /** The instances that depend on a lease, sorted by service. */
+  ofLease(lease: LeaseId): InstanceName[] {
+    const stored = this.#ofLease.of(lease).map((key) => this.#instances.get(key)!);
+    const names = stored.map(({ service, instance }) => ({ service, id: instance.id }));
+    return names.sort((a, b) => compareText(a.service, b.service));
+  }
+
+  setRecord(record: ServiceRecord): StoredService {
+    const { name, protectedMs } = record;
+    const service = this.get(name) ?? new StoredService(record);
+    service.record = record;
+    this.#byName.set(name, service);
+    this.#records.set(record);
+    if (protectedMs > 0) this.#protected.add(name);
+    else this.#protected.delete(name);
+    return service;
+  }
+
+  /** Removes a service that has no instances. */
+  deleteRecord(name: string): void {
+    for (const byName of [this.#byName, this.#records, this.#protected]) byName.delete(name);
+  }
+
+  /** Its service must exist. */
+  setInstance(stored: StoredInstance): void {
+    this.#replace({ service: stored.service, id: stored.instance.id }, stored);
+  }
+
+  deleteInstance(name: InstanceName): void {
+    this.#replace(name, undefined);
+  }
+
+  #replace(name: InstanceName, next: StoredInstance | undefined): void {
+    const key = instanceKey(name);
+    const old = this.#instances.get(key);
+    if (next === undefined) this.#instances.delete(key);
+    else this.#instances.set(key, next);
+    if (old?.instance.lease !== undefined) this.#ofLease.delete(Number(old.instance.lease), key);
+    if (next?.instance.lease !== undefined) this.#ofLease.add(Number(next.instance.lease), key);
+    const addedBytes = (next?.bytes ?? 0) - (old?.bytes ?? 0);
+    this.#definitionBytes += addedBytes;
+    this.get(name.service)!.replace(name.id, next?.instance, addedBytes);
+  }
+}
+
+/** Unique among all services, whose names contain no slash. */
+export function instanceKey({ service, id }: InstanceName): string {
+  return `${service}/${id}`;
 }

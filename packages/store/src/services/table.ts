@@ -1,39 +1,101 @@
+import {
+  CHECK_STATUSES,
+  type CheckState,
+  INSTANCE_MODES,
+  type INSTANCE_STATE_FIELDS,
+  type InstanceName,
+  LIMITS,
+  type ServiceInstance,
+  type ServiceRecord,
+  type Writers,
+} from "@dister/types";
 import { BytesError } from "../codec/bytes.ts";
-import { text, uint } from "../codec/codec.ts";
-import { struct } from "../codec/composite.ts";
-import { NAME } from "../core/fields.ts";
+import { type Codec, choice, constant, flag, text, uint } from "../codec/codec.ts";
+import { type Fields, list, optional, struct } from "../codec/composite.ts";
+import { assertLeaseRestored, INSTANCE_ID, INSTANCE_NAME, NAME } from "../core/fields.ts";
 import { mapRows } from "../core/row-map.ts";
 import { defineTable, ROW_BYTES_MAX, type Table } from "../core/table.ts";
-import type { ServicesState } from "./apply-services.ts";
-import { type DefinitionRow, type StatusRow, serviceOf, statusRow } from "./service-row.ts";
+import { parseDefinition, SETTINGS, stringifyDefinition } from "./definition.ts";
+import { instanceKey, type ServicesState } from "./services.ts";
 
-// A service has a row in each of two tables: a status change must not rewrite the definitions of thousands of instances.
+type InstanceStatus = Pick<ServiceInstance, "status" | (typeof INSTANCE_STATE_FIELDS)[number]>;
 
-const JSON_TEXT = text(0, ROW_BYTES_MAX);
+export interface InstanceRow extends InstanceName {
+  /** As text, because a backup replaces its secrets. */
+  readonly definition: string;
+  readonly state: InstanceStatus;
+}
 
-export const SERVICE_TABLE: Table<ServicesState, DefinitionRow> = defineTable({
+/** A UTF-16 unit has at most three bytes in UTF-8. */
+export const CHECK_OUTPUT: Codec<string> = text(0, 3 * LIMITS.checkOutputCharsMax);
+
+const WRITERS: Fields<Writers> = { owner: optional(NAME), author: optional(NAME) };
+
+const CHECK_STATE = struct<CheckState>({
+  id: INSTANCE_ID,
+  status: choice(CHECK_STATUSES),
+  statusChangedAtMs: uint(),
+  sinceMs: uint(),
+  output: CHECK_OUTPUT,
+});
+
+const INSTANCE_STATUS = struct<InstanceStatus>({
+  position: uint(),
+  definedIndex: uint(),
+  mode: choice(INSTANCE_MODES),
+  status: choice([0, 1]),
+  warning: optional(constant(true)),
+  checked: flag,
+  retained: flag,
+  statusChangedAtMs: uint(),
+  sinceMs: uint(),
+  failedAtMs: uint(),
+  checkStates: list(CHECK_STATE, LIMITS.instanceChecksMax),
+  ...WRITERS,
+});
+
+export const SERVICE_TABLE: Table<ServicesState, ServiceRecord> = defineTable({
   name: "service",
   tag: 3,
-  codec: struct<DefinitionRow>({ name: NAME, definition: JSON_TEXT, definedIndex: uint() }),
+  codec: struct<ServiceRecord>({
+    ...SETTINGS,
+    definedIndex: uint(),
+    modifyIndex: uint(),
+    nextPosition: uint(),
+    protectedMs: uint(),
+    protectedSinceMs: uint(),
+    ...WRITERS,
+  }),
   keyOf: ({ name }) => name,
-  rows: ({ services }) => services.definitions,
-  restore: ({ services }, row) => services.definitions.set(row.name, row),
-  restored({ services }) {
-    if (services.definitions.size !== services.size) throw new BytesError("a service has no state");
-  },
-  isPlausible: ({ definedIndex }, { position }) => definedIndex >= 1 && definedIndex <= position.index,
+  rows: ({ services }) => services.serviceRows,
+  restore: ({ services }, record) => void services.setRecord(record),
+  isPlausible: ({ definedIndex, modifyIndex }, { position }) =>
+    definedIndex >= 1 && Math.max(definedIndex, modifyIndex) <= position.index,
 });
 
-export const SERVICE_STATE_TABLE: Table<ServicesState, StatusRow> = defineTable({
-  name: "service_state",
+export const INSTANCE_TABLE: Table<ServicesState, InstanceRow> = defineTable<ServicesState, InstanceRow>({
+  name: "instance",
   tag: 5,
-  codec: struct<StatusRow>({ name: NAME, state: JSON_TEXT, modifyIndex: uint() }),
-  keyOf: ({ name }) => name,
-  rows: ({ services }) => mapRows(services.rows, statusRow),
-  restore({ services }, row) {
-    const defined = services.definitions.get(row.name);
-    if (defined === undefined) throw new BytesError("a state has no service");
-    services.set(serviceOf(defined, row), defined.definition);
-  },
-  isPlausible: ({ modifyIndex }, { position }) => modifyIndex <= position.index,
+  codec: struct<InstanceRow>({ ...INSTANCE_NAME, definition: text(0, ROW_BYTES_MAX), state: INSTANCE_STATUS }),
+  keyOf: instanceKey,
+  rows: ({ services }) =>
+    mapRows(services.instanceRows, ({ service, instance }) => ({
+      service,
+      id: instance.id,
+      definition: stringifyDefinition(instance),
+      state: instance,
+    })),
+  restore: restoreInstance,
+  isPlausible: ({ state }, { position }) => state.definedIndex <= position.index,
 });
+
+function restoreInstance(state: ServicesState, row: InstanceRow): void {
+  const record = state.services.get(row.service)?.record;
+  if (record === undefined) throw new BytesError("an instance has no service");
+  const instance: ServiceInstance = { ...parseDefinition(row.definition), ...row.state };
+  if (instance.id !== row.id) throw new BytesError("instance has a different id");
+  const checkCount = instance.checks?.length ?? (record.type === undefined ? 0 : 1);
+  if (instance.checkStates.length !== checkCount) throw new BytesError("instance has a different number of checks");
+  if (instance.lease !== undefined) assertLeaseRestored(state, Number(instance.lease));
+  state.services.setInstance({ service: row.service, instance, bytes: Buffer.byteLength(row.definition) });
+}

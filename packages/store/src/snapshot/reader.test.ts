@@ -1,9 +1,9 @@
 import { LIMITS, NO_MEMBERSHIP } from "@dister/types";
 import { describe, expect, test } from "vitest";
-import { chunksOf, headerRecord, rowRecord, session } from "../../test/snapshot-records.ts";
+import { chunksOf, headerRecord, instanceRow, rowRecord, serviceRow, session } from "../../test/snapshot-records.ts";
 import { KEY_TABLE } from "../keys/table.ts";
 import { REQUEST_TABLE } from "../requests/table.ts";
-import { SERVICE_STATE_TABLE, SERVICE_TABLE } from "../services/table.ts";
+import { INSTANCE_TABLE, SERVICE_TABLE } from "../services/table.ts";
 import { TABLES } from "../tables.ts";
 import { SnapshotReader } from "./reader.ts";
 import { END_TAG, encodeRecord } from "./records.ts";
@@ -13,8 +13,7 @@ const announced = { position, membership: NO_MEMBERSHIP };
 
 const kv = (change: object = {}) =>
   rowRecord(KEY_TABLE, { key: "a", value: "1", createIndex: 1, modifyIndex: 9, version: 1, ...change });
-const service = (change: object = {}) =>
-  rowRecord(SERVICE_TABLE, { name: "s", definition: "{}", definedIndex: 1, ...change });
+const service = (change: object = {}) => rowRecord(SERVICE_TABLE, serviceRow(change));
 const request = (change: object = {}) => rowRecord(REQUEST_TABLE, { ...session("r"), ...change });
 const header = (change: object = {}) => headerRecord(position, [kv(), service(), request()], change);
 const withHeader = (rows: readonly Buffer[]) => [headerRecord(position, rows), ...rows];
@@ -121,7 +120,8 @@ describe("invalid snapshots", () => {
       kv({ createIndex: 0 }),
       kv({ createIndex: 5, modifyIndex: 4 }),
       kv({ version: 0 }),
-      rowRecord(SERVICE_STATE_TABLE, { name: "s", state: "[[0,0]]", modifyIndex: 10 }),
+      rowRecord(INSTANCE_TABLE, instanceRow({}, { definedIndex: 10 })),
+      service({ modifyIndex: 10 }),
       service({ definedIndex: 10 }),
       service({ definedIndex: 0 }),
       request({ timeMs: 6 }),

@@ -124,7 +124,7 @@ export const LIMITS = Object.freeze({
   serviceNodesMax: 10_000,
   /** Instances of all services in one `POST /service`: validation blocks the event loop for about 5 µs each. */
   serviceNodesPerWriteMax: 10_000,
-  /** Stored definition of one service, in UTF-8: instances added one by one must still fit into a snapshot. */
+  /** Definitions of all instances of one service as JSON, in UTF-8: the service must fit into one message. */
   serviceBytesMax: 7 * MIB,
   /** Id of an instance, in characters: enough for host, port, and a suffix. */
   instanceIdCharsMax: 300,
@@ -134,6 +134,8 @@ export const LIMITS = Object.freeze({
   tagCharsMax: 1_024,
   /** Text in a report of an application. */
   reportOutputCharsMax: 256,
+  /** Replicated output of a check: room for the text of a report. */
+  checkOutputCharsMax: 320,
   /** Longest wait for a change or a lock. */
   watchWaitMsMax: 600_000,
   /** Watches and unanswered calls on one WebSocket, and on all of them. */

@@ -1,6 +1,12 @@
 import type { LeaseId, LogId, NodeId } from "../base/ids.ts";
 import type { InstanceName } from "../services/commands.ts";
 
+/** An instance on which a lease depends. */
+export interface LeaseDependency extends InstanceName {
+  /** Id of the only check that counts; default: the status of the instance. */
+  readonly check?: string;
+}
+
 /** What the creator of a lease determines. */
 export interface LeaseOptions {
   /** Time after the last renewal at which the lease expires; 0: never. */
@@ -13,7 +19,7 @@ export interface LeaseOptions {
   /** It expires when this member is removed. */
   readonly member?: NodeId;
   /** It expires when one of these is removed or critical. */
-  readonly instances?: readonly InstanceName[];
+  readonly instances?: readonly LeaseDependency[];
 }
 
 export interface Lease extends LeaseOptions {

@@ -1,13 +1,13 @@
 import type { NodeId } from "../base/ids.ts";
 import type { Status } from "../cluster/node-info.ts";
 import type { ServiceType } from "./instance-schema.ts";
-import type { InstanceState } from "./records.ts";
+import type { CheckStatus, InstanceState } from "./records.ts";
 
 /** Result of the checks that one observer runs for an instance. */
 export interface ObserverChecks {
   /** The observer. */
   readonly node: NodeId;
-  readonly state: "passing" | "warning" | "critical" | "unknown";
+  readonly state: CheckStatus;
   /** Reason for the result of the last check: one line; of the target's reply it contains at most the status code. */
   readonly output: string;
   /** Smoothed duration of the successful checks in milliseconds; null before the first success. */

@@ -1,5 +1,4 @@
-import type { Status } from "../cluster/node-info.ts";
-import type { InstanceMode } from "./records.ts";
+import type { CheckStatus, InstanceMode } from "./records.ts";
 import type { ServiceConfig } from "./service-schema.ts";
 
 /** Registers or replaces complete services atomically. */
@@ -43,23 +42,27 @@ export interface InstanceModeCommand {
   readonly changes: readonly ModeChange[];
 }
 
-/** A check result for one instance. */
+/** The result of one check. */
 export interface StatusChange extends InstanceName {
+  /** Id of the check; an unknown one is ignored. */
+  readonly check: string;
   /** `definedIndex` of the checked instance; results for an older definition are ignored. */
   readonly definedIndex: number;
-  /** Null: discard the result, as if the instance had never been checked. */
-  readonly status: Status | null;
+  /** `unknown` discards the result. If no check of the instance has one then, it is as if it had never been checked. */
+  readonly status: CheckStatus;
+  /** At most `LIMITS.checkOutputCharsMax` characters; default: none. */
+  readonly output?: string;
   /**
-   * With status 0: the instance responded, even if only by refusing the connection. This rules out a failure of the
+   * With `critical`: the instance responded, even if only by refusing the connection. This rules out a failure of the
    * network or the observer, so mass-failure protection does not retain the instance. Requires state version 2.
    */
   readonly reachable?: true;
-  /** With status 1: a check has a warning. */
-  readonly warning?: true;
 }
 
-/** Changes the status of instances and reevaluates every protected service, including those without a change. Without any
- * change, also removes the instances that have been critical for as long as `forget` of their services allows. */
+/**
+ * Changes the status of checks in order, and reevaluates every protected service, including those without a change. Without
+ * any change, also removes the instances that have been critical for as long as their `forget` allows.
+ */
 export interface ServiceStatusCommand {
   readonly type: "serviceStatus";
   readonly changes: readonly StatusChange[];

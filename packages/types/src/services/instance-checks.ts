@@ -13,6 +13,10 @@ export const INSTANCE_STATE_FIELDS = Object.freeze([
   "failedAtMs",
   "mode",
   "retained",
+  "checkStates",
+  "position",
+  "owner",
+  "author",
 ] as const);
 
 /** Fields of an instance that are not part of its checks. */

@@ -6,12 +6,39 @@ import type { InstanceConfig, ServiceConfig } from "./service-schema.ts";
 export const INSTANCE_MODES = Object.freeze(["active", "draining", "maintenance"] as const);
 export type InstanceMode = (typeof INSTANCE_MODES)[number];
 
-/** State of an instance for its users: the mode if it is not `active`, otherwise the check result. */
-export type InstanceState = "passing" | "warning" | "critical" | "unknown" | "draining" | "maintenance";
+/** From best to worst: a failure of one check decides, even while others have no result. */
+export const CHECK_STATUSES = Object.freeze(["passing", "warning", "unknown", "critical"] as const);
+export type CheckStatus = (typeof CHECK_STATUSES)[number];
+
+/** State of an instance for its users: the mode if it is not `active`, otherwise the status of its checks. */
+export type InstanceState = CheckStatus | "draining" | "maintenance";
+
+/** The replicated result of one check. */
+export interface CheckState {
+  /** As in `checksOf`: "1" for the check of the type of a service. */
+  readonly id: string;
+  readonly status: CheckStatus;
+  /** Log time at which the check got this status; 0 while it is unknown. */
+  readonly statusChangedAtMs: number;
+  /** The same time by the wall clock, milliseconds since 1970. */
+  readonly sinceMs: number;
+  /** Reason for the status, at most `LIMITS.checkOutputCharsMax` characters. */
+  readonly output: string;
+}
+
+/** The tokens that wrote a service or an instance, by name. Check results change neither, and replies have neither. */
+export interface Writers {
+  /** The first one that registered it since it was created; absent if none did. */
+  readonly owner?: string;
+  /** The one of the last registration, or of a later change of the mode; absent for a command without a token. */
+  readonly author?: string;
+}
 
 /** An instance in the state machine: its definition and its state. */
-export interface ServiceInstance extends InstanceConfig {
-  /** Check result; before the first one, the configured start status. */
+export interface ServiceInstance extends InstanceConfig, Writers {
+  /** One for each check, in the order of their definitions. */
+  readonly checkStates: readonly CheckState[];
+  /** The worst status of its checks. It does not change while that is unknown, and starts as configured in `start`. */
   readonly status: Status;
   /** With status 1: a check has a warning. Setting or clearing it is not a status change. */
   readonly warning?: true;
@@ -31,19 +58,37 @@ export interface ServiceInstance extends InstanceConfig {
   readonly mode: InstanceMode;
   /** Critical but still in use, because its service is protected. */
   readonly retained: boolean;
+  /** Sorts the instances of a service; there can be gaps. */
+  readonly position: number;
 }
 
-/** A service in the state machine. */
-export interface Service extends Omit<ServiceConfig, "node"> {
-  readonly node: readonly ServiceInstance[];
-  /** Index of the entry that last changed the definition. */
+/** What a registration defines for a service as a whole. */
+export type ServiceSettings = Omit<ServiceConfig, "node">;
+
+/** A service in the state machine, without its instances, which are records of their own. */
+export interface ServiceRecord extends ServiceSettings, Writers {
+  /** Index of the entry that last registered the service, or added or removed an instance. */
   readonly definedIndex: number;
-  /** Index of the entry that last changed the definition or a status. */
+  /** Index of the entry that last changed the service or one of its instances. */
   readonly modifyIndex: number;
+  /** Position of the next new instance. */
+  readonly nextPosition: number;
   /** Log time at which mass-failure protection started; 0 if it is not active. */
   readonly protectedMs: number;
   /** The same time by the wall clock, milliseconds since 1970; 0 if it is not active. */
   readonly protectedSinceMs: number;
+}
+
+/** A service with its instances, sorted by position. */
+export interface Service extends ServiceRecord {
+  readonly node: readonly ServiceInstance[];
+}
+
+/** An instance after and before a change; null where it does not exist. */
+export interface InstanceChange {
+  readonly id: string;
+  readonly instance: ServiceInstance | null;
+  readonly previous: ServiceInstance | null;
 }
 
 /** Fields that are stored as text, as in the original, and are numbers in replies. */

@@ -3,7 +3,6 @@ import type { LeaseId, NodeId } from "../base/ids.ts";
 import type { Permission } from "../base/permission.ts";
 import type { Member } from "../cluster/membership.ts";
 import type { Lease } from "../leases/records.ts";
-import type { ServiceChecks } from "../services/checks.ts";
 import type { ServiceReport } from "../services/schemas.ts";
 import type { Command, CommandOutcome } from "./command.ts";
 import type { StateReader } from "./state-reader.ts";
@@ -26,6 +25,7 @@ export type BackendState = Pick<
   | "kvModifyIndex"
   | "service"
   | "services"
+  | "instance"
   | "lease"
   | "leases"
   | "onChange"
@@ -79,6 +79,4 @@ export interface Backend {
   renew(id: LeaseId): Promise<Lease>;
   /** Reports the status of `ttl` checks. */
   report(reports: readonly ServiceReport[]): Promise<void>;
-  /** Results of single checks, which are not part of the state. Makes one attempt. */
-  checks(service: string): Promise<ServiceChecks>;
 }

@@ -3,7 +3,8 @@ import type { LeaseId, LogId } from "../base/ids.ts";
 import type { Membership } from "../cluster/membership.ts";
 import type { KeyVersion, KvRecord } from "../keys/records.ts";
 import type { Lease, Lock } from "../leases/records.ts";
-import type { Service } from "../services/records.ts";
+import type { InstanceName } from "../services/commands.ts";
+import type { InstanceChange, Service, ServiceInstance, ServiceRecord } from "../services/records.ts";
 import type { CommandOutcome } from "./command.ts";
 
 /** A change, in log order. */
@@ -20,13 +21,18 @@ export type ChangeEvent =
   | { readonly type: "lock"; readonly logId: LogId; readonly name: string; readonly lock: Lock | null }
   | { readonly type: "members"; readonly logId: LogId; readonly membership: Membership }
   | { readonly type: "lease"; readonly logId: LogId; readonly id: LeaseId; readonly lease: Lease | null }
-  | {
-      readonly type: "service";
-      readonly logId: LogId;
-      readonly name: string;
-      readonly service: Service | null;
-      readonly previous: Service | null;
-    };
+  | ServiceChange;
+
+/** A change of a service, of some of its instances, or of both. It has no instance that the command left untouched. */
+export interface ServiceChange {
+  readonly type: "service";
+  readonly logId: LogId;
+  readonly name: string;
+  readonly service: ServiceRecord | null;
+  readonly previous: ServiceRecord | null;
+  /** Each id once: the remaining instances by position, then the removed ones by position. */
+  readonly instances: readonly InstanceChange[];
+}
 
 /** Changes after a log id. */
 export type Changes =
@@ -86,7 +92,10 @@ export interface StateReader {
   kvHasMore(query: { prefix: string; after: string }): boolean;
   kvCount(): number;
   services(): Service[];
+  /** The same object until the service changes. The first call after a change takes time for each instance. */
   service(name: string): Service | undefined;
+  /** Takes constant time. */
+  instance(name: InstanceName): ServiceInstance | undefined;
   leases(): Iterable<Lease>;
   lease(id: LeaseId): Lease | undefined;
   /** Number of keys that depend on a lease. It can include a part of an entry that is being applied. */

@@ -109,10 +109,12 @@ export class ServiceClient {
 
   /** The same new status for most instances of all services, as after a network failure or its end. */
   #statusChange(services: readonly Service[]): Command {
-    const status = this.#random.chance(0.5) ? 1 : this.#random.chance(0.9) ? 0 : null;
+    const status = this.#random.chance(0.5) ? "passing" : this.#random.chance(0.9) ? "critical" : "unknown";
     const isAffected = (): boolean => this.#random.chance(0.7);
     const changes = services.flatMap(({ name: service, node }) =>
-      node.filter(isAffected).map(({ id, definedIndex }) => ({ service, id, definedIndex, status }) as const),
+      node
+        .filter(isAffected)
+        .map(({ id, definedIndex }) => ({ service, id, check: "1", definedIndex, status }) as const),
     );
     return { type: "serviceStatus", changes };
   }

@@ -1,4 +1,4 @@
-import type { ChangeEvent, LogId, Service } from "@dister/types";
+import type { ChangeEvent, LogId, ServiceChange } from "@dister/types";
 import type { Process } from "../simulation/process.ts";
 import type { Invariant } from "./invariant.ts";
 
@@ -46,17 +46,32 @@ export class ChangeStreams implements Invariant {
 }
 
 function textOf(event: ChangeEvent): string {
-  if (event.type === "service") return `${event.logId} service ${event.name} ${serviceText(event.service)}`;
+  if (event.type === "service") return serviceText(event);
   if (event.type === "kv")
     return `${event.logId} ${event.key}=${event.record?.value ?? ""} v${event.record?.version ?? 0}`;
   return JSON.stringify(event);
 }
 
-function serviceText(service: Service | null): string {
-  if (service === null) return "removed";
-  const instances = service.node.map((one) => {
-    const { id, host, status, checked, mode, retained, definedIndex, statusChangedAtMs, failedAtMs } = one;
-    return [id, host, status, checked, mode, retained, definedIndex, statusChangedAtMs, failedAtMs].join(" ");
+/** The fields of a record are in another order after it was loaded. */
+function serviceText({ logId, name, service, instances }: ServiceChange): string {
+  const changed = instances.map(({ id, instance }) => {
+    if (instance === null) return `${id} removed`;
+    const { host, status, checked, mode, retained, definedIndex, statusChangedAtMs, failedAtMs, position } = instance;
+    const checks = instance.checkStates.map((check) => check.status);
+    return [
+      id,
+      host,
+      status,
+      checked,
+      mode,
+      retained,
+      definedIndex,
+      statusChangedAtMs,
+      failedAtMs,
+      position,
+      checks,
+    ].join(" ");
   });
-  return [service.definedIndex, service.modifyIndex, service.protectedMs, ...instances].join(", ");
+  const record = service === null ? ["removed"] : [service.definedIndex, service.modifyIndex, service.protectedMs];
+  return `${logId} service ${name} ${[...record, ...changed].join(", ")}`;
 }

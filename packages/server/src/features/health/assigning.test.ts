@@ -1,12 +1,12 @@
 import type { TtlReport } from "@dister/health";
+import { sleep } from "@dister/model";
 import { ManualClock, SeededRng } from "@dister/testing";
 import { type Command, type Member, membershipOf, NO_LOGGER, type NodeId, ROLE, type Service } from "@dister/types";
 import { afterEach, describe, expect, it } from "vitest";
 import { OneService } from "../../../test/one-service.ts";
 import { peersOver } from "../../../test/peers-over.ts";
-import { serviceOf } from "../../../test/service-of.ts";
+import { serviceOf, withState } from "../../../test/service-of.ts";
 import { HealthMonitor, type HealthOptions } from "./health-monitor.ts";
-import { PART_CHECKS, PART_MS } from "./parts.ts";
 
 let stop = (): void => {};
 afterEach(() => stop());
@@ -28,6 +28,8 @@ class Bench extends OneService {
   readonly clock = new ManualClock();
   readonly written: Command[] = [];
   readonly sent: unknown[] = [];
+  /** While it is busy, each slice has one step and takes a millisecond. */
+  readonly scheduler = { isBusy: false, next: () => sleep(this.clock, 1) };
   members: Member[];
   leader: NodeId | null = "A";
   stateVersion = 1;
@@ -64,6 +66,7 @@ class Bench extends OneService {
           logTimeMs: () => this.clock.nowMs(),
         },
         clock: this.clock,
+        scheduler: this.scheduler,
         rng: new SeededRng(1),
         logger: NO_LOGGER,
       },
@@ -118,22 +121,27 @@ describe("check assignment", () => {
     expect(bench.targets).toBe(0);
   });
 
-  it("many checks are started and stopped in parts, also if the leader changes in between", async () => {
+  it("many checks are started and stopped in slices, also if the leader changes in between", async () => {
     const node = Array.from({ length: 1_100 }, (_, n) => ({ ...tcp, id: `i${n}` }));
     const bench = new Bench(serviceOf({ name: "web", type: "tcp", node }), [member("A"), member("B")], {
       observers: 1,
     });
-    expect(bench.targets).toBe(PART_CHECKS);
-    bench.clock.advance(PART_MS);
+    bench.scheduler.isBusy = true;
+    bench.leader = "B";
+    bench.monitor.statusChanged();
+    await bench.clock.pass(99, 1);
+    expect(bench.targets).toBe(1_000);
     for (const [leader, targets] of [
+      ["A", 1_100],
       ["B", 0],
       ["A", 1_100],
     ] as const) {
       bench.leader = leader;
       bench.monitor.statusChanged();
-      await bench.pass(100);
+      await bench.clock.pass(1_100, 1);
       expect(bench.targets).toBe(targets);
     }
+    bench.scheduler.isBusy = false;
     bench.put({ ...serviceOf({ name: "web", type: "tcp", node: node.slice(0, 1) }), definedIndex: 2 });
     await bench.pass(500);
     expect(bench.targets).toBe(1);
@@ -212,7 +220,11 @@ describe("check assignment", () => {
 describe("ttl checks and leader changes", () => {
   const reporting = serviceOf(
     { name: "mailer", type: "ttl", node: [{ id: "m", host: "m", ttl: 10_000, interval: 1_000, fall: 1 }] },
-    { checked: true, status: 1 },
+    {
+      checked: true,
+      status: 1,
+      checkStates: [{ id: "1", status: "passing", output: "reported alive", statusChangedAtMs: 0, sinceMs: 0 }],
+    },
   );
 
   it("a new leader marks an application as critical only after a complete ttl without a report", async () => {
@@ -230,7 +242,7 @@ describe("ttl checks and leader changes", () => {
     await bench.pass(10_000);
     expect(bench.written).toEqual([]);
     await bench.pass(3_000);
-    expect(bench.written[0]).toMatchObject({ changes: [{ id: "m", status: 0 }] });
+    expect(bench.written[0]).toMatchObject({ changes: [{ id: "m", status: "critical" }] });
   });
 
   it("the ttl of an application continues from its last report on the next leader", async () => {
@@ -248,16 +260,21 @@ describe("ttl checks and leader changes", () => {
     await bench.pass(2_000);
     expect(bench.written).toEqual([]);
     await bench.pass(2_500);
-    expect(bench.written[0]).toMatchObject({ changes: [{ id: "m", status: 0 }] });
+    expect(bench.written[0]).toMatchObject({ changes: [{ id: "m", status: "critical" }] });
   });
 
   it("a new leader publishes a reported failure at once, before it has assigned all checks", async () => {
     const ttl = { host: "h.invalid", port: 1, ttl: 600_000, interval: 60_000, fall: 1 };
     const node = Array.from({ length: 1_000 }, (_, at) => ({ ...ttl, id: `m${at}` }));
     const bench = new Bench(serviceOf({ name: "mailer", type: "ttl", node }), [member("A")]);
+    for (const leader of ["B", "A"]) {
+      bench.scheduler.isBusy = leader === "A";
+      bench.leader = leader;
+      bench.monitor.statusChanged();
+    }
     bench.monitor.report([0, 1, 0].map((status) => ({ name: "mailer", id: "m999", status: status as 0 | 1 })));
     await bench.pass(200);
-    expect(bench.written[0]).toMatchObject({ changes: [{ id: "m999", status: 0 }] });
+    expect(bench.written[0]).toMatchObject({ changes: [{ id: "m999", status: "critical" }] });
   });
 
   it("a snapshot replaces the checks, and removes the reports of those that it lacks", async () => {
@@ -310,7 +327,10 @@ describe("published results", () => {
   const scripts = (more: object = {}) =>
     serviceOf({ name: "job", type: "custom", node: [{ ...script, ...more }] }, { checked: true, status: 1 });
   const three = ["A", "B", "C"].map((id) => member(id));
-  const DEAD = { type: "serviceStatus", changes: [{ service: "job", id: "a", definedIndex: 1, status: 0 }] };
+  const DEAD = {
+    type: "serviceStatus",
+    changes: [{ service: "job", id: "a", check: "1", definedIndex: 1, status: "critical", output: expect.any(String) }],
+  };
 
   it("a known result is published when a removal of servers turns its observers into a majority", async () => {
     const bench = new Bench(scripts({ fall: 1 }), three);
@@ -342,11 +362,9 @@ describe("published results", () => {
   it("a new leader does not publish an outdated status from its state", async () => {
     const bench = new Bench(scripts({ fall: 2 }), three, { observers: 1, dampingMs: 0 });
     // The previous leader published it; this one applies it after its election.
-    const node = bench.service.node.map((one) => ({
-      ...one,
-      status: 0 as const,
-      statusChangedAtMs: bench.clock.wallMs(),
-    }));
+    const node = bench.service.node.map((one) =>
+      withState(one, { status: 0, statusChangedAtMs: bench.clock.wallMs() }),
+    );
     bench.put({ ...bench.service, node });
     await bench.pass(60_000);
     expect(bench.written).toEqual([]);
@@ -356,7 +374,7 @@ describe("published results", () => {
     const node = { id: "m", host: "m", ttl: 60_000, interval: 1_000, rise: 3 };
     const mailer = serviceOf({ name: "mailer", type: "ttl", node: [node] }, { checked: true, status: 1 });
     const bench = new Bench(mailer, three, { observers: 1, dampingMs: 0 });
-    bench.put({ ...mailer, node: mailer.node.map((one) => ({ ...one, status: 0 as const, statusChangedAtMs: 1 })) });
+    bench.put({ ...mailer, node: mailer.node.map((one) => withState(one, { status: 0, statusChangedAtMs: 1 })) });
     bench.monitor.report([{ name: "mailer", id: "m", status: 1 }]);
     while (bench.written.length === 0) await bench.pass(50);
     expect(bench.monitor.checksOf(bench.service).instances[0]!.observers[0]!.checks).toBe(3);

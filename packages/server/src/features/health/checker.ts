@@ -11,8 +11,8 @@ import {
   sharedLookup,
   type TtlReports,
 } from "@dister/health";
-import type { Clock, Logger, Rng } from "@dister/types";
-import { type KnownCheck, publishedStatus } from "./instances.ts";
+import type { Clock, Logger, Rng, Status } from "@dister/types";
+import type { KnownCheck } from "./instances.ts";
 import type { ObserverReport } from "./observer-reports.ts";
 
 /** Settings for the checks of this node. */
@@ -69,20 +69,17 @@ export class Checker {
     );
   }
 
-  /**
-   * Replaces checks; those with an unchanged definition keep their counters.
-   * @param scope - the keys to replace.
-   */
-  update(checks: readonly KnownCheck[], scope: readonly string[]): void {
-    const targets = checks.map(targetOf);
-    for (const key of scope) this.#targets.delete(key);
-    for (const target of targets) this.#targets.set(target.key, target);
-    this.#scheduler.update(targets, scope);
+  /** Starts or updates a check. With an unchanged definition it keeps its counters. */
+  set(known: KnownCheck): void {
+    const target = targetOf(known);
+    this.#targets.set(known.key, target);
+    this.#scheduler.update([target], []);
+    // A check without a result continues from the published status.
+    this.#scheduler.setCurrentStatus(known.key, target.status);
   }
 
-  /** Sets the published status, from which checks without a result continue. */
-  setPublished({ key, instance }: KnownCheck): void {
-    this.#scheduler.setCurrentStatus(key, publishedStatus(instance));
+  delete(key: string): void {
+    if (this.#targets.delete(key)) this.#scheduler.update([], [key]);
   }
 
   checkNow(key: string): void {
@@ -131,7 +128,12 @@ function targetOf(known: KnownCheck): Target {
     fall: Number(definition.fall),
     jitter: definition.jitter === undefined ? undefined : Number(definition.jitter) / 100,
     isProcess: known.type === "custom",
-    status: publishedStatus(instance),
+    status: publishedStatus(known),
     known,
   };
+}
+
+function publishedStatus({ published: { status } }: KnownCheck): Status | null {
+  if (status === "unknown") return null;
+  return status === "critical" ? 0 : 1;
 }

@@ -1,8 +1,9 @@
+import { TurnScheduler } from "@dister/model";
 import { ManualClock } from "@dister/testing";
 import type { Command, NodeId, Service, Status, StatusChange } from "@dister/types";
 import { afterEach, describe, expect, it } from "vitest";
 import { LogLines } from "../../../test/log-lines.ts";
-import { serviceOf } from "../../../test/service-of.ts";
+import { changeOf, serviceOf, withState } from "../../../test/service-of.ts";
 import { HealthAggregator } from "./health-aggregator.ts";
 import { Instances } from "./instances.ts";
 import type { ObserverReport } from "./observer-reports.ts";
@@ -34,9 +35,10 @@ class Bench {
     const aggregator = new HealthAggregator(
       {
         self: "A",
-        state: { services: () => [this.service] },
+        state: { services: () => [this.service], service: () => this.service },
         gateway: { writeAsLeader: (command) => this.#write(command), logTimeMs: () => this.clock.nowMs() },
         clock: this.clock,
+        scheduler: new TurnScheduler(this.clock),
         logger: this.lines.logger,
         instances: this.instances,
         checker: { vote: (key) => this.own.get(key) },
@@ -70,15 +72,18 @@ class Bench {
       const change = command.changes.find(({ id }) => id === one.id);
       return change === undefined
         ? one
-        : { ...one, status: change.status ?? 0, statusChangedAtMs: this.clock.wallMs() };
+        : withState(one, { status: change.status === "critical" ? 0 : 1, statusChangedAtMs: this.clock.wallMs() });
     });
+    const change = changeOf(this.service, { ...this.service, node });
     this.service = { ...this.service, node };
-    for (const { key } of this.instances.update("web", this.service).changed) this.aggregator.schedule(key);
+    for (const key of this.instances.update(change)) this.aggregator.schedule(key);
     return { requestId: "r", logId: 1, changed: command.changes.length };
   }
 }
 
-const dead = (id: string): StatusChange[] => [{ service: "web", id, definedIndex: 1, status: 0 }];
+const dead = (id: string): StatusChange[] => [
+  { service: "web", id, check: "1", definedIndex: 1, status: "critical", output: expect.any(String) },
+];
 
 describe("HealthAggregator with three observers", () => {
   it("a result of only one observer is not published, even if it is the leader", async () => {
@@ -159,7 +164,7 @@ describe("HealthAggregator with three observers", () => {
     await bench.pass(1_000);
     expect(bench.writes).toEqual([]);
     bench.observers = ["A"];
-    bench.aggregator.assignmentChanged(["web/1"]);
+    bench.aggregator.assignmentChanged("web/1");
     await bench.pass(200);
     expect(bench.writes).toEqual([dead("1")]);
   });
@@ -172,7 +177,7 @@ describe("HealthAggregator with three observers", () => {
       ["A", "B", "C"],
     ]) {
       bench.observers = observers;
-      bench.aggregator.assignmentChanged(["web/1"]);
+      bench.aggregator.assignmentChanged("web/1");
     }
     bench.checkHere("1", 0);
     await bench.pass(1_000);
@@ -184,7 +189,7 @@ describe("HealthAggregator with three observers", () => {
     bench.observers = ["A", "B", "D"];
     bench.aggregator.record("C", [bench.vote("1", 0)]);
     bench.observers = ["A", "B", "C"];
-    bench.aggregator.assignmentChanged(["web/1"]);
+    bench.aggregator.assignmentChanged("web/1");
     bench.checkHere("1", 0);
     await bench.pass(1_000);
     expect(bench.writes).toEqual([]);
@@ -227,7 +232,7 @@ describe("HealthAggregator with another member that checks loopback addresses", 
   it("instances are critical after the removal of the checking member", async () => {
     const bench = new Bench(["1"]);
     bench.observers = [];
-    bench.aggregator.assignmentChanged(["web/1"]);
+    bench.aggregator.assignmentChanged("web/1");
     await bench.pass(200);
     expect(bench.writes).toEqual([dead("1")]);
   });
@@ -268,7 +273,10 @@ describe("HealthAggregator with a critical instance", () => {
     const bench = new Bench(["1"]);
     bench.observers = ["B"];
     const put = (failedAtMs: number): void => {
-      bench.service = { ...bench.service, node: bench.service.node.map((one) => ({ ...one, status: 0, failedAtMs })) };
+      bench.service = {
+        ...bench.service,
+        node: bench.service.node.map((one) => withState(one, { status: 0, failedAtMs })),
+      };
       bench.instances.load([bench.service]);
     };
     put(7);
@@ -290,5 +298,5 @@ it("a warning needs a majority of observers with a warning or a failure", async 
   expect(bench.writes).toEqual([]);
   bench.aggregator.record("C", [bench.vote("1", 0)]);
   await bench.pass(100);
-  expect(bench.writes[0]).toEqual([{ service: "web", id: "1", definedIndex: 1, status: 1, warning: true }]);
+  expect(bench.writes[0]).toEqual([{ ...dead("1")[0], status: "warning" }]);
 });

@@ -1,9 +1,18 @@
 import { isReachable } from "@dister/health";
 import type { PeerProgress } from "@dister/raft";
-import { type Clock, type Logger, type NodeId, type Service, STATUS, type Timer } from "@dister/types";
+import {
+  type Clock,
+  type Logger,
+  type NodeId,
+  type Scheduler,
+  type ServiceChange,
+  STATUS,
+  type StateReader,
+  type Timer,
+} from "@dister/types";
 import type { Gateway } from "../../gateway/gateway.ts";
 import type { Checker } from "./checker.ts";
-import { type Instances, instanceKeyOf, type KnownCheck, type KnownInstance } from "./instances.ts";
+import { type Instances, instanceKeyOf, type KnownCheck } from "./instances.ts";
 import { majorityStatus, type NamedReport, type ObserverReport, ObserverReports } from "./observer-reports.ts";
 import { ProtectionWatch } from "./protection-watch.ts";
 import { type Decision, StatusPublisher } from "./status-publisher.ts";
@@ -17,9 +26,10 @@ const REACHABLE_STATE_VERSION = 2;
 
 export interface HealthAggregatorParts {
   readonly self: NodeId;
-  readonly state: { services(): Service[] };
+  readonly state: Pick<StateReader, "service" | "services">;
   readonly gateway: Pick<Gateway, "writeAsLeader" | "logTimeMs">;
   readonly clock: Clock;
+  readonly scheduler: Scheduler;
   readonly logger: Logger;
   readonly instances: Instances;
   readonly checker: Pick<Checker, "vote">;
@@ -42,9 +52,9 @@ export class HealthAggregator {
 
   constructor(parts: HealthAggregatorParts, { dampingMs }: { dampingMs: number }) {
     this.#parts = parts;
-    const { gateway, clock, logger, instances, state } = parts;
-    const decide = (known: KnownInstance) => this.#decide(known);
-    this.#publisher = new StatusPublisher({ gateway, clock, logger, instances, decide }, dampingMs);
+    const { gateway, clock, scheduler, logger, instances, state } = parts;
+    const decide = (known: KnownCheck) => this.decisionOf(known);
+    this.#publisher = new StatusPublisher({ gateway, clock, scheduler, logger, instances, decide }, dampingMs);
     this.#protection = new ProtectionWatch({ state, gateway, clock, logger, recheck: (key) => this.schedule(key) });
     this.#timer = clock.setTimer(VOTES_EVERY_MS, () => this.#decideDue());
   }
@@ -54,19 +64,16 @@ export class HealthAggregator {
     this.#publisher.schedule(instanceKeyOf(key));
   }
 
-  serviceChanged(name: string, service: Service | null): void {
-    this.#protection.serviceChanged(name, service);
+  serviceChanged({ name, service }: ServiceChange): void {
+    this.#protection.serviceChanged(name, service && (this.#parts.state.service(name) ?? null));
   }
 
-  /** Call this with the keys of checks that have changed, or whose observers have. */
-  assignmentChanged(scope: readonly string[]): void {
-    const { instances, observersOf } = this.#parts;
-    this.#reports.keep((key) => {
-      const known = instances.check(key);
-      return known === undefined ? [] : observersOf(known);
-    }, scope);
+  /** Call this with the key of a check that has changed, or whose observers have. */
+  assignmentChanged(key: string): void {
+    const known = this.#parts.instances.check(key);
+    this.#reports.keep(key, known === undefined ? [] : this.#parts.observersOf(known));
     // The same reports can now be a majority.
-    for (const key of scope) this.schedule(key);
+    this.schedule(key);
   }
 
   /** @returns true if the observer should send all its reports, because the previous ones are not known here. */
@@ -102,15 +109,6 @@ export class HealthAggregator {
     return this.#reports.of(known, observers);
   }
 
-  /** The worst result of the checks of an instance; null without checks. */
-  #decide({ instance, checks }: KnownInstance): Decision | null {
-    const results = checks.map((check) => ({ id: check.definition.id, decision: this.decisionOf(check) }));
-    const [worst] = results.sort((a, b) => severityOf(b.decision) - severityOf(a.decision));
-    if (!worst?.decision) return null;
-    const { id, decision } = worst;
-    return instance.checks === undefined ? decision : { ...decision, output: `check ${id}: ${decision.output}` };
-  }
-
   /** Result of a check by the majority of its observers; null while undecided. */
   decisionOf(known: KnownCheck): Decision | null {
     const observers = this.#parts.observersOf(known);
@@ -123,9 +121,9 @@ export class HealthAggregator {
     const output = agreeing[0]?.[1].output ?? "";
     const answers = status === STATUS.alive ? [] : agreeing.filter(([, vote]) => isReachable(vote.output));
     const reachable = 2 * answers.length > observers.length && this.#parts.stateVersion() >= REACHABLE_STATE_VERSION;
-    if (observers.length === 1) return { status, output, reachable, warning };
     const state = warning ? "warning" : status === STATUS.alive ? "passing" : "critical";
-    return { status, output: `${output} (${state} for ${agreeing.length} of ${observers.length})`, reachable, warning };
+    const count = observers.length === 1 ? "" : ` (${state} for ${agreeing.length} of ${observers.length})`;
+    return { status: state, output: output + count, reachable };
   }
 
   /**
@@ -135,10 +133,10 @@ export class HealthAggregator {
   #uncheckedOf([observer, ...others]: readonly NodeId[]): Decision | null {
     if (others.length > 0) return null;
     if (observer === undefined) {
-      return { status: STATUS.dead, output: "the checking member was removed" };
+      return { status: "critical", output: "the checking member was removed" };
     }
     if (observer === this.#parts.self || !this.#silentPeers().has(observer)) return null;
-    return { status: STATUS.dead, output: `the checking member is down: ${observer}` };
+    return { status: "critical", output: `the checking member is down: ${observer}` };
   }
 
   #silentPeers(): ReadonlySet<NodeId> {
@@ -166,11 +164,4 @@ export class HealthAggregator {
       if (others.length === 0 && observer !== undefined && silent.has(observer)) this.schedule(known.key);
     }
   }
-}
-
-/** One failure decides, even while other checks have no result. A response proves that the network is not its cause. */
-function severityOf(decision: Decision | null): number {
-  if (decision === null) return 2;
-  if (decision.status === STATUS.dead) return decision.reachable ? 4 : 3;
-  return decision.warning ? 1 : 0;
 }

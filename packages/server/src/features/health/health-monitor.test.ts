@@ -1,10 +1,11 @@
+import { TurnScheduler } from "@dister/model";
 import { SeededRng } from "@dister/testing";
 import { type Command, type CommandOutcome, membershipOf, NO_LOGGER, type Service, STATUS } from "@dister/types";
 import { systemClock } from "@dister/types/system";
 import { afterEach, describe, expect, it, vi } from "vitest";
 import { OneService } from "../../../test/one-service.ts";
 import { peersOver } from "../../../test/peers-over.ts";
-import { serviceOf } from "../../../test/service-of.ts";
+import { serviceOf, withState } from "../../../test/service-of.ts";
 import { HealthMonitor, type HealthOptions } from "./health-monitor.ts";
 
 /** A service with one instance that counts as passing, on a loopback port without a listener. */
@@ -24,7 +25,7 @@ class Bench extends OneService {
   apply(): void {
     this.put({
       ...this.service,
-      node: this.service.node.map((one) => ({ ...one, status: STATUS.dead, statusChangedAtMs: 1 })),
+      node: this.service.node.map((one) => withState(one, { status: STATUS.dead, statusChangedAtMs: 1 })),
     });
   }
 
@@ -50,6 +51,7 @@ class Bench extends OneService {
           logTimeMs: () => 1,
         },
         clock: systemClock,
+        scheduler: new TurnScheduler(systemClock),
         rng: new SeededRng(1),
         logger: NO_LOGGER,
       },
@@ -62,7 +64,10 @@ class Bench extends OneService {
 }
 
 const done: CommandOutcome = { logId: 60_000, changed: 1 };
-const DEAD = { type: "serviceStatus", changes: [{ service: "gone", id: "a", definedIndex: 5, status: STATUS.dead }] };
+const DEAD = {
+  type: "serviceStatus",
+  changes: [{ service: "gone", id: "a", check: "1", definedIndex: 5, status: "critical", output: expect.any(String) }],
+};
 
 describe("HealthMonitor", () => {
   it("a decision is written once, even if it is repeated during the write", async () => {
@@ -115,7 +120,10 @@ describe("HealthMonitor", () => {
       const bench = new Bench(serviceOf({ name: "gone", type: "custom", node }, state));
       bench.monitor(async () => done, { custom });
       await vi.waitFor(() => expect(bench.written.length).toBeGreaterThan(0), 10_000);
-      expect(bench.written[0]).toEqual({ ...DEAD, changes: [{ ...DEAD.changes[0], status: after }] });
+      expect(bench.written[0]).toEqual({
+        ...DEAD,
+        changes: [{ ...DEAD.changes[0], status: after === STATUS.alive ? "passing" : "critical" }],
+      });
     },
   );
 });

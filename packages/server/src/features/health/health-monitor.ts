@@ -1,4 +1,4 @@
-import { type TtlReport, TtlReports } from "@dister/health";
+import { TtlReports } from "@dister/health";
 import { viewInstance } from "@dister/model";
 import type { CoreStatus } from "@dister/raft";
 import {
@@ -11,7 +11,9 @@ import {
   NO_MEMBERSHIP,
   type NodeId,
   type Rng,
+  type Scheduler,
   type Service,
+  type ServiceChange,
   type ServiceChecks,
   type StateReader,
   stateVersionOf,
@@ -28,11 +30,11 @@ import { HealthAggregator, VOTES_EVERY_MS } from "./health-aggregator.ts";
 import { Instances, instanceKey, type KnownCheck } from "./instances.ts";
 import { meanLatencyMs, type ObserverReport } from "./observer-reports.ts";
 import { isRanked, isSamePool, type ObserverPool, observersOf, poolOf } from "./observers.ts";
-import { nextPart, PART_CHECKS, PART_MS } from "./parts.ts";
+import { nextPart } from "./parts.ts";
 import { ReportSender } from "./report-sender.ts";
 
-/** Time in which new and removed instances are batched, in milliseconds. */
-const REDEFINE_MS = 50;
+/** Reports of applications in one call: with the longest keys and texts, far below the size of a frame. */
+const FORWARDED_REPORTS = 250;
 
 /** Settings for the health checks of services. */
 export interface HealthOptions extends CheckerOptions {
@@ -59,6 +61,7 @@ export interface HealthParts {
   readonly gateway: Pick<Gateway, "writeAsLeader" | "logTimeMs">;
   readonly peers: Peers;
   readonly clock: Clock;
+  readonly scheduler: Scheduler;
   readonly rng: Rng;
   readonly logger: Logger;
 }
@@ -79,10 +82,9 @@ export class HealthMonitor {
   /** Cached observers per check key. They are the same for all checks with one key. */
   readonly #ranked = new Map<string, readonly NodeId[]>();
   readonly #stopListening: (() => void)[] = [];
-  #reassigning: Timer | null = null;
-  #redefining: Timer | null = null;
-  /** Keys of the added, changed, and removed checks of the next batch. */
-  readonly #redefined = new Set<string>();
+  /** Keys of the checks that must be started, updated, or stopped. */
+  readonly #unassigned = new Set<string>();
+  #isAssigning = false;
   /** Set while this node is the leader. */
   #forwarding: Timer | null = null;
   #stopped = false;
@@ -104,13 +106,12 @@ export class HealthMonitor {
     this.#instances.load(state.services());
     this.#stopListening.push(
       state.onChange((event) => {
-        if (event.type === "service") this.#serviceChanged(event.name, event.service);
+        if (event.type === "service") this.#serviceChanged(event);
       }),
       state.onReset(() => {
         this.#instances.load(state.services());
         this.#ranked.clear();
-        this.#redefine([...this.#checker.keys(), ...this.#reports.keys()]);
-        this.#reassignLater(this.#instances.checks());
+        void this.#reassign([...this.#checker.keys(), ...this.#reports.keys(), ...this.#checkKeys()]);
       }),
     );
     this.statusChanged();
@@ -119,9 +120,9 @@ export class HealthMonitor {
   stop(): void {
     this.#stopped = true;
     for (const end of this.#stopListening) end();
-    this.#reassigning?.cancel();
-    this.#redefining?.cancel();
+    this.#unassigned.clear();
     this.#forwarding?.cancel();
+    this.#forwarding = null;
     this.#sender.stop();
     this.#aggregator?.stop();
     this.#aggregator = null;
@@ -140,7 +141,7 @@ export class HealthMonitor {
     const sameMembers = isSamePool(before, this.#pool);
     if (before.leader === leader && sameMembers) return;
     if (!sameMembers) this.#ranked.clear();
-    this.#reassign();
+    void this.#reassign(this.#checkKeys());
     if (before.leader !== leader) this.#sender.sendAll();
   }
 
@@ -161,22 +162,25 @@ export class HealthMonitor {
   }
 
   /**
-   * Records reports of applications about themselves, all or none. A new status is checked at once.
+   * Records reports of applications about themselves, all or none. A new status or text is checked at once.
    * @throws DisterError `DISTER_ERR_NOT_LEADER`, `DISTER_ERR_SERVICE_NOT_FOUND`, or `DISTER_ERR_INVALID` if it is not
    *   an instance of type `ttl`.
    */
   report(reports: readonly ServiceReport[]): void {
-    this.#leader();
+    const aggregator = this.#leader();
     const all = reports.map((report, position): TtlChange => {
       const { status, output = "" } = report;
       return [this.#reportedKey(report, position), status === "warning" ? status : status === 1, output];
     });
     const changes = all.filter((report) => this.#reports.report(...report));
+    // A new text can be due now.
+    for (const [key] of all) aggregator.schedule(key);
     if (changes.length === 0) return;
-    const keys = [...new Set(changes.map(([key]) => key))];
-    // A new leader may not have reached these checks yet.
-    this.#assign(keys);
-    for (const key of keys) this.#checker.checkNow(key);
+    for (const key of new Set(changes.map(([key]) => key))) {
+      // A new leader may not have reached this check yet.
+      this.#assign(key);
+      this.#checker.checkNow(key);
+    }
     this.#broadcast("health.ttlChanges", changes);
   }
 
@@ -221,13 +225,14 @@ export class HealthMonitor {
     this.#aggregator?.stop();
     this.#aggregator = null;
     this.#forwarding?.cancel();
+    this.#forwarding = null;
     if (!leads) return this.#reports.pause();
     this.#reports.resume();
-    this.#forward();
-    const { self, raft, state, gateway, clock, logger } = this.#parts;
+    void this.#forward();
+    const { self, raft, state, gateway, clock, scheduler, logger } = this.#parts;
     this.#aggregator = new HealthAggregator(
       {
-        ...{ self, state, gateway, clock, logger, instances: this.#instances, checker: this.#checker },
+        ...{ self, state, gateway, clock, scheduler, logger, instances: this.#instances, checker: this.#checker },
         observersOf: (known) => this.#observersOf(known),
         peers: () => raft.status().progress,
         stateVersion: () => stateVersionOf(raft.status().membership),
@@ -237,15 +242,20 @@ export class HealthMonitor {
   }
 
   /** Sends the reports of applications to all other members periodically; the next call compensates for lost ones. */
-  #forward(rest?: Iterator<TtlReport>): void {
-    const all = rest ?? this.#reports.all();
-    const reports = nextPart(all);
-    const isLast = reports.length < PART_CHECKS;
-    const { clock } = this.#parts;
-    this.#forwarding = isLast
-      ? clock.setTimer(VOTES_EVERY_MS, () => this.#forward())
-      : clock.setTimer(PART_MS, () => this.#forward(all));
-    if (reports.length > 0 || rest !== undefined) this.#broadcast("health.ttlReports", { reports, isLast });
+  async #forward(): Promise<void> {
+    const { clock, scheduler } = this.#parts;
+    const timer = clock.setTimer(VOTES_EVERY_MS, () => void this.#forward());
+    this.#forwarding = timer;
+    const all = this.#reports.all();
+    let reports = nextPart(all, FORWARDED_REPORTS);
+    if (reports.length === 0) return;
+    while (reports.length === FORWARDED_REPORTS) {
+      this.#broadcast("health.ttlReports", { reports, isLast: false });
+      if (scheduler.isBusy) await scheduler.next();
+      if (this.#forwarding !== timer) return;
+      reports = nextPart(all, FORWARDED_REPORTS);
+    }
+    this.#broadcast("health.ttlReports", { reports, isLast: true });
   }
 
   #broadcast<N extends "health.ttlReports" | "health.ttlChanges">(name: N, reports: PeerRequest<N>): void {
@@ -256,54 +266,36 @@ export class HealthMonitor {
     }
   }
 
-  #serviceChanged(name: string, service: Service | null): void {
-    const { redefined, changed, replaced = [] } = this.#instances.update(name, service);
-    for (const known of changed) {
-      if (!redefined) for (const check of known.checks) this.#checker.setPublished(check);
-      this.#aggregator?.schedule(known.key);
+  #serviceChanged(change: ServiceChange): void {
+    void this.#reassign(this.#instances.update(change));
+    this.#aggregator?.serviceChanged(change);
+  }
+
+  #checkKeys(): string[] {
+    return Array.from(this.#instances.checks(), ({ key }) => key);
+  }
+
+  async #reassign(keys: Iterable<string>): Promise<void> {
+    for (const key of keys) this.#unassigned.add(key);
+    if (this.#isAssigning) return;
+    this.#isAssigning = true;
+    const { scheduler } = this.#parts;
+    for (const key of this.#unassigned) {
+      this.#unassigned.delete(key);
+      this.#assign(key);
+      if (scheduler.isBusy) await scheduler.next();
     }
-    this.#aggregator?.serviceChanged(name, service);
-    if (redefined) this.#redefine([...replaced, ...changed].flatMap(({ checks }) => checks.map(({ key }) => key)));
+    this.#isAssigning = false;
   }
 
-  #redefine(keys: Iterable<string>, delayMs = REDEFINE_MS): void {
-    for (const key of keys) this.#redefined.add(key);
-    this.#redefining ??= this.#parts.clock.setTimer(delayMs, () => {
-      this.#redefining = null;
-      const part = nextPart(this.#redefined.keys());
-      for (const key of part) {
-        this.#redefined.delete(key);
-        if (this.#instances.check(key) === undefined) this.#ranked.delete(key);
-      }
-      this.#assign(part);
-      if (this.#redefined.size > 0) this.#redefine([], PART_MS);
-    });
-  }
-
-  /** Assigns all checks after a change of the leader or the observers. */
-  #reassign(rest: Iterator<KnownCheck> = this.#instances.checks()): void {
-    this.#reassigning?.cancel();
-    const keys = nextPart(rest).map(({ key }) => key);
-    this.#assign(keys);
-    if (keys.length === PART_CHECKS) this.#reassignLater(rest);
-  }
-
-  #reassignLater(rest: Iterator<KnownCheck>): void {
-    this.#reassigning?.cancel();
-    this.#reassigning = this.#parts.clock.setTimer(PART_MS, () => this.#reassign(rest));
-  }
-
-  /** Starts and stops these checks according to the current assignment. */
-  #assign(keys: readonly string[]): void {
-    const checks = keys.map((key) => this.#instances.check(key)).filter((known) => known !== undefined);
-    const own = checks.filter((known) => this.#observersOf(known).includes(this.#parts.self));
-    this.#checker.update(own, keys);
-    this.#reports.keep((key) => this.#isReported(key), keys);
-    this.#aggregator?.assignmentChanged(keys);
-  }
-
-  #isReported(key: string): boolean {
-    return this.#instances.check(key)?.type === "ttl";
+  /** Starts, updates, or stops a check according to the current assignment. */
+  #assign(key: string): void {
+    const known = this.#instances.check(key);
+    if (known === undefined) this.#ranked.delete(key);
+    if (known !== undefined && this.#observersOf(known).includes(this.#parts.self)) this.#checker.set(known);
+    else this.#checker.delete(key);
+    if (known?.type !== "ttl") this.#reports.delete(key);
+    this.#aggregator?.assignmentChanged(key);
   }
 
   #observersOf(known: KnownCheck): readonly NodeId[] {
@@ -359,11 +351,16 @@ function resultsOf(check: KnownCheck, aggregator: HealthAggregator): CheckResult
     const latencyMs = vote.latencyMs === null ? null : Math.round(vote.latencyMs * 1_000) / 1_000;
     return { node, state: resultState(vote), output: vote.output, latencyMs, checks: vote.checks };
   });
-  return { id: check.definition.id, type: check.type, state: resultState(aggregator.decisionOf(check)), observers };
+  return {
+    id: check.definition.id,
+    type: check.type,
+    state: aggregator.decisionOf(check)?.status ?? "unknown",
+    observers,
+  };
 }
 
-function resultState(result: Pick<ObserverReport, "status" | "warning"> | null): CheckResults["state"] {
-  if (result === null || result.status === null) return "unknown";
+function resultState(result: ObserverReport): CheckResults["state"] {
+  if (result.status === null) return "unknown";
   if (result.warning) return "warning";
   return result.status === 0 ? "critical" : "passing";
 }

@@ -1,8 +1,8 @@
 import { ManualClock, SeededRng } from "@dister/testing";
 import type { Service, ServiceInstance } from "@dister/types";
 import { describe, expect, it } from "vitest";
-import { serviceOf } from "../../../test/service-of.ts";
-import { Instances, type KnownInstance } from "./instances.ts";
+import { changeOf, serviceOf } from "../../../test/service-of.ts";
+import { Instances, type KnownCheck } from "./instances.ts";
 
 /** A service with instances on these ports, which are also their ids. */
 function web(ports: readonly number[], definedIndex: number, name = "web"): Service {
@@ -14,38 +14,24 @@ function withResult(service: Service, id: string, result: Partial<ServiceInstanc
   return { ...service, node: service.node.map((one) => (one.id === id ? { ...one, checked: true, ...result } : one)) };
 }
 
-const sorted = (instances: Instances): Omit<KnownInstance, "changedMs">[] =>
-  [...instances.all()].map(({ changedMs: _changedMs, ...known }) => known).sort((a, b) => (a.key < b.key ? -1 : 1));
+const sorted = (instances: Instances): KnownCheck[] => [...instances.checks()].sort((a, b) => (a.key < b.key ? -1 : 1));
 
 describe("Instances", () => {
-  it("a status change affects one instance, and a new definition all instances of the service", () => {
+  it("a change affects the checks that its instances had or have", () => {
     const instances = new Instances(new ManualClock());
+    const update = (previous: Service | null, service: Service | null) => [
+      ...instances.update(changeOf(previous, service)),
+    ];
     const first = web([1, 2, 3], 5);
-    expect(instances.update("web", first)).toMatchObject({ redefined: true });
+    expect(update(null, first)).toEqual(["web/1", "web/2", "web/3"]);
     const second = withResult(first, "2", { status: 1, statusChangedAtMs: 9 });
-    const { redefined, changed } = instances.update("web", second);
-    expect([redefined, changed.map(({ key }) => key)]).toEqual([false, ["web/2"]]);
+    expect(update(first, second)).toEqual(["web/2"]);
     expect(instances.get("web/2")!.instance).toBe(second.node[1]);
-    expect(instances.update("web", web([3, 4], 6))).toMatchObject({ redefined: true });
+    const third = web([3, 4], 6);
+    expect(update(second, third)).toEqual(["web/3", "web/4", "web/1", "web/2"]);
     expect(sorted(instances).map(({ key }) => key)).toEqual(["web/3", "web/4"]);
-    expect(instances.update("web", null)).toMatchObject({
-      redefined: true,
-      changed: [],
-      replaced: expect.arrayContaining([expect.objectContaining({ service: "web" })]),
-    });
+    expect(update(third, null)).toEqual(["web/3", "web/4"]);
     expect(sorted(instances)).toEqual([]);
-  });
-
-  it("services that were not used since the load can be read, changed, and removed during an iteration", () => {
-    const instances = new Instances(new ManualClock());
-    instances.load(["a", "b", "c", "d", "e"].map((name) => web([1], 5, name)));
-    expect(instances.get("d/1")?.service).toBe("d");
-    const all = instances.all();
-    expect(all.next().value).toMatchObject({ key: "d/1" });
-    expect(instances.get("a/1")?.service).toBe("a");
-    expect(instances.update("b", null).replaced).toMatchObject([{ key: "b/1" }]);
-    instances.update("c", web([1], 6, "c"));
-    expect([...all].map(({ key }) => key)).toEqual(["a/1", "c/1", "e/1"]);
   });
 
   it("the instances after any changes equal those of a fresh load", () => {
@@ -73,7 +59,7 @@ describe("Instances", () => {
             withResult(old, id, { status, statusChangedAtMs: clock.wallMs(), retained: rng.next() < 0.1 }),
           );
         }
-        followed.update(name, services.get(name) ?? null);
+        followed.update(changeOf(old ?? null, services.get(name) ?? null));
         if (below(20) === 0) followed.load([...services.values()]);
         const fresh = new Instances(clock);
         fresh.load([...services.values()]);
@@ -98,12 +84,12 @@ describe("KnownInstance.changedMs", () => {
     expect(instances.get("web/1")!.changedMs).toBe(Number.NEGATIVE_INFINITY);
     clock.advance(1_000);
     const passing = withResult(service, "1", since(clock, -3_600_000));
-    instances.update("web", passing);
+    instances.update(changeOf(null, passing));
     expect(instances.get("web/1")!.changedMs).toBe(1_000);
     clock.advance(1_000);
-    instances.update("web", withResult(passing, "1", { mode: "draining" }));
+    instances.update(changeOf(null, withResult(passing, "1", { mode: "draining" })));
     expect(instances.get("web/1")!.changedMs).toBe(1_000);
-    instances.update("web", { ...withResult(passing, "1", { priority: "7" }), definedIndex: 6 });
+    instances.update(changeOf(null, { ...withResult(passing, "1", { priority: "7" }), definedIndex: 6 }));
     expect(instances.get("web/1")!.changedMs).toBe(1_000);
   });
 
@@ -111,9 +97,9 @@ describe("KnownInstance.changedMs", () => {
     const clock = new ManualClock();
     const instances = new Instances(clock);
     const service = web([1], 5);
-    instances.update("web", withResult(service, "1", { status: 1, statusChangedAtMs: 7 }));
+    instances.update(changeOf(null, withResult(service, "1", { status: 1, statusChangedAtMs: 7 })));
     clock.advance(500);
-    instances.update("web", withResult(service, "1", { status: 0, statusChangedAtMs: 7 }));
+    instances.update(changeOf(null, withResult(service, "1", { status: 0, statusChangedAtMs: 7 })));
     expect(instances.get("web/1")!.changedMs).toBe(500);
   });
 

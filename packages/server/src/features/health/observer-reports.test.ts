@@ -66,9 +66,9 @@ describe("ObserverReports", () => {
 
   it("the reports of a former observer are removed", () => {
     const reports = reportsOf(1, 1, 0);
-    reports.keep(() => ["A", "B"], [known().key]);
+    reports.keep(known().key, ["A", "B"]);
     expect(reports.of(known(), of(3)).map(([id]) => id)).toEqual(["A", "B"]);
-    reports.keep(() => [], [known().key]);
+    reports.keep(known().key, []);
     expect(reports.of(known(), of(3))).toEqual([]);
   });
 });

@@ -20,17 +20,13 @@ export class ObserverReports {
 
   /**
    * Removes the reports of former observers: they may be outdated when the instance is assigned to them again.
-   * @param observersOf - empty for a removed instance.
-   * @param scope - the keys whose observers can have changed.
+   * @param observers - empty for a removed check.
    */
-  keep(observersOf: (key: string) => readonly NodeId[], scope: readonly string[]): void {
-    for (const key of scope) {
-      const votes = this.#votes.get(key);
-      if (votes === undefined) continue;
-      const observers = observersOf(key);
-      for (const observer of votes.keys()) if (!observers.includes(observer)) votes.delete(observer);
-      if (votes.size === 0) this.#votes.delete(key);
-    }
+  keep(key: string, observers: readonly NodeId[]): void {
+    const votes = this.#votes.get(key);
+    if (votes === undefined) return;
+    for (const observer of votes.keys()) if (!observers.includes(observer)) votes.delete(observer);
+    if (votes.size === 0) this.#votes.delete(key);
   }
 
   /** Reports of the given observers about the current definition of an instance, in their order. */

@@ -9,7 +9,7 @@ const COALESCE_MS = 20;
 /** Time to the next call after one with too many reports, and after a failed one, in milliseconds. */
 const MORE_MS = 20;
 const RETRY_MS = 500;
-/** Maximum number of reports in one call. More than a part, because each call waits for its reply. */
+/** Maximum number of reports in one call. */
 const VOTES_MAX = 1_000;
 /** Time after which all reports are repeated, for latencies and outputs, in milliseconds. */
 const ALL_EVERY_MS = 5 * VOTES_EVERY_MS;

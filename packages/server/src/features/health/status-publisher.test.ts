@@ -1,3 +1,4 @@
+import { TurnScheduler } from "@dister/model";
 import { encodeCommand } from "@dister/store";
 import { ManualClock, SeededRng } from "@dister/testing";
 import {
@@ -10,10 +11,9 @@ import {
 } from "@dister/types";
 import { afterEach, describe, expect, it } from "vitest";
 import { LogLines } from "../../../test/log-lines.ts";
-import { serviceOf } from "../../../test/service-of.ts";
+import { changeOf, serviceOf, withState } from "../../../test/service-of.ts";
 import { Instances, instanceKey } from "./instances.ts";
-import { PART_CHECKS } from "./parts.ts";
-import { StatusPublisher } from "./status-publisher.ts";
+import { StatusPublisher, WRITE_INSTANCES } from "./status-publisher.ts";
 
 const DAMPING_MS = 5_000;
 
@@ -47,11 +47,12 @@ class Bench {
       {
         gateway: { writeAsLeader: (command) => this.#write(command) },
         clock: this.clock,
+        scheduler: new TurnScheduler(this.clock),
         logger: this.lines.logger,
         instances,
         decide: ({ key }) => {
           const status = this.found.get(key) ?? null;
-          return status === null ? null : { status, output: `output ${status}` };
+          return status === null ? null : { status: status === 1 ? "passing" : "critical", output: `output ${status}` };
         },
       },
       DAMPING_MS,
@@ -90,16 +91,20 @@ class Bench {
     const statusChangedAtMs = this.clock.wallMs();
     const node = this.service.node.map((one): ServiceInstance => {
       const change = byId.get(one.id);
-      if (change === undefined || change.definedIndex !== one.definedIndex || change.status === null) return one;
-      if (one.checked && one.status === change.status) return one;
+      if (change === undefined || change.definedIndex !== one.definedIndex) return one;
+      const status = change.status === "critical" ? 0 : 1;
+      if (one.checked && one.status === status) return one;
       // An unknown instance counts as critical.
-      if (one.status !== change.status) {
-        this.published.push({ atMs: this.clock.nowMs(), id: one.id, status: change.status });
-      }
-      return { ...one, checked: true, status: change.status, statusChangedAtMs, sinceMs: statusChangedAtMs };
+      if (one.status !== status) this.published.push({ atMs: this.clock.nowMs(), id: one.id, status });
+      return withState(one, { checked: true, status, statusChangedAtMs, sinceMs: statusChangedAtMs });
     });
-    this.service = { ...this.service, node };
-    for (const { key } of this.instances.update("web", this.service).changed) this.publisher.schedule(key);
+    for (const key of this.put({ ...this.service, node })) this.publisher.schedule(key);
+  }
+
+  put(service: Service): Iterable<string> {
+    const change = changeOf(this.service, service);
+    this.service = service;
+    return this.instances.update(change);
   }
 }
 
@@ -110,7 +115,9 @@ describe("StatusPublisher", () => {
     bench.find("b", 1);
     bench.find("c", null);
     await bench.pass(1_000);
-    expect(bench.writes).toEqual([[{ service: "web", id: "a", definedIndex: 1, status: 0 }]]);
+    expect(bench.writes).toEqual([
+      [{ service: "web", id: "a", check: "1", definedIndex: 1, status: "critical", output: "output 0" }],
+    ]);
   });
 
   it("simultaneous changes are written together, up to the size of a part", async () => {
@@ -121,7 +128,7 @@ describe("StatusPublisher", () => {
       if (nth % 100 === 50) await bench.pass(5, 5);
     }
     await bench.pass(200);
-    expect(bench.writes.map(({ length }) => length)).toEqual([PART_CHECKS, 300 - PART_CHECKS]);
+    expect(bench.writes.map(({ length }) => length)).toEqual([WRITE_INSTANCES, 300 - WRITE_INSTANCES]);
   });
 
   it("a first result is published at once, also after a redefinition", async () => {
@@ -129,11 +136,12 @@ describe("StatusPublisher", () => {
     bench.find("a", 1);
     await bench.pass(30);
     expect(bench.status("a")).toBe(1);
-    bench.service = { ...bench.service, definedIndex: 9, node: [{ ...bench.service.node[0]!, definedIndex: 9 }] };
-    bench.instances.update("web", bench.service);
+    bench.put({ ...bench.service, definedIndex: 9, node: [{ ...bench.service.node[0]!, definedIndex: 9 }] });
     bench.find("a", 0);
     await bench.pass(130);
-    expect(bench.writes.at(-1)).toEqual([{ service: "web", id: "a", definedIndex: 9, status: 0 }]);
+    expect(bench.writes.at(-1)).toEqual([
+      { service: "web", id: "a", check: "1", definedIndex: 9, status: "critical", output: "output 0" },
+    ]);
   });
 
   it("a first result without a status change starts no damping window", async () => {
@@ -240,14 +248,14 @@ describe("StatusPublisher", () => {
       type: "tcp",
       node: ids.slice(LIMITS.serviceNodesMax).map((id) => ({ id, host: "h", port: 1 })),
     });
-    bench.instances.update("more", more);
+    bench.instances.update(changeOf(null, more));
     for (const id of all) bench.find(id, 1);
     for (const { id } of more.node) {
       bench.found.set(instanceKey("more", id), 0);
       bench.publisher.schedule(instanceKey("more", id));
     }
     await bench.pass(1_000, 10);
-    expect(Math.max(...bench.writes.map(({ length }) => length))).toBeLessThanOrEqual(PART_CHECKS);
+    expect(Math.max(...bench.writes.map(({ length }) => length))).toBeLessThanOrEqual(WRITE_INSTANCES);
     expect(new Set(bench.writes.flat().map(({ service, id }) => `${service}/${id}`)).size).toBe(ids.length);
     expect(bench.published).toHaveLength(all.length);
   });
@@ -257,9 +265,14 @@ describe("StatusPublisher", () => {
       service: "s".repeat(128),
       id: "字".repeat(LIMITS.instanceIdCharsMax),
       definedIndex: 2 ** 40,
-      status: 1 as const,
+      check: "字".repeat(LIMITS.instanceIdCharsMax),
+      status: "passing" as const,
+      output: "字".repeat(LIMITS.checkOutputCharsMax),
     };
-    const command: Command = { type: "serviceStatus", changes: Array.from({ length: PART_CHECKS }, () => change) };
+    const command: Command = {
+      type: "serviceStatus",
+      changes: Array.from({ length: WRITE_INSTANCES * LIMITS.instanceChecksMax }, () => change),
+    };
     const bytes = encodeCommand({ requestId: "r".repeat(128), timeMs: 1_700_000_000_000, wallMs: 0, command });
     expect(bytes.length).toBeLessThan(LIMITS.entryPayloadBytesMax);
   });
@@ -276,7 +289,7 @@ describe("StatusPublisher", () => {
   it("decisions about removed instances are dropped", async () => {
     const bench = new Bench(["a"]);
     bench.find("a", 1);
-    bench.instances.update("web", null);
+    bench.instances.update(changeOf(bench.service, null));
     await bench.pass(1_000);
     expect([bench.writes, bench.clock.pending]).toEqual([[], 0]);
   });

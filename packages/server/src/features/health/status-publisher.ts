@@ -1,7 +1,17 @@
-import type { Clock, Logger, ServiceInstance, Status, StatusChange, Timer } from "@dister/types";
+import { worstStatus } from "@dister/model";
+import {
+  CHECK_STATUSES,
+  type CheckStatus,
+  type Clock,
+  LIMITS,
+  type Logger,
+  type Scheduler,
+  type ServiceInstance,
+  type StatusChange,
+  type Timer,
+} from "@dister/types";
 import type { Gateway } from "../../gateway/gateway.ts";
-import { type Instances, type KnownInstance, publishedStatus } from "./instances.ts";
-import { nextPart, PART_CHECKS, PART_MS } from "./parts.ts";
+import type { Instances, KnownCheck, KnownInstance } from "./instances.ts";
 
 /** Time in which decisions are batched, in milliseconds. */
 const COALESCE_MS = 20;
@@ -9,44 +19,51 @@ const COALESCE_MS = 20;
  * Time between two attempts for decisions that are not published yet, in milliseconds: damped, or lost with a proposal.
  */
 const AGAIN_MS = 100;
+/** Minimum time between two writes for an instance that only change the text of a report, which can differ every time. */
+const REPORT_TEXT_MS = 60_000;
+/** Start of the output of a report. It differs from the status while `rise` or `fall` is not reached. */
+const REPORTED = Object.freeze({ passing: "reported alive", warning: "reported a warning", critical: "reported dead" });
+/** Instances in one write. With all their checks and the longest names and outputs, they fit into an entry. */
+export const WRITE_INSTANCES = 250;
 
-/** A status to publish and its reason. */
+/** The status of a check and its reason. */
 export interface Decision {
-  readonly status: Status;
-  /** For the log line. */
+  readonly status: Exclude<CheckStatus, "unknown">;
   readonly output: string;
-  /** The instance is critical but reachable, so that protection does not retain it. */
+  /** The check is critical but its target is reachable, so that protection does not retain the instance. */
   readonly reachable?: boolean;
-  /** The instance is in use, but a check has a warning. */
-  readonly warning?: boolean;
 }
 
 export interface PublisherParts {
   readonly gateway: Pick<Gateway, "writeAsLeader">;
   readonly clock: Clock;
+  readonly scheduler: Scheduler;
   readonly logger: Logger;
   readonly instances: Pick<Instances, "get">;
-  /** Current status of an instance by its checks; null while undecided. */
-  readonly decide: (known: KnownInstance) => Decision | null;
+  /** Null while undecided. */
+  readonly decide: (check: KnownCheck) => Decision | null;
 }
 
-/** A written decision with a possibly unknown outcome. */
-interface Written extends Decision {
-  readonly definedIndex: number;
+/** A check with its decision or, while there is none, with its published status. */
+interface Result extends Omit<Decision, "status"> {
+  readonly status: CheckStatus;
+  readonly check: KnownCheck;
 }
 
 /**
- * Replicates decisions on the leader: only changes of the published status, at most one per instance and damping
- * window, and simultaneous ones in one write. Lost and damped decisions are evaluated again until they are published or
- * obsolete.
+ * Replicates decisions on the leader: only changes, those of one instance together, and simultaneous ones in one write. The
+ * status of an instance changes at most once per damping window. Changes of its checks that do not affect that status have a
+ * window of their own. Lost and damped decisions are evaluated again until they are published or obsolete.
  */
 export class StatusPublisher {
   readonly #parts: PublisherParts;
   readonly #dampingMs: number;
   /** Keys of instances to evaluate. */
   readonly #open = new Set<string>();
-  /** Last written decision per instance that is not logged yet. */
-  readonly #pending = new Map<string, Written>();
+  /** The result that decides the last written status of an instance, until that is logged. */
+  readonly #pending = new Map<string, Result>();
+  /** Time of the last write for an instance that did not affect its status. */
+  readonly #minorWriteMs = new Map<string, number>();
   #timer: Timer | null = null;
   #stopped = false;
 
@@ -66,89 +83,114 @@ export class StatusPublisher {
     this.#timer?.cancel();
   }
 
-  #plan(ms: number, rest?: Iterator<string>): void {
+  #plan(ms: number): void {
     if (this.#stopped || this.#timer !== null) return;
-    this.#timer = this.#parts.clock.setTimer(ms, () => void this.#publish(rest));
+    this.#timer = this.#parts.clock.setTimer(ms, () => void this.#publish());
   }
 
-  /** A part fits into one entry, even with the longest names. */
-  async #publish(rest: Iterator<string> = [...this.#open].values()): Promise<void> {
-    const { gateway, logger } = this.#parts;
-    const keys = nextPart(rest);
-    const changes = this.#due(keys);
-    if (changes.length > 0) {
-      await gateway.writeAsLeader({ type: "serviceStatus", changes }).catch((error: unknown) => {
-        // A failed change starts no damping window, and the next evaluation by this or the next leader repeats it.
-        if (!this.#stopped) logger.warn("cannot replicate a status change, retrying", { error });
-      });
+  async #publish(): Promise<void> {
+    const { scheduler } = this.#parts;
+    const due: StatusChange[][] = [];
+    for (const key of [...this.#open]) {
+      if (scheduler.isBusy) await scheduler.next();
+      const changes = this.#evaluate(key);
+      if (changes.length > 0) due.push(changes);
+      if (due.length === WRITE_INSTANCES) await this.#write(due.splice(0).flat());
+      if (this.#stopped) return;
     }
+    if (due.length > 0) await this.#write(due.flat());
     this.#timer = null;
-    if (keys.length === PART_CHECKS) this.#plan(PART_MS, rest);
-    else if (this.#open.size > 0) this.#plan(AGAIN_MS);
+    if (this.#open.size > 0) this.#plan(AGAIN_MS);
   }
 
-  #due(keys: readonly string[]): StatusChange[] {
-    const changes: StatusChange[] = [];
-    for (const key of keys) {
-      const known = this.#parts.instances.get(key);
-      if (known === undefined) this.#pending.delete(key);
-      else this.#report(known);
-      const decision = known === undefined ? null : this.#parts.decide(known);
-      if (known === undefined || decision === null || isPublished(decision, known.instance)) {
-        this.#open.delete(key);
-        continue;
-      }
-      if (this.#isDamped(known)) continue;
-      const { service, instance } = known;
-      const { id, definedIndex } = instance;
-      const { status, reachable, warning } = decision;
-      if (!hasResult(instance, decision)) this.#pending.set(key, { ...decision, definedIndex });
-      changes.push({
-        service,
-        id,
-        definedIndex,
-        status,
-        ...(reachable ? { reachable } : {}),
-        ...(warning && { warning }),
-      });
+  async #write(changes: readonly StatusChange[]): Promise<void> {
+    const { gateway, logger } = this.#parts;
+    await gateway.writeAsLeader({ type: "serviceStatus", changes }).catch((error: unknown) => {
+      // The next evaluation by this or the next leader repeats it.
+      if (!this.#stopped) logger.warn("cannot replicate a status change, retrying", { error });
+    });
+  }
+
+  /** Returns the changes of an instance that are due. */
+  #evaluate(key: string): StatusChange[] {
+    const { instances, clock } = this.#parts;
+    const known = instances.get(key);
+    if (known === undefined) {
+      for (const byKey of [this.#open, this.#pending, this.#minorWriteMs]) byKey.delete(key);
+      return [];
     }
-    return changes;
+    this.#logPublished(known);
+    const results = this.#results(known);
+    const minorAgeMs = clock.nowMs() - (this.#minorWriteMs.get(key) ?? Number.NEGATIVE_INFINITY);
+    const changed = results.filter((one) => isChange(one) || (minorAgeMs >= REPORT_TEXT_MS && hasNewText(one)));
+    if (changed.length === 0) {
+      this.#open.delete(key);
+      return [];
+    }
+    const status = worstStatus(results);
+    if (status !== "unknown" && status !== publishedStatus(known.instance)) {
+      // The window starts when this node applies a change, whichever leader made it, and not with a failed write.
+      if (clock.nowMs() - known.changedMs < this.#dampingMs) return [];
+      this.#pending.set(key, results[0]!);
+    } else if (changed.every(({ check }) => check.published.status !== "unknown")) {
+      if (minorAgeMs < this.#dampingMs) return [];
+      this.#minorWriteMs.set(key, clock.nowMs());
+    }
+    return changed.map((result) => statusChange(known, result));
   }
 
-  /**
-   * The window starts when this node applies a change, whichever leader made it. A redefined instance starts without a
-   * window.
-   */
-  #isDamped({ changedMs }: KnownInstance): boolean {
-    return this.#parts.clock.nowMs() - changedMs < this.#dampingMs;
+  /** The worst first: applied in this order, they give the instance no status in between. */
+  #results({ checks }: KnownInstance): Result[] {
+    const results = checks.map((check) => ({ ...(this.#parts.decide(check) ?? check.published), check }));
+    return results.sort((a, b) => CHECK_STATUSES.indexOf(b.status) - CHECK_STATUSES.indexOf(a.status));
   }
 
   /** Logs each change once after it is published: a write can fail, or succeed with an unknown outcome. */
-  #report({ key, service, instance }: KnownInstance): void {
+  #logPublished({ key, service, instance }: KnownInstance): void {
     const written = this.#pending.get(key);
     if (written === undefined) return;
-    const { definedIndex, status, output, warning } = written;
-    if (definedIndex === instance.definedIndex && !hasResult(instance, written)) return;
+    const { check, status, output } = written;
+    const isRedefined = check.instance.definedIndex !== instance.definedIndex;
+    if (!isRedefined && status !== publishedStatus(instance)) return;
     this.#pending.delete(key);
-    if (definedIndex !== instance.definedIndex) return;
+    if (isRedefined) return;
     this.#parts.logger.info("instance changed", {
       service,
       instance: instance.id,
-      status,
-      ...(warning && { warning }),
-      output,
+      status: instance.status,
+      ...(instance.warning && { warning: true }),
+      output: instance.checks === undefined ? output : `check ${check.definition.id}: ${output}`,
     });
   }
 }
 
-/**
- * True if the decision is published. Protection can retain an instance that was unreachable when it failed; this must
- * end when it is reachable.
- */
-function isPublished(decision: Decision, instance: ServiceInstance): boolean {
-  return hasResult(instance, decision) && !(decision.reachable && instance.failedAtMs > 0);
+/** Protection can retain an instance that was unreachable when it failed; this must end when it is reachable. */
+function isChange({ check, status, reachable = false }: Result): boolean {
+  return status !== check.published.status || (reachable && check.instance.failedAtMs > 0);
 }
 
-function hasResult(instance: ServiceInstance, { status, warning = false }: Decision): boolean {
-  return status === publishedStatus(instance) && warning === (instance.warning ?? false);
+/** Whether an application has reported the same status with another text. */
+function hasNewText({ check, status, output }: Result): boolean {
+  return status !== "unknown" && output.startsWith(REPORTED[status]) && output !== check.published.output;
+}
+
+function publishedStatus({ checked, status, warning }: ServiceInstance): CheckStatus {
+  if (!checked) return "unknown";
+  if (warning) return "warning";
+  return status === 1 ? "passing" : "critical";
+}
+
+function statusChange(
+  { service, instance }: KnownInstance,
+  { check, status, output, reachable }: Result,
+): StatusChange {
+  return {
+    service,
+    id: instance.id,
+    check: check.definition.id,
+    definedIndex: instance.definedIndex,
+    status,
+    output: output.slice(0, LIMITS.checkOutputCharsMax).toWellFormed(),
+    ...(reachable && { reachable }),
+  };
 }

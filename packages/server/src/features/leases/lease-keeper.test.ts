@@ -18,7 +18,7 @@ it("a lease whose end has an unknown outcome is not renewed, and its end is writ
       leases: () => [LEASE].values(),
       leaseKeyCount: () => 0,
       locks: () => [],
-      service: () => undefined,
+      instance: () => undefined,
       onChange: () => () => {},
       onReset: () => () => {},
     },

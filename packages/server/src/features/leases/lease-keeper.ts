@@ -1,3 +1,4 @@
+import { isDependencyMet } from "@dister/model";
 import type { CoreStatus } from "@dister/raft";
 import {
   type Clock,
@@ -26,7 +27,7 @@ export interface LeaseKeeperParts {
   readonly raft: { status(): Pick<CoreStatus, "role" | "membership"> };
   readonly state: Pick<
     StateReader,
-    "lease" | "leases" | "leaseKeyCount" | "locks" | "service" | "onChange" | "onReset"
+    "lease" | "leases" | "leaseKeyCount" | "locks" | "instance" | "onChange" | "onReset"
   >;
   readonly gateway: Pick<Gateway, "writeAsLeader" | "logTimeMs">;
   readonly peers: Pick<Peers, "atLeader">;
@@ -145,9 +146,7 @@ export class LeaseKeeper {
   #endIfOrphaned({ id, member, instances = [] }: Lease): void {
     const { raft, state } = this.#parts;
     const hasMember = member === undefined || raft.status().membership.members.some((one) => one.id === member);
-    const hasInstances = instances.every((name) =>
-      state.service(name.service)?.node.some((one) => one.id === name.id && (one.status === 1 || one.retained)),
-    );
+    const hasInstances = instances.every((one) => isDependencyMet(one, state.instance(one)));
     if (!hasMember || !hasInstances) this.#expire(id, OVER);
   }
 

@@ -26,7 +26,7 @@ export function memberServiceReads(state: StateReader, reads: Reads): ServiceRea
     },
     onServiceChanged(listener) {
       state.onChange((event) => {
-        if (event.type === "service") listener(event.name, event.service);
+        if (event.type === "service") listener(event.name, event.service && (state.service(event.name) ?? null));
       });
     },
   };

@@ -1,6 +1,9 @@
+import { viewService } from "@dister/model";
 import { encodeCommand, openStore } from "@dister/store";
-import { ManualClock } from "@dister/testing";
+import { ManualClock, SeededRng } from "@dister/testing";
+import type { Command, ServiceView, WatchEvent } from "@dister/types";
 import { ENTRY_KIND, LIMITS, NO_LOGGER } from "@dister/types";
+import { ServiceConfigSchema } from "@dister/types/schemas";
 import { expect, onTestFinished, test } from "vitest";
 import type { MemberState } from "../../cluster/member-state.ts";
 import { MemberWatches } from "./member-watches.ts";
@@ -13,13 +16,13 @@ async function open() {
   const clock = new ManualClock();
   const member = { services: { raft: { leader: "a" } } } as MemberState;
   const reads = { ready: () => undefined, applied: async () => undefined };
-  const write = async (keys: readonly string[]): Promise<void> => {
+  const apply = async (command: Command): Promise<void> => {
     const index = state.applied().index + 1;
-    const command = { type: "kvSet", pairs: keys.map((key) => [key, ""] as const) } as const;
     const payload = encodeCommand({ requestId: `r${index}`, timeMs: 0, wallMs: 0, command });
     await state.apply([{ index, term: 1, r: 0, kind: ENTRY_KIND.command, payload }]);
   };
-  return { state, clock, write, watches: new MemberWatches({ state, clock, member, reads }) };
+  const write = (keys: readonly string[]) => apply({ type: "kvSet", pairs: keys.map((key) => [key, ""]) });
+  return { state, clock, apply, write, watches: new MemberWatches({ state, clock, member, reads }) };
 }
 
 const busyKeys = (length: number): string[] => Array.from({ length }, (_, at) => `busy/${at}`);
@@ -36,4 +39,39 @@ test("a watch finds a change that follows thousands of changes of other keys", a
   const { state, write, watches } = await open();
   for (const keys of [busyKeys(2_000), busyKeys(2_000), ["quiet"]]) await write(keys);
   expect(await watches.changes(QUIET, 0, 0)).toMatchObject({ events: [{ key: "quiet" }], logid: state.appliedLogId() });
+});
+
+test("a watch gets each earlier version of a service as it was, from any position", async () => {
+  const { state, apply, watches } = await open();
+  const rng = new SeededRng(3);
+  const pick = <T>(values: readonly T[]): T => values[Math.floor(rng.next() * values.length)]!;
+  const views = new Map<string, ServiceView | null>();
+  const expected: WatchEvent[] = [];
+  for (let step = 0; step < 200; step++) {
+    const [name, id] = [pick(["a", "b"]), pick(["1", "2", "3", "4"])];
+    const ids = pick([[id], ["4", "3", "2", "1"], ["2", "4", "1"]]);
+    const services = [
+      ServiceConfigSchema.parse({ name, type: "tcp", node: ids.map((id) => ({ id, host: "h", port: step + 1 })) }),
+    ];
+    const { definedIndex = 0 } = state.instance({ service: name, id }) ?? {};
+    const status = pick(["passing", "critical"] as const);
+    await apply(
+      pick<Command>([
+        { type: "serviceSet", services },
+        { type: "instanceSet", services },
+        { type: "instanceDelete", instances: [{ service: name, id }] },
+        { type: "serviceStatus", changes: [{ service: name, id, check: "1", definedIndex, status }] },
+        { type: "serviceDelete", names: step % 3 === 0 ? [name] : [] },
+      ]),
+    );
+    if (state.serviceLogId() < state.appliedLogId()) continue;
+    const stored = state.service(name);
+    const service = stored === undefined ? null : viewService(stored);
+    expected.push({ type: "service", name, service, previous: views.get(name) ?? null, logid: state.appliedLogId() });
+    views.set(name, service);
+  }
+  for (const at of [0, 1, 50, expected.length - 2]) {
+    const changes = await watches.changes({ target: { type: "services" }, previous: true }, expected[at]!.logid, 0);
+    expect(changes).toEqual({ compacted: false, events: expected.slice(at + 1), logid: state.appliedLogId() });
+  }
 });

@@ -3,7 +3,6 @@ import type {
   ChangeEvent,
   Clock,
   LogId,
-  Service,
   StateReader,
   WatchChanges,
   WatchEvent,
@@ -15,7 +14,8 @@ import type { WaitingRead } from "@dister/types/api";
 import type { MemberState } from "../../cluster/member-state.ts";
 import type { Call } from "../../dispatch/call.ts";
 import type { Reads } from "../../gateway/reads.ts";
-import { isWatched, isWatchedKey, putEvent, watchEventOf, watchEventsOf } from "./watch-events.ts";
+import { ServiceReplay } from "./service-replay.ts";
+import { isWatched, isWatchedKey, putEvent, serviceEvents, watchEventOf, watchEventsOf } from "./watch-events.ts";
 
 /** Changes that are searched at once. */
 const SEARCHED_MAX = 1_000;
@@ -23,6 +23,7 @@ const PAGE_KEYS = 500;
 const PAGE_INSTANCES = 200;
 /** Characters of values after which the other changes are returned later. */
 const CHARS_MAX = 512 * 1024;
+const INSTANCE_CHARS = 200;
 
 interface MemberWatchesParts {
   readonly state: StateReader;
@@ -136,6 +137,7 @@ export class MemberWatches {
   #since(query: WatchQuery, from: LogId): WatchChanges {
     const { state } = this.#parts;
     const events: WatchEvent[] = [];
+    const replay = new ServiceReplay(state, from);
     let logid = from;
     let chars = 0;
     for (;;) {
@@ -146,8 +148,9 @@ export class MemberWatches {
         if (chars > CHARS_MAX && events.length > 0 && event.logId > logid) return { compacted: false, events, logid };
         logid = event.logId;
         if (!isWatched(query.target, event)) continue;
-        events.push(...watchEventsOf(event, query));
-        chars += charsOf(event, query);
+        const found = watchEventsOf(event, query, replay);
+        events.push(...found);
+        chars += charsOf(event, found[0], query);
       }
       logid = changes.throughLogId;
       if (events.length > 0 || logid === start) return { compacted: false, events, logid };
@@ -155,15 +158,12 @@ export class MemberWatches {
   }
 }
 
-/** Approximate size of a change; for instances, the work of finding the changed ones. */
-function charsOf(event: ChangeEvent, { previous, instances }: WatchQuery): number {
-  if (event.type === "service") return ((event.service ?? event.previous)?.node.length ?? 0) * (instances ? 10 : 200);
+/** Approximate size of the events for a change, of which this is the first. */
+function charsOf(event: ChangeEvent, first: WatchEvent | undefined, { previous }: WatchQuery): number {
+  if (event.type === "service") {
+    const whole = first?.type === "service" ? first.service?.node : undefined;
+    return Math.max(event.instances.length, whole?.length ?? 0) * INSTANCE_CHARS;
+  }
   if (event.type !== "kv") return 0;
   return (event.record?.value.length ?? 0) + (previous ? (event.previous?.value.length ?? 0) : 0);
-}
-
-/** A service as a part of the current state. */
-function serviceEvents(service: Service, logId: LogId, query: WatchQuery): WatchEvent[] {
-  const event = { type: "service", logId, name: service.name, service, previous: null } as const;
-  return watchEventsOf(event, { ...query, previous: false });
 }

@@ -1,16 +1,18 @@
 import { isDeepStrictEqual } from "node:util";
-import { instancesNotIn, viewInstance, viewService } from "@dister/model";
+import { viewInstance, viewService } from "@dister/model";
 import type {
   ChangeEvent,
   KvRecord,
   Lock,
   LockView,
   LogId,
-  ServiceInstance,
+  Service,
+  ServiceChange,
   WatchEvent,
   WatchQuery,
   WatchTarget,
 } from "@dister/types";
+import type { ServiceReplay } from "./service-replay.ts";
 
 type WatchedEvent = Exclude<ChangeEvent, { type: "lease" }>;
 
@@ -35,28 +37,33 @@ export function isWatchedKey(target: WatchTarget, key: string): boolean {
 }
 
 /** The events that a watch receives for a change. */
-export function watchEventsOf(event: WatchedEvent, { previous, instances }: WatchQuery): WatchEvent[] {
-  return instances && event.type === "service" ? instanceEvents(event, previous) : [watchEventOf(event, previous)];
+export function watchEventsOf(event: WatchedEvent, query: WatchQuery, replay: ServiceReplay): WatchEvent[] {
+  if (event.type !== "service") return [watchEventOf(event, query.previous)];
+  if (query.instances) return instanceEvents(event, query.previous);
+  const { service, previous } = replay.next(event);
+  const more = query.previous ? { previous: previous && viewService(previous) } : {};
+  return [{ type: "service", name: event.name, service: service && viewService(service), ...more, logid: event.logId }];
+}
+
+/** A service as a part of the current state. */
+export function serviceEvents(service: Service, logid: LogId, { instances }: WatchQuery): WatchEvent[] {
+  const { name, node } = service;
+  if (!instances) return [{ type: "service", name, service: viewService(service), logid }];
+  return node.map((one) => ({ type: "instance", name, id: one.id, instance: viewInstance(one), logid }));
 }
 
 /** An event for each instance that differs in replies. */
-function instanceEvents(event: Extract<ChangeEvent, { type: "service" }>, withPrevious: boolean): WatchEvent[] {
-  const { name, logId: logid } = event;
-  const before = byId(instancesNotIn(event.previous, event.service));
-  const after = byId(instancesNotIn(event.service, event.previous));
-  return [...new Set([...after.keys(), ...before.keys()])].flatMap((id): WatchEvent[] => {
-    const [previous = null, instance = null] = [before.get(id), after.get(id)].map((one) => one && viewInstance(one));
+function instanceEvents({ name, logId: logid, instances }: ServiceChange, withPrevious: boolean): WatchEvent[] {
+  return instances.flatMap((change): WatchEvent[] => {
+    const instance = change.instance && viewInstance(change.instance);
+    const previous = change.previous && viewInstance(change.previous);
     if (isDeepStrictEqual(previous, instance)) return [];
-    return [{ type: "instance", name, id, instance, ...(withPrevious && { previous }), logid }];
+    return [{ type: "instance", name, id: change.id, instance, ...(withPrevious && { previous }), logid }];
   });
 }
 
-function byId(instances: readonly ServiceInstance[]): Map<string, ServiceInstance> {
-  return new Map(instances.map((one) => [one.id, one]));
-}
-
 /** Converts a change for people and programs. */
-export function watchEventOf(event: WatchedEvent, withPrevious = false): WatchEvent {
+export function watchEventOf(event: Exclude<WatchedEvent, ServiceChange>, withPrevious = false): WatchEvent {
   const { logId: logid } = event;
   switch (event.type) {
     case "kv": {
@@ -64,11 +71,6 @@ export function watchEventOf(event: WatchedEvent, withPrevious = false): WatchEv
       const more = withPrevious ? { previous } : {};
       if (record !== null) return putEvent(record, logid, more);
       return { type: event.isExpiry ? "expire" : "delete", key, ...more, logid };
-    }
-    case "service": {
-      const { name, service, previous } = event;
-      const more = withPrevious ? { previous: previous && viewService(previous) } : {};
-      return { type: "service", name, service: service && viewService(service), ...more, logid };
     }
     case "lock":
       return { type: "lock", name: event.name, lock: event.lock && viewLock(event.lock), logid };

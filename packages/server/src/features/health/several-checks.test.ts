@@ -1,0 +1,91 @@
+import { TurnScheduler } from "@dister/model";
+import { encodeCommand, openStore } from "@dister/store";
+import { ManualClock } from "@dister/testing";
+import { type Command, ENTRY_KIND, NO_LOGGER } from "@dister/types";
+import { ServiceConfigSchema } from "@dister/types/schemas";
+import { expect, onTestFinished, test } from "vitest";
+import { Instances } from "./instances.ts";
+import { type Decision, StatusPublisher } from "./status-publisher.ts";
+
+const DAMPING_MS = 5_000;
+
+/** A publisher on a real state machine, and an instance whose checks `a` and `b` have been passing for a long time. */
+async function open() {
+  const state = await openStore({ components: { logger: NO_LOGGER }, options: { path: ":memory:" } });
+  const clock = new ManualClock();
+  const writeAsLeader = async (command: Command) => {
+    const index = state.applied().index + 1;
+    const payload = encodeCommand({ requestId: `r${index}`, timeMs: clock.nowMs(), wallMs: 1, command });
+    return (await state.apply([{ index, term: 1, r: 0, kind: ENTRY_KIND.command, payload }]))[0]!;
+  };
+  const instances = new Instances(clock);
+  const decisions = new Map<string, Decision>();
+  const publisher = new StatusPublisher(
+    {
+      gateway: { writeAsLeader },
+      clock,
+      scheduler: new TurnScheduler(clock),
+      logger: NO_LOGGER,
+      instances,
+      decide: ({ definition }) => decisions.get(definition.id) ?? null,
+    },
+    DAMPING_MS,
+  );
+  onTestFinished(() => {
+    publisher.stop();
+    return state.close();
+  });
+  state.onChange((event) => event.type === "service" && instances.update(event));
+  const checks = ["a", "b"].map((id) => ({ id, type: "ttl", ttl: 1_000 }));
+  const service = ServiceConfigSchema.parse({ name: "web", node: [{ id: "i", host: "h", checks }] });
+  await writeAsLeader({ type: "serviceSet", services: [service] });
+  const instance = () => state.instance({ service: "web", id: "i" })!;
+  const pass = (ms: number) => clock.pass(ms, 100);
+  /** Returns the published statuses of both checks a moment later. */
+  const find = async (found: Record<string, Decision["status"]>, output = "") => {
+    for (const [id, status] of Object.entries(found)) decisions.set(id, { status, output });
+    publisher.schedule("web/i");
+    await pass(300);
+    return instance()
+      .checkStates.map(({ status }) => status)
+      .join();
+  };
+  await find({ a: "passing", b: "passing" });
+  await pass(DAMPING_MS);
+  return { find, pass, instance };
+}
+
+test("changes of a check that do not affect its instance have a damping window of their own", async () => {
+  const { find, pass } = await open();
+  expect(await find({ a: "critical" })).toBe("critical,passing");
+  expect(await find({ b: "critical" })).toBe("critical,critical");
+  expect(await find({ b: "passing" })).toBe("critical,critical");
+  await pass(DAMPING_MS);
+  expect(await find({})).toBe("critical,passing");
+  expect(await find({ a: "passing" })).toBe("passing,passing");
+});
+
+test("an instance stays critical without a new time when one check recovers and another fails", async () => {
+  const { find, pass, instance } = await open();
+  await find({ a: "critical" });
+  const { statusChangedAtMs } = instance();
+  await pass(DAMPING_MS);
+  expect(await find({ a: "passing", b: "critical" })).toBe("passing,critical");
+  expect(instance()).toMatchObject({ status: 0, statusChangedAtMs });
+});
+
+test("a new text of a report is published at most once a minute, and never delays a status", async () => {
+  const { find, pass, instance } = await open();
+  const outputAfter = async (output: string) => {
+    await find({ a: "passing" }, output);
+    return instance().checkStates[0]!.output;
+  };
+  // Neither a probe, nor a failure before `fall` is reached.
+  for (const output of ["status 204", "reported dead"]) expect(await outputAfter(output)).toBe("");
+  expect(await outputAfter("reported alive: 1")).toBe("reported alive: 1");
+  await pass(50_000);
+  expect(await outputAfter("reported alive: 2")).toBe("reported alive: 1");
+  await pass(10_000);
+  expect(await outputAfter("reported alive: 3")).toBe("reported alive: 3");
+  expect(await find({ a: "critical" })).toBe("critical,passing");
+});

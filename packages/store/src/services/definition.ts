@@ -1,0 +1,86 @@
+import {
+  INSTANCE_STATE_FIELDS,
+  type InstanceConfig,
+  LIMITS,
+  type ServiceInstance,
+  type ServiceSettings,
+  type ServiceType,
+} from "@dister/types";
+import { InvalidValue } from "../codec/bytes.ts";
+import { type Codec, convert, refine, text } from "../codec/codec.ts";
+import { type Fields, nullable, optional, struct } from "../codec/composite.ts";
+import { NAME } from "../core/fields.ts";
+
+type ProtectSettings = Exclude<ServiceSettings["protect"], "off" | undefined>;
+
+const STATE_FIELDS: ReadonlySet<string> = new Set(INSTANCE_STATE_FIELDS);
+
+const NUMBER_TEXT = optional(text(1, 15));
+
+/** The settings of a service, in commands and in its row. */
+export const SETTINGS: Fields<ServiceSettings> = {
+  name: refine(NAME, (name) => {
+    if (name.includes("/")) throw new InvalidValue(name, "a name without a slash");
+  }),
+  type: optional(NAME as Codec<ServiceType>),
+  protect: optional(
+    convert(nullable(struct<ProtectSettings>({ percent: NUMBER_TEXT, window: NUMBER_TEXT, limit: NUMBER_TEXT })), {
+      pack: (protect: ProtectSettings | "off") => (protect === "off" ? null : protect),
+      unpack: (protect) => protect ?? "off",
+    }),
+  ),
+  slowstart: NUMBER_TEXT,
+  forget: NUMBER_TEXT,
+};
+
+/** An instance as it was registered, in JSON, so that a new field of a check needs no new format. */
+export function stringifyDefinition(instance: ServiceInstance): string {
+  const definition: Record<string, unknown> = Object.create(null);
+  for (const field of Object.keys(instance) as (keyof ServiceInstance)[]) {
+    if (!STATE_FIELDS.has(field)) definition[field] = field === "status" ? 0 : instance[field];
+  }
+  return JSON.stringify(definition);
+}
+
+/**
+ * Decodes the definition of an instance. Validates only the shape on which applying depends: registrations are validated
+ * before the proposal, and another version of the software must not decide differently later.
+ * @throws InvalidValue
+ */
+export function parseDefinition(json: string): InstanceConfig {
+  let read: unknown;
+  try {
+    read = JSON.parse(json);
+  } catch {
+    throw new InvalidValue("text that is not valid JSON", "an instance");
+  }
+  if (!isDefinition(read)) throw new InvalidValue("invalid fields of an instance", "a valid definition");
+  if (JSON.stringify(read) !== json) throw new InvalidValue("other JSON", "the canonical form");
+  return read;
+}
+
+function isDefinition(read: unknown): read is InstanceConfig {
+  if (!isRecord(read) || (read["status"] !== 0 && read["status"] !== 1)) return false;
+  const { id, status: _status, tags, meta, checks = [], ...texts } = read;
+  // These names are reserved for the state of an instance.
+  if (!isId(id) || INSTANCE_STATE_FIELDS.some((field) => Object.hasOwn(texts, field))) return false;
+  if (tags !== undefined && !(Array.isArray(tags) && tags.every((tag) => typeof tag === "string"))) return false;
+  if (!Array.isArray(checks) || checks.length > LIMITS.instanceChecksMax || !checks.every(isCheck)) return false;
+  return (meta === undefined || isTexts(meta)) && isTexts(texts);
+}
+
+function isCheck(read: unknown): boolean {
+  return isTexts(read) && (read["id"] === undefined || isId(read["id"]));
+}
+
+function isId(read: unknown): boolean {
+  return typeof read === "string" && read.length > 0 && read.length <= LIMITS.instanceIdCharsMax && read.isWellFormed();
+}
+
+function isTexts(read: unknown): read is Record<string, string> {
+  return isRecord(read) && Object.values(read).every((value) => typeof value === "string");
+}
+
+function isRecord(read: unknown): read is Record<string, unknown> {
+  return typeof read === "object" && read !== null && !Array.isArray(read);
+}

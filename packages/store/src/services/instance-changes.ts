@@ -1,0 +1,155 @@
+import { nodeIdentity, SECRET_NODE_FIELDS, secretAudience, worstStatus } from "@dister/model";
+import {
+  type Check,
+  type CheckState,
+  checksOf,
+  type InstanceConfig,
+  type InstanceMode,
+  REDACTED,
+  type ServiceInstance,
+  type ServiceSettings,
+  type Status,
+  type StatusChange,
+  type Writers,
+} from "@dister/types";
+import { Rejection } from "../core/command.ts";
+
+/** The entry that causes a change. */
+export interface Cause {
+  readonly index: number;
+  /** Log time. */
+  readonly timeMs: number;
+  readonly wallMs: number;
+  /** Name of the token of the command. */
+  readonly caller: string | undefined;
+}
+
+/** What the registration of an instance depends on, besides its definition. */
+export interface InstanceContext {
+  readonly settings: ServiceSettings;
+  readonly position: number;
+  readonly old: ServiceInstance | undefined;
+  /** Type of the service before this registration. */
+  readonly oldType: ServiceSettings["type"];
+}
+
+/**
+ * Returns an instance after its registration. The state of its id, and of the ids of its checks, remains valid until the new
+ * checks have results.
+ * @throws Rejection `DISTER_ERR_INVALID` for a redacted secret without a stored one.
+ */
+export function registered(given: InstanceConfig, context: InstanceContext, cause: Cause): ServiceInstance {
+  const { settings, position, old, oldType } = context;
+  const config = withSecrets(given, context);
+  const checkStates = checksOf(settings, config).map(
+    ({ id }) => old?.checkStates.find((check) => check.id === id) ?? unknownCheck(id),
+  );
+  const isSame = old !== undefined && nodeIdentity(settings, config) === nodeIdentity({ type: oldType }, old);
+  const keepsStatus = old?.checked && checkStates.length > 0;
+  const instance: ServiceInstance = {
+    ...config,
+    ...(keepsStatus ? checkedStatus(old) : unchecked(config)),
+    checkStates,
+    position,
+    definedIndex: isSame ? old.definedIndex : cause.index,
+    mode: old?.mode ?? "active",
+    ...writersAfter(old, cause),
+  };
+  // An instance that registers again gets the time to pass its checks.
+  const restartsForget = keepsStatus && old.status === 0 && (given.forget ?? settings.forget) !== undefined;
+  return withDerivedStatus(restartsForget ? { ...instance, statusChangedAtMs: cause.timeMs } : instance, cause);
+}
+
+/** Returns an instance after a result of one of its checks; the same object if nothing changes. */
+export function withResult(old: ServiceInstance, change: StatusChange, cause: Cause): ServiceInstance {
+  const check = old.checkStates.find(({ id }) => id === change.check);
+  if (check === undefined || old.definedIndex !== change.definedIndex) return old;
+  const next = withDerivedStatus(withCheck(old, check, checkAfter(check, change, cause)), cause);
+  if (change.status === "unknown" && next.checked && next.checkStates.every(({ status }) => status === "unknown")) {
+    const { warning: _warning, ...rest } = next;
+    return { ...rest, ...unchecked(rest) };
+  }
+  return change.reachable && next.failedAtMs > 0 ? { ...next, failedAtMs: 0, retained: false } : next;
+}
+
+/** Returns an instance in a new mode; the same object if nothing changes. Protection only retains active instances. */
+export function withMode(old: ServiceInstance, mode: InstanceMode, { caller }: Cause): ServiceInstance {
+  if (old.mode === mode) return old;
+  const { author: _author, ...rest } = old;
+  return { ...rest, mode, retained: false, ...(caller && { author: caller }) };
+}
+
+/** The owner and the author of a service or an instance after its registration. */
+export function writersAfter(old: Writers | undefined, { caller }: Cause): Writers {
+  const owner = old?.owner ?? caller;
+  return { ...(owner && { owner }), ...(caller && { author: caller }) };
+}
+
+function checkAfter(old: CheckState, { status, output = "" }: StatusChange, cause: Cause): CheckState {
+  if (status === "unknown") return old.status === status ? old : unknownCheck(old.id);
+  if (status === old.status) return output === old.output ? old : { ...old, output };
+  return { id: old.id, status, statusChangedAtMs: cause.timeMs, sinceMs: cause.wallMs, output };
+}
+
+function withCheck(instance: ServiceInstance, old: CheckState, next: CheckState): ServiceInstance {
+  if (next === old) return instance;
+  return { ...instance, checkStates: instance.checkStates.map((check) => (check.id === old.id ? next : check)) };
+}
+
+/** Gives an instance the worst status of its checks. While that is unknown, it keeps the one that it has. */
+function withDerivedStatus(instance: ServiceInstance, cause: Cause): ServiceInstance {
+  const worst = worstStatus(instance.checkStates);
+  if (worst === "unknown") return instance;
+  const next = withStatus(instance, worst === "critical" ? 0 : 1, cause);
+  const { warning = false, ...rest } = next;
+  if (warning === (worst === "warning")) return next;
+  return warning ? rest : { ...rest, warning: true };
+}
+
+function withStatus(old: ServiceInstance, status: Status, { timeMs, wallMs }: Cause): ServiceInstance {
+  if (old.checked && old.status === status) return old;
+  // A failure of a draining instance, or of one in maintenance, does not count towards protection later.
+  const becameCritical = old.status === 1 && old.mode === "active";
+  const failedAtMs = status === 1 ? 0 : becameCritical ? timeMs : old.failedAtMs;
+  const retained = failedAtMs > 0 && old.retained;
+  return { ...old, status, checked: true, statusChangedAtMs: timeMs, sinceMs: wallMs, failedAtMs, retained };
+}
+
+function checkedStatus(instance: ServiceInstance) {
+  const { status, checked, statusChangedAtMs, sinceMs, failedAtMs, retained, warning } = instance;
+  return { status, checked, statusChangedAtMs, sinceMs, failedAtMs, retained, ...(warning && { warning }) };
+}
+
+function unchecked({ start, checks }: InstanceConfig) {
+  const status: Status = start === "passing" || (start === undefined && checks?.length === 0) ? 1 : 0;
+  return { status, checked: false, statusChangedAtMs: 0, sinceMs: 0, failedAtMs: 0, retained: false };
+}
+
+function unknownCheck(id: string): CheckState {
+  return { id, status: "unknown", statusChangedAtMs: 0, sinceMs: 0, output: "" };
+}
+
+/** Replaces the stars of a registered reply with the stored secret, but only if the secret has the same audience. */
+function withSecrets(given: InstanceConfig, { settings, old, oldType }: InstanceContext): InstanceConfig {
+  const audience = (check: Check, { member }: InstanceConfig) => secretAudience(check.type, { ...check, member });
+  const findStored = (check: Check): Check | undefined =>
+    old &&
+    checksOf({ type: oldType }, old).find(
+      (one) => one.id === check.id && audience(one, old) === audience(check, given),
+    );
+  const secrets = checksOf(settings, given).map((check) => {
+    const entries = SECRET_NODE_FIELDS.filter((field) => check[field] === REDACTED).map((field) => {
+      const stored = findStored(check)?.[field];
+      if (stored !== undefined) return [field, stored] as const;
+      const place = given.checks === undefined ? given.id : `${given.id}, check ${check.id}`;
+      throw new Rejection("DISTER_ERR_INVALID", {
+        field: `service ${settings.name}, instance ${place}, ${field}`,
+        got: REDACTED,
+        allowed: `the actual value: ${REDACTED} requires a stored value for the same id, address, and user`,
+      });
+    });
+    return Object.fromEntries(entries);
+  });
+  if (given.checks === undefined) return { ...given, ...secrets[0] };
+  return { ...given, checks: given.checks.map((check, at) => ({ ...check, ...secrets[at] })) };
+}

@@ -1,0 +1,138 @@
+import { LIMITS, type ServiceConfig, type ServiceInstance, type ServiceSettings } from "@dister/types";
+import { Rejection } from "../core/command.ts";
+import { stringifyDefinition } from "./definition.ts";
+import { registered, writersAfter } from "./instance-changes.ts";
+import { type Context, causeOf, ServiceEdit } from "./service-edit.ts";
+import type { StoredService } from "./stored-service.ts";
+
+/** Registers or replaces complete services; the last one of a name counts. @returns their number. */
+export function setServices(context: Context, services: readonly ServiceConfig[]): number {
+  const last = new Map(services.map((service) => [service.name, service]));
+  register(context, last.values(), { replacesAll: true });
+  return last.size;
+}
+
+/** Registers or replaces instances. @returns their number. */
+export function setInstances(context: Context, services: readonly ServiceConfig[]): number {
+  register(context, services, { replacesAll: false });
+  return services.reduce((sum, { node }) => sum + node.length, 0);
+}
+
+/** Checks all services before storing any, so that one rejection rejects the whole command. */
+function register(context: Context, services: Iterable<ServiceConfig>, options: { replacesAll: boolean }): void {
+  const byName = new Map<string, Registration>();
+  for (const given of services) {
+    const registration = byName.get(given.name) ?? new Registration(context, given.name, options);
+    byName.set(given.name, registration);
+    registration.add(given);
+  }
+  for (const registration of byName.values()) registration.assertLeases();
+  for (const registration of byName.values()) registration.store();
+}
+
+/** What one command registers for one service, before it is stored. */
+class Registration {
+  readonly #context: Context;
+  readonly #old: StoredService | undefined;
+  /** The service if its settings and its other instances remain. */
+  readonly #base: StoredService | undefined;
+  readonly #instances = new Map<string, { readonly instance: ServiceInstance; readonly bytes: number }>();
+  #settings: ServiceSettings;
+  #nextPosition: number;
+  #count: number;
+  #bytes: number;
+
+  constructor(context: Context, name: string, { replacesAll }: { replacesAll: boolean }) {
+    this.#context = context;
+    this.#old = context.state.services.get(name);
+    this.#base = replacesAll ? undefined : this.#old;
+    this.#settings = this.#base === undefined ? { name } : settingsOf(this.#base.record);
+    this.#nextPosition = this.#base?.record.nextPosition ?? 0;
+    this.#count = this.#base?.instances.size ?? 0;
+    this.#bytes = this.#base?.bytes ?? 0;
+  }
+
+  /** @throws Rejection for another type, a redacted secret without a stored one, and too many or too large instances. */
+  add({ node, ...given }: ServiceConfig): void {
+    const { name, type = this.#settings.type } = given;
+    if (type !== this.#settings.type && this.#usesType()) {
+      throw invalid(`service ${name}, type`, String(type), `${this.#settings.type}, as registered`);
+    }
+    const settings = { ...this.#settings, ...given };
+    const cause = causeOf(this.#context);
+    for (const config of node) {
+      const replaced = this.#replaced(config.id);
+      const old = replaced?.instance ?? this.#old?.instances.get(config.id);
+      const oldType = replaced === undefined ? this.#old?.record.type : this.#settings.type;
+      const position = replaced?.instance.position ?? this.#nextPosition++;
+      const instance = registered(config, { settings, position, old, oldType }, cause);
+      const bytes = Buffer.byteLength(stringifyDefinition(instance));
+      this.#instances.set(config.id, { instance, bytes });
+      this.#bytes += bytes - (replaced?.bytes ?? 0);
+      if (replaced === undefined) this.#count++;
+    }
+    this.#settings = settings;
+    this.#assertLimits();
+  }
+
+  assertLeases(): void {
+    for (const { instance } of this.#instances.values()) {
+      const { lease: id } = instance;
+      if (id === undefined || this.#context.state.leases.has(Number(id))) continue;
+      throw new Rejection("DISTER_ERR_LEASE_NOT_FOUND", { id });
+    }
+  }
+
+  store(): void {
+    const cause = causeOf(this.#context);
+    const old = this.#old?.record;
+    const edit = new ServiceEdit(this.#context, this.#settings.name);
+    const service = this.#context.state.services.setRecord({
+      ...this.#settings,
+      definedIndex: cause.index,
+      modifyIndex: cause.index,
+      nextPosition: this.#nextPosition,
+      protectedMs: old?.protectedMs ?? 0,
+      protectedSinceMs: old?.protectedSinceMs ?? 0,
+      ...writersAfter(old, cause),
+    });
+    if (this.#base === undefined) {
+      for (const id of service.instances.keys()) if (!this.#instances.has(id)) edit.deleteInstance(id);
+    }
+    for (const { instance, bytes } of this.#instances.values()) edit.setInstance(instance, bytes);
+    edit.finish();
+  }
+
+  /** The instance whose place a new definition takes. */
+  #replaced(id: string): { readonly instance: ServiceInstance; readonly bytes: number } | undefined {
+    const instance = this.#base?.instances.get(id);
+    const { services } = this.#context.state;
+    const stored = instance && { instance, bytes: services.instanceBytes({ service: this.#settings.name, id }) };
+    return this.#instances.get(id) ?? stored;
+  }
+
+  #usesType(): boolean {
+    const ids = [...(this.#base?.instances.keys() ?? []), ...this.#instances.keys()];
+    return ids.some((id) => this.#replaced(id)!.instance.checks === undefined);
+  }
+
+  /** Restored secrets and separately added instances can make a service larger than any command. */
+  #assertLimits(): void {
+    const field = `service ${this.#settings.name}`;
+    if (this.#count > LIMITS.serviceNodesMax) {
+      throw invalid(`${field}, node`, `${this.#count} instances`, `at most ${LIMITS.serviceNodesMax}`);
+    }
+    if (this.#bytes > LIMITS.serviceBytesMax) {
+      throw new Rejection("DISTER_ERR_TOO_LARGE", { field, bytes: this.#bytes, allowed: LIMITS.serviceBytesMax });
+    }
+  }
+}
+
+function settingsOf({ name, type, protect, slowstart, forget }: ServiceSettings): ServiceSettings {
+  const entries = Object.entries({ type, protect, slowstart, forget });
+  return { name, ...Object.fromEntries(entries.filter(([, value]) => value !== undefined)) };
+}
+
+function invalid(field: string, got: string, allowed: string): Rejection {
+  return new Rejection("DISTER_ERR_INVALID", { field, got, allowed });
+}

@@ -1,0 +1,76 @@
+import type { InstanceChange, ServiceInstance, ServiceRecord } from "@dister/types";
+import type { ApplyContext } from "../core/command.ts";
+import type { Cause } from "./instance-changes.ts";
+import { evaluateProtection } from "./protection.ts";
+import type { ServicesState } from "./services.ts";
+
+export type Context = ApplyContext<ServicesState>;
+
+/** The changes of one service by one command. Each changes the state at once; `finish` or `remove` emits one event for all. */
+export class ServiceEdit {
+  readonly #context: Context;
+  readonly #name: string;
+  readonly #previous: ServiceRecord | null;
+  readonly #changes = new Map<string, InstanceChange>();
+
+  constructor(context: Context, name: string) {
+    this.#context = context;
+    this.#name = name;
+    this.#previous = context.state.services.get(name)?.record ?? null;
+  }
+
+  /** @param bytes - size of the definition, if that is new. */
+  setInstance(instance: ServiceInstance, bytes?: number): void {
+    const { services } = this.#context.state;
+    const service = this.#name;
+    this.#addChange(instance.id, instance);
+    services.setInstance({ service, instance, bytes: bytes ?? services.instanceBytes({ service, id: instance.id }) });
+  }
+
+  deleteInstance(id: string): void {
+    this.#addChange(id, null);
+    this.#context.state.services.deleteInstance({ service: this.#name, id });
+  }
+
+  /** Evaluates the protection of the changed service. */
+  finish(fields: Partial<ServiceRecord> = {}): void {
+    const { services, applied } = this.#context.state;
+    const service = services.get(this.#name)!;
+    const { changed, ...protection } = evaluateProtection(service, causeOf(this.#context));
+    for (const instance of changed) this.setInstance(instance);
+    services.setRecord({ ...service.record, ...fields, ...protection, modifyIndex: applied.index });
+    this.#emit(service.record);
+  }
+
+  /** Removes the service with all its instances. */
+  remove(): void {
+    const { services } = this.#context.state;
+    for (const id of services.get(this.#name)!.instances.keys()) this.deleteInstance(id);
+    services.deleteRecord(this.#name);
+    this.#emit(null);
+  }
+
+  #addChange(id: string, instance: ServiceInstance | null): void {
+    const { previous = this.#context.state.services.instance({ service: this.#name, id }) ?? null } =
+      this.#changes.get(id) ?? {};
+    this.#changes.set(id, { id, instance, previous });
+  }
+
+  #emit(service: ServiceRecord | null): void {
+    const { state, events } = this.#context;
+    const logId = state.appliedLogId;
+    const instances = [...this.#changes.values()].sort(compareChanges);
+    state.serviceLogId = logId;
+    events.push({ type: "service", logId, name: this.#name, service, previous: this.#previous, instances });
+  }
+}
+
+export function causeOf({ state, wallMs, caller }: Context): Cause {
+  return { index: state.applied.index, timeMs: state.logTimeMs, wallMs, caller };
+}
+
+/** The order of the changes themselves depends on when a node loaded its state. */
+function compareChanges(a: InstanceChange, b: InstanceChange): number {
+  const byKind = Number(a.instance === null) - Number(b.instance === null);
+  return byKind || (a.instance ?? a.previous)!.position - (b.instance ?? b.previous)!.position;
+}

@@ -1,0 +1,174 @@
+import type { Authorization, ChangeEvent, CheckStatus, Command, InstanceConfig, ServiceConfig } from "@dister/types";
+import { ServiceConfigSchema } from "@dister/types/schemas";
+import fc from "fast-check";
+import { describe, expect, test } from "vitest";
+import { decodeCommand, encodeCommand, type Store, stateHash } from "../src/index.ts";
+import { someNode, someService } from "./check.ts";
+import { commandEntry, open, transfer } from "./harness.ts";
+
+/** Applies a command whose log time and wall clock are its index, in seconds and minutes. */
+async function run(store: Store, command: Command, authorization?: Authorization): Promise<void> {
+  const index = store.applied().index + 1;
+  const times = { timeMs: index * 1_000, wallMs: index * 60_000 };
+  const payload = encodeCommand({ requestId: `r${index}`, ...times, authorization, command });
+  const [outcome] = await store.apply([{ ...commandEntry(index, command), payload }]);
+  expect(outcome!.error).toBeUndefined();
+}
+
+const register = (...node: InstanceConfig[]): Command => ({
+  type: "instanceSet",
+  services: [{ name: "web", type: "tcp", node }],
+});
+const withChecks = (...ids: string[]) => register({ ...someNode(1), checks: ids.map((id) => ({ id, type: "tcp" })) });
+const first = (store: Store) => store.instance({ service: "web", id: "1" })!;
+
+function report(store: Store, check: string, status: CheckStatus, output = ""): Promise<void> {
+  const changes = [{ service: "web", id: "1", definedIndex: first(store).definedIndex, check, status, output }];
+  return run(store, { type: "serviceStatus", changes });
+}
+
+describe("checks", () => {
+  const stateOf = (store: Store): CheckStatus => {
+    const { checked, status, warning } = first(store);
+    return checked ? (warning && "warning") || (status === 1 ? "passing" : "critical") : "unknown";
+  };
+
+  test("an instance has the worst status of its checks, and keeps its status while that is unknown", async () => {
+    const store = await open();
+    await run(store, withChecks("a", "b"));
+    for (const [check, status, expected] of [
+      ["a", "passing", "unknown"],
+      ["a", "critical", "critical"],
+      ["a", "passing", "critical"],
+      ["b", "warning", "warning"],
+      ["missing", "critical", "warning"],
+      ["b", "passing", "passing"],
+      ["a", "unknown", "passing"],
+      ["b", "unknown", "unknown"],
+    ] as const) {
+      await report(store, check, status);
+      expect(stateOf(store), `after ${check} ${status}`).toBe(expected);
+    }
+  });
+
+  test("a check has the times of its own last status change, and its last output", async () => {
+    const store = await open();
+    await run(store, withChecks("a", "b"));
+    await report(store, "a", "critical", "refused");
+    await report(store, "b", "passing", "connected");
+    await report(store, "a", "critical", "timed out");
+    expect(first(store).checkStates).toEqual([
+      { id: "a", status: "critical", statusChangedAtMs: 2_000, sinceMs: 120_000, output: "timed out" },
+      { id: "b", status: "passing", statusChangedAtMs: 3_000, sinceMs: 180_000, output: "connected" },
+    ]);
+  });
+
+  test("a registration keeps the states of checks by their ids, and a removed check no longer counts", async () => {
+    const store = await open();
+    await run(store, withChecks("a", "b"));
+    await report(store, "a", "critical");
+    await report(store, "b", "passing");
+    await run(store, withChecks("c", "b", "a"));
+    expect(first(store).checkStates.map(({ status }) => status)).toEqual(["unknown", "passing", "critical"]);
+    await run(store, withChecks("b"));
+    expect(stateOf(store)).toBe("passing");
+  });
+
+  test("checks with the same id change alike on a restored node", async () => {
+    const [store, copy] = [await open(), await open()];
+    for (let count = 0; count < 2; count++) await run(store, withChecks("a", "a"));
+    await transfer(store, copy);
+    for (const one of [store, copy]) await report(one, "a", "passing");
+    expect(await stateHash(copy)).toBe(await stateHash(store));
+  });
+});
+
+test("the first token that registers a service or an instance is its owner, and the last one its author", async () => {
+  const store = await open();
+  await run(store, register(someNode(1)));
+  expect(first(store)).not.toHaveProperty("owner");
+  for (const id of ["a", "b"]) {
+    const token = { id, hash: id, name: `user-${id}`, rules: ["admin" as const], roles: [], expiresMs: 0 };
+    await run(store, { type: "tokenAdd", token, isFirst: false });
+  }
+  const as = (token: string) => ({ token, rulesIndex: store.access().rulesIndex });
+  await run(store, register(someNode(1), someNode(2), someNode(3)), as("a"));
+  await run(store, register(someNode(2), someNode(4)), as("b"));
+  await run(store, { type: "instanceMode", changes: [{ service: "web", id: "3", mode: "draining" }] }, as("b"));
+  await report(store, "1", "passing");
+  const copy = await open();
+  await transfer(store, copy);
+  const service = copy.service("web")!;
+  expect([service, ...service.node].map(({ owner, author }) => `${owner} ${author}`)).toEqual([
+    "user-a user-b",
+    "user-a user-a",
+    "user-a user-b",
+    "user-a user-b",
+    "user-b user-b",
+  ]);
+});
+
+describe("the history", () => {
+  test("the event for a change of one instance has no other instance", async () => {
+    const store = await open();
+    await run(store, { type: "leaseAdd", lease: { ttlMs: 0 } });
+    const lease = store.appliedLogId();
+    await run(store, { type: "serviceSet", services: [someService("web", [1, 2, 3, 4])] });
+    const events: ChangeEvent[] = [];
+    store.onChange((event) => events.push(event));
+    await report(store, "1", "passing");
+    await run(store, { type: "instanceMode", changes: [{ service: "web", id: "2", mode: "draining" }] });
+    await run(store, register({ ...someNode(3), lease: String(lease) }));
+    await run(store, { type: "instanceDelete", instances: [{ service: "web", id: "4" }] });
+    await run(store, { type: "leaseEnd", leases: [lease], isExpiry: true });
+    const changes = events.filter((event) => event.type === "service");
+    expect(changes.map(({ instances }) => instances.map(({ id }) => id).join())).toEqual(["1", "2", "3", "4", "3"]);
+    expect(changes.flatMap(({ service, previous }) => [service, previous].filter((one) => "node" in one!))).toEqual([]);
+  });
+
+  test("replaced instances count by their size", async () => {
+    const store = await open();
+    for (let count = 0; count < 40; count++) {
+      await run(store, register({ ...someNode(1), meta: { large: "x".repeat(1024 * 1024) } }));
+    }
+    expect(store.changesSince(0, 1).compacted).toBe(true);
+  });
+});
+
+test("every registration that the schema accepts is stored, and is equal after a snapshot", async () => {
+  const text = fc.string({ unit: "binary", maxLength: 20 });
+  const id = fc.oneof(text, fc.constantFrom("a/b", "__proto__", "字".repeat(300), "\uD800"));
+  const number = fc.constantFrom(60_000, "60000", " 000000000060000 ");
+  const target = { url: fc.constant("http://h/"), equals: fc.constantFrom("", "\uD800", "\0") };
+  const check = fc.record({ id, type: fc.constant("WEB"), name: text, ...target }, { requiredKeys: ["type", "url"] });
+  const meta = fc.dictionary(fc.constantFrom("1", "a", "constructor"), text);
+  const instance = fc.oneof(
+    fc.record({ id, meta, forget: number, ...target }, { requiredKeys: ["url"] }),
+    fc.record({ id, tags: fc.array(text), checks: fc.array(check, { maxLength: 9 }) }, { requiredKeys: ["checks"] }),
+  );
+  const protect = fc.oneof(fc.constant("off"), fc.record({ window: number, limit: number }, { requiredKeys: [] }));
+  const service = fc.record(
+    {
+      name: fc.constantFrom("__proto__", "a.b:c", "x".repeat(128)),
+      type: fc.constant("web"),
+      node: fc.array(instance, { maxLength: 2 }),
+      protect,
+      slowstart: number,
+      forget: number,
+    },
+    { requiredKeys: ["name", "node"] },
+  );
+  const accepted = fc.sample(service, 1_000).flatMap((one): ServiceConfig[] => {
+    const { data } = ServiceConfigSchema.safeParse(one);
+    return data === undefined ? [] : [data];
+  });
+  expect(accepted.length).toBeGreaterThan(200);
+  const [store, copy] = [await open(), await open()];
+  for (const one of accepted) {
+    const command: Command = { type: "serviceSet", services: [one] };
+    expect(decodeCommand(encodeCommand({ requestId: "r", timeMs: 0, wallMs: 0, command })).command).toEqual(command);
+  }
+  await run(store, { type: "serviceSet", services: accepted.map((one, at) => ({ ...one, name: `s${at}` })) });
+  await transfer(store, copy);
+  expect(copy.services()).toEqual(store.services());
+});

@@ -171,4 +171,5 @@ test("every registration that the schema accepts is stored, and is equal after a
   await run(store, { type: "serviceSet", services: accepted.map((one, at) => ({ ...one, name: `s${at}` })) });
   await transfer(store, copy);
   expect(copy.services()).toEqual(store.services());
+  expect(copy.stateBytes()).toBe(store.stateBytes());
 });

@@ -36,11 +36,9 @@ export interface InstanceContext {
 /**
  * Returns an instance after its registration. The state of its id, and of the ids of its checks, remains valid until the new
  * checks have results.
- * @throws Rejection `DISTER_ERR_INVALID` for a redacted secret without a stored one.
  */
-export function registered(given: InstanceConfig, context: InstanceContext, cause: Cause): ServiceInstance {
+export function registered(config: InstanceConfig, context: InstanceContext, cause: Cause): ServiceInstance {
   const { settings, position, old, oldType } = context;
-  const config = withSecrets(given, context);
   const checkStates = checksOf(settings, config).map(
     ({ id }) => old?.checkStates.find((check) => check.id === id) ?? unknownCheck(id),
   );
@@ -56,7 +54,7 @@ export function registered(given: InstanceConfig, context: InstanceContext, caus
     ...writersAfter(old, cause),
   };
   // An instance that registers again gets the time to pass its checks.
-  const restartsForget = keepsStatus && old.status === 0 && (given.forget ?? settings.forget) !== undefined;
+  const restartsForget = keepsStatus && old.status === 0 && (config.forget ?? settings.forget) !== undefined;
   return withDerivedStatus(restartsForget ? { ...instance, statusChangedAtMs: cause.timeMs } : instance, cause);
 }
 
@@ -129,8 +127,13 @@ function unknownCheck(id: string): CheckState {
   return { id, status: "unknown", statusChangedAtMs: 0, sinceMs: 0, output: "" };
 }
 
-/** Replaces the stars of a registered reply with the stored secret, but only if the secret has the same audience. */
-function withSecrets(given: InstanceConfig, { settings, old, oldType }: InstanceContext): InstanceConfig {
+/**
+ * Replaces the stars of a registered reply with the stored secret, but only if the secret has the same audience.
+ * @throws Rejection `DISTER_ERR_INVALID` for a redacted secret without a stored one.
+ */
+export function withSecrets(given: InstanceConfig, { settings, old, oldType }: InstanceContext): InstanceConfig {
+  const parts = [given, ...(given.checks ?? [])];
+  if (!parts.some((part) => SECRET_NODE_FIELDS.some((field) => part[field] === REDACTED))) return given;
   const audience = (check: Check, { member }: InstanceConfig) => secretAudience(check.type, { ...check, member });
   const findStored = (check: Check): Check | undefined =>
     old &&

@@ -1,7 +1,6 @@
 import { LIMITS, type ServiceConfig, type ServiceInstance, type ServiceSettings } from "@dister/types";
 import { Rejection } from "../core/command.ts";
-import { stringifyDefinition } from "./definition.ts";
-import { registered, writersAfter } from "./instance-changes.ts";
+import { registered, withSecrets, writersAfter } from "./instance-changes.ts";
 import { type Context, causeOf, ServiceEdit } from "./service-edit.ts";
 import type { StoredService } from "./stored-service.ts";
 
@@ -65,9 +64,11 @@ class Registration {
       const old = replaced?.instance ?? this.#old?.instances.get(config.id);
       const oldType = replaced === undefined ? this.#old?.record.type : this.#settings.type;
       const position = replaced?.instance.position ?? this.#nextPosition++;
-      const instance = registered(config, { settings, position, old, oldType }, cause);
-      const bytes = Buffer.byteLength(stringifyDefinition(instance));
-      this.#instances.set(config.id, { instance, bytes });
+      const context = { settings, position, old, oldType };
+      const definition = withSecrets(config, context);
+      // As long as the definition in its row.
+      const bytes = Buffer.byteLength(JSON.stringify(definition));
+      this.#instances.set(config.id, { instance: registered(definition, context, cause), bytes });
       this.#bytes += bytes - (replaced?.bytes ?? 0);
       if (replaced === undefined) this.#count++;
     }

@@ -24,7 +24,7 @@ const isMissing = async (key: string): Promise<boolean> => (await call("GET", `/
 const lockOf = async (name: string) => (await call<LockView>("GET", `/lock?name=${name}`)).data;
 
 describe("a lease", () => {
-  it("deletes its keys when it expires, and not while it is renewed", async () => {
+  it("deletes its keys when it expires, and not while it is renewed (C4)", async () => {
     const { data: written } = await call("POST", "/kv?ttl=1000", { short: "1" });
     const { data: kept } = await call("POST", "/kv?ttl=1000", { kept: "1" }, 1);
     expect(await call("GET", "/kv?k=short&meta=1")).toMatchObject({ data: { lease: written.lease } });
@@ -62,7 +62,7 @@ describe("a lease", () => {
     expect(await call("POST", "/service", [{ name: "web", type: "tcp", node }])).toMatchObject({ status: 404 });
   });
 
-  it("that a missing leader granted continues at the next one", async () => {
+  it("that a missing leader granted continues at the next one (C4)", async () => {
     const at = nodes.findIndex((node) => node !== cluster.leader);
     const { data } = await call("POST", "/kv?ttl=1500", { survives: "1" }, at);
     const old = cluster.leader!;
@@ -77,7 +77,7 @@ describe("a lease", () => {
 });
 
 describe("a lock", () => {
-  it("has one holder, and waiting requests get it in their order, with increasing tokens", async () => {
+  it("has one holder, and waiting requests get it in their order, with increasing tokens (C4)", async () => {
     const first = await call("POST", "/lock", { name: "l", ttl: 60_000, value: "first" });
     expect(await call("POST", "/lock", { name: "l", ttl: 60_000 }, 1)).toMatchObject({
       status: 409,

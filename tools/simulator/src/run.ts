@@ -1,7 +1,9 @@
 import { stateHash } from "@dister/store";
 import { Client } from "./clients/client.ts";
 import { Histories } from "./clients/histories.ts";
+import { LeaseClient } from "./clients/lease-client.ts";
 import { ServiceClient } from "./clients/service-client.ts";
+import { TokenClient } from "./clients/token-client.ts";
 import { FaultSchedule } from "./faults/fault-schedule.ts";
 import { type Fault, planFaults } from "./faults/plan.ts";
 import { Cluster } from "./simulation/cluster.ts";
@@ -37,6 +39,9 @@ export interface RunResult {
 
 /** Number of election timeouts within which the cluster must recover after the faults. */
 const RECOVERY_TIMEOUTS = 40;
+
+/** Time within which abandoned leases must end: twice the longest TTL, because each new leader restarts it, and a margin. */
+const EXPIRY_MS = 3_000;
 
 /** Interval between two checks of the whole cluster. */
 const CHECK_INTERVAL_MS = 5;
@@ -87,8 +92,10 @@ async function simulate(
   const { simulation, settings } = cluster;
   startMachines(cluster);
   const schedule = new FaultSchedule(cluster, faults);
-  const clients: (Client | ServiceClient)[] = hasServices ? [new ServiceClient(cluster)] : [];
+  const clients: { stop(): void; readonly done: Promise<unknown> }[] = hasServices ? [new ServiceClient(cluster)] : [];
   for (let number = 0; number < settings.clients; number++) clients.push(new Client(cluster, histories, number));
+  for (let number = 0; number < settings.leaseClients; number++) clients.push(new LeaseClient(cluster, number));
+  if (settings.hasTokens) clients.push(new TokenClient(cluster));
   await simulation.run(settings.faultPhaseMs);
 
   schedule.endFaults();
@@ -104,6 +111,7 @@ async function simulate(
     throw new Violation("liveness", `not recovered after ${deadlineMs} ms: ${describeNodes(cluster)}`);
   if (!areClientsDone()) throw new Violation("liveness", "a client request has not finished");
   await verifyReadWrite(cluster, histories);
+  await verifyLeasesExpire(cluster);
   await compareStates(cluster, histories);
   histories.check(cluster.invariants.appliedOnce.repeated);
 }
@@ -189,6 +197,16 @@ async function verifyReadWrite(cluster: Cluster, histories: Histories): Promise<
     simulation.nowMs + 10_000,
     throttled(cluster, () => isDone() && isStable(cluster)),
   );
+}
+
+/** Checks that all leases end, now that the cluster is healthy and no client renews them. */
+async function verifyLeasesExpire(cluster: Cluster): Promise<void> {
+  const { simulation } = cluster;
+  const leaseIds = (): number[] => [...(cluster.leader?.state.inner.leases() ?? [])].map(({ id }) => id);
+  const isOver = (): boolean => isStable(cluster) && leaseIds().length === 0;
+  await simulation.run(simulation.nowMs + EXPIRY_MS, throttled(cluster, isOver));
+  if (isOver()) return;
+  throw new Violation("18-lease-expiry", `the leases [${leaseIds().join(", ")}] remain: ${describeNodes(cluster)}`);
 }
 
 /** Checks that all members have the same state, and records its set elements for the history check. */

@@ -4,12 +4,19 @@ import { buildMutant } from "../src/mutations/build.ts";
 import { MUTATIONS } from "../src/mutations/list.ts";
 
 const TABLE = new URL("../../../docs/internals/simulator.md", import.meta.url);
+const SERVER_PARTS = ["gateway", "features/leases", "dispatch"].map((folder) => `packages/server/src/${folder}/`);
 
 describe("mutations", () => {
-  test("mutations have unique names and cover the core, the shell, the log, and the store", () => {
+  test("mutations have unique names and cover the core, the shell, the log, the store, and the server", () => {
     expect(new Set(MUTATIONS.map(({ name }) => name)).size).toBe(MUTATIONS.length);
     expect(MUTATIONS.length).toBeGreaterThanOrEqual(25);
-    for (const part of ["packages/raft/src/core/", "packages/raft/src/", "packages/log/src/", "packages/store/src/"]) {
+    for (const part of [
+      "packages/raft/src/core/",
+      "packages/raft/src/",
+      "packages/log/src/",
+      "packages/store/src/",
+      ...SERVER_PARTS,
+    ]) {
       expect(MUTATIONS.some(({ file }) => file.startsWith(part))).toBe(true);
     }
   });

@@ -1,70 +1,90 @@
-import { type ErrorCode, isDisterError } from "@dister/types";
+import {
+  type Authorization,
+  type Command,
+  type CommandOutcome,
+  type ErrorCode,
+  isDisterError,
+  logIdIndex,
+} from "@dister/types";
+import type { Cluster } from "../simulation/cluster.ts";
 import type { Machine } from "../simulation/machine.ts";
+import type { Member } from "../simulation/member.ts";
 import type { Process } from "../simulation/process.ts";
-import type { Simulation } from "../simulation/simulation.ts";
+import type { Random } from "../simulation/random.ts";
 
 /** How a call to one node ended. */
 export type CallResult<T> =
   | { readonly outcome: "ok"; readonly value: T }
-  /** Not applied. `leader` is the leader that the node reports. */
-  | { readonly outcome: "refused"; readonly code: ErrorCode | "unreachable"; readonly leader?: string }
+  /** Not applied. */
+  | { readonly outcome: "refused"; readonly code: ErrorCode | "unreachable" }
   | { readonly outcome: "unknown" };
 
-/** Errors of proposals that were not appended to a log. */
-const NOT_APPLIED: readonly ErrorCode[] = [
-  "DISTER_ERR_NOT_LEADER",
-  "DISTER_ERR_NO_LEADER",
-  "DISTER_ERR_TRANSFERRING",
-  "DISTER_ERR_BUSY",
-  "DISTER_ERR_TOO_LARGE",
-];
+/** A process that accepts requests. */
+export type Server = Process & { readonly member: Member };
 
-export interface CallOptions {
-  readonly timeoutMs: number;
-  readonly delayMs: number;
-}
+/** Timeout of a call, in election timeouts; longer than the retries of a gateway. */
+const TIMEOUT_ELECTIONS = 4;
 
 /**
  * Calls a node like a connected client. The outcome is unknown if the node stops or the time runs out before the reply.
  */
 export function call<T>(
-  simulation: Simulation,
-  machine: Machine,
-  action: (process: Process) => Promise<T>,
-  { timeoutMs, delayMs }: CallOptions,
+  { machine, random }: { machine: Machine; random: Random },
+  action: (server: Server) => Promise<T>,
 ): Promise<CallResult<T>> {
+  const { simulation, settings, name } = machine;
+  const delayMs = random.between(0.1, 2);
   return new Promise((resolve) => {
     let isFinished = false;
     const finish = (result: CallResult<T>): void => {
       if (isFinished) return;
       isFinished = true;
-      simulation.after(delayMs, `reply of ${machine.name}`, () => resolve(result));
+      timeout.cancelled = true;
+      simulation.after(delayMs, `reply of ${name}`, () => resolve(result));
     };
-    simulation.after(delayMs, `call to ${machine.name}`, () => {
+    simulation.after(delayMs, `call to ${name}`, () => {
       const { process } = machine;
-      if (process === null || process.raft === null) return finish({ outcome: "refused", code: "unreachable" });
+      if (!isServer(process)) return finish({ outcome: "refused", code: "unreachable" });
       process.onEnd(() => finish({ outcome: "unknown" }));
-      process.run(() => {
-        action(process).then(
-          (value) => finish({ outcome: "ok", value }),
-          (error: unknown) => finish(resultOf(simulation, error)),
-        );
+      process.run(async () => {
+        try {
+          finish({ outcome: "ok", value: await action(process) });
+        } catch (error) {
+          if (!isDisterError(error)) simulation.fail(error as Error);
+          else finish(error.effect === "unknown" ? { outcome: "unknown" } : { outcome: "refused", code: error.code });
+        }
       });
     });
-    simulation.after(timeoutMs, `timeout of the call to ${machine.name}`, () => {
-      if (isFinished) return;
-      isFinished = true;
-      resolve({ outcome: "unknown" });
-    });
+    const timeoutMs = TIMEOUT_ELECTIONS * settings.raft.electionTimeoutMs;
+    const timeout = simulation.after(timeoutMs, `timeout of the call to ${name}`, () => finish({ outcome: "unknown" }));
   });
 }
 
-function resultOf<T>(simulation: Simulation, error: unknown): CallResult<T> {
-  if (!isDisterError(error)) {
-    simulation.fail(error as Error);
-    return { outcome: "unknown" };
-  }
-  if (!NOT_APPLIED.includes(error.code)) return { outcome: "unknown" };
-  const { leader } = error.details;
-  return { outcome: "refused", code: error.code, ...(typeof leader === "string" ? { leader } : {}) };
+/** A node without a membership and a leader rejects requests at once, like a server outside of a cluster. */
+function isServer(process: Process | null): process is Server {
+  if (!process?.raft) return false;
+  const { leader, membership } = process.raft;
+  return leader !== null || membership.members.some(({ id }) => id === process.machine.id);
+}
+
+/** A write whose command differs from that of every other request. */
+export interface UniqueWrite {
+  readonly command: Command;
+  /** Default: an id of the gateway. */
+  readonly requestId?: string | undefined;
+  readonly authorization?: Authorization;
+}
+
+/** Writes through the gateway of a node, and checks the outcome against the log. */
+export async function checkedWrite(
+  { invariants, facts }: Cluster,
+  server: Server,
+  { command, requestId, authorization }: UniqueWrite,
+): Promise<CommandOutcome> {
+  const { gateway } = server.member;
+  const outcome = await invariants.writes.track(server, command, () =>
+    gateway.write(command, requestId, authorization),
+  );
+  facts.lastAcknowledged = Math.max(facts.lastAcknowledged, logIdIndex(outcome.logId));
+  return outcome;
 }

@@ -1,21 +1,17 @@
 import type { OpenRequest } from "@dister/model";
-import type { Applied } from "@dister/raft";
-import { encodeCommand } from "@dister/store";
-import { type Command, type CommandOutcome, type Comparison, logIdIndex } from "@dister/types";
+import type { Command, CommandOutcome, Comparison } from "@dister/types";
 import type { Cluster } from "../simulation/cluster.ts";
 import type { Machine } from "../simulation/machine.ts";
-import type { Process } from "../simulation/process.ts";
-import type { Random } from "../simulation/random.ts";
-import { type CallResult, call } from "./call.ts";
+import { Random } from "../simulation/random.ts";
+import { type CallResult, call, checkedWrite, type Server } from "./call.ts";
 import type { Histories } from "./histories.ts";
 
 const KEYS = ["k0", "k1"];
 /** Only written by comparing and setting. */
 const SWAPPED_KEY = "c";
 const SET_KEYS = ["m/a", "m/b", "m/c"];
-/** Timeout of a call, in election timeouts. */
-const TIMEOUT_ELECTIONS = 4;
-const REDIRECTS_MAX = 4;
+/** Further nodes that are tried after a rejection. */
+const FAILOVERS_MAX = 4;
 const RETRIES_MAX = 3;
 
 /** Sends one request at a time to any node, and records a history of requests and results. */
@@ -31,7 +27,7 @@ export class Client {
   readonly #unanswered = new Map<string, OpenRequest>();
   #isStopped = false;
   /** Node that accepted the last request. */
-  #presumedLeader: Machine | null = null;
+  #preferred: Machine | null = null;
   /** Acknowledged elements of the list that only this client writes; null if they are unknown. */
   #list: string[] | null = [];
   /** Last known value of the key that is compared and set. */
@@ -66,6 +62,7 @@ export class Client {
       else if (kind < 0.55) await this.#get(this.#random.chance(0.3));
       else if (kind < 0.65) await this.#putSet();
       else if (kind < 0.75) await this.#readSet();
+      else if (kind < 0.81) await this.#addSeveral();
       else if (kind < 0.88) await this.#add();
       else await this.#append();
     }
@@ -81,7 +78,7 @@ export class Client {
   }
 
   #sleep(ms: number): Promise<void> {
-    return new Promise((resolve) => this.#cluster.simulation.after(ms, `client ${this.#number} sleeps`, resolve));
+    return this.#cluster.simulation.sleep(ms, `client ${this.#number} sleeps`);
   }
 
   #nextId(): string {
@@ -99,7 +96,8 @@ export class Client {
     const key = this.#random.pick(KEYS);
     const invokedAt = this.#nowMs;
     const requestId = this.#nextId();
-    const { outcome } = await this.#write({ type: "kvDelete", keys: [key] }, requestId);
+    // The second key does not exist. It makes the command unique.
+    const { outcome } = await this.#write({ type: "kvDelete", keys: [key, requestId] }, requestId);
     this.#histories.registerWritten({ ...this.#times(invokedAt), input: { kind: "delete", key }, outcome }, requestId);
   }
 
@@ -115,7 +113,7 @@ export class Client {
     const result = await this.#write(command, value);
     const input = { kind: "compareAndSet", key, from, value } as const;
     const { outcome } = result;
-    const isSet = outcome === "ok" && result.value.result?.failed === undefined;
+    const isSet = outcome === "ok" && result.value.failed === undefined;
     const output = isSet ? "set" : "kept";
     this.#histories.registerWritten({ ...this.#times(invokedAt), input, outcome, output }, value);
     this.#swapped = isSet ? value : ((await this.#getKey(key)) ?? this.#swapped);
@@ -168,6 +166,22 @@ export class Client {
     this.#histories.adds.push({ client: this.#number, element, outcome });
   }
 
+  /** Adds elements in one turn of a node, so that they form a batch with request ids of the gateway. */
+  async #addSeveral(): Promise<void> {
+    const elements = Array.from({ length: 2 + this.#random.below(2) }, () => this.#nextId());
+    const machine = this.#chooseMachine("write");
+    const seed = this.#random.below(2 ** 31);
+    const add = async (element: string): Promise<void> => {
+      const command = { type: "kvSet", pairs: [[`s/${element}`, "x".repeat(this.#random.below(150))]] } as const;
+      // Equal random numbers give the calls equal delays.
+      const { outcome } = await call({ machine, random: new Random(seed) }, (server) =>
+        checkedWrite(this.#cluster, server, { command }),
+      );
+      this.#histories.adds.push({ client: this.#number, element, outcome });
+    };
+    await Promise.all(elements.map(add));
+  }
+
   /**
    * Appends to the list of this client by writing all of it. This is correct because no other client writes it, and
    * because a write with an unknown outcome is repeated before the next one.
@@ -197,12 +211,13 @@ export class Client {
   }
 
   /** Writes, with or without retries. All retries have the same request id, also those in a later call. */
-  async #write(command: Command, id: string): Promise<CallResult<Applied<CommandOutcome>>> {
+  async #write(command: Command, id: string): Promise<CallResult<CommandOutcome>> {
     if (!this.#isNumbered) return this.#attempt(command, id);
     const { requestNumbers } = this.#cluster;
     const request = this.#unanswered.get(id) ?? requestNumbers.open();
     const result = await this.#attempt(command, request.id);
-    const isKnown = result.outcome !== "unknown";
+    // A rejection does not determine the outcome of an earlier call.
+    const isKnown = result.outcome === "ok" || (result.outcome === "refused" && !this.#unanswered.has(id));
     requestNumbers.settle(request, isKnown);
     // A copy that a slow connection delivers late.
     if (result.outcome === "ok" && this.#random.chance(0.1)) void this.#attempt(command, request.id);
@@ -211,24 +226,15 @@ export class Client {
     return result;
   }
 
-  async #attempt(command: Command, requestId: string): Promise<CallResult<Applied<CommandOutcome>>> {
-    const { facts, simulation } = this.#cluster;
-    let result: CallResult<Applied<CommandOutcome>> = { outcome: "unknown" };
+  async #attempt(command: Command, requestId: string): Promise<CallResult<CommandOutcome>> {
+    const { simulation } = this.#cluster;
+    let result: CallResult<CommandOutcome> = { outcome: "unknown" };
     let wasUnknown = false;
     for (let retries = this.#random.chance(0.5) ? RETRIES_MAX : 0; retries >= 0; retries--) {
-      result = await this.#callCluster("write", async ({ raft, times }) => {
-        const payload = encodeCommand({ requestId, ...times, command });
-        const applied = await raft!.propose(payload);
-        if (wasUnknown && applied.result?.logId !== undefined) {
-          const isFirst = logIdIndex(applied.result.logId) === applied.index;
-          if (!isFirst) simulation.coverage.reached("retried write applied once");
-        }
-        return applied;
-      });
-      if (result.outcome === "ok") {
-        facts.lastAcknowledged = Math.max(facts.lastAcknowledged, result.value.index);
-        return result;
-      }
+      result = await this.#callCluster("write", (server) =>
+        checkedWrite(this.#cluster, server, { command, requestId }),
+      );
+      if (result.outcome === "ok") return result;
       if (result.outcome === "unknown") wasUnknown = true;
       if (this.#isStopped) break;
     }
@@ -237,12 +243,12 @@ export class Client {
     return result;
   }
 
-  async #read<T>(query: (process: Process) => T): Promise<CallResult<T>> {
+  async #read<T>(query: (server: Server) => T): Promise<CallResult<T>> {
     const { invariants, simulation } = this.#cluster;
     const minIndex = invariants.reads.beginRead();
     const result = await this.#callCluster("read", async (process) => {
-      const index = await process.raft!.readBarrier();
-      invariants.reads.endRead(minIndex, index, process.name);
+      await process.member.gateway.readBarrier();
+      invariants.reads.endRead(minIndex, process.state.applied().index, process.name);
       if (process.status.role !== "leader") simulation.coverage.reached("read served by a follower");
       return query(process);
     });
@@ -250,26 +256,20 @@ export class Client {
     return result;
   }
 
-  /** Calls a node, and follows redirects to the leader. */
-  async #callCluster<T>(operation: "read" | "write", action: (process: Process) => Promise<T>): Promise<CallResult<T>> {
-    const { simulation, machines, clientPreference, settings } = this.#cluster;
-    const timeoutMs = TIMEOUT_ELECTIONS * settings.raft.electionTimeoutMs;
-    let machine =
-      this.#presumedLeader !== null && this.#random.chance(0.6) ? this.#presumedLeader : this.#random.pick(machines);
-    if (clientPreference?.operation === operation && this.#random.chance(0.6)) ({ machine } = clientPreference);
-    for (let redirects = 0; ; redirects++) {
-      const options = { timeoutMs, delayMs: this.#random.between(0.1, 2) };
-      const result = await call(simulation, machine, action, options);
-      if (result.outcome !== "refused") {
-        this.#presumedLeader = result.outcome === "ok" ? machine : null;
-        return result;
-      }
-      this.#presumedLeader = null;
-      if (result.code === "DISTER_ERR_TRANSFERRING")
-        simulation.coverage.reached("write rejected during a leadership transfer");
-      if (redirects >= REDIRECTS_MAX) return result;
-      machine = result.leader === undefined ? this.#random.pick(machines) : this.#cluster.machine(result.leader);
-      if (result.leader === undefined) await this.#sleep(this.#random.between(10, 100));
+  /** Calls a node, and others after a rejection. */
+  async #callCluster<T>(operation: "read" | "write", action: (server: Server) => Promise<T>): Promise<CallResult<T>> {
+    for (let failovers = 0; ; failovers++) {
+      const machine = this.#chooseMachine(operation);
+      const result = await call({ machine, random: this.#random }, action);
+      this.#preferred = result.outcome === "ok" ? machine : null;
+      if (result.outcome !== "refused" || failovers >= FAILOVERS_MAX) return result;
+      await this.#sleep(this.#random.between(1, 50));
     }
+  }
+
+  #chooseMachine(operation: "read" | "write"): Machine {
+    const { machines, clientPreference } = this.#cluster;
+    if (clientPreference?.operation === operation && this.#random.chance(0.6)) return clientPreference.machine;
+    return this.#preferred !== null && this.#random.chance(0.6) ? this.#preferred : this.#random.pick(machines);
   }
 }

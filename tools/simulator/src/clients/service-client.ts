@@ -1,6 +1,6 @@
-import { encodeCommand } from "@dister/store";
 import {
   type Command,
+  ERRORS,
   INSTANCE_MODES,
   type InstanceConfig,
   NEW_LEASE,
@@ -25,7 +25,6 @@ const PROTECTION = { window: "2000", limit: "3000" };
 export class ServiceClient {
   readonly #cluster: Cluster;
   readonly #random: Random;
-  #requestCount = 0;
   #isStopped = false;
   readonly done: Promise<void>;
 
@@ -42,28 +41,17 @@ export class ServiceClient {
   async #run(): Promise<void> {
     const { simulation } = this.#cluster;
     while (!this.#isStopped) {
-      await new Promise<void>((resolve) =>
-        simulation.after(this.#random.between(10, 250), "service client sleeps", resolve),
-      );
+      await simulation.sleep(this.#random.between(10, 250), "service client sleeps");
       if (!this.#isStopped) await this.#write();
     }
   }
 
   async #write(): Promise<void> {
-    const { simulation, machines, settings, leader } = this.#cluster;
+    const { simulation, machines, leader } = this.#cluster;
     const machine = leader !== undefined && this.#random.chance(0.8) ? leader.machine : this.#random.pick(machines);
     const command = this.#command(leader?.state.inner.services() ?? []);
-    const requestId = `service ${++this.#requestCount}`;
-    const result = await call(
-      simulation,
-      machine,
-      async ({ raft, times }) => {
-        const payload = encodeCommand({ requestId, ...times, command });
-        return (await raft!.propose(payload)).result;
-      },
-      { timeoutMs: 4 * settings.raft.electionTimeoutMs, delayMs: this.#random.between(0.1, 2) },
-    );
-    if (result.outcome === "ok" && result.value?.error !== undefined)
+    const result = await call({ machine, random: this.#random }, ({ member }) => member.gateway.write(command));
+    if (result.outcome === "refused" && result.code !== "unreachable" && !ERRORS[result.code].retryable)
       simulation.coverage.reached("service command rejected by the state machine");
   }
 
@@ -87,7 +75,10 @@ export class ServiceClient {
   /** Takes, releases, and loses locks, and writes with leases and conditions. */
   #leaseCommand(): Command {
     const { leader, simulation } = this.#cluster;
-    const leases = [...(leader?.state.inner.leases() ?? [])].map(({ id }) => id);
+    // Leases with a name belong to other clients.
+    const leases = [...(leader?.state.inner.leases() ?? [])]
+      .filter(({ name }) => name === undefined)
+      .map(({ id }) => id);
     if (leases.length > 0 && this.#random.chance(leases.length > 3 ? 0.5 : 0.1)) {
       return { type: "leaseEnd", leases: [this.#random.pick(leases)], isExpiry: this.#random.chance(0.5) };
     }

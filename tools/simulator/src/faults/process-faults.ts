@@ -28,10 +28,10 @@ export const PROCESS_FAULTS = {
     const machine = targetOf(cluster, fault);
     if (machine.process === null) return;
     machine.disk.haltAfter(Math.floor(fault.variant * 12));
-    // The disk only halts at a write, so the power is cut in any case.
-    cluster.simulation.after(fault.durationMs, `${machine.name} loses power`, () =>
-      stopMachine(cluster, machine, fault, "power"),
-    );
+    // The disk only halts at a write, so the power is cut in any case, unless the faults have ended.
+    cluster.simulation.after(fault.durationMs, `${machine.name} loses power`, () => {
+      if (!cluster.areFaultsOver) stopMachine(cluster, machine, fault, "power");
+    });
   },
   "process.power-all": (cluster, fault) => {
     const down = fault.extra < 0.5 ? cluster.machines : adjacentMachines(cluster, fault);

@@ -16,6 +16,9 @@ import { ChangeStreams } from "./13-change-streams.ts";
 import { RestartIdentity } from "./14-restart-identity.ts";
 import { Bounds } from "./15-bounds.ts";
 import { OneLockHolder } from "./16-one-lock-holder.ts";
+import { WriteOutcomes } from "./17-write-outcomes.ts";
+import { LeaseExpiry } from "./18-lease-expiry.ts";
+import { AuthorizedWrites } from "./19-authorized-writes.ts";
 import type { Facts } from "./facts.ts";
 import type { Invariant } from "./invariant.ts";
 
@@ -23,12 +26,16 @@ export interface Invariants {
   readonly all: readonly Invariant[];
   readonly reads: ReadsSeeEveryCommit;
   readonly appliedOnce: AppliedOnce;
+  readonly writes: WriteOutcomes;
+  readonly leases: LeaseExpiry;
 }
 
 /** Creates the invariants that are checked during a run. `13-histories` is checked at its end. */
 export function createInvariants(facts: Facts, machines: ReadonlyMap<NodeId, Machine>): Invariants {
   const reads = new ReadsSeeEveryCommit(facts);
   const appliedOnce = new AppliedOnce();
+  const writes = new WriteOutcomes();
+  const leases = new LeaseExpiry(machines);
   const all = [
     new ElectionSafety(),
     new LeaderAppendOnly(),
@@ -46,6 +53,9 @@ export function createInvariants(facts: Facts, machines: ReadonlyMap<NodeId, Mac
     new RestartIdentity(),
     new Bounds(),
     new OneLockHolder(),
+    writes,
+    leases,
+    new AuthorizedWrites(),
   ];
-  return { all, reads, appliedOnce };
+  return { all, reads, appliedOnce, writes, leases };
 }

@@ -1,6 +1,7 @@
 import { CORE_MUTATIONS } from "./core-mutations.ts";
 import { LOG_MUTATIONS } from "./log-mutations.ts";
 import type { Mutation } from "./mutation.ts";
+import { GATEWAY_MUTATIONS, LEASE_MUTATIONS, TOKEN_MUTATIONS } from "./server-mutations.ts";
 import { SHELL_MUTATIONS } from "./shell-mutations.ts";
 import { STORE_MUTATIONS } from "./store-mutations.ts";
 
@@ -9,4 +10,7 @@ export const MUTATIONS: readonly Mutation[] = [
   ...SHELL_MUTATIONS,
   ...LOG_MUTATIONS,
   ...STORE_MUTATIONS,
+  ...GATEWAY_MUTATIONS,
+  ...LEASE_MUTATIONS,
+  ...TOKEN_MUTATIONS,
 ];

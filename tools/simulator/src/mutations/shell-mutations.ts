@@ -21,7 +21,7 @@ export const SHELL_MUTATIONS: readonly Mutation[] = [
     find: "    await this.whenApplied(index);\n    return index;",
     replace: "    return index;",
     seedsMax: 50,
-    detectedBy: ["13-histories"],
+    detectedBy: ["10-reads-see-every-commit", "13-histories"],
   },
   {
     name: "deposed-leader-reports-not-done",
@@ -36,7 +36,7 @@ export const SHELL_MUTATIONS: readonly Mutation[] = [
       '      this.#proposals.rejectAll(() => new DisterError("DISTER_ERR_NOT_LEADER"));',
     ].join("\n"),
     seedsMax: 200,
-    detectedBy: ["13-histories"],
+    detectedBy: ["17-write-outcomes", "13-histories"],
   },
   {
     name: "log-reset-before-commit",

@@ -44,6 +44,7 @@ export class Cluster {
     this.network = new Network(simulation, {
       sent: (from, to, message) => checker.sent(byId.get(from)?.process ?? null, to, message),
       received: (_from, to, message) => checker.received(byId.get(to)?.process ?? null, message),
+      connectionLost: (at, peer) => byId.get(at)?.process?.member?.rpc.connectionLost(peer),
     });
     this.machines = members.map(({ id, name }) => {
       return new Machine({
@@ -55,6 +56,7 @@ export class Cluster {
         founding,
         checker,
         newProcess: (machine) => new Process(machine),
+        processAt: (other) => this.machine(other).process,
       });
     });
     for (const machine of this.machines) byId.set(machine.id, machine);

@@ -1,5 +1,15 @@
 import type { CoreStatus } from "@dister/raft";
-import { type LogStore, type LogWrite, type Membership, type NodeId, type RaftMessage, voterIds } from "@dister/types";
+import {
+  type CommandOutcome,
+  entryLogId,
+  type LogEntry,
+  type LogStore,
+  type LogWrite,
+  type Membership,
+  type NodeId,
+  type RaftMessage,
+  voterIds,
+} from "@dister/types";
 import type { Facts } from "../invariants/facts.ts";
 import type { Invariant } from "../invariants/invariant.ts";
 import type { Coverage, CoverageGoal } from "./coverage.ts";
@@ -67,6 +77,13 @@ export class CoverageCollector implements Invariant {
       if (term === undefined) continue;
       if (this.#facts.entry(index, term)?.membership) this.#coverage.reached("membership rolled back");
     }
+  }
+
+  applied(process: Process, entries: readonly LogEntry[], outcomes: readonly (CommandOutcome | undefined)[]): void {
+    const isRepeated = outcomes.some(
+      (outcome, at) => outcome !== undefined && outcome.logId !== entryLogId(entries[at]!),
+    );
+    if (isRepeated && process.raft?.leader === process.machine.id) this.#coverage.reached("retried write applied once");
   }
 
   #isOnMajority(index: number, term: number): boolean {

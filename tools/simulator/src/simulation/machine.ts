@@ -20,6 +20,7 @@ import type { DatabaseImage } from "./instrumented-state.ts";
 import type { InvariantChecker } from "./invariant-checker.ts";
 import type { LogModel } from "./log-model.ts";
 import { MachineClock } from "./machine-clock.ts";
+import { startMember } from "./member.ts";
 import type { Network } from "./network.ts";
 import type { Process } from "./process.ts";
 import type { Random } from "./random.ts";
@@ -45,9 +46,10 @@ export class Machine {
   readonly random: Random;
   readonly founding: Membership;
   readonly checker: InvariantChecker;
+  /** The process of another machine. */
+  readonly processAt: (id: NodeId) => Process | null;
   readonly #newProcess: (machine: Machine) => Process;
   process: Process | null = null;
-  /** Database after a power loss, and after the end of the process alone. */
   /** The database as of the last checkpoint. */
   image: Uint8Array | null = null;
   durablyApplied: LogPosition = { index: 0, term: 0 };
@@ -69,6 +71,7 @@ export class Machine {
     founding: Membership;
     checker: InvariantChecker;
     newProcess: (machine: Machine) => Process;
+    processAt: (id: NodeId) => Process | null;
   }) {
     this.id = options.id;
     this.name = options.name;
@@ -77,6 +80,7 @@ export class Machine {
     this.settings = options.settings;
     this.founding = options.founding;
     this.checker = options.checker;
+    this.processAt = options.processAt;
     this.#newProcess = options.newProcess;
     this.random = this.simulation.random(`machine ${this.name}`);
     this.disk = new MachineDisk(this.simulation, this.name);
@@ -123,11 +127,12 @@ export class Machine {
       });
       if (!process.isAlive) return void state.close();
       process.opened(log, state);
+      const transport = this.network.transportOf(this.id, process.run, () => process.isAlive);
       const raft = await RaftNode.start<CommandOutcome>(
         {
           log: process.log,
           stateMachine: process.state,
-          transport: this.network.transportOf(this.id, process.run, () => process.isAlive),
+          transport,
           clock,
           rng: simulation.random(`raft ${this.name} ${this.starts}`),
           logger,
@@ -139,10 +144,11 @@ export class Machine {
           raft: settings.raft,
           compaction: settings.compaction,
           onFatal: (error) => process.fail(error),
+          onStatus: () => process.statusChanged(),
           onRestored: () => process.restored(),
         },
       );
-      if (process.isAlive) process.ready(raft);
+      if (process.isAlive) process.ready(raft, startMember(process, { raft, transport, clock }));
     } catch (error) {
       if (process.isAlive) this.#onStartFailure(process, error);
     }

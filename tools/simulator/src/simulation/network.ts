@@ -38,16 +38,19 @@ export interface Endpoint {
   readonly run: (action: () => void) => void;
 }
 
-/** Receives all sent and all delivered messages. */
+/** Receives all sent and all delivered messages of Raft, and lost connections. */
 export interface NetworkListener {
   sent(from: NodeId, to: NodeId, message: RaftMessage): void;
   received(from: NodeId, to: NodeId, message: RaftMessage): void;
+  /** Called in the process of the node `at`. */
+  connectionLost(at: NodeId, peer: NodeId): void;
 }
 
 /** Network between all machines. Links have a direction. */
 export class Network {
   readonly #simulation: Simulation;
   readonly #random: Random;
+  readonly #callRandom: Random;
   readonly #endpoints = new Map<NodeId, Endpoint>();
   readonly #cutLinks = new Set<string>();
   readonly #linkConditions = new Map<string, LinkConditions>();
@@ -60,6 +63,7 @@ export class Network {
   constructor(simulation: Simulation, listener: NetworkListener) {
     this.#simulation = simulation;
     this.#random = simulation.random("network");
+    this.#callRandom = simulation.random("calls");
     this.#listener = listener;
   }
 
@@ -117,7 +121,10 @@ export class Network {
   #notifyPeerDown(peer: NodeId, lostPeer: NodeId): void {
     this.#simulation.after(this.#random.between(0.1, 2), `${peer} lost its connection to ${lostPeer}`, () => {
       const endpoint = this.#endpoints.get(peer);
-      endpoint?.run(() => endpoint.receiver.peerDown(lostPeer));
+      endpoint?.run(() => {
+        endpoint.receiver.peerDown(lostPeer);
+        this.#listener.connectionLost(peer, lostPeer);
+      });
     });
   }
 
@@ -134,6 +141,17 @@ export class Network {
       sendSnapshot: (to, offer, piecesFrom) => this.#sendSnapshot(id, to, { offer, piecesFrom }),
       close: async () => {},
     };
+  }
+
+  /** Sends the request or the reply of a call, under the conditions of its link, but without duplicates. */
+  sendCall({ from, to, label }: { from: NodeId; to: NodeId; label: string }, deliver: () => void): void {
+    const { delayMsMin, delayMsMax, lossRate } = this.#linkConditions.get(`${from}>${to}`) ?? this.#defaultConditions;
+    const [isLost, delayMs] = [this.#callRandom.chance(lossRate), this.#callRandom.between(delayMsMin, delayMsMax)];
+    if (isLost || this.isCut(from, to)) return;
+    const epoch = this.#epoch(from, to);
+    this.#simulation.after(delayMs, `${from}>${to} ${label}`, () => {
+      if (!this.isCut(from, to) && this.#epoch(from, to) === epoch) deliver();
+    });
   }
 
   #epoch(from: NodeId, to: NodeId): number {
@@ -185,7 +203,7 @@ export class Network {
     const endpoint = this.#endpoints.get(to);
     const unreachable = (): DisterError => new DisterError("DISTER_ERR_PEER_UNREACHABLE", { peer: to, reason: "cut" });
     if (endpoint === undefined || this.isCut(from, to)) {
-      await this.#sleep(5, `${from}>${to} snapshot refused`);
+      await this.#simulation.sleep(5, `${from}>${to} snapshot refused`);
       throw unreachable();
     }
     this.#simulation.coverage.reached("snapshot sent");
@@ -209,7 +227,7 @@ export class Network {
       const first = await firstPiece.promise;
       const pieces = first === null ? [] : piecesFrom(first);
       for await (const chunk of pieces) {
-        await this.#sleep(this.#random.between(0.5, 6), `${from}>${to} snapshot piece`);
+        await this.#simulation.sleep(this.#random.between(0.5, 6), `${from}>${to} snapshot piece`);
         if (isBroken()) break;
         const piece = chunk.slice();
         endpoint.run(() => stream.push(piece));
@@ -235,7 +253,7 @@ export class Network {
       () => (settled = null),
     );
     for (;;) {
-      await this.#sleep(10, "waiting for snapshot reply");
+      await this.#simulation.sleep(10, "waiting for snapshot reply");
       if (isBroken()) {
         stream.fail(new DisterError("DISTER_ERR_PEER_UNREACHABLE", { peer: "", reason: "cut" }));
         return null;
@@ -246,9 +264,5 @@ export class Network {
 
   #isEitherCut(a: NodeId, b: NodeId): boolean {
     return this.isCut(a, b) || this.isCut(b, a);
-  }
-
-  #sleep(ms: number, label: string): Promise<void> {
-    return new Promise<void>((resolve) => void this.#simulation.after(ms, label, resolve));
   }
 }

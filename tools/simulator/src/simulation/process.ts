@@ -1,10 +1,11 @@
 import type { CoreStatus, RaftNode } from "@dister/raft";
-import { LogClock, type Store } from "@dister/store";
+import type { Store } from "@dister/store";
 import type { CommandOutcome, LogStore, StampedCommand } from "@dister/types";
 import { InstrumentedLog } from "./instrumented-log.ts";
 import { InstrumentedState, type StateListener } from "./instrumented-state.ts";
 import { LogModel, type LogSummary } from "./log-model.ts";
 import type { Machine } from "./machine.ts";
+import type { Member } from "./member.ts";
 
 /** One process of a node, from its start to its end. */
 export class Process {
@@ -15,7 +16,7 @@ export class Process {
   log!: InstrumentedLog;
   state!: InstrumentedState;
   raft: RaftNode<CommandOutcome> | null = null;
-  #logClock!: LogClock;
+  member: Member | null = null;
   model: LogModel | null = null;
 
   constructor(machine: Machine) {
@@ -28,7 +29,7 @@ export class Process {
 
   /** Times of a command that this node proposes as leader. */
   get times(): Pick<StampedCommand, "timeMs" | "wallMs"> {
-    return { timeMs: this.#logClock.nowMs(), wallMs: this.machine.clock.wallMs };
+    return { timeMs: this.member!.gateway.logTimeMs(), wallMs: this.machine.clock.wallMs };
   }
 
   get status(): CoreStatus {
@@ -96,7 +97,6 @@ export class Process {
       },
     });
     this.state = new InstrumentedState(store, this.#stateListener());
-    this.#logClock = new LogClock({ state: store, clock: machine.clock.forProcess(this.run) });
   }
 
   /** Passes on events of the state machine until the process ends. */
@@ -118,10 +118,15 @@ export class Process {
     };
   }
 
-  ready(raft: RaftNode<CommandOutcome>): void {
+  ready(raft: RaftNode<CommandOutcome>, member: Member): void {
     this.raft = raft;
+    this.member = member;
     this.machine.checker.started(this);
     this.machine.checker.stepped(this);
+  }
+
+  statusChanged(): void {
+    if (this.isAlive) this.member?.leases.statusChanged();
   }
 
   restored(): void {

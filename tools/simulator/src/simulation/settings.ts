@@ -14,6 +14,11 @@ export interface RunSettings {
   readonly voters: number;
   readonly spares: number;
   readonly clients: number;
+  readonly leaseClients: number;
+  readonly hasTokens: boolean;
+  /** Time for which a gateway retries a request, and the time limit of a call between nodes. */
+  readonly holdMs: number;
+  readonly callTimeoutMs: number;
   /** Simulated time with faults, before the cluster must recover. */
   readonly faultPhaseMs: number;
   readonly raft: Partial<RaftOptions> & { readonly electionTimeoutMs: number };
@@ -33,12 +38,17 @@ export function settingsOf(seed: number): RunSettings {
   const heartbeatMs = random.pick([20, 30, 50]);
   const electionTimeoutMs = heartbeatMs * random.pick([3, 4, 6]);
   const isSnapshotTheme = theme === "snapshots";
+  const server = Random.of(seed, "server setting");
   return {
     seed,
     theme,
     voters,
     spares: random.chance(theme === "membership" ? 0.9 : 0.3) ? 1 : 0,
     clients: 2 + random.below(theme === "reads" ? 4 : 2),
+    leaseClients: server.pick([0, 2]),
+    hasTokens: server.chance(0.3),
+    holdMs: electionTimeoutMs * server.pick([0.5, 1.5, 3]),
+    callTimeoutMs: electionTimeoutMs * server.pick([0.3, 1]),
     // In proportion to the election timeout, so that all runs have a similar number of elections.
     faultPhaseMs: electionTimeoutMs * random.between(8, 18),
     raft: {

@@ -43,6 +43,11 @@ export class Simulation {
     return this.#queue.add(this.#nowMs + Math.max(0, delayMs), label, run);
   }
 
+  /** Resolves in an event after the delay. */
+  sleep(delayMs: number, label: string): Promise<void> {
+    return new Promise((resolve) => void this.after(delayMs, label, resolve));
+  }
+
   /** Ends the run with a failure. Only the first one is reported. */
   fail(error: Violation | Error): void {
     this.#failure ??= error;

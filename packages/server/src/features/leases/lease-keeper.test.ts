@@ -7,7 +7,7 @@ import { LeaseKeeper } from "./lease-keeper.ts";
 
 const LEASE: Lease = { id: 70_001, ttlMs: 1_000 };
 
-it("a lease whose end has an unknown outcome is not renewed, and its end is written again", async () => {
+it("a lease whose end has an unknown outcome is not renewed, and its end is written again (C4)", async () => {
   const clock = new ManualClock();
   const written: Command[] = [];
   const status: Pick<CoreStatus, "role" | "membership"> = { role: "leader", membership: NO_MEMBERSHIP };

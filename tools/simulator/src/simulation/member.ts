@@ -1,0 +1,73 @@
+import type { RaftNode } from "@dister/raft";
+import { Gateway, LeaseKeeper, MemberAuthorizer, Peers } from "@dister/server";
+import { type Clock, type CommandOutcome, isDisterError, NO_LOGGER, type Transport } from "@dister/types";
+import type { Process } from "./process.ts";
+import { SimulatedRpc } from "./rpc.ts";
+
+/** The parts of the real server that a process runs above Raft. */
+export interface Member {
+  readonly rpc: SimulatedRpc;
+  readonly gateway: Gateway;
+  readonly leases: LeaseKeeper;
+  readonly authorizer: MemberAuthorizer;
+}
+
+/** Composes them as the server does. */
+export function startMember(
+  process: Process,
+  { raft, transport, clock }: { raft: RaftNode<CommandOutcome>; transport: Transport; clock: Clock },
+): Member {
+  const { id, name, starts, simulation, settings, processAt } = process.machine;
+  const state = process.state.inner;
+  const rpc = new SimulatedRpc(process, clock, processAt);
+  const peers: Peers = new Peers({ rpc, self: id, member: () => ({ raft, gateway }) });
+  const gateway = new Gateway(
+    {
+      raft: withCoverage(raft, process),
+      state,
+      peers,
+      clock,
+      isUp: (peer) => transport.isUp(peer),
+      self: id,
+      session: `${name}-${starts}`,
+      defer: (run) => void simulation.after(0, `${name} gateway turn`, () => process.run(run)),
+    },
+    { holdMs: settings.holdMs },
+  );
+  const leases = new LeaseKeeper({ raft, state, gateway, peers, clock, logger: NO_LOGGER });
+  const authorizer = new MemberAuthorizer({ state, clock, readBarrier: () => gateway.readBarrier() });
+  peers.serve<"propose" | "lease.renew">({
+    propose: (batch) => {
+      simulation.coverage.reached("write forwarded");
+      return gateway.proposeForPeer(batch);
+    },
+    "lease.renew": (ids) => leases.renewAsLeader(ids),
+  });
+  leases.start();
+  return { rpc, gateway, leases, authorizer };
+}
+
+type GatewayRaft = ConstructorParameters<typeof Gateway>[0]["raft"];
+
+/** Counts the results of proposals, most of which the gateway hides from clients. */
+function withCoverage(raft: RaftNode<CommandOutcome>, { machine }: Process): GatewayRaft {
+  const { coverage } = machine.simulation;
+  return {
+    get leader() {
+      return raft.leader;
+    },
+    get membership() {
+      return raft.membership;
+    },
+    whenApplied: (index) => raft.whenApplied(index),
+    readBarrier: () => raft.readBarrier(),
+    async proposeAll(payloads, prepare) {
+      const results = await raft.proposeAll(payloads, prepare);
+      const errors = results.filter((result) => isDisterError(result));
+      if (errors.length > 0 && errors.length < results.length) coverage.reached("batch partly rejected");
+      if (errors[0]?.code === "DISTER_ERR_TRANSFERRING")
+        coverage.reached("write rejected during a leadership transfer");
+      return results;
+    },
+  };
+}

@@ -45,7 +45,7 @@ export class StateDigests {
   applied(state: State): void {
     const { index } = state.applied;
     if (index % ENTRIES_MIN !== 0 || this.#isRunning) return;
-    const entriesFor = (table: Table<State>) => (table.weight ?? table.count)(state) * ENTRIES_PER_RECORD;
+    const entriesFor = (table: Table<State>) => (table.weight?.(state) ?? table.count(state)) * ENTRIES_PER_RECORD;
     const entries = TABLES.reduce((sum, table) => sum + (table.isHistory ? 0 : entriesFor(table)), 0);
     if (!isDue(index, Math.max(entries, bytesOfState(state) / BYTES_PER_ENTRY))) return;
     // A history that grows with every entry would postpone all digests if it counted like the other tables.

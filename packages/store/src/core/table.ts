@@ -42,8 +42,8 @@ interface TableBasics<S, Row> {
 
 /** A kind of state with one row in the database for each row in memory. */
 export interface TableDefinition<S, Row> extends TableBasics<S, Row> {
-  keyOf(row: Row): RowKey;
-  rows(state: S): Rows<Row>;
+  readonly keyOf: (row: Row) => RowKey;
+  readonly rows: (state: S) => Rows<Row>;
 }
 
 /**

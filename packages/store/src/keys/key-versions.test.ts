@@ -28,7 +28,7 @@ test("beyond the limits of all keys, the oldest entries are forgotten first, als
   for (const versions of [live, restored]) {
     versions.rows.takeChanges();
     add(versions, version("new", LIMITS.versionsMax + 1));
-    expect([...changesOf(versions).keys()].sort()).toEqual(["k1", "new"]);
+    expect(new Set(changesOf(versions).keys())).toEqual(new Set(["k1", "new"]));
     expect(versions.of("k1").map(({ untilIndex }) => untilIndex)).toEqual([5_001]);
   }
 });

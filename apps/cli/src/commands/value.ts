@@ -22,8 +22,6 @@ export async function readValue(path: string, { stdin }: Pick<Io, "stdin">): Pro
   const bytes = await readInput(path, { stdin, field: "value", bytesMax: LIMITS.valueBytesMax });
   // The same rule as that of `PUT /kv/<key>`.
   if (isUtf8(bytes) && !bytes.includes(0)) return { value: bytes.toString("utf8") };
-  const bytesMax = Math.floor(LIMITS.valueBytesMax / 4) * 3;
-  if (bytes.length > bytesMax) throw tooLarge("value", `${bytes.length} bytes of binary data`, bytesMax);
   return { value: bytes.toString("base64"), encoding: "base64" };
 }
 

@@ -115,7 +115,7 @@ function addRemove(kv: Command, session: Session): void {
     .alias("del")
     .description("Delete keys atomically; missing keys are ignored")
     .argument("[key...]")
-    .addOption(new Option("--prefix <prefix>", "Delete all keys with this prefix, in portions").argParser(readNonEmpty))
+    .addOption(new Option("--prefix <prefix>", "Delete all keys with this prefix, in batches").argParser(readNonEmpty))
     .option("--yes", "With --prefix: skip the confirmation, which only a terminal asks for")
     .addHelpText("after", examples("dister kv rm color size", "dister kv rm --prefix cache/ --yes"))
     .action((keys: string[], { prefix, yes }: Partial<DeletePrefixOptions>) => {

@@ -17,7 +17,7 @@ export interface SnapshotDownload {
   /**
    * The file in chunks, readable once. `timeoutMs` limits the wait for each chunk. Leaving the loop ends the transfer.
    */
-  readonly pieces: AsyncIterable<Uint8Array>;
+  readonly chunks: AsyncIterable<Uint8Array>;
 }
 
 export async function downloadSnapshot(
@@ -28,7 +28,7 @@ export async function downloadSnapshot(
   const { url, response } = await caller.call("cluster.snapshot", { query: { consistency } }, options);
   const timeoutMs = checkedTimeout(options.timeoutMs ?? settings.timeoutMs);
   const logId = Number(response.headers.get("x-dister-logid"));
-  return { logId, pieces: readChunks(response, { url, timeoutMs, signal: options.signal, clock: settings.clock }) };
+  return { logId, chunks: readChunks(response, { url, timeoutMs, signal: options.signal, clock: settings.clock }) };
 }
 
 async function* readChunks(

@@ -4,9 +4,9 @@ import type { Catalog, Lookup } from "./catalog.ts";
 import { checkDefinitionOf, checksIn, statusIn } from "./check-definition.ts";
 import { type CheckStatus, checkIdsOf, type Entry, SERF_CHECK } from "./checks.ts";
 import { assertPlainService, Draft } from "./draft.ts";
+import { ConsulError } from "./errors.ts";
 import type { Fields } from "./fields.ts";
 import { serviceIdOf } from "./ids.ts";
-import { Refusal } from "./refusal.ts";
 import { nameOf, type Registrar, reportOf, writeNeeds } from "./registrar.ts";
 import { booleanOf, type Call, EMPTY, json, jsonFields, type RouteParts, type Routes } from "./route.ts";
 import { CheckViews, viewService } from "./views.ts";
@@ -19,7 +19,7 @@ export function agentRoutes(parts: RouteParts, registrar: Registrar): Routes {
 function changeRoutes({ catalog }: RouteParts, registrar: Registrar): Routes {
   const change = (run: (call: Call, fields: Fields) => Promise<void>) => async (call: Call) => {
     const fields = await call.fields();
-    await registrar.inTurn(() => run(call, fields));
+    await registrar.serialize(() => run(call, fields));
     return EMPTY;
   };
   return {
@@ -49,7 +49,7 @@ function changeRoutes({ catalog }: RouteParts, registrar: Registrar): Routes {
     }),
     "PUT agent/check/register": change((call, fields) => {
       const [name, serviceId] = [fields.text("Name"), fields.text("ServiceID")];
-      if (name === undefined) throw new Refusal(400, "Missing check name");
+      if (name === undefined) throw new ConsulError(400, "Missing check name");
       const entry =
         serviceId === undefined ? catalog.ownNode.entry : found(catalog, "service", { ...call, name: serviceId });
       const draft = entry === undefined ? Draft.ofNode(catalog.ownNode) : Draft.ofEntry(entry);
@@ -72,7 +72,7 @@ function reportRoutes({ backend, catalog }: RouteParts): Routes {
     const entry = found(catalog, "check", call);
     await call.access.require(writeNeeds([entry]));
     const check = checksOf(entry.service, entry.instance)[checkIdsOf(entry).indexOf(call.name)];
-    if (check?.type !== "ttl") throw new Refusal(404, `CheckID "${call.name}" does not have associated TTL`);
+    if (check?.type !== "ttl") throw new ConsulError(404, `CheckID "${call.name}" does not have associated TTL`);
     await backend.report([reportOf(nameOf(entry), { check: check.id, status, output })]);
     return EMPTY;
   };
@@ -117,12 +117,13 @@ function readRoutes({ backend, catalog }: RouteParts): Routes {
 function found(catalog: Catalog, kind: Lookup["kind"], { name: id, address, access }: Call): Entry {
   const entry = catalog.findForAgent({ kind, id }, address, access);
   if (entry !== undefined) return entry;
-  throw new Refusal(404, `Unknown ${kind} ID "${id}". Ensure that the ${kind} ID is passed, not the ${kind} name.`);
+  throw new ConsulError(404, `Unknown ${kind} ID "${id}". Ensure that the ${kind} ID is passed, not the ${kind} name.`);
 }
 
 /** Undefined for the end of a maintenance. */
 function reasonOf({ query }: Call): string | undefined {
   const enable = booleanOf(query.get("enable") ?? "");
-  if (enable === undefined) throw new Refusal(400, `${query.has("enable") ? "Invalid" : "Missing"} value for enable`);
+  if (enable === undefined)
+    throw new ConsulError(400, `${query.has("enable") ? "Invalid" : "Missing"} value for enable`);
   return enable ? (query.get("reason") ?? "") : undefined;
 }

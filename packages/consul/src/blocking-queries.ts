@@ -2,7 +2,7 @@ import { WaitingWatches } from "@dister/model";
 import type { AdapterReply, AdapterRequest, Backend, Clock, Rng } from "@dister/types";
 import { ChangeIndexes } from "./change-indexes.ts";
 import { durationMs } from "./duration.ts";
-import { Refusal } from "./refusal.ts";
+import { ConsulError } from "./errors.ts";
 import type { Call, Query } from "./route.ts";
 
 const WAIT_MS = 5 * 60_000;
@@ -82,12 +82,12 @@ export class BlockingQueries {
 
 function optionsOf(parameters: URLSearchParams): { known: number; waitMs: number; isStale: boolean } {
   const index = parameters.get("index") ?? "";
-  if (!/^\d{0,20}$/.test(index)) throw new Refusal(400, "Invalid index");
+  if (!/^\d{0,20}$/.test(index)) throw new ConsulError(400, "Invalid index");
   const waitMs = durationMs(parameters.get("wait") || "0");
-  if (waitMs === undefined) throw new Refusal(400, "Invalid wait time");
+  if (waitMs === undefined) throw new ConsulError(400, "Invalid wait time");
   const isStale = parameters.has("stale");
   if (isStale && parameters.has("consistent")) {
-    throw new Refusal(400, "Cannot specify ?stale with ?consistent, conflicting semantics.");
+    throw new ConsulError(400, "Cannot specify ?stale with ?consistent, conflicting semantics.");
   }
   return { known: Number(index), waitMs: Math.min(waitMs || WAIT_MS, WAIT_MS_MAX), isStale };
 }

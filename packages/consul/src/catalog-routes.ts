@@ -4,9 +4,9 @@ import { type Catalog, entriesOf } from "./catalog.ts";
 import { checksIn, fixedCheckOf } from "./check-definition.ts";
 import { type Entry, SERF_CHECK } from "./checks.ts";
 import { assertPlainService, Draft } from "./draft.ts";
+import { ConsulError } from "./errors.ts";
 import type { Fields } from "./fields.ts";
 import { serviceIdOf } from "./ids.ts";
-import { Refusal } from "./refusal.ts";
 import type { Registrar } from "./registrar.ts";
 import { type Call, json, jsonFields, jsonList, type RouteParts, type Routes } from "./route.ts";
 import { allServices, hasMeta, oneService, selected, selector } from "./selection.ts";
@@ -18,9 +18,9 @@ export function catalogRoutes(parts: RouteParts, registrar: Registrar): Routes {
   const change = (run: (call: Call, fields: Fields, node: string) => Promise<void>) => async (call: Call) => {
     const fields = await call.fields();
     const node = fields.text("Node");
-    if (node === undefined) throw new Refusal(400, "Must provide node");
+    if (node === undefined) throw new ConsulError(400, "Must provide node");
     catalog.assertDatacenter(fields.text("Datacenter"));
-    await registrar.inTurn(() => run(call, fields, node));
+    await registrar.serialize(() => run(call, fields, node));
     return json(true);
   };
   return {
@@ -104,7 +104,7 @@ function draftsOf(
   const isKept =
     known !== undefined && (fields.flag("SkipNodeUpdate") || (known.member !== undefined && !fields.value("NodeMeta")));
   const node: CatalogNode = isKept ? known : { name: known?.name ?? name, address: fields.text("Address") ?? "" };
-  if (node.address === "") throw new Refusal(400, "Must provide address if SkipNodeUpdate is not set");
+  if (node.address === "") throw new ConsulError(400, "Must provide address if SkipNodeUpdate is not set");
   /** By the id of the service; empty for the node. */
   const drafts = new Map(isKept ? [] : [["", Draft.ofNode(node, fields)]]);
   for (const service of fields.objects("Service").slice(0, 1)) {
@@ -126,7 +126,7 @@ function draftsOf(
     if (fixed.id === SERF_CHECK.id && known?.member !== undefined) continue;
     const entry =
       id === "" ? node.entry : drafts.has(id) ? undefined : catalog.find({ kind: "service", id, node: name }, access);
-    if (id !== "" && entry === undefined && !drafts.has(id)) throw new Refusal(500, "Missing service registration");
+    if (id !== "" && entry === undefined && !drafts.has(id)) throw new ConsulError(500, "Missing service registration");
     const draft = drafts.get(id) ?? (entry === undefined ? Draft.ofNode(node) : Draft.ofEntry(entry));
     draft.setFixedCheck(fixed);
     drafts.set(id, draft);

@@ -9,8 +9,8 @@ import {
   type ServiceInstance,
 } from "@dister/types";
 import { checkIdsOf, type Entry, fixedChecksOf } from "./checks.ts";
+import { ConsulError } from "./errors.ts";
 import { serviceIdOf } from "./ids.ts";
-import { Refusal } from "./refusal.ts";
 
 /** Identifies an instance by its own id or that of a check. */
 export interface Lookup {
@@ -47,7 +47,7 @@ export class Catalog {
   }
 
   assertDatacenter(name: string | null | undefined): void {
-    if (name && name !== this.datacenter) throw new Refusal(500, "No path to datacenter");
+    if (name && name !== this.datacenter) throw new ConsulError(500, "No path to datacenter");
   }
 
   /** Sorted by name. */
@@ -78,7 +78,7 @@ export class Catalog {
     const all = this.findAll(lookup);
     const [entry, another] = visible(all, access);
     if (another !== undefined)
-      throw new Refusal(400, `Ambiguous ${lookup.kind} ID "${lookup.id}": several instances have it`);
+      throw new ConsulError(400, `Ambiguous ${lookup.kind} ID "${lookup.id}": several instances have it`);
     if (entry !== undefined || all.length === 0) return entry;
     throw new DisterError("DISTER_ERR_DENIED", { caller: "the caller", need: "the rights for the service of this ID" });
   }

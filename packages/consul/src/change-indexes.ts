@@ -72,7 +72,7 @@ export class ChangeIndexes {
     } else if (event.type === "lease") last.leases = index;
     else if (event.type === "service") this.#serviceChanged(event, index);
     else if (event.type === "members") {
-      this.#known.nodes = new Marks(index);
+      this.#known.nodes = new Tombstones(index);
       Object.assign(last, { nodes: index, health: index });
     }
   }
@@ -92,11 +92,11 @@ export class ChangeIndexes {
 
 function nothingAfter(index: number) {
   const last = { keys: index, leases: index, definitions: index, nodes: index, health: index };
-  return { last, keys: new Marks(index), services: new Marks(index), nodes: new Marks(index) };
+  return { last, keys: new Tombstones(index), services: new Tombstones(index), nodes: new Tombstones(index) };
 }
 
 /** Indexes of the most recently added names; all other names have a floor. */
-class Marks {
+class Tombstones {
   /** Oldest first. */
   readonly #indexes = new Map<string, number>();
   #floor: number;

@@ -1,8 +1,8 @@
 import { LIMITS } from "@dister/types";
 import { type CheckState, type CheckStatus, STATUSES } from "./checks.ts";
+import { ConsulError, unsupported } from "./errors.ts";
 import type { Fields } from "./fields.ts";
 import { defaultCheckId, escapedId } from "./ids.ts";
-import { Refusal, unsupported } from "./refusal.ts";
 
 /** A check of dister before its validation. */
 export interface CheckInput {
@@ -53,7 +53,8 @@ export function checkDefinitionOf(fields: Fields, defaultId: string): CheckDefin
   const other = UNSUPPORTED.find((name) => fields.value(name) !== undefined);
   if (other !== undefined) throw unsupported(fields.pathOf(other));
   const kinds = Object.keys(TARGETS).filter((name) => (name === "TTL" ? fields.durationMs(name) : fields.value(name)));
-  if (kinds.length !== 1) throw new Refusal(400, "Invalid check: expected exactly one of HTTP, TCP, GRPC, TTL, Args");
+  if (kinds.length !== 1)
+    throw new ConsulError(400, "Invalid check: expected exactly one of HTTP, TCP, GRPC, TTL, Args");
   const target = TARGETS[kinds[0]!]!(fields);
   const forgetMs = fields.durationMs("DeregisterCriticalServiceAfter") || undefined;
   const check = {

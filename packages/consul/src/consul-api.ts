@@ -14,10 +14,10 @@ import { agentRoutes } from "./agent-routes.ts";
 import { BlockingQueries } from "./blocking-queries.ts";
 import { Catalog } from "./catalog.ts";
 import { catalogRoutes } from "./catalog-routes.ts";
+import { ConsulError, errorReply, unsupported } from "./errors.ts";
 import { Fields, parseJson } from "./fields.ts";
 import { healthRoutes } from "./health-routes.ts";
 import { kvRoutes } from "./kv-routes.ts";
-import { Refusal, refusalOf, unsupported } from "./refusal.ts";
 import { Registrar } from "./registrar.ts";
 import type { Call, Routes } from "./route.ts";
 import { sessionRoutes } from "./session-routes.ts";
@@ -90,12 +90,12 @@ export class ConsulApi implements HttpAdapter {
       if (!isDisterError(error) && !request.signal.aborted) {
         logger.error("request failed", { path: request.url.split("?", 1)[0]!.slice(0, 200), error });
       }
-      return refusalOf(error);
+      return errorReply(error);
     }
   }
 
-  refusal(error: unknown): AdapterReply {
-    return refusalOf(error);
+  errorReply(error: unknown): AdapterReply {
+    return errorReply(error);
   }
 
   stop(): void {
@@ -109,8 +109,8 @@ export class ConsulApi implements HttpAdapter {
     const path = [...this.#handlers.keys()].find((one) =>
       one.endsWith("/") ? `${rest}/`.startsWith(one) : rest === one,
     );
-    if (rest.startsWith("acl/")) throw new Refusal(401, "ACL support disabled: use `dister token`");
-    if (path === undefined) throw new Refusal(404, unsupported(encoded.slice(0, 200)).message);
+    if (rest.startsWith("acl/")) throw new ConsulError(401, "ACL support disabled: use `dister token`");
+    if (path === undefined) throw new ConsulError(404, unsupported(encoded.slice(0, 200)).message);
     const methods = this.#handlers.get(path)!;
     const handler = methods.get(method);
     if (handler === undefined) {
@@ -136,6 +136,6 @@ function decoded(path: string): string {
   try {
     return decodeURIComponent(path);
   } catch {
-    throw new Refusal(400, "Invalid URL path: expected UTF-8 in percent-encoding");
+    throw new ConsulError(400, "Invalid URL path: expected UTF-8 in percent-encoding");
   }
 }

@@ -9,9 +9,9 @@ import {
 import { firstProblem, ServiceConfigSchema } from "@dister/types/schemas";
 import type { CheckDefinition, CheckInput } from "./check-definition.ts";
 import { type CheckState, checkIdsOf, type Entry, fixedChecksMeta, fixedChecksOf } from "./checks.ts";
+import { ConsulError, unsupported } from "./errors.ts";
 import { Fields } from "./fields.ts";
 import { escapedId, instanceIdOf } from "./ids.ts";
-import { Refusal, unsupported } from "./refusal.ts";
 
 const UNSUPPORTED = ["Kind", "Proxy", "Connect", "SocketPath"];
 
@@ -34,10 +34,10 @@ export class Draft {
    */
   static ofService(fields: Fields, node: CatalogNode, nameField: "Name" | "Service"): Draft {
     const name = fields.text(nameField);
-    if (name === undefined) throw new Refusal(400, "Missing service name");
+    if (name === undefined) throw new ConsulError(400, "Missing service name");
     if (name === NODES_SERVICE) throw fields.invalid(nameField, "a name that is not reserved");
     const host = fields.text("Address")?.replace(/^\[(.*)\]$/, "$1") ?? node.address;
-    if (host === "0.0.0.0" || host === "::") throw new Refusal(400, "Invalid service address");
+    if (host === "0.0.0.0" || host === "::") throw new ConsulError(400, "Invalid service address");
     const [weights] = fields.objects("Weights");
     const id = instanceIdOf(fields.text("ID") ?? name, node.name);
     const port = fields.number("Port") || undefined;
@@ -98,7 +98,7 @@ export class Draft {
   /** Adds checks, or replaces those with the same ids. */
   setChecks(definitions: readonly CheckDefinition[]): void {
     const ids = new Set(definitions.map(({ check }) => check.id));
-    if (ids.size < definitions.length) throw new Refusal(400, "Invalid check: two checks have the same CheckID");
+    if (ids.size < definitions.length) throw new ConsulError(400, "Invalid check: two checks have the same CheckID");
     if ([...this.#checks.keys()].every((id) => ids.has(id)))
       [this.#startsCritical, this.#forgetMs] = [false, undefined];
     for (const definition of definitions) {
@@ -150,7 +150,7 @@ export class Draft {
   ): void {
     for (const [name, value] of meta) {
       if (name.startsWith(CATALOG_META.prefix))
-        throw new Refusal(400, `Invalid meta: the prefix ${CATALOG_META.prefix} is reserved`);
+        throw new ConsulError(400, `Invalid meta: the prefix ${CATALOG_META.prefix} is reserved`);
       this.meta.set(name, value);
     }
     this.meta.set(CATALOG_META.node, node.name);
@@ -158,7 +158,7 @@ export class Draft {
   }
 }
 
-/** @throws Refusal for the service mesh of Consul. */
+/** @throws ConsulError for the service mesh of Consul. */
 export function assertPlainService(fields: Fields): void {
   const isSet = (name: string): boolean =>
     typeof fields.value(name) === "object" ? hasMeshSettings(fields, name) : fields.value(name) !== undefined;

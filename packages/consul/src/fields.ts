@@ -1,13 +1,13 @@
 import { DisterError } from "@dister/types";
 import { durationMs, NS_PER_MS } from "./duration.ts";
-import { Refusal } from "./refusal.ts";
+import { ConsulError } from "./errors.ts";
 
 /** Parses a request body; an empty one is an empty object. */
 export function parseJson(text: string): unknown {
   try {
     return JSON.parse(text.trim() || "{}");
   } catch {
-    throw new Refusal(400, "Request decode failed: the body is not JSON");
+    throw new ConsulError(400, "Request decode failed: the body is not JSON");
   }
 }
 
@@ -64,7 +64,7 @@ export class Fields {
   texts(name: string): string[] {
     const value = this.value(name) ?? [];
     if (Array.isArray(value) && value.every((one) => typeof one === "string")) return value;
-    throw this.invalid(name, "a list of texts");
+    throw this.invalid(name, "an array of strings");
   }
 
   /** An object whose names are data. */

@@ -1,7 +1,7 @@
 import type { CatalogNode } from "@dister/model";
 import { entriesIn } from "./catalog.ts";
 import { type Entry, STATUSES } from "./checks.ts";
-import { Refusal } from "./refusal.ts";
+import { ConsulError } from "./errors.ts";
 import { booleanOf, type Call, jsonList, type Query, type RouteParts, type Routes } from "./route.ts";
 import { allServices, hasMeta, oneService, selected, selector } from "./selection.ts";
 import { CheckViews, viewNode, viewService } from "./views.ts";
@@ -27,7 +27,7 @@ export function healthRoutes(parts: RouteParts): Routes {
     "GET health/state/": (call) => {
       const states: string[] = ["any", "unknown", ...STATUSES];
       if (!states.includes(call.name))
-        throw new Refusal(400, `Invalid check state: expected any, ${STATUSES.join(", ")}`);
+        throw new ConsulError(400, `Invalid check state: expected any, ${STATUSES.join(", ")}`);
       const reply = () => {
         const nodes = catalog.nodes.all().filter((node) => hasMeta(node, call.query));
         return checks(entriesIn(catalog.services(), selector(call, catalog)), nodes, call.name);
@@ -40,7 +40,7 @@ export function healthRoutes(parts: RouteParts): Routes {
 function serviceHealth(call: Call, parts: RouteParts): Query {
   const { catalog } = parts;
   const onlyPassing = call.query.has("passing") && booleanOf(call.query.get("passing") || "true");
-  if (onlyPassing === undefined) throw new Refusal(400, "Invalid value for ?passing");
+  if (onlyPassing === undefined) throw new ConsulError(400, "Invalid value for ?passing");
   const reply = () => {
     const views = new CheckViews(catalog);
     return jsonList(selected(call, catalog), (entry) => {

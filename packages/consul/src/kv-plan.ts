@@ -1,7 +1,7 @@
 import { isUtf8 } from "node:buffer";
 import { compareText } from "@dister/model";
 import type { BackendState, Comparison, KvRecord, TxnOperation } from "@dister/types";
-import { Refusal } from "./refusal.ts";
+import { ConsulError } from "./errors.ts";
 import { leaseIdOf } from "./session-id.ts";
 
 /** The verbs of Consul's transactions with their rights. A condition counts as a read. */
@@ -168,7 +168,7 @@ export class KvPlan {
   #getTree(prefix: string): undefined {
     const stored = this.#state.kvPage({ prefix, after: "", limit: TREE_KEYS_MAX + 1 });
     this.#treeKeys += stored.length;
-    if (this.#treeKeys > TREE_KEYS_MAX) throw new Refusal(413, `get-tree reads more than ${TREE_KEYS_MAX} keys`);
+    if (this.#treeKeys > TREE_KEYS_MAX) throw new ConsulError(413, `get-tree reads more than ${TREE_KEYS_MAX} keys`);
     // While all of these keys exist, their number proves that there is no other.
     for (const { key, modifyIndex } of stored) this.#expect("modifyIndex", key, modifyIndex);
     this.#expect("count", prefix, stored.length);

@@ -1,10 +1,10 @@
 import { afterFolder, folderOf, type KvPageQuery } from "@dister/model";
 import { type AdapterReply, type BackendState, DisterError, type KvRecord } from "@dister/types";
 import { FlagsSchema, isBase64Value, KeySchema, parseOrThrow } from "@dister/types/schemas";
+import { ConsulError, unsupported } from "./errors.ts";
 import { Fields, parseJson } from "./fields.ts";
 import { type KvOperation, VERBS } from "./kv-plan.ts";
 import { transact } from "./kv-transaction.ts";
-import { Refusal, unsupported } from "./refusal.ts";
 import {
   type Call,
   enclosed,
@@ -37,7 +37,7 @@ export function kvRoutes(parts: RouteParts): Routes {
     const session = query.get("acquire") ?? query.get("release") ?? "";
     const operation = validated({ verb, key, value, flags: number("flags"), index: Number(number("cas")), session });
     const [error] = (await transact(backend, access, [operation])).errors;
-    if (error?.What.startsWith("invalid session")) throw new Refusal(500, error.What);
+    if (error?.What.startsWith("invalid session")) throw new ConsulError(500, error.What);
     return json(error === undefined);
   };
   return {
@@ -54,7 +54,7 @@ export function kvRoutes(parts: RouteParts): Routes {
 }
 
 function keyQuery({ name, query }: Call, { backend, indexes }: RouteParts): Query {
-  if (name === "") throw new Refusal(400, "Missing key name");
+  if (name === "") throw new ConsulError(400, "Missing key name");
   return {
     needs: [{ right: "kv:read", name }],
     targets: [{ type: "key", name }],
@@ -130,7 +130,7 @@ function entryJson({
 
 function verbOf({ query }: Call, verbs: VerbsByFlag): KvOperation["verb"] | undefined {
   const flags = Object.keys(verbs).filter((flag) => query.has(flag));
-  if (flags.length > 1) throw new Refusal(400, `Conflicting flags: ${flags.join(", ")}`);
+  if (flags.length > 1) throw new ConsulError(400, `Conflicting flags: ${flags.join(", ")}`);
   return verbs[flags[0] ?? ""];
 }
 
@@ -139,7 +139,7 @@ function operationsOf(body: string): KvOperation[] {
   const list = parseJson(body.replaceAll(/("flags"\s*:\s*)(\d+)/gi, '$1"$2"'));
   if (!Array.isArray(list)) throw new DisterError("DISTER_ERR_BODY", { reason: "expected a list of operations" });
   if (list.length > OPERATIONS_MAX) {
-    throw new Refusal(413, `Transaction contains too many operations (${list.length} > ${OPERATIONS_MAX})`);
+    throw new ConsulError(413, `Transaction contains too many operations (${list.length} > ${OPERATIONS_MAX})`);
   }
   return list.map((one, at) => {
     const kinds = new Fields(one, String(at));
@@ -162,6 +162,6 @@ function operationsOf(body: string): KvOperation[] {
 
 function validated(operation: KvOperation): KvOperation {
   if (operation.key !== "") parseOrThrow(KeySchema, operation.key, "key");
-  else if (!operation.verb.endsWith("-tree")) throw new Refusal(400, "Missing key name");
+  else if (!operation.verb.endsWith("-tree")) throw new ConsulError(400, "Missing key name");
   return operation;
 }

@@ -27,7 +27,7 @@ export class Registrar {
   }
 
   /** Runs a change on a current state, and after all earlier ones of this node, because each replaces whole instances. */
-  async inTurn(change: () => Promise<void>): Promise<void> {
+  async serialize(change: () => Promise<void>): Promise<void> {
     await this.#parts.backend.sync("linearizable");
     const done = this.#last.then(change);
     this.#last = done.catch(() => undefined);
@@ -43,7 +43,7 @@ export class Registrar {
   async save(access: BackendCall, drafts: readonly Draft[]): Promise<void> {
     const all = drafts.map((draft) => draft.validated());
     const moved = all
-      .flatMap((service) => this.#namesakes(service))
+      .flatMap((service) => this.#sameIdElsewhere(service))
       .filter(({ service }) => access.allows({ right: "service:write", name: service.name }));
     const reports = drafts.flatMap((draft) => this.#firstReports(draft));
     const services = all.filter((service) => !this.#isStored(service));
@@ -84,7 +84,7 @@ export class Registrar {
     return old !== undefined && isDeepStrictEqual(definitionOf(old), { ...given, ...(member && { member }) });
   }
 
-  #namesakes({ name, node: [given] }: ServiceConfig): Entry[] {
+  #sameIdElsewhere({ name, node: [given] }: ServiceConfig): Entry[] {
     const found = given!.id.includes("@")
       ? this.#parts.catalog.findAll({ kind: "service", id: serviceIdOf(given!) })
       : [];

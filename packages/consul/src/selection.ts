@@ -1,7 +1,7 @@
 import { type CatalogNode, NODES_SERVICE } from "@dister/model";
 import type { Catalog } from "./catalog.ts";
 import type { Entry } from "./checks.ts";
-import { Refusal } from "./refusal.ts";
+import { ConsulError } from "./errors.ts";
 import type { Call, Query, RouteParts } from "./route.ts";
 
 /** The scope of a query for all services. */
@@ -15,7 +15,7 @@ export function oneService(
   name: string,
   field: "definedIndex" | "modifyIndex",
 ): Omit<Query, "reply"> {
-  if (name === "") throw new Refusal(400, "Missing service name");
+  if (name === "") throw new ConsulError(400, "Missing service name");
   const services = [...new Set([name, NODES_SERVICE])].map((one) => ({ type: "service", name: one }) as const);
   return {
     needs: [{ right: "service:read", name }],

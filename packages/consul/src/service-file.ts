@@ -2,8 +2,8 @@ import { isLoopback } from "@dister/model";
 import { DisterError, isDisterError, type ServiceConfig, writtenAddress } from "@dister/types";
 import { type CheckDefinition, type CheckInput, checkDefinitionOf, checksIn } from "./check-definition.ts";
 import { Draft } from "./draft.ts";
+import { ConsulError } from "./errors.ts";
 import { Fields } from "./fields.ts";
-import { Refusal } from "./refusal.ts";
 
 export interface ImportedServices {
   /** One instance each. */
@@ -52,7 +52,7 @@ export function servicesOfFile(file: unknown, address?: string): ImportedService
     );
     const [first] = checks[0] ?? [];
     if (first !== undefined && draft.given.length === 0) {
-      throw new Refusal(
+      throw new ConsulError(
         400,
         `service ${draft.service} would always pass without its checks: ${refused.get(first.path)}`,
       );

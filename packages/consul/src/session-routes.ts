@@ -12,8 +12,8 @@ import {
 import type { Catalog } from "./catalog.ts";
 import { checkIdsOf, checkStatus, type Entry, SERF_CHECK } from "./checks.ts";
 import { NS_PER_MS } from "./duration.ts";
+import { ConsulError, unsupported } from "./errors.ts";
 import type { Fields } from "./fields.ts";
-import { Refusal, unsupported } from "./refusal.ts";
 import { json, jsonList, type Query, type RouteParts, type Routes } from "./route.ts";
 import { leaseIdOf, sessionIdOf } from "./session-id.ts";
 
@@ -45,7 +45,7 @@ export function sessionRoutes(parts: RouteParts): Routes {
     },
     "PUT session/renew/": async ({ name, access }) => {
       const id = leaseIdOf(name);
-      const gone = () => new Refusal(404, `Session id '${name}' not found`);
+      const gone = () => new ConsulError(404, `Session id '${name}' not found`);
       if (id === undefined) throw gone();
       // A renewal is no command, so the state machine cannot refuse a revoked token.
       await backend.sync("linearizable");
@@ -72,7 +72,7 @@ export function sessionRoutes(parts: RouteParts): Routes {
 function leaseOf(fields: Fields, catalog: Catalog, access: BackendCall): LeaseOptions {
   const ttlMs = fields.durationMs("TTL") ?? 0;
   if (ttlMs !== 0 && (ttlMs < SESSION_TTL_MS.min || ttlMs > SESSION_TTL_MS.max)) {
-    throw new Refusal(500, `Invalid Session TTL '${ttlMs * NS_PER_MS}', must be between [10s=24h0m0s]`);
+    throw new ConsulError(500, `Invalid Session TTL '${ttlMs * NS_PER_MS}', must be between [10s=24h0m0s]`);
   }
   const behavior = fields.text("Behavior") ?? "release";
   if (behavior !== "release" && behavior !== "delete") throw fields.invalid("Behavior", "release or delete");
@@ -80,7 +80,7 @@ function leaseOf(fields: Fields, catalog: Catalog, access: BackendCall): LeaseOp
   if (name.length > NAME_CHARS_MAX) throw fields.invalid("Name", `at most ${NAME_CHARS_MAX} characters`);
   const nodeName = fields.text("Node");
   const node = nodeName === undefined ? catalog.ownNode : catalog.nodes.get(nodeName);
-  if (node === undefined) throw new Refusal(500, "Missing node registration");
+  if (node === undefined) throw new ConsulError(500, "Missing node registration");
   if (node.member === undefined) throw unsupported("A session of a node that is not a member");
   const instances = dependencies(fields, (id) => catalog.find({ kind: "check", id, node: node.name }, access));
   return {
@@ -107,10 +107,10 @@ function dependencies(fields: Fields, find: (id: string) => Entry | undefined): 
     throw unsupported(`A session with more than ${LIMITS.instanceChecksMax} checks`);
   return [...ids].map((id) => {
     const entry = find(id);
-    if (entry === undefined) throw new Refusal(500, `Missing check '${id}' registration`);
+    if (entry === undefined) throw new ConsulError(500, `Missing check '${id}' registration`);
     const { service, instance } = entry;
     const at = checkIdsOf(entry).indexOf(id);
-    if (checkStatus(instance, at) === "critical") throw new Refusal(500, `Check '${id}' is in critical state`);
+    if (checkStatus(instance, at) === "critical") throw new ConsulError(500, `Check '${id}' is in critical state`);
     // A check from `catalog/register` has no state of its own.
     return { service: service.name, id: instance.id, ...(at >= 0 && { check: instance.checkStates[at]!.id }) };
   });

@@ -1,6 +1,6 @@
 import { type Member, writtenAddress } from "@dister/types";
 import { NS_PER_MS } from "./duration.ts";
-import { unsupported } from "./refusal.ts";
+import { unsupported } from "./errors.ts";
 import { json, type RouteParts, type Routes } from "./route.ts";
 import { SESSION_TTL_MS } from "./session-routes.ts";
 import { nodeIdOf } from "./views.ts";

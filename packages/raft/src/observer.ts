@@ -1,4 +1,4 @@
-import type { Logger, NodeId, PiecesFrom } from "@dister/types";
+import type { ChunksFrom, Logger, NodeId } from "@dister/types";
 
 /** Result of a snapshot transfer. */
 export interface SnapshotTransfer {
@@ -6,7 +6,7 @@ export interface SnapshotTransfer {
   readonly peer: NodeId;
   /** Index of the last entry in the snapshot. */
   readonly index: number;
-  /** Bytes sent or received in this transfer, also if it failed; without the pieces of earlier attempts. */
+  /** Bytes sent or received in this transfer, also if it failed; without the chunks of earlier attempts. */
   readonly bytes: number;
   readonly durationMs: number;
   /** `refused`: the receiver has the entries already, or follows another leader. */
@@ -52,21 +52,21 @@ export function logTransfer(logger: Logger, transfer: SnapshotTransfer): void {
   else logger.info("snapshot received", fields);
 }
 
-/** Forwards pieces and counts their bytes. */
-export class CountedPieces {
-  readonly #piecesFrom: PiecesFrom;
+/** Forwards chunks and counts their bytes. */
+export class CountedChunks {
+  readonly #chunksFrom: ChunksFrom;
   bytes = 0;
 
-  constructor(piecesFrom: PiecesFrom) {
-    this.#piecesFrom = piecesFrom;
+  constructor(chunksFrom: ChunksFrom) {
+    this.#chunksFrom = chunksFrom;
   }
 
-  readonly from: PiecesFrom = (first) => this.#counted(first);
+  readonly from: ChunksFrom = (first) => this.#counted(first);
 
   async *#counted(first: number): AsyncGenerator<Uint8Array> {
-    for await (const piece of this.#piecesFrom(first)) {
-      this.bytes += piece.length;
-      yield piece;
+    for await (const chunk of this.#chunksFrom(first)) {
+      this.bytes += chunk.length;
+      yield chunk;
     }
   }
 }

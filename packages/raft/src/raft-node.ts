@@ -1,4 +1,5 @@
 import {
+  type ChunksFrom,
   DisterError,
   isDisterError,
   type LogEntry,
@@ -6,7 +7,6 @@ import {
   type LogStore,
   type Membership,
   type NodeId,
-  type PiecesFrom,
   type RaftMessage,
   type SnapshotHeader,
   type SnapshotOffer,
@@ -19,7 +19,7 @@ import { assertCommands } from "./core/message-check.ts";
 import { raftOptions } from "./core/options.ts";
 import { byPeer, type Ready } from "./core/ready.ts";
 import type { RaftComponents, RaftNodeOptions } from "./node-options.ts";
-import { CountedPieces, logTransfer, NO_OBSERVER, type RaftObserver, type SnapshotTransfer } from "./observer.ts";
+import { CountedChunks, logTransfer, NO_OBSERVER, type RaftObserver, type SnapshotTransfer } from "./observer.ts";
 import { type Applied, Proposals } from "./proposals.ts";
 import { ReadBatches } from "./read-batches.ts";
 import { RunningClock } from "./running-clock.ts";
@@ -116,7 +116,7 @@ export class RaftNode<R = unknown> {
         this.#observer.peerDown(peer);
         this.#input(() => this.#core.peerDown(peer, this.#clock.nowMs()));
       },
-      snapshot: (from, offer, piecesFrom) => this.#receiveSnapshot(from, offer, piecesFrom),
+      snapshot: (from, offer, chunksFrom) => this.#receiveSnapshot(from, offer, chunksFrom),
     });
     this.#scrubber.start();
     const { term, membership } = this.#status;
@@ -421,7 +421,7 @@ export class RaftNode<R = unknown> {
     logTransfer(this.#components.logger, transfer);
   }
 
-  async #receiveSnapshot(from: NodeId, offer: SnapshotOffer, piecesFrom: PiecesFrom): Promise<SnapshotReply> {
+  async #receiveSnapshot(from: NodeId, offer: SnapshotOffer, chunksFrom: ChunksFrom): Promise<SnapshotReply> {
     const { clock } = this.#components;
     this.#assertRunning();
     if (!this.#isAccepted(from)) throw new DisterError("DISTER_ERR_MESSAGE", { reason: `${from} is not a member` });
@@ -430,14 +430,14 @@ export class RaftNode<R = unknown> {
     do this.#runEffects();
     while (this.#core.hasReady && !this.#stopped);
     if (refused !== null) return refused;
-    const pieces = new CountedPieces(piecesFrom);
+    const chunks = new CountedChunks(chunksFrom);
     const sinceMs = clock.nowMs();
-    const reply = await this.#takeSnapshot(from, offer, pieces.from);
+    const reply = await this.#takeSnapshot(from, offer, chunks.from);
     this.#reportTransfer({
       direction: "received",
       peer: from,
       index: offer.position.index,
-      bytes: pieces.bytes,
+      bytes: chunks.bytes,
       durationMs: clock.nowMs() - sinceMs,
       outcome: reply.ok ? "done" : "failed",
     });
@@ -447,21 +447,21 @@ export class RaftNode<R = unknown> {
   async #takeSnapshot(
     from: NodeId,
     { content, ...header }: SnapshotOffer,
-    piecesFrom: PiecesFrom,
+    chunksFrom: ChunksFrom,
   ): Promise<SnapshotReply> {
     const { stateMachine, log, logger } = this.#components;
     try {
       const sink = await stateMachine.restore(header.position, header.membership, content);
-      const facts = { from, index: header.position.index, pieces: content.pieceCount, bytes: content.byteCount };
-      logger.info("receiving a snapshot", { ...facts, here: sink.pieceCount });
+      const facts = { from, index: header.position.index, chunks: content.chunkCount, bytes: content.byteCount };
+      logger.info("receiving a snapshot", { ...facts, here: sink.chunkCount });
       try {
-        for await (const chunk of piecesFrom(sink.pieceCount)) await sink.write(chunk);
+        for await (const chunk of chunksFrom(sink.chunkCount)) await sink.write(chunk);
         // Earlier writes must end before the snapshot replaces log and state.
         await Promise.all([this.#writes, this.#applying]);
         this.#assertRunning();
         await this.#whileRunning(sink.commit());
       } catch (error) {
-        // Received pieces remain for the next attempt.
+        // Received chunks remain for the next attempt.
         sink.suspend();
         throw error;
       }

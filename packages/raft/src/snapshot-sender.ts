@@ -9,7 +9,7 @@ import {
   type Timer,
   type Transport,
 } from "@dister/types";
-import { CountedPieces, type SnapshotTransfer } from "./observer.ts";
+import { CountedChunks, type SnapshotTransfer } from "./observer.ts";
 
 /** Time to resume an interrupted transfer, in milliseconds: enough for a restart of the receiver. */
 const GRACE_MS = 60_000;
@@ -90,28 +90,28 @@ export class SnapshotSender {
     // Only the leader of a term can send a snapshot in it.
     const term = leaderTerm();
     if (term === null) return null;
-    const facts = { to, index: position.index, pieces: content.pieceCount, bytes: content.byteCount };
-    const pieces = new CountedPieces((first) => {
+    const facts = { to, index: position.index, chunks: content.chunkCount, bytes: content.byteCount };
+    const chunks = new CountedChunks((first) => {
       if (first === 0) logger.info("sending a snapshot", facts);
       else logger.info("resuming an interrupted snapshot", { ...facts, first });
-      return this.#untilStopped(outgoing.piecesFrom(first));
+      return this.#untilStopped(outgoing.chunksFrom(first));
     });
     const sinceMs = clock.nowMs();
     let reply: SnapshotReply | null = null;
     try {
-      reply = await transport.sendSnapshot(to, { term, position, membership, content }, pieces.from);
+      reply = await transport.sendSnapshot(to, { term, position, membership, content }, chunks.from);
     } finally {
       const outcome = reply === null ? "failed" : reply.ok ? "done" : "refused";
       const durationMs = clock.nowMs() - sinceMs;
-      onTransfer({ direction: "sent", peer: to, index: position.index, bytes: pieces.bytes, durationMs, outcome });
+      onTransfer({ direction: "sent", peer: to, index: position.index, bytes: chunks.bytes, durationMs, outcome });
     }
     return reply;
   }
 
-  async *#untilStopped(pieces: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
-    for await (const piece of pieces) {
+  async *#untilStopped(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+    for await (const chunk of chunks) {
       if (this.#isStopped) return this.#stopped.promise;
-      yield piece;
+      yield chunk;
     }
   }
 

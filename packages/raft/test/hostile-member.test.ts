@@ -82,7 +82,7 @@ it("messages and snapshots from a node outside of all known memberships need acc
   deliver(follower!, nodeId(9), higher);
   expect(follower!.node.status().term).toBe(term + 5);
   expect(checked).toEqual([nodeId(8), nodeId(9)]);
-  const content = { digest: "0".repeat(64), pieceCount: 1, byteCount: 1 };
+  const content = { digest: "0".repeat(64), chunkCount: 1, byteCount: 1 };
   const offer = { term: term + 9, position: { index: 9, term: 9 }, membership: { members: [] }, content };
   await expect(follower!.receiver.snapshot(nodeId(8), offer, () => expect.fail())).rejects.toMatchObject(rejected);
 });

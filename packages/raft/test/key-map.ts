@@ -32,7 +32,7 @@ export class KeyMap implements StateMachine<string> {
   #durable = EMPTY;
   #restoredFrom = LOG_START;
   #outgoing: OutgoingSnapshot | undefined;
-  #suspended: { readonly digest: string; readonly pieces: Uint8Array[] } | undefined;
+  #suspended: { readonly digest: string; readonly chunks: Uint8Array[] } | undefined;
 
   get(key: string): string | undefined {
     return this.#state.keys.get(key);
@@ -71,12 +71,12 @@ export class KeyMap implements StateMachine<string> {
 
   async snapshot(): Promise<SnapshotSource> {
     const { applied: position, membership = NO_MEMBERSHIP } = this.#state;
-    const pieces = piecesOf(this.#state);
+    const chunks = chunksOf(this.#state);
     return {
       position,
       membership,
       chunks: (async function* () {
-        yield* pieces;
+        yield* chunks;
       })(),
       close: () => undefined,
     };
@@ -85,16 +85,16 @@ export class KeyMap implements StateMachine<string> {
   async outgoing(from: number): Promise<OutgoingSnapshot> {
     if (this.#outgoing !== undefined && this.#outgoing.position.index >= from) return this.#outgoing;
     const { applied: position, membership = NO_MEMBERSHIP } = this.#state;
-    const pieces = piecesOf(this.#state);
+    const chunks = chunksOf(this.#state);
     const isDiscarded = (): boolean => this.#outgoing !== made;
     const made: OutgoingSnapshot = {
       position,
       membership,
-      content: contentOf(pieces),
-      async *piecesFrom(first) {
-        for (const piece of pieces.slice(first)) {
+      content: contentOf(chunks),
+      async *chunksFrom(first) {
+        for (const chunk of chunks.slice(first)) {
           if (isDiscarded()) throw refusal("it was discarded");
-          yield piece;
+          yield chunk;
         }
       },
     };
@@ -108,22 +108,22 @@ export class KeyMap implements StateMachine<string> {
 
   async restore(position: LogPosition, membership: Membership, content?: SnapshotContent): Promise<SnapshotSink> {
     const digest = content?.digest ?? "";
-    const pieces = digest !== "" && this.#suspended?.digest === digest ? this.#suspended.pieces : [];
+    const chunks = digest !== "" && this.#suspended?.digest === digest ? this.#suspended.chunks : [];
     this.#suspended = undefined;
     return {
-      pieceCount: pieces.length,
-      write: async (piece) => void pieces.push(piece.slice()),
+      chunkCount: chunks.length,
+      write: async (chunk) => void chunks.push(chunk.slice()),
       commit: async () => {
-        if (content !== undefined && contentOf(pieces).digest !== digest)
-          throw refusal("its pieces differ from the announced ones");
-        const keys = new Map(JSON.parse(Buffer.concat(pieces).toString()) as [string, string][]);
+        if (content !== undefined && contentOf(chunks).digest !== digest)
+          throw refusal("its chunks differ from the announced ones");
+        const keys = new Map(JSON.parse(Buffer.concat(chunks).toString()) as [string, string][]);
         this.#state = { applied: position, membership, keys };
         this.#durable = this.#state;
         this.#restoredFrom = position;
       },
       abort: () => undefined,
       suspend: () => {
-        this.#suspended = { digest, pieces };
+        this.#suspended = { digest, chunks };
       },
     };
   }
@@ -131,16 +131,16 @@ export class KeyMap implements StateMachine<string> {
   async close(): Promise<void> {}
 }
 
-function piecesOf({ keys }: State): Uint8Array[] {
+function chunksOf({ keys }: State): Uint8Array[] {
   const bytes = Buffer.from(JSON.stringify([...keys]));
   const size = LIMITS.snapshotChunkBytes;
   return Array.from({ length: Math.ceil(bytes.length / size) }, (_, at) => bytes.subarray(at * size, (at + 1) * size));
 }
 
-function contentOf(pieces: readonly Uint8Array[]): SnapshotContent {
-  const bytes = Buffer.concat(pieces);
+function contentOf(chunks: readonly Uint8Array[]): SnapshotContent {
+  const bytes = Buffer.concat(chunks);
   const digest = createHash("sha256").update(bytes).digest("hex");
-  return { digest, pieceCount: pieces.length, byteCount: bytes.length };
+  return { digest, chunkCount: chunks.length, byteCount: bytes.length };
 }
 
 function refusal(reason: string): DisterError {

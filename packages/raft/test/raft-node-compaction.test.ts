@@ -84,8 +84,8 @@ describe("a snapshot that arrives in the same turn as log entries", () => {
     await write(t, 40);
     const { leader } = t;
     const snapshot = await leader.stateMachine.outgoing(1);
-    const pieces: Uint8Array[] = [];
-    for await (const piece of snapshot.piecesFrom(0)) pieces.push(piece);
+    const chunks: Uint8Array[] = [];
+    for await (const chunk of snapshot.chunksFrom(0)) chunks.push(chunk);
     const { term } = leader.node.status();
     const { lastIndex: last, commitIndex: commit } = follower!.node.status();
     const prev = { index: last, term: follower!.log.termAt(last)! };
@@ -99,7 +99,7 @@ describe("a snapshot that arrives in the same turn as log entries", () => {
     follower!.receiver.message(leader.id, { type: "append", term, prev, commit, entries: [entry] });
     const { position, membership, content } = snapshot;
     const offer = { term, position, membership, content };
-    const reply = watch(follower!.receiver.snapshot(leader.id, offer, () => Readable.from(pieces)));
+    const reply = watch(follower!.receiver.snapshot(leader.id, offer, () => Readable.from(chunks)));
     await settle();
     await settle();
     expect(follower!.fatal).toEqual([]);
@@ -126,7 +126,7 @@ describe("a deposed leader whose entries a snapshot skips", () => {
     const [source] = others;
     const snapshot = await source!.stateMachine.snapshot();
     const position = { index: commitIndex + 7, term: term + 1 };
-    const content = { digest: "5a".repeat(32), pieceCount: 1, byteCount: 1_000 };
+    const content = { digest: "5a".repeat(32), chunkCount: 1, byteCount: 1_000 };
     const offer = { term: term + 1, position, membership: snapshot.membership, content };
     void old.receiver.snapshot(source!.id, offer, () => snapshot.chunks).catch(() => {});
     await settle();

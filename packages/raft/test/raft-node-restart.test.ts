@@ -182,7 +182,7 @@ describe("start of a node", () => {
     await source.apply(logOf(3, 3).map((each) => ({ ...each, kind: 1 as const })));
     const snapshot = await source.snapshot();
     const sink = await node.stateMachine.restore(snapshot.position, snapshot.membership);
-    for await (const piece of snapshot.chunks) await sink.write(piece);
+    for await (const chunk of snapshot.chunks) await sink.write(chunk);
     await sink.commit();
     await expect(node.start([], membersAt(1, 2, 3))).rejects.toMatchObject({ code: "DISTER_ERR_STORE" });
     // With the term of the snapshot's sender in the log, it is one.

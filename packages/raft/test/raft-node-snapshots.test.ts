@@ -5,9 +5,9 @@ import { type MemoryNode, membersAt, set, settle, watch } from "./memory-node.ts
 import { type Trial, trial } from "./memory-trial.ts";
 
 const SMALL = { compaction: { checkpointEntries: 10, keepEntries: 5, holdEntries: 60 } };
-const PIECES = 6;
+const CHUNKS = 6;
 
-/** Starts a cluster with one stopped node and a state that is large enough for many pieces. */
+/** Starts a cluster with one stopped node and a state that is large enough for many chunks. */
 async function lagging(): Promise<{ t: Trial; follower: MemoryNode }> {
   const t = await trial(3, SMALL);
   const [follower] = t.followers;
@@ -15,19 +15,19 @@ async function lagging(): Promise<{ t: Trial; follower: MemoryNode }> {
   await follower!.peer.close();
   const large = "x".repeat(LIMITS.snapshotChunkBytes);
   for (let write = 0; write < 40; write++) {
-    const outcome = watch(t.leader.node.propose(set(`k${write}`, write < PIECES ? large : "v")));
+    const outcome = watch(t.leader.node.propose(set(`k${write}`, write < CHUNKS ? large : "v")));
     await t.until(() => outcome.settled);
   }
   expect(t.leader.log.firstIndex()).toBeGreaterThan(follower!.log.lastIndex() + 1);
   return { t, follower: follower! };
 }
 
-/** Records the pieces that each node sends in each attempt, and calls a function at one of them. */
-function watchPieces(nodes: readonly MemoryNode[]): {
-  attempts: { from: number; pieces: number[] }[];
-  at: (attempt: number, piece: number, run: () => void) => void;
+/** Records the chunks that each node sends in each attempt, and calls a function at one of them. */
+function watchChunks(nodes: readonly MemoryNode[]): {
+  attempts: { from: number; chunks: number[] }[];
+  at: (attempt: number, chunk: number, run: () => void) => void;
 } {
-  const attempts: { from: number; pieces: number[] }[] = [];
+  const attempts: { from: number; chunks: number[] }[] = [];
   const traps = new Map<string, () => void>();
   for (const { stateMachine } of nodes) {
     const real = stateMachine.outgoing.bind(stateMachine);
@@ -35,13 +35,13 @@ function watchPieces(nodes: readonly MemoryNode[]): {
       const outgoing = await real(from);
       const watched: OutgoingSnapshot = {
         ...outgoing,
-        async *piecesFrom(first) {
-          const attempt = { from: first, pieces: [] as number[] };
+        async *chunksFrom(first) {
+          const attempt = { from: first, chunks: [] as number[] };
           attempts.push(attempt);
-          let piece = first;
-          for await (const bytes of outgoing.piecesFrom(first)) {
-            traps.get(`${attempts.length} ${piece}`)?.();
-            attempt.pieces.push(piece++);
+          let chunk = first;
+          for await (const bytes of outgoing.chunksFrom(first)) {
+            traps.get(`${attempts.length} ${chunk}`)?.();
+            attempt.chunks.push(chunk++);
             yield bytes;
           }
         },
@@ -49,23 +49,23 @@ function watchPieces(nodes: readonly MemoryNode[]): {
       return watched;
     };
   }
-  return { attempts, at: (attempt, piece, run) => traps.set(`${attempt} ${piece}`, run) };
+  return { attempts, at: (attempt, chunk, run) => traps.set(`${attempt} ${chunk}`, run) };
 }
 
-/** Disconnects a receiver at the third piece, while the leader continues to write. */
+/** Disconnects a receiver at the third chunk, while the leader continues to write. */
 async function interruptTransfer(writes: number) {
   const { t, follower } = await lagging();
   const { leader } = t;
-  const transfers = watchPieces(t.nodes);
+  const transfers = watchChunks(t.nodes);
   transfers.at(1, 3, () => t.isolate(follower));
   await follower.start([1, 2, 3], membersAt(1, 2, 3), SMALL);
-  await t.until(() => transfers.attempts[0]?.pieces.includes(3) === true);
+  await t.until(() => transfers.attempts[0]?.chunks.includes(3) === true);
   for (let write = 0; write < writes; write++) await t.propose(leader, `m${write}`);
   return { t, follower, leader, transfers };
 }
 
 describe("an interrupted snapshot", () => {
-  it("S2: resumes after the last received piece when the connection returns", async () => {
+  it("S2: resumes after the last received chunk when the connection returns", async () => {
     const { t, follower, transfers } = await interruptTransfer(1);
     t.network.healAll();
     await t.until(() => follower.stateMachine.get("m0") !== undefined);
@@ -77,7 +77,7 @@ describe("an interrupted snapshot", () => {
 
   it("S2: resumes after a restart of the receiver", async () => {
     const { t, follower } = await lagging();
-    const transfers = watchPieces(t.nodes);
+    const transfers = watchChunks(t.nodes);
     let stopping: Promise<void> | undefined;
     transfers.at(1, 4, () => {
       stopping = follower.peer.close().then(() => follower.node.stop());
@@ -98,10 +98,10 @@ describe("an interrupted snapshot", () => {
     const { t, follower } = await lagging();
     const old = t.leader;
     const other = t.nodes.find((node) => node !== old && node !== follower)!;
-    const transfers = watchPieces(t.nodes);
+    const transfers = watchChunks(t.nodes);
     transfers.at(1, 3, () => t.isolate(follower));
     await follower.start([1, 2, 3], membersAt(1, 2, 3), SMALL);
-    await t.until(() => transfers.attempts[0]?.pieces.includes(3) === true);
+    await t.until(() => transfers.attempts[0]?.chunks.includes(3) === true);
     for (let write = 0; write < writes; write++) await t.propose(old, `m${write}`);
     await t.until(() => other.stateMachine.applied().index === old.stateMachine.applied().index);
     t.network.healAll();

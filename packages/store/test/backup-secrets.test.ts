@@ -47,13 +47,13 @@ async function backupOf(store: Store, secrets: Pick<BackupFacts, "secrets" | "sa
   return Buffer.concat(parts);
 }
 
-async function* pieces(bytes: Uint8Array): AsyncGenerator<Uint8Array> {
+async function* chunks(bytes: Uint8Array): AsyncGenerator<Uint8Array> {
   for (let at = 0; at < bytes.length; at += 50_000) yield bytes.subarray(at, at + 50_000);
 }
 
 async function restored(bytes: Uint8Array, secret?: string): Promise<Store> {
   const store = await open();
-  await restoreBackup(pieces(bytes), store, secret === undefined ? [] : [secret]);
+  await restoreBackup(chunks(bytes), store, secret === undefined ? [] : [secret]);
   return store;
 }
 
@@ -63,7 +63,7 @@ describe("the secrets of checks in a backup", SLOW, () => {
     const bytes = await backupOf(from, ENCRYPTED, "s3cret");
     for (const text of ["hunter2", "first"]) expect(bytes.includes(text)).toBe(false);
     expect(bytes.includes("no secret")).toBe(true);
-    expect(await inspectBackup(pieces(bytes))).toMatchObject({ head: ENCRYPTED });
+    expect(await inspectBackup(chunks(bytes))).toMatchObject({ head: ENCRYPTED });
     const to = await restored(bytes, "s3cret");
     expect(await stateHash(to)).toBe(await stateHash(from));
   });
@@ -71,7 +71,7 @@ describe("the secrets of checks in a backup", SLOW, () => {
   test("a backup with encrypted secrets is rejected with a wrong secret, and the current state remains", async () => {
     const bytes = await backupOf(await storeOf(SERVICES), ENCRYPTED, "s3cret");
     const target = await storeOf([]);
-    await expect(restoreBackup(pieces(bytes), target, ["another", "a third"])).rejects.toMatchObject({
+    await expect(restoreBackup(chunks(bytes), target, ["another", "a third"])).rejects.toMatchObject({
       code: "DISTER_ERR_CONFIG",
       message: expect.stringContaining("does not decrypt the passwords of service cache"),
     });
@@ -91,7 +91,7 @@ describe("the secrets of checks in a backup", SLOW, () => {
   test("a backup without a cluster secret omits the secrets of checks", async () => {
     const bytes = await backupOf(await storeOf(SERVICES), { secrets: "omitted" });
     for (const text of ["hunter2", "first"]) expect(bytes.includes(text)).toBe(false);
-    expect(await inspectBackup(pieces(bytes))).toMatchObject({ head: { secrets: "omitted" } });
+    expect(await inspectBackup(chunks(bytes))).toMatchObject({ head: { secrets: "omitted" } });
     expect((await restored(bytes)).service("db")!.node[0]).not.toHaveProperty("pass");
   });
 
@@ -102,7 +102,7 @@ describe("the secrets of checks in a backup", SLOW, () => {
     const from = await storeOf([{ name: "large", type: "web", node }]);
     const bytes = await backupOf(from, ENCRYPTED, "s3cret");
     expect(bytes.length).toBeGreaterThan(LIMITS.serviceBytesMax);
-    await inspectBackup(pieces(bytes));
+    await inspectBackup(chunks(bytes));
     expect(await stateHash(await restored(bytes, "s3cret"))).toBe(await stateHash(from));
   });
 

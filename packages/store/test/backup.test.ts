@@ -44,13 +44,13 @@ async function backupOf(of: Store): Promise<Buffer> {
   return Buffer.concat(parts);
 }
 
-async function* pieces(bytes: Uint8Array, size = bytes.length): AsyncGenerator<Uint8Array> {
+async function* chunks(bytes: Uint8Array, size = bytes.length): AsyncGenerator<Uint8Array> {
   for (let at = 0; at < bytes.length; at += size) yield bytes.subarray(at, at + size);
 }
 
 const reasonOf = async (bytes: Uint8Array, size?: number): Promise<string> => {
   try {
-    await inspectBackup(pieces(bytes, size));
+    await inspectBackup(chunks(bytes, size));
     return "sound";
   } catch (error) {
     expect(error).toMatchObject({ code: "DISTER_ERR_SNAPSHOT" });
@@ -63,13 +63,13 @@ describe("a backup", () => {
     const from = await filled();
     const bytes = await backupOf(from);
     const to = await open();
-    const sound = await restoreBackup(pieces(bytes), to);
+    const sound = await restoreBackup(chunks(bytes), to);
     expect(await stateHash(to)).toBe(await stateHash(from));
     expect(to.restoredFrom()).toEqual(from.applied());
     expect(to.outcome("r5")).toEqual(from.outcome("r5"));
     expect(sound).toMatchObject({ bytes: bytes.length, head: { ...factsOf(from), index: 22, term: 1 } });
     expect(sound.sha256).toBe(bytes.subarray(-32).toString("hex"));
-    expect(await inspectBackup(pieces(bytes))).toEqual(sound);
+    expect(await inspectBackup(chunks(bytes))).toEqual(sound);
   });
 
   test("a backup is read correctly in any division of its bytes", async () => {
@@ -85,7 +85,7 @@ describe("a backup", () => {
   test("a backup of an empty state is valid", async () => {
     const bytes = await backupOf(await open());
     const to = await open();
-    await restoreBackup(pieces(bytes), to);
+    await restoreBackup(chunks(bytes), to);
     expect(to.kvCount()).toBe(0);
   });
 
@@ -111,7 +111,7 @@ describe("a backup", () => {
     await from.apply([setEntry(43, ["late", "comer"])]);
     for await (const part of stream) parts.push(part);
     const to = await open();
-    await restoreBackup(pieces(Buffer.concat(parts)), to);
+    await restoreBackup(chunks(Buffer.concat(parts)), to);
     expect(to.applied().index).toBe(42);
     expect(to.kv("late")).toBeUndefined();
   });
@@ -137,7 +137,7 @@ describe("invalid backups", () => {
     expect(await reasonOf(bytes)).toMatch(reason);
     const target = await open();
     await target.apply([setEntry(1, ["mine", "1"])]);
-    await expect(restoreBackup(pieces(bytes), target)).rejects.toMatchObject({ code: "DISTER_ERR_SNAPSHOT" });
+    await expect(restoreBackup(chunks(bytes), target)).rejects.toMatchObject({ code: "DISTER_ERR_SNAPSHOT" });
     expect(target.kv("mine")?.value).toBe("1");
     await target.apply([setEntry(2, ["mine", "2"])]);
   }

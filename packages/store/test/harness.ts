@@ -68,14 +68,14 @@ export async function transfer(from: StateMachine, to: StateMachine): Promise<vo
 }
 
 /** Writes all chunks and commits them. */
-export async function writeAll(sink: SnapshotSink, pieces: readonly Uint8Array[]): Promise<void> {
-  for (const piece of pieces) await sink.write(piece);
+export async function writeAll(sink: SnapshotSink, chunks: readonly Uint8Array[]): Promise<void> {
+  for (const chunk of chunks) await sink.write(chunk);
   await sink.commit();
 }
 
 export function sameBytes(got: readonly Uint8Array[], expected: readonly Uint8Array[], what: string): void {
-  const hashes = (pieces: readonly Uint8Array[]) =>
-    pieces.map((piece) => createHash("sha256").update(piece).digest("hex"));
+  const hashes = (chunks: readonly Uint8Array[]) =>
+    chunks.map((chunk) => createHash("sha256").update(chunk).digest("hex"));
   expect(hashes(got), what).toEqual(hashes(expected));
 }
 

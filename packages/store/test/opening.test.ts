@@ -53,7 +53,7 @@ describe("a database in a file", () => {
     await store.apply([setEntry(1, ["a", "1"])]);
     await store.outgoing(1);
     const sink = await store.restore({ index: 9, term: 1 }, NO_MEMBERSHIP);
-    expect([path, `${path}-wal`, `${path}.incoming-pieces`, `${path}.outgoing`].map(mode)).toEqual([
+    expect([path, `${path}-wal`, `${path}.incoming-chunks`, `${path}.outgoing`].map(mode)).toEqual([
       "600",
       "600",
       "600",
@@ -269,8 +269,8 @@ test("a checkpoint while a restore replaces the database waits for the new one",
   await store.apply([setEntry(2, ["a", "unsaved"])]);
   const restored = transfer(ahead, store);
   // The received chunks are removed directly before the replacement.
-  while (!existsSync(`${path}.incoming-pieces`)) await setImmediate();
-  while (existsSync(`${path}.incoming-pieces`)) await setImmediate();
+  while (!existsSync(`${path}.incoming-chunks`)) await setImmediate();
+  while (existsSync(`${path}.incoming-chunks`)) await setImmediate();
   expect((await store.checkpoint()).index).toBe(9);
   await restored;
   expect(store.kv("a")?.value).toBe("9");

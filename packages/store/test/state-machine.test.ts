@@ -112,9 +112,9 @@ describe("snapshots", () => {
     await store.apply(entries);
     for (const entry of entries) await other.apply([entry]);
     const [a, b] = [await read(store), await read(other)];
-    expect(a.length, "pieces").toBeGreaterThan(1);
-    sameBytes(a, b, "pieces");
-    for (const piece of a) expect(piece.length).toBeLessThanOrEqual(LIMITS.snapshotChunkBytes);
+    expect(a.length, "chunks").toBeGreaterThan(1);
+    sameBytes(a, b, "chunks");
+    for (const chunk of a) expect(chunk.length).toBeLessThanOrEqual(LIMITS.snapshotChunkBytes);
   });
 
   check(
@@ -129,7 +129,7 @@ describe("snapshots", () => {
       expect(other.restoredFrom(), "restoredFrom").toEqual(store.applied());
       expect(other.membership(), "membership").toEqual(someMembership(3));
       expect(other.stateBytes(), "stateBytes").toBe(store.stateBytes());
-      sameBytes(await read(other), await read(store), "pieces");
+      sameBytes(await read(other), await read(store), "chunks");
       const next = make.set(["b", "2"]);
       expect(await other.apply([next]), "results of the next entry").toEqual(await store.apply([next]));
       sameBytes(await read(other), await read(store), "chunks after the next entry");
@@ -142,13 +142,13 @@ describe("snapshots", () => {
       await store.apply(filling(make));
       const before = await read(store);
       const source = await store.snapshot();
-      const pieces: Uint8Array[] = [];
-      for await (const piece of source.chunks) {
-        pieces.push(piece);
+      const chunks: Uint8Array[] = [];
+      for await (const chunk of source.chunks) {
+        chunks.push(chunk);
         await store.apply([make.set(["__proto__", "changed"], [`new ${make.index}`, "1"])]);
       }
       source.close();
-      sameBytes(pieces, before, "pieces");
+      sameBytes(chunks, before, "chunks");
       expect(source.position, "position").toEqual({ index: 7, term: 1 });
     },
   );
@@ -158,8 +158,8 @@ describe("snapshots", () => {
     empty.close();
     await store.apply(filling(make));
     const source = await store.snapshot();
-    for await (const piece of source.chunks) {
-      expect(piece.length).toBeGreaterThan(0);
+    for await (const chunk of source.chunks) {
+      expect(chunk.length).toBeGreaterThan(0);
       break;
     }
     source.close();
@@ -172,7 +172,7 @@ describe("snapshots", () => {
 
 describe("refusedSnapshots", () => {
   /** Sends modified chunks to another state machine, which must reject them and keep its state. */
-  const refused = (what: string, change: (pieces: Uint8Array[]) => Uint8Array[]) =>
+  const refused = (what: string, change: (chunks: Uint8Array[]) => Uint8Array[]) =>
     check(`S2: ${what} is rejected, and the old state remains in use`, async (store, make, another) => {
       await store.apply(filling(make));
       const other = await another();
@@ -180,8 +180,8 @@ describe("refusedSnapshots", () => {
       await other.apply([own.set(["mine", "1"])]);
       const before = await read(other);
       const sink = await other.restore(store.applied(), someMembership(3));
-      const pieces = change((await read(store)).map((piece) => piece.slice()));
-      await expect(writeAll(sink, pieces), what).rejects.toMatchObject({ code: "DISTER_ERR_SNAPSHOT" });
+      const chunks = change((await read(store)).map((chunk) => chunk.slice()));
+      await expect(writeAll(sink, chunks), what).rejects.toMatchObject({ code: "DISTER_ERR_SNAPSHOT" });
       sink.abort();
       expect(other.applied(), "applied").toEqual({ index: 1, term: 1 });
       sameBytes(await read(other), before, "chunks of the old state");
@@ -191,24 +191,24 @@ describe("refusedSnapshots", () => {
     });
 
   refused("a stream without chunks", () => []);
-  refused("a stream without its last chunk", (pieces) => pieces.slice(0, -1));
-  refused("a stream without its first chunk", (pieces) => pieces.slice(1));
-  refused("a repeated chunk", (pieces) => [pieces[0]!, ...pieces]);
-  refused("a repeated last chunk", (pieces) => [...pieces, pieces.at(-1)!]);
+  refused("a stream without its last chunk", (chunks) => chunks.slice(0, -1));
+  refused("a stream without its first chunk", (chunks) => chunks.slice(1));
+  refused("a repeated chunk", (chunks) => [chunks[0]!, ...chunks]);
+  refused("a repeated last chunk", (chunks) => [...chunks, chunks.at(-1)!]);
   refused("chunks out of order", ([first, second, ...rest]) => [second!, first!, ...rest]);
-  refused("a truncated chunk", (pieces) => pieces.with(-1, pieces.at(-1)!.subarray(0, -1)));
-  refused("an empty chunk", (pieces) => [new Uint8Array(), ...pieces]);
-  refused("a chunk with a flipped bit", (pieces) => {
-    const piece = pieces[0]!;
-    piece[piece.length >> 1]! ^= 1;
-    return pieces;
+  refused("a truncated chunk", (chunks) => chunks.with(-1, chunks.at(-1)!.subarray(0, -1)));
+  refused("an empty chunk", (chunks) => [new Uint8Array(), ...chunks]);
+  refused("a chunk with a flipped bit", (chunks) => {
+    const chunk = chunks[0]!;
+    chunk[chunk.length >> 1]! ^= 1;
+    return chunks;
   });
 
   check("S2: a snapshot with another position or membership is rejected", async (store, make, another) => {
     await store.apply(filling(make));
     const other = await another();
     const { index, term } = store.applied();
-    const pieces = await read(store);
+    const chunks = await read(store);
     const wrong = [
       [{ index: index + 1, term }, someMembership(3)],
       [{ index, term: term + 1 }, someMembership(3)],
@@ -216,7 +216,7 @@ describe("refusedSnapshots", () => {
     ] as const;
     for (const [position, membership] of wrong) {
       const sink = await other.restore(position, membership);
-      await expect(writeAll(sink, pieces), "another position or membership").rejects.toMatchObject({
+      await expect(writeAll(sink, chunks), "another position or membership").rejects.toMatchObject({
         code: "DISTER_ERR_SNAPSHOT",
       });
     }
@@ -229,17 +229,17 @@ describe("refusedSnapshots", () => {
       await store.apply(filling(make));
       const other = await another();
       const own = new EntryMaker();
-      const pieces = await read(store);
+      const chunks = await read(store);
       const first = await other.restore(store.applied(), someMembership(3));
-      await first.write(pieces[0]!);
+      await first.write(chunks[0]!);
       await other.apply([own.set(["mine", "1"])]);
       const second = await other.restore(store.applied(), someMembership(3));
-      await expect(writeAll(first, pieces.slice(1)), "the first transfer").rejects.toMatchObject({
+      await expect(writeAll(first, chunks.slice(1)), "the first transfer").rejects.toMatchObject({
         code: "DISTER_ERR_SNAPSHOT",
       });
-      await second.write(pieces[0]!);
+      await second.write(chunks[0]!);
       await other.apply([own.set(["mine", "2"])]);
-      await writeAll(second, pieces.slice(1));
+      await writeAll(second, chunks.slice(1));
       expect(other.applied(), "applied").toEqual(store.applied());
       await expect(second.commit(), "a second commit").rejects.toMatchObject({ code: "DISTER_ERR_SNAPSHOT" });
     },
@@ -248,10 +248,10 @@ describe("refusedSnapshots", () => {
   check("a snapshot older than the state is rejected: applied never decreases", async (store, make) => {
     await store.apply(filling(make));
     const source = await store.snapshot();
-    const pieces = await drain(source);
+    const chunks = await drain(source);
     await store.apply([make.set(["a", "1"])]);
     const sink = await store.restore(source.position, source.membership);
-    await expect(writeAll(sink, pieces), "an old snapshot").rejects.toMatchObject({ code: "DISTER_ERR_SNAPSHOT" });
+    await expect(writeAll(sink, chunks), "an old snapshot").rejects.toMatchObject({ code: "DISTER_ERR_SNAPSHOT" });
     expect(store.applied().index, "applied").toEqual(8);
   });
 });

@@ -1,4 +1,5 @@
 import {
+  type ChunksFrom,
   type Clock,
   DisterError,
   isDisterError,
@@ -7,7 +8,6 @@ import {
   type NodeInfo,
   type PeerAddress,
   type PeerRpc,
-  type PiecesFrom,
   type Ports,
   type RaftMessage,
   type RpcHandler,
@@ -121,13 +121,13 @@ export class MemoryPeer implements Transport, PeerRpc {
     }
   }
 
-  async sendSnapshot(to: NodeId, offer: SnapshotOffer, piecesFrom: PiecesFrom): Promise<SnapshotReply> {
+  async sendSnapshot(to: NodeId, offer: SnapshotOffer, chunksFrom: ChunksFrom): Promise<SnapshotReply> {
     const target = this.#reach(to);
     const receiver = target === undefined ? undefined : target.#receiver;
     if (target === undefined || receiver === undefined) throw unreachable(to, "not connected", false);
     const connection = this.#watchConnection(target);
     try {
-      const result = receiver.snapshot(this.id, offer, (first) => this.#stream(target, piecesFrom(first)));
+      const result = receiver.snapshot(this.id, offer, (first) => this.#stream(target, chunksFrom(first)));
       const reply = await Promise.race([result, connection.broken]);
       await this.#pass(target, this);
       return reply;

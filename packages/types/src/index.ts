@@ -118,7 +118,7 @@ export type { PeerRpc, RpcHandler } from "./contracts/peer-rpc.ts";
 export type { Rng } from "./contracts/rng.ts";
 export type { Scheduler } from "./contracts/scheduler.ts";
 export type { OutgoingSnapshot, SnapshotSink, SnapshotSource, StateMachine } from "./contracts/state-machine.ts";
-export type { PiecesFrom, Transport, TransportReceiver } from "./contracts/transport.ts";
+export type { ChunksFrom, Transport, TransportReceiver } from "./contracts/transport.ts";
 export type {
   Comparison,
   KeyCommand,

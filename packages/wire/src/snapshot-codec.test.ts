@@ -38,7 +38,7 @@ test("the snapshot vectors are encoded and decoded", () => {
     term: 4,
     position: { index: 100, term: 3 },
     membership: { members: [] },
-    content: { digest, pieceCount: 2, byteCount: 262_145 },
+    content: { digest, chunkCount: 2, byteCount: 262_145 },
   };
   expect(show(encodeSnapshotHeader(header))).toBe(show(hex(HEADER)));
   expect(decodeSnapshotHeader(hex(HEADER))).toEqual(header);
@@ -66,7 +66,7 @@ test("truncated and extended snapshot messages are refused", () => {
   }
 });
 
-test("a snapshot with an invalid membership or without pieces is refused, and so is an unknown reply", () => {
+test("a snapshot with an invalid membership or without chunks is refused, and so is an unknown reply", () => {
   refuses(() => decodeSnapshotHeader(hex(HEADER.replace("7b22", "7b23"))));
   refuses(() => decodeSnapshotHeader(hex(HEADER.replace("00000002 ", "00000000 "))));
   refuses(() => decodeSnapshotReply(hex(REPLY.replace("01 ", "02 "))));

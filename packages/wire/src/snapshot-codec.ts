@@ -15,52 +15,52 @@ const FROM_BYTES = 4;
 const END_BYTES = 12;
 const REPLY_BYTES = 17;
 
-/** Last message of a snapshot, after the pieces. */
+/** Last message of a snapshot, after the chunks. */
 export interface SnapshotEnd {
-  /** Total size of the pieces. */
+  /** Total size of the chunks. */
   readonly bytes: number;
-  /** CRC-32 of all pieces in order. */
+  /** CRC-32 of all chunks in order. */
   readonly crc: number;
 }
 
-/** Encodes the message before the pieces. @throws DisterError `DISTER_ERR_MESSAGE`. */
+/** Encodes the message before the chunks. @throws DisterError `DISTER_ERR_MESSAGE`. */
 export function encodeSnapshotHeader(offer: SnapshotOffer): Uint8Array {
   const membership = encodeMembership(offer.membership);
-  const { digest, pieceCount, byteCount } = offer.content;
+  const { digest, chunkCount, byteCount } = offer.content;
   if (!/^[0-9a-f]{64}$/.test(digest)) throw badMessage("a digest is invalid");
   const out = new ByteWriter(Buffer.allocUnsafe(HEADER_FIXED_BYTES + membership.length), 0);
   out.u53(offer.term);
   out.u53(offer.position.index);
   out.u53(offer.position.term);
   out.raw(Buffer.from(digest, "hex"));
-  out.u32(pieceCount);
+  out.u32(chunkCount);
   out.u53(byteCount);
   out.u32(membership.length);
   out.raw(membership);
   return out.bytes;
 }
 
-/** Decodes the message before the pieces. @throws DisterError `DISTER_ERR_MESSAGE`. */
+/** Decodes the message before the chunks. @throws DisterError `DISTER_ERR_MESSAGE`. */
 export function decodeSnapshotHeader(bytes: Uint8Array): SnapshotOffer {
   const input = new ByteReader(bytes);
   const term = input.term();
   const position = { index: input.index(), term: input.term() };
   const digest = Buffer.from(input.raw(DIGEST_BYTES)).toString("hex");
-  const content = { digest, pieceCount: input.u32(), byteCount: input.u53() };
+  const content = { digest, chunkCount: input.u32(), byteCount: input.u53() };
   const membership = readMembership(input.raw(input.u32()));
   input.end();
-  if (content.pieceCount === 0) throw badMessage("a snapshot without pieces");
+  if (content.chunkCount === 0) throw badMessage("a snapshot without chunks");
   return { term, position, membership, content };
 }
 
-/** Encodes the number of the first piece that the receiver requests. */
+/** Encodes the number of the first chunk that the receiver requests. */
 export function encodeSnapshotFrom(first: number): Uint8Array {
   const out = new ByteWriter(Buffer.allocUnsafe(FROM_BYTES), 0);
   out.u32(first);
   return out.bytes;
 }
 
-/** Decodes the number of the first piece that the receiver requests. @throws DisterError `DISTER_ERR_MESSAGE`. */
+/** Decodes the number of the first chunk that the receiver requests. @throws DisterError `DISTER_ERR_MESSAGE`. */
 export function decodeSnapshotFrom(bytes: Uint8Array): number {
   const input = new ByteReader(bytes);
   const first = input.u32();
@@ -79,7 +79,7 @@ function readMembership(bytes: Uint8Array): Membership {
   return membership;
 }
 
-/** Encodes the message after the pieces. */
+/** Encodes the message after the chunks. */
 export function encodeSnapshotEnd({ bytes, crc }: SnapshotEnd): Uint8Array {
   const out = new ByteWriter(Buffer.allocUnsafe(END_BYTES), 0);
   out.u53(bytes);
@@ -87,7 +87,7 @@ export function encodeSnapshotEnd({ bytes, crc }: SnapshotEnd): Uint8Array {
   return out.bytes;
 }
 
-/** Decodes the message after the pieces. @throws DisterError `DISTER_ERR_MESSAGE`. */
+/** Decodes the message after the chunks. @throws DisterError `DISTER_ERR_MESSAGE`. */
 export function decodeSnapshotEnd(bytes: Uint8Array): SnapshotEnd {
   const input = new ByteReader(bytes);
   const end = { bytes: input.u53(), crc: input.u32() };

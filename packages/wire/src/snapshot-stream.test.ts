@@ -6,11 +6,11 @@ import { FRAME_KIND } from "./frame.ts";
 import { encodeSnapshotFrom } from "./snapshot-codec.ts";
 import { sendSnapshotOver } from "./snapshot-stream.ts";
 
-const PIECES_MAX = 10_000;
+const CHUNKS_MAX = 10_000;
 const HEADER = { term: 1, position: { index: 5, term: 1 }, membership: { members: [] } };
 const OFFER = {
   ...HEADER,
-  content: { digest: "5a".repeat(32), pieceCount: PIECES_MAX, byteCount: 1_000 * PIECES_MAX },
+  content: { digest: "5a".repeat(32), chunkCount: CHUNKS_MAX, byteCount: 1_000 * CHUNKS_MAX },
 };
 
 test("S6: a snapshot that the kernel accepts immediately does not block the event loop", async () => {
@@ -29,12 +29,12 @@ test("S6: a snapshot that the kernel accepts immediately does not block the even
   setImmediate(() => {
     turned = true;
   });
-  let pieces = 0;
+  let chunks = 0;
   const source = async function* () {
-    for (; !turned && pieces < PIECES_MAX; pieces++) yield new Uint8Array(1_000);
+    for (; !turned && chunks < CHUNKS_MAX; chunks++) yield new Uint8Array(1_000);
     throw new Error("the source ends");
   };
   await expect(sendSnapshotOver(connection, systemClock, OFFER, source)).rejects.toThrow("the source ends");
-  expect(pieces).toBeLessThan(PIECES_MAX);
+  expect(chunks).toBeLessThan(CHUNKS_MAX);
   connection.close("the test is over");
 });

@@ -1,12 +1,12 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { crc32 } from "node:zlib";
 import {
+  type ChunksFrom,
   type Clock,
   DisterError,
   invariant,
   LIMITS,
   type NodeId,
-  type PiecesFrom,
   type SnapshotOffer,
   type SnapshotReply,
   type Timer,
@@ -34,15 +34,15 @@ const LINGER_MS = 5_000;
 const PING_MS = 10_000;
 
 /**
- * Sends a snapshot over its own connection: a header, the pieces from the first that the receiver requests, and an end
- * with a checksum. A receiver that refuses can reply at any time. Each piece waits until the kernel has accepted the
+ * Sends a snapshot over its own connection: a header, the chunks from the first that the receiver requests, and an end
+ * with a checksum. A receiver that refuses can reply at any time. Each chunk waits until the kernel has accepted the
  * previous one.
  */
 export async function sendSnapshotOver(
   connection: Connection,
   clock: Clock,
   offer: SnapshotOffer,
-  piecesFrom: PiecesFrom,
+  chunksFrom: ChunksFrom,
 ): Promise<SnapshotReply> {
   const send = (kind: Frame["kind"], body: Uint8Array): Promise<void> =>
     moving(connection, clock, () => connection.write(encodeFrame({ kind }, body)));
@@ -50,8 +50,8 @@ export async function sendSnapshotOver(
   const response = await readPastKeepAlives(connection, clock);
   if (response.kind === FRAME_KIND.snapshotReply) return decodeSnapshotReply(response.body);
   const first = decodeSnapshotFrom(bodyOf(response, FRAME_KIND.snapshotFrom));
-  const { pieceCount } = offer.content;
-  if (first > pieceCount) throw badMessage(`piece ${first} of ${pieceCount} was requested`);
+  const { chunkCount } = offer.content;
+  if (first > chunkCount) throw badMessage(`chunk ${first} of ${chunkCount} was requested`);
 
   let answered = false;
   const answer = answerOf(connection, clock, () => {
@@ -60,12 +60,12 @@ export async function sendSnapshotOver(
   // If streaming fails first, its error is thrown, and this one must not count as unhandled.
   answer.catch(() => {});
   let [bytes, crc] = [0, 0];
-  for await (const piece of piecesFrom(first)) {
-    invariant(piece.length <= LIMITS.snapshotChunkBytes, `a piece of ${piece.length} bytes`);
-    bytes += piece.length;
-    crc = crc32(piece, crc);
-    await send(FRAME_KIND.snapshotChunk, piece);
-    // If the kernel accepts every piece immediately, nothing above waits for the event loop, and a long snapshot from a
+  for await (const chunk of chunksFrom(first)) {
+    invariant(chunk.length <= LIMITS.snapshotChunkBytes, `a chunk of ${chunk.length} bytes`);
+    bytes += chunk.length;
+    crc = crc32(chunk, crc);
+    await send(FRAME_KIND.snapshotChunk, chunk);
+    // If the kernel accepts every chunk immediately, nothing above waits for the event loop, and a long snapshot from a
     // fast source would delay heartbeats.
     await nextTurn();
     if (answered) return answer;
@@ -101,11 +101,11 @@ export async function receiveSnapshotFrom(
   const reply = await receiver
     .snapshot(from, offer, (first) => {
       connection.send(encodeFrame({ kind: FRAME_KIND.snapshotFrom }, encodeSnapshotFrom(first)));
-      return pieces(read);
+      return chunks(read);
     })
     .finally(() => keepAlive.end());
   connection.send(encodeFrame({ kind: FRAME_KIND.snapshotReply }, encodeSnapshotReply(reply)));
-  // The sender closes after the reply. Closing here with unread pieces would reset the connection and lose the reply.
+  // The sender closes after the reply. Closing here with unread chunks would reset the connection and lose the reply.
   const timer = clock.setTimer(LINGER_MS, () => connection.close("the snapshot transfer ended"));
   connection.onClose(() => timer.cancel());
   connection.listen(() => {});
@@ -124,20 +124,20 @@ function startKeepAlive(connection: Connection, clock: Clock): { end(): void } {
   return { end: () => timer.cancel() };
 }
 
-async function* pieces(read: () => Promise<Frame>): AsyncGenerator<Uint8Array> {
+async function* chunks(read: () => Promise<Frame>): AsyncGenerator<Uint8Array> {
   let [bytes, crc] = [0, 0];
   for (;;) {
     const frame = await read();
     if (frame.kind === FRAME_KIND.snapshotEnd) {
       const end = decodeSnapshotEnd(frame.body);
       if (end.bytes === bytes && end.crc === crc) return;
-      throw new DisterError("DISTER_ERR_SNAPSHOT", { reason: "the pieces do not match the checksum of the sender" });
+      throw new DisterError("DISTER_ERR_SNAPSHOT", { reason: "the chunks do not match the checksum of the sender" });
     }
-    const piece = bodyOf(frame, FRAME_KIND.snapshotChunk);
-    if (piece.length > LIMITS.snapshotChunkBytes) throw badMessage(`a piece of ${piece.length} bytes is too large`);
-    bytes += piece.length;
-    crc = crc32(piece, crc);
-    yield piece;
+    const chunk = bodyOf(frame, FRAME_KIND.snapshotChunk);
+    if (chunk.length > LIMITS.snapshotChunkBytes) throw badMessage(`a chunk of ${chunk.length} bytes is too large`);
+    bytes += chunk.length;
+    crc = crc32(chunk, crc);
+    yield chunk;
   }
 }
 

@@ -1,10 +1,10 @@
 import { crc32 } from "node:zlib";
 import { ManualClock, SeededRng } from "@dister/testing";
 import {
+  type ChunksFrom,
   LIMITS,
   NO_LOGGER,
   type NodeId,
-  type PiecesFrom,
   type RaftMessage,
   type TransportReceiver,
 } from "@dister/types";
@@ -25,7 +25,7 @@ import type { TcpPeers } from "./tcp-peers.ts";
 const C = "00000000000000CC";
 const NONE = new Uint8Array(0);
 const HEADER = { term: 1, position: { index: 5, term: 1 }, membership: { members: [] } };
-const OFFER = { ...HEADER, content: { digest: "5a".repeat(32), pieceCount: 4, byteCount: 1_000 } };
+const OFFER = { ...HEADER, content: { digest: "5a".repeat(32), chunkCount: 4, byteCount: 1_000 } };
 const STAND: RaftMessage = { type: "stand", term: 1 };
 const PROBE: RaftMessage = { type: "append", term: 1, prev: { index: 0, term: 0 }, entries: [], commit: 0 };
 
@@ -42,7 +42,7 @@ async function started(...args: Parameters<typeof open>): Promise<TcpPeers> {
   return peers;
 }
 
-/** Reads until the peer closes the connection; only requests for pieces may arrive before. */
+/** Reads until the peer closes the connection; only requests for chunks may arrive before. */
 async function readToTheEnd(connection: Connection): Promise<void> {
   for (;;) {
     const frame = await connection.read().catch(() => undefined);
@@ -70,9 +70,9 @@ class Recorder implements TransportReceiver {
     this.events.push(`down ${peer}`);
   }
 
-  async snapshot(_from: NodeId, _offer: unknown, piecesFrom: PiecesFrom) {
+  async snapshot(_from: NodeId, _offer: unknown, chunksFrom: ChunksFrom) {
     try {
-      for await (const _chunk of piecesFrom(this.first)) {
+      for await (const _chunk of chunksFrom(this.first)) {
         if (this.refuse) return { term: 9, ok: false, index: 0 };
       }
     } catch (error) {
@@ -186,22 +186,22 @@ test("messages sent during the connection setup arrive", async () => {
 });
 
 describe("snapshots", () => {
-  test("S2: a snapshot whose pieces do not match the checksum is refused", async () => {
+  test("S2: a snapshot whose chunks do not match the checksum is refused", async () => {
     const recorder = new Recorder();
     const peers = await started(A);
     peers.bind(recorder);
     const sender = await connectAs(B, peers, "snapshot");
-    const piece = Uint8Array.of(1, 2, 3);
+    const chunk = Uint8Array.of(1, 2, 3);
     sender.send(encodeFrame({ kind: FRAME_KIND.snapshotHeader }, encodeSnapshotHeader(OFFER)));
-    sender.send(encodeFrame({ kind: FRAME_KIND.snapshotChunk }, piece));
-    const end = encodeSnapshotEnd({ bytes: 3, crc: crc32(piece) ^ 1 });
+    sender.send(encodeFrame({ kind: FRAME_KIND.snapshotChunk }, chunk));
+    const end = encodeSnapshotEnd({ bytes: 3, crc: crc32(chunk) ^ 1 });
     sender.send(encodeFrame({ kind: FRAME_KIND.snapshotEnd }, end));
     await readToTheEnd(sender);
     expect(recorder.snapshotError).toMatchObject({ code: "DISTER_ERR_SNAPSHOT" });
   });
 
   const wrong: [string, Uint8Array][] = [
-    ["a piece above the limit", encodeFrame({ kind: FRAME_KIND.snapshotChunk }, new Uint8Array(256 * 1024 + 1))],
+    ["a chunk above the limit", encodeFrame({ kind: FRAME_KIND.snapshotChunk }, new Uint8Array(256 * 1024 + 1))],
     ["another kind of frame", encodeFrame({ kind: FRAME_KIND.ping }, NONE)],
     ["another header", encodeFrame({ kind: FRAME_KIND.snapshotHeader }, encodeSnapshotHeader(OFFER))],
   ];
@@ -234,7 +234,7 @@ describe("snapshots", () => {
     expect(ended).toBe(true);
   });
 
-  test("a snapshot piece above the limit is not sent", async () => {
+  test("a snapshot chunk above the limit is not sent", async () => {
     const recorder = new Recorder();
     const [a, b] = [await started(A), await started(B)];
     b.bind(recorder);
@@ -242,13 +242,13 @@ describe("snapshots", () => {
     const once = async function* () {
       yield new Uint8Array(256 * 1024 + 1);
     };
-    await expect(a.sendSnapshot(B, OFFER, once)).rejects.toThrow(/a piece of 262145 bytes/);
+    await expect(a.sendSnapshot(B, OFFER, once)).rejects.toThrow(/a chunk of 262145 bytes/);
     await until(() => recorder.snapshotError !== undefined, "the receiver gets an error");
   });
 
-  test("X1: a request for a piece after the last one ends a snapshot transfer", async () => {
+  test("X1: a request for a chunk after the last one ends a snapshot transfer", async () => {
     const recorder = new Recorder();
-    recorder.first = OFFER.content.pieceCount + 1;
+    recorder.first = OFFER.content.chunkCount + 1;
     const [a, b] = [await started(A), await started(B)];
     b.bind(recorder);
     a.setPeer(B, addressOf(b));
@@ -257,7 +257,7 @@ describe("snapshots", () => {
       read++;
       yield new Uint8Array(10);
     };
-    await expect(a.sendSnapshot(B, OFFER, counted)).rejects.toThrow(/piece 5 of 4 was requested/);
+    await expect(a.sendSnapshot(B, OFFER, counted)).rejects.toThrow(/chunk 5 of 4 was requested/);
     await until(() => recorder.snapshotError !== undefined, "the receiver gets an error");
     expect(read).toBe(0);
   });

@@ -1,4 +1,5 @@
 import {
+  type ChunksFrom,
   type Clock,
   DisterError,
   isDisterError,
@@ -9,7 +10,6 @@ import {
   type ObservedAddress,
   type PeerAddress,
   type PeerRpc,
-  type PiecesFrom,
   type Ports,
   type RaftMessage,
   type Rng,
@@ -187,7 +187,7 @@ export class TcpPeers implements Transport, PeerRpc {
     peer.repl.connection?.flush();
   }
 
-  async sendSnapshot(to: NodeId, offer: SnapshotOffer, piecesFrom: PiecesFrom): Promise<SnapshotReply> {
+  async sendSnapshot(to: NodeId, offer: SnapshotOffer, chunksFrom: ChunksFrom): Promise<SnapshotReply> {
     const peer = this.#peers.get(to);
     if (peer === undefined || this.#closed) throw unreachable(to, "it is not configured as a peer", false);
     const { host, port } = peer.repl.target;
@@ -195,7 +195,7 @@ export class TcpPeers implements Transport, PeerRpc {
     this.#snapshots.set(connection, to);
     try {
       await done;
-      return await sendSnapshotOver(connection, this.#side.clock, offer, piecesFrom);
+      return await sendSnapshotOver(connection, this.#side.clock, offer, chunksFrom);
     } catch (cause) {
       throw unreachable(to, `the snapshot transfer failed: ${text(cause)}`, true, cause);
     } finally {

@@ -75,12 +75,12 @@ describe.each(kinds)("X5: a client node with its own kind of %s", (_name, { serv
       term: 9,
       position: { index: 9, term: 9 },
       membership: { members: [] },
-      content: { digest: "0".repeat(64), pieceCount: 1, byteCount: 1 },
+      content: { digest: "0".repeat(64), chunkCount: 1, byteCount: 1 },
     };
-    const pieces = async function* () {
+    const chunks = async function* () {
       yield Uint8Array.of(1);
     };
-    await expect(one.peers.sendSnapshot(B, offer, pieces)).rejects.toMatchObject({
+    await expect(one.peers.sendSnapshot(B, offer, chunks)).rejects.toMatchObject({
       code: "DISTER_ERR_PEER_UNREACHABLE",
     });
     expect(other.received).toEqual([]);

@@ -25,7 +25,7 @@ test("a killed peer is down immediately, and its calls and snapshot transfers en
     await until(() => a.isUp(B), "connected");
     const ends: unknown[] = [];
     const header = { term: 1, position: { index: 1, term: 1 }, membership: { members: [] } };
-    const offer = { ...header, content: { digest: "5a".repeat(32), pieceCount: 9, byteCount: 9_000 } };
+    const offer = { ...header, content: { digest: "5a".repeat(32), chunkCount: 9, byteCount: 9_000 } };
     a.call(B, "never", new Uint8Array(0), { timeoutMs: 600_000 }).catch((error: unknown) => ends.push(error));
     a.sendSnapshot(B, offer, endless).catch((error: unknown) => ends.push(error));
     await until(() => output.includes("called") && output.includes("chunk"), "the call and the snapshot are running");

@@ -12,7 +12,7 @@ export interface DeletePrefixOptions {
   readonly yes?: boolean;
 }
 
-/** Deletes all keys with a prefix, in portions of a page; a single page is deleted atomically. */
+/** Deletes all keys with a prefix, in batches of a page; a single page is deleted atomically. */
 export async function deletePrefix(
   client: Client,
   { prefix, yes = false }: DeletePrefixOptions,

@@ -21,7 +21,7 @@ const FIELDS = new Set(["key", "value", "encoding", "flags"]);
 type Put = Extract<Operation, { op: "put" }>;
 
 /**
- * Sets the keys of an export, in portions. Nothing is written if any line is invalid, and repeating an import is safe.
+ * Sets the keys of an export, in batches. Nothing is written if any line is invalid, and repeating an import is safe.
  * @param path - file, or `-` for standard input.
  * @throws DisterError `DISTER_ERR_INVALID` with the number of the line.
  */

@@ -24,8 +24,8 @@ export async function saveSnapshot(client: Client, { file, force = false, consis
   const target = await NewFile.create(file, { force });
   try {
     const check = new BackupCheck();
-    const { pieces } = await client.snapshot(consistency === undefined ? {} : { consistency });
-    for await (const chunk of pieces) {
+    const { chunks } = await client.snapshot(consistency === undefined ? {} : { consistency });
+    for await (const chunk of chunks) {
       check.add(chunk);
       await target.write(chunk);
     }

@@ -41,9 +41,9 @@ export function saveBackup(status: Status | undefined): Action {
     disabledReason: denied("admin") ?? (status && "client" in status ? "Needs the console of a server" : undefined),
     command: () => commandLine(`snapshot save${consistency === "local" ? " --consistency local" : ""}`, file),
     async run() {
-      const { pieces } = await client.snapshot({ consistency });
+      const { chunks } = await client.snapshot({ consistency });
       const parts: BlobPart[] = [];
-      for await (const chunk of pieces) parts.push(chunk as Uint8Array<ArrayBuffer>);
+      for await (const chunk of chunks) parts.push(chunk as Uint8Array<ArrayBuffer>);
       const blob = new Blob(parts);
       const href = URL.createObjectURL(blob);
       Object.assign(document.createElement("a"), { href, download: file }).click();

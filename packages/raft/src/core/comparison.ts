@@ -10,7 +10,9 @@ import type { ChangeReason, CoreState } from "./state.ts";
  */
 
 /** Starts the search for a candidate when the leader has failed. */
-export function campaignOnSilence(s: CoreState, reason: ChangeReason): void {
+export function campaignOnSilence(s: CoreState): void {
+  const silence = s.term === 0 ? "no leader" : "silence of the leader";
+  const reason: ChangeReason = s.leaderConnectionLost ? "connection to the leader closed" : silence;
   // A single voter that campaigns already waits only for its own disk.
   const isCampaigning = s.otherVoters.length === 0 && s.role !== "follower";
   if (!canCampaign(s)) return onLeaderConnectionLost(s, reason);

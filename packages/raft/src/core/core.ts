@@ -207,7 +207,7 @@ export class RaftCore {
       case "compareReply":
         return onCompareReply(s, from, message);
       case "stand":
-        if (s.role === "follower") campaign(s, "asked to stand by a peer");
+        if (s.role === "follower") campaign(s, "campaign requested by a peer");
         return;
     }
   }
@@ -225,9 +225,7 @@ export class RaftCore {
     if (s.comparison !== null && nowMs >= s.comparison.deadlineMs) endRound(s);
     if (nowMs >= s.measureDeadlineMs) measureScore(s);
     if (s.role === "leader") leaderTick(s);
-    else if (nowMs >= s.electionDeadlineMs) {
-      campaignOnSilence(s, s.leaderConnectionLost ? "connection to the leader closed" : "silence of the leader");
-    }
+    else if (nowMs >= s.electionDeadlineMs) campaignOnSilence(s);
   }
 
   /** Time of the next tick. */

@@ -103,7 +103,7 @@ export function leaderTick(s: CoreState): void {
   // With its heartbeats, a leader without a working disk would prevent the election of a working one.
   const diskSilentMs = s.nowMs - s.oldestWriteMs;
   if (s.otherVoters.length > 0 && diskSilentMs > DISK_SILENT_TIMEOUTS * s.options.electionTimeoutMs) {
-    return becomeFollower(s, s.term, null, "own disk does not answer");
+    return becomeFollower(s, s.term, null, "local disk stalled");
   }
   if (s.nowMs >= s.quorumDeadlineMs) {
     s.quorumDeadlineMs = s.nowMs + s.options.electionTimeoutMs;

@@ -22,15 +22,16 @@ export type CoreRole = "follower" | "preCandidate" | "candidate" | "leader";
 /** Reason of the last change of role or leader, for status output. */
 export type ChangeReason =
   | "start"
+  | "no leader"
   | "silence of the leader"
   | "connection to the leader closed"
-  | "asked to stand by a peer"
+  | "campaign requested by a peer"
   | "leadership was handed over"
   | "only voter"
   | "higher term"
   | "lost touch with a majority"
   | "removed from the membership"
-  | "own disk does not answer"
+  | "local disk stalled"
   | "leader announced itself";
 
 /** Messages that are sent after a write is durable. */

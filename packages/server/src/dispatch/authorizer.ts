@@ -87,7 +87,7 @@ export class MemberAuthorizer implements Authorizer {
     const token = secret === undefined ? undefined : tokenOf(secret, access);
     if (secret !== undefined && token === undefined) {
       if (access.tokens.size === 0) throw invalidToken("one for a cluster that has no tokens");
-      throw invalidToken(tokenIdOf(secret) === undefined ? "other text" : "an unknown or revoked token");
+      throw invalidToken(tokenIdOf(secret) === undefined ? "a malformed token" : "an unknown or revoked token");
     }
     const policy = new Policy(token, access);
     this.#policies.set(secret, policy);

@@ -11,7 +11,7 @@ import {
   type Scheduler,
 } from "@dister/types";
 import type { Answer } from "../gateway/reads.ts";
-import type { Lazy } from "./json-pieces.ts";
+import type { Lazy } from "./json-chunks.ts";
 import type { ApiRequest } from "./request.ts";
 import { type AccessControl, RequestAuth } from "./request-auth.ts";
 

@@ -5,7 +5,7 @@ const RECORDS_MAX = 500;
 
 type Entry = Omit<AuditView, "time"> & { readonly wallMs: number; readonly sequence: number };
 
-/** The newest audit records in memory. Refusals have their own ring: any caller can cause them, and must not displace writes. */
+/** The newest audit records in memory. Denials have their own ring: any caller can cause them, and must not displace writes. */
 export class RecentAudit {
   readonly #refused = { entries: [] as Entry[], count: 0 };
   readonly #others = { entries: [] as Entry[], count: 0 };

@@ -7,7 +7,7 @@ export interface Reply<Data = unknown> {
   readonly status: number;
   /** Log id of the state that was read, or of the write. */
   readonly logId: LogId | undefined;
-  /** Its data can have parts that are generated while they are encoded, see {@link jsonPieces}. */
+  /** Its data can have parts that are generated while they are encoded, see {@link jsonChunks}. */
   readonly body: ApiReply<Data>;
 }
 

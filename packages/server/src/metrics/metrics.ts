@@ -19,15 +19,16 @@ const BATCH_ENTRIES = [1, 2, 5, 10, 25, 50, 100, 250, 500, 1_000, 2_500];
 /** Label values. They are stable, unlike the texts. */
 const REASON_LABELS: Readonly<Record<ChangeReason, string>> = {
   start: "start",
+  "no leader": "silence",
   "silence of the leader": "silence",
   "connection to the leader closed": "connection_closed",
-  "asked to stand by a peer": "asked_to_stand",
+  "campaign requested by a peer": "asked_to_stand",
   "leadership was handed over": "handed_over",
   "only voter": "only_voter",
   "higher term": "higher_term",
   "lost touch with a majority": "no_majority",
   "removed from the membership": "removed",
-  "own disk does not answer": "disk",
+  "local disk stalled": "disk",
   "leader announced itself": "announced",
 };
 

@@ -56,7 +56,7 @@ export class AdapterServer {
       });
       this.#send(reply, response);
     } catch (error) {
-      this.#send(this.#adapter.refusal(error), response);
+      this.#send(this.#adapter.errorReply(error), response);
     }
   }
 

@@ -2,7 +2,7 @@ import { DisterError, isOperationName, type LogId, type NodeInfo, ROUTES, type S
 import { parseOrThrow } from "@dister/types/schemas";
 import { z } from "zod";
 import type { Dispatcher } from "../dispatch/dispatcher.ts";
-import { encodeInSlices } from "../dispatch/json-pieces.ts";
+import { encodeInSlices } from "../dispatch/json-chunks.ts";
 
 const ForwardedSchema = z.object({
   /** Unique among the requests of its client node. */

@@ -1,14 +1,14 @@
 import { Readable } from "node:stream";
 import { sleep } from "@dister/model";
 import { type Clock, DisterError, LIMITS, type Scheduler } from "@dister/types";
-import { charsOf, isSmall, jsonPieces, PIECE_CHARS, piecesOf } from "../dispatch/json-pieces.ts";
+import { CHUNK_CHARS, charsOf, chunksOf, isSmall, jsonChunks } from "../dispatch/json-chunks.ts";
 
 /** A reply without progress for this time is aborted if a new one needs its memory. */
 const STALLED_MS = 1_000;
 /** Memory for encoded bytes in the stream and the response, in addition to the values. */
 const BUFFER_BYTES = 256 * 1024;
-/** Limits a piece of short texts that take long to find, such as the names of folders. */
-const PIECE_TEXTS = 200;
+/** Limits a chunk of short texts that take long to find, such as the names of folders. */
+const CHUNK_TEXTS = 200;
 /** Time between two requests without room. Some must continue, because they displace the replies that are not read. */
 const FULL_MS = 10;
 
@@ -49,9 +49,9 @@ export class LargeReplies {
    */
   encode(value: unknown, response: Response): string | Readable {
     if (isSmall(value)) return JSON.stringify(value);
-    const pieces = jsonPieces(value);
-    const first = pieces.next().value ?? "";
-    return first.length < PIECE_CHARS ? first : this.#stream(first, pieces, response, charsOf(value));
+    const chunks = jsonChunks(value);
+    const first = chunks.next().value ?? "";
+    return first.length < CHUNK_CHARS ? first : this.#stream(first, chunks, response, charsOf(value));
   }
 
   /** Resolves when the node has time and memory for a reply that can be large: one change can wake thousands of requests. */
@@ -68,15 +68,15 @@ export class LargeReplies {
 
   /** As {@link encode}, for the parts of a text. */
   join(texts: Iterable<string>, response: Response): string | Readable {
-    const pieces = piecesOf(texts, PIECE_TEXTS);
-    const [first, second] = [pieces.next().value ?? "", pieces.next().value];
-    return second === undefined ? first : this.#stream(first + second, pieces, response, first.length + second.length);
+    const chunks = chunksOf(texts, CHUNK_TEXTS);
+    const [first, second] = [chunks.next().value ?? "", chunks.next().value];
+    return second === undefined ? first : this.#stream(first + second, chunks, response, first.length + second.length);
   }
 
-  #stream(first: string, pieces: Iterator<string, void>, response: Response, bytes: number): Readable {
+  #stream(first: string, chunks: Iterator<string, void>, response: Response, bytes: number): Readable {
     const reply = this.#reserve(response, bytes + BUFFER_BYTES);
-    const stream = Readable.from(this.#spread(first, pieces, reply), { objectMode: false });
-    // The generator does not run at all if the client disconnects before the first piece.
+    const stream = Readable.from(this.#spread(first, chunks, reply), { objectMode: false });
+    // The generator does not run at all if the client disconnects before the first chunk.
     return stream.once("close", () => this.#release(reply));
   }
 

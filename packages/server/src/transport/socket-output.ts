@@ -1,6 +1,6 @@
 import { type Scheduler, SOCKET_PROTOCOL } from "@dister/types";
 import type { WebSocket } from "ws";
-import { charsOf, encodeInSlices, isSmall } from "../dispatch/json-pieces.ts";
+import { charsOf, encodeInSlices, isSmall } from "../dispatch/json-chunks.ts";
 
 /** Unsent bytes above which a socket starts no calls, and its reads and watches wait. */
 const BUFFERED_BYTES_MAX = 1024 * 1024;

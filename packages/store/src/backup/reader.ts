@@ -13,7 +13,7 @@ type BackupPart =
 const LENGTH_BYTES = 4;
 
 /**
- * Parses a backup incrementally, for any division of the file into pieces. Verifies the head, the lengths, the counts
+ * Parses a backup incrementally, for any division of the file into chunks. Verifies the head, the lengths, the counts
  * in the end, and the checksum of the file; the content of the chunks is verified by the snapshot reader.
  */
 export class BackupReader {

@@ -14,7 +14,7 @@ export interface SnapshotMeta {
 export const SNAPSHOT_META: Codec<SnapshotMeta> = struct<SnapshotMeta>({
   position: POSITION,
   membership: MEMBERSHIP,
-  content: optional(struct<SnapshotContent>({ digest: text(0, 64), pieceCount: uint(), byteCount: uint() })),
+  content: optional(struct<SnapshotContent>({ digest: text(0, 64), chunkCount: uint(), byteCount: uint() })),
 });
 
 /** The chunks of one snapshot in order: in a file ({@link ChunkFile}) or in memory ({@link MemoryChunks}). */

@@ -4,7 +4,7 @@ import { DisterError, LIMITS } from "@dister/types";
 
 //  byte 0              4              8              12
 // +--------------+--------------+--------------+----------------------------+
-// | LENGTH (body)|   SEQUENCE   |    CRC-32    | body: a piece of the stream |   docs/formats/snapshot.md
+// | LENGTH (body)|   SEQUENCE   |    CRC-32    | body: a chunk of the stream |   docs/formats/snapshot.md
 // +--------------+--------------+--------------+----------------------------+
 const CRC_AT = 8;
 /** Length of the chunk header. */

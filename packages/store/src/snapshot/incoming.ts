@@ -32,7 +32,7 @@ export class IncomingChunks {
       removeFile(path);
       return;
     }
-    await found.file.countValidChunks(found.meta.content.pieceCount);
+    await found.file.countValidChunks(found.meta.content.chunkCount);
     this.#stored = { meta: found.meta, chunks: found.file };
     this.#logger.info("partial snapshot found", { index: found.meta.position.index, chunks: found.file.count });
   }

@@ -44,7 +44,7 @@ export class OutgoingSnapshotFile implements OutgoingSnapshot {
         await chunks.append(chunk);
         byteCount += chunk.length;
       }
-      const content = { digest: source.digest!, pieceCount: chunks.count, byteCount };
+      const content = { digest: source.digest!, chunkCount: chunks.count, byteCount };
       const meta = { position: source.position, membership: source.membership, content };
       // The head is written last, so a file with a head is complete.
       await file?.writeHead(meta);
@@ -60,7 +60,7 @@ export class OutgoingSnapshotFile implements OutgoingSnapshot {
     if (path === MEMORY_PATH) return undefined;
     const found = await ChunkFile.open(outgoingPath(path));
     if (found?.meta.content !== undefined && found.meta.position.index <= applied.index) {
-      found.file.expect(found.meta.content.pieceCount);
+      found.file.expect(found.meta.content.chunkCount);
       return new OutgoingSnapshotFile(found.meta, found.file);
     }
     found?.file.close();
@@ -68,8 +68,8 @@ export class OutgoingSnapshotFile implements OutgoingSnapshot {
     return undefined;
   }
 
-  async *piecesFrom(first: number): AsyncGenerator<Uint8Array> {
-    for (let at = first; at < this.content.pieceCount; at++) {
+  async *chunksFrom(first: number): AsyncGenerator<Uint8Array> {
+    for (let at = first; at < this.content.chunkCount; at++) {
       this.#assertAvailable();
       yield await this.#read(at);
     }

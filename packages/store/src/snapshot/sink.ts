@@ -26,7 +26,7 @@ export class StoreSnapshotSink<S extends StateHead> implements SnapshotSink {
     this.#incoming = incomingPath(options.path);
   }
 
-  get pieceCount(): number {
+  get chunkCount(): number {
     return this.#options.chunks.count;
   }
 
@@ -34,7 +34,7 @@ export class StoreSnapshotSink<S extends StateHead> implements SnapshotSink {
     return this.#step(async () => {
       const { chunks, meta } = this.#options;
       bodyOfChunk(chunk, chunks.count);
-      const countMax = meta.content?.pieceCount ?? Number.MAX_SAFE_INTEGER;
+      const countMax = meta.content?.chunkCount ?? Number.MAX_SAFE_INTEGER;
       if (chunks.count >= countMax) throw snapshotError(`too many chunks: expected ${countMax}`);
       await chunks.append(chunk);
     });

@@ -17,7 +17,7 @@ export function incomingPath(path: string): string {
 
 /** File with the received chunks of an incomplete snapshot; it survives the process. */
 export function incomingChunksPath(path: string): string {
-  return `${path}.incoming-pieces`;
+  return `${path}.incoming-chunks`;
 }
 
 /** File with the snapshot that is ready to send. */

@@ -1,11 +1,11 @@
 import {
+  type ChunksFrom,
   type ClusterId,
   isDisterError,
   LIMITS,
   type LogEntry,
   type NodeId,
   type PeerAddress,
-  type PiecesFrom,
   type RaftMessage,
   type SnapshotOffer,
   type SnapshotReply,
@@ -94,14 +94,14 @@ const OFFER: SnapshotOffer = {
       },
     ],
   },
-  content: { digest: "5a".repeat(32), pieceCount: 40, byteCount: 780_000 },
+  content: { digest: "5a".repeat(32), chunkCount: 40, byteCount: 780_000 },
 };
 
 /** A receiver that records its input. */
 class RecordingReceiver implements TransportReceiver {
   readonly messages: { from: NodeId; message: RaftMessage }[] = [];
   readonly events: string[] = [];
-  readonly pieces: Uint8Array[] = [];
+  readonly chunks: Uint8Array[] = [];
   snapshotError: unknown;
   offers: { from: NodeId; offer: SnapshotOffer }[] = [];
   /** Number of the first requested chunk; null rejects the snapshot without reading it. */
@@ -124,12 +124,12 @@ class RecordingReceiver implements TransportReceiver {
     this.events.push(`down ${peer}`);
   }
 
-  async snapshot(from: NodeId, offer: SnapshotOffer, piecesFrom: PiecesFrom): Promise<SnapshotReply> {
+  async snapshot(from: NodeId, offer: SnapshotOffer, chunksFrom: ChunksFrom): Promise<SnapshotReply> {
     this.offers.push({ from, offer });
     if (this.first === null) return { term: 9, ok: false, index: 0 };
     await this.gate;
     try {
-      for await (const chunk of piecesFrom(this.first)) this.pieces.push(chunk.slice());
+      for await (const chunk of chunksFrom(this.first)) this.chunks.push(chunk.slice());
     } catch (error) {
       this.snapshotError = error;
       throw error;
@@ -337,7 +337,7 @@ function snapshotChecks(check: LabCheck): void {
     const { value } = await ended(lab, a.transport.sendSnapshot(B, OFFER, from(sent)), "the reply");
     expectEqual(value, { term: 4, ok: true, index: 100 }, "reply");
     expectEqual(atB.offers, [{ from: A, offer: OFFER }], "offer");
-    expectEqual(total(atB.pieces), total(sent), "length and sum of the bytes");
+    expectEqual(total(atB.chunks), total(sent), "length and sum of the bytes");
   });
 
   check("S2: the sender sends only the requested chunks", async (lab) => {
@@ -345,11 +345,11 @@ function snapshotChecks(check: LabCheck): void {
     const sent = Array.from({ length: 40 }, (_, at) => new Uint8Array(1_000).fill(at));
     for (const first of [39, 17, 40]) {
       atB.first = first;
-      atB.pieces.length = 0;
+      atB.chunks.length = 0;
       const { value } = await ended(lab, a.transport.sendSnapshot(B, OFFER, from(sent)), "the reply");
       expectEqual(value, { term: 4, ok: true, index: 100 }, "reply");
       expectEqual(
-        atB.pieces.map(([byte]) => byte),
+        atB.chunks.map(([byte]) => byte),
         sent.slice(first).map(([byte]) => byte),
         `chunks from ${first} on`,
       );
@@ -360,7 +360,7 @@ function snapshotChecks(check: LabCheck): void {
     const { a, atB } = await pair(lab);
     atB.first = null;
     let read = 0;
-    const counted: PiecesFrom = async function* () {
+    const counted: ChunksFrom = async function* () {
       for (;;) {
         read++;
         yield new Uint8Array(1_000);
@@ -387,12 +387,12 @@ function snapshotChecks(check: LabCheck): void {
     atB.gate = new Promise((resolve) => {
       open = resolve;
     });
-    const pieces = Array.from({ length: 24 }, () => new Uint8Array(256 * 1024));
-    const snapshot = ended(lab, a.transport.sendSnapshot(B, OFFER, from(pieces)), "the reply");
+    const chunks = Array.from({ length: 24 }, () => new Uint8Array(256 * 1024));
+    const snapshot = ended(lab, a.transport.sendSnapshot(B, OFFER, from(chunks)), "the reply");
     await lab.until(() => atB.offers.length === 1, "the snapshot begins");
     a.transport.send(B, [{ type: "heartbeat", term: 1, commit: 0, round: 1 }]);
     await lab.until(() => atB.messages.length === 1, "the heartbeat arrives");
-    expectEqual(atB.pieces.length, 0, "chunks read");
+    expectEqual(atB.chunks.length, 0, "chunks read");
     open();
     expectEqual((await snapshot).value, { term: 4, ok: true, index: 100 }, "reply");
   });
@@ -400,7 +400,7 @@ function snapshotChecks(check: LabCheck): void {
   check("S2: a broken stream causes an error on both sides, never a short snapshot", async (lab) => {
     const { a, b, atB } = await pair(lab);
     const broken = ended(lab, a.transport.sendSnapshot(B, OFFER, endless), "the sender's error");
-    await lab.until(() => atB.pieces.length > 3, "the stream runs");
+    await lab.until(() => atB.chunks.length > 3, "the stream runs");
     await b.stop();
     const { error } = await broken;
     expect(isDisterError(error, "DISTER_ERR_PEER_UNREACHABLE"), `error of the sender: ${String(error)}`);
@@ -421,9 +421,9 @@ function snapshotChecks(check: LabCheck): void {
   });
 }
 
-function from(pieces: readonly Uint8Array[]): PiecesFrom {
+function from(chunks: readonly Uint8Array[]): ChunksFrom {
   return async function* (first) {
-    yield* pieces.slice(first);
+    yield* chunks.slice(first);
   };
 }
 
@@ -436,11 +436,11 @@ async function* failing(): AsyncGenerator<Uint8Array> {
   throw new Error("the source failed");
 }
 
-function total(pieces: readonly Uint8Array[]): { bytes: number; sum: number } {
+function total(chunks: readonly Uint8Array[]): { bytes: number; sum: number } {
   let [bytes, sum] = [0, 0];
-  for (const piece of pieces) {
-    bytes += piece.length;
-    for (const byte of piece) sum = (sum * 31 + byte) % 1_000_003;
+  for (const chunk of chunks) {
+    bytes += chunk.length;
+    for (const byte of chunk) sum = (sum * 31 + byte) % 1_000_003;
   }
   return { bytes, sum };
 }

@@ -178,7 +178,7 @@ export interface SnapshotContent {
   /** SHA-256 of the content, 64 lowercase hexadecimal digits; equal on every node for the same position. */
   readonly digest: string;
   /** Number of chunks, 1 or more. */
-  readonly pieceCount: number;
+  readonly chunkCount: number;
   /** Total size of all chunks. */
   readonly byteCount: number;
 }

@@ -62,7 +62,7 @@ describe("the configuration", () => {
     [{ Election: { heartbeatMs: 400 } }, "invalid Election.timeoutMs: got nothing, expected at least three heartbeats"],
     [{ Peers: "host" }, 'invalid Peers: got "host", expected array'],
     [{ Peers: [""] }, 'invalid Peers.0: got "", expected string to have >=1 characters'],
-    [{ Secret: 5 }, "invalid Secret: got [redacted], expected a text or a list of texts"],
+    [{ Secret: 5 }, "invalid Secret: got [redacted], expected a string or an array of strings"],
     [{ Secret: [] }, "invalid Secret: got [redacted], expected array to have >=1 items"],
     [{ Secret: ["a", ""] }, "invalid Secret.1: got [redacted], expected string to have >=1 characters"],
     [

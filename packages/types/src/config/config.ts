@@ -98,7 +98,7 @@ const mode = z.enum(["accept", "use", "require"], { error: "accept, use or requi
 const secret = z.string().max(1_024);
 /** A list has no empty forms, so that a missing value in a template cannot disable authentication. */
 const secrets = z
-  .union([secret, z.array(secret.min(1)).min(1).max(8)], { error: "a text or a list of texts" })
+  .union([secret, z.array(secret.min(1)).min(1).max(8)], { error: "a string or an array of strings" })
   .default("");
 
 /** Certificates for the connections between nodes: all three files or none. */

@@ -18,17 +18,17 @@ export interface OutgoingSnapshot {
   readonly membership: Membership;
   readonly content: SnapshotContent;
   /**
-   * Returns the chunks in order from number `first` on, 0 to `content.pieceCount`. Each is verified when it is read.
+   * Returns the chunks in order from number `first` on, 0 to `content.chunkCount`. Each is verified when it is read.
    * @throws DisterError `DISTER_ERR_SNAPSHOT` during the read if the snapshot was discarded or is damaged; a damaged
    *   snapshot is not offered again.
    */
-  piecesFrom(first: number): AsyncIterable<Uint8Array>;
+  chunksFrom(first: number): AsyncIterable<Uint8Array>;
 }
 
 /** Receives a snapshot; the current state remains in use until `commit`. */
 export interface SnapshotSink {
   /** Number of chunks already present from a suspended transfer; the next chunk to write has this number. */
-  readonly pieceCount: number;
+  readonly chunkCount: number;
   /** Writes the next chunk; after the promise resolves, this process does not need the chunk again. */
   write(chunk: Uint8Array): Promise<void>;
   /**

@@ -3,7 +3,7 @@ import type { PeerAddress } from "../cluster/membership.ts";
 import type { RaftMessage, SnapshotOffer, SnapshotReply } from "../cluster/raft-message.ts";
 
 /** Returns the chunks of a snapshot from number `first` on, 0 to the offered number of chunks. */
-export type PiecesFrom = (first: number) => AsyncIterable<Uint8Array>;
+export type ChunksFrom = (first: number) => AsyncIterable<Uint8Array>;
 
 /** Handles the input of a transport. */
 export interface TransportReceiver {
@@ -19,9 +19,9 @@ export interface TransportReceiver {
   peerDown(peer: NodeId): void;
   /**
    * A snapshot of a peer; resolves when it is durable and in use, or rejected.
-   * @param piecesFrom - requests the chunks from a number on; called at most once, and not for a rejected snapshot.
+   * @param chunksFrom - requests the chunks from a number on; called at most once, and not for a rejected snapshot.
    */
-  snapshot(from: NodeId, offer: SnapshotOffer, piecesFrom: PiecesFrom): Promise<SnapshotReply>;
+  snapshot(from: NodeId, offer: SnapshotOffer, chunksFrom: ChunksFrom): Promise<SnapshotReply>;
 }
 
 /**
@@ -50,6 +50,6 @@ export interface Transport {
    * Offers a snapshot, sends the chunks that the receiver lacks, with backpressure, and resolves with the reply.
    * @throws DisterError `DISTER_ERR_PEER_UNREACHABLE` if the stream broke; the receiver then keeps its old state.
    */
-  sendSnapshot(to: NodeId, offer: SnapshotOffer, piecesFrom: PiecesFrom): Promise<SnapshotReply>;
+  sendSnapshot(to: NodeId, offer: SnapshotOffer, chunksFrom: ChunksFrom): Promise<SnapshotReply>;
   close(): Promise<void>;
 }

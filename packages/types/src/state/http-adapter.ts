@@ -37,7 +37,7 @@ export interface AdapterReply {
 export interface HttpAdapter {
   handle(request: AdapterRequest): Promise<AdapterReply>;
   /** The reply for an error, including those of the host. */
-  refusal(error: unknown): AdapterReply;
+  errorReply(error: unknown): AdapterReply;
   /** Fails all waiting requests. */
   stop(): void;
 }

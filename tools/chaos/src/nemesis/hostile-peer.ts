@@ -99,12 +99,12 @@ function falseMessage(chance: Chance): RaftMessage {
 
 async function offerSnapshot(peers: TcpPeers, to: NodeId, chance: Chance): Promise<void> {
   const term = chance.magnitude(1, LIMITS.termMax);
-  const content = { digest: "0".repeat(64), pieceCount: 1, byteCount: 1 };
+  const content = { digest: "0".repeat(64), chunkCount: 1, byteCount: 1 };
   const offer = { term, position: { index: LIMITS.indexMax, term }, membership: { members: [] }, content };
-  const pieces = async function* () {
+  const chunks = async function* () {
     yield Uint8Array.of(0);
   };
-  await peers.sendSnapshot(to, offer, pieces).catch(() => undefined);
+  await peers.sendSnapshot(to, offer, chunks).catch(() => undefined);
 }
 
 function callOf(peers: TcpPeers, to: NodeId): (method: string) => Promise<unknown> {

@@ -17,7 +17,7 @@ export const PROCESS_EVENTS = [
   "becomes leader",
   "commits",
   "applies",
-  "receives a snapshot piece",
+  "receives a snapshot chunk",
   "installs a snapshot",
   "resets its log",
   "compacts its log",
@@ -89,8 +89,8 @@ export class EventTriggers implements Invariant {
     this.#fire(process, "applies");
   }
 
-  pieceReceived(process: Process): void {
-    this.#fire(process, "receives a snapshot piece");
+  chunkReceived(process: Process): void {
+    this.#fire(process, "receives a snapshot chunk");
   }
 
   restored(process: Process): void {

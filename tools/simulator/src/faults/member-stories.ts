@@ -101,7 +101,7 @@ function leftBehind(cluster: Cluster, fault: Fault): void {
     });
   }
   const event: ProcessEvent = random.pick([
-    "receives a snapshot piece",
+    "receives a snapshot chunk",
     "installs a snapshot",
     "installs a snapshot",
     "resets its log",

@@ -31,8 +31,8 @@ export interface Invariant {
   streamReset?(process: Process, logId: LogId): void;
   /** An asynchronous sync has started. */
   syncing?(process: Process): void;
-  /** A piece of a snapshot was stored. */
-  pieceReceived?(process: Process): void;
+  /** A chunk of a snapshot was stored. */
+  chunkReceived?(process: Process): void;
   /** The log is about to restart after a snapshot, or to be compacted. */
   resetting?(process: Process): void;
   compacting?(process: Process): void;

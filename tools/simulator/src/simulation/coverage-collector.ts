@@ -19,7 +19,7 @@ import type { Process } from "./process.ts";
 
 const STEP_DOWN_GOALS: Partial<Record<CoreStatus["reason"], CoverageGoal>> = {
   "lost touch with a majority": "leader stepped down without a majority",
-  "own disk does not answer": "leader stepped down because its disk hung",
+  "local disk stalled": "leader stepped down because its disk hung",
   "removed from the membership": "leader removed itself",
 };
 

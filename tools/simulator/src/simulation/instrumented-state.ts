@@ -24,7 +24,7 @@ export interface StateListener {
   applied(entries: readonly LogEntry[], outcomes: readonly (CommandOutcome | undefined)[]): void;
   changed(event: ChangeEvent): void;
   streamReset(logId: LogId): void;
-  pieceReceived(): void;
+  chunkReceived(): void;
   transferInterrupted(): void;
   transferResumed(): void;
   restored(position: LogPosition): void;
@@ -89,13 +89,13 @@ export class InstrumentedState implements StateMachine<CommandOutcome> {
 
   async restore(position: LogPosition, membership: Membership, content?: SnapshotContent): Promise<SnapshotSink> {
     const sink = await this.inner.restore(position, membership, content);
-    if (sink.pieceCount > 0) this.#listener.transferResumed();
+    if (sink.chunkCount > 0) this.#listener.transferResumed();
     let isCommitted = false;
     return {
-      pieceCount: sink.pieceCount,
+      chunkCount: sink.chunkCount,
       write: async (chunk) => {
         await sink.write(chunk);
-        this.#listener.pieceReceived();
+        this.#listener.chunkReceived();
       },
       commit: async () => {
         await sink.commit();

@@ -69,8 +69,8 @@ export class InvariantChecker {
     this.#notify((invariant) => invariant.syncing?.(process));
   }
 
-  pieceReceived(process: Process): void {
-    this.#notify((invariant) => invariant.pieceReceived?.(process));
+  chunkReceived(process: Process): void {
+    this.#notify((invariant) => invariant.chunkReceived?.(process));
   }
 
   resetting(process: Process): void {

@@ -28,8 +28,8 @@ import type { RunSettings } from "./settings.ts";
 import type { Simulation } from "./simulation.ts";
 import { Violation } from "./violation.ts";
 
-/** Small, so that snapshots have many pieces and can be interrupted between them. */
-const PIECE_BYTES = 64;
+/** Small, so that snapshots have many chunks and can be interrupted between them. */
+const CHUNK_BYTES = 64;
 
 /** Injected damage to the files of a machine. */
 export type Damage = "none" | "log";
@@ -123,7 +123,7 @@ export class Machine {
       const { image } = this;
       const state = await openStore({
         components: { logger, scheduler: countingScheduler() },
-        options: { path: ":memory:", chunkBytes: PIECE_BYTES, ...(image === null ? {} : { image }) },
+        options: { path: ":memory:", chunkBytes: CHUNK_BYTES, ...(image === null ? {} : { image }) },
       });
       if (!process.isAlive) return void state.close();
       process.opened(log, state);

@@ -1,7 +1,7 @@
 import {
+  type ChunksFrom,
   DisterError,
   type NodeId,
-  type PiecesFrom,
   type RaftMessage,
   type SnapshotOffer,
   type SnapshotReply,
@@ -138,7 +138,7 @@ export class Network {
       send: (to, messages) => {
         for (const message of messages) if (isAlive()) this.#send(id, to, message);
       },
-      sendSnapshot: (to, offer, piecesFrom) => this.#sendSnapshot(id, to, { offer, piecesFrom }),
+      sendSnapshot: (to, offer, chunksFrom) => this.#sendSnapshot(id, to, { offer, chunksFrom }),
       close: async () => {},
     };
   }
@@ -198,7 +198,7 @@ export class Network {
   async #sendSnapshot(
     from: NodeId,
     to: NodeId,
-    { offer, piecesFrom }: { offer: SnapshotOffer; piecesFrom: PiecesFrom },
+    { offer, chunksFrom }: { offer: SnapshotOffer; chunksFrom: ChunksFrom },
   ): Promise<SnapshotReply> {
     const endpoint = this.#endpoints.get(to);
     const unreachable = (): DisterError => new DisterError("DISTER_ERR_PEER_UNREACHABLE", { peer: to, reason: "cut" });
@@ -211,26 +211,26 @@ export class Network {
     const isBroken = (): boolean =>
       this.#epoch(from, to) !== epochs[0] || this.#epoch(to, from) !== epochs[1] || this.#isEitherCut(from, to);
     const stream = new SnapshotStream();
-    const firstPiece = Promise.withResolvers<number | null>();
-    const piecesTo: PiecesFrom = (first) => {
-      firstPiece.resolve(first);
+    const firstChunk = Promise.withResolvers<number | null>();
+    const chunksTo: ChunksFrom = (first) => {
+      firstChunk.resolve(first);
       return stream;
     };
     const reply = new Promise<SnapshotReply>((resolve, reject) => {
-      endpoint.run(() => void endpoint.receiver.snapshot(from, offer, piecesTo).then(resolve, reject));
+      endpoint.run(() => void endpoint.receiver.snapshot(from, offer, chunksTo).then(resolve, reject));
     });
     reply.catch(() => undefined);
     const replyOrNull = this.#waitForReply(reply, isBroken, stream);
-    // Without a request for pieces, there is nothing to send: the receiver has replied already, or is unreachable.
-    void replyOrNull.then(() => firstPiece.resolve(null));
+    // Without a request for chunks, there is nothing to send: the receiver has replied already, or is unreachable.
+    void replyOrNull.then(() => firstChunk.resolve(null));
     try {
-      const first = await firstPiece.promise;
-      const pieces = first === null ? [] : piecesFrom(first);
-      for await (const chunk of pieces) {
-        await this.#simulation.sleep(this.#random.between(0.5, 6), `${from}>${to} snapshot piece`);
+      const first = await firstChunk.promise;
+      const chunks = first === null ? [] : chunksFrom(first);
+      for await (const chunk of chunks) {
+        await this.#simulation.sleep(this.#random.between(0.5, 6), `${from}>${to} snapshot chunk`);
         if (isBroken()) break;
-        const piece = chunk.slice();
-        endpoint.run(() => stream.push(piece));
+        const copy = chunk.slice();
+        endpoint.run(() => stream.push(copy));
       }
     } catch (error) {
       stream.fail(unreachable());

@@ -110,7 +110,7 @@ export class Process {
       applied: (entries, outcomes) => whileAlive(() => checker.applied(this, entries, outcomes)),
       changed: (event) => whileAlive(() => checker.changed(this, event)),
       streamReset: (logId) => whileAlive(() => checker.streamReset(this, logId)),
-      pieceReceived: () => whileAlive(() => checker.pieceReceived(this)),
+      chunkReceived: () => whileAlive(() => checker.chunkReceived(this)),
       transferResumed: () => machine.simulation.coverage.reached("snapshot transfer resumed"),
       transferInterrupted: () => machine.simulation.coverage.reached("snapshot transfer interrupted"),
       restored: (position) => whileAlive(() => checker.restored(this, position)),

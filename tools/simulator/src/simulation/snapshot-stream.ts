@@ -1,12 +1,12 @@
-/** Snapshot pieces in transit. The sender pushes them and the receiver iterates. */
+/** Snapshot chunks in transit. The sender pushes them and the receiver iterates. */
 export class SnapshotStream implements AsyncIterable<Uint8Array> {
-  readonly #pieces: Uint8Array[] = [];
+  readonly #chunks: Uint8Array[] = [];
   #isEnded = false;
   #error: Error | null = null;
   #wake: () => void = () => {};
 
-  push(piece: Uint8Array): void {
-    this.#pieces.push(piece);
+  push(chunk: Uint8Array): void {
+    this.#chunks.push(chunk);
     this.#wake();
   }
 
@@ -15,7 +15,7 @@ export class SnapshotStream implements AsyncIterable<Uint8Array> {
     this.#wake();
   }
 
-  /** Fails the stream, unless all pieces were sent. */
+  /** Fails the stream, unless all chunks were sent. */
   fail(error: Error): void {
     if (!this.#isEnded) this.#error ??= error;
     this.#wake();
@@ -24,8 +24,8 @@ export class SnapshotStream implements AsyncIterable<Uint8Array> {
   async *[Symbol.asyncIterator](): AsyncGenerator<Uint8Array> {
     for (;;) {
       if (this.#error !== null) throw this.#error;
-      const piece = this.#pieces.shift();
-      if (piece !== undefined) yield piece;
+      const chunk = this.#chunks.shift();
+      if (chunk !== undefined) yield chunk;
       else if (this.#isEnded) return;
       else await new Promise<void>((resolve) => (this.#wake = resolve));
     }

@@ -1,7 +1,7 @@
 import { isAvailable, viewInstance, viewService } from "@dister/model";
 import { LIMITS, type OperationInput, type Service, type ServiceInstance, type ServiceView } from "@dister/types";
 import type { Call, Handlers } from "../../dispatch/call.ts";
-import { type Lazy, LazyFields } from "../../dispatch/json-pieces.ts";
+import { type Lazy, LazyFields } from "../../dispatch/json-chunks.ts";
 import type { Answer } from "../../gateway/reads.ts";
 import type { MemberWatches } from "../watches/member-watches.ts";
 import { prometheusTargets } from "./prometheus-targets.ts";

@@ -1,7 +1,7 @@
 import { DisterError, LIMITS, type Scheduler } from "@dister/types";
 
-/** Approximate length of a piece. Encoding it takes less than 2 ms, even if every character is escaped. */
-export const PIECE_CHARS = 64 * 1024;
+/** Approximate length of a chunk. Encoding it takes less than 2 ms, even if every character is escaped. */
+export const CHUNK_CHARS = 64 * 1024;
 /** Values up to this length are encoded in one step. */
 const SMALL_CHARS = 16 * 1024;
 /** Estimated length of a number, name, or bracket. */
@@ -27,11 +27,11 @@ export class LazyFields {
 }
 
 /**
- * Encodes a value lazily in pieces, with the result of `JSON.stringify`. `toJSON` is not supported. Only the last piece is
- * shorter than `PIECE_CHARS`.
+ * Encodes a value lazily in chunks, with the result of `JSON.stringify`. `toJSON` is not supported. Only the last chunk is
+ * shorter than `CHUNK_CHARS`.
  */
-export function jsonPieces(value: unknown): Generator<string, void> {
-  return piecesOf(fragments(value));
+export function jsonChunks(value: unknown): Generator<string, void> {
+  return chunksOf(fragments(value));
 }
 
 /** True for a value without generated parts that `JSON.stringify` encodes in no time. */
@@ -46,8 +46,8 @@ export function isSmall(value: unknown): boolean {
 export async function encodeInSlices(value: unknown, scheduler: Scheduler): Promise<Buffer> {
   const parts: Buffer[] = [];
   let bytes = 0;
-  for (const piece of jsonPieces(value)) {
-    parts.push(Buffer.from(piece));
+  for (const chunk of jsonChunks(value)) {
+    parts.push(Buffer.from(chunk));
     bytes += parts.at(-1)!.length;
     if (bytes > MESSAGE_BYTES_MAX)
       throw new DisterError("DISTER_ERR_TOO_LARGE", { field: "reply", bytes, allowed: MESSAGE_BYTES_MAX });
@@ -56,16 +56,16 @@ export async function encodeInSlices(value: unknown, scheduler: Scheduler): Prom
   return Buffer.concat(parts, bytes);
 }
 
-/** Joins texts lazily. A piece ends at `PIECE_CHARS`, or after `textsMax` texts. */
-export function* piecesOf(texts: Iterable<string>, textsMax = Number.POSITIVE_INFINITY): Generator<string, void> {
-  let [piece, count] = ["", 0];
+/** Joins texts lazily. A chunk ends at `CHUNK_CHARS`, or after `textsMax` texts. */
+export function* chunksOf(texts: Iterable<string>, textsMax = Number.POSITIVE_INFINITY): Generator<string, void> {
+  let [chunk, count] = ["", 0];
   for (const text of texts) {
-    piece += text;
-    if (piece.length < PIECE_CHARS && ++count < textsMax) continue;
-    yield piece;
-    [piece, count] = ["", 0];
+    chunk += text;
+    if (chunk.length < CHUNK_CHARS && ++count < textsMax) continue;
+    yield chunk;
+    [chunk, count] = ["", 0];
   }
-  yield piece;
+  yield chunk;
 }
 
 function* fragments(value: unknown): Generator<string, void> {

@@ -1,7 +1,7 @@
 import { type AdapterReply, DisterError, type ErrorCode, isDisterError } from "@dister/types";
 
 /** An error with the status and the text of Consul, on which its clients depend. */
-export class Refusal extends DisterError {
+export class ConsulError extends DisterError {
   readonly consulStatus: number;
 
   constructor(status: number, message: string) {
@@ -10,8 +10,8 @@ export class Refusal extends DisterError {
   }
 }
 
-export function unsupported(what: string, instead?: string): Refusal {
-  return new Refusal(400, `${what} is not supported by dister${instead === undefined ? "" : `: ${instead}`}`);
+export function unsupported(what: string, instead?: string): ConsulError {
+  return new ConsulError(400, `${what} is not supported by dister${instead === undefined ? "" : `: ${instead}`}`);
 }
 
 const NO_LEADER: ReadonlySet<ErrorCode> = new Set([
@@ -23,8 +23,8 @@ const NO_LEADER: ReadonlySet<ErrorCode> = new Set([
 ]);
 
 /** Every failure of the cluster is a 500: Patroni repeats a request after that, but demotes its primary after a 503. */
-export function refusalOf(error: unknown): AdapterReply {
-  if (error instanceof Refusal) return text(error.consulStatus, error.message);
+export function errorReply(error: unknown): AdapterReply {
+  if (error instanceof ConsulError) return text(error.consulStatus, error.message);
   if (!isDisterError(error)) return text(500, "internal error");
   const { code, status, message, details } = error;
   if (status === 401 || status === 403)

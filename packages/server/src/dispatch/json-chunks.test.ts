@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import { jsonPieces, LazyFields } from "./json-pieces.ts";
+import { jsonChunks, LazyFields } from "./json-chunks.ts";
 
-const textOf = (value: unknown): string => [...jsonPieces(value)].join("");
+const textOf = (value: unknown): string => [...jsonChunks(value)].join("");
 
 it.each([
   ["a small reply", { result: 1, message: "ok", data: null }],
@@ -11,7 +11,7 @@ it.each([
   ["fields without a value", { a: undefined, b: [undefined, null], c: "x".repeat(5_000) }],
   ["special property names of JavaScript", JSON.parse(`{"__proto__":"${"p".repeat(5_000)}","constructor":1}`)],
   ["many records", Array.from({ length: 5_000 }, (_, i) => ({ key: `k${i}`, value: i, tags: ["a", "b"] }))],
-])("a JSON reply in pieces equals JSON.stringify: %s", (_name, value) => {
+])("a JSON reply in chunks equals JSON.stringify: %s", (_name, value) => {
   expect(textOf(value)).toBe(JSON.stringify(value));
 });
 
@@ -29,8 +29,8 @@ it("a JSON reply includes lazily generated lists and objects", () => {
   );
 });
 
-it("pieces of a JSON reply stay small for text with many escapes", () => {
-  const pieces = [...jsonPieces({ data: "\u0001".repeat(1_000_000) })];
-  expect(pieces.length).toBeGreaterThan(50);
-  expect(Math.max(...pieces.map((piece) => piece.length))).toBeLessThan(100_000);
+it("chunks of a JSON reply stay small for text with many escapes", () => {
+  const chunks = [...jsonChunks({ data: "\u0001".repeat(1_000_000) })];
+  expect(chunks.length).toBeGreaterThan(50);
+  expect(Math.max(...chunks.map((chunk) => chunk.length))).toBeLessThan(100_000);
 });

@@ -8,8 +8,7 @@ import {
 } from "@dister/types";
 import type { Cluster } from "../simulation/cluster.ts";
 import type { Machine } from "../simulation/machine.ts";
-import type { Member } from "../simulation/member.ts";
-import type { Process } from "../simulation/process.ts";
+import type { Member, Process } from "../simulation/process.ts";
 import type { Random } from "../simulation/random.ts";
 
 /** How a call to one node ended. */

@@ -6,8 +6,10 @@ import { Facts } from "../invariants/facts.ts";
 import { CoverageCollector } from "./coverage-collector.ts";
 import { InvariantChecker } from "./invariant-checker.ts";
 import { Machine } from "./machine.ts";
+import { startMember } from "./member.ts";
 import { Network } from "./network.ts";
 import { Process } from "./process.ts";
+import type { RpcRegistry } from "./rpc.ts";
 import type { RunSettings } from "./settings.ts";
 import type { Simulation } from "./simulation.ts";
 
@@ -41,10 +43,11 @@ export class Cluster {
       [this.facts, ...this.invariants.all, new CoverageCollector(simulation.coverage, this.facts, byId), this.triggers],
       (violation) => simulation.fail(violation),
     );
+    const rpcs: RpcRegistry = new Map();
     this.network = new Network(simulation, {
       sent: (from, to, message) => checker.sent(byId.get(from)?.process ?? null, to, message),
       received: (_from, to, message) => checker.received(byId.get(to)?.process ?? null, message),
-      connectionLost: (at, peer) => byId.get(at)?.process?.member?.rpc.connectionLost(peer),
+      connectionLost: (at, peer) => rpcs.get(at)?.connectionLost(peer),
     });
     this.machines = members.map(({ id, name }) => {
       return new Machine({
@@ -56,7 +59,7 @@ export class Cluster {
         founding,
         checker,
         newProcess: (machine) => new Process(machine),
-        processAt: (other) => this.machine(other).process,
+        startMember: (process, parts) => startMember(process, parts, rpcs),
       });
     });
     for (const machine of this.machines) byId.set(machine.id, machine);

@@ -20,9 +20,8 @@ import type { DatabaseImage } from "./instrumented-state.ts";
 import type { InvariantChecker } from "./invariant-checker.ts";
 import type { LogModel } from "./log-model.ts";
 import { MachineClock } from "./machine-clock.ts";
-import { startMember } from "./member.ts";
 import type { Network } from "./network.ts";
-import type { Process } from "./process.ts";
+import type { Member, MemberParts, Process } from "./process.ts";
 import type { Random } from "./random.ts";
 import type { RunSettings } from "./settings.ts";
 import type { Simulation } from "./simulation.ts";
@@ -46,8 +45,7 @@ export class Machine {
   readonly random: Random;
   readonly founding: Membership;
   readonly checker: InvariantChecker;
-  /** The process of another machine. */
-  readonly processAt: (id: NodeId) => Process | null;
+  readonly #startMember: (process: Process, parts: MemberParts) => Member;
   readonly #newProcess: (machine: Machine) => Process;
   process: Process | null = null;
   /** The database as of the last checkpoint. */
@@ -71,7 +69,7 @@ export class Machine {
     founding: Membership;
     checker: InvariantChecker;
     newProcess: (machine: Machine) => Process;
-    processAt: (id: NodeId) => Process | null;
+    startMember: (process: Process, parts: MemberParts) => Member;
   }) {
     this.id = options.id;
     this.name = options.name;
@@ -80,7 +78,7 @@ export class Machine {
     this.settings = options.settings;
     this.founding = options.founding;
     this.checker = options.checker;
-    this.processAt = options.processAt;
+    this.#startMember = options.startMember;
     this.#newProcess = options.newProcess;
     this.random = this.simulation.random(`machine ${this.name}`);
     this.disk = new MachineDisk(this.simulation, this.name);
@@ -148,7 +146,7 @@ export class Machine {
           onRestored: () => process.restored(),
         },
       );
-      if (process.isAlive) process.ready(raft, startMember(process, { raft, transport, clock }));
+      if (process.isAlive) process.ready(raft, this.#startMember(process, { raft, transport, clock }));
     } catch (error) {
       if (process.isAlive) this.#onStartFailure(process, error);
     }

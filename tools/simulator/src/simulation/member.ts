@@ -1,25 +1,14 @@
 import type { RaftNode } from "@dister/raft";
 import { Gateway, LeaseKeeper, MemberAuthorizer, Peers } from "@dister/server";
-import { type Clock, type CommandOutcome, isDisterError, NO_LOGGER, type Transport } from "@dister/types";
-import type { Process } from "./process.ts";
-import { SimulatedRpc } from "./rpc.ts";
+import { type CommandOutcome, isDisterError, NO_LOGGER } from "@dister/types";
+import type { Member, MemberParts, Process } from "./process.ts";
+import { type RpcRegistry, SimulatedRpc } from "./rpc.ts";
 
-/** The parts of the real server that a process runs above Raft. */
-export interface Member {
-  readonly rpc: SimulatedRpc;
-  readonly gateway: Gateway;
-  readonly leases: LeaseKeeper;
-  readonly authorizer: MemberAuthorizer;
-}
-
-/** Composes them as the server does. */
-export function startMember(
-  process: Process,
-  { raft, transport, clock }: { raft: RaftNode<CommandOutcome>; transport: Transport; clock: Clock },
-): Member {
-  const { id, name, starts, simulation, settings, processAt } = process.machine;
+/** Composes the parts of a process as the server does. */
+export function startMember(process: Process, { raft, transport, clock }: MemberParts, rpcs: RpcRegistry): Member {
+  const { id, name, starts, simulation, settings } = process.machine;
   const state = process.state.inner;
-  const rpc = new SimulatedRpc(process, clock, processAt);
+  const rpc = new SimulatedRpc(process, clock, rpcs);
   const peers: Peers = new Peers({ rpc, self: id, member: () => ({ raft, gateway }) });
   const gateway = new Gateway(
     {
@@ -44,7 +33,7 @@ export function startMember(
     "lease.renew": (ids) => leases.renewAsLeader(ids),
   });
   leases.start();
-  return { rpc, gateway, leases, authorizer };
+  return { gateway, leases, authorizer };
 }
 
 type GatewayRaft = ConstructorParameters<typeof Gateway>[0]["raft"];

@@ -1,11 +1,24 @@
 import type { CoreStatus, RaftNode } from "@dister/raft";
+import type { Gateway, LeaseKeeper, MemberAuthorizer } from "@dister/server";
 import type { Store } from "@dister/store";
-import type { CommandOutcome, LogStore, StampedCommand } from "@dister/types";
+import type { Clock, CommandOutcome, LogStore, StampedCommand, Transport } from "@dister/types";
 import { InstrumentedLog } from "./instrumented-log.ts";
 import { InstrumentedState, type StateListener } from "./instrumented-state.ts";
 import { LogModel, type LogSummary } from "./log-model.ts";
 import type { Machine } from "./machine.ts";
-import type { Member } from "./member.ts";
+
+/** The parts of the real server that a process runs above Raft. */
+export interface Member {
+  readonly gateway: Gateway;
+  readonly leases: LeaseKeeper;
+  readonly authorizer: MemberAuthorizer;
+}
+
+export interface MemberParts {
+  readonly raft: RaftNode<CommandOutcome>;
+  readonly transport: Transport;
+  readonly clock: Clock;
+}
 
 /** One process of a node, from its start to its end. */
 export class Process {

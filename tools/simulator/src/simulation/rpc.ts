@@ -17,6 +17,9 @@ const PORTS = { raft: 1, repl: 2, api: 3 };
 /** No simulated handler depends on the connection of its call. */
 const NEVER_CLOSED = new AbortController().signal;
 
+/** The calls of the latest process of each machine. */
+export type RpcRegistry = Map<NodeId, SimulatedRpc>;
+
 interface OpenCall {
   readonly to: NodeId;
   readonly end: (result: Uint8Array | DisterError) => void;
@@ -29,14 +32,15 @@ interface OpenCall {
 export class SimulatedRpc implements PeerRpc {
   readonly #process: Process;
   readonly #clock: Clock;
-  readonly #processAt: (id: NodeId) => Process | null;
+  readonly #registry: RpcRegistry;
   readonly #handlers = new Map<string, RpcHandler>();
   readonly #open = new Set<OpenCall>();
 
-  constructor(process: Process, clock: Clock, processAt: (id: NodeId) => Process | null) {
+  constructor(process: Process, clock: Clock, registry: RpcRegistry) {
     this.#process = process;
     this.#clock = clock;
-    this.#processAt = processAt;
+    this.#registry = registry;
+    registry.set(process.machine.id, this);
   }
 
   serve(method: string, handler: RpcHandler): void {
@@ -45,8 +49,8 @@ export class SimulatedRpc implements PeerRpc {
 
   call(to: NodeId, method: string, body: Uint8Array, options: { timeoutMs: number }): Promise<Uint8Array> {
     const { simulation, settings } = this.#process.machine;
-    const callee = this.#processAt(to)?.member?.rpc;
-    if (callee === undefined) return Promise.reject(unreachable(to, false));
+    const callee = this.#registry.get(to);
+    if (callee === undefined || !callee.#process.isAlive) return Promise.reject(unreachable(to, false));
     // The limits of the product are longer than most runs.
     const timeoutMs = Math.min(options.timeoutMs, settings.callTimeoutMs);
     return new Promise((resolve, reject) => {

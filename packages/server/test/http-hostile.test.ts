@@ -4,7 +4,7 @@ import { text } from "node:stream/consumers";
 import { LIMITS, type Logger, NO_LOGGER } from "@dister/types";
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from "vitest";
 import { MemoryCluster, request, type TestNode, until } from "./memory-cluster.ts";
-import { exchange, exchangeAll, jsonOf, type RawReply } from "./raw-http.ts";
+import { exchange, exchangeAll, jsonOf, RawConnection, type RawReply } from "./raw-http.ts";
 
 let cluster: MemoryCluster;
 let node: TestNode;
@@ -421,3 +421,22 @@ describe("values at the limits of a command", () => {
     expect((await (await fetch(`${node.url}/kv/b?raw=1`)).arrayBuffer()).byteLength).toBe(LIMITS.valueBytesMax);
   });
 });
+
+it("a path with invalid escapes is invalid, not unknown", async () => {
+  expectError(await send("GET", "/kv/%ff", ""), 400, "DISTER_ERR_INVALID", /^invalid path: /);
+});
+
+it.each(["/kv?k=a&index=9000000000&wait=600000", "/watch?k=a"])(
+  "%s ends with a caller that sent a body",
+  async (path) => {
+    // The request for the metrics counts itself.
+    const open = async () =>
+      Number(/^dister_requests_open (\d+)/m.exec(await (await fetch(`${node.url}/metrics`)).text())![1]) - 1;
+    const { socket } = new RawConnection(node.url);
+    socket.write([`GET ${path} HTTP/1.1`, ...HEAD, "Content-Length: 300000", "", "x".repeat(300_000)].join("\r\n"));
+    await until(async () => (await open()) === 1);
+    socket.end();
+    await until(async () => (await open()) === 0);
+    socket.destroy();
+  },
+);

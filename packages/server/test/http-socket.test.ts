@@ -83,6 +83,14 @@ describe("a WebSocket", () => {
     socket.close();
   });
 
+  it.each(['{"id":01}', '{"id":00,"op":', '{"id":"a",}'])("answers %s, which only begins like a call", async (text) => {
+    const socket = await Connection.open(nodes[0]!.url);
+    socket.send(text);
+    await until(() => socket.messages.length > 0);
+    expect(socket.messages).toMatchObject([{ status: 400, code: "DISTER_ERR_BODY" }]);
+    socket.close();
+  });
+
   it("is closed after a message that is too large", async () => {
     const socket = await Connection.open(nodes[0]!.url);
     socket.send("x".repeat(LIMITS.socketMessageBytesMax + 1));

@@ -83,13 +83,19 @@ export class Forwarder {
     const { effect } = ROUTES[request.operation];
     const isOnce = effect === "once";
     const waitMs = wait?.ms ?? 0;
-    const id = ++this.#lastId;
-    const requestId = request.requestId ?? attemptId ?? String(id);
-    const bytes = encodeForwarded({ ...head, id, attemptId, minLogId: effect === "read" ? minLogId() : 0 }, body);
+    const waitEndMs = clock.nowMs() + waitMs;
+    const requestId = request.requestId ?? attemptId ?? String(this.#lastId);
+    const fixed = { ...head, attemptId, minLogId: effect === "read" ? minLogId() : 0 };
     const attempt = (deadlineMs: number): Promise<Reply> => {
+      const id = ++this.#lastId;
+      // At least 1, so that a repeated command is the same one: a claim that does not wait is another.
+      const waitMsMax = wait && Math.max(1, Math.ceil(waitEndMs - clock.nowMs()));
+      const bytes = encodeForwarded({ ...fixed, id, waitMsMax }, body);
       const [server] =
         effect === "read" ? servers.ranked(JSON.stringify(request.query)) : servers.ranked(requestId, leader());
-      const timeoutMs = isOnce ? SINGLE_ATTEMPT_MS : Math.min(waitMs + CLIENT_ATTEMPT_MS, deadlineMs - clock.nowMs());
+      const timeoutMs = isOnce
+        ? SINGLE_ATTEMPT_MS
+        : Math.min((waitMsMax ?? 0) + CLIENT_ATTEMPT_MS, deadlineMs - clock.nowMs());
       return this.#attempt(server, { id, bytes, timeoutMs: Math.max(1, timeoutMs), isOnce }, wait?.signal);
     };
     const isRead = effect === "read" || effect === "renewal";
@@ -117,6 +123,7 @@ export class Forwarder {
     try {
       reply = JSON.parse(Buffer.from(await servers.call(server, "client.request", bytes, timeoutMs)).toString());
     } catch (error) {
+      if (signal !== undefined && isDisterError(error, "DISTER_ERR_TIMEOUT")) cancel();
       servers.recordFailure(server, error);
       const isUnsent = isDisterError(error, "DISTER_ERR_PEER_UNREACHABLE") && error.effect === "none";
       throw isUnsent ? servers.unavailable(error) : error;

@@ -107,6 +107,5 @@ export class Call {
       await this.request.whenWritable?.();
       await this.#parts.scheduler.next();
     } while (this.request.isFull);
-    this.signal.throwIfAborted();
   }
 }

@@ -74,8 +74,7 @@ export class Dispatcher {
       const sending = request.send(reply);
       if (sending !== undefined) await sending;
     } catch (error) {
-      reply = this.#failure(call, error);
-      await request.send(reply);
+      reply = await this.#sendFailure(call, error);
     }
     this.#count(request, reply.status, startMs);
     this.#openCount--;
@@ -120,7 +119,7 @@ export class Dispatcher {
     if (sent instanceof Promise) sent = await sent;
     const query = parseOrThrow(operation.query, request.query, "query");
     if (effect === "command") call.requestId = parseRequestId(request);
-    call.waitMs = operation.waitMs?.(query) ?? 0;
+    call.waitMs = Math.min(operation.waitMs?.(query) ?? 0, request.waitMsMax ?? Number.POSITIVE_INFINITY);
     if (call.waitMs > 0) request.hold?.(call.waitMs);
 
     const handler = handlers[request.operation] as ((input: object, call: Call) => unknown) | undefined;
@@ -166,6 +165,17 @@ export class Dispatcher {
       auth.end(last.body.code!);
     }
     await request.send(last);
+  }
+
+  /** Replaces a reply that the transport has refused. */
+  async #sendFailure(call: Call, error: unknown): Promise<Reply> {
+    const reply = this.#failure(call, error);
+    try {
+      await call.request.send(reply);
+    } catch (again) {
+      this.#known(again, call.request.route);
+    }
+    return reply;
   }
 
   #count({ route }: ApiRequest, status: number, startMs: number): void {

@@ -29,6 +29,8 @@ export interface ApiRequest {
   readonly requestId: unknown;
   /** Chosen by the client node that forwards the request, for its own attempts. */
   readonly attemptId?: string | undefined;
+  /** What remains of the wait of a request that a client node repeats. */
+  readonly waitMsMax?: number | undefined;
   /** Log id after which a stream of events continues. */
   readonly resumeFrom?: LogId | undefined;
   /** Reasons why this transport cannot carry a kind of stream. */

@@ -2,10 +2,11 @@ import { DisterError, isOperationName, type LogId, type NodeInfo, ROUTES, type S
 import { parseOrThrow } from "@dister/types/schemas";
 import { z } from "zod";
 import type { Dispatcher } from "../dispatch/dispatcher.ts";
-import { encodeInSlices } from "../dispatch/json-chunks.ts";
+import { charsOf, encodeInSlices, isSmall } from "../dispatch/json-chunks.ts";
+import type { Reply } from "../dispatch/request.ts";
 
 const ForwardedSchema = z.object({
-  /** Unique among the requests of its client node. */
+  /** Unique among the attempts of its client node. */
   id: z.int(),
   route: z.string(),
   operation: z.string(),
@@ -13,6 +14,7 @@ const ForwardedSchema = z.object({
   secret: z.string().optional(),
   requestId: z.unknown().optional(),
   attemptId: z.string().optional(),
+  waitMsMax: z.number().min(0).optional(),
   /** The server answers after it has applied this log id, so that the readers of a client node never see an older state. */
   minLogId: z.int().min(0),
 });
@@ -20,6 +22,8 @@ const ForwardedSchema = z.object({
 export type Forwarded = z.output<typeof ForwardedSchema>;
 
 const HEAD_LENGTH_BYTES = 4;
+/** Replies to reads that are encoded at the same time. More of them would delay all other calls of their connections. */
+const REPLIES_CHARS_MAX = 16 * 1024 * 1024;
 
 /** Format: length of the head (4 bytes), head as JSON, body. The reply is a {@link Reply} as JSON. */
 export function encodeForwarded(head: Forwarded, body: Uint8Array): Uint8Array {
@@ -41,6 +45,7 @@ export class ForwardedRequests {
   readonly #parts: ForwardedRequestsParts;
   /** Unanswered requests by node and id. */
   readonly #open = new Map<string, AbortController>();
+  #encodingChars = 0;
 
   constructor(parts: ForwardedRequestsParts) {
     this.#parts = parts;
@@ -49,10 +54,10 @@ export class ForwardedRequests {
   /** @throws DisterError `DISTER_ERR_MESSAGE`, `DISTER_ERR_INVALID`, `DISTER_ERR_ROUTE`, and as `applied`. */
   async answer(bytes: Uint8Array, from: NodeInfo, closed: AbortSignal): Promise<Uint8Array> {
     const { head, body } = decodeForwarded(bytes);
-    const { operation, query, secret, requestId, attemptId } = head;
+    const { operation, query, secret, requestId, attemptId, waitMsMax } = head;
     const route = isOperationName(operation) && ROUTES[operation].routes.find((one) => one === head.route);
     if (!route) throw new DisterError("DISTER_ERR_ROUTE", { method: "operation", path: operation.slice(0, 200) });
-    const { dispatcher, scheduler, applied } = this.#parts;
+    const { dispatcher, applied } = this.#parts;
     const [key, gone] = [`${from.id} ${head.id}`, new AbortController()];
     let encoded!: Uint8Array;
     const abort = (): void => gone.abort();
@@ -61,7 +66,7 @@ export class ForwardedRequests {
     try {
       await applied(head.minLogId);
       await dispatcher.dispatch({
-        ...{ operation, route, query, requestId, attemptId },
+        ...{ operation, route, query, requestId, attemptId, waitMsMax },
         caller: { secret, address: from.ip, channel: "peer" },
         withoutStreams: { events: "client nodes poll for events", bytes: "client nodes have no backups, use a server" },
         get signal() {
@@ -72,7 +77,7 @@ export class ForwardedRequests {
           throw new DisterError("DISTER_ERR_TOO_LARGE", { field: "body", bytes: body.length, allowed: bytesMax });
         },
         send: async (reply) => {
-          encoded = await encodeInSlices(reply, scheduler);
+          encoded = await this.#encode(reply, ROUTES[operation].effect === "read");
         },
       });
       return encoded;
@@ -86,9 +91,27 @@ export class ForwardedRequests {
   cancel(id: number, from: Pick<NodeInfo, "id">): void {
     this.#open.get(`${from.id} ${id}`)?.abort();
   }
+
+  /** @throws DisterError `DISTER_ERR_TOO_LARGE`; `DISTER_ERR_BUSY` only for a read, which can be repeated. */
+  async #encode(reply: Reply, isRead: boolean): Promise<Uint8Array> {
+    if (isSmall(reply)) return Buffer.from(JSON.stringify(reply));
+    const { scheduler } = this.#parts;
+    const chars = charsOf(reply);
+    if (isRead && this.#encodingChars > 0 && this.#encodingChars + chars > REPLIES_CHARS_MAX) {
+      throw new DisterError("DISTER_ERR_BUSY", { what: "sending large replies", limit: `${REPLIES_CHARS_MAX} bytes` });
+    }
+    this.#encodingChars += chars;
+    try {
+      // Requests that have arrived together compete for the limit.
+      await scheduler.next();
+      return await encodeInSlices(reply, scheduler);
+    } finally {
+      this.#encodingChars -= chars;
+    }
+  }
 }
 
-function decodeForwarded(bytes: Uint8Array): { head: Forwarded; body: Uint8Array } {
+export function decodeForwarded(bytes: Uint8Array): { head: Forwarded; body: Uint8Array } {
   const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   let json: unknown;
   let end: number;

@@ -74,6 +74,8 @@ export class HttpExchange implements ApiRequest {
 
   hold(waitMs: number): void {
     this.#request.setTimeout(waitMs + HELD_IDLE_MS);
+    // The end of a connection is not noticed behind an unread body.
+    this.#request.resume();
   }
 
   async push(value: unknown, logId: LogId | undefined): Promise<void> {
@@ -82,6 +84,7 @@ export class HttpExchange implements ApiRequest {
     if (!response.headersSent) {
       const headers = isBytes ? { "content-type": BYTES_TYPE, "x-dister-logid": logId } : EVENT_HEADERS;
       response.writeHead(200, { ...REPLY_HEADERS, ...headers });
+      this.#request.resume();
     }
     if (response.write(isBytes ? value : eventText(value as WatchBatch)) || response.destroyed) return;
     await new Promise<void>((resolve) => {

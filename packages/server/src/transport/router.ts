@@ -45,8 +45,19 @@ export class Router {
   /** The error for a URL without an operation: an unknown path, or a wrong method. */
   notFound(method: string, url: string): DisterError {
     const path = url.split("?", 1)[0]!.slice(0, 200);
+    if (!isDecodable(url))
+      return new DisterError("DISTER_ERR_INVALID", { field: "path", got: path, allowed: "percent-encoded UTF-8" });
     const allowed = METHODS.filter((other) => this.#router.find(other, url) !== null).join(", ");
     if (allowed === "") return new DisterError("DISTER_ERR_ROUTE", { method, path });
     return new DisterError("DISTER_ERR_METHOD", { method, path, allowed });
+  }
+}
+
+function isDecodable(url: string): boolean {
+  try {
+    decodeURI(url.split("?", 1)[0]!);
+    return true;
+  } catch {
+    return false;
   }
 }

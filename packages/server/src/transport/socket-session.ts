@@ -21,7 +21,7 @@ import { SocketOutput } from "./socket-output.ts";
 /** Longest message that is parsed before its caller is known: enough for `AUTH`. */
 const UNKNOWN_CALLER_CHARS_MAX = 2_048;
 /** The id of a message that is not parsed, if it is the first field. */
-const FIRST_ID = /^\{"id":(\d{1,15}|"[\w .:-]{1,64}")[,}]/;
+const FIRST_ID = /^\{"id":(0|[1-9]\d{0,14}|"[\w .:-]{1,64}")[,}]/;
 /** In metrics and the audit trail, for messages without an operation. */
 export const SOCKET_ROUTE = "GET /ws";
 
@@ -58,7 +58,7 @@ export class SocketSession {
     const isIdle = this.#messages.length === 0;
     if (this.#socket.protocol !== SOCKET_PROTOCOL) this.#messages.push(frame);
     else for (const line of frame.split("\n")) this.#messages.push(line);
-    if (isIdle) void this.#startAll();
+    if (isIdle) this.#startAll().catch((error: unknown) => this.#fail(error));
   }
 
   /** Cancels all calls. */
@@ -83,6 +83,12 @@ export class SocketSession {
     }
     this.#messages = [];
     if (this.#socket.isPaused) this.#socket.resume();
+  }
+
+  /** A bug costs one connection, not the process. */
+  #fail(error: unknown): void {
+    this.#parts.dispatcher.refuse(this.#caller, SOCKET_ROUTE, error);
+    this.#socket.terminate();
   }
 
   #paused(waiting: Promise<void>): Promise<void> {

@@ -26,6 +26,7 @@ export function addKv(program: Command, session: Session): void {
   const kv = program.command("kv").description("Read and write keys");
   addGet(kv, session);
   addPut(kv, session);
+  addIncrement(kv, session);
   addRemove(kv, session);
   addList(kv, session);
   addHistory(kv, session);
@@ -106,6 +107,24 @@ function addPut(kv: Command, session: Session): void {
         const path = argument === "-" ? "-" : argument.startsWith("@") ? argument.slice(1) : undefined;
         const value = path === undefined ? { value: argument } : await readValue(path, session.io);
         return setValue(client, { key, ...value }, write);
+      }),
+    );
+}
+
+function addIncrement(kv: Command, session: Session): void {
+  const readStep = (text: string): number => {
+    if (/^-?\d{1,15}$/.test(text)) return Number(text);
+    throw new InvalidArgumentError("Expected an integer with at most 15 digits.");
+  };
+  kv.command("incr")
+    .description("Add to the integer in a key atomically, and print the sum; a missing key counts as 0")
+    .addArgument(filled("<key>"))
+    .addArgument(new Argument("[by]", "Integer to add, also a negative one").argParser(readStep).default(1))
+    .addHelpText("after", examples("dister kv incr builds", "dister kv incr stock -5"))
+    .action((key: string, by: number) =>
+      session.write(async ({ client, write }) => {
+        const data = await client.kv.increment(key, by, write);
+        return { data, text: String(data.value) };
       }),
     );
 }

@@ -259,3 +259,11 @@ describe("earlier values", () => {
     expect(io.err).toContain("invalid index: got 6, expected an index of dister kv history");
   });
 });
+
+test("kv incr adds 1 or its argument, and prints the sum", async () => {
+  api.on("POST /counter", { logid: 1, changed: 1, value: 7 });
+  expect([await dister("kv", "incr", "a"), await dister("kv", "incr", "a", "-5")]).toEqual([0, 0]);
+  expect(await dister("kv", "incr", "a", "1.5")).toBe(2);
+  expect(io.out).toBe("7\n7\n");
+  expect(sent()).toEqual([1, -5].map((by) => ["POST", "/counter", { key: "a", by }]));
+});

@@ -102,6 +102,11 @@ export interface KvClient {
    */
   set(key: string, value: string, options?: SetOptions): Promise<WriteResult>;
   set(pairs: Pairs, options?: SetOptions): Promise<WriteResult>;
+  /**
+   * Adds an integer (default: 1, also negative) to a key atomically, and exactly once. A missing key counts as 0.
+   * @throws DisterError `DISTER_ERR_CONFLICT` if the key has no integer, or the sum is not a safe one; and as {@link set}.
+   */
+  increment(key: string, by?: number, options?: WriteOptions): Promise<OperationReply<"counter.add">>;
   /** Deletes keys atomically; missing keys are ignored. Otherwise like {@link set}. */
   delete(...keys: string[]): Promise<WriteResult>;
   delete(keys: readonly string[], options?: Conditions): Promise<WriteResult>;
@@ -163,6 +168,10 @@ export class Kv implements KvClient {
     const { ifVersion, ifModifyIndex, fence, ifAbsent, lease, ttlMs: ttl, encoding, flags } = options;
     const query = { ifVersion, ifModifyIndex, fence, ifAbsent: flag(ifAbsent), lease, ttl, encoding, flags };
     return await this.#caller.call("kv.set", { query, body: checkedPairs(pairs) }, options);
+  }
+
+  async increment(key: string, by = 1, options: WriteOptions = {}): Promise<OperationReply<"counter.add">> {
+    return await this.#caller.call("counter.add", { body: { key: checkedName(key, "key"), by } }, options);
   }
 
   delete(...keys: string[]): Promise<WriteResult>;

@@ -55,6 +55,7 @@ const SAMPLES: { readonly [Name in OperationName]: Sample<Name> } = {
   "kv.list": poll({ prefix: "app/" }),
   "kv.all": poll({}),
   "kv.set": { body: { "new/é": "1" } },
+  "counter.add": { body: { key: "count", by: 0 } },
   "kv.delete": { body: ["missing"] },
   "key.raw": poll({ key: "app/color", raw: "1" }),
   "key.record": poll({ key: "app/color", meta: "1" }),

@@ -175,3 +175,38 @@ it("the history of a key has its earlier versions, also after it was deleted", a
   const until = expect.stringMatching(/^20..-..-..T.*Z$/);
   expect(data).toMatchObject({ current: null, versions: [{ value: "3", version: 3, until }, { value: "2" }] });
 });
+
+describe("POST /counter", () => {
+  const add = (key: string, by?: number, at = 0) => call("POST", "/counter", { key, by }, at);
+
+  it("gives every concurrent caller of every node a number of its own", async () => {
+    const replies = await Promise.all(Array.from({ length: 60 }, (_, at) => add("n/all", undefined, at % 3)));
+    expect(new Set(replies.map(({ data }) => data.value))).toEqual(new Set(replies.map((_, at) => at + 1)));
+    expect((await add("n/all", -61)).data.value).toBe(-1);
+    expect((await call("GET", "/kv?k=n/all")).data).toBe("-1");
+  });
+
+  it("adds once for a repeated request, and returns its first sum", async () => {
+    const repeat = (at: number) =>
+      request(nodes[at]!, "POST", "/counter", { key: "n/once" }, { "x-request-id": "add-1" });
+    const first = await repeat(0);
+    await add("n/once", 10);
+    expect((await repeat(1)).body).toEqual(first.body);
+    expect((await call("GET", "/kv?k=n/once")).data).toBe("11");
+  });
+
+  it("keeps the lease of the key", async () => {
+    await call("POST", "/kv?ttl=60000", { leased: "1" });
+    await add("leased");
+    expect((await call("GET", "/kv?k=leased&meta=1")).data).toMatchObject({ value: "2", lease: expect.any(Number) });
+  });
+
+  it.each(["", "1.5", "1e3", " 1", "blue", "9007199254740991", "-9007199254740992"])(
+    "leaves %j as it is",
+    async (value) => {
+      await call("POST", "/kv", { other: value });
+      expect(await add("other")).toMatchObject({ status: 409, code: "DISTER_ERR_CONFLICT" });
+      expect((await call("GET", "/kv?k=other")).data).toBe(value);
+    },
+  );
+});

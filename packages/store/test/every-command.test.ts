@@ -72,6 +72,7 @@ const leaseOptions = {
 /** A new type of command does not compile without an entry. */
 const FIELDS: { readonly [Type in Command["type"]]: fc.Arbitrary<Variant<Command, Type>> } = {
   kvSet: fc.record({ pairs: few(fc.tuple(text, text)) }),
+  kvAdd: fc.record({ key: text, by: fc.integer() }),
   kvDelete: fc.record({ keys: few(text) }),
   txn: fc.record(
     { compare: few(comparison), then: operations, else: operations, ttlMs: number },

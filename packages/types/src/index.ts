@@ -122,6 +122,7 @@ export type { ChunksFrom, Transport, TransportReceiver } from "./contracts/trans
 export type {
   Comparison,
   KeyCommand,
+  KvAddCommand,
   KvDeleteCommand,
   KvSetCommand,
   LockOperation,

@@ -35,6 +35,7 @@ export const ROUTES = Object.freeze({
   "key.get": read("GET /kv/*"),
   "key.put": command("PUT /kv/*"),
   "key.delete": command("DELETE /kv/*"),
+  "counter.add": command("POST /counter"),
   "txn.run": command("POST /txn"),
 
   "watch.changes": read("GET /watch"),

@@ -14,8 +14,16 @@ export interface KvDeleteCommand {
   readonly keys: readonly string[];
 }
 
+/** Adds to the integer in a key; a missing key counts as 0. The outcome has the new record. */
+export interface KvAddCommand {
+  readonly type: "kvAdd";
+  readonly key: string;
+  /** An integer from -10^15 to 10^15. */
+  readonly by: number;
+}
+
 /** Commands for keys, apart from transactions. */
-export type KeyCommand = KvSetCommand | KvDeleteCommand;
+export type KeyCommand = KvSetCommand | KvDeleteCommand | KvAddCommand;
 
 /** A condition. A missing key or lock has the number 0, and its value is different from every text. */
 export interface Comparison {

@@ -113,6 +113,12 @@ export const KEY_OPERATIONS = {
     summary: "Deletes a key",
     query: KvConditionsSchema.extend({ key: KeySchema }),
   }),
+  "counter.add": operation({
+    summary: "Adds to the integer in a key atomically",
+    body: jsonBody(z.strictObject({ key: KeySchema, by: z.int().min(-1e15).max(1e15).default(1) })),
+    reply: WrittenSchema.extend({ value: z.int().describe("The new value.") }),
+    needs: ({ body: { key } }) => [...each("kv:write", [key]), ...each("kv:read", [key])],
+  }),
   "txn.run": operation({
     summary: "Compares keys and then runs operations atomically",
     body: jsonBody(TxnSchema, KEYS_BODY),

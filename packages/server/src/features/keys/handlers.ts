@@ -29,7 +29,7 @@ interface ReadQuery extends WaitingRead {
   readonly maxStale?: number | undefined;
 }
 
-export function keyHandlers({ state, reads, watches }: KeyParts): Handlers<"kv" | "key" | "txn"> {
+export function keyHandlers({ state, reads, watches }: KeyParts): Handlers<"kv" | "key" | "counter" | "txn"> {
   const read = async <T>(target: WatchTarget, query: ReadQuery, call: Call, take: () => T): Promise<T> => {
     const waiting = watches.beforeRead(target, query, call);
     if (waiting !== undefined) await waiting;
@@ -84,6 +84,14 @@ export function keyHandlers({ state, reads, watches }: KeyParts): Handlers<"kv" 
       return write(setCommand([[key, bytes.toString("base64")]], { ...query, encoding: "base64" }), call);
     },
     "key.delete": ({ query: { key, ...query } }, call) => write(deleteCommand([key], query), call),
+
+    "counter.add": async ({ body }, call) => {
+      const { logId: logid, changed, records } = await call.write({ type: "kvAdd", ...body });
+      // A repeated request id returns the outcome of its first write, which can have been of another kind.
+      const value = Number(records?.[0]?.value);
+      if (Number.isSafeInteger(value)) return { logid, changed, value };
+      throw new DisterError("DISTER_ERR_CONFLICT", { reason: "the request id was used for another write" });
+    },
 
     "txn.run": async ({ body: command }, call) => {
       const { logId: logid, changed, failed, records = [] } = await call.write(command);

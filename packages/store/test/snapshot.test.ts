@@ -1,6 +1,6 @@
 import { statSync } from "node:fs";
 import { LIMITS, NO_MEMBERSHIP } from "@dister/types";
-import { describe, expect, test } from "vitest";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { stateHash } from "../src/index.ts";
 import { commandEntry, drain, membershipEntry, open, setEntry, TIME_MS, textOf, transfer } from "./harness.ts";
 import { temporaryFolder } from "./temporary-folder.ts";
@@ -65,6 +65,10 @@ describe("a large snapshot", () => {
   });
 
   test("reading a large snapshot yields to the event loop between chunks", async () => {
+    // A machine on which every record uses up a turn.
+    let nowMs = 0;
+    const clock = vi.spyOn(performance, "now").mockImplementation(() => (nowMs += 10));
+    onTestFinished(() => clock.mockRestore());
     const store = await open();
     await store.apply([setEntry(1, ...Array.from({ length: 6 }, (_, at) => [`k${at}`, textOf(at, 2 ** 18)] as const))]);
     let turns = 0;

@@ -2,8 +2,12 @@ import { connect, createServer, type Server, type Socket } from "node:net";
 import { ManualClock } from "@dister/testing";
 import { LIMITS, MSG_HEAD, NO_LOGGER, type NodeInfo } from "@dister/types";
 import { systemClock, systemRng } from "@dister/types/system";
-import { encodeFrame, encodeMsg, encodeRaftFrame, FRAME_KIND, FrameDecoder, TcpPeers } from "@dister/wire";
 import { afterEach, describe, expect, test } from "vitest";
+import { encodeFrame, FRAME_KIND } from "../src/frame.ts";
+import { FrameDecoder } from "../src/frame-decoder.ts";
+import { encodeMsg } from "../src/msg-codec.ts";
+import { encodeRaftFrame } from "../src/raft-codec.ts";
+import { TcpPeers } from "../src/tcp-peers.ts";
 import { A, at, B, C, infoOf, Lines, open, refusal, until } from "./lab.ts";
 
 const cleanups: (() => unknown)[] = [];
@@ -51,7 +55,7 @@ async function listening(take: (socket: Socket) => void): Promise<number> {
 }
 
 function preface(options: { versions?: [number, number]; purpose?: number; secret?: boolean } = {}): Uint8Array {
-  const { versions = [1, 1], purpose = 1, secret = false } = options;
+  const { versions = [2, 2], purpose = 1, secret = false } = options;
   const body = Uint8Array.from([...versions, purpose, secret ? 1 : 0, ...systemRng.bytes(32)]);
   return encodeFrame({ kind: FRAME_KIND.preface }, body);
 }
@@ -251,11 +255,11 @@ describe("protocol versions", () => {
     const lines = new Lines();
     const b = await started(B, {}, { logger: lines });
     const old = raw(b.ports().raft);
-    old.socket.write(preface({ versions: [2, 3] }));
+    old.socket.write(preface({ versions: [1, 1] }));
     await until(() => old.closed, "closed");
-    expect(old.frames.map(({ kind, body }) => [kind, ...body.subarray(0, 2)])).toEqual([[FRAME_KIND.preface, 1, 1]]);
+    expect(old.frames.map(({ kind, body }) => [kind, ...body.subarray(0, 2)])).toEqual([[FRAME_KIND.preface, 2, 2]]);
     expect(lines.lines.filter((line) => line.startsWith("warn")).join()).toMatch(
-      /refused.*versions 2 to 3, this node 1 to 1/,
+      /refused.*versions 1 to 1, this node 2 to 2/,
     );
   });
 
@@ -268,7 +272,7 @@ describe("protocol versions", () => {
     const a = await started(A, {}, { logger: lines });
     expect(await refusal(a.hello(at(port)))).toContain("it supports protocol versions 4 to 5");
     expect(lines.lines.filter((line) => line.startsWith("warn")).join()).toMatch(
-      /refused.*versions 4 to 5, this node 1 to 1/,
+      /refused.*versions 4 to 5, this node 2 to 2/,
     );
   });
 });

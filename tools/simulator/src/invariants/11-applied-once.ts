@@ -44,7 +44,7 @@ export class AppliedOnce implements Invariant {
     const logTimeMs = Math.max(timeMs, this.#logTimeMs.at(-1) ?? 0);
     // Only set by the first node that applies the entry, when the last element is that of the previous entry.
     if (entry.index >= this.#logTimeMs.length) this.#logTimeMs[entry.index] = logTimeMs;
-    // Access control rejects each copy of a request anew.
+    // Access control rejects every copy of a request again.
     if (outcome.error?.code === "DISTER_ERR_TOKEN" || outcome.error?.code === "DISTER_ERR_RULES_CHANGED") return;
     const effect = this.#effects.get(requestId);
     // A late copy of a request whose client has confirmed the outcome.

@@ -44,7 +44,7 @@ export interface PublisherParts {
   readonly decide: (check: KnownCheck) => Decision | null;
 }
 
-/** A check with its decision or, while there is none, with its published status. */
+/** A check with its decision or, until it has one, with its published status. */
 interface Result extends Omit<Decision, "status"> {
   readonly status: CheckStatus;
   readonly check: KnownCheck;

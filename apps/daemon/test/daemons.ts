@@ -70,20 +70,35 @@ export class Daemon {
   }
 }
 
-/** Ports of this worker of Vitest, so that tests that run at the same time do not take each other's. */
-const PORTS = 1_400;
-const firstPort = 10_000 + (Number(process.env["VITEST_POOL_ID"] ?? 0) % 10) * 2_000;
+/** Ports of this worker, so that tests that run at the same time do not take each other's. */
+const PORTS = 1_399;
+let range: Promise<number> | undefined;
 let lastPort = 0;
+
+/** Returns the first port of a range. A worker owns it as long as it listens on the port after it. */
+async function claimRange(): Promise<number> {
+  for (let firstPort = 10_000; firstPort <= 30_000; firstPort += 2_000) {
+    const server = createServer().unref();
+    const isClaimed = await new Promise((resolve) => {
+      server.once("error", () => resolve(false)).listen(firstPort + PORTS, "127.0.0.1", () => resolve(true));
+    });
+    if (isClaimed) return firstPort;
+  }
+  throw new Error("all ranges of ports are in use by other tests");
+}
 
 /**
  * Finds free ports. They are below the range that the system assigns to outgoing connections, which could take one before
  * a node listens on it.
  */
 export async function freePorts(count: number): Promise<number[]> {
+  range ??= claimRange();
+  const firstPort = await range;
   const ports: number[] = [];
   while (ports.length < count) {
     lastPort = (lastPort + 1) % PORTS;
-    if (await isFree(firstPort + lastPort)) ports.push(firstPort + lastPort);
+    const port = firstPort + lastPort;
+    if (await isFree(port)) ports.push(port);
   }
   return ports;
 }

@@ -2,9 +2,9 @@ import { expect, test } from "vitest";
 import { runSeed } from "../src/run.ts";
 import { Coverage, SERVICE_GOALS } from "../src/simulation/coverage.ts";
 
-const SEEDS = 60;
+const SEEDS = 120;
 
-test("60 runs with services violate no invariant, and protect services", { timeout: 120_000 }, async () => {
+test("120 runs with services violate no invariant, and protect services", { timeout: 300_000 }, async () => {
   const total = new Coverage();
   const violations: string[] = [];
   for (let seed = 1; seed <= SEEDS; seed++) {

@@ -38,6 +38,8 @@ interface TableBasics<S, Row> {
   weight?(state: S): number;
   /** True if every write can add a row. While such a table is large, only some digests include it. */
   readonly isHistory?: true;
+  /** True if most rows are hardly longer than their keys, so that an index of the keys would add half of their size. */
+  readonly hasSmallRows?: true;
 }
 
 /** A kind of state with one row in the database for each row in memory. */

@@ -46,6 +46,7 @@ export const REQUEST_TABLE: Table<StateHead & { readonly requests: RequestIds },
   restored: ({ requests, logTimeMs }) => requests.startAt(logTimeMs),
   isPlausible: ({ timeMs }, { logTimeMs }) => timeMs <= logTimeMs,
   isHistory: true,
+  hasSmallRows: true,
 });
 
 /** Returns a rejection as it is stored and repeated. */

@@ -16,10 +16,12 @@ export const HEAD_TABLE = "head";
 const COLUMNS = "key ANY NOT NULL PRIMARY KEY, cell ANY NOT NULL, checksum INTEGER NOT NULL";
 
 /** Creates all tables atomically. */
-export function createTables(db: Database, tables: readonly Pick<Table<never>, "sqlTables">[]): void {
+export function createTables(db: Database, tables: readonly Pick<Table<never>, "sqlTables" | "hasSmallRows">[]): void {
   db.transaction(() => {
-    for (const name of [HEAD_TABLE, ...tables.flatMap(({ sqlTables }) => sqlTables)]) {
-      db.exec(`CREATE TABLE "${name}" (${COLUMNS}) STRICT`);
+    db.exec(`CREATE TABLE "${HEAD_TABLE}" (${COLUMNS}) STRICT`);
+    for (const { sqlTables, hasSmallRows } of tables) {
+      const options = hasSmallRows ? "STRICT, WITHOUT ROWID" : "STRICT";
+      for (const name of sqlTables) db.exec(`CREATE TABLE "${name}" (${COLUMNS}) ${options}`);
     }
     db.pragma(`application_id = ${APPLICATION_ID}`);
     db.pragma(`user_version = ${FORMAT_VERSION}`);

@@ -50,7 +50,7 @@ export class Process {
   }
 
   /** Runs the action in this process: after a pause, and never after its end. */
-  readonly run = (action: () => void): void => {
+  readonly run = (action: () => unknown): void => {
     if (!this.isAlive) return;
     if (this.#deferred !== null) {
       this.#deferred.push(action);

@@ -86,7 +86,7 @@ export class SimulatedRpc implements PeerRpc {
     return PORTS;
   }
 
-  #send(to: SimulatedRpc, label: string, receive: () => void): void {
+  #send(to: SimulatedRpc, label: string, receive: () => unknown): void {
     const { machine, isAlive } = this.#process;
     const receiver = to.#process;
     if (isAlive)

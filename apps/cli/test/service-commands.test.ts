@@ -37,8 +37,8 @@ const WEB = {
   node: [
     instance("a", "passing", { tags: ["blue", "canary"] }),
     instance("b", "draining", { host: "::1" }),
-    instance("c", "critical", { status: 1, url: "https://c.example/up", host: undefined, port: undefined }),
-    instance("d", "critical", { status: 1 }),
+    instance("c", "critical", { retained: true, url: "https://c.example/up", host: undefined, port: undefined }),
+    instance("d", "critical", { retained: true }),
     instance("e\u001b[2J", "unknown", { since: undefined, host: undefined, port: undefined }),
     instance("f", "maintenance"),
   ],

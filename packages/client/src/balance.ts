@@ -1,5 +1,5 @@
 import { type Candidate, createBalancer, type Policy } from "@dister/balance";
-import { DisterError, type InstanceView } from "@dister/types";
+import { DisterError, type InstanceView, isInUse } from "@dister/types";
 import type { Client } from "./client.ts";
 
 export interface LocalBalancerOptions {
@@ -14,7 +14,7 @@ export interface LocalBalancerOptions {
 /** Chooses instances of a service in this process, without a request. */
 export interface LocalBalancer extends Disposable {
   /**
-   * Returns an instance that can be chosen.
+   * Returns an instance that can be chosen. It has `retained` if it is critical but its service is protected.
    * @param key - for policy `hash`.
    * @throws DisterError `DISTER_ERR_NO_HEALTHY_NODE`.
    */
@@ -125,7 +125,7 @@ class FollowedBalancer implements LocalBalancer {
       const untilMs = this.#outliers.get(instance.id)?.untilMs ?? 0;
       const isEjected = untilMs > nowMs;
       if (isEjected) this.#returnsMs = Math.min(this.#returnsMs, untilMs);
-      return { weight: instance.priority, alive: instance.status === 1 && !isEjected, tags: instance.tags, instance };
+      return { weight: instance.priority, alive: isInUse(instance) && !isEjected, tags: instance.tags, instance };
     });
     this.#balancer.update(choices);
   }

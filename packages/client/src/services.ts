@@ -77,6 +77,7 @@ export interface ServiceNodeDefinition {
   /** Ignored, because checks and modes determine them. Allowed, so that a reply can be registered again. */
   readonly status?: InstanceView["status"] | undefined;
   readonly state?: InstanceView["state"] | undefined;
+  readonly retained?: true | undefined;
   readonly since?: string | undefined;
 }
 
@@ -90,6 +91,7 @@ type InstanceField =
   | "start"
   | "status"
   | "state"
+  | "retained"
   | "since";
 
 /** A check of an instance. Address and timing default to those of the instance. */

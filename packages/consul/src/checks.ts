@@ -33,13 +33,12 @@ export const SERF_CHECK: CheckState = Object.freeze({
 });
 
 const TYPES: Readonly<Record<string, string>> = { web: "http", custom: "script" };
-const RETAINED = "critical, but in use during the mass-failure protection of its service";
 /** What dister puts before the note of an application. */
 const REPORTED = /^reported [a-z ]+(?:: |$)/;
 
 /** The status of an instance, without its mode. */
-export function statusOf({ status, retained, warning }: ServiceInstance): CheckStatus {
-  if (status === 0 && !retained) return "critical";
+export function statusOf({ status, warning }: ServiceInstance): CheckStatus {
+  if (status === 0) return "critical";
   return warning ? "warning" : "passing";
 }
 
@@ -51,10 +50,10 @@ export function checkIdsOf({ instance }: Pick<Entry, "instance">): string[] {
   );
 }
 
-/** The status of one check. Without a result, and during a protection, it has that of its instance. */
+/** The status of one check. Without a result, it has that of its instance. */
 export function checkStatus(instance: ServiceInstance, at: number): CheckStatus {
   const { status = "unknown" } = instance.checkStates[at] ?? {};
-  return status === "unknown" || instance.retained ? statusOf(instance) : status;
+  return status === "unknown" ? statusOf(instance) : status;
 }
 
 export function checksOfEntry(entry: Entry): CheckState[] {
@@ -71,7 +70,7 @@ export function checksOfEntry(entry: Entry): CheckState[] {
       notes,
       type: TYPES[type] ?? type,
       status: checkStatus(instance, at),
-      output: instance.retained ? RETAINED : instance.checkStates[at]!.output.replace(REPORTED, ""),
+      output: instance.checkStates[at]!.output.replace(REPORTED, ""),
     };
   });
   checks.push(...fixedChecksOf(instance));

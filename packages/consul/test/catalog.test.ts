@@ -1,3 +1,4 @@
+import { isDependencyMet } from "@dister/model";
 import { ServiceConfigSchema } from "@dister/types/schemas";
 import { expect, test } from "vitest";
 import { servicesOfFile } from "../src/index.ts";
@@ -114,6 +115,32 @@ test("DeregisterCriticalServiceAfter removes only its own instance", async () =>
   agent.clock.advance(60_000);
   await agent.write({ type: "serviceStatus", changes: [] });
   expect(Object.keys(await agent.json("GET agent/services"))).toEqual(["b"]);
+});
+
+test("mass-failure protection changes no status, allows no session, and delays no removal", async () => {
+  const agent = await Agent.open();
+  const Check = { TTL: "5s", Status: "passing", DeregisterCriticalServiceAfter: "1m" };
+  for (const ID of ["a", "b", "c"]) await agent.json(REGISTER, { Name: "web", ID, Check });
+  await agent.session({ Checks: ["service:a"] });
+  const changes = agent.store.service("web")!.node.map(({ id, definedIndex, checkStates }) => {
+    return { service: "web", id, check: checkStates[0]!.id, definedIndex, status: "critical" as const };
+  });
+  agent.clock.advance(5_000);
+  await agent.write({ type: "serviceStatus", changes });
+  expect(agent.store.service("web")!.node.map(({ retained }) => retained)).toEqual([true, true, true]);
+
+  expect(await agent.json("GET health/service/web?passing")).toEqual([]);
+  for (const path of ["health/checks/web", "health/state/critical", "agent/checks"]) {
+    expect(Object.values(await agent.json(`GET ${path}`))).toMatchObject(Array(3).fill({ Status: "critical" }));
+  }
+  await expect(agent.session({ Checks: ["service:a"] })).rejects.toThrow("critical state");
+  const dependency = [...agent.store.leases()][0]!.instances![0]!;
+  for (const one of [dependency, { service: "web", id: dependency.id }]) {
+    expect(isDependencyMet(one, agent.store.instance(one))).toBe(false);
+  }
+  agent.clock.advance(60_000);
+  await agent.write({ type: "serviceStatus", changes: [] });
+  expect(await agent.json("GET agent/services")).toEqual({});
 });
 
 test.each([

@@ -31,6 +31,8 @@ const SERVICES = [
   service("v1.2.web", [{ host: "127.0.0.66" }]),
   service("db.eu", [{ host: "db.invalid" }]),
   service("down", [{ host: "127.0.0.3", status: 0 }]),
+  service("retained", [{ host: "127.0.0.3", status: 0, retained: true }]),
+  { ...service("protected", [{ host: "127.0.0.7", status: 0, retained: true }]), protect: {} },
   service("secret", [{ host: "127.0.0.8" }]),
   service(
     "many",
@@ -88,6 +90,8 @@ test.each<[string, string, unknown[]]>([
   ["ANY v1.2.web.service.consul", "NOERROR", ["127.0.0.2"]],
   ["A _db.eu._tcp.consul", "NOERROR", ["db.invalid"]],
   ["SRV _db.eu._tcp.consul", "NOERROR", [{ target: "db.invalid" }]],
+  ["A retained.service.consul", "NXDOMAIN", []],
+  ["A protected.service.consul", "NOERROR", ["127.0.0.7"]],
   ["A n1.node.consul", "NOERROR", ["127.0.0.1"]],
   ["TXT off.node.consul", "NOERROR", [[Buffer.from("rack=".padEnd(255, "r")), Buffer.from("r".repeat(50))]]],
   ["A 7f000009.addr.dc1.consul", "NOERROR", ["127.0.0.9"]],

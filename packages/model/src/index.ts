@@ -17,6 +17,7 @@ export {
   isAvailable,
   isDependencyMet,
   isForgotten,
+  isHealthy,
   isProtectionOver,
   nodeIdentity,
   PROTECTED_INSTANCES_MIN,

@@ -111,7 +111,8 @@ describe("a service in a reply", () => {
     expect(shown.node[0]).toEqual({
       ...config.node[0],
       ...numbers,
-      status: 1,
+      status: 0,
+      retained: true,
       state: "critical",
       since: "2026-09-21T14:13:20.000Z",
     });

@@ -23,9 +23,14 @@ export function stateOf({ mode, checked, status, checks, warning }: ServiceInsta
   return status === 1 ? "passing" : "critical";
 }
 
-/** Whether the state of an instance allows choosing it. */
-export function isAvailable({ mode, status, retained }: ServiceInstance): boolean {
-  return mode === "active" && (status === 1 || retained);
+/** Whether an instance is active and passes its checks. Everything that reports health uses this. */
+export function isHealthy({ mode, status }: Pick<ServiceInstance, "mode" | "status">): boolean {
+  return mode === "active" && status === 1;
+}
+
+/** Whether an instance can be chosen: it is healthy, or mass-failure protection retains it. Only for choosing. */
+export function isAvailable(instance: ServiceInstance): boolean {
+  return isHealthy(instance) || (instance.mode === "active" && instance.retained);
 }
 
 /** The status of an instance with these checks; unknown without any. */
@@ -33,11 +38,11 @@ export function worstStatus(checks: readonly { readonly status: CheckStatus }[])
   return CHECK_STATUSES.findLast((one) => checks.some(({ status }) => status === one)) ?? "unknown";
 }
 
-/** Whether a lease can continue. A check without a result does not end it, and neither does a retained instance. */
+/** Whether a lease can continue. A check without a result does not end it. */
 export function isDependencyMet({ check }: LeaseDependency, instance: ServiceInstance | undefined): boolean {
   if (instance === undefined) return false;
-  if (check === undefined) return instance.status === 1 || instance.retained;
-  return instance.checkStates.some(({ id, status }) => id === check && (status !== "critical" || instance.retained));
+  if (check === undefined) return instance.status === 1;
+  return instance.checkStates.some(({ id, status }) => id === check && status !== "critical");
 }
 
 /** Settings of mass-failure protection with defaults; null if it is off. */
@@ -78,17 +83,16 @@ export function isProtectionOver({ protectedMs, node }: Service, settings: Prote
 }
 
 /**
- * Whether an instance has been critical for as long as `forget` allows. Not during mass-failure protection,
- * and not in maintenance.
+ * Whether an instance has been critical for as long as `forget` allows, and is not in maintenance.
  * @param nowMs - log time.
  */
 export function isForgotten(
   { checked, status, mode, statusChangedAtMs, forget: own }: ServiceInstance,
-  { forget: ofService, protectedMs }: Pick<Service, "forget" | "protectedMs">,
+  { forget: ofService }: Pick<Service, "forget">,
   nowMs: number,
 ): boolean {
   const forget = own ?? ofService;
-  if (forget === undefined || protectedMs > 0 || !checked || status === 1 || mode === "maintenance") return false;
+  if (forget === undefined || !checked || status === 1 || mode === "maintenance") return false;
   return nowMs - statusChangedAtMs >= Number(forget);
 }
 
@@ -129,7 +133,7 @@ export function viewInstance(instance: ServiceInstance): InstanceView {
     sinceMs,
     failedAtMs: _fell,
     mode: _mode,
-    retained: _kept,
+    retained,
     warning: _warning,
     checkStates: _checkStates,
     position: _position,
@@ -142,7 +146,7 @@ export function viewInstance(instance: ServiceInstance): InstanceView {
   return Object.assign(
     withNumbers(node),
     checks && { checks: checks.map((check) => withNumbers({ ...check })) },
-    { status: isAvailable(instance) ? 1 : 0, state: stateOf(instance) } as const,
+    { status: isHealthy(instance) ? 1 : 0, state: stateOf(instance), ...(retained && { retained }) } as const,
     sinceMs === 0 ? {} : { since: new Date(sinceMs).toISOString() },
   );
 }

@@ -1,3 +1,5 @@
+import { createClient } from "@dister/client";
+import { balanceLocally } from "@dister/client/balance";
 import { STATE_VERSION } from "@dister/store";
 import type {
   BalanceExplanation,
@@ -239,12 +241,13 @@ describe("mass-failure protection", () => {
           .map(({ port }) => `p${port}`)
           .toSorted(),
       );
-      expect(data.node.map(({ state, status }) => [state, status])).toEqual([
-        ["passing", 1],
-        ["critical", 1],
-        ["critical", 1],
-        ["critical", 1],
+      expect(data.node.map(({ state, status, retained }) => [state, status, retained])).toEqual([
+        ["passing", 1, undefined],
+        ["critical", 0, true],
+        ["critical", 0, true],
+        ["critical", 0, true],
       ]);
+      expect((await request<ServiceView>(node, "GET", "/service?name=web&passing=1")).body.data.node).toHaveLength(1);
       expect(await ids(node)).toEqual(ports);
       for (const path of ["/balance?name=web", "/balance?name=web&explain=1", "/service", "/service/checks?name=web"]) {
         expect((await request(node, "GET", path)).body).toMatchObject({ protected: true });
@@ -256,6 +259,8 @@ describe("mass-failure protection", () => {
       expect(used).toHaveLength(3);
     }
     expect(lines.messages.filter((message) => message === "service protected")).toHaveLength(1);
+    using balancer = await balanceLocally(createClient({ urls: nodes[1]!.url }), "web", { policy: "round-robin" });
+    expect(backends.map(() => balancer.pick()).filter(({ retained }) => retained)).toHaveLength(3);
 
     cutOff(backends.slice(1), false);
     await everywhere("web", "1,1,1,1");

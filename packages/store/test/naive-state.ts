@@ -381,8 +381,8 @@ export class NaiveState {
       return isDeepStrictEqual(next, old) ? old : next;
     });
     for (const service of changes.length > 0 ? [] : this.services()) {
-      const { name, forget, protectedMs } = service;
-      if (forget === undefined || protectedMs > 0) continue;
+      const { name, forget } = service;
+      if (forget === undefined) continue;
       const isGone = ({ mode, checked, status, statusChangedAtMs }: ServiceInstance) =>
         mode !== "maintenance" && checked && status === 0 && statusChangedAtMs + Number(forget) <= this.#nowMs;
       this.#instanceDelete(service.node.filter(isGone).map(({ id }) => ({ service: name, id })));

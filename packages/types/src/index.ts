@@ -160,6 +160,7 @@ export {
   type InstanceMode,
   type InstanceState,
   type InstanceView,
+  isInUse,
   NUMBER_FIELDS,
   type Service,
   type ServiceInstance,

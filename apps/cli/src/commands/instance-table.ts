@@ -1,5 +1,12 @@
 import type { Client, ReadOptions } from "@dister/client";
-import { type InstanceView, instanceAddress, type ServiceView, STATUS, writtenAddress } from "@dister/types";
+import {
+  type InstanceChecks,
+  type InstanceView,
+  instanceAddress,
+  isInUse,
+  type ServiceView,
+  writtenAddress,
+} from "@dister/types";
 import type { Column } from "../table.ts";
 import type { Row, View } from "../view.ts";
 import { serviceNamed } from "./services.ts";
@@ -24,8 +31,9 @@ export async function instanceTable(client: Client, name: string, options: ReadO
 }
 
 /** The state, with a mark on instances that are in use although they are not passing. */
-export function stateText({ state, status }: Pick<InstanceView, "state" | "status">): string {
-  return status === STATUS.alive && state !== "passing" ? `${state} (in use)` : state;
+export function stateText(instance: Pick<InstanceView | InstanceChecks, "state" | "status" | "retained">): string {
+  const { state } = instance;
+  return isInUse(instance) && state !== "passing" ? `${state} (in use)` : state;
 }
 
 /** Describes the protection of a service, with the instances that are in use because of it. */
@@ -42,7 +50,7 @@ export function titleText(name: string, type: string | undefined): string {
 
 /** A service in one line. */
 export function serviceText({ name, type, node, protection }: ServiceView): string {
-  const eligible = node.filter(({ status, priority }) => status === STATUS.alive && priority > 0).length;
+  const eligible = node.filter((one) => isInUse(one) && one.priority > 0).length;
   const summary = `${titleText(name, type)}: ${eligible} of ${node.length} eligible`;
   return protection === undefined ? summary : `${summary}; ${protectedText(protection.retained, protection.since)}`;
 }

@@ -1,4 +1,4 @@
-import type { InstanceView, ServiceView } from "@dister/types";
+import { type InstanceView, isInUse, type ServiceView } from "@dister/types";
 import { client, denied, prefixes } from "../live/session.ts";
 import { commandLine, quoted } from "../model/command-line.ts";
 import { countText } from "../model/format.ts";
@@ -8,7 +8,7 @@ import type { Action } from "./action.ts";
 export function toggleDrain({ name, node }: ServiceView, { id, state }: InstanceView): Action {
   const isOut = state === "draining" || state === "maintenance";
   const [verb, mode] = isOut ? (["Resume", "active"] as const) : (["Drain", "draining"] as const);
-  const others = countText(node.filter((one) => one.status === 1 && one.id !== id).length, "instance");
+  const others = countText(node.filter((one) => isInUse(one) && one.id !== id).length, "instance");
   return {
     verb,
     title: `${verb} ${id}?`,

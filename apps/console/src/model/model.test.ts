@@ -80,7 +80,7 @@ test("problems include protection, disk, and lag, with critical ones first", () 
     members: [{ name: "b", status: 1, lag: 5_000 }],
   };
   const problems = findProblems(undefined, status as unknown as Status, [
-    { name: "web", node: [instance("1", "critical")] },
+    { name: "web", node: [{ ...instance("1", "critical"), status: 0, retained: true }] },
   ]);
   expect(problems.map(({ title }) => title)).toEqual([
     "web is protected after a mass failure",

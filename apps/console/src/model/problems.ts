@@ -1,5 +1,5 @@
 import type { HealthReport, NodeView } from "@dister/client";
-import type { ServiceView } from "@dister/types";
+import { isInUse, type ServiceView } from "@dister/types";
 import { hrefOf } from "./address.ts";
 import { bytesText, countText, durationText, numberText } from "./format.ts";
 import { isProtected, stateCounts } from "./services.ts";
@@ -56,6 +56,6 @@ function serviceProblems(service: ServiceView): Problem[] {
   const title = isProtected(service)
     ? `${name} is protected after a mass failure`
     : `${name} has ${countText(worst.count, worst.state === "critical" ? "critical instance" : "warning")}`;
-  const detail = `${numberText(node.filter(({ status }) => status === 1).length)} of ${countText(node.length, "instance")} in use`;
+  const detail = `${numberText(node.filter(isInUse).length)} of ${countText(node.length, "instance")} in use`;
   return [{ level: worst.state, title, detail, href: hrefOf(`services/${name}`) }];
 }

@@ -1,4 +1,4 @@
-import { logIdIndex, type ServiceView } from "@dister/types";
+import { isInUse, logIdIndex, type ServiceView } from "@dister/types";
 import type { Status } from "./status.ts";
 
 const WINDOW_MS = 300_000;
@@ -28,7 +28,7 @@ export function withSample(
     lag: status && Math.max(0, ...status.members.map(({ lag }) => lag ?? 0)),
     keys: status?.keys,
     diskBytes: status?.disk ? status.disk.logBytes + status.disk.stateBytes : undefined,
-    inUse: instances?.filter((one) => one.status === 1).length,
+    inUse: instances?.filter(isInUse).length,
     critical: instances?.filter((one) => one.state === "critical").length,
   };
   return [...samples.filter((one) => one.wallMs > wallMs - WINDOW_MS), sample];

@@ -17,7 +17,7 @@ export function stateCounts(instances: readonly InstanceView[]) {
 
 /** True while critical instances remain in use after a mass failure. */
 export function isProtected({ node }: ServiceView): boolean {
-  return node.some(({ state, status }) => state === "critical" && status === 1);
+  return node.some(({ retained }) => retained);
 }
 
 export function addressOf(instance: InstanceView): string {

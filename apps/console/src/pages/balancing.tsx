@@ -1,4 +1,4 @@
-import type { BalancePolicy, ServiceView } from "@dister/types";
+import { type BalancePolicy, isInUse, type ServiceView } from "@dister/types";
 import { useEffect } from "preact/hooks";
 import { route } from "../live/route.ts";
 import { client } from "../live/session.ts";
@@ -19,7 +19,7 @@ export function Balancing({ service: { name, node } }: { service: ServiceView })
   const explanation = useRead(() => client.explainBalance(name, options), [name, policy, key]);
   const states =
     node.length <= FOLLOWED_INSTANCES_MAX &&
-    node.map((one) => [one.id, one.state, one.status, one.priority].join()).join();
+    node.map((one) => [one.id, one.state, isInUse(one), one.priority].join()).join();
   useEffect(() => {
     if (explanation.data || explanation.error) explanation.refresh();
   }, [states]);

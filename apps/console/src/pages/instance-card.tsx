@@ -1,4 +1,4 @@
-import type { InstanceChecks, InstanceView, ServiceView } from "@dister/types";
+import { type InstanceChecks, type InstanceView, isInUse, type ServiceView } from "@dister/types";
 import { removeInstance, toggleDrain } from "../actions/services.ts";
 import { countText, numberText, visible } from "../model/format.ts";
 import { addressOf } from "../model/services.ts";
@@ -47,7 +47,7 @@ export function InstanceCard({ service, instance, results, status }: InstancePro
         <Facts
           of={{
             Address: visible(instance.url ?? addressOf(instance)),
-            "In use": instance.status === 1 ? "yes" : "no",
+            "In use": isInUse(instance) ? "yes" : "no",
             "Last change": since && <Ago time={since} />,
             Checks: instance.checks?.length === 0 && "none",
             Weight: instance.priority,

@@ -1,4 +1,4 @@
-import type { InstanceChecks, ServiceView } from "@dister/types";
+import { type InstanceChecks, isInUse, type ServiceView } from "@dister/types";
 import { useRef } from "preact/hooks";
 import { register, removeService } from "../actions/services.ts";
 import { hrefWith, route } from "../live/route.ts";
@@ -109,7 +109,7 @@ function worstOutput(results: InstanceChecks | undefined): string {
 
 function summaryOf({ node, slowstart, forget, protect }: ServiceView): string {
   const parts = [
-    `${numberText(node.filter(({ status }) => status === 1).length)} of ${countText(node.length, "instance")} in use`,
+    `${numberText(node.filter(isInUse).length)} of ${countText(node.length, "instance")} in use`,
     slowstart && `slow start ${durationText(slowstart)}`,
     forget && `critical instances are removed after ${durationText(forget)}`,
     protect === "off" && "no protection",

@@ -1,3 +1,4 @@
+import { isHealthy } from "@dister/model";
 import type { Service, ServiceInstance, ServiceRecord } from "@dister/types";
 
 /** A service with its instances, and the sums that let a change of one instance ignore the others. */
@@ -70,5 +71,5 @@ export class StoredService {
 }
 
 function isPassing(instance: ServiceInstance | undefined): boolean {
-  return instance?.mode === "active" && instance.status === 1;
+  return instance !== undefined && isHealthy(instance);
 }

@@ -29,7 +29,7 @@ export interface CheckResults {
 export interface InstanceChecks {
   readonly id: string;
   readonly state: InstanceState;
-  /** 1: can be chosen. */
+  /** 1: active and not critical. */
   readonly status: Status;
   /** Time of the last status change by checks, ISO 8601; absent before the first result. */
   readonly since?: string;

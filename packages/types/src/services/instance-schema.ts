@@ -191,19 +191,24 @@ const InstanceFieldsSchema = z
       .union([z.literal(0), z.literal(1), z.literal("0"), z.literal("1")], { error: "0 or 1" })
       .transform((value) => Number(value) as 0 | 1)
       .default(0)
-      .describe("1: can be chosen; 0: not. Set by checks and modes, ignored in a registration."),
+      .describe("1: active and not critical. Set by checks and modes, ignored in a registration."),
     state: z
       .unknown()
       .transform(() => undefined)
       .optional()
       .meta({ type: "string", description: "State in replies; ignored in a registration." }),
+    retained: z
+      .unknown()
+      .transform(() => undefined)
+      .optional()
+      .meta({ type: "boolean", description: "Critical, but in use during a protection; ignored in a registration." }),
     since: z
       .unknown()
       .transform(() => undefined)
       .optional()
       .meta({ type: "string", description: "Time of the last status change; ignored in a registration." }),
   })
-  .transform(({ state: _state, since: _since, ...node }) => node);
+  .transform(({ state: _state, retained: _retained, since: _since, ...node }) => node);
 
 /** An instance of a service as stored, with numbers as text. */
 export const ServiceNodeSchema = ignoringEmpty(InstanceFieldsSchema).meta({ id: "Instance" });

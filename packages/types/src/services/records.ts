@@ -107,9 +107,11 @@ export type WithNumbers<T> = {
 /** An instance in replies: the definition without secrets, and the state. */
 export interface InstanceView extends WithNumbers<Omit<InstanceConfig, "checks">> {
   readonly checks?: readonly WithNumbers<CheckConfig>[];
-  /** 1: can be chosen. */
+  /** 1: active and not critical. */
   readonly status: Status;
   readonly state: InstanceState;
+  /** Present if it is critical but can be chosen, because its service is protected. */
+  readonly retained?: true;
   /** Time of the last status change by checks, ISO 8601 in UTC; absent before the first result. */
   readonly since?: string;
 }
@@ -125,4 +127,9 @@ export interface ServiceView extends WithNumbers<Omit<ServiceConfig, "node" | "p
     readonly retained: readonly string[];
   };
   readonly node: readonly InstanceView[];
+}
+
+/** Whether an instance in a reply can be chosen. */
+export function isInUse({ status, retained }: { readonly status: Status; readonly retained?: boolean }): boolean {
+  return status === 1 || retained === true;
 }

@@ -149,7 +149,7 @@ export const ServiceQuerySchema = z
     limit: pageLimit.describe("Services in one page."),
     after: z.string().optional().describe("Only services after this name: the last one of the previous page."),
     consistency: ConsistencySchema.optional(),
-    passing: z.literal("1").optional().describe("1: only instances that can be chosen."),
+    passing: z.literal("1").optional().describe("1: only instances with status 1."),
     tag: z.string().min(1).optional().describe("Only instances with this tag."),
     ...{ ...WAITING_READ, maxStale },
     format: z

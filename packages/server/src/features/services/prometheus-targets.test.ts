@@ -47,8 +47,8 @@ describe("Prometheus targets", () => {
           __meta_dister_type: "tcp",
           __meta_dister_id: "two",
           __meta_dister_state: "critical",
-          // The protection keeps it in use.
-          __meta_dister_status: "1",
+          // Although a protection retains it.
+          __meta_dister_status: "0",
           __meta_dister_priority: "7",
           __meta_dister_tags: ",x,y,",
           __meta_dister_meta_zone_a: "eu",

@@ -1,4 +1,4 @@
-import { isAvailable, viewInstance, viewService } from "@dister/model";
+import { isHealthy, viewInstance, viewService } from "@dister/model";
 import { LIMITS, type OperationInput, type Service, type ServiceInstance, type ServiceView } from "@dister/types";
 import type { Call, Handlers } from "../../dispatch/call.ts";
 import { type Lazy, LazyFields } from "../../dispatch/json-chunks.ts";
@@ -65,7 +65,7 @@ export function serviceReadHandlers(
 function filtered(service: Service, { passing, tag }: ServiceQuery): Service {
   if (passing === undefined && tag === undefined) return service;
   const isChosen = (instance: ServiceInstance): boolean =>
-    (passing === undefined || isAvailable(instance)) && (tag === undefined || instance.tags?.includes(tag) === true);
+    (passing === undefined || isHealthy(instance)) && (tag === undefined || instance.tags?.includes(tag) === true);
   return { ...service, node: service.node.filter(isChosen) };
 }
 

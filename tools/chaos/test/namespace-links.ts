@@ -2,18 +2,19 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { Chance } from "../src/chance.ts";
-import { between, type Direction, Links } from "../src/network/link.ts";
+import { between, type Direction, type LinkFault, Links } from "../src/network/link.ts";
 import { NamespaceNetwork } from "../src/network/namespaces.ts";
+import { PORTS } from "../src/network/peer-network.ts";
 import { isInSandbox, runInSandbox } from "../src/sandbox.ts";
 
-const PORT = 9_000;
+const PORT = PORTS.repl;
 /** Time limit for a reply on a link without delay. */
 const TIMEOUT_MS = 1_500;
 
 const ECHO = (host: string): string =>
   `require("net").createServer((s) => s.on("error", () => {}).pipe(s)).listen(${PORT}, "${host}", () => console.log("up"))`;
-const TRY = (host: string): string => `
-  const s = require("net").connect(${PORT}, "${host}", () => s.write("x"));
+const TRY = (host: string, bytes: number): string => `
+  const s = require("net").connect(${PORT}, "${host}", () => s.write("x".repeat(${bytes})));
   const print = (result) => { console.log(result); process.exit(); };
   s.setTimeout(${TIMEOUT_MS}, () => print("silence")).on("data", () => print("through")).on("error", (e) => print(e.code));`;
 
@@ -26,14 +27,20 @@ async function reachability(): Promise<Record<string, Record<string, string>>> {
   };
   const servers = [0, 1, 2].map((node) => start(node, ECHO(network.real(node))));
   await Promise.all(servers.map((server) => once(server.stdout!, "data")));
-  const reach = async (from: number, to: number): Promise<string> => {
-    const [output] = (await once(start(from, TRY(network.real(to))).stdout!, "data")) as [Buffer];
+  const reach = async (from: number, to: number, bytes: number): Promise<string> => {
+    const [output] = (await once(start(from, TRY(network.real(to), bytes)).stdout!, "data")) as [Buffer];
     return String(output).trim();
   };
-  const during = async (cut: readonly Direction[]): Promise<Record<string, string>> => {
-    const undo = links.add(cut, { cut: true });
+  const during = async (
+    cut: readonly Direction[],
+    fault: LinkFault = { cut: true },
+    bytes = 1,
+  ): Promise<Record<string, string>> => {
+    const undo = links.add(cut, fault);
     const pairs = [0, 1, 2].flatMap((from) => [0, 1, 2].filter((to) => to !== from).map((to) => [from, to] as const));
-    const found = await Promise.all(pairs.map(async ([from, to]) => [`${from} ${to}`, await reach(from, to)] as const));
+    const found = await Promise.all(
+      pairs.map(async ([from, to]) => [`${from} ${to}`, await reach(from, to, bytes)] as const),
+    );
     undo();
     return Object.fromEntries(found);
   };
@@ -41,7 +48,13 @@ async function reachability(): Promise<Record<string, Record<string, string>>> {
     nothing: await during([]),
     pair: await during(between([0], [1])),
     oneWay: await during([{ from: 2, to: 0 }]),
-    healed: await during([]),
+    ...(network.canFilter && {
+      port: await during([{ from: 2, to: 0 }], { cut: true, port: PORT }),
+      large: await during([{ from: 2, to: 0 }], { packetBytesMax: 1_400 }, 4_096),
+      small: await during([{ from: 2, to: 0 }], { packetBytesMax: 1_400 }, 1_000),
+      otherPort: await during([{ from: 2, to: 0 }], { cut: true, port: PORTS.raft }),
+    }),
+    healed: await during([], {}, 4_096),
   };
   for (const server of servers) server.kill("SIGKILL");
   await network.close();

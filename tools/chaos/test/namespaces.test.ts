@@ -27,4 +27,14 @@ describe.runIf(found !== undefined || status !== 0)("network namespaces", () => 
   it("a link with one cut direction carries no connection", () => {
     expect(found?.["oneWay"], stderr).toEqual(silent("2 0", "0 2"));
   });
+
+  it.runIf(found?.["port"])("a blocked port stops only the connections to it in that direction", () => {
+    expect(found!["port"]).toEqual(silent("2 0"));
+    expect(found!["otherPort"]).toEqual(silent());
+  });
+
+  it.runIf(found?.["large"])("a link that drops large packets passes small ones", () => {
+    expect(found!["large"]).toEqual(silent("2 0", "0 2"));
+    expect(found!["small"]).toEqual(silent());
+  });
 });

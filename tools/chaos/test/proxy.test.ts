@@ -106,6 +106,41 @@ describe.runIf(process.platform === "linux")("PeerProxy", () => {
     socket.destroy();
   });
 
+  it.each([
+    ["a blocked port", { cut: true, port: PORT }, "small"],
+    ["a link that drops large packets", { packetBytesMax: 1_400 }, "L".repeat(1_401)],
+  ] as const)("%s holds back the lost bytes and all later ones until it heals", async (_, fault, lost) => {
+    const { socket, received, receives } = await connectNode();
+    await receives("hello;");
+    const undo = links.add([{ from: 0, to: 1 }], fault);
+    for (const piece of [lost, "later"]) {
+      socket.write(piece);
+      await new Promise((resolve) => setTimeout(resolve, NO_DATA_MS));
+    }
+    expect(received()).toMatch(/hello;$/);
+    undo();
+    await receives(`${lost}later`);
+    socket.destroy();
+  });
+
+  it("small packets pass, as do connections to other ports and those that the other node dials", async () => {
+    links.add(between([0], [1]), { packetBytesMax: 1_400 });
+    links.add(between([0], [1]), { cut: true, port: PORT + 1 });
+    links.add([{ from: 1, to: 0 }], { cut: true, port: PORT });
+    await roundTrip();
+  });
+
+  it("the backlog of a slow link passes when the fault ends", async () => {
+    const { socket, receives } = await connectNode();
+    await receives("hello;");
+    const undo = links.add([{ from: 0, to: 1 }], { bytesPerSecond: 0.001 });
+    socket.write("backlog");
+    await new Promise((resolve) => setTimeout(resolve, NO_DATA_MS));
+    undo();
+    await receives("backlog");
+    socket.destroy();
+  });
+
   it("a connection to a closed port is reset", async () => {
     for (const socket of accepted) socket.destroy();
     await new Promise((resolve) => echo.close(resolve));

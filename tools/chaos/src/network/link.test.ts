@@ -7,7 +7,12 @@ describe("Links", () => {
     links.add([{ from: 0, to: 1 }], { cut: true });
     links.add([{ from: 0, to: 1 }], { delayMs: 20, jitterMs: 5, bytesPerSecond: 1_000 });
     links.add([{ from: 0, to: 1 }], { delayMs: 10, bytesPerSecond: 5_000 });
-    expect(links.state({ from: 0, to: 1 })).toEqual({ cut: true, delayMs: 30, jitterMs: 5, bytesPerSecond: 1_000 });
+    expect(links.state({ from: 0, to: 1 })).toMatchObject({
+      cut: true,
+      delayMs: 30,
+      jitterMs: 5,
+      bytesPerSecond: 1_000,
+    });
     expect(links.state({ from: 1, to: 0 })).toMatchObject({ cut: false, delayMs: 0 });
   });
 

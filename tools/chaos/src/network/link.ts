@@ -6,6 +6,10 @@ export interface LinkFault {
   /** Upper limit of a random delay that is added for every piece. */
   readonly jitterMs?: number;
   readonly bytesPerSecond?: number;
+  /** Larger packets are lost. TCP sends them again, so nothing behind them passes on their connection either. */
+  readonly packetBytesMax?: number;
+  /** Limits a cut to packets with this destination port, as a rule of a firewall does. */
+  readonly port?: number;
 }
 
 /** A directed link between two nodes, by position. */
@@ -20,7 +24,16 @@ export interface LinkState {
   readonly delayMs: number;
   readonly jitterMs: number;
   readonly bytesPerSecond: number;
+  readonly packetBytesMax: number;
 }
+
+const NO_FAULT: LinkState = {
+  cut: false,
+  delayMs: 0,
+  jitterMs: 0,
+  bytesPerSecond: Number.POSITIVE_INFINITY,
+  packetBytesMax: Number.POSITIVE_INFINITY,
+};
 
 /** The faults of all directed links. A link can have several. */
 export class Links {
@@ -43,15 +56,24 @@ export class Links {
     this.#changed();
   }
 
-  state({ from, to }: Direction): LinkState {
-    let state: LinkState = { cut: false, delayMs: 0, jitterMs: 0, bytesPerSecond: Number.POSITIVE_INFINITY };
-    for (const { directions, fault } of this.#faults) {
-      if (!directions.some((one) => one.from === from && one.to === to)) continue;
+  /** The faults of a link, regardless of their ports. */
+  faults({ from, to }: Direction): LinkFault[] {
+    return [...this.#faults]
+      .filter(({ directions }) => directions.some((one) => one.from === from && one.to === to))
+      .map(({ fault }) => fault);
+  }
+
+  /** @param port - destination port of the packets. Without it, the faults of single ports are left out. */
+  state(direction: Direction, port?: number): LinkState {
+    let state = NO_FAULT;
+    for (const fault of this.faults(direction)) {
+      if (fault.port !== undefined && fault.port !== port) continue;
       state = {
         cut: state.cut || fault.cut === true,
         delayMs: state.delayMs + (fault.delayMs ?? 0),
         jitterMs: state.jitterMs + (fault.jitterMs ?? 0),
         bytesPerSecond: Math.min(state.bytesPerSecond, fault.bytesPerSecond ?? Number.POSITIVE_INFINITY),
+        packetBytesMax: Math.min(state.packetBytesMax, fault.packetBytesMax ?? Number.POSITIVE_INFINITY),
       };
     }
     return state;

@@ -2,8 +2,9 @@ import { type ChildProcess, execFileSync, spawn } from "node:child_process";
 import { readlinkSync } from "node:fs";
 import { isInSandbox } from "../sandbox.ts";
 import { waitFor } from "../wait-for.ts";
-import type { Links } from "./link.ts";
-import type { NetworkParts, PeerNetwork } from "./peer-network.ts";
+import { dropFilter } from "./drop-filter.ts";
+import type { Direction, Links } from "./link.ts";
+import { type NetworkParts, type PeerNetwork, PORTS } from "./peer-network.ts";
 
 const BRIDGE = "chaos0";
 const SUBNET = "10.66.0";
@@ -13,21 +14,26 @@ const CREATED_MS = 5_000;
 
 /**
  * Each node has its own network namespace, connected by a bridge in the namespace of the run. A wrong hardware address of the
- * receiver cuts a directed link: real packets are lost, TCP retransmits, and connections stay half open.
+ * receiver cuts a directed link: real packets are lost, TCP retransmits, and connections stay half open. Filters on the
+ * bridge drop packets by port and size.
  */
 export class NamespaceNetwork implements PeerNetwork {
   readonly isProxy = false;
+  readonly canFilter: boolean;
   readonly #links: Links;
   /** Idle processes that keep the namespaces open. */
   readonly #keepers: readonly ChildProcess[];
   readonly #addresses: string[];
   readonly #cut = new Set<string>();
+  /** The current filter of each link that has had one. */
+  readonly #filters = new Map<string, string>();
   readonly #unsubscribe: () => void;
 
   private constructor(links: Links, keepers: readonly ChildProcess[]) {
     this.#links = links;
     this.#keepers = keepers;
     this.#addresses = keepers.map((_, position) => `${SUBNET}.${position + 1}`);
+    this.canFilter = enableFilters(keepers.length);
     this.#unsubscribe = links.onChange(() => this.#update());
   }
 
@@ -39,16 +45,19 @@ export class NamespaceNetwork implements PeerNetwork {
     if (!(await waitFor(areCreated, CREATED_MS))) {
       throw new Error("cannot create network namespaces: use --network proxy");
     }
-    ip([
-      "link set lo up",
-      `link add ${BRIDGE} type bridge`,
-      `addr add ${SUBNET}.254/24 dev ${BRIDGE}`,
-      `link set ${BRIDGE} up`,
-      ...keepers.flatMap(({ pid }, i) => [
-        `link add port${i} type veth peer name eth0 netns ${pid}`,
-        `link set port${i} master ${BRIDGE} up`,
-      ]),
-    ]);
+    batch(
+      ["ip"],
+      [
+        "link set lo up",
+        `link add ${BRIDGE} type bridge`,
+        `addr add ${SUBNET}.254/24 dev ${BRIDGE}`,
+        `link set ${BRIDGE} up`,
+        ...keepers.flatMap(({ pid }, i) => [
+          `link add port${i} type veth peer name eth0 netns ${pid}`,
+          `link set port${i} master ${BRIDGE} up`,
+        ]),
+      ],
+    );
     const network = new NamespaceNetwork(links, keepers);
     for (const position of keepers.keys()) {
       network.#ipOf(position, [
@@ -97,12 +106,13 @@ export class NamespaceNetwork implements PeerNetwork {
   close(): Promise<void> {
     this.#unsubscribe();
     for (const keeper of this.#keepers) keeper.kill("SIGKILL");
-    ip([`link del ${BRIDGE}`]);
+    batch(["ip"], [`link del ${BRIDGE}`]);
     return Promise.resolve();
   }
 
   /** Applies the current state of the links to the namespaces. */
   #update(): void {
+    if (this.canFilter) this.#updateFilters();
     for (const from of this.#keepers.keys()) {
       const lines: string[] = [];
       for (const to of this.#keepers.keys()) {
@@ -117,8 +127,24 @@ export class NamespaceNetwork implements PeerNetwork {
     }
   }
 
+  #updateFilters(): void {
+    const lines: string[] = [];
+    for (const from of this.#keepers.keys()) {
+      for (const to of this.#keepers.keys()) {
+        const { cut, packetBytesMax } = this.#links.state({ from, to });
+        const ports = [PORTS.raft, PORTS.repl].filter((port) => !cut && this.#links.state({ from, to }, port).cut);
+        const name = `${from} ${to}`;
+        if (ports.length === 0 && packetBytesMax === Number.POSITIVE_INFINITY && !this.#filters.has(name)) continue;
+        const filter = dropFilter({ address: this.real(to), ports, packetBytesMax });
+        if (filter !== this.#filters.get(name)) lines.push(filterCommand({ from, to }, filter));
+        this.#filters.set(name, filter);
+      }
+    }
+    if (lines.length > 0) batch(["tc"], lines);
+  }
+
   #ipOf(position: number, lines: readonly string[]): void {
-    ip(lines, this.commandBefore(position));
+    batch([...this.commandBefore(position), "ip"], lines);
   }
 }
 
@@ -130,7 +156,24 @@ function neighbour(address: string, hardware: string): string {
   return `neigh replace ${address} lladdr ${hardware} dev eth0 nud permanent`;
 }
 
-function ip(lines: readonly string[], before: readonly string[] = []): void {
-  const [command, ...args] = [...before, "ip", "-batch", "-"];
+/** Returns false if `tc` is missing, or the kernel has no BPF classifier. */
+function enableFilters(size: number): boolean {
+  const queues = Array.from({ length: size }, (_, position) => `qdisc add dev port${position} clsact`);
+  const dropsNothing = dropFilter({ address: `${SUBNET}.0`, ports: [], packetBytesMax: Number.POSITIVE_INFINITY });
+  try {
+    batch(["tc"], [...queues, filterCommand({ from: 0, to: 0 }, dropsNothing)]);
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+/** The filter is on the bridge: in the namespace of the sender, the kernel would report the loss to TCP. */
+function filterCommand({ from, to }: Direction, filter: string): string {
+  return `filter replace dev port${from} ingress protocol ip pref ${to + 1} handle 1 bpf da bytecode "${filter}"`;
+}
+
+function batch(program: readonly string[], lines: readonly string[]): void {
+  const [command, ...args] = [...program, "-batch", "-"];
   execFileSync(command!, args, { input: `${lines.join("\n")}\n`, stdio: ["pipe", "ignore", "pipe"] });
 }

@@ -11,6 +11,8 @@ export const PORTS = Object.freeze({ raft: 4166, repl: 4167, api: 4168 });
 export interface PeerNetwork {
   /** True if it supports latency and connection resets, not only cuts. */
   readonly isProxy: boolean;
+  /** True if it can drop packets by their port and size. */
+  readonly canFilter: boolean;
   /** Address that a node advertises to the others. */
   advertised(position: number): string;
   /** Address on which a node listens, also for its API. */

@@ -7,16 +7,26 @@ const WAITING_BYTES_MAX = 1024 * 1024;
 
 type Piece = { readonly kind: "bytes"; readonly bytes: Buffer } | { readonly kind: "end" } | { readonly kind: "reset" };
 
+interface PipeParts {
+  readonly from: Socket;
+  readonly to: Socket;
+  readonly links: Links;
+  readonly direction: Direction;
+  /** The port that was dialed; absent for the way back. */
+  readonly port?: number;
+  readonly chance: Chance;
+}
+
 /** One direction of a connection: copies from one socket to the other, in order, with the faults of the link. */
 export class Pipe {
-  readonly #parts: { from: Socket; to: Socket; links: Links; direction: Direction; chance: Chance };
+  readonly #parts: PipeParts;
   readonly #waiting: { piece: Piece; dueMs: number }[] = [];
   #waitingBytes = 0;
   #lastDueMs = 0;
   #timer: NodeJS.Timeout | undefined;
   #ended = false;
 
-  constructor(parts: { from: Socket; to: Socket; links: Links; direction: Direction; chance: Chance }) {
+  constructor(parts: PipeParts) {
     this.#parts = parts;
     const { from, to, links } = parts;
     from.on("data", (bytes: Buffer) => this.#take({ kind: "bytes", bytes }));
@@ -54,11 +64,16 @@ export class Pipe {
 
   #flush(): void {
     clearTimeout(this.#timer);
-    const { to, from, links, direction } = this.#parts;
+    const { to, from, links, direction, port } = this.#parts;
+    const { cut, packetBytesMax, delayMs, jitterMs, bytesPerSecond } = links.state(direction, port);
+    // The backlog of a slow link ends with the fault.
+    const isSlow = delayMs + jitterMs > 0 || bytesPerSecond < Number.POSITIVE_INFINITY;
+    if (!isSlow) this.#lastDueMs = 0;
     while (this.#waiting.length > 0) {
-      if (to.destroyed || to.writableNeedDrain || links.state(direction).cut) return;
+      if (to.destroyed || to.writableNeedDrain || cut) return;
       const [next] = this.#waiting as [{ piece: Piece; dueMs: number }];
-      const leftMs = next.dueMs - performance.now();
+      if (next.piece.kind === "bytes" && next.piece.bytes.length > packetBytesMax) return;
+      const leftMs = isSlow ? next.dueMs - performance.now() : 0;
       if (leftMs > 0) {
         this.#timer = setTimeout(() => this.#flush(), leftMs);
         return;

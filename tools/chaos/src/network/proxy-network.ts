@@ -6,6 +6,7 @@ import { PeerProxy } from "./proxy.ts";
 /** The network with a proxy: node 1 advertises 127.<a>.<b>.1 and listens on 127.<a>.<b>.101. */
 export class ProxyNetwork implements PeerNetwork {
   readonly isProxy = true;
+  readonly canFilter = true;
   readonly #net: string;
   readonly #proxy: PeerProxy;
 

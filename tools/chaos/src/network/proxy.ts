@@ -75,19 +75,19 @@ export class PeerProxy {
       one.once("close", () => this.#open.delete(one));
     }
     const handshake = new Handshake(socket, upstream, (from, bytes) =>
-      this.#carry(socket, upstream, { direction: { from, to: route.node }, bytes }),
+      this.#carry(socket, upstream, { direction: { from, to: route.node }, port, bytes }),
     );
     handshake.listen(this.#parts.ids);
   }
 
-  #carry(socket: Socket, upstream: Socket, first: { direction: Direction; bytes: Buffer }): void {
+  #carry(socket: Socket, upstream: Socket, first: { direction: Direction; port: number; bytes: Buffer }): void {
     const { links, chance } = this.#parts;
-    const { direction, bytes } = first;
+    const { direction, port, bytes } = first;
     const entry = { direction, sockets: [socket, upstream] };
     this.#connections.add(entry);
     const back = { from: direction.to, to: direction.from };
     new Pipe({ from: upstream, to: socket, links, direction: back, chance });
-    new Pipe({ from: socket, to: upstream, links, direction, chance }).take(bytes);
+    new Pipe({ from: socket, to: upstream, links, direction, port, chance }).take(bytes);
     const onClose = (): void => {
       if (socket.destroyed && upstream.destroyed) this.#connections.delete(entry);
     };

@@ -15,7 +15,7 @@ export interface Call {
 }
 
 /** The result of a call. */
-export interface Answer {
+export interface Answer extends Metadata {
   readonly outcome: Outcome;
   /** HTTP status, 0 without a reply. */
   readonly status: number;
@@ -25,6 +25,19 @@ export interface Answer {
   readonly logId: number | undefined;
   readonly startMs: number;
   readonly endMs: number;
+}
+
+/** How a node marks an old answer. */
+interface Metadata {
+  readonly stale?: boolean | undefined;
+  readonly ageMs?: number | undefined;
+}
+
+/** The common form of all replies. */
+interface Body extends Metadata {
+  readonly result: number;
+  readonly code?: string;
+  readonly data?: unknown;
 }
 
 interface Reply {
@@ -54,12 +67,11 @@ export class Api {
   async call(node: number, call: Call): Promise<Answer> {
     const startMs = performance.now();
     let event: CallEvent;
-    let data: unknown = null;
+    let parsed: Body | undefined;
     let logId: number | undefined;
     try {
       const reply = await this.#send(`${this.#urls[node]!}${call.path}`, call);
-      const parsed = replyOf(reply.text);
-      data = parsed?.data ?? null;
+      parsed = replyOf(reply.text);
       logId = reply.logId;
       event = { kind: "reply", status: reply.status, result: parsed?.result, code: parsed?.code };
     } catch (error) {
@@ -67,7 +79,8 @@ export class Api {
       event = { kind: "failure", sent: syscall !== "connect" };
     }
     const [status, code] = event.kind === "reply" ? [event.status, event.code] : [0, undefined];
-    return { outcome: outcomeOf(event), status, code, data, logId, startMs, endMs: performance.now() };
+    const { data = null, stale, ageMs } = parsed ?? {};
+    return { outcome: outcomeOf(event), status, code, data, logId, stale, ageMs, startMs, endMs: performance.now() };
   }
 
   close(): void {
@@ -107,10 +120,10 @@ async function readAll(response: IncomingMessage): Promise<Reply> {
 }
 
 /** Parses the common form of all replies; undefined for anything else. */
-function replyOf(text: string): { result: number; code: string | undefined; data: unknown } | undefined {
+function replyOf(text: string): Body | undefined {
   try {
-    const { result, code, data } = JSON.parse(text) as { result?: number; code?: string; data?: unknown };
-    return typeof result === "number" ? { result, code, data } : undefined;
+    const body = JSON.parse(text) as Body;
+    return typeof body.result === "number" ? body : undefined;
   } catch {
     return undefined;
   }

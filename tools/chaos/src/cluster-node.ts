@@ -1,4 +1,4 @@
-import { appendFileSync, existsSync, readFileSync, writeFileSync } from "node:fs";
+import { appendFileSync, existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { Daemon, type Ended } from "./daemon.ts";
 import type { SmallDisk } from "./small-disk.ts";
@@ -24,6 +24,7 @@ export class ClusterNode {
   readonly #commandBefore: readonly string[];
   readonly #folder: string;
   readonly #clockOffset: string;
+  readonly #hangingSyncs: string;
   readonly #onUnexpected: (exit: UnexpectedExit) => void;
   readonly #excuses = new Set<ExpectedExit>();
   #daemon: Daemon | undefined;
@@ -49,6 +50,7 @@ export class ClusterNode {
     this.#onUnexpected = parts.onUnexpected;
     this.logPath = join(parts.folder, `${parts.name}.log`);
     this.#clockOffset = join(parts.folder, `${parts.name}.clock`);
+    this.#hangingSyncs = join(parts.folder, `${parts.name}.syncs`);
   }
 
   /** The running process. */
@@ -79,12 +81,23 @@ export class ClusterNode {
     writeFileSync(this.#clockOffset, String(offsetMs));
   }
 
+  /** Delays its syncs until the returned function is called, which returns true if at least one was delayed. */
+  hangSyncs(): () => boolean {
+    writeFileSync(this.#hangingSyncs, "");
+    return () => {
+      const wasDelayed = readFileSync(this.#hangingSyncs).length > 0;
+      rmSync(this.#hangingSyncs);
+      return wasDelayed;
+    };
+  }
+
   start(): Daemon {
     const running = this.daemon;
     if (running !== undefined) return running;
     if (this.#startCount === 0) this.setClockOffset(0);
     const stderr = join(this.#folder, `${this.name}.${++this.#startCount}.stderr`);
-    const files = { cwd: this.#folder, stdout: this.logPath, stderr, clockOffset: this.#clockOffset };
+    const faults = { clockOffset: this.#clockOffset, hangingSyncs: this.#hangingSyncs };
+    const files = { cwd: this.#folder, stdout: this.logPath, stderr, ...faults };
     const daemon = new Daemon(this.#args, files, this.#commandBefore);
     this.#daemon = daemon;
     void daemon.ended.then((ended) => this.#ended(ended));

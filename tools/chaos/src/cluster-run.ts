@@ -2,6 +2,7 @@ import { cpSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { Chance } from "./chance.ts";
 import { type LogFindings, logViolations, readNodeLogs } from "./check/node-logs.ts";
+import { medianViolations } from "./check/progress.ts";
 import { Cluster } from "./cluster.ts";
 import { NEMESES } from "./nemesis/nemeses.ts";
 import type { NetworkKind } from "./network/peer-network.ts";
@@ -55,6 +56,8 @@ export async function runCluster(options: ClusterRunOptions): Promise<ClusterRes
     const schedule = scheduleOf({ seed, totalMs: options.totalMs, nemeses });
     const phases = await runPhases(cluster, schedule, options);
     const violations = [...(await lateViolations(phases)), ...exitsAndLogs(cluster, readNodeLogs(cluster.nodes))];
+    const stalls = phases.flatMap((phase) => phase.stalls);
+    violations.push(...medianViolations(stalls).map((message) => ({ check: "progress", message })));
     const isBad = violations.length > 0 || phases.some((phase) => phase.violations.length > 0);
     if (isBad || options.keep) await keepEvidence(cluster, phases, folder);
     return { size: options.size, phases, unavailable, violations, logErrors: readNodeLogs(cluster.nodes).errors };

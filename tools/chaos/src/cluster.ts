@@ -2,6 +2,7 @@ import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { Api } from "./api.ts";
 import type { Chance } from "./chance.ts";
+import { ELECTION_TIMEOUT_MS } from "./check/progress.ts";
 import { ClusterNode, type UnexpectedExit } from "./cluster-node.ts";
 import { Links } from "./network/link.ts";
 import { NamespaceNetwork } from "./network/namespaces.ts";
@@ -23,6 +24,12 @@ interface RaftStatus {
   readonly term: number;
   /** True while damaged entries that may have been acknowledged are missing. */
   readonly damaged: boolean;
+}
+
+interface Status {
+  readonly node: { readonly id: string };
+  readonly members: readonly { readonly id: string; readonly voter: boolean }[];
+  readonly raft: RaftStatus | null;
 }
 
 /** Options of a cluster. */
@@ -99,25 +106,32 @@ export class Cluster {
 
   /** The leader with the highest term, according to the nodes that respond quickly. */
   async leader(): Promise<ClusterNode | undefined> {
-    const statuses = await Promise.all(this.nodes.map((node) => this.#raft(node, LEADER_MS)));
+    const statuses = await Promise.all(this.nodes.map((node) => this.#status(node, LEADER_MS)));
     let newest: { node: ClusterNode; term: number } | undefined;
-    for (const [position, raft] of statuses.entries()) {
+    for (const [position, status] of statuses.entries()) {
+      const raft = status?.raft;
       if (raft?.role !== "leader" || raft.term <= (newest?.term ?? -1)) continue;
       newest = { node: this.nodes[position]!, term: raft.term };
     }
     return newest?.node;
   }
 
-  async #raft(node: ClusterNode, timeoutMs: number): Promise<RaftStatus | null> {
+  async #status(node: ClusterNode, timeoutMs: number): Promise<Status | null> {
     if (node.daemon === undefined) return null;
     const { data } = await this.api.call(node.position, { method: "GET", path: "/cluster/status", timeoutMs });
-    return (data as { raft: RaftStatus | null } | null)?.raft ?? null;
+    return data as Status | null;
   }
 
   /** True if a node is ready and no acknowledged entry is missing in its log. */
   async isIntact(node: ClusterNode): Promise<boolean> {
     const health = await this.api.call(node.position, { method: "GET", path: "/health", timeoutMs: STATUS_MS });
-    return health.outcome === "ok" && (await this.#raft(node, STATUS_MS))?.damaged === false;
+    return health.outcome === "ok" && (await this.#status(node, STATUS_MS))?.raft?.damaged === false;
+  }
+
+  /** True if a node has started so far that it can vote. It does not need a leader for that. */
+  async canVote(node: ClusterNode): Promise<boolean> {
+    const status = await this.#status(node, STATUS_MS);
+    return status?.raft?.damaged === false && status.members.some(({ id, voter }) => id === status.node.id && voter);
   }
 
   /** Removes all network faults, pauses, and full disks, and starts all stopped nodes. */
@@ -175,6 +189,7 @@ function argsOf(options: {
         ]),
     // These networks have no other machines, and the proxy must read the handshakes.
     "--Insecure=true",
+    `--TimeoutMs=${ELECTION_TIMEOUT_MS}`,
     `--RaftPort=${PORTS.raft}`,
     `--ReplPort=${PORTS.repl}`,
     `--ApiPort=${PORTS.api}`,

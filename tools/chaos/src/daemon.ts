@@ -4,6 +4,7 @@ import { fileURLToPath } from "node:url";
 
 const MAIN = fileURLToPath(new URL("../../../apps/daemon/src/main.ts", import.meta.url));
 const WRONG_CLOCK = new URL("wrong-clock.ts", import.meta.url).href;
+const HANGING_SYNCS = new URL("hanging-syncs.ts", import.meta.url).href;
 
 /** The exit of a process. */
 export interface Ended {
@@ -18,23 +19,30 @@ export class Daemon {
   readonly ended: Promise<Ended>;
   readonly #process: ChildProcess;
   #isOver = false;
+  #isPaused = false;
 
   /**
    * @param files.clockOffset - file with the number of milliseconds that is added to its wall clock.
+   * @param files.hangingSyncs - while this file exists, its syncs do not return.
    * @param before - a command that runs the daemon with the same process id; none by default.
    */
   constructor(
     args: readonly string[],
-    files: { cwd: string; stdout: string; stderr: string; clockOffset: string },
+    files: { cwd: string; stdout: string; stderr: string; clockOffset: string; hangingSyncs: string },
     before: readonly string[] = [],
   ) {
     const inherited = Object.entries(process.env).filter(([name]) => !name.startsWith("DISTER_"));
     const [stdout, stderr] = [openSync(files.stdout, "a"), openSync(files.stderr, "w")];
-    const flags = ["--conditions=@dister/source", "--disable-warning=ExperimentalWarning", `--import=${WRONG_CLOCK}`];
-    const [command, ...rest] = [...before, process.execPath, ...flags, MAIN, ...args];
+    const flags = ["--conditions=@dister/source", "--disable-warning=ExperimentalWarning"];
+    const imports = [`--import=${WRONG_CLOCK}`, `--import=${HANGING_SYNCS}`];
+    const [command, ...rest] = [...before, process.execPath, ...flags, ...imports, MAIN, ...args];
     const options = {
       cwd: files.cwd,
-      env: { ...Object.fromEntries(inherited), CHAOS_CLOCK_OFFSET: files.clockOffset },
+      env: {
+        ...Object.fromEntries(inherited),
+        CHAOS_CLOCK_OFFSET: files.clockOffset,
+        CHAOS_HANGING_SYNCS: files.hangingSyncs,
+      },
     };
     this.#process = spawn(command!, rest, { ...options, stdio: ["ignore", stdout, stderr] });
     closeSync(stdout);
@@ -55,8 +63,13 @@ export class Daemon {
     return this.#isOver;
   }
 
+  get isPaused(): boolean {
+    return this.#isPaused;
+  }
+
   /** Sends a signal to this process; does nothing if it has ended. */
   signal(signal: NodeJS.Signals): void {
+    if (signal === "SIGSTOP" || signal === "SIGCONT") this.#isPaused = signal === "SIGSTOP";
     this.#process.kill(signal);
   }
 }

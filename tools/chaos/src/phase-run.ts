@@ -3,8 +3,12 @@ import { sleep } from "@dister/model";
 import { systemClock } from "@dister/types/system";
 import { Chance } from "./chance.ts";
 import { nodeDifferences, waitForQuiet } from "./check/equal-nodes.ts";
+import type { FreshnessCounts } from "./check/freshness.ts";
+import { type Stall, stallViolations } from "./check/progress.ts";
 import type { Cluster } from "./cluster.ts";
+import { FaultMonitor } from "./fault-monitor.ts";
 import { NEMESES } from "./nemesis/nemeses.ts";
+import type { NemesisContext } from "./nemesis/nemesis.ts";
 import type { Phase } from "./schedule.ts";
 import { waitFor } from "./wait-for.ts";
 import { Load } from "./workload/load.ts";
@@ -39,6 +43,8 @@ export interface PhaseResult {
   readonly recoveryMs: number;
   /** Longest delay of this process. It carries the links and measures times, so all other times may be off by as much. */
   readonly ownDelayMs: number;
+  readonly stalls: readonly Stall[];
+  readonly freshness: FreshnessCounts;
   readonly violations: readonly Violation[];
   readonly workloads: readonly Workload[];
 }
@@ -54,17 +60,23 @@ export async function runPhase(
   delays.enable();
   const chance = new Chance(phase.seed);
   const tally = new Tally();
-  const set = workloadsOf({ cluster, chance: chance.fork("workloads"), tally, rates, prefix: `phase${phase.number}/` });
+  const monitor = new FaultMonitor(cluster);
+  const { progress } = monitor;
+  const prefix = `phase${phase.number}/`;
+  const set = workloadsOf({ cluster, chance: chance.fork("workloads"), tally, monitor, rates, prefix });
   const violations: Violation[] = [];
   const load = new Load(set.all, tally);
   await sleep(systemClock, LEAD_MS, signal);
-  const faults = new FaultInjection(cluster, phase, {
+  const faults = new FaultInjection(phase, {
+    cluster,
     chance,
+    progress,
     report: (message) => violations.push({ check: "nemesis", message }),
   });
   await sleep(systemClock, phase.faultsMs, signal);
   faults.isOvertime = true;
   await waitFor(() => faults.hasActed, FIRST_ACT_MS, signal);
+  await waitFor(() => !progress.isUndecided, Number.POSITIVE_INFINITY, signal);
   await faults.end();
 
   cluster.heal();
@@ -76,8 +88,11 @@ export async function runPhase(
     const message = `not all nodes are ready and intact ${Math.round(recoveryMs)} ms after the end of all faults`;
     violations.push({ check: "recovery", message });
   }
+  const stalls = progress.end();
+  violations.push(...stallViolations(stalls).map((message) => ({ check: "progress", message })));
   set.append.stop();
   await load.stop();
+  monitor.stop();
   const outageMs = tally.longestOutageMs();
   delays.disable();
   const ownDelayMs = delays.max / 1e6;
@@ -95,6 +110,8 @@ export async function runPhase(
     counts: tally.counts,
     reasons: tally.reasons,
     ...times,
+    stalls,
+    freshness: set.probe.counts(),
     violations,
     workloads: set.all,
   };
@@ -120,14 +137,10 @@ class FaultInjection {
   isOvertime = false;
   readonly #ending = new AbortController();
   readonly #loops: readonly Promise<void>[];
-  readonly #parts: { cluster: Cluster; chance: Chance; report: (violation: string) => void };
+  readonly #parts: Omit<NemesisContext, "signal">;
 
-  constructor(
-    cluster: Cluster,
-    { nemeses }: Phase,
-    { chance, report }: { chance: Chance; report: (violation: string) => void },
-  ) {
-    this.#parts = { cluster, chance, report };
+  constructor({ nemeses }: Phase, parts: Omit<NemesisContext, "signal">) {
+    this.#parts = parts;
     for (const name of nemeses) this.acts.set(name, new Map());
     this.#loops = nemeses.map((name) => this.#loop(name));
   }
@@ -142,12 +155,11 @@ class FaultInjection {
   }
 
   async #loop(name: string): Promise<void> {
-    const { cluster, report } = this.#parts;
     const { signal } = this.#ending;
     const chance = this.#parts.chance.fork(name);
     const acts = this.acts.get(name)!;
     while (!signal.aborted && !(this.isOvertime && acts.size > 0)) {
-      const what = await NEMESES.get(name)!.act({ cluster, chance, signal, report });
+      const what = await NEMESES.get(name)!.act({ ...this.#parts, chance, signal });
       if (what !== undefined) acts.set(what, (acts.get(what) ?? 0) + 1);
       await sleep(
         systemClock,

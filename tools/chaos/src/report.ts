@@ -1,3 +1,5 @@
+import { AGE_MS_MAX, type FreshnessCounts, MARGIN_MS, sumFreshness } from "./check/freshness.ts";
+import { MEDIAN_MS_MAX, STALL_MS_MAX, type StallSummary, summarizeStalls } from "./check/progress.ts";
 import type { ClusterResult, FinishedPhase } from "./cluster-run.ts";
 import type { Violation } from "./phase-run.ts";
 import { addCounts, type Counts, noCounts } from "./workload/tally.ts";
@@ -20,7 +22,10 @@ export interface ClusterReport {
     readonly outageMs: number;
     readonly recoveryMs: number;
     readonly ownDelayMs: number;
+    readonly stallsMs: readonly number[];
   }[];
+  readonly stalls: StallSummary;
+  readonly freshness: FreshnessCounts;
   /** Number of acts by nemesis and kind. */
   readonly acts: Record<string, Record<string, number>>;
   readonly unavailable: Record<string, string>;
@@ -48,7 +53,7 @@ export function clusterReport(result: ClusterResult): ClusterReport {
   }
   return {
     size: result.size,
-    phases: result.phases.map(({ phase, leaderChanges, outageMs, recoveryMs, ownDelayMs }) => ({
+    phases: result.phases.map(({ phase, leaderChanges, outageMs, recoveryMs, ownDelayMs, stalls }) => ({
       number: phase.number,
       seed: phase.seed,
       nemeses: phase.nemeses,
@@ -56,7 +61,10 @@ export function clusterReport(result: ClusterResult): ClusterReport {
       outageMs: Math.round(outageMs),
       recoveryMs: Math.round(recoveryMs),
       ownDelayMs: Math.round(ownDelayMs),
+      stallsMs: stalls.map(({ durationMs }) => Math.round(durationMs)),
     })),
+    stalls: summarizeStalls(result.phases.flatMap(({ stalls }) => stalls)),
+    freshness: sumFreshness(result.phases.map(({ freshness }) => freshness)),
     acts,
     unavailable: Object.fromEntries(result.unavailable),
     operations,
@@ -79,6 +87,7 @@ export function phaseLine(
     `leader changes ${result.leaderChanges}`,
     `ok ${total.ok}, refused ${total.refused}, unknown ${total.unknown}`,
     `longest write outage ${seconds(result.outageMs)}`,
+    `longest stall of a sound majority ${seconds(summarizeStalls(result.stalls).longestMs)}`,
     `recovery ${seconds(result.recoveryMs)}`,
     // With a higher delay, the machine is too busy for reliable times.
     ...(result.ownDelayMs < OWN_DELAY_MS_SHOWN ? [] : [`delay of this tool ${seconds(result.ownDelayMs)}`]),
@@ -110,6 +119,7 @@ function clusterText(cluster: ClusterReport): string[] {
     `${cluster.size} nodes, ${cluster.phases.length} phases, ${changes} leader changes`,
     `longest write outage by phase: median ${seconds(median(outages))}, maximum ${seconds(outages.at(-1) ?? 0)}`,
     `recovery: median ${seconds(median(recoveries))}, maximum ${seconds(recoveries.at(-1) ?? 0)}`,
+    ...rulesText(cluster),
     "",
     ...table([["nemesis", "acts", "by kind"], ...acts, ...skipped]),
     "",
@@ -124,6 +134,17 @@ function clusterText(cluster: ClusterReport): string[] {
     ...cluster.violations
       .slice(0, VIOLATIONS_SHOWN)
       .map(({ check, message }) => `  ${check}: ${message.slice(0, 1_500)}`),
+  ];
+}
+
+function rulesText({ stalls, freshness }: ClusterReport): string[] {
+  return [
+    `stalls of a sound majority: ${stalls.count}, median ${seconds(stalls.medianMs)} (limit ${seconds(MEDIAN_MS_MAX)}), ` +
+      `maximum ${seconds(stalls.longestMs)} (limit ${seconds(STALL_MS_MAX)})`,
+    `local reads: ${freshness.unmarked} unmarked, ${freshness.marked} marked stale, ${freshness.refused} refused by maxStale, ` +
+      `${freshness.ready} at a ready node`,
+    `oldest unmarked answer, without injected delays: ${seconds(freshness.oldestMs)} ` +
+      `(limit ${seconds(AGE_MS_MAX)} + ${seconds(MARGIN_MS)})`,
   ];
 }
 

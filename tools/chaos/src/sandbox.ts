@@ -1,5 +1,6 @@
 import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
+import { Freezer } from "./freezer.ts";
 
 /** Set if this run has its own process and mount namespaces. */
 const INSIDE = "CHAOS_SANDBOX";
@@ -27,13 +28,16 @@ export async function runInSandbox({ ownNetwork }: { ownNetwork: boolean }): Pro
     (tried) => spawnSync("unshare", [...tried, "true"], { stdio: "ignore" }).status === 0,
   );
   if (flags === undefined) return undefined;
+  const freezer = new Freezer();
   const inner = spawn("unshare", [...flags, process.execPath, ...process.execArgv, ...process.argv.slice(1)], {
     stdio: "inherit",
-    env: { ...process.env, [INSIDE]: flags.includes("--user") ? "user" : "root" },
+    env: { ...process.env, ...freezer.environment, [INSIDE]: flags.includes("--user") ? "user" : "root" },
   });
+  freezer.serve(inner.pid!);
   // Ctrl-C also reaches the inner run, which ends after its phase. A signal to this process alone ends everything immediately.
   process.on("SIGINT", () => {});
   process.on("SIGTERM", () => inner.kill("SIGKILL"));
   const [code] = (await once(inner, "close")) as [number | null];
+  freezer.close();
   return code ?? 1;
 }

@@ -48,14 +48,14 @@ describe("a short run with three daemons and all nemeses", () => {
 
   it.each([...NEMESES.keys()])("the nemesis %s acts, if this machine supports it", (name) => {
     if (cluster.unavailable[name] !== undefined) {
-      expect(name).toBe("full-disk");
+      expect(["full-disk", "frozen-disk"]).toContain(name);
       return;
     }
     const acts = Object.values(cluster.acts[name] ?? {});
     expect(acts.reduce((sum, count) => sum + count, 0)).toBeGreaterThan(0);
   });
 
-  it.each(["register", "set", "append", "multi-key", "local-read", "compare-and-set", "watch", "lock"])(
+  it.each(["register", "set", "append", "multi-key", "local-read", "compare-and-set", "watch", "lock", "probe"])(
     "the workload %s has successful operations",
     (name) => {
       expect(cluster.operations[name]?.ok ?? 0).toBeGreaterThan(0);

@@ -1,6 +1,4 @@
-import { sleep } from "@dister/model";
-import { systemClock } from "@dister/types/system";
-import { drawNodes, type Nemesis, type NemesisContext, type Target } from "./nemesis.ts";
+import { drawNodes, keepFault, type Nemesis, type NemesisContext, type Target } from "./nemesis.ts";
 
 const TARGETS: readonly Target[] = ["one", "leader", "leader", "minority", "majority", "all"];
 
@@ -10,7 +8,7 @@ export const kill: Nemesis = {
   unavailable: () => undefined,
 
   async act(context: NemesisContext): Promise<string | undefined> {
-    const { chance, signal } = context;
+    const { chance } = context;
     const target = chance.one(TARGETS);
     const drawn = await drawNodes(context, target, (node) => node.daemon !== undefined && !node.isClaimed);
     const nodes = drawn.filter((node) => node.claim());
@@ -20,7 +18,7 @@ export const kill: Nemesis = {
       const delays = nodes.map(() => chance.magnitude(50, 5_000));
       await Promise.all(
         nodes.map(async (node, i) => {
-          await sleep(systemClock, delays[i]!, signal);
+          await keepFault(context, delays[i]!);
           node.start();
         }),
       );

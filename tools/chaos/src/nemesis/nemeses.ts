@@ -4,12 +4,14 @@ import { flakyLinks } from "./flaky-links.ts";
 import { fullDisk } from "./full-disk.ts";
 import { hostilePeer } from "./hostile-peer.ts";
 import { kill } from "./kill.ts";
+import { blockedPort, largePackets } from "./lost-packets.ts";
 import type { Nemesis } from "./nemesis.ts";
 import { oneWay } from "./one-way.ts";
 import { partition } from "./partition.ts";
 import { pause } from "./pause.ts";
 import { rollingRestart } from "./rolling-restart.ts";
 import { slowLinks } from "./slow-links.ts";
+import { frozenDisk, hangingSync } from "./stalled-disk.ts";
 import { stutter } from "./stutter.ts";
 import { wrongClock } from "./wrong-clock.ts";
 
@@ -25,6 +27,11 @@ export const NEMESES: ReadonlyMap<string, Nemesis> = new Map(
     bridge,
     slowLinks,
     flakyLinks,
+    blockedPort("raft"),
+    blockedPort("repl"),
+    largePackets,
+    hangingSync,
+    frozenDisk,
     fullDisk,
     damage,
     hostilePeer,

@@ -1,11 +1,16 @@
+import { sleep } from "@dister/model";
+import { systemClock } from "@dister/types/system";
 import type { Chance } from "../chance.ts";
+import type { Progress } from "../check/progress.ts";
 import type { Cluster } from "../cluster.ts";
 import type { ClusterNode } from "../cluster-node.ts";
+import { waitFor } from "../wait-for.ts";
 
 /** The environment of a nemesis. */
 export interface NemesisContext {
   readonly cluster: Cluster;
   readonly chance: Chance;
+  readonly progress: Pick<Progress, "isUndecided">;
   /** Aborted at the end of a phase: the nemesis must undo its fault immediately. */
   readonly signal: AbortSignal;
   /** Reports a violation, which fails the run. */
@@ -24,6 +29,15 @@ export interface Nemesis {
   /** Why it is impossible on this machine; undefined if it is possible. */
   unavailable(cluster: Cluster): string | undefined;
   act(context: NemesisContext): Promise<string | undefined>;
+}
+
+/**
+ * Waits for the duration of a fault, and longer while a sound majority does not commit: the end of the fault would hide
+ * that it never does.
+ */
+export async function keepFault({ progress, signal }: NemesisContext, durationMs: number): Promise<void> {
+  await sleep(systemClock, durationMs, signal);
+  await waitFor(() => !progress.isUndecided, Number.POSITIVE_INFINITY, signal);
 }
 
 /** Nodes that an act affects. */

@@ -1,8 +1,6 @@
-import { sleep } from "@dister/model";
-import { systemClock } from "@dister/types/system";
 import type { Direction } from "../network/link.ts";
 import { needsLinux } from "./needs-linux.ts";
-import { drawNodes, type Nemesis, type NemesisContext } from "./nemesis.ts";
+import { drawNodes, keepFault, type Nemesis, type NemesisContext } from "./nemesis.ts";
 
 /** Cuts one direction only: a node can send, but not receive, or the reverse. */
 export const oneWay: Nemesis = {
@@ -10,7 +8,7 @@ export const oneWay: Nemesis = {
   unavailable: needsLinux,
 
   async act(context: NemesisContext): Promise<string | undefined> {
-    const { cluster, chance, signal } = context;
+    const { cluster, chance } = context;
     const target = chance.is(0.6) ? "leader" : "one";
     const [node] = await drawNodes(context, target, () => true);
     const canSend = chance.is(0.5);
@@ -20,7 +18,7 @@ export const oneWay: Nemesis = {
       (other): Direction => (canSend ? { from: other, to: node!.position } : { from: node!.position, to: other }),
     );
     const undo = cluster.links.add(directions, { cut: true });
-    await sleep(systemClock, chance.magnitude(200, 10_000), signal);
+    await keepFault(context, chance.magnitude(200, 10_000));
     undo();
     return `${target} ${canSend ? "cannot receive" : "cannot send"}`;
   },

@@ -1,8 +1,6 @@
-import { sleep } from "@dister/model";
-import { systemClock } from "@dister/types/system";
 import { between, type Direction } from "../network/link.ts";
 import { needsLinux } from "./needs-linux.ts";
-import { drawNodes, type Nemesis, type NemesisContext } from "./nemesis.ts";
+import { drawNodes, keepFault, type Nemesis, type NemesisContext } from "./nemesis.ts";
 
 const SHAPES = ["leader isolated", "leader isolated", "halves", "one node isolated", "all nodes isolated"] as const;
 
@@ -12,10 +10,10 @@ export const partition: Nemesis = {
   unavailable: needsLinux,
 
   async act(context: NemesisContext): Promise<string | undefined> {
-    const { cluster, chance, signal } = context;
+    const { cluster, chance } = context;
     const shape = chance.one(SHAPES);
     const undo = cluster.links.add(await cutFor(context, shape), { cut: true });
-    await sleep(systemClock, chance.magnitude(200, 10_000), signal);
+    await keepFault(context, chance.magnitude(200, 10_000));
     undo();
     return shape;
   },

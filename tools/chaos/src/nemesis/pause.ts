@@ -1,6 +1,4 @@
-import { sleep } from "@dister/model";
-import { systemClock } from "@dister/types/system";
-import { drawNodes, type Nemesis, type NemesisContext, type Target } from "./nemesis.ts";
+import { drawNodes, keepFault, type Nemesis, type NemesisContext, type Target } from "./nemesis.ts";
 
 const TARGETS: readonly Target[] = ["leader", "leader", "leader", "one", "minority", "majority", "all"];
 const PAUSE_MS_MIN = 50;
@@ -12,13 +10,13 @@ export const pause: Nemesis = {
   unavailable: () => undefined,
 
   async act(context: NemesisContext): Promise<string | undefined> {
-    const { chance, signal } = context;
+    const { chance } = context;
     const target = chance.one(TARGETS);
     const nodes = await drawNodes(context, target, (node) => node.daemon !== undefined);
     const daemons = nodes.flatMap(({ daemon }) => daemon ?? []);
     if (daemons.length === 0) return undefined;
     for (const daemon of daemons) daemon.signal("SIGSTOP");
-    await sleep(systemClock, chance.magnitude(PAUSE_MS_MIN, PAUSE_MS_MAX), signal);
+    await keepFault(context, chance.magnitude(PAUSE_MS_MIN, PAUSE_MS_MAX));
     for (const daemon of daemons) daemon.signal("SIGCONT");
     return target;
   },

@@ -29,7 +29,8 @@ export class Load {
     const elapsedMs = performance.now() - this.#startedMs;
     for (const lane of this.#lanes) {
       const due = Math.floor((elapsedMs * lane.workload.perSecond) / 1_000);
-      const concurrent = Math.max(CONCURRENT_MAX, (lane.workload.perSecond * CONCURRENT_MS) / 1_000);
+      const concurrent =
+        lane.workload.concurrentMax ?? Math.max(CONCURRENT_MAX, (lane.workload.perSecond * CONCURRENT_MS) / 1_000);
       for (; lane.started < due; lane.started++) {
         if (lane.pending.size >= concurrent) this.#tally.of(lane.workload.name).heldBack++;
         else this.#start(lane);

@@ -14,6 +14,8 @@ import type { Tally } from "./tally.ts";
 export interface Workload {
   readonly name: string;
   readonly perSecond: number;
+  /** Maximum number of pending steps, instead of the default. */
+  readonly concurrentMax?: number;
   /** What the clients have seen, which is saved after a violation. */
   readonly evidence?: readonly object[];
   step(): Promise<void>;

@@ -1,11 +1,13 @@
 import { connect, createClient } from "@dister/client";
 import type { Chance } from "../chance.ts";
 import type { Cluster } from "../cluster.ts";
+import type { FaultMonitor } from "../fault-monitor.ts";
 import { AppendWorkload } from "./append.ts";
 import { CompareAndSetWorkload } from "./compare-and-set.ts";
 import { LocalReadWorkload } from "./local-reads.ts";
 import { LockWorkload } from "./lock.ts";
 import { MultiKeyWorkload } from "./multi-key.ts";
+import { ProbeWorkload } from "./probe.ts";
 import { RegisterWorkload } from "./register.ts";
 import { SetWorkload } from "./set.ts";
 import type { Tally } from "./tally.ts";
@@ -19,6 +21,7 @@ export type Rates = Partial<Record<"compareAndSet" | "watch", number | undefined
 export interface PhaseWorkloads {
   readonly all: readonly Workload[];
   readonly append: AppendWorkload;
+  readonly probe: ProbeWorkload;
 }
 
 /** All workloads, each with its own keys. */
@@ -26,10 +29,11 @@ export function workloadsOf(options: {
   cluster: Cluster;
   chance: Chance;
   tally: Tally;
+  monitor: FaultMonitor;
   prefix: string;
   rates: Rates;
 }): PhaseWorkloads {
-  const { cluster, chance, tally, prefix, rates } = options;
+  const { cluster, chance, tally, monitor, prefix, rates } = options;
   const partsFor = (name: string): WorkloadParts => ({
     api: cluster.api,
     connect: (node, options, components) => createClient({ urls: cluster.api.urlsFrom(node), ...options }, components),
@@ -40,6 +44,7 @@ export function workloadsOf(options: {
     startCount: (node) => cluster.nodes[node]!.startCount,
   });
   const append = new AppendWorkload(partsFor("append"));
+  const probe = new ProbeWorkload(partsFor("probe"), monitor);
   const all = [
     new RegisterWorkload(partsFor("register")),
     new SetWorkload(partsFor("set")),
@@ -49,6 +54,7 @@ export function workloadsOf(options: {
     new CompareAndSetWorkload(partsFor("compare-and-set"), rates.compareAndSet),
     new WatchWorkload(partsFor("watch"), rates.watch),
     new LockWorkload(partsFor("lock")),
+    probe,
   ];
-  return { all, append };
+  return { all, append, probe };
 }

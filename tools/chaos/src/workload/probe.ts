@@ -1,0 +1,101 @@
+import type { Answer } from "../api.ts";
+import {
+  type AcknowledgedWrite,
+  countFreshness,
+  type FreshnessCounts,
+  type FreshnessHistory,
+  freshnessViolations,
+  type LocalRead,
+} from "../check/freshness.ts";
+import type { FaultMonitor } from "../fault-monitor.ts";
+import { Client, isAbsent, type Workload, type WorkloadParts } from "./workload.ts";
+
+const STEPS_PER_NODE = 8;
+/** Below and above the age from which answers are marked. */
+const MAX_STALE = [undefined, undefined, 300, 1_000, 3_000];
+
+/**
+ * Writes, asks for readiness, and reads locally at every node in turn. Its writes show whether a sound majority commits, and
+ * how old the answers to its reads are.
+ */
+export class ProbeWorkload implements Workload {
+  readonly name = "probe";
+  readonly perSecond: number;
+  /** Requests that hang at one node must not hold back those to the others. */
+  readonly concurrentMax = Number.POSITIVE_INFINITY;
+  readonly #parts: WorkloadParts;
+  readonly #monitor: Pick<FaultMonitor, "progress" | "deliveries">;
+  readonly #client: Client;
+  readonly #writes: AcknowledgedWrite[] = [];
+  readonly #reads: LocalRead[] = [];
+  #steps = 0;
+
+  constructor(parts: WorkloadParts, monitor: Pick<FaultMonitor, "progress" | "deliveries">) {
+    this.perSecond = STEPS_PER_NODE * parts.api.nodeCount;
+    this.#parts = parts;
+    this.#monitor = monitor;
+    this.#client = new Client(this.name, parts);
+  }
+
+  get evidence(): readonly object[] {
+    return [...this.#writes, ...this.#reads, ...this.#monitor.deliveries];
+  }
+
+  async step(): Promise<void> {
+    const node = this.#steps++ % this.#parts.api.nodeCount;
+    await Promise.all([this.#write(node), this.#read(node)]);
+  }
+
+  async #write(node: number): Promise<void> {
+    const body = { [`${this.#parts.prefix}key`]: String(this.#steps) };
+    const { outcome, data } = await this.#client.call(node, { method: "POST", path: "/kv", body });
+    if (outcome !== "ok") return;
+    const atMs = performance.now();
+    this.#writes.push({ atMs, logId: (data as { logid: number }).logid });
+    this.#monitor.progress.acknowledge(atMs, node);
+  }
+
+  async #read(node: number): Promise<void> {
+    const { prefix, chance, startCount } = this.#parts;
+    const start = startCount(node);
+    const maxStale = chance.one(MAX_STALE);
+    const ready = await this.#readiness(node);
+    // "Not found" is an answer as well.
+    const key = `${prefix}${chance.is(0.8) ? "key" : "missing"}`;
+    const query = `k=${encodeURIComponent(key)}${maxStale === undefined ? "" : `&maxStale=${maxStale}`}`;
+    const answer = await this.#client.call(node, { method: "GET", path: `/kv?consistency=local&${query}` });
+    const result = await this.#result(node, answer, maxStale);
+    const readyMs = ready.outcome === "ok" && start === startCount(node) ? ready.startMs : undefined;
+    this.#reads.push({ node, sentMs: answer.startMs, endMs: performance.now(), maxStale, readyMs, result });
+  }
+
+  async #result(node: number, answer: Answer, maxStale: number | undefined): Promise<LocalRead["result"]> {
+    const { outcome, code, logId, stale = false, ageMs } = answer;
+    if ((outcome === "ok" || isAbsent(answer)) && logId !== undefined) {
+      return { kind: "answer", logId, stale, ageMs };
+    }
+    if (code === "DISTER_ERR_STALE" && maxStale !== undefined) return { kind: "too stale" };
+    const isStillReady = (await this.#readiness(node)).outcome === "ok";
+    return { kind: "failure", reason: code ?? "no reply", isStillReady };
+  }
+
+  #readiness(node: number): Promise<Answer> {
+    return this.#parts.api.call(node, { method: "GET", path: "/health/ready" });
+  }
+
+  settle(): Promise<void> {
+    return Promise.resolve();
+  }
+
+  violations(): string[] {
+    return freshnessViolations(this.#history());
+  }
+
+  counts(): FreshnessCounts {
+    return countFreshness(this.#history());
+  }
+
+  #history(): FreshnessHistory {
+    return { writes: this.#writes, reads: this.#reads, deliveries: this.#monitor.deliveries };
+  }
+}

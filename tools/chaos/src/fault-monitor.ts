@@ -1,18 +1,33 @@
 import type { LateDelivery } from "./check/freshness.ts";
 import { Progress, soundMajorities } from "./check/progress.ts";
-import type { Cluster } from "./cluster.ts";
-import type { ClusterNode } from "./cluster-node.ts";
-import type { Daemon } from "./daemon.ts";
-import { between, type LinkFault } from "./network/link.ts";
+import { between, type LinkFault, type Links } from "./network/link.ts";
 import { PORTS } from "./network/peer-network.ts";
 
 const SAMPLE_MS = 25;
 /** Interval of the requests to a node that is starting. */
 const STARTING_MS = 100;
 
+interface Process {
+  readonly isPaused: boolean;
+}
+
+interface MonitoredNode {
+  readonly position: number;
+  readonly daemon: Process | undefined;
+  readonly isClaimed: boolean;
+}
+
+/** What the monitor reads of a cluster. */
+export interface MonitoredCluster {
+  readonly nodes: readonly MonitoredNode[];
+  readonly links: Links;
+  readonly network: { readonly isProxy: boolean };
+  canVote(node: MonitoredNode): Promise<boolean>;
+}
+
 /** The faults that hold back heartbeats for one node, and since when there has always been one. */
 interface Held {
-  readonly causes: ReadonlySet<LinkFault | Daemon>;
+  readonly causes: ReadonlySet<LinkFault | Process>;
   readonly sinceMs: number;
   /** After lost packets, TCP may send them again as late as this. */
   readonly retransmittedMs: number;
@@ -25,14 +40,14 @@ interface Held {
 export class FaultMonitor {
   readonly progress = new Progress();
   readonly deliveries: LateDelivery[] = [];
-  readonly #cluster: Cluster;
+  readonly #cluster: MonitoredCluster;
   readonly #timers: readonly NodeJS.Timeout[];
-  readonly #started = new WeakSet<Daemon>();
-  readonly #asked = new Set<ClusterNode>();
-  readonly #held = new Map<ClusterNode, Held>();
+  readonly #started = new WeakSet<Process>();
+  readonly #asked = new Set<MonitoredNode>();
+  readonly #held = new Map<MonitoredNode, Held>();
   #sampledMs = performance.now();
 
-  constructor(cluster: Cluster) {
+  constructor(cluster: MonitoredCluster) {
     this.#cluster = cluster;
     const findStarted = (): void => {
       for (const node of cluster.nodes) void this.#findStarted(node);
@@ -44,7 +59,7 @@ export class FaultMonitor {
     for (const timer of this.#timers) clearInterval(timer);
   }
 
-  async #findStarted(node: ClusterNode): Promise<void> {
+  async #findStarted(node: MonitoredNode): Promise<void> {
     const { daemon } = node;
     if (daemon === undefined || this.#started.has(daemon) || this.#asked.has(node)) return;
     this.#asked.add(node);
@@ -53,9 +68,9 @@ export class FaultMonitor {
   }
 
   #sample(): void {
-    const { nodes, links, size } = this.#cluster;
+    const { nodes, links } = this.#cluster;
     const nowMs = performance.now();
-    const majorities = soundMajorities(size, {
+    const majorities = soundMajorities(nodes.length, {
       node: (position) => {
         const { daemon, isClaimed } = nodes[position]!;
         return daemon !== undefined && this.#started.has(daemon) && !daemon.isPaused && !isClaimed;
@@ -73,7 +88,7 @@ export class FaultMonitor {
   }
 
   /** How old a heartbeat can be that a node receives now. While a link is cut, none arrives; old ones do when it heals. */
-  #injectedDelayMs(node: ClusterNode, nowMs: number): number {
+  #injectedDelayMs(node: MonitoredNode, nowMs: number): number {
     const faults = this.#heartbeatFaults(node);
     const holding = faults.filter(({ delayMs }) => delayMs === undefined);
     const causes = new Set([...holding, ...(node.daemon?.isPaused ? [node.daemon] : [])]);
@@ -90,7 +105,7 @@ export class FaultMonitor {
   }
 
   /** Faults on the raft connections of a node, in either direction: TCP needs both. */
-  #heartbeatFaults({ position }: ClusterNode): LinkFault[] {
+  #heartbeatFaults({ position }: MonitoredNode): LinkFault[] {
     const { nodes, links } = this.#cluster;
     const others = nodes.map((node) => node.position);
     return between([position], others)

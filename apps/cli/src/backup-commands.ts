@@ -6,6 +6,22 @@ import type { Session } from "./session.ts";
 /** Further arguments of commands on stopped nodes are passed to `disterd`. */
 export const DAEMON_FLAGS = "Flags of disterd, for example --SavePath or --cfg";
 
+const ABOVE = [
+  "--above <logid>",
+  "Start above this log id, if the old cluster wrote over 1,000 entries per second",
+] as const;
+
+interface RestoreFlags {
+  readonly otherGroup?: boolean;
+  readonly withoutPasswords?: boolean;
+  readonly above?: string;
+}
+
+interface RecoverFlags extends Pick<RestoreFlags, "above"> {
+  readonly yes?: boolean;
+  readonly acceptDamage?: boolean;
+}
+
 /** Adds the commands for backups, and for the data folders of stopped nodes. */
 export function addBackups(program: Command, node: Command, session: Session): void {
   const snapshot = program.command("snapshot").description("Save, inspect, and restore backups");
@@ -38,11 +54,13 @@ export function addBackups(program: Command, node: Command, session: Session): v
     .argument("[flags...]", DAEMON_FLAGS)
     .option("--other-group", "Allow a group other than that of the backup")
     .option("--without-passwords", "Omit the encrypted passwords of checks")
+    .option(...ABOVE)
     .addHelpText("after", examples("dister snapshot restore monday.backup --SavePath=/var/lib/dister"))
-    .action((file: string, flags: string[], options: { otherGroup?: boolean; withoutPasswords?: boolean }) => {
+    .action((file: string, flags: string[], options: RestoreFlags) => {
       const own = [
         ...(options.otherGroup === true ? ["--other-group"] : []),
         ...(options.withoutPasswords === true ? ["--without-passwords"] : []),
+        ...(options.above === undefined ? [] : ["--above", options.above]),
       ];
       return session.daemon(["restore", "--from", file, ...own, ...flags]);
     });
@@ -52,9 +70,14 @@ export function addBackups(program: Command, node: Command, session: Session): v
     .argument("[flags...]", DAEMON_FLAGS)
     .option("--yes", "Skip the confirmation")
     .option("--accept-damage", "Continue with a damaged log, which can lose entries")
+    .option(...ABOVE)
     .addHelpText("after", examples("dister recover --cfg dister.json"))
-    .action((flags: string[], { yes, acceptDamage }: { yes?: boolean; acceptDamage?: boolean }) => {
-      const own = [...(yes === true ? ["--yes"] : []), ...(acceptDamage === true ? ["--accept-damage"] : [])];
+    .action((flags: string[], { yes, acceptDamage, above }: RecoverFlags) => {
+      const own = [
+        ...(yes === true ? ["--yes"] : []),
+        ...(acceptDamage === true ? ["--accept-damage"] : []),
+        ...(above === undefined ? [] : ["--above", above]),
+      ];
       return session.daemon(["recover", ...own, ...flags]);
     });
   forDaemon(node.command("reset").description("Empty the data folder of this stopped node"))

@@ -4,9 +4,9 @@ import { nearest } from "./nearest.ts";
 
 /** Commands for a stopped node or a backup, with their flags; true for flags with a value. */
 const COMMANDS = {
-  restore: { from: true, othergroup: false, withoutpasswords: false, json: false },
+  restore: { from: true, othergroup: false, withoutpasswords: false, above: true, json: false },
   inspect: { from: true, json: false },
-  recover: { yes: false, acceptdamage: false, json: false },
+  recover: { yes: false, acceptdamage: false, above: true, json: false },
   reset: { yes: false, delete: false, json: false },
   "token-reset": { json: false },
 } as const;

@@ -30,9 +30,10 @@ async function statusOf(i: number): Promise<Status> {
   return (await api(cluster.url(i), "GET", "/cluster/status")).data as Status;
 }
 
-/** All keys with their metadata, from a local read. */
+/** All keys with their metadata, from a local read; without the modify index, which a new cluster raises. */
 async function keysOf(i: number): Promise<unknown> {
-  return (await api(cluster.url(i), "GET", "/kv?prefix=&meta=1&consistency=local")).data;
+  const { data } = await api(cluster.url(i), "GET", "/kv?prefix=&meta=1&consistency=local");
+  return JSON.stringify(data, (name, value) => (name === "modifyIndex" ? undefined : value));
 }
 
 async function save(i: number, name: string): Promise<string> {
@@ -86,7 +87,7 @@ describe("a backup of three nodes", { timeout: 120_000 }, () => {
     await allVote(0, 3);
     for (const i of [0, 1, 2]) {
       expect((await statusOf(i)).cluster).toBe(data.cluster);
-      await until(async () => JSON.stringify(await keysOf(i)) === JSON.stringify(keys));
+      await until(async () => (await keysOf(i)) === keys);
     }
     expect(data.cluster).not.toBe(old);
     expect(await serviceStatus(2)).toBe(0);

@@ -186,8 +186,17 @@ function unknownOutcome({ name, requestId }: EncodedCall, cause: DisterError): D
   return new DisterError("DISTER_ERR_UNKNOWN_OUTCOME", {}, { cause, message });
 }
 
-function replyMetadata(reply: ApiReply & { readonly id?: number; readonly status?: number }): ReplyMetadata {
-  const { id: _id, status: _status, result: _result, message: _message, data: _data, logid, ...metadata } = reply;
+function replyMetadata(reply: ApiReply & Partial<Record<"id" | "status" | "cluster", unknown>>): ReplyMetadata {
+  const {
+    id: _id,
+    status: _status,
+    cluster: _cluster,
+    result: _result,
+    message: _message,
+    data: _data,
+    logid,
+    ...metadata
+  } = reply;
   // Over a WebSocket, every reply has the log id that HTTP has in a header.
   return (reply.cached || reply.stale) && logid !== undefined ? { ...metadata, logid } : metadata;
 }

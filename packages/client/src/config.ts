@@ -129,9 +129,13 @@ class FollowedConfig<T> implements Config<T> {
 
   async #follow(): Promise<void> {
     const { key, schema, initial, onInvalid } = this.#source;
+    // The current state, at the start and after `compacted`, has no event for a missing key.
+    let isMissing = true;
     for await (const event of this.#parts.watch({ key }, { signal: this.#closed.signal, onRefused: onInvalid })) {
+      const isDeleted = event.type === "delete" || (event.type === "progress" && isMissing);
+      isMissing = event.type === "compacted";
       // After an accidental deletion, the last value remains in use.
-      if (event.type !== "put" && !(event.type === "delete" && initial !== undefined)) continue;
+      if (event.type !== "put" && !(isDeleted && initial !== undefined)) continue;
       try {
         const value = event.type === "put" ? await parsed(key, schema, event) : initial!;
         if (JSON.stringify(value) === JSON.stringify(this.#value)) continue;

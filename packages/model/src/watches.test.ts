@@ -17,12 +17,13 @@ class LateNode implements Watches {
     const events = CHANGES.filter(({ logid }) => logid > from && logid <= this.#logId);
     const logid = Math.max(from, this.#logId);
     this.#logId += 10;
-    return Promise.resolve({ compacted: false, events, logid });
+    return Promise.resolve({ compacted: false, events, logid, cluster: "A" });
   }
 
   state(_query: unknown, after?: string): Promise<WatchState> {
-    if (after === undefined) return Promise.resolve({ events: [put("a", "3", 100)], logid: 100, next: "a" });
-    return Promise.resolve({ events: [put("b", "1", 90)], logid: 90, next: null });
+    if (after === undefined)
+      return Promise.resolve({ events: [put("a", "3", 100)], logid: 100, next: "a", cluster: "A" });
+    return Promise.resolve({ events: [put("b", "1", 90)], logid: 90, next: null, cluster: "A" });
   }
 }
 
@@ -35,5 +36,24 @@ describe("follow", () => {
       if (received.at(-1) === "b=4") break;
     }
     expect(received).toEqual(["a=3", "b=1", "b=2", "b=4"]);
+  });
+
+  it("starts again if the cluster is replaced between two parts of the state", async () => {
+    let cluster = "A";
+    const watches: Watches = {
+      changes: async (query, logid) => ({ compacted: query.cluster !== cluster, events: [], logid, cluster }),
+      async state(_query, after) {
+        if (after === undefined) return { events: [put("a", cluster, 100)], logid: 100, next: "a", cluster };
+        const logid = cluster === "A" ? 110 : 100;
+        cluster = "B";
+        return { events: [put("b", cluster, logid)], logid, next: null, cluster };
+      },
+    };
+    const received: string[] = [];
+    for await (const batch of follow(watches, { target: { type: "prefix", name: "" }, previous: false }, undefined)) {
+      received.push(...batch.events.map((event) => (event.type === "put" ? event.key + event.value : event.type)));
+      if (batch.cluster !== undefined) break;
+    }
+    expect(received).toEqual(["aA", "bB", "compacted", "aB", "bB", "progress"]);
   });
 });

@@ -1,4 +1,4 @@
-import type { LogId, WatchBatch, WatchChanges, WatchEvent, WatchQuery, WatchState } from "@dister/types";
+import type { ClusterId, LogId, WatchBatch, WatchChanges, WatchEvent, WatchQuery, WatchState } from "@dister/types";
 import { compareText } from "./compare-text.ts";
 
 /** Source of watches. Both methods can be continued at any node. */
@@ -12,6 +12,12 @@ export interface Watches {
   state(query: WatchQuery, after?: string): Promise<WatchState>;
 }
 
+/** Where a watch continues. */
+interface Cursor {
+  readonly logid: LogId;
+  readonly cluster: ClusterId | undefined;
+}
+
 /** Interval of `progress` events without other events, in milliseconds: proxies close connections after a minute. */
 const PROGRESS_MS = 10_000;
 
@@ -20,36 +26,41 @@ const BEHIND_MS = 100;
 
 /**
  * Follows a target: first its current state unless `from` is given, then every change once and in order. Ends only by an error,
- * or with its consumer, which can take any time: a slow one gets the current state instead of missed changes.
+ * or with its consumer, which can take any time: a slow one gets the current state instead of missed changes, and so does one
+ * whose cluster was replaced.
  */
 export async function* follow(
   watches: Watches,
   query: WatchQuery,
   from: LogId | undefined,
 ): AsyncGenerator<WatchBatch, never> {
-  let cursor = from;
+  let cursor: Cursor | undefined = from === undefined ? undefined : { logid: from, cluster: query.cluster };
   for (;;) {
     cursor ??= yield* currentState(watches, query);
-    const changes = await watches.changes(query, cursor, PROGRESS_MS);
+    const changes: WatchChanges = await watches.changes(
+      { ...query, cluster: cursor.cluster },
+      cursor.logid,
+      PROGRESS_MS,
+    );
     if (changes.compacted) {
       yield { events: [{ type: "compacted", logid: changes.logid }] };
       cursor = undefined;
       continue;
     }
-    const { events, logid } = changes;
-    yield { events: events.length > 0 ? events : [{ type: "progress", logid }], logid };
-    cursor = logid;
+    const { events, logid, cluster } = changes;
+    yield { events: events.length > 0 ? events : [{ type: "progress", logid }], logid, cluster };
+    cursor = { logid, cluster };
   }
 }
 
 /** Returns the state, and the log id from which changes continue it. */
-async function* currentState(watches: Watches, query: WatchQuery): AsyncGenerator<WatchBatch, LogId> {
-  const parts: Pick<WatchState, "logid" | "next">[] = [];
+async function* currentState(watches: Watches, query: WatchQuery): AsyncGenerator<WatchBatch, Cursor> {
+  const parts: Pick<WatchState, "logid" | "next" | "cluster">[] = [];
   let after: string | undefined;
   do {
-    const { events, logid, next } = await watches.state(query, after);
+    const { events, logid, next, cluster } = await watches.state(query, after);
     if (events.length > 0) yield { events };
-    parts.push({ logid, next });
+    parts.push({ logid, next, cluster });
     after = next ?? undefined;
   } while (after !== undefined);
 
@@ -57,9 +68,11 @@ async function* currentState(watches: Watches, query: WatchQuery): AsyncGenerato
   // comes from another node.
   const endLogId = Math.max(...parts.map(({ logid }) => logid));
   let cursor = Math.min(...parts.map(({ logid }) => logid));
+  // If the cluster was replaced between two parts, the new one answers `compacted` for the first.
+  const { cluster } = parts[0]!;
   let waitMs = 0;
   while (cursor < endLogId) {
-    const changes = await watches.changes(query, cursor, waitMs);
+    const changes = await watches.changes({ ...query, cluster }, cursor, waitMs);
     if (changes.compacted) {
       yield { events: [{ type: "compacted", logid: changes.logid }] };
       return yield* currentState(watches, query);
@@ -74,6 +87,6 @@ async function* currentState(watches: Watches, query: WatchQuery): AsyncGenerato
     waitMs = changes.logid === cursor ? BEHIND_MS : 0;
     cursor = changes.logid;
   }
-  yield { events: [{ type: "progress", logid: cursor }], logid: cursor };
-  return cursor;
+  yield { events: [{ type: "progress", logid: cursor }], logid: cursor, cluster };
+  return { logid: cursor, cluster };
 }

@@ -43,9 +43,15 @@ interface Sample<Name extends OperationName> {
   readonly waiting?: Pick<Sample<Name>, "query" | "body">;
 }
 
+/** A log id that this cluster has not reached. */
 const FUTURE = 2 ** 50;
+/** Stands for the log id of the state when the call is sent. */
+const CURRENT = -1;
 /** A read with these parameters, which can also wait for a change. */
-const poll = <const Query extends object>(query: Query) => ({ query, waiting: { query: { ...query, index: FUTURE } } });
+const poll = <const Query extends object>(query: Query) => ({
+  query,
+  waiting: { query: { ...query, index: CURRENT } },
+});
 const other = { ...web, name: "other" };
 
 const SAMPLES: { readonly [Name in OperationName]: Sample<Name> } = {
@@ -65,10 +71,10 @@ const SAMPLES: { readonly [Name in OperationName]: Sample<Name> } = {
   "txn.run": { body: { then: [{ op: "get", key: "app/color" }] } },
   "watch.changes": {
     query: { k: "app/color", from: 0, wait: 0 },
-    waiting: { query: { k: "quiet", from: FUTURE, wait: 60_000 } },
+    waiting: { query: { k: "quiet", from: CURRENT, wait: 60_000 } },
   },
   "watch.state": { query: { k: "app/color", wait: 0 } },
-  "watch.follow": { query: { k: "app/color" }, waiting: { query: { k: "quiet", from: FUTURE } } },
+  "watch.follow": { query: { k: "app/color" }, waiting: { query: { k: "quiet", from: CURRENT } } },
   "lease.get": { query: { id: lease } },
   "lease.list": {},
   "lease.create": { body: { ttl: 3_600_000 } },
@@ -171,6 +177,11 @@ async function observe(entrance: Entrance, sent: Sent) {
   return { received, statuses, audit };
 }
 
+/** Replaces {@link CURRENT} in a query. */
+function atPosition(query: Sent["query"] = {}, logId = cluster.leader!.state.appliedLogId()): Sent["query"] {
+  return Object.fromEntries(Object.entries(query).map(([name, value]) => [name, value === CURRENT ? logId : value]));
+}
+
 /** Without the numbers and ids that differ between two equal calls. */
 const comparable = (value: unknown): string =>
   JSON.stringify(value).replaceAll(/dister_[\w-]{60}|[\dA-F]{16}|\d+/g, "0");
@@ -217,11 +228,32 @@ describe.each(Object.keys(ROUTES) as OperationName[])("%s", (operation) => {
       }
     });
 
+  const waitingQuery: Sent["query"] = waiting?.query;
+  if (Object.values(waitingQuery ?? {}).includes(CURRENT))
+    it("does not wait at a position of another cluster, at any entrance", async () => {
+      const isWatch = operation.startsWith("watch.");
+      const future = atPosition(waitingQuery, FUTURE);
+      const queries = isWatch ? [future, { ...atPosition(waitingQuery), cluster: "0123456789ABCDEF" }] : [future];
+      for (const entrance of ENTRANCES) {
+        for (const query of queries) {
+          const { received } = await observe(entrance, sent(root.secret, { query }));
+          expect(received.status, entrance.name).toBe(200);
+          if (isWatch) expect(JSON.stringify(received.data), entrance.name).toMatch(/"compacted":true|:"compacted"/);
+        }
+        if (isWatch) continue;
+        const ahead = sent(root.secret, { query: { ...atPosition(input.query), minIndex: FUTURE } });
+        expect((await observe(entrance, ahead)).received.code, entrance.name).toBe("DISTER_ERR_INVALID");
+      }
+    });
+
   if (waitMs !== undefined || stream === "events")
     it("leaves nothing when its caller disconnects during the wait", async () => {
       const leases = [...cluster.leader!.state.leases()].length;
       for (const entrance of ENTRANCES) {
-        const call = await entrance.start(entrance.at.url, sent(root.secret, waiting));
+        const call = await entrance.start(
+          entrance.at.url,
+          sent(root.secret, { ...waiting, query: atPosition(waiting?.query) }),
+        );
         const held = entrance.at === client ? 2 : 1;
         await until(async () => (await openRequests()) === held, `the wait over ${entrance.name}`);
         call.leave();
@@ -237,7 +269,7 @@ describe.each(Object.keys(ROUTES) as OperationName[])("%s", (operation) => {
 it("the waits of a client node end when it is cut off", async () => {
   const call = await TRANSPORTS.HTTP(client.url, {
     operation: "kv.get",
-    query: { k: "a", index: FUTURE, wait: 600_000 },
+    query: { k: "a", index: cluster.leader!.state.appliedLogId(), wait: 600_000 },
     secret: root.secret,
   });
   await until(async () => (await openRequests()) === 2);

@@ -53,7 +53,7 @@ async function overHttp(url: string, sent: Sent): Promise<Started> {
   const body = sent.operation === "key.put" ? String(sent.body) : (JSON.stringify(sent.body) ?? null);
   const receive = async (response: Response): Promise<Received> => {
     const { status } = response;
-    const hasLogId = response.headers.has("x-dister-logid");
+    const hasLogId = response.headers.has("x-dister-logid") && response.headers.has("x-dister-cluster");
     if (status === 200 && stream !== undefined) {
       const first = Buffer.from((await response.body!.getReader().read()).value);
       const events = [...first.toString().matchAll(/^data: (.*)$/gm)].map(([, event]) => JSON.parse(event!));
@@ -82,9 +82,9 @@ async function overSocket(url: string, sent: Sent, isByName: boolean): Promise<S
   await once(socket, "open");
   socket.send(JSON.stringify(isByName ? { id: 1, op, query, body } : { id: 1, ...httpForm(sent), body }));
   const received = once(socket, "message").then(([frame]): Received => {
-    const { status, code, data, logid, events } = JSON.parse(String(frame).split("\n")[0]!);
+    const { status, code, data, logid, cluster, events } = JSON.parse(String(frame).split("\n")[0]!);
     if (events !== undefined) return { status: 200, data: { events: events.slice(0, 1) } };
-    return { status, code, data, hasLogId: logid !== undefined };
+    return { status, code, data, hasLogId: logid !== undefined && cluster !== undefined };
   });
   return { received, leave: () => socket.close() };
 }

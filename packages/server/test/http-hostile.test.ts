@@ -426,17 +426,15 @@ it("a path with invalid escapes is invalid, not unknown", async () => {
   expectError(await send("GET", "/kv/%ff", ""), 400, "DISTER_ERR_INVALID", /^invalid path: /);
 });
 
-it.each(["/kv?k=a&index=9000000000&wait=600000", "/watch?k=a"])(
-  "%s ends with a caller that sent a body",
-  async (path) => {
-    // The request for the metrics counts itself.
-    const open = async () =>
-      Number(/^dister_requests_open (\d+)/m.exec(await (await fetch(`${node.url}/metrics`)).text())![1]) - 1;
-    const { socket } = new RawConnection(node.url);
-    socket.write([`GET ${path} HTTP/1.1`, ...HEAD, "Content-Length: 300000", "", "x".repeat(300_000)].join("\r\n"));
-    await until(async () => (await open()) === 1);
-    socket.end();
-    await until(async () => (await open()) === 0);
-    socket.destroy();
-  },
-);
+it.each(["/kv?k=a&index=CURRENT&wait=600000", "/watch?k=a"])("%s ends with a caller that sent a body", async (path) => {
+  // The request for the metrics counts itself.
+  const open = async () =>
+    Number(/^dister_requests_open (\d+)/m.exec(await (await fetch(`${node.url}/metrics`)).text())![1]) - 1;
+  const { socket } = new RawConnection(node.url);
+  const target = path.replace("CURRENT", String(node.state.appliedLogId()));
+  socket.write([`GET ${target} HTTP/1.1`, ...HEAD, "Content-Length: 300000", "", "x".repeat(300_000)].join("\r\n"));
+  await until(async () => (await open()) === 1);
+  socket.end();
+  await until(async () => (await open()) === 0);
+  socket.destroy();
+});

@@ -203,7 +203,8 @@ describe("a WebSocket with the subprotocol", () => {
   it("ends a wait at CANCEL, without a reply", async () => {
     const { frames, send } = await open();
     const counted = vi.spyOn(nodes[1]!.node.metrics, "request");
-    send({ id: 1, op: "kv.get", query: { k: "quiet", index: 2 ** 50, wait: 600_000 } }, { id: 1, method: "CANCEL" });
+    const index = nodes[1]!.state.appliedLogId();
+    send({ id: 1, op: "kv.get", query: { k: "quiet", index, wait: 600_000 } }, { id: 1, method: "CANCEL" });
     await until(() => counted.mock.calls.some(([route, status]) => route === "GET /kv" && status === 499));
     send({ id: 2, op: "node.live" });
     await until(() => frames.length > 0);

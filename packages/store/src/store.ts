@@ -16,6 +16,7 @@ import {
   type StateMachine,
 } from "@dister/types";
 import { applyEntries } from "./apply.ts";
+import { renumber } from "./backup/renumber.ts";
 import { StoreReader } from "./reader.ts";
 import { snapshotError } from "./snapshot/chunks.ts";
 import type { RestoredState } from "./snapshot/filler.ts";
@@ -164,6 +165,18 @@ export class Store extends StoreReader implements StateMachine<CommandOutcome> {
       }
       throw this.#stop(error);
     }
+  }
+
+  /**
+   * Moves the state to the index at which a new cluster starts, see `startIndex`; durable after the next checkpoint. Modify
+   * indexes and fencing tokens become those of this index, the history starts there, and leases can no longer be renewed.
+   * Only for a store that no node uses.
+   */
+  renumber(index: number): void {
+    this.#assertRunning();
+    invariant(index > this.state.applied.index, "a new cluster starts after its data", index);
+    renumber(this.state, index);
+    this.feed.reset(this.state.appliedLogId);
   }
 
   /**

@@ -6,7 +6,9 @@ const WINDOW_MS = 300_000;
 export type Figure = "entriesPerSecond" | "lag" | "keys" | "diskBytes" | "inUse" | "critical";
 
 /** The figures at one moment; undefined if the node or the token does not provide one. */
-export type Sample = Readonly<Record<Figure | "index", number | undefined> & { wallMs: number }>;
+export type Sample = Readonly<
+  Record<Figure | "index", number | undefined> & { wallMs: number; cluster: string | null | undefined }
+>;
 
 /** Adds a sample, and drops those that are older than five minutes. */
 export function withSample(
@@ -20,9 +22,10 @@ export function withSample(
   const instances = services?.flatMap(({ node }) => node);
   const sample = {
     wallMs,
+    cluster: status?.cluster,
     index,
     entriesPerSecond:
-      index && last?.index
+      index && last?.index && last.cluster === status?.cluster
         ? (Math.max(0, index - last.index) * 1_000) / Math.max(1_000, wallMs - last.wallMs)
         : undefined,
     lag: status && Math.max(0, ...status.members.map(({ lag }) => lag ?? 0)),

@@ -1,5 +1,5 @@
 import { inspectBackup } from "@dister/store";
-import { DisterError, isDisterError, NO_LOGGER } from "@dister/types";
+import { DisterError, isDisterError, type LogId, NO_LOGGER } from "@dister/types";
 import type { Config } from "@dister/types/schemas";
 import type { CommandLine, OfflineCommand } from "../command-line.ts";
 import { loadConfig } from "../config.ts";
@@ -41,7 +41,13 @@ const RUN: Readonly<Record<OfflineCommand, Run>> = {
     const from = backupOf(line);
     const config = configOf(line);
     const [otherGroup, withoutPasswords] = [line.options.has("othergroup"), line.options.has("withoutpasswords")];
-    const restored = await restore(offlineParts(), { from, config, otherGroup, withoutPasswords });
+    const restored = await restore(offlineParts(), {
+      from,
+      config,
+      otherGroup,
+      withoutPasswords,
+      above: aboveOf(line),
+    });
     const { head, ...cluster } = restored;
     terminal.reply(
       { ...cluster, logid: head.logid, keys: head.keys, services: head.services },
@@ -53,6 +59,7 @@ const RUN: Readonly<Record<OfflineCommand, Run>> = {
     const done = await recover(offlineParts(), {
       config,
       acceptDamage: line.options.has("acceptdamage"),
+      above: aboveOf(line),
       async confirm(found) {
         terminal.print(recoverLines(found));
         const { group, clusterId } = found.identity;
@@ -85,6 +92,13 @@ function backupOf({ options }: CommandLine): string {
   const from = options.get("from");
   if (from !== undefined && from !== "") return from;
   throw new DisterError("DISTER_ERR_CONFIG", { key: "--from", got: "nothing", allowed: "a backup file" });
+}
+
+function aboveOf({ options }: CommandLine): LogId | undefined {
+  const above = options.get("above");
+  if (above === undefined) return undefined;
+  if (/^\d{1,16}$/.test(above)) return Number(above);
+  throw new DisterError("DISTER_ERR_CONFIG", { key: "--above", got: JSON.stringify(above), allowed: "a log id" });
 }
 
 /** Loads the configuration like a node, so that the command uses the same data folder. */

@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import type { DiskLog } from "@dister/log";
 import { type Identity, IdentityFile } from "@dister/server";
-import { decodeCommand } from "@dister/store";
+import { decodeCommand, startIndex } from "@dister/store";
 import {
   DisterError,
   decodeMembership,
@@ -10,7 +10,10 @@ import {
   hexIdOf,
   isDisterError,
   LIMITS,
+  type LogId,
   type LogPosition,
+  logIdIndex,
+  logIdOf,
   type Membership,
   ROLE,
   readEntry,
@@ -36,6 +39,8 @@ export interface RecoverOptions {
   readonly config: Config;
   /** Continue although damage of the log may have lost acknowledged entries. */
   readonly acceptDamage: boolean;
+  /** A log id that the new cluster must start above. */
+  readonly above?: LogId | undefined;
   /** Shows the plan and asks for confirmation; rejects to cancel without changes. */
   readonly confirm: (found: RecoverFound) => Promise<void>;
 }
@@ -47,6 +52,8 @@ export interface RecoverFound {
   readonly logId: number;
   readonly keys: number;
   readonly services: number;
+  /** The log id at which the new cluster starts. */
+  readonly start: LogId;
 }
 
 export interface Recovered {
@@ -59,9 +66,9 @@ export interface Recovered {
 }
 
 /**
- * Turns a survivor of a lost majority into a new cluster. A new folder gets the state, the log after it, a membership with
- * only this node in a new term, and a new cluster id. When it is complete and durable, the old folder is renamed and the new
- * one replaces it. After a crash, either the old node is unchanged, or its start fails with a message on how to continue.
+ * Turns a survivor of a lost majority into a new cluster. A new folder gets the state with the log after it applied, higher
+ * log ids, a membership with only this node in a new term, and a new cluster id. When it is complete and durable, the old folder is
+ * renamed and the new one replaces it. After a crash, either the old node is unchanged, or its start fails with a message on how to continue.
  * @throws DisterError `DISTER_ERR_LOCKED` while the node runs, `DISTER_ERR_IDENTITY` if there is nothing to recover; errors
  *   of the log and the database.
  */
@@ -124,11 +131,11 @@ async function prepare(parts: OfflineParts, place: DataFolders, preparation: Pre
   const { nodeId, clusterId, group } = identity;
   const log = await openOldLog(parts, place, { nodeId, clusterId, group }, identity);
   try {
-    const { found, applied } = await readSurvivor(parts, place, log, preparation);
+    const found = await readSurvivor(parts, place, log, preparation);
     await preparation.confirm(found);
     const unlock = prepareFolder(parts, place.recoveringDraft);
     try {
-      await build(parts, place, { ...preparation, log, applied, plan: found.plan });
+      await build(parts, place, { ...preparation, log, ...found });
     } finally {
       unlock();
     }
@@ -155,8 +162,8 @@ async function readSurvivor(
   parts: OfflineParts,
   { folder }: DataFolders,
   log: DiskLog,
-  { identity, acceptDamage }: Preparation,
-): Promise<{ found: RecoverFound; applied: LogPosition }> {
+  { identity, acceptDamage, above }: Preparation,
+): Promise<RecoverFound> {
   const store = await parts.openStore(join(folder, "state.db"));
   try {
     const applied = store.applied();
@@ -187,7 +194,9 @@ async function readSurvivor(
       throw unusable(`${damage}. Recover another survivor, or use --accept-damage if there is none`);
     }
     const counts = { keys: store.kvCount(), services: store.services().length, logId: store.appliedLogId() };
-    return { found: { identity, plan, ...counts }, applied };
+    const nowMs = parts.wallMs();
+    const index = Math.max(plan.last.index, plan.lostUpTo, log.lastIndex());
+    return { identity, plan, ...counts, start: logIdOf(startIndex({ index, dataMs: nowMs, nowMs, above }), 0) };
   } finally {
     await store.close();
   }
@@ -227,29 +236,41 @@ function* entriesOf(log: DiskLog, from: number, to: number) {
 async function build(
   parts: OfflineParts,
   place: DataFolders,
-  work: Preparation & { readonly log: DiskLog; readonly applied: LogPosition; readonly plan: RecoveryPlan },
+  work: Preparation & RecoverFound & { readonly log: DiskLog },
 ): Promise<void> {
   const { fileSystem, rng } = parts;
-  const { identity, cluster: clusterId, config, plan, applied } = work;
+  const { identity, cluster: clusterId, config, plan } = work;
   const { nodeId, group } = identity;
   const folder = place.recoveringDraft;
   await copyFile(fileSystem, { from: join(place.folder, "state.db"), to: join(folder, "state.db") });
+  const after = await completeState(parts, join(folder, "state.db"), work);
   const membership = onlyVoter(nodeId, config, { membership: plan.membership, host: plan.self.address.host });
   const newIdentity = { nodeId, group, clusterId, accepted: { clusterId, membership }, logMade: true };
   IdentityFile.make({ fileSystem, folder, identity: newIdentity });
   const log = await parts.openLog(join(folder, "log"), { group, nodeId, clusterId });
   try {
-    if (applied.index > 0) await log.reset(applied);
-    for (let index = applied.index + 1; index <= plan.last.index; ) {
-      const entries = work.log.read(index, plan.last.index, LIMITS.appendBytesMax).slice(0, LIMITS.appendEntriesMax);
-      await log.append({ entries });
-      index += entries.length;
-    }
-    await forceConfiguration(log, { term: plan.term, after: plan.last, membership, commands: [] }, rng);
+    await log.reset(after);
+    await forceConfiguration(log, { term: plan.term, after, membership, commands: [] }, rng);
   } finally {
     await log.close();
   }
   fileSystem.syncDirectory(folder);
+}
+
+/** Applies the retained entries to the copy of the state, and returns its position in the new cluster. */
+async function completeState(
+  parts: OfflineParts,
+  path: string,
+  { log, plan, start }: RecoverFound & { readonly log: DiskLog },
+): Promise<LogPosition> {
+  const store = await parts.openStore(path);
+  try {
+    for (const entry of entriesOf(log, store.applied().index + 1, plan.last.index)) await store.apply([entry]);
+    store.renumber(logIdIndex(start));
+    return store.applied();
+  } finally {
+    await store.close();
+  }
 }
 
 /** Copies a file durably, except for its name, which requires a sync of the folder. */

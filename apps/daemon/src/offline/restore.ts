@@ -1,9 +1,12 @@
 import { dirname, join, resolve } from "node:path";
 import { IdentityFile } from "@dister/server";
-import { encodeCommand, inspectBackup, restoreBackup, type VerifiedBackup } from "@dister/store";
+import { encodeCommand, inspectBackup, restoreBackup, startIndex } from "@dister/store";
 import {
   DisterError,
   hexIdOf,
+  type LogId,
+  logIdIndex,
+  logIdOf,
   type Membership,
   NO_MEMBERSHIP,
   ROLE,
@@ -27,6 +30,8 @@ export interface RestoreOptions {
   readonly otherGroup: boolean;
   /** Omit encrypted passwords of checks. */
   readonly withoutPasswords?: boolean;
+  /** A log id that the new cluster must start above. */
+  readonly above?: LogId | undefined;
 }
 
 export interface Restored {
@@ -39,13 +44,15 @@ export interface Restored {
   readonly node: string;
   readonly group: string;
   readonly folder: string;
+  /** The log id at which the new cluster starts. */
+  readonly start: LogId;
 }
 
 /**
  * Creates a data folder from a backup: the only node of a new cluster, with the state of the backup. The folder is built
  * under a temporary name and renamed when it is complete and durable.
  * @throws DisterError `DISTER_ERR_SNAPSHOT` for a damaged backup, `DISTER_ERR_IDENTITY` for a folder with data or a backup of
- *   another group, `DISTER_ERR_CONFIG` for a `Secret` that does not decrypt its passwords, `DISTER_ERR_LOCKED` during another
+ *   another group, `DISTER_ERR_CONFIG` for a `Secret` that does not decrypt its passwords or as {@link startIndex}, `DISTER_ERR_LOCKED` during another
  *   restore, and errors of the disk. In these cases there is no data folder.
  */
 export async function restore(parts: OfflineParts, options: RestoreOptions): Promise<Restored> {
@@ -64,13 +71,15 @@ export async function restore(parts: OfflineParts, options: RestoreOptions): Pro
   const { head } = await inspectBackup(parts.readFile(from));
   assertGroup(head, options);
   assertSecret(head, options);
+  const old = { index: head.index, dataMs: head.timeMs, nowMs: parts.wallMs(), above: options.above };
+  const start = logIdOf(startIndex(old), 0);
   fileSystem.makeDirectory(place.savePath);
   fileSystem.syncDirectory(dirname(resolve(place.savePath)));
   const unlock = prepareFolder(parts, place.restoring);
   try {
     const [cluster, node] = [hexIdOf(parts.rng.bytes(8)), hexIdOf(parts.rng.bytes(8))];
     const passwords = passwordsOf(head, options);
-    const restored = { head, cluster, node, group: config.Group, folder: place.folder, passwords };
+    const restored = { head, cluster, node, group: config.Group, folder: place.folder, passwords, start };
     await build(parts, place.restoring, restored, options);
     fileSystem.syncDirectory(place.restoring);
     moveFolder(fileSystem, place, { from: place.restoring, to: place.folder });
@@ -113,14 +122,14 @@ async function build(parts: OfflineParts, folder: string, restored: Restored, op
   const { config } = options;
   const { fileSystem, rng } = parts;
   const { node: nodeId, cluster: clusterId, group } = restored;
-  const { services, inState, verified } = await fillState(parts, join(folder, "state.db"), options);
+  const [index, term] = [logIdIndex(restored.start), restored.head.term];
+  const { services, inState } = await fillState(parts, { path: join(folder, "state.db"), index }, options);
   const membership = onlyVoter(nodeId, config, { membership: inState });
   const identity = { nodeId, group, clusterId, accepted: { clusterId, membership }, logMade: true };
   IdentityFile.make({ fileSystem, folder, identity });
   const log = await parts.openLog(join(folder, "log"), { group, nodeId, clusterId });
   try {
-    const { index, term } = verified.head;
-    if (index > 0) await log.reset({ index, term });
+    await log.reset({ index, term });
     const commands = uncheckedCommands(services, `restore.${clusterId}`);
     await forceConfiguration(log, { term: term + 1, after: { index, term }, membership, commands }, rng);
   } finally {
@@ -130,14 +139,15 @@ async function build(parts: OfflineParts, folder: string, restored: Restored, op
 
 async function fillState(
   parts: OfflineParts,
-  path: string,
+  { path, index }: { path: string; index: number },
   { from, config, withoutPasswords = false }: RestoreOptions,
-): Promise<{ services: readonly Service[]; inState: Membership; verified: VerifiedBackup }> {
+): Promise<{ services: readonly Service[]; inState: Membership }> {
   const store = await parts.openStore(path);
   try {
     const secrets = withoutPasswords ? [] : secretList(config.Secret);
-    const verified = await restoreBackup(parts.readFile(from), store, secrets);
-    return { services: store.services(), inState: store.membership() ?? NO_MEMBERSHIP, verified };
+    await restoreBackup(parts.readFile(from), store, secrets);
+    store.renumber(index);
+    return { services: store.services(), inState: store.membership() ?? NO_MEMBERSHIP };
   } finally {
     await store.close();
   }

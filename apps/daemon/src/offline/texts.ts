@@ -25,10 +25,11 @@ export function backupLines(file: string, { head, bytes, sha256 }: VerifiedBacku
   ]);
 }
 
-export function restoredLines({ head, cluster, node, group, folder, passwords }: Restored): string[] {
+export function restoredLines({ head, cluster, node, group, folder, passwords, start }: Restored): string[] {
   return [
     `restored ${countText(head.keys, "key")} and ${countText(head.services, "service")} (log id ${head.logid}) to ${folder}`,
     `This is the new cluster ${cluster} of the group ${group}, with node ${node} as its only member.`,
+    `Its log ids start at ${start}. If the old cluster has given a higher one, restore again with --above LOGID.`,
     ...(passwords === "omitted"
       ? ["The passwords and headers of checks are omitted: register the services that need them again."]
       : []),
@@ -36,7 +37,7 @@ export function restoredLines({ head, cluster, node, group, folder, passwords }:
   ];
 }
 
-export function recoverLines({ identity, plan, logId, keys, services }: RecoverFound): string[] {
+export function recoverLines({ identity, plan, logId, keys, services, start }: RecoverFound): string[] {
   const { last, tailCount, unsureCount, removedMembers, lostUpTo, droppedEntry } = plan;
   const tail = `${countText(tailCount, "log entry", "log entries")} after the state, ${unsureCount} possibly uncommitted`;
   return [
@@ -49,6 +50,7 @@ export function recoverLines({ identity, plan, logId, keys, services }: RecoverF
       ],
       ["retained", tail],
       ["last entry", `index ${last.index}, term ${last.term}`],
+      ["new log ids", `from ${start}; if the old cluster has given a higher one, use --above LOGID`],
       ["removed", removedMembers.length === 0 ? "no members" : removedMembers.map(memberText).join(", ")],
     ]),
     "",

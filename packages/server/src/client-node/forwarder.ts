@@ -85,12 +85,15 @@ export class Forwarder {
     const waitMs = wait?.ms ?? 0;
     const waitEndMs = clock.nowMs() + waitMs;
     const requestId = request.requestId ?? attemptId ?? String(this.#lastId);
-    const fixed = { ...head, attemptId, minLogId: effect === "read" ? minLogId() : 0 };
     const attempt = (deadlineMs: number): Promise<Reply> => {
       const id = ++this.#lastId;
       // At least 1, so that a repeated command is the same one: a claim that does not wait is another.
       const waitMsMax = wait && Math.max(1, Math.ceil(waitEndMs - clock.nowMs()));
-      const bytes = encodeForwarded({ ...fixed, id, waitMsMax }, body);
+      // For each attempt, because the cluster can be replaced in between.
+      const bytes = encodeForwarded(
+        { ...head, attemptId, minLogId: effect === "read" ? minLogId() : 0, id, waitMsMax },
+        body,
+      );
       const [server] =
         effect === "read" ? servers.ranked(JSON.stringify(request.query)) : servers.ranked(requestId, leader());
       const timeoutMs = isOnce

@@ -1,6 +1,7 @@
 import {
   type Caller,
   type Clock,
+  type ClusterId,
   DisterError,
   isDisterError,
   type Logger,
@@ -17,6 +18,8 @@ import { type AccessControl, RequestAuth } from "./request-auth.ts";
 
 interface SharedParts {
   readonly control: AccessControl;
+  /** The cluster whose log ids this node returns. */
+  readonly cluster: () => ClusterId;
   readonly metrics: Pick<Metrics, "request">;
   readonly scheduler: Scheduler;
   readonly clock: Pick<Clock, "nowMs">;
@@ -65,7 +68,8 @@ export class Dispatcher {
         return;
       }
       if (call.auth.isReading) call.auth.confirm();
-      reply = { status: 200, logId: call.logId, body: { result: 1, message: "ok", data, ...call.metadata } };
+      const body = { result: 1, message: "ok", data, ...call.metadata } as const;
+      reply = { status: 200, logId: call.logId, cluster: this.#parts.cluster(), body };
     } catch (error) {
       reply = this.#failure(call, error);
     }
@@ -157,7 +161,7 @@ export class Dispatcher {
           this.#count(request, 200, startMs);
           isStarted = true;
         }
-        await request.push?.(value, call.logId);
+        await request.push?.(value, { logId: call.logId, cluster: this.#parts.cluster() });
       }
     } catch (error) {
       if (!isStarted) throw error;
@@ -192,7 +196,9 @@ export class Dispatcher {
       const denial = this.#known(revoked, request.route);
       return { status: denial.status, logId: undefined, body: errorBody(denial) };
     }
-    return { status: known.status, logId, body: errorBody(known, errorData) };
+    // Without a log id, the caller can be unknown.
+    const source = logId === undefined ? {} : { cluster: this.#parts.cluster() };
+    return { status: known.status, logId, ...source, body: errorBody(known, errorData) };
   }
 
   /** Other errors become internal errors, without their message. */

@@ -1,12 +1,18 @@
-import type { ApiReply, Caller, DisterError, LogId, OperationName, Route } from "@dister/types";
+import type { ApiReply, Caller, ClusterId, DisterError, LogId, OperationName, Route } from "@dister/types";
 import type { BodyLimits } from "@dister/types/api";
 
-/** A reply, in the form that every transport sends. */
-export interface Reply<Data = unknown> {
-  /** HTTP status. */
-  readonly status: number;
+/** What a reply was read from, or written to. */
+export interface ReplySource {
   /** Log id of the state that was read, or of the write. */
   readonly logId: LogId | undefined;
+  /** The cluster of `logId`. */
+  readonly cluster?: ClusterId;
+}
+
+/** A reply, in the form that every transport sends. */
+export interface Reply<Data = unknown> extends ReplySource {
+  /** HTTP status. */
+  readonly status: number;
   /** Its data can have parts that are generated while they are encoded, see {@link jsonChunks}. */
   readonly body: ApiReply<Data>;
 }
@@ -46,7 +52,7 @@ export interface ApiRequest {
   /** Keeps the connection open while the request waits for this long. */
   hold?(waitMs: number): void;
   /** Sends a value of a stream, and resolves when the caller can take more. */
-  push?(value: unknown, logId: LogId | undefined): Promise<void>;
+  push?(value: unknown, source: ReplySource): Promise<void>;
   /**
    * Sends the reply, or ends a stream with it.
    * @throws DisterError `DISTER_ERR_BUSY`, `DISTER_ERR_TOO_LARGE` if nothing was sent.

@@ -1,4 +1,4 @@
-import { type Consistency, type LogId, logIdIndex, type ReplyMetadata, type StateReader } from "@dister/types";
+import { type Consistency, DisterError, type LogId, type ReplyMetadata, type StateReader } from "@dister/types";
 import type { MemberState } from "../cluster/member-state.ts";
 import type { Gateway } from "./gateway.ts";
 
@@ -35,9 +35,22 @@ export class Reads {
     return consistency === "linearizable" ? gateway.readBarrier() : undefined;
   }
 
-  /** Resolves when the state includes a log id. @throws DisterError `DISTER_ERR_TIMEOUT`. */
-  applied(logId: LogId): Promise<void> {
-    return this.#parts.member.services.gateway.applied(logIdIndex(logId), Number.POSITIVE_INFINITY);
+  /**
+   * Catches up to a log id that a caller has sent.
+   * @returns false if the cluster has not reached it, so that it must be from another one.
+   * @throws DisterError as {@link ready}.
+   */
+  async includes(logId: LogId): Promise<boolean> {
+    const { state } = this.#parts;
+    if (logId > state.appliedLogId()) await this.ready("linearizable");
+    return logId <= state.appliedLogId();
+  }
+
+  /** As {@link includes}, for `minIndex`. @throws DisterError `DISTER_ERR_INVALID` in place of false. */
+  async applied(logId: LogId): Promise<void> {
+    if (await this.includes(logId)) return;
+    const allowed = `a log id of this cluster, at most ${this.#parts.state.appliedLogId()}`;
+    throw new DisterError("DISTER_ERR_INVALID", { field: "minIndex", got: logId, allowed });
   }
 
   /** Adds the log id to a value that was read in this turn, and marks a local one as stale without a leader. */

@@ -133,6 +133,7 @@ export class ClientNode {
     const { audit, insecure } = options.api;
     this.#dispatcher = new Dispatcher({
       control: { authorizer: clientAuthorizer(options.isUnencrypted === true), clock, audit, insecure },
+      cluster: () => servers.cluster,
       ...{ metrics, scheduler, clock, logger },
       ...clientHandlers({ reads, forwarder, follower, operations, latencies, metrics, self, rng, clock }),
     });

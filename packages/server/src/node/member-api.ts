@@ -78,7 +78,7 @@ export function memberApi(components: NodeComponents, cluster: ClusterParts, opt
     },
   };
 
-  const watches = new MemberWatches({ state, reads, member, clock });
+  const watches = new MemberWatches({ state, reads, self, member, clock });
   const changes = new ChangeStream({ state, clock });
   const clients = new ClientCallServer({ state, member, changes });
   const propagation = new PropagationTracker({ self: self.id, member, peers, changes, clock });
@@ -96,7 +96,16 @@ export function memberApi(components: NodeComponents, cluster: ClusterParts, opt
     ...nodeHandlers({ health: () => memberHealth(member), metrics, self }),
   };
 
-  const dispatcher = new Dispatcher({ handlers, writes, control, metrics, scheduler, clock, logger });
+  const dispatcher = new Dispatcher({
+    handlers,
+    writes,
+    control,
+    cluster: () => self.cluster,
+    metrics,
+    scheduler,
+    clock,
+    logger,
+  });
   const http = new HttpApi({ dispatcher, scheduler, clock, logger }, options.api);
   const forwarded = new ForwardedRequests({
     dispatcher,

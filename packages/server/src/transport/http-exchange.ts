@@ -10,7 +10,7 @@ import {
   type WatchBatch,
 } from "@dister/types";
 import { type BodyLimits, operationNamed } from "@dister/types/api";
-import type { ApiRequest, Reply } from "../dispatch/request.ts";
+import type { ApiRequest, Reply, ReplySource } from "../dispatch/request.ts";
 import { identifyCaller } from "./caller.ts";
 import { errorHeaders, JSON_REPLY_TYPE, REPLY_HEADERS } from "./http-errors.ts";
 import type { HttpListener } from "./http-listener.ts";
@@ -78,12 +78,12 @@ export class HttpExchange implements ApiRequest {
     this.#request.resume();
   }
 
-  async push(value: unknown, logId: LogId | undefined): Promise<void> {
+  async push(value: unknown, source: ReplySource): Promise<void> {
     const response = this.#response;
     const isBytes = value instanceof Uint8Array;
     if (!response.headersSent) {
-      const headers = isBytes ? { "content-type": BYTES_TYPE, "x-dister-logid": logId } : EVENT_HEADERS;
-      response.writeHead(200, { ...REPLY_HEADERS, ...headers });
+      const headers = isBytes ? { "content-type": BYTES_TYPE } : { ...EVENT_HEADERS };
+      response.writeHead(200, { ...REPLY_HEADERS, ...withSource(headers, source) });
       this.#request.resume();
     }
     if (response.write(isBytes ? value : eventText(value as WatchBatch)) || response.destroyed) return;
@@ -95,11 +95,10 @@ export class HttpExchange implements ApiRequest {
 
   send(reply: Reply): void {
     const { bare, stream } = operationNamed(this.operation);
-    const { status, logId, body } = reply;
+    const { status, body } = reply;
     if (this.#response.headersSent) return this.#endStream(body, stream === "bytes");
     if (status !== 200) return sendError(this.#listener, this.#response, reply);
-    const headers: OutgoingHttpHeaders = { "content-type": bare ?? JSON_REPLY_TYPE };
-    if (logId !== undefined) headers["x-dister-logid"] = logId;
+    const headers = withSource({ "content-type": bare ?? JSON_REPLY_TYPE }, reply);
     // These replies include new secrets.
     if (ROUTES[this.operation].effect === "once") headers["cache-control"] = "no-store";
     if (bare === undefined || typeof body.data !== "string") {
@@ -123,12 +122,19 @@ export class HttpExchange implements ApiRequest {
   }
 }
 
-export function sendError(listener: HttpListener, response: ServerResponse, { status, logId, body }: Reply): void {
-  const headers: OutgoingHttpHeaders = errorHeaders(status, body);
-  if (logId !== undefined) headers["x-dister-logid"] = logId;
+export function sendError(listener: HttpListener, response: ServerResponse, reply: Reply): void {
+  const { status, body } = reply;
+  const headers = withSource(errorHeaders(status, body), reply);
   if ((!response.req.complete && hasBody(response.req)) || body.code === "DISTER_ERR_STOPPED")
     headers["connection"] = "close";
   listener.send(response, status, headers, JSON.stringify(body));
+}
+
+/** Adds the headers that name the source of a reply, in place. */
+function withSource(headers: OutgoingHttpHeaders, { logId, cluster }: ReplySource): OutgoingHttpHeaders {
+  if (logId !== undefined) headers["x-dister-logid"] = logId;
+  if (cluster) headers["x-dister-cluster"] = cluster;
+  return headers;
 }
 
 function hasBody({ headers }: IncomingMessage): boolean {

@@ -205,10 +205,16 @@ class SocketCall implements ApiRequest {
     await this.#output.whenWritable();
   }
 
-  send({ status, logId: logid, body }: Reply): Promise<void> | undefined {
+  send({ status, logId: logid, cluster, body }: Reply): Promise<void> | undefined {
     return this.#controller?.signal.aborted
       ? undefined
-      : this.#output.send({ id: this.#message.id, status, logid, ...body });
+      : this.#output.send({
+          id: this.#message.id,
+          status,
+          logid,
+          cluster: logid === undefined ? undefined : cluster,
+          ...body,
+        });
   }
 }
 

@@ -1,4 +1,4 @@
-import { type LeaseId, LIMITS, type Lock, type LockClaim, type LockOperation } from "@dister/types";
+import { type LeaseId, LIMITS, type Lock, type LockClaim, type LockOperation, type LogId } from "@dister/types";
 import { Attachments } from "../core/attachments.ts";
 import { busy } from "../core/command.ts";
 import type { Rows } from "../core/row-map.ts";
@@ -93,6 +93,13 @@ export class Locks {
   /** Ends the delay of a lock if it is over. @returns as {@link release}. */
   endDelay(name: string, now: Timestamp): Lock | null {
     return this.#put(granted(this.get(name)!, now));
+  }
+
+  /** Gives every holder another fencing token. */
+  replaceTokens(token: LogId): void {
+    for (const lock of this.values()) {
+      this.#put({ ...lock, claims: lock.claims.map((claim) => (claim.token > 0 ? { ...claim, token } : claim)) });
+    }
   }
 
   #put(lock: Lock): Lock | null {

@@ -26,6 +26,8 @@ export interface Lease extends LeaseOptions {
   readonly id: LeaseId;
   /** Name of the token that created it; absent without one. */
   readonly owner?: string;
+  /** It is from the cluster before a restore or recovery: it cannot be renewed, and ends at once if it has no TTL. */
+  readonly isInherited?: true;
 }
 
 /** A lease that holds a lock or waits for it. */

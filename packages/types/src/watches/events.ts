@@ -1,4 +1,4 @@
-import type { LogId } from "../base/ids.ts";
+import type { ClusterId, LogId } from "../base/ids.ts";
 import type { Member } from "../cluster/membership.ts";
 import type { KvRecord } from "../keys/records.ts";
 import type { LockView } from "../leases/records.ts";
@@ -20,6 +20,8 @@ export interface WatchQuery {
   readonly previous: boolean;
   /** Whether services are sent as `instance` events. */
   readonly instances?: boolean;
+  /** The cluster that gave the log id to continue from; any other answers `compacted`. */
+  readonly cluster?: ClusterId | undefined;
 }
 
 /** An event of a watch. `logid` is that of the change. */
@@ -56,8 +58,13 @@ export type WatchEvent =
   | { readonly type: "compacted"; readonly logid: LogId };
 
 /** Parameters of `GET /watch`. */
-export function watchParameters({ target, previous, instances }: WatchQuery): Record<string, string> {
-  return { ...targetParameters(target), ...(previous && { previous: "1" }), ...(instances && { instances: "1" }) };
+export function watchParameters({ target, previous, instances, cluster }: WatchQuery): Record<string, string> {
+  return {
+    ...targetParameters(target),
+    ...(previous && { previous: "1" }),
+    ...(instances && { instances: "1" }),
+    ...(cluster && { cluster }),
+  };
 }
 
 function targetParameters(target: WatchTarget): Record<string, string> {
@@ -81,9 +88,10 @@ export type WatchChanges =
       readonly events: readonly WatchEvent[];
       /** Where to continue: all changes up to this log id are included. */
       readonly logid: LogId;
+      readonly cluster: ClusterId;
     }
-  /** The history does not reach back far enough. */
-  | { readonly compacted: true; readonly logid: LogId };
+  /** The history does not reach back far enough, or the log id is not one of this cluster. */
+  | { readonly compacted: true; readonly logid: LogId; readonly cluster: ClusterId };
 
 /** A part of the current state of a target. */
 export interface WatchState {
@@ -91,6 +99,7 @@ export interface WatchState {
   readonly logid: LogId;
   /** Key after which the next part starts; null for the last part. */
   readonly next: string | null;
+  readonly cluster: ClusterId;
 }
 
 /** Events that are sent together. */
@@ -98,4 +107,6 @@ export interface WatchBatch {
   readonly events: readonly WatchEvent[];
   /** Log id from which the watch can be resumed after these events; absent while the current state is sent. */
   readonly logid?: LogId;
+  /** The cluster of `logid`. */
+  readonly cluster?: ClusterId;
 }

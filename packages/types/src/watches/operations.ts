@@ -13,6 +13,7 @@ const name = z.string();
 const previous = KeyRecordSchema.nullable()
   .exactOptional()
   .describe("With `previous=1`: the record before the change.");
+const cluster = z.string().describe("Id of the cluster that the log id belongs to.");
 const service = ServiceViewSchema.nullable();
 const instance = InstanceViewSchema.nullable();
 const EventSchema: z.ZodType<WatchEvent> = z
@@ -44,8 +45,8 @@ export const WATCH_OPERATIONS = {
     summary: "Returns the next changes",
     when: ({ wait, from }) => wait !== undefined && from !== undefined,
     reply: z.union([
-      z.object({ compacted: z.literal(false), events, logid }),
-      z.object({ compacted: z.literal(true), logid }),
+      z.object({ compacted: z.literal(false), events, logid, cluster }),
+      z.object({ compacted: z.literal(true), logid, cluster }),
     ]),
     waitMs: ({ wait = 0 }) => wait,
   }),
@@ -53,12 +54,12 @@ export const WATCH_OPERATIONS = {
     ...watches,
     summary: "Returns a part of the current state as events",
     when: ({ wait }) => wait !== undefined,
-    reply: z.object({ events, logid, next }),
+    reply: z.object({ events, logid, next, cluster }),
   }),
   "watch.follow": operation({
     ...watches,
     summary: "Follows keys, services, a lock, or the members",
-    reply: z.object({ events, logid: logid.exactOptional() }),
+    reply: z.object({ events, logid: logid.exactOptional(), cluster: cluster.exactOptional() }),
     stream: "events",
   }),
 };

@@ -1,4 +1,5 @@
 import * as z from "zod";
+import { isHexId } from "../base/ids.ts";
 import { integerText, waitText } from "../schema/query.ts";
 import type { WatchTarget } from "./events.ts";
 
@@ -11,6 +12,11 @@ export const WatchQuerySchema = z
     lock: z.string().min(1).optional().describe("Follows a lock."),
     members: z.literal("1").optional().describe("1: follows the members of the cluster."),
     from: integerText(0).optional().describe("Only changes after this log id; default: first the current state."),
+    cluster: z
+      .string()
+      .refine(isHexId, "a cluster id")
+      .optional()
+      .describe("With `from`: the cluster that gave this log id. Any other cluster answers `compacted`."),
     previous: z
       .literal("1")
       .optional()

@@ -90,7 +90,7 @@ export class LeaseKeeper {
   /**
    * Renews leases from any member.
    * @returns the leases, each valid for its TTL from the call on, whichever node leads then.
-   * @throws DisterError `DISTER_ERR_LEASE_NOT_FOUND` if one has ended, then none is renewed; `DISTER_ERR_NO_LEADER`.
+   * @throws DisterError `DISTER_ERR_LEASE_NOT_FOUND` if one has ended or is inherited, then none is renewed; `DISTER_ERR_NO_LEADER`.
    */
   renew(ids: readonly LeaseId[]): Promise<readonly Lease[]> {
     const { peers, clock } = this.#parts;
@@ -106,7 +106,7 @@ export class LeaseKeeper {
     if (expiresMs === null) throw new DisterError("DISTER_ERR_NO_LEADER");
     const leases = ids.map((id) => {
       const lease = state.lease(id);
-      if (lease === undefined || expiresMs.get(id) === OVER)
+      if (lease === undefined || lease.isInherited || expiresMs.get(id) === OVER)
         throw new DisterError("DISTER_ERR_LEASE_NOT_FOUND", { id });
       return lease;
     });
@@ -134,6 +134,7 @@ export class LeaseKeeper {
     }
     if (lease.instances !== undefined) this.#dependent.set(id, lease);
     this.#expire(id, this.#parts.clock.nowMs() + (lease.ttlMs || Number.POSITIVE_INFINITY));
+    if (lease.isInherited && lease.ttlMs === 0) this.#expire(id, OVER);
     this.#endIfOrphaned(lease);
   }
 

@@ -15,14 +15,20 @@ async function open() {
   onTestFinished(() => state.close());
   const clock = new ManualClock();
   const member = { services: { raft: { leader: "a" } } } as MemberState;
-  const reads = { ready: () => undefined, applied: async () => undefined };
+  const reads = { ready: () => undefined, includes: async () => false, applied: async () => undefined };
   const apply = async (command: Command): Promise<void> => {
     const index = state.applied().index + 1;
     const payload = encodeCommand({ requestId: `r${index}`, timeMs: 0, wallMs: 0, command });
     await state.apply([{ index, term: 1, r: 0, kind: ENTRY_KIND.command, payload }]);
   };
   const write = (keys: readonly string[]) => apply({ type: "kvSet", pairs: keys.map((key) => [key, ""]) });
-  return { state, clock, apply, write, watches: new MemberWatches({ state, clock, member, reads }) };
+  return {
+    state,
+    clock,
+    apply,
+    write,
+    watches: new MemberWatches({ state, clock, member, reads, self: { cluster: "C" } }),
+  };
 }
 
 const busyKeys = (length: number): string[] => Array.from({ length }, (_, at) => `busy/${at}`);
@@ -32,7 +38,7 @@ test("a waiting watch is not compacted by any number of changes of other keys", 
   const changes = watches.changes(QUIET, 0, 1_000);
   for (let count = 0; count < 2; count++) await write(busyKeys(LIMITS.changesRetainedMax));
   clock.advance(1_000);
-  expect(await changes).toEqual({ compacted: false, events: [], logid: state.appliedLogId() });
+  expect(await changes).toEqual({ compacted: false, events: [], logid: state.appliedLogId(), cluster: "C" });
 });
 
 test("a watch finds a change that follows thousands of changes of other keys", async () => {
@@ -72,6 +78,11 @@ test("a watch gets each earlier version of a service as it was, from any positio
   }
   for (const at of [0, 1, 50, expected.length - 2]) {
     const changes = await watches.changes({ target: { type: "services" }, previous: true }, expected[at]!.logid, 0);
-    expect(changes).toEqual({ compacted: false, events: expected.slice(at + 1), logid: state.appliedLogId() });
+    expect(changes).toEqual({
+      compacted: false,
+      events: expected.slice(at + 1),
+      logid: state.appliedLogId(),
+      cluster: "C",
+    });
   }
 });

@@ -11,6 +11,7 @@ import type {
   WatchTarget,
 } from "@dister/types";
 import type { WaitingRead } from "@dister/types/api";
+import type { Self } from "../../cluster/identity/self.ts";
 import type { MemberState } from "../../cluster/member-state.ts";
 import type { Call } from "../../dispatch/call.ts";
 import type { Reads } from "../../gateway/reads.ts";
@@ -25,9 +26,12 @@ const PAGE_INSTANCES = 200;
 const CHARS_MAX = 512 * 1024;
 const INSTANCE_CHARS = 200;
 
+type StatePart = Omit<WatchState, "cluster">;
+
 interface MemberWatchesParts {
   readonly state: StateReader;
-  readonly reads: Pick<Reads, "ready" | "applied">;
+  readonly reads: Pick<Reads, "ready" | "includes" | "applied">;
+  readonly self: Pick<Self, "cluster">;
   readonly member: MemberState;
   readonly clock: Clock;
 }
@@ -48,7 +52,10 @@ export class MemberWatches {
   of(call: Call): Watches {
     return {
       changes: (query, from, waitMs) => this.changes(query, from, waitMs, call.signal),
-      state: (query, after) => this.#state(query, after, call),
+      state: async (query, after) => ({
+        ...(await this.#state(query, after, call)),
+        cluster: this.#parts.self.cluster,
+      }),
     };
   }
 
@@ -63,6 +70,9 @@ export class MemberWatches {
 
   /** As {@link Watches.changes}; the signal ends the wait with `DISTER_ERR_STOPPED`. */
   async changes(query: WatchQuery, from: LogId, waitMs: number, signal?: AbortSignal): Promise<WatchChanges> {
+    const { reads, state, self } = this.#parts;
+    if ((query.cluster ?? self.cluster) !== self.cluster) return this.#compacted();
+    if (from > state.appliedLogId() && !(await reads.includes(from))) return this.#compacted();
     const found = this.#since(query, from);
     if (found.compacted || found.events.length > 0 || waitMs === 0) return found;
     // The target has not changed up to this log id, so it does not matter whether the history still has that part.
@@ -70,11 +80,11 @@ export class MemberWatches {
     const next = this.#since(query, Math.max(found.logid, unchanged));
     if (next.compacted || next.events.length > 0) return next;
     // Without a leader, this node may have missed changes.
-    if (this.#parts.member.services.raft.leader === null) await this.#parts.reads.ready("linearizable");
+    if (this.#parts.member.services.raft.leader === null) await reads.ready("linearizable");
     return next;
   }
 
-  async #state(query: WatchQuery, after: string | undefined, call: Call): Promise<WatchState> {
+  async #state(query: WatchQuery, after: string | undefined, call: Call): Promise<StatePart> {
     const { target } = query;
     const { reads, state } = this.#parts;
     await reads.ready(after === undefined ? "linearizable" : "local");
@@ -98,7 +108,7 @@ export class MemberWatches {
   }
 
   /** A part of the services after a name, because all of them can have many thousands of instances. */
-  #services(query: WatchQuery, after: string): WatchState {
+  #services(query: WatchQuery, after: string): StatePart {
     const { state } = this.#parts;
     const logId = state.appliedLogId();
     const events: WatchEvent[] = [];
@@ -134,8 +144,13 @@ export class MemberWatches {
     }
   }
 
+  #compacted(): WatchChanges {
+    return { compacted: true, logid: this.#parts.state.appliedLogId(), cluster: this.#parts.self.cluster };
+  }
+
   #since(query: WatchQuery, from: LogId): WatchChanges {
     const { state } = this.#parts;
+    const { cluster } = this.#parts.self;
     const events: WatchEvent[] = [];
     const replay = new ServiceReplay(state, from);
     let logid = from;
@@ -143,9 +158,10 @@ export class MemberWatches {
     for (;;) {
       const start = logid;
       const changes = state.changesSince(start, SEARCHED_MAX, (key) => isWatchedKey(query.target, key));
-      if (changes.compacted) return { compacted: true, logid: state.appliedLogId() };
+      if (changes.compacted) return this.#compacted();
       for (const event of changes.events) {
-        if (chars > CHARS_MAX && events.length > 0 && event.logId > logid) return { compacted: false, events, logid };
+        if (chars > CHARS_MAX && events.length > 0 && event.logId > logid)
+          return { compacted: false, events, logid, cluster };
         logid = event.logId;
         if (!isWatched(query.target, event)) continue;
         const found = watchEventsOf(event, query, replay);
@@ -153,7 +169,7 @@ export class MemberWatches {
         chars += charsOf(event, found[0], query);
       }
       logid = changes.throughLogId;
-      if (events.length > 0 || logid === start) return { compacted: false, events, logid };
+      if (events.length > 0 || logid === start) return { compacted: false, events, logid, cluster };
     }
   }
 }

@@ -1,0 +1,71 @@
+import { DisterError, type LogId, logIdIndex, logIdOf } from "@dister/types";
+import { rangeOf } from "../keys/key-range.ts";
+import type { State } from "../state.ts";
+
+// A cluster that is made of old data cannot know the numbers that were given after that data: by the old cluster, or by another
+// restore of the same or any other backup. All of them share only the wall clock, so the first index comes from it.
+//
+//   index │                 ·  the clock: one index per millisecond
+//         │           ·  ┌──── third cluster
+//         │     ·  ┌─────┘     second cluster
+//         │────────┘           first cluster                                            docs/guides/backup.md
+//         └─────────────────── time
+
+const EPOCH_MS = Date.UTC(2025, 0, 1);
+/** Added if the data is ahead of the clock, which then limits nothing. */
+const MARGIN = 1e9;
+/** Reached by the clock in 2050. It leaves 10^11 entries up to `LIMITS.indexMax`, where log ids reach 2^53. */
+const START_INDEX_MAX = 8e11;
+
+/** What is known about the numbers of earlier clusters. Times are those of wall clocks, in milliseconds since 1970. */
+export interface OldNumbers {
+  /** Last log index of the data. */
+  readonly index: number;
+  /** When the data was current. */
+  readonly dataMs: number;
+  readonly nowMs: number;
+  /** A log id that the operator has seen. */
+  readonly above?: LogId | undefined;
+}
+
+/**
+ * Returns the log index at which a cluster from old data starts. It is above every index of every earlier cluster that has
+ * written fewer than 1,000 entries per second on average, and above `index` and `above` in any case.
+ * @throws DisterError `DISTER_ERR_CONFIG` if too few log ids would remain.
+ */
+export function startIndex({ index, dataMs, nowMs, above }: OldNumbers): number {
+  const lead = Math.max(0, index - (dataMs - EPOCH_MS));
+  const margin = lead > 0 || dataMs > nowMs ? MARGIN : 0;
+  const byClock = Math.ceil(Math.max(dataMs, nowMs) - EPOCH_MS + lead + margin);
+  const known = Math.max(index, logIdIndex(above ?? 0)) + 1;
+  // The operator's number replaces that of a clock that is far ahead.
+  const start = byClock > START_INDEX_MAX && above !== undefined ? known : Math.max(known, byClock);
+  if (start <= START_INDEX_MAX) return start;
+  const [now, data] = [nowMs, dataMs].map((ms) => new Date(ms).toISOString());
+  throw new DisterError("DISTER_ERR_CONFIG", {
+    key: "--above",
+    got: above ?? `nothing, and the time ${now} with data of ${data} gives no usable log id`,
+    allowed: `the highest log id of the old cluster, below ${logIdOf(START_INDEX_MAX, 0)}`,
+  });
+}
+
+/**
+ * Moves a state to a later log index, as if one entry there had written all of it again. The old cluster can have shown higher
+ * numbers for any record, so none keeps its own.
+ */
+export function renumber(state: State, index: number): void {
+  const { keys, services, leases, locks } = state;
+  const logId = logIdOf(index, 0);
+  state.applied = { index, term: state.applied.term };
+  state.appliedLogId = logId;
+  state.serviceLogId = logId;
+  for (const key of keys.keys(rangeOf("", ""))) keys.set({ ...keys.get(key)!, modifyIndex: index });
+  for (const { record } of services.values())
+    services.setRecord({ ...record, definedIndex: index, modifyIndex: index });
+  for (const stored of services.instanceRows.frozen()) {
+    services.setInstance({ ...stored, instance: { ...stored.instance, definedIndex: index } });
+  }
+  // A holder in the data can have lost its lock since, so its token must fence nothing, and its lease must end.
+  for (const lease of [...leases.values()]) leases.set(lease.id, { ...lease, isInherited: true });
+  locks.replaceTokens(logId);
+}

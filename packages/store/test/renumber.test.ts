@@ -1,0 +1,53 @@
+import { logIdOf, NEW_LEASE } from "@dister/types";
+import { expect, test } from "vitest";
+import { stateHash } from "../src/index.ts";
+import { EntryMaker, filling } from "./check.ts";
+import { open, setEntry, transfer } from "./harness.ts";
+import { temporaryFolder } from "./temporary-folder.ts";
+
+const START = 7e11;
+const START_LOG_ID = logIdOf(START, 0);
+
+/** A state of every kind, with a holder of a lock and a waiting claim, after it was renumbered and opened again. */
+async function renumbered() {
+  const path = temporaryFolder().file("state.db");
+  const [old, make] = [await open(path), new EntryMaker()];
+  const lock = { type: "lock", name: "l", lease: NEW_LEASE, value: "", delayMs: 0, waits: true } as const;
+  const claim = () => make.command({ type: "txn", compare: [], then: [lock], else: [], ttlMs: 5_000 });
+  await old.apply([...filling(make), claim(), claim()]);
+  const before = { keys: old.kvPage({ prefix: "", after: "", limit: 100 }), logId: old.appliedLogId() };
+  old.renumber(START);
+  await old.close();
+  return { store: await open(path), before };
+}
+
+test("every record of a renumbered state has the index of the start, and its content", async () => {
+  const { store, before } = await renumbered();
+  const keys = store.kvPage({ prefix: "", after: "", limit: 100 });
+  expect(keys).toEqual(before.keys.map((record) => ({ ...record, modifyIndex: START })));
+  const indexes = store
+    .services()
+    .flatMap(({ modifyIndex, definedIndex, node }) => [
+      modifyIndex,
+      definedIndex,
+      ...node.map((one) => one.definedIndex),
+    ]);
+  expect(new Set(indexes)).toEqual(new Set([START]));
+  expect([store.appliedLogId(), store.serviceLogId()]).toEqual([START_LOG_ID, START_LOG_ID]);
+  expect(store.lock("l")!.claims.map(({ token }) => token)).toEqual([START_LOG_ID, 0]);
+  expect([...store.leases()].map(({ isInherited }) => isInherited)).toEqual([true, true]);
+});
+
+test("the history of a renumbered state starts at the new index", async () => {
+  const { store, before } = await renumbered();
+  await store.apply([setEntry(START + 1, ["a", "2"])]);
+  expect(store.changesSince(before.logId, 10)).toEqual({ compacted: true, oldestLogId: START_LOG_ID });
+  expect(store.changesSince(START_LOG_ID, 10)).toMatchObject({ events: [{ record: { modifyIndex: START + 1 } }] });
+});
+
+test("a member that joins a renumbered state gets the same one", async () => {
+  const [{ store }, joined] = [await renumbered(), await open()];
+  await transfer(store, joined);
+  expect(await stateHash(joined)).toEqual(await stateHash(store));
+  expect([...joined.leases()]).toEqual([...store.leases()]);
+});

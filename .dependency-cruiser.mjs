@@ -36,6 +36,7 @@ const STORE_FOLDERS = {
   snapshot: ["codec", "core", "sqlite"],
   access: ["codec", "core"],
   keys: ["codec", "core"],
+  history: ["codec", "core"],
   services: ["codec", "core"],
   requests: ["codec", "core", "keys"],
   leases: ["codec", "core", "keys", "services"],

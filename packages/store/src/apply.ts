@@ -44,6 +44,7 @@ export function applyEntries(state: State, entries: readonly LogEntry[]): Applie
     }
     return command && applyCommand(state, command, events);
   });
+  state.history.add(events, state.appliedLogId);
   return { outcomes, events };
 }
 

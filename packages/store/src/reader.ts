@@ -35,7 +35,7 @@ export class StoreReader implements StateReader {
   protected constructor(state: State, { logger, scheduler }: { logger: Logger; scheduler: Scheduler }) {
     this.stateDigests = new StateDigests(scheduler);
     this.state = state;
-    this.feed = new ChangeFeed(logger, state.appliedLogId);
+    this.feed = new ChangeFeed(logger);
   }
 
   appliedLogId(): LogId {
@@ -145,9 +145,9 @@ export class StoreReader implements StateReader {
     return this.feed.listenReset(listener);
   }
 
-  /** The history starts at the earliest when the store was opened. */
+  /** The history starts at the earliest with the last restored snapshot. */
   changesSince(logId: LogId, limit: number, hasKey?: (key: string) => boolean): Changes {
-    return this.feed.since(logId, limit, hasKey);
+    return this.state.history.since(logId, limit, hasKey);
   }
 
   protected assertOpen(): void {

@@ -2,6 +2,8 @@ import type { AccessState } from "./access/table.ts";
 import { Attachments } from "./core/attachments.ts";
 import { RowMap } from "./core/row-map.ts";
 import type { StateHead } from "./core/state-head.ts";
+import { ChangeHistory } from "./history/change-history.ts";
+import type { HistoryState } from "./history/table.ts";
 import { KeyTable } from "./keys/key-table.ts";
 import { KeyVersions } from "./keys/key-versions.ts";
 import type { LeasesState } from "./leases/lease-changes.ts";
@@ -10,7 +12,7 @@ import { RequestIds } from "./requests/request-ids.ts";
 import { Services } from "./services/services.ts";
 
 /** The replicated state. Its records are replaced and never modified, because readers and checkpoints share them. */
-export interface State extends StateHead, LeasesState, AccessState {
+export interface State extends StateHead, LeasesState, AccessState, HistoryState {
   readonly requests: RequestIds;
 }
 
@@ -30,6 +32,7 @@ export function emptyState(): State {
     services: new Services(),
     requests: new RequestIds(),
     access: new RowMap(),
+    history: new ChangeHistory(),
   };
 }
 

@@ -154,7 +154,7 @@ export class Store extends StoreReader implements StateMachine<CommandOutcome> {
         const applied = applyEntries(this.state, part);
         outcomes.push(...applied.outcomes);
         this.stateDigests.applied(this.state);
-        this.feed.publish(applied.events, this.state.appliedLogId);
+        this.feed.publish(applied.events);
       }
       return outcomes;
     } catch (error) {
@@ -176,7 +176,6 @@ export class Store extends StoreReader implements StateMachine<CommandOutcome> {
     this.#assertRunning();
     invariant(index > this.state.applied.index, "a new cluster starts after its data", index);
     renumber(this.state, index);
-    this.feed.reset(this.state.appliedLogId);
   }
 
   /**

@@ -1,6 +1,7 @@
 import { ACCESS_TABLE } from "./access/table.ts";
 import type { StateHead } from "./core/state-head.ts";
 import type { Table } from "./core/table.ts";
+import { HISTORY_TABLE } from "./history/table.ts";
 import { KEY_TABLE, VERSION_TABLE } from "./keys/table.ts";
 import { LEASE_TABLE, LOCK_TABLE } from "./leases/table.ts";
 import { REQUEST_TABLE } from "./requests/table.ts";
@@ -21,6 +22,7 @@ const TABLES_BY_PART: Readonly<Record<Exclude<keyof State, keyof StateHead>, rea
   services: [SERVICE_TABLE, INSTANCE_TABLE],
   requests: [REQUEST_TABLE],
   access: [ACCESS_TABLE],
+  history: [HISTORY_TABLE],
 };
 
 /** Every kind of state. Checkpoints, loading, snapshots, and digests loop over this list. */

@@ -44,7 +44,7 @@ describe("a database in a file", () => {
       { index: 2, term: 1 },
       { index: 2, term: 1 },
     ]);
-    expect(again.changesSince(10_001, 10)).toEqual({ compacted: true, oldestLogId: 20_002 });
+    expect(again.changesSince(10_001, 10)).toMatchObject({ events: [{ key: "a", logId: 20_002 }] });
   });
 
   test("X11: all files of a database are accessible to their owner only", async () => {
@@ -128,9 +128,9 @@ describe("P5: opening refuses", () => {
   }
 
   test("P5: opening rejects a newer format and does not modify the database", async () => {
-    const path = await changed((db) => db.pragma("user_version = 7"));
+    const path = await changed((db) => db.pragma("user_version = 8"));
     const before = readFileSync(path);
-    await refused(path, /unsupported format 7, expected 6/);
+    await refused(path, /unsupported format 8, expected 7/);
     expect(readFileSync(path).equals(before)).toBe(true);
   });
 

@@ -59,6 +59,7 @@ export function renumber(state: State, index: number): void {
   state.applied = { index, term: state.applied.term };
   state.appliedLogId = logId;
   state.serviceLogId = logId;
+  state.history.clear(logId);
   for (const key of keys.keys(rangeOf("", ""))) keys.set({ ...keys.get(key)!, modifyIndex: index });
   for (const { record } of services.values())
     services.setRecord({ ...record, definedIndex: index, modifyIndex: index });

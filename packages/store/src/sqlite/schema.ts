@@ -3,7 +3,7 @@ import type { Table } from "../core/table.ts";
 import type { Database } from "./database.ts";
 
 /** Version of the database; increases with every change that older versions cannot read. */
-const FORMAT_VERSION = 6;
+const FORMAT_VERSION = 7;
 
 /** "dist" in ASCII: identifies databases of dister, also for file(1). */
 const APPLICATION_ID = 0x64697374;

@@ -1,0 +1,64 @@
+import { LIMITS, NO_LOGGER } from "@dister/types";
+import fc from "fast-check";
+import { expect, onTestFinished, test } from "vitest";
+import { openStore, type Store } from "../src/index.ts";
+import { EntryMaker, filling } from "./check.ts";
+import { open, transfer } from "./harness.ts";
+import { batchesOf, step } from "./history.ts";
+import { temporaryFolder } from "./temporary-folder.ts";
+
+/** The store that a node has after a crash: that of the last checkpoint. */
+async function afterCrash(crashed: Store): Promise<Store> {
+  const options = { path: ":memory:", image: crashed.image() };
+  const store = await openStore({ components: { logger: NO_LOGGER }, options });
+  onTestFinished(() => store.close());
+  return store;
+}
+
+const allChanges = (store: Store, from = 0) => store.changesSince(from, Number.POSITIVE_INFINITY);
+
+test("a store has the same history of any commands after a checkpoint, a crash, and the rest of the log", async () => {
+  await fc.assert(
+    fc.asyncProperty(fc.array(step, { minLength: 10, maxLength: 60 }), fc.nat(), async (steps, cut) => {
+      const [store, entries] = [await open(), batchesOf(steps).flat()];
+      const saved = cut % (entries.length + 1);
+      await store.apply(entries.slice(0, saved));
+      await store.checkpoint();
+      await store.apply(entries.slice(saved));
+      const restarted = await afterCrash(store);
+      await restarted.apply(entries.slice(saved));
+      expect(allChanges(restarted)).toEqual(allChanges(store));
+    }),
+    { numRuns: 30 },
+  );
+});
+
+test("the database has the newest 10,000 changes after each of several restarts", async () => {
+  const path = temporaryFolder().file("state.db");
+  const [running, make] = [await open(), new EntryMaker()];
+  const pairs = Array.from({ length: LIMITS.changesRetainedMax / 4 }, (_, at) => [`k${at}`, ""] as const);
+  for (const entryCount of [1, 2, 3, 5]) {
+    const entries = Array.from({ length: entryCount }, () => make.set(...pairs));
+    const store = await open(path);
+    await Promise.all([running.apply(entries), store.apply(entries.slice(0, 1))]);
+    await store.checkpoint();
+    await store.apply(entries.slice(1));
+    await store.close();
+  }
+  const [restarted, lost] = [await open(path), allChanges(running)];
+  expect(allChanges(restarted)).toEqual(lost);
+  const oldest = lost.compacted ? lost.oldestLogId : 0;
+  expect(allChanges(restarted, oldest)).toMatchObject({ events: { length: LIMITS.changesRetainedMax } });
+  expect(allChanges(restarted, oldest)).toEqual(allChanges(running, oldest));
+});
+
+test("the history starts at a restored snapshot, also after a crash", async () => {
+  const [leader, follower, make] = [await open(), await open(), new EntryMaker()];
+  const entries = filling(make);
+  await Promise.all([leader.apply(entries), follower.apply(entries.slice(0, 2))]);
+  await follower.checkpoint();
+  await transfer(leader, follower);
+  for (const store of [follower, await afterCrash(follower)]) {
+    expect(allChanges(store)).toEqual({ compacted: true, oldestLogId: leader.appliedLogId() });
+  }
+});

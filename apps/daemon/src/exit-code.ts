@@ -26,7 +26,8 @@ export function exitCodeOf(error: unknown): number {
     case "DISTER_ERR_DISK":
       return PERMANENT.has(code) ? EXIT.config : EXIT.failed;
     case "DISTER_ERR_STORE":
-      return /^(|SQLITE_(CORRUPT|NOTADB).*)$/.test(code) ? EXIT.data : EXIT.failed;
+      return code === "" ? EXIT.data : EXIT.failed;
+    case "DISTER_ERR_DAMAGED":
     case "DISTER_ERR_IDENTITY":
     case "DISTER_ERR_LOG_CORRUPT":
     case "DISTER_ERR_ENTRY":

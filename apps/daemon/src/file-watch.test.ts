@@ -8,18 +8,18 @@ import { FileWatch } from "./file-watch.ts";
 let folder: string;
 let clock: ManualClock;
 let lost: string[];
-let isPaused: boolean;
+let version: number | undefined;
 let watch: FileWatch;
 
-beforeEach(() => {
+beforeEach(async () => {
   folder = mkdtempSync(join(tmpdir(), "dister-watch-"));
   clock = new ManualClock();
   lost = [];
-  isPaused = false;
+  version = 0;
   for (const name of ["a", "b"]) writeFileSync(join(folder, name), "");
-  watch = new FileWatch([join(folder, "a"), join(folder, "b")], {
+  watch = await FileWatch.start([join(folder, "a"), join(folder, "b")], {
     clock,
-    isPaused: () => isPaused,
+    version: () => version,
     onLost: (error) => void lost.push(error.message),
   });
 });
@@ -28,42 +28,44 @@ afterEach(() => {
   rmSync(folder, { recursive: true, force: true });
 });
 
+async function nextCheck(): Promise<void> {
+  clock.advance(1_000);
+  await expect.poll(() => clock.pending + lost.length).toBe(1);
+}
+
 const replace = (name: string): void => {
   writeFileSync(join(folder, "new"), "");
   renameSync(join(folder, "new"), join(folder, name));
 };
 
-it("writing a file is not reported", () => {
+it("writing a file is not reported", async () => {
   writeFileSync(join(folder, "a"), "more");
-  clock.advance(5_000);
+  await nextCheck();
   expect(lost).toEqual([]);
 });
 
-it("the removal or replacement of a file is reported once, within a second", () => {
+it("the removal or replacement of a file is reported once, within a second", async () => {
   replace("b");
-  clock.advance(1_000);
+  await nextCheck();
   expect(lost).toEqual([`${join(folder, "b")} was removed or replaced while in use`]);
-  rmSync(folder, { recursive: true });
-  clock.advance(5_000);
-  expect(lost).toHaveLength(1);
+  expect(clock.pending).toBe(0);
 });
 
-it("a file that the node replaces itself is not reported, however long that takes", () => {
-  isPaused = true;
+it("a file that the node replaces itself is not reported, however long that takes", async () => {
+  version = undefined;
   replace("a");
-  clock.advance(5_000);
-  isPaused = false;
-  watch.renew();
-  clock.advance(5_000);
+  await nextCheck();
+  version = 1;
+  await nextCheck();
   expect(lost).toEqual([]);
   replace("a");
-  clock.advance(1_000);
+  await nextCheck();
   expect(lost).toHaveLength(1);
 });
 
-it("nothing is reported after the watch is closed", () => {
+it("nothing is reported after the watch is closed", async () => {
   watch.close();
   rmSync(folder, { recursive: true });
   clock.advance(5_000);
-  expect(lost).toEqual([]);
+  expect([lost, clock.pending]).toEqual([[], 0]);
 });

@@ -1,19 +1,13 @@
-import { statSync } from "node:fs";
+import { stat } from "node:fs/promises";
 import { type Clock, DisterError, type Timer, untilTick } from "@dister/types";
 
 /** Interval between checks, in milliseconds. */
 const CHECK_MS = 1_000;
 
-/** An open file, identified by device and inode. */
-interface Watched {
-  readonly path: string;
-  file: string;
-}
-
 interface FileWatchParts {
   readonly clock: Clock;
-  /** True while the node replaces a file itself; {@link FileWatch.renew} must follow. */
-  readonly isPaused: () => boolean;
+  /** Changes whenever the node has replaced a file itself; undefined while it does so. */
+  readonly version: () => number | undefined;
   /** Called once, for the first removed or replaced file. */
   readonly onLost: (error: DisterError) => void;
 }
@@ -23,45 +17,58 @@ interface FileWatchParts {
  */
 export class FileWatch {
   readonly #parts: FileWatchParts;
-  readonly #watched: Watched[];
+  readonly #paths: readonly string[];
+  /** Device and inode of the open files. */
+  #known: { readonly version: number; readonly files: readonly string[] } | undefined;
   #timer: Timer | undefined;
-
-  constructor(paths: readonly string[], parts: FileWatchParts) {
-    this.#parts = parts;
-    this.#watched = paths.map((path) => ({ path, file: fileAt(path) }));
-    this.#wait();
-  }
+  #isClosed = false;
 
   /** Accepts the current files at the paths as the open ones. */
-  renew(): void {
-    for (const watched of this.#watched) watched.file = fileAt(watched.path);
+  static async start(paths: readonly string[], parts: FileWatchParts): Promise<FileWatch> {
+    const watch = new FileWatch(paths, parts);
+    await watch.#check();
+    return watch;
+  }
+
+  private constructor(paths: readonly string[], parts: FileWatchParts) {
+    this.#parts = parts;
+    this.#paths = paths;
   }
 
   close(): void {
+    this.#isClosed = true;
     this.#timer?.cancel();
   }
 
-  #wait(): void {
-    const { clock } = this.#parts;
-    this.#timer = clock.setTimer(untilTick(clock, CHECK_MS), () => this.#check());
-  }
-
-  #check(): void {
-    const lost = this.#watched.find(({ path, file }) => fileAt(path) !== file);
-    if (lost === undefined || this.#parts.isPaused()) return this.#wait();
-    const { path } = lost;
+  async #check(): Promise<void> {
+    const { clock, onLost } = this.#parts;
+    const path = await this.#findLost();
+    if (this.#isClosed) return;
+    if (path === undefined) {
+      this.#timer = clock.setTimer(untilTick(clock, CHECK_MS), () => void this.#check());
+      return;
+    }
     const reason = "removed or replaced";
     const message = `${path} was removed or replaced while in use`;
-    this.#parts.onLost(new DisterError("DISTER_ERR_DISK", { operation: "check", path, reason }, { message }));
+    onLost(new DisterError("DISTER_ERR_DISK", { operation: "check", path, reason }, { message }));
+  }
+
+  async #findLost(): Promise<string | undefined> {
+    const version = this.#parts.version();
+    const files: string[] = [];
+    // One after the other, so that a blocked disk occupies only one thread.
+    for (const path of this.#paths) files.push(await fileAt(path));
+    if (version === undefined || version !== this.#parts.version()) return undefined;
+    const known = this.#known?.version === version ? this.#known : { version, files };
+    this.#known = known;
+    return this.#paths.find((_, at) => files[at] !== known.files[at]);
   }
 }
 
 /** Device and inode of a file, or the error code if it does not exist. */
-function fileAt(path: string): string {
-  try {
-    const { dev, ino } = statSync(path, { bigint: true });
-    return `${dev}:${ino}`;
-  } catch (error) {
-    return String((error as NodeJS.ErrnoException).code);
-  }
+function fileAt(path: string): Promise<string> {
+  return stat(path, { bigint: true }).then(
+    ({ dev, ino }) => `${dev}:${ino}`,
+    ({ code }: NodeJS.ErrnoException) => String(code),
+  );
 }

@@ -59,7 +59,7 @@ export class RaftNode<R = unknown> {
 
   /**
    * Reconciles log and state machine, and starts the node.
-   * @throws DisterError `DISTER_ERR_STORE` if entries between state machine and log are missing; `DISTER_ERR_LOG_CORRUPT`
+   * @throws DisterError `DISTER_ERR_DAMAGED` if entries between state machine and log are missing; `DISTER_ERR_LOG_CORRUPT`
    *   if the log lost acknowledged entries and no other voter can have them.
    */
   static async start<R>(components: RaftComponents<R>, options: RaftNodeOptions<R>): Promise<RaftNode<R>> {

@@ -63,7 +63,9 @@ test("a damaged log is not reset if the state ahead of it cannot be made durable
 test("a state ahead of the repair point is refused", async () => {
   const { log, stateMachine } = await damaged(0);
   stateMachine.applied = () => ({ index: 10, term: 1 });
-  await expect(reconcileLogAndState(log, stateMachine, NO_LOGGER)).rejects.toMatchObject({ code: "DISTER_ERR_STORE" });
+  await expect(reconcileLogAndState(log, stateMachine, NO_LOGGER)).rejects.toMatchObject({
+    code: "DISTER_ERR_DAMAGED",
+  });
 });
 
 test("a state with all entries of a damaged log repairs it, even if no entry is missing", async () => {
@@ -120,6 +122,8 @@ test("a state that was reset to a snapshot before the log is refused, and the lo
   const stateMachine = new KeyMap();
   await stateMachine.apply(NINE.slice(0, 3));
   stateMachine.restoredFrom = () => ({ index: 3, term: 1 });
-  await expect(reconcileLogAndState(log, stateMachine, NO_LOGGER)).rejects.toMatchObject({ code: "DISTER_ERR_STORE" });
+  await expect(reconcileLogAndState(log, stateMachine, NO_LOGGER)).rejects.toMatchObject({
+    code: "DISTER_ERR_DAMAGED",
+  });
   expect([log.base().index, log.lastIndex()]).toEqual([6, 9]);
 });

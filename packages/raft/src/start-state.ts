@@ -13,7 +13,7 @@ import type { CoreStatus } from "./core/core.ts";
  * higher than that of the applied entries.
  *
  * A damaged log is repaired if the state machine has all entries that it may have acknowledged.
- * @throws DisterError `DISTER_ERR_STORE`; `DISTER_ERR_DISK` for a temporary failure. Nothing is changed then.
+ * @throws DisterError `DISTER_ERR_DAMAGED`; `DISTER_ERR_DISK` for a temporary failure. Nothing is changed then.
  */
 export async function reconcileLogAndState(
   log: LogStore,
@@ -24,13 +24,15 @@ export async function reconcileLogAndState(
   // The installation of a snapshot stores the sender's term first. An older term therefore means that the log has lost
   // votes (scenario P4), not that an installation was interrupted.
   if (log.hardState().term < applied.term) {
-    throw new DisterError("DISTER_ERR_STORE", {
+    throw new DisterError("DISTER_ERR_DAMAGED", {
+      path: "the database",
       reason: `it holds an entry of term ${applied.term}, the log's hard state is of term ${log.hardState().term}`,
     });
   }
   // No interrupted installation causes this: the state machine switches to a snapshot before the log does.
   if (applied.index < log.base().index) {
-    throw new DisterError("DISTER_ERR_STORE", {
+    throw new DisterError("DISTER_ERR_DAMAGED", {
+      path: "the database",
       reason: `it is at log index ${applied.index}, the log starts after ${log.base().index}: entries are missing`,
     });
   }
@@ -51,7 +53,7 @@ async function resetLogToState(log: LogStore, stateMachine: StateMachine<unknown
       applied.index > log.lastIndex()
         ? `it is at log index ${applied.index}, the log ends at ${log.lastIndex()}: they do not match`
         : `index ${applied.index} has term ${applied.term} in the state and ${log.termAt(applied.index)} in the log`;
-    throw new DisterError("DISTER_ERR_STORE", { reason });
+    throw new DisterError("DISTER_ERR_DAMAGED", { path: "the database", reason });
   }
   // The applied entries are committed. They must be durable before the log is reset.
   if (!(await isDurable(stateMachine))) {

@@ -114,7 +114,7 @@ describe("a node with a damaged log", () => {
     down.log.damageBehind(applied.index - 1);
     await down.log.append({ entries: [{ index: applied.index, term: applied.term + 1, r: 0, ...NOTHING }] });
     await down.log.markRepaired();
-    await expect(down.start([1, 2, 3], membersAt(1, 2, 3))).rejects.toMatchObject({ code: "DISTER_ERR_STORE" });
+    await expect(down.start([1, 2, 3], membersAt(1, 2, 3))).rejects.toMatchObject({ code: "DISTER_ERR_DAMAGED" });
     expect(down.log.lastIndex()).toBe(applied.index);
   });
 

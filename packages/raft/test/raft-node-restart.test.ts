@@ -171,7 +171,7 @@ describe("start of a node", () => {
     ["a log without its hard state", { terms: [1, 2], term: 0, applied: [1, 2] }],
   ])("P4 R7: %s is refused without changes", async (_, parts) => {
     const { node, started } = await start(parts);
-    expect(started.error?.code).toBe("DISTER_ERR_STORE");
+    expect(started.error?.code).toBe("DISTER_ERR_DAMAGED");
     expect(node.log.lastIndex()).toBe((parts.base?.[0] ?? 0) + parts.terms.length);
   });
 
@@ -184,7 +184,7 @@ describe("start of a node", () => {
     const sink = await node.stateMachine.restore(snapshot.position, snapshot.membership);
     for await (const chunk of snapshot.chunks) await sink.write(chunk);
     await sink.commit();
-    await expect(node.start([], membersAt(1, 2, 3))).rejects.toMatchObject({ code: "DISTER_ERR_STORE" });
+    await expect(node.start([], membersAt(1, 2, 3))).rejects.toMatchObject({ code: "DISTER_ERR_DAMAGED" });
     // With the term of the snapshot's sender in the log, it is one.
     await node.peer.close();
     await node.log.append({ entries: [], hardState: { term: 3, vote: null, commit: 0 } });

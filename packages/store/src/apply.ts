@@ -13,6 +13,7 @@ import {
 import { authorizedCaller } from "./access/commands.ts";
 import { decodeCommand, definitionOf } from "./commands.ts";
 import { Rejection } from "./core/command.ts";
+import type { StateDigests } from "./digest.ts";
 import { outcomeError } from "./requests/table.ts";
 import type { State } from "./state.ts";
 
@@ -33,7 +34,7 @@ interface DecodedEntry {
  * Deterministic: depends only on state and entries, not on clocks, random numbers, the node, or the division into
  * batches.
  */
-export function applyEntries(state: State, entries: readonly LogEntry[]): Applied {
+export function applyEntries(state: State, entries: readonly LogEntry[], digests?: StateDigests): Applied {
   const events: ChangeEvent[] = [];
   const outcomes = entries.map(decodeEntry).map(({ entry, command, membership }) => {
     state.applied = { index: entry.index, term: entry.term };
@@ -42,7 +43,9 @@ export function applyEntries(state: State, entries: readonly LogEntry[]): Applie
       state.membership = membership;
       events.push({ type: "members", logId: state.appliedLogId, membership });
     }
-    return command && applyCommand(state, command, events);
+    const outcome = command && applyCommand(state, command, events);
+    digests?.applied(state, command?.command.type === "digest");
+    return outcome;
   });
   state.history.add(events, state.appliedLogId);
   return { outcomes, events };

@@ -18,6 +18,8 @@ const COMMANDS: CommandDefinitions<Command["type"], State> = {
   ...LEASE_COMMANDS,
   ...SERVICE_COMMANDS,
   ...ACCESS_COMMANDS,
+  // Changes nothing: `StateDigests` reacts to it.
+  digest: { tag: 19, since: 1, codec: struct({}), grows: "nothing", apply: () => 0 },
 };
 
 /**

@@ -12,5 +12,6 @@ export {
 } from "./commands.ts";
 export { LogClock } from "./log-clock.ts";
 export { stateHash } from "./snapshot/state-hash.ts";
+export { moveDatabaseAside } from "./sqlite/database-file.ts";
 export { takeFileLock } from "./sqlite/file-lock.ts";
 export { openStore, type Store, type StoreComponents, type StoreOptions } from "./store.ts";

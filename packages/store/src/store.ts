@@ -23,13 +23,21 @@ import type { RestoredState } from "./snapshot/filler.ts";
 import { IncomingChunks } from "./snapshot/incoming.ts";
 import { OutgoingSnapshotFile } from "./snapshot/outgoing.ts";
 import { StoreSnapshotSink } from "./snapshot/sink.ts";
-import { describeState, type SavedState, StoreSnapshotSource } from "./snapshot/source.ts";
+import { StoreSnapshotSource } from "./snapshot/source.ts";
 import { writeChanges } from "./sqlite/checkpoint.ts";
-import { type Database, MEMORY_PATH } from "./sqlite/database.ts";
+import { MEMORY_PATH } from "./sqlite/database.ts";
 import { databaseError } from "./sqlite/database-error.ts";
-import { incomingPath, prepareFile, replaceDatabase } from "./sqlite/database-file.ts";
+import {
+  incomingPath,
+  prepareFile,
+  removeDatabase,
+  removeSideFiles,
+  replaceDatabase,
+  rewrittenPath,
+} from "./sqlite/database-file.ts";
 import { load } from "./sqlite/load.ts";
-import { FilePersister, MemoryPersister, type Persister } from "./sqlite/persister.ts";
+import { createDatabase, FilePersister, MemoryPersister, type Persister } from "./sqlite/persister.ts";
+import { schemaSql } from "./sqlite/schema.ts";
 import { emptyState, type State } from "./state.ts";
 import { TABLES } from "./tables.ts";
 
@@ -56,10 +64,11 @@ export interface StoreComponents {
 
 /**
  * Opens or creates the database and makes its content durable. Blocks while it reads the complete file to verify it.
- * @throws DisterError `DISTER_ERR_STORE` for damage, a foreign database, or an unsupported format, `DISTER_ERR_DISK`,
+ * @throws DisterError `DISTER_ERR_DAMAGED`, `DISTER_ERR_STORE` for a foreign database or an unsupported format, `DISTER_ERR_DISK`,
  *   `DISTER_ERR_DISK_FULL`.
  */
 export async function openStore(given: { components: StoreComponents; options: StoreOptions }): Promise<Store> {
+  await prepareFile(given.options.path);
   const store = Store.open(given.components, given.options);
   await store.adoptSnapshots();
   return store;
@@ -73,12 +82,10 @@ export class Store extends StoreReader implements StateMachine<CommandOutcome> {
   readonly #logger: Logger;
   readonly #scheduler: Scheduler;
   readonly #options: StoreOptions;
-  readonly #snapshots = new Set<StoreSnapshotSource>();
+  readonly #snapshots = new Set<SnapshotSource>();
   #persister: Persister;
   /** Ends with the last work on the database, see {@link Store.#serialize}. */
   #lastWork: Promise<unknown> = Promise.resolve();
-  /** The state in the database. */
-  #saved: SavedState;
   #durable: LogPosition;
   #sink: StoreSnapshotSink<State> | undefined;
   readonly #incoming: IncomingChunks;
@@ -90,11 +97,12 @@ export class Store extends StoreReader implements StateMachine<CommandOutcome> {
   #stopped: Error | undefined;
   /** True after a bug has left a part of an entry in the state, which must not be saved. */
   #isDamaged = false;
-  #isReplacingFile = false;
+  /** True from the detection of damage in the file until it is replaced. */
+  #isFileDamaged = false;
+  #fileNumber: number | undefined = 0;
 
   static open(components: StoreComponents, options: StoreOptions): Store {
     if (options.image !== undefined) invariant(options.path === MEMORY_PATH, "only a state in memory has an image");
-    prepareFile(options.path);
     return new Store(components, options);
   }
 
@@ -108,7 +116,6 @@ export class Store extends StoreReader implements StateMachine<CommandOutcome> {
     this.#options = options;
     this.#incoming = new IncomingChunks(options.path, logger);
     this.#persister = persister;
-    this.#saved = describeState(state, TABLES);
     this.#durable = state.applied;
     logger.info("store opened", { path: options.path, applied: state.applied.index, keys: state.keys.size });
   }
@@ -119,9 +126,9 @@ export class Store extends StoreReader implements StateMachine<CommandOutcome> {
     this.#outgoing = await OutgoingSnapshotFile.adopt(this.#options.path, this.state.applied);
   }
 
-  /** True while a snapshot replaces the database file, until the listeners of `onReset` are called. */
-  get isReplacingFile(): boolean {
-    return this.#isReplacingFile;
+  /** Changes whenever the store has replaced the database file; undefined while it does so. */
+  get fileNumber(): number | undefined {
+    return this.#fileNumber;
   }
 
   applied(): LogPosition {
@@ -148,14 +155,9 @@ export class Store extends StoreReader implements StateMachine<CommandOutcome> {
     this.#assertRunning();
     let expected = this.state.applied.index;
     for (const { index } of entries) invariant(index === ++expected, "entries are consecutive", index);
-    const outcomes: (CommandOutcome | undefined)[] = [];
     try {
-      for (const part of this.stateDigests.divide(entries)) {
-        const applied = applyEntries(this.state, part);
-        outcomes.push(...applied.outcomes);
-        this.stateDigests.applied(this.state);
-        this.feed.publish(applied.events);
-      }
+      const { outcomes, events } = applyEntries(this.state, entries, this.stateDigests);
+      this.feed.publish(events);
       return outcomes;
     } catch (error) {
       // Other errors are bugs, and the state can have a part of the entries.
@@ -179,24 +181,36 @@ export class Store extends StoreReader implements StateMachine<CommandOutcome> {
   }
 
   /**
-   * Writes all changes to the database and syncs it. While a snapshot reads the database, a complete sync is impossible
-   * and the durable position does not change.
+   * Writes all changes to the database and syncs it. While another process reads the database, a complete sync is
+   * impossible and the durable position does not change. A damaged database is written again from memory.
    * @throws DisterError `DISTER_ERR_DISK_FULL`, `DISTER_ERR_DISK`, `DISTER_ERR_STORE`; final, because a second sync can
    *   report success for lost data.
    */
   async checkpoint(): Promise<LogPosition> {
     await this.#persist();
-    this.#incoming.removeUpTo(this.#durable.index);
+    await this.#incoming.removeUpTo(this.#durable.index);
     return this.#durable;
   }
 
-  /** Writes all changes. */
-  #persist(onStart?: () => void): Promise<void> {
-    this.#assertRunning();
-    return this.#serialize(() => {
-      onStart?.();
-      return this.#persistChanges();
+  /**
+   * Reads the complete database in another thread, and writes it again from memory if it is damaged. Only the start reads it
+   * otherwise, when the copy in memory is gone. Checkpoints wait meanwhile. Failures are logged, and the next call tries again.
+   */
+  scrub(): Promise<void> {
+    return this.#serialize(async () => {
+      if (this.#stopped !== undefined) return;
+      try {
+        await this.#repairing(() => this.#persister.verify());
+      } catch (error) {
+        this.#logger.error("database scrub failed", { error: databaseError(error, this.#options.path) });
+      }
     });
+  }
+
+  /** Writes all changes. */
+  #persist(): Promise<void> {
+    this.#assertRunning();
+    return this.#serialize(() => this.#persistChanges());
   }
 
   /** Runs work on the database after all earlier work on it. */
@@ -208,24 +222,60 @@ export class Store extends StoreReader implements StateMachine<CommandOutcome> {
 
   async #persistChanges(): Promise<void> {
     if (this.#isDamaged) throw this.#stopped;
-    if (this.#durable.index === this.state.applied.index) return;
     try {
-      const saved = describeState(this.state, TABLES);
-      // `image` must not see a part of a checkpoint.
-      const scheduler = this.#options.path === MEMORY_PATH ? undefined : this.#scheduler;
-      await writeChanges(this.state, { tables: TABLES, persister: this.#persister, scheduler });
-      const isDurable = await this.#persister.commit();
-      this.#saved = saved;
-      if (isDurable) this.#durable = saved.position;
+      await this.#repairing(async () => {
+        const position = this.state.applied;
+        if (this.#durable.index === position.index) return;
+        // `image` must not see a part of a checkpoint.
+        const scheduler = this.#options.path === MEMORY_PATH ? undefined : this.#scheduler;
+        await writeChanges(this.state, { tables: TABLES, persister: this.#persister, scheduler });
+        if (await this.#persister.commit()) this.#durable = position;
+      });
     } catch (error) {
       throw this.#stop(error);
     }
   }
 
+  /** Runs work on the database. If that finds damage, or earlier work has, writes a new database instead. */
+  async #repairing(work: () => Promise<void>): Promise<void> {
+    const { path } = this.#options;
+    try {
+      if (!this.#isFileDamaged) return await work();
+    } catch (thrown) {
+      const error = databaseError(thrown, path);
+      if (path === MEMORY_PATH || !isDisterError(error, "DISTER_ERR_DAMAGED")) throw error;
+      this.#logger.error("database damaged", { path, reason: error.details["reason"] });
+      this.#isFileDamaged = true;
+    }
+    await this.#rewrite();
+  }
+
+  /** Writes the state to a new file, which replaces the database. */
+  async #rewrite(): Promise<void> {
+    const { path } = this.#options;
+    const draft = rewrittenPath(path);
+    const persister = await createDatabase(draft, schemaSql(TABLES));
+    const position = this.state.applied;
+    try {
+      if (this.#isDamaged) throw this.#stopped;
+      await writeChanges(this.state, { tables: TABLES, persister, scheduler: this.#scheduler, isNew: true });
+      await persister.commit();
+      await persister.close();
+    } catch (error) {
+      await persister.close();
+      await removeDatabase(draft);
+      throw error;
+    }
+    await this.#replaceFile(draft, persister);
+    this.#durable = position;
+    this.#logger.warn("database written again from memory", { path, index: position.index });
+  }
+
   /** Returns a snapshot of the current state. `close` and a restore end it with an error for its reader. */
   async snapshot(onTaken?: () => void): Promise<SnapshotSource> {
-    await this.#persist(onTaken);
-    return this.#source();
+    const source = this.#source();
+    onTaken?.();
+    return source;
   }
 
   async outgoing(from: number): Promise<OutgoingSnapshot> {
@@ -240,44 +290,35 @@ export class Store extends StoreReader implements StateMachine<CommandOutcome> {
 
   discardOutgoing(): void {
     this.#outgoing?.remove();
-    this.#outgoing = undefined;
   }
 
   async #buildOutgoing(): Promise<OutgoingSnapshotFile> {
     this.discardOutgoing();
-    await this.#persist();
     const source = this.#source();
     try {
+      // The snapshot is only used after a restart if the database has its position.
+      await this.#persist();
+      await this.#outgoing?.settled();
       const built = await OutgoingSnapshotFile.build(this.#options.path, source);
       if (this.isClosed) built.close();
       else this.#outgoing = built;
       this.#assertRunning();
       return built;
-    } catch (error) {
-      throw databaseError(error, this.#options.path);
     } finally {
       source.close();
     }
   }
 
-  /** Call it directly after {@link #persist}, before the next one commits. */
-  #source(): StoreSnapshotSource {
+  #source(): StoreSnapshotSource<State> {
     this.#assertRunning();
-    let reader: Database | undefined;
-    try {
-      reader = this.#persister.openReader();
-      const source = new StoreSnapshotSource(reader, this.#saved, {
-        tables: TABLES,
-        scheduler: this.#scheduler,
-        chunkBytes: this.#options.chunkBytes,
-        onClose: (closed) => this.#snapshots.delete(closed),
-      });
-      this.#snapshots.add(source);
-      return source;
-    } catch (error) {
-      reader?.close();
-      throw databaseError(error, this.#options.path);
-    }
+    const source = new StoreSnapshotSource(this.state, {
+      tables: TABLES,
+      scheduler: this.#scheduler,
+      chunkBytes: this.#options.chunkBytes,
+      onClose: (closed) => this.#snapshots.delete(closed),
+    });
+    this.#snapshots.add(source);
+    return source;
   }
 
   async restore(position: LogPosition, membership: Membership, content?: SnapshotContent): Promise<SnapshotSink> {
@@ -317,39 +358,47 @@ export class Store extends StoreReader implements StateMachine<CommandOutcome> {
     this.isClosed = true;
     this.#stopped ??= new DisterError("DISTER_ERR_STOPPED", { what: "the store" });
     this.#sink?.suspend();
-    this.#incoming.close();
+    const chunksClosed = this.#incoming.close();
     this.#outgoing?.close();
     this.#endSnapshots();
     try {
       await persisted;
     } finally {
-      await this.#persister.close();
+      await Promise.all([this.#persister.close(), chunksClosed, this.#outgoing?.settled()]);
     }
   }
 
-  /** Replaces the state and the database. A failure after the old database is closed is final. */
-  async #replace(position: LogPosition, { inMemory, state }: RestoredState<State>): Promise<void> {
+  /** Replaces the state and the database. */
+  async #replace(position: LogPosition, { persister, state }: RestoredState<State>): Promise<void> {
     this.#assertRunning();
     if (position.index < this.state.applied.index) throw snapshotError("older than the state");
     this.#endSnapshots();
     this.discardOutgoing();
+    await this.#replaceFile(incomingPath(this.#options.path), persister);
+    this.state = state;
+    this.#durable = state.applied;
+    this.#logger.info("store restored from a snapshot", { index: position.index, keys: state.keys.size });
+    this.feed.reset(state.appliedLogId);
+  }
+
+  /** Continues with a new database, which `filled` has written. A failure is final. */
+  async #replaceFile(from: string, filled: Persister): Promise<void> {
     const { path } = this.#options;
-    this.#isReplacingFile = true;
+    const number = this.#fileNumber!;
+    this.#fileNumber = undefined;
     try {
       await this.#persister.close();
-      if (inMemory === undefined) await replaceDatabase(path, incomingPath(path));
-      this.#persister = inMemory ?? new FilePersister({ path });
+      // SQLite can leave the write-ahead log of a damaged database.
+      if (this.#isFileDamaged) await removeSideFiles(path);
+      if (path !== MEMORY_PATH) await replaceDatabase(path, from);
+      this.#persister = path === MEMORY_PATH ? filled : new FilePersister({ path, digest: filled.digest });
+      this.#isFileDamaged = false;
     } catch (error) {
       this.isClosed = true;
       throw this.#stop(error);
     } finally {
-      this.#isReplacingFile = false;
+      this.#fileNumber = number + 1;
     }
-    this.state = state;
-    this.#saved = describeState(state, TABLES);
-    this.#durable = state.applied;
-    this.#logger.info("store restored from a snapshot", { index: position.index, keys: state.keys.size });
-    this.feed.reset(state.appliedLogId);
   }
 
   #endSnapshots(): void {

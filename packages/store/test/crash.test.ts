@@ -5,7 +5,7 @@ import { SeededRng } from "@dister/testing";
 import { beforeEach, describe, expect, test } from "vitest";
 import { type Store, stateHash } from "../src/index.ts";
 import { crashEntry, lastWrittenAt } from "./crash-entries.ts";
-import { open } from "./harness.ts";
+import { open, openReader } from "./harness.ts";
 import { temporaryFolder } from "./temporary-folder.ts";
 
 let folder: ReturnType<typeof temporaryFolder>;
@@ -82,8 +82,7 @@ describe("P1, S7: after a power loss", () => {
     await store.apply(Array.from({ length: 150 }, (_, at) => crashEntry(at + 1)));
     const durable = await store.checkpoint();
     expect(durable).toEqual({ index: 150, term: 1 });
-    // While a snapshot is read, the write-ahead log retains every commit.
-    const reader = await store.snapshot();
+    const reader = openReader(path);
     for (let index = 151; index <= 170; index++) {
       await store.apply([crashEntry(index)]);
       await store.checkpoint();

@@ -103,6 +103,7 @@ const FIELDS: { readonly [Type in Command["type"]]: fc.Arbitrary<Variant<Command
   tokenDelete: fc.record({ ids: few(text) }),
   roleSet: fc.record({ role: fc.record({ name: text, rules }) }),
   roleDelete: fc.record({ names: few(text) }),
+  digest: fc.record({}),
 };
 
 const TYPES = Object.keys(FIELDS) as Command["type"][];
@@ -131,7 +132,7 @@ test.each(TYPES)("a command %s is rejected with its field, or is equal after enc
     }),
     { numRuns: 2_000 },
   );
-  expect([...results].sort()).toEqual(["encoded", "rejected"]);
+  expect([...results].sort()).toEqual(type === "digest" ? ["encoded"] : ["encoded", "rejected"]);
 });
 
 test("all commands that encode can be applied, and the state after them can be saved and restored", async () => {

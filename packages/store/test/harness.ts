@@ -12,6 +12,7 @@ import {
 } from "@dister/types";
 import { expect, onTestFinished } from "vitest";
 import { encodeCommand, openStore, type Store } from "../src/index.ts";
+import { openForWriting } from "../src/sqlite/database.ts";
 
 export const TIME_MS = 1_000_000_000;
 /** Difference between the wall clock and log time. */
@@ -86,4 +87,9 @@ export function textOf(seed: number, length: number): string {
     text += createHash("sha256").update(`${seed} ${part}`).digest("hex");
   }
   return text.slice(0, length);
+}
+
+/** Starts a read transaction, as an operator's sqlite3 shell can. The write-ahead log retains every commit until it is closed. */
+export function openReader(path: string): { close(): void } {
+  return openForWriting(path).exec("BEGIN; SELECT * FROM head");
 }

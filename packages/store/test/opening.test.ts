@@ -18,8 +18,9 @@ import { stateHash } from "../src/index.ts";
 import { LEASE_TABLE } from "../src/leases/table.ts";
 import { INSTANCE_TABLE, SERVICE_TABLE } from "../src/services/table.ts";
 import { type Database, openForWriting } from "../src/sqlite/database.ts";
+import { readDigest } from "../src/sqlite/row-reader.ts";
 import { RowWriter } from "../src/sqlite/row-writer.ts";
-import { commandEntry, open, setEntry, TIME_MS, textOf, transfer } from "./harness.ts";
+import { commandEntry, open, openReader, setEntry, TIME_MS, textOf, transfer } from "./harness.ts";
 import { instanceRow, serviceRow } from "./snapshot-records.ts";
 import { temporaryFolder } from "./temporary-folder.ts";
 
@@ -96,24 +97,31 @@ describe("a database in a file", () => {
     expect(again.applied()).toEqual({ index: 6, term: 1 });
   });
 
-  test("a checkpoint is incomplete while a snapshot is read, and complete afterwards", async () => {
-    const store = await open(folder.file("state.db"));
+  test("a checkpoint is incomplete while another process reads, and complete afterwards", async () => {
+    const path = folder.file("state.db");
+    const store = await open(path);
     await store.apply([setEntry(1, ["a", "1"])]);
     await store.checkpoint();
-    const source = await store.snapshot();
+    const reader = openReader(path);
     await store.apply([setEntry(2, ["a", "2"])]);
     expect(await store.checkpoint()).toEqual({ index: 1, term: 1 });
-    expect(store.durable()).toEqual({ index: 1, term: 1 });
-    // Reading to the end is sufficient: the sender can close the snapshot much later.
-    for await (const chunk of source.chunks) expect(chunk.length).toBeGreaterThan(0);
+    reader.close();
+    expect(await store.checkpoint()).toEqual({ index: 2, term: 1 });
+  });
+
+  test("a snapshot that is being read does not delay a checkpoint", async () => {
+    const store = await open(folder.file("state.db"));
+    await store.apply([setEntry(1, ["a", "1"])]);
+    const source = await store.snapshot();
+    await store.apply([setEntry(2, ["a", "2"])]);
     expect(await store.checkpoint()).toEqual({ index: 2, term: 1 });
     source.close();
   });
 });
 
 describe("P5: opening refuses", () => {
-  const refused = (path: string, reason: RegExp) =>
-    expect(open(path)).rejects.toMatchObject({ code: "DISTER_ERR_STORE", message: expect.stringMatching(reason) });
+  const refused = (path: string, reason: RegExp, code = "DISTER_ERR_DAMAGED") =>
+    expect(open(path)).rejects.toMatchObject({ code, message: expect.stringMatching(reason) });
 
   /** A closed database of the store, modified by `change`. */
   async function changed(change: (db: Database) => void): Promise<string> {
@@ -130,7 +138,7 @@ describe("P5: opening refuses", () => {
   test("P5: opening rejects a newer format and does not modify the database", async () => {
     const path = await changed((db) => db.pragma("user_version = 8"));
     const before = readFileSync(path);
-    await refused(path, /unsupported format 8, expected 7/);
+    await refused(path, /unsupported format 8, expected 7/, "DISTER_ERR_STORE");
     expect(readFileSync(path).equals(before)).toBe(true);
   });
 
@@ -141,7 +149,7 @@ describe("P5: opening refuses", () => {
     db.exec("CREATE TABLE theirs (a)");
     db.close();
     const before = readFileSync(path);
-    await refused(path, /not a dister database/);
+    await refused(path, /not a dister database/, "DISTER_ERR_STORE");
     expect(readFileSync(path).equals(before)).toBe(true);
   });
 
@@ -181,7 +189,7 @@ describe("P5: opening refuses", () => {
     expect(at).toBeGreaterThan(0);
     bytes[at]! ^= 1;
     writeFileSync(path, bytes);
-    await refused(path, /invalid row: wrong checksum/);
+    await refused(path, /changed.db is damaged: a row of key_block has a wrong checksum/);
   });
 
   const service: RowChange = ["service", "s", encode(SERVICE_TABLE.codec, serviceRow())];
@@ -210,7 +218,7 @@ describe("P5: opening refuses", () => {
     for (const rows of cases) {
       folder = temporaryFolder();
       const path = await changed((db) => {
-        const writer = new RowWriter(db);
+        const writer = new RowWriter(db, readDigest(db));
         writer.write(rows);
         writer.commit();
       });

@@ -101,7 +101,7 @@ describe("a transfer that ended with its process", () => {
     const sink = await store.restore({ ...ready.position, index: 99 }, ready.membership, ready.content);
     expect(sink.chunkCount).toBe(0);
     sink.abort();
-    expect(readdirSync(folder.path)).not.toContain("state.db.incoming-chunks");
+    await expect.poll(() => readdirSync(folder.path)).not.toContain("state.db.incoming-chunks");
     const again = await restore(store, ready);
     await again.write(chunks[0]!);
     again.suspend();

@@ -4,7 +4,7 @@ import { beforeEach, expect, test } from "vitest";
 import { encodeCommand, stateHash } from "../src/index.ts";
 import { openForWriting } from "../src/sqlite/database.ts";
 import { result } from "./check.ts";
-import { commandEntry, open, textOf, transfer } from "./harness.ts";
+import { commandEntry, open, openReader, textOf, transfer } from "./harness.ts";
 import { temporaryFolder } from "./temporary-folder.ts";
 
 let folder: ReturnType<typeof temporaryFolder>;
@@ -73,10 +73,10 @@ test("a status change in a service with 10,000 instances writes a few pages", as
   let store = await open(path);
   expect(DEFINITION_BYTES).toBeGreaterThan(LIMITS.serviceBytesMax - 400_000);
   await store.apply([commandEntry(1, { type: "serviceSet", services: [config] })]);
-  // After reopening, the write-ahead log contains only later writes, and all of them while a snapshot is read.
+  // After reopening, the write-ahead log contains only later writes, and all of them during a read.
   await store.close();
   store = await open(path);
-  const reader = await store.snapshot();
+  const reader = openReader(path);
   for (const [at, command] of [status(1, [ids[5]!]), status(0, [ids[5]!]), mode("draining", ids[6]!)].entries()) {
     const before = written();
     await store.apply([commandEntry(2 + at, command)]);

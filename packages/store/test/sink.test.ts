@@ -1,4 +1,5 @@
 import { existsSync, rmSync, symlinkSync } from "node:fs";
+import { setImmediate } from "node:timers/promises";
 import { NO_MEMBERSHIP } from "@dister/types";
 import { beforeEach, expect, test } from "vitest";
 import { KEY_TABLE, VERSION_TABLE } from "../src/keys/table.ts";
@@ -89,7 +90,8 @@ test("a failure of the thread that writes a snapshot keeps the old state, and th
   const sink = await store.restore(position, NO_MEMBERSHIP);
   for (const chunk of chunks) await sink.write(chunk);
   const committed = sink.commit();
-  // The file exists now, and the thread has not opened it yet.
+  // The thread starts several turns after the file is created.
+  while (!existsSync(`${path}.incoming`)) await setImmediate();
   rmSync(`${path}.incoming`);
   symlinkSync(folder.file("missing/state.db"), `${path}.incoming`);
   await expect(committed).rejects.toThrow(`${path}.incoming`);

@@ -100,21 +100,21 @@ describe("restoring", () => {
     expect(store.changesSince(0, 10)).toEqual({ compacted: true, oldestLogId: source.appliedLogId() });
   });
 
-  test("in every turn between the replacement of the file and the reset, isReplacingFile is true", async () => {
+  test("in every turn between the replacement of the file and the reset, the file has no number", async () => {
     const source = await open();
     await source.apply([setEntry(1, ["a", "1"])]);
     const path = temporaryFolder().file("state.db");
     const store = await open(path);
     const { ino } = statSync(path);
-    const seen = new Set<boolean>();
+    const seen = new Set<number | undefined>();
     const look = (): void => {
-      if (statSync(path).ino !== ino) seen.add(store.isReplacingFile);
+      if (statSync(path).ino !== ino) seen.add(store.fileNumber);
       again = setImmediate(look);
     };
     let again = setImmediate(look);
     store.onReset(() => clearImmediate(again));
     await transfer(source, store);
-    expect([[...seen], store.isReplacingFile]).toEqual([[true], false]);
+    expect([[...seen], store.fileNumber]).toEqual([[undefined], 1]);
   });
 
   test("a restore ends active snapshot reads with an error", async () => {

@@ -3,6 +3,7 @@ import type { LogPosition } from "@dister/types";
 import { BytesError } from "../codec/bytes.ts";
 import { type Codec, decode, encode } from "../codec/codec.ts";
 import { mapLazily, type RowKey, type Rows } from "./row-map.ts";
+import { sortInSteps } from "./sort-in-steps.ts";
 
 /** Limit of an encoded row. The limits of the commands keep every row below it. */
 export const ROW_BYTES_MAX: number = 32 * 1024 * 1024;
@@ -14,7 +15,7 @@ export type RowChange = readonly [sqlTable: string, key: RowKey, cell: Cell | nu
 
 /**
  * Iterates over a table of the database, sorted by key.
- * @throws BytesError for a damaged row.
+ * @throws an error of SQLite if a row is damaged, and after the last row if the table differs from the digest of its checkpoint.
  */
 export type ReadRows = (sqlTable: string) => Generator<readonly [key: RowKey, cell: Cell]>;
 
@@ -57,10 +58,12 @@ export interface Table<S, Row = unknown> extends TableBasics<S, Row> {
   count(state: S): number;
   /** Returns what a database lacks that has the changes of all earlier calls. */
   takeChanges(state: S): Iterable<RowChange>;
+  /** Returns the rows for an empty database. */
+  allRows(state: S): Iterable<RowChange>;
   /** Fills a new state from the database. @throws BytesError */
   load(state: S, read: ReadRows): void;
-  /** Iterates over the encoded rows in the database, in the same order on every member. @throws BytesError */
-  saved(read: ReadRows): Iterable<Uint8Array>;
+  /** Iterates over the encoded rows, in the same order on every member. Undefined is no row: it lets the caller pause. */
+  sorted(state: S): Iterable<Uint8Array | undefined>;
   /** Iterates over numbers whose sum depends only on the rows. Each takes little time to compute. */
   checksums(state: S): Iterable<number>;
 }
@@ -73,6 +76,7 @@ export function defineTable<S, Row>(definition: TableDefinition<S, Row>): Table<
     count: (state) => rows(state).size,
     takeChanges: (state) =>
       mapLazily(rows(state).takeChanges(), ([key, row]) => [name, key, row === undefined ? null : encode(codec, row)]),
+    allRows: (state) => mapLazily(rows(state).frozen(), (row) => [name, keyOf(row), encode(codec, row)]),
     load(state, read) {
       for (const [key, cell] of read(name)) {
         const row = decode(codec, bytesIn(cell));
@@ -80,7 +84,8 @@ export function defineTable<S, Row>(definition: TableDefinition<S, Row>): Table<
         restoreRow(table, state, row);
       }
     },
-    saved: (read) => mapLazily(read(name), ([, cell]) => bytesIn(cell)),
+    sorted: (state) =>
+      mapLazily(sortInSteps(rows(state).frozen(), keyOf), (keyed) => keyed && encode(codec, keyed.row)),
     checksums: (state) => mapLazily(rows(state).frozen(), (row) => crc32(encode(codec, row), table.tag)),
   };
   return table;

@@ -24,9 +24,10 @@ export const HISTORY_TABLE: Table<HistoryState & StateHead, true> = {
   codec: constant(true),
   sqlTables: [NAME],
   count: () => 0,
-  saved: () => [],
+  sorted: () => [],
   checksums: () => [],
   takeChanges: ({ history }) => historyRows(history.takeUnsaved()),
+  allRows: ({ history }) => historyRows(history.all()),
   load({ history, appliedLogId }, read) {
     const [oldest, ...events] = read(NAME);
     if (oldest === undefined) return;

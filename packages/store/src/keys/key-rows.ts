@@ -1,5 +1,4 @@
 import { crc32 } from "node:zlib";
-import type { KvRecord } from "@dister/types";
 import { BytesError } from "../codec/bytes.ts";
 import { bytesIn, type ReadRows, type RowChange } from "../core/table.ts";
 import { KeyBlock } from "./key-block.ts";
@@ -42,12 +41,13 @@ export function* savedBlocks(read: ReadRows): Generator<SavedBlock> {
   }
 }
 
-/** Iterates over the keys in order. @throws BytesError */
-export function* savedRecords(read: ReadRows): Generator<KvRecord> {
-  for (const { block, readLargeValue } of savedBlocks(read)) {
+/** As `Table.allRows`. */
+export function* blockRows(blocks: readonly KeyBlock[]): Generator<RowChange> {
+  for (const block of blocks) {
+    if (block.count > 0) yield [BLOCK_TABLE, block.from, block.bytes];
     for (let position = 0; position < block.count; position++) {
-      const record = block.record(position);
-      yield block.isLarge(position) ? { ...record, value: readLargeValue(record.key) } : record;
+      const value = block.largeValue(position);
+      if (value !== undefined) yield [LARGE_VALUE_TABLE, block.key(position), value];
     }
   }
 }

@@ -4,10 +4,10 @@ import { expect, test } from "vitest";
 import { MEMORY_PATH, openForWriting } from "../sqlite/database.ts";
 import { rowReader } from "../sqlite/row-reader.ts";
 import { RowWriter } from "../sqlite/row-writer.ts";
-import { createTables } from "../sqlite/schema.ts";
+import { schemaSql } from "../sqlite/schema.ts";
 import { type KeyBlock, SMALL_VALUE_BYTES_MAX } from "./key-block.ts";
 import { rangeOf } from "./key-range.ts";
-import { savedBlocks, savedRecords } from "./key-rows.ts";
+import { savedBlocks } from "./key-rows.ts";
 import { KeyTable } from "./key-table.ts";
 import { REPLACED_BYTES_MAX } from "./listings.ts";
 import { KEY_TABLE } from "./table.ts";
@@ -72,8 +72,8 @@ test("a checkpoint saves the keys of its start, whatever changes before its rows
   fc.assert(
     fc.property(fc.array(fc.tuple(changes, changes, fc.boolean()), { minLength: 3, maxLength: 3 }), (rounds) => {
       const db = openForWriting(MEMORY_PATH);
-      createTables(db, [KEY_TABLE]);
-      const [writer, read] = [new RowWriter(db), rowReader(db)];
+      db.exec(schemaSql([KEY_TABLE]));
+      const writer = new RowWriter(db, {});
       let [table, model] = [new KeyTable(), new Map<string, KvRecord>()];
       for (const [beforeRead, beforeWrite, isCrash] of rounds) {
         const [saved, bytes, taken] = [change(table, model, []), table.bytes, table.takeChanges()];
@@ -82,8 +82,8 @@ test("a checkpoint saves the keys of its start, whatever changes before its rows
         change(table, model, beforeWrite);
         writer.write(rows);
         const loaded = new KeyTable();
-        const leased = loaded.restore(savedBlocks(read));
-        expect([all(loaded), [...savedRecords(read)], loaded.bytes]).toEqual([saved, saved, bytes]);
+        const leased = loaded.restore(savedBlocks(rowReader(db, writer.commit().digest)));
+        expect([all(loaded), loaded.bytes]).toEqual([saved, bytes]);
         expect(leased).toEqual(saved.filter(({ lease }) => lease));
         if (!isCrash) continue;
         [table, model] = [loaded, new Map(saved.map((record) => [record.key, record]))];
@@ -97,8 +97,8 @@ test("a checkpoint saves the keys of its start, whatever changes before its rows
 
 test("the rows of emptied blocks are deleted", () => {
   const [table, db] = [new KeyTable(), openForWriting(MEMORY_PATH)];
-  createTables(db, [KEY_TABLE]);
-  const writer = new RowWriter(db);
+  db.exec(schemaSql([KEY_TABLE]));
+  const writer = new RowWriter(db, {});
   const savedRows = (): unknown => {
     writer.write([...table.takeChanges()]);
     return db.prepare("SELECT count(*) FROM key_block").pluck().get();
@@ -178,15 +178,17 @@ test("half of a surrogate pair does not find the key with a replacement characte
 });
 
 test.each([
-  ["DELETE FROM large_value", "a key has no value"],
-  ["DELETE FROM key_block", "a value has no key"],
+  ["DELETE FROM large_value", "large_value is not that of the last checkpoint"],
+  ["DELETE FROM key_block", "key_block is not that of the last checkpoint"],
   ["UPDATE key_block SET key = 'l'", "wrong checksum"],
   ["UPDATE key_block SET cell = zeroblob(24)", "wrong checksum"],
 ])("keys are not loaded after %s", (damage, reason) => {
   const [table, db] = [new KeyTable(), openForWriting(MEMORY_PATH)];
-  createTables(db, [KEY_TABLE]);
+  db.exec(schemaSql([KEY_TABLE]));
   table.set(recordOf("k", "x".repeat(1_000)));
-  new RowWriter(db).write([...table.takeChanges()]);
-  expect(() => new KeyTable().restore(savedBlocks(rowReader(db.exec(damage))))).toThrow(reason);
+  const writer = new RowWriter(db, {});
+  writer.write([...table.takeChanges()]);
+  const { digest } = writer.commit();
+  expect(() => new KeyTable().restore(savedBlocks(rowReader(db.exec(damage), digest)))).toThrow(reason);
   db.close();
 });

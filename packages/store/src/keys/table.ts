@@ -7,7 +7,8 @@ import { mapLazily } from "../core/row-map.ts";
 import { defineTable, type Table } from "../core/table.ts";
 import { KV_RECORD } from "./key-attributes.ts";
 import type { KeysState } from "./key-changes.ts";
-import { BLOCK_TABLE, blockChecksums, LARGE_VALUE_TABLE, savedBlocks, savedRecords } from "./key-rows.ts";
+import { rangeOf } from "./key-range.ts";
+import { BLOCK_TABLE, blockChecksums, blockRows, LARGE_VALUE_TABLE, savedBlocks } from "./key-rows.ts";
 import type { SavedVersion } from "./key-versions.ts";
 
 /** The only table whose rows in the database are not those of a snapshot: it saves whole blocks. */
@@ -18,10 +19,11 @@ export const KEY_TABLE: Table<KeysState & LeaseIds, KvRecord> = {
   sqlTables: [BLOCK_TABLE, LARGE_VALUE_TABLE],
   count: ({ keys }) => keys.size,
   takeChanges: ({ keys }) => keys.takeChanges(),
+  allRows: ({ keys }) => blockRows(keys.frozen().blocks),
   load(state, read) {
     for (const record of state.keys.restore(savedBlocks(read))) attach(state, record);
   },
-  saved: (read) => mapLazily(savedRecords(read), (record) => encode(KV_RECORD, record)),
+  sorted: ({ keys }) => mapLazily(keys.frozen().range(rangeOf("", "")), (record) => encode(KV_RECORD, record)),
   checksums: ({ keys }) => blockChecksums(keys.frozen().blocks),
   restore(state, record) {
     state.keys.set(record);

@@ -2,7 +2,7 @@ import { type FileHandle, open } from "node:fs/promises";
 import { crc32 } from "node:zlib";
 import { invariant, LIMITS } from "@dister/types";
 import { decode, encode } from "../codec/codec.ts";
-import { diskError, FILE_MODE, removeFile } from "../sqlite/database-file.ts";
+import { FILE_MODE, guarded, removeFile } from "../sqlite/database-file.ts";
 import { type ChunkList, SNAPSHOT_META, type SnapshotMeta } from "./chunk-list.ts";
 import { bodyOfChunk, CHUNK_HEAD_BYTES, snapshotError } from "./chunks.ts";
 
@@ -27,7 +27,7 @@ export class ChunkFile implements ChunkList {
 
   /** Creates an empty file and replaces an existing one. @throws DisterError `DISTER_ERR_DISK`. */
   static async create(path: string): Promise<ChunkFile> {
-    removeFile(path);
+    await removeFile(path);
     return new ChunkFile(path, await guarded("create", path, () => open(path, "wx+", FILE_MODE)));
   }
 
@@ -110,12 +110,9 @@ export class ChunkFile implements ChunkList {
   remove(): void {
     if (this.#removed) return;
     this.#removed = true;
-    try {
-      // In this order, the blocks of the file are freed by the close, in another thread.
-      removeFile(this.#path);
-    } finally {
-      this.close();
-    }
+    this.close();
+    // After a failure, the next snapshot or start removes the file.
+    this.#pendingWrite = this.settled().then(() => removeFile(this.#path).catch(() => undefined));
   }
 
   async #write(bytes: Uint8Array, position: number): Promise<void> {
@@ -157,13 +154,5 @@ export class ChunkFile implements ChunkList {
       }
       return filled;
     });
-  }
-}
-
-async function guarded<T>(operation: string, path: string, run: () => Promise<T>): Promise<T> {
-  try {
-    return await run();
-  } catch (cause) {
-    throw diskError(operation, path, cause);
   }
 }

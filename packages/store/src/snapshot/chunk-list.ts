@@ -34,7 +34,7 @@ export interface ChunkList {
   settled(): Promise<void>;
   /** Releases the chunks and keeps their file. */
   close(): void;
-  /** Releases the chunks and removes their file. */
+  /** Releases the chunks and starts to remove their file, see {@link settled}. */
   remove(): void;
 }
 

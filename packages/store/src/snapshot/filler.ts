@@ -2,11 +2,11 @@ import type { Scheduler } from "@dister/types";
 import type { StateHead } from "../core/state-head.ts";
 import { restoreRow, type Table } from "../core/table.ts";
 import { writeChanges } from "../sqlite/checkpoint.ts";
-import { type Database, MEMORY_PATH, openForFilling } from "../sqlite/database.ts";
-import { prepareIncoming, removeDatabase, syncFile } from "../sqlite/database-file.ts";
-import { FilePersister, MemoryPersister, type Persister } from "../sqlite/persister.ts";
-import { withRowErrors } from "../sqlite/row-reader.ts";
-import { createTables } from "../sqlite/schema.ts";
+import { MEMORY_PATH } from "../sqlite/database.ts";
+import { withRowErrors } from "../sqlite/database-error.ts";
+import { removeDatabase, syncFile } from "../sqlite/database-file.ts";
+import { createDatabase, type Persister } from "../sqlite/persister.ts";
+import { schemaSql } from "../sqlite/schema.ts";
 import type { ChunkList, SnapshotMeta } from "./chunk-list.ts";
 import { SnapshotReader } from "./reader.ts";
 
@@ -15,7 +15,7 @@ const CHUNKS_PER_SYNC = 64;
 
 /** The state of a filled database. A database in a file is closed and durable. */
 export interface RestoredState<S> {
-  readonly inMemory: Persister | undefined;
+  readonly persister: Persister;
   readonly state: S;
 }
 
@@ -33,24 +33,25 @@ export interface FillerOptions<S> {
 export class SnapshotFiller<S extends StateHead> {
   readonly #path: string;
   readonly #options: FillerOptions<S>;
-  readonly #persister: Persister;
+  #persister: Persister | undefined;
 
   constructor(path: string, options: FillerOptions<S>) {
     this.#path = path;
     this.#options = options;
-    this.#persister = create(path, options.tables);
   }
 
   /**
    * @param assertActive - throws if the transfer has ended; called after every wait.
-   * @throws DisterError `DISTER_ERR_SNAPSHOT`, `DISTER_ERR_STORE` for invalid rows, and errors of the disk.
+   * @throws DisterError `DISTER_ERR_SNAPSHOT`, and errors of the database and the disk.
    */
   async fill(chunks: ChunkList, assertActive: () => void): Promise<RestoredState<S>> {
     const { tables, meta, scheduler } = this.#options;
     const isFile = this.#path !== MEMORY_PATH;
     const state = this.#options.emptyState();
     const reader = new SnapshotReader(tables, meta);
-    const write = () => writeChanges(state, { tables, persister: this.#persister, scheduler });
+    const persister = await createDatabase(this.#path, schemaSql(tables));
+    this.#persister = persister;
+    const write = () => writeChanges(state, { tables, persister, scheduler });
     for (let at = 0; at < chunks.count; at++) {
       const chunk = await chunks.read(at);
       assertActive();
@@ -77,35 +78,18 @@ export class SnapshotFiller<S extends StateHead> {
     Object.assign(state, head);
     for (const table of tables) withRowErrors(() => table.restored?.(state));
     await write();
-    await this.#persister.commit();
+    await persister.commit();
     if (isFile) {
-      await this.#persister.close();
+      await persister.close();
       await syncFile(this.#path);
     }
     assertActive();
-    return { inMemory: isFile ? undefined : this.#persister, state };
+    return { persister, state };
   }
 
   async discard(): Promise<void> {
     // The caller reports the failure that came first.
-    await this.#persister.close().catch(() => undefined);
-    removeDatabase(this.#path);
-  }
-}
-
-/** Creates a database with empty tables. */
-function create(path: string, tables: readonly Pick<Table<never>, "sqlTables">[]): Persister {
-  prepareIncoming(path);
-  let db: Database | undefined;
-  try {
-    db = openForFilling(path);
-    createTables(db, tables);
-    if (path === MEMORY_PATH) return new MemoryPersister(db);
-    db.close();
-    return new FilePersister({ path, isFilling: true });
-  } catch (error) {
-    db?.close();
-    removeDatabase(path);
-    throw error;
+    await this.#persister?.close().catch(() => undefined);
+    await removeDatabase(this.#path);
   }
 }

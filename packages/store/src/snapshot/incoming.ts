@@ -29,7 +29,7 @@ export class IncomingChunks {
     const found = await ChunkFile.open(path);
     if (found?.meta.content === undefined || found.meta.position.index <= appliedIndex) {
       found?.file.close();
-      removeFile(path);
+      await removeFile(path);
       return;
     }
     await found.file.countValidChunks(found.meta.content.chunkCount);
@@ -45,24 +45,24 @@ export class IncomingChunks {
     if (stored !== undefined && stored.chunks.count > 0) {
       this.#logger.info("partial snapshot discarded", { chunks: stored.chunks.count });
     }
-    this.remove();
+    stored?.chunks.remove();
+    await stored?.chunks.settled();
     const chunks = await this.#make(meta);
     this.#stored = { meta, chunks };
     return chunks;
   }
 
   /** Removes the chunks if the state has reached their position without them. */
-  removeUpTo(appliedIndex: number): void {
-    if (this.#stored !== undefined && this.#stored.meta.position.index <= appliedIndex) this.remove();
+  async removeUpTo(appliedIndex: number): Promise<void> {
+    const stored = this.#stored;
+    if (stored === undefined || stored.meta.position.index > appliedIndex) return;
+    stored.chunks.remove();
+    await stored.chunks.settled();
   }
 
-  remove(): void {
-    this.#stored?.chunks.remove();
-    this.#stored = undefined;
-  }
-
-  close(): void {
+  async close(): Promise<void> {
     this.#stored?.chunks.close();
+    await this.#stored?.chunks.settled();
   }
 
   async #make(meta: SnapshotMeta): Promise<ChunkList> {

@@ -4,17 +4,16 @@ import {
   type Membership,
   type OutgoingSnapshot,
   type SnapshotContent,
+  type SnapshotSource,
 } from "@dister/types";
 import { MEMORY_PATH } from "../sqlite/database.ts";
 import { outgoingPath, removeFile } from "../sqlite/database-file.ts";
 import { ChunkFile } from "./chunk-file.ts";
 import { type ChunkList, MemoryChunks, type SnapshotMeta } from "./chunk-list.ts";
 import { snapshotError } from "./chunks.ts";
-import type { StoreSnapshotSource } from "./source.ts";
 
 /**
- * A snapshot that is ready to send. The database is read only while the snapshot is built, so a slow receiver blocks
- * neither the write-ahead log nor checkpoints.
+ * A snapshot that is ready to send. It is in a file, so that a slow receiver does not retain an old state in memory.
  */
 export class OutgoingSnapshotFile implements OutgoingSnapshot {
   readonly position: LogPosition;
@@ -35,7 +34,10 @@ export class OutgoingSnapshotFile implements OutgoingSnapshot {
    * @throws DisterError `DISTER_ERR_DISK_FULL`, `DISTER_ERR_DISK`, `DISTER_ERR_SNAPSHOT` if the source was closed; the
    *   file is then removed.
    */
-  static async build(path: string, source: StoreSnapshotSource): Promise<OutgoingSnapshotFile> {
+  static async build(
+    path: string,
+    source: SnapshotSource & { readonly digest: string | undefined },
+  ): Promise<OutgoingSnapshotFile> {
     const file = path === MEMORY_PATH ? undefined : await ChunkFile.create(outgoingPath(path));
     const chunks = file ?? new MemoryChunks();
     try {
@@ -51,6 +53,7 @@ export class OutgoingSnapshotFile implements OutgoingSnapshot {
       return new OutgoingSnapshotFile(meta, chunks);
     } catch (error) {
       chunks.remove();
+      await chunks.settled();
       throw error;
     }
   }
@@ -64,7 +67,7 @@ export class OutgoingSnapshotFile implements OutgoingSnapshot {
       return new OutgoingSnapshotFile(found.meta, found.file);
     }
     found?.file.close();
-    removeFile(outgoingPath(path));
+    await removeFile(outgoingPath(path));
     return undefined;
   }
 
@@ -84,6 +87,11 @@ export class OutgoingSnapshotFile implements OutgoingSnapshot {
     if (this.#removed) return;
     this.#removed = true;
     this.#chunks.remove();
+  }
+
+  /** Resolves when a removal has ended. */
+  settled(): Promise<void> {
+    return this.#chunks.settled();
   }
 
   /** True if the snapshot is no longer available. */

@@ -48,6 +48,7 @@ export class StoreSnapshotSink<S extends StateHead> implements SnapshotSink {
         this.#ended = snapshotError("already restored");
         this.#options.chunks.remove();
         await this.#options.use(restored);
+        await this.#options.chunks.settled();
       } catch (error) {
         await filler.discard();
         throw error;
@@ -88,6 +89,6 @@ export class StoreSnapshotSink<S extends StateHead> implements SnapshotSink {
 
 /** Attributes rows that the database rejects to the snapshot, not to the store. */
 function sinkError(error: unknown): Error {
-  const refused = isDisterError(error, "DISTER_ERR_STORE");
+  const refused = isDisterError(error, "DISTER_ERR_DAMAGED");
   return refused ? snapshotError(String(error.details["reason"])) : (error as Error);
 }

@@ -11,14 +11,16 @@ const BATCH_BYTES = 256 * 1024;
 /**
  * Adds the head and the changed rows of a state to the transaction of a persister. Each row is written once, however often it
  * has changed. The changes are those at the time of the call: the state can change while they are written.
+ * @param parts.isNew - the database is empty, and gets all rows.
  * @param parts.scheduler - undefined: never waits for a later turn of the event loop.
  */
 export async function writeChanges<S extends StateHead>(
   state: S,
-  parts: { tables: readonly Table<S>[]; persister: Persister; scheduler: Scheduler | undefined },
+  parts: { tables: readonly Table<S>[]; persister: Persister; scheduler: Scheduler | undefined; isNew?: boolean },
 ): Promise<void> {
   const { tables, persister, scheduler } = parts;
-  const changes = tables.map((table) => table.takeChanges(state));
+  const taken = tables.map((table) => table.takeChanges(state));
+  const changes = parts.isNew ? tables.map((table) => table.allRows(state)) : taken;
   let batch: RowChange[] = [[HEAD_TABLE, 0, encode(STATE_HEAD, state)]];
   let batchBytes = 0;
   for (const ofTable of changes) {

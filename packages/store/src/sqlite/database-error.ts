@@ -1,4 +1,9 @@
 import { DisterError, isDisterError } from "@dister/types";
+import { BytesError } from "../codec/bytes.ts";
+import { damage } from "./row-reader.ts";
+
+/** The statements are fixed, so a missing table or a violated constraint is damage, too. */
+const DAMAGE_CODES = /^SQLITE_(CORRUPT|NOTADB|ERROR|CONSTRAINT|IOERR_CORRUPTFS|IOERR_SHORT_READ)/;
 
 /** Converts errors of SQLite to errors of the catalog; returns others unchanged. */
 export function databaseError(error: unknown, path: string): unknown {
@@ -6,6 +11,8 @@ export function databaseError(error: unknown, path: string): unknown {
   const { code } = error as { code?: string };
   const isFromDatabase = code?.startsWith("SQLITE_") === true;
   if (!isFromDatabase && !(error instanceof TypeError)) return error;
+  if (DAMAGE_CODES.test(code ?? ""))
+    return new DisterError("DISTER_ERR_DAMAGED", { path, reason: error.message }, { cause: error });
   // SQLite reports a full disk differently if it cannot create the index of the write-ahead log.
   if (code === "SQLITE_FULL" || code === "SQLITE_IOERR_SHMSIZE")
     return new DisterError("DISTER_ERR_DISK_FULL", { path }, { cause: error });
@@ -14,4 +21,14 @@ export function databaseError(error: unknown, path: string): unknown {
     return new DisterError("DISTER_ERR_DISK", details, { cause: error });
   }
   return new DisterError("DISTER_ERR_STORE", { reason: `${path}: ${error.message}` }, { cause: error });
+}
+
+/** Runs a function that decodes rows, and reports an invalid one as damage. */
+export function withRowErrors<T>(read: () => T): T {
+  try {
+    return read();
+  } catch (cause) {
+    if (!(cause instanceof BytesError || isDisterError(cause, "DISTER_ERR_COMMAND"))) throw cause;
+    throw damage(`invalid row: ${cause.message}`, cause);
+  }
 }

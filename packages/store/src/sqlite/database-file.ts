@@ -1,5 +1,4 @@
-import { chmodSync, closeSync, existsSync, fsyncSync, openSync, rmSync } from "node:fs";
-import { open, rename } from "node:fs/promises";
+import { access, chmod, open, rename, rm, writeFile } from "node:fs/promises";
 import { dirname } from "node:path";
 import { DisterError } from "@dister/types";
 import { MEMORY_PATH } from "./database.ts";
@@ -25,37 +24,62 @@ export function outgoingPath(path: string): string {
   return `${path}.outgoing`;
 }
 
-/**
- * Creates the database file if it is missing, with access for the owner only, and removes an unfinished incoming
- * database.
- */
-export function prepareFile(path: string): void {
+/** Database file that is written from memory before it replaces a damaged one. */
+export function rewrittenPath(path: string): string {
+  return `${path}.new`;
+}
+
+/** Creates the database file if it is missing, with access for the owner only, and removes unfinished databases. */
+export async function prepareFile(path: string): Promise<void> {
   if (path === MEMORY_PATH) return;
-  removeDatabase(incomingPath(path));
-  guard("open", path, () => {
-    if (existsSync(path)) chmodSync(path, FILE_MODE);
-    else createDurably(path);
+  await removeDatabase(incomingPath(path));
+  await removeDatabase(rewrittenPath(path));
+  await guarded("open", path, async () => {
+    if (await exists(path)) return chmod(path, FILE_MODE);
+    await createFile(path);
+    await sync(dirname(path));
   });
 }
 
-/** Creates an empty database file for a snapshot and replaces any leftover. */
-export function prepareIncoming(path: string): void {
-  if (path === MEMORY_PATH) return;
-  removeDatabase(path);
-  guard("create", path, () => createFile(path));
+/** Creates an empty database file and replaces any leftover. */
+export async function createEmptyFile(path: string): Promise<void> {
+  await removeDatabase(path);
+  await guarded("create", path, () => createFile(path));
 }
 
 /** Removes a database with its side files; no effect if it is missing. */
-export function removeDatabase(path: string): void {
+export async function removeDatabase(path: string): Promise<void> {
   if (path === MEMORY_PATH) return;
-  guard("remove", path, () => {
-    for (const suffix of ["", ...SIDE_FILES]) rmSync(`${path}${suffix}`, { force: true });
-  });
+  await removeFile(path);
+  await removeSideFiles(path);
+}
+
+/** Removes the files next to a database, and with them its newest transactions. */
+export async function removeSideFiles(path: string): Promise<void> {
+  for (const suffix of SIDE_FILES) await removeFile(`${path}${suffix}`);
 }
 
 /** Removes a file; no effect if it is missing. */
-export function removeFile(path: string): void {
-  guard("remove", path, () => rmSync(path, { force: true }));
+export function removeFile(path: string): Promise<void> {
+  return guarded("remove", path, () => rm(path, { force: true }));
+}
+
+/**
+ * Renames a closed database to `<path>.damaged`, in the place of an earlier one. The next store at the path is empty.
+ * @returns the new path.
+ * @throws DisterError `DISTER_ERR_DISK`.
+ */
+export async function moveDatabaseAside(path: string): Promise<string> {
+  const aside = `${path}.damaged`;
+  await removeDatabase(aside);
+  await guarded("rename", path, async () => {
+    // The database goes last: a write-ahead log without it would be replayed into the next one.
+    for (const suffix of [...SIDE_FILES, ""]) {
+      if (await exists(`${path}${suffix}`)) await rename(`${path}${suffix}`, `${aside}${suffix}`);
+      await sync(dirname(path));
+    }
+  });
+  return aside;
 }
 
 /**
@@ -63,37 +87,32 @@ export function removeFile(path: string): void {
  * before the rename, the new one after it.
  * @throws DisterError `DISTER_ERR_DISK`; `path` then still has a complete database.
  */
-export async function replaceDatabase(path: string, incoming: string): Promise<void> {
-  try {
+export function replaceDatabase(path: string, incoming: string): Promise<void> {
+  return guarded("replace", path, async () => {
     // A remaining write-ahead log of the old database would be replayed into the new one.
-    if (existsSync(`${path}-wal`)) throw new Error("the write-ahead log still exists");
+    if (await exists(`${path}-wal`)) throw new Error("the write-ahead log still exists");
     await sync(incoming);
     // The removal of the log must be durable before the rename, hence two syncs of the directory.
     await sync(dirname(path));
     await rename(incoming, path);
     await sync(dirname(path));
-  } catch (cause) {
-    throw diskError("replace", path, cause);
-  }
+  });
 }
 
-function createFile(path: string): void {
-  closeSync(openSync(path, "wx", FILE_MODE));
+function createFile(path: string): Promise<void> {
+  return writeFile(path, "", { flag: "wx", mode: FILE_MODE });
 }
 
-function createDurably(path: string): void {
-  createFile(path);
-  const directory = openSync(dirname(path), "r");
-  try {
-    fsyncSync(directory);
-  } finally {
-    closeSync(directory);
-  }
+function exists(path: string): Promise<boolean> {
+  return access(path).then(
+    () => true,
+    () => false,
+  );
 }
 
 /** @throws DisterError `DISTER_ERR_DISK`, `DISTER_ERR_DISK_FULL`. */
 export function syncFile(path: string): Promise<void> {
-  return sync(path).catch((cause: unknown) => Promise.reject(diskError("sync", path, cause)));
+  return guarded("sync", path, () => sync(path));
 }
 
 async function sync(path: string): Promise<void> {
@@ -105,17 +124,13 @@ async function sync(path: string): Promise<void> {
   }
 }
 
-function guard(operation: string, path: string, run: () => void): void {
+/** Converts the errors of file operations to errors of the catalog. */
+export async function guarded<T>(operation: string, path: string, run: () => Promise<T>): Promise<T> {
   try {
-    run();
+    return await run();
   } catch (cause) {
-    throw diskError(operation, path, cause);
+    const { code, message: reason } = cause as NodeJS.ErrnoException;
+    if (code === "ENOSPC") throw new DisterError("DISTER_ERR_DISK_FULL", { path }, { cause });
+    throw new DisterError("DISTER_ERR_DISK", { operation, path, reason }, { cause });
   }
-}
-
-/** Converts the error of a file operation to an error of the catalog. */
-export function diskError(operation: string, path: string, cause: unknown): DisterError {
-  const { code, message: reason } = cause as NodeJS.ErrnoException;
-  if (code === "ENOSPC") return new DisterError("DISTER_ERR_DISK_FULL", { path }, { cause });
-  return new DisterError("DISTER_ERR_DISK", { operation, path, reason }, { cause });
 }

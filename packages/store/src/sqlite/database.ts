@@ -9,7 +9,7 @@ export type Statement<Bind extends unknown[], Row = unknown> = BetterSqlite3.Sta
 /** Name of an in-memory database, which ends with its connection. */
 export const MEMORY_PATH = ":memory:";
 
-/** Size to which the write-ahead log is truncated after a snapshot read has made it larger. */
+/** Size to which the write-ahead log is truncated after a large checkpoint has made it larger. */
 const WAL_BYTES_KEPT = 16 * 1024 * 1024;
 /**
  * Only another process can hold a lock, such as an operator's sqlite3 shell: a lock in this process would never be
@@ -51,16 +51,6 @@ export function openForFilling(path: string): Database {
   return open(() => new BetterSqlite3(path, { timeout: 0 }), [...COMMON, "journal_mode = OFF", "synchronous = OFF"]);
 }
 
-/**
- * Opens a connection that sees the current state until the end of its transaction.
- * @param from - path of the file, or its bytes for a database in memory, which cannot be shared.
- */
-export function openForReading(from: string | Buffer): Database {
-  const reader = open(() => new BetterSqlite3(from, { readonly: true, timeout: 0 }), [...COMMON, "query_only = ON"]);
-  reader.exec("BEGIN");
-  return reader;
-}
-
 /** Opens an empty file and locks it against all other connections, of this and other processes. */
 export function openExclusively(path: string): Database {
   // Without any write or journal this works on a full disk and leaves no files.
@@ -90,7 +80,7 @@ function open(make: () => Database, pragmas: readonly string[]): Database {
  * @returns true if all previous commits are in the database file and survive power loss.
  */
 export function checkpointWal(db: Database): boolean {
-  // FULL and TRUNCATE would wait for readers, which are the snapshots of this process: a deadlock.
+  // FULL and TRUNCATE would wait for readers, such as an operator's sqlite3 shell.
   const [result] = db.pragma("wal_checkpoint(PASSIVE)") as { busy: number; log: number; checkpointed: number }[];
   return result !== undefined && result.busy === 0 && result.log === result.checkpointed;
 }

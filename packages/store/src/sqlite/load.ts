@@ -1,13 +1,14 @@
 import { DisterError } from "@dister/types";
-import type { StateHead } from "../core/state-head.ts";
-import type { Table } from "../core/table.ts";
+import { decode } from "../codec/codec.ts";
+import { STATE_HEAD, type StateHead } from "../core/state-head.ts";
+import { bytesIn, type Table } from "../core/table.ts";
 import { checkpointWal, type Database, MEMORY_PATH, openForWriting, useWriteAheadLog } from "./database.ts";
-import { databaseError } from "./database-error.ts";
+import { databaseError, withRowErrors } from "./database-error.ts";
 import { FilePersister, MemoryPersister, type Persister } from "./persister.ts";
-import { readHead, rowReader, withRowErrors } from "./row-reader.ts";
-import { checkFormat, checkIntegrity, createTables, isEmpty } from "./schema.ts";
+import { checkIntegrity, readDigest, rowReader } from "./row-reader.ts";
+import { checkFormat, HEAD_TABLE, isEmpty, schemaSql } from "./schema.ts";
 
-/** Opens or creates the database, makes its content durable, and loads it into an empty state. */
+/** Opens or creates the database, makes its content durable, verifies it, and loads it into an empty state. */
 export function load<S extends StateHead>(
   state: S,
   tables: readonly Table<S>[],
@@ -19,23 +20,24 @@ export function load<S extends StateHead>(
     const isNew = isEmpty(db);
     if (!isNew) checkFormat(db);
     useWriteAheadLog(db);
-    if (isNew) createTables(db, tables);
+    if (isNew) db.exec(schemaSql(tables));
     else checkIntegrity(db);
     // After a crash there can be unsynced transactions, and the opened state must be durable.
     if (!checkpointWal(db)) {
       throw new DisterError("DISTER_ERR_DISK", { operation: "sync", path, reason: "another process is reading it" });
     }
-    const read = rowReader(db);
+    const digest = readDigest(db);
+    const read = rowReader(db, digest);
     withRowErrors(() => {
-      Object.assign(state, readHead(read));
+      for (const [, cell] of read(HEAD_TABLE)) Object.assign(state, decode(STATE_HEAD, bytesIn(cell)));
       for (const table of tables) table.load(state, read);
       for (const table of tables) table.restored?.(state);
       // The database already has the rows that were just added.
       for (const table of tables) table.takeChanges(state);
     });
-    if (path === MEMORY_PATH) return new MemoryPersister(db);
+    if (path === MEMORY_PATH) return new MemoryPersister(db, digest);
     db.close();
-    return new FilePersister({ path });
+    return new FilePersister({ path, digest });
   } catch (error) {
     db?.close();
     throw databaseError(error, path);

@@ -1,37 +1,48 @@
 import { parentPort, workerData } from "node:worker_threads";
-import type { RowChange } from "../core/table.ts";
 import { type Database, openForFilling, openForWriting, useWriteAheadLog } from "./database.ts";
-import type { PersistOptions, PersistReply } from "./persister.ts";
-import { RowWriter } from "./row-writer.ts";
+import type { PersistOptions, PersistReply, PersistRequest } from "./persister.ts";
+import { verifyDatabase } from "./row-reader.ts";
+import { type Committed, RowWriter } from "./row-writer.ts";
 
 // Writes the database of a `FilePersister`. Without dependencies on other packages, the sources run as they are.
 
-const { path, isFilling } = workerData as PersistOptions;
+const { path, schemaSql, digest: initialDigest } = workerData as PersistOptions;
+const isFilling = schemaSql !== undefined;
+let digest = initialDigest;
 let opened: { readonly db: Database; readonly writer: RowWriter } | undefined;
 
 function open(): { readonly db: Database; readonly writer: RowWriter } {
-  const db = isFilling ? openForFilling(path) : openForWriting(path);
+  const db = isFilling ? openForFilling(path).exec(schemaSql) : openForWriting(path);
   if (!isFilling) useWriteAheadLog(db);
-  return { db, writer: new RowWriter(db) };
+  return { db, writer: new RowWriter(db, digest) };
 }
 
-function handle(message: RowChange[] | "commit" | "close"): boolean {
-  if (message === "close") {
-    // Closing the last connection syncs the database and removes the write-ahead log.
-    opened?.db.close();
-    return true;
+/** Uses a new connection, because the cache of the writer would hide damage. */
+function verify(): void {
+  const db = openForWriting(path);
+  try {
+    verifyDatabase(db, digest);
+  } finally {
+    db.close();
   }
-  opened ??= open();
-  if (message === "commit") return opened.writer.commit();
-  opened.writer.write(message);
-  return false;
 }
 
-parentPort!.on("message", (message: RowChange[] | "commit" | "close") => {
+function handle(message: PersistRequest): Committed | undefined {
+  // Closing the last connection syncs the database and removes the write-ahead log.
+  if (message === "close") return void opened?.db.close();
+  if (message === "verify") return void verify();
+  opened ??= open();
+  if (message !== "commit") return void opened.writer.write(message);
+  const committed = opened.writer.commit();
+  digest = committed.digest;
+  return committed;
+}
+
+parentPort!.on("message", (message: PersistRequest) => {
   const startMs = performance.now();
   let reply: PersistReply;
   try {
-    reply = { isDurable: handle(message) };
+    reply = { result: handle(message) };
   } catch (error) {
     const { code = "", message: text } = error as Error & { code?: string };
     reply = { code, message: text };

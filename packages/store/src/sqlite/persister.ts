@@ -1,30 +1,40 @@
 import { Worker } from "node:worker_threads";
 import type { RowChange } from "../core/table.ts";
-import { type Database, openForReading } from "./database.ts";
-import { RowWriter } from "./row-writer.ts";
+import { type Database, MEMORY_PATH, openForFilling } from "./database.ts";
+import { createEmptyFile } from "./database-file.ts";
+import { type FileDigest, verifyDatabase } from "./row-reader.ts";
+import { type Committed, RowWriter } from "./row-writer.ts";
 
-/** Writes changed rows to the database. */
+/** Writes changed rows to the database; one call at a time. */
 export interface Persister {
+  /** That of the last commit. */
+  readonly digest: FileDigest;
   /** Adds changes to the transaction; resolves when they are written. */
   write(changes: RowChange[]): Promise<void>;
-  /**
-   * Commits the transaction and syncs the database.
-   * @returns false if a reader prevents a complete sync: the transaction is visible but can be lost in a power loss.
-   */
+  /** Commits the transaction and syncs the database. @returns `Committed.isDurable`. */
   commit(): Promise<boolean>;
-  /** Opens a connection that sees the current content until it is closed. */
-  openReader(): Database;
+  /** Reads the complete database, and rejects if it is not what was committed. */
+  verify(): Promise<void>;
   close(): Promise<void>;
+}
+
+/** Starts a new database and replaces any leftover. The caller must close and sync a file before it uses it. */
+export async function createDatabase(path: string, schemaSql: string): Promise<Persister> {
+  if (path === MEMORY_PATH) return new MemoryPersister(openForFilling(path).exec(schemaSql), {});
+  await createEmptyFile(path);
+  return new FilePersister({ path, digest: {}, schemaSql });
 }
 
 /** Writes to a database in memory. */
 export class MemoryPersister implements Persister {
+  digest: FileDigest;
   readonly #db: Database;
   readonly #writer: RowWriter;
 
-  constructor(db: Database) {
+  constructor(db: Database, digest: FileDigest) {
+    this.digest = digest;
     this.#db = db;
-    this.#writer = new RowWriter(db);
+    this.#writer = new RowWriter(db, digest);
   }
 
   async write(changes: RowChange[]): Promise<void> {
@@ -32,11 +42,13 @@ export class MemoryPersister implements Persister {
   }
 
   async commit(): Promise<boolean> {
-    return this.#writer.commit();
+    const { digest, isDurable } = this.#writer.commit();
+    this.digest = digest;
+    return isDurable;
   }
 
-  openReader(): Database {
-    return openForReading(this.image());
+  async verify(): Promise<void> {
+    verifyDatabase(this.#db, this.digest);
   }
 
   /** Returns the content as the bytes of a database file. */
@@ -49,37 +61,46 @@ export class MemoryPersister implements Persister {
   }
 }
 
+export type PersistRequest = RowChange[] | "commit" | "verify" | "close";
+
 /** Reply of the worker thread. */
-export type PersistReply = { readonly isDurable: boolean } | { readonly code: string; readonly message: string };
+export type PersistReply =
+  | { readonly result: Committed | undefined }
+  | { readonly code: string; readonly message: string };
 
 export interface PersistOptions {
   readonly path: string;
-  /** A new database that is discarded after a failure: it is written at full speed, without journal and syncs. */
-  readonly isFilling?: boolean;
+  /** That of the checkpoint in the file. */
+  readonly digest: FileDigest;
+  /** For a new database, which is discarded after a failure: it is written at full speed, without journal and syncs. */
+  readonly schemaSql?: string;
 }
 
-/** Writes to a database file in a worker thread, because commits and syncs block for tens of milliseconds. */
+/** Uses a database file in a worker thread, because commits take tens of milliseconds, and a disk can block for ever. */
 export class FilePersister implements Persister {
+  digest: FileDigest;
   readonly #options: PersistOptions;
   #worker: Worker | undefined;
   #closed: Promise<unknown> | undefined;
-  #pending: { resolve(isDurable: boolean): void; reject(error: Error): void } | undefined;
+  #pending: { resolve(result: Committed | undefined): void; reject(error: Error): void } | undefined;
 
   constructor(options: PersistOptions) {
+    this.digest = options.digest;
     this.#options = options;
   }
 
   async write(changes: RowChange[]): Promise<void> {
-    this.#worker ??= this.#start();
     await this.#request(changes);
   }
 
-  commit(): Promise<boolean> {
-    return this.#request("commit");
+  async commit(): Promise<boolean> {
+    const { digest, isDurable } = (await this.#request("commit"))!;
+    this.digest = digest;
+    return isDurable;
   }
 
-  openReader(): Database {
-    return openForReading(this.#options.path);
+  async verify(): Promise<void> {
+    await this.#request("verify");
   }
 
   async close(): Promise<void> {
@@ -87,12 +108,13 @@ export class FilePersister implements Persister {
     await this.#closed;
   }
 
-  #request(message: RowChange[] | "commit" | "close"): Promise<boolean> {
-    const worker = this.#worker!;
+  #request(message: PersistRequest): Promise<Committed | undefined> {
+    this.#worker ??= this.#start();
+    const worker = this.#worker;
     // Only a pending request keeps the process running.
     worker.ref();
     worker.postMessage(message);
-    return new Promise<boolean>((resolve, reject) => {
+    return new Promise<Committed | undefined>((resolve, reject) => {
       this.#pending = { resolve, reject };
     }).finally(() => worker.unref());
   }
@@ -100,12 +122,12 @@ export class FilePersister implements Persister {
   #start(): Worker {
     const file = import.meta.url.endsWith(".ts") ? "./persist-worker.ts" : "./persist-worker.js";
     const worker = new Worker(new URL(file, import.meta.url), {
-      workerData: this.#options,
+      workerData: { ...this.#options, digest: this.digest },
       resourceLimits: { maxYoungGenerationSizeMb: 4 },
     });
     worker.unref();
     worker.on("message", (reply: PersistReply) => {
-      if ("isDurable" in reply) this.#pending?.resolve(reply.isDurable);
+      if ("result" in reply) this.#pending?.resolve(reply.result);
       else this.#pending?.reject(Object.assign(new Error(reply.message), { code: reply.code }));
     });
     worker.on("error", (error: Error) => this.#pending?.reject(error));

@@ -1,16 +1,26 @@
-import { crc32 } from "node:zlib";
-import type { RowKey } from "../core/row-map.ts";
-import type { Cell, RowChange } from "../core/table.ts";
+import type { RowChange } from "../core/table.ts";
 import { checkpointWal, type Database, type Statement } from "./database.ts";
+import { DIGEST_TABLE, type FileDigest, rowChecksum } from "./row-reader.ts";
 
 // This module runs in a worker thread too: it must not import code of other packages.
 
-/** Writes the changes of a checkpoint in one transaction. */
+type Statements = Record<"get" | "put" | "delete", Statement<unknown[]>>;
+
+export interface Committed {
+  readonly digest: FileDigest;
+  /** False if another process prevents a complete sync by reading: the transaction can be lost in a power loss. */
+  readonly isDurable: boolean;
+}
+
+/** Writes the changes of a checkpoint and its digest in one transaction. It is unusable after a failure. */
 export class RowWriter {
   readonly #db: Database;
-  readonly #statements = new Map<string, Record<"put" | "delete", Statement<unknown[]>>>();
+  readonly #statements = new Map<string, Statements>();
+  readonly #digest: Record<string, number>;
 
-  constructor(db: Database) {
+  /** @param digest - that of the last checkpoint. Not read from the file, which can have gone back to an earlier one. */
+  constructor(db: Database, digest: FileDigest) {
+    this.#digest = { ...digest };
     this.#db = db;
   }
 
@@ -21,8 +31,11 @@ export class RowWriter {
     try {
       if (!this.#db.inTransaction) this.#db.exec("BEGIN IMMEDIATE");
       for (const [table, key, cell] of changes) {
-        if (cell === null) this.#prepared(table).delete.run(key);
-        else this.#prepared(table).put.run(key, cell, rowChecksum(key, cell));
+        const statements = this.#prepared(table);
+        const checksum = cell === null ? 0 : rowChecksum(key, cell);
+        this.#digest[table] = ((this.#digest[table] ?? 0) + checksum - Number(statements.get.get(key) ?? 0)) >>> 0;
+        if (cell === null) statements.delete.run(key);
+        else statements.put.run(key, cell, checksum);
       }
     } catch (error) {
       if (this.#db.inTransaction) this.#db.exec("ROLLBACK");
@@ -30,14 +43,17 @@ export class RowWriter {
     }
   }
 
-  /** Commits and syncs. @returns false if a reader prevents a complete sync. */
-  commit(): boolean {
+  /** Commits and syncs. */
+  commit(): Committed {
+    const json = JSON.stringify(this.#digest);
+    this.#prepared(DIGEST_TABLE).put.run(0, json, rowChecksum(0, json));
     this.#db.exec("COMMIT");
-    return checkpointWal(this.#db);
+    return { digest: { ...this.#digest }, isDurable: checkpointWal(this.#db) };
   }
 
-  #prepared(table: string): Record<"put" | "delete", Statement<unknown[]>> {
+  #prepared(table: string): Statements {
     const statements = this.#statements.get(table) ?? {
+      get: this.#db.prepare(`SELECT checksum FROM "${table}" WHERE key = ?`).pluck(),
       // An update keeps the row in its page.
       put: this.#db.prepare(
         `INSERT INTO "${table}" VALUES (?, ?, ?) ON CONFLICT DO UPDATE SET cell = excluded.cell, checksum = excluded.checksum`,
@@ -47,8 +63,4 @@ export class RowWriter {
     this.#statements.set(table, statements);
     return statements;
   }
-}
-
-export function rowChecksum(key: RowKey, cell: Cell): number {
-  return crc32(cell, crc32(`${key}\0`));
 }

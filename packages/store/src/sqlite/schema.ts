@@ -1,6 +1,7 @@
 import { DisterError } from "@dister/types";
 import type { Table } from "../core/table.ts";
 import type { Database } from "./database.ts";
+import { DIGEST_TABLE } from "./row-reader.ts";
 
 /** Version of the database; increases with every change that older versions cannot read. */
 const FORMAT_VERSION = 7;
@@ -15,17 +16,14 @@ export const HEAD_TABLE = "head";
 // bit must not become an answer.
 const COLUMNS = "key ANY NOT NULL PRIMARY KEY, cell ANY NOT NULL, checksum INTEGER NOT NULL";
 
-/** Creates all tables atomically. */
-export function createTables(db: Database, tables: readonly Pick<Table<never>, "sqlTables" | "hasSmallRows">[]): void {
-  db.transaction(() => {
-    db.exec(`CREATE TABLE "${HEAD_TABLE}" (${COLUMNS}) STRICT`);
-    for (const { sqlTables, hasSmallRows } of tables) {
-      const options = hasSmallRows ? "STRICT, WITHOUT ROWID" : "STRICT";
-      for (const name of sqlTables) db.exec(`CREATE TABLE "${name}" (${COLUMNS}) ${options}`);
-    }
-    db.pragma(`application_id = ${APPLICATION_ID}`);
-    db.pragma(`user_version = ${FORMAT_VERSION}`);
-  })();
+/** Returns the SQL that creates all tables atomically. */
+export function schemaSql(tables: readonly Pick<Table<never>, "sqlTables" | "hasSmallRows">[]): string {
+  const creations = [{ sqlTables: [HEAD_TABLE, DIGEST_TABLE] }, ...tables].flatMap(({ sqlTables, hasSmallRows }) => {
+    const options = hasSmallRows ? "STRICT, WITHOUT ROWID" : "STRICT";
+    return sqlTables.map((name) => `CREATE TABLE "${name}" (${COLUMNS}) ${options}`);
+  });
+  const pragmas = [`PRAGMA application_id = ${APPLICATION_ID}`, `PRAGMA user_version = ${FORMAT_VERSION}`];
+  return ["BEGIN", ...creations, ...pragmas, "COMMIT"].join(";");
 }
 
 /** True for an empty database, such as a new file. */
@@ -43,15 +41,6 @@ export function checkFormat(db: Database): void {
   if (version !== FORMAT_VERSION) {
     throw unusable(db, `unsupported format ${version}, expected ${FORMAT_VERSION}`);
   }
-}
-
-/**
- * Verifies the structure of the complete database; takes as long as reading it.
- * @throws DisterError `DISTER_ERR_STORE`. Damage inside a value is not detected if the structure is intact.
- */
-export function checkIntegrity(db: Database): void {
-  const [found] = db.pragma("quick_check(1)") as { quick_check: string }[];
-  if (found?.quick_check !== "ok") throw unusable(db, `damaged: ${found?.quick_check}`);
 }
 
 function numberOf(db: Database, pragma: string): number {

@@ -94,6 +94,7 @@ export const ERRORS = Object.freeze({
     "the state is full: {bytes} bytes, expected at most {allowed} (State.bytesMax); delete keys first",
   ),
   DISTER_ERR_DISK: fault(500, "{operation} of {path} failed: {reason}"),
+  DISTER_ERR_DAMAGED: fault(500, "{path} is damaged: {reason}"),
   DISTER_ERR_STORE: fault(500, "unusable database: {reason}"),
   DISTER_ERR_SNAPSHOT: fault(500, "snapshot rejected: {reason}"),
   DISTER_ERR_COMMAND: fault(500, "invalid command in a log entry: {reason}"),

@@ -7,8 +7,11 @@ import type { KvRecord } from "../keys/records.ts";
 import type { LeaseCommand } from "../leases/commands.ts";
 import type { ServiceCommand } from "../services/commands.ts";
 
+/** Makes every member compute a digest of its complete state at this entry. */
+type DigestCommand = { readonly type: "digest" };
+
 /** All commands of the state machine. */
-export type Command = KeyCommand | TxnCommand | LeaseCommand | ServiceCommand | AccessCommand;
+export type Command = KeyCommand | TxnCommand | LeaseCommand | ServiceCommand | AccessCommand | DigestCommand;
 
 /** A command as stored in the log, with the values that must be equal on every node. */
 export interface StampedCommand {

@@ -249,8 +249,9 @@ export class MemberNode {
       { self: self.id, raft, state, gateway, peers, clock, scheduler, rng, logger },
       this.#options.checks,
     );
-    const comparison = new StateComparison({ self: self.id, raft, state, peers, isUp, clock, logger }, (error) =>
-      this.#options.onFatal(error),
+    const comparison = new StateComparison(
+      { self: self.id, raft, state, gateway, peers, isUp, clock, logger },
+      (error) => this.#options.onFatal(error),
     );
     const leases = new LeaseKeeper({ raft, state, gateway, peers, clock, logger });
     self.setRaftRole(() => this.#member.status?.raftRole ?? RAFT_ROLE.follower);

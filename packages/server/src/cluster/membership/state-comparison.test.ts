@@ -2,7 +2,7 @@ import { ManualClock } from "@dister/testing";
 import { type Member, membershipOf, type StateDigest } from "@dister/types";
 import { expect, it } from "vitest";
 import { LogLines } from "../../../test/log-lines.ts";
-import { COMPARE_MS, StateComparison } from "./state-comparison.ts";
+import { COMPARE_MS, REQUEST_MS, StateComparison } from "./state-comparison.ts";
 
 const address = { host: "h", ports: { raft: 1, repl: 2, api: 3 } };
 const at = (index: number, hash: number): StateDigest => ({ version: 1, index, hash });
@@ -19,6 +19,7 @@ async function compare(own: StateDigest[], ...others: (StateDigest[] | null)[]):
       self: "a",
       raft: { membership: membershipOf(members) },
       state: { digests: () => own },
+      gateway: { write: async () => ({ logId: 10_000, changed: 0 }) },
       peers: {
         call: async (id) => {
           const answer = others[ids.indexOf(id) - 1];
@@ -49,6 +50,13 @@ it.each<[string, string[], StateDigest[], ...(StateDigest[] | null)[]]>([
   ["two members", UNCLEAR, [at(512, 1)], [at(512, 2)]],
   ["one of three that does not answer", UNCLEAR, [at(512, 1)], [at(512, 2)], null],
   ["members without the newest index", OUTVOTED, [at(512, 1), at(768, 1)], [at(512, 2)], [at(512, 2)]],
+  [
+    "a difference in an older digest only",
+    OUTVOTED,
+    [at(512, 1), at(768, 1)],
+    [at(512, 2), at(768, 1)],
+    [at(512, 2), at(768, 1)],
+  ],
   ["no common index", [], [at(512, 1)], [at(256, 2)], [at(256, 2)]],
   ["different software versions", [], [at(512, 1)], [{ ...at(512, 2), version: 2 }], [{ ...at(512, 2), version: 2 }]],
   [
@@ -62,4 +70,36 @@ it.each<[string, string[], StateDigest[], ...(StateDigest[] | null)[]]>([
   ["a single node", [], [at(512, 1)]],
 ])("a comparison of %s reports %j", async (_what, expected, own, ...others) => {
   expect(await compare(own, ...others)).toEqual(expected);
+});
+
+it.each([
+  ["answer", [10, 620, 1_230]],
+  ["have no digests", [10, 70, 130]],
+])("an idle member whose peers %s requests digests after %j seconds", async (others, expected) => {
+  const clock = new ManualClock();
+  const startMs = clock.nowMs();
+  const digests: StateDigest[] = [];
+  const seconds: number[] = [];
+  const write = async () => {
+    digests.push(at(seconds.push((clock.nowMs() - startMs) / 1_000), 7));
+    return { logId: 10_000 * digests.length, changed: 0 };
+  };
+  const members = ["a", "b"].map((id): Member => ({ id, name: id, role: 0, voter: true, address }));
+  const comparison = new StateComparison(
+    {
+      self: "a",
+      raft: { membership: membershipOf(members) },
+      state: { digests: () => digests },
+      gateway: { write },
+      peers: { call: async () => (others === "answer" ? digests : []) as never },
+      isUp: () => true,
+      clock,
+      logger: new LogLines().logger,
+    },
+    () => {},
+  );
+  comparison.start();
+  await clock.pass(3 * REQUEST_MS, COMPARE_MS);
+  comparison.stop();
+  expect(seconds.slice(0, 3)).toEqual(expected);
 });

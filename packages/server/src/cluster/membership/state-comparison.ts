@@ -1,22 +1,30 @@
 import {
   type Clock,
   DisterError,
+  type LogFields,
   type Logger,
+  logIdIndex,
   type Membership,
   type NodeId,
   type StateDigest,
   type StateReader,
   type Timer,
 } from "@dister/types";
+import type { Gateway } from "../../gateway/gateway.ts";
 import type { Peers } from "../../peers/peers.ts";
 
 /** Time between two comparisons. */
 export const COMPARE_MS = 10_000;
+/** Time between two requests of a member for a digest of the complete state. Each is an entry in the log. */
+export const REQUEST_MS = 600_000;
+/** Time until a request is repeated whose digest too few members have. */
+const REPEAT_MS = 60_000;
 
 interface Parts {
   readonly self: NodeId;
   readonly raft: { readonly membership: Membership };
   readonly state: Pick<StateReader, "digests">;
+  readonly gateway: Pick<Gateway, "write">;
   readonly peers: Pick<Peers, "call">;
   readonly isUp: (id: NodeId) => boolean;
   readonly clock: Clock;
@@ -25,13 +33,16 @@ interface Parts {
 
 /**
  * Compares the state of this node with that of the other members. Equal logs lead to equal states, unless memory, a disk, or
- * the software is faulty.
+ * the software is faulty. Digests are due after a number of entries, which an idle cluster never reaches, so each member also
+ * requests one after its start and by time.
  */
 export class StateComparison {
   readonly #parts: Parts;
   readonly #onDifferent: (error: DisterError) => void;
-  /** Newest compared index. */
-  #compared = 0;
+  /** Indexes of the own digests that are compared. */
+  #compared = new Set<number>();
+  /** The last request of this member; it is repeated until its digest is compared. */
+  #requested: { readonly index: number; nextMs: number } | undefined;
   #timer: Timer | undefined;
   #stopped = false;
 
@@ -44,6 +55,7 @@ export class StateComparison {
   start(): void {
     this.#timer = this.#parts.clock.setTimer(COMPARE_MS, () => {
       void this.#compare()
+        .then(() => this.#request())
         .catch((error: unknown) => this.#parts.logger.warn("cannot compare the states of members", { error }))
         .finally(() => {
           if (!this.#stopped) this.start();
@@ -57,25 +69,38 @@ export class StateComparison {
   }
 
   async #compare(): Promise<void> {
-    const { self, raft, state, peers, isUp, logger } = this.#parts;
-    const own = state.digests().filter(({ index }) => index > this.#compared);
+    const { self, raft, state, peers, isUp, clock, logger } = this.#parts;
+    const all = state.digests();
+    const own = all.filter(({ index }) => !this.#compared.has(index));
+    this.#compared = new Set(all.map(({ index }) => index).filter((index) => this.#compared.has(index)));
     const { members } = raft.membership;
     if (own.length === 0 || members.length < 2) return;
     const others = members.filter(({ id }) => id !== self && isUp(id));
     // A member that does not answer is compared next time.
     const answers = await Promise.all(others.map(({ id }) => peers.call(id, "state.digests", null).catch(() => [])));
     const majority = Math.floor(members.length / 2) + 1;
+    let difference: LogFields | undefined;
     for (const { version, index, hash } of own.toReversed()) {
       const isSame = (one: StateDigest): boolean => one.version === version && one.index === index;
       const hashes = answers.flatMap((digests) => digests.filter(isSame).map((one) => one.hash));
       if (hashes.length + 1 < majority) continue;
-      this.#compared = index;
+      this.#compared.add(index);
+      if (index === this.#requested?.index) this.#requested.nextMs = clock.nowMs() + REQUEST_MS;
       const different = hashes.filter((one) => one !== hash);
-      if (different.length === 0) return;
+      if (different.length === 0) continue;
       const isOutvoted = different.some((one) => hashes.filter((other) => other === one).length >= majority);
       if (isOutvoted) return this.#onDifferent(new DisterError("DISTER_ERR_DIVERGED", { index }));
-      logger.error("the states of members differ", { index, members: members.length, different: different.length });
-      return;
+      difference ??= { index, members: members.length, different: different.length };
     }
+    if (difference !== undefined) logger.error("the states of members differ", difference);
+  }
+
+  async #request(): Promise<void> {
+    const { raft, gateway, clock } = this.#parts;
+    if (this.#stopped || raft.membership.members.length < 2 || clock.nowMs() < (this.#requested?.nextMs ?? 0)) return;
+    // Without a leader, the next comparison tries again.
+    const outcome = await gateway.write({ type: "digest" }).catch(() => undefined);
+    if (outcome !== undefined)
+      this.#requested = { index: logIdIndex(outcome.logId), nextMs: clock.nowMs() + REPEAT_MS };
   }
 }

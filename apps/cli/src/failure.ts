@@ -61,6 +61,12 @@ function usageFailure(message: string): Failure {
 
 function unreachableFailure(error: DisterError, urls: readonly string[]): Failure {
   const local = urls.every((url) => /^https?:\/\/(127\.\d+\.\d+\.\d+|localhost|\[::1\])(:|\/|$)/.test(url));
+  if (error.details["sent"] === true) {
+    // A node was there, for example at the start of a backup.
+    const message = `the connection to ${String(error.details["peer"])} ended before the reply was complete`;
+    const text = `ERROR: ${message}: ${String(error.details["reason"])}\nThe log of that node can have the cause.`;
+    return { message, code: error.code, exitCode: EXIT.unreachable, text };
+  }
   const message = `connect to ${local ? "local " : ""}dister api failed`;
   const cause = `no answer from ${urls.join(", ")}: ${String(error.details["reason"])}`;
   const hint = local ? '\nRun "dister up" to start a cluster on this machine, or use --api for another node.' : "";

@@ -1,11 +1,12 @@
-import { isDisterError } from "@dister/types";
+import { type DisterError, isDisterError, type Logger } from "@dister/types";
+import type { Config } from "@dister/types/schemas";
 import { AuditLog } from "./audit-log.ts";
 import { parseCommandLine } from "./command-line.ts";
 import { fileWithSecret, loadConfig, unknownVariables } from "./config.ts";
 import { EXIT, exitCodeOf, stoppedCodeOf } from "./exit-code.ts";
 import { helpText } from "./help.ts";
 import { type OpenLogger, openLogger } from "./logger.ts";
-import { createNode } from "./node.ts";
+import { createNode, type RunningNode } from "./node.ts";
 import { runOffline } from "./offline/offline.ts";
 import { offlineParts } from "./offline/offline-parts.ts";
 import { reset } from "./offline/reset.ts";
@@ -37,7 +38,10 @@ async function main(): Promise<void> {
   const withSecret = fileWithSecret(sources);
   if (withSecret !== undefined) warnIfReadable(withSecret, "Secret", log.logger);
   const nodeOptions = { config, logger: log.logger, audit: new AuditLog(config.LogPath).add };
-  let running = await createNode(nodeOptions);
+  let running = await createNode(nodeOptions).catch((error: unknown) => {
+    if (!isDisterError(error) || !("leader" in error.details)) throw error;
+    return joinAgain(nodeOptions, error);
+  });
   // Without certificates, SIGHUP ends the process, as is the default.
   if (config.Tls.cert !== "") process.on("SIGHUP", () => running.reload());
   stopOnSignals(() => running.stop(), log);
@@ -49,14 +53,19 @@ async function main(): Promise<void> {
       process.exit(stoppedCodeOf(error));
     }
     await running.stop();
-    const { aside } = await reset(offlineParts(), {
-      savePath: config.SavePath,
-      remove: false,
-      confirm: async () => {},
-    });
-    log.logger.error("data directory moved aside, joining as a new member", { reason: error.message, aside });
-    running = await createNode(nodeOptions);
+    running = await joinAgain(nodeOptions, error);
   }
+}
+
+/** Moves the data aside and starts a new member. */
+async function joinAgain(options: { config: Config; logger: Logger }, cause: DisterError): Promise<RunningNode> {
+  const { config, logger } = options;
+  const { aside } = await reset(offlineParts(), { savePath: config.SavePath, remove: false, confirm: async () => {} });
+  logger.error("data directory moved aside, joining as a new member", { reason: cause.message, aside });
+  // The first node of a cluster can have no peers and `MinNode` 1, and would found an empty cluster.
+  const { leader } = cause.details;
+  const Peers = typeof leader === "string" ? [...config.Peers, leader] : config.Peers;
+  return createNode({ ...options, config: { ...config, Peers, MinNode: Math.max(config.MinNode, 3) } });
 }
 
 function stopOnSignals(stopNode: () => Promise<void>, log: OpenLogger): void {

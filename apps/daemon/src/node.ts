@@ -14,14 +14,23 @@ import {
   parsePeerAddress,
   Self,
 } from "@dister/server";
-import { openStore, STATE_VERSION, type Store, takeFileLock } from "@dister/store";
-import { DisterError, type FileSystem, type Logger, NO_LOGGER, ROLE, type Scheduler } from "@dister/types";
+import { moveDatabaseAside, openStore, STATE_VERSION, type Store, takeFileLock } from "@dister/store";
+import {
+  DisterError,
+  type FileSystem,
+  isDisterError,
+  type Logger,
+  NO_LOGGER,
+  ROLE,
+  type Scheduler,
+} from "@dister/types";
 import { CONFIG_DEFAULTS, type Config, ConfigSchema, parseOrThrow } from "@dister/types/schemas";
 import { assertNodeVersion, systemClock as clock, systemRng as rng } from "@dister/types/system";
 import { TcpPeers } from "@dister/wire";
 import { openAdapters } from "./adapters.ts";
 import { checkOptions } from "./check-options.ts";
 import { assertPossible } from "./config.ts";
+import { DamagedStart, isDamage } from "./damaged-start.ts";
 import { FileWatch } from "./file-watch.ts";
 import { hostStats, openFilesMax } from "./host-stats.ts";
 import { dialsUnencrypted, warnIfNoIpv4 } from "./listen-rules.ts";
@@ -33,6 +42,9 @@ import { secretList, withSecretFiles } from "./secrets.ts";
 import { warnInsecureConfig } from "./security-warnings.ts";
 import { TlsFiles } from "./tls-files.ts";
 import { VERSION } from "./version.ts";
+
+/** Time between two verifications of the database. */
+const SCRUB_MS = 3_600_000;
 
 /** A running node. */
 export interface RunningNode {
@@ -62,7 +74,8 @@ export interface CreateNodeOptions {
 /**
  * Runs a node in this process. This is the only place that names the concrete classes for disk, sockets, clock, and database.
  * @throws DisterError `DISTER_ERR_INVALID`, `DISTER_ERR_CONFIG` (also for a port in use), `DISTER_ERR_LOCKED`,
- *   `DISTER_ERR_IDENTITY`, `DISTER_ERR_LOG_CORRUPT`, `DISTER_ERR_STORE`; everything is closed in this case.
+ *   `DISTER_ERR_IDENTITY`, `DISTER_ERR_LOG_CORRUPT`, `DISTER_ERR_DAMAGED`, `DISTER_ERR_STORE`; everything is closed in this case. An error
+ *   for damage has `details.leader` if the cluster goes on without this node, which can then join again with an empty folder.
  */
 export async function createNode(options: CreateNodeOptions = {}): Promise<RunningNode> {
   assertNodeVersion();
@@ -110,7 +123,8 @@ async function compose(
   const name = config.Name || hostname();
   const { Ip: ip, Role: role, Ports: ports } = config;
   const self = new Self({ identity, name, ip, role, version: VERSION, ports, stateVersion: STATE_VERSION, rng });
-  const observer: { node: MemberNode | ClientNode | null } = { node: null };
+  const damagedStart = new DamagedStart(clusterId);
+  const observers = new Set<Pick<MemberNode, "observe">>([damagedStart]);
   const peers = await TcpPeers.listen({
     components: { clock, rng, logger: logger.child({ part: "peers" }) },
     options: {
@@ -123,7 +137,9 @@ async function compose(
       tlsMode: config.Tls.mode,
       tls: tls && { credentials: () => tls.current, strictHosts: config.Tls.strictHosts },
       self: () => self.info(),
-      onInfo: (info, sighting) => observer.node?.observe(info, sighting),
+      onInfo: (info, address) => {
+        for (const observer of observers) observer.observe(info, address);
+      },
     },
   });
   closers.push(() => peers.close());
@@ -134,7 +150,8 @@ async function compose(
   const api = { ...apiOptions(config), audit, tls: tls && (() => tls.current.context) };
   if (role === ROLE.client) {
     const node = clientNode(config, parts, api);
-    observer.node = node;
+    observers.delete(damagedStart);
+    observers.add(node);
     closers.push(() => node.stop());
     const url = await node.start();
     logger.info("client node started", { node: nodeId, name, group: config.Group, api: url });
@@ -142,7 +159,10 @@ async function compose(
     return { url, id: nodeId, node, failed, reload: () => tls?.reload(), stop: () => closeAll(closers) };
   }
 
-  const { log, store } = await openData({ fileSystem, folder, identity, scheduler, logger }, closers);
+  const refuse = async (error: unknown): Promise<never> => {
+    throw isDamage(error) ? await damagedStart.failure(error, { folder, rpc: peers, clock }) : error;
+  };
+  const { log, store } = await openData({ fileSystem, folder, identity, scheduler, logger }, closers).catch(refuse);
 
   let fail: (reason: unknown) => void = () => {};
   const failed = new Promise<never>((_resolve, reject) => {
@@ -164,10 +184,11 @@ async function compose(
       onFatal: (error) => fail(error),
     },
   );
-  observer.node = node;
+  observers.add(node);
   closers.push(() => node.stop());
-  const url = await node.start();
-  const watch = watchData(folder, store, (error) => {
+  const url = await node.start().catch(refuse);
+  observers.delete(damagedStart);
+  const watch = await watchData(folder, store, (error) => {
     logger.error("the node stops itself", { error });
     fail(error);
     // An embedding program continues, but the node must not acknowledge further writes.
@@ -191,9 +212,8 @@ async function openData(
   const { nodeId, clusterId, group } = identity.current;
   const logFolder = join(folder, "log");
   if (identity.current.logMade && !fileSystem.exists(logFolder)) {
-    throw new DisterError("DISTER_ERR_IDENTITY", {
-      reason: `${logFolder} is missing, including the votes of this node: empty the data folder to join as a new node`,
-    });
+    const reason = `${logFolder} is missing, including the votes of this node`;
+    throw new DisterError("DISTER_ERR_DAMAGED", { path: folder, reason });
   }
   const log = await openLog({
     components: { fileSystem, logger: logger.child({ part: "log" }) },
@@ -201,21 +221,33 @@ async function openData(
   });
   closers.push(() => log.close());
   identity.setLogMade();
-  const store = await openStore({
-    components: { scheduler: parts.scheduler, logger: logger.child({ part: "store" }) },
-    options: { path: join(folder, "state.db") },
+  const path = join(folder, "state.db");
+  const open = (): Promise<Store> =>
+    openStore({
+      components: { scheduler: parts.scheduler, logger: logger.child({ part: "store" }) },
+      options: { path },
+    });
+  const store = await open().catch(async (error: unknown) => {
+    // A log that was never compacted has the complete state.
+    if (!isDisterError(error, "DISTER_ERR_DAMAGED") || log.base().index > 0) throw error;
+    const aside = await moveDatabaseAside(path);
+    logger.error("damaged database moved aside, applying the log again", { reason: error.message, aside });
+    return open();
   });
-  closers.push(() => store.close());
+  const scrubs = setInterval(() => void store.scrub(), SCRUB_MS).unref();
+  closers.push(async () => {
+    clearInterval(scrubs);
+    // The last chance to repair the file from memory.
+    await store.scrub();
+    await store.close();
+  });
   return { log, store };
 }
 
 /** Watches one file in each part that can be removed separately: data folder, log, and database. */
-function watchData(folder: string, store: Store, onLost: (error: DisterError) => void): FileWatch {
+function watchData(folder: string, store: Store, onLost: (error: DisterError) => void): Promise<FileWatch> {
   const paths = [join(folder, LOCK_NAME), join(folder, "log", LOCK_NAME), join(folder, "state.db")];
-  const watch = new FileWatch(paths, { clock, onLost, isPaused: () => store.isReplacingFile });
-  // Installing a snapshot replaces the database.
-  store.onReset(() => watch.renew());
-  return watch;
+  return FileWatch.start(paths, { clock, onLost, version: () => store.fileNumber });
 }
 
 function clientNode(config: Config, components: ClientComponents, api: ApiOptions): ClientNode {

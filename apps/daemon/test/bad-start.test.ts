@@ -148,7 +148,7 @@ describe("a start on an unusable data folder exits with 65 and a one-line error"
     for (const name of readdirSync(log)) rmSync(join(log, name));
     const ended = await refused(start());
     expect(ended.code).toBe(65);
-    expect(ended.stderr).toContain("unusable database");
+    expect(ended.stderr).toMatch(/the database is damaged.*disterd reset.*dister\.db/);
     expect(ended.stdout).not.toContain("node started");
   });
 

@@ -1,4 +1,15 @@
-import { closeSync, cpSync, openSync, readdirSync, readFileSync, renameSync, rmSync, writeSync } from "node:fs";
+import {
+  closeSync,
+  cpSync,
+  existsSync,
+  openSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+  writeSync,
+} from "node:fs";
 import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { crc32 } from "node:zlib";
@@ -121,17 +132,68 @@ describe("a state that differs from that of the other members", () => {
     const db = new DatabaseSync(join(three.slots[different]!.folder, "dister.db", "state.db"));
     const { key, cell } = db.prepare("SELECT key, cell FROM key_block").get() as { key: string; cell: Uint8Array };
     const changed = Buffer.from(Buffer.from(cell).toString("latin1").replace("right", "wrong"), "latin1");
-    db.prepare("UPDATE key_block SET cell = ?, checksum = ?").run(changed, crc32(changed, crc32(`${key}\0`)));
+    const checksum = crc32(changed, crc32(`${key}\0`));
+    db.prepare("UPDATE key_block SET cell = ?, checksum = ?").run(changed, checksum);
+    // As after a flipped bit in memory, from which the checkpoint was written.
+    const sums = JSON.parse(String(db.prepare("SELECT cell FROM digest").get()!["cell"]));
+    const digest = JSON.stringify({ ...sums, key_block: checksum });
+    db.prepare("UPDATE digest SET cell = ?, checksum = ?").run(digest, crc32(digest, crc32("0\0")));
     db.close();
     three.run(different);
     await three.ready([different]);
     expect(await api(three.url(different), "GET", "/kv?k=key")).toMatchObject({ data: "wrong" });
 
-    // Members compare their states after 256 entries.
-    for (let write = 0; write < 300; write++) await api(three.url(leader), "POST", "/kv", { other: `${write}` });
+    // The cluster is idle.
     await until(async () => {
       const { data } = await api(three.url(different), "GET", "/kv?k=key&consistency=local");
       return data === "right";
     });
+  });
+});
+
+describe("a damaged database", { timeout: 60_000 }, () => {
+  function flipBit(path: string): void {
+    const bytes = readFileSync(path);
+    bytes.write("q", bytes.indexOf("precious"));
+    writeFileSync(path, bytes);
+  }
+
+  it("of a single node is rebuilt from a complete log at the start, and from memory at the stop", async () => {
+    const alone = await DaemonCluster.start(1);
+    cluster = alone;
+    const path = join(alone.dataFolder(0), "state.db");
+    const restart = async (whileStopped = (): void => {}): Promise<string> => {
+      const { stdout } = await alone.kill(0, "SIGTERM");
+      whileStopped();
+      alone.run(0);
+      await alone.ready();
+      expect(await api(alone.url(0), "GET", "/kv?k=key")).toMatchObject({ data: "precious" });
+      return stdout;
+    };
+    await api(alone.url(0), "POST", "/kv", { key: "precious" });
+    await restart(() => flipBit(path));
+    rmSync(`${path}.damaged`);
+    await restart();
+    flipBit(path);
+    expect(await restart()).toContain("database written again from memory");
+    expect(existsSync(`${path}.damaged`)).toBe(false);
+  });
+});
+
+describe("a member whose data is too damaged to start", { timeout: 60_000 }, () => {
+  it("joins again by itself while the others have a leader, and otherwise names the way out", async () => {
+    const three = await DaemonCluster.start(3);
+    cluster = three;
+    await api(three.url(0), "POST", "/kv", { key: "precious" });
+    for (const i of [0, 1]) await three.kill(i, "SIGTERM");
+    rmSync(join(three.dataFolder(0), "log"), { recursive: true });
+    const { code, stderr } = await three.run(0).ended;
+    expect([code, stderr]).toEqual([65, expect.stringMatching(/dister\.db is damaged.*disterd reset/)]);
+
+    three.run(1);
+    await three.ready([1, 2]);
+    three.run(0);
+    await until(async () => (await api(three.url(0), "GET", "/kv?k=key")).data === "precious");
+    expect(readdirSync(three.slots[0]!.folder).filter((name) => name.includes(".reset-"))).toHaveLength(1);
   });
 });

@@ -3,6 +3,7 @@ import { DisterError, isDisterError, type LogId, NO_LOGGER } from "@dister/types
 import type { Config } from "@dister/types/schemas";
 import type { CommandLine, OfflineCommand } from "../command-line.ts";
 import { loadConfig } from "../config.ts";
+import { isDamage } from "../damaged-start.ts";
 import { withSecretFiles } from "../secrets.ts";
 import { offlineParts } from "./offline-parts.ts";
 import { recover } from "./recover.ts";
@@ -24,10 +25,13 @@ export async function runOffline(command: OfflineCommand, line: CommandLine): Pr
   } catch (error) {
     if (!isDisterError(error)) throw error;
     const hint = error.code === "DISTER_ERR_LOCKED" ? ": stop the node first" : "";
-    terminal.fail(error.code, error.message + hint);
+    terminal.fail(error.code, error.message + (isDamage(error) ? DAMAGE_HINT : hint));
     return error.code === "DISTER_ERR_CONFIG" || error.code === "DISTER_ERR_INVALID" ? EXIT.config : EXIT.failed;
   }
 }
+
+const DAMAGE_HINT =
+  ". A start of the node repairs this if its log is complete; otherwise use another member, or `disterd restore`";
 
 type Run = (line: CommandLine, terminal: Terminal) => Promise<void>;
 

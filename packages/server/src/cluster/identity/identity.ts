@@ -163,6 +163,11 @@ function readIdentity(fileSystem: FileSystem, path: string): Identity {
     if (read.check !== checkOf(identity)) throw new Error("damaged file: wrong checksum");
     return identity;
   } catch (cause) {
-    throw new DisterError("DISTER_ERR_IDENTITY", { reason: `${path}: ${(cause as Error).message}` }, { cause });
+    const wayOut = "if it is damaged, `disterd reset` moves the data aside, and the node joins as a new member";
+    throw new DisterError(
+      "DISTER_ERR_IDENTITY",
+      { reason: `${path}: ${(cause as Error).message}; ${wayOut}` },
+      { cause },
+    );
   }
 }

@@ -1,0 +1,61 @@
+import { sleep } from "@dister/model";
+import {
+  type Clock,
+  DisterError,
+  isDisterError,
+  type NodeInfo,
+  type PeerRpc,
+  RAFT_ROLE,
+  writtenAddress,
+} from "@dister/types";
+
+/** Members dial a node at least once a second. In a few more, they elect a leader, or one without a majority steps down. */
+const SETTLE_MS = 5_000;
+
+/** True for data that is not what it was. That of a newer version is intact. */
+export function isDamage(error: unknown): error is DisterError {
+  if (isDisterError(error, "DISTER_ERR_LOG_CORRUPT")) return !error.message.includes("unknown format version");
+  return isDisterError(error, "DISTER_ERR_DAMAGED");
+}
+
+/**
+ * Decides how a member goes on whose data is too damaged to start. It cannot read its membership, but the other members dial it.
+ * If one of them leads, a majority has all committed entries without this node.
+ */
+export class DamagedStart {
+  readonly #cluster: string;
+  readonly #addresses = new Map<string, { host: string; raftPort: number }>();
+
+  constructor(cluster: string) {
+    this.#cluster = cluster;
+  }
+
+  observe({ id, cluster, ip, ports }: NodeInfo): void {
+    if (cluster === this.#cluster) this.#addresses.set(id, { host: ip, raftPort: ports.raft });
+  }
+
+  /** Adds the way out to the error of the start. With an address in `details.leader`, the node can be reset to join again. */
+  async failure(
+    error: DisterError,
+    parts: { folder: string; rpc: Pick<PeerRpc, "hello">; clock: Clock },
+  ): Promise<DisterError> {
+    await sleep(parts.clock, SETTLE_MS);
+    const leader = await this.#findLeader(parts.rpc);
+    const rejoin = `If a majority of the other members runs, \`disterd reset\` moves ${parts.folder} aside, and this node joins again`;
+    const message = `${error.message}. ${rejoin}; otherwise use \`disterd recover\` on another member, or \`disterd restore\``;
+    return new DisterError(
+      error.code,
+      { ...error.details, ...(leader && { leader }) },
+      { cause: error.cause, message },
+    );
+  }
+
+  async #findLeader(rpc: Pick<PeerRpc, "hello">): Promise<string | undefined> {
+    for (const address of [...this.#addresses.values()]) {
+      const info = await rpc.hello(address, { timeoutMs: 1_000 }).catch(() => undefined);
+      if (info?.cluster === this.#cluster && info.raft === RAFT_ROLE.leader)
+        return writtenAddress(address.host, address.raftPort);
+    }
+    return undefined;
+  }
+}

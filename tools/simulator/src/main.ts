@@ -3,6 +3,7 @@ import { runMany } from "./cli/many-seeds.ts";
 import { runMutations } from "./cli/mutations.ts";
 import { runOne } from "./cli/one-seed.ts";
 import { readOptions, USAGE } from "./cli/options.ts";
+import { runManyRestores } from "./cli/restores.ts";
 
 async function main(): Promise<boolean> {
   const options = readOptions(process.argv.slice(2).filter((arg) => arg !== "--"));
@@ -13,6 +14,7 @@ async function main(): Promise<boolean> {
   if (options.command === "one") return runOne(options);
   if (options.command === "mutations") return runMutations(options.names);
   if (options.command === "founding") return runFoundings(options);
+  if (options.command === "restores") return runManyRestores(options);
   return runMany(options);
 }
 

@@ -1,4 +1,5 @@
 import { parseArgs } from "node:util";
+import { runRestores } from "./restores/restore-run.ts";
 import { runSeed } from "./run.ts";
 import { Coverage } from "./simulation/coverage.ts";
 
@@ -26,6 +27,7 @@ async function main(): Promise<void> {
       step: { type: "string", default: "1" },
       violationsMax: { type: "string", default: "1" },
       services: { type: "boolean", default: false },
+      restores: { type: "boolean", default: false },
     },
   });
   const { services } = values;
@@ -46,11 +48,13 @@ async function main(): Promise<void> {
       offset++
     ) {
       const seed = from + offset * step;
-      const result = await runSeed(seed, { services });
-      coverage.add(result.coverage);
-      simulatedMs += result.simulatedMs;
-      events += result.events;
-      operations += result.operations;
+      const result = await (values.restores ? runRestores(seed) : runSeed(seed, { services }));
+      if ("coverage" in result) {
+        coverage.add(result.coverage);
+        simulatedMs += result.simulatedMs;
+        events += result.events;
+        operations += result.operations;
+      }
       seeds++;
       if (result.violation === null) continue;
       violations.push({ seed, ...result.violation });

@@ -1,7 +1,7 @@
 import { parseArgs } from "node:util";
 
 export interface SimOptions {
-  readonly command: "seeds" | "one" | "mutations" | "founding" | "help";
+  readonly command: "seeds" | "one" | "mutations" | "founding" | "restores" | "help";
   readonly from: number;
   readonly seeds: number;
   readonly jobs: number;
@@ -17,6 +17,7 @@ pnpm sim --seed N [--faults 1,4] [--trace]      run one seed, with all faults or
          … --services                           also register services with health checks, with any of the above
 pnpm sim --mutations [NAME ...]                 check that each planted bug is detected
 pnpm sim --founding [--seeds 1000] [--from 1]   simulate the founding of clusters, with power losses at any step
+pnpm sim --restores [--seeds 1000] [--from 1]   simulate restores and recoveries under running programs
 `;
 
 /** @throws Error with the usage if an argument is invalid. */
@@ -34,6 +35,7 @@ export function readOptions(args: readonly string[]): SimOptions {
       services: { type: "boolean", default: false },
       mutations: { type: "boolean", default: false },
       founding: { type: "boolean", default: false },
+      restores: { type: "boolean", default: false },
       help: { type: "boolean", default: false },
     },
   });
@@ -58,11 +60,13 @@ function commandOf(flags: {
   readonly help: boolean;
   readonly mutations: boolean;
   readonly founding: boolean;
+  readonly restores: boolean;
   readonly seed?: string | undefined;
 }): SimOptions["command"] {
   if (flags.help) return "help";
   if (flags.mutations) return "mutations";
   if (flags.founding) return "founding";
+  if (flags.restores) return "restores";
   return flags.seed === undefined ? "seeds" : "one";
 }
 

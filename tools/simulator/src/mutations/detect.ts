@@ -22,8 +22,8 @@ const REPORT_TIMEOUT_MS = 120_000;
 export async function detectMutation(mutation: Mutation, seedsMax = mutation.seedsMax): Promise<DetectionResult> {
   const worker = await buildMutant(mutation);
   const startedMs = performance.now();
-  const services = mutation.hasServices === true ? ["--services"] : [];
-  const child = spawn(process.execPath, [worker, "--from", "1", "--count", String(seedsMax), ...services], {
+  const flags = [...(mutation.hasServices ? ["--services"] : []), ...(mutation.hasRestores ? ["--restores"] : [])];
+  const child = spawn(process.execPath, [worker, "--from", "1", "--count", String(seedsMax), ...flags], {
     stdio: ["ignore", "pipe", "pipe"],
   });
   let [seeds, errors] = [0, ""];

@@ -1,6 +1,7 @@
 import { CORE_MUTATIONS } from "./core-mutations.ts";
 import { LOG_MUTATIONS } from "./log-mutations.ts";
 import type { Mutation } from "./mutation.ts";
+import { RESTORE_MUTATIONS } from "./restore-mutations.ts";
 import { GATEWAY_MUTATIONS, LEASE_MUTATIONS, TOKEN_MUTATIONS } from "./server-mutations.ts";
 import { SHELL_MUTATIONS } from "./shell-mutations.ts";
 import { STORE_MUTATIONS } from "./store-mutations.ts";
@@ -13,4 +14,5 @@ export const MUTATIONS: readonly Mutation[] = [
   ...GATEWAY_MUTATIONS,
   ...LEASE_MUTATIONS,
   ...TOKEN_MUTATIONS,
+  ...RESTORE_MUTATIONS,
 ];

@@ -14,4 +14,6 @@ export interface Mutation {
   readonly detectedBy: readonly string[];
   /** Whether the runs include services, leases, and locks. */
   readonly hasServices?: boolean;
+  /** Whether the runs are those of `--restores`. */
+  readonly hasRestores?: boolean;
 }

@@ -95,13 +95,24 @@ export class ClusterNode {
     const running = this.daemon;
     if (running !== undefined) return running;
     if (this.#startCount === 0) this.setClockOffset(0);
-    const stderr = join(this.#folder, `${this.name}.${++this.#startCount}.stderr`);
-    const faults = { clockOffset: this.#clockOffset, hangingSyncs: this.#hangingSyncs };
-    const files = { cwd: this.#folder, stdout: this.logPath, stderr, ...faults };
-    const daemon = new Daemon(this.#args, files, this.#commandBefore);
+    const daemon = this.#spawn([], `${this.name}.${++this.#startCount}`);
     this.#daemon = daemon;
     void daemon.ended.then((ended) => this.#ended(ended));
     return daemon;
+  }
+
+  /** Runs a command of `disterd` on the data of the stopped node, which can get another id. @throws Error if it fails. */
+  async offline(command: readonly string[]): Promise<void> {
+    const { code, stderr } = await this.#spawn(command, `${this.name}.offline`).ended;
+    if (code !== 0) throw new Error(`disterd ${command.join(" ")} failed on ${this.name}: ${stderr}`);
+    this.#id = undefined;
+  }
+
+  #spawn(command: readonly string[], name: string): Daemon {
+    const stderr = join(this.#folder, `${name}.stderr`);
+    const faults = { clockOffset: this.#clockOffset, hangingSyncs: this.#hangingSyncs };
+    const files = { cwd: this.#folder, stdout: this.logPath, stderr, ...faults };
+    return new Daemon([...command, ...this.#args], files, this.#commandBefore);
   }
 
   /** Allows certain process exits until the returned function is called. */

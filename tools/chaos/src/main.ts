@@ -4,8 +4,9 @@ import { join } from "node:path";
 import { runCluster } from "./cluster-run.ts";
 import { type Options, optionsOf, USAGE } from "./options.ts";
 import { clusterReport, phaseLine, type Report, reportText } from "./report.ts";
+import { runRestores } from "./restores/restore-run.ts";
 import { runInSandbox } from "./sandbox.ts";
-import { bestDiskKind } from "./small-disk.ts";
+import { bestDiskKind, type DiskKind } from "./small-disk.ts";
 
 /** Exit codes: 0 no violation, 1 violations, 2 wrong usage or an impossible run. */
 async function main(): Promise<number> {
@@ -31,6 +32,8 @@ async function run(options: Options): Promise<number> {
     });
   }
   const diskKind = bestDiskKind(join(folder, "try"));
+  if (options.restores !== undefined)
+    return restore(options, { folder, diskKind, count: options.restores, signal: ending.signal });
   console.log(
     `seed ${options.seed}, ${options.minutes} minutes, disks: ${diskKind}, network: ${options.network}, folder ${folder}`,
   );
@@ -61,6 +64,24 @@ async function run(options: Options): Promise<number> {
   console.log(`\n${reportText(report)}\n\nreport: ${join(folder, "report.json")}`);
   if (!passed) console.log(`all data is in ${folder}; to repeat: ${commandOf(options)}`);
   return passed ? 0 : 1;
+}
+
+async function restore(
+  { nodes, seed, network: networkKind, keep }: Options,
+  run: { folder: string; diskKind: DiskKind; count: number; signal: AbortSignal },
+): Promise<number> {
+  console.log(`seed ${seed}, ${run.count} restores and recoveries, folder ${run.folder}`);
+  for (const size of nodes) {
+    const folder = join(run.folder, `${size}-nodes`);
+    const onRound = (line: string): void => console.log(`${size} nodes, ${line}`);
+    const violations = await runRestores({ ...run, folder, size, networkKind, seed: seed + size, onRound });
+    if (violations.length === 0) continue;
+    console.log(`${violations.length} violations:\n${violations.slice(0, 20).join("\n")}`);
+    return 1;
+  }
+  if (!keep) rmSync(run.folder, { recursive: true, force: true });
+  console.log("no violations");
+  return 0;
 }
 
 function commandOf({ minutes, nodes, seed, nemeses, network, rates }: Options): string {

@@ -11,6 +11,8 @@ export interface Options {
   readonly seed: number;
   /** Names of the enabled nemeses. */
   readonly nemeses: readonly string[];
+  /** Number of restores and recoveries that run in place of the nemeses. */
+  readonly restores: number | undefined;
   readonly rates: Rates;
   readonly network: NetworkKind;
   /** Parent folder for the data of the run; the system's temporary folder by default. */
@@ -19,7 +21,7 @@ export interface Options {
   readonly keep: boolean;
 }
 
-export const USAGE = `pnpm chaos [--minutes 10] [--nodes 3,5] [--seed N] [--nemesis ${[...NEMESES.keys()].join(",")}] [--cas-rate N] [--watch-rate N] [--network proxy|namespaces] [--folder PATH] [--keep]`;
+export const USAGE = `pnpm chaos [--minutes 10] [--nodes 3,5] [--seed N] [--nemesis ${[...NEMESES.keys()].join(",")}] [--restores N] [--cas-rate N] [--watch-rate N] [--network proxy|namespaces] [--folder PATH] [--keep]`;
 
 /** @throws Error with a message of one line. */
 export function optionsOf(argv: readonly string[], randomSeed: () => number): Options {
@@ -31,6 +33,7 @@ export function optionsOf(argv: readonly string[], randomSeed: () => number): Op
       nodes: { type: "string", default: "3,5" },
       seed: { type: "string" },
       nemesis: { type: "string" },
+      restores: { type: "string" },
       "cas-rate": { type: "string" },
       "watch-rate": { type: "string" },
       network: { type: "string", default: "proxy" },
@@ -49,6 +52,8 @@ export function optionsOf(argv: readonly string[], randomSeed: () => number): Op
     nodes: values.nodes.split(",").map((text) => integerOf("nodes", text, { low: 1, high: 9 })),
     seed: values.seed === undefined ? randomSeed() : integerOf("seed", values.seed, { low: 0, high: 2 ** 31 - 1 }),
     nemeses,
+    restores:
+      values.restores === undefined ? undefined : integerOf("restores", values.restores, { low: 1, high: 1_000 }),
     rates: { compareAndSet: rateOf("cas-rate"), watch: rateOf("watch-rate") },
     network: networkOf(values.network),
     folder: values.folder,

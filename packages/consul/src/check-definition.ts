@@ -62,7 +62,7 @@ export function checkDefinitionOf(fields: Fields, defaultId: string): CheckDefin
     name: fields.text("Name"),
     notes: fields.text("Notes"),
     ...target,
-    ...(target.type === "ttl" ? { interval: INTERVAL_MS_MIN, fall: 1 } : timingOf(fields)),
+    ...(target.type !== "ttl" && timingOf(fields)),
   };
   return { check, status: statusIn(fields), forgetMs: forgetMs && Math.max(forgetMs, FORGET_MS_MIN) };
 }

@@ -19,12 +19,8 @@ import { type CheckSchedulerOptions, schedulerOptions } from "./scheduler-option
  * Requirements:
  * 1. It settles soon after `signal` is aborted; until then it counts as running.
  * 2. A failing target is a result with `ok: false`. A rejection also counts as a failure, but is logged as an error.
- * 3. Null means that there is no result yet; the check does not count.
  */
-export type Prober<T extends CheckTarget = CheckTarget> = (
-  target: T,
-  signal: AbortSignal,
-) => Promise<ProbeResult | null>;
+export type Prober<T extends CheckTarget = CheckTarget> = (target: T, signal: AbortSignal) => Promise<ProbeResult>;
 
 export interface CheckSchedulerComponents<T extends CheckTarget> {
   readonly clock: Clock;
@@ -165,12 +161,6 @@ export class CheckScheduler<T extends CheckTarget = CheckTarget> {
     check.riseFall = new RiseFall({ rise, fall, initial: status });
   }
 
-  /** Checks a target in addition to its schedule, unless it is unknown or its check runs or waits. */
-  checkNow(key: string): void {
-    const check = this.#checks.get(key);
-    if (check !== undefined && !this.#runs.has(key)) this.#enqueue(check, this.#components.clock.nowMs());
-  }
-
   /** Aborts all probes. `onChange` is not called afterwards. */
   stop(): void {
     this.#stopped = true;
@@ -275,7 +265,7 @@ export class CheckScheduler<T extends CheckTarget = CheckTarget> {
       timer: clock.setTimer(slotMs, slow),
     };
     this.#runs.set(target.key, run);
-    const probe = async (): Promise<ProbeResult | null> => prober(target, controller.signal);
+    const probe = async (): Promise<ProbeResult> => prober(target, controller.signal);
     probe().then(
       (result) => this.#settle(check, run, result),
       (error: unknown) => {
@@ -299,12 +289,12 @@ export class CheckScheduler<T extends CheckTarget = CheckTarget> {
     }
   }
 
-  #settle(check: Check<T>, run: Run, result: CheckResult | null): void {
+  #settle(check: Check<T>, run: Run, result: CheckResult): void {
     run.timer.cancel();
     run.slot.end();
     this.#runs.delete(check.target.key);
-    if (result !== null && !run.dropped) check.answered = !run.isSlow || (result.ok && !run.overdue);
-    if (result !== null && !run.overdue && !run.dropped) this.#observe(check, result);
+    if (!run.dropped) check.answered = !run.isSlow || (result.ok && !run.overdue);
+    if (!run.overdue && !run.dropped) this.#observe(check, result);
     this.#startWaiting(this.#queueOf(check));
   }
 

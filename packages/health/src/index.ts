@@ -20,5 +20,4 @@ export { RiseFall, type RiseFallOptions } from "./rise-fall.ts";
 export type { CheckSchedulerOptions } from "./scheduler-options.ts";
 export { sharedLookup } from "./shared-lookup.ts";
 export { type TcpProbeOptions, tcpProbe } from "./tcp-probe.ts";
-export { type TtlQuestion, type TtlReport, TtlReports } from "./ttl-reports.ts";
 export { ANSWER_BYTES_MAX, BODY_BYTES_MAX, type WebProbeOptions, webProbe } from "./web-probe.ts";

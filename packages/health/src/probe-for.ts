@@ -8,7 +8,7 @@ import { redisProbe } from "./redis-probe.ts";
 import { tcpProbe } from "./tcp-probe.ts";
 import { webProbe } from "./web-probe.ts";
 
-/** Types with a probe. For the type `ttl`, the application sends reports: see `TtlReports`. */
+/** Types with a probe. For the type `ttl`, the application sends reports. */
 export type ProbedType = Exclude<ServiceType, "ttl">;
 
 /** Common settings of the probes in one process. */

@@ -7,7 +7,7 @@ describe("isReachable", () => {
     ...["HPE_INVALID_CONSTANT", "CERT_HAS_EXPIRED", "DEPTH_ZERO_SELF_SIGNED_CERT", "ERR_TLS_CERT_ALTNAME_INVALID"],
     ...["UNABLE_TO_VERIFY_LEAF_SIGNATURE", "closed without a reply", "more than 524288 bytes"],
     ...["ER_ACCESS_DENIED_ERROR", "SQLSTATE 28P01", "login refused or invalid reply", "error WRONGPASS", "error reply"],
-    ...["grpc status 14", "NOT_SERVING", "invalid reply", "reported dead"],
+    ...["grpc status 14", "NOT_SERVING", "invalid reply"],
   ])("is true for the output: %s", (output) => expect(isReachable(output)).toBe(true));
 
   it.each([

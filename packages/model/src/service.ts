@@ -97,8 +97,8 @@ export function isForgotten(
 }
 
 /** Whether a service has instances that {@link isForgotten} can select later. */
-export function forgets({ forget, node }: Service): boolean {
-  return node.some((instance) => instance.status === 0 && (instance.forget ?? forget) !== undefined);
+export function forgets(service: Service): boolean {
+  return service.node.some((instance) => isForgotten(instance, service, Number.POSITIVE_INFINITY));
 }
 
 /** Fields of an instance or a check that replies, events, and log lines never include. */

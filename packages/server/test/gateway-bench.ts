@@ -30,6 +30,7 @@ export class Bench {
   readonly outcomes = new Map<string, CommandOutcome>();
   leader: string | null = SELF;
   leaderUp = true;
+  readonly status = { term: 1, commitIndex: 0, appliedIndex: 0, lastIndex: 1 };
   membership = membershipOf([]);
   /** Replies of the leader, local or remote. */
   answer: Answer = (_attempt, { requestId }) => this.apply(requestId);
@@ -57,6 +58,7 @@ export class Bench {
           proposeAll: async (payloads, prepare) => {
             return payloads.map((payload) => settle(() => this.#take("self", decodeCommand(prepare(payload)))));
           },
+          status: () => this.status,
           whenApplied: (index) => this.whenApplied(index),
           readBarrier: () => this.readBarrier(),
         },
@@ -65,7 +67,8 @@ export class Bench {
           refusal: (requestId) => this.refusals.get(requestId),
           stateBytes: () => this.stateBytes,
           logTimeMs: () => LOG_TIME_MS,
-          onChange: () => () => {},
+          onCommands: () => () => {},
+          onReset: () => () => {},
         },
         peers: peersOver({ call: (to, method, body) => this.#call(to, method, body) }),
         clock: this.clock,

@@ -23,10 +23,11 @@ export class OneService {
     for (const listener of this.#resetListeners) listener(1);
   }
 
-  get reader(): Pick<StateReader, "services" | "service" | "onChange" | "onReset"> {
+  get reader(): Pick<StateReader, "services" | "service" | "instance" | "onChange" | "onReset"> {
     return {
       services: () => [this.service],
       service: (name) => (name === this.service.name ? this.service : undefined),
+      instance: ({ id }) => this.service.node.find((one) => one.id === id),
       onChange: (listener) => {
         this.#listeners.push(listener);
         return () => undefined;

@@ -61,7 +61,7 @@ it("A1: each call between nodes is restricted to its allowed callers", async () 
 it("each call between nodes rejects malformed requests of an allowed caller", async () => {
   const [server, member] = await cluster.found(3);
   const { rpc } = member!.node.components;
-  const wrongTypes = ["7", '"text"', "{}", "[{}]", '{"name":7,"to":7,"after":[],"lowest":7,"votes":[7]}'];
+  const wrongTypes = ["-7", '"text"', "{}", "[{}]", '{"name":7,"to":7,"after":[],"lowest":7,"votes":[7]}'];
   for (const method of METHODS) {
     const isJson = PEER_CALLS[method].request !== "bytes";
     for (const body of ["{", "\xff", ...wrongTypes]) {

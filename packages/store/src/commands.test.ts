@@ -107,6 +107,8 @@ const GOLDEN: readonly [name: string, hex: string, command: Command][] = [
       ttlMs: 1_000,
     },
   ],
+  ["leaseRenew", `${HEAD} 11  02 07 08`, { type: "leaseRenew", leases: [7, 8] }],
+  ["timersStart", `${HEAD} 12  01`, { type: "timersStart", kind: "checks" }],
   ["leaseAdd", `${HEAD} 0f  01  e807  01 6e`, { type: "leaseAdd", lease: { ttlMs: 1_000, name: "n" } }],
   ["leaseEnd", `${HEAD} 0a  02 07 08 01`, { type: "leaseEnd", leases: [7, 8], isExpiry: true }],
 ];

@@ -10,7 +10,6 @@ export {
   restampCommand,
   STATE_VERSION,
 } from "./commands.ts";
-export { LogClock } from "./log-clock.ts";
 export { stateHash } from "./snapshot/state-hash.ts";
 export { moveDatabaseAside } from "./sqlite/database-file.ts";
 export { takeFileLock } from "./sqlite/file-lock.ts";

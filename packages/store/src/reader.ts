@@ -1,4 +1,4 @@
-import { parseRequestId } from "@dister/model";
+import { compareText, parseRequestId } from "@dister/model";
 import {
   type Access,
   type ChangeEvent,
@@ -30,6 +30,7 @@ export class StoreReader implements StateReader {
   protected state: State;
   protected isClosed = false;
   protected readonly feed: ChangeFeed;
+  protected readonly commandListeners: Set<() => void> = new Set();
   protected readonly stateDigests: StateDigests;
 
   protected constructor(state: State, { logger, scheduler }: { logger: Logger; scheduler: Scheduler }) {
@@ -105,6 +106,10 @@ export class StoreReader implements StateReader {
     return this.state.leasedKeys.count(id);
   }
 
+  leaseKeys(id: LeaseId): string[] {
+    return this.state.leasedKeys.of(id).sort(compareText);
+  }
+
   locks(): Lock[] {
     return this.state.locks.values();
   }
@@ -139,6 +144,11 @@ export class StoreReader implements StateReader {
 
   onChange(listener: (event: ChangeEvent) => void): () => void {
     return this.feed.listen(listener);
+  }
+
+  onCommands(listener: () => void): () => void {
+    this.commandListeners.add(listener);
+    return () => this.commandListeners.delete(listener);
   }
 
   onReset(listener: (logId: LogId) => void): () => void {

@@ -157,6 +157,7 @@ export class Store extends StoreReader implements StateMachine<CommandOutcome> {
     for (const { index } of entries) invariant(index === ++expected, "entries are consecutive", index);
     try {
       const { outcomes, events } = applyEntries(this.state, entries, this.stateDigests);
+      if (outcomes.some(Boolean)) for (const listener of this.commandListeners) listener();
       this.feed.publish(events);
       return outcomes;
     } catch (error) {

@@ -79,6 +79,8 @@ const FIELDS: { readonly [Type in Command["type"]]: fc.Arbitrary<Variant<Command
     { requiredKeys: ["compare", "then", "else"] },
   ),
   leaseAdd: fc.record({ lease: fc.record({ ttlMs: number, ...leaseOptions }, { requiredKeys: ["ttlMs"] }) }),
+  leaseRenew: fc.record({ leases: few(number) }),
+  timersStart: fc.record({ kind: fc.constantFrom("leases", "checks", "other" as never) }),
   leaseEnd: fc.record({ leases: few(number), isExpiry: fc.boolean() }),
   serviceSet: fc.record({ services }),
   serviceDelete: fc.record({ names: few(text) }),

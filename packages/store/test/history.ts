@@ -32,6 +32,7 @@ const check = fc.constantFrom<object>(
   ...[
     { type: "redis", pass: "p" },
     { type: "redis", pass: REDACTED },
+    { type: "ttl", ttl: "5000" },
   ],
 );
 
@@ -166,6 +167,14 @@ const command = fc.oneof(
   ),
   weighted(8, txn),
   weighted(2, fc.record({ type: fc.constant("leaseAdd" as const), lease: leaseOptions })),
+  weighted(2, fc.record({ type: fc.constant("leaseRenew" as const), leases: few(lease, 2) })),
+  weighted(
+    3,
+    fc.record({
+      type: fc.constant("timersStart" as const),
+      kind: fc.constantFrom("leases" as const, "checks" as const),
+    }),
+  ),
   weighted(3, fc.record({ type: fc.constant("leaseEnd" as const), leases: few(lease, 2), isExpiry: fc.boolean() })),
   weighted(
     4,
@@ -246,7 +255,8 @@ function resolved(described: Described, state: NaiveState): Command {
   if (described.type === "txn") {
     return { ...described, then: described.then.map(operationOf), else: described.else.map(operationOf) };
   }
-  if (described.type === "leaseEnd") return { ...described, leases: described.leases.map(leaseAt) };
+  if (described.type === "leaseEnd" || described.type === "leaseRenew")
+    return { ...described, leases: described.leases.map(leaseAt) };
   if (described.type === "serviceSet" || described.type === "instanceSet") {
     const services = described.services.map((one) => ({
       ...one,

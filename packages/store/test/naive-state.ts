@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from "node:util";
 import { parseRequestId } from "@dister/model";
 import {
   type ChangeEvent,
+  type CheckState,
   type Command,
   type CommandOutcome,
   DisterError,
@@ -177,7 +178,48 @@ export class NaiveState {
     return { changed, ...(failed >= 0 && { failed }), ...(records.length > 0 && { records }) };
   }
 
-  #addLease(lease: Lease): number {
+  #startTimers(kind: "leases" | "checks"): number {
+    let started = 0;
+    for (const lease of kind === "leases" ? this.leases() : []) {
+      if (lease.ttlMs === 0 || "endsAtMs" in lease) continue;
+      this.#leases.set(lease.id, { ...lease, endsAtMs: this.#nowMs + lease.ttlMs });
+      started++;
+    }
+    for (const { name, node } of kind === "checks" ? this.services() : []) {
+      for (const { id, checks = [], checkStates } of node) {
+        for (const [at, { type, ttl }] of checks.entries()) {
+          const check = checkStates[at]!;
+          if (type !== "ttl" || check.status === "critical" || "endsAtMs" in check) continue;
+          this.#setDeadline({ service: name, id, check: check.id }, this.#nowMs + Number(ttl));
+          started++;
+        }
+      }
+    }
+    return started;
+  }
+
+  #renewLease(id: LeaseId): boolean {
+    const { endsAtMs, ...lease } = this.#leases.get(id) ?? { id, ttlMs: 0 };
+    if (endsAtMs !== undefined) this.#leases.set(id, lease);
+    return endsAtMs !== undefined;
+  }
+
+  /** Without an event. */
+  #setDeadline({ service: name, id, check }: InstanceName & { check: string }, endsAtMs?: number): void {
+    const service = this.#services.get(name)!;
+    const changed = ({ endsAtMs: _old, ...state }: CheckState) => ({
+      ...state,
+      ...(endsAtMs !== undefined && { endsAtMs }),
+    });
+    const node = service.node.map((one) => {
+      const checkStates = one.checkStates.map((state) => (state.id === check ? changed(state) : state));
+      return one.id === id && !isDeepStrictEqual(checkStates, one.checkStates) ? { ...one, checkStates } : one;
+    });
+    for (const byName of [this.#services, this.#published]) byName.set(name, { ...service, node });
+  }
+
+  #addLease(given: Lease): number {
+    const lease = given.ttlMs > 0 ? { ...given, endsAtMs: this.#nowMs + given.ttlMs } : given;
     this.#leases.set(lease.id, lease);
     this.events.push({ type: "lease", logId: lease.id, id: lease.id, lease });
     return 1;
@@ -281,6 +323,10 @@ export class NaiveState {
         return command.keys.filter((key) => this.#kvDelete(key)).length;
       case "leaseAdd":
         return this.#addLease({ id: this.#appliedLogId, ...command.lease });
+      case "leaseRenew":
+        return command.leases.filter((id) => this.#renewLease(id)).length;
+      case "timersStart":
+        return this.#startTimers(command.kind);
       case "leaseEnd":
         return this.#endLeases(command.leases, command.isExpiry);
       case "serviceSet": {
@@ -366,6 +412,10 @@ export class NaiveState {
   }
 
   #serviceStatus(changes: readonly StatusChange[]): number {
+    for (const change of changes) {
+      const instance = this.#services.get(change.service)?.node.find(({ id }) => id === change.id);
+      if (instance?.definedIndex === change.definedIndex) this.#setDeadline(change);
+    }
     const changed = this.#change(changes, (old, { check, definedIndex, status, output = "", reachable }) => {
       if (old.definedIndex !== definedIndex || !old.checkStates.some(({ id }) => id === check)) return old;
       const checkStates = old.checkStates.map((one) => {
@@ -437,7 +487,8 @@ export class NaiveState {
         ? { status, checked, statusChangedAtMs, sinceMs, failedAtMs, retained, ...(warning && { warning }) }
         : unchecked(config);
     const isSame = old.host === config.host && JSON.stringify(oldTargets) === JSON.stringify(targetsOf(type, config));
-    return this.#derived({ ...defined, ...found, mode, definedIndex: isSame ? old.definedIndex : index });
+    const redefined = { definedIndex: index, checkStates: checkStates.map(({ endsAtMs: _old, ...state }) => state) };
+    return this.#derived({ ...defined, ...found, mode, ...(isSame ? { definedIndex: old.definedIndex } : redefined) });
   }
 
   /** An instance with the status that follows from those of its checks. */

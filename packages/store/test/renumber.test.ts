@@ -36,6 +36,7 @@ test("every record of a renumbered state has the index of the start, and its con
   expect([store.appliedLogId(), store.serviceLogId()]).toEqual([START_LOG_ID, START_LOG_ID]);
   expect(store.lock("l")!.claims.map(({ token }) => token)).toEqual([START_LOG_ID, 0]);
   expect([...store.leases()].map(({ isInherited }) => isInherited)).toEqual([true, true]);
+  expect([...store.leases()].filter((lease) => "endsAtMs" in lease)).toEqual([]);
 });
 
 test("the history of a renumbered state starts at the new index", async () => {

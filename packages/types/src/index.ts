@@ -131,7 +131,13 @@ export type {
   TxnOperation,
 } from "./keys/commands.ts";
 export type { KeyVersion, KvRecord } from "./keys/records.ts";
-export type { LeaseAddCommand, LeaseCommand, LeaseEndCommand } from "./leases/commands.ts";
+export type {
+  LeaseAddCommand,
+  LeaseCommand,
+  LeaseEndCommand,
+  LeaseRenewCommand,
+  TimersStartCommand,
+} from "./leases/commands.ts";
 export type { Lease, LeaseDependency, LeaseOptions, Lock, LockClaim, LockView } from "./leases/records.ts";
 export type { Consistency } from "./schema/query.ts";
 export type { BalanceCandidate, BalanceExplanation } from "./services/balance.ts";

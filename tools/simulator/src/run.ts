@@ -1,4 +1,5 @@
 import { stateHash } from "@dister/store";
+import { isDisterError } from "@dister/types";
 import { Client } from "./clients/client.ts";
 import { Histories } from "./clients/histories.ts";
 import { LeaseClient } from "./clients/lease-client.ts";
@@ -9,6 +10,7 @@ import { type Fault, planFaults } from "./faults/plan.ts";
 import { Cluster } from "./simulation/cluster.ts";
 import type { Coverage } from "./simulation/coverage.ts";
 import type { Machine } from "./simulation/machine.ts";
+import type { Process } from "./simulation/process.ts";
 import { Random } from "./simulation/random.ts";
 import { settingsOf } from "./simulation/settings.ts";
 import { Simulation } from "./simulation/simulation.ts";
@@ -40,8 +42,10 @@ export interface RunResult {
 /** Number of election timeouts within which the cluster must recover after the faults. */
 const RECOVERY_TIMEOUTS = 40;
 
-/** Time within which abandoned leases must end: twice the longest TTL, because each new leader restarts it, and a margin. */
-const EXPIRY_MS = 3_000;
+/** Election timeouts within which abandoned leases must end: twice the longest TTL, and a margin. */
+const EXPIRY_TIMEOUTS = 12;
+/** Election timeouts between two changes of the leader meanwhile: less than the shortest TTL. */
+const TRANSFER_TIMEOUTS = 0.7;
 
 /** Interval between two checks of the whole cluster. */
 const CHECK_INTERVAL_MS = 5;
@@ -199,14 +203,36 @@ async function verifyReadWrite(cluster: Cluster, histories: Histories): Promise<
   );
 }
 
-/** Checks that all leases end, now that the cluster is healthy and no client renews them. */
+/** Checks that all leases end, now that the cluster is healthy and no client renews them, however often the leader changes. */
 async function verifyLeasesExpire(cluster: Cluster): Promise<void> {
   const { simulation } = cluster;
-  const leaseIds = (): number[] => [...(cluster.leader?.state.inner.leases() ?? [])].map(({ id }) => id);
-  const isOver = (): boolean => isStable(cluster) && leaseIds().length === 0;
-  await simulation.run(simulation.nowMs + EXPIRY_MS, throttled(cluster, isOver));
-  if (isOver()) return;
-  throw new Violation("18-lease-expiry", `the leases [${leaseIds().join(", ")}] remain: ${describeNodes(cluster)}`);
+  const { electionTimeoutMs } = cluster.settings.raft;
+  const leaseIds = (): number[] | undefined =>
+    cluster.leader ? [...cluster.leader.state.inner.leases()].map(({ id }) => id) : undefined;
+  const isOver = (): boolean => leaseIds()?.length === 0;
+  for (let timeouts = 0; !isOver(); timeouts += TRANSFER_TIMEOUTS) {
+    if (timeouts > EXPIRY_TIMEOUTS) {
+      throw new Violation(
+        "18-lease-expiry",
+        `the leases [${leaseIds()?.join(", ")}] remain: ${describeNodes(cluster)}`,
+      );
+    }
+    const { leader } = cluster;
+    leader?.run(() => transferIfPossible(leader));
+    await simulation.run(simulation.nowMs + TRANSFER_TIMEOUTS * electionTimeoutMs, throttled(cluster, isOver));
+  }
+  const isRecovered = throttled(cluster, () => isStable(cluster));
+  await simulation.run(simulation.nowMs + RECOVERY_TIMEOUTS * electionTimeoutMs, isRecovered);
+  if (!isStable(cluster)) throw new Violation("liveness", `not stable after the transfers: ${describeNodes(cluster)}`);
+}
+
+function transferIfPossible({ raft }: Process): void {
+  try {
+    raft?.transferLeadership();
+  } catch (error) {
+    // There is no other voter, or the last transfer continues.
+    if (!isDisterError(error)) throw error;
+  }
 }
 
 /** Checks that all members have the same state, and records its set elements for the history check. */

@@ -9,6 +9,9 @@ import { Table } from "../parts/table.tsx";
 /** A watch follows one lock. The timer finds new locks, and refreshes those beyond this number. */
 const WATCHES_MAX = 20;
 
+/** Keys that are shown for a lease. */
+const KEYS_MAX = 5;
+
 export function LocksPage() {
   const list = async () => (await Promise.all(prefixes("kv:read").map((prefix) => client.locks({ prefix })))).flat();
   const locks = useRead(list, [], REFRESH_MS);
@@ -52,6 +55,8 @@ export function LocksPage() {
                   ({ id }) => <Tags tags={all.filter(({ holder }) => holder?.lease === id).map(({ name }) => name)} />,
                   "optional",
                 ],
+                ["Keys", ({ keys, keyCount }) => <Tags tags={keyTags(keys, keyCount)} />, "optional"],
+                ["Time left", ({ left }) => (left === null ? "" : durationText(left)), "number"],
                 ["TTL", ({ ttl }) => (ttl === 0 ? "none" : durationText(ttl)), "number"],
               ]}
             />
@@ -60,4 +65,9 @@ export function LocksPage() {
       </Card>
     </Page>
   );
+}
+
+function keyTags(keys: readonly string[], keyCount: number): string[] {
+  const shown = keys.slice(0, KEYS_MAX);
+  return shown.length === keyCount ? shown : [...shown, `+${keyCount - shown.length}`];
 }

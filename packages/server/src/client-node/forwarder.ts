@@ -38,7 +38,7 @@ interface ForwarderParts {
   readonly servers: Pick<Servers, "ranked" | "recordFailure" | "unavailable" | "call" | "holdMs">;
   /** Preferred server for writes. */
   readonly leader: () => NodeId | null;
-  /** Log id that a server must have applied before it answers a read. */
+  /** Log id that a server must have applied before it answers. A command follows the earlier ones in the log anyway. */
   readonly minLogId: () => LogId;
   readonly clock: Clock;
   /** Unique for each start of any node. */
@@ -91,7 +91,7 @@ export class Forwarder {
       const waitMsMax = wait && Math.max(1, Math.ceil(waitEndMs - clock.nowMs()));
       // For each attempt, because the cluster can be replaced in between.
       const bytes = encodeForwarded(
-        { ...head, attemptId, minLogId: effect === "read" ? minLogId() : 0, id, waitMsMax },
+        { ...head, attemptId, minLogId: effect === "command" ? 0 : minLogId(), id, waitMsMax },
         body,
       );
       const [server] =

@@ -10,6 +10,17 @@ function failing(code: ErrorCode, times: number, then: Answer, details = {}): An
   return (attempt, stamped) => (attempt <= times ? new DisterError(code, details) : then(attempt, stamped));
 }
 
+it("a leader has caught up at its commit index, and at the start of a term at its last index", async () => {
+  const bench = new Bench();
+  const awaited: number[] = [];
+  bench.whenApplied = async (index) => void awaited.push(index);
+  for (const term of [2, 2, 4]) {
+    Object.assign(bench.status, { term, commitIndex: 5, lastIndex: 9 });
+    await bench.gateway.caughtUp(100);
+  }
+  expect(awaited).toEqual([9, 5, 9]);
+});
+
 describe("a write", () => {
   it("is proposed locally on the leader and forwarded by other nodes, with one attempt", async () => {
     for (const [leader, via] of [

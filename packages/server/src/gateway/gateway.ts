@@ -1,13 +1,6 @@
 import { type OpenRequest, RequestNumbers, sleep, storedRequestId } from "@dister/model";
-import type { RaftNode } from "@dister/raft";
-import {
-  commandGrowth,
-  commandStateVersion,
-  decodeCommand,
-  encodeCommand,
-  LogClock,
-  restampCommand,
-} from "@dister/store";
+import type { CoreStatus, RaftNode } from "@dister/raft";
+import { commandGrowth, commandStateVersion, decodeCommand, encodeCommand, restampCommand } from "@dister/store";
 import {
   type Authorization,
   type Clock,
@@ -25,6 +18,7 @@ import {
 import type { Peers } from "../peers/peers.ts";
 import { Deadlines } from "./deadlines.ts";
 import { decodeBatch, decodeResults, encodeBatch, encodeResults } from "./forwarded-writes.ts";
+import { LogClock } from "./log-clock.ts";
 import { type Attempts, assertRetry, classifyError, RETRY_MS, unknownOutcome } from "./retry.ts";
 
 export interface GatewayOptions {
@@ -67,7 +61,7 @@ const BATCH_BYTES = LIMITS.entryPayloadBytesMax;
 type GatewayRaft = Pick<
   RaftNode<CommandOutcome>,
   "leader" | "proposeAll" | "whenApplied" | "readBarrier" | "membership"
->;
+> & { status(): Pick<CoreStatus, "term" | "commitIndex" | "appliedIndex" | "lastIndex"> };
 
 /**
  * Accepts reads and writes on any node. Writes are forwarded to the leader and acknowledged when this node has applied
@@ -77,6 +71,7 @@ type GatewayRaft = Pick<
  * The writes of one turn of the event loop share one call, one deadline, and one wait. So do its reads.
  */
 export class Gateway {
+  readonly logClock: LogClock;
   readonly #raft: GatewayRaft;
   readonly #state: Pick<StateReader, "outcome" | "refusal" | "stateBytes">;
   readonly #peers: Pick<Peers, "call">;
@@ -85,19 +80,20 @@ export class Gateway {
   readonly #isUp: (peer: NodeId) => boolean;
   readonly #self: NodeId;
   readonly #requests: RequestNumbers;
-  readonly #logClock: LogClock;
   readonly #deadlines: Deadlines;
   readonly #options: GatewayOptions;
   /** Writes of this turn. */
   #queue: OpenWrite[] = [];
   /** The barrier for the reads of this turn, until it starts. */
   #nextBarrier: Promise<void> | undefined;
+  /** The last term of this node as leader in which it has applied the entries of earlier terms. */
+  #caughtUpTerm = 0;
 
   /** @param parts.session - unique for each start of a node. */
   constructor(
     parts: {
       raft: GatewayRaft;
-      state: Pick<StateReader, "outcome" | "refusal" | "stateBytes" | "logTimeMs" | "onChange">;
+      state: Pick<StateReader, "outcome" | "refusal" | "stateBytes" | "logTimeMs" | "onCommands" | "onReset">;
       peers: Pick<Peers, "call">;
       clock: Clock;
       isUp: (peer: NodeId) => boolean;
@@ -114,7 +110,7 @@ export class Gateway {
     this.#isUp = parts.isUp;
     this.#self = parts.self;
     this.#requests = new RequestNumbers(parts.session);
-    this.#logClock = new LogClock(parts);
+    this.logClock = new LogClock(parts);
     this.#deadlines = new Deadlines(parts.clock);
     const defaults = { holdMs: 4_000, stateVersionOf: commandStateVersion, stateBytesMax: Number.POSITIVE_INFINITY };
     this.#options = { ...defaults, ...options };
@@ -343,13 +339,20 @@ export class Gateway {
     await this.#deadlines.within(this.#raft.whenApplied(index), this.#deadline(withinMs));
   }
 
-  /** Current log time. */
-  logTimeMs(): number {
-    return this.#logClock.nowMs();
+  /**
+   * On the leader, resolves when it has applied every write that any node can have acknowledged: a follower can apply an entry
+   * first. Unlike a read barrier, this does not confirm the leadership.
+   * @throws DisterError as {@link Gateway.applied}.
+   */
+  async caughtUp(withinMs: number): Promise<void> {
+    const { term, commitIndex, lastIndex } = this.#raft.status();
+    // The commit index of a new leader can be behind that of the previous one.
+    await this.applied(term === this.#caughtUpTerm ? commitIndex : lastIndex, withinMs);
+    this.#caughtUpTerm = Math.max(this.#caughtUpTerm, term);
   }
 
   #times(): Times {
-    return { timeMs: this.logTimeMs(), wallMs: this.#clock.wallMs() };
+    return { timeMs: this.logClock.nowMs(), wallMs: this.#clock.wallMs() };
   }
 
   #deadline(withinMs = Number.POSITIVE_INFINITY): number {

@@ -1,8 +1,15 @@
 import { sleep } from "@dister/model";
 import { type Clock, DisterError, ERRORS, isDisterError } from "@dister/types";
+import { type LeaderCall, PEER_CALLS, type PeerReply, type PeerRequest } from "../peers/peer-calls.ts";
+import type { Peers } from "../peers/peers.ts";
 
 /** Delay between two attempts. */
 export const RETRY_MS = 15;
+
+export interface LeaderCaller {
+  readonly peers: Pick<Peers, "atLeader">;
+  readonly clock: Clock;
+}
 
 /** The attempts of one request. */
 export interface Attempts {
@@ -41,6 +48,19 @@ export async function retryUntilKnown<T>(
     assertRetry(attempts, error, clock.nowMs());
     await sleep(clock, RETRY_MS);
   }
+}
+
+/**
+ * Runs a call that can be repeated on the leader, also on the next one, until the time limit of the call has passed.
+ * @throws DisterError of the last attempt.
+ */
+export function atAnyLeader<N extends LeaderCall>(
+  { peers, clock }: LeaderCaller,
+  name: N,
+  request: PeerRequest<N>,
+): Promise<PeerReply<N>> {
+  const attempt = (): Promise<PeerReply<N>> => peers.atLeader(name, request);
+  return retryUntilKnown({ clock, holdMs: PEER_CALLS[name].timeoutMs, requestId: "", isRead: true, attempt });
 }
 
 /**

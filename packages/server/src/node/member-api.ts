@@ -88,9 +88,9 @@ export function memberApi(components: NodeComponents, cluster: ClusterParts, opt
   const handlers: Handlers = {
     ...keyHandlers({ state, reads, watches }),
     ...watchHandlers((call) => watches.of(call)),
-    ...leaseHandlers({ state, reads, claims, member }),
+    ...leaseHandlers({ state, reads, claims, member, peers, clock }),
     ...serviceHandlers({ reads: memberServiceReads(state, reads), watches, latencies, propagation, rng, clock }),
-    ...healthHandlers({ peers, reads }),
+    ...healthHandlers({ peers, reads, clock }),
     ...tokenHandlers({ state, reads, writes, recentAudit, rng, clock }),
     ...adminHandlers({ ...cluster, self, identity, state, transport, host, clock, changes, watches, backups }),
     ...nodeHandlers({ health: () => memberHealth(member), metrics, self }),
@@ -122,7 +122,7 @@ export function memberApi(components: NodeComponents, cluster: ClusterParts, opt
     "health.latencies": (call) => latencies.reply(call, (service) => member.services.health.latenciesOf(service)),
     "balance.latencies": (call) => latencies.reply(call, (service) => latencies.of(service)),
   } satisfies Partial<PeerHandlers>;
-  const backend = new MemberBackend({ self, state, member, history, control, writes, peers, clock });
+  const backend = new MemberBackend({ self, state, member, reads, history, control, writes, peers, clock });
 
   /** Ends all waits, and completes the other requests. */
   const close = async (): Promise<void> => {

@@ -19,13 +19,11 @@ import type { MemberState } from "../cluster/member-state.ts";
 import type { Writes } from "../dispatch/call.ts";
 import { type AccessControl, RequestAuth } from "../dispatch/request-auth.ts";
 import type { LeaderHistory } from "../features/admin/leader-history.ts";
+import { sendReports } from "../features/health/handlers.ts";
 import type { LeaseKeeper } from "../features/leases/lease-keeper.ts";
 import type { Gateway } from "../gateway/gateway.ts";
-import { retryUntilKnown } from "../gateway/retry.ts";
+import type { Reads } from "../gateway/reads.ts";
 import type { Peers } from "../peers/peers.ts";
-
-/** Time for which a report waits for a leader. */
-const REPORT_MS = 3_000;
 
 interface MemberBackendParts {
   readonly self: { readonly id: NodeId };
@@ -35,6 +33,7 @@ interface MemberBackendParts {
   readonly control: AccessControl;
   readonly writes: Writes;
   readonly peers: Pick<Peers, "atLeader">;
+  readonly reads: Reads;
   readonly clock: Clock;
 }
 
@@ -113,8 +112,6 @@ export class MemberBackend implements Backend {
   }
 
   async report(reports: readonly ServiceReport[]): Promise<void> {
-    const { clock, peers } = this.#parts;
-    const attempt = () => peers.atLeader("health.report", reports).then(() => true);
-    await retryUntilKnown({ clock, holdMs: REPORT_MS, requestId: "", isRead: true, attempt });
+    await sendReports(this.#parts, reports);
   }
 }

@@ -140,18 +140,23 @@ export class MemberNode {
       "cluster.leader": () => leaderView(member.services.raft.status(), clock),
       "cluster.transfer": ({ to }) => member.services.raft.transferLeadership(to ?? undefined),
       "members.add": (info) => member.services.membership.add(info),
-      "members.remove": (names) => member.services.membership.remove(names),
+      "members.remove": async (names) => {
+        await member.services.membership.remove(names);
+        return state.appliedLogId();
+      },
       // A removed node replies, too: it can have the newest membership that the caller reaches.
       "members.view": () => (member.current ?? member.services).membership.view(),
 
       propose: (batch) => member.services.gateway.proposeForPeer(batch),
       "state.digests": () => state.digests(),
       "lease.renew": (ids) => member.services.leases.renewAsLeader(ids),
+      "lease.left": (id) => member.services.leases.leftAsLeader(id),
 
       "health.votes": ({ votes }, from) => member.services.health.receiveVotes(from.id, votes),
-      "health.ttlReports": (part, from) => member.services.health.receiveTtlReports(from.id, part),
-      "health.ttlChanges": (changes, from) => member.services.health.receiveTtlChanges(from.id, changes),
-      "health.report": (reports) => member.services.health.report(reports),
+      "health.report": async (reports) => {
+        await member.services.health.report(reports);
+        return state.serviceLogId();
+      },
       "health.checks": ({ name }) => {
         const service = state.service(name);
         if (service === undefined) throw new DisterError("DISTER_ERR_SERVICE_NOT_FOUND", { name });
@@ -271,6 +276,7 @@ export class MemberNode {
     const { role, term, leader, reason } = status;
     this.components.logger.debug("raft status", { role, term, leader, reason });
     this.#events.statusChanged(status);
+    this.#member.current?.gateway.logClock.update();
     for (const task of this.#member.current?.tasks ?? []) task.statusChanged?.(status);
   }
 

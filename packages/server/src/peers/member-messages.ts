@@ -49,17 +49,3 @@ export const ObserverReportSchema = z.object({
 
 /** Result of a check at one observer. */
 export type ObserverReport = Readonly<z.output<typeof ObserverReportSchema>>;
-
-const ttlStatus = z.literal([true, false, "warning"]);
-
-/** A `TtlReport` of `@dister/health`. */
-export const TtlReportSchema = z.object({
-  key: z.string(),
-  ok: ttlStatus.nullable(),
-  ageMs: z.number(),
-  output: z.string().optional(),
-});
-
-/** Key of a check, its new status, and the output of the application. */
-export const TtlChangeSchema = z.tuple([z.string(), ttlStatus, z.string()]);
-export type TtlChange = z.output<typeof TtlChangeSchema>;

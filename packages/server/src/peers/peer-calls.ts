@@ -1,6 +1,8 @@
 import {
   type Lease,
+  type LeaseId,
   LIMITS,
+  type LogId,
   type Membership,
   type NodeId,
   type NodeInfo,
@@ -26,8 +28,6 @@ import {
   type LeaderView,
   type MembersView,
   ObserverReportSchema,
-  TtlChangeSchema,
-  TtlReportSchema,
 } from "./member-messages.ts";
 
 /**
@@ -44,7 +44,7 @@ export interface PeerCallKind {
   readonly reply: Reply<unknown>;
   /** Default time limit of the caller. */
   readonly timeoutMs: number;
-  /** Only the leader runs the handler; other nodes reject the call. */
+  /** Only the leader runs the handler, after it has applied every acknowledged write; other nodes reject the call. */
   readonly at?: "leader";
   /** The leader first confirms with a majority that it still leads, within the time limit. */
   readonly readBarrier?: true;
@@ -130,15 +130,6 @@ export const PEER_CALLS = Object.freeze({
   /** A batch of forwarded writes; Raft rejects them on a follower. A new leader can exist after the time limit. */
   propose: { from: "member", request: "bytes", reply: reply<Uint8Array>(), timeoutMs: 1_500 },
   "state.digests": { from: "member", request: z.null(), reply: reply<readonly StateDigest[]>(), timeoutMs: 1_000 },
-  /** The leader replicates the reports of applications, so that the next leader continues from them. */
-  "health.ttlReports": {
-    from: "member",
-    request: z.object({ reports: z.array(TtlReportSchema), isLast: z.boolean() }),
-    reply: reply<void>(),
-    timeoutMs: 2_000,
-  },
-  /** The same for reports with a new status or text, at once: an application may report a failure only once. */
-  "health.ttlChanges": { from: "member", request: z.array(TtlChangeSchema), reply: reply<void>(), timeoutMs: 2_000 },
   /** Waits until a member and its followers have the changes up to a log id, or for `waitMs`. */
   "watchers.acknowledged": {
     from: "member",
@@ -154,7 +145,8 @@ export const PEER_CALLS = Object.freeze({
     reply: reply<Membership>(),
     timeoutMs: 5_000,
   },
-  "members.remove": { from: "member", at: "leader", request: NamesSchema, reply: reply<void>(), timeoutMs: 5_000 },
+  /** Replies with the log id of a state without these members. */
+  "members.remove": { from: "member", at: "leader", request: NamesSchema, reply: reply<LogId>(), timeoutMs: 5_000 },
   "cluster.leader": { from: "member", at: "leader", request: z.null(), reply: reply<LeaderView>(), timeoutMs: 1_000 },
   "cluster.transfer": {
     from: "member",
@@ -172,6 +164,15 @@ export const PEER_CALLS = Object.freeze({
     reply: reply<readonly Lease[]>(),
     timeoutMs: 1_500,
   },
+  /** Milliseconds until one lease expires, or each; null without a TTL. A missing lease is omitted. */
+  "lease.left": {
+    from: "member",
+    at: "leader",
+    readBarrier: true,
+    request: z.int().min(0).nullable(),
+    reply: reply<readonly (readonly [id: LeaseId, leftMs: number | null])[]>(),
+    timeoutMs: 3_000,
+  },
   /** The check results of an observer. `wantsAll`: the leader has none of this observer and requests all. */
   "health.votes": {
     from: "member",
@@ -180,12 +181,15 @@ export const PEER_CALLS = Object.freeze({
     reply: reply<{ readonly wantsAll: boolean }>(),
     timeoutMs: 1_500,
   },
+  /** Replies with the log id of a state that has the reports. */
   "health.report": {
     from: "member",
     at: "leader",
+    // A deposed leader cannot decide that a report changes nothing.
+    readBarrier: true,
     request: ServiceReportsSchema,
-    reply: reply<void>(),
-    timeoutMs: 2_000,
+    reply: reply<LogId>(),
+    timeoutMs: 3_000,
   },
   "health.checks": {
     from: "member",

@@ -2,6 +2,7 @@ import { DisterError, type ErrorCode, membershipOf, type NodeId, ROLE, type RpcH
 import { describe, expect, it } from "vitest";
 import { nodeInfo } from "../../test/node-info.ts";
 import { peersOver } from "../../test/peers-over.ts";
+import { type LeaderCall, PEER_CALLS, type PeerCallKind } from "./peer-calls.ts";
 
 describe("an outgoing call", () => {
   it.each<[ErrorCode | null, string]>([
@@ -52,6 +53,10 @@ class Member {
       this.events.push("barrier");
       this.duringBarrier();
     },
+    caughtUp: async (): Promise<void> => {
+      await Promise.resolve();
+      this.events.push("caught up");
+    },
   };
   readonly peers = peersOver(
     {
@@ -75,6 +80,15 @@ class Member {
 }
 
 describe("a call at the leader", () => {
+  const kinds: [string, PeerCallKind][] = Object.entries(PEER_CALLS);
+
+  it.each(kinds.filter(([, { at }]) => at === "leader"))("%s waits for the acknowledged writes", async (name, kind) => {
+    const member = new Member();
+    member.peers.serve<never>({ [name]: () => member.events.push("handled") });
+    await member.peers.atLeader(name as LeaderCall, null);
+    expect(member.events).toEqual([kind.readBarrier ? "barrier" : "caught up", "handled"]);
+  });
+
   it.each([
     ["A", ["barrier", "handled for A"]],
     ["B", ["lease.renew to B"]],

@@ -25,7 +25,7 @@ import {
 /** The parts of a member that its calls depend on. */
 export interface PeerMember {
   readonly raft: Pick<CoreStatus, "leader" | "membership"> & { status(): Pick<CoreStatus, "term"> };
-  readonly gateway: { readBarrier(holdMs: number): Promise<void> };
+  readonly gateway: { readBarrier(holdMs: number): Promise<void>; caughtUp(withinMs: number): Promise<void> };
 }
 
 export interface PeersParts {
@@ -125,11 +125,11 @@ export class Peers {
     const kind: PeerCallKind = PEER_CALLS[name];
     const handler = this.#handlers.get(name);
     invariant(handler !== undefined, "a call has a handler");
-    if (kind.at === "leader") this.#assertLeader();
-    if (kind.readBarrier) {
+    if (kind.at === "leader") {
+      this.#assertLeader();
       const { raft, gateway } = this.#member();
       const { term } = raft.status();
-      await gateway.readBarrier(kind.timeoutMs);
+      await (kind.readBarrier ? gateway.readBarrier(kind.timeoutMs) : gateway.caughtUp(kind.timeoutMs));
       // A follower passes a barrier, too: through the new leader.
       this.#assertLeader();
       if (raft.status().term !== term) throw new DisterError("DISTER_ERR_NO_LEADER");

@@ -67,6 +67,8 @@ export function renumber(state: State, index: number): void {
     services.setInstance({ ...stored, instance: { ...stored.instance, definedIndex: index } });
   }
   // A holder in the data can have lost its lock since, so its token must fence nothing, and its lease must end.
-  for (const lease of [...leases.values()]) leases.set(lease.id, { ...lease, isInherited: true });
+  // It can also have renewed the lease, which therefore gets its full TTL.
+  for (const { endsAtMs: _endsAtMs, ...lease } of [...leases.values()])
+    leases.set(lease.id, { ...lease, isInherited: true });
   locks.replaceTokens(logId);
 }

@@ -1,10 +1,11 @@
 import { compareText } from "@dister/model";
 import { type LeaseCommand, type LeaseEndCommand, type LeaseOptions, LIMITS } from "@dister/types";
 import { InvalidValue } from "../codec/bytes.ts";
-import { flag, refine, uint } from "../codec/codec.ts";
+import { choice, flag, refine, uint } from "../codec/codec.ts";
 import { list, struct } from "../codec/composite.ts";
 import { type ApplyContext, type CommandDefinitions, Rejection } from "../core/command.ts";
-import { addLease, endLease, type LeasesState, lockChanged } from "./lease-changes.ts";
+import { startCheckTimers } from "../services/check-deadlines.ts";
+import { addLease, endLease, type LeasesState, lockChanged, renewLeases, startLeaseTimers } from "./lease-changes.ts";
 import { LEASE_BYTES_MAX, LEASE_OPTIONS } from "./table.ts";
 
 const NEW_LEASE = refine(struct<LeaseOptions>(LEASE_OPTIONS), ({ name = "", instances = [] }) => {
@@ -29,6 +30,20 @@ export const LEASE_COMMANDS: CommandDefinitions<LeaseCommand["type"], LeasesStat
     codec: struct({ leases: list(uint(), LIMITS.leasesPerWriteMax), isExpiry: flag }),
     grows: "nothing",
     apply: endLeases,
+  },
+  leaseRenew: {
+    tag: 17,
+    since: 1,
+    codec: struct({ leases: list(uint(), LIMITS.leasesPerWriteMax) }),
+    grows: "nothing",
+    apply: ({ leases }, context) => renewLeases(context, leases),
+  },
+  timersStart: {
+    tag: 18,
+    since: 1,
+    codec: struct({ kind: choice(["leases", "checks"] as const) }),
+    grows: "nothing",
+    apply: ({ kind }, context) => (kind === "leases" ? startLeaseTimers(context) : startCheckTimers(context)),
   },
 };
 

@@ -22,9 +22,29 @@ type Context = ApplyContext<LeasesState>;
 export function addLease({ state, events, caller }: Context, options: LeaseOptions): void {
   if (state.leases.size >= LIMITS.leasesMax) throw busy("the number of leases", LIMITS.leasesMax);
   const id = state.appliedLogId;
-  const lease = { id, ...options, ...(caller && { owner: caller }) };
+  const lease = withDeadline({ id, ...options, ...(caller && { owner: caller }) }, state.logTimeMs);
   state.leases.set(id, lease);
   events.push({ type: "lease", logId: id, id, lease });
+}
+
+/** Gives each lease with a TTL a deadline, unless it has one. @returns their number. */
+export function startLeaseTimers({ state }: Context): number {
+  const renewed = [...state.leases.values()].filter(({ ttlMs, endsAtMs }) => ttlMs > 0 && endsAtMs === undefined);
+  for (const lease of renewed) state.leases.set(lease.id, withDeadline(lease, state.logTimeMs));
+  return renewed.length;
+}
+
+/** @returns the number of leases that had a deadline. */
+export function renewLeases({ state }: Context, ids: readonly LeaseId[]): number {
+  const leases = [...new Set(ids)]
+    .flatMap((id) => state.leases.get(id) ?? [])
+    .filter(({ endsAtMs }) => endsAtMs !== undefined);
+  for (const { endsAtMs: _endsAtMs, ...lease } of leases) state.leases.set(lease.id, lease);
+  return leases.length;
+}
+
+function withDeadline(lease: Lease, logTimeMs: number): Lease {
+  return lease.ttlMs === 0 ? lease : { ...lease, endsAtMs: logTimeMs + lease.ttlMs };
 }
 
 /** Ends a lease with its keys, claims, and instances. */

@@ -37,7 +37,13 @@ export const CLAIM_OPTIONS: Fields<Omit<LockClaim, "token">> = {
 export const LEASE_TABLE: Table<LeasesState, Lease> = defineTable({
   name: "lease",
   tag: 6,
-  codec: struct<Lease>({ id: uint(), ...LEASE_OPTIONS, owner: optional(NAME), isInherited: optional(constant(true)) }),
+  codec: struct<Lease>({
+    id: uint(),
+    ...LEASE_OPTIONS,
+    owner: optional(NAME),
+    isInherited: optional(constant(true)),
+    endsAtMs: optional(uint()),
+  }),
   keyOf: ({ id }) => id,
   rows: ({ leases }) => leases,
   restore: ({ leases }, lease) => leases.set(lease.id, lease),

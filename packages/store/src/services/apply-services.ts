@@ -7,6 +7,7 @@ import {
   type StatusChange,
 } from "@dister/types";
 import { Rejection } from "../core/command.ts";
+import { clearCheckTimer } from "./check-deadlines.ts";
 import { withMode, withResult } from "./instance-changes.ts";
 import { evaluateProtection } from "./protection.ts";
 import { type Context, causeOf, ServiceEdit } from "./service-edit.ts";
@@ -45,6 +46,7 @@ export function setModes(context: Context, changes: readonly ModeChange[]): numb
 export function setStatuses(context: Context, changes: readonly StatusChange[]): number {
   const { services } = context.state;
   const cause = causeOf(context);
+  for (const change of changes) clearCheckTimer(context, change);
   const changed = changeInstances(context, changes, (instance, change) => withResult(instance, change, cause));
   // Log time has advanced for all services.
   if (changes.length === 0) deleteInstances(context, forgottenInstances(context));

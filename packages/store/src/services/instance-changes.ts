@@ -47,7 +47,7 @@ export function registered(config: InstanceConfig, context: InstanceContext, cau
   const instance: ServiceInstance = {
     ...config,
     ...(keepsStatus ? checkedStatus(old) : unchecked(config)),
-    checkStates,
+    checkStates: isSame ? checkStates : checkStates.map(withoutDeadline),
     position,
     definedIndex: isSame ? old.definedIndex : cause.index,
     mode: old?.mode ?? "active",
@@ -155,4 +155,9 @@ export function withSecrets(given: InstanceConfig, { settings, old, oldType }: I
   });
   if (given.checks === undefined) return { ...given, ...secrets[0] };
   return { ...given, checks: given.checks.map((check, at) => ({ ...check, ...secrets[at] })) };
+}
+
+/** The state of a check without its deadline. */
+export function withoutDeadline({ endsAtMs: _endsAtMs, ...check }: CheckState): CheckState {
+  return check;
 }

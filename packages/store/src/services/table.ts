@@ -37,6 +37,7 @@ const CHECK_STATE = struct<CheckState>({
   statusChangedAtMs: uint(),
   sinceMs: uint(),
   output: CHECK_OUTPUT,
+  endsAtMs: optional(uint()),
 });
 
 const INSTANCE_STATUS = struct<InstanceStatus>({

@@ -18,5 +18,17 @@ export interface LeaseEndCommand {
   readonly isExpiry: boolean;
 }
 
+/** Removes the deadlines of leases, because they were renewed. Missing leases are ignored. */
+export interface LeaseRenewCommand {
+  readonly type: "leaseRenew";
+  readonly leases: readonly LeaseId[];
+}
+
+/** A new leader gives the leases or the `ttl` checks that have no deadline one at their full TTL. */
+export interface TimersStartCommand {
+  readonly type: "timersStart";
+  readonly kind: "leases" | "checks";
+}
+
 /** Commands for leases. */
-export type LeaseCommand = LeaseAddCommand | LeaseEndCommand;
+export type LeaseCommand = LeaseAddCommand | LeaseEndCommand | LeaseRenewCommand | TimersStartCommand;

@@ -4,7 +4,7 @@ import { each, leaseNeeds, only, type Permission } from "../base/permission.ts";
 import { jsonBody, operation } from "../schema/operation.ts";
 import { integerText } from "../schema/query.ts";
 import { count, listOf, logid, WrittenSchema } from "../schema/reply.ts";
-import { fencingToken, LeaseViewSchema, LockViewSchema } from "./replies.ts";
+import { fencingToken, LeaseDetailsSchema, LeaseViewSchema, LockViewSchema } from "./replies.ts";
 import { LeaseIdsSchema, LeaseSchema, LockQuerySchema, LockSchema, LockWaitSchema, UnlockSchema } from "./schemas.ts";
 
 const ownsLeases = ({ body }: { body: readonly LeaseId[] }) => body.flatMap(leaseNeeds);
@@ -19,10 +19,10 @@ export const LEASE_OPERATIONS = {
     summary: "Returns a lease",
     when: ({ id }) => id !== undefined,
     query: z.strictObject({ id: integerText(1) }),
-    reply: LeaseViewSchema,
+    reply: LeaseDetailsSchema,
     needs: ({ query }) => leaseNeeds(query.id),
   }),
-  "lease.list": operation({ summary: "Returns all leases", reply: listOf(LeaseViewSchema), needs: only("operate") }),
+  "lease.list": operation({ summary: "Returns all leases", reply: listOf(LeaseDetailsSchema), needs: only("operate") }),
   "lease.create": operation({
     summary: "Creates a lease",
     body: jsonBody(LeaseSchema),

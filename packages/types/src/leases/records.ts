@@ -28,6 +28,8 @@ export interface Lease extends LeaseOptions {
   readonly owner?: string;
   /** It is from the cluster before a restore or recovery: it cannot be renewed, and ends at once if it has no TTL. */
   readonly isInherited?: true;
+  /** Log time at which it expires; absent without a TTL, and after a renewal until the next leader. It changes without an event. */
+  readonly endsAtMs?: number;
 }
 
 /** A lease that holds a lock or waits for it. */

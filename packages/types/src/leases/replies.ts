@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { count } from "../schema/reply.ts";
+import { count, listOf } from "../schema/reply.ts";
 
 export const LeaseViewSchema = z
   .object({
@@ -8,6 +8,11 @@ export const LeaseViewSchema = z
     owner: z.string().exactOptional().describe("Name of the token that created it."),
   })
   .meta({ id: "Lease" });
+export const LeaseDetailsSchema = LeaseViewSchema.extend({
+  left: count.nullable().describe("Milliseconds until it expires without a renewal; null without a TTL."),
+  keyCount: count.describe("Number of keys that end with it."),
+  keys: listOf(z.string()).describe("Those of the keys that the caller may read, sorted."),
+}).meta({ id: "LeaseDetails" });
 export const fencingToken = count.describe("Fencing token, higher than that of every earlier holder.");
 export const LockViewSchema = z
   .object({

@@ -24,6 +24,8 @@ export interface CheckState {
   readonly sinceMs: number;
   /** Reason for the status, at most `LIMITS.checkOutputCharsMax` characters. */
   readonly output: string;
+  /** Log time at which a `ttl` check expires, from a change of leader until its next result. It changes without an event. */
+  readonly endsAtMs?: number;
 }
 
 /** The tokens that wrote a service or an instance, by name. Check results change neither, and replies have neither. */

@@ -100,6 +100,8 @@ export interface StateReader {
   lease(id: LeaseId): Lease | undefined;
   /** Number of keys that depend on a lease. It can include a part of an entry that is being applied. */
   leaseKeyCount(id: LeaseId): number;
+  /** The keys that depend on a lease, sorted. */
+  leaseKeys(id: LeaseId): string[];
   /** Sorted by name. */
   locks(): Lock[];
   lock(name: string): Lock | undefined;
@@ -124,6 +126,8 @@ export interface StateReader {
   logTimeMs(): number;
   /** Subscribes to changes; returns the function that unsubscribes. */
   onChange(listener: (event: ChangeEvent) => void): () => void;
+  /** Calls the listener after each applied batch with commands, before its changes; returns the function that unsubscribes. */
+  onCommands(listener: () => void): () => void;
   /** Subscribes to restores, with the new log id of the state; returns the function that unsubscribes. */
   onReset(listener: (logId: LogId) => void): () => void;
   /**

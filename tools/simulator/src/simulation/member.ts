@@ -48,6 +48,7 @@ function withCoverage(raft: RaftNode<CommandOutcome>, { machine }: Process): Gat
     get membership() {
       return raft.membership;
     },
+    status: () => raft.status(),
     whenApplied: (index) => raft.whenApplied(index),
     readBarrier: () => raft.readBarrier(),
     async proposeAll(payloads, prepare) {

@@ -42,7 +42,7 @@ export class Process {
 
   /** Times of a command that this node proposes as leader. */
   get times(): Pick<StampedCommand, "timeMs" | "wallMs"> {
-    return { timeMs: this.member!.gateway.logTimeMs(), wallMs: this.machine.clock.wallMs };
+    return { timeMs: this.member!.gateway.logClock.nowMs(), wallMs: this.machine.clock.wallMs };
   }
 
   get status(): CoreStatus {
@@ -139,7 +139,9 @@ export class Process {
   }
 
   statusChanged(): void {
-    if (this.isAlive) this.member?.leases.statusChanged();
+    if (!this.isAlive) return;
+    this.member?.gateway.logClock.update();
+    this.member?.leases.statusChanged();
   }
 
   restored(): void {

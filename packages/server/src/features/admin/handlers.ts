@@ -1,16 +1,22 @@
-import { DisterError } from "@dister/types";
+import { DisterError, logIdIndex } from "@dister/types";
 import type { Discovery } from "../../cluster/discovery/discovery.ts";
 import { parsePeerAddress } from "../../cluster/discovery/peer-address.ts";
+import type { MemberState } from "../../cluster/member-state.ts";
 import type { Handlers } from "../../dispatch/call.ts";
+import type { Gateway } from "../../gateway/gateway.ts";
 import type { MemberWatches } from "../watches/member-watches.ts";
 import type { Backups } from "./backups.ts";
 import { membersReport } from "./members-report.ts";
 import { type StatusReportParts, statusReport } from "./status-report.ts";
 
+/** Time for which the reply to a removal waits until this node has applied it, in milliseconds. */
+const REMOVAL_APPLIED_MS = 500;
+
 interface AdminParts extends StatusReportParts {
   readonly discovery: Pick<Discovery, "hello">;
   readonly watches: Pick<MemberWatches, "beforeRead">;
   readonly backups: Backups;
+  readonly member: MemberState<{ readonly gateway: Pick<Gateway, "applied"> }>;
 }
 
 export function adminHandlers(parts: AdminParts): Handlers<"member" | "cluster"> {
@@ -24,8 +30,11 @@ export function adminHandlers(parts: AdminParts): Handlers<"member" | "cluster">
       await addMembers(body, parts);
       return null;
     },
-    "member.remove": async ({ body }) => {
-      await peers.atLeader("members.remove", body);
+    "member.remove": async ({ body }, call) => {
+      const { gateway } = parts.member.services;
+      call.logId = await peers.atLeader("members.remove", body);
+      // A node that has removed itself may never apply the entry.
+      await gateway.applied(logIdIndex(call.logId), REMOVAL_APPLIED_MS).catch(() => undefined);
       return null;
     },
     "cluster.transfer": async ({ body }) => ({

@@ -1,4 +1,3 @@
-import type { TtlReport } from "@dister/health";
 import { sleep } from "@dister/model";
 import { ManualClock, SeededRng } from "@dister/testing";
 import { type Command, type Member, membershipOf, NO_LOGGER, type NodeId, ROLE, type Service } from "@dister/types";
@@ -27,7 +26,6 @@ const PROGRESS = { match: 0, next: 1, state: "replicate", damaged: false, lostDa
 class Bench extends OneService {
   readonly clock = new ManualClock();
   readonly written: Command[] = [];
-  readonly sent: unknown[] = [];
   /** While it is busy, each slice has one step and takes a millisecond. */
   readonly scheduler = { isBusy: false, next: () => sleep(this.clock, 1) };
   members: Member[];
@@ -46,24 +44,21 @@ class Bench extends OneService {
         raft: {
           status: () => ({
             role: this.leader === "A" ? "leader" : "follower",
+            term: 1,
             leader: this.leader,
             membership: membershipOf(this.members, this.stateVersion),
             progress: this.members.map(({ id }) => ({ ...PROGRESS, id, silentMs: this.silentMs.get(id) ?? 0 })),
           }),
         },
-        peers: peersOver({
-          call: (_to, _method, body) => {
-            this.sent.push(JSON.parse(new TextDecoder().decode(body)));
-            return Promise.reject(new Error("unreachable"));
-          },
-        }),
+        peers: peersOver({}),
         state: this.reader,
         gateway: {
           writeAsLeader: async (command) => {
             this.written.push(command);
             return { logId: 1, changed: 1 };
           },
-          logTimeMs: () => this.clock.nowMs(),
+          caughtUp: async () => {},
+          logClock: { nowMs: () => this.clock.nowMs(), untilLoggingMs: () => Number.POSITIVE_INFINITY },
         },
         clock: this.clock,
         scheduler: this.scheduler,
@@ -74,11 +69,6 @@ class Bench extends OneService {
     );
     stop = () => this.monitor.stop();
     this.monitor.start();
-  }
-
-  /** The leader forwards the reports of applications. */
-  async forwardReports(leader: NodeId, reports: readonly TtlReport[]): Promise<void> {
-    this.monitor.receiveTtlReports(leader, { reports: [...reports], isLast: true });
   }
 
   /** Another observer sends its result to this node, the leader. */
@@ -170,7 +160,7 @@ describe("check assignment", () => {
     expect(new Bench(many, [member("A", { voter: false }), member("B"), member("C")]).targets).toBe(0);
   });
 
-  it("the leader takes over the checks of a service that changes to type ttl", async () => {
+  it("no member runs the checks of a service that changes to type ttl", async () => {
     const node = Array.from({ length: 20 }, (_, n) => ({ ...tcp, id: `i${n}` }));
     const bench = new Bench(
       serviceOf({ name: "web", type: "tcp", node }),
@@ -185,7 +175,14 @@ describe("check assignment", () => {
     expect(bench.targets).toBe(0);
     bench.leader = "A";
     bench.monitor.statusChanged();
-    expect(bench.targets).toBe(20);
+    expect(bench.targets).toBe(0);
+  });
+
+  it("a snapshot replaces the checks", async () => {
+    const bench = new Bench(many, [member("A"), member("B")]);
+    bench.reset(serviceOf({ name: "db", type: "tcp", node: ["1", "2"].map((id) => ({ ...tcp, id })) }));
+    await bench.pass(100);
+    expect(bench.targets).toBe(2);
   });
 
   it("with several machines, a server checks the loopback addresses that were registered at it", async () => {
@@ -214,110 +211,6 @@ describe("check assignment", () => {
       bench.monitor.statusChanged();
     }
     expect([bench.targets, bench.clock.pending]).toEqual([0, 0]);
-  });
-});
-
-describe("ttl checks and leader changes", () => {
-  const reporting = serviceOf(
-    { name: "mailer", type: "ttl", node: [{ id: "m", host: "m", ttl: 10_000, interval: 1_000, fall: 1 }] },
-    {
-      checked: true,
-      status: 1,
-      checkStates: [{ id: "1", status: "passing", output: "reported alive", statusChangedAtMs: 0, sinceMs: 0 }],
-    },
-  );
-
-  it("a new leader marks an application as critical only after a complete ttl without a report", async () => {
-    const bench = new Bench(
-      reporting,
-      ["A", "B", "C"].map((id) => member(id)),
-    );
-    bench.monitor.report([{ name: "mailer", id: "m", status: 1 }]);
-    await bench.pass(9_000);
-    bench.leader = "B";
-    bench.monitor.statusChanged();
-    await bench.pass(60_000);
-    bench.leader = "A";
-    bench.monitor.statusChanged();
-    await bench.pass(10_000);
-    expect(bench.written).toEqual([]);
-    await bench.pass(3_000);
-    expect(bench.written[0]).toMatchObject({ changes: [{ id: "m", status: "critical" }] });
-  });
-
-  it("the ttl of an application continues from its last report on the next leader", async () => {
-    const bench = new Bench(
-      reporting,
-      ["A", "B", "C"].map((id) => member(id)),
-    );
-    bench.leader = "B";
-    bench.monitor.statusChanged();
-    await bench.forwardReports("B", [{ key: "mailer/m", ok: true, ageMs: 8_000 }]);
-    // Only the leader has all reports.
-    await bench.forwardReports("C", []);
-    bench.leader = "A";
-    bench.monitor.statusChanged();
-    await bench.pass(2_000);
-    expect(bench.written).toEqual([]);
-    await bench.pass(2_500);
-    expect(bench.written[0]).toMatchObject({ changes: [{ id: "m", status: "critical" }] });
-  });
-
-  it("a new leader publishes a reported failure at once, before it has assigned all checks", async () => {
-    const ttl = { host: "h.invalid", port: 1, ttl: 600_000, interval: 60_000, fall: 1 };
-    const node = Array.from({ length: 1_000 }, (_, at) => ({ ...ttl, id: `m${at}` }));
-    const bench = new Bench(serviceOf({ name: "mailer", type: "ttl", node }), [member("A")]);
-    for (const leader of ["B", "A"]) {
-      bench.scheduler.isBusy = leader === "A";
-      bench.leader = leader;
-      bench.monitor.statusChanged();
-    }
-    bench.monitor.report([0, 1, 0].map((status) => ({ name: "mailer", id: "m999", status: status as 0 | 1 })));
-    await bench.pass(200);
-    expect(bench.written[0]).toMatchObject({ changes: [{ id: "m999", status: "critical" }] });
-  });
-
-  it("a snapshot replaces the checks, and removes the reports of those that it lacks", async () => {
-    const bench = new Bench(reporting, [member("A"), member("B")]);
-    bench.leader = "B";
-    bench.monitor.statusChanged();
-    await bench.forwardReports("B", [{ key: "mailer/m", ok: true, output: "", ageMs: 0 }]);
-    bench.reset(serviceOf({ name: "web", type: "tcp", node: ["1", "2"].map((id) => ({ ...tcp, id })) }));
-    await bench.pass(100);
-    expect(bench.targets).toBe(2);
-    bench.sent.length = 0;
-    bench.leader = "A";
-    bench.monitor.statusChanged();
-    expect(JSON.stringify(bench.sent)).not.toContain("mailer/m");
-  });
-
-  it("the leader forwards many reports in parts", async () => {
-    const node = Array.from({ length: 1_000 }, (_, at) => ({
-      id: `m${at}`,
-      host: "h.invalid",
-      port: 1,
-      ttl: 600_000,
-      interval: 1_000,
-    }));
-    const bench = new Bench(serviceOf({ name: "mailer", type: "ttl", node }), [member("A"), member("B")]);
-    await bench.pass(5_000);
-    expect(bench.sent.slice(-3)).toMatchObject([
-      { reports: { length: 250 }, isLast: false },
-      { reports: { length: 250 }, isLast: false },
-      { reports: [], isLast: true },
-    ]);
-  });
-
-  it("an application that keeps reporting causes no writes", async () => {
-    const bench = new Bench(
-      reporting,
-      ["A", "B", "C"].map((id) => member(id)),
-    );
-    for (let nth = 0; nth < 20; nth++) {
-      bench.monitor.report([{ name: "mailer", id: "m", status: 1 }]);
-      await bench.pass(5_000);
-    }
-    expect(bench.written).toEqual([]);
   });
 });
 
@@ -370,12 +263,13 @@ describe("published results", () => {
     expect(bench.written).toEqual([]);
   });
 
-  it("the rise count starts from the published status, even if that changes after the election", async () => {
-    const node = { id: "m", host: "m", ttl: 60_000, interval: 1_000, rise: 3 };
-    const mailer = serviceOf({ name: "mailer", type: "ttl", node: [node] }, { checked: true, status: 1 });
-    const bench = new Bench(mailer, three, { observers: 1, dampingMs: 0 });
-    bench.put({ ...mailer, node: mailer.node.map((one) => withState(one, { status: 0, statusChangedAtMs: 1 })) });
-    bench.monitor.report([{ name: "mailer", id: "m", status: 1 }]);
+  it("the fall count starts from the published status, even if that changes after the election", async () => {
+    const failed = serviceOf(
+      { name: "job", type: "custom", node: [{ ...script, fall: 3 }] },
+      { checked: true, status: 0 },
+    );
+    const bench = new Bench(failed, three, { observers: 1, dampingMs: 0 });
+    bench.put({ ...failed, node: failed.node.map((one) => withState(one, { status: 1, statusChangedAtMs: 1 })) });
     while (bench.written.length === 0) await bench.pass(50);
     expect(bench.monitor.checksOf(bench.service).instances[0]!.observers[0]!.checks).toBe(3);
   });

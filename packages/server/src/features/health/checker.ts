@@ -9,9 +9,8 @@ import {
   type ProbeSettings,
   probeFor,
   sharedLookup,
-  type TtlReports,
 } from "@dister/health";
-import type { Clock, Logger, Rng, Status } from "@dister/types";
+import { type Clock, invariant, type Logger, type Rng, type Status } from "@dister/types";
 import type { KnownCheck } from "./instances.ts";
 import type { ObserverReport } from "./observer-reports.ts";
 
@@ -38,10 +37,8 @@ export class Checker {
   readonly #settings: ProbeSettings;
   readonly #scheduler: CheckScheduler<Target>;
   readonly #targets = new Map<string, Target>();
-  readonly #reports: Pick<TtlReports, "check">;
 
   /**
-   * @param parts.reports - reports of applications about themselves.
    * @param parts.onState - called when the result of a check has changed.
    */
   constructor(
@@ -49,19 +46,17 @@ export class Checker {
       clock: Clock;
       rng: Rng;
       logger: Logger;
-      reports: Pick<TtlReports, "check">;
       onState: (key: string) => void;
     },
     { custom, targets, secureContext, openMax, jitter }: CheckerOptions,
   ) {
-    const { clock, rng, logger, reports, onState } = parts;
+    const { clock, rng, logger, onState } = parts;
     this.#settings = {
       custom,
       lookup: sharedLookup(),
       allow: targets.length === 0 ? allowAddress : allowTargets(targets),
       secureContext: secureContext ?? undefined,
     };
-    this.#reports = reports;
     const prober = (target: Target, signal: AbortSignal) => this.#check(target, signal);
     this.#scheduler = new CheckScheduler<Target>(
       { clock, rng, logger, prober, onState },
@@ -80,10 +75,6 @@ export class Checker {
 
   delete(key: string): void {
     if (this.#targets.delete(key)) this.#scheduler.update([], [key]);
-  }
-
-  checkNow(key: string): void {
-    this.#scheduler.checkNow(key);
   }
 
   /** Keys of the checks that this node runs. */
@@ -111,8 +102,8 @@ export class Checker {
     this.#scheduler.stop();
   }
 
-  async #check({ key, known: { type, definition } }: Target, signal: AbortSignal): Promise<ProbeResult | null> {
-    if (type === "ttl") return this.#reports.check({ key, ttlMs: Number(definition.ttl) });
+  async #check({ known: { type, definition } }: Target, signal: AbortSignal): Promise<ProbeResult> {
+    invariant(type !== "ttl", "a ttl check has no observers");
     return probeFor(type, definition, this.#settings)(signal);
   }
 }

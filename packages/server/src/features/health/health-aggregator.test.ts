@@ -36,7 +36,12 @@ class Bench {
       {
         self: "A",
         state: { services: () => [this.service], service: () => this.service },
-        gateway: { writeAsLeader: (command) => this.#write(command), logTimeMs: () => this.clock.nowMs() },
+        gateway: {
+          writeAsLeader: (command) => this.#write(command),
+          caughtUp: async () => {},
+          logClock: { nowMs: () => this.clock.nowMs(), untilLoggingMs: () => Number.POSITIVE_INFINITY },
+        },
+        waitsForLogTime: () => false,
         clock: this.clock,
         scheduler: new TurnScheduler(this.clock),
         logger: this.lines.logger,

@@ -10,7 +10,7 @@ import {
   type StateReader,
   type Timer,
 } from "@dister/types";
-import type { Gateway } from "../../gateway/gateway.ts";
+import type { LeaderGateway } from "../../gateway/leader-timers.ts";
 import type { Checker } from "./checker.ts";
 import { type Instances, instanceKeyOf, type KnownCheck } from "./instances.ts";
 import { majorityStatus, type NamedReport, type ObserverReport, ObserverReports } from "./observer-reports.ts";
@@ -22,12 +22,12 @@ export const VOTES_EVERY_MS = 2_000;
 /** Time after which the reports of a silent observer are dropped, in milliseconds. */
 const SILENT_MS = 3 * VOTES_EVERY_MS;
 /** First state version with instances that are critical but reachable. */
-const REACHABLE_STATE_VERSION = 2;
+export const REACHABLE_STATE_VERSION = 2;
 
 export interface HealthAggregatorParts {
   readonly self: NodeId;
   readonly state: Pick<StateReader, "service" | "services">;
-  readonly gateway: Pick<Gateway, "writeAsLeader" | "logTimeMs">;
+  readonly gateway: LeaderGateway;
   readonly clock: Clock;
   readonly scheduler: Scheduler;
   readonly logger: Logger;
@@ -37,6 +37,8 @@ export interface HealthAggregatorParts {
   readonly observersOf: (known: KnownCheck) => readonly NodeId[];
   /** Silence of the other members. */
   readonly peers: () => readonly Pick<PeerProgress, "id" | "silentMs">[];
+  /** Whether a check waits for a log time. */
+  readonly waitsForLogTime: () => boolean;
   /** Current state version. */
   readonly stateVersion: () => number;
 }
@@ -52,10 +54,17 @@ export class HealthAggregator {
 
   constructor(parts: HealthAggregatorParts, { dampingMs }: { dampingMs: number }) {
     this.#parts = parts;
-    const { gateway, clock, scheduler, logger, instances, state } = parts;
+    const { gateway, clock, scheduler, logger, instances, state, waitsForLogTime } = parts;
     const decide = (known: KnownCheck) => this.decisionOf(known);
     this.#publisher = new StatusPublisher({ gateway, clock, scheduler, logger, instances, decide }, dampingMs);
-    this.#protection = new ProtectionWatch({ state, gateway, clock, logger, recheck: (key) => this.schedule(key) });
+    this.#protection = new ProtectionWatch({
+      state,
+      gateway,
+      clock,
+      logger,
+      waitsForLogTime,
+      recheck: (key) => this.schedule(key),
+    });
     this.#timer = clock.setTimer(VOTES_EVERY_MS, () => this.#decideDue());
   }
 
@@ -111,6 +120,7 @@ export class HealthAggregator {
 
   /** Result of a check by the majority of its observers; null while undecided. */
   decisionOf(known: KnownCheck): Decision | null {
+    if (known.type === "ttl") return null;
     const observers = this.#parts.observersOf(known);
     const votes = this.#votesOf(known, observers);
     const status = majorityStatus(votes, observers.length);

@@ -40,7 +40,7 @@ class Bench extends OneService {
     const monitor = new HealthMonitor(
       {
         self: "a",
-        raft: { status: () => ({ role, leader: role === "leader" ? "a" : "b", membership, progress: [] }) },
+        raft: { status: () => ({ role, term: 1, leader: role === "leader" ? "a" : "b", membership, progress: [] }) },
         peers: peersOver({ serve: () => undefined, call: () => Promise.reject(new Error("unreachable")) }),
         state: this.reader,
         gateway: {
@@ -48,7 +48,8 @@ class Bench extends OneService {
             this.written.push(command);
             return write(command);
           },
-          logTimeMs: () => 1,
+          caughtUp: async () => {},
+          logClock: { nowMs: () => 1, untilLoggingMs: () => Number.POSITIVE_INFINITY },
         },
         clock: systemClock,
         scheduler: new TurnScheduler(systemClock),

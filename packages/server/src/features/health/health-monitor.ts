@@ -1,4 +1,3 @@
-import { TtlReports } from "@dister/health";
 import { viewInstance } from "@dister/model";
 import type { CoreStatus } from "@dister/raft";
 import {
@@ -17,24 +16,25 @@ import {
   type ServiceChecks,
   type StateReader,
   stateVersionOf,
-  type Timer,
 } from "@dister/types";
 import type { ServiceReport } from "@dister/types/schemas";
-import type { Gateway } from "../../gateway/gateway.ts";
-import type { TtlChange } from "../../peers/member-messages.ts";
-import type { PeerRequest } from "../../peers/peer-calls.ts";
+import type { LeaderGateway } from "../../gateway/leader-timers.ts";
 import type { Peers } from "../../peers/peers.ts";
 import type { LatenciesMs } from "../services/latency-cache.ts";
 import { Checker, type CheckerOptions } from "./checker.ts";
-import { HealthAggregator, VOTES_EVERY_MS } from "./health-aggregator.ts";
+import { HealthAggregator, REACHABLE_STATE_VERSION } from "./health-aggregator.ts";
 import { Instances, instanceKey, type KnownCheck } from "./instances.ts";
 import { meanLatencyMs, type ObserverReport } from "./observer-reports.ts";
 import { isRanked, isSamePool, type ObserverPool, observersOf, poolOf } from "./observers.ts";
-import { nextPart } from "./parts.ts";
 import { ReportSender } from "./report-sender.ts";
+import { TtlChecks } from "./ttl-checks.ts";
 
-/** Reports of applications in one call: with the longest keys and texts, far below the size of a frame. */
-const FORWARDED_REPORTS = 250;
+/** The status of a check after a report, and the start of its output. */
+const REPORTED = Object.freeze({
+  1: { status: "passing", text: "reported alive" },
+  warning: { status: "warning", text: "reported a warning" },
+  0: { status: "critical", text: "reported dead" },
+} as const);
 
 /** Settings for the health checks of services. */
 export interface HealthOptions extends CheckerOptions {
@@ -56,9 +56,9 @@ export const HEALTH_DEFAULTS: HealthOptions = Object.freeze({
 
 export interface HealthParts {
   readonly self: NodeId;
-  readonly raft: { status(): Pick<CoreStatus, "role" | "leader" | "membership" | "progress"> };
-  readonly state: Pick<StateReader, "services" | "service" | "onChange" | "onReset">;
-  readonly gateway: Pick<Gateway, "writeAsLeader" | "logTimeMs">;
+  readonly raft: { status(): Pick<CoreStatus, "role" | "term" | "leader" | "membership" | "progress"> };
+  readonly state: Pick<StateReader, "services" | "service" | "instance" | "onChange" | "onReset">;
+  readonly gateway: LeaderGateway;
   readonly peers: Peers;
   readonly clock: Clock;
   readonly scheduler: Scheduler;
@@ -75,9 +75,11 @@ export class HealthMonitor {
   readonly #options: HealthOptions;
   readonly #instances: Instances;
   readonly #checker: Checker;
-  readonly #reports: TtlReports;
   readonly #sender: ReportSender;
+  /** The term in which this node is the leader; 0 while it is not. */
+  #term = 0;
   #aggregator: HealthAggregator | null = null;
+  #ttlChecks: TtlChecks | null = null;
   #pool: ObserverPool;
   /** Cached observers per check key. They are the same for all checks with one key. */
   readonly #ranked = new Map<string, readonly NodeId[]>();
@@ -85,8 +87,6 @@ export class HealthMonitor {
   /** Keys of the checks that must be started, updated, or stopped. */
   readonly #unassigned = new Set<string>();
   #isAssigning = false;
-  /** Set while this node is the leader. */
-  #forwarding: Timer | null = null;
   #stopped = false;
 
   constructor(parts: HealthParts, options: Partial<HealthOptions> = {}) {
@@ -95,9 +95,8 @@ export class HealthMonitor {
     const { clock, rng, logger } = parts;
     this.#instances = new Instances(clock);
     this.#pool = poolOf(NO_MEMBERSHIP, null, this.#options.observers);
-    this.#reports = new TtlReports(clock);
     const onState = (key: string): void => this.#resultChanged(key);
-    this.#checker = new Checker({ clock, rng, logger, reports: this.#reports, onState }, this.#options);
+    this.#checker = new Checker({ clock, rng, logger, onState }, this.#options);
     this.#sender = this.#makeSender();
   }
 
@@ -111,7 +110,7 @@ export class HealthMonitor {
       state.onReset(() => {
         this.#instances.load(state.services());
         this.#ranked.clear();
-        void this.#reassign([...this.#checker.keys(), ...this.#reports.keys(), ...this.#checkKeys()]);
+        void this.#reassign([...this.#checker.keys(), ...this.#checkKeys()]);
       }),
     );
     this.statusChanged();
@@ -121,11 +120,8 @@ export class HealthMonitor {
     this.#stopped = true;
     for (const end of this.#stopListening) end();
     this.#unassigned.clear();
-    this.#forwarding?.cancel();
-    this.#forwarding = null;
     this.#sender.stop();
-    this.#aggregator?.stop();
-    this.#aggregator = null;
+    this.#startTerm(0);
     this.#checker.stop();
   }
 
@@ -133,13 +129,14 @@ export class HealthMonitor {
   statusChanged(): void {
     // Raft stops after the checks; ignore its last changes.
     if (this.#stopped) return;
-    const { role, leader, membership } = this.#parts.raft.status();
+    const { leader, membership } = this.#parts.raft.status();
     const before = this.#pool;
     this.#pool = poolOf(membership, leader, before.observers);
-    const leads = role === "leader";
-    if (leads !== (this.#aggregator !== null)) this.#startAggregating(leads);
+    const term = this.#ledTerm();
+    const isNewTerm = term !== this.#term;
+    if (isNewTerm) this.#startTerm(term);
     const sameMembers = isSamePool(before, this.#pool);
-    if (before.leader === leader && sameMembers) return;
+    if (before.leader === leader && sameMembers && !isNewTerm) return;
     if (!sameMembers) this.#ranked.clear();
     void this.#reassign(this.#checkKeys());
     if (before.leader !== leader) this.#sender.sendAll();
@@ -150,38 +147,27 @@ export class HealthMonitor {
     return { wantsAll: this.#leader().record(from, votes) };
   }
 
-  /** Handles `health.ttlReports`. */
-  receiveTtlReports(from: NodeId, { reports, isLast }: PeerRequest<"health.ttlReports">): void {
-    const known = reports.filter(({ key }) => this.#instances.check(key) !== undefined);
-    if (from === this.#pool.leader) this.#reports.merge(known, isLast);
-  }
-
-  /** Handles `health.ttlChanges`. */
-  receiveTtlChanges(from: NodeId, changes: readonly TtlChange[]): void {
-    if (from === this.#pool.leader) for (const change of changes) this.#reports.report(...change);
-  }
-
   /**
-   * Records reports of applications about themselves, all or none. A new status or text is checked at once.
-   * @throws DisterError `DISTER_ERR_NOT_LEADER`, `DISTER_ERR_SERVICE_NOT_FOUND`, or `DISTER_ERR_INVALID` if it is not
-   *   an instance of type `ttl`.
+   * Handles `health.report`: records reports of applications about themselves, and resolves when the state has them.
+   * @throws DisterError without recording any: `DISTER_ERR_SERVICE_NOT_FOUND`, or `DISTER_ERR_INVALID` if it is not an
+   *   instance of type `ttl`. Otherwise as {@link TtlChecks.report}.
    */
-  report(reports: readonly ServiceReport[]): void {
-    const aggregator = this.#leader();
-    const all = reports.map((report, position): TtlChange => {
-      const { status, output = "" } = report;
-      return [this.#reportedKey(report, position), status === "warning" ? status : status === 1, output];
-    });
-    const changes = all.filter((report) => this.#reports.report(...report));
-    // A new text can be due now.
-    for (const [key] of all) aggregator.schedule(key);
-    if (changes.length === 0) return;
-    for (const key of new Set(changes.map(([key]) => key))) {
-      // A new leader may not have reached this check yet.
-      this.#assign(key);
-      this.#checker.checkNow(key);
-    }
-    this.#broadcast("health.ttlChanges", changes);
+  async report(reports: readonly ServiceReport[]): Promise<void> {
+    const ttlChecks = this.#ttlChecks;
+    if (ttlChecks === null || this.#ledTerm() !== this.#term) throw new DisterError("DISTER_ERR_NO_LEADER");
+    const checks = reports.map((report, position) => this.#reportedCheck(report, position));
+    const hasReachable = stateVersionOf(this.#parts.raft.status().membership) >= REACHABLE_STATE_VERSION;
+    await Promise.all(
+      reports.map((report, position) => {
+        const { status, text } = REPORTED[report.status];
+        const output = report.output ? `${text}: ${report.output}` : text;
+        return ttlChecks.report(checks[position]!, {
+          status,
+          output,
+          reachable: hasReachable && status === "critical",
+        });
+      }),
+    );
   }
 
   /** Latency of the first probe of each instance of a service, as known by this node. */
@@ -189,7 +175,7 @@ export class HealthMonitor {
     const aggregator = this.#aggregator;
     return service.node.map(({ id }) => {
       const checks = this.#instances.get(instanceKey(service.name, id))?.checks ?? [];
-      const known = checks.find(({ type }) => type !== "ttl") ?? checks[0];
+      const known = checks.find(({ type }) => type !== "ttl");
       return aggregator === null || known === undefined ? undefined : meanLatencyMs(aggregator.votesOf(known));
     });
   }
@@ -203,7 +189,10 @@ export class HealthMonitor {
     const checks = node.map((instance): InstanceChecks => {
       const known = this.#instances.get(instanceKey(name, instance.id));
       const { id, state, status, since } = viewInstance(instance);
-      const results = known?.checks.map((check) => resultsOf(check, aggregator)) ?? [];
+      const results =
+        known?.checks.map((check) =>
+          check.type === "ttl" ? this.#reportedResults(check) : resultsOf(check, aggregator),
+        ) ?? [];
       const details =
         instance.checks === undefined ? { observers: results[0]?.observers ?? [] } : { observers: [], checks: results };
       return { id, state, status, ...(since === undefined ? {} : { since }), retained: instance.retained, ...details };
@@ -221,49 +210,40 @@ export class HealthMonitor {
     return this.#aggregator;
   }
 
-  #startAggregating(leads: boolean): void {
+  #ledTerm(): number {
+    const { role, term } = this.#parts.raft.status();
+    return role === "leader" && !this.#stopped ? term : 0;
+  }
+
+  /** @param term - 0: this node is not the leader. */
+  #startTerm(term: number): void {
     this.#aggregator?.stop();
+    this.#ttlChecks?.stop();
+    this.#term = term;
     this.#aggregator = null;
-    this.#forwarding?.cancel();
-    this.#forwarding = null;
-    if (!leads) return this.#reports.pause();
-    this.#reports.resume();
-    void this.#forward();
+    this.#ttlChecks = null;
+    if (term === 0) return;
     const { self, raft, state, gateway, clock, scheduler, logger } = this.#parts;
+    const shared = { state, gateway, clock, logger, instances: this.#instances };
+    const ttlChecks = new TtlChecks({ ...shared, isOver: () => this.#ledTerm() !== term });
+    this.#ttlChecks = ttlChecks;
     this.#aggregator = new HealthAggregator(
       {
-        ...{ self, state, gateway, clock, scheduler, logger, instances: this.#instances, checker: this.#checker },
+        ...{ ...shared, self, scheduler, checker: this.#checker },
         observersOf: (known) => this.#observersOf(known),
         peers: () => raft.status().progress,
+        waitsForLogTime: () => ttlChecks.hasLoggedDeadlines,
         stateVersion: () => stateVersionOf(raft.status().membership),
       },
       this.#options,
     );
   }
 
-  /** Sends the reports of applications to all other members periodically; the next call compensates for lost ones. */
-  async #forward(): Promise<void> {
-    const { clock, scheduler } = this.#parts;
-    const timer = clock.setTimer(VOTES_EVERY_MS, () => void this.#forward());
-    this.#forwarding = timer;
-    const all = this.#reports.all();
-    let reports = nextPart(all, FORWARDED_REPORTS);
-    if (reports.length === 0) return;
-    while (reports.length === FORWARDED_REPORTS) {
-      this.#broadcast("health.ttlReports", { reports, isLast: false });
-      if (scheduler.isBusy) await scheduler.next();
-      if (this.#forwarding !== timer) return;
-      reports = nextPart(all, FORWARDED_REPORTS);
-    }
-    this.#broadcast("health.ttlReports", { reports, isLast: true });
-  }
-
-  #broadcast<N extends "health.ttlReports" | "health.ttlChanges">(name: N, reports: PeerRequest<N>): void {
-    const { self, peers, raft } = this.#parts;
-    for (const { id } of raft.status().membership.members) {
-      if (id === self) continue;
-      peers.call(id, name, reports).catch(() => undefined);
-    }
+  /** The leader receives the reports, so it is shown as their observer. */
+  #reportedResults({ key, type, published: { id, status: state, output } }: KnownCheck): CheckResults {
+    const checks = this.#ttlChecks!.reportCount(key);
+    const observers = state === "unknown" ? [] : [{ node: this.#parts.self, state, output, latencyMs: null, checks }];
+    return { id, type, state, observers };
   }
 
   #serviceChanged(change: ServiceChange): void {
@@ -294,12 +274,12 @@ export class HealthMonitor {
     if (known === undefined) this.#ranked.delete(key);
     if (known !== undefined && this.#observersOf(known).includes(this.#parts.self)) this.#checker.set(known);
     else this.#checker.delete(key);
-    if (known?.type !== "ttl") this.#reports.delete(key);
+    this.#ttlChecks?.update(key);
     this.#aggregator?.assignmentChanged(key);
   }
 
   #observersOf(known: KnownCheck): readonly NodeId[] {
-    if (!isRanked(known, this.#pool)) return observersOf(known, this.#pool);
+    if (known.type === "ttl" || !isRanked(known, this.#pool)) return observersOf(known, this.#pool);
     const cached = this.#ranked.get(known.key);
     if (cached !== undefined) return cached;
     const observers = observersOf(known, this.#pool);
@@ -325,7 +305,7 @@ export class HealthMonitor {
     });
   }
 
-  #reportedKey({ name, id, host, port, check }: ServiceReport, position: number): string {
+  #reportedCheck({ name, id, host, port, check }: ServiceReport, position: number): KnownCheck {
     const service = this.#parts.state.service(name);
     if (service === undefined) throw new DisterError("DISTER_ERR_SERVICE_NOT_FOUND", { name });
     const found = service.node.find((instance) =>
@@ -334,7 +314,7 @@ export class HealthMonitor {
     const checks = (found && this.#instances.get(instanceKey(name, found.id))?.checks) ?? [];
     const reported = checks.filter(({ type }) => type === "ttl");
     const named = reported.filter(({ definition }) => check === undefined || definition.id === check);
-    if (named.length === 1) return named[0]!.key;
+    if (named.length === 1) return named[0]!;
     if (reported.length > 0) {
       const allowed = `one of ${reported.map(({ definition }) => definition.id).join(", ")}`;
       throw new DisterError("DISTER_ERR_INVALID", { field: `${position}.check`, got: check ?? "nothing", allowed });

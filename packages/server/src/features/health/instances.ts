@@ -24,6 +24,7 @@ export interface KnownInstance {
 export interface KnownCheck {
   /** Key of the instance; for one of its `checks`, followed by a space and the id of the check. */
   readonly key: string;
+  readonly service: string;
   readonly type: ServiceType;
   readonly definition: Check;
   readonly published: CheckState;
@@ -122,6 +123,7 @@ export class Instances {
 function knownChecks(key: string, service: ServiceSettings, instance: ServiceInstance): KnownCheck[] {
   return checksOf(service, instance).map((definition, at) => ({
     key: instance.checks === undefined ? key : `${key} ${definition.id}`,
+    service: service.name,
     type: definition.type,
     definition,
     published: instance.checkStates[at]!,

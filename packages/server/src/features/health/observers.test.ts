@@ -33,8 +33,8 @@ describe("observersOf", () => {
     expect(of(instanceOf("a/b"), { members: [], leader: null, observers: 5 })).toEqual([]);
   });
 
-  it("the leader is the only observer of a ttl instance", () => {
-    expect(of(instanceOf("a/b", "ttl"), { members: IDS, leader: "G7", observers: 3 })).toEqual(["G7"]);
+  it("a ttl instance has no observers", () => {
+    expect(of(instanceOf("a/b", "ttl"), { members: IDS, leader: "G7", observers: 3 })).toEqual([]);
     expect(of(instanceOf("a/b", "ttl"), { members: IDS, leader: null, observers: 3 })).toEqual([]);
   });
 

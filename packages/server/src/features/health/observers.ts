@@ -33,26 +33,24 @@ export function isSamePool(a: ObserverPool, b: ObserverPool): boolean {
   return membersOf(a) === membersOf(b);
 }
 
-/**
- * True if a check has its own observers. Applications report about themselves to the leader, which is their only
- * observer.
- */
+/** True if a check has its own observers. */
 export function isRanked(
-  { type, instance }: Omit<CheckedInstance, "key">,
+  { instance }: Pick<CheckedInstance, "instance">,
   { observers, machines }: ObserverPool,
 ): boolean {
-  return observers > 1 && type !== "ttl" && (machines === null || instance.member === undefined);
+  return observers > 1 && (machines === null || instance.member === undefined);
 }
 
 /**
  * Selects the observers of a check: the leader, or the configured number of members by rendezvous hashing, which
  * has the same result on all members with the same list, whichever node is the leader. A loopback address is checked by
- * the member at which it was registered, which is on the same machine, or by none if that member was removed.
+ * the member at which it was registered, which is on the same machine, or by none if that member was removed. A `ttl` check has none.
  */
 export function observersOf(checked: CheckedInstance, pool: ObserverPool): NodeId[] {
   const { members, leader, observers, machines } = pool;
   const { member } = checked.instance;
-  if (machines !== null && member !== undefined && checked.type !== "ttl") return machines.has(member) ? [member] : [];
+  if (checked.type === "ttl") return [];
+  if (machines !== null && member !== undefined) return machines.has(member) ? [member] : [];
   if (!isRanked(checked, pool)) return leader === null ? [] : [leader];
   return rankByKey(checked.key, members, (id) => id).slice(0, observers);
 }

@@ -24,10 +24,11 @@ class Bench {
           if (this.fails-- > 0) throw new Error("no leader");
           return { logId: 1, changed: 0 };
         },
-        logTimeMs: () => this.clock.nowMs() + 1_000,
+        logClock: { nowMs: () => this.clock.nowMs() + 1_000, untilLoggingMs: () => Number.POSITIVE_INFINITY },
       },
       clock: this.clock,
       logger: this.lines.logger,
+      waitsForLogTime: () => false,
       recheck: (key) => void this.rechecked.push(key),
     });
     stop = () => watch.stop();
@@ -129,7 +130,7 @@ describe("ProtectionWatch", () => {
     const watch = bench.watch();
     await bench.pass(59_000);
     expect(bench.written).toEqual([]);
-    await bench.pass(2_000);
+    await bench.pass(2_500);
     expect(bench.written).toEqual([END, END]);
     expect(bench.lines.all[0]).toMatchObject([
       ...["warn", "removing instances that were critical for too long"],

@@ -1,22 +1,26 @@
 import { forgets, isForgotten, isProtectionOver, protectionOf } from "@dister/model";
 import type { Clock, Logger, Service, Timer } from "@dister/types";
-import type { Gateway } from "../../gateway/gateway.ts";
+import type { LeaderGateway } from "../../gateway/leader-timers.ts";
 import { instanceKey } from "./instances.ts";
 
 const CHECK_MS = 1_000;
+/** Sooner, because the term can be short. */
+const FIRST_CHECK_MS = 100;
 
 interface WatchParts {
   readonly state: { services(): Service[] };
-  readonly gateway: Pick<Gateway, "writeAsLeader" | "logTimeMs">;
+  readonly gateway: Pick<LeaderGateway, "writeAsLeader" | "logClock">;
   readonly clock: Clock;
   readonly logger: Logger;
   /** Called periodically for each retained instance, which may be reachable again. */
   readonly recheck: (key: string) => void;
+  /** Whether a check waits for a log time. */
+  readonly waitsForLogTime: () => boolean;
 }
 
 /**
  * Logs the start and end of protections. Lets the state machine, which has no clock of its own, end them after their time
- * limit and remove instances that have been critical for too long.
+ * limit and remove instances that have been critical for too long. While any of this waits, it logs the time.
  */
 export class ProtectionWatch {
   readonly #parts: WatchParts;
@@ -31,7 +35,7 @@ export class ProtectionWatch {
     for (const service of parts.state.services()) {
       if (service.protectedMs > 0 || forgets(service)) this.serviceChanged(service.name, service);
     }
-    this.#timer = parts.clock.setTimer(CHECK_MS, () => void this.#check());
+    this.#timer = parts.clock.setTimer(FIRST_CHECK_MS, () => void this.#check());
   }
 
   serviceChanged(name: string, service: Service | null): void {
@@ -61,7 +65,7 @@ export class ProtectionWatch {
     for (const { name, node } of this.#protected.values()) {
       for (const { id, retained } of node) if (retained) recheck(instanceKey(name, id));
     }
-    const nowMs = gateway.logTimeMs();
+    const nowMs = gateway.logClock.nowMs();
     const forgotten = [...this.#forgetting.values()].flatMap((service) =>
       service.node.filter((one) => isForgotten(one, service, nowMs)).map(({ id }) => instanceKey(service.name, id)),
     );
@@ -71,7 +75,9 @@ export class ProtectionWatch {
         first: forgotten.slice(0, 10),
       });
     }
-    if (forgotten.length > 0 || [...this.#protected.values()].some((service) => isOver(service, nowMs))) {
+    const isWaiting = this.#protected.size + this.#forgetting.size > 0 || this.#parts.waitsForLogTime();
+    const isTimeDue = isWaiting && gateway.logClock.untilLoggingMs() <= 0;
+    if (isTimeDue || forgotten.length > 0 || [...this.#protected.values()].some((service) => isOver(service, nowMs))) {
       await gateway.writeAsLeader({ type: "serviceStatus", changes: [] }).catch((error: unknown) => {
         if (!this.#stopped) logger.warn("cannot end protections or remove instances, retrying", { error });
       });

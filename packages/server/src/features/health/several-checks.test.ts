@@ -36,14 +36,14 @@ async function open() {
     return state.close();
   });
   state.onChange((event) => event.type === "service" && instances.update(event));
-  const checks = ["a", "b"].map((id) => ({ id, type: "ttl", ttl: 1_000 }));
+  const checks = ["a", "b"].map((id) => ({ id, type: "tcp", port: 1 }));
   const service = ServiceConfigSchema.parse({ name: "web", node: [{ id: "i", host: "h", checks }] });
   await writeAsLeader({ type: "serviceSet", services: [service] });
   const instance = () => state.instance({ service: "web", id: "i" })!;
   const pass = (ms: number) => clock.pass(ms, 100);
   /** Returns the published statuses of both checks a moment later. */
-  const find = async (found: Record<string, Decision["status"]>, output = "") => {
-    for (const [id, status] of Object.entries(found)) decisions.set(id, { status, output });
+  const find = async (found: Record<string, Decision["status"]>) => {
+    for (const [id, status] of Object.entries(found)) decisions.set(id, { status, output: "" });
     publisher.schedule("web/i");
     await pass(300);
     return instance()
@@ -72,20 +72,4 @@ test("an instance stays critical without a new time when one check recovers and 
   await pass(DAMPING_MS);
   expect(await find({ a: "passing", b: "critical" })).toBe("passing,critical");
   expect(instance()).toMatchObject({ status: 0, statusChangedAtMs });
-});
-
-test("a new text of a report is published at most once a minute, and never delays a status", async () => {
-  const { find, pass, instance } = await open();
-  const outputAfter = async (output: string) => {
-    await find({ a: "passing" }, output);
-    return instance().checkStates[0]!.output;
-  };
-  // Neither a probe, nor a failure before `fall` is reached.
-  for (const output of ["status 204", "reported dead"]) expect(await outputAfter(output)).toBe("");
-  expect(await outputAfter("reported alive: 1")).toBe("reported alive: 1");
-  await pass(50_000);
-  expect(await outputAfter("reported alive: 2")).toBe("reported alive: 1");
-  await pass(10_000);
-  expect(await outputAfter("reported alive: 3")).toBe("reported alive: 3");
-  expect(await find({ a: "critical" })).toBe("critical,passing");
 });

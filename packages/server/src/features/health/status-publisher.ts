@@ -19,10 +19,6 @@ const COALESCE_MS = 20;
  * Time between two attempts for decisions that are not published yet, in milliseconds: damped, or lost with a proposal.
  */
 const AGAIN_MS = 100;
-/** Minimum time between two writes for an instance that only change the text of a report, which can differ every time. */
-const REPORT_TEXT_MS = 60_000;
-/** Start of the output of a report. It differs from the status while `rise` or `fall` is not reached. */
-const REPORTED = Object.freeze({ passing: "reported alive", warning: "reported a warning", critical: "reported dead" });
 /** Instances in one write. With all their checks and the longest names and outputs, they fit into an entry. */
 export const WRITE_INSTANCES = 250;
 
@@ -51,7 +47,7 @@ interface Result extends Omit<Decision, "status"> {
 }
 
 /**
- * Replicates decisions on the leader: only changes, those of one instance together, and simultaneous ones in one write. The
+ * Replicates decisions of observers on the leader: only changes, those of one instance together, and simultaneous ones in one write. The
  * status of an instance changes at most once per damping window. Changes of its checks that do not affect that status have a
  * window of their own. Lost and damped decisions are evaluated again until they are published or obsolete.
  */
@@ -122,7 +118,7 @@ export class StatusPublisher {
     this.#logPublished(known);
     const results = this.#results(known);
     const minorAgeMs = clock.nowMs() - (this.#minorWriteMs.get(key) ?? Number.NEGATIVE_INFINITY);
-    const changed = results.filter((one) => isChange(one) || (minorAgeMs >= REPORT_TEXT_MS && hasNewText(one)));
+    const changed = results.filter(isChange);
     if (changed.length === 0) {
       this.#open.delete(key);
       return [];
@@ -136,7 +132,7 @@ export class StatusPublisher {
       if (minorAgeMs < this.#dampingMs) return [];
       this.#minorWriteMs.set(key, clock.nowMs());
     }
-    return changed.map((result) => statusChange(known, result));
+    return changed.map((result) => statusChange(result.check, result));
   }
 
   /** The worst first: applied in this order, they give the instance no status in between. */
@@ -146,32 +142,31 @@ export class StatusPublisher {
   }
 
   /** Logs each change once after it is published: a write can fail, or succeed with an unknown outcome. */
-  #logPublished({ key, service, instance }: KnownInstance): void {
+  #logPublished({ key, instance }: KnownInstance): void {
     const written = this.#pending.get(key);
     if (written === undefined) return;
     const { check, status, output } = written;
     const isRedefined = check.instance.definedIndex !== instance.definedIndex;
     if (!isRedefined && status !== publishedStatus(instance)) return;
     this.#pending.delete(key);
-    if (isRedefined) return;
-    this.#parts.logger.info("instance changed", {
-      service,
-      instance: instance.id,
-      status: instance.status,
-      ...(instance.warning && { warning: true }),
-      output: instance.checks === undefined ? output : `check ${check.definition.id}: ${output}`,
-    });
+    if (!isRedefined) logChange(this.#parts.logger, { ...check, instance }, output);
   }
+}
+
+/** Logs the new status of an instance, with the output of the check that caused it. */
+export function logChange(logger: Logger, { service, instance, definition }: KnownCheck, output: string): void {
+  logger.info("instance changed", {
+    service,
+    instance: instance.id,
+    status: instance.status,
+    ...(instance.warning && { warning: true }),
+    output: instance.checks === undefined ? output : `check ${definition.id}: ${output}`,
+  });
 }
 
 /** Protection can retain an instance that was unreachable when it failed; this must end when it is reachable. */
 function isChange({ check, status, reachable = false }: Result): boolean {
   return status !== check.published.status || (reachable && check.instance.failedAtMs > 0);
-}
-
-/** Whether an application has reported the same status with another text. */
-function hasNewText({ check, status, output }: Result): boolean {
-  return status !== "unknown" && output.startsWith(REPORTED[status]) && output !== check.published.output;
 }
 
 function publishedStatus({ checked, status, warning }: ServiceInstance): CheckStatus {
@@ -180,14 +175,14 @@ function publishedStatus({ checked, status, warning }: ServiceInstance): CheckSt
   return status === 1 ? "passing" : "critical";
 }
 
-function statusChange(
-  { service, instance }: KnownInstance,
-  { check, status, output, reachable }: Result,
+export function statusChange(
+  { service, instance, definition }: KnownCheck,
+  { status, output, reachable }: Omit<Result, "check">,
 ): StatusChange {
   return {
     service,
     id: instance.id,
-    check: check.definition.id,
+    check: definition.id,
     definedIndex: instance.definedIndex,
     status,
     output: output.slice(0, LIMITS.checkOutputCharsMax).toWellFormed(),

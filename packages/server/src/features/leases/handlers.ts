@@ -1,30 +1,46 @@
-import { DisterError, type Lease, type StateReader } from "@dister/types";
+import { DisterError, type Lease, type LeaseId, type StateReader } from "@dister/types";
 import type { MemberState } from "../../cluster/member-state.ts";
-import type { Handlers } from "../../dispatch/call.ts";
+import type { Call, Handlers } from "../../dispatch/call.ts";
+import type { Policy } from "../../dispatch/policy.ts";
 import type { Reads } from "../../gateway/reads.ts";
+import { atAnyLeader, type LeaderCaller } from "../../gateway/retry.ts";
+import type { PeerReply } from "../../peers/peer-calls.ts";
 import { viewLock } from "../watches/watch-events.ts";
 import type { LeaseKeeper } from "./lease-keeper.ts";
 import type { LockClaims } from "./lock-claims.ts";
 
-interface LeaseParts {
-  readonly state: Pick<StateReader, "leases" | "lease" | "locks" | "lock">;
+interface LeaseParts extends LeaderCaller {
+  readonly state: Pick<StateReader, "lease" | "leaseKeys" | "appliedLogId" | "locks" | "lock">;
   readonly reads: Reads;
   readonly claims: LockClaims;
   readonly member: MemberState<{ readonly leases: LeaseKeeper }>;
 }
 
-export function leaseHandlers({ state, reads, claims, member }: LeaseParts): Handlers<"lease" | "lock"> {
-  return {
-    "lease.get": async ({ query: { id } }) => {
-      await reads.ready("linearizable");
+export function leaseHandlers({ state, reads, claims, member, peers, clock }: LeaseParts): Handlers<"lease" | "lock"> {
+  /** Generates each lease that still exists when the reply reaches it. */
+  function* detailsOf(times: PeerReply<"lease.left">, policy: Policy) {
+    for (const [id, left] of times) {
       const lease = state.lease(id);
+      if (lease === undefined) continue;
+      const all = state.leaseKeys(id);
+      const keys = all.filter((name) => policy.allows({ right: "kv:read", name }, state));
+      yield { ...viewLease(lease), left, keyCount: all.length, keys };
+    }
+  }
+  const details = async (id: LeaseId | null, call: Call) => {
+    const times = await atAnyLeader({ peers, clock }, "lease.left", id);
+    // The state must have the leases of the leader's reply.
+    await reads.ready("linearizable");
+    return detailsOf(times, call.auth.confirm());
+  };
+
+  return {
+    "lease.get": async ({ query: { id } }, call) => {
+      const [lease] = await details(id, call);
       if (lease === undefined) throw new DisterError("DISTER_ERR_LEASE_NOT_FOUND", { id });
-      return viewLease(lease);
+      return lease;
     },
-    "lease.list": async () => {
-      await reads.ready("linearizable");
-      return [...state.leases()].map(viewLease);
-    },
+    "lease.list": (_input, call) => details(null, call),
     "lease.create": async ({ body: { ttl } }, call) => {
       const { logId: logid } = await call.write({ type: "txn", compare: [], then: [], else: [], ttlMs: ttl });
       return { id: logid, ttl, logid };

@@ -5,12 +5,16 @@ import { expect, it } from "vitest";
 import { peersOver } from "../../../test/peers-over.ts";
 import { LeaseKeeper } from "./lease-keeper.ts";
 
-const LEASE: Lease = { id: 70_001, ttlMs: 1_000 };
+const LEASE: Lease = { id: 70_001, ttlMs: 1_000, endsAtMs: 1_000 };
 
 it("a lease whose end has an unknown outcome is not renewed, and its end is written again (C4)", async () => {
   const clock = new ManualClock();
   const written: Command[] = [];
-  const status: Pick<CoreStatus, "role" | "membership"> = { role: "leader", membership: NO_MEMBERSHIP };
+  const status: Pick<CoreStatus, "role" | "term" | "membership"> = {
+    role: "leader",
+    term: 1,
+    membership: NO_MEMBERSHIP,
+  };
   const keeper = new LeaseKeeper({
     raft: { status: () => status },
     state: {
@@ -20,10 +24,10 @@ it("a lease whose end has an unknown outcome is not renewed, and its end is writ
       locks: () => [],
       instance: () => undefined,
       onChange: () => () => {},
-      onReset: () => () => {},
     },
     gateway: {
-      logTimeMs: () => 1,
+      caughtUp: async () => {},
+      logClock: { nowMs: () => 1, untilLoggingMs: () => Number.POSITIVE_INFINITY },
       async writeAsLeader(command) {
         written.push(command);
         throw new DisterError("DISTER_ERR_UNKNOWN_OUTCOME");
@@ -35,10 +39,10 @@ it("a lease whose end has an unknown outcome is not renewed, and its end is writ
   });
   keeper.start();
   await clock.pass(500, 10);
-  expect(keeper.renewAsLeader([LEASE.id])).toEqual([LEASE]);
-  await clock.pass(1_050, 10);
+  expect(written).toEqual([]);
+  await clock.pass(550, 10);
   expect(written).toEqual([{ type: "leaseEnd", leases: [LEASE.id], isExpiry: true }]);
-  expect(() => keeper.renewAsLeader([LEASE.id])).toThrow("no lease 70001");
+  await expect(keeper.renewAsLeader([LEASE.id])).rejects.toThrow("no lease 70001");
   await clock.pass(100, 10);
   expect(written).toHaveLength(2);
 });

@@ -1,7 +1,6 @@
 import { isDependencyMet } from "@dister/model";
 import type { CoreStatus } from "@dister/raft";
 import {
-  type Clock,
   DisterError,
   type Lease,
   type LeaseId,
@@ -10,10 +9,8 @@ import {
   type StateReader,
   type Timer,
 } from "@dister/types";
-import type { Gateway } from "../../gateway/gateway.ts";
-import { retryUntilKnown } from "../../gateway/retry.ts";
-import { PEER_CALLS } from "../../peers/peer-calls.ts";
-import type { Peers } from "../../peers/peers.ts";
+import { BatchedWrites, type LeaderGateway, startTimers, timeLeftMs } from "../../gateway/leader-timers.ts";
+import { atAnyLeader, type LeaderCaller } from "../../gateway/retry.ts";
 
 /** Shortest time between two searches for expired leases, which limits their cost. */
 const SEARCH_MS = 100;
@@ -23,27 +20,25 @@ const KEYS_MAX = 1_000;
 /** Expiry of a lease that cannot be renewed: it has lost its member or an instance, or its end was proposed. */
 const OVER = Number.NEGATIVE_INFINITY;
 
-export interface LeaseKeeperParts {
-  readonly raft: { status(): Pick<CoreStatus, "role" | "membership"> };
-  readonly state: Pick<
-    StateReader,
-    "lease" | "leases" | "leaseKeyCount" | "locks" | "instance" | "onChange" | "onReset"
-  >;
-  readonly gateway: Pick<Gateway, "writeAsLeader" | "logTimeMs">;
-  readonly peers: Pick<Peers, "atLeader">;
-  readonly clock: Clock;
+export interface LeaseKeeperParts extends LeaderCaller {
+  readonly raft: { status(): Pick<CoreStatus, "role" | "term" | "membership"> };
+  readonly state: Pick<StateReader, "lease" | "leases" | "leaseKeyCount" | "locks" | "instance" | "onChange">;
+  readonly gateway: LeaderGateway;
   readonly logger: Logger;
 }
 
 /**
  * Ends leases that are not renewed in time or have lost their member or an instance, and the delays of locks. Only the leader
- * does this. Renewals are not in the log: a new leader restarts the time of every lease, so that a change of leaders never
- * shortens one.
+ * does this. Only the first renewal of a lease at each leader is in the log, see `gateway/leader-timers.ts`. So a lease ends at
+ * the earliest one TTL after its last renewal, and at the latest after about two, however often the leader changes.
  */
 export class LeaseKeeper {
   readonly #parts: LeaseKeeperParts;
-  /** Time at which each lease expires; null while this node is not the leader. */
+  /** The term in which this node is the leader; 0 while it is not. */
+  #term = 0;
+  /** Time at which each lease expires; null until the timers of the term have started. */
   #expiresMs: Map<LeaseId, number> | null = null;
+  #renewals: BatchedWrites<LeaseId> | null = null;
   /** Log time at which the delay of each lock is over. */
   readonly #delays = new Map<string, number>();
   /** Leases that depend on instances. */
@@ -52,7 +47,7 @@ export class LeaseKeeper {
   readonly #ending = new Set<LeaseId>();
   #timer: Timer | null = null;
   #dueMs = Number.POSITIVE_INFINITY;
-  readonly #stopListening: (() => void)[] = [];
+  #stopListening: (() => void) | null = null;
 
   constructor(parts: LeaseKeeperParts) {
     this.#parts = parts;
@@ -60,31 +55,33 @@ export class LeaseKeeper {
 
   start(): void {
     const { state } = this.#parts;
-    this.#stopListening.push(
-      state.onChange((event) => {
-        if (this.#expiresMs === null) return;
-        if (event.type === "lease") this.#leaseChanged(event.id, event.lease);
-        if (event.type === "lock") this.#lockChanged(event.name, event.lock?.delayedUntilMs ?? 0);
-        if (event.type === "members") for (const lease of state.leases()) this.#endIfOrphaned(lease);
-        if (event.type === "service") this.#serviceChanged(event.name);
-      }),
-      state.onReset(() => this.#load()),
-    );
+    this.#stopListening = state.onChange((event) => {
+      if (this.#expiresMs === null) return;
+      if (event.type === "lease") this.#leaseChanged(event.id, event.lease);
+      if (event.type === "lock") this.#lockChanged(event.name, event.lock?.delayedUntilMs ?? 0);
+      if (event.type === "members") for (const lease of state.leases()) this.#endIfOrphaned(lease);
+      if (event.type === "service") this.#serviceChanged(event.name);
+    });
     this.statusChanged();
   }
 
   stop(): void {
-    for (const end of this.#stopListening) end();
-    this.#timer?.cancel();
-    this.#expiresMs = null;
+    this.#stopListening?.();
+    this.#stopListening = null;
+    this.statusChanged();
   }
 
   /** Call this after a change of Raft's status. */
   statusChanged(): void {
-    const isLeader = this.#parts.raft.status().role === "leader";
-    if (isLeader === (this.#expiresMs !== null)) return;
-    this.#expiresMs = isLeader ? new Map() : null;
-    this.#load();
+    const term = this.#ledTerm();
+    if (term === this.#term) return;
+    this.#term = term;
+    this.#timer?.cancel();
+    this.#dueMs = Number.POSITIVE_INFINITY;
+    this.#expiresMs = null;
+    this.#delays.clear();
+    this.#dependent.clear();
+    if (term > 0) void this.#load(term);
   }
 
   /**
@@ -93,17 +90,13 @@ export class LeaseKeeper {
    * @throws DisterError `DISTER_ERR_LEASE_NOT_FOUND` if one has ended or is inherited, then none is renewed; `DISTER_ERR_NO_LEADER`.
    */
   renew(ids: readonly LeaseId[]): Promise<readonly Lease[]> {
-    const { peers, clock } = this.#parts;
-    const attempt = (): Promise<readonly Lease[]> => peers.atLeader("lease.renew", ids);
-    const holdMs = PEER_CALLS["lease.renew"].timeoutMs;
-    return retryUntilKnown({ clock, holdMs, requestId: "", isRead: true, attempt });
+    return atAnyLeader(this.#parts, "lease.renew", ids);
   }
 
   /** Handles `lease.renew`, after its read barrier. */
-  renewAsLeader(ids: readonly LeaseId[]): readonly Lease[] {
+  async renewAsLeader(ids: readonly LeaseId[]): Promise<readonly Lease[]> {
     const { state, clock } = this.#parts;
-    const expiresMs = this.#expiresMs;
-    if (expiresMs === null) throw new DisterError("DISTER_ERR_NO_LEADER");
+    const expiresMs = this.#started();
     const leases = ids.map((id) => {
       const lease = state.lease(id);
       if (lease === undefined || lease.isInherited || expiresMs.get(id) === OVER)
@@ -111,19 +104,46 @@ export class LeaseKeeper {
       return lease;
     });
     for (const { id, ttlMs } of leases) expiresMs.set(id, Math.max(expiresMs.get(id) ?? 0, clock.nowMs() + ttlMs));
+    // The next leader would end these at their old deadlines.
+    const logged = leases.filter(({ endsAtMs }) => endsAtMs !== undefined);
+    await Promise.all(logged.map(({ id }) => this.#renewals!.write(id)));
     return leases;
   }
 
-  #load(): void {
-    this.#timer?.cancel();
-    this.#dueMs = Number.POSITIVE_INFINITY;
-    this.#delays.clear();
-    this.#dependent.clear();
-    if (this.#expiresMs === null) return;
-    this.#expiresMs.clear();
-    const { state } = this.#parts;
-    for (const lease of state.leases()) this.#leaseChanged(lease.id, lease);
+  /** Handles `lease.left`. @param only - null: all leases. */
+  leftAsLeader(only: LeaseId | null): [id: LeaseId, leftMs: number | null][] {
+    const [expiresMs, nowMs] = [this.#started(), this.#parts.clock.nowMs()];
+    const ids = only === null ? [...expiresMs.keys()] : [only].filter((id) => expiresMs.has(id));
+    return ids.map((id) => {
+      const leftMs = Math.max(0, Math.floor(expiresMs.get(id)! - nowMs));
+      return [id, Number.isFinite(leftMs) ? leftMs : null];
+    });
+  }
+
+  #started(): Map<LeaseId, number> {
+    if (this.#expiresMs === null || this.#ledTerm() !== this.#term) throw new DisterError("DISTER_ERR_NO_LEADER");
+    return this.#expiresMs;
+  }
+
+  #ledTerm(): number {
+    const { role, term } = this.#parts.raft.status();
+    return role === "leader" && this.#stopListening !== null ? term : 0;
+  }
+
+  async #load(ledTerm: number): Promise<void> {
+    const { state, gateway, clock } = this.#parts;
+    const term = { gateway, clock, isOver: () => this.#ledTerm() !== ledTerm };
+    const isMissing = (): boolean => [...state.leases()].some(({ ttlMs, endsAtMs }) => ttlMs > 0 && !endsAtMs);
+    await startTimers(term, "leases", isMissing);
+    if (term.isOver()) return;
+    this.#expiresMs = new Map();
+    this.#renewals = new BatchedWrites(term, LIMITS.leasesPerWriteMax, (leases) => ({ type: "leaseRenew", leases }));
+    const logTimeMs = gateway.logClock.nowMs();
+    for (const lease of state.leases())
+      this.#add(lease, lease.endsAtMs ? timeLeftMs(lease.endsAtMs, logTimeMs) : lease.ttlMs);
     for (const { name, delayedUntilMs } of state.locks()) this.#lockChanged(name, delayedUntilMs);
+    // At once, because the term can be short.
+    await this.#endDue();
   }
 
   #leaseChanged(id: LeaseId, lease: Lease | null): void {
@@ -132,9 +152,14 @@ export class LeaseKeeper {
       this.#dependent.delete(id);
       return;
     }
-    if (lease.instances !== undefined) this.#dependent.set(id, lease);
-    this.#expire(id, this.#parts.clock.nowMs() + (lease.ttlMs || Number.POSITIVE_INFINITY));
-    if (lease.isInherited && lease.ttlMs === 0) this.#expire(id, OVER);
+    this.#add(lease, lease.ttlMs);
+    this.#scheduleLogging();
+  }
+
+  #add(lease: Lease, leftMs: number): void {
+    if (lease.instances !== undefined) this.#dependent.set(lease.id, lease);
+    this.#expire(lease.id, lease.ttlMs === 0 ? Number.POSITIVE_INFINITY : this.#parts.clock.nowMs() + leftMs);
+    if (lease.isInherited && lease.ttlMs === 0) this.#expire(lease.id, OVER);
     this.#endIfOrphaned(lease);
   }
 
@@ -160,12 +185,18 @@ export class LeaseKeeper {
     if (delayedUntilMs === 0) this.#delays.delete(name);
     else {
       this.#delays.set(name, delayedUntilMs);
-      this.#schedule(this.#parts.clock.nowMs() + delayedUntilMs - this.#parts.gateway.logTimeMs());
+      this.#schedule(this.#parts.clock.nowMs() + delayedUntilMs - this.#parts.gateway.logClock.nowMs());
+      this.#scheduleLogging();
     }
   }
 
+  #scheduleLogging(): void {
+    const { clock, gateway } = this.#parts;
+    this.#schedule(clock.nowMs() + gateway.logClock.untilLoggingMs());
+  }
+
   #schedule(dueMs: number): void {
-    if (dueMs >= this.#dueMs) return;
+    if (dueMs >= this.#dueMs || this.#expiresMs === null) return;
     const { clock } = this.#parts;
     this.#timer?.cancel();
     this.#dueMs = dueMs;
@@ -173,27 +204,16 @@ export class LeaseKeeper {
   }
 
   async #endDue(): Promise<void> {
-    const { clock, gateway, logger, state } = this.#parts;
+    const { clock, gateway, logger } = this.#parts;
+    if (this.#ledTerm() !== this.#term) return;
+    this.#timer?.cancel();
     this.#dueMs = Number.POSITIVE_INFINITY;
-    const [nowMs, logTimeMs] = [clock.nowMs(), gateway.logTimeMs()];
-    const leases: LeaseId[] = [];
-    let nextMs = Number.POSITIVE_INFINITY;
-    let keys = 0;
-    for (const [id, expiresMs] of this.#expiresMs ?? []) {
-      if (this.#ending.has(id)) continue;
-      const isIncluded = expiresMs <= nowMs && leases.length < LIMITS.leasesPerWriteMax && keys < KEYS_MAX;
-      if (isIncluded) {
-        leases.push(id);
-        keys += state.leaseKeyCount(id);
-      } else nextMs = Math.min(nextMs, expiresMs);
+    const [leases, isDelayOver] = [this.#findExpired(), this.#findDelayOver()];
+    const waitsForLogTime = this.#delays.size > 0 || this.#hasLoggedDeadlines();
+    if (leases.length === 0 && !isDelayOver) {
+      if (!waitsForLogTime) return;
+      if (gateway.logClock.untilLoggingMs() > 0) return this.#scheduleLogging();
     }
-    let isDelayOver = false;
-    for (const untilMs of this.#delays.values()) {
-      if (untilMs <= logTimeMs) isDelayOver = true;
-      else nextMs = Math.min(nextMs, nowMs + untilMs - logTimeMs);
-    }
-    this.#schedule(nextMs);
-    if (leases.length === 0 && !isDelayOver) return;
     for (const id of leases) {
       this.#ending.add(id);
       // Also after the write has failed: its entry can still be committed.
@@ -202,11 +222,48 @@ export class LeaseKeeper {
     try {
       await gateway.writeAsLeader({ type: "leaseEnd", leases, isExpiry: true });
       if (leases.length > 0) logger.info("leases expired", { count: leases.length, first: leases.slice(0, 10) });
+      this.#scheduleLogging();
     } catch (error) {
       logger.debug("expired leases not ended yet", { count: leases.length, error });
       this.#schedule(clock.nowMs() + SEARCH_MS);
     } finally {
       for (const id of leases) this.#ending.delete(id);
     }
+  }
+
+  /** Returns the expired leases for one entry, and schedules the search for the others. */
+  #findExpired(): LeaseId[] {
+    const { clock, state } = this.#parts;
+    const nowMs = clock.nowMs();
+    const leases: LeaseId[] = [];
+    let nextMs = Number.POSITIVE_INFINITY;
+    let keys = 0;
+    for (const [id, expiresMs] of this.#expiresMs!) {
+      if (this.#ending.has(id)) continue;
+      const isIncluded = expiresMs <= nowMs && leases.length < LIMITS.leasesPerWriteMax && keys < KEYS_MAX;
+      if (isIncluded) {
+        leases.push(id);
+        keys += state.leaseKeyCount(id);
+      } else nextMs = Math.min(nextMs, expiresMs);
+    }
+    this.#schedule(nextMs);
+    return leases;
+  }
+
+  /** Returns whether the delay of a lock is over, and schedules the search for the others. */
+  #findDelayOver(): boolean {
+    const { clock, gateway } = this.#parts;
+    const [nowMs, logTimeMs] = [clock.nowMs(), gateway.logClock.nowMs()];
+    let isOver = false;
+    for (const untilMs of this.#delays.values()) {
+      if (untilMs <= logTimeMs) isOver = true;
+      else this.#schedule(nowMs + untilMs - logTimeMs);
+    }
+    return isOver;
+  }
+
+  #hasLoggedDeadlines(): boolean {
+    for (const { endsAtMs } of this.#parts.state.leases()) if (endsAtMs !== undefined) return true;
+    return false;
   }
 }

@@ -1,0 +1,146 @@
+import {
+  type CheckState,
+  DisterError,
+  LIMITS,
+  type Logger,
+  type StateReader,
+  type StatusChange,
+  type Timer,
+} from "@dister/types";
+import { BatchedWrites, type LeaderTerm, startTimers, timeLeftMs } from "../../gateway/leader-timers.ts";
+import type { Instances, KnownCheck } from "./instances.ts";
+import { type Decision, logChange, statusChange, WRITE_INSTANCES } from "./status-publisher.ts";
+
+/** Time after which a failed write of an expiry is repeated, in milliseconds. */
+const AGAIN_MS = 100;
+
+interface TtlChecksParts extends LeaderTerm {
+  readonly state: Pick<StateReader, "instance">;
+  readonly instances: Pick<Instances, "check" | "checks">;
+  readonly logger: Logger;
+}
+
+interface Countdown {
+  readonly definedIndex: number;
+  timer: Timer;
+  /** Reports in this term. */
+  reportCount: number;
+  /** The last write, until it has succeeded: the state may not have it yet. */
+  pending?: StatusChange | undefined;
+}
+
+/**
+ * The `ttl` checks during one term of the leader. A report is a statement of the application, so `rise`, `fall`, and damping do
+ * not apply. One that changes nothing only restarts a timer.
+ */
+export class TtlChecks {
+  readonly #parts: TtlChecksParts;
+  readonly #writes: BatchedWrites<StatusChange>;
+  readonly #countdowns = new Map<string, Countdown>();
+  /** Keys of the running countdowns whose deadlines are in the state. */
+  readonly #logged = new Set<string>();
+  #isStarted = false;
+
+  constructor(parts: TtlChecksParts) {
+    this.#parts = parts;
+    const changesMax = WRITE_INSTANCES * LIMITS.instanceChecksMax;
+    this.#writes = new BatchedWrites(parts, changesMax, (changes) => ({ type: "serviceStatus", changes }));
+    void this.#start();
+  }
+
+  /** Whether a check waits for a log time. */
+  get hasLoggedDeadlines(): boolean {
+    return this.#logged.size > 0;
+  }
+
+  reportCount(key: string): number {
+    return this.#countdowns.get(key)?.reportCount ?? 0;
+  }
+
+  stop(): void {
+    this.#isStarted = false;
+    for (const { timer } of this.#countdowns.values()) timer.cancel();
+  }
+
+  /** Starts or ends the countdown of a check that may be new, redefined, or removed. */
+  update(key: string): void {
+    if (!this.#isStarted) return;
+    const known = this.#parts.instances.check(key);
+    const old = this.#countdowns.get(key);
+    if (known?.type === "ttl" && old?.definedIndex === known.instance.definedIndex) return;
+    old?.timer.cancel();
+    this.#countdowns.delete(key);
+    this.#logged.delete(key);
+    if (known?.type !== "ttl") return;
+    const { endsAtMs } = this.#stored(known);
+    if (endsAtMs !== undefined) this.#logged.add(key);
+    const { logClock } = this.#parts.gateway;
+    const leftMs = endsAtMs === undefined ? Number(known.definition.ttl) : timeLeftMs(endsAtMs, logClock.nowMs());
+    const timer = this.#expireIn(key, leftMs);
+    this.#countdowns.set(key, { definedIndex: known.instance.definedIndex, timer, reportCount: 0 });
+  }
+
+  /**
+   * Records a report, and resolves when the state of this node has it.
+   * @throws DisterError `DISTER_ERR_NO_LEADER`, and as {@link BatchedWrites.write}.
+   */
+  async report(known: KnownCheck, decision: Decision): Promise<void> {
+    if (!this.#isStarted) throw new DisterError("DISTER_ERR_NO_LEADER");
+    this.update(known.key);
+    const countdown = this.#countdowns.get(known.key)!;
+    countdown.timer.cancel();
+    countdown.timer = this.#expireIn(known.key, Number(known.definition.ttl));
+    countdown.reportCount++;
+    const change = statusChange(known, decision);
+    const { status, output, endsAtMs } = this.#stored(known);
+    if (status === change.status && output === change.output && endsAtMs === undefined && !countdown.pending) return;
+    await this.#write(known, countdown, change);
+    // The state machine ignores a change for an earlier definition.
+    const current = this.#parts.instances.check(known.key);
+    const isRedefined = current?.type === "ttl" && current.instance.definedIndex !== change.definedIndex;
+    if (isRedefined) await this.report(current, decision);
+  }
+
+  async #start(): Promise<void> {
+    const all = (): KnownCheck[] => [...this.#parts.instances.checks()].filter(({ type }) => type === "ttl");
+    const lacksDeadline = ({ status, endsAtMs }: CheckState): boolean => status !== "critical" && !endsAtMs;
+    const isMissing = (): boolean => all().some((known) => lacksDeadline(this.#stored(known)));
+    await startTimers(this.#parts, "checks", isMissing);
+    this.#isStarted = !this.#parts.isOver();
+    for (const { key } of all()) this.update(key);
+  }
+
+  /** Deadlines change without an event, so only the state has them. While it delivers events, it can lack the check. */
+  #stored({ service, instance: { id }, published }: KnownCheck): CheckState {
+    return this.#parts.state.instance({ service, id })?.checkStates.find((one) => one.id === published.id) ?? published;
+  }
+
+  #expireIn(key: string, ms: number): Timer {
+    return this.#parts.clock.setTimer(Math.max(0, ms), () => void this.#expire(key));
+  }
+
+  async #expire(key: string): Promise<void> {
+    const [known, countdown] = [this.#parts.instances.check(key), this.#countdowns.get(key)];
+    if (known === undefined || countdown?.definedIndex !== known.instance.definedIndex) return;
+    const { status } = known.published;
+    if (status === "critical" && !countdown.pending) return;
+    const output = status === "unknown" ? "no report yet" : `no report within ${known.definition.ttl} ms`;
+    const { reportCount } = countdown;
+    await this.#write(known, countdown, statusChange(known, { status: "critical", output })).catch(() => {
+      const isCurrent = this.#countdowns.get(key) === countdown && countdown.reportCount === reportCount;
+      if (isCurrent && !this.#parts.isOver()) countdown.timer = this.#expireIn(key, AGAIN_MS);
+    });
+  }
+
+  async #write(known: KnownCheck, countdown: Countdown, change: StatusChange): Promise<void> {
+    countdown.pending = change;
+    await this.#writes.write(change);
+    if (countdown.pending === change) countdown.pending = undefined;
+    this.#logged.delete(known.key);
+    const { status, warning, checked } = known.instance;
+    const after = this.#parts.instances.check(known.key);
+    const isSame =
+      after?.instance.status === status && after.instance.warning === warning && after.instance.checked === checked;
+    if (after !== undefined && !isSame) logChange(this.#parts.logger, after, change.output ?? "");
+  }
+}

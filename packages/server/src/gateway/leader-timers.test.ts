@@ -1,0 +1,121 @@
+import { NEW_LEASE } from "@dister/types";
+import { describe, expect, test } from "vitest";
+import { LeaderBench } from "../../test/leader-bench.ts";
+
+const TIMER_MS = 60_000;
+const DAY_MS = 86_400_000;
+
+const workers = (ids: readonly string[], more: object = {}, ttl = DAY_MS) => ({
+  name: "mailer",
+  type: "ttl",
+  node: ids.map((id) => ({ id, host: id, ttl, start: "passing" })),
+  ...more,
+});
+const addLease = (bench: LeaderBench) => bench.write({ type: "leaseAdd", lease: { ttlMs: TIMER_MS } });
+
+/** Each starts a timer of {@link TIMER_MS}, and returns a function that returns whether it is over. */
+const TIMERS: Record<string, (bench: LeaderBench) => Promise<() => boolean>> = {
+  "a key with a TTL": async (bench) => {
+    const put = { type: "put", key: "k", value: "", lease: NEW_LEASE } as const;
+    await bench.write({ type: "txn", compare: [], then: [put], else: [], ttlMs: TIMER_MS });
+    return () => bench.state.kv("k") === undefined;
+  },
+  "a lease that was renewed": async (bench) => {
+    const id = await addLease(bench);
+    await bench.pass(TIMER_MS / 2);
+    await bench.elect();
+    await bench.leases.renewAsLeader([id]);
+    return () => bench.state.lease(id) === undefined;
+  },
+  "the delay of a lock": async (bench) => {
+    const lock = { type: "lock", name: "l", lease: NEW_LEASE, value: "", delayMs: TIMER_MS, waits: false } as const;
+    const id = await bench.write({ type: "txn", compare: [], then: [lock], else: [], ttlMs: DAY_MS });
+    await bench.write({ type: "leaseEnd", leases: [id], isExpiry: true });
+    return () => bench.state.lock("l") === undefined;
+  },
+  "a ttl check without any report": async (bench) => {
+    await bench.register(workers(["a"], {}, TIMER_MS));
+    return () => bench.state.service("mailer")!.node[0]!.status === 0;
+  },
+  "a ttl check after an unchanged report": async (bench) => {
+    await bench.register(workers(["a"], {}, TIMER_MS));
+    await bench.report({ name: "mailer", id: "a" });
+    await bench.elect();
+    await bench.pass(TIMER_MS / 2);
+    await bench.report({ name: "mailer", id: "a" });
+    return () => bench.state.service("mailer")!.node[0]!.status === 0;
+  },
+  "the removal of a critical instance": async (bench) => {
+    await bench.register(workers(["a"], { forget: TIMER_MS }));
+    await bench.report({ name: "mailer", id: "a", status: 0 });
+    return () => bench.state.service("mailer")!.node.length === 0;
+  },
+  "the limit of a protection": async (bench) => {
+    await bench.register(workers(["a", "b", "c"], { protect: { limit: TIMER_MS } }));
+    await bench.report({ name: "mailer", id: "a" });
+    const { definedIndex } = bench.state.service("mailer")!;
+    const changes = ["b", "c"].map((id) => ({
+      service: "mailer",
+      id,
+      check: "1",
+      definedIndex,
+      status: "critical" as const,
+    }));
+    await bench.write({ type: "serviceStatus", changes });
+    return () => bench.state.service("mailer")!.protectedMs === 0;
+  },
+};
+
+describe.each(Object.entries(TIMERS))("%s", (_name, start) => {
+  test.each([
+    ["elect", 300],
+    ["elect", 0.7 * TIMER_MS],
+    ["restart", 1_500],
+    ["restart", 0.7 * TIMER_MS],
+  ] as const)("ends, and not early, with %s every %d ms", async (change, everyMs) => {
+    const bench = await LeaderBench.open();
+    const isOver = await start(bench);
+    const startMs = bench.clock.nowMs();
+    const elapsedMs = (): number => bench.clock.nowMs() - startMs;
+    for (let nextMs = everyMs; !isOver() && elapsedMs() < 3 * TIMER_MS; await bench.pass(100)) {
+      if (elapsedMs() < nextMs) continue;
+      nextMs += everyMs;
+      await bench[change]();
+    }
+    expect(elapsedMs()).toBeGreaterThanOrEqual(TIMER_MS);
+    expect(elapsedMs()).toBeLessThan(2 * TIMER_MS);
+  });
+});
+
+test("only the first renewals and reports at a leader are in the log, and they share entries", async () => {
+  const bench = await LeaderBench.open();
+  const ids = [await addLease(bench), await addLease(bench)];
+  await bench.register(workers(["a", "b"], {}, TIMER_MS));
+  const renewAll = () =>
+    Promise.all([
+      ...ids.map((id) => bench.leases.renewAsLeader([id])),
+      ...["a", "b"].map((id) => bench.report({ name: "mailer", id })),
+    ]);
+  await renewAll();
+  const [count, serviceLogId] = [bench.commandCount, bench.state.serviceLogId()];
+  await bench.elect();
+  for (let round = 0; round < 5; round++) {
+    await renewAll();
+    await bench.pass(0.9 * TIMER_MS);
+  }
+  expect(bench.commandCount - count).toBe(4);
+  expect([[...bench.state.leases()].length, bench.state.serviceLogId()]).toEqual([2, serviceLogId]);
+});
+
+test("the time left of a lease continues at the next leader", async () => {
+  const bench = await LeaderBench.open();
+  const id = await addLease(bench);
+  const endless = await bench.write({ type: "leaseAdd", lease: { ttlMs: 0 } });
+  await bench.pass(20_000);
+  await bench.elect();
+  expect(bench.leases.leftAsLeader(null)).toEqual([
+    [id, expect.closeTo(40_000, -3)],
+    [endless, null],
+  ]);
+  expect(bench.leases.leftAsLeader(7)).toEqual([]);
+});

@@ -1,0 +1,85 @@
+// The TTLs of leases and checks are renewed in the memory of the leader. A new leader cannot know the last renewal, so it gives
+// each one its full TTL, but logs that deadline. Later leaders keep it, until a renewal removes it from the state again.
+
+import { sleep } from "@dister/model";
+import { type Clock, type Command, DisterError, type TimersStartCommand } from "@dister/types";
+import type { Gateway } from "./gateway.ts";
+import type { LogClock } from "./log-clock.ts";
+import { RETRY_MS } from "./retry.ts";
+
+/** What the background work of a leader uses of the gateway. */
+export type LeaderGateway = Pick<Gateway, "writeAsLeader" | "caughtUp"> & {
+  readonly logClock: Pick<LogClock, "nowMs" | "untilLoggingMs">;
+};
+
+/** One term of this node as leader. */
+export interface LeaderTerm {
+  readonly gateway: LeaderGateway;
+  readonly clock: Clock;
+  readonly isOver: () => boolean;
+}
+
+/**
+ * Waits until the state of a new leader is current, and has a deadline for each timer of one kind, or until the term is over.
+ * @param isMissing - whether a timer has no deadline in the state.
+ */
+export async function startTimers(
+  { gateway, clock, isOver }: LeaderTerm,
+  kind: TimersStartCommand["kind"],
+  isMissing: () => boolean,
+): Promise<void> {
+  // A failed write can still be applied, but not after a later one.
+  let needsWrite = false;
+  while (!isOver()) {
+    try {
+      await gateway.caughtUp(Number.POSITIVE_INFINITY);
+      needsWrite ||= isMissing();
+      if (needsWrite && !isOver()) await gateway.writeAsLeader({ type: "timersStart", kind });
+      return;
+    } catch {
+      await sleep(clock, RETRY_MS);
+    }
+  }
+}
+
+/** Milliseconds until a deadline in the state has certainly passed: log times are rounded down. */
+export function timeLeftMs(endsAtMs: number, logTimeMs: number): number {
+  return endsAtMs + 1 - logTimeMs;
+}
+
+/** Writes items in order and only within one term. Those that arrive during a write share the next entry. */
+export class BatchedWrites<Item> {
+  readonly #term: LeaderTerm;
+  readonly #itemsMax: number;
+  readonly #commandOf: (items: readonly Item[]) => Command;
+  /** The last batch, until it is sent. */
+  #open: Item[] | undefined;
+  #last: Promise<void> = Promise.resolve();
+
+  constructor(term: LeaderTerm, itemsMax: number, commandOf: (items: readonly Item[]) => Command) {
+    this.#term = term;
+    this.#itemsMax = itemsMax;
+    this.#commandOf = commandOf;
+  }
+
+  /**
+   * Resolves when the item is applied on this node.
+   * @throws DisterError as {@link Gateway.writeAsLeader}; `DISTER_ERR_NO_LEADER` after the term.
+   */
+  write(item: Item): Promise<void> {
+    if (this.#open === undefined || this.#open.length === this.#itemsMax) {
+      const items: Item[] = [];
+      const send = (): Promise<void> => this.#send(items);
+      this.#open = items;
+      this.#last = this.#last.then(send, send);
+    }
+    this.#open.push(item);
+    return this.#last;
+  }
+
+  async #send(items: readonly Item[]): Promise<void> {
+    if (this.#open === items) this.#open = undefined;
+    if (this.#term.isOver()) throw new DisterError("DISTER_ERR_NO_LEADER");
+    await this.#term.gateway.writeAsLeader(this.#commandOf(items));
+  }
+}

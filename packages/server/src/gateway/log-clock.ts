@@ -1,0 +1,82 @@
+import type { CoreStatus } from "@dister/raft";
+import type { Clock, NodeId, StateReader } from "@dister/types";
+
+/** Range of the time after the last command at which the leader logs the time again, in milliseconds. */
+const LOG_AFTER_MS_MIN = 250;
+const LOG_AFTER_MS_MAX = 10_000;
+
+export interface LogClockParts {
+  readonly self: NodeId;
+  readonly raft: Pick<CoreStatus, "leader"> & { status(): Pick<CoreStatus, "term" | "appliedIndex" | "lastIndex"> };
+  readonly state: Pick<StateReader, "logTimeMs" | "onCommands" | "onReset">;
+  readonly clock: Pick<Clock, "nowMs">;
+}
+
+/**
+ * Log time, in milliseconds since founding: the time of the newest command that this node has applied, continued by its
+ * monotonic clock while there is a leader. It never depends on wall clocks, which can be wrong by years.
+ *
+ * Between any two commands, log time advances by at most the real time, so a deadline in log time is never early. Therefore a
+ * follower also sets its clock back to each command: the leader can be behind it, for example after a restart.
+ */
+export class LogClock {
+  readonly #parts: LogClockParts;
+  /** Log time at the monotonic time `#atMs`. */
+  #timeMs = 0;
+  #atMs: number;
+  #isRunning = false;
+  /** The last term in which this node was the leader, and its monotonic time at the start. */
+  #led = { term: 0, sinceMs: 0 };
+
+  constructor(parts: LogClockParts) {
+    this.#parts = parts;
+    this.#atMs = parts.clock.nowMs();
+    parts.state.onCommands(() => this.#applied());
+    parts.state.onReset(() => this.#applied());
+    this.update();
+  }
+
+  nowMs(): number {
+    this.update();
+    // From 1, because 0 means never.
+    return Math.max(1, Math.floor(this.#timeMs));
+  }
+
+  /**
+   * Milliseconds until the leader should write a command if anything waits for a log time, because a restart loses the time
+   * since the last one. Soon after an election this is short, so that frequent restarts cannot stop the time.
+   */
+  untilLoggingMs(): number {
+    const unloggedMs = this.nowMs() - this.#parts.state.logTimeMs();
+    const ledMs = this.#atMs - unloggedMs - this.#led.sinceMs;
+    return Math.min(Math.max(ledMs / 2, LOG_AFTER_MS_MIN), LOG_AFTER_MS_MAX) - unloggedMs;
+  }
+
+  /** Call this after a change of Raft's status. */
+  update(): void {
+    const { self, raft, state } = this.#parts;
+    this.#advance();
+    if (raft.leader !== self) return;
+    const { term, appliedIndex, lastIndex } = raft.status();
+    if (term === this.#led.term) return;
+    this.#led = { term, sinceMs: this.#atMs };
+    // The last entry is that of this election. Others that are not applied yet can be from a leader that was behind.
+    if (appliedIndex < lastIndex - 1) this.#timeMs = state.logTimeMs();
+  }
+
+  #advance(): void {
+    const { raft, state, clock } = this.#parts;
+    const nowMs = clock.nowMs();
+    if (this.#isRunning) this.#timeMs += nowMs - this.#atMs;
+    this.#timeMs = Math.max(this.#timeMs, state.logTimeMs());
+    this.#atMs = nowMs;
+    this.#isRunning = raft.leader !== null;
+  }
+
+  #applied(): void {
+    const { self, raft, state } = this.#parts;
+    this.#advance();
+    const isOwnTime = raft.leader === self && raft.status().term === this.#led.term;
+    if (!isOwnTime) this.#timeMs = state.logTimeMs();
+  }
+}

@@ -1,0 +1,58 @@
+import { setTimeout } from "node:timers/promises";
+import type { ServiceView } from "@dister/types";
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
+import { MemoryCluster, ready, request, type TestClient, type TestNode } from "./memory-cluster.ts";
+
+let cluster: MemoryCluster;
+let client: TestClient;
+beforeAll(async () => {
+  cluster = new MemoryCluster();
+  await cluster.found(3, () => ({ dampingMs: 60_000 }));
+  client = await cluster.startClient(9, { peers: [1, 2, 3] });
+  await ready(client);
+});
+afterAll(() => cluster.close());
+
+const followers = (): TestNode[] => [...cluster.nodes.values()].filter((node) => node !== cluster.leader);
+
+/** Lets nodes apply each entry later than the others. */
+function slowDown(nodes: readonly TestNode[]): void {
+  for (const { state } of nodes) {
+    const apply = state.apply.bind(state);
+    const spy = vi.spyOn(state, "apply").mockImplementation((entries) => setTimeout(30).then(() => apply(entries)));
+    onTestFinished(() => spy.mockRestore());
+  }
+}
+
+describe.each([
+  ["leader", () => [cluster.leader!]],
+  ["followers", followers],
+])("with a late state machine at the %s", (late, lateNodes) => {
+  it.each([
+    ["follower", () => followers()[0]!],
+    ["client", () => client],
+  ])("each request at a %s node sees the write before it", async (entrance, nodeOf) => {
+    slowDown(lateNodes());
+    const name = `${late}-${entrance}`;
+    const call = async <T>(method: string, path: string, body?: unknown): Promise<T> => {
+      const reply = await request<T>(nodeOf(), method, path, body);
+      expect([path, reply.status]).toEqual([path, 200]);
+      return reply.body.data;
+    };
+    await call("POST", "/service", [{ name, type: "ttl", node: [{ id: "a", host: "a", ttl: 600_000 }] }]);
+    for (const [status, state] of [
+      [1, "passing"],
+      [0, "critical"],
+    ]) {
+      await call("POST", "/service/report", [{ name, id: "a", status }]);
+      expect((await call<ServiceView>("GET", `/service?name=${name}`)).node).toMatchObject([{ state }]);
+    }
+    await call("POST", "/service/mode", [{ name, id: "a", mode: "draining" }]);
+    expect(await call("GET", `/service/checks?name=${name}`)).toMatchObject({ instances: [{ state: "draining" }] });
+    const { lease } = await call<{ lease: number }>("POST", "/kv?ttl=60000", { [name]: "1" });
+    const shown = { id: lease, ttl: 60_000, left: expect.closeTo(55_000, -4.1), keyCount: 1, keys: [name] };
+    expect(await call("GET", `/lease?id=${lease}`)).toEqual(shown);
+    expect(await call("GET", "/lease")).toContainEqual(shown);
+    await call("POST", "/lease/renew", [lease]);
+  });
+});

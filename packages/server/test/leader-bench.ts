@@ -1,0 +1,115 @@
+import { TurnScheduler } from "@dister/model";
+import { openStore, type Store } from "@dister/store";
+import { ManualClock, SeededRng } from "@dister/testing";
+import { type Command, DisterError, ENTRY_KIND, type LogEntry, membershipOf, NO_LOGGER } from "@dister/types";
+import { ServiceConfigSchema, ServiceReportsSchema } from "@dister/types/schemas";
+import { onTestFinished } from "vitest";
+import { HealthMonitor } from "../src/features/health/health-monitor.ts";
+import { LeaseKeeper } from "../src/features/leases/lease-keeper.ts";
+import { Gateway } from "../src/gateway/gateway.ts";
+import { peersOver } from "./peers-over.ts";
+
+/** The real gateway, leases, and checks of a sole leader on a real state machine, with a manual clock and without Raft. */
+export class LeaderBench {
+  readonly clock = new ManualClock();
+  readonly state: Store;
+  gateway!: Gateway;
+  leases!: LeaseKeeper;
+  health!: HealthMonitor;
+  /** Number of commands in the log. */
+  commandCount = 0;
+  /** While it is pending, entries are appended but not applied. */
+  committed: Promise<void> = Promise.resolve();
+  #term = 1;
+  #lastIndex = 0;
+
+  static async open(): Promise<LeaderBench> {
+    const bench = new LeaderBench(
+      await openStore({ components: { logger: NO_LOGGER }, options: { path: ":memory:" } }),
+    );
+    onTestFinished(() => {
+      bench.#stop();
+      return bench.state.close();
+    });
+    await bench.pass(10);
+    return bench;
+  }
+
+  private constructor(state: Store) {
+    this.state = state;
+    this.#start();
+  }
+
+  /** Starts the next term. This node keeps its memory, like a follower that becomes the leader. */
+  async elect(): Promise<void> {
+    this.#term++;
+    await this.#append(ENTRY_KIND.empty, new Uint8Array(0));
+    this.gateway.logClock.update();
+    this.leases.statusChanged();
+    this.health.statusChanged();
+    await this.pass(10);
+  }
+
+  /** Starts the next term with nothing but the state. */
+  restart(): Promise<void> {
+    this.#stop();
+    this.#term++;
+    this.#start();
+    return this.pass(10);
+  }
+
+  pass(ms: number): Promise<void> {
+    return this.clock.pass(ms, 50);
+  }
+
+  /** @returns the log id. */
+  async write(command: Command): Promise<number> {
+    return (await this.gateway.writeAsLeader(command)).logId;
+  }
+
+  register(service: object): Promise<number> {
+    return this.write({ type: "serviceSet", services: [ServiceConfigSchema.parse(service)] });
+  }
+
+  report(...reports: object[]): Promise<void> {
+    return this.health.report(ServiceReportsSchema.parse(reports));
+  }
+
+  #start(): void {
+    const { state, clock } = this;
+    const membership = membershipOf([]);
+    const status = () => {
+      const { index } = state.applied();
+      const indexes = { commitIndex: index, appliedIndex: index, lastIndex: this.#lastIndex };
+      return { role: "leader", term: this.#term, leader: "self", membership, progress: [], ...indexes } as const;
+    };
+    const raft = {
+      ...{ leader: "self", membership, status },
+      whenApplied: () => this.committed,
+      readBarrier: () => Promise.reject(new DisterError("DISTER_ERR_INTERNAL")),
+      proposeAll: <T>(payloads: readonly T[], prepare: (payload: T) => Uint8Array) => {
+        this.commandCount += payloads.length;
+        return Promise.all(payloads.map((payload) => this.#append(ENTRY_KIND.command, prepare(payload))));
+      },
+    };
+    const parts = { self: "self", raft, state, clock, peers: peersOver({}), logger: NO_LOGGER };
+    const gateway = new Gateway({ ...parts, isUp: () => true, session: `s${this.#term}` });
+    this.gateway = gateway;
+    this.leases = new LeaseKeeper({ ...parts, gateway });
+    this.health = new HealthMonitor({ ...parts, gateway, scheduler: new TurnScheduler(clock), rng: new SeededRng(1) });
+    this.leases.start();
+    this.health.start();
+  }
+
+  #stop(): void {
+    this.leases.stop();
+    this.health.stop();
+  }
+
+  async #append(kind: LogEntry["kind"], payload: Uint8Array): Promise<number> {
+    const entry = { index: ++this.#lastIndex, term: this.#term, r: 0, kind, payload };
+    await this.committed;
+    await this.state.apply([entry]);
+    return entry.index;
+  }
+}

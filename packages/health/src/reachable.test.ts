@@ -4,7 +4,7 @@ import { isReachable } from "./reachable.ts";
 describe("isReachable", () => {
   it.each([
     ...["connect ECONNREFUSED", "read ECONNRESET", "ECONNREFUSED", "status 503", "status 200, closed during the body"],
-    ...["HPE_INVALID_CONSTANT", "CERT_HAS_EXPIRED", "DEPTH_ZERO_SELF_SIGNED_CERT", "ERR_TLS_CERT_ALTNAME_INVALID"],
+    ...["not a valid HTTP response", "CERT_HAS_EXPIRED", "DEPTH_ZERO_SELF_SIGNED_CERT", "ERR_TLS_CERT_ALTNAME_INVALID"],
     ...["UNABLE_TO_VERIFY_LEAF_SIGNATURE", "closed without a reply", "more than 524288 bytes"],
     ...["ER_ACCESS_DENIED_ERROR", "SQLSTATE 28P01", "login refused or invalid reply", "error WRONGPASS", "error reply"],
     ...["grpc status 14", "NOT_SERVING", "invalid reply"],

@@ -1,11 +1,11 @@
 /** Start of the output of failed checks that got a response: a status, a reply, or a protocol error. */
 const REPLIES = [
   ...["status ", "grpc status ", "NOT_SERVING", "SERVICE_UNKNOWN", "SQLSTATE ", "ER_", "error ", "invalid reply"],
-  ...["login refused", "closed ", "more than "],
+  ...["login refused", "closed ", "more than ", "not a valid HTTP"],
 ];
 
-/** Errors of connections that the target refused or closed, or that failed in HTTP or TLS. */
-const ERRORS = /\b(?:ECONNREFUSED|ECONNRESET|EPIPE|EPROTO|HPE_|ERR_SSL_|ERR_TLS_)|CERT|SIGNATURE/;
+/** Errors of connections that the target refused or closed, or that failed in TLS. */
+const ERRORS = /\b(?:ECONNREFUSED|ECONNRESET|EPIPE|EPROTO|ERR_SSL_|ERR_TLS_)|CERT|SIGNATURE/;
 
 /**
  * True if the output of a failed check proves that the target is reachable, so that the cause is the target and not the

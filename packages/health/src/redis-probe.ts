@@ -4,7 +4,7 @@ import type { HostOptions } from "./driver-socket.ts";
 import { type Finish, type ProbeComponents, type ProbeResult, runProbe } from "./probe.ts";
 
 export interface RedisProbeOptions extends HostOptions {
-  /** Ignored without a password. */
+  /** Without a password, it logs in with an empty one, which Redis accepts for a user with `nopass`. */
   readonly user?: string | undefined;
   readonly pass?: string | undefined;
 }
@@ -17,11 +17,12 @@ const KNOWN_ERRORS = new Set(
   "BUSY CLUSTERDOWN DENIED ERR LOADING MASTERDOWN MISCONF NOAUTH NOPERM READONLY WRONGPASS".split(" "),
 );
 
-/** Logs in if there is a password, and sends PING: ok if the reply is PONG. */
+/** Logs in if there is a user or a password, and sends PING: ok if the reply is PONG. */
 export function redisProbe(options: RedisProbeOptions, components: ProbeComponents = {}): Promise<ProbeResult> {
   return runProbe(options, components, (finish) => {
     const { user, pass } = options;
-    const login = pass === undefined ? [] : [command("AUTH", ...(user === undefined ? [] : [user]), pass)];
+    const credentials = user === undefined ? [pass ?? []].flat() : [user, pass ?? ""];
+    const login = credentials.length === 0 ? [] : [command("AUTH", ...credentials)];
     const expected = [...login.map(() => "+OK"), "+PONG"];
     const onOpen = (stream: Socket): void => {
       readReplies(stream, expected, finish);

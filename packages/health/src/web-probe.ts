@@ -1,13 +1,10 @@
-import type { ClientRequest, IncomingMessage } from "node:http";
-import { request as requestHttps } from "node:https";
-import type { Socket } from "node:net";
+import { connect, isIP, type Socket } from "node:net";
+import { connect as connectTls } from "node:tls";
 import { type Clock, DisterError, parseCheckHeaders, parseExpectedStatus } from "@dister/types";
 import { systemClock } from "@dister/types/system";
 import { guardedLookup } from "./address-guard.ts";
 import { type Finish, type ProbeComponents, type ProbeOptions, type ProbeResult, reasonOf, runProbe } from "./probe.ts";
-
-// An `import` would also load the WebSocket client of Node.js, which is slow.
-const { request: requestHttp } = process.getBuiltinModule("node:http");
+import { type ResponseHandler, ResponseReader } from "./response-reader.ts";
 
 export interface WebProbeOptions extends ProbeOptions {
   /** An http or https URL without user and password. */
@@ -53,94 +50,88 @@ export async function webProbe(options: WebProbeOptions, components: ProbeCompon
       finish(false, invalid ?? "");
       return () => {};
     }
-    const host = url.hostname.replace(/^\[|\]$/g, "");
-    const request = (url.protocol === "https:" ? requestHttps : requestHttp)({
-      host,
-      port: url.port === "" ? undefined : Number(url.port),
-      path: url.pathname + url.search,
-      method: options.method ?? "GET",
-      headers,
-      agent: false,
-      lookup: guardedLookup(host, options.allow, components.lookup),
-      // Explicit, so that no environment variable can disable it.
-      rejectUnauthorized: true,
-      ...(options.secureContext === undefined ? {} : { secureContext: options.secureContext }),
-      // Most clients accept small violations, for example of line ends, so these do not make a target critical.
-      insecureHTTPParser: true,
-    });
-    request.on("socket", (socket) => limitBytes(socket, finish));
-    let response: IncomingMessage | undefined;
+    const { method = "GET" } = options;
+    const hostHeader = headers.get("host") ?? ["Host", url.host];
+    const socket = open(url, hostHeader[1], options, components);
     let isDecided = false;
-    request.on("response", (received) => {
-      response = received;
-      evaluate(received, expectation, (ok, output) => {
-        isDecided = true;
-        finish(ok, output);
-      });
-      received.on("error", () => finish(false, "closed during the body"));
-      received.on("close", () => finish(false, "closed during the body"));
+    const decide: Finish = (ok, output) => {
+      isDecided = true;
+      finish(ok, output);
+    };
+    const reader = new ResponseReader(method, evaluator(expectation, decide));
+    let bytes = 0;
+    socket.on("data", (chunk: Buffer) => {
+      bytes += chunk.length;
+      if (bytes > ANSWER_BYTES_MAX) finish(false, `more than ${ANSWER_BYTES_MAX} bytes`);
+      else reader.read(chunk);
     });
-    request.on("error", (error) => {
-      // Errors after a complete response do not matter.
-      if (response?.complete !== true) finish(false, requestErrorReason(error));
-    });
-    // A request can close before its response has ended; then the response decides.
-    request.on("close", () => {
-      if (response === undefined) finish(false, "closed without a reply");
-    });
-    request.end();
+    socket.on("end", () => reader.close());
+    socket.on("error", (error) => finish(false, reasonOf(error)));
+    const fields = [hostHeader, ...[...headers.values()].filter((one) => one !== hostHeader), ["Connection", "close"]];
+    const lines = [`${method} ${url.pathname}${url.search} HTTP/1.1`, ...fields.map((field) => field.join(": "))];
+    socket.write(`${lines.join("\r\n")}\r\n\r\n`);
     return () => {
-      if (isDecided && response?.complete === false) readRest(request, response, options, components.clock);
-      else request.destroy();
+      if (isDecided && !reader.isOver) readRest(socket, options, components.clock);
+      else socket.destroy();
     };
   });
 }
 
-function requestErrorReason(error: Error): string {
-  const reason = reasonOf(error);
-  return reason.startsWith("HPE_") ? `not a valid HTTP response (${reason})` : reason;
+/** @param hostHeader - its name is the one that the certificate must be valid for. */
+function open(
+  url: URL,
+  hostHeader: string,
+  { allow, secureContext }: WebProbeOptions,
+  components: ProbeComponents,
+): Socket {
+  const host = withoutBrackets(url.hostname);
+  const lookup = guardedLookup(host, allow, components.lookup);
+  if (url.protocol === "http:") return connect({ host, port: Number(url.port || 80), lookup });
+  const name = withoutBrackets(hostHeader.replace(/:\d*$/, ""));
+  return connectTls({
+    ...{ host, port: Number(url.port || 443), lookup },
+    ...(isIP(name) === 0 && { servername: name }),
+    ...(secureContext && { secureContext }),
+    // Explicit, so that no environment variable can disable it.
+    rejectUnauthorized: true,
+  });
+}
+
+function withoutBrackets(host: string): string {
+  return host.replace(/^\[|\]$/g, "");
 }
 
 /**
  * Reads the rest after the result, because a connection that closes during a response causes an error in the target's
- * log. Stops at the end of the response, after {@link REST_BYTES_MAX}, when no data arrives, or after the time of one
+ * log. Stops at the end of the connection, after {@link REST_BYTES_MAX}, when no data arrives, or after the time of one
  * more check.
  */
-function readRest(
-  request: ClientRequest,
-  response: IncomingMessage,
-  { timeoutMs }: ProbeOptions,
-  clock: Clock = systemClock,
-): void {
+function readRest(socket: Socket, { timeoutMs }: ProbeOptions, clock: Clock = systemClock): void {
+  if (socket.destroyed) return;
   const endMs = clock.nowMs() + timeoutMs;
   let [bytes, bytesBefore] = [0, 0];
   const checkProgress = (): void => {
     if (bytes === bytesBefore || clock.nowMs() >= endMs) {
-      request.destroy();
+      socket.destroy();
       return;
     }
     bytesBefore = bytes;
     timer = clock.setTimer(REST_IDLE_MS, checkProgress);
   };
   let timer = clock.setTimer(REST_IDLE_MS, checkProgress);
-  request.on("close", () => timer.cancel());
-  response.removeAllListeners("data");
-  response.on("data", (chunk: Buffer) => {
+  socket.on("close", () => timer.cancel());
+  socket.removeAllListeners("data");
+  socket.on("data", (chunk: Buffer) => {
     bytes += chunk.length;
-    if (bytes > REST_BYTES_MAX) request.destroy();
+    if (bytes > REST_BYTES_MAX) socket.destroy();
   });
-  response.on("end", () => request.destroy());
 }
 
-/** Default and configured headers, each name once, regardless of its case. */
-function headersOf(text: string): Record<string, string> {
-  const headers: Record<string, string> = Object.create(null);
+/** Default and configured headers by their names in lower case. */
+function headersOf(text: string): Map<string, readonly [name: string, value: string]> {
   const given = read("headers", text, parseCheckHeaders);
-  for (const [name, value] of [["accept", "*/*"], ["user-agent", "dister-health"], ...given] as const) {
-    for (const known of Object.keys(headers)) if (known.toLowerCase() === name.toLowerCase()) delete headers[known];
-    headers[name] = value;
-  }
-  return headers;
+  const all = [["accept", "*/*"], ["user-agent", "dister-health"], ...given] as const;
+  return new Map(all.map((header) => [header[0].toLowerCase(), header]));
 }
 
 function invalidUrlReason(url: URL | null): string | undefined {
@@ -175,32 +166,28 @@ function read<T>(field: "headers" | "expect", text: string, parse: (text: string
   throw new DisterError("DISTER_ERR_INVALID", { field, got: "a text that is not shown", allowed });
 }
 
-function limitBytes(socket: Socket, finish: Finish): void {
-  let bytes = 0;
-  socket.on("data", (chunk: Buffer) => {
-    bytes += chunk.length;
-    if (bytes > ANSWER_BYTES_MAX) finish(false, `more than ${ANSWER_BYTES_MAX} bytes`);
-  });
-}
-
 /** Finishes as soon as the result is certain. */
-function evaluate(response: IncomingMessage, { statuses, mismatch, warningStatus }: Expectation, finish: Finish): void {
-  const status = response.statusCode ?? 0;
-  const output = `status ${status}`;
-  if (!statuses.some(([first, last]) => status >= first && status <= last)) {
-    finish(status === warningStatus ? "warning" : false, output);
-    return;
-  }
+function evaluator({ statuses, mismatch, warningStatus }: Expectation, finish: Finish): ResponseHandler {
   const chunks: Buffer[] = [];
   let bytes = 0;
+  let output = "";
   const end = (complete: boolean): void => {
     const reason = mismatch(() => Buffer.concat(chunks), complete);
     finish(reason === undefined, reason === undefined ? output : `${output}, ${reason}`);
   };
-  response.on("data", (chunk: Buffer) => {
-    chunks.push(chunk.subarray(0, BODY_BYTES_MAX - bytes));
-    bytes += chunk.length;
-    if (bytes >= BODY_BYTES_MAX) end(false);
-  });
-  response.on("end", () => end(true));
+  return {
+    onStatus(status) {
+      output = `status ${status}`;
+      if (statuses.some(([first, last]) => status >= first && status <= last)) return;
+      finish(status === warningStatus ? "warning" : false, output);
+    },
+    onBody(chunk) {
+      if (bytes >= BODY_BYTES_MAX) return;
+      chunks.push(chunk.subarray(0, BODY_BYTES_MAX - bytes));
+      bytes += chunk.length;
+      if (bytes >= BODY_BYTES_MAX) end(false);
+    },
+    onEnd: () => end(true),
+    onFailure: (reason) => finish(false, reason),
+  };
 }

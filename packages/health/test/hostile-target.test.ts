@@ -9,7 +9,7 @@ const PASS = "p4ssw0rd";
 const SECRETS = /p4ssw0rd|us3r|s3rver|127\.0\.0\.1/;
 
 function probe(type: ProbedType, { port, url }: TestServer, timeout: number): Promise<ProbeResult> {
-  const fields = { host: "127.0.0.1", port, url, user: "us3r", pass: PASS, timeout };
+  const fields = { host: "127.0.0.1", port, url, pass: PASS, ...(type !== "web" && { user: "us3r" }), timeout };
   return probeFor(type, ServiceConfigSchema.parse({ name: "s", type, node: [fields] }).node[0]!)();
 }
 

@@ -11,6 +11,12 @@ test("a redis check without a password sends only PING", async () => {
   expect(server.received()).toBe("*1\r\n$4\r\nPING\r\n");
 });
 
+test("a redis check with a user and no password logs in with an empty one", async () => {
+  const server = await listen((socket) => socket.once("data", () => socket.write("+OK\r\n+PONG\r\n")));
+  expect(await redisProbe({ host, port: server.port, user: "me", timeoutMs })).toMatchObject({ ok: true });
+  expect(server.received()).toBe("*3\r\n$4\r\nAUTH\r\n$2\r\nme\r\n$0\r\n\r\n*1\r\n$4\r\nPING\r\n");
+});
+
 test("a redis check sends a password as one string, regardless of its characters", async () => {
   const server = await listen((socket) => socket.once("data", () => socket.write("+OK\r\n+PONG\r\n")));
   const pass = '$4 "*1" ü';

@@ -169,15 +169,11 @@ describe("slow web targets", () => {
 
 describe("invalid HTTP responses", () => {
   test.each([
-    ["closes the connection", "", "ECONNRESET"],
-    ["uses another protocol", "SSH-2.0-OpenSSH\r\n", "HPE_"],
+    ["closes the connection", "", "closed without a reply"],
+    ["uses another protocol", "SSH-2.0-OpenSSH\r\n", "not a valid HTTP response"],
     ["closes during the body", "HTTP/1.1 200 OK\r\ncontent-length: 9\r\n\r\nab", "closed during the body"],
-    ["sends too long headers", `HTTP/1.1 200 OK\r\nx: ${"y".repeat(100_000)}`, "HPE_HEADER_OVERFLOW"],
-    [
-      "switches protocols",
-      "HTTP/1.1 101 Switching\r\nupgrade: x\r\nconnection: upgrade\r\n\r\n",
-      "closed without a reply",
-    ],
+    ["sends too long headers", `HTTP/1.1 200 OK\r\nx: ${"y".repeat(600_000)}`, "more than"],
+    ["switches protocols", "HTTP/1.1 101 Switching\r\nupgrade: x\r\nconnection: upgrade\r\n\r\n", "status 101"],
   ])("a web check fails if the target %s", async (_what, words, output) => {
     const server = await answering(words);
     const result = await webProbe({ url: server.url, timeoutMs });
@@ -207,6 +203,7 @@ describe("HTTP responses with small violations", () => {
       "a length and chunks",
       "HTTP/1.1 200 OK\r\ncontent-length: 9\r\ntransfer-encoding: chunked\r\n\r\n2\r\nok\r\n0\r\n\r\n",
     ],
+    ["its length twice", "HTTP/1.1 200 OK\r\ncontent-length: 2\r\ncontent-length: 2\r\n\r\nok"],
     ["more data than its length", "HTTP/1.1 200 OK\r\ncontent-length: 2\r\n\r\nok\r\n"],
   ])("a web check accepts %s", async (_what, words) => {
     const server = await answering(words);
@@ -320,6 +317,8 @@ describe("https", () => {
     const url = await secureServer();
     const secureContext = createSecureContext({ ca: CERTIFICATE });
     expect(await webProbe({ url, timeoutMs, secureContext })).toMatchObject({ ok: true });
+    const named = { url, timeoutMs, secureContext, headers: "Host: other.invalid:8443" };
+    expect(await webProbe(named)).toMatchObject({ ok: false, output: "ERR_TLS_CERT_ALTNAME_INVALID" });
     const elsewhere = { url: url.replace("127.0.0.1", "other.example"), timeoutMs, secureContext };
     const lookup = async () => [{ address: "127.0.0.1", family: 4 }];
     expect(await webProbe(elsewhere, { lookup })).toMatchObject({ ok: false, output: "ERR_TLS_CERT_ALTNAME_INVALID" });

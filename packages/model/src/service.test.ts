@@ -62,7 +62,7 @@ const FULL = ServiceConfigSchema.parse({
         host: "10.0.0.1",
         port: 80,
         url: "http://10.0.0.1/health",
-        method: "head",
+        method: "options",
         expect: "200-299",
         contains: "ok",
       },
@@ -95,12 +95,12 @@ describe("a service in a reply", () => {
   });
 
   it("a service in a reply has stars instead of secrets, which are valid in a registration (X11)", () => {
-    const node = [{ url: "http://h/", user: "u", pass: "hunter2", headers: "authorization: Bearer s3cret" }];
+    const node = [{ url: "http://h/", pass: "hunter2", headers: "authorization: Bearer s3cret" }];
     const config = ServiceConfigSchema.parse({ name: "s", type: "web", node });
     const text = JSON.stringify(viewService(stored(config)));
     expect(text).not.toMatch(/hunter2|s3cret/);
     const [again] = ServiceConfigSchema.parse(JSON.parse(text)).node;
-    expect(again).toMatchObject({ pass: REDACTED, headers: REDACTED, user: "u" });
+    expect(again).toMatchObject({ pass: REDACTED, headers: REDACTED, url: "http://h/" });
   });
 
   it("a service in a reply has the state of its instances and no internal fields", () => {

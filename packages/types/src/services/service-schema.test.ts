@@ -31,6 +31,15 @@ describe("the definition of a service", () => {
     expect(ServiceConfigSchema.parse(once)).toEqual(once);
   });
 
+  it.each([
+    ["user", { user: "me", pass: "secret" }],
+    ["contains", { method: "head", contains: "ok" }],
+    ["equals", { method: "HEAD", equals: "ok" }],
+  ])("a web check that could never pass is rejected with its field %s", (field, more) => {
+    const read = ServiceConfigSchema.safeParse({ name: "w", type: "web", node: [{ url: "http://h/", ...more }] });
+    expect(read.error?.issues.map(({ path }) => path)).toEqual([["node", 0, field]]);
+  });
+
   it.each(["db", "a.b", "A_1", "x:y", "a-b", "__proto__", "constructor"])("the service name %s is valid", (name) => {
     expect(ServiceConfigSchema.safeParse({ name, type: "tcp", node: [node()] }).success).toBe(true);
   });

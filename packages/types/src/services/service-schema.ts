@@ -1,6 +1,6 @@
 import * as z from "zod";
 import { LIMITS } from "../base/limits.ts";
-import { checksOf } from "./instance-checks.ts";
+import { type Check, checksOf } from "./instance-checks.ts";
 import { instanceIds } from "./instance-id.ts";
 import {
   forgetTime,
@@ -43,8 +43,17 @@ function validateChecks(type: ServiceType | undefined, node: ServiceNode, reject
       const types = [...TLS_TYPES].join(", ");
       reject([...path, "tls"], `for a service of type ${types}; a web check uses TLS with an https address`);
     }
+    if (check.type === "web") validateWebCheck(check, (field, expected) => reject([...path, field], expected));
     if (all.findIndex(({ id }) => id === check.id) < at) reject([...path, "id"], "a unique id");
   });
+}
+
+/** Rejects fields with which the check could never pass. */
+function validateWebCheck(check: Check, reject: (field: string, expected: string) => void): void {
+  if (check.user) reject("user", "no value for type web: send a login in headers, as Authorization");
+  for (const field of ["contains", "equals"] as const) {
+    if (check.method === "HEAD" && check[field]) reject(field, "no value with the method HEAD, which has no body");
+  }
 }
 
 /** Mass-failure protection of a service, see docs/guides/health-checks.md. */

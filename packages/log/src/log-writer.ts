@@ -200,7 +200,9 @@ export class LogWriter {
     writeBatch(handle, file, { steps, syncedIndex: this.#syncedIndex, slab: this.#slabOf(steps) });
     this.#fillAhead();
     const hardState = steps.findLast((step) => step.hardState !== undefined)?.hardState;
-    if (hardState === undefined) return handle.datasync();
+    const { term, vote } = this.#state.values!.hardState;
+    // The commit alone is a hint, which is not worth a second sync.
+    if (hardState === undefined || (hardState.term === term && hardState.vote === vote)) return handle.datasync();
     this.#writeCopy(hardState, Math.min(this.#syncedIndex, rangeOf(steps)[0] - 1));
     await bothSynced(handle.datasync(), this.#state.datasync());
   }

@@ -11,8 +11,8 @@ import type {
   Transport,
 } from "@dister/types";
 import type { CompactionOptions } from "./compactor.ts";
-import type { CoreStatus } from "./core/core.ts";
 import type { RaftOptions } from "./core/options.ts";
+import type { CoreStatus } from "./core/status.ts";
 import type { RaftObserver } from "./observer.ts";
 import type { ScrubOptions } from "./scrubber.ts";
 

@@ -1,6 +1,7 @@
 import {
   type ChunksFrom,
   DisterError,
+  type Freshness,
   isDisterError,
   type LogEntry,
   type LogPosition,
@@ -14,18 +15,21 @@ import {
 } from "@dister/types";
 import { AppliedWaiters } from "./applied-waiters.ts";
 import { COMPACTION_DEFAULTS, Compactor } from "./compactor.ts";
-import { type CoreStatus, RaftCore } from "./core/core.ts";
+import { RaftCore } from "./core/core.ts";
 import { assertCommands } from "./core/message-check.ts";
 import { raftOptions } from "./core/options.ts";
 import { byPeer, type Ready } from "./core/ready.ts";
+import type { CoreStatus } from "./core/status.ts";
 import type { RaftComponents, RaftNodeOptions } from "./node-options.ts";
 import { CountedChunks, logTransfer, NO_OBSERVER, type RaftObserver, type SnapshotTransfer } from "./observer.ts";
+import { PendingWork } from "./pending-work.ts";
 import { type Applied, Proposals } from "./proposals.ts";
 import { ReadBatches } from "./read-batches.ts";
 import { RunningClock } from "./running-clock.ts";
 import { SCRUB_DEFAULTS, Scrubber } from "./scrubber.ts";
 import { SnapshotSender } from "./snapshot-sender.ts";
-import { assertRecoverable, reconcileLogAndState } from "./start-state.ts";
+import { assertRecoverable, effectiveMembership, reconcileLogAndState } from "./start-state.ts";
+import { StateAge } from "./state-age.ts";
 
 /** Committed entries up to this size are applied in the same turn of the event loop. */
 const SMALL_BATCH_BYTES = 32 * 1024;
@@ -35,6 +39,9 @@ const SMALL_BATCH_BYTES = 32 * 1024;
  * replies. It has all asynchronous work and makes no decisions.
  */
 export class RaftNode<R = unknown> {
+  readonly id: NodeId;
+  /** Age above which the state is stale, in milliseconds. */
+  readonly staleMs: number;
   readonly #components: RaftComponents<R>;
   readonly #options: RaftNodeOptions<R>;
   readonly #core: RaftCore;
@@ -44,11 +51,12 @@ export class RaftNode<R = unknown> {
   readonly #proposals = new Proposals<R>();
   readonly #appliedWaiters = new AppliedWaiters();
   readonly #reads: ReadBatches;
+  readonly #age: StateAge;
   readonly #observer: RaftObserver;
   readonly #compactor: Compactor;
   readonly #snapshotSender: SnapshotSender;
   readonly #scrubber: Scrubber;
-  readonly #work = new Set<Promise<void>>();
+  readonly #work = new PendingWork((error) => this.#fail(error));
   #writes: Promise<void> = Promise.resolve();
   #applying: Promise<void> = Promise.resolve();
   #scheduled = false;
@@ -71,20 +79,30 @@ export class RaftNode<R = unknown> {
     const { log, stateMachine, clock, rng, logger, transport } = components;
     this.#components = components;
     this.#options = options;
+    this.id = options.id;
     this.#observer = options.observer ?? NO_OBSERVER;
     this.#defer = components.defer ?? ((run) => void setImmediate(run));
     const raft = raftOptions(options.raft ?? {});
     this.#clock = new RunningClock(clock, 2 * raft.heartbeatMs);
-    const timeoutMs = 2 * raft.electionTimeoutMs;
     this.#reads = new ReadBatches({
-      timeoutMs,
+      clock,
+      timeoutMs: 2 * raft.electionTimeoutMs,
       firstId: Math.floor(rng.next() * 2 ** 48),
       request: (id) => this.#input(() => this.#core.readIndex(id, this.#clock.nowMs())),
-      startTimer: (fire) => clock.setTimer(timeoutMs, fire),
     });
+    this.#age = new StateAge({ clock, options: raft, barrier: () => this.readBarrier() });
+    this.staleMs = this.#age.staleMs;
     const compaction = { ...COMPACTION_DEFAULTS, ...options.compaction };
     const onTransfer = (transfer: SnapshotTransfer): void => this.#reportTransfer(transfer);
-    const sender = new SnapshotSender({ log, stateMachine, transport, clock, logger, onTransfer });
+    const sender = new SnapshotSender({
+      log,
+      stateMachine,
+      transport,
+      clock,
+      logger,
+      onTransfer,
+      onChunk: this.#peerProgress,
+    });
     this.#snapshotSender = sender;
     this.#compactor = new Compactor({
       log,
@@ -103,7 +121,7 @@ export class RaftNode<R = unknown> {
       log,
       hardState: log.hardState(),
       applied: stateMachine.applied(),
-      membership: this.#effectiveMembership(stateMachine.membership()),
+      membership: effectiveMembership(stateMachine.membership(), options.foundingMembership),
       repairPoint: log.repairPoint(),
       nowMs: this.#clock.nowMs(),
     });
@@ -116,6 +134,7 @@ export class RaftNode<R = unknown> {
         this.#observer.peerDown(peer);
         this.#input(() => this.#core.peerDown(peer, this.#clock.nowMs()));
       },
+      peerProgress: this.#peerProgress,
       snapshot: (from, offer, chunksFrom) => this.#receiveSnapshot(from, offer, chunksFrom),
     });
     this.#scrubber.start();
@@ -127,19 +146,16 @@ export class RaftNode<R = unknown> {
     this.#schedule();
   }
 
-  /**
-   * Returns the founding membership until the first membership change. Until then, state machine and snapshots have
-   * none. A node that joins later gets its membership from the log.
-   */
-  #effectiveMembership(membership: Membership | undefined): Membership {
-    return membership === undefined || membership.members.length === 0 ? this.#options.foundingMembership : membership;
-  }
-
   // ---- public API ----------------------------------------------------------------------------------------------------
 
   /** Returns the current status of this node. */
   status(): CoreStatus {
     return this.#clock.statusOf(this.#core.status(this.#clock.nowMs()));
+  }
+
+  /** Returns how current the applied state is; cheap enough for every read. */
+  freshness(): Freshness {
+    return this.#age.freshness(this.#core);
   }
 
   /** The known leader; null if there is none. */
@@ -218,8 +234,10 @@ export class RaftNode<R = unknown> {
    */
   async readBarrier(): Promise<number> {
     this.#assertRunning();
+    const confirm = this.#age.beginConfirmation();
     const index = await this.#reads.read();
     await this.whenApplied(index);
+    confirm();
     return index;
   }
 
@@ -245,9 +263,10 @@ export class RaftNode<R = unknown> {
 
   /** Stops the node and rejects pending calls. Log, state machine, and transport stay open. */
   async stop(): Promise<void> {
+    this.#input(() => this.#core.writeCommit());
+    this.#runEffects();
     this.#halt();
-    // A task can start another one: an installed snapshot resets the log.
-    while (this.#work.size > 0) await Promise.allSettled([...this.#work]);
+    await this.#work.idle();
     await this.#writes;
     await this.#compactor.idle();
     await this.#scrubber.stop();
@@ -257,6 +276,7 @@ export class RaftNode<R = unknown> {
     if (this.#stopped) return;
     this.#stopped = true;
     this.#clock.stop();
+    this.#age.stop();
     this.#snapshotSender.stop();
     void this.#scrubber.stop();
     const stopped = (): DisterError => new DisterError("DISTER_ERR_STOPPED", { what: "the node" });
@@ -277,6 +297,9 @@ export class RaftNode<R = unknown> {
     if (message.type === "append") assertCommands(message.entries, this.#options.checkCommand);
     this.#input(() => this.#core.step(from, message, this.#clock.nowMs()));
   }
+
+  readonly #peerProgress = (peer: NodeId): void =>
+    this.#input(() => this.#core.peerProgress(peer, this.#clock.nowMs()));
 
   #isAccepted(from: NodeId): boolean {
     const { acceptsUnknown } = this.#options;
@@ -320,23 +343,21 @@ export class RaftNode<R = unknown> {
     const { log, transport } = this.#components;
     const { write } = ready;
     if (write !== undefined) {
-      const stored = log.append({
-        entries: write.entries,
-        ...(write.hardState === undefined ? {} : { hardState: write.hardState }),
-      });
-      this.#writes = stored.then(
+      this.#writes = log.append(write).then(
         () => this.#input(() => this.#core.stored(write.seq, this.#clock.nowMs())),
         (error: unknown) => this.#fail(error),
       );
     }
     for (const [to, messages] of byPeer(ready.messages)) transport.send(to, messages);
-    this.#reportCommit();
+    const { commitIndex } = this.#core;
+    if (commitIndex > this.#reportedCommit) this.#observer.committed(commitIndex);
+    this.#reportedCommit = commitIndex;
     if (ready.committed.length > 0) {
       this.#applying = this.#apply(ready.committed);
-      this.#track(this.#applying);
+      this.#work.start(this.#applying);
     }
-    if (ready.markRepaired) this.#track(this.#markRepaired());
-    for (const to of ready.snapshots) this.#track(this.#sendSnapshot(to));
+    if (ready.markRepaired) this.#work.start(this.#markRepaired());
+    for (const to of ready.snapshots) this.#work.start(this.#sendSnapshot(to));
     for (const { id, index } of ready.reads) this.#reads.completed(id, index);
     if (ready.stateChanged) this.#reportStatus();
   }
@@ -348,28 +369,13 @@ export class RaftNode<R = unknown> {
     this.#input(() => this.#core.repaired(this.#clock.nowMs()));
   }
 
-  #reportCommit(): void {
-    const { commitIndex } = this.#core;
-    if (commitIndex <= this.#reportedCommit) return;
-    this.#reportedCommit = commitIndex;
-    this.#observer.committed(commitIndex);
-  }
-
   #reportStatus(): void {
     this.#status = this.#clock.statusOf(this.#core.status());
     if (this.#status.role !== "leader") {
       this.#proposals.rejectAll(() => new DisterError("DISTER_ERR_UNKNOWN_OUTCOME", { requestId: "of the proposal" }));
     }
+    if (this.#status.leader !== null) this.#age.refresh();
     this.#options.onStatus?.(this.#status);
-  }
-
-  #track(work: Promise<void>): void {
-    const tracked = work
-      .catch((error: unknown) => this.#fail(error))
-      .finally(() => {
-        this.#work.delete(tracked);
-      });
-    this.#work.add(tracked);
   }
 
   async #apply(entries: readonly LogEntry[]): Promise<void> {
@@ -459,7 +465,7 @@ export class RaftNode<R = unknown> {
         // Earlier writes must end before the snapshot replaces log and state.
         await Promise.all([this.#writes, this.#applying]);
         this.#assertRunning();
-        await this.#whileRunning(sink.commit());
+        await this.#work.include(sink.commit());
       } catch (error) {
         // Received chunks remain for the next attempt.
         sink.suspend();
@@ -470,22 +476,14 @@ export class RaftNode<R = unknown> {
       this.#schedule();
       return this.#core.snapshotFailed();
     }
-    return this.#whileRunning(this.#installSnapshot(header, log));
-  }
-
-  /** Makes `stop` wait for this work; the caller handles its result. */
-  #whileRunning<T>(work: Promise<T>): Promise<T> {
-    const settled = Promise.allSettled([work]).then(() => {});
-    this.#work.add(settled);
-    void settled.then(() => this.#work.delete(settled));
-    return work;
+    return this.#work.include(this.#installSnapshot(header, log));
   }
 
   /** Resets the log to the installed snapshot. A failure stops the node, and the next start completes the reset. */
   async #installSnapshot(header: SnapshotHeader, log: LogStore): Promise<SnapshotReply> {
     try {
       await log.reset(header.position);
-      const membership = this.#effectiveMembership(header.membership);
+      const membership = effectiveMembership(header.membership, this.#options.foundingMembership);
       const reply = this.#core.snapshotInstalled({ ...header, membership }, this.#clock.nowMs());
       this.#options.onRestored?.(header.position);
       this.#appliedWaiters.applied(header.position.index);

@@ -1,61 +1,72 @@
-import { DisterError, type Timer } from "@dister/types";
+import { type Clock, DisterError, type Timer } from "@dister/types";
+
+/** Time after which reads no longer wait for the previous request, in milliseconds: above a round trip in a data center. */
+const OVERLAP_MS = 5;
 
 interface Batch {
-  readonly id: number;
   readonly timer: Timer;
   readonly pending: { resolve: (index: number) => void; reject: (error: DisterError) => void }[];
 }
 
+interface ReadBatchesParts {
+  readonly request: (id: number) => void;
+  readonly clock: Pick<Clock, "setTimer">;
+  readonly timeoutMs: number;
+  /**
+   * First request id, random at each start: a late reply from before the restart must not match a new request
+   * (scenario Q2).
+   */
+  readonly firstId: number;
+}
+
 /**
  * Batches the reads of this node: reads that arrive during a request to the leader share the next request. They cannot
- * share the current one, because its index may be older than they are.
+ * share the current one, because its index may be older than they are. Slow requests overlap.
  */
 export class ReadBatches {
-  readonly #request: (id: number) => void;
-  readonly #startTimer: (fire: () => void) => Timer;
-  readonly #timeoutMs: number;
+  readonly #parts: ReadBatchesParts;
+  readonly #underWay = new Map<number, Batch>();
   #lastId: number;
-  #underWay: Batch | null = null;
   #next: Batch["pending"] = [];
+  /** Runs while reads wait for the last request. */
+  #overlap: Timer | undefined;
 
-  constructor(parts: {
-    request: (id: number) => void;
-    startTimer: (fire: () => void) => Timer;
-    timeoutMs: number;
-    /**
-     * First request id, random at each start: a late reply from before the restart must not match a new request
-     * (scenario Q2).
-     */
-    firstId: number;
-  }) {
+  constructor(parts: ReadBatchesParts) {
+    this.#parts = parts;
     this.#lastId = parts.firstId;
-    this.#request = parts.request;
-    this.#startTimer = parts.startTimer;
-    this.#timeoutMs = parts.timeoutMs;
   }
 
   /** Resolves with an index that includes every write acknowledged before this call. */
   read(): Promise<number> {
     return new Promise((resolve, reject) => {
       this.#next.push({ resolve, reject });
-      if (this.#underWay === null) this.#start();
+      if (this.#underWay.has(this.#lastId))
+        this.#overlap ??= this.#parts.clock.setTimer(OVERLAP_MS, () => this.#start());
+      else this.#start();
     });
   }
 
   #start(): void {
+    const { clock, timeoutMs, request } = this.#parts;
     const id = ++this.#lastId;
-    const timer = this.#startTimer(() => this.#timedOut(id));
-    this.#underWay = { id, timer, pending: this.#next };
+    const timer = clock.setTimer(timeoutMs, () => {
+      this.#end(id, ({ reject }) =>
+        reject(new DisterError("DISTER_ERR_TIMEOUT", { what: "the read index", timeoutMs })),
+      );
+    });
+    this.#underWay.set(id, { timer, pending: this.#takeNext() });
+    request(id);
+  }
+
+  #takeNext(): Batch["pending"] {
+    const pending = this.#next;
     this.#next = [];
-    this.#request(id);
+    this.#overlap?.cancel();
+    this.#overlap = undefined;
+    return pending;
   }
 
-  #timedOut(id: number): void {
-    const timeoutMs = this.#timeoutMs;
-    this.#end(id, ({ reject }) => reject(new DisterError("DISTER_ERR_TIMEOUT", { what: "the read index", timeoutMs })));
-  }
-
-  /** Handles the result of a request; results of earlier requests are ignored. */
+  /** Handles the result of a request; that of one that has timed out is ignored. */
   completed(id: number, index: number): void {
     this.#end(id, ({ resolve, reject }) => {
       if (index >= 0) resolve(index);
@@ -64,19 +75,16 @@ export class ReadBatches {
   }
 
   #end(id: number, settle: (pending: Batch["pending"][number]) => void): void {
-    const batch = this.#underWay;
-    if (batch?.id !== id) return;
+    const batch = this.#underWay.get(id);
+    if (batch === undefined) return;
     batch.timer.cancel();
-    this.#underWay = null;
+    this.#underWay.delete(id);
     for (const pending of batch.pending) settle(pending);
-    if (this.#next.length > 0 && this.#underWay === null) this.#start();
+    if (id === this.#lastId && this.#next.length > 0) this.#start();
   }
 
   rejectAll(error: () => DisterError): void {
-    const pending = [...(this.#underWay?.pending ?? []), ...this.#next];
-    this.#underWay?.timer.cancel();
-    this.#underWay = null;
-    this.#next = [];
-    for (const { reject } of pending) reject(error());
+    for (const { reject } of this.#takeNext()) reject(error());
+    for (const id of this.#underWay.keys()) this.#end(id, ({ reject }) => reject(error()));
   }
 }

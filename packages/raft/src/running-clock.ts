@@ -1,5 +1,5 @@
 import type { Clock, Timer } from "@dister/types";
-import type { CoreStatus } from "./core/core.ts";
+import type { CoreStatus } from "./core/status.ts";
 
 /** Delay of a timer after which the process counts as stalled. */
 const STALL_MS = 10;

@@ -22,6 +22,8 @@ interface SenderParts {
   readonly logger: Logger;
   /** Called at the end of each transfer. */
   readonly onTransfer: (transfer: SnapshotTransfer) => void;
+  /** Called whenever the transport takes a chunk. */
+  readonly onChunk: (to: NodeId) => void;
 }
 
 /**
@@ -94,7 +96,7 @@ export class SnapshotSender {
     const chunks = new CountedChunks((first) => {
       if (first === 0) logger.info("sending a snapshot", facts);
       else logger.info("resuming an interrupted snapshot", { ...facts, first });
-      return this.#untilStopped(outgoing.chunksFrom(first));
+      return this.#untilStopped(to, outgoing.chunksFrom(first));
     });
     const sinceMs = clock.nowMs();
     let reply: SnapshotReply | null = null;
@@ -108,9 +110,10 @@ export class SnapshotSender {
     return reply;
   }
 
-  async *#untilStopped(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+  async *#untilStopped(to: NodeId, chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
     for await (const chunk of chunks) {
       if (this.#isStopped) return this.#stopped.promise;
+      this.#parts.onChunk(to);
       yield chunk;
     }
   }

@@ -1,5 +1,5 @@
-import { DisterError, type Logger, type LogStore, type StateMachine } from "@dister/types";
-import type { CoreStatus } from "./core/core.ts";
+import { DisterError, type Logger, type LogStore, type Membership, type StateMachine } from "@dister/types";
+import type { CoreStatus } from "./core/status.ts";
 
 /**
  * Reconciles the log and the state machine after a stop or crash, or refuses to start.
@@ -92,4 +92,12 @@ export function assertRecoverable(log: LogStore, { id, membership, membershipInd
   const lost = `entries up to ${repairPoint.index} may have been acknowledged and are lost, and ${known}`;
   const reason = log.recovery.damage === undefined ? lost : `${lost}. ${log.recovery.damage}`;
   throw new DisterError("DISTER_ERR_LOG_CORRUPT", { file: "the log", offset: 0, reason });
+}
+
+/**
+ * Returns the founding membership until the first membership change. Until then, state machine and snapshots have
+ * none. A node that joins later gets its membership from the log.
+ */
+export function effectiveMembership(stored: Membership | undefined, founding: Membership): Membership {
+  return stored === undefined || stored.members.length === 0 ? founding : stored;
 }

@@ -74,6 +74,7 @@ function runLeader(third: (node: LoneCore) => void, ms: number): LoneCore {
   node.receive(2, accepted(1, 1));
   node.clear();
   for (let passed = 0; passed < ms && node.sentOf("timeoutNow").length === 0; passed += 50) {
+    node.receive(2, accepted(1, 1));
     node.pass(50);
     node.receive(2, heartbeatReply(1));
     third(node);

@@ -29,6 +29,7 @@ export interface LoneStart {
   readonly base?: LogPosition;
   readonly applied?: LogPosition;
   readonly options?: Partial<RaftOptions>;
+  readonly disk?: "held";
   readonly seed?: number;
   /** Replaces the seed. */
   readonly rng?: Rng;
@@ -61,6 +62,7 @@ export class LoneCore {
 
   constructor(start: LoneStart = {}) {
     this.#start = start;
+    this.disk = start.disk ?? "quick";
     this.id = nodeId(start.number ?? 1);
     this.options = raftOptions({ ...TEST_TIMES, ...start.options });
     if (start.base !== undefined) void this.log.reset(start.base);

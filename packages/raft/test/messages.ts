@@ -45,7 +45,7 @@ export function rejected(term: number, index: number, hint: LogPosition): Append
 }
 
 export function heartbeat(term: number, commit = 0, round = 0): Heartbeat {
-  return { type: "heartbeat", term, commit, round };
+  return { type: "heartbeat", term, commit, leaderCommit: commit, round };
 }
 
 export function heartbeatReply(term: number, round = 0): HeartbeatReply {

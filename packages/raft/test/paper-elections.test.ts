@@ -395,12 +395,9 @@ describe("eligibility of candidates", () => {
   });
 
   it("E11 §5.2: a single voter does not lead before its own vote is durable", () => {
-    const node = new LoneCore({ count: 1 });
-    node.disk = "held";
-    node.restart();
-    node.disk = "held";
+    const node = new LoneCore({ count: 1, disk: "held" });
     node.pass(1_000);
-    if (node.status.term > 0 && node.writes.length > 0) expect(node.status.role).not.toBe("leader");
+    expect(node.status).toMatchObject({ role: "candidate", term: 1 });
     node.store();
     node.store();
     expect(node.status.role).toBe("leader");

@@ -114,17 +114,17 @@ describe("dissertation §6.2 check quorum", () => {
   });
 
   it.each([
-    ["heartbeat answers", heartbeatReply(1)],
-    ["append answers", accepted(1, 1)],
-  ])("E8 §6.2: a leader remains if a majority sends any %s", (_, message) => {
+    ["remains if a majority replies to heartbeats and appends", [heartbeatReply(1), accepted(1, 1)], true],
+    ["steps down if a majority replies only to heartbeats", [heartbeatReply(1)], false],
+    ["steps down if a majority replies only to appends, because no read is confirmed", [accepted(1, 1)], false],
+  ])("E8 §6.2: a leader %s", (_, messages, remains) => {
     const node = new LoneCore({ count: 5 });
     node.toLeader();
     for (let ms = 0; ms < 10_000; ms += 200) {
       node.pass(200);
-      node.receive(2, message);
-      node.receive(4, message);
+      for (const peer of [2, 4]) for (const message of messages) node.receive(peer, message);
     }
-    expect(node.status).toMatchObject({ role: "leader", term: 1 });
+    expect(node.status.role === "leader").toBe(remains);
   });
 
   it("E8: a leader that can send but not receive steps down, and the others elect a reachable one", () => {

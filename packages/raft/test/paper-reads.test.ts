@@ -84,13 +84,15 @@ describe("dissertation §6.4 read-only queries, the leader", () => {
     expect(node.reads.map(({ id }) => id)).toEqual([1, 2]);
   });
 
-  it("Q2: reads that arrive during a round share the next one, which starts as soon as the first is confirmed", () => {
+  it("Q2: rounds overlap, and a reply confirms its round and all earlier ones", () => {
     const node = leader();
-    for (const id of [1, 2, 3]) startRead(node, id);
-    node.receive(3, heartbeatReply(1, lastRound(node)));
+    for (const id of [1, 2]) startRead(node, id);
+    const second = lastRound(node);
+    startRead(node, 3);
+    node.receive(3, heartbeatReply(1, second));
+    expect(node.reads.map(({ id }) => id)).toEqual([1, 2]);
     node.receive(3, heartbeatReply(1, lastRound(node)));
     expect(node.reads.map(({ id }) => id)).toEqual([1, 2, 3]);
-    expect(new Set(node.sentOf("heartbeat").map(({ round }) => round)).size).toBe(2);
   });
 
   it("Q2: replies of an earlier term do not confirm a read, whatever their round", () => {

@@ -2,7 +2,7 @@ import { SeededRng } from "@dister/testing";
 import { LIMITS, type Membership, membershipOf, type NodeId } from "@dister/types";
 import { describe, expect, it } from "vitest";
 import { Configurations, membershipObjection } from "../src/core/configurations.ts";
-import { committedIndex, quorumSize, voteResult } from "../src/core/quorum.ts";
+import { quorumSize, reachedByMajority, voteResult } from "../src/core/quorum.ts";
 import { member, nodeId } from "./core-cluster.ts";
 
 /*
@@ -54,7 +54,7 @@ describe("majorities", () => {
   }
 
   const committed = (matches: readonly number[]): number =>
-    committedIndex(idsOf(everyone(matches.length)), (voter) => matches[Number.parseInt(voter, 16)]!);
+    reachedByMajority(idsOf(everyone(matches.length)), (voter) => matches[Number.parseInt(voter, 16)]!);
 
   it("R4: the committed index is on a majority, for all matches up to 3 of up to five voters", () => {
     for (const count of range(6)) {

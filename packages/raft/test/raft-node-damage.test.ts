@@ -1,7 +1,7 @@
-import { ENTRY_KIND, type RaftMessage } from "@dister/types";
-import { describe, expect, it } from "vitest";
+import { ENTRY_KIND } from "@dister/types";
+import { describe, expect, it, vi } from "vitest";
 import { type MemoryNode, membersAt, settle } from "./memory-node.ts";
-import { deliver, interceptMessages, type Trial, trial } from "./memory-trial.ts";
+import { deliver, type Trial, trial } from "./memory-trial.ts";
 
 /** Content of an entry that no test reads. */
 const NOTHING = { kind: ENTRY_KIND.empty, payload: new Uint8Array(0) } as const;
@@ -26,13 +26,12 @@ describe("a node with a damaged log", () => {
     await down.start([1, 2, 3], membersAt(1, 2, 3));
     expect(down.node.status()).toMatchObject({ damaged: true, lastIndex: 4 });
 
-    const answers: RaftMessage[] = [];
-    interceptMessages(t.leader, (from, message) => from === down.id && answers.push(message));
+    const send = vi.spyOn(down.peer, "send");
     t.network.healAll();
     const { term } = down.node.status();
     deliver(down, t.leader.id, { type: "vote", term: term + 1, pre: false, last: { index: 99, term }, transfer: true });
     await t.until(() => !down.node.status().damaged);
-    const votes = answers.filter((message) => message.type === "voteReply");
+    const votes = send.mock.calls.flatMap(([, messages]) => messages).filter((message) => message.type === "voteReply");
     expect(votes.some(({ pre }) => !pre)).toBe(true);
     expect(votes.some(({ granted }) => granted)).toBe(false);
     expect(down.log.repairPoint()).toEqual({ index: 0, term: 0 });

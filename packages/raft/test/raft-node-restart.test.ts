@@ -114,7 +114,7 @@ describe("snapshots", () => {
       const { term } = leader.node.status();
       // A new leader is elected while the state machine prepares the snapshot.
       const other = t.nodes.find((node) => node !== leader && node !== follower)!;
-      deliver(leader, other.id, { type: "heartbeat", term: term + 1, commit: 0, round: 0 });
+      deliver(leader, other.id, { type: "heartbeat", term: term + 1, commit: 0, leaderCommit: 0, round: 0 });
       isOpen = true;
       return outgoing;
     };

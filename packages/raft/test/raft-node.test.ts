@@ -52,7 +52,7 @@ describe("proposing", () => {
     const { term } = old.node.status();
     // The message of a later leader arrives before the loop has run.
     const receiver = t.followers[0]!.id;
-    deliver(old, receiver, { type: "heartbeat", term: term + 5, commit: 0, round: 0 });
+    deliver(old, receiver, { type: "heartbeat", term: term + 5, commit: 0, leaderCommit: 0, round: 0 });
     await settle();
     expect(outcome.error?.code).toBe("DISTER_ERR_UNKNOWN_OUTCOME");
   });
@@ -291,9 +291,9 @@ describe("failures", () => {
     const t = await trial(3);
     const { leader, followers } = t;
     const { term } = leader.node.status();
-    expect(() => deliver(leader, followers[0]!.id, { type: "heartbeat", term, commit: 0, round: 0 })).toThrow(
-      "two leaders",
-    );
+    expect(() =>
+      deliver(leader, followers[0]!.id, { type: "heartbeat", term, commit: 0, leaderCommit: 0, round: 0 }),
+    ).toThrow("two leaders");
     expect(leader.fatal).toEqual([]);
   });
 
@@ -301,7 +301,7 @@ describe("failures", () => {
     const t = await trial(3);
     const { leader, followers } = t;
     const { term, lastIndex } = leader.node.status();
-    deliver(followers[0]!, leader.id, { type: "heartbeat", term, commit: lastIndex + 1, round: 0 });
+    deliver(followers[0]!, leader.id, { type: "heartbeat", term, commit: lastIndex + 1, leaderCommit: 0, round: 0 });
     expect(followers[0]!.fatal).toMatchObject([{ code: "DISTER_ERR_OUTDATED" }]);
   });
 

@@ -25,6 +25,8 @@ export class MemoryNetwork implements MemoryWires {
   readonly #usual: LinkBehavior;
   readonly #behaviors = new Map<string, LinkBehavior>();
   readonly #cuts = new Set<string>();
+  /** By link, the only lanes that are cut. */
+  readonly #cutLanes = new Map<string, readonly MemoryLane["name"][]>();
   readonly #queues = new Map<string, (() => void)[]>();
   readonly #busyUntil = new Map<string, number>();
   readonly #members = new Map<NodeId, MemoryPeer>();
@@ -50,19 +52,25 @@ export class MemoryNetwork implements MemoryWires {
     return member;
   }
 
-  /** Drops all messages in one direction, including those in transit. */
-  cut(from: NodeId, to: NodeId): void {
-    this.#cuts.add(`${from}>${to}`);
+  /**
+   * Drops all messages in one direction, including those in transit.
+   * @param lanes - drops only new messages of these lanes, and the connections stay open.
+   */
+  cut(from: NodeId, to: NodeId, lanes?: readonly MemoryLane["name"][]): void {
+    if (lanes === undefined) this.#cuts.add(`${from}>${to}`);
+    else this.#cutLanes.set(`${from}>${to}`, lanes);
   }
 
   /** Ends a cut in one direction. */
   heal(from: NodeId, to: NodeId): void {
     this.#cuts.delete(`${from}>${to}`);
+    this.#cutLanes.delete(`${from}>${to}`);
   }
 
   /** Ends all cuts and resets all links to the default behavior. */
   healAll(): void {
     this.#cuts.clear();
+    this.#cutLanes.clear();
     this.#behaviors.clear();
   }
 
@@ -108,7 +116,8 @@ export class MemoryNetwork implements MemoryWires {
     const behavior = this.#behaviors.get(link) ?? this.#usual;
     // Always draw all numbers, so that a cut does not change later messages.
     const [drop, double, spread] = [this.#rng.next(), this.#rng.next(), this.#rng.next()];
-    if (this.#cuts.has(link) || (lane.lossy && drop < behavior.dropRate)) return;
+    const isCut = this.#cuts.has(link) || this.#cutLanes.get(link)?.includes(lane.name);
+    if (isCut || (lane.lossy && drop < behavior.dropRate)) return;
     const times = lane.lossy && lane.doubles === true && double < behavior.doubleRate ? 2 : 1;
     const delayMs = behavior.delayMsMin + spread * (behavior.delayMsMax - behavior.delayMsMin);
     for (let time = 0; time < times; time++) {

@@ -4,6 +4,7 @@ import {
   DisterError,
   isDisterError,
   LIMITS,
+  messagePort,
   type NodeId,
   type NodeInfo,
   type PeerAddress,
@@ -55,7 +56,6 @@ interface Call {
 }
 
 const CONNECT_WAIT_MS = 500;
-const BULK = new Set<RaftMessage["type"]>(["append", "appendReply"]);
 
 /** A member of a `MemoryNetwork`, created by `MemoryNetwork.join`: both Transport and PeerRpc. */
 export class MemoryPeer implements Transport, PeerRpc {
@@ -114,7 +114,7 @@ export class MemoryPeer implements Transport, PeerRpc {
     for (const message of messages) {
       const target = this.#reach(to);
       if (target === undefined) return;
-      const name = BULK.has(message.type) ? "repl" : "raft";
+      const name = messagePort(message);
       this.#wires.carry({ from: this.id, to, name, lossy: true, doubles: true }, () => {
         if (!target.#deliver(this.id, message)) this.broken(to);
       });

@@ -72,6 +72,7 @@ function faulty(seed: number): string[] {
       message: (from, message) => trace.push(`${clock.nowMs()} ${from}>${id} ${JSON.stringify(message)}`),
       peerUp: (peer) => trace.push(`${clock.nowMs()} ${id} up ${peer}`),
       peerDown: (peer) => trace.push(`${clock.nowMs()} ${id} down ${peer}`),
+      peerProgress: () => {},
       snapshot: () => Promise.reject(new Error("none")),
     };
     member.bind(receiver);
@@ -80,7 +81,7 @@ function faulty(seed: number): string[] {
   members[0]!.setPeer(B, members[1]!.address());
   members[1]!.setPeer(A, members[0]!.address());
   for (let round = 1; round <= 200; round++) {
-    const beat: RaftMessage = { type: "heartbeat", term: 1, commit: 0, round };
+    const beat: RaftMessage = { type: "heartbeat", term: 1, commit: 0, leaderCommit: 0, round };
     members[0]!.send(B, [beat]);
     members[1]!.send(A, [beat]);
     if (round === 50) network.cut(A, B);

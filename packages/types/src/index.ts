@@ -48,6 +48,7 @@ export {
   SOCKET_PROTOCOL,
 } from "./base/routes.ts";
 export { BACKUP } from "./cluster/backup.ts";
+export type { Freshness } from "./cluster/freshness.ts";
 export { groupUri } from "./cluster/group-uri.ts";
 export {
   ENTRY_KIND,
@@ -110,6 +111,7 @@ export type {
   VoteReply,
   VoteRequest,
 } from "./cluster/raft-message.ts";
+export { messagePort } from "./cluster/raft-message.ts";
 export type { Clock, Timer } from "./contracts/clock.ts";
 export type { FileHandle, FileSystem } from "./contracts/file-system.ts";
 export type { LogCheck, LogRecovery, LogStore, LogWrite } from "./contracts/log-store.ts";

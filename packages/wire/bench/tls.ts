@@ -1,7 +1,9 @@
 /** Compares TLS with plain TCP on the loopback address: one-way frames, and calls with replies. Interleaved. */
 import { NO_LOGGER, type NodeInfo, type RaftMessage } from "@dister/types";
 import { systemClock as clock, systemRng as rng } from "@dister/types/system";
-import { type PeerTls, TcpPeers, TlsCredentials } from "@dister/wire";
+import type { PeerTls } from "../src/peer-tls.ts";
+import { TcpPeers } from "../src/tcp-peers.ts";
+import { TlsCredentials } from "../src/tls-credentials.ts";
 import { authority, nodePem } from "../test/certificates.ts";
 import { infoOf } from "../test/lab.ts";
 
@@ -33,11 +35,11 @@ async function pair(tls: PeerTls | undefined): Promise<Pair> {
   let wake: () => void = () => {};
   const nothing = (): void => {};
   const snapshot = (): Promise<never> => Promise.reject(new Error("none"));
-  a.bind({ message: nothing, peerUp: nothing, peerDown: nothing, snapshot });
+  a.bind({ message: nothing, peerUp: nothing, peerDown: nothing, peerProgress: nothing, snapshot });
   const message = (): void => {
     if (++got === wanted) wake();
   };
-  b.bind({ message, peerUp: nothing, peerDown: nothing, snapshot });
+  b.bind({ message, peerUp: nothing, peerDown: nothing, peerProgress: nothing, snapshot });
   b.serve("echo", async (_from, body) => body);
   a.setPeer(B, { host: "127.0.0.1", ports: { ...b.ports(), api: 0 } });
   await a.call(B, "echo", NONE, { timeoutMs: 5_000 });

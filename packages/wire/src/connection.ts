@@ -31,6 +31,8 @@ export class Connection {
   #flushing: NodeJS.Immediate | undefined;
   #reader: Reader | undefined;
   #handler: ((frame: Frame) => void) | undefined;
+  #onPartialFrame: ((frameNumber: number) => void) | undefined;
+  #frameCount = 0;
   #handledBytes = 0;
   #closed: string | undefined;
   #finishing = false;
@@ -90,6 +92,11 @@ export class Connection {
   onClose(listener: (reason: string) => void): void {
     if (this.#closed === undefined) this.#closeListeners.add(listener);
     else listener(this.#closed);
+  }
+
+  /** Calls the listener whenever bytes arrive that do not complete their frame, with the number of that frame. */
+  onPartialFrame(listener: (frameNumber: number) => void): void {
+    this.#onPartialFrame = listener;
   }
 
   /**
@@ -185,8 +192,10 @@ export class Connection {
 
   #received(chunk: Uint8Array): void {
     if (this.#closed !== undefined) return;
+    const frameCount = this.#frameCount;
     this.#decoder.feed(chunk);
     this.#drain();
+    if (this.#frameCount === frameCount) this.#onPartialFrame?.(frameCount);
   }
 
   #drain(): void {
@@ -197,6 +206,7 @@ export class Connection {
       }
       const frame = this.#guarded(() => this.#decoder.next());
       if (frame === undefined) return;
+      this.#frameCount++;
       const reader = this.#reader;
       this.#reader = undefined;
       if (reader !== undefined) reader.resolve(frame);

@@ -42,9 +42,10 @@ export const FRAME_KIND = Object.freeze({
   ping: 13,
   pong: 14,
   snapshotFrom: 15,
+  progress: 16,
 } as const);
 export type FrameKind = (typeof FRAME_KIND)[keyof typeof FRAME_KIND];
-const KIND_MAX = FRAME_KIND.snapshotFrom;
+const KIND_MAX = FRAME_KIND.progress;
 
 /** Bits of FLAGS; all other bits are 0. */
 export const FRAME_FLAG = Object.freeze({

@@ -14,6 +14,8 @@ export interface PeerEvents {
   observed(handshake: HandshakeResult): void;
   up(): void;
   down(): void;
+  /** The peer is receiving a large frame. */
+  progress(): void;
   /** False while the events have no receiver. */
   bound(): boolean;
 }
@@ -126,6 +128,7 @@ export class Peer {
 
   #replFrame(frame: Frame): void {
     if (frame.kind === FRAME_KIND.answer || frame.kind === FRAME_KIND.failure) this.calls.settle(frame);
+    else if (frame.kind === FRAME_KIND.progress) this.#events.progress();
     else if (frame.kind !== FRAME_KIND.pong) throw badMessage(`unexpected kind ${frame.kind} on the repl port`);
   }
 }

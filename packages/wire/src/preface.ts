@@ -3,8 +3,8 @@ import { ByteReader } from "./byte-reader.ts";
 import { badMessage } from "./byte-writer.ts";
 
 /** Oldest and newest supported protocol version. */
-export const PROTOCOL_VERSION_MIN = 2;
-export const PROTOCOL_VERSION_MAX = 2;
+export const PROTOCOL_VERSION_MIN = 3;
+export const PROTOCOL_VERSION_MAX = 3;
 
 /** Purposes of a connection. */
 export const PURPOSE = Object.freeze({ hello: 1, raft: 2, repl: 3, snapshot: 4 } as const);

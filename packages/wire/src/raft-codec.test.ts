@@ -36,7 +36,10 @@ const VECTORS: readonly [RaftMessage, string][] = [
     { type: "appendReply", term: 7, ok: true, index: 10, hint: { index: 0, term: 0 } },
     `04 01 ${T7} 000000000000000a 0000000000000000 0000000000000000`,
   ],
-  [{ type: "heartbeat", term: 7, commit: 4_294_967_297, round: 0 }, `05 00 ${T7} 0000000100000001 0000000000000000`],
+  [
+    { type: "heartbeat", term: 7, commit: 4_294_967_297, leaderCommit: 4_294_967_298, round: 0 },
+    `05 00 ${T7} 0000000100000001 0000000100000002 0000000000000000`,
+  ],
   [{ type: "heartbeatReply", term: 2 ** 52, round: 1 }, "06 00 0010000000000000 0000000000000001"],
   [
     { type: "damagedReply", term: 7, matched: 0, hint: { index: 4, term: 2 } },
@@ -192,7 +195,7 @@ const message: fc.Arbitrary<RaftMessage> = fc.oneof(
   fc.record({ type: fc.constant("vote" as const), term, pre: flag, last: position, transfer: flag }),
   fc.record({ type: fc.constant("voteReply" as const), term, pre: flag, granted: flag, asked: term }),
   fc.record({ type: fc.constant("appendReply" as const), term, ok: flag, index, hint: position }),
-  fc.record({ type: fc.constant("heartbeat" as const), term, commit: index, round: number }),
+  fc.record({ type: fc.constant("heartbeat" as const), term, commit: index, leaderCommit: index, round: number }),
   fc.record({ type: fc.constant("heartbeatReply" as const), term, round: number }),
   fc.record({ type: fc.constant("damagedReply" as const), term, matched: index, hint: position }),
   fc.record({ type: fc.constant("readIndex" as const), term, id: number }),

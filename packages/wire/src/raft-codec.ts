@@ -44,7 +44,7 @@ const NUMBERS: Record<Exclude<RaftMessageType, "append">, number> = {
   vote: 2,
   voteReply: 1,
   appendReply: 3,
-  heartbeat: 2,
+  heartbeat: 3,
   heartbeatReply: 1,
   readIndex: 1,
   readIndexReply: 2,
@@ -100,6 +100,7 @@ function writeRaftMessage(out: ByteWriter, message: RaftMessage): void {
     case "heartbeat":
       writeHead(out, message);
       out.u53(message.commit);
+      out.u53(message.leaderCommit);
       return out.u53(message.round);
     case "heartbeatReply":
       writeHead(out, message);
@@ -207,7 +208,7 @@ function readBody(input: ByteReader, { type, flags, term }: Head): RaftMessage {
     }
     case TYPE.heartbeat:
       readBits(flags, 0);
-      return { type: "heartbeat", term, commit: input.index(), round: input.u53() };
+      return { type: "heartbeat", term, commit: input.index(), leaderCommit: input.index(), round: input.u53() };
     case TYPE.heartbeatReply:
       readBits(flags, 0);
       return { type: "heartbeatReply", term, round: input.u53() };

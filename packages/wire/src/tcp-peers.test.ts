@@ -66,6 +66,8 @@ class Recorder implements TransportReceiver {
     this.events.push(`up ${peer}`);
   }
 
+  peerProgress(): void {}
+
   peerDown(peer: NodeId): void {
     this.events.push(`down ${peer}`);
   }

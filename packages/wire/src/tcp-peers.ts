@@ -5,6 +5,7 @@ import {
   isDisterError,
   LIMITS,
   type Logger,
+  messagePort,
   type NodeId,
   type NodeInfo,
   type ObservedAddress,
@@ -80,6 +81,8 @@ export interface TcpPeersOptions {
  * interactive use.
  */
 const CONNECT_WAIT_MS = 500;
+/** Time after which an incomplete frame is reported, and between two reports, in milliseconds. */
+const PROGRESS_MS = 200;
 
 /** TCP connections with all peers: the Raft transport and the calls between nodes. */
 export class TcpPeers implements Transport, PeerRpc {
@@ -151,6 +154,7 @@ export class TcpPeers implements Transport, PeerRpc {
       observed: ({ info, observedAddress }) => this.#onInfo(info, observedAddress),
       up: () => this.#receiver?.peerUp(id),
       down: () => this.#receiver?.peerDown(id),
+      progress: () => this.#receiver?.peerProgress(id),
       bound: () => this.#receiver !== undefined,
     });
     this.#peers.set(id, peer);
@@ -172,7 +176,7 @@ export class TcpPeers implements Transport, PeerRpc {
     if (peer === undefined) return;
     for (const message of messages) {
       try {
-        (isBulk(message) ? peer.repl : peer.raft).send(encodeRaftFrame(message));
+        peer[messagePort(message)].send(encodeRaftFrame(message));
       } catch (error) {
         // A message that cannot be encoded is a bug of the sender. It is lost like any other, but logged as an error.
         this.#side.logger.error("encoding a Raft message failed", {
@@ -303,15 +307,29 @@ export class TcpPeers implements Transport, PeerRpc {
       this.#accepted.delete(key);
       if (purpose === "raft" && !this.#closed) this.#peers.get(info.id)?.verify();
     });
+    if (purpose === "repl") this.#reportProgress(connection, info.id);
     connection.listen((frame) => this.#frame(connection, purpose, info, frame));
+  }
+
+  /** On a slow link, one frame can take longer than Raft and the pings wait. Only its receiver can tell that it moves. */
+  #reportProgress(connection: Connection, from: NodeId): void {
+    const { clock } = this.#side;
+    let last = { frame: -1, atMs: 0 };
+    connection.onPartialFrame((frame) => {
+      const atMs = clock.nowMs();
+      if (frame !== last.frame) last = { frame, atMs };
+      if (atMs - last.atMs < PROGRESS_MS) return;
+      last = { frame, atMs };
+      connection.send(encodeFrame({ kind: FRAME_KIND.progress }, new Uint8Array(0)));
+      this.#receiver?.peerProgress(from);
+    });
   }
 
   #frame(connection: Connection, purpose: "raft" | "repl", info: NodeInfo, frame: Frame): void {
     if (frame.kind === FRAME_KIND.raft) {
       if (info.role === ROLE.client) throw badMessage("a client node cannot send Raft messages");
       const message = decodeRaftMessage(frame.body);
-      if (isBulk(message) !== (purpose === "repl"))
-        throw badMessage(`unexpected ${message.type} on the ${purpose} port`);
+      if (messagePort(message) !== purpose) throw badMessage(`unexpected ${message.type} on the ${purpose} port`);
       this.#receiver?.message(info.id, message);
     } else if (frame.kind === FRAME_KIND.ping) {
       connection.send(encodeFrame({ kind: FRAME_KIND.pong }, frame.body));
@@ -330,11 +348,6 @@ export class TcpPeers implements Transport, PeerRpc {
       connection.close(reason);
     }
   }
-}
-
-/** True for log entries and their replies. They use the repl port, so that small messages never queue after them. */
-function isBulk(message: RaftMessage): boolean {
-  return message.type === "append" || message.type === "appendReply";
 }
 
 function text(error: unknown): string {

@@ -1,6 +1,6 @@
 import { groupUri, ROLE } from "@dister/types";
-import type { TcpPeers, TcpPeersOptions } from "@dister/wire";
 import { afterEach, describe, expect, test } from "vitest";
+import type { TcpPeers, TcpPeersOptions } from "../src/tcp-peers.ts";
 import { authority, nodePem } from "./certificates.ts";
 import { A, at, B, infoOf, Lines, open, refusal, tlsOf, until } from "./lab.ts";
 
@@ -25,6 +25,7 @@ async function node(id: string, options: Partial<TcpPeersOptions>): Promise<Node
     message: (_from, { type }) => received.push(type),
     peerUp: () => {},
     peerDown: () => {},
+    peerProgress: () => {},
     snapshot: () => {
       received.push("snapshot");
       return Promise.resolve({ term: 1, ok: false, index: 0 });

@@ -55,7 +55,7 @@ async function listening(take: (socket: Socket) => void): Promise<number> {
 }
 
 function preface(options: { versions?: [number, number]; purpose?: number; secret?: boolean } = {}): Uint8Array {
-  const { versions = [2, 2], purpose = 1, secret = false } = options;
+  const { versions = [3, 3], purpose = 1, secret = false } = options;
   const body = Uint8Array.from([...versions, purpose, secret ? 1 : 0, ...systemRng.bytes(32)]);
   return encodeFrame({ kind: FRAME_KIND.preface }, body);
 }
@@ -198,6 +198,7 @@ describe("the secret", () => {
       message: () => messages++,
       peerUp: () => {},
       peerDown: () => {},
+      peerProgress: () => {},
       snapshot: () => Promise.reject(new Error("none")),
     });
     const [bare, skipping] = [raw(b.ports().raft), raw(b.ports().raft)];
@@ -257,9 +258,9 @@ describe("protocol versions", () => {
     const old = raw(b.ports().raft);
     old.socket.write(preface({ versions: [1, 1] }));
     await until(() => old.closed, "closed");
-    expect(old.frames.map(({ kind, body }) => [kind, ...body.subarray(0, 2)])).toEqual([[FRAME_KIND.preface, 2, 2]]);
+    expect(old.frames.map(({ kind, body }) => [kind, ...body.subarray(0, 2)])).toEqual([[FRAME_KIND.preface, 3, 3]]);
     expect(lines.lines.filter((line) => line.startsWith("warn")).join()).toMatch(
-      /refused.*versions 1 to 1, this node 2 to 2/,
+      /refused.*versions 1 to 1, this node 3 to 3/,
     );
   });
 
@@ -272,7 +273,7 @@ describe("protocol versions", () => {
     const a = await started(A, {}, { logger: lines });
     expect(await refusal(a.hello(at(port)))).toContain("it supports protocol versions 4 to 5");
     expect(lines.lines.filter((line) => line.startsWith("warn")).join()).toMatch(
-      /refused.*versions 4 to 5, this node 2 to 2/,
+      /refused.*versions 4 to 5, this node 3 to 3/,
     );
   });
 });

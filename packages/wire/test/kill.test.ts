@@ -11,6 +11,7 @@ test("a killed peer is down immediately, and its calls and snapshot transfers en
     message: () => {},
     peerUp: (peer) => events.push(`up ${peer}`),
     peerDown: (peer) => events.push(`down ${peer}`),
+    peerProgress: () => {},
     snapshot: () => Promise.reject(new Error("none")),
   });
   const { raft, repl } = a.ports();

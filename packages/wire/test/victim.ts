@@ -7,6 +7,7 @@ peers.bind({
   message: () => {},
   peerUp: () => {},
   peerDown: () => {},
+  peerProgress: () => {},
   snapshot: async (_from, _offer, chunksFrom) => {
     for await (const _chunk of chunksFrom(0)) process.send?.("chunk");
     return { term: 1, ok: true, index: 1 };

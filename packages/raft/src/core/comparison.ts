@@ -1,7 +1,7 @@
 import { type CompareReply, LOG_START, type LogPosition, type NodeId } from "@dister/types";
 import type { PeerScore } from "./comparison-result.ts";
 import { campaign } from "./election.ts";
-import { becomeFollower, canCampaign, isLeaderAlive, resetElectionDeadline } from "./role.ts";
+import { becomeFollower, canCampaign, isBackingOff, isLeaderAlive, resetElectionDeadline } from "./role.ts";
 import type { ChangeReason, CoreState } from "./state.ts";
 
 /*
@@ -56,8 +56,8 @@ export function onCompare(s: CoreState, from: NodeId, round: number): void {
     type: "compareReply",
     term: s.term,
     round,
-    // A node with a damaged log must not be selected.
-    last: s.repair === null ? s.log.last : LOG_START,
+    // A node that refuses to campaign must not be selected.
+    last: s.repair === null && !isBackingOff(s) ? s.log.last : LOG_START,
     scoreCount: s.scoreCount,
     score: s.score,
     leaderAlive: isLeaderAlive(s) && s.leader !== null,

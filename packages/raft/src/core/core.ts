@@ -5,22 +5,18 @@ import {
   type LogPosition,
   type Membership,
   type NodeId,
-  RAFT_ROLE,
   type RaftMessage,
-  type RaftRole,
   type Rng,
   type SnapshotHeader,
   type SnapshotReply,
 } from "@dister/types";
 import { campaignOnSilence, endRound, measureScore, onCompare, onCompareReply } from "./comparison.ts";
-import type { ComparisonResult } from "./comparison-result.ts";
 import { Configurations } from "./configurations.ts";
 import { becomeCandidate, campaign, isVoteIgnored, onVoteReply, onVoteRequest } from "./election.ts";
 import { changeMembership, leaderTick, propose, transferLeadership } from "./leadership.ts";
 import { logRepairOf, noteMatched, onDamagedReply, requestMarkRepaired } from "./log-repair.ts";
 import { assertMessage, isTermPlausible } from "./message-check.ts";
 import type { RaftOptions } from "./options.ts";
-import type { Progress } from "./progress.ts";
 import { type LogReader, RaftLog } from "./raft-log.ts";
 import { onReadIndex, onReadIndexReply, startRead } from "./reads.ts";
 import type { Ready } from "./ready.ts";
@@ -36,7 +32,8 @@ import {
   sendTimeoutNow,
 } from "./replication.ts";
 import { becomeFollower, onLeaderContact, resetElectionDeadline } from "./role.ts";
-import { type ChangeReason, type CoreRole, CoreState } from "./state.ts";
+import { CoreState } from "./state.ts";
+import { type CoreStatus, statusOf } from "./status.ts";
 
 /** Initial state of a core. */
 export interface CoreStart {
@@ -52,51 +49,6 @@ export interface CoreStart {
   /** Highest position that a damaged log may have lost, from `LogStore.repairPoint`; by default, the log is intact. */
   readonly repairPoint?: LogPosition;
   readonly nowMs: number;
-}
-
-/** Replication progress of a peer. */
-export interface PeerProgress {
-  readonly id: NodeId;
-  readonly match: number;
-  readonly next: number;
-  readonly state: "probe" | "replicate" | "snapshot";
-  readonly silentMs: number;
-  /** The log of the peer is damaged and under repair: the peer does not count towards a majority. */
-  readonly damaged: boolean;
-  /** The peer lost acknowledged entries without detecting it (scenario R13): remove it and let it join again. */
-  readonly lostData: boolean;
-}
-
-/** State of a core. */
-export interface CoreStatus {
-  readonly id: NodeId;
-  readonly role: CoreRole;
-  readonly raftRole: RaftRole;
-  readonly term: number;
-  readonly leader: NodeId | null;
-  /** Reason of the last change of role or leader. */
-  readonly reason: ChangeReason;
-  readonly roleSinceMs: number;
-  readonly commitIndex: number;
-  readonly appliedIndex: number;
-  readonly lastIndex: number;
-  readonly durableIndex: number;
-  readonly firstIndex: number;
-  readonly membership: Membership;
-  /** Index of the entry with the current membership. */
-  readonly membershipIndex: number;
-  readonly scoreCount: number;
-  /** Sum of the response times in the last comparison round, in microseconds. */
-  readonly score: number;
-  /** Result of the last comparison round; null before the first. */
-  readonly comparison: ComparisonResult | null;
-  /** Milliseconds since the last message from the leader; 0 on the leader, null without a leader. */
-  readonly leaderSilentMs: number | null;
-  /** Empty except on the leader. */
-  readonly progress: readonly PeerProgress[];
-  readonly transferring: boolean;
-  /** The log of this node is damaged: the node does not vote until a leader has repaired it. */
-  readonly damaged: boolean;
 }
 
 /**
@@ -224,6 +176,7 @@ export class RaftCore {
     s.nowMs = nowMs;
     if (s.comparison !== null && nowMs >= s.comparison.deadlineMs) endRound(s);
     if (nowMs >= s.measureDeadlineMs) measureScore(s);
+    if (nowMs >= s.commitWriteMs) s.commitWriteWanted = true;
     if (s.role === "leader") leaderTick(s);
     else if (nowMs >= s.electionDeadlineMs) campaignOnSilence(s);
   }
@@ -233,7 +186,20 @@ export class RaftCore {
     const s = this.#s;
     const role = s.role === "leader" ? Math.min(s.heartbeatDeadlineMs, s.quorumDeadlineMs) : s.electionDeadlineMs;
     const transfer = s.transfer?.deadlineMs ?? Number.POSITIVE_INFINITY;
-    return Math.min(role, s.measureDeadlineMs, s.comparison?.deadlineMs ?? Number.POSITIVE_INFINITY, transfer);
+    const comparison = s.comparison?.deadlineMs ?? Number.POSITIVE_INFINITY;
+    return Math.min(role, s.measureDeadlineMs, comparison, transfer, s.commitWriteMs);
+  }
+
+  /** Reports that a part of a large message or of a snapshot has passed between this node and a peer. */
+  peerProgress(peer: NodeId, nowMs: number): void {
+    this.#s.nowMs = nowMs;
+    this.#s.progress.get(peer)?.moved(nowMs);
+  }
+
+  /** Requests a write of the commit index, if it has changed. Call it before a planned stop. */
+  writeCommit(): void {
+    const s = this.#s;
+    if (Number.isFinite(s.commitWriteMs)) s.commitWriteWanted = true;
   }
 
   /** Handles a closed connection. If the peer is the leader, the election starts early. */
@@ -314,6 +280,7 @@ export class RaftCore {
     const progress = s.progress.get(to);
     if (s.role !== "leader" || progress?.state !== "snapshot") return;
     if (reply?.ok && reply.term === s.term) progress.acknowledged(Math.min(reply.index, s.log.lastIndex), nowMs);
+    if (reply?.ok) progress.awaitedMs = Number.POSITIVE_INFINITY;
     progress.becomeProbe(nowMs);
     progress.paused = !reply?.ok; // After a failure, replication resumes with the next heartbeat reply.
     // Without new entries no append reply would end the probe, and a learner would never become a voter.
@@ -447,6 +414,12 @@ export class RaftCore {
     return this.#s.commit;
   }
 
+  /** True if entries are known to be committed that this node has not applied, or does not even have. */
+  get lacksCommitted(): boolean {
+    const s = this.#s;
+    return Math.max(s.commit, s.knownCommit) > s.applied;
+  }
+
   /** Last applied index. */
   get appliedIndex(): number {
     return this.#s.applied;
@@ -454,43 +427,8 @@ export class RaftCore {
 
   /** @param nowMs - end of the periods of silence in the result; by default, the time of the last input. */
   status(nowMs: number = this.#s.nowMs): CoreStatus {
-    const s = this.#s;
-    const raftRole =
-      s.role === "leader" ? RAFT_ROLE.leader : s.role === "follower" ? RAFT_ROLE.follower : RAFT_ROLE.candidate;
-    return {
-      id: s.id,
-      role: s.role,
-      raftRole,
-      term: s.term,
-      leader: s.leader,
-      reason: s.reason,
-      roleSinceMs: s.roleSinceMs,
-      commitIndex: s.commit,
-      appliedIndex: s.applied,
-      lastIndex: s.log.lastIndex,
-      durableIndex: s.log.durableIndex,
-      firstIndex: s.log.firstIndex,
-      membership: s.configurations.current,
-      membershipIndex: s.configurations.index,
-      scoreCount: s.scoreCount,
-      score: s.score,
-      comparison: s.lastComparison,
-      leaderSilentMs: s.role === "leader" ? 0 : s.leader === null ? null : leaderSilentMs(s, nowMs),
-      progress: [...s.progress].filter(([id]) => id !== s.id).map(([id, known]) => progressOf(id, known, nowMs)),
-      transferring: s.transfer !== null,
-      damaged: s.repair !== null,
-    };
+    return statusOf(this.#s, nowMs);
   }
-}
-
-/** After a closed connection the silence of the leader counts from the last role change. */
-function leaderSilentMs(s: CoreState, nowMs: number): number {
-  return nowMs - (Number.isFinite(s.leaderContactMs) ? s.leaderContactMs : s.roleSinceMs);
-}
-
-function progressOf(id: NodeId, progress: Progress, nowMs: number): PeerProgress {
-  const { match, next, state, activeMs, damaged, lostData } = progress;
-  return { id, match, next, state, silentMs: nowMs - activeMs, damaged, lostData };
 }
 
 function rejectReadIndex(s: CoreState, from: NodeId, id: number): void {

@@ -13,12 +13,15 @@ import { addProgress, campaign } from "./election.ts";
 import { sendHeartbeats } from "./heartbeat.ts";
 import { isHeldBackByTerm } from "./log-repair.ts";
 import { quorumSize } from "./quorum.ts";
-import { dropRemoved, recordMembership, sendTimeoutNow } from "./replication.ts";
+import { dropRemoved, probeIdlePeers, recordMembership, sendTimeoutNow } from "./replication.ts";
 import { becomeFollower } from "./role.ts";
-import type { CoreState } from "./state.ts";
+import type { ChangeReason, CoreState } from "./state.ts";
 
-/** Election timeouts that a leader waits for its own disk: a slow disk is no reason for a new leader. */
-const DISK_SILENT_TIMEOUTS = 4;
+/** Election timeouts that a leader waits for its own disk or for a majority: slowness is no reason for a new leader. */
+const STALL_TIMEOUTS = 3;
+/** Election timeouts for which it then leaves the election to the others: after the first stall in a row, and at most. */
+const BACK_OFF_TIMEOUTS = 4;
+const BACK_OFF_TIMEOUTS_MAX = 12;
 
 /** Appends a proposal to the leader's log. If this throws, the proposal is not appended. */
 export function propose(s: CoreState, payload: Uint8Array): LogPosition {
@@ -100,21 +103,40 @@ function bestTransferTarget(s: CoreState): NodeId | undefined {
 /** Runs the periodic work of a leader. */
 export function leaderTick(s: CoreState): void {
   if (s.transfer !== null && s.nowMs >= s.transfer.deadlineMs) s.transfer = null; // The transfer failed.
-  // With its heartbeats, a leader without a working disk would prevent the election of a working one.
-  const diskSilentMs = s.nowMs - s.oldestWriteMs;
-  if (s.otherVoters.length > 0 && diskSilentMs > DISK_SILENT_TIMEOUTS * s.options.electionTimeoutMs) {
-    return becomeFollower(s, s.term, null, "local disk stalled");
-  }
+  const stall = stallOf(s);
+  if (stall !== undefined) return stepDown(s, stall);
   if (s.nowMs >= s.quorumDeadlineMs) {
     s.quorumDeadlineMs = s.nowMs + s.options.electionTimeoutMs;
     if (!hasQuorum(s)) return becomeFollower(s, s.term, null, "lost touch with a majority");
     if (isHeldBackByTerm(s)) startNewTerm(s);
     if (s.role !== "leader") return;
+    probeIdlePeers(s);
   }
   if (s.nowMs < s.heartbeatDeadlineMs) return;
   s.heartbeatDeadlineMs = s.nowMs + s.options.heartbeatMs;
   dropRemoved(s);
   sendHeartbeats(s);
+}
+
+/** Returns why this leader cannot commit, if another voter might. */
+function stallOf(s: CoreState): ChangeReason | undefined {
+  if (s.otherVoters.length === 0) return undefined;
+  const sinceMs = s.nowMs - STALL_TIMEOUTS * s.options.electionTimeoutMs;
+  if (s.oldestWriteMs < sinceMs) return "local disk stalled";
+  const moving = s.voters.filter((voter) => s.progress.get(voter)!.awaitedMs >= sinceMs);
+  return moving.length < quorumSize(s.voters.length) ? "replication stalled" : undefined;
+}
+
+/**
+ * Ends a leadership whose heartbeats would prevent the election of a working leader. This node has the longest log and
+ * would win again, so it backs off.
+ */
+function stepDown(s: CoreState, reason: ChangeReason): void {
+  // Saves the others an election timeout. The voter wins only if its log is up to date for a majority.
+  s.send(bestTransferTarget(s)!, { type: "timeoutNow", term: s.term });
+  const timeouts = Math.min(++s.stalls.count * BACK_OFF_TIMEOUTS, BACK_OFF_TIMEOUTS_MAX);
+  s.stalls.backOffUntilMs = s.nowMs + timeouts * s.options.electionTimeoutMs;
+  becomeFollower(s, s.term, null, reason);
 }
 
 /**
@@ -134,7 +156,7 @@ function startNewTerm(s: CoreState): void {
   campaign(s, "only voter");
 }
 
-/** Check quorum (dissertation §6.2): returns true if a majority was active within the last election timeout. */
+/** Check quorum (dissertation §6.2): returns true if a majority replied to a heartbeat within the last election timeout. */
 function hasQuorum(s: CoreState): boolean {
   const since = s.nowMs - s.options.electionTimeoutMs;
   const active = s.voters.filter((voter) => voter === s.id || (s.progress.get(voter)?.activeMs ?? 0) >= since);

@@ -18,8 +18,12 @@ export class Progress {
   readonly inflight: number[] = [];
   /** Last commit index sent to the peer. */
   sentCommit = 0;
-  /** Time of the last message from the peer. */
+  /** Time of the last reply of the peer to a heartbeat. */
   activeMs: number;
+  /** Highest read round that the peer has confirmed. */
+  readRound = 0;
+  /** Start of the wait for entries or a snapshot to get any further; infinity if no reply is expected. */
+  awaitedMs = Number.POSITIVE_INFINITY;
   /** Time of the last progress of the peer, or of the first message after an empty window. */
   progressMs: number;
   /** The peer is removed, but has not received the commit of its removal yet. */
@@ -114,6 +118,12 @@ export class Progress {
     }
     this.next = last + 1;
     this.inflight.push(last);
+  }
+
+  /** Records that data is moving between the leader and the peer, which is slow but not stalled. */
+  moved(nowMs: number): void {
+    this.progressMs = nowMs;
+    this.awaitedMs = Math.max(this.awaitedMs, nowMs);
   }
 
   /** Records an acknowledgement; returns true if the peer has advanced. */

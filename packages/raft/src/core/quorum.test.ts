@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { committedIndex, quorumSize, voteResult } from "./quorum.ts";
+import { quorumSize, reachedByMajority, voteResult } from "./quorum.ts";
 
 const ids = (count: number): string[] => Array.from({ length: count }, (_, i) => `n${i}`);
 
@@ -46,7 +46,7 @@ describe("quorum", () => {
     [[1, 2, 3, 4, 5], 3],
     [[0, 0, 9, 9, 9], 9],
   ])("R4: for the matches %j index %i is on a majority", (matches, expected) => {
-    expect(committedIndex(ids(matches.length), (voter) => matches[Number(voter.slice(1))]!)).toBe(expected);
+    expect(reachedByMajority(ids(matches.length), (voter) => matches[Number(voter.slice(1))]!)).toBe(expected);
   });
 
   it("R4: the committed index equals the definition", () => {
@@ -54,7 +54,7 @@ describe("quorum", () => {
       fc.property(fc.array(fc.nat(20), { maxLength: 9 }), (matches) => {
         const match = (voter: string): number => matches[Number(voter.slice(1))]!;
         const voters = ids(matches.length);
-        expect(committedIndex(voters, match)).toBe(naiveCommitted(voters, match));
+        expect(reachedByMajority(voters, match)).toBe(naiveCommitted(voters, match));
       }),
       { numRuns: 2_000 },
     );
@@ -76,6 +76,6 @@ describe("quorum", () => {
 
   it("E11: without voters no election is won and no entry committed", () => {
     expect(voteResult([], new Map([["n0", true]]))).not.toBe("won");
-    expect(committedIndex([], () => 9)).toBe(0);
+    expect(reachedByMajority([], () => 9)).toBe(0);
   });
 });

@@ -6,12 +6,12 @@ export function quorumSize(voters: number): number {
 }
 
 /**
- * Returns the highest index that is durable on a majority of the voters (Raft §5.3, §5.4), 0 without voters.
- * @param match - highest index known to be durable on a voter, else 0.
+ * Returns the highest value that a majority of the voters has reached, 0 without voters. For the indexes that are durable
+ * on the voters, this is the commit index (Raft §5.3, §5.4).
  */
-export function committedIndex(voters: readonly NodeId[], match: (voter: NodeId) => number): number {
+export function reachedByMajority(voters: readonly NodeId[], valueAt: (voter: NodeId) => number): number {
   if (voters.length === 0) return 0;
-  const sorted = voters.map(match).sort((a, b) => b - a);
+  const sorted = voters.map(valueAt).sort((a, b) => b - a);
   return sorted[quorumSize(voters.length) - 1]!;
 }
 

@@ -1,12 +1,12 @@
-import type { HeartbeatReply, NodeId, ReadIndexReply } from "@dister/types";
+import type { NodeId, ReadIndexReply } from "@dister/types";
 import { sendHeartbeats } from "./heartbeat.ts";
-import { quorumSize } from "./quorum.ts";
+import { reachedByMajority } from "./quorum.ts";
 import type { CoreState } from "./state.ts";
 
 /*
  * Linearizable reads (dissertation §6.4): the leader records its commit index, confirms its leadership with a round of
- * heartbeats, and replies with the index. Round numbers are unique within a term; concurrent reads share a round. There
- * are no lease reads, so reads do not depend on clocks.
+ * heartbeats, and replies with the index. Round numbers are unique within a term. Rounds overlap, and a reply confirms its
+ * round and all earlier ones. There are no lease reads, so reads do not depend on clocks.
  */
 
 /** Starts a read on this node. */
@@ -28,6 +28,7 @@ export function onReadIndex(s: CoreState, from: NodeId, id: number): void {
 
 export function onReadIndexReply(s: CoreState, from: NodeId, reply: ReadIndexReply): void {
   if (from !== s.leader || !s.readsAsked.delete(reply.id)) return;
+  s.knownCommit = Math.max(s.knownCommit, reply.index);
   s.readsDone.push({ id: reply.id, index: reply.index });
 }
 
@@ -36,37 +37,25 @@ function queueRead(s: CoreState, from: NodeId, id: number): void {
   startReadRound(s);
 }
 
-/** Starts a round for the waiting reads, unless one is in progress or no entry of this term is committed yet (R5). */
+/** Starts a round for the waiting reads, unless no entry of this term is committed yet (scenario R5). */
 export function startReadRound(s: CoreState): void {
-  if (s.readRoundUnderWay !== null || s.readsWaiting.length === 0 || s.commit < s.termStart) return;
-  const index = s.commit;
-  const reads = s.readsWaiting.map((read) => ({ ...read, index }));
+  if (s.readsWaiting.length === 0 || s.commit < s.termStart) return;
+  s.readRounds.push({ round: ++s.readRound, index: s.commit, reads: s.readsWaiting });
   s.readsWaiting = [];
-  s.readRound++;
-  const acks = new Set(s.configurations.isVoter(s.id) ? [s.id] : []);
-  s.readRoundUnderWay = { round: s.readRound, reads, acks };
-  if (!finishReadRound(s)) sendHeartbeats(s);
+  finishReadRounds(s);
+  if (s.readRounds.length > 0) sendHeartbeats(s);
 }
 
-/** Handles the reply to a heartbeat of this round or a later one, which confirms the leadership. */
-export function onReadAck(s: CoreState, from: NodeId, reply: HeartbeatReply): void {
-  const current = s.readRoundUnderWay;
-  if (current === null || reply.round < current.round) return;
-  current.acks.add(from);
-  finishReadRound(s);
-}
-
-/** Completes the round if a majority of the current voters has replied. Also called after a membership change. */
-export function finishReadRound(s: CoreState): boolean {
-  const current = s.readRoundUnderWay;
-  if (current === null) return false;
-  const acks = s.voters.filter((voter) => current.acks.has(voter)).length;
-  if (s.voters.length === 0 || acks < quorumSize(s.voters.length)) return false;
-  s.readRoundUnderWay = null;
-  for (const { from, id, index } of current.reads) {
-    if (from === s.id) s.readsDone.push({ id, index });
-    else s.send(from, { type: "readIndexReply", term: s.term, id, index });
+/** Completes the rounds that a majority of the current voters has confirmed. Also called after a membership change. */
+export function finishReadRounds(s: CoreState): void {
+  if (s.readRounds.length === 0) return;
+  const roundOf = (voter: NodeId): number => (voter === s.id ? s.readRound : (s.progress.get(voter)?.readRound ?? 0));
+  const confirmed = reachedByMajority(s.voters, roundOf);
+  while (s.readRounds.length > 0 && s.readRounds[0]!.round <= confirmed) {
+    const { reads, index } = s.readRounds.shift()!;
+    for (const { from, id } of reads) {
+      if (from === s.id) s.readsDone.push({ id, index });
+      else s.send(from, { type: "readIndexReply", term: s.term, id, index });
+    }
   }
-  startReadRound(s);
-  return true;
 }

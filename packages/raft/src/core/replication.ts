@@ -13,8 +13,8 @@ import {
 import { comparedIndex, noteMatched, replyDamaged } from "./log-repair.ts";
 import { assertMemberships, assertMessage } from "./message-check.ts";
 import type { Progress } from "./progress.ts";
-import { committedIndex } from "./quorum.ts";
-import { finishReadRound, onReadAck, startReadRound } from "./reads.ts";
+import { reachedByMajority } from "./quorum.ts";
+import { finishReadRounds, startReadRound } from "./reads.ts";
 import { becomeFollower, onLeaderContact } from "./role.ts";
 import type { CoreState } from "./state.ts";
 
@@ -76,6 +76,7 @@ export function recordMembership(s: CoreState, entry: LogEntry): void {
 
 export function onHeartbeat(s: CoreState, from: NodeId, heartbeat: Heartbeat): void {
   onLeaderContact(s, from);
+  s.knownCommit = Math.max(s.knownCommit, heartbeat.leaderCommit);
   if (!s.installing) {
     // With a damaged log, the leader may still send a commit index of lost entries. With an intact log, this means that
     // the data directory is an old copy. The node has then lost votes as well, and can only return as a new member.
@@ -124,9 +125,23 @@ function sendAppends(s: CoreState, to: NodeId, progress: Progress): void {
   }
 }
 
+/**
+ * Sends an empty append to the peers that have all entries. Heartbeats use another connection, so an idle leader would not
+ * detect that entries, forwarded writes, and reads no longer get through.
+ */
+export function probeIdlePeers(s: CoreState): void {
+  for (const [id, progress] of s.progress) {
+    if (id === s.id || progress.match < s.log.lastIndex) continue;
+    progress.awaitedMs = Math.min(progress.awaitedMs, s.nowMs);
+    s.send(id, { type: "append", term: s.term, prev: s.log.last, entries: [], commit: progress.sentCommit });
+  }
+}
+
 function sendAppend(s: CoreState, to: NodeId, progress: Progress): boolean {
   const prevIndex = progress.next - 1;
   const prevTerm = s.log.termAt(prevIndex);
+  // Only a new commit index alone gets no reply.
+  if (progress.match < s.log.lastIndex) progress.awaitedMs = Math.min(progress.awaitedMs, s.nowMs);
   if (prevTerm === undefined || prevIndex < s.log.base.index) {
     progress.becomeSnapshot();
     s.snapshotsWanted.push(to);
@@ -152,7 +167,6 @@ function sendAppend(s: CoreState, to: NodeId, progress: Progress): boolean {
 export function onAppendReply(s: CoreState, from: NodeId, reply: AppendReply): void {
   const progress = s.progress.get(from);
   if (s.role !== "leader" || progress === undefined) return;
-  progress.activeMs = s.nowMs;
   if (reply.ok) onAcknowledged(s, from, progress, reply.index);
   else onRejected(s, progress, reply);
 }
@@ -160,6 +174,7 @@ export function onAppendReply(s: CoreState, from: NodeId, reply: AppendReply): v
 function onAcknowledged(s: CoreState, from: NodeId, progress: Progress, index: number): void {
   assertMessage(index <= s.log.lastIndex, `${from} acknowledged ${index}, the log ends at ${s.log.lastIndex}`);
   const hasAdvanced = progress.acknowledged(index, s.nowMs);
+  progress.awaitedMs = progress.match < s.log.lastIndex ? s.nowMs : Number.POSITIVE_INFINITY;
   if (progress.state === "probe" && progress.match >= progress.next - 1) progress.becomeReplicate(s.nowMs);
   // A follower that can continue from the log needs no snapshot (scenario S4).
   if (progress.state === "snapshot" && progress.match >= s.log.base.index) progress.becomeReplicate(s.nowMs);
@@ -181,6 +196,7 @@ function onRejected(s: CoreState, progress: Progress, reply: AppendReply): void 
   // Leader and follower both skip complete terms: the follower returns its last entry with at most the rejected term,
   // and the leader continues from there. A conflict costs one round trip per term, not per entry (Raft §5.3).
   const agreed = s.log.lastIndexOfTermAtMost(reply.hint.index, reply.hint.term);
+  progress.moved(s.nowMs);
   progress.becomeProbe(s.nowMs);
   // If the base conflicts, no entry in the log can match, and the peer needs a snapshot.
   const conflicts = agreed.term > reply.hint.term;
@@ -190,10 +206,11 @@ function onRejected(s: CoreState, progress: Progress, reply: AppendReply): void 
 
 /** Commits entries of the current term that are durable on a majority of the voters (Raft §5.4.2). */
 export function maybeCommit(s: CoreState): void {
-  const index = committedIndex(s.voters, (voter) => s.progress.get(voter)?.counted ?? 0);
+  const index = reachedByMajority(s.voters, (voter) => s.progress.get(voter)?.counted ?? 0);
   if (index <= s.commit || s.log.termAt(index) !== s.term) return;
   const from = s.commit;
   s.commit = index;
+  s.stalls.count = 0;
   s.uncommitted.release(index);
   s.replicate = true;
   startReadRound(s);
@@ -202,7 +219,7 @@ export function maybeCommit(s: CoreState): void {
 
 function onMembershipCommitted(s: CoreState): void {
   s.stateChanged = true;
-  finishReadRound(s);
+  finishReadRounds(s);
   if (s.configurations.isVoter(s.id)) return;
   // A removed leader leads until its removal is committed (dissertation §4.2.2). It sends the commit index before it
   // steps down, because the others may have no leader afterwards.
@@ -220,7 +237,9 @@ export function onHeartbeatReply(s: CoreState, from: NodeId, reply: HeartbeatRep
     progress.becomeProbe(s.nowMs);
   }
   s.replicate = true;
-  onReadAck(s, from, reply);
+  // A reply to a round that has not started must not confirm it.
+  if (reply.round <= s.readRound) progress.readRound = Math.max(progress.readRound, reply.round);
+  finishReadRounds(s);
 }
 
 /** Handles a closed connection, which may have lost messages. */

@@ -45,12 +45,12 @@ function leaveLeadership(s: CoreState): void {
 export function failReads(s: CoreState): void {
   for (const id of s.readsAsked) s.readsDone.push({ id, index: -1 });
   s.readsAsked.clear();
-  for (const { from, id } of [...s.readsWaiting, ...(s.readRoundUnderWay?.reads ?? [])]) {
+  for (const { from, id } of [...s.readsWaiting, ...s.readRounds.flatMap(({ reads }) => reads)]) {
     if (from === s.id) s.readsDone.push({ id, index: -1 });
     else s.send(from, { type: "readIndexReply", term: s.term, id, index: -1 });
   }
   s.readsWaiting = [];
-  s.readRoundUnderWay = null;
+  s.readRounds = [];
 }
 
 /**
@@ -61,7 +61,13 @@ export function failReads(s: CoreState): void {
  */
 export function canCampaign(s: CoreState): boolean {
   if (s.installing || s.repair !== null || s.role === "leader") return false;
+  if (isBackingOff(s)) return false;
   return s.configurations.isVoterUnlessCommitted(s.id, s.commit);
+}
+
+/** Returns true while a former leader that could not commit leaves the election to the others. It still votes. */
+export function isBackingOff(s: CoreState): boolean {
+  return s.nowMs < s.stalls.backOffUntilMs && s.otherVoters.length > 0;
 }
 
 /**

@@ -32,6 +32,7 @@ export type ChangeReason =
   | "lost touch with a majority"
   | "removed from the membership"
   | "local disk stalled"
+  | "replication stalled"
   | "leader announced itself";
 
 /** Messages that are sent after a write is durable. */
@@ -56,6 +57,8 @@ export class CoreState {
   termRise: { from: number; sinceMs: number };
   vote: NodeId | null;
   commit: number;
+  /** Highest commit index that a leader has sent. It can be beyond the log of this node. */
+  knownCommit = 0;
   /** Last entry passed to the state machine; `applied <= applying <= commit`. */
   applying: number;
   applied: number;
@@ -79,6 +82,8 @@ export class CoreState {
    */
   compareFailed = false;
   votes = new Map<NodeId, boolean>();
+  /** After a leadership that could not commit: how many in a row ended so, and the time until which others go first. */
+  stalls = { count: 0, backOffUntilMs: Number.NEGATIVE_INFINITY };
 
   comparison: {
     round: number;
@@ -111,8 +116,8 @@ export class CoreState {
 
   // Reads: rounds of the leader, requests of a follower.
   readRound = 0;
-  readRoundUnderWay: { round: number; reads: { from: NodeId; id: number; index: number }[]; acks: Set<NodeId> } | null =
-    null;
+  /** Unconfirmed rounds, oldest first. */
+  readRounds: { round: number; index: number; reads: { from: NodeId; id: number }[] }[] = [];
   readsWaiting: { from: NodeId; id: number }[] = [];
   readsAsked = new Set<number>();
 
@@ -124,6 +129,10 @@ export class CoreState {
   replicate = false;
   markRepairedPending = false;
   hardStateChanged = false;
+  /** The commit index is written even without entries, see {@link CoreState.commitWriteMs}. */
+  commitWriteWanted = false;
+  #writtenCommit: number;
+  #lastWriteMs: number;
   #afterNextWrite: Envelope[] = [];
   #heldBack: HeldMessages[] = [];
   #writeSeq = 0;
@@ -151,6 +160,8 @@ export class CoreState {
     this.termRise = { from: this.term, sinceMs: parts.nowMs };
     this.vote = parts.hardState.vote;
     this.commit = Math.max(parts.hardState.commit, parts.applied);
+    this.#writtenCommit = this.commit;
+    this.#lastWriteMs = parts.nowMs;
     this.applying = parts.applied;
     this.applied = parts.applied;
   }
@@ -185,7 +196,7 @@ export class CoreState {
 
   /** Returns the next write, and holds dependent messages until it is durable. */
   takeWrite(): { seq: number; entries: readonly LogEntry[]; hardState?: HardState } | undefined {
-    if (!this.hardStateChanged && !this.log.hasPending) {
+    if (!this.hardStateChanged && !this.log.hasPending && !this.commitWriteWanted) {
       this.#holdUntilWritten();
       return undefined;
     }
@@ -196,11 +207,22 @@ export class CoreState {
     this.#writeStartsMs.push(this.nowMs);
     // The stored commit index must not include entries that are not written yet.
     const commit = Math.min(this.commit, this.log.pendingFrom - 1);
-    const hardState = { term: this.term, vote: this.vote, commit };
-    if (!this.hardStateChanged) return { seq, entries };
+    const isChanged = this.hardStateChanged || commit > this.#writtenCommit;
+    if (this.hardStateChanged) this.#hardStateSeq = seq;
     this.hardStateChanged = false;
-    this.#hardStateSeq = seq;
-    return { seq, entries, hardState };
+    this.commitWriteWanted = false;
+    this.#writtenCommit = commit;
+    this.#lastWriteMs = this.nowMs;
+    return isChanged ? { seq, entries, hardState: { term: this.term, vote: this.vote, commit } } : { seq, entries };
+  }
+
+  /**
+   * Time at which the commit index gets a write of its own; infinity if it needs none. It is part of every write, so that a
+   * restarted node applies what it had applied before, without a leader.
+   */
+  get commitWriteMs(): number {
+    const isNeeded = this.commit > this.#writtenCommit && !this.commitWriteWanted && !this.installing;
+    return isNeeded ? this.#lastWriteMs + this.options.heartbeatMs : Number.POSITIVE_INFINITY;
   }
 
   /** Holds messages until the newest write is durable. */
@@ -220,7 +242,7 @@ export class CoreState {
   }
 
   get writeNeeded(): boolean {
-    return this.hardStateChanged || this.log.hasPending || this.#afterNextWrite.length > 0;
+    return this.hardStateChanged || this.commitWriteWanted || this.log.hasPending || this.#afterNextWrite.length > 0;
   }
 
   /** Marks a write as durable and releases the messages that depend on it. Returns those to this node. */

@@ -90,7 +90,7 @@ export class ScenarioCluster {
   // ---- output of a core ----------------------------------------------------------------------------------------------
 
   #onReady(node: ScenarioNode, ready: Ready): void {
-    if (ready.write !== undefined && node.diskHeld) this.record(node, printWrite(ready.write));
+    if (ready.write !== undefined && node.diskHeld) this.record(node, printWrite(ready.write, node.lone.hardState));
     for (const envelope of ready.messages) this.#send(node, envelope);
     for (const { id, index } of ready.reads) {
       this.record(node, index < 0 ? `read ${id} is rejected` : `read ${id} returns index ${index}`);

@@ -96,9 +96,13 @@ export function entryText({ kind, payload }: LogEntry): string {
   return payload.length > 20 ? `(${payload.length} bytes)` : Buffer.from(payload).toString();
 }
 
-export function printWrite({ seq, entries, hardState }: Write): string {
+/** @param before - the hard state of the previous write. */
+export function printWrite({ seq, entries, hardState }: Write, before: HardState | undefined): string {
   const parts = [];
-  if (hardState !== undefined) parts.push(printHardState(hardState));
+  if (hardState !== undefined) {
+    const isSameVote = hardState.term === before?.term && hardState.vote === before.vote;
+    parts.push(isSameVote ? `commit ${hardState.commit}` : printHardState(hardState));
+  }
   if (entries.length > 0) parts.push(`entries ${printLog(entries)}`);
   return `write ${seq}: ${parts.join(", ")}`;
 }

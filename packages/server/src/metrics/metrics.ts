@@ -29,6 +29,7 @@ const REASON_LABELS: Readonly<Record<ChangeReason, string>> = {
   "lost touch with a majority": "no_majority",
   "removed from the membership": "removed",
   "local disk stalled": "disk",
+  "replication stalled": "replication",
   "leader announced itself": "announced",
 };
 

@@ -30,6 +30,7 @@ const NOTHING = {
   message: () => {},
   peerUp: () => {},
   peerDown: () => {},
+  peerProgress: () => {},
   snapshot: () => Promise.reject(new Error("no snapshot here")),
 };
 

@@ -4,6 +4,7 @@ import {
   isDisterError,
   LIMITS,
   type LogEntry,
+  messagePort,
   type NodeId,
   type PeerAddress,
   type RaftMessage,
@@ -48,7 +49,7 @@ const entry = (index: number, bytes: readonly number[], kind: LogEntry["kind"] =
 const SMALL: readonly RaftMessage[] = [
   { type: "vote", term: 7, pre: true, last: { index: 5, term: 3 }, transfer: false },
   { type: "voteReply", term: 7, pre: false, granted: true, asked: 8 },
-  { type: "heartbeat", term: LIMITS.termMax, commit: LIMITS.indexMax, round: BIG },
+  { type: "heartbeat", term: LIMITS.termMax, commit: LIMITS.indexMax, leaderCommit: 0, round: BIG },
   { type: "heartbeatReply", term: 7, round: 1 },
   { type: "readIndex", term: 7, id: 4_294_967_296 },
   { type: "readIndexReply", term: 7, id: 12, index: -1 },
@@ -119,6 +120,8 @@ class RecordingReceiver implements TransportReceiver {
   peerUp(peer: NodeId): void {
     this.events.push(`up ${peer}`);
   }
+
+  peerProgress(): void {}
 
   peerDown(peer: NodeId): void {
     this.events.push(`down ${peer}`);
@@ -203,10 +206,11 @@ function messageChecks(check: LabCheck): void {
     const { a, atB } = await pair(lab);
     a.transport.send(B, [...SMALL, ...BULK]);
     await lab.until(() => atB.messages.length === SMALL.length + BULK.length, "all messages arrive");
-    const bulk = new Set(BULK.map(({ type }) => type));
     const got = atB.messages.map(({ message }) => message);
-    expectEqual(got.filter(({ type }) => !bulk.has(type)).map(plain), SMALL.map(plain), "small messages");
-    expectEqual(got.filter(({ type }) => bulk.has(type)).map(plain), BULK.map(plain), "bulk messages");
+    for (const port of ["raft", "repl"]) {
+      const at = (messages: readonly RaftMessage[]) => messages.filter((one) => messagePort(one) === port).map(plain);
+      expectEqual(at(got), at([...SMALL, ...BULK]), `messages of the ${port} port`);
+    }
     expect(
       atB.messages.every(({ from }) => from === A),
       "the sender's id",
@@ -215,7 +219,8 @@ function messageChecks(check: LabCheck): void {
 
   check("messages of one port keep their order across many sends", async (lab) => {
     const { a, atB } = await pair(lab);
-    for (let round = 1; round <= 500; round++) a.transport.send(B, [{ type: "heartbeat", term: 1, commit: 0, round }]);
+    for (let round = 1; round <= 500; round++)
+      a.transport.send(B, [{ type: "heartbeat", term: 1, commit: 0, leaderCommit: 0, round }]);
     await lab.until(() => atB.messages.length === 500, "all heartbeats arrive");
     const rounds = atB.messages.map(({ message }) => (message.type === "heartbeat" ? message.round : -1));
     expect(
@@ -390,7 +395,7 @@ function snapshotChecks(check: LabCheck): void {
     const chunks = Array.from({ length: 24 }, () => new Uint8Array(256 * 1024));
     const snapshot = ended(lab, a.transport.sendSnapshot(B, OFFER, from(chunks)), "the reply");
     await lab.until(() => atB.offers.length === 1, "the snapshot begins");
-    a.transport.send(B, [{ type: "heartbeat", term: 1, commit: 0, round: 1 }]);
+    a.transport.send(B, [{ type: "heartbeat", term: 1, commit: 0, leaderCommit: 0, round: 1 }]);
     await lab.until(() => atB.messages.length === 1, "the heartbeat arrives");
     expectEqual(atB.chunks.length, 0, "chunks read");
     open();

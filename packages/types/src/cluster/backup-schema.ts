@@ -23,6 +23,10 @@ export const BackupHeadSchema = z
     keys: count,
     services: count,
     membership: z.looseObject({ members: z.array(z.unknown()) }).describe("Membership as of the index, as in the log."),
+    stale: z
+      .object({ ageMs: count.optional(), unappliedEntries: count })
+      .optional()
+      .describe("For a local backup of a stale state: its age if known, and the entries of the log that it lacks."),
     secrets: SecretsSchema.describe("How the passwords and headers of checks are stored."),
     salt: z
       .string()

@@ -56,6 +56,8 @@ export interface Heartbeat extends WithTerm {
   readonly type: "heartbeat";
   /** At most the matching index of the receiver, so that it never commits entries that do not match. */
   readonly commit: number;
+  /** The commit index of the leader, by which the receiver detects that it lacks entries. */
+  readonly leaderCommit: number;
   /** Number of the read round that this heartbeat confirms, 0 for none. Unique within a term. */
   readonly round: number;
 }
@@ -144,6 +146,15 @@ export type RaftMessage =
   | CampaignRequest;
 
 export type RaftMessageType = RaftMessage["type"];
+
+/**
+ * Returns the port of a message. Heartbeats and votes never queue after log entries. Reads share the connections of entries
+ * and forwarded writes, so that a follower that gets a read index also gets those through.
+ */
+export function messagePort({ type }: RaftMessage): "raft" | "repl" {
+  const isBulk = type === "append" || type === "appendReply" || type === "readIndex" || type === "readIndexReply";
+  return isBulk ? "repl" : "raft";
+}
 
 /** Header of a snapshot, sent before its chunks (InstallSnapshot, Raft §7). */
 export interface SnapshotHeader {

@@ -17,6 +17,8 @@ export interface TransportReceiver {
   peerUp(peer: NodeId): void;
   /** The peer closed its connection or the connection broke: the peer can still be alive. */
   peerDown(peer: NodeId): void;
+  /** A large message to or from the peer is incomplete, but its bytes are arriving. Repeated a few times per second. */
+  peerProgress(peer: NodeId): void;
   /**
    * A snapshot of a peer; resolves when it is durable and in use, or rejected.
    * @param chunksFrom - requests the chunks from a number on; called at most once, and not for a rejected snapshot.

@@ -87,7 +87,7 @@ function falseMessage(chance: Chance): RaftMessage {
   return chance.one<RaftMessage>([
     { type: "vote", term, pre: chance.is(0.5), last, transfer: true },
     { type: "voteReply", term, pre: false, granted: true, asked: term },
-    { type: "heartbeat", term, commit: index, round: 1 },
+    { type: "heartbeat", term, commit: index, leaderCommit: index, round: 1 },
     { type: "heartbeatReply", term, round: index },
     { type: "timeoutNow", term },
     { type: "appendReply", term, ok: true, index, hint: { index: 0, term: 0 } },

@@ -1,0 +1,90 @@
+import { type Membership, type NodeId, RAFT_ROLE, type RaftRole } from "@dister/types";
+import type { ComparisonResult } from "./comparison-result.ts";
+import type { Progress } from "./progress.ts";
+import type { ChangeReason, CoreRole, CoreState } from "./state.ts";
+
+/** Replication progress of a peer. */
+export interface PeerProgress {
+  readonly id: NodeId;
+  readonly match: number;
+  readonly next: number;
+  readonly state: "probe" | "replicate" | "snapshot";
+  readonly silentMs: number;
+  /** The log of the peer is damaged and under repair: the peer does not count towards a majority. */
+  readonly damaged: boolean;
+  /** The peer lost acknowledged entries without detecting it (scenario R13): remove it and let it join again. */
+  readonly lostData: boolean;
+}
+
+/** State of a core. */
+export interface CoreStatus {
+  readonly id: NodeId;
+  readonly role: CoreRole;
+  readonly raftRole: RaftRole;
+  readonly term: number;
+  readonly leader: NodeId | null;
+  /** Reason of the last change of role or leader. */
+  readonly reason: ChangeReason;
+  readonly roleSinceMs: number;
+  readonly commitIndex: number;
+  readonly appliedIndex: number;
+  readonly lastIndex: number;
+  readonly durableIndex: number;
+  readonly firstIndex: number;
+  readonly membership: Membership;
+  /** Index of the entry with the current membership. */
+  readonly membershipIndex: number;
+  readonly scoreCount: number;
+  /** Sum of the response times in the last comparison round, in microseconds. */
+  readonly score: number;
+  /** Result of the last comparison round; null before the first. */
+  readonly comparison: ComparisonResult | null;
+  /** Milliseconds since the last message from the leader; 0 on the leader, null without a leader. */
+  readonly leaderSilentMs: number | null;
+  /** Milliseconds for which the oldest write of the log has been in progress; 0 without one. */
+  readonly writingMs: number;
+  /** Empty except on the leader. */
+  readonly progress: readonly PeerProgress[];
+  readonly transferring: boolean;
+  /** The log of this node is damaged: the node does not vote until a leader has repaired it. */
+  readonly damaged: boolean;
+}
+
+export function statusOf(s: CoreState, nowMs: number): CoreStatus {
+  const raftRole =
+    s.role === "leader" ? RAFT_ROLE.leader : s.role === "follower" ? RAFT_ROLE.follower : RAFT_ROLE.candidate;
+  return {
+    id: s.id,
+    role: s.role,
+    raftRole,
+    term: s.term,
+    leader: s.leader,
+    reason: s.reason,
+    roleSinceMs: s.roleSinceMs,
+    commitIndex: s.commit,
+    appliedIndex: s.applied,
+    lastIndex: s.log.lastIndex,
+    durableIndex: s.log.durableIndex,
+    firstIndex: s.log.firstIndex,
+    membership: s.configurations.current,
+    membershipIndex: s.configurations.index,
+    scoreCount: s.scoreCount,
+    score: s.score,
+    comparison: s.lastComparison,
+    leaderSilentMs: s.role === "leader" ? 0 : s.leader === null ? null : leaderSilentMs(s, nowMs),
+    writingMs: Math.max(0, nowMs - s.oldestWriteMs),
+    progress: [...s.progress].filter(([id]) => id !== s.id).map(([id, known]) => progressOf(id, known, nowMs)),
+    transferring: s.transfer !== null,
+    damaged: s.repair !== null,
+  };
+}
+
+/** After a closed connection the silence of the leader counts from the last role change. */
+function leaderSilentMs(s: CoreState, nowMs: number): number {
+  return nowMs - (Number.isFinite(s.leaderContactMs) ? s.leaderContactMs : s.roleSinceMs);
+}
+
+function progressOf(id: NodeId, progress: Progress, nowMs: number): PeerProgress {
+  const { match, next, state, activeMs, damaged, lostData } = progress;
+  return { id, match, next, state, silentMs: nowMs - activeMs, damaged, lostData };
+}

@@ -22,6 +22,13 @@ groups:
         annotations:
           summary: "Node {{ $labels.instance }} is not ready"
           description: "`GET /health/ready` returns the reason."
+      - alert: DisterStaleState
+        expr: dister_state_age_seconds > 10
+        for: 30s
+        labels: { severity: ticket }
+        annotations:
+          summary: "Node {{ $labels.instance }} answers local reads from an old state"
+          description: "Usual causes are a blocked repl port, dropped large packets, and a hanging disk."
       - alert: DisterDamagedLog
         expr: dister_raft_log_damaged > 0 or dister_raft_peers_damaged > 0
         labels: { severity: ticket }

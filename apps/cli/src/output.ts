@@ -49,7 +49,7 @@ export function showReply(io: Io, json: boolean, reply: Reply): void {
 export function staleText({ stale, ageMs }: ReplyMetadata): string | undefined {
   if (stale !== true) return undefined;
   const age = ageMs === undefined ? "since its start" : `for ${durationText(ageMs)}`;
-  return `stale data: this node has had no connection to a leader ${age}`;
+  return `stale data: no leader has confirmed the state of this node ${age}`;
 }
 
 /** Prints an error: with `json` on standard output, so that programs always read one document there. */

@@ -90,8 +90,10 @@ function reportRoutes({ backend, catalog }: RouteParts): Routes {
 
 function readRoutes({ backend, catalog }: RouteParts): Routes {
   const view = (entry: Entry) => ({ ...viewService(entry), Datacenter: catalog.datacenter });
+  // These replies have no header for their age.
+  const sync = () => backend.sync(backend.freshness().isBehind ? "linearizable" : "local");
   const own = async ({ access }: Call): Promise<Iterable<Entry>> => {
-    await backend.sync("local");
+    await sync();
     await access.require([{ right: "service:read" }]);
     return catalog.ofNode(catalog.ownNode.name);
   };
@@ -100,7 +102,7 @@ function readRoutes({ backend, catalog }: RouteParts): Routes {
       jsonFields(await own(call), (entry) => [[serviceIdOf(entry.instance), view(entry)]]),
     // After the other routes with this prefix.
     "GET agent/service/": async (call) => {
-      await backend.sync("local");
+      await sync();
       const entry = found(catalog, "service", call);
       await call.access.require([{ right: "service:read", name: entry.service.name }]);
       return json(view(entry));

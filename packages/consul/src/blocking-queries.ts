@@ -46,10 +46,11 @@ export class BlockingQueries {
     request: Pick<AdapterRequest, "signal" | "turn">,
   ): Promise<AdapterReply> {
     const { backend, clock, rng } = this.#components;
-    const { known, waitMs, isStale } = optionsOf(parameters);
+    const { known, waitMs, isStale, maxStaleMs } = optionsOf(parameters);
     const endMs = clock.nowMs() + waitMs * (1 + rng.next() * JITTER);
     await access.require(query.needs);
-    await backend.sync(isStale ? "local" : "linearizable");
+    const sync = () => backend.sync(isStale && backend.freshness().ageMs <= maxStaleMs ? "local" : "linearizable");
+    await sync();
     if (isStale && known > this.indexes.applied) await backend.sync("linearizable").catch(() => undefined);
     // An index beyond the log is from another cluster, or from before a restore. A lower one makes the client start again.
     const waits = known > 0 && known <= this.indexes.applied;
@@ -60,16 +61,18 @@ export class BlockingQueries {
       index = Math.max(query.index(), waits ? known : 1);
       if (!waits || index > known || clock.nowMs() >= endMs) break;
       await this.#waiting.next(query.targets, endMs - clock.nowMs(), request.signal);
-      // Without a leader, this node may have missed changes.
-      if (!isStale && backend.leader().id === null) await backend.sync("linearizable");
+      // A stale node may have missed changes.
+      if (backend.freshness().isStale || backend.freshness().ageMs > maxStaleMs) await sync();
     }
     const reply = query.reply();
     await access.require(query.needs);
-    const leader = backend.leader();
+    const freshness = backend.freshness();
+    // As in Consul, the age is 0 for the answers of a leader.
+    const isExact = !freshness.isStale && (!isStale || backend.leader() === backend.self);
     const headers = {
       "X-Consul-Index": String(index),
-      "X-Consul-KnownLeader": String(leader.id !== null),
-      "X-Consul-LastContact": String(Math.round(leader.silentMs)),
+      "X-Consul-KnownLeader": String(!freshness.isStale),
+      "X-Consul-LastContact": String(isExact ? 0 : Math.ceil(freshness.ageMs)),
     };
     return { ...reply, headers: { ...reply.headers, ...headers } };
   }
@@ -80,14 +83,21 @@ export class BlockingQueries {
   }
 }
 
-function optionsOf(parameters: URLSearchParams): { known: number; waitMs: number; isStale: boolean } {
+function optionsOf(parameters: URLSearchParams) {
   const index = parameters.get("index") ?? "";
   if (!/^\d{0,20}$/.test(index)) throw new ConsulError(400, "Invalid index");
   const waitMs = durationMs(parameters.get("wait") || "0");
   if (waitMs === undefined) throw new ConsulError(400, "Invalid wait time");
-  const isStale = parameters.has("stale");
+  const maxStaleMs = durationMs(parameters.get("max_stale") || "0");
+  if (maxStaleMs === undefined) throw new ConsulError(400, `Invalid max_stale value "${parameters.get("max_stale")}"`);
+  const isStale = parameters.has("stale") || maxStaleMs > 0;
   if (isStale && parameters.has("consistent")) {
     throw new ConsulError(400, "Cannot specify ?stale with ?consistent, conflicting semantics.");
   }
-  return { known: Number(index), waitMs: Math.min(waitMs || WAIT_MS, WAIT_MS_MAX), isStale };
+  return {
+    known: Number(index),
+    waitMs: Math.min(waitMs || WAIT_MS, WAIT_MS_MAX),
+    isStale,
+    maxStaleMs: maxStaleMs || Number.POSITIVE_INFINITY,
+  };
 }

@@ -42,7 +42,7 @@ const JSON_BYTES_MAX = 128 * 1024;
 const PARAMETERS_MAX = 24;
 const LEGACY_GET = /^agent\/(?:service|check)\/(?:deregister|pass|warn|fail)\/$/;
 /** Parameters that would change the result. */
-const UNSUPPORTED = ["filter", "hash", "peer", "sameness-group", "max_stale"];
+const UNSUPPORTED = ["filter", "hash", "peer", "sameness-group"];
 
 /** The HTTP API of Consul as a translation to a backend (docs/reference/consul.md). */
 export class ConsulApi implements HttpAdapter {

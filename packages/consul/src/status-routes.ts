@@ -14,7 +14,7 @@ export function statusRoutes({ backend, catalog }: RouteParts): Routes {
   const raftAddress = ({ address }: Member): string => writtenAddress(address.host, address.ports.raft);
   return {
     "GET status/leader": async () => {
-      const { id } = backend.leader();
+      const id = backend.leader();
       const leader = backend.members().find((member) => member.id === id);
       return json(leader === undefined ? "" : raftAddress(leader));
     },

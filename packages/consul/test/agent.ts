@@ -47,7 +47,8 @@ export class Agent {
       self: MEMBERS[member]!.id,
       state: store,
       members: () => MEMBERS,
-      leader: () => ({ id: MEMBERS[0]!.id, silentMs: 0 }),
+      leader: () => MEMBERS[0]!.id,
+      freshness: () => ({ ageMs: 0, isStale: false, isBehind: false }),
       sync: async () => undefined,
       isPublic: () => true,
       open: () => ({

@@ -81,8 +81,13 @@ export class DnsServer {
     const isTcp = transport === "tcp";
     if (query.rcode !== undefined) return encodeReply(query, { rcode: query.rcode }, isTcp);
     try {
-      await this.#components.backend.sync("local");
-      return encodeReply(query, this.#zone.resolve(query.question!), isTcp);
+      const { backend } = this.#components;
+      await backend.sync("local");
+      const resolution = this.#zone.resolve(query.question!);
+      const { isStale, isBehind } = backend.freshness();
+      // Few resolvers heed the mark of a stale answer, but all ask their next server after a failure.
+      const isUnreliable = isBehind || (isStale && resolution.rcode === RCODE.nxDomain);
+      return encodeReply(query, isUnreliable ? { rcode: RCODE.servFail } : { ...resolution, isStale }, isTcp);
     } catch (error) {
       if (!isDisterError(error)) this.#components.logger.error("request failed", { path: query.question!.name, error });
       return encodeReply(query, { rcode: RCODE.servFail }, isTcp);

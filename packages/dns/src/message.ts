@@ -13,6 +13,8 @@ const UDP_BYTES = 512;
 /** Twice what HAProxy usually asks for. It limits what a forged sender can cause. */
 const EDNS_BYTES_MAX = 16_384;
 const TCP_BYTES = 65_535;
+/** The extended error "Stale Answer" (RFC 8914 §4.4). */
+const STALE_ANSWER = { code: 15, data: Buffer.of(0, 3) };
 
 export interface Query {
   readonly id: number;
@@ -32,6 +34,8 @@ export interface Resolution {
   readonly items?: Iterable<Item>;
   /** For a reply without answers (RFC 2308). */
   readonly soa?: Answer;
+  /** The answers can be outdated: they are marked, and must not be cached. */
+  readonly isStale?: boolean;
 }
 
 /** Undefined for bytes that get no reply: two servers could answer each other's errors without end. */
@@ -62,7 +66,7 @@ function sectionsOf(bytes: Buffer): packet.Packet | undefined {
 /** Encodes as many whole items as fit, and sets TC if there are more. */
 export function encodeReply(
   { id, flags, question, edns }: Query,
-  { rcode, items = [], soa }: Resolution,
+  { rcode, items = [], soa, isStale }: Resolution,
   isTcp: boolean,
 ): Buffer {
   const bytesMax = isTcp ? TCP_BYTES : Math.min(Math.max(edns?.udpPayloadSize ?? 0, UDP_BYTES), EDNS_BYTES_MAX);
@@ -74,7 +78,7 @@ export function encodeReply(
           name: ".",
           udpPayloadSize: QUERY_BYTES_MAX,
           extendedRcode: rcode >> 4,
-          options: [] as OptAnswer["options"],
+          options: isStale ? [STALE_ANSWER] : [],
         } as OptAnswer,
       ]
     : [];
@@ -97,10 +101,14 @@ export function encodeReply(
       (left < 0 ? packet.TRUNCATED_RESPONSE : 0) |
       (rcode & 0xf),
     questions,
-    answers,
+    answers: isStale ? answers.map(uncached) : answers,
     authorities: answers.length === 0 && soa !== undefined && bytesOf([soa]) <= left ? [soa] : [],
-    additionals: [...additionals.values(), ...opt],
+    additionals: [...(isStale ? [...additionals.values()].map(uncached) : additionals.values()), ...opt],
   });
+}
+
+function uncached(answer: Answer): Answer {
+  return { ...answer, ttl: 0 } as Answer;
 }
 
 function bytesOf(answers: Answer[]): number {

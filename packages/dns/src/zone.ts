@@ -6,7 +6,7 @@ import { type Item, RCODE, type Resolution } from "./message.ts";
 import { type Asked, addressItems, serviceItems, soaOf, textItems } from "./records.ts";
 
 /** The part of a backend that DNS reads. */
-export interface DnsBackend extends Pick<Backend, "self" | "members" | "sync" | "isPublic"> {
+export interface DnsBackend extends Pick<Backend, "self" | "members" | "sync" | "freshness" | "isPublic"> {
   readonly state: Pick<BackendState, "appliedLogId" | "service" | "services" | "onChange" | "onReset">;
 }
 

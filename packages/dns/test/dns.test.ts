@@ -46,11 +46,18 @@ const MEMBERS = [
   { id: "1", name: "N1", role: ROLE.server, voter: true, address: { host: "127.0.0.1", ports: DEFAULT_PORTS } },
 ];
 
-function open(options: ZoneOptions = {}, sync: DnsBackend["sync"] = async () => undefined): DnsServer {
+const CURRENT = { ageMs: 0, isStale: false, isBehind: false };
+
+function open(
+  options: ZoneOptions = {},
+  sync: DnsBackend["sync"] = async () => undefined,
+  freshness = CURRENT,
+): DnsServer {
   const never = () => () => undefined;
   const backend: DnsBackend = {
     self: "1",
     sync,
+    freshness: () => freshness,
     members: () => MEMBERS,
     isPublic: (need) => "name" in need && need.name !== "secret",
     state: {
@@ -169,4 +176,17 @@ test("a resolver gets all records over TCP, and a connection takes several queri
   const query = packet.streamEncode(queryOf("A web.service.consul"));
   const replies = await buffer(connect(port, "127.0.0.1").end(Buffer.concat([query, query])));
   expect(replies).toHaveLength(2 * (2 + (await ask(server, "A web.service.consul")).bytes));
+});
+
+test("a stale node marks its answers, forbids caching them, and denies no name", async () => {
+  const server = open({ ttls: ["*=30"] }, undefined, { ageMs: 5_000, isStale: true, isBehind: false });
+  const { answers, additionals } = await ask(server, "A web.service.consul", {});
+  expect(answers).toMatchObject([{ data: "127.0.0.2", ttl: 0 }]);
+  expect(additionals).toMatchObject([{ options: [{ code: 15, data: Buffer.of(0, 3) }] }]);
+  expect((await ask(server, "A missing.service.consul")).rcode).toBe("SERVFAIL");
+});
+
+test("a node that is behind fails, so that resolvers ask another one", async () => {
+  const server = open({}, undefined, { ageMs: 5_000, isStale: true, isBehind: true });
+  expect((await ask(server, "A web.service.consul")).rcode).toBe("SERVFAIL");
 });

@@ -33,6 +33,7 @@ export {
 } from "./service.ts";
 export { ServiceIndex } from "./service-index.ts";
 export { sleep } from "./sleep.ts";
+export { staleBackupText } from "./stale-backup.ts";
 export { TurnScheduler } from "./turn-scheduler.ts";
 export { WaitingWatches, type WaitTarget } from "./waiting-watches.ts";
 export { follow, type Watches } from "./watches.ts";

@@ -28,6 +28,7 @@ function reporting(): { metrics: Metrics; reporter: ClusterEventReporter } {
     {
       status: () => null,
       notReady: () => undefined,
+      ageMs: () => 0,
       keyCount: () => 0,
       stateBytes: () => 0,
       peersUp: () => 0,

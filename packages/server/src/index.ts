@@ -6,11 +6,13 @@ export { type KnownPeer, PeerDirectory } from "./cluster/discovery/peer-director
 export { Formation } from "./cluster/founding/formation.ts";
 export { type FoundingProposal, type Identity, IdentityFile } from "./cluster/identity/identity.ts";
 export { Self } from "./cluster/identity/self.ts";
+export { notReadyReason } from "./cluster/member-state.ts";
 export { type CleanupPolicy, NO_CLEANUP } from "./cluster/membership/membership-update.ts";
 export { MemberAuthorizer } from "./dispatch/authorizer.ts";
 export type { Writes } from "./dispatch/call.ts";
 export type { AuditRecord } from "./dispatch/request-auth.ts";
 export { newToken } from "./dispatch/token-secret.ts";
+export { UnappliedRules } from "./dispatch/unapplied-rules.ts";
 export type { Health } from "./features/admin/node-handlers.ts";
 export { LeaseKeeper } from "./features/leases/lease-keeper.ts";
 export { Gateway, type GatewayOptions } from "./gateway/gateway.ts";

@@ -257,8 +257,8 @@ describe("a client node whose servers fail", () => {
     expect((await request(client, "GET", "/service")).body).toMatchObject({ stale: true });
     for (const call of ["/service?name=new", "/balance?name=new"]) {
       const unknown = await request(client, "GET", call);
-      expect(unknown).toMatchObject({ status: 503, body: { code: "DISTER_ERR_NO_SERVER" } });
-      expect(unknown.body.message).toMatch(/: \d+ ms ago there was no service named 'new'$/);
+      expect(unknown).toMatchObject({ status: 503, body: { code: "DISTER_ERR_BEHIND" } });
+      expect(unknown.body.message).toMatch(/no service named 'new' in its stale state$/);
     }
     const health = await request(client, "GET", "/health");
     expect(health).toMatchObject({ status: 503, body: { code: "DISTER_ERR_NO_SERVER" } });

@@ -29,7 +29,7 @@ it("a server without a leader returns its known services, marked as stale with t
   expect(ages).toEqual(ages.toSorted((a, b) => a - b));
   // It can have been registered in the meantime.
   const missing = await request(remaining, "GET", "/service?name=missing");
-  expect([missing.status, missing.body.code]).toEqual([503, "DISTER_ERR_NO_LEADER"]);
+  expect([missing.status, missing.body.code]).toEqual([503, "DISTER_ERR_BEHIND"]);
 
   // After a restart, the age is unknown.
   await remaining.kill();

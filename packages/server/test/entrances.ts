@@ -17,6 +17,8 @@ export interface Received {
   readonly code?: string | undefined;
   readonly data: unknown;
   readonly hasLogId?: boolean;
+  /** Only over HTTP. */
+  readonly isStale?: true;
 }
 
 /** A call under way. `received` never settles if the caller leaves first. */
@@ -54,6 +56,7 @@ async function overHttp(url: string, sent: Sent): Promise<Started> {
   const receive = async (response: Response): Promise<Received> => {
     const { status } = response;
     const hasLogId = response.headers.has("x-dister-logid") && response.headers.has("x-dister-cluster");
+    const mark = response.headers.has("x-dister-stale") && { isStale: true as const };
     if (status === 200 && stream !== undefined) {
       const first = Buffer.from((await response.body!.getReader().read()).value);
       const events = [...first.toString().matchAll(/^data: (.*)$/gm)].map(([, event]) => JSON.parse(event!));
@@ -61,9 +64,9 @@ async function overHttp(url: string, sent: Sent): Promise<Started> {
     }
     const text = await response.text();
     if (status === 200 && bare !== undefined)
-      return { status, data: bare.includes("json") ? JSON.parse(text) : text, hasLogId };
+      return { status, data: bare.includes("json") ? JSON.parse(text) : text, hasLogId, ...mark };
     const { code, data } = JSON.parse(text) as ApiReply;
-    return { status, code, data, hasLogId };
+    return { status, code, data, hasLogId, ...mark };
   };
   const received = fetch(url + path, { method, headers, body, signal: leaving.signal }).then(receive);
   return {

@@ -304,7 +304,7 @@ describe("/health", () => {
     expect([write.status, write.body.code]).toEqual([503, "DISTER_ERR_NO_LEADER"]);
     expect([503, 504]).toContain(read.status);
     expect(read.body.result).toBe(0);
-    expect([local.status, local.body.code]).toEqual([404, "DISTER_ERR_KEY_NOT_FOUND"]);
+    expect([local.status, local.body.code]).toEqual([503, "DISTER_ERR_BEHIND"]);
     for (const call of [() => remove(left!, "node1"), () => request(left!, "POST", "/cluster/transfer")]) {
       const { status, body } = await call();
       expect([status, body.code]).toEqual([503, "DISTER_ERR_NO_LEADER"]);

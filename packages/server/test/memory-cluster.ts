@@ -52,6 +52,7 @@ export interface TestNode {
   readonly fatal: unknown[];
   /** Local state of this node. */
   readonly state: Store;
+  readonly log: MemoryLogStore;
   /** Its data folder. */
   readonly fileSystem: MemoryFileSystem;
   /** Stops without notifying other nodes, and keeps the disk. */
@@ -198,6 +199,7 @@ export class MemoryCluster {
       url,
       fatal,
       state,
+      log,
       fileSystem,
       kill: async () => {
         peer.vanish();

@@ -11,6 +11,7 @@ const GAP_MS_MAX = 40;
  * unlike separate processes.
  */
 export class SteadyClock implements Clock {
+  readonly #startWallMs = systemClock.wallMs();
   #seenMs = performance.now();
   #nowMs = 0;
 
@@ -26,7 +27,7 @@ export class SteadyClock implements Clock {
   }
 
   wallMs(): number {
-    return systemClock.wallMs();
+    return this.#startWallMs + Math.floor(this.nowMs());
   }
 
   setTimer(delayMs: number, fire: () => void): Timer {

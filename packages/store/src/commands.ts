@@ -55,6 +55,11 @@ export function commandStateVersion(command: Command): number {
   return typeof since === "function" ? since(command) : since;
 }
 
+/** Returns true for a command that changes tokens or roles. */
+export function changesAccess({ type }: Command): boolean {
+  return type in ACCESS_COMMANDS;
+}
+
 /** Returns the memory that a command can increase. */
 export function commandGrowth(command: Command): Growth {
   const { grows } = definitionOf(command);

@@ -3,6 +3,7 @@ export { type OldNumbers, startIndex } from "./backup/renumber.ts";
 export { type BackupTarget, inspectBackup, restoreBackup, type VerifiedBackup } from "./backup/restore.ts";
 export { type BackupFacts, backupStream } from "./backup/stream.ts";
 export {
+  changesAccess,
   commandGrowth,
   commandStateVersion,
   decodeCommand,

@@ -18,7 +18,10 @@ const { token, secret } = newToken(
 const access = { rulesIndex: 1, tokens: new Map([[token.id, token]]), roles: new Map() };
 const state = { access: () => access, lease: () => undefined, appliedLogId: () => 0 };
 const clock = { wallMs: Date.now };
-const control = { authorizer: new MemberAuthorizer({ state, clock, readBarrier: async () => undefined }), clock };
+const control = {
+  authorizer: new MemberAuthorizer({ state, clock, readBarrier: async () => undefined, hasOldRules: () => false }),
+  clock,
+};
 
 const system = await System.dister("dister", { nodes: 1 });
 try {

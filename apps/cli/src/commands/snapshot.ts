@@ -1,4 +1,5 @@
 import type { Client, SnapshotOptions } from "@dister/client";
+import { staleBackupText } from "@dister/model";
 import type { BackupHead } from "@dister/types/schemas";
 import type { Reply } from "../output.ts";
 import { BackupCheck } from "../snapshot/backup-check.ts";
@@ -39,8 +40,12 @@ export async function saveSnapshot(client: Client, { file, force = false, consis
 }
 
 function savedText(file: string, bytes: number, head: BackupHead): string {
-  const { cluster, group, logid, keys, services, secrets } = head;
+  const { cluster, group, logid, keys, services, secrets, stale } = head;
   const contents = `${countText(keys, "key")}, ${countText(services, "service")}, ${bytesText(bytes)}`;
   const saved = `saved ${file}: cluster ${cluster}, group ${group}, log id ${logid}, ${contents}`;
-  return secrets === "omitted" ? `${saved}\n${OMITTED}` : saved;
+  const warnings = [
+    ...(secrets === "omitted" ? [OMITTED] : []),
+    ...(stale === undefined ? [] : [`Warning: ${staleBackupText(stale)}.`]),
+  ];
+  return [saved, ...warnings].join("\n");
 }

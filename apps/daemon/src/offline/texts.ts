@@ -1,3 +1,4 @@
+import { staleBackupText } from "@dister/model";
 import type { VerifiedBackup } from "@dister/store";
 import { logIdIndex, type Member } from "@dister/types";
 import type { BackupHead } from "@dister/types/schemas";
@@ -22,6 +23,7 @@ export function backupLines(file: string, { head, bytes, sha256 }: VerifiedBacku
     ["position", `log id ${head.logid}, index ${head.index}, term ${head.term}`],
     ["data", `${countText(head.keys, "key")}, ${countText(head.services, "service")}`],
     ["passwords", PASSWORDS[head.secrets]],
+    ...(head.stale === undefined ? [] : [["stale", staleBackupText(head.stale)] as const]),
   ]);
 }
 

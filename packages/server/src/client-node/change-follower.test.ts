@@ -4,6 +4,7 @@ import { type LogId, NO_LOGGER, type Service } from "@dister/types";
 import { expect, it, onTestFinished } from "vitest";
 import { serviceOf } from "../../test/service-of.ts";
 import {
+  type Confirmed,
   FOLLOW_FRESH_MS,
   FOLLOW_SILENT_MS_MAX,
   type FollowReply,
@@ -16,8 +17,8 @@ import { Registry } from "./registry.ts";
 
 const service = (modifyIndex: number): Service =>
   serviceOf({ name: "web", type: "tcp", node: [{ host: "h", port: 1 }] }, { modifyIndex });
-const nothing = (throughLogId: LogId): FollowReply => ({
-  ...{ compacted: false, keys: [], services: [], throughLogId, leader: "L" },
+const nothing = (throughLogId: LogId): FollowReply & Confirmed => ({
+  ...{ compacted: false, keys: [], services: [], throughLogId, leader: "L", confirmedMs: -30 },
 });
 
 it("a client node has applied all changes up to the log id of its next poll, also after a reload", async () => {
@@ -99,7 +100,7 @@ it("a client node counts as current from the start of a poll, so that a delayed 
   clock.advance(1);
   expect(follower.isFresh).toBe(false);
   await answerAfter(FOLLOW_FRESH_MS + 1);
-  expect([follower.ageMs, follower.isFresh]).toEqual([0, false]);
+  expect([follower.ageMs, follower.isFresh]).toEqual([FOLLOW_FRESH_MS + 1 + 30, false]);
   await answerAfter(1);
   expect(follower.isFresh).toBe(true);
   expect(FOLLOW_FRESH_MS).toBeLessThan(FOLLOW_SILENT_MS_MAX);

@@ -86,7 +86,7 @@ export class ChangeFollower {
     return this.#throughLogId;
   }
 
-  /** Milliseconds since the last successful poll, null before the first. */
+  /** How old the cache and the registry can be, in milliseconds, with the age of their server; null before the first poll. */
   get ageMs(): number | null {
     if (this.#confirmedMs === Number.NEGATIVE_INFINITY) return null;
     return Math.max(0, Math.round(this.#clock.nowMs() - this.#confirmedMs));
@@ -141,6 +141,7 @@ export class ChangeFollower {
     for (const [key, logId] of reply.keys) this.#cache.changed(key, logId);
     await this.#reload(server, reply.services);
     this.#polledMs = polledMs;
+    this.#confirmedMs = polledMs + reply.confirmedMs;
     this.#confirm(server, reply.throughLogId, reply.leader);
   }
 
@@ -155,7 +156,6 @@ export class ChangeFollower {
     this.#loading = null;
     this.#after = throughLogId;
     this.#throughLogId = throughLogId;
-    this.#confirmedMs = this.#clock.nowMs();
     this.#leader = leader;
     if (this.#following !== server) this.#logger.info("following a server", { server, logId: throughLogId });
     this.#following = server;

@@ -1,25 +1,13 @@
-import { Counter, Gauge, type Registry } from "prom-client";
+import { Counter, type Registry } from "prom-client";
+import { gauge } from "../metrics/gauges.ts";
 
 /** Metrics of a client node, apart from those of every node. docs/reference/metrics.md lists them. */
 export class ClientMetrics {
   readonly #hits: Counter;
   readonly #misses: Counter;
 
-  constructor(
-    registry: Registry,
-    source: { cacheBytes(): number; cacheKeys(): number; servers(): number; ageSeconds(): number },
-  ) {
+  constructor(registry: Registry, source: { cacheBytes(): number; cacheKeys(): number; servers(): number }) {
     const registers = [registry];
-    const gauge = (name: string, help: string, read: () => number): void => {
-      new Gauge({
-        name,
-        help,
-        registers,
-        collect() {
-          this.set(read());
-        },
-      });
-    };
     this.#hits = new Counter({
       name: "dister_client_cache_hits_total",
       help: "Local reads of a key from the cache.",
@@ -30,10 +18,9 @@ export class ClientMetrics {
       help: "Local reads of a key from a server.",
       registers,
     });
-    gauge("dister_client_cache_bytes", "Approximate memory of the cached keys.", () => source.cacheBytes());
-    gauge("dister_client_cache_keys", "Cached keys.", () => source.cacheKeys());
-    gauge("dister_client_servers", "Connected servers.", () => source.servers());
-    gauge("dister_client_age_seconds", "Time since the last successful poll for changes.", () => source.ageSeconds());
+    gauge(registry, "dister_client_cache_bytes", "Approximate memory of the cached keys.", () => source.cacheBytes());
+    gauge(registry, "dister_client_cache_keys", "Cached keys.", () => source.cacheKeys());
+    gauge(registry, "dister_client_servers", "Connected servers.", () => source.servers());
   }
 
   hit(): void {

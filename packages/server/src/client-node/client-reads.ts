@@ -69,14 +69,12 @@ export class ClientReads implements ServiceReads {
       const cached = this.#readCache(key);
       if (cached !== undefined) return cached;
     }
-    const { record, logId } = await this.#readKey(key, consistency);
-    this.#cache.put(key, { record, logId });
-    return this.#returnKeys({ value: record ?? undefined, logId });
-  }
-
-  async #readKey(key: string, consistency: Consistency): Promise<{ record: KvRecord | null; logId: LogId }> {
     const reply = await this.#forwarder.read("kv.record", { k: key, consistency }, { secret: undefined });
-    return { record: reply.body.code === "DISTER_ERR_KEY_NOT_FOUND" ? null : replyData(reply), logId: reply.logId! };
+    const { code, stale, ageMs } = reply.body;
+    const [record, logId] = [code === "DISTER_ERR_KEY_NOT_FOUND" ? null : replyData(reply), reply.logId!];
+    this.#cache.put(key, { record, logId });
+    const metadata = stale && { stale, ...(ageMs !== undefined && { ageMs }), logid: logId };
+    return this.#returnKeys({ value: record ?? undefined, logId, metadata });
   }
 
   async services(consistency: Consistency): Promise<Answer<readonly Service[]>> {
@@ -94,8 +92,8 @@ export class ClientReads implements ServiceReads {
       async (holdMs) => {
         const call: PeerRequest<"client.service"> = { name, consistency, minLogId: this.#returnedServices };
         const asked = this.#servers.ask(name, "client.service", call, holdMs);
-        const { service, logId } = await asked;
-        return { value: service ?? undefined, logId };
+        const { service, logId, metadata } = await asked;
+        return { value: service ?? undefined, logId, metadata };
       },
     );
   }
@@ -112,7 +110,8 @@ export class ClientReads implements ServiceReads {
       return undefined;
     }
     this.#tally.hit();
-    const metadata: ReplyMetadata = { cached: true, ageMs: this.#follower.ageMs ?? 0, logid: logId };
+    const { ageMs, isFresh } = this.#follower;
+    const metadata: ReplyMetadata = { cached: true, ...(!isFresh && { stale: true }), ageMs: ageMs ?? 0, logid: logId };
     return this.#returnKeys({ value: cached.record ?? undefined, logId, metadata });
   }
 
@@ -170,18 +169,20 @@ export class ClientReads implements ServiceReads {
       const services: Service[] = [];
       const logIds = new Set<LogId>();
       let after = "";
+      let metadata: ReplyMetadata | undefined;
       for (;;) {
         const call: PeerRequest<"client.services"> = { after, consistency, minLogId: this.#returnedServices };
         const asked = this.#servers.ask("services", "client.services", call, holdMs);
         const part = await asked;
         services.push(...part.services);
         logIds.add(part.logId);
+        metadata ??= part.metadata;
         const last = part.services.at(-1);
         if (!part.more || last === undefined) break;
         after = last.name;
       }
       const logId = Math.min(...logIds);
-      if (logIds.size === 1 || attempt === LIST_ATTEMPTS) return { value: services, logId };
+      if (logIds.size === 1 || attempt === LIST_ATTEMPTS) return { value: services, logId, metadata };
     }
   }
 }

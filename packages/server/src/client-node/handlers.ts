@@ -10,6 +10,7 @@ import { type BalanceParts, balanceHandlers } from "../features/services/balance
 import { serviceReadHandlers } from "../features/services/read-handlers.ts";
 import { watchHandlers } from "../features/watches/handlers.ts";
 import type { Metrics } from "../metrics/metrics.ts";
+import type { ChangeFollower } from "./change-follower.ts";
 import type { ClientOperations } from "./client-operations.ts";
 import type { ClientReads } from "./client-reads.ts";
 import { type Forwarder, replyData } from "./forwarder.ts";
@@ -20,7 +21,7 @@ const MEMBERS_HOLD_MS = 500;
 interface ClientParts extends BalanceParts {
   readonly reads: ClientReads;
   readonly forwarder: Forwarder;
-  readonly follower: { readonly hasTokens: boolean };
+  readonly follower: Pick<ChangeFollower, "hasTokens" | "following" | "ageMs">;
   readonly operations: ClientOperations;
   readonly metrics: Pick<Metrics, "text">;
   readonly self: Pick<Self, "info">;
@@ -57,8 +58,10 @@ export function clientHandlers(parts: ClientParts) {
   const cached =
     <Name extends OperationName>(handler: Handler<Name>): Handler<Name> =>
     (input, call) => {
-      const { index, minIndex } = input.query as WaitingRead;
-      if (!needsServer(call) && (index ?? minIndex) === undefined) return handler(input, call);
+      const { index, minIndex, maxStale } = input.query as WaitingRead & { maxStale?: number };
+      // A server can confirm its state for a read.
+      const isTooOld = maxStale !== undefined && follower.following !== null && (follower.ageMs ?? 0) > maxStale;
+      if (!needsServer(call) && (index ?? minIndex) === undefined && !isTooOld) return handler(input, call);
       return forward(call) as ReturnType<Handler<Name>>;
     };
 

@@ -1,11 +1,12 @@
 import type { CoreStatus, RaftNode } from "@dister/raft";
-import { type CommandOutcome, DisterError } from "@dister/types";
+import { type CommandOutcome, DisterError, type Freshness, type NodeId } from "@dister/types";
 import type { MembershipManager } from "./membership/membership-manager.ts";
 
 /** What every node has once it belongs to a cluster. */
 interface ClusterServices {
   readonly raft: RaftNode<CommandOutcome>;
   readonly membership: MembershipManager;
+  readonly isUp: (peer: NodeId) => boolean;
 }
 
 /**
@@ -50,10 +51,29 @@ export class MemberState<More extends object = object> {
     return this.#services?.raft.status() ?? null;
   }
 
+  /** How current the state is, also before the node belongs to a cluster. */
+  get freshness(): Freshness {
+    return this.#services?.raft.freshness() ?? { ageMs: Number.POSITIVE_INFINITY, isStale: true, isBehind: true };
+  }
+
   /** Why the node does not serve; undefined if it does. */
   get notReady(): string | undefined {
     if (this.#services === null) return this.#waitingFor();
     if (this.isRemoved) return "removed from the cluster";
-    return this.#services.raft.leader === null ? "no leader" : undefined;
+    return notReadyReason(this.#services.raft, this.#services.isUp);
   }
+}
+
+/** Returns why a member cannot serve; undefined if it can. */
+export function notReadyReason(
+  raft: Pick<RaftNode, "id" | "status" | "freshness" | "staleMs">,
+  isUp: (peer: NodeId) => boolean,
+): string | undefined {
+  const { leader, writingMs } = raft.status();
+  const { ageMs, isStale } = raft.freshness();
+  if (writingMs > raft.staleMs) return `log write stalled for ${Math.round(writingMs)} ms`;
+  if (leader === null) return "no leader";
+  if (leader !== raft.id && !isUp(leader)) return "no connection to the leader";
+  if (!isStale) return undefined;
+  return Number.isFinite(ageMs) ? `the state is ${Math.round(ageMs)} ms old` : "catching up with the leader";
 }

@@ -18,7 +18,7 @@ export interface Authorizer {
   readonly isOn: boolean;
   /**
    * Decides by the local state.
-   * @throws DisterError `DISTER_ERR_TOKEN`, `DISTER_ERR_DENIED`.
+   * @throws DisterError `DISTER_ERR_TOKEN`, `DISTER_ERR_DENIED`, `DISTER_ERR_BEHIND`.
    */
   authorize(secret: string | undefined, needs: readonly Permission[]): Policy;
   /** Resolves when the local state has every acknowledged change of tokens and roles. */
@@ -45,6 +45,8 @@ interface MemberAuthorizerParts {
   readonly state: LeaseOwners & Pick<StateReader, "access">;
   readonly clock: Pick<Clock, "wallMs">;
   readonly readBarrier: () => Promise<void>;
+  /** True if the log of this node may have newer rules than its state, for more than a moment. */
+  readonly hasOldRules: () => boolean;
 }
 
 /** The authorizer of a member. */
@@ -67,7 +69,8 @@ export class MemberAuthorizer implements Authorizer {
   }
 
   authorize(secret: string | undefined, needs: readonly Permission[]): Policy {
-    const { state, clock } = this.#parts;
+    const { state, clock, hasOldRules } = this.#parts;
+    if (hasOldRules()) throw new DisterError("DISTER_ERR_BEHIND", { reason: "its tokens and roles may be outdated" });
     const access = state.access();
     if (access !== this.#access) this.#policies.clear();
     this.#access = access;

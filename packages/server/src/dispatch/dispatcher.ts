@@ -186,9 +186,13 @@ export class Dispatcher {
     this.#parts.metrics.request(route, status, (this.#parts.clock.nowMs() - startMs) / 1_000);
   }
 
-  #failure({ request, auth, logId, errorData }: Call, error: unknown): Reply {
+  #failure({ request, auth, logId, errorData, metadata }: Call, error: unknown): Reply {
     const isGone = (!isDisterError(error) || error.code === "DISTER_ERR_STOPPED") && request.signal.aborted;
-    const known = isGone ? new DisterError("DISTER_ERR_CANCELED") : this.#known(error, request.route);
+    let known = isGone ? new DisterError("DISTER_ERR_CANCELED") : this.#known(error, request.route);
+    // An error has no mark for a stale state, and what is missing there can have been created since.
+    if (metadata?.stale && known.status === 404) {
+      known = new DisterError("DISTER_ERR_BEHIND", { reason: `${known.message} in its stale state` });
+    }
     try {
       // An error also reveals something, such as a missing key.
       if (auth.isReading) auth.confirm();

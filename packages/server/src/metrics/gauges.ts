@@ -6,6 +6,8 @@ import type { DiskUsage, HostStats } from "./host-stats.ts";
 export interface MetricsSource {
   status(): CoreStatus | null;
   notReady(): string | undefined;
+  /** How old the state can be; infinity if that is unknown. */
+  ageMs(): number;
   keyCount(): number;
   /** Approximate memory of keys and services. */
   stateBytes(): number;
@@ -19,7 +21,7 @@ export interface MetricsSource {
 type Read = () => number | Promise<number>;
 
 /** Registers a gauge that is read at each scrape. */
-function gauge(registry: Registry, name: string, help: string, read: Read): void {
+export function gauge(registry: Registry, name: string, help: string, read: Read): void {
   new Gauge({
     name,
     help,
@@ -83,7 +85,7 @@ export function peerGauges(registry: Registry, source: MetricsSource): void {
   );
   perPeer(
     "dister_raft_peer_silent_seconds",
-    "Time since the last message from a peer, on the leader.",
+    "Time since the last heartbeat reply of a peer, on the leader.",
     ({ silentMs }) => silentMs / 1_000,
   );
 }
@@ -94,6 +96,12 @@ export function hostGauges(registry: Registry, source: MetricsSource): void {
     source.openRequests(),
   );
   gauge(registry, "dister_ready", "1 if this node is ready.", () => (source.notReady() === undefined ? 1 : 0));
+  gauge(
+    registry,
+    "dister_state_age_seconds",
+    "How old the answers of this node can be; +Inf until its state is confirmed after the start.",
+    () => source.ageMs() / 1_000,
+  );
   gauge(registry, "dister_kv_keys", "Keys in the applied state.", () => source.keyCount());
   gauge(registry, "dister_state_bytes", "Approximate memory of keys and services.", () => source.stateBytes());
   gauge(registry, "dister_peers_up", "Other members that are connected.", () => source.peersUp());

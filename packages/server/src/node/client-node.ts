@@ -69,6 +69,7 @@ export class ClientNode {
       {
         status: () => null,
         notReady: () => this.notReady,
+        ageMs: () => follower.ageMs ?? Number.POSITIVE_INFINITY,
         keyCount: () => cache.size,
         stateBytes: () => cache.bytes,
         peersUp: () => this.#servers.connected.length,
@@ -115,7 +116,6 @@ export class ClientNode {
       cacheBytes: () => cache.bytes,
       cacheKeys: () => cache.size,
       servers: () => servers.connected.length,
-      ageSeconds: () => (follower.ageMs ?? 0) / 1_000,
     });
     const session = hexIdOf(rng.bytes(8));
     const forwarder = new Forwarder({

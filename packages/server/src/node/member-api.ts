@@ -8,6 +8,7 @@ import type { Handlers, Writes } from "../dispatch/call.ts";
 import { Dispatcher } from "../dispatch/dispatcher.ts";
 import { RecentAudit } from "../dispatch/recent-audit.ts";
 import type { AccessControl } from "../dispatch/request-auth.ts";
+import { UnappliedRules } from "../dispatch/unapplied-rules.ts";
 import { Backups } from "../features/admin/backups.ts";
 import { adminHandlers } from "../features/admin/handlers.ts";
 import type { LeaderHistory } from "../features/admin/leader-history.ts";
@@ -49,6 +50,7 @@ interface ClusterParts {
     readonly gateway: Gateway;
     readonly health: HealthMonitor;
     readonly leases: LeaseKeeper;
+    readonly settled: Promise<void>;
   }>;
   readonly peers: Peers;
   readonly metrics: Metrics;
@@ -62,14 +64,20 @@ export type MemberApi = ReturnType<typeof memberApi>;
 
 /** Joins the features of a member with the dispatcher and its entrances. */
 export function memberApi(components: NodeComponents, cluster: ClusterParts, options: NodeOptions) {
-  const { self, identity, state, transport, host, scheduler, clock, rng, logger } = components;
-  const { member, peers, metrics, history } = cluster;
+  const { self, identity, log, state, transport, host, scheduler, clock, rng, logger } = components;
+  const { member, peers, metrics } = cluster;
 
-  const reads = new Reads({ state, member, leaderlessMs: () => history.leaderlessMs(clock.nowMs()) });
+  const reads = new Reads({ state, member });
   const writes = memberWrites(self.id, member);
   const recentAudit = new RecentAudit();
+  const unappliedRules = new UnappliedRules({ log, state });
+  const hasUnapplied = (): boolean => log.lastIndex() > state.applied().index;
   const control: AccessControl = {
-    authorizer: new MemberAuthorizer({ state, clock, readBarrier: async () => reads.ready("linearizable") }),
+    authorizer: new MemberAuthorizer({
+      ...{ state, clock, readBarrier: async () => reads.ready("linearizable") },
+      hasOldRules: () =>
+        hasUnapplied() && (member.current === null || (member.freshness.isStale && unappliedRules.exist())),
+    }),
     clock,
     insecure: options.api.insecure,
     audit: (record) => {
@@ -80,11 +88,11 @@ export function memberApi(components: NodeComponents, cluster: ClusterParts, opt
 
   const watches = new MemberWatches({ state, reads, self, member, clock });
   const changes = new ChangeStream({ state, clock });
-  const clients = new ClientCallServer({ state, member, changes });
+  const clients = new ClientCallServer({ state, reads, member, changes, clock });
   const propagation = new PropagationTracker({ self: self.id, member, peers, changes, clock });
   const latencies = new MemberLatencies({ state, peers, clock });
   const claims = new LockClaims({ state, writes, watches, member, clock });
-  const backups = new Backups({ state, reads, self, clock, rng, logger }, options.secret);
+  const backups = new Backups({ state, reads, member, self, clock, rng, logger }, options.secret);
   const handlers: Handlers = {
     ...keyHandlers({ state, reads, watches }),
     ...watchHandlers((call) => watches.of(call)),
@@ -92,7 +100,7 @@ export function memberApi(components: NodeComponents, cluster: ClusterParts, opt
     ...serviceHandlers({ reads: memberServiceReads(state, reads), watches, latencies, propagation, rng, clock }),
     ...healthHandlers({ peers, reads, clock }),
     ...tokenHandlers({ state, reads, writes, recentAudit, rng, clock }),
-    ...adminHandlers({ ...cluster, self, identity, state, transport, host, clock, changes, watches, backups }),
+    ...adminHandlers({ ...cluster, self, identity, state, transport, host, clock, changes, watches, reads, backups }),
     ...nodeHandlers({ health: () => memberHealth(member), metrics, self }),
   };
 
@@ -122,7 +130,7 @@ export function memberApi(components: NodeComponents, cluster: ClusterParts, opt
     "health.latencies": (call) => latencies.reply(call, (service) => member.services.health.latenciesOf(service)),
     "balance.latencies": (call) => latencies.reply(call, (service) => latencies.of(service)),
   } satisfies Partial<PeerHandlers>;
-  const backend = new MemberBackend({ self, state, member, reads, history, control, writes, peers, clock });
+  const backend = new MemberBackend({ self, state, member, reads, control, writes, peers, clock });
 
   /** Ends all waits, and completes the other requests. */
   const close = async (): Promise<void> => {
@@ -149,6 +157,7 @@ function memberWrites(self: NodeId, member: ClusterParts["member"]): Writes {
 }
 
 function memberHealth({ status, notReady, isRemoved }: MemberState): Health {
-  const code = status === null || isRemoved ? "DISTER_ERR_NOT_FORMED" : "DISTER_ERR_NO_LEADER";
-  return { leader: status?.leader ?? null, reason: notReady ?? null, code };
+  const leader = status?.leader ?? null;
+  const ofMember = leader === null ? "DISTER_ERR_NO_LEADER" : "DISTER_ERR_BEHIND";
+  return { leader, reason: notReady ?? null, code: status === null || isRemoved ? "DISTER_ERR_NOT_FORMED" : ofMember };
 }

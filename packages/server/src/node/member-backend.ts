@@ -5,6 +5,7 @@ import {
   type Caller,
   type Clock,
   type Consistency,
+  type Freshness,
   isDisterError,
   type Lease,
   type LeaseId,
@@ -18,7 +19,6 @@ import type { ServiceReport } from "@dister/types/schemas";
 import type { MemberState } from "../cluster/member-state.ts";
 import type { Writes } from "../dispatch/call.ts";
 import { type AccessControl, RequestAuth } from "../dispatch/request-auth.ts";
-import type { LeaderHistory } from "../features/admin/leader-history.ts";
 import { sendReports } from "../features/health/handlers.ts";
 import type { LeaseKeeper } from "../features/leases/lease-keeper.ts";
 import type { Gateway } from "../gateway/gateway.ts";
@@ -29,7 +29,6 @@ interface MemberBackendParts {
   readonly self: { readonly id: NodeId };
   readonly state: BackendState;
   readonly member: MemberState<{ readonly gateway: Gateway; readonly leases: LeaseKeeper }>;
-  readonly history: LeaderHistory;
   readonly control: AccessControl;
   readonly writes: Writes;
   readonly peers: Pick<Peers, "atLeader">;
@@ -42,8 +41,6 @@ export class MemberBackend implements Backend {
   readonly self: NodeId;
   readonly state: BackendState;
   readonly #parts: MemberBackendParts;
-  /** Until it resolves, the state can be empty or as old as the last stop. */
-  #firstSync: Promise<void> | undefined;
 
   constructor(parts: MemberBackendParts) {
     this.self = parts.self.id;
@@ -55,21 +52,18 @@ export class MemberBackend implements Backend {
     return (this.#parts.member.current?.raft.membership ?? NO_MEMBERSHIP).members;
   }
 
-  leader(): ReturnType<Backend["leader"]> {
-    const { member, history, clock } = this.#parts;
-    const { status } = member;
-    const lostMs = history.leaderless === null ? 0 : clock.nowMs() - history.leaderless.at.nowMs;
-    return { id: status?.leader ?? null, silentMs: status?.leaderSilentMs ?? lostMs };
+  leader(): NodeId | null {
+    return this.#parts.member.current?.raft.leader ?? null;
+  }
+
+  freshness(): Freshness {
+    return this.#parts.member.freshness;
   }
 
   async sync(consistency: Consistency): Promise<void> {
-    const { gateway } = this.#parts.member.services;
-    if (consistency === "linearizable") return gateway.readBarrier();
-    this.#firstSync ??= gateway.readBarrier().catch((error: unknown) => {
-      this.#firstSync = undefined;
-      throw error;
-    });
-    return this.#firstSync;
+    const { member, reads } = this.#parts;
+    // Neither protocol has a mark for an unknown age.
+    await reads.ready(Number.isFinite(member.freshness.ageMs) ? consistency : "linearizable");
   }
 
   isPublic(need: Permission): boolean {

@@ -43,6 +43,8 @@ interface MemberServices {
   readonly gateway: Gateway;
   readonly health: HealthMonitor;
   readonly leases: LeaseKeeper;
+  /** See {@link Reads}. */
+  readonly settled: Promise<void>;
   /** Everything that works in the background. */
   readonly tasks: readonly { start(): void; statusChanged?(status: CoreStatus): void; stop(): void }[];
 }
@@ -170,6 +172,7 @@ export class MemberNode {
       {
         status: () => this.#member.status,
         notReady: () => this.notReady,
+        ageMs: () => this.#member.freshness.ageMs,
         keyCount: () => parts.state.kvCount(),
         stateBytes: () => parts.state.stateBytes(),
         peersUp: () => this.#peersUp(),
@@ -243,6 +246,8 @@ export class MemberNode {
         onFatal: (error) => this.#options.onFatal(error),
       },
     );
+    // The checkpoint can be far older than what this node has served. A failure stops the node.
+    await raft.whenApplied(raft.status().commitIndex).catch(() => undefined);
     const session = hexIdOf(rng.bytes(8));
     const isUp = (peer: string): boolean => transport.isUp(peer);
     const gateway = new Gateway({ raft, state, peers, clock, isUp, self: self.id, session }, this.#options.gateway);
@@ -261,8 +266,11 @@ export class MemberNode {
     const leases = new LeaseKeeper({ raft, state, gateway, peers, clock, logger });
     self.setRaftRole(() => this.#member.status?.raftRole ?? RAFT_ROLE.follower);
     const tasks = [membership, health, comparison, leases];
-    this.#member.enter({ raft, membership, gateway, health, leases, tasks });
+    const settled = gateway.readBarrier(raft.staleMs).catch(() => undefined);
+    this.#member.enter({ raft, membership, isUp, gateway, health, leases, settled, tasks });
     for (const task of tasks) task.start();
+    // This node can have been elected meanwhile.
+    this.#onStatus(raft.status());
   }
 
   #onStatus(status: CoreStatus): void {

@@ -1,6 +1,6 @@
 /** Requests, replies, and time limits of the calls from client nodes to servers. */
 
-import type { LogId, NodeId, Service } from "@dister/types";
+import type { LogId, NodeId, ReplyMetadata, Service } from "@dister/types";
 import * as z from "zod";
 
 /**
@@ -32,6 +32,8 @@ export type ReadCall = z.output<typeof ReadCallSchema>;
 
 export interface ReadReply {
   readonly logId: LogId;
+  /** Present if the state of the server is stale. */
+  readonly metadata?: ReplyMetadata | undefined;
 }
 
 export interface ServiceReply extends ReadReply {
@@ -43,6 +45,11 @@ export interface ServicesReply extends ReadReply {
   /** Sorted by name, without secrets; a part of the list if it is large. */
   readonly services: readonly Service[];
   readonly more: boolean;
+}
+
+export interface Confirmed {
+  /** When the state of the server was last confirmed, in milliseconds after the arrival of the call; can be negative. */
+  readonly confirmedMs: number;
 }
 
 export type FollowReply =

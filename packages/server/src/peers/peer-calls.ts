@@ -15,6 +15,7 @@ import { FoundingProposalSchema, NamesSchema, NodeInfoSchema, ServiceReportsSche
 import * as z from "zod";
 import {
   CLIENT_ATTEMPT_MS,
+  type Confirmed,
   FOLLOW_WAIT_MS,
   type FollowReply,
   ReadCallSchema,
@@ -99,7 +100,7 @@ export const PEER_CALLS = Object.freeze({
   "client.follow": {
     from: "node",
     request: z.object({ after: z.int().min(0) }),
-    reply: reply<FollowReply>(),
+    reply: reply<FollowReply & Confirmed>(),
     timeoutMs: FOLLOW_WAIT_MS + CLIENT_ATTEMPT_MS,
   },
 

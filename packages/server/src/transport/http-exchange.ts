@@ -99,6 +99,7 @@ export class HttpExchange implements ApiRequest {
     if (this.#response.headersSent) return this.#endStream(body, stream === "bytes");
     if (status !== 200) return sendError(this.#listener, this.#response, reply);
     const headers = withSource({ "content-type": bare ?? JSON_REPLY_TYPE }, reply);
+    if (body.stale) headers["x-dister-stale"] = body.ageMs ?? "unknown";
     // These replies include new secrets.
     if (ROUTES[this.operation].effect === "once") headers["cache-control"] = "no-store";
     if (bare === undefined || typeof body.data !== "string") {

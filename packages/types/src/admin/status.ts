@@ -78,6 +78,7 @@ const MemberStatusSchema = z.object({
   otherClusters: listOf(
     z.object({ cluster: id, nodes: listOf(z.object({ id, name: z.string(), host: z.string(), raftPort: count })) }),
   ).describe("Other clusters of the same group that were discovered recently."),
+  ageMs: ms.nullable().describe("How old the applied state can be; null until a leader has confirmed it."),
   durableIndex: count,
   keys: count,
   clients: listOf(z.object({ id, name: z.string(), ip: z.string(), version: z.string(), logId: count })).describe(

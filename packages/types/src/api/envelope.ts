@@ -10,7 +10,7 @@ const EnvelopeSchema = z
     stale: z
       .literal(true)
       .optional()
-      .describe("From a node without a leader or server: recent changes can be missing."),
+      .describe("Recent changes can be missing: the node has no leader or server, or has fallen behind."),
     ageMs: count.optional().describe("With `cached` or `stale`: milliseconds since the data was last confirmed."),
     logid: logid.optional(),
     encoding: z.literal("base64").optional().describe("The value is bytes in base64."),

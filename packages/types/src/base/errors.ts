@@ -62,6 +62,7 @@ export const ERRORS = Object.freeze({
     504,
     "the outcome of request {requestId} is unknown; repeating it with the same id is safe",
   ),
+  DISTER_ERR_BEHIND: misdirected(503, "this node is behind, use another one: {reason}"),
   DISTER_ERR_STALE: unavailable(503, "the state of this node is {ageMs} ms old, expected at most {allowed}"),
   DISTER_ERR_TIMEOUT: interrupted(504, "{what} took longer than {timeoutMs} ms"),
   DISTER_ERR_BUSY: unavailable(503, "{what} is at its limit of {limit}"),

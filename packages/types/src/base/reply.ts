@@ -5,13 +5,12 @@ export interface ReplyMetadata {
   /** From the cache of a client node. */
   readonly cached?: true;
   /**
-   * From a client node without a connection to a server, or from a member without a leader: recent changes can be
-   * missing.
+   * Recent changes can be missing: the node has no leader or server, or its state is older than two election timeouts.
    */
   readonly stale?: true;
   /**
-   * With `cached` or `stale`: milliseconds since the value was last known to be complete. Absent on a member without a
-   * leader since its start.
+   * With `cached` or `stale`: milliseconds since the value was last known to be complete. Absent on a member whose
+   * state no leader has confirmed since its start.
    */
   readonly ageMs?: number;
   /** With `cached` or `stale`: the value includes all changes up to this log id. */

@@ -31,7 +31,7 @@ export const WAITING_READ = {
 };
 export const maxStale = integerText(0)
   .optional()
-  .describe("Maximum age in milliseconds of the state of a node without a connection to the leader.");
+  .describe("Maximum age in milliseconds of the state that answers a local read.");
 
 /** Parameters of a read that waits for a state. */
 export type WaitingRead = z.output<z.ZodObject<typeof WAITING_READ>>;

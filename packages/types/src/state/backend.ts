@@ -1,6 +1,7 @@
 import type { ErrorCode } from "../base/errors.ts";
 import type { LeaseId, NodeId } from "../base/ids.ts";
 import type { Permission } from "../base/permission.ts";
+import type { Freshness } from "../cluster/freshness.ts";
 import type { Member } from "../cluster/membership.ts";
 import type { Lease } from "../leases/records.ts";
 import type { ServiceReport } from "../services/schemas.ts";
@@ -61,8 +62,8 @@ export interface Backend {
   readonly state: BackendState;
   /** The same list until it changes; empty without a cluster. */
   members(): readonly Member[];
-  /** The leader, and the milliseconds since its last message or, without one, since its loss. */
-  leader(): { readonly id: NodeId | null; readonly silentMs: number };
+  leader(): NodeId | null;
+  freshness(): Freshness;
   /**
    * Resolves when `state` can be read.
    * @param consistency - `linearizable`: it has every acknowledged write; `local`: it had them at some time since the start.

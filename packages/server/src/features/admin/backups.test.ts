@@ -23,6 +23,7 @@ test("the head of a backup that waits for a checkpoint includes the writes of th
     state,
     self,
     reads,
+    member: { freshness: { ageMs: 0, isStale: false, isBehind: false }, status: null },
     clock: new ManualClock(),
     rng: new SeededRng(1),
     logger: NO_LOGGER,

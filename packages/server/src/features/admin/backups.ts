@@ -14,14 +14,16 @@ import {
   type StateReader,
 } from "@dister/types";
 import type { Self } from "../../cluster/identity/self.ts";
+import type { MemberState } from "../../cluster/member-state.ts";
 import type { Call } from "../../dispatch/call.ts";
-import type { Reads } from "../../gateway/reads.ts";
+import { behindError, knownAge, type Reads } from "../../gateway/reads.ts";
 
 const SALT_BYTES = 16;
 
 interface BackupsParts {
   readonly state: Pick<StateMachine, "snapshot"> & Pick<StateReader, "appliedLogId" | "kvCount" | "services">;
   readonly reads: Pick<Reads, "ready">;
+  readonly member: Pick<MemberState, "freshness" | "status">;
   readonly self: Pick<Self, "info">;
   readonly clock: Pick<Clock, "wallMs">;
   readonly rng: Rng;
@@ -45,8 +47,9 @@ export class Backups {
    * @throws DisterError `DISTER_ERR_BUSY` beyond `LIMITS.backupsAtOnceMax`, and the errors of reads.
    */
   async *stream(consistency: Consistency, call: Pick<Call, "logId">): AsyncGenerator<Uint8Array> {
-    const { state, reads, logger } = this.#parts;
+    const { state, reads, member, logger } = this.#parts;
     await reads.ready(consistency);
+    if (consistency === "local" && member.freshness.isBehind) throw behindError();
     // Each backup holds a read transaction, so the WAL grows.
     if (this.#underWay >= LIMITS.backupsAtOnceMax) {
       throw new DisterError("DISTER_ERR_BUSY", { what: "sending backups", limit: LIMITS.backupsAtOnceMax });
@@ -58,7 +61,7 @@ export class Backups {
       source = await state.snapshot(() => {
         const services = state.services();
         const counts = { logid: state.appliedLogId(), keys: state.kvCount(), services: services.length };
-        facts = { ...counts, ...this.#facts(services.some(hasSecrets)) };
+        facts = { ...counts, ...this.#facts(services.some(hasSecrets)), ...this.#missing(consistency) };
       });
       call.logId = facts.logid;
       yield* backupStream(source, facts, this.#secret);
@@ -70,6 +73,13 @@ export class Backups {
       this.#underWay--;
       source?.close();
     }
+  }
+
+  /** What a backup of a stale state can lack. */
+  #missing(consistency: Consistency): Pick<BackupFacts, "stale"> {
+    const { freshness, status } = this.#parts.member;
+    if (consistency === "linearizable" || !freshness.isStale) return {};
+    return { stale: { ...knownAge(freshness), unappliedEntries: status!.lastIndex - status!.appliedIndex } };
   }
 
   #facts(withSecrets: boolean): Omit<BackupFacts, "logid" | "keys" | "services"> {

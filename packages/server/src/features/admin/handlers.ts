@@ -4,6 +4,7 @@ import { parsePeerAddress } from "../../cluster/discovery/peer-address.ts";
 import type { MemberState } from "../../cluster/member-state.ts";
 import type { Handlers } from "../../dispatch/call.ts";
 import type { Gateway } from "../../gateway/gateway.ts";
+import type { Reads } from "../../gateway/reads.ts";
 import type { MemberWatches } from "../watches/member-watches.ts";
 import type { Backups } from "./backups.ts";
 import { membersReport } from "./members-report.ts";
@@ -15,16 +16,17 @@ const REMOVAL_APPLIED_MS = 500;
 interface AdminParts extends StatusReportParts {
   readonly discovery: Pick<Discovery, "hello">;
   readonly watches: Pick<MemberWatches, "beforeRead">;
+  readonly reads: Pick<Reads, "answer">;
   readonly backups: Backups;
   readonly member: MemberState<{ readonly gateway: Pick<Gateway, "applied"> }>;
 }
 
 export function adminHandlers(parts: AdminParts): Handlers<"member" | "cluster"> {
-  const { peers, watches, backups } = parts;
+  const { peers, watches, reads, backups } = parts;
   return {
     "member.list": async ({ query }, call) => {
       await watches.beforeRead({ type: "members" }, query, call);
-      return membersReport(parts);
+      return call.accept(reads.answer(await membersReport(parts), "local"));
     },
     "member.add": async ({ body }) => {
       await addMembers(body, parts);

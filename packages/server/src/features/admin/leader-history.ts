@@ -49,12 +49,6 @@ export class LeaderHistory {
     return last === undefined ? { at: this.#startedAt, reason: "start" } : last.ended;
   }
 
-  /** Milliseconds since the last leader was lost; undefined if there is one, or has been none since the start. */
-  leaderlessMs(nowMs: number): number | undefined {
-    const ended = this.#entries.at(-1)?.ended;
-    return ended ? Math.round(nowMs - ended.at.nowMs) : undefined;
-  }
-
   /** Newest first. */
   get all(): readonly Leadership[] {
     return [...this.#entries].reverse();

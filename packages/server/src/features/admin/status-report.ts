@@ -2,6 +2,7 @@ import type { CoreStatus } from "@dister/raft";
 import type { Clock, MemberStatus, StateMachine, StateReader } from "@dister/types";
 import type { OtherClusters } from "../../cluster/discovery/other-clusters.ts";
 import type { MemberState } from "../../cluster/member-state.ts";
+import { knownAge } from "../../gateway/reads.ts";
 import type { HostStats } from "../../metrics/host-stats.ts";
 import type { ChangeStream } from "../client-nodes/change-stream.ts";
 import type { LeaderHistory, Leadership, Timestamp } from "./leader-history.ts";
@@ -37,6 +38,7 @@ export async function statusReport(parts: StatusReportParts): Promise<MemberStat
     members,
     up: ids.filter(isUp),
     appliedLogId: state.appliedLogId(),
+    ageMs: knownAge(member.freshness).ageMs ?? null,
     durableIndex: state.durable().index,
     keys: state.kvCount(),
     services: state.services().length,

@@ -39,7 +39,7 @@ export class ChangeStream {
     return [...this.#followers.values()].map(({ client }) => client).sort((a, b) => (a.id < b.id ? -1 : 1));
   }
 
-  /** @param leader - throws if this server has no leader, because it may then have missed changes. */
+  /** @param leader - throws if the state of this server is stale, because it may then have missed changes. */
   async follow(from: NodeInfo, after: LogId, leader: () => NodeId): Promise<FollowReply> {
     leader();
     const { id, name, ip, version } = from;

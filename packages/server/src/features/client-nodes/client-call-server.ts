@@ -1,11 +1,22 @@
 import { redactNode } from "@dister/model";
-import { DisterError, logIdIndex, type NodeId, type NodeInfo, type Service, type StateReader } from "@dister/types";
+import {
+  type Clock,
+  DisterError,
+  logIdIndex,
+  type NodeId,
+  type NodeInfo,
+  type Service,
+  type StateReader,
+} from "@dister/types";
 import type { MemberState } from "../../cluster/member-state.ts";
 import type { Gateway } from "../../gateway/gateway.ts";
+import type { Reads } from "../../gateway/reads.ts";
 import {
   CLIENT_HOLD_MS,
+  type Confirmed,
   type FollowReply,
   type ReadCall,
+  type ReadReply,
   type ServiceReply,
   type ServicesReply,
 } from "../../peers/client-messages.ts";
@@ -18,7 +29,9 @@ const REPLY_CHARS_MAX = 4 * 1024 * 1024;
 interface ClientCallParts {
   readonly state: StateReader;
   readonly member: MemberState<{ readonly gateway: Gateway }>;
+  readonly reads: Pick<Reads, "ready" | "answer">;
   readonly changes: ChangeStream;
+  readonly clock: Pick<Clock, "nowMs">;
 }
 
 /** Serves the calls with which client nodes keep their copy of the services and their cache of keys. */
@@ -29,21 +42,23 @@ export class ClientCallServer {
     this.#parts = parts;
   }
 
-  async follow({ after }: PeerRequest<"client.follow">, from: NodeInfo): Promise<FollowReply> {
-    const { state, changes } = this.#parts;
+  async follow({ after }: PeerRequest<"client.follow">, from: NodeInfo): Promise<FollowReply & Confirmed> {
+    const { state, member, changes, clock } = this.#parts;
+    const startMs = clock.nowMs();
     const reply = await changes.follow(from, after, () => this.#leader());
-    if (state.access().tokens.size === 0) return reply;
-    const throughLogId = Math.max(after, state.appliedLogId());
-    return { compacted: false, keys: [], services: [], throughLogId, leader: this.#leader(), hasTokens: true };
+    const confirmedMs = clock.nowMs() - member.freshness.ageMs - startMs;
+    if (state.access().tokens.size === 0) return { ...reply, confirmedMs };
+    const [throughLogId, leader] = [Math.max(after, state.appliedLogId()), this.#leader()];
+    return { compacted: false, keys: [], services: [], throughLogId, leader, hasTokens: true, confirmedMs };
   }
 
   async service(call: PeerRequest<"client.service">): Promise<ServiceReply> {
     await this.#ready(call);
     const { state } = this.#parts;
     const service = state.service(call.name);
-    // Without a leader, it can have been registered since.
+    // In a stale state, it can have been registered since.
     if (service === undefined) this.#leader();
-    return { service: service === undefined ? null : withoutSecrets(service), logId: state.appliedLogId() };
+    return { service: service === undefined ? null : withoutSecrets(service), ...this.#position(call) };
   }
 
   async services(call: PeerRequest<"client.services">): Promise<ServicesReply> {
@@ -52,7 +67,12 @@ export class ClientCallServer {
     const after = Buffer.from(call.after);
     const rest = state.services().filter(({ name }) => Buffer.compare(Buffer.from(name), after) > 0);
     const services = within(rest.map(withoutSecrets), (service) => JSON.stringify(service).length);
-    return { services, more: services.length < rest.length, logId: state.appliedLogId() };
+    return { services, more: services.length < rest.length, ...this.#position(call) };
+  }
+
+  #position({ consistency }: ReadCall): ReadReply {
+    const { logId, metadata } = this.#parts.reads.answer(null, consistency);
+    return { logId, metadata };
   }
 
   /**
@@ -62,14 +82,15 @@ export class ClientCallServer {
   async #ready({ consistency, minLogId }: ReadCall): Promise<void> {
     const { gateway } = this.#parts.member.services;
     if (consistency === "linearizable") await gateway.readBarrier(CLIENT_HOLD_MS);
-    else await gateway.applied(logIdIndex(minLogId), CLIENT_HOLD_MS);
+    else await Promise.all([gateway.applied(logIdIndex(minLogId), CLIENT_HOLD_MS), this.#parts.reads.ready("local")]);
   }
 
-  /** A server without a leader may be partitioned, and must not report "no changes" if it may have missed some. */
+  /** A stale server must not report "no changes", because it may have missed some. */
   #leader(): NodeId {
-    const { leader } = this.#parts.member.services.raft;
-    if (leader === null) throw new DisterError("DISTER_ERR_NO_LEADER");
-    return leader;
+    const { raft } = this.#parts.member.services;
+    if (raft.leader === null) throw new DisterError("DISTER_ERR_NO_LEADER");
+    if (raft.freshness().isStale) throw new DisterError("DISTER_ERR_BEHIND", { reason: "its state is stale" });
+    return raft.leader;
   }
 }
 

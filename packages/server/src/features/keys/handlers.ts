@@ -33,7 +33,7 @@ export function keyHandlers({ state, reads, watches }: KeyParts): Handlers<"kv" 
   const read = async <T>(target: WatchTarget, query: ReadQuery, call: Call, take: () => T): Promise<T> => {
     const waiting = watches.beforeRead(target, query, call);
     if (waiting !== undefined) await waiting;
-    await reads.ready(query.consistency);
+    await reads.ready(query.consistency, query.maxStale);
     if (call.isBusy) await call.turn();
     return call.accept(reads.answer(take(), query.consistency), query.maxStale);
   };

@@ -20,13 +20,13 @@ export function serviceReadHandlers(
 ): Pick<Handlers, ServiceRead> {
   const readOne = async (name: string, query: ServiceQuery, call: Call): Promise<Answer<Service | undefined>> => {
     await watches?.beforeRead({ type: "service", name }, query, call);
-    const answer = await reads.service(name, query.consistency);
+    const answer = await reads.service(name, query.consistency, query.maxStale);
     const service = call.accept(answer, query.maxStale);
     return { ...answer, value: service && filtered(service, query) };
   };
   const readAll = async (query: ServiceQuery, call: Call): Promise<readonly Service[]> => {
     await watches?.beforeRead({ type: "services" }, query, call);
-    const services = call.accept(await reads.services(query.consistency), query.maxStale);
+    const services = call.accept(await reads.services(query.consistency, query.maxStale), query.maxStale);
     return services
       .filter(({ name }) => name.startsWith(query.prefix ?? ""))
       .map((service) => filtered(service, query));

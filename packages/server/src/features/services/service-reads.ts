@@ -5,24 +5,21 @@ import type { Answer, Reads } from "../../gateway/reads.ts";
 /** Reads of services, on a member or a client node. */
 export interface ServiceReads {
   /** Sorted by name. */
-  services(consistency: Consistency): Promise<Answer<readonly Service[]>>;
-  service(name: string, consistency: Consistency): Promise<Answer<Service | undefined>>;
+  services(consistency: Consistency, maxStale?: number): Promise<Answer<readonly Service[]>>;
+  service(name: string, consistency: Consistency, maxStale?: number): Promise<Answer<Service | undefined>>;
   /** Calls the listener with the new state of each changed service; null for a deleted one. */
   onServiceChanged(listener: (name: string, service: Service | null) => void): void;
 }
 
 export function memberServiceReads(state: StateReader, reads: Reads): ServiceReads {
   return {
-    async services(consistency) {
-      await reads.ready(consistency);
+    async services(consistency, maxStale) {
+      await reads.ready(consistency, maxStale);
       return reads.answer(state.services(), consistency);
     },
-    async service(name, consistency) {
-      await reads.ready(consistency);
-      const answer = reads.answer(state.service(name), consistency);
-      // It can have been registered since this node lost its leader.
-      if (answer.value === undefined && answer.metadata?.stale) throw new DisterError("DISTER_ERR_NO_LEADER");
-      return answer;
+    async service(name, consistency, maxStale) {
+      await reads.ready(consistency, maxStale);
+      return reads.answer(state.service(name), consistency);
     },
     onServiceChanged(listener) {
       state.onChange((event) => {
@@ -32,16 +29,10 @@ export function memberServiceReads(state: StateReader, reads: Reads): ServiceRea
   };
 }
 
-/**
- * Returns the service of an answer.
- * @throws DisterError `DISTER_ERR_SERVICE_NOT_FOUND`; `DISTER_ERR_NO_SERVER` if the answer is stale, because the service
- *   can exist by now.
- */
-export function foundService(name: string, { value, metadata }: Answer<Service | undefined>): Service {
-  if (value !== undefined) return value;
-  if (metadata?.stale !== true) throw new DisterError("DISTER_ERR_SERVICE_NOT_FOUND", { name });
-  const reason = `${metadata.ageMs ?? 0} ms ago there was no service named '${name}'`;
-  throw new DisterError("DISTER_ERR_NO_SERVER", { reason });
+/** @throws DisterError `DISTER_ERR_SERVICE_NOT_FOUND`. */
+export function foundService(name: string, { value }: Answer<Service | undefined>): Service {
+  if (value === undefined) throw new DisterError("DISTER_ERR_SERVICE_NOT_FOUND", { name });
+  return value;
 }
 
 /** Marks a reply about services that keep critical instances in use. */

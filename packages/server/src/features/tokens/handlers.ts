@@ -57,7 +57,7 @@ export function tokenHandlers({
     "token.list": async () => [...(await currentAccess()).tokens.values()].map(viewToken),
     "token.self": (_input, call) => {
       const { token, rules } = call.auth.confirm();
-      return { id: token?.id ?? null, name: token?.name ?? ANONYMOUS, rules };
+      return call.accept(reads.answer({ id: token?.id ?? null, name: token?.name ?? ANONYMOUS, rules }, "local"));
     },
     "token.revoke": ({ body }, call) => call.writeAndReply({ type: "tokenDelete", ids: body }),
 

@@ -1,8 +1,7 @@
 import { viewService } from "@dister/model";
 import { encodeCommand, openStore } from "@dister/store";
 import { ManualClock, SeededRng } from "@dister/testing";
-import type { Command, ServiceView, WatchEvent } from "@dister/types";
-import { ENTRY_KIND, LIMITS, NO_LOGGER } from "@dister/types";
+import { type Command, ENTRY_KIND, LIMITS, NO_LOGGER, type ServiceView, type WatchEvent } from "@dister/types";
 import { ServiceConfigSchema } from "@dister/types/schemas";
 import { expect, onTestFinished, test } from "vitest";
 import type { MemberState } from "../../cluster/member-state.ts";
@@ -15,7 +14,12 @@ async function open() {
   onTestFinished(() => state.close());
   const clock = new ManualClock();
   const member = { services: { raft: { leader: "a" } } } as MemberState;
-  const reads = { ready: () => undefined, includes: async () => false, applied: async () => undefined };
+  const reads = {
+    ready: () => undefined,
+    current: () => undefined,
+    includes: async () => false,
+    applied: async () => undefined,
+  };
   const apply = async (command: Command): Promise<void> => {
     const index = state.applied().index + 1;
     const payload = encodeCommand({ requestId: `r${index}`, timeMs: 0, wallMs: 0, command });

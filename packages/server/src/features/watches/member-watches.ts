@@ -30,7 +30,7 @@ type StatePart = Omit<WatchState, "cluster">;
 
 interface MemberWatchesParts {
   readonly state: StateReader;
-  readonly reads: Pick<Reads, "ready" | "includes" | "applied">;
+  readonly reads: Pick<Reads, "ready" | "current" | "includes" | "applied">;
   readonly self: Pick<Self, "cluster">;
   readonly member: MemberState;
   readonly clock: Clock;
@@ -74,14 +74,14 @@ export class MemberWatches {
     if ((query.cluster ?? self.cluster) !== self.cluster) return this.#compacted();
     if (from > state.appliedLogId() && !(await reads.includes(from))) return this.#compacted();
     const found = this.#since(query, from);
-    if (found.compacted || found.events.length > 0 || waitMs === 0) return found;
+    if (found.compacted || found.events.length > 0) return found;
     // The target has not changed up to this log id, so it does not matter whether the history still has that part.
-    const unchanged = await this.#waiting.next([query.target], waitMs, signal);
+    const unchanged = waitMs === 0 ? found.logid : await this.#waiting.next([query.target], waitMs, signal);
     const next = this.#since(query, Math.max(found.logid, unchanged));
     if (next.compacted || next.events.length > 0) return next;
-    // Without a leader, this node may have missed changes.
-    if (this.#parts.member.services.raft.leader === null) await reads.ready("linearizable");
-    return next;
+    // Only a current node can report that nothing has changed.
+    const confirming = reads.current();
+    return confirming === undefined ? next : confirming.then(() => this.#since(query, next.logid));
   }
 
   async #state(query: WatchQuery, after: string | undefined, call: Call): Promise<StatePart> {

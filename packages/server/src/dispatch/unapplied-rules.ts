@@ -1,0 +1,37 @@
+import { changesAccess, decodeCommand } from "@dister/store";
+import { ENTRY_KIND, LIMITS, LOG_START, type LogStore, type StateMachine } from "@dister/types";
+
+interface UnappliedRulesParts {
+  readonly log: Pick<LogStore, "lastIndex" | "termAt" | "read">;
+  readonly state: Pick<StateMachine, "applied">;
+}
+
+/** Finds changes of tokens and roles among the entries that this node has stored but not applied. */
+export class UnappliedRules {
+  readonly #parts: UnappliedRulesParts;
+  /** The log has been searched up to this entry. */
+  #searched = LOG_START;
+  #changeIndex = 0;
+
+  constructor(parts: UnappliedRulesParts) {
+    this.#parts = parts;
+  }
+
+  /** True if there is such an entry. It may have been acknowledged by other nodes. */
+  exist(): boolean {
+    const { log, state } = this.#parts;
+    const applied = state.applied();
+    if (this.#searched.index < applied.index || log.termAt(this.#searched.index) !== this.#searched.term) {
+      this.#searched = applied;
+      this.#changeIndex = 0;
+    }
+    while (this.#changeIndex <= applied.index && this.#searched.index < log.lastIndex()) {
+      for (const entry of log.read(this.#searched.index + 1, log.lastIndex(), LIMITS.appendBytesMax)) {
+        const isChange = entry.kind === ENTRY_KIND.command && changesAccess(decodeCommand(entry.payload).command);
+        if (isChange) this.#changeIndex = entry.index;
+        this.#searched = { index: entry.index, term: entry.term };
+      }
+    }
+    return this.#changeIndex > applied.index;
+  }
+}

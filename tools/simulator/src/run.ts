@@ -7,6 +7,7 @@ import { ServiceClient } from "./clients/service-client.ts";
 import { TokenClient } from "./clients/token-client.ts";
 import { FaultSchedule } from "./faults/fault-schedule.ts";
 import { type Fault, planFaults } from "./faults/plan.ts";
+import { runProgressPhase } from "./progress-phase.ts";
 import { Cluster } from "./simulation/cluster.ts";
 import type { Coverage } from "./simulation/coverage.ts";
 import type { Machine } from "./simulation/machine.ts";
@@ -35,6 +36,8 @@ export interface RunResult {
   readonly simulatedMs: number;
   readonly events: number;
   readonly operations: number;
+  /** Election timeouts without a commit while the leader half worked; undefined if the run has no such phase. */
+  readonly outage: number | undefined;
   readonly checksum: number;
   readonly trace: string;
 }
@@ -59,8 +62,9 @@ export async function runSeed(seed: number, options: RunOptions = {}): Promise<R
   const cluster = new Cluster(simulation, settings);
   const histories = new Histories();
   let violation: RunResult["violation"] = null;
+  let outage: number | undefined;
   try {
-    await simulate(cluster, faults, histories, options.services ?? false);
+    outage = await simulate(cluster, faults, histories, options.services ?? false);
   } catch (error) {
     const { message, stack } = error as Error;
     violation =
@@ -82,6 +86,7 @@ export async function runSeed(seed: number, options: RunOptions = {}): Promise<R
     simulatedMs: simulation.nowMs,
     events,
     operations: histories.operations,
+    outage,
     checksum: trace.checksum,
     trace: trace.text,
   };
@@ -92,7 +97,7 @@ async function simulate(
   faults: readonly Fault[],
   histories: Histories,
   hasServices: boolean,
-): Promise<void> {
+): Promise<RunResult["outage"]> {
   const { simulation, settings } = cluster;
   startMachines(cluster);
   const schedule = new FaultSchedule(cluster, faults);
@@ -114,10 +119,12 @@ async function simulate(
   if (!isStable(cluster))
     throw new Violation("liveness", `not recovered after ${deadlineMs} ms: ${describeNodes(cluster)}`);
   if (!areClientsDone()) throw new Violation("liveness", "a client request has not finished");
+  const outage = await runProgressPhase(cluster);
   await verifyReadWrite(cluster, histories);
   await verifyLeasesExpire(cluster);
   await compareStates(cluster, histories);
   histories.check(cluster.invariants.appliedOnce.repeated);
+  return outage;
 }
 
 /** The first voter of a new cluster campaigns at once. In most runs it starts last, so that the others compete. */

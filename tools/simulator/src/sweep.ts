@@ -14,6 +14,7 @@ export interface Sweep {
   simulatedMs: number;
   events: number;
   operations: number;
+  readonly outages: number[];
   readonly coverage: Coverage;
   readonly violations: WorkerReport["violations"][number][];
 }
@@ -29,12 +30,13 @@ export async function sweep(
 ): Promise<Sweep> {
   const { from, seeds, jobs, services = false } = options;
   const coverage = new Coverage();
-  const total: Sweep = { seeds: 0, simulatedMs: 0, events: 0, operations: 0, coverage, violations: [] };
+  const total: Sweep = { seeds: 0, simulatedMs: 0, events: 0, operations: 0, outages: [], coverage, violations: [] };
   const onReport = (report: WorkerReport): void => {
     total.seeds += report.seeds;
     total.simulatedMs += report.simulatedMs;
     total.events += report.events;
     total.operations += report.operations;
+    total.outages.push(...report.outages);
     coverage.add(Coverage.from(report.coverage));
     total.violations.push(...report.violations);
     onProgress(total);
@@ -52,6 +54,12 @@ export async function sweep(
   ];
   await Promise.all(partitions.map((partition) => runWorker(argsOf(partition), onReport)));
   return total;
+}
+
+/** Median and maximum of the outages with a half-working leader, in election timeouts; 0 without any. */
+export function outageSummary({ outages }: Sweep): { median: number; max: number } {
+  const sorted = outages.toSorted((a, b) => a - b);
+  return { median: sorted[sorted.length >> 1] ?? 0, max: sorted.at(-1) ?? 0 };
 }
 
 async function runWorker(args: readonly string[], onReport: (report: WorkerReport) => void): Promise<void> {

@@ -9,6 +9,8 @@ export interface WorkerReport {
   readonly simulatedMs: number;
   readonly events: number;
   readonly operations: number;
+  /** See `RunResult.outage`. */
+  readonly outages: readonly number[];
   readonly coverage: Record<string, number>;
   readonly violations: readonly { readonly seed: number; readonly invariant: string; readonly message: string }[];
 }
@@ -41,6 +43,7 @@ async function main(): Promise<void> {
   for (let finished = 0; finished < count && violationCount < violationsMax; finished += BATCH_SEEDS) {
     const coverage = new Coverage();
     const violations: WorkerReport["violations"][number][] = [];
+    const outages: number[] = [];
     let [simulatedMs, events, operations, seeds] = [0, 0, 0, 0];
     for (
       let offset = finished;
@@ -56,11 +59,12 @@ async function main(): Promise<void> {
         operations += result.operations;
       }
       seeds++;
+      if (result.outage !== undefined) outages.push(result.outage);
       if (result.violation === null) continue;
       violations.push({ seed, ...result.violation });
       violationCount++;
     }
-    const report = { seeds, simulatedMs, events, operations, coverage: coverage.toJSON(), violations };
+    const report = { seeds, simulatedMs, events, operations, outages, coverage: coverage.toJSON(), violations };
     process.stdout.write(`${JSON.stringify(report)}\n`);
   }
 }

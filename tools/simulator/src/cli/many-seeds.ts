@@ -1,9 +1,10 @@
 import { planFaults } from "../faults/plan.ts";
+import { OUTAGE_TIMEOUTS } from "../progress-phase.ts";
 import { runSeed } from "../run.ts";
 import { shrink } from "../shrink.ts";
 import { COVERAGE_GOALS, type CoverageGoal, SERVICE_GOALS } from "../simulation/coverage.ts";
 import { settingsOf } from "../simulation/settings.ts";
-import { type Sweep, sweep } from "../sweep.ts";
+import { outageSummary, type Sweep, sweep } from "../sweep.ts";
 import { replayCommand } from "./replay.ts";
 
 /** Interval between two lines of progress. */
@@ -37,8 +38,10 @@ export async function runMany(options: {
   const missing = goals.filter((goal) => total.coverage.count(goal) === 0);
   const isIncomplete = options.seeds >= SEEDS_FOR_COVERAGE && missing.length > 0;
   if (isIncomplete) console.log(`coverage goals not reached: ${missing.join("; ")}`);
+  const isSlow = options.seeds >= SEEDS_FOR_COVERAGE && outageSummary(total).median > OUTAGE_TIMEOUTS.median;
+  if (isSlow) console.log(`the median outage is above ${OUTAGE_TIMEOUTS.median} election timeouts`);
   console.log(total.violations.length === 0 ? "no violations" : `${total.violations.length} violations`);
-  return total.violations.length === 0 && !isIncomplete;
+  return total.violations.length === 0 && !isIncomplete && !isSlow;
 }
 
 function hours(simulatedMs: number): string {
@@ -53,6 +56,9 @@ function printTotals(
   console.log(`\n${seeds} seeds from ${from}, clusters of 1 to 7 voters, ${minutes.toFixed(1)} minutes`);
   console.log(`${hours(simulatedMs)} simulated hours, ${hours(simulatedMs / minutes)} per minute`);
   console.log(`${events} events, ${operations} client operations`);
+  const { median, max } = outageSummary(total);
+  const outages = `${median.toFixed(1)} election timeouts in the median, ${max.toFixed(1)} at most`;
+  console.log(`${total.outages.length} half-working leaders: no commit for ${outages}`);
   for (const goal of goals) console.log(`  ${String(coverage.count(goal)).padStart(9)}  ${goal}`);
 }
 

@@ -4,6 +4,7 @@ import { NORMAL_LINK } from "../simulation/network.ts";
 import { CRASH_FAULTS } from "./crash-faults.ts";
 import { DISK_FAULTS } from "./disk-faults.ts";
 import type { FaultInjector } from "./fault-injector.ts";
+import { HALF_WORKING_FAULTS } from "./half-working-faults.ts";
 import { LEADER_STORIES } from "./leader-stories.ts";
 import { MEMBER_STORIES } from "./member-stories.ts";
 import { NETWORK_FAULTS } from "./network-faults.ts";
@@ -18,6 +19,7 @@ const INJECTORS: Readonly<Record<FaultKind, FaultInjector>> = {
   ...LEADER_STORIES,
   ...MEMBER_STORIES,
   ...NETWORK_FAULTS,
+  ...HALF_WORKING_FAULTS,
   ...DISK_FAULTS,
   ...TIME_FAULTS,
   ...OPERATOR_FAULTS,
@@ -62,6 +64,7 @@ export class FaultSchedule {
     network.setDefaultConditions(NORMAL_LINK);
     for (const machine of machines) {
       machine.disk.setSpeed(NORMAL_DISK);
+      machine.disk.thaw();
       machine.disk.setFull(false);
       machine.disk.clearFaults();
       machine.clock.setRate(1);

@@ -19,6 +19,7 @@ import { OneLockHolder } from "./16-one-lock-holder.ts";
 import { WriteOutcomes } from "./17-write-outcomes.ts";
 import { LeaseExpiry } from "./18-lease-expiry.ts";
 import { AuthorizedWrites } from "./19-authorized-writes.ts";
+import { AgeOfAnswers } from "./20-age-of-answers.ts";
 import type { Facts } from "./facts.ts";
 import type { Invariant } from "./invariant.ts";
 
@@ -56,6 +57,7 @@ export function createInvariants(facts: Facts, machines: ReadonlyMap<NodeId, Mac
     writes,
     leases,
     new AuthorizedWrites(),
+    new AgeOfAnswers(machines),
   ];
   return { all, reads, appliedOnce, writes, leases };
 }

@@ -1,6 +1,7 @@
 import { DAMAGED_LOG_MUTATIONS } from "./damaged-log-mutations.ts";
 import { MEMBERSHIP_MUTATIONS } from "./membership-mutations.ts";
 import type { Mutation } from "./mutation.ts";
+import { PROGRESS_MUTATIONS } from "./progress-mutations.ts";
 
 const CORE = "packages/raft/src/core";
 
@@ -81,9 +82,9 @@ const REPLICATION: readonly Mutation[] = [
     name: "leader-counts-itself-early",
     bug: "the leader counts its own entries before they are durable",
     file: `${CORE}/replication.ts`,
-    find: "const index = committedIndex(s.voters, (voter) => s.progress.get(voter)?.counted ?? 0);",
+    find: "const index = reachedByMajority(s.voters, (voter) => s.progress.get(voter)?.counted ?? 0);",
     replace:
-      "const index = committedIndex(s.voters, (voter) => (voter === s.id ? s.log.lastIndex : (s.progress.get(voter)?.counted ?? 0)));",
+      "const index = reachedByMajority(s.voters, (voter) => (voter === s.id ? s.log.lastIndex : (s.progress.get(voter)?.counted ?? 0)));",
     seedsMax: 20,
     detectedBy: ["08-committed-on-a-majority"],
   },
@@ -91,9 +92,9 @@ const REPLICATION: readonly Mutation[] = [
     name: "learners-count",
     bug: "learners count towards a commit",
     file: `${CORE}/replication.ts`,
-    find: "const index = committedIndex(s.voters, (voter) => s.progress.get(voter)?.counted ?? 0);",
+    find: "const index = reachedByMajority(s.voters, (voter) => s.progress.get(voter)?.counted ?? 0);",
     replace:
-      "const everybody = s.configurations.current.members.map(({ id }) => id);\n  const index = committedIndex(everybody, (voter) => s.progress.get(voter)?.counted ?? 0);",
+      "const everybody = s.configurations.current.members.map(({ id }) => id);\n  const index = reachedByMajority(everybody, (voter) => s.progress.get(voter)?.counted ?? 0);",
     seedsMax: 50,
     detectedBy: ["08-committed-on-a-majority"],
   },
@@ -137,8 +138,8 @@ const REPLICATION: readonly Mutation[] = [
     name: "heartbeat-commits-too-much",
     bug: "the commit index of a heartbeat is not limited to the entries of the peer",
     file: `${CORE}/heartbeat.ts`,
-    find: "commit: Math.min(s.commit, progress.match), round",
-    replace: "commit: s.commit, round",
+    find: "commit: Math.min(leaderCommit, match), leaderCommit",
+    replace: "commit: leaderCommit, leaderCommit",
     seedsMax: 20,
     detectedBy: ["unexpected-stop", "13-change-streams", "exception", "05-state-machine-safety"],
   },
@@ -167,10 +168,10 @@ const READS: readonly Mutation[] = [
     name: "read-without-round",
     bug: "a leader replies to reads without confirming its leadership",
     file: `${CORE}/reads.ts`,
-    find: "if (s.voters.length === 0 || acks < quorumSize(s.voters.length)) return false;",
-    replace: "if (s.voters.length === 0 || acks > quorumSize(s.voters.length)) return false;",
+    find: "const confirmed = reachedByMajority(s.voters, roundOf);",
+    replace: "const confirmed = s.readRound;",
     seedsMax: 1_000,
-    detectedBy: ["10-reads-see-every-commit"],
+    detectedBy: ["20-age-of-answers", "10-reads-see-every-commit"],
   },
   {
     name: "read-before-first-commit",
@@ -179,7 +180,7 @@ const READS: readonly Mutation[] = [
     find: " || s.commit < s.termStart) return;",
     replace: ") return;",
     seedsMax: 1_000,
-    detectedBy: ["10-reads-see-every-commit"],
+    detectedBy: ["20-age-of-answers", "10-reads-see-every-commit"],
   },
 ];
 
@@ -188,6 +189,7 @@ export const CORE_MUTATIONS: readonly Mutation[] = [
   ...ELECTIONS,
   ...REPLICATION,
   ...READS,
+  ...PROGRESS_MUTATIONS,
   ...MEMBERSHIP_MUTATIONS,
   ...DAMAGED_LOG_MUTATIONS,
 ];

@@ -20,6 +20,7 @@ import type { Process } from "./process.ts";
 const STEP_DOWN_GOALS: Partial<Record<CoreStatus["reason"], CoverageGoal>> = {
   "lost touch with a majority": "leader stepped down without a majority",
   "local disk stalled": "leader stepped down because its disk hung",
+  "replication stalled": "leader stepped down because replication stalled",
   "removed from the membership": "leader removed itself",
 };
 

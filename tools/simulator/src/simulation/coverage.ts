@@ -4,6 +4,7 @@ export const COVERAGE_GOALS = [
   "leader stepped down for a higher term",
   "leader stepped down without a majority",
   "leader stepped down because its disk hung",
+  "leader stepped down because replication stalled",
   "leadership transferred",
   "log overwritten",
   "entry of an earlier term committed",

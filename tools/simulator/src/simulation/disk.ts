@@ -31,6 +31,8 @@ export class MachineDisk {
   /** Last failure injected since the start of the process, which permits the process to stop. */
   injectedFault: "none" | "write" | "sync" = "none";
   isFull = false;
+  /** Syncs that wait while the disk is frozen; null if it is not. */
+  #frozen: (() => void)[] | null = null;
   #writeFault: { remaining: number; readonly share: number } | null = null;
 
   constructor(simulation: Simulation, name: string) {
@@ -41,6 +43,16 @@ export class MachineDisk {
 
   setSpeed(speed: DiskSpeed): void {
     this.#speed = speed;
+  }
+
+  /** Completes no sync until {@link MachineDisk.thaw}. */
+  freeze(): void {
+    this.#frozen ??= [];
+  }
+
+  thaw(): void {
+    for (const complete of this.#frozen ?? []) this.#simulation.after(0, `${this.#name} synced`, complete);
+    this.#frozen = null;
   }
 
   /** Fails the n-th sync of a file from now on. */
@@ -110,7 +122,10 @@ export class MachineDisk {
         const release = this.files.holdSyncs();
         const synced = handle.datasync();
         const { syncMsMin, syncMsMax } = this.#speed;
-        this.#simulation.after(this.#random.between(syncMsMin, syncMsMax), `${this.#name} synced`, () => run(release));
+        this.#simulation.after(this.#random.between(syncMsMin, syncMsMax), `${this.#name} synced`, () => {
+          if (this.#frozen === null) run(release);
+          else this.#frozen.push(() => run(release));
+        });
         syncing();
         return synced;
       },

@@ -24,7 +24,12 @@ export function startMember(process: Process, { raft, transport, clock }: Member
     { holdMs: settings.holdMs },
   );
   const leases = new LeaseKeeper({ raft, state, gateway, peers, clock, logger: NO_LOGGER });
-  const authorizer = new MemberAuthorizer({ state, clock, readBarrier: () => gateway.readBarrier() });
+  const authorizer = new MemberAuthorizer({
+    state,
+    clock,
+    readBarrier: () => gateway.readBarrier(),
+    hasOldRules: () => false,
+  });
   peers.serve<"propose" | "lease.renew">({
     propose: (batch) => {
       simulation.coverage.reached("write forwarded");

@@ -1,6 +1,7 @@
 import {
   type ChunksFrom,
   DisterError,
+  messagePort,
   type NodeId,
   type RaftMessage,
   type SnapshotOffer,
@@ -30,6 +31,15 @@ export const NORMAL_LINK: LinkConditions = Object.freeze({
   reorderRate: 0,
 });
 
+type Port = ReturnType<typeof messagePort>;
+
+/** Connections of a link that carry nothing. */
+export interface Blockage {
+  readonly ports: readonly Port[];
+  /** They work until the first payload above this size: TCP delivers nothing behind a lost packet. */
+  readonly afterBytes?: number;
+}
+
 /** A connected process. */
 export interface Endpoint {
   readonly id: NodeId;
@@ -53,6 +63,7 @@ export class Network {
   readonly #callRandom: Random;
   readonly #endpoints = new Map<NodeId, Endpoint>();
   readonly #cutLinks = new Set<string>();
+  readonly #blockages = new Map<string, Blockage>();
   readonly #linkConditions = new Map<string, LinkConditions>();
   readonly #busyUntil = new Map<string, number>();
   /** Number of lost connections per link. Messages of an earlier connection are not delivered. */
@@ -81,9 +92,28 @@ export class Network {
     this.#cutLinks.add(`${from}>${to}`);
   }
 
+  /** Drops the messages of some connections of a link. */
+  block(from: NodeId, to: NodeId, blockage: Blockage): void {
+    this.#blockages.set(`${from}>${to}`, blockage);
+  }
+
+  /** Returns true if a message does not pass, which can block its connection. */
+  #drops(from: NodeId, to: NodeId, { port, bytes = 0 }: { port: Port; bytes?: number }): boolean {
+    const { ports = [], afterBytes = -1 } = this.#blockages.get(`${from}>${to}`) ?? {};
+    if (!ports.includes(port) || bytes <= afterBytes) return this.isCut(from, to);
+    this.block(from, to, { ports });
+    return true;
+  }
+
+  /** As `Transport.isUp` of the node `at`. */
+  isUp(at: NodeId, peer: NodeId): boolean {
+    return this.#endpoints.has(peer) && !this.#drops(at, peer, { port: "raft" }) && !this.isCut(peer, at);
+  }
+
   /** Restores cut links and links with their own conditions. The default conditions remain. */
   heal(): void {
     this.#cutLinks.clear();
+    this.#blockages.clear();
     this.#linkConditions.clear();
   }
 
@@ -134,7 +164,7 @@ export class Network {
       bind: (receiver) => this.connect({ id, receiver, run }),
       setPeer: () => {},
       removePeer: () => {},
-      isUp: (peer) => this.#endpoints.has(peer) && !this.isCut(id, peer) && !this.isCut(peer, id),
+      isUp: (peer) => this.isUp(id, peer),
       send: (to, messages) => {
         for (const message of messages) if (isAlive()) this.#send(id, to, message);
       },
@@ -144,10 +174,13 @@ export class Network {
   }
 
   /** Sends the request or the reply of a call, under the conditions of its link, but without duplicates. */
-  sendCall({ from, to, label }: { from: NodeId; to: NodeId; label: string }, deliver: () => void): void {
+  sendCall(
+    { from, to, label, bytes }: { from: NodeId; to: NodeId; label: string; bytes: number },
+    deliver: () => void,
+  ): void {
     const { delayMsMin, delayMsMax, lossRate } = this.#linkConditions.get(`${from}>${to}`) ?? this.#defaultConditions;
     const [isLost, delayMs] = [this.#callRandom.chance(lossRate), this.#callRandom.between(delayMsMin, delayMsMax)];
-    if (isLost || this.isCut(from, to)) return;
+    if (isLost || this.#drops(from, to, { port: "repl", bytes })) return;
     const epoch = this.#epoch(from, to);
     this.#simulation.after(delayMs, `${from}>${to} ${label}`, () => {
       if (!this.isCut(from, to) && this.#epoch(from, to) === epoch) deliver();
@@ -165,8 +198,9 @@ export class Network {
     // Drawn for every message, so that a cut link does not change the random numbers of later messages.
     const [loss, duplicate, reorder] = [this.#random.next(), this.#random.next(), this.#random.next()];
     const delayMs = this.#random.between(conditions.delayMsMin, conditions.delayMsMax);
-    if (this.isCut(from, to) || loss < conditions.lossRate) return;
-    const queue = message.type === "append" || message.type === "appendReply" ? "bulk" : "prompt";
+    const queue = messagePort(message);
+    const bytes = message.type === "append" ? message.entries.reduce((sum, { payload }) => sum + payload.length, 0) : 0;
+    if (this.#drops(from, to, { port: queue, bytes }) || loss < conditions.lossRate) return;
     this.#deliver(link, queue, reorder < conditions.reorderRate, { from, to, message, delayMs });
     if (duplicate < conditions.duplicateRate) {
       this.#deliver(link, queue, true, { from, to, message, delayMs: delayMs * (1 + 4 * this.#random.next()) });
@@ -202,7 +236,7 @@ export class Network {
   ): Promise<SnapshotReply> {
     const endpoint = this.#endpoints.get(to);
     const unreachable = (): DisterError => new DisterError("DISTER_ERR_PEER_UNREACHABLE", { peer: to, reason: "cut" });
-    if (endpoint === undefined || this.isCut(from, to)) {
+    if (endpoint === undefined || this.#drops(from, to, { port: "repl", bytes: offer.content.byteCount })) {
       await this.#simulation.sleep(5, `${from}>${to} snapshot refused`);
       throw unreachable();
     }

@@ -66,9 +66,9 @@ export class SimulatedRpc implements PeerRpc {
         end(new DisterError("DISTER_ERR_TIMEOUT", { what: method, timeoutMs }));
       });
       this.#open.add(call);
-      this.#send(callee, method, async () => {
+      this.#send(callee, { label: method, bytes: body.length }, async () => {
         const result = await callee.#handle(this.#info(), method, body);
-        callee.#send(this, `reply to ${method}`, () => end(result));
+        callee.#send(this, { label: `reply to ${method}`, bytes: 0 }, () => end(result));
       });
     });
   }
@@ -86,11 +86,11 @@ export class SimulatedRpc implements PeerRpc {
     return PORTS;
   }
 
-  #send(to: SimulatedRpc, label: string, receive: () => unknown): void {
+  #send(to: SimulatedRpc, message: { label: string; bytes: number }, receive: () => unknown): void {
     const { machine, isAlive } = this.#process;
     const receiver = to.#process;
     if (isAlive)
-      machine.network.sendCall({ from: machine.id, to: receiver.machine.id, label }, () => receiver.run(receive));
+      machine.network.sendCall({ from: machine.id, to: receiver.machine.id, ...message }, () => receiver.run(receive));
   }
 
   async #handle(from: NodeInfo, method: string, body: Uint8Array): Promise<Uint8Array | DisterError> {

@@ -59,7 +59,7 @@ async function main(): Promise<void> {
         operations += result.operations;
       }
       seeds++;
-      if (result.outage !== undefined) outages.push(result.outage);
+      if ("outage" in result && result.outage !== undefined) outages.push(result.outage);
       if (result.violation === null) continue;
       violations.push({ seed, ...result.violation });
       violationCount++;

@@ -33,8 +33,9 @@ describe("mutations", () => {
     for (const [, , , , foundAt, within] of cells) expect(Number(foundAt)).toBeLessThanOrEqual(Number(within));
   });
 
-  test("all mutations find the code that they replace", { timeout: 120_000 }, async () => {
-    for (const mutation of MUTATIONS) await buildMutant(mutation);
+  test.each(MUTATIONS)("$name finds the code that it replaces", ({ file, find }) => {
+    const code = readFileSync(new URL(`../../../${file}`, import.meta.url), "utf8");
+    expect(code.split(find)).toHaveLength(2);
   });
 
   test("a mutation is rejected if the file does not contain its code exactly once", async () => {

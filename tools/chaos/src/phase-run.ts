@@ -63,7 +63,7 @@ export async function runPhase(
   const monitor = new FaultMonitor(cluster);
   const { progress } = monitor;
   const prefix = `phase${phase.number}/`;
-  const set = workloadsOf({ cluster, chance: chance.fork("workloads"), tally, monitor, rates, prefix });
+  const set = workloadsOf({ cluster, chance: chance.fork("workloads"), tally, progress, rates, prefix });
   const violations: Violation[] = [];
   const load = new Load(set.all, tally);
   await sleep(systemClock, LEAD_MS, signal);

@@ -1,4 +1,4 @@
-import { AGE_MS_MAX, type FreshnessCounts, MARGIN_MS, sumFreshness } from "./check/freshness.ts";
+import { AGE_MS_MAX, type FreshnessCounts, sumFreshness } from "./check/freshness.ts";
 import { MEDIAN_MS_MAX, STALL_MS_MAX, type StallSummary, summarizeStalls } from "./check/progress.ts";
 import type { ClusterResult, FinishedPhase } from "./cluster-run.ts";
 import type { Violation } from "./phase-run.ts";
@@ -143,8 +143,7 @@ function rulesText({ stalls, freshness }: ClusterReport): string[] {
       `maximum ${seconds(stalls.longestMs)} (limit ${seconds(STALL_MS_MAX)})`,
     `local reads: ${freshness.unmarked} unmarked, ${freshness.marked} marked stale, ${freshness.refused} refused by maxStale, ` +
       `${freshness.ready} at a ready node`,
-    `oldest unmarked answer, without injected delays: ${seconds(freshness.oldestMs)} ` +
-      `(limit ${seconds(AGE_MS_MAX)} + ${seconds(MARGIN_MS)})`,
+    `oldest unmarked answer: ${seconds(freshness.oldestMs)} (limit ${seconds(AGE_MS_MAX)})`,
   ];
 }
 

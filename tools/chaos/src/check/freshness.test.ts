@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { countFreshness, freshnessViolations, type LateDelivery, type LocalRead } from "./freshness.ts";
+import { countFreshness, freshnessViolations, type LocalRead } from "./freshness.ts";
 
 /** A write every 100 ms, whose log id is its time. */
 const writes = Array.from({ length: 200 }, (_, i) => ({ atMs: i * 100, logId: i * 100 }));
@@ -12,20 +12,20 @@ function read(
   more: Partial<LocalRead> = {},
 ): LocalRead {
   const result = { kind: "answer", logId: NOW_MS - ageMs - 100, stale: false, ...marks } as const;
-  return { node: 0, sentMs: NOW_MS, endMs: NOW_MS + 10, result, ...more };
+  return { node: 0, sentMs: NOW_MS, result, ...more };
 }
 
-function found(one: LocalRead, ...deliveries: LateDelivery[]): string[] {
-  return freshnessViolations({ writes, reads: [one], deliveries }).map((text) => text.split(": ")[1]!);
+function found(one: LocalRead): string[] {
+  return freshnessViolations({ writes, reads: [one] }).map((text) => text.split(": ")[1]!);
 }
 
 const STALE = { stale: true };
 
 describe("the rule of freshness", () => {
-  it("an unmarked answer may be two election timeouts and the margin old, and no older", () => {
-    expect(found(read(2_500))).toEqual([]);
-    expect(freshnessViolations({ writes, reads: [read(2_600), read(9_000)], deliveries: [] })).toEqual([
-      "node 1: an unmarked answer is too old: it lacks a write that was acknowledged 2600 ms earlier, expected at most 2000 + 500 (2 reads)",
+  it("an unmarked answer may be two election timeouts old, and no older", () => {
+    expect(found(read(2_000))).toEqual([]);
+    expect(freshnessViolations({ writes, reads: [read(2_100), read(9_000)] })).toEqual([
+      "node 1: an unmarked answer is too old: it lacks a write that was acknowledged 2100 ms earlier, expected at most 2000 (2 reads)",
     ]);
   });
 
@@ -47,31 +47,21 @@ describe("the rule of freshness", () => {
   });
 
   it("an answer of a cluster without newer writes is never too old", () => {
-    expect(freshnessViolations({ writes: writes.slice(0, 10), reads: [read(9_000)], deliveries: [] })).toEqual([]);
+    expect(freshnessViolations({ writes: writes.slice(0, 10), reads: [read(9_000)] })).toEqual([]);
   });
 
-  it("a delayed heartbeat adds its delay to the limit, at its node and while it is recent", () => {
-    const late = { node: 0, atMs: NOW_MS - 1_000, delayMs: 3_000 };
-    expect(found(read(5_500), late)).toEqual([]);
-    expect(found(read(5_600), late)).toHaveLength(1);
-    expect(found(read(5_500), { ...late, node: 1 })).toHaveLength(1);
-    expect(found(read(5_500), { ...late, atMs: NOW_MS - 3_000 })).toHaveLength(1);
-    expect(found(read(5_500), { ...late, atMs: NOW_MS + 1_000 })).toHaveLength(1);
-  });
-
-  it("a node that is ready before and after a read must answer it, unless it was paused in between", () => {
+  it("a node that is ready before and after a read must answer it", () => {
     const result = { kind: "failure", reason: "no reply", isStillReady: true } as const;
-    const failed = read(0, {}, { readyMs: NOW_MS - 10, endMs: NOW_MS + 8_000, result });
+    const failed = read(0, {}, { readyMs: NOW_MS - 10, result });
     expect(found(failed)).toEqual(["a ready node does not serve"]);
     expect(found({ ...failed, readyMs: undefined })).toEqual([]);
     expect(found({ ...failed, result: { ...result, isStillReady: false } })).toEqual([]);
-    expect(found(failed, { node: 0, atMs: NOW_MS + 8_000, delayMs: 8_000 })).toEqual([]);
   });
 
   it("the counts have each kind of result, and the greatest age of an unmarked answer", () => {
     const refused = read(0, {}, { result: { kind: "too stale" } });
     const reads = [read(0, {}, { readyMs: NOW_MS }), read(1_200), read(9_000, STALE), refused];
-    const counts = countFreshness({ writes, reads, deliveries: [] });
+    const counts = countFreshness({ writes, reads });
     expect(counts).toEqual({ unmarked: 2, marked: 1, refused: 1, ready: 1, oldestMs: 1_200 });
   });
 });

@@ -2,8 +2,6 @@ import { ELECTION_TIMEOUT_MS } from "./progress.ts";
 
 /** Up to this age of its state, a node is ready and does not mark its answers. */
 export const AGE_MS_MAX = 2 * ELECTION_TIMEOUT_MS;
-/** Added to every limit, for the time that a heartbeat is under way on a busy machine without any fault. */
-export const MARGIN_MS = 500;
 
 /** A write that any node has acknowledged. */
 export interface AcknowledgedWrite {
@@ -15,7 +13,6 @@ export interface AcknowledgedWrite {
 export interface LocalRead {
   readonly node: number;
   readonly sentMs: number;
-  readonly endMs: number;
   readonly maxStale?: number | undefined;
   /** When a request was sent to which the same process replied, before this read, that it is ready. */
   readonly readyMs?: number | undefined;
@@ -25,18 +22,10 @@ export interface LocalRead {
     | { readonly kind: "failure"; readonly reason: string; readonly isStillReady: boolean };
 }
 
-/** A moment at which a node may have received a heartbeat that a fault had delayed. The node cannot measure that delay. */
-export interface LateDelivery {
-  readonly node: number;
-  readonly atMs: number;
-  readonly delayMs: number;
-}
-
 export interface FreshnessHistory {
   /** In the order of their times. */
   readonly writes: readonly AcknowledgedWrite[];
   readonly reads: readonly LocalRead[];
-  readonly deliveries: readonly LateDelivery[];
 }
 
 /** Numbers of local reads. */
@@ -45,7 +34,7 @@ export interface FreshnessCounts {
   readonly marked: number;
   readonly refused: number;
   readonly ready: number;
-  /** Greatest age of an unmarked answer, less the injected delay. */
+  /** Greatest age of an unmarked answer. */
   readonly oldestMs: number;
 }
 
@@ -58,6 +47,7 @@ interface Claim {
 
 /**
  * Verifies that each local answer includes every write that was acknowledged before its claimed age, and that ready nodes answer.
+ * No limit needs a margin: a write is recorded after its acknowledgement, and a read before it arrives.
  * @returns the first violation of each kind at each node, with the number of such reads.
  */
 export function freshnessViolations(history: FreshnessHistory): string[] {
@@ -69,14 +59,12 @@ export function freshnessViolations(history: FreshnessHistory): string[] {
   for (const read of history.reads) {
     const { result } = read;
     if (result.kind === "failure" && read.readyMs !== undefined && result.isStillReady) {
-      // A pause between the requests is no fault of the node.
-      const isDelayed = injectedDelayMs(history, read, read.sentMs) > MARGIN_MS;
-      if (!isDelayed) add(read, "a ready node does not serve", `a local read failed with ${result.reason}`);
+      add(read, "a ready node does not serve", `a local read failed with ${result.reason}`);
     }
     for (const claim of claims(read)) {
-      const ageMs = Math.round(provenAgeMs(history, read, claim));
-      if (ageMs <= claim.ageMsMax + MARGIN_MS) continue;
-      const expected = `expected at most ${claim.ageMsMax} + ${MARGIN_MS}`;
+      const ageMs = Math.round(provenAgeMs(history, read, claim.atMs));
+      if (ageMs <= claim.ageMsMax) continue;
+      const expected = `expected at most ${claim.ageMsMax}`;
       add(read, claim.what, `it lacks a write that was acknowledged ${ageMs} ms earlier, ${expected}`);
     }
   }
@@ -86,7 +74,7 @@ export function freshnessViolations(history: FreshnessHistory): string[] {
 export function countFreshness(history: FreshnessHistory): FreshnessCounts {
   const { reads } = history;
   const unmarked = reads.filter(({ result }) => result.kind === "answer" && !result.stale);
-  const ages = unmarked.map((read) => provenAgeMs(history, read, { atMs: read.sentMs, ageMsMax: AGE_MS_MAX }));
+  const ages = unmarked.map((read) => provenAgeMs(history, read, read.sentMs));
   return {
     unmarked: unmarked.length,
     marked: reads.filter(({ result }) => result.kind === "answer" && result.stale).length,
@@ -113,18 +101,8 @@ function claims({ result, sentMs, readyMs, maxStale }: LocalRead): Claim[] {
   return all.filter((claim): claim is Claim => claim.atMs !== undefined && claim.ageMsMax !== undefined);
 }
 
-/** Time from the first write that an answer lacks until a claim, less the injected delay; 0 if it lacks none. */
-function provenAgeMs(history: FreshnessHistory, read: LocalRead, { atMs, ageMsMax }: Omit<Claim, "what">): number {
-  const { result } = read;
-  const missing = history.writes.find(({ logId }) => result.kind === "answer" && logId > result.logId);
-  if (missing === undefined || missing.atMs >= atMs) return 0;
-  // A heartbeat that arrived earlier than this is too old for the claim, however short its delay.
-  return atMs - missing.atMs - injectedDelayMs(history, read, atMs - ageMsMax - MARGIN_MS);
-}
-
-/** The longest delay of a delivery to the node of a read, from a time until the end of the read. */
-function injectedDelayMs({ deliveries }: FreshnessHistory, read: LocalRead, fromMs: number): number {
-  return deliveries
-    .filter(({ node, atMs }) => node === read.node && atMs >= fromMs && atMs <= read.endMs + MARGIN_MS)
-    .reduce((longest, { delayMs }) => Math.max(longest, delayMs), 0);
+/** Time from the first write that an answer lacks until a moment; 0 if it lacks none that was acknowledged before. */
+function provenAgeMs({ writes }: FreshnessHistory, { result }: LocalRead, atMs: number): number {
+  const missing = writes.find(({ logId }) => result.kind === "answer" && logId > result.logId);
+  return Math.max(0, atMs - (missing?.atMs ?? atMs));
 }

@@ -7,7 +7,7 @@ import {
   freshnessViolations,
   type LocalRead,
 } from "../check/freshness.ts";
-import type { FaultMonitor } from "../fault-monitor.ts";
+import type { Progress } from "../check/progress.ts";
 import { Client, isAbsent, type Workload, type WorkloadParts } from "./workload.ts";
 
 const STEPS_PER_NODE = 8;
@@ -24,21 +24,21 @@ export class ProbeWorkload implements Workload {
   /** Requests that hang at one node must not hold back those to the others. */
   readonly concurrentMax = Number.POSITIVE_INFINITY;
   readonly #parts: WorkloadParts;
-  readonly #monitor: Pick<FaultMonitor, "progress" | "deliveries">;
+  readonly #progress: Progress;
   readonly #client: Client;
   readonly #writes: AcknowledgedWrite[] = [];
   readonly #reads: LocalRead[] = [];
   #steps = 0;
 
-  constructor(parts: WorkloadParts, monitor: Pick<FaultMonitor, "progress" | "deliveries">) {
+  constructor(parts: WorkloadParts, progress: Progress) {
     this.perSecond = STEPS_PER_NODE * parts.api.nodeCount;
     this.#parts = parts;
-    this.#monitor = monitor;
+    this.#progress = progress;
     this.#client = new Client(this.name, parts);
   }
 
   get evidence(): readonly object[] {
-    return [...this.#writes, ...this.#reads, ...this.#monitor.deliveries];
+    return [...this.#writes, ...this.#reads];
   }
 
   async step(): Promise<void> {
@@ -52,10 +52,10 @@ export class ProbeWorkload implements Workload {
     if (outcome !== "ok") return;
     const atMs = performance.now();
     this.#writes.push({ atMs, logId: (data as { logid: number }).logid });
-    this.#monitor.progress.acknowledge(atMs, node);
+    this.#progress.acknowledge(atMs, node);
   }
 
-  async #read(node: number): Promise<void> {
+  async #read(node: number, isRepeated = false): Promise<void> {
     const { prefix, chance, startCount } = this.#parts;
     const start = startCount(node);
     const maxStale = chance.one(MAX_STALE);
@@ -66,7 +66,9 @@ export class ProbeWorkload implements Workload {
     const answer = await this.#client.call(node, { method: "GET", path: `/kv?consistency=local&${query}` });
     const result = await this.#result(node, answer, maxStale);
     const readyMs = ready.outcome === "ok" && start === startCount(node) ? ready.startMs : undefined;
-    this.#reads.push({ node, sentMs: answer.startMs, endMs: performance.now(), maxStale, readyMs, result });
+    // A single read without a reply proves nothing: the process may have been paused between the requests.
+    if (answer.status === 0 && readyMs !== undefined && !isRepeated) return this.#read(node, true);
+    this.#reads.push({ node, sentMs: answer.startMs, maxStale, readyMs, result });
   }
 
   async #result(node: number, answer: Answer, maxStale: number | undefined): Promise<LocalRead["result"]> {
@@ -96,6 +98,6 @@ export class ProbeWorkload implements Workload {
   }
 
   #history(): FreshnessHistory {
-    return { writes: this.#writes, reads: this.#reads, deliveries: this.#monitor.deliveries };
+    return { writes: this.#writes, reads: this.#reads };
   }
 }

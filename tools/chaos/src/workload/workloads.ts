@@ -1,7 +1,7 @@
 import { connect, createClient } from "@dister/client";
 import type { Chance } from "../chance.ts";
+import type { Progress } from "../check/progress.ts";
 import type { Cluster } from "../cluster.ts";
-import type { FaultMonitor } from "../fault-monitor.ts";
 import { AppendWorkload } from "./append.ts";
 import { CompareAndSetWorkload } from "./compare-and-set.ts";
 import { LocalReadWorkload } from "./local-reads.ts";
@@ -29,11 +29,11 @@ export function workloadsOf(options: {
   cluster: Cluster;
   chance: Chance;
   tally: Tally;
-  monitor: FaultMonitor;
+  progress: Progress;
   prefix: string;
   rates: Rates;
 }): PhaseWorkloads {
-  const { cluster, chance, tally, monitor, prefix, rates } = options;
+  const { cluster, chance, tally, progress, prefix, rates } = options;
   const partsFor = (name: string): WorkloadParts => ({
     api: cluster.api,
     connect: (node, options, components) => createClient({ urls: cluster.api.urlsFrom(node), ...options }, components),
@@ -44,7 +44,7 @@ export function workloadsOf(options: {
     startCount: (node) => cluster.nodes[node]!.startCount,
   });
   const append = new AppendWorkload(partsFor("append"));
-  const probe = new ProbeWorkload(partsFor("probe"), monitor);
+  const probe = new ProbeWorkload(partsFor("probe"), progress);
   const all = [
     new RegisterWorkload(partsFor("register")),
     new SetWorkload(partsFor("set")),

@@ -1,6 +1,7 @@
 import { NodeFileSystem } from "@dister/log";
 import { takeFileLock } from "@dister/store";
-import { DisterError, type FileHandle, type FileSystem } from "@dister/types";
+import { inlineFiles } from "@dister/testing";
+import { type BackgroundFiles, DisterError, type FileHandle, type FileSystem } from "@dister/types";
 
 /** Thrown by every change after the simulated end of the process. */
 export class Killed extends Error {}
@@ -10,6 +11,7 @@ export class Killed extends Error {}
  * renames of files that are not durable.
  */
 export class DyingFileSystem implements FileSystem {
+  readonly background: BackgroundFiles = inlineFiles(this);
   /** Number of changes so far. */
   changes = 0;
   /** Paths of files with unsynced writes. */

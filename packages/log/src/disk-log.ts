@@ -14,7 +14,7 @@ import {
 import { EntryCache } from "./entry-cache.ts";
 import { readEntries } from "./entry-reader.ts";
 import { basePosition } from "./file-header.ts";
-import { planFile, preallocate, removeDraft } from "./file-making.ts";
+import { planFile } from "./file-making.ts";
 import { checkHardState } from "./hard-state.ts";
 import { ITEM_R_MAX } from "./item.ts";
 import type { LogContext } from "./log-context.ts";
@@ -62,7 +62,10 @@ export class DiskLog implements LogStore {
     active.terms ??= new TermRuns();
     this.#cache = new EntryCache(this.#lastIndex + 1, context.tuning.cacheBytes);
     const at = { active, state: found.state, syncedIndex: this.#lastIndex };
-    this.#writer = new LogWriter(context, at, () => this.#cache.trim(this.#writer.pendingFrom()));
+    this.#writer = new LogWriter(context, at, {
+      onDone: () => this.#cache.trim(this.#writer.pendingFrom()),
+      freeDescriptors: (error) => this.#freeDescriptors(error),
+    });
     this.#writer.start();
   }
 
@@ -154,7 +157,7 @@ export class DiskLog implements LogStore {
       this.#checkOpen();
       this.#check(write);
       const plan = planWrite(this.#context, this.#planStart(), write);
-      this.#reserve(plan);
+      this.#measure(plan);
       this.#publish(write, plan);
       return this.#writer.push(plan.steps);
     } catch (error) {
@@ -187,7 +190,6 @@ export class DiskLog implements LogStore {
     try {
       this.#checkOpen();
       const file = planFile(this.#context, base, { generation: this.#files[0]!.header.generation + 1 });
-      this.#preallocate([file]);
       file.terms = new TermRuns();
       const step: ResetStep = {
         kind: "reset",
@@ -261,45 +263,10 @@ export class DiskLog implements LogStore {
     };
   }
 
-  /** Reserves disk space for a plan before any of it is visible: if there is none, nothing has changed. */
-  #reserve(plan: WritePlan): void {
-    for (const { file, end, lastIndex } of plan.ends) {
-      if (!plan.created.includes(file)) continue;
-      file.end = end;
-      file.lastIndex = lastIndex;
-    }
-    try {
-      for (const { file, end, lastIndex } of plan.ends) {
-        if (plan.created.includes(file)) continue;
-        const handle = this.#withDescriptors(() => file.writable(this.#context.fileSystem));
-        // The size of an older file that is reopened for writing is not measured yet.
-        if (file.filledEnd === 0) file.measure(handle.size());
-        file.fill(handle, { end, lastIndex });
-      }
-    } catch (error) {
-      throw this.#classifyFailure(error);
-    }
-    this.#preallocate(plan.created);
-  }
-
-  #preallocate(files: readonly LogFile[]): void {
-    const created: LogFile[] = [];
-    try {
-      for (const file of files) {
-        this.#withDescriptors(() => preallocate(this.#context, file));
-        created.push(file);
-      }
-    } catch (error) {
-      for (const file of created) removeDraft(this.#context.fileSystem, file);
-      throw this.#classifyFailure(error);
-    }
-  }
-
-  /** A full disk rejects one write; every other failure stops the log. */
-  #classifyFailure(error: unknown): unknown {
-    if (isDisterError(error, "DISTER_ERR_DISK_FULL")) return error;
-    this.#writer.fail(error);
-    return this.#writer.failure;
+  /** Measures an older file that a plan reopens for writing, while it still has its old end. */
+  #measure({ steps: [step] }: WritePlan): void {
+    if (step?.kind !== "truncate" || step.file.filledEnd > 0) return;
+    step.file.measure(this.#withDescriptors(() => step.file.readable(this.#context.fileSystem)).size());
   }
 
   /** Makes a write visible. */
@@ -365,11 +332,16 @@ export class DiskLog implements LogStore {
     try {
       return open();
     } catch (error) {
-      if (!isDisterError(error, "DISTER_ERR_DISK") || !OUT_OF_DESCRIPTORS.has(String(error.details["reason"])))
-        throw error;
-      for (const file of this.#opened.splice(0)) this.#release(file);
+      this.#freeDescriptors(error);
       return open();
     }
+  }
+
+  /** Closes idle files after an error for missing descriptors, and throws any other. */
+  #freeDescriptors(error: unknown): void {
+    if (!isDisterError(error, "DISTER_ERR_DISK") || !OUT_OF_DESCRIPTORS.has(String(error.details["reason"])))
+      throw error;
+    for (const file of this.#opened.splice(0)) this.#release(file);
   }
 
   #release(file: LogFile): void {

@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { DisterError, type FileHandle, type HardState, isDisterError, type LogPosition } from "@dister/types";
+import type { HardState, LogPosition } from "@dister/types";
 import { dataOffsetOf, encodeFileHeader, type FileHeader, fileNameOf } from "./file-header.ts";
 import { encodeHardState, HARD_STATE_BYTES } from "./hard-state.ts";
 import { viewOf } from "./item.ts";
@@ -33,38 +33,8 @@ export function planFile(
   const end = header.dataOffset + firstRecordsBytes(header);
   const file = new LogFile(path, header, { lastIndex: base.index, end });
   file.writtenEnd = header.dataOffset;
+  file.filledEnd = header.dataOffset;
   return file;
-}
-
-/**
- * Creates a planned file under a temporary name and reserves its disk space.
- * @throws DisterError `DISTER_ERR_DISK_FULL`; the file is removed then.
- */
-export function preallocate({ fileSystem }: LogContext, file: LogFile): void {
-  const path = unusedName(fileSystem, file.path);
-  const handle = fileSystem.open(path, "create");
-  file.path = path;
-  file.adopt(handle);
-  try {
-    // The unfilled part of the index area stays a hole, which reads as zeros.
-    handle.truncate(file.header.dataOffset);
-    file.filledEnd = file.header.dataOffset;
-    file.fill(handle, file);
-  } catch (error) {
-    removeDraft(fileSystem, file);
-    throw error;
-  }
-}
-
-/** Removes a file that still has its temporary name. */
-export function removeDraft(fileSystem: LogContext["fileSystem"], file: LogFile): void {
-  file.close();
-  try {
-    fileSystem.remove(file.path);
-  } catch (error) {
-    // The next start removes it. The caller reports the original failure.
-    if (!isDisterError(error)) throw error;
-  }
 }
 
 /** Values for the first records of a file. */
@@ -76,22 +46,37 @@ export interface Beginning {
 }
 
 /**
- * Writes the first records of a file and gives it its final name. Both are durable when this resolves, the records before
- * the name, so every file with a final name has its header.
+ * Creates a planned file under a temporary name, writes its first records, and gives it its final name. Both are durable when
+ * this resolves, the records before the name, so every file with a final name has its header.
  */
-export async function finishFile(context: LogContext, file: LogFile, beginning: Beginning): Promise<void> {
+export async function createFile(context: LogContext, file: LogFile, beginning: Beginning): Promise<void> {
   const { fileSystem, directory } = context;
-  const handle = file.writable(fileSystem);
-  file.chain = writeBeginning(handle, file, beginning);
-  file.writtenEnd = file.header.dataOffset + firstRecordsBytes(file.header);
-  await handle.datasync();
-  const path = join(directory, fileNameOf(file.baseIndex));
-  fileSystem.rename(file.path, path);
-  fileSystem.syncDirectory(directory);
-  file.path = path;
+  const { background } = fileSystem;
+  const { dataOffset } = file.header;
+  const draft = `${file.path.slice(0, -".dlog".length)}.0.dlog.new`;
+  const { bytes, crc } = encodeBeginning(file, beginning);
+  const handle = await background.open(draft, "create");
+  file.adopt(handle);
+  try {
+    // The unfilled part of the index area stays a hole, which reads as zeros.
+    await background.truncate(handle, dataOffset);
+    file.filledEnd = dataOffset;
+    await file.reserve(fileSystem, { end: dataOffset + bytes.length, lastIndex: file.baseIndex - 1 });
+    await background.write(handle, [[dataOffset, bytes]]);
+    await handle.datasync();
+  } catch (error) {
+    file.close();
+    // After another failure, the next start removes it.
+    await background.remove(draft).catch(() => undefined);
+    throw error;
+  }
+  await background.rename(draft, file.path);
+  await background.syncDirectory(directory);
+  file.chain = crc;
+  file.writtenEnd = dataOffset + bytes.length;
 }
 
-function writeBeginning(handle: FileHandle, { header }: LogFile, beginning: Beginning): number {
+function encodeBeginning({ header }: LogFile, beginning: Beginning): { bytes: Uint8Array; crc: number } {
   const bytes = new Uint8Array(firstRecordsBytes(header));
   const target = { bytes, view: viewOf(bytes) };
   const { dataOffset, baseIndex, baseTerm } = header;
@@ -114,15 +99,5 @@ function writeBeginning(handle: FileHandle, { header }: LogFile, beginning: Begi
     start: dataOffset + at,
     previousCrc: headerCrc,
   };
-  const crc = encodeRecord(target, at, stateFields, encodeHardState(hardState));
-  handle.writeAt([bytes], dataOffset);
-  return crc;
-}
-
-function unusedName(fileSystem: LogContext["fileSystem"], path: string): string {
-  for (let attempt = 0; attempt < 1000; attempt++) {
-    const name = `${path.slice(0, -".dlog".length)}.${attempt}.dlog.new`;
-    if (!fileSystem.exists(name)) return name;
-  }
-  throw new DisterError("DISTER_ERR_DISK", { operation: "create", path, reason: "too many unfinished files" });
+  return { bytes, crc: encodeRecord(target, at, stateFields, encodeHardState(hardState)) };
 }

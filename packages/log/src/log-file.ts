@@ -3,11 +3,17 @@ import type { FileHeader } from "./file-header.ts";
 import { ITEM_BYTES } from "./item.ts";
 import type { TermRuns } from "./term-runs.ts";
 
-/** Zeros are written in pieces of this size, so that no single write blocks the process for long. */
+/** Zeros are written in pieces of this size, so that no single write delays a batch for long. */
 const PIECE_BYTES = 1024 * 1024;
 /** Bytes of items that are zeroed at once. */
 const ITEMS_PIECE_BYTES = 256 * 1024;
 const ZEROS = new Uint8Array(PIECE_BYTES);
+
+/** How far a file must have zeros or content: in the data area and in the index area, in bytes. */
+export interface Space {
+  readonly end: number;
+  readonly itemsEnd: number;
+}
 
 /**
  * One file of the log, on disk or planned. `lastIndex` and `end` include pending writes. Only the writer uses `writtenEnd`
@@ -88,38 +94,37 @@ export class LogFile {
   }
 
   /**
-   * Writes zeros up to `end` in the data area and up to the item of `lastIndex` in the index area. They are durable with the
-   * next sync.
+   * Reserves disk space for records up to `end` and for the items up to `lastIndex`, so that a full disk tears no batch.
    * @throws DisterError `DISTER_ERR_DISK_FULL`; zeros that were written stay, which is harmless.
    */
-  fill(handle: FileHandle, need: { end: number; lastIndex: number }): void {
-    const items = Math.min((need.lastIndex - this.baseIndex + 1) * ITEM_BYTES, this.header.dataOffset);
-    while (this.itemsFilled < items) this.fillItems(handle);
-    while (this.filledEnd < need.end) this.#zero(handle, Math.ceil((need.end - this.filledEnd) / 4096) * 4096);
+  async reserve(fileSystem: FileSystem, { end, lastIndex }: { end: number; lastIndex: number }): Promise<void> {
+    const blocks = Math.ceil((end - this.filledEnd) / 4096);
+    const space = { end: this.filledEnd + blocks * 4096, itemsEnd: (lastIndex - this.baseIndex + 1) * ITEM_BYTES };
+    while (this.lacks(space)) await this.fillPiece(fileSystem, space);
   }
 
-  /** Writes one piece of zeros ahead of the records, up to `target`; returns false if there is nothing left to do. */
-  fillAhead(handle: FileHandle, target: number): boolean {
-    const items = (this.lastIndex - this.baseIndex + 1) * ITEM_BYTES + ITEMS_PIECE_BYTES / 2;
-    if (this.itemsFilled < Math.min(items, this.header.dataOffset)) {
-      this.fillItems(handle);
-      return true;
-    }
-    if (this.filledEnd >= target) return false;
-    this.#zero(handle, target - this.filledEnd);
-    return true;
+  /** The space that reaches `end`, and some items ahead. */
+  spaceAhead(end: number): Space {
+    return { end, itemsEnd: (this.lastIndex - this.baseIndex + 1) * ITEM_BYTES + ITEMS_PIECE_BYTES / 2 };
   }
 
-  fillItems(handle: FileHandle): void {
-    const bytes = Math.min(ITEMS_PIECE_BYTES, this.header.dataOffset - this.itemsFilled);
-    handle.writeAt([ZEROS.subarray(0, bytes)], this.itemsFilled);
-    this.itemsFilled += bytes;
+  lacks(space: Space): boolean {
+    return this.#lacksItems(space) || this.filledEnd < space.end;
   }
 
-  #zero(handle: FileHandle, bytes: number): void {
+  /** Writes one piece of the zeros that the file lacks; durable with the next sync. */
+  async fillPiece(fileSystem: FileSystem, space: Space): Promise<void> {
     invariant(this.filledEnd >= this.writtenEnd, "zeros are written after every record");
-    const count = Math.min(bytes, PIECE_BYTES);
-    handle.writeAt([ZEROS.subarray(0, count)], this.filledEnd);
-    this.filledEnd += count;
+    const isItems = this.#lacksItems(space);
+    const [position, bytes] = isItems
+      ? [this.itemsFilled, Math.min(ITEMS_PIECE_BYTES, this.header.dataOffset - this.itemsFilled)]
+      : [this.filledEnd, Math.min(PIECE_BYTES, space.end - this.filledEnd)];
+    await fileSystem.background.write(this.writable(fileSystem), [[position, ZEROS.subarray(0, bytes)]]);
+    if (isItems) this.itemsFilled += bytes;
+    else this.filledEnd += bytes;
+  }
+
+  #lacksItems({ itemsEnd }: Space): boolean {
+    return this.itemsFilled < Math.min(itemsEnd, this.header.dataOffset);
   }
 }

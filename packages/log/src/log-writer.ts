@@ -1,13 +1,13 @@
-import { DisterError, type FileHandle, type HardState, isDisterError, LOG_START } from "@dister/types";
-import { finishFile } from "./file-making.ts";
+import { DisterError, type FilePart, type HardState, isDisterError, LOG_START } from "@dister/types";
+import { type Beginning, createFile } from "./file-making.ts";
 import { encodeHardState } from "./hard-state.ts";
 import { ITEM_BYTES, packItem, viewOf } from "./item.ts";
 import type { LogContext } from "./log-context.ts";
-import type { LogFile } from "./log-file.ts";
+import type { LogFile, Space } from "./log-file.ts";
 import { encodeRecord, RECORD_HEADER_BYTES, RECORD_KIND, type RecordFields } from "./record.ts";
 import type { StateFile } from "./state-file.ts";
+import { STATE_SLOT_OFFSETS } from "./state-slot.ts";
 import { BATCH_BYTES_MAX } from "./tail.ts";
-import { clear } from "./truncate-damage.ts";
 import {
   type CreateStep,
   HARD_STATE_RECORD_BYTES,
@@ -20,14 +20,21 @@ import {
 /** Smallest buffer for a batch, which later batches reuse. */
 const SLAB_BYTES_MIN = 64 * 1024;
 
+interface WriterOwner {
+  /** Called after each batch. */
+  onDone(): void;
+  /** Closes idle files if the error is a lack of descriptors; otherwise throws it. */
+  freeDescriptors(error: unknown): void;
+}
+
 /**
  * Executes planned steps in order, with one sync in flight: steps that arrive meanwhile form the next batch. The first failed
- * write or sync stops it for good.
+ * write or sync stops it for good. It never waits for the disk on the event loop, except to record damage.
  */
 export class LogWriter {
   readonly #context: LogContext;
   readonly #state: StateFile;
-  readonly #onDone: () => void;
+  readonly #owner: WriterOwner;
   #queue: Step[] = [];
   #current: readonly Step[] = [];
   #running: Promise<void> | undefined;
@@ -40,12 +47,12 @@ export class LogWriter {
   #slab = new Uint8Array(0);
 
   /** @param at - the active file, the state file, and the last index, which is durable. */
-  constructor(context: LogContext, at: { active: LogFile; state: StateFile; syncedIndex: number }, onDone: () => void) {
+  constructor(context: LogContext, at: { active: LogFile; state: StateFile; syncedIndex: number }, owner: WriterOwner) {
     this.#context = context;
     this.#state = at.state;
     this.#active = at.active;
     this.#syncedIndex = at.syncedIndex;
-    this.#onDone = onDone;
+    this.#owner = owner;
   }
 
   /** The reason why the writer has stopped. */
@@ -93,8 +100,14 @@ export class LogWriter {
     this.#state.close();
   }
 
-  /** Records a damaged file, durable on return: the next start reads it and all later files completely. */
-  noteDamage({ baseIndex }: LogFile): void {
+  /**
+   * Records a damaged file: the next start reads it and all later files completely. Durable on return, because the node can
+   * stop at once, unless another write of the state file has to end first.
+   */
+  noteDamage(file: LogFile): void {
+    const { pendingWrite } = this.#state;
+    if (pendingWrite !== undefined) return void pendingWrite.then(() => this.noteDamage(file));
+    const { baseIndex } = file;
     const values = this.#state.values!;
     const isNoted = values.damagedFile > 0 && values.damagedFile <= baseIndex;
     if (isNoted || this.#failure !== undefined) return;
@@ -128,7 +141,8 @@ export class LogWriter {
           this.#current = steps;
           await this.#execute(steps);
           if (this.#failure === undefined) this.#complete(steps);
-        } else if (this.#fillAhead()) {
+        } else if (this.#lackingSpace() !== undefined) {
+          await this.#fillAhead();
           await this.#active.writable(this.#context.fileSystem).datasync();
         } else {
           break;
@@ -156,7 +170,7 @@ export class LogWriter {
     return this.#queue.splice(0, count);
   }
 
-  #execute(steps: readonly Step[]): Promise<void> | void {
+  #execute(steps: readonly Step[]): Promise<void> {
     const step = steps[0]!;
     switch (step.kind) {
       case "records":
@@ -168,16 +182,21 @@ export class LogWriter {
       case "compact":
         return this.#remove(step.removed);
       case "markRepaired":
-        return this.#state.storeNow({ ...this.#state.values!, repairPoint: LOG_START });
+        return this.#markRepaired();
       case "reset":
         return this.#reset(step);
     }
   }
 
+  /** Writes both slots, so that the mark does not return with the loss of one. */
+  async #markRepaired(): Promise<void> {
+    for (const _ of STATE_SLOT_OFFSETS) await this.#state.store({ ...this.#state.values!, repairPoint: LOG_START });
+  }
+
   async #reset({ file, removed, hardState, lastIndex }: ResetStep): Promise<void> {
     for (const old of removed) old.close();
     await this.#lowerCommit(lastIndex);
-    await finishFile(this.#context, file, { hardState, previousCrc: 0, syncedIndex: lastIndex });
+    await this.#createFile(file, { hardState, previousCrc: 0, syncedIndex: lastIndex });
     this.#activate(file);
     // The new file has replaced an old one of the same name.
     await this.#remove(removed.filter((old) => old.path !== file.path));
@@ -189,38 +208,46 @@ export class LogWriter {
       step.file.pins--;
       this.#syncedIndex = step.lastIndex;
     }
-    this.#onDone();
+    this.#owner.onDone();
     for (const step of steps) step.waiter?.resolve();
   }
 
   async #records(steps: readonly RecordsStep[]): Promise<void> {
     if (steps.every((step) => step.bytes === 0)) return;
     const file = steps[0]!.file;
-    const handle = file.writable(this.#context.fileSystem);
-    writeBatch(handle, file, { steps, syncedIndex: this.#syncedIndex, slab: this.#slabOf(steps) });
-    this.#fillAhead();
+    const { fileSystem } = this.#context;
+    const handle = file.writable(fileSystem);
+    const slab = this.#slabOf(steps);
+    await file.reserve(fileSystem, { end: file.writtenEnd + slab.length, lastIndex: rangeOf(steps)[1] });
+    const { parts, crc } = encodeBatch(file, { steps, syncedIndex: this.#syncedIndex, slab });
     const hardState = steps.findLast((step) => step.hardState !== undefined)?.hardState;
     const { term, vote } = this.#state.values!.hardState;
     // The commit alone is a hint, which is not worth a second sync.
-    if (hardState === undefined || (hardState.term === term && hardState.vote === vote)) return handle.datasync();
-    this.#writeCopy(hardState, Math.min(this.#syncedIndex, rangeOf(steps)[0] - 1));
-    await bothSynced(handle.datasync(), this.#state.datasync());
+    const isCopied = hardState !== undefined && (hardState.term !== term || hardState.vote !== vote);
+    const written = fileSystem.background.write(handle, parts);
+    if (!isCopied) await written;
+    else await bothDone(written, this.#writeCopy(hardState, Math.min(this.#syncedIndex, rangeOf(steps)[0] - 1)));
+    file.writtenEnd += slab.length;
+    file.chain = crc;
+    await this.#fillAhead();
+    if (!isCopied) return handle.datasync();
+    await bothDone(handle.datasync(), this.#state.datasync());
   }
 
   /**
    * Writes the second copy of a hard state. Its commit covers only entries that are durable already: the copy may survive a
    * crash that the entries of this batch do not.
    */
-  #writeCopy(hardState: HardState, syncedIndex: number): void {
+  #writeCopy(hardState: HardState, syncedIndex: number): Promise<void> {
     const commit = Math.min(hardState.commit, syncedIndex);
-    this.#state.write({ ...this.#state.values!, hardState: { ...hardState, commit } });
+    return this.#state.writeInBackground({ ...this.#state.values!, hardState: { ...hardState, commit } });
   }
 
   /** A reset removes committed entries on purpose. */
   async #lowerCommit(index: number): Promise<void> {
     const { hardState } = this.#state.values!;
     if (hardState.commit <= index) return;
-    this.#writeCopy(hardState, index);
+    await this.#writeCopy(hardState, index);
     await this.#state.datasync();
   }
 
@@ -238,13 +265,29 @@ export class LogWriter {
   async #create(step: CreateStep): Promise<void> {
     const { file, previous, hardState } = step;
     const beginning = { hardState, previousCrc: previous.chain, syncedIndex: this.#syncedIndex };
-    await finishFile(this.#context, file, beginning);
+    await this.#createFile(file, beginning);
     previous.close();
     this.#activate(file);
   }
 
+  #createFile(file: LogFile, beginning: Beginning): Promise<void> {
+    return this.#withDescriptors(() => createFile(this.#context, file, beginning));
+  }
+
+  async #withDescriptors<T>(open: () => Promise<T>): Promise<T> {
+    try {
+      return await open();
+    } catch (error) {
+      this.#owner.freeDescriptors(error);
+      return open();
+    }
+  }
+
   async #truncate({ file, removed, cutTo, zeroTo, hardState }: TruncateStep): Promise<void> {
-    const handle = file.writable(this.#context.fileSystem);
+    const { fileSystem } = this.#context;
+    const handle = await this.#withDescriptors(() => fileSystem.background.open(file.path, "write"));
+    file.adopt(handle);
+    await file.reserve(fileSystem, { end: file.writtenEnd + HARD_STATE_RECORD_BYTES, lastIndex: cutTo.index });
     // A crash may have torn an earlier attempt at this offset. Its record has the same size and is overwritten completely
     // before anything is written after it.
     const bytes = new Uint8Array(HARD_STATE_RECORD_BYTES);
@@ -259,9 +302,10 @@ export class LogWriter {
       syncedIndex: Math.min(this.#syncedIndex, cutTo.index),
     };
     const crc = encodeRecord({ bytes, view: viewOf(bytes) }, 0, fields, encodeHardState(hardState));
-    handle.writeAt([bytes], file.writtenEnd);
     const itemsFrom = (cutTo.index + 1 - file.baseIndex) * ITEM_BYTES;
-    clear(handle, itemsFrom, (zeroTo + 1 - file.baseIndex) * ITEM_BYTES);
+    const zeros = new Uint8Array((zeroTo - cutTo.index) * ITEM_BYTES);
+    await fileSystem.background.write(handle, [[file.writtenEnd, bytes]]);
+    await fileSystem.background.write(handle, [[itemsFrom, zeros]]);
     await handle.datasync();
     file.writtenEnd += bytes.length;
     file.chain = crc;
@@ -273,12 +317,10 @@ export class LogWriter {
   /** Removes files one by one, each durably, so that a crash leaves no gap. */
   async #remove(files: readonly LogFile[]): Promise<void> {
     const { fileSystem, directory } = this.#context;
-    for (const [at, file] of files.entries()) {
-      // Removing a large file takes a while, so other tasks run between two of them.
-      if (at > 0) await new Promise<void>((resolve) => setImmediate(resolve));
+    for (const file of files) {
       file.close();
-      fileSystem.remove(file.path);
-      fileSystem.syncDirectory(directory);
+      await fileSystem.background.remove(file.path);
+      await fileSystem.background.syncDirectory(directory);
       this.#isFull = false;
     }
   }
@@ -289,33 +331,37 @@ export class LogWriter {
     this.#isFull = false;
   }
 
-  /** Writes one piece of zeros if less than half of the preallocation is left, and continues until it is complete. */
-  #fillAhead(): boolean {
+  /** Preallocation starts when less than half of it is left, and continues until it is complete. */
+  #lackingSpace(): Space | undefined {
     const { fileBytesMax, preallocateBytes } = this.#context.tuning;
     const file = this.#active;
-    if (this.#isFull || preallocateBytes === 0) return false;
-    if (file.filledEnd - file.end < preallocateBytes / 2) this.#isFilling = true;
-    if (!this.#isFilling) return false;
-    const target = Math.min(file.end + preallocateBytes, file.header.dataOffset + fileBytesMax);
+    if (this.#isFull || preallocateBytes === 0) return undefined;
+    if (!this.#isFilling && file.filledEnd - file.end >= preallocateBytes / 2) return undefined;
+    const space = file.spaceAhead(Math.min(file.end + preallocateBytes, file.header.dataOffset + fileBytesMax));
+    this.#isFilling = file.lacks(space);
+    return this.#isFilling ? space : undefined;
+  }
+
+  /** Writes one piece of the preallocation, if any is due. */
+  async #fillAhead(): Promise<void> {
+    const space = this.#lackingSpace();
+    if (space === undefined) return;
     try {
-      this.#isFilling = file.fillAhead(file.writable(this.#context.fileSystem), target);
+      await this.#active.fillPiece(this.#context.fileSystem, space);
     } catch (error) {
       if (!isDisterError(error, "DISTER_ERR_DISK_FULL")) throw error;
-      // Not an error yet: the first append that does not fit is rejected.
+      // Not an error yet: the first batch that does not fit stops the log.
       this.#isFull = true;
-      this.#context.logger.warn("no disk space to preallocate a log file", { path: file.path });
-      return false;
+      this.#context.logger.warn("no disk space to preallocate a log file", { path: this.#active.path });
     }
-    return this.#isFilling;
   }
 }
 
-/** Writes the records of the steps, then their items; durable with the next sync. */
-function writeBatch(
-  handle: FileHandle,
+/** Returns the records of the steps and their items, and the CRC of the last record. */
+function encodeBatch(
   file: LogFile,
   batch: { steps: readonly RecordsStep[]; syncedIndex: number; slab: Uint8Array },
-): void {
+): { parts: FilePart[]; crc: number } {
   const { steps, slab } = batch;
   const target = { bytes: slab, view: viewOf(slab) };
   const syncedEnd = file.writtenEnd;
@@ -342,15 +388,14 @@ function writeBatch(
       at += HARD_STATE_RECORD_BYTES;
     }
   }
-  handle.writeAt([slab], syncedEnd);
-  if (items.length > 0) handle.writeAt([items], (lowest - file.baseIndex) * ITEM_BYTES);
-  file.writtenEnd = syncedEnd + at;
-  file.chain = previousCrc;
+  const parts: FilePart[] = [[syncedEnd, slab]];
+  if (items.length > 0) parts.push([(lowest - file.baseIndex) * ITEM_BYTES, items]);
+  return { parts, crc: previousCrc };
 }
 
-/** Waits for all syncs, even if one fails: no file may be closed during a sync. */
-async function bothSynced(...syncs: readonly Promise<void>[]): Promise<void> {
-  for (const result of await Promise.allSettled(syncs)) if (result.status === "rejected") throw result.reason;
+/** Waits for all operations, even if one fails: no file may be closed during one. */
+async function bothDone(...operations: readonly Promise<void>[]): Promise<void> {
+  for (const result of await Promise.allSettled(operations)) if (result.status === "rejected") throw result.reason;
 }
 
 /** First and last index whose items are written; the first is infinite if there is none. */

@@ -32,15 +32,6 @@ describe("NodeFileSystem", () => {
     file.close();
   });
 
-  test("the name of a removed large file is free at once", () => {
-    const path = join(folder, "f");
-    const file = fileSystem.open(path, "create");
-    file.truncate(64 * 1024 * 1024);
-    file.close();
-    fileSystem.remove(path);
-    expect(fileSystem.list(folder)).toEqual([]);
-  });
-
   test("a write to a full disk fails with DISTER_ERR_DISK_FULL", () => {
     const file = fileSystem.open("/dev/full", "write");
     expect(codeOf(() => file.writeAt([Uint8Array.of(1)], 0))).toBe("DISTER_ERR_DISK_FULL");

@@ -1,32 +1,63 @@
 import {
-  close,
   closeSync,
   existsSync,
   fdatasync,
   fdatasyncSync,
   fstatSync,
   fsyncSync,
+  ftruncate,
   ftruncateSync,
   mkdirSync,
+  open,
   openSync,
+  promises,
   readdirSync,
   readSync,
   renameSync,
-  statSync,
   unlinkSync,
+  write,
   writeSync,
 } from "node:fs";
-import { DisterError, type FileHandle, type FileSystem } from "@dister/types";
+import { promisify } from "node:util";
+import {
+  type BackgroundFiles,
+  DisterError,
+  type FileHandle,
+  type FilePart,
+  type FileSystem,
+  invariant,
+} from "@dister/types";
 import { takeLock } from "./process-lock.ts";
 
 const FILE_MODE = 0o600;
 const FOLDER_MODE = 0o700;
 const FLAGS = { create: "wx+", write: "r+", read: "r" } as const;
-/** The space of a removed file of this size becomes free a moment later. */
-const LARGE_FILE_BYTES = 32 * 1024 * 1024;
+
+const [openAsync, writeAsync, truncateAsync, fdatasyncAsync] = [
+  promisify(open),
+  promisify(write),
+  promisify(ftruncate),
+  promisify(fdatasync),
+];
+
+/** Runs in the thread pool of Node.js. */
+const BACKGROUND: BackgroundFiles = {
+  open: (path, mode) =>
+    attemptAsync("open", path, async () => new NodeFileHandle(path, await openAsync(path, FLAGS[mode], FILE_MODE))),
+  write: (file, parts) => ownHandle(file).write(parts),
+  truncate: (file, size) => ownHandle(file).inBackground("truncate", (descriptor) => truncateAsync(descriptor, size)),
+  remove: (path) => attemptAsync("remove", path, () => promises.unlink(path)),
+  rename: (from, to) => attemptAsync("rename", from, () => promises.rename(from, to)),
+  syncDirectory: (path) =>
+    attemptAsync("syncDirectory", path, async () => {
+      const directory = await promises.open(path, "r");
+      await directory.sync().finally(() => directory.close());
+    }),
+};
 
 /** The local disk. Only the owner can read the files. */
 export class NodeFileSystem implements FileSystem {
+  readonly background: BackgroundFiles = BACKGROUND;
   readonly #takeLock: (path: string) => () => void;
 
   /**
@@ -55,7 +86,6 @@ export class NodeFileSystem implements FileSystem {
   }
 
   remove(path: string): void {
-    holdIfLarge(path);
     attempt("remove", path, () => unlinkSync(path));
   }
 
@@ -115,15 +145,24 @@ class NodeFileHandle implements FileHandle {
     this.#attempt("truncate", () => ftruncateSync(this.#descriptor, size));
   }
 
+  async write(parts: readonly FilePart[]): Promise<void> {
+    const writes = parts.map(([position, bytes]) =>
+      this.inBackground("write", async (descriptor) => {
+        for (let done = 0; done < bytes.length; ) {
+          done += (await writeAsync(descriptor, bytes, done, bytes.length - done, position + done)).bytesWritten;
+        }
+      }),
+    );
+    // After a failure, the caller may close the file.
+    for (const result of await Promise.allSettled(writes)) if (result.status === "rejected") throw result.reason;
+  }
+
   datasync(): Promise<void> {
-    return new Promise((resolve, reject) => {
-      this.#attempt("sync", () => {
-        fdatasync(this.#descriptor, (error) => {
-          if (error === null) resolve();
-          else reject(diskError("sync", this.path, error));
-        });
-      });
-    });
+    return this.inBackground("sync", fdatasyncAsync);
+  }
+
+  inBackground(operation: string, run: (descriptor: number) => Promise<void>): Promise<void> {
+    return attemptAsync(operation, this.path, () => this.#attempt(operation, () => run(this.#descriptor)));
   }
 
   datasyncNow(): void {
@@ -145,18 +184,9 @@ class NodeFileHandle implements FileHandle {
   }
 }
 
-/**
- * Keeps a large file open during this turn. Its last `close` frees it, in another thread: 256 MiB would stop the event loop for
- * 150 ms.
- */
-function holdIfLarge(path: string): void {
-  try {
-    if (statSync(path).size < LARGE_FILE_BYTES) return;
-    const descriptor = openSync(path, "r");
-    setImmediate(() => close(descriptor, () => {}));
-  } catch {
-    // The removal reports its own errors, and works without a free descriptor.
-  }
+function ownHandle(file: FileHandle): NodeFileHandle {
+  invariant(file instanceof NodeFileHandle, "a file is used with the file system that opened it");
+  return file;
 }
 
 /** Repeats the system call until all bytes are written. */
@@ -169,6 +199,14 @@ function writeAll(descriptor: number, buffer: Uint8Array, position: number): num
 function attempt<T>(operation: string, path: string, run: () => T): T {
   try {
     return run();
+  } catch (error) {
+    throw diskError(operation, path, error);
+  }
+}
+
+async function attemptAsync<T>(operation: string, path: string, run: () => Promise<T>): Promise<T> {
+  try {
+    return await run();
   } catch (error) {
     throw diskError(operation, path, error);
   }

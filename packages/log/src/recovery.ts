@@ -9,7 +9,7 @@ import {
 } from "@dister/types";
 import { corruptAt, type FileBeginning, type FileContents } from "./file-check.ts";
 import { isBackup, isUnfinished } from "./file-header.ts";
-import { finishFile, planFile, preallocate } from "./file-making.ts";
+import { createFile, planFile } from "./file-making.ts";
 import { laterHardState, sameHardState } from "./hard-state.ts";
 import { type IntactLog, inspectLog, type LinkedFile } from "./inspection.ts";
 import { ITEM_BYTES } from "./item.ts";
@@ -140,9 +140,8 @@ async function beginLog(context: LogContext, state: StateFile): Promise<Recovere
     throw corruptAt(state.path, 0, "the log files of this state are missing");
   }
   const file = planFile(context, LOG_START, { generation: 1 });
-  preallocate(context, file);
   try {
-    await finishFile(context, file, { hardState: HARD_STATE_START, previousCrc: 0, syncedIndex: 0 });
+    await createFile(context, file, { hardState: HARD_STATE_START, previousCrc: 0, syncedIndex: 0 });
     state.storeNow(plainValues(HARD_STATE_START));
   } catch (error) {
     file.close();

@@ -46,16 +46,14 @@ describe("StateFile", () => {
     const state = open();
     state.storeNow(values(1));
     expect(sequences()).toEqual([1, 2]);
-    state.write(values(2));
-    await state.datasync();
+    await state.store(values(2));
     expect(sequences()).toEqual([3, 2]);
     state.write(values(3));
     expect(sequences()).toEqual([3, 4]);
     fileSystem.crash();
     const again = open();
     expect([again.isComplete, again.values]).toEqual([true, values(2)]);
-    again.write(values(4));
-    await again.datasync();
+    await again.store(values(4));
     expect(sequences()).toEqual([3, 4]);
     expect(open().values).toEqual(values(4));
   });
@@ -74,16 +72,14 @@ describe("StateFile", () => {
     }
   });
 
-  test("storeNow first syncs a pending write of the other slot", async () => {
+  test("storeNow first syncs a pending write of the other slot", () => {
     const state = open();
     state.storeNow(values(1));
     state.write(values(2));
-    const synced = state.datasync();
     fileSystem.haltAfter(1);
     expect(() => state.storeNow(values(3))).toThrow();
     fileSystem.crash();
     expect(open().values).toEqual(values(2));
-    void synced;
   });
 
   test("a state file whose slots are not consecutive is incomplete", async () => {
@@ -91,8 +87,7 @@ describe("StateFile", () => {
     state.storeNow(values(1));
     const old = fileSystem.contents(PATH).slice(0, 100);
     for (const term of [2, 3]) {
-      state.write(values(term));
-      await state.datasync();
+      await state.store(values(term));
     }
     fileSystem.damage(PATH, 0, old);
     expect(sequences()).toEqual([1, 4]);

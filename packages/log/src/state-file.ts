@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { DisterError, type FileHandle, type FileSystem, invariant, type NodeId } from "@dister/types";
+import { DisterError, type FileHandle, type FilePart, type FileSystem, invariant, type NodeId } from "@dister/types";
 import { corruptAt } from "./file-check.ts";
 import { STATE_DRAFT_NAME, STATE_NAME } from "./file-header.ts";
 import type { LogContext } from "./log-context.ts";
@@ -26,6 +26,7 @@ export class StateFile {
   /** The next slot to write: the older or the unreadable one. */
   #nextSlot: 0 | 1 = 0;
   #isComplete = false;
+  #pendingWrite: Promise<void> | undefined;
 
   /**
    * Reads the file of a folder without changing it.
@@ -61,18 +62,43 @@ export class StateFile {
     return this.#handle !== undefined;
   }
 
+  /** The background write that is in progress; never rejects. No other write may start meanwhile. */
+  get pendingWrite(): Promise<void> | undefined {
+    return this.#pendingWrite;
+  }
+
   /** Writes the older slot; durable with the next sync. */
   write(values: StateValues): void {
-    invariant(this.#handle !== undefined, "the state has been stored before");
-    const slot = { ...values, sequence: this.#sequence + 1, nodeId: this.#nodeId };
-    this.#handle.writeAt([encodeStateSlot(slot)], STATE_SLOT_OFFSETS[this.#nextSlot]);
-    this.#sequence++;
-    this.#nextSlot = this.#nextSlot === 0 ? 1 : 0;
-    this.#values = values;
+    const [position, bytes] = this.#advance(values);
+    this.#handle!.writeAt([bytes], position);
+  }
+
+  /** Writes the older slot in the background; durable when the promise resolves. */
+  async store(values: StateValues): Promise<void> {
+    await this.writeInBackground(values);
+    await this.datasync();
+  }
+
+  /** As {@link write}; one call at a time. */
+  writeInBackground(values: StateValues): Promise<void> {
+    const written = this.#fileSystem.background.write(this.#handle!, [this.#advance(values)]).finally(() => {
+      this.#pendingWrite = undefined;
+    });
+    this.#pendingWrite = written.catch(() => undefined);
+    return written;
   }
 
   datasync(): Promise<void> {
     return this.#handle!.datasync();
+  }
+
+  /** Returns the next slot, and counts it as written. */
+  #advance(values: StateValues): FilePart {
+    invariant(this.#handle !== undefined, "the state has been stored before");
+    const position = STATE_SLOT_OFFSETS[this.#nextSlot];
+    this.#nextSlot = this.#nextSlot === 0 ? 1 : 0;
+    this.#values = values;
+    return [position, encodeStateSlot({ ...values, sequence: ++this.#sequence, nodeId: this.#nodeId })];
   }
 
   datasyncNow(): void {

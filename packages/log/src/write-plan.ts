@@ -71,8 +71,6 @@ export interface WritePlan {
   readonly steps: Step[];
   /** The files of the log after the write. */
   readonly files: LogFile[];
-  /** Files to create. */
-  readonly created: LogFile[];
   /** The new ends of the changed files. */
   readonly ends: { readonly file: LogFile; readonly end: number; readonly lastIndex: number }[];
 }
@@ -96,7 +94,6 @@ class Planner {
   readonly #context: LogContext;
   readonly #start: PlanStart;
   readonly #steps: Step[] = [];
-  readonly #created: LogFile[] = [];
   readonly #ends: { file: LogFile; end: number; lastIndex: number }[] = [];
   #files: LogFile[];
   #tail: LogFile;
@@ -129,7 +126,7 @@ class Planner {
     if (hardState !== undefined) this.#end += HARD_STATE_RECORD_BYTES;
     this.#addRecords(from === 0 ? entries : entries.slice(from), partStart, hardState);
     this.#close(entries.at(-1)?.index ?? this.#start.lastIndex);
-    return { steps: this.#steps, files: this.#files, created: this.#created, ends: this.#ends };
+    return { steps: this.#steps, files: this.#files, ends: this.#ends };
   }
 
   #replaceFrom(first: number): void {
@@ -195,7 +192,6 @@ class Planner {
       lastIndex: base.index,
       lowestIndex: Number.POSITIVE_INFINITY,
     });
-    this.#created.push(file);
     this.#files = [...this.#files, file];
     this.#tail = file;
     this.#end = file.end;

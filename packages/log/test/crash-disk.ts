@@ -1,4 +1,5 @@
-import { DisterError, type FileHandle, type FileSystem } from "@dister/types";
+import { inlineFiles } from "@dister/testing";
+import { type BackgroundFiles, DisterError, type FileHandle, type FileSystem } from "@dister/types";
 import { CrashPoint, type DiskImage, type FrozenChange, type FrozenFile } from "./crash-point.ts";
 import { SECTOR_BYTES, type Sector, sectorOf, sectorWith, ZERO_SECTOR } from "./crash-sector.ts";
 
@@ -33,6 +34,7 @@ interface Change {
  * A failed sync makes nothing durable, and a later sync does not cover its sectors either.
  */
 export class CrashDisk implements FileSystem {
+  readonly background: BackgroundFiles = inlineFiles(this);
   readonly #nodes = new Map<string, Node>();
   readonly #durable = new Map<string, Node>();
   readonly #locks = new Set<string>();

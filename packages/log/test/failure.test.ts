@@ -87,38 +87,25 @@ describe("failed writes and syncs are final (duty 5)", () => {
 });
 
 describe("full disk", () => {
-  test("an append without enough space is rejected before any write, and succeeds when there is space", async () => {
-    const lab = new LogLab();
-    const log = await lab.open();
-    await log.append({ entries: entriesOf(1, 3, 1) });
-    lab.fileSystem.setCapacity(lab.fileSystem.usedBytes + 4096);
-    const failed = await log.append({ entries: [entryOf(4, 1, 50_000)] }).catch((reason: unknown) => reason);
-    expect(isDisterError(failed, "DISTER_ERR_DISK_FULL") && failed.retryable).toBe(true);
-    expect([log.lastIndex(), log.termAt(4)]).toEqual([3, undefined]);
-    await log.append({ entries: [entryOf(4, 1)] });
-    lab.fileSystem.setCapacity(1e9);
-    await log.append({ entries: [entryOf(5, 1, 50_000)] });
-    await log.close();
-    await lab.with((again) => expect(again.read(4, 5, 1e6)).toEqual([entryOf(4, 1), entryOf(5, 1, 50_000)]));
-  });
-
-  test("a batch without enough space for the next file is rejected and leaves no file behind", async () => {
+  test.each<[string, (log: DiskLog) => Promise<void>]>([
+    ["an append", (log) => log.append({ entries: [entryOf(9, 1, 50_000)] })],
+    ["an append that needs the next file", (log) => log.append({ entries: entriesOf(9, 14, 1) })],
+    ["a reset", (log) => log.reset({ index: 50, term: 2 })],
+  ])("%s without enough space is final, tears nothing, and leaves no file behind", async (_, run) => {
     const lab = new LogLab();
     const log = await lab.open({ preallocateBytes: 0 });
     await log.append({ entries: entriesOf(1, 8, 1) });
     const names = lab.fileSystem.list("/log");
     lab.fileSystem.setCapacity(lab.fileSystem.usedBytes + 2048);
-    expect(await codeOf(log.append({ entries: entriesOf(9, 14, 1) }))).toBe("DISTER_ERR_DISK_FULL");
-    expect(await codeOf(log.append({ entries: entriesOf(5, 14, 2) }))).toBe("DISTER_ERR_DISK_FULL");
-    expect(await codeOf(log.reset({ index: 50, term: 2 }))).toBe("DISTER_ERR_DISK_FULL");
-    // Enough space for the first of several new files.
-    lab.fileSystem.setCapacity(lab.fileSystem.usedBytes + 12_000);
-    expect(await codeOf(log.append({ entries: entriesOf(9, 40, 1) }))).toBe("DISTER_ERR_DISK_FULL");
-    expect([log.lastIndex(), log.termAt(8), lab.fileSystem.list("/log")]).toEqual([8, 1, names]);
-    lab.fileSystem.setCapacity(1e9);
-    await log.append({ entries: entriesOf(9, 14, 1) });
+    await expect(run(log)).rejects.toThrow("no space left");
+    await expectFailed(log);
     await log.close();
-    await lab.with((again) => expect(again.lastIndex()).toBe(14));
+    expect([lab.fileSystem.list("/log"), lab.fileSystem.handlesOpen]).toEqual([names, 0]);
+    lab.fileSystem.setCapacity(1e9);
+    await lab.with(async (again) => {
+      expect([again.recovery.tornBytes, again.read(1, 8, 1e6)]).toEqual([0, entriesOf(1, 8, 1)]);
+      await again.append({ entries: [entryOf(again.lastIndex() + 1, 1, 50_000)] });
+    });
   });
 
   test("an append succeeds if only the preallocation fails", async () => {

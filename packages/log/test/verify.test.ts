@@ -1,5 +1,12 @@
-import type { MemoryFileSystem } from "@dister/testing";
-import { DisterError, type FileHandle, type FileSystem, type Logger, NO_LOGGER } from "@dister/types";
+import { inlineFiles, type MemoryFileSystem } from "@dister/testing";
+import {
+  type BackgroundFiles,
+  DisterError,
+  type FileHandle,
+  type FileSystem,
+  type Logger,
+  NO_LOGGER,
+} from "@dister/types";
 import { describe, expect, test } from "vitest";
 import { type DiskLog, openLog } from "../src/index.ts";
 import { DATA_OFFSET, FIRST_RECORDS_END, IDENTITY, LogLab } from "./log-lab.ts";
@@ -32,6 +39,7 @@ function verifyAll(log: DiskLog, from: number, bytesMax: number): number[] {
 
 /** Counts reads and can simulate missing descriptors. */
 class WatchedFileSystem implements FileSystem {
+  readonly background: BackgroundFiles = inlineFiles(this);
   bytesRead = 0;
   opened = 0;
   failures: string[] = [];

@@ -1,4 +1,6 @@
 /** In-memory implementations of the contracts for tests and simulations; they pass the conformance suites. */
+
+export { inlineFiles } from "./inline-files.ts";
 export { ManualClock } from "./manual-clock.ts";
 export { type FileOperation, type InjectedFault, MemoryFileSystem } from "./memory-file-system.ts";
 export { type CrashChoice, type NameChange, SECTOR_BYTES } from "./memory-inode.ts";

@@ -1,4 +1,5 @@
-import { DisterError, type FileHandle, type FileSystem, invariant } from "@dister/types";
+import { type BackgroundFiles, DisterError, type FileHandle, type FileSystem, invariant } from "@dister/types";
+import { inlineFiles } from "./inline-files.ts";
 import { type CrashChoice, Directory, MemoryInode } from "./memory-inode.ts";
 
 /** Operations that can fail by injection; `sync` is the sync of a file. */
@@ -22,6 +23,7 @@ const DEAD = "the simulated process has ended";
  * Sectors and renames are atomic; any order is possible.
  */
 export class MemoryFileSystem implements FileSystem {
+  readonly background: BackgroundFiles = inlineFiles(this);
   readonly #root = new Directory();
   readonly #locks = new Set<string>();
   #faults: { fault: InjectedFault; left: number }[] = [];

@@ -30,6 +30,27 @@ export function fileSystemConformance(suite: Suite<FileSystemSubject>): void {
     file.close();
   });
 
+  check("background creates, writes, extends, renames, and removes a file", async ({ fileSystem, folder }) => {
+    const { background } = fileSystem;
+    const file = await background.open(`${folder}/f`, "create");
+    await background.truncate(file, 5);
+    await background.write(file, [
+      [3, Uint8Array.of(3)],
+      [0, Uint8Array.of(1, 2)],
+    ]);
+    const target = new Uint8Array(6);
+    expectEqual([file.readAt(target, 0), ...target], [5, 1, 2, 0, 3, 0, 0], "size and content");
+    file.close();
+    await background.rename(`${folder}/f`, `${folder}/g`);
+    await background.syncDirectory(folder);
+    expectEqual(fileSystem.list(folder), ["g"], "names");
+    await background.remove(`${folder}/g`);
+    const failures = [background.remove(`${folder}/g`), background.write(file, [[0, target]])];
+    for (const error of await Promise.all(failures.map((failure) => failure.catch((reason: unknown) => reason)))) {
+      expect(isDisterError(error, "DISTER_ERR_DISK"), "a missing or closed file is an error of the catalog");
+    }
+  });
+
   check("readAt returns fewer bytes at the end of the file and none after it", ({ fileSystem, folder }) => {
     const file = fileSystem.open(`${folder}/f`, "create");
     file.writeAt([Uint8Array.of(1, 2, 3)], 0);

@@ -23,6 +23,20 @@ export interface FileHandle {
   close(): void;
 }
 
+/** Bytes for a position in a file. */
+export type FilePart = readonly [position: number, bytes: Uint8Array];
+
+/** The operations of {@link FileSystem} and {@link FileHandle} that change the disk, without blocking the event loop. */
+export interface BackgroundFiles {
+  open(path: string, mode: "create" | "write"): Promise<FileHandle>;
+  /** Writes parts that do not overlap, in any order. The file must stay open and the bytes unchanged until it settles. */
+  write(file: FileHandle, parts: readonly FilePart[]): Promise<void>;
+  truncate(file: FileHandle, size: number): Promise<void>;
+  remove(path: string): Promise<void>;
+  rename(from: string, to: string): Promise<void>;
+  syncDirectory(path: string): Promise<void>;
+}
+
 /**
  * Access to the disk; the packages use nothing else for it.
  *
@@ -35,6 +49,8 @@ export interface FileHandle {
  * 5. New files and directories are accessible to their owner only (0600, 0700).
  */
 export interface FileSystem {
+  /** For a running node. The other methods wait for the disk, which can be frozen: they are for starts and offline commands. */
+  readonly background: BackgroundFiles;
   /** Creates a directory and its parents; no effect if it exists. */
   makeDirectory(path: string): void;
   /** Names in a directory, sorted. */

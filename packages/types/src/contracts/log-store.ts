@@ -89,7 +89,7 @@ export interface LogStore {
   /**
    * Appends entries, replaces a suffix, or changes the hard state.
    * @throws DisterError `DISTER_ERR_LOG_GAP` (nothing has changed), `DISTER_ERR_TOO_LARGE` (nothing has changed),
-   *   `DISTER_ERR_DISK_FULL`, `DISTER_ERR_DISK` (final).
+   *   `DISTER_ERR_DISK` (final, also for a full disk).
    */
   append(write: LogWrite): Promise<void>;
   /**

@@ -1,3 +1,4 @@
+import { inlineFiles } from "@dister/testing";
 import { DisterError, type FileHandle, type FileSystem } from "@dister/types";
 
 /**
@@ -14,7 +15,7 @@ export function processFiles(
     if (isAlive()) return inner;
     throw new DisterError("DISTER_ERR_DISK", { operation: "use", path: "/", reason: "ended" });
   };
-  return {
+  const blocking: Omit<FileSystem, "background"> = {
     makeDirectory: (path) => files().makeDirectory(path),
     list: (path) => files().list(path),
     exists: (path) => files().exists(path),
@@ -24,4 +25,5 @@ export function processFiles(
     syncDirectory: (path) => files().syncDirectory(path),
     lock: (path) => files().lock(path),
   };
+  return { ...blocking, background: inlineFiles(blocking) };
 }

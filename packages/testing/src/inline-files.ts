@@ -1,0 +1,15 @@
+import type { BackgroundFiles, FileSystem } from "@dister/types";
+
+/** The `background` of a file system that never blocks: each operation runs in the call. */
+export function inlineFiles(fileSystem: Omit<FileSystem, "background">): BackgroundFiles {
+  return {
+    open: async (path, mode) => fileSystem.open(path, mode),
+    write: async (file, parts) => {
+      for (const [position, bytes] of parts) file.writeAt([bytes], position);
+    },
+    truncate: async (file, size) => file.truncate(size),
+    remove: async (path) => fileSystem.remove(path),
+    rename: async (from, to) => fileSystem.rename(from, to),
+    syncDirectory: async (path) => fileSystem.syncDirectory(path),
+  };
+}

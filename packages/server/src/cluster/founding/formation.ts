@@ -93,8 +93,8 @@ export class Formation {
   }
 
   /** Accepts the proposal of another founder, unless this node has accepted one or belongs to a cluster. */
-  receiveProposal(proposal: FoundingProposal): FounderState {
-    if (this.state.accepted === "" && this.state.clusterId === "") this.#accept(proposal);
+  async receiveProposal(proposal: FoundingProposal): Promise<FounderState> {
+    if (this.state.accepted === "" && this.state.clusterId === "") await this.#accept(proposal);
     return this.state;
   }
 
@@ -108,10 +108,10 @@ export class Formation {
     return known[0]! >= lowest;
   }
 
-  #accept(proposal: FoundingProposal): void {
+  async #accept(proposal: FoundingProposal): Promise<void> {
     const isFounder = proposal.membership.members.some((member) => member.id === this.#self.id);
     if (!isFounder) throw new DisterError("DISTER_ERR_FOUNDING", { reason: "this node is not one of the founders" });
-    this.#identity.accept(proposal);
+    await this.#identity.accept(proposal);
     const founders = proposal.membership.members.length;
     this.#logger.info("founding proposal accepted", { cluster: proposal.clusterId, founders });
   }
@@ -165,7 +165,7 @@ export class Formation {
     const founding = [memberOf(own, true), ...members];
     const membership = membershipOf(founding, Math.min(...founding.map(stateVersionOf)));
     const proposal = { clusterId: hexIdOf(this.#rng.bytes(8)), membership };
-    this.#accept(proposal);
+    await this.#accept(proposal);
     await this.#completeFounding(proposal);
   }
 
@@ -207,7 +207,7 @@ export class Formation {
       );
     }
     if (!isFounded(proposal, states)) return this.#wait(missingFounders(proposal, states));
-    this.#enter(proposal.clusterId, "cluster founded");
+    await this.#enter(proposal.clusterId, "cluster founded");
   }
 
   async #join(cluster: string): Promise<void> {
@@ -217,15 +217,15 @@ export class Formation {
         const own = this.#self.info();
         const membership = await this.#peers.call(info.id, "cluster.join", own);
         for (const member of parseMembership(membership).members) this.#directory.addMember(member);
-        return this.#enter(cluster, "joined the cluster");
+        return await this.#enter(cluster, "joined the cluster");
       } catch (error) {
         this.#wait(`cluster ${cluster} to take this node in: ${(error as Error).message}`);
       }
     }
   }
 
-  #enter(cluster: string, message: string): void {
-    this.#identity.setCluster(cluster);
+  async #enter(cluster: string, message: string): Promise<void> {
+    await this.#identity.setCluster(cluster);
     this.#waitingFor = "";
     this.#logger.info(message, { cluster });
     this.#formed();

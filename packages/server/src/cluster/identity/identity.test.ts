@@ -25,9 +25,9 @@ function proposal(clusterId: string, ...ids: string[]): FoundingProposal {
   return { clusterId, membership: membershipOf(members) };
 }
 
-function codeOf(run: () => unknown): string {
+async function codeOf(run: () => unknown): Promise<string> {
   try {
-    run();
+    await run();
   } catch (error) {
     return isDisterError(error) ? error.code : String(error);
   }
@@ -44,59 +44,69 @@ describe("IdentityFile", () => {
     expect(open(fileSystem, 2).current).toEqual(made);
   });
 
-  it("an identity of another group is refused, and the error names both groups", () => {
+  it("an identity of another group is refused, and the error names both groups", async () => {
     const fileSystem = new MemoryFileSystem();
     open(fileSystem);
     expect(() => open(fileSystem, 1, "other")).toThrow(
       "unusable data directory: it belongs to the group g, the configured group is other",
     );
-    expect(codeOf(() => open(fileSystem, 1, "other"))).toBe("DISTER_ERR_IDENTITY");
+    expect(await codeOf(() => open(fileSystem, 1, "other"))).toBe("DISTER_ERR_IDENTITY");
   });
 
-  it("a node accepts only one founding proposal, even after a power loss", () => {
+  it("a node accepts only one founding proposal, even after a power loss", async () => {
     const fileSystem = new MemoryFileSystem();
     const identity = open(fileSystem);
     const accepted = proposal(CLUSTER, identity.current.nodeId);
-    identity.accept(accepted);
-    expect(codeOf(() => identity.accept(accepted))).toBe("DISTER_ERR_FOUNDING");
+    await identity.accept(accepted);
+    expect(await codeOf(() => identity.accept(accepted))).toBe("DISTER_ERR_FOUNDING");
     fileSystem.crash();
     const again = open(fileSystem);
     expect(again.current.accepted).toEqual(accepted);
-    expect(codeOf(() => again.accept(proposal("2222222222222222", identity.current.nodeId)))).toBe(
+    expect(await codeOf(() => again.accept(proposal("2222222222222222", identity.current.nodeId)))).toBe(
       "DISTER_ERR_FOUNDING",
     );
     expect(again.current.accepted).toEqual(accepted);
   });
 
-  it("a node in a cluster accepts no founding proposal", () => {
+  it("of two concurrent proposals only the first is accepted, and it is visible when it is durable", async () => {
     const identity = open(new MemoryFileSystem());
-    identity.setCluster(CLUSTER);
-    expect(codeOf(() => identity.accept(proposal(CLUSTER, identity.current.nodeId)))).toBe("DISTER_ERR_FOUNDING");
+    const codes = [CLUSTER, "2222222222222222"].map((id) =>
+      codeOf(() => identity.accept(proposal(id, identity.current.nodeId))),
+    );
+    expect(identity.current.accepted).toBeNull();
+    expect((await Promise.all(codes))[1]).toBe("DISTER_ERR_FOUNDING");
+    expect(identity.current.accepted?.clusterId).toBe(CLUSTER);
   });
 
-  it("a node cannot change its cluster, and setting the same one again writes nothing", () => {
+  it("a node in a cluster accepts no founding proposal", async () => {
+    const identity = open(new MemoryFileSystem());
+    await identity.setCluster(CLUSTER);
+    expect(await codeOf(() => identity.accept(proposal(CLUSTER, identity.current.nodeId)))).toBe("DISTER_ERR_FOUNDING");
+  });
+
+  it("a node cannot change its cluster, and setting the same one again writes nothing", async () => {
     const fileSystem = new MemoryFileSystem();
     const identity = open(fileSystem);
-    identity.setCluster(CLUSTER);
+    await identity.setCluster(CLUSTER);
     const { operations } = fileSystem;
-    identity.setCluster(CLUSTER);
+    await identity.setCluster(CLUSTER);
     expect(fileSystem.operations).toBe(operations);
-    expect(codeOf(() => identity.setCluster("2222222222222222"))).toBe("DISTER_ERR_IDENTITY");
+    expect(await codeOf(() => identity.setCluster("2222222222222222"))).toBe("DISTER_ERR_IDENTITY");
     expect(open(fileSystem).current.clusterId).toBe(CLUSTER);
   });
 
-  it("only a founder has the founding membership", () => {
+  it("only a founder has the founding membership", async () => {
     const founder = open(new MemoryFileSystem());
     expect(founder.foundingMembership).toEqual(NO_MEMBERSHIP);
     const accepted = proposal(CLUSTER, founder.current.nodeId);
-    founder.accept(accepted);
+    await founder.accept(accepted);
     expect(founder.foundingMembership).toEqual(NO_MEMBERSHIP);
-    founder.setCluster(CLUSTER);
+    await founder.setCluster(CLUSTER);
     expect(founder.foundingMembership).toEqual(accepted.membership);
 
     const elsewhere = open(new MemoryFileSystem());
-    elsewhere.accept(accepted);
-    elsewhere.setCluster("2222222222222222");
+    await elsewhere.accept(accepted);
+    await elsewhere.setCluster("2222222222222222");
     expect(elsewhere.foundingMembership).toEqual(NO_MEMBERSHIP);
   });
 
@@ -110,10 +120,10 @@ describe("IdentityFile", () => {
 
 describe("power loss while the identity is written", () => {
   /** Runs the change with a power loss after each number of operations, both with and without the unsynced data. */
-  function everyCrash(
-    change: (identity: IdentityFile) => void,
+  async function everyCrash(
+    change: (identity: IdentityFile) => Promise<void>,
     check: (fileSystem: MemoryFileSystem, finished: boolean) => void,
-  ): number {
+  ): Promise<number> {
     let points = 0;
     for (const kept of [true, false]) {
       for (let operations = 0; ; operations++) {
@@ -122,7 +132,7 @@ describe("power loss while the identity is written", () => {
         fileSystem.haltAfter(operations);
         let finished = false;
         try {
-          change(identity);
+          await change(identity);
           finished = true;
         } catch {
           // Only the data on the disk matters.
@@ -136,9 +146,9 @@ describe("power loss while the identity is written", () => {
     return points;
   }
 
-  it("a power loss during an acceptance leaves the old or the new identity, and a completed one persists", () => {
+  it("a power loss during an acceptance leaves the old or the new identity, and a completed one persists", async () => {
     const accepted = proposal(CLUSTER, "000000000000000A");
-    const points = everyCrash(
+    const points = await everyCrash(
       (identity) => identity.accept(accepted),
       (fileSystem, finished) => {
         const { nodeId, accepted: found } = open(fileSystem, 99).current;
@@ -172,22 +182,22 @@ describe("power loss while the identity is written", () => {
     expect(points).toBeGreaterThan(8);
   });
 
-  it("a change fails on a full disk and can be repeated", () => {
+  it("a change fails on a full disk and can be repeated", async () => {
     const fileSystem = new MemoryFileSystem();
     const identity = open(fileSystem);
     fileSystem.inject({ operation: "write", nth: 1, error: "ENOSPC", bytesWritten: 20 });
-    expect(codeOf(() => identity.setCluster(CLUSTER))).toBe("DISTER_ERR_DISK_FULL");
+    expect(await codeOf(() => identity.setCluster(CLUSTER))).toBe("DISTER_ERR_DISK_FULL");
     expect(identity.current.clusterId).toBe("");
-    identity.setCluster(CLUSTER);
+    await identity.setCluster(CLUSTER);
     expect(open(fileSystem).current.clusterId).toBe(CLUSTER);
   });
 });
 
 describe("a damaged identity file", () => {
-  function damaged(change: (bytes: Uint8Array) => Uint8Array): MemoryFileSystem {
+  async function damaged(change: (bytes: Uint8Array) => Uint8Array): Promise<MemoryFileSystem> {
     const fileSystem = new MemoryFileSystem();
     const identity = open(fileSystem);
-    identity.accept(proposal(CLUSTER, identity.current.nodeId));
+    await identity.accept(proposal(CLUSTER, identity.current.nodeId));
     const changed = change(fileSystem.contents(PATH));
     fileSystem.remove(PATH);
     const file = fileSystem.open(PATH, "create");
@@ -211,20 +221,20 @@ describe("a damaged identity file", () => {
       text((json) => json.replace('"clusterId": ""', '"clusterId": "abcdefabcdefabcd"')),
     ],
     ["without its accepted proposal", text((json) => json.replace('"accepted"', '"acceptet"'))],
-  ])("an identity file that is %s is refused with its path", (_name, change) => {
-    const fileSystem = damaged(change);
+  ])("an identity file that is %s is refused with its path", async (_name, change) => {
+    const fileSystem = await damaged(change);
     expect(() => open(fileSystem)).toThrow(/^unusable data directory: \/dister\.db\/identity\.json: ./);
-    expect(codeOf(() => open(fileSystem))).toBe("DISTER_ERR_IDENTITY");
+    expect(await codeOf(() => open(fileSystem))).toBe("DISTER_ERR_IDENTITY");
   });
 
-  it("a single flipped bit never results in another identity", () => {
+  it("a single flipped bit never results in another identity", async () => {
     const good = new MemoryFileSystem();
     const identity = open(good);
-    identity.accept(proposal(CLUSTER, identity.current.nodeId));
+    await identity.accept(proposal(CLUSTER, identity.current.nodeId));
     const size = good.contents(PATH).length;
     for (let at = 0; at < size; at++) {
       const bit = 1 << (at % 8);
-      const fileSystem = damaged((bytes) => bytes.with(at, bytes[at]! ^ bit));
+      const fileSystem = await damaged((bytes) => bytes.with(at, bytes[at]! ^ bit));
       try {
         expect(open(fileSystem).current).toEqual(identity.current);
       } catch (error) {

@@ -40,6 +40,7 @@ export class IdentityFile {
   readonly #fileSystem: FileSystem;
   readonly #folder: string;
   #identity: Identity;
+  #lastUpdate: Promise<unknown> = Promise.resolve();
 
   /**
    * Reads the identity of a data folder, or creates one.
@@ -97,24 +98,49 @@ export class IdentityFile {
   }
 
   /** Accepts a founding proposal. A node can do this only once. */
-  accept(proposal: FoundingProposal): void {
-    if (this.#identity.accepted !== null || this.#identity.clusterId !== "") {
+  accept(proposal: FoundingProposal): Promise<void> {
+    return this.#update((identity) => {
+      if (identity.accepted === null && identity.clusterId === "") return { ...identity, accepted: proposal };
       throw new DisterError("DISTER_ERR_FOUNDING", { reason: "this node has accepted another proposal" });
-    }
-    this.#save({ ...this.#identity, accepted: proposal });
+    });
   }
 
-  setCluster(clusterId: ClusterId): void {
-    const known = this.#identity.clusterId;
-    if (known === clusterId) return;
-    if (known !== "") {
+  setCluster(clusterId: ClusterId): Promise<void> {
+    return this.#update((identity) => {
+      const known = identity.clusterId;
+      if (known === clusterId) return identity;
+      if (known === "") return { ...identity, clusterId };
       throw new DisterError("DISTER_ERR_IDENTITY", { reason: `it belongs to cluster ${known}, not to ${clusterId}` });
-    }
-    this.#save({ ...this.#identity, clusterId });
+    });
   }
 
+  /** Blocks until it is durable; for the start. */
   setLogMade(): void {
     if (!this.#identity.logMade) this.#save({ ...this.#identity, logMade: true });
+  }
+
+  /** As {@link #save} for a running node, after all earlier updates. */
+  #update(change: (identity: Identity) => Identity): Promise<void> {
+    const done = this.#lastUpdate.then(async () => {
+      const identity = change(this.#identity);
+      if (identity === this.#identity) return;
+      const { background } = this.#fileSystem;
+      const path = `${this.#folder}/identity.json`;
+      const temporary = `${path}.new`;
+      if (this.#fileSystem.exists(temporary)) await background.remove(temporary);
+      const file = await background.open(temporary, "create");
+      try {
+        await background.write(file, [[0, encodeIdentity(identity)]]);
+        await file.datasync();
+      } finally {
+        file.close();
+      }
+      await background.rename(temporary, path);
+      await background.syncDirectory(this.#folder);
+      this.#identity = identity;
+    });
+    this.#lastUpdate = done.catch(() => undefined);
+    return done;
   }
 
   #save(identity: Identity): void {
@@ -123,8 +149,7 @@ export class IdentityFile {
     if (this.#fileSystem.exists(temporary)) this.#fileSystem.remove(temporary);
     const file = this.#fileSystem.open(temporary, "create");
     try {
-      const text = `${JSON.stringify({ format: FORMAT, ...identity, check: checkOf(identity) }, null, 2)}\n`;
-      file.writeAt([new TextEncoder().encode(text)], 0);
+      file.writeAt([encodeIdentity(identity)], 0);
       file.datasyncNow();
     } finally {
       file.close();
@@ -133,6 +158,10 @@ export class IdentityFile {
     this.#fileSystem.syncDirectory(this.#folder);
     this.#identity = identity;
   }
+}
+
+function encodeIdentity(identity: Identity): Uint8Array {
+  return Buffer.from(`${JSON.stringify({ format: FORMAT, ...identity, check: checkOf(identity) }, null, 2)}\n`);
 }
 
 /** CRC-32 of the fields in a fixed order, eight hexadecimal digits. */

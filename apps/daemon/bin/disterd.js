@@ -5,4 +5,6 @@ if (!((major === 22 && minor >= 19) || (major === 24 && minor >= 11) || major >=
   console.error(`disterd needs Node.js 22.19, 24.11 or 26 and newer; this is ${process.version}.`);
   process.exit(78);
 }
+// A blocked disk occupies up to six threads of the pool, and name lookups need one. The default is four.
+process.env.UV_THREADPOOL_SIZE ??= "12";
 await import("../dist/main.js");

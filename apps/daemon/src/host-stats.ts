@@ -1,27 +1,35 @@
 import { readdir, stat, statfs } from "node:fs/promises";
-import { join, resolve } from "node:path";
+import { join, resolve as resolvePath } from "node:path";
 import type { DiskUsage, HostStats } from "@dister/server";
 import { DisterError } from "@dister/types";
 
+/** Metrics and the status must also answer while the disk is blocked. */
+const MEASURE_MS = 1_000;
+
 /** Measures the data folder and its file system. */
 export function hostStats(folder: string, connections: () => number): HostStats {
+  // Shared by all callers, so that a blocked disk occupies only one thread.
+  let running: Promise<DiskUsage> | undefined;
   return {
     connections,
-    async disk(): Promise<DiskUsage> {
-      try {
-        const [logBytes, stateBytes, system] = await Promise.all([
-          bytesIn(join(folder, "log"), () => true),
-          bytesIn(folder, (name) => name.startsWith("state.db")),
-          statfs(folder),
-        ]);
-        const freeBytes = system.bavail * system.bsize;
-        return { folder: resolve(folder), logBytes, stateBytes, freeBytes, totalBytes: system.blocks * system.bsize };
-      } catch (cause) {
-        const details = { operation: "measure", path: folder, reason: (cause as Error).message };
-        throw new DisterError("DISTER_ERR_DISK", details, { cause });
-      }
-    },
+    disk: () =>
+      new Promise((resolve, reject) => {
+        const fail = (reason: string): void =>
+          reject(new DisterError("DISTER_ERR_DISK", { operation: "measure", path: folder, reason }));
+        const timer = setTimeout(fail, MEASURE_MS, `no result within ${MEASURE_MS} ms`);
+        running ??= measure(folder).finally(() => {
+          running = undefined;
+        });
+        void running.then(resolve, ({ message }: Error) => fail(message)).finally(() => clearTimeout(timer));
+      }),
   };
+}
+
+async function measure(folder: string): Promise<DiskUsage> {
+  const logBytes = await bytesIn(join(folder, "log"), () => true);
+  const stateBytes = await bytesIn(folder, (name) => name.startsWith("state.db"));
+  const { bavail, blocks, bsize } = await statfs(folder);
+  return { folder: resolvePath(folder), logBytes, stateBytes, freeBytes: bavail * bsize, totalBytes: blocks * bsize };
 }
 
 /** File descriptor limit of the process; undefined if there is none. */
@@ -38,12 +46,10 @@ export function openFilesMax(): number | undefined {
 
 /** Disk space of the files, which can be less than their size. Files that are removed in the meantime count as 0. */
 async function bytesIn(folder: string, counts: (name: string) => boolean): Promise<number> {
-  const names = (await readdir(folder)).filter(counts);
-  const sizes = await Promise.all(
-    names.map(async (name) => {
-      const found = await stat(join(folder, name)).catch(() => null);
-      return found === null || found.isDirectory() ? 0 : (found.blocks ?? found.size / 512) * 512;
-    }),
-  );
-  return sizes.reduce((sum, bytes) => sum + bytes, 0);
+  let bytes = 0;
+  for (const name of (await readdir(folder)).filter(counts)) {
+    const found = await stat(join(folder, name)).catch(() => null);
+    if (found !== null && !found.isDirectory()) bytes += (found.blocks ?? found.size / 512) * 512;
+  }
+  return bytes;
 }

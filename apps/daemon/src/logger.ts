@@ -1,11 +1,18 @@
+import { write, writeSync } from "node:fs";
+import { setTimeout } from "node:timers/promises";
+import { promisify } from "node:util";
+import type { AuditRecord } from "@dister/server";
 import { DisterError, type LogFields, type Logger } from "@dister/types";
-import { destination, type Logger as Pino, pino, stdSerializers, stdTimeFunctions } from "pino";
+import { type Logger as Pino, pino, stdSerializers, stdTimeFunctions } from "pino";
+import { LogQueue, type Output } from "./log-queue.ts";
 import { RollingFile } from "./rolling-file.ts";
 
-/** A logger; `close` writes the last lines to disk. */
+/** The log and the audit trail of the process. */
 export interface OpenLogger {
   readonly logger: Logger;
-  close(): void;
+  readonly audit: (record: AuditRecord) => void;
+  /** Resolves when all lines are written. */
+  flush(): Promise<void>;
 }
 
 /** Target, level, and fields of the log. */
@@ -15,70 +22,78 @@ export interface LoggerOptions {
   readonly level: "debug" | "info" | "warn" | "error";
   /** Fields of every line. */
   readonly fields: LogFields;
-  /** Size of one file in bytes, and number of retained files; default: 20 MB and 10. */
-  readonly bytesMax?: number;
-  readonly filesMax?: number;
 }
 
-type OutputOptions = Pick<LoggerOptions, "folder" | "bytesMax" | "filesMax">;
+const FILES = { bytesMax: 20_000_000, filesMax: 10 };
+const STANDARD_OUTPUT = 1;
+const STANDARD_ERROR = 2;
+/** Pause while a pipe is full. */
+const RETRY_MS = 10;
 
-/** Buffer for a slow reader of standard output, in bytes. Lines beyond it are lost, so that the node does not block. */
-const BUFFER_BYTES_MAX = 1024 * 1024;
-
-export interface Output {
-  write(line: string): void;
-  close(): void;
-}
+const writeAsync = promisify(write);
 
 /**
- * Opens a log of JSON lines on standard output or in files. A write failure is reported once on standard error; the node
- * continues.
+ * Opens a log and an audit trail of JSON lines on standard output or in files. A write failure is reported once on standard
+ * error; the node continues.
  * @throws DisterError `DISTER_ERR_CONFIG` if the folder cannot be written.
  */
-export function openLogger(options: LoggerOptions): OpenLogger {
-  const output = openOutput("disterd", options);
+export async function openLogger({ folder, level, fields }: LoggerOptions): Promise<OpenLogger> {
+  // Standard error can be on the blocked disk, too.
+  const errors = descriptorOutput(STANDARD_ERROR, () => {});
+  const report = (text: string): void => queue.add(errors, `disterd: ${text}\n`);
+  const queue = new LogQueue(report);
+  process.once("exit", () => queue.flushNow());
+  const standard = descriptorOutput(STANDARD_OUTPUT, ({ message }) =>
+    report(`cannot write the log to standard output, lines are lost: ${message}`),
+  );
+  const open = async (name: string): Promise<Output> => (folder === "" ? standard : logFiles({ folder, name }, report));
+  // Refusals have files of their own: any caller can cause them, and must not be able to displace the lines of writes.
+  const [events, calls, refusals] = [await open("disterd"), await open("audit"), await open("refused")];
   const root = pino(
     {
-      level: options.level,
-      base: options.fields,
+      level,
+      base: fields,
       serializers: { error: stdSerializers.err },
       timestamp: stdTimeFunctions.isoTime,
       formatters: { level: (label) => ({ level: label }) },
     },
-    output,
+    { write: (line) => queue.add(events, line) },
   );
-  return { logger: adapt(root), close: () => output.close() };
+  const audit = ({ wallMs, isRefused, ...record }: AuditRecord): void => {
+    const line = JSON.stringify({ level: "info", time: new Date(wallMs).toISOString(), ...record, msg: "audit" });
+    queue.add(isRefused ? refusals : calls, `${line}\n`);
+  };
+  return { logger: adapt(root), audit, flush: () => queue.flush() };
 }
 
-/**
- * Opens files with this name, or standard output without a folder.
- * @throws DisterError `DISTER_ERR_CONFIG` if the folder cannot be written.
- */
-export function openOutput(name: string, options: OutputOptions): Output {
-  return options.folder === "" ? standardOutput() : logFiles(name, options);
+/** Not `process.stdout`, which blocks for files and terminals. @param onFailure - called for the first failure. */
+function descriptorOutput(descriptor: number, onFailure: (error: Error) => void): Output {
+  let hasFailed = false;
+  return {
+    async write(lines) {
+      for (let bytes = Buffer.from(lines); bytes.length > 0; ) {
+        try {
+          bytes = bytes.subarray((await writeAsync(descriptor, bytes)).bytesWritten);
+        } catch (error) {
+          if ((error as NodeJS.ErrnoException).code === "EAGAIN") {
+            await setTimeout(RETRY_MS);
+            continue;
+          }
+          if (!hasFailed) onFailure(error as Error);
+          hasFailed = true;
+          return;
+        }
+      }
+    },
+    writeNow: (lines) => void writeSync(descriptor, lines),
+  };
 }
 
-function report(text: string): void {
-  process.stderr.write(`disterd: ${text}\n`);
-}
-
-function standardOutput(): Output {
-  const stream = destination({ dest: 1, sync: true, maxLength: BUFFER_BYTES_MAX });
-  let isReported = false;
-  stream.on("error", (error: Error) => {
-    if (!isReported) report(`cannot write the log to standard output, lines are lost: ${error.message}`);
-    isReported = true;
+function logFiles(place: { folder: string; name: string }, report: (text: string) => void): Promise<Output> {
+  return RollingFile.open({ ...place, ...FILES }, { report, nowMs: () => performance.now() }).catch((cause: Error) => {
+    const allowed = `a writable folder: ${cause.message}`;
+    throw new DisterError("DISTER_ERR_CONFIG", { key: "LogPath", got: place.folder, allowed }, { cause });
   });
-  return { write: (line) => void stream.write(line), close: () => {} };
-}
-
-function logFiles(name: string, { folder, bytesMax = 20_000_000, filesMax = 10 }: OutputOptions): Output {
-  try {
-    return new RollingFile({ folder, name, bytesMax, filesMax }, { report, nowMs: () => performance.now() });
-  } catch (cause) {
-    const allowed = `a writable folder: ${(cause as Error).message}`;
-    throw new DisterError("DISTER_ERR_CONFIG", { key: "LogPath", got: folder, allowed }, { cause });
-  }
 }
 
 function adapt(log: Pino): Logger {

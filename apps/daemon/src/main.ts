@@ -1,6 +1,5 @@
 import { type DisterError, isDisterError, type Logger } from "@dister/types";
 import type { Config } from "@dister/types/schemas";
-import { AuditLog } from "./audit-log.ts";
 import { parseCommandLine } from "./command-line.ts";
 import { fileWithSecret, loadConfig, unknownVariables } from "./config.ts";
 import { EXIT, exitCodeOf, stoppedCodeOf } from "./exit-code.ts";
@@ -29,7 +28,7 @@ async function main(): Promise<void> {
   }
   const sources = { cfg: options.get("cfg"), env: process.env };
   const config = loadConfig({ ...sources, flags });
-  const log = openLogger({ folder: config.LogPath, level: config.LogLevel, fields: { pid: process.pid } });
+  const log = await openLogger({ folder: config.LogPath, level: config.LogLevel, fields: { pid: process.pid } });
   log.logger.info("starting", { version: VERSION, node: process.version, savePath: config.SavePath });
   for (const variable of unknownVariables(process.env)) {
     log.logger.warn("unknown environment variable ignored", { variable });
@@ -37,7 +36,7 @@ async function main(): Promise<void> {
   warnSecretFlags(flags, log.logger);
   const withSecret = fileWithSecret(sources);
   if (withSecret !== undefined) warnIfReadable(withSecret, "Secret", log.logger);
-  const nodeOptions = { config, logger: log.logger, audit: new AuditLog(config.LogPath).add };
+  const nodeOptions = { config, logger: log.logger, audit: log.audit };
   let running = await createNode(nodeOptions).catch((error: unknown) => {
     if (!isDisterError(error) || !("leader" in error.details)) throw error;
     return joinAgain(nodeOptions, error);
@@ -76,9 +75,9 @@ function stopOnSignals(stopNode: () => Promise<void>, log: OpenLogger): void {
     log.logger.info("stopping", { reason });
     setTimeout(() => process.exit(EXIT.failed), STOP_MS).unref();
     stopNode().then(
-      () => {
+      async () => {
         log.logger.info("stopped", {});
-        log.close();
+        await log.flush();
         process.exit(EXIT.stopped);
       },
       (error: unknown) => {

@@ -106,7 +106,7 @@ async function compose(
   { logger, audit }: { logger: Logger; audit: ApiOptions["audit"] },
   closers: (() => unknown)[],
 ): Promise<RunningNode> {
-  const tls = TlsFiles.open(config, { clock, logger: logger.child({ part: "tls" }) });
+  const tls = await TlsFiles.open(config, { clock, logger: logger.child({ part: "tls" }) });
   closers.push(() => tls?.close());
   const fileSystem: FileSystem = new NodeFileSystem(takeFileLock);
   const place = dataFolders(config.SavePath);
@@ -156,7 +156,7 @@ async function compose(
     const url = await node.start();
     logger.info("client node started", { node: nodeId, name, group: config.Group, api: url });
     const failed = new Promise<never>(() => {});
-    return { url, id: nodeId, node, failed, reload: () => tls?.reload(), stop: () => closeAll(closers) };
+    return { url, id: nodeId, node, failed, reload: () => void tls?.reload(), stop: () => closeAll(closers) };
   }
 
   const refuse = async (error: unknown): Promise<never> => {
@@ -200,7 +200,7 @@ async function compose(
   closers.push(() => running.abort());
   void addPendingToken({ fileSystem, node, clock, logger, audit }, folder, running.signal);
   logger.info("node started", { node: nodeId, name, group: config.Group, cluster: clusterId || null, api: url });
-  return { url, id: nodeId, node, failed, reload: () => tls?.reload(), stop: () => closeAll(closers) };
+  return { url, id: nodeId, node, failed, reload: () => void tls?.reload(), stop: () => closeAll(closers) };
 }
 
 /** Opens the log and the database of a member. */

@@ -13,15 +13,15 @@ beforeEach(() => {
   nowMs = 0;
   reports = [];
 });
-afterEach(() => {
-  for (const file of files.splice(0)) file.close();
+afterEach(async () => {
+  for (const file of files.splice(0)) await file.close();
   chmodSync(root, 0o700);
   rmSync(root, { recursive: true });
 });
 
-function open(options: Partial<RollingFileOptions> = {}): RollingFile {
+async function open(options: Partial<RollingFileOptions> = {}): Promise<RollingFile> {
   const all = { folder: join(root, "log"), name: "disterd", bytesMax: 100, filesMax: 3, ...options };
-  const file = new RollingFile(all, { report: (text) => reports.push(text), nowMs: () => nowMs });
+  const file = await RollingFile.open(all, { report: (text) => reports.push(text), nowMs: () => nowMs });
   files.push(file);
   return file;
 }
@@ -30,40 +30,40 @@ const text = (name: string): string => readFileSync(join(root, "log", name), "ut
 const line = (i: number): string => `${String(i).padStart(48, "0")}\n`; // 49 bytes: two fit into a file of 100.
 
 describe("log files", () => {
-  it("are limited in size and number, and never split a line", () => {
-    const file = open();
-    for (let i = 0; i < 11; i++) file.write(line(i));
+  it("are limited in size and number, and never split a line", async () => {
+    const file = await open();
+    for (let i = 0; i < 11; i++) await file.write(line(i));
     expect(names()).toEqual(["disterd.4.log", "disterd.5.log", "disterd.6.log"]);
     expect(names().map(text)).toEqual([line(6) + line(7), line(8) + line(9), line(10)]);
   });
 
-  it("can have a single line that exceeds the size limit", () => {
-    const file = open();
-    file.write(line(0));
-    file.write(`${"x".repeat(500)}\n`);
-    file.write(line(1));
+  it("can have a single line that exceeds the size limit", async () => {
+    const file = await open();
+    await file.write(line(0));
+    await file.write(`${"x".repeat(500)}\n`);
+    await file.write(line(1));
     expect(names().map((name) => text(name).length)).toEqual([49, 501, 49]);
   });
 
-  it("are continued by the next start, and the limit includes files of earlier starts", () => {
+  it("are continued by the next start, and the limit includes files of earlier starts", async () => {
     for (let start = 0; start < 6; start++) {
-      const file = open();
-      file.write(line(start));
-      file.close();
+      const file = await open();
+      await file.write(line(start));
+      await file.close();
     }
     expect(names()).toEqual(["disterd.1.log", "disterd.2.log", "disterd.3.log"]);
-    const file = open();
-    for (let i = 6; i < 9; i++) file.write(line(i));
+    const file = await open();
+    for (let i = 6; i < 9; i++) await file.write(line(i));
     expect(names()).toEqual(["disterd.3.log", "disterd.4.log", "disterd.5.log"]);
   });
 
-  it("are the only files that are deleted", () => {
-    open().close();
+  it("are the only files that are deleted", async () => {
+    await (await open()).close();
     for (const name of ["other.1.log", "disterd.txt", "disterd.x.log", "disterd.1.log.gz"]) {
       writeFileSync(join(root, "log", name), "mine");
     }
-    const file = open({ filesMax: 1 });
-    for (let i = 0; i < 9; i++) file.write(line(i));
+    const file = await open({ filesMax: 1 });
+    for (let i = 0; i < 9; i++) await file.write(line(i));
     expect(names()).toEqual(["disterd.1.log.gz", "disterd.5.log", "disterd.txt", "disterd.x.log", "other.1.log"]);
   });
 });
@@ -75,44 +75,44 @@ function breakFolder(): void {
 }
 
 describe("a log folder that cannot be written", () => {
-  it("causes one report, and lines are lost without an error", () => {
-    const file = open();
-    file.write(line(0));
-    file.write(line(1));
+  it("causes one report, and lines are lost without an error", async () => {
+    const file = await open();
+    await file.write(line(0));
+    await file.write(line(1));
     breakFolder();
     for (let i = 2; i < 1_000; i++) {
       nowMs += 10;
-      file.write(line(i));
+      await file.write(line(i));
     }
     expect(reports).toEqual([expect.stringMatching(/^cannot write the log to .*log, lines are lost: /)]);
   });
 
-  it("is used again when it is writable, with a report of the number of lost lines", () => {
-    const file = open();
-    file.write(line(0));
-    file.write(line(1));
+  it("is used again when it is writable, with a report of the number of lost lines", async () => {
+    const file = await open();
+    await file.write(line(0));
+    await file.write(line(1));
     breakFolder();
-    for (let i = 0; i < 5; i++) file.write(line(2));
+    for (let i = 0; i < 5; i++) await file.write(line(2));
     rmSync(join(root, "log"));
-    file.write(line(3)); // Lost: the next attempt is after a second.
+    await file.write(line(3)); // Lost: the next attempt is after a second.
     nowMs += 1_000;
-    file.write(line(4));
+    await file.write(line(4));
     expect(reports.slice(1)).toEqual([expect.stringMatching(/written to .*log again, 6 lines were lost$/)]);
     expect(names().map(text)).toEqual([line(4)]);
   });
 
-  it("is created again within a second after its removal", () => {
-    const file = open();
-    file.write(line(0));
+  it("is created again within a second after its removal", async () => {
+    const file = await open();
+    await file.write(line(0));
     rmSync(join(root, "log"), { recursive: true });
     nowMs += 1_000;
-    file.write(line(1));
+    await file.write(line(1));
     expect([names(), reports]).toEqual([["disterd.1.log"], []]);
     expect(text("disterd.1.log")).toBe(line(1));
   });
 
-  it("is an error at the start", () => {
+  it("is an error at the start", async () => {
     writeFileSync(join(root, "log"), "");
-    expect(() => open()).toThrow(/EEXIST|ENOTDIR/);
+    await expect(open()).rejects.toThrow(/EEXIST|ENOTDIR/);
   });
 });

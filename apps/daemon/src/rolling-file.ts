@@ -1,5 +1,7 @@
-import { closeSync, fstatSync, mkdirSync, openSync, readdirSync, rmSync, writeSync } from "node:fs";
+import { appendFileSync } from "node:fs";
+import { type FileHandle, mkdir, open, readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
+import type { Output } from "./log-queue.ts";
 
 /** Options of {@link RollingFile}. */
 export interface RollingFileOptions {
@@ -7,10 +9,16 @@ export interface RollingFileOptions {
   readonly folder: string;
   /** Files are named `<name>.<number>.log`; the highest number is the newest. */
   readonly name: string;
-  /** Maximum size of a file in bytes; only a single longer line exceeds it. */
+  /** Maximum size of a file in bytes; only a single longer write exceeds it. */
   readonly bytesMax: number;
   /** Number of retained files, including the newest. */
   readonly filesMax: number;
+}
+
+interface Parts {
+  /** Receives a message when writing fails, and when it works again. */
+  readonly report: (text: string) => void;
+  readonly nowMs: () => number;
 }
 
 /** Interval between attempts after a write failure. */
@@ -19,15 +27,15 @@ const RETRY_MS = 1_000;
 const CHECK_MS = 1_000;
 
 /**
- * Writes lines to files of limited size and number. Writing is synchronous, so that the last line before a crash is saved.
- * It never throws: while the folder cannot be written, lines are lost, which is reported once, and writing is retried.
+ * Writes lines to files of limited size and number. While
+ * the folder cannot be written, lines are lost, which is reported once, and writing is retried.
  * The libraries rotating-file-stream and pino-roll do not recover after their folder is temporarily replaced by a file.
  */
-export class RollingFile {
+export class RollingFile implements Output {
   readonly #options: RollingFileOptions;
   readonly #report: (text: string) => void;
   readonly #nowMs: () => number;
-  #file: number | null = null;
+  #file: FileHandle | null = null;
   #number = 0;
   #bytes = 0;
   /** The last line is incomplete: the next one starts with a newline. */
@@ -37,75 +45,84 @@ export class RollingFile {
 
   /**
    * Opens the newest file, or creates the first one.
-   * @param parts.report - receives a message when writing fails, and when it works again.
    * @throws the system error if the folder cannot be used.
    */
-  constructor(options: RollingFileOptions, parts: { report: (text: string) => void; nowMs: () => number }) {
+  static async open(options: RollingFileOptions, parts: Parts): Promise<RollingFile> {
+    const file = new RollingFile(options, parts);
+    await file.#open();
+    return file;
+  }
+
+  private constructor(options: RollingFileOptions, parts: Parts) {
     this.#options = options;
     this.#report = parts.report;
     this.#nowMs = parts.nowMs;
-    this.#open();
   }
 
-  write(line: string): void {
+  async write(lines: string): Promise<void> {
     const nowMs = this.#nowMs();
     if (this.#failing !== null && nowMs < this.#failing.retryMs) {
-      this.#failing.lost++;
+      this.#failing.lost += lineCount(lines);
       return;
     }
     try {
-      this.#closeIfDeleted(nowMs);
-      this.#append(line);
+      await this.#closeIfDeleted(nowMs);
+      await this.#append(lines);
       this.#recover();
     } catch (error) {
-      this.#fail(error, nowMs);
+      this.#fail(error, nowMs, lineCount(lines));
+      await this.close();
     }
   }
 
-  close(): void {
+  writeNow(lines: string): void {
+    appendFileSync(this.#path(this.#number), lines, { mode: 0o600 });
+  }
+
+  /** The next write opens the file again. */
+  async close(): Promise<void> {
     const file = this.#file;
     this.#file = null;
-    if (file !== null) closeSync(file);
+    // Nothing can be done about a file that cannot be closed.
+    await file?.close().catch(() => undefined);
   }
 
   /** Closes a deleted file: lines in it would be lost. */
-  #closeIfDeleted(nowMs: number): void {
+  async #closeIfDeleted(nowMs: number): Promise<void> {
     if (this.#file === null || nowMs < this.#checkMs) return;
     this.#checkMs = nowMs + CHECK_MS;
-    if (fstatSync(this.#file).nlink === 0) this.close();
+    if ((await this.#file.stat()).nlink === 0) await this.close();
   }
 
-  #append(line: string): void {
-    const bytes = Buffer.from(this.#isPartial ? `\n${line}` : line);
-    if (this.#file === null) this.#open();
-    if (this.#bytes > 0 && this.#bytes + bytes.length > this.#options.bytesMax) this.#roll();
+  async #append(lines: string): Promise<void> {
+    const bytes = Buffer.from(this.#isPartial ? `\n${lines}` : lines);
+    if (this.#file === null) await this.#open();
+    if (this.#bytes > 0 && this.#bytes + bytes.length > this.#options.bytesMax) await this.#roll();
     for (let done = 0; done < bytes.length; ) {
-      const written = writeSync(this.#file!, bytes, done);
-      done += written;
-      this.#bytes += written;
+      const { bytesWritten } = await this.#file!.write(bytes, done);
+      done += bytesWritten;
+      this.#bytes += bytesWritten;
       this.#isPartial = done < bytes.length;
     }
   }
 
-  #open(): void {
-    const { folder } = this.#options;
-    mkdirSync(folder, { recursive: true, mode: 0o700 });
-    this.#number = Math.max(this.#number, this.#numbers().at(-1) ?? 1);
-    this.#switchTo(this.#number);
+  async #open(): Promise<void> {
+    await mkdir(this.#options.folder, { recursive: true, mode: 0o700 });
+    await this.#switchTo(Math.max(this.#number, (await this.#numbers()).at(-1) ?? 1));
   }
 
-  #roll(): void {
-    this.#switchTo(this.#number + 1);
-    for (const number of this.#numbers().slice(0, -this.#options.filesMax)) rmSync(this.#path(number), { force: true });
+  async #roll(): Promise<void> {
+    await this.#switchTo(this.#number + 1);
+    for (const number of (await this.#numbers()).slice(0, -this.#options.filesMax))
+      await rm(this.#path(number), { force: true });
   }
 
-  /** Opens the new file before it closes the old one, so that a failure keeps the old one. */
-  #switchTo(number: number): void {
-    const file = openSync(this.#path(number), "a", 0o600);
-    if (this.#file !== null) closeSync(this.#file);
+  async #switchTo(number: number): Promise<void> {
+    const file = await open(this.#path(number), "a", 0o600);
+    await this.close();
     this.#file = file;
     this.#number = number;
-    this.#bytes = fstatSync(file).size;
+    this.#bytes = (await file.stat()).size;
   }
 
   #path(number: number): string {
@@ -113,9 +130,9 @@ export class RollingFile {
   }
 
   /** Numbers of the existing files, ascending. */
-  #numbers(): number[] {
+  async #numbers(): Promise<number[]> {
     const { folder, name } = this.#options;
-    const numbers = readdirSync(folder).flatMap((file) => {
+    const numbers = (await readdir(folder)).flatMap((file) => {
       const number = file.startsWith(`${name}.`)
         ? /^(\d{1,9})\.log$/.exec(file.slice(name.length + 1))?.[1]
         : undefined;
@@ -124,23 +141,13 @@ export class RollingFile {
     return numbers.sort((a, b) => a - b);
   }
 
-  #fail(error: unknown, nowMs: number): void {
+  #fail(error: unknown, nowMs: number, lost: number): void {
     const { folder } = this.#options;
     if (this.#failing === null) {
       const reason = (error as Error).message;
       this.#report(`cannot write the log to ${folder}, lines are lost: ${reason}`);
     }
-    this.#closeQuietly();
-    this.#failing = { lost: (this.#failing?.lost ?? 0) + 1, retryMs: nowMs + RETRY_MS };
-  }
-
-  /** Closes the file without errors; the next attempt opens it again. */
-  #closeQuietly(): void {
-    try {
-      this.close();
-    } catch {
-      // Nothing can be done about a file that cannot be closed.
-    }
+    this.#failing = { lost: (this.#failing?.lost ?? 0) + lost, retryMs: nowMs + RETRY_MS };
   }
 
   #recover(): void {
@@ -149,4 +156,8 @@ export class RollingFile {
     this.#failing = null;
     this.#report(`the log is written to ${this.#options.folder} again, ${lost} lines were lost`);
   }
+}
+
+function lineCount(lines: string): number {
+  return lines.split("\n").length - 1;
 }

@@ -1,7 +1,8 @@
-import { readFileSync, statSync } from "node:fs";
+import { statSync } from "node:fs";
+import { readFile, stat } from "node:fs/promises";
 import { type Clock, DisterError, isDisterError, type Logger, ROLE, type Timer } from "@dister/types";
 import type { Config } from "@dister/types/schemas";
-import { TlsCredentials, type TlsPem, type TlsUse } from "@dister/wire";
+import { TlsCredentials } from "@dister/wire";
 
 /** Interval between checks of the files, in milliseconds. */
 const CHECK_MS = 10_000;
@@ -9,6 +10,13 @@ const DAY_MS = 86_400_000;
 /** Remaining validity at which daily warnings start, in milliseconds. */
 const SOON_MS = 14 * DAY_MS;
 const FIELDS = ["cert", "key", "ca"] as const;
+
+type TlsConfig = Pick<Config, "Tls" | "Group" | "Role">;
+
+interface Loaded {
+  readonly fingerprint: string;
+  readonly credentials: TlsCredentials;
+}
 
 interface Parts {
   readonly clock: Clock;
@@ -20,8 +28,7 @@ interface Parts {
  * the old certificates.
  */
 export class TlsFiles {
-  readonly #paths: Config["Tls"];
-  readonly #use: Pick<TlsUse, "group" | "client">;
+  readonly #config: TlsConfig;
   readonly #parts: Parts;
   #current: TlsCredentials;
   /** Fingerprints of the files at the last load, and at the last check. */
@@ -30,15 +37,15 @@ export class TlsFiles {
   #timer: Timer | undefined;
   #warnedMs = Number.NEGATIVE_INFINITY;
   #isExpiryReported = false;
+  #isClosed = false;
 
-  private constructor(config: Pick<Config, "Tls" | "Group" | "Role">, parts: Parts) {
-    this.#paths = config.Tls;
-    this.#use = { group: config.Group, client: config.Role === ROLE.client };
+  private constructor(config: TlsConfig, parts: Parts, { fingerprint, credentials }: Loaded) {
+    this.#config = config;
     this.#parts = parts;
-    this.#loaded = this.#fingerprint();
-    this.#checked = this.#loaded;
-    this.#current = this.#read();
-    warnIfReadable(this.#paths.key, "Tls.key", parts.logger);
+    this.#loaded = fingerprint;
+    this.#checked = fingerprint;
+    this.#current = credentials;
+    warnIfReadable(config.Tls.key, "Tls.key", parts.logger);
     this.#warnBeforeExpiry();
     this.#wait();
   }
@@ -47,8 +54,10 @@ export class TlsFiles {
    * Loads the files and watches them; returns undefined if `Tls` is not set.
    * @throws DisterError `DISTER_ERR_CONFIG` with the name of the key.
    */
-  static open(config: Pick<Config, "Tls" | "Group" | "Role">, parts: Parts): TlsFiles | undefined {
-    return config.Tls.cert === "" ? undefined : new TlsFiles(config, parts);
+  static async open(config: TlsConfig, parts: Parts): Promise<TlsFiles | undefined> {
+    if (config.Tls.cert === "") return undefined;
+    const fingerprint = await fingerprintOf(config.Tls);
+    return new TlsFiles(config, parts, { fingerprint, credentials: await readCredentials(config, parts.clock) });
   }
 
   /** The certificates for new connections. */
@@ -56,72 +65,42 @@ export class TlsFiles {
     return this.#current;
   }
 
-  /** Reloads the files now, even if they have not changed. */
-  reload(): void {
-    this.#checked = this.#fingerprint();
-    this.#load();
+  /** Reloads the files now, even if they have not changed. Never rejects. */
+  async reload(): Promise<void> {
+    this.#checked = await fingerprintOf(this.#config.Tls);
+    await this.#load();
   }
 
   close(): void {
+    this.#isClosed = true;
     this.#timer?.cancel();
   }
 
   #wait(): void {
-    this.#timer = this.#parts.clock.setTimer(CHECK_MS, () => {
-      this.#wait();
-      this.#check();
-    });
+    if (!this.#isClosed) this.#timer = this.#parts.clock.setTimer(CHECK_MS, () => void this.#check());
   }
 
   /** Certificate and key are separate files: changes are loaded after one check interval without further changes. */
-  #check(): void {
+  async #check(): Promise<void> {
     const before = this.#checked;
-    this.#checked = this.#fingerprint();
-    if (this.#checked === before && this.#checked !== this.#loaded) this.#load();
+    this.#checked = await fingerprintOf(this.#config.Tls);
+    if (this.#checked === before && this.#checked !== this.#loaded) await this.#load();
     this.#warnBeforeExpiry();
+    this.#wait();
   }
 
-  #load(): void {
+  async #load(): Promise<void> {
     const { logger } = this.#parts;
     this.#loaded = this.#checked;
     try {
-      this.#current = this.#read();
+      this.#current = await readCredentials(this.#config, this.#parts.clock);
       const validTo = new Date(this.#current.validToMs).toISOString();
-      logger.info("certificates reloaded", { cert: this.#paths.cert, validTo });
+      logger.info("certificates reloaded", { cert: this.#config.Tls.cert, validTo });
       this.#warnedMs = Number.NEGATIVE_INFINITY;
     } catch (error) {
       const reason = isDisterError(error) ? error.message : String(error);
       logger.error("certificate reload failed", { reason });
     }
-  }
-
-  #read(): TlsCredentials {
-    const [cert, key, ca] = FIELDS.map((field) => this.#text(field));
-    const pem: TlsPem = { cert: cert!, key: key!, ca: ca! };
-    return TlsCredentials.of(pem, { ...this.#use, wallMs: this.#parts.clock.wallMs() });
-  }
-
-  #text(field: (typeof FIELDS)[number]): string {
-    const path = this.#paths[field];
-    try {
-      return readFileSync(path, "utf8");
-    } catch (cause) {
-      const got = `${path} (${(cause as NodeJS.ErrnoException).code ?? "unreadable"})`;
-      throw new DisterError(
-        "DISTER_ERR_CONFIG",
-        { key: `Tls.${field}`, got, allowed: "a readable PEM file" },
-        { cause },
-      );
-    }
-  }
-
-  /** Changes when a file changes, appears, or disappears. */
-  #fingerprint(): string {
-    const states = FIELDS.map((field) => {
-      const found = statSync(this.#paths[field], { throwIfNoEntry: false });
-      return found === undefined ? "none" : `${found.ino} ${found.size} ${found.mtimeMs}`;
-    });
-    return states.join("; ");
   }
 
   #warnBeforeExpiry(): void {
@@ -133,10 +112,34 @@ export class TlsFiles {
     if (leftMs > SOON_MS || isReported) return;
     this.#warnedMs = clock.nowMs();
     this.#isExpiryReported = expired;
-    const fields = { cert: this.#paths.cert, validTo: new Date(this.#current.validToMs).toISOString() };
+    const fields = { cert: this.#config.Tls.cert, validTo: new Date(this.#current.validToMs).toISOString() };
     if (!expired) logger.warn("certificate expires soon", fields);
     else logger.error("certificate expired", fields);
   }
+}
+
+async function readCredentials({ Tls, Group, Role }: TlsConfig, clock: Clock): Promise<TlsCredentials> {
+  const read = (field: (typeof FIELDS)[number]): Promise<string> =>
+    readFile(Tls[field], "utf8").catch((cause: NodeJS.ErrnoException) => {
+      const got = `${Tls[field]} (${cause.code ?? "unreadable"})`;
+      throw new DisterError(
+        "DISTER_ERR_CONFIG",
+        { key: `Tls.${field}`, got, allowed: "a readable PEM file" },
+        { cause },
+      );
+    });
+  const pem = { cert: await read("cert"), key: await read("key"), ca: await read("ca") };
+  return TlsCredentials.of(pem, { group: Group, client: Role === ROLE.client, wallMs: clock.wallMs() });
+}
+
+/** Changes when a file changes, appears, or disappears. */
+async function fingerprintOf(paths: Config["Tls"]): Promise<string> {
+  const states: string[] = [];
+  for (const field of FIELDS) {
+    const found = await stat(paths[field]).catch(() => undefined);
+    states.push(found === undefined ? "none" : `${found.ino} ${found.size} ${found.mtimeMs}`);
+  }
+  return states.join("; ");
 }
 
 /** Warns about a secret file that all users of the machine can read. */

@@ -51,7 +51,7 @@ function certificate(...argv: string[]): void {
   expect(status, stderr).toBe(0);
 }
 
-function opened(): TlsFiles {
+async function opened(): Promise<TlsFiles> {
   const Tls = {
     cert: path("n.pem"),
     key: path("n-key.pem"),
@@ -59,8 +59,16 @@ function opened(): TlsFiles {
     strictHosts: false,
     mode: "require",
   } as const;
-  files = TlsFiles.open({ ...CONFIG_DEFAULTS, Tls }, { clock, logger: lines });
+  files = await TlsFiles.open({ ...CONFIG_DEFAULTS, Tls }, { clock, logger: lines });
   return files!;
+}
+
+/** Lets a number of checks run, each after this time. */
+async function check(count = 1, afterMs = CHECK_MS): Promise<void> {
+  for (let done = 0; done < count; done++) {
+    clock.advance(afterMs);
+    await expect.poll(() => clock.pending, { interval: 1 }).toBe(1);
+  }
 }
 
 beforeEach(() => {
@@ -75,74 +83,74 @@ afterEach(() => {
 });
 
 describe("X6: the certificate files of a node", { timeout: 60_000 }, () => {
-  it("are reloaded after a change, when they are unchanged for one check interval", () => {
+  it("are reloaded after a change, when they are unchanged for one check interval", async () => {
     certificate();
-    const watched = opened();
+    const watched = await opened();
     const first = watched.current;
     certificate("--renew");
-    clock.advance(CHECK_MS);
+    await check();
     expect(watched.current).toBe(first);
-    clock.advance(CHECK_MS);
+    await check();
     expect(watched.current).not.toBe(first);
     expect(lines.lines).toEqual(["info certificates reloaded"]);
-    clock.advance(10 * CHECK_MS);
+    await check(10);
     expect(lines.lines).toHaveLength(1);
   });
 
-  it("are not used while certificate and key do not match", () => {
+  it("are not used while certificate and key do not match", async () => {
     certificate();
-    const watched = opened();
+    const watched = await opened();
     const first = watched.current;
     const old = readFileSync(path("n.pem"));
     certificate("--renew");
     renameSync(path("n.pem"), path("next.pem"));
     writeFileSync(path("n.pem"), old);
-    clock.advance(CHECK_MS);
-    clock.advance(CHECK_MS);
+    await check();
+    await check();
     expect(watched.current).toBe(first);
     expect(lines.lines).toEqual(["error certificate reload failed"]);
     renameSync(path("next.pem"), path("n.pem"));
-    clock.advance(2 * CHECK_MS);
+    await check(2);
     expect(watched.current).not.toBe(first);
   });
 
-  it("are reported once if they are missing, and reloaded after the next change", () => {
+  it("are reported once if they are missing, and reloaded after the next change", async () => {
     certificate();
-    const watched = opened();
+    const watched = await opened();
     const first = watched.current;
     renameSync(path("n-key.pem"), path("aside.pem"));
-    clock.advance(20 * CHECK_MS);
+    await check(20);
     expect(watched.current).toBe(first);
     expect(lines.lines).toHaveLength(1);
     renameSync(path("aside.pem"), path("n-key.pem"));
     const { atimeMs, mtimeMs } = statSync(path("n-key.pem"));
     utimesSync(path("n-key.pem"), atimeMs / 1_000, mtimeMs / 1_000 + 5);
-    clock.advance(2 * CHECK_MS);
+    await check(2);
     expect(lines.lines.at(-1)).toBe("info certificates reloaded");
   });
 
-  it("are reloaded immediately on request", () => {
+  it("are reloaded immediately on request", async () => {
     certificate();
-    const watched = opened();
+    const watched = await opened();
     const first = watched.current;
     certificate("--renew");
-    watched.reload();
+    await watched.reload();
     expect(watched.current).not.toBe(first);
   });
 
-  it("cause a daily warning from 14 days before their expiry, then an error", () => {
+  it("cause a daily warning from 14 days before their expiry, then an error", async () => {
     certificate("--days", "15");
-    opened();
+    await opened();
     expect(lines.lines).toEqual([]);
-    clock.advance(2 * DAY_MS);
+    await check(2, DAY_MS);
     const soon = "warn certificate expires soon";
     expect(lines.lines.length).toBeGreaterThan(0);
     expect(new Set(lines.lines)).toEqual(new Set([soon]));
     const before = lines.lines.length;
-    clock.advance(DAY_MS);
+    await check(1, DAY_MS);
     expect(lines.lines).toHaveLength(before + 1);
-    clock.advance(12 * DAY_MS);
-    clock.advance(CHECK_MS);
+    await check(12, DAY_MS);
+    await check();
     expect(lines.lines.at(-1)).toBe("error certificate expired");
   });
 });

@@ -56,8 +56,8 @@ export async function addPendingToken(parts: PendingTokenParts, folder: string, 
       await node.write(command);
       const source = { wallMs: clock.wallMs(), token: null, address: "", call: "token reset" };
       audit?.({ ...source, names: [requestId], outcome: "ok", isRefused: false });
-      fileSystem.remove(path);
-      fileSystem.syncDirectory(folder);
+      await fileSystem.background.remove(path);
+      await fileSystem.background.syncDirectory(folder);
       logger.warn("token added by a reset", { token: requestId });
     } catch (error) {
       if (!isDisterError(error) || !error.retryable) return logger.error("token reset failed", { path, error });

@@ -9,7 +9,7 @@ export const LOG_MUTATIONS: readonly Mutation[] = [
     bug: "entries are reported as durable before they are synced",
     file: `${LOG}/log-writer.ts`,
     find: "if (!isCopied) return handle.datasync();",
-    replace: "=== vote)) return void handle.datasync().catch((error: unknown) => this.fail(error));",
+    replace: "if (!isCopied) return void handle.datasync().catch((error: unknown) => this.fail(error));",
     seedsMax: 50,
     detectedBy: ["14-restart-identity"],
   },

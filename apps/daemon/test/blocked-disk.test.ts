@@ -1,0 +1,120 @@
+import fs, { mkdtempSync, rmSync } from "node:fs";
+import { createRequire, syncBuiltinESMExports } from "node:module";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { NodeFileSystem, openLog } from "@dister/log";
+import { encodeCommand, openStore } from "@dister/store";
+import { ENTRY_KIND, type LogEntry, NO_LOGGER, NO_MEMBERSHIP } from "@dister/types";
+import { afterEach, beforeEach, expect, it, onTestFinished, vi } from "vitest";
+import { openLogger } from "../src/logger.ts";
+import { createNode } from "../src/node.ts";
+import { api, freePorts, until } from "./daemons.ts";
+
+// A frozen disk blocks every call that changes it. After the start, none may run on the event loop.
+
+const Sqlite = createRequire(new URL("../../../packages/store/package.json", import.meta.url))("better-sqlite3");
+const CHANGES = /^(write|append|f?truncate|f(data)?sync|rename|rm|unlink|mkdir|f?chmod|link|copyFile|cp).*Sync$/;
+
+let folder: string;
+beforeEach(() => {
+  folder = mkdtempSync(join(tmpdir(), "dister-blocked-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+});
+afterEach(() => {
+  vi.restoreAllMocks();
+  syncBuiltinESMExports();
+});
+
+/** Returns the blocking changes of files and the uses of SQLite by this thread during the work. */
+async function blockingCalls(work: () => Promise<unknown>): Promise<string[]> {
+  const names = Object.keys(fs).filter((name) => CHANGES.test(name));
+  const spies = [
+    ...names.map((name) => [name, vi.spyOn(fs, name as "writeSync")] as const),
+    ...["pragma", "prepare", "exec"].map((name) => [name, vi.spyOn(Sqlite.prototype, name)] as const),
+  ];
+  const opened = vi.spyOn(fs, "openSync");
+  syncBuiltinESMExports();
+  await work();
+  const created = opened.mock.calls.filter(([, flags]) => /[wa]/.test(String(flags))).map(([path]) => `open ${path}`);
+  return [...created, ...spies.filter(([, spy]) => spy.mock.calls.length > 0).map(([name]) => name)];
+}
+
+function entries(from: number, to: number, term: number): LogEntry[] {
+  return Array.from({ length: to - from + 1 }, (_, at) => {
+    const command = { type: "kvSet", pairs: [[`k${from + at}`, "precious"]] } as const;
+    const payload = encodeCommand({ requestId: `r${from + at}`, timeMs: 0, wallMs: 0, command });
+    return { index: from + at, term, r: 0, kind: ENTRY_KIND.command, payload };
+  });
+}
+
+const store = (name: string) => openStore({ components: { logger: NO_LOGGER }, options: { path: join(folder, name) } });
+const log = () =>
+  openLog({
+    components: { fileSystem: new NodeFileSystem(() => () => {}), logger: NO_LOGGER },
+    options: {
+      directory: folder,
+      entriesPerFile: 10,
+      preallocateBytes: 8_192,
+      identity: { group: "g", nodeId: "0123456789ABCDEF", clusterId: "" },
+    },
+  });
+
+it("the blocking calls of a start are seen", async () => {
+  const calls = await blockingCalls(async () =>
+    Promise.all([(await log()).close(), (await store("state.db")).close()]),
+  );
+  expect(calls).toEqual(expect.arrayContaining(["writeSync", "fdatasyncSync", "pragma"]));
+});
+
+it("the log does not block when it appends, starts files, truncates, compacts, and resets", async () => {
+  const opened = await log();
+  const calls = await blockingCalls(async () => {
+    await opened.append({ entries: entries(1, 35, 1), hardState: { term: 1, vote: null, commit: 12 } });
+    await opened.append({ entries: entries(15, 25, 2), hardState: { term: 2, vote: null, commit: 25 } });
+    await opened.compact(20);
+    await opened.reset({ index: 23, term: 2 });
+    await opened.close();
+  });
+  expect(calls).toEqual([]);
+});
+
+it("the store does not block when it checkpoints, sends and receives snapshots, and repairs its file", async () => {
+  const [sender, receiver] = [await store("sender.db"), await store("receiver.db")];
+  const calls = await blockingCalls(async () => {
+    await sender.apply(entries(1, 20, 1));
+    const outgoing = await sender.outgoing(0);
+    (await receiver.restore({ index: 9, term: 1 }, NO_MEMBERSHIP)).abort();
+    const sink = await receiver.restore(outgoing.position, outgoing.membership, outgoing.content);
+    for await (const chunk of outgoing.chunksFrom(0)) await sink.write(chunk);
+    await sink.commit();
+    sender.discardOutgoing();
+    await fs.promises.truncate(join(folder, "receiver.db"), 8_192);
+    await receiver.scrub();
+    await Promise.all([sender.close(), receiver.close()]);
+  });
+  expect([calls, receiver.fileNumber]).toEqual([[], 2]);
+});
+
+it("a node does not block when it founds a cluster, serves, logs, and audits", { timeout: 60_000 }, async () => {
+  const [raft, repl, http] = (await freePorts(3)) as [number, number, number];
+  const { logger, audit, flush } = await openLogger({ folder: join(folder, "logs"), level: "debug", fields: {} });
+  const config = {
+    SavePath: folder,
+    MinNode: 1,
+    Ip: "127.0.0.1",
+    Listen: "127.0.0.1",
+    Ports: { raft, repl, api: http },
+  };
+  const { url, stop } = await createNode({ config, logger, audit });
+  const calls = await blockingCalls(async () => {
+    await until(async () => (await api(url, "POST", "/kv", { key: "value" })).status === 200);
+    for (const path of ["/metrics", "/cluster/status", "/cluster/snapshot"]) {
+      const reply = await fetch(`${url}${path}`);
+      await reply.arrayBuffer();
+      expect(reply.status, path).toBe(200);
+    }
+    await flush();
+  }).finally(stop);
+  await flush();
+  expect(calls).toEqual([]);
+});

@@ -26,7 +26,18 @@ async function start(count: number) {
     return reply.data as T;
   };
   const consul = (path: string, init?: RequestInit) => fetch(`http://127.0.0.1:${ports[0]}/v1/${path}`, init);
-  return { cluster, call, consul };
+  /** The port of Consul opens after that of the API. */
+  const ready = async (): Promise<void> => {
+    await cluster.ready();
+    await until(() =>
+      consul("status/leader").then(
+        ({ ok }) => ok,
+        () => false,
+      ),
+    );
+  };
+  await ready();
+  return { cluster, call, consul, ready };
 }
 type Setup = Awaited<ReturnType<typeof start>>;
 
@@ -65,12 +76,12 @@ async function save({ cluster }: Setup, name: string): Promise<string> {
 }
 
 /** Kills all nodes, runs a command on the first, and starts that one. */
-async function replace({ cluster }: Setup, command: "restore" | "recover", ...flags: string[]): Promise<void> {
+async function replace({ cluster, ready }: Setup, command: "restore" | "recover", ...flags: string[]): Promise<void> {
   await Promise.all(cluster.running.map((i) => cluster.kill(i)));
   if (command === "restore") rmSync(cluster.dataFolder(0), { recursive: true });
   expect(await cluster.offline(0, command, ...flags)).toMatchObject({ code: 0 });
   cluster.run(0);
-  await cluster.ready();
+  await ready();
 }
 
 test("no number goes back in a recovery and in restores of several backups, in any order", {

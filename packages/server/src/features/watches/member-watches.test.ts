@@ -1,9 +1,17 @@
 import { viewService } from "@dister/model";
 import { encodeCommand, openStore } from "@dister/store";
 import { ManualClock, SeededRng } from "@dister/testing";
-import { type Command, ENTRY_KIND, LIMITS, NO_LOGGER, type ServiceView, type WatchEvent } from "@dister/types";
+import {
+  type Command,
+  DisterError,
+  ENTRY_KIND,
+  LIMITS,
+  NO_LOGGER,
+  type ServiceView,
+  type WatchEvent,
+} from "@dister/types";
 import { ServiceConfigSchema } from "@dister/types/schemas";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import type { MemberState } from "../../cluster/member-state.ts";
 import { MemberWatches } from "./member-watches.ts";
 
@@ -29,6 +37,7 @@ async function open() {
   return {
     state,
     clock,
+    reads,
     apply,
     write,
     watches: new MemberWatches({ state, clock, member, reads, self: { cluster: "C" } }),
@@ -36,6 +45,16 @@ async function open() {
 }
 
 const busyKeys = (length: number): string[] => Array.from({ length }, (_, at) => `busy/${at}`);
+
+test("a node without a leader refuses a position of another cluster, so that the watch continues elsewhere", async () => {
+  const { reads, watches } = await open();
+  const query = { ...QUIET, cluster: "other" };
+  expect(await watches.changes(query, 0, 0)).toMatchObject({ compacted: true });
+  vi.spyOn(reads, "ready").mockImplementation(() => {
+    throw new DisterError("DISTER_ERR_NO_LEADER");
+  });
+  await expect(watches.changes(query, 0, 0)).rejects.toMatchObject({ code: "DISTER_ERR_NO_LEADER" });
+});
 
 test("a waiting watch is not compacted by any number of changes of other keys", async () => {
   const { state, clock, write, watches } = await open();

@@ -71,7 +71,10 @@ export class MemberWatches {
   /** As {@link Watches.changes}; the signal ends the wait with `DISTER_ERR_STOPPED`. */
   async changes(query: WatchQuery, from: LogId, waitMs: number, signal?: AbortSignal): Promise<WatchChanges> {
     const { reads, state, self } = this.#parts;
-    if ((query.cluster ?? self.cluster) !== self.cluster) return this.#compacted();
+    const isOwnCluster = (): boolean => (query.cluster ?? self.cluster) === self.cluster;
+    // A node that has not joined yet, or is left over from a replaced cluster, must not make a watch start again.
+    if (!isOwnCluster()) await reads.ready("linearizable");
+    if (!isOwnCluster()) return this.#compacted();
     if (from > state.appliedLogId() && !(await reads.includes(from))) return this.#compacted();
     const found = this.#since(query, from);
     if (found.compacted || found.events.length > 0) return found;

@@ -1,4 +1,5 @@
 import { LIMITS, NO_LOGGER } from "@dister/types";
+import Database from "better-sqlite3";
 import fc from "fast-check";
 import { expect, onTestFinished, test } from "vitest";
 import { openStore, type Store } from "../src/index.ts";
@@ -50,6 +51,30 @@ test("the database has the newest 10,000 changes after each of several restarts"
   const oldest = lost.compacted ? lost.oldestLogId : 0;
   expect(allChanges(restarted, oldest)).toMatchObject({ events: { length: LIMITS.changesRetainedMax } });
   expect(allChanges(restarted, oldest)).toEqual(allChanges(running, oldest));
+});
+
+test("a checkpoint removes the rest of a longer history", async () => {
+  const [store, make] = [await open(), new EntryMaker()];
+  const large = "x".repeat(100_000);
+  await store.apply(Array.from({ length: 60 }, () => make.set(["large", large])));
+  await store.checkpoint();
+  const [restarted, from] = [await afterCrash(store), store.appliedLogId()];
+  await restarted.apply([
+    make.set(...Array.from({ length: LIMITS.changesRetainedMax }, (_, at) => [`k${at}`, ""] as const)),
+  ]);
+  await restarted.checkpoint();
+  expect(allChanges(await afterCrash(restarted), from)).toEqual(allChanges(restarted, from));
+});
+
+test("a damaged history is written again from memory", async () => {
+  const path = temporaryFolder().file("state.db");
+  const store = await open(path);
+  await store.apply(filling(new EntryMaker()));
+  await store.checkpoint();
+  new Database(path).exec("DELETE FROM history WHERE key = 0").close();
+  await store.scrub();
+  await store.close();
+  expect(allChanges(await open(path))).toEqual(allChanges(store));
 });
 
 test("the history starts at a restored snapshot, also after a crash", async () => {

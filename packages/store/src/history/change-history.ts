@@ -7,29 +7,26 @@ import { type ChangeEvent, type Changes, LIMITS, type LogId } from "@dister/type
 const HISTORY_CHARS_MAX = 32 * 1024 * 1024;
 /** Size of the objects for the change of an instance, in characters. */
 const INSTANCE_WEIGHT = 100;
-
-/** The difference between the history and its saved copy. Events are numbered from 0, in the order of the log. */
-export interface UnsavedHistory {
-  /** The history is complete after this log id. */
-  readonly oldest: LogId;
-  /** Numbers of the saved events that were removed: `from` and higher, below `to`. */
-  readonly removed: { readonly from: number; readonly to: number };
-  readonly added: readonly ChangeEvent[];
-  /** Number of the first added event. */
-  readonly addedFrom: number;
-}
+/** Size of a part of the history, in characters. A row for each event would double the cost of a checkpoint. */
+const PART_CHARS = 64 * 1024;
+/** Size of the field names and numbers of an encoded event, in characters. */
+const EVENT_CHARS = 200;
 
 /** The newest events, limited by number and size. */
 export class ChangeHistory {
+  /** Number of parts in the database. */
+  savedPartCount = 0;
   /** Oldest first, starting at `#first`; complete after `#oldest` up to `#newest`. */
   readonly #events: (ChangeEvent | undefined)[] = [];
   #first = 0;
-  /** Number of the event at position 0. */
-  #dropped = 0;
   #oldest: LogId = 0;
   #newest: LogId = 0;
   #chars = 0;
-  #saved = { from: 0, to: 0 };
+
+  /** Log id after which the history is complete. */
+  get oldest(): LogId {
+    return this.#oldest;
+  }
 
   /** Log id up to which events were added. */
   get newest(): LogId {
@@ -53,30 +50,19 @@ export class ChangeHistory {
     this.#newest = logId;
   }
 
-  /** Fills a new history with its saved copy, which is complete up to `newest`. */
-  restore({ oldest, added, addedFrom }: Omit<UnsavedHistory, "removed">, newest: LogId): void {
-    this.#oldest = oldest;
-    this.#dropped = addedFrom;
-    this.add(added, newest);
-  }
-
-  /** Returns what an empty copy lacks. */
-  all(): UnsavedHistory {
-    return this.#unsaved({ from: 0, to: 0 });
-  }
-
-  /** Returns what a copy lacks that has the results of all earlier calls. */
-  takeUnsaved(): UnsavedHistory {
-    const unsaved = this.#unsaved(this.#saved);
-    this.#saved = { from: this.#dropped + this.#first, to: this.#dropped + this.#events.length };
-    return unsaved;
-  }
-
-  #unsaved(saved: UnsavedHistory["removed"]): UnsavedHistory {
-    const first = this.#dropped + this.#first;
-    const addedFrom = Math.max(first, saved.to);
-    const added = this.#events.slice(addedFrom - this.#dropped) as ChangeEvent[];
-    return { oldest: this.#oldest, removed: { from: saved.from, to: Math.min(first, saved.to) }, added, addedFrom };
+  /** Returns all events, in parts that take little time to encode. */
+  parts(): ChangeEvent[][] {
+    const parts: ChangeEvent[][] = [];
+    let chars = PART_CHARS;
+    for (const event of this.#events.slice(this.#first) as ChangeEvent[]) {
+      if (chars >= PART_CHARS) {
+        parts.push([]);
+        chars = 0;
+      }
+      parts.at(-1)!.push(event);
+      chars += EVENT_CHARS + weightOf(event);
+    }
+    return parts;
   }
 
   /** As `StateReader.changesSince`. */
@@ -113,7 +99,6 @@ export class ChangeHistory {
     // Remove the unused half at once: moving the rest after every batch would cost more than the batch.
     if (this.#first * 2 > this.#events.length) {
       this.#events.splice(0, this.#first);
-      this.#dropped += this.#first;
       this.#first = 0;
     }
   }

@@ -1,9 +1,9 @@
-import type { ChangeEvent } from "@dister/types";
+import type { ChangeEvent, LogId } from "@dister/types";
 import { BytesError } from "../codec/bytes.ts";
 import { constant } from "../codec/codec.ts";
 import type { StateHead } from "../core/state-head.ts";
 import type { RowChange, Table } from "../core/table.ts";
-import type { ChangeHistory, UnsavedHistory } from "./change-history.ts";
+import type { ChangeHistory } from "./change-history.ts";
 
 /** The part of the state from which watches continue. */
 export interface HistoryState {
@@ -11,7 +11,7 @@ export interface HistoryState {
 }
 
 const NAME = "history";
-/** Key of the row with the log id after which the history is complete. Those of the events are their numbers. */
+/** Key of the row with the log id after which the history is complete. The parts are numbered from 0. */
 const OLDEST_KEY = -1;
 
 /**
@@ -26,13 +26,21 @@ export const HISTORY_TABLE: Table<HistoryState & StateHead, true> = {
   count: () => 0,
   sorted: () => [],
   checksums: () => [],
-  takeChanges: ({ history }) => historyRows(history.takeUnsaved()),
-  allRows: ({ history }) => historyRows(history.all()),
+  // Checkpoints are usually further apart than the history is long, so each writes all of it.
+  takeChanges({ history }) {
+    const [parts, oldCount] = [history.parts(), history.savedPartCount];
+    history.savedPartCount = parts.length;
+    return historyRows(history.oldest, parts, oldCount);
+  },
+  allRows: ({ history }) => historyRows(history.oldest, history.parts(), 0),
   load({ history, appliedLogId }, read) {
-    const [oldest, ...events] = read(NAME);
+    const [oldest, ...parts] = read(NAME);
     if (oldest === undefined) return;
-    const added = events.map(([, cell]) => JSON.parse(String(cell)) as ChangeEvent);
-    history.restore({ oldest: Number(oldest[1]), added, addedFrom: Number(events[0]?.[0] ?? 0) }, appliedLogId);
+    history.clear(Number(oldest[1]));
+    history.add(
+      parts.flatMap(([, cell]) => JSON.parse(String(cell)) as ChangeEvent[]),
+      appliedLogId,
+    );
   },
   restore() {
     throw new BytesError("a snapshot has no history");
@@ -42,8 +50,8 @@ export const HISTORY_TABLE: Table<HistoryState & StateHead, true> = {
   },
 };
 
-function* historyRows({ oldest, removed, added, addedFrom }: UnsavedHistory): Generator<RowChange> {
+function* historyRows(oldest: LogId, parts: readonly ChangeEvent[][], oldCount: number): Generator<RowChange> {
   yield [NAME, OLDEST_KEY, String(oldest)];
-  for (let key = removed.from; key < removed.to; key++) yield [NAME, key, null];
-  for (const [at, event] of added.entries()) yield [NAME, addedFrom + at, JSON.stringify(event)];
+  for (const [key, part] of parts.entries()) yield [NAME, key, JSON.stringify(part)];
+  for (let key = parts.length; key < oldCount; key++) yield [NAME, key, null];
 }

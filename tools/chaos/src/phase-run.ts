@@ -20,8 +20,8 @@ import { type PhaseWorkloads, type Rates, workloadsOf } from "./workload/workloa
 const CALM_MS = 1_500;
 /** Time under load before the first fault. */
 const LEAD_MS = 500;
-/** Additional time for a nemesis that has not acted yet. */
-const FIRST_ACT_MS = 30_000;
+/** Additional time for a nemesis that has not acted yet. Those with half-working nodes take turns, for seconds each. */
+const FIRST_ACT_MS = 90_000;
 const NOTHING_TO_DO_MS = 100;
 
 /** A broken promise, and the check that has found it. */

@@ -113,7 +113,7 @@ describe("service get", () => {
 });
 
 describe("stale data", () => {
-  const STALE = "stale data: this node has had no connection to a leader for 1.5 s\n";
+  const STALE = "stale data: no leader has confirmed the state of this node for 1.5 s\n";
   const metadata = { stale: true, ageMs: 1_500, logid: 10_001 };
 
   test.each([

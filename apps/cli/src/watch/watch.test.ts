@@ -129,7 +129,7 @@ describe("a watch with a pipe as output", () => {
     const stale = (ageMs: number) => view({ a: "passing" }, { metadata: { stale: true, ageMs } });
     scene = new Scene(undefined, view({ a: "passing" }), stale(5_000), stale(6_000), view({ a: "passing" }));
     await scene.run();
-    const stale5s = "stale data: this node has had no connection to a leader for 5.0 s";
+    const stale5s = "stale data: no leader has confirmed the state of this node for 5.0 s";
     expect(scene.io.out.split("\n").slice(4)).toEqual([
       `2026-11-22T12:00:01Z now ${stale5s}`,
       "2026-11-22T12:00:03Z now up to date",

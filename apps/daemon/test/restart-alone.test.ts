@@ -1,0 +1,30 @@
+import { expect, it, onTestFinished } from "vitest";
+import { api, DaemonCluster, until } from "./daemons.ts";
+
+it("a server that starts alone after kill -9 of all has its keys and tokens, without any checkpoint", {
+  timeout: 90_000,
+}, async () => {
+  const cluster = await DaemonCluster.start(3);
+  onTestFinished(() => cluster.close());
+  const url = cluster.url(0);
+  const bearer = ({ data }: { data: unknown }) => ({ authorization: `Bearer ${(data as { secret: string }).secret}` });
+  const root = bearer(await api(url, "POST", "/token/bootstrap"));
+  await api(url, "POST", "/kv", { k: "v" }, root);
+  const revoked = await api(url, "POST", "/token", { name: "team", rules: ["kv:read"] }, root);
+  await api(url, "DELETE", "/token", [(revoked.data as { id: string }).id], root);
+  // Its batch has the commit of the revocation.
+  await api(url, "POST", "/kv", { last: "v" }, root);
+  await Promise.all(cluster.running.map((i) => cluster.kill(i)));
+
+  cluster.run(0);
+  const statuses = new Set<number>();
+  const read = (headers: Record<string, string>) => api(url, "GET", "/kv?k=k&consistency=local", undefined, headers);
+  await until(async () => {
+    statuses.add((await api(url, "GET", "/cluster/snapshot?consistency=local")).status);
+    const { status } = await read(bearer(revoked));
+    statuses.add(status);
+    return status === 401;
+  });
+  expect([...statuses].filter((status) => status !== 0 && status !== 503)).toEqual([401]);
+  expect(await read(root)).toMatchObject({ data: "v", stale: true });
+});

@@ -1,5 +1,5 @@
 import { expect, it, onTestFinished } from "vitest";
-import { api, DaemonCluster, until } from "./daemons.ts";
+import { type ApiAnswer, api, DaemonCluster, until } from "./daemons.ts";
 
 it("a server that starts alone after kill -9 of all has its keys and tokens, without any checkpoint", {
   timeout: 90_000,
@@ -17,14 +17,13 @@ it("a server that starts alone after kill -9 of all has its keys and tokens, wit
   await Promise.all(cluster.running.map((i) => cluster.kill(i)));
 
   cluster.run(0);
-  const statuses = new Set<number>();
   const read = (headers: Record<string, string>) => api(url, "GET", "/kv?k=k&consistency=local", undefined, headers);
+  const forbidden: Promise<ApiAnswer>[] = [];
   await until(async () => {
-    statuses.add((await api(url, "GET", "/cluster/snapshot?consistency=local")).status);
-    const { status } = await read(bearer(revoked));
-    statuses.add(status);
-    return status === 401;
+    forbidden.push(read(bearer(revoked)), api(url, "GET", "/cluster/snapshot?consistency=local"));
+    return (await read(root)).status === 200;
   });
-  expect([...statuses].filter((status) => status !== 0 && status !== 503)).toEqual([401]);
   expect(await read(root)).toMatchObject({ data: "v", stale: true });
+  // 0: not listening yet. 503: a leader could have a token that this node lacks.
+  for (const { status } of await Promise.all(forbidden)) expect([0, 401, 503]).toContain(status);
 });

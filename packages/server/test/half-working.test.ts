@@ -181,7 +181,7 @@ describe("a node that restarts without a leader", () => {
     }
   });
 
-  it("saves a local backup that says what it can lack", async () => {
+  it("saves a local backup with a note of what it can lack", async () => {
     cluster = new MemoryCluster();
     const nodes = await cluster.found(3);
     await request(nodes[0]!, "POST", "/kv", { k: "v" });

@@ -311,7 +311,7 @@ export class TcpPeers implements Transport, PeerRpc {
     connection.listen((frame) => this.#frame(connection, purpose, info, frame));
   }
 
-  /** On a slow link, one frame can take longer than Raft and the pings wait. Only its receiver can tell that it moves. */
+  /** On a slow link, one frame can take longer than Raft and the pings wait. Only its receiver detects that it moves. */
   #reportProgress(connection: Connection, from: NodeId): void {
     const { clock } = this.#side;
     let last = { frame: -1, atMs: 0 };

@@ -23,13 +23,24 @@ export const STORE_MUTATIONS: readonly Mutation[] = [
     detectedBy: ["13-change-streams", "05-state-machine-safety"],
   },
   {
+    name: "lost-write-of-a-row",
+    bug: "a row of the database keeps its old content, as if the disk had lost the write",
+    file: `${STORE}/sqlite/row-writer.ts`,
+    find: "else statements.put.run(key, cell, checksum);",
+    replace:
+      'else if (table !== "key_block" || statements.get.get(key) === undefined) statements.put.run(key, cell, checksum);',
+    seedsMax: 20,
+    // The next start refuses the database before any answer is wrong.
+    detectedBy: ["unexpected-stop"],
+  },
+  {
     name: "position-ahead",
     bug: "a checkpoint saves the position of the next entry",
     file: `${STORE}/sqlite/checkpoint.ts`,
     find: "encode(STATE_HEAD, state)",
     replace: "encode(STATE_HEAD, { ...state, applied: { ...state.applied, index: state.applied.index + 1 } })",
     seedsMax: 20,
-    detectedBy: ["13-change-streams", "06-nothing-goes-back", "exception"],
+    detectedBy: ["13-change-streams", "05-state-machine-safety", "06-nothing-goes-back", "exception"],
   },
   {
     name: "first-change-is-saved",

@@ -111,6 +111,7 @@ const GOLDEN: readonly [name: string, hex: string, command: Command][] = [
   ["timersStart", `${HEAD} 12  01`, { type: "timersStart", kind: "checks" }],
   ["leaseAdd", `${HEAD} 0f  01  e807  01 6e`, { type: "leaseAdd", lease: { ttlMs: 1_000, name: "n" } }],
   ["leaseEnd", `${HEAD} 0a  02 07 08 01`, { type: "leaseEnd", leases: [7, 8], isExpiry: true }],
+  ["digest", `${HEAD} 13`, { type: "digest" }],
 ];
 
 const bytesOf = (hex: string) => Buffer.from(hex.replaceAll(" ", ""), "hex");

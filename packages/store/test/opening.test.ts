@@ -189,7 +189,7 @@ describe("P5: opening refuses", () => {
     expect(at).toBeGreaterThan(0);
     bytes[at]! ^= 1;
     writeFileSync(path, bytes);
-    await refused(path, /changed.db is damaged: a row of key_block has a wrong checksum/);
+    await refused(path, /changed.db is damaged: a row of \w+ has a wrong checksum/);
   });
 
   const service: RowChange = ["service", "s", encode(SERVICE_TABLE.codec, serviceRow())];

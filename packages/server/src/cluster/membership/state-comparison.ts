@@ -1,5 +1,7 @@
 import {
   type Clock,
+  type Command,
+  type CommandOutcome,
   DisterError,
   type LogFields,
   type Logger,
@@ -10,7 +12,6 @@ import {
   type StateReader,
   type Timer,
 } from "@dister/types";
-import type { Gateway } from "../../gateway/gateway.ts";
 import type { Peers } from "../../peers/peers.ts";
 
 /** Time between two comparisons. */
@@ -24,7 +25,7 @@ interface Parts {
   readonly self: NodeId;
   readonly raft: { readonly membership: Membership };
   readonly state: Pick<StateReader, "digests">;
-  readonly gateway: Pick<Gateway, "write">;
+  readonly gateway: { write(command: Command): Promise<CommandOutcome> };
   readonly peers: Pick<Peers, "call">;
   readonly isUp: (id: NodeId) => boolean;
   readonly clock: Clock;

@@ -137,6 +137,19 @@ it("a token expires", async () => {
   await until(async () => (await statusOf(token, "GET", "/node")) === 401);
 });
 
+it("a lease shows only the keys that the token may read", async () => {
+  const operator = await tokenWith(["operate", "kv:read b/"]);
+  const { body } = await request<{ lease: number }>(
+    client,
+    "POST",
+    "/kv?ttl=600000",
+    { "a/1": "", "b/1": "" },
+    bearer(await tokenWith(["kv:write"])),
+  );
+  const leases = await request(client, "GET", "/lease", undefined, bearer(operator));
+  expect(leases.body.data).toContainEqual(expect.objectContaining({ id: body.data.lease, keyCount: 2, keys: ["b/1"] }));
+});
+
 it("a lease belongs to all tokens with the name of its creator", async () => {
   const [first, second] = [await tokenWith(["kv:write a/"]), await tokenWith(["kv:write a/"])];
   const other = await tokenWith(["kv:write"], { name: "other" });

@@ -45,8 +45,8 @@ export interface RunResult {
 /** Number of election timeouts within which the cluster must recover after the faults. */
 const RECOVERY_TIMEOUTS = 40;
 
-/** Election timeouts within which abandoned leases must end: twice the longest TTL, and a margin. */
-const EXPIRY_TIMEOUTS = 12;
+/** Abandoned leases must end within twice the longest TTL and this many election timeouts. */
+const EXPIRY_TIMEOUTS = 4;
 /** Election timeouts between two changes of the leader meanwhile: less than the shortest TTL. */
 const TRANSFER_TIMEOUTS = 0.7;
 
@@ -217,8 +217,10 @@ async function verifyLeasesExpire(cluster: Cluster): Promise<void> {
   const leaseIds = (): number[] | undefined =>
     cluster.leader ? [...cluster.leader.state.inner.leases()].map(({ id }) => id) : undefined;
   const isOver = (): boolean => leaseIds()?.length === 0;
-  for (let timeouts = 0; !isOver(); timeouts += TRANSFER_TIMEOUTS) {
-    if (timeouts > EXPIRY_TIMEOUTS) {
+  const ttlsMs = [...(cluster.leader?.state.inner.leases() ?? [])].map(({ ttlMs }) => ttlMs);
+  const deadlineMs = simulation.nowMs + 2 * Math.max(0, ...ttlsMs) + EXPIRY_TIMEOUTS * electionTimeoutMs;
+  while (!isOver()) {
+    if (simulation.nowMs > deadlineMs) {
       throw new Violation(
         "18-lease-expiry",
         `the leases [${leaseIds()?.join(", ")}] remain: ${describeNodes(cluster)}`,

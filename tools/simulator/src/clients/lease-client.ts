@@ -8,6 +8,7 @@ export class LeaseClient {
   readonly #cluster: Cluster;
   readonly #name: string;
   readonly #random: Random;
+  readonly #staysAtLeader: boolean;
   #leaseCount = 0;
   #isStopped = false;
   readonly done: Promise<void>;
@@ -16,7 +17,8 @@ export class LeaseClient {
     this.#cluster = cluster;
     this.#name = `lease client ${number}`;
     this.#random = cluster.simulation.random(this.#name);
-    this.done = this.#run();
+    this.#staysAtLeader = number === 0;
+    this.done = this.#run().catch((error: Error) => cluster.simulation.fail(error));
   }
 
   stop(): void {
@@ -34,7 +36,8 @@ export class LeaseClient {
       const result = await this.#call((server) => checkedWrite(this.#cluster, server, { command }));
       if (result.outcome !== "ok") continue;
       invariants.leases.renewed(result.value.logId, ttlMs, startedAt);
-      await this.#keep(result.value.logId, ttlMs);
+      const id = result.value.logId;
+      await (this.#staysAtLeader ? this.#keepAtOneLeader(id, ttlMs) : this.#keep(id, ttlMs));
     }
   }
 
@@ -53,6 +56,20 @@ export class LeaseClient {
       if (result.outcome !== "ok") continue;
       simulation.coverage.reached("lease renewed");
       invariants.leases.renewed(id, ttlMs, startedAt);
+    }
+  }
+
+  /** Renews often, and abandons the lease when the leader changes, so that the last renewal can be one of a deposed leader. */
+  async #keepAtOneLeader(id: LeaseId, ttlMs: number): Promise<void> {
+    const { leader, invariants } = this.#cluster;
+    while (!this.#isStopped && leader?.isAlive && leader.status.role === "leader") {
+      const startedAt = invariants.leases.readClocks();
+      const result = await call({ machine: leader.machine, random: this.#random }, ({ member }) =>
+        member.leases.renew([id]),
+      );
+      if (result.outcome === "ok") invariants.leases.renewed(id, ttlMs, startedAt);
+      else if (result.outcome === "refused" && result.code === "DISTER_ERR_LEASE_NOT_FOUND") return;
+      await this.#sleep(0.1 * ttlMs);
     }
   }
 

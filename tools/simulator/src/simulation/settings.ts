@@ -45,7 +45,7 @@ export function settingsOf(seed: number): RunSettings {
     voters,
     spares: random.chance(theme === "membership" ? 0.9 : 0.3) ? 1 : 0,
     clients: 2 + random.below(theme === "reads" ? 4 : 2),
-    leaseClients: server.pick([0, 2]),
+    leaseClients: server.pick([0, 3]),
     hasTokens: server.chance(0.3),
     holdMs: electionTimeoutMs * server.pick([0.5, 1.5, 3]),
     callTimeoutMs: electionTimeoutMs * server.pick([0.3, 1]),

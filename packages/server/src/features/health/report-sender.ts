@@ -2,7 +2,6 @@ import type { Clock, Logger, NodeId, Timer } from "@dister/types";
 import type { Peers } from "../../peers/peers.ts";
 import { VOTES_EVERY_MS } from "./health-aggregator.ts";
 import type { ObserverReport } from "./observer-reports.ts";
-import { nextPart } from "./parts.ts";
 
 /** Time in which changes are batched, in milliseconds. */
 const COALESCE_MS = 20;
@@ -112,4 +111,13 @@ export class ReportSender {
     for (const key of keys) this.#changed.delete(key);
     return keys;
   }
+}
+
+/** Takes the next items for one message and leaves the iterator open. Only the last part is shorter than `size`. */
+function nextPart<T>(items: Iterator<T>, size: number): T[] {
+  const part: T[] = [];
+  for (let next = items.next(); !next.done; next = items.next()) {
+    if (part.push(next.value) === size) break;
+  }
+  return part;
 }

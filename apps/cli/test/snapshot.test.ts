@@ -100,7 +100,7 @@ describe("snapshot save", () => {
     [
       "is cut off",
       (r) => void r.writeHead(200, stream).write(complete.subarray(0, 200_000), () => r.destroy()),
-      /failed/,
+      /ended before the reply was complete/,
     ],
     ["is incomplete", (r) => r.writeHead(200, stream).end(complete.subarray(0, -1)), /incomplete or damaged/],
     ["has a flipped bit", (r) => r.writeHead(200, stream).end(flipped), /incomplete or damaged/],

@@ -23,7 +23,7 @@ async function startCluster(): Promise<{ cluster: Cluster; simulation: Simulatio
     log: { entriesPerFile: 3 },
     compaction,
   });
-  for (const machine of cluster.machines) machine.start();
+  for (const machine of cluster.machines) simulation.after(0, "start", () => machine.start());
   await simulation.run(10_000, () => (cluster.leader?.status.commitIndex ?? 0) > 0);
   const leader = cluster.leader!;
   const random = simulation.random("writes");

@@ -12,7 +12,7 @@ export const EXIT = Object.freeze({
   notFound: 4,
   /** The outcome of a write is unknown. */
   unknown: 5,
-  /** `status`: the cluster has no leader, or the node belongs to no cluster. */
+  /** `status`: the cluster has no leader, or the node is not ready for another reason. */
   noLeader: 6,
   /** `service drain`: done, but not acknowledged by all nodes in time. */
   notPropagated: 7,

@@ -189,6 +189,8 @@ describe("a node that restarts without a leader", () => {
     const alone = await restart(nodes[0]!);
     const { head } = await inspectBackup((await fetch(`${alone.url}/cluster/snapshot?consistency=local`)).body!);
     expect(head).toMatchObject({ keys: 1, stale: { unappliedEntries: 0 } });
+    // Consul and DNS cannot mark an unknown age.
+    await expect(alone.node.backend.sync("local")).rejects.toMatchObject({ code: "DISTER_ERR_BEHIND" });
   });
 });
 

@@ -5,12 +5,12 @@ import type { Reply } from "../output.ts";
 import { printable } from "../table.ts";
 import { clientText, statusText } from "./status-text.ts";
 
-/** Shows the leader, the members, and problems. The exit code is `EXIT.noLeader` if there is no leader. */
+/** Shows the leader, the members, and problems. The exit code is `EXIT.noLeader` if the node is not ready. */
 export async function showStatus(client: Client): Promise<Reply> {
   const report = await client.status();
   const { node, raft, waitingFor } = report;
   const leader = "client" in report ? report.client.leader : (raft?.leader ?? null);
-  const exitCode = leader === null ? EXIT.noLeader : EXIT.done;
+  const exitCode = leader === null || waitingFor !== null ? EXIT.noLeader : EXIT.done;
   if ("client" in report) return { data: report, text: clientText(report), exitCode };
   if (raft !== null) return { data: report, text: statusText(report), hasStates: true, exitCode };
   const text = printable(`${node.name} (${node.id}) belongs to no cluster yet: ${waitingFor ?? "starting"}`);

@@ -70,7 +70,10 @@ export class MemberAuthorizer implements Authorizer {
 
   authorize(secret: string | undefined, needs: readonly Permission[]): Policy {
     const { state, clock, hasOldRules } = this.#parts;
-    if (hasOldRules()) throw new DisterError("DISTER_ERR_BEHIND", { reason: "its tokens and roles may be outdated" });
+    if (hasOldRules()) {
+      const reason = "its log can have changes of tokens or roles that it has not applied, so it needs a leader";
+      throw new DisterError("DISTER_ERR_BEHIND", { reason });
+    }
     const access = state.access();
     if (access !== this.#access) this.#policies.clear();
     this.#access = access;

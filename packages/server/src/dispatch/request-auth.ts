@@ -126,7 +126,7 @@ export class RequestAuth {
 
   /** This node may lack a token, role, or lease that another one has just acknowledged. */
   async #reconsider(denial: unknown): Promise<void> {
-    const isDenied = isDisterError(denial, "DISTER_ERR_DENIED") || isDisterError(denial, "DISTER_ERR_BEHIND");
+    const isDenied = isDisterError(denial, "DISTER_ERR_DENIED");
     const isUnknown = isDisterError(denial, "DISTER_ERR_TOKEN") && tokenIdOf(this.caller.secret ?? "") !== undefined;
     if (!isDenied && !isUnknown) throw denial;
     // Without a leader, the client tries a token that is unknown here at another node.

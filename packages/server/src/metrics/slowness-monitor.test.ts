@@ -18,7 +18,7 @@ beforeEach(() => {
 });
 
 it("nothing is logged for a fast disk and a responsive event loop", () => {
-  monitor.start(disk);
+  monitor.start({ log: disk, freshness: () => undefined });
   for (let i = 0; i < 1_000; i++) monitor.stored({ durationMs: 5, entryCount: 1 });
   clock.advance(60_000);
   expect(lines).toEqual([]);
@@ -35,7 +35,7 @@ it("slow log writes are logged once in ten seconds, with the number of omitted o
 });
 
 it("a stalled log write is logged before it completes, and again every ten seconds", () => {
-  monitor.start(disk);
+  monitor.start({ log: disk, freshness: () => undefined });
   disk.waitingMs = 1_500;
   clock.advance(35_000);
   expect(lines.map(([message]) => message)).toEqual(Array.from({ length: 4 }, () => "log write stalled"));
@@ -51,8 +51,20 @@ it("an event loop stall is measured, and logged with its duration", () => {
   const logged: unknown[] = [];
   const line = (message: string, fields?: LogFields): void => void logged.push(message, fields);
   const logger: Logger = { debug: line, info: line, warn: line, error: line, child: () => logger };
-  new SlownessMonitor({ clock: late, logger, onDelay: (ms) => void logged.push(ms) }).start(disk);
+  new SlownessMonitor({ clock: late, logger, onDelay: (ms) => void logged.push(ms) }).start({
+    log: disk,
+    freshness: () => undefined,
+  });
   late.skippedMs = 3_000; // As after a paused process: the timer fires late.
   late.advance(250);
   expect(logged).toEqual([3_000, "event loop stalled", { lateMs: 3_000, thresholdMs: 250, omitted: 0 }]);
+});
+
+it("a stale state is logged once in ten seconds, but not that of a node that has just started", () => {
+  const freshness = { ageMs: Number.POSITIVE_INFINITY, isStale: true, isBehind: false };
+  monitor.start({ log: disk, freshness: () => freshness });
+  clock.advance(5_000);
+  freshness.ageMs = 2_500;
+  clock.advance(15_000);
+  expect(lines).toEqual(Array(2).fill(["the state is stale", { ageMs: 2_500 }]));
 });

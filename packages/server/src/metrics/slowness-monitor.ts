@@ -1,4 +1,4 @@
-import { type Clock, type Logger, type Timer, untilTick } from "@dister/types";
+import { type Clock, type Freshness, type Logger, type Timer, untilTick } from "@dister/types";
 import type { InstrumentedLog, StoredWrite } from "./instrumented-log.ts";
 
 const CHECK_MS = 250;
@@ -11,7 +11,14 @@ const STALLED_WRITE_MS = 1_000;
 /** Minimum interval between equal events. */
 const REPORT_MS = 10_000;
 
-/** Logs slow disk writes and event loop stalls, each at most once in ten seconds. */
+/** What a member has in addition to a client node. */
+interface Member {
+  readonly log: Pick<InstrumentedLog, "waitingMs">;
+  /** Undefined without a leader, whose loss is an event of its own. */
+  readonly freshness: () => Freshness | undefined;
+}
+
+/** Logs slow disk writes, event loop stalls, and a stale state, each at most once in ten seconds. */
 export class SlownessMonitor {
   readonly #clock: Clock;
   readonly #logger: Logger;
@@ -19,7 +26,8 @@ export class SlownessMonitor {
   readonly #late = new RateLimiter(REPORT_MS);
   readonly #slow = new RateLimiter(REPORT_MS);
   readonly #stalled = new RateLimiter(REPORT_MS);
-  #log: Pick<InstrumentedLog, "waitingMs"> | undefined;
+  readonly #stale = new RateLimiter(REPORT_MS);
+  #member: Member | undefined;
   #timer: Timer | null = null;
 
   /** @param parts.onDelay - receives each sample of the delay of the event loop. */
@@ -29,9 +37,8 @@ export class SlownessMonitor {
     this.#logger = parts.logger;
   }
 
-  /** @param log - absent on a client node. */
-  start(log?: Pick<InstrumentedLog, "waitingMs">): void {
-    this.#log = log;
+  start(member?: Member): void {
+    this.#member = member;
     this.#check();
   }
 
@@ -53,7 +60,8 @@ export class SlownessMonitor {
     const dueMs = this.#clock.nowMs() + delayMs;
     this.#timer = this.#clock.setTimer(delayMs, () => {
       this.#reportLate(this.#clock.nowMs() - dueMs);
-      this.#reportStalled(this.#log?.waitingMs ?? 0);
+      this.#reportStalled(this.#member?.log.waitingMs ?? 0);
+      this.#reportStale(this.#member?.freshness());
       this.#check();
     });
   }
@@ -64,6 +72,12 @@ export class SlownessMonitor {
     const omitted = this.#late.admit(this.#clock.nowMs());
     if (omitted === null) return;
     this.#logger.warn("event loop stalled", { lateMs: Math.round(lateMs), thresholdMs: LATE_MS, omitted });
+  }
+
+  #reportStale(freshness: Freshness | undefined): void {
+    if (!freshness?.isStale || !Number.isFinite(freshness.ageMs)) return;
+    if (this.#stale.admit(this.#clock.nowMs()) === null) return;
+    this.#logger.warn("the state is stale", { ageMs: Math.round(freshness.ageMs) });
   }
 
   #reportStalled(waitingMs: number): void {

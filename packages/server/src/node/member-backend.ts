@@ -5,6 +5,7 @@ import {
   type Caller,
   type Clock,
   type Consistency,
+  DisterError,
   type Freshness,
   isDisterError,
   type Lease,
@@ -62,8 +63,10 @@ export class MemberBackend implements Backend {
 
   async sync(consistency: Consistency): Promise<void> {
     const { member, reads } = this.#parts;
+    await reads.ready(consistency);
     // Neither protocol has a mark for an unknown age.
-    await reads.ready(Number.isFinite(member.freshness.ageMs) ? consistency : "linearizable");
+    if (Number.isFinite(member.freshness.ageMs)) return;
+    throw new DisterError("DISTER_ERR_BEHIND", { reason: "no leader has confirmed its state since its start" });
   }
 
   isPublic(need: Permission): boolean {

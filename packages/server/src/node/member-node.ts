@@ -195,7 +195,8 @@ export class MemberNode {
     this.#discovery.start();
     this.#formation.start();
     if (this.components.identity.current.clusterId !== "") this.#enterCluster();
-    this.#slowness.start(this.#log);
+    const freshness = () => (this.#member.current?.raft.leader ? this.#member.freshness : undefined);
+    this.#slowness.start({ log: this.#log, freshness });
     await this.#starting;
     this.#started = true;
     return url;

@@ -219,7 +219,7 @@ export class Formation {
         for (const member of parseMembership(membership).members) this.#directory.addMember(member);
         return await this.#enter(cluster, "joined the cluster");
       } catch (error) {
-        this.#wait(`cluster ${cluster} to take this node in: ${(error as Error).message}`);
+        this.#wait(`cannot join cluster ${cluster} yet: ${(error as Error).message}`);
       }
     }
   }

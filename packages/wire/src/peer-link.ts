@@ -32,6 +32,8 @@ export interface PeerLinkOptions {
   readonly events: PeerLinkEvents;
   /** The connection is closed after this number of pings without any received frame. */
   readonly unansweredMax: number;
+  /** Size of the body of a ping, which its reply repeats. */
+  readonly pingBytes?: number;
 }
 
 /** An outgoing connection to a peer that reconnects with back-off until it is closed. */
@@ -73,7 +75,7 @@ export class PeerLink {
 
   /** Sends a ping; the reply is a frame of kind `pong`. */
   ping(): void {
-    this.#connection?.send(encodeFrame({ kind: FRAME_KIND.ping }, new Uint8Array(0)));
+    this.#connection?.send(encodeFrame({ kind: FRAME_KIND.ping }, new Uint8Array(this.#options.pingBytes ?? 0)));
   }
 
   /** Ends the back-off, because the peer is known to be online. */

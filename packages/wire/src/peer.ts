@@ -1,4 +1,4 @@
-import type { NodeId, PeerAddress } from "@dister/types";
+import { type NodeId, type PeerAddress, ROLE } from "@dister/types";
 import { badMessage } from "./byte-writer.ts";
 import { Calls } from "./calls.ts";
 import { FRAME_KIND, type Frame } from "./frame.ts";
@@ -8,6 +8,11 @@ import { PeerLink } from "./peer-link.ts";
 /** Unanswered pings, one per second, before a connection is closed. On the repl port, bulk data can delay replies. */
 const RAFT_UNANSWERED_MAX = 5;
 const REPL_UNANSWERED_MAX = 15;
+/**
+ * Above the usual packet size. A path that drops large packets then fails at once and for all peers of the faulty node, not at
+ * the first large write and only for its sender. Client nodes send empty pings, because there can be thousands of them.
+ */
+const REPL_PING_BYTES = 2_048;
 
 /** Events of a peer. */
 export interface PeerEvents {
@@ -60,6 +65,7 @@ export class Peer {
       target: { ...target, port: address.ports.repl, purpose: "repl" },
       side,
       unansweredMax: REPL_UNANSWERED_MAX,
+      pingBytes: side.self().role === ROLE.client ? 0 : REPL_PING_BYTES,
       events: {
         up: (handshake) => this.#events.observed(handshake),
         down: (reason) => this.calls.fail(reason),

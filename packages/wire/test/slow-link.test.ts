@@ -6,14 +6,14 @@ import type { TcpPeers } from "../src/index.ts";
 import { A, B, open, until } from "./lab.ts";
 
 /** Starts a relay to a port that passes 1 KiB every 10 ms until `isSlow` is false. */
-async function slowRelay(port: number, isSlow: () => boolean): Promise<number> {
+async function slowRelay(port: number, isSlow: (bytes: number) => boolean): Promise<number> {
   const forward = async (socket: Socket): Promise<void> => {
     const onward = connect(port, "127.0.0.1").on("error", () => socket.destroy());
     onward.pipe(socket.on("error", () => onward.destroy()));
     for await (const chunk of socket.iterator({ destroyOnReturn: false })) {
       for (let at = 0; at < chunk.length; at += 1_024) {
         onward.write(chunk.subarray(at, at + 1_024));
-        if (isSlow()) await new Promise((resolve) => setTimeout(resolve, 10));
+        if (isSlow(chunk.length)) await new Promise((resolve) => setTimeout(resolve, 10));
       }
     }
   };
@@ -47,4 +47,17 @@ test("both ends report the progress of a large message on a slow link before it 
   await until(() => b.events.includes("append"), "the message arrives");
   expect(a.events.slice(0, 2)).toEqual([`progress ${B}`, `progress ${B}`]);
   expect(b.events[0]).toBe(`progress ${A}`);
+});
+
+test("an idle member sends packets above the usual size on the repl port", async () => {
+  const [a, b] = [await recording(A), await recording(B)];
+  const { raft, repl } = b.peers.ports();
+  let largest = 0;
+  const measure = (bytes: number): boolean => {
+    largest = Math.max(largest, bytes);
+    return false;
+  };
+  a.peers.setPeer(B, { host: "127.0.0.1", ports: { raft, repl: await slowRelay(repl, measure), api: 0 } });
+  await until(() => largest > 1_500, "a large ping");
+  expect(largest).toBeGreaterThan(1_500);
 });

@@ -57,6 +57,14 @@ describe("a leader whose heartbeats get replies", () => {
     expect(lead(node, 10, () => node.core.peerProgress(nodeId(2), node.nowMs))).toBe(10);
   });
 
+  it("does not repeat a probe whose bytes are moving", () => {
+    const node = new LoneCore();
+    node.toLeader();
+    lead(node, 2, () => node.core.peerProgress(nodeId(2), node.nowMs));
+    expect(node.sentOf("append", 2).length).toBeLessThanOrEqual(2);
+    expect(node.sentOf("append", 3).length).toBeGreaterThan(5);
+  });
+
   it("leaves the next election to the others, for longer when it stalls again, and then campaigns", () => {
     const node = idleLeader();
     lead(node, 10);

@@ -196,7 +196,7 @@ function onRejected(s: CoreState, progress: Progress, reply: AppendReply): void 
   // Leader and follower both skip complete terms: the follower returns its last entry with at most the rejected term,
   // and the leader continues from there. A conflict costs one round trip per term, not per entry (Raft §5.3).
   const agreed = s.log.lastIndexOfTermAtMost(reply.hint.index, reply.hint.term);
-  progress.moved(s.nowMs);
+  progress.awaitedMs = s.nowMs;
   progress.becomeProbe(s.nowMs);
   // If the base conflicts, no entry in the log can match, and the peer needs a snapshot.
   const conflicts = agreed.term > reply.hint.term;
@@ -231,11 +231,10 @@ export function onHeartbeatReply(s: CoreState, from: NodeId, reply: HeartbeatRep
   const progress = s.progress.get(from);
   if (s.role !== "leader" || progress === undefined) return;
   progress.activeMs = s.nowMs;
-  if (progress.state === "probe") progress.paused = false;
-  const silentMs = s.nowMs - progress.progressMs;
-  if (progress.inflight.length > 0 && silentMs > SILENT_HEARTBEATS * s.options.heartbeatMs) {
-    progress.becomeProbe(s.nowMs);
-  }
+  const lostMs = s.nowMs - SILENT_HEARTBEATS * s.options.heartbeatMs;
+  // Copies of a large entry that is still under way would fill a slow link for minutes.
+  if (progress.state === "probe" && progress.movedMs < lostMs) progress.paused = false;
+  if (progress.inflight.length > 0 && progress.progressMs < lostMs) progress.becomeProbe(s.nowMs);
   s.replicate = true;
   // A reply to a round that has not started must not confirm it.
   if (reply.round <= s.readRound) progress.readRound = Math.max(progress.readRound, reply.round);

@@ -148,12 +148,11 @@ export type RaftMessage =
 export type RaftMessageType = RaftMessage["type"];
 
 /**
- * Returns the port of a message. Heartbeats and votes never queue after log entries. Reads share the connections of entries
- * and forwarded writes, so that a follower that gets a read index also gets those through.
+ * Returns the port of a message. Heartbeats, votes, and read indexes never queue after log entries. The request for a read
+ * index shares the connection of forwarded writes, so that a follower that gets one also gets those through.
  */
 export function messagePort({ type }: RaftMessage): "raft" | "repl" {
-  const isBulk = type === "append" || type === "appendReply" || type === "readIndex" || type === "readIndexReply";
-  return isBulk ? "repl" : "raft";
+  return type === "append" || type === "appendReply" || type === "readIndex" ? "repl" : "raft";
 }
 
 /** Header of a snapshot, sent before its chunks (InstallSnapshot, Raft §7). */

@@ -1,3 +1,4 @@
+import { LIMITS } from "@dister/types";
 import { describe, expect, it } from "vitest";
 import { nodeId } from "./core-cluster.ts";
 import { LoneCore } from "./lone-core.ts";
@@ -57,12 +58,24 @@ describe("a leader whose heartbeats get replies", () => {
     expect(lead(node, 10, () => node.core.peerProgress(nodeId(2), node.nowMs))).toBe(10);
   });
 
-  it("does not repeat a probe whose bytes are moving", () => {
-    const node = new LoneCore();
-    node.toLeader();
-    lead(node, 2, () => node.core.peerProgress(nodeId(2), node.nowMs));
-    expect(node.sentOf("append", 2).length).toBeLessThanOrEqual(2);
-    expect(node.sentOf("append", 3).length).toBeGreaterThan(5);
+  it("sends a large entry once, and repeats only empty probes while it is under way", () => {
+    const node = idleLeader();
+    node.propose("x".repeat(LIMITS.appendBytesMax + 1));
+    lead(node, 2);
+    const counts = node.sentOf("append", 2).map(({ entries }) => entries.length);
+    expect(counts.length).toBeGreaterThan(5);
+    expect(counts.filter((count) => count > 0)).toEqual([1]);
+
+    // The entry was lost.
+    node.clear();
+    node.receive(2, accepted(1, 1));
+    expect(node.sentOf("append", 2)).toMatchObject([{ entries: [{ index: 2 }] }]);
+  });
+
+  it("steps down if empty probes pass, but its entries never do", () => {
+    const node = idleLeader();
+    node.propose("x");
+    expect(lead(node, 10, () => node.receive(2, accepted(1, 1)))).toBe(3);
   });
 
   it("leaves the next election to the others, for longer when it stalls again, and then campaigns", () => {

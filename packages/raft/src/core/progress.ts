@@ -24,8 +24,6 @@ export class Progress {
   readRound = 0;
   /** Start of the wait for entries or a snapshot to get any further; infinity if no reply is expected. */
   awaitedMs = Number.POSITIVE_INFINITY;
-  /** Time at which bytes of a large message were last reported. */
-  movedMs = Number.NEGATIVE_INFINITY;
   /** Time of the last progress of the peer, or of the first message after an empty window. */
   progressMs: number;
   /** The peer is removed, but has not received the commit of its removal yet. */
@@ -124,7 +122,6 @@ export class Progress {
 
   /** Records that data is moving between the leader and the peer, which is slow but not stalled. */
   moved(nowMs: number): void {
-    this.movedMs = nowMs;
     this.progressMs = nowMs;
     this.awaitedMs = Math.max(this.awaitedMs, nowMs);
   }

@@ -6,6 +6,7 @@ import {
   ENTRY_KIND,
   type Heartbeat,
   type HeartbeatReply,
+  LIMITS,
   LOG_START,
   type LogEntry,
   type NodeId,
@@ -147,7 +148,11 @@ function sendAppend(s: CoreState, to: NodeId, progress: Progress): boolean {
     s.snapshotsWanted.push(to);
     return false;
   }
-  const entries = s.log.slice(progress.next, s.log.lastIndex, s.options.appendBytesMax);
+  const next = s.log.slice(progress.next, s.log.lastIndex, s.options.appendBytesMax);
+  // A probe is repeated with every heartbeat, and copies of a large entry would fill a slow link for minutes.
+  // A peer with a damaged log gets nothing but probes.
+  const isLarge = (next[0]?.payload.length ?? 0) > LIMITS.appendBytesMax;
+  const entries = isLarge && progress.state === "probe" && !progress.damaged ? [] : next;
   s.send(to, {
     type: "append",
     term: s.term,
@@ -174,7 +179,8 @@ export function onAppendReply(s: CoreState, from: NodeId, reply: AppendReply): v
 function onAcknowledged(s: CoreState, from: NodeId, progress: Progress, index: number): void {
   assertMessage(index <= s.log.lastIndex, `${from} acknowledged ${index}, the log ends at ${s.log.lastIndex}`);
   const hasAdvanced = progress.acknowledged(index, s.nowMs);
-  progress.awaitedMs = progress.match < s.log.lastIndex ? s.nowMs : Number.POSITIVE_INFINITY;
+  if (progress.match === s.log.lastIndex) progress.awaitedMs = Number.POSITIVE_INFINITY;
+  else if (hasAdvanced) progress.awaitedMs = s.nowMs;
   if (progress.state === "probe" && progress.match >= progress.next - 1) progress.becomeReplicate(s.nowMs);
   // A follower that can continue from the log needs no snapshot (scenario S4).
   if (progress.state === "snapshot" && progress.match >= s.log.base.index) progress.becomeReplicate(s.nowMs);
@@ -231,10 +237,11 @@ export function onHeartbeatReply(s: CoreState, from: NodeId, reply: HeartbeatRep
   const progress = s.progress.get(from);
   if (s.role !== "leader" || progress === undefined) return;
   progress.activeMs = s.nowMs;
-  const lostMs = s.nowMs - SILENT_HEARTBEATS * s.options.heartbeatMs;
-  // Copies of a large entry that is still under way would fill a slow link for minutes.
-  if (progress.state === "probe" && progress.movedMs < lostMs) progress.paused = false;
-  if (progress.inflight.length > 0 && progress.progressMs < lostMs) progress.becomeProbe(s.nowMs);
+  if (progress.state === "probe") progress.paused = false;
+  const silentMs = s.nowMs - progress.progressMs;
+  if (progress.inflight.length > 0 && silentMs > SILENT_HEARTBEATS * s.options.heartbeatMs) {
+    progress.becomeProbe(s.nowMs);
+  }
   s.replicate = true;
   // A reply to a round that has not started must not confirm it.
   if (reply.round <= s.readRound) progress.readRound = Math.max(progress.readRound, reply.round);

@@ -38,7 +38,10 @@ export async function runProgressPhase(cluster: Cluster): Promise<number | undef
   const endMs = simulation.nowMs + PHASE_TIMEOUTS * electionTimeoutMs;
   let [committedMs, outageMs] = [simulation.nowMs, 0];
   while (committedMs < endMs) {
-    for (const writer of writers.values()) writer.write();
+    // Not at the same time, which could exceed the small limit for uncommitted bytes.
+    for (const writer of writers.values()) {
+      simulation.after(random.between(0, WRITE_TIMEOUTS * electionTimeoutMs), "large write", () => writer.write());
+    }
     await simulation.run(simulation.nowMs + WRITE_TIMEOUTS * electionTimeoutMs);
     const writtenMs = Math.max(...sound.map((writer) => writer.writtenMs));
     outageMs = Math.max(outageMs, (writtenMs > committedMs ? writtenMs : simulation.nowMs) - committedMs);

@@ -267,6 +267,20 @@ describe("a write", () => {
     expect(failure).toMatchObject({ code: "DISTER_ERR_UNKNOWN_OUTCOME", cause: { code: "DISTER_ERR_BUSY" } });
   });
 
+  it("that is forwarded is repeated for a new leader at once, and never for a slow one", async () => {
+    const bench = new Bench();
+    bench.leader = OTHER;
+    bench.replied = () => new Promise(() => undefined);
+    bench.answer = (attempt, { requestId }) => (attempt === 1 ? 7 : bench.apply(requestId));
+    bench.clock.setTimer(100, () => bench.gateway.statusChanged());
+    bench.clock.setTimer(HOLD_MS / 2, () => {
+      bench.leader = SELF;
+      bench.gateway.statusChanged();
+    });
+    expect(await bench.run(bench.gateway.write(COMMAND))).toMatchObject({ changed: 1 });
+    expect(bench.attempts.map(({ via }) => via)).toEqual(["peer", "self"]);
+  });
+
   it("fails with the error of the state machine", async () => {
     const bench = new Bench();
     bench.outcomes.set("r1", {

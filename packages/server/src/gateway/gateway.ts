@@ -82,6 +82,8 @@ export class Gateway {
   readonly #requests: RequestNumbers;
   readonly #deadlines: Deadlines;
   readonly #options: GatewayOptions;
+  /** Batches that wait for the reply of a leader. */
+  readonly #forwards = new Set<{ readonly leader: NodeId; readonly reject: (error: DisterError) => void }>();
   /** Writes of this turn. */
   #queue: OpenWrite[] = [];
   /** The barrier for the reads of this turn, until it starts. */
@@ -148,6 +150,18 @@ export class Gateway {
     });
   }
 
+  /**
+   * Call this after a change of Raft's status. Forwarded writes are repeated for a new leader, and not after a time: on a slow
+   * link or an overloaded leader, each copy would delay all writes further.
+   */
+  statusChanged(): void {
+    this.logClock.update();
+    const { leader } = this.#raft;
+    for (const forward of this.#forwards) {
+      if (leader !== null && leader !== forward.leader) forward.reject(unknownOutcome("of the batch"));
+    }
+  }
+
   #enqueue(write: OpenWrite): void {
     if (this.#queue.push(write) === 1) this.#defer(() => this.#flush());
   }
@@ -195,12 +209,17 @@ export class Gateway {
 
   /** Resolves with the log index or the error of each write when this node has applied them. */
   async #forward(leader: NodeId, { payloads }: Batch): Promise<Result[]> {
+    const { promise, resolve, reject } = Promise.withResolvers<Uint8Array>();
+    const forward = { leader, reject };
     let results: Result[];
+    this.#forwards.add(forward);
     try {
-      const reply = await this.#peers.call(leader, "propose", encodeBatch(payloads));
-      results = decodeResults(reply).map(ofLeader);
+      this.#peers.call(leader, "propose", encodeBatch(payloads)).then(resolve, reject);
+      results = decodeResults(await promise).map(ofLeader);
     } catch (error) {
       throw ofLeader(error);
+    } finally {
+      this.#forwards.delete(forward);
     }
     const last = results.findLast((result) => typeof result === "number");
     try {

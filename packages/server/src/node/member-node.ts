@@ -285,7 +285,7 @@ export class MemberNode {
     const { role, term, leader, reason } = status;
     this.components.logger.debug("raft status", { role, term, leader, reason });
     this.#events.statusChanged(status);
-    this.#member.current?.gateway.logClock.update();
+    this.#member.current?.gateway.statusChanged();
     for (const task of this.#member.current?.tasks ?? []) task.statusChanged?.(status);
   }
 

@@ -128,8 +128,8 @@ export const PEER_CALLS = Object.freeze({
   /** Also for a node that was removed while it was down. */
   "members.view": { from: "server", request: z.null(), reply: reply<MembersView>(), timeoutMs: 1_000 },
 
-  /** A batch of forwarded writes; Raft rejects them on a follower. A new leader can exist after the time limit. */
-  propose: { from: "member", request: "bytes", reply: reply<Uint8Array>(), timeoutMs: 1_500 },
+  /** A batch of forwarded writes; Raft rejects them on a follower. The gateway has the shorter time limit. */
+  propose: { from: "member", request: "bytes", reply: reply<Uint8Array>(), timeoutMs: 5_000 },
   "state.digests": { from: "member", request: z.null(), reply: reply<readonly StateDigest[]>(), timeoutMs: 1_000 },
   /** Waits until a member and its followers have the changes up to a log id, or for `waitMs`. */
   "watchers.acknowledged": {

@@ -59,7 +59,7 @@ export async function runProgressPhase(cluster: Cluster): Promise<number | undef
   return broken.has(leader) ? outageMs / electionTimeoutMs : undefined;
 }
 
-/** Writes at one node. */
+/** Writes at one node, one at a time: the small limits of some runs allow few writes per election timeout. */
 class Writer {
   /** Time of the last acknowledgment. */
   writtenMs: number;
@@ -67,6 +67,7 @@ class Writer {
   readonly #machine: Machine;
   readonly #random: Random;
   #notReadyMs = 0;
+  #isWriting = false;
 
   constructor(cluster: Cluster, machine: Machine, random: Random) {
     this.#cluster = cluster;
@@ -76,13 +77,15 @@ class Writer {
   }
 
   write(): void {
+    if (this.#isWriting) return;
+    this.#isWriting = true;
     const { simulation } = this.#cluster;
     const value = `${this.#machine.name} ${simulation.nowMs}`.padEnd(LARGE_BYTES, ".");
     const command = { type: "kvSet", pairs: [["large", value]] } as const;
     void call({ machine: this.#machine, random: this.#random }, async (server) => {
       await checkedWrite(this.#cluster, server, { command });
       this.writtenMs = simulation.nowMs;
-    });
+    }).then(() => (this.#isWriting = false));
   }
 
   /** Probes the readiness, and returns the time for which the node has been ready without completing a write. */

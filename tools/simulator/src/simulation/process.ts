@@ -140,7 +140,7 @@ export class Process {
 
   statusChanged(): void {
     if (!this.isAlive) return;
-    this.member?.gateway.logClock.update();
+    this.member?.gateway.statusChanged();
     this.member?.leases.statusChanged();
   }
 

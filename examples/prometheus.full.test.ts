@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { createNode, type RunningNode } from "@dister/daemon";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { parse } from "yaml";
 import { freePorts } from "./free-ports.mjs";
 import { isInstalled } from "./needs.mjs";
@@ -74,6 +74,7 @@ const all = 'dister_log_append_seconds_bucket{instance="10.0.0.1:4168",le="+Inf"
 const HEALTHY: Readonly<Record<string, string>> = {
   [`up{${NODE}}`]: "1x120",
   [`dister_ready{${NODE}}`]: "1x120",
+  [`dister_state_age_seconds{${NODE}}`]: "0.5x120",
   [`dister_raft_has_leader{${NODE}}`]: "1x120",
   [`dister_raft_log_damaged{${NODE}}`]: "0x120",
   [`dister_raft_peers_damaged{${NODE}}`]: "0x120",
@@ -98,6 +99,7 @@ const HEALTHY: Readonly<Record<string, string>> = {
 const TROUBLES: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   DisterNoLeader: { [`dister_raft_has_leader{${NODE}}`]: "0x120" },
   DisterNodeDown: { [`up{${NODE}}`]: "0x120" },
+  DisterStaleState: { [`dister_state_age_seconds{${NODE}}`]: "0+15x120" },
   DisterNodeNotReady: { [`dister_ready{${NODE}}`]: "0x120" },
   DisterDamagedLog: { [`dister_raft_peers_damaged{${NODE}}`]: "1x120" },
   DisterLag: { [`dister_raft_peer_silent_seconds{${NODE},peer="A"}`]: "0+15x120" },
@@ -141,6 +143,7 @@ describe.skipIf(!hasPromtool)("the relabelling of the guide, as promtool does it
     const [raft, repl, api] = (await freePorts(3)) as [number, number, number];
     const address = { Ip: "127.0.0.1", Listen: "127.0.0.1" };
     node = await createNode({ config: { SavePath: temporary, MinNode: 1, ...address, Ports: { raft, repl, api } } });
+    await vi.waitUntil(async () => (await fetch(`http://127.0.0.1:${api}/health`)).ok, { timeout: 30_000 });
     const url = `http://127.0.0.1:${api}/service`;
     sd = `${url}?format=prometheus-sd`;
     const at = (port: number) => ({ host: "127.0.0.1", port });

@@ -39,7 +39,8 @@ test("S7: after many small overwrites, the log has little more than the retained
     // Writes continue during a checkpoint, which leaves them half of the time, so more than the configured 150 entries
     // remain, but not all 8,000.
     expect(log).toBeLessThan(FIXED + 4_000 * 1_300);
-    expect(database).toBeLessThan(1_024 * KIB);
+    // The history for watches has the last 10,000 of the 80,000 changes.
+    expect(database).toBeLessThan(1_024 * KIB + 10_000 * 500);
     expect(writeAheadLog).toBeLessThan(24 * 1_024 * KIB);
   }
 });

@@ -81,7 +81,8 @@ const kinds: Kind[] = [
     good: "PONG",
     wrong: [
       ["a wrong password", { pass: WRONG }, "error WRONGPASS"],
-      ["no password", { pass: "" }, "error NOAUTH"],
+      ["no password", { pass: "" }, "error WRONGPASS"],
+      ["no login", { user: "", pass: "" }, "error NOAUTH"],
       ["an unknown user", { user: "s3cret" }, "error WRONGPASS"],
     ],
   },

@@ -13,7 +13,7 @@ export const NodeViewSchema = NodeInfoSchema.extend({
   silentMs: ms
     .nullable()
     .describe(
-      "Milliseconds since its last message to the leader, or of the leader to this node; null without a leader.",
+      "Milliseconds since its last reply to a heartbeat, or since the last message of the leader; null without a leader.",
     ),
   mark: z.enum(["damaged", "lost data"]).nullable().describe("Damage of its log that the leader has detected."),
 }).meta({ id: "Node" });

@@ -23,6 +23,15 @@ export const PROGRESS_MUTATIONS: readonly Mutation[] = [
     detectedBy: ["21-majority-commits", "22-ready-nodes-serve"],
   },
   {
+    name: "stalled-leader-returns",
+    bug: "a leader that steps down because it cannot commit is elected again at once",
+    file: `${RAFT}/core/leadership.ts`,
+    find: "return stepDown(s, stall);",
+    replace: "return becomeFollower(s, s.term, null, stall);",
+    seedsMax: 300,
+    detectedBy: ["21-majority-commits"],
+  },
+  {
     name: "age-from-reply",
     bug: "the age of the state runs from the end of a confirmation, not from its start",
     file: `${RAFT}/state-age.ts`,

@@ -217,6 +217,12 @@ describe("status", () => {
     expect(document()).toMatchObject({ result: 1, data: { leaderless, waitingFor } });
   });
 
+  test("of a node that has a leader but is not ready, shows the reason and exits with 6", async () => {
+    api.on("GET /cluster/status", { ...STATUS, waitingFor: "the state is 5000 ms old" });
+    expect(await dister("status")).toBe(6);
+    expect(io.out).toContain("\nwaiting  the state is 5000 ms old\n");
+  });
+
   test("of a node without a cluster, shows the reason and exits with 6", async () => {
     api.on("GET /cluster/status", { ...STATUS, raft: null, leadership: null, waitingFor: "2 more servers" });
     expect(await dister("status")).toBe(6);

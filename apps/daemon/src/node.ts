@@ -11,6 +11,7 @@ import {
   type HelloAddress,
   IdentityFile,
   MemberNode,
+  type NodeOptions,
   parsePeerAddress,
   Self,
 } from "@dister/server";
@@ -101,6 +102,19 @@ async function closeAll(closers: (() => unknown)[]): Promise<void> {
   if (failures.length > 0) throw failures[0];
 }
 
+function memberOptions(config: Config): Omit<NodeOptions, "api" | "onFatal"> {
+  return {
+    minNode: config.MinNode,
+    peers: helloAddresses(config),
+    scan: config.Scan,
+    raft: { heartbeatMs: config.Election.heartbeatMs, electionTimeoutMs: config.Election.timeoutMs },
+    cleanup: config.Cleanup,
+    checks: checkOptions(config),
+    secret: secretList(config.Secret)[0] ?? "",
+    gateway: { stateBytesMax: config.State.bytesMax || getHeapStatistics().heap_size_limit / 2 },
+  };
+}
+
 async function compose(
   config: Config,
   { logger, audit }: { logger: Logger; audit: ApiOptions["audit"] },
@@ -171,18 +185,7 @@ async function compose(
   failed.catch(() => undefined);
   const node = new MemberNode(
     { ...parts, log, state: store },
-    {
-      minNode: config.MinNode,
-      peers: helloAddresses(config),
-      scan: config.Scan,
-      api,
-      raft: { heartbeatMs: config.Election.heartbeatMs, electionTimeoutMs: config.Election.timeoutMs },
-      cleanup: config.Cleanup,
-      checks: checkOptions(config),
-      secret: secretList(config.Secret)[0] ?? "",
-      gateway: { stateBytesMax: config.State.bytesMax || getHeapStatistics().heap_size_limit / 2 },
-      onFatal: (error) => fail(error),
-    },
+    { ...memberOptions(config), api, onFatal: (error) => fail(error) },
   );
   observers.add(node);
   closers.push(() => node.stop());

@@ -35,7 +35,9 @@ async function blockingCalls(work: () => Promise<unknown>): Promise<string[]> {
   const opened = vi.spyOn(fs, "openSync");
   syncBuiltinESMExports();
   await work();
-  const created = opened.mock.calls.filter(([, flags]) => /[wa]/.test(String(flags))).map(([path]) => `open ${path}`);
+  const created = opened.mock.calls
+    .filter(([, flags]) => /[wa]/.test(String(flags)))
+    .map(([path]) => `open ${String(path)}`);
   return [...created, ...spies.filter(([, spy]) => spy.mock.calls.length > 0).map(([name]) => name)];
 }
 
@@ -97,7 +99,7 @@ it("the store does not block when it checkpoints, sends and receives snapshots, 
 
 it("a node does not block when it founds a cluster, serves, logs, and audits", { timeout: 60_000 }, async () => {
   const [raft, repl, http] = (await freePorts(3)) as [number, number, number];
-  const { logger, audit, flush } = await openLogger({ folder: join(folder, "logs"), level: "debug", fields: {} });
+  const output = await openLogger({ folder: join(folder, "logs"), level: "debug", fields: {} });
   const config = {
     SavePath: folder,
     MinNode: 1,
@@ -105,16 +107,18 @@ it("a node does not block when it founds a cluster, serves, logs, and audits", {
     Listen: "127.0.0.1",
     Ports: { raft, repl, api: http },
   };
-  const { url, stop } = await createNode({ config, logger, audit });
+  const node = await createNode({ config, logger: output.logger, audit: output.audit });
+  const { url } = node;
   const calls = await blockingCalls(async () => {
     await until(async () => (await api(url, "POST", "/kv", { key: "value" })).status === 200);
     for (const path of ["/metrics", "/cluster/status", "/cluster/snapshot"]) {
-      const reply = await fetch(`${url}${path}`);
+      const reply = await fetch(`${url}${String(path)}`);
       await reply.arrayBuffer();
       expect(reply.status, path).toBe(200);
     }
-    await flush();
-  }).finally(stop);
-  await flush();
+    await output.flush();
+  }).catch((error: unknown) => [error]);
+  await node.stop();
+  await output.flush();
   expect(calls).toEqual([]);
 });

@@ -51,7 +51,11 @@ const BACKGROUND: BackgroundFiles = {
   syncDirectory: (path) =>
     attemptAsync("syncDirectory", path, async () => {
       const directory = await promises.open(path, "r");
-      await directory.sync().finally(() => directory.close());
+      try {
+        await directory.sync();
+      } finally {
+        await directory.close();
+      }
     }),
 };
 

@@ -9,7 +9,6 @@ import {
   decodeMembership,
   ENTRY_KIND,
   entryLogId,
-  type InstanceConfig,
   type InstanceName,
   isDisterError,
   type KeyVersion,
@@ -22,7 +21,6 @@ import {
   type LockClaim,
   type LogEntry,
   type Membership,
-  REDACTED,
   type Service,
   type ServiceConfig,
   type ServiceInstance,
@@ -31,8 +29,9 @@ import {
   type TxnOperation,
 } from "@dister/types";
 import { decodeCommand } from "../src/index.ts";
+import { derived, type Moment, refusal, registered } from "./naive-instances.ts";
 import { reviewed } from "./naive-protection.ts";
-import { find, NO_RESULT, recordOf, targetsOf, unchecked } from "./naive-records.ts";
+import { find, NO_RESULT, recordOf, unchecked } from "./naive-records.ts";
 
 /**
  * The state in plain maps, a literal implementation of the documented rules for comparison with the store. Supports
@@ -332,7 +331,9 @@ export class NaiveState {
       case "serviceSet": {
         const last = new Map(command.services.map((service) => [service.name, service]));
         for (const given of last.values()) {
-          const node = given.node.map((instance, position) => this.#registered(given, instance, position));
+          const node = given.node.map((instance, position) =>
+            registered(this.#moment(), this.#services.get(given.name), given, instance, position),
+          );
           this.#define({ ...given, node, nextPosition: node.length });
         }
         return last.size;
@@ -393,7 +394,11 @@ export class NaiveState {
     for (const instance of given.node) {
       const at = node.findIndex(({ id }) => id === instance.id);
       const position = node[at]?.position ?? nextPosition++;
-      node.splice(at < 0 ? node.length : at, 1, this.#registered({ ...old, ...given }, instance, position));
+      node.splice(
+        at < 0 ? node.length : at,
+        1,
+        registered(this.#moment(), this.#services.get(given.name), { ...old, ...given }, instance, position),
+      );
     }
     this.#define({ ...old, ...given, node, nextPosition });
   }
@@ -424,7 +429,7 @@ export class NaiveState {
         const since = one.status === status ? {} : { statusChangedAtMs: this.#nowMs, sinceMs: this.#wallMs };
         return { ...one, status, output, ...since };
       });
-      let next = this.#derived({ ...old, checkStates });
+      let next = derived(this.#moment(), { ...old, checkStates });
       const { warning: _warning, ...rest } = next;
       if (checkStates.every((one) => one.status === "unknown")) next = { ...rest, ...unchecked(old) };
       if (reachable && next.failedAtMs > 0) next = { ...next, failedAtMs: 0, retained: false };
@@ -460,58 +465,8 @@ export class NaiveState {
     return changed;
   }
 
-  /** An instance after its registration, with the known state of its id. */
-  #registered({ name, type, forget }: ServiceConfig, given: InstanceConfig, position: number): ServiceInstance {
-    const service = this.#services.get(name);
-    const old = service?.node.find(({ id }) => id === given.id);
-    const oldTargets = old === undefined ? [] : targetsOf(service?.type, old);
-    const config = structuredClone(given);
-    for (const [at, { id, audience, pass }] of targetsOf(type, given).entries()) {
-      if (pass !== REDACTED) continue;
-      const stored = oldTargets.find((one) => one.id === id && one.audience === audience)?.pass;
-      const allowed = `the actual value: ${REDACTED} requires a stored value for the same id, address, and user`;
-      const field = `service ${name}, instance ${given.id}, ${given.checks ? `check ${id}, ` : ""}pass`;
-      if (stored === undefined) throw refusal(field, REDACTED, allowed);
-      (config.checks?.[at] ?? config).pass = stored;
-    }
-    const { index } = this.#applied;
-    const checkStates = targetsOf(type, given).map(
-      ({ id }) => old?.checkStates.find((one) => one.id === id) ?? { id, ...NO_RESULT },
-    );
-    const defined = { ...config, checkStates, position };
-    if (old === undefined) return { ...defined, ...unchecked(config), mode: "active", definedIndex: index };
-    const { mode, status, checked, sinceMs, failedAtMs, retained, warning } = old;
-    const statusChangedAtMs = forget !== undefined && status === 0 ? this.#nowMs : old.statusChangedAtMs;
-    const found =
-      checked && given.checks?.length !== 0
-        ? { status, checked, statusChangedAtMs, sinceMs, failedAtMs, retained, ...(warning && { warning }) }
-        : unchecked(config);
-    const isSame = old.host === config.host && JSON.stringify(oldTargets) === JSON.stringify(targetsOf(type, config));
-    const redefined = { definedIndex: index, checkStates: checkStates.map(({ endsAtMs: _old, ...state }) => state) };
-    return this.#derived({ ...defined, ...found, mode, ...(isSame ? { definedIndex: old.definedIndex } : redefined) });
-  }
-
-  /** An instance with the status that follows from those of its checks. */
-  #derived(old: ServiceInstance): ServiceInstance {
-    const has = (wanted: string) => old.checkStates.some(({ status }) => status === wanted);
-    if (!has("critical") && (has("unknown") || old.checkStates.length === 0)) return old;
-    const status = has("critical") ? 0 : 1;
-    const { warning: _warning, ...rest } = old;
-    const next: ServiceInstance = status === 1 && has("warning") ? { ...rest, warning: true } : rest;
-    if (old.checked && old.status === status) return next;
-    // Failures of instances that are not active do not count.
-    const hasFallen = old.status === 1 && old.mode === "active";
-    const failedAtMs = status === 1 ? 0 : hasFallen ? this.#nowMs : old.failedAtMs;
-    const retained = status === 0 && old.retained;
-    return {
-      ...next,
-      status,
-      checked: true,
-      statusChangedAtMs: this.#nowMs,
-      sinceMs: this.#wallMs,
-      failedAtMs,
-      retained,
-    };
+  #moment(): Moment {
+    return { index: this.#applied.index, nowMs: this.#nowMs, wallMs: this.#wallMs };
   }
 
   #addVersion(previous: KvRecord): void {
@@ -536,10 +491,6 @@ export class NaiveState {
     this.#services.set(service.name, reviewed(changed, this.#nowMs, this.#wallMs));
     this.#changed.add(service.name);
   }
-}
-
-function refusal(field: string, got: string, allowed: string): DisterError {
-  return new DisterError("DISTER_ERR_INVALID", { field, got, allowed });
 }
 
 function compareBytes(a: string, b: string): number {

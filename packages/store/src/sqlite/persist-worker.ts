@@ -29,11 +29,18 @@ function verify(): void {
 
 function handle(message: PersistRequest): Committed | undefined {
   // Closing the last connection syncs the database and removes the write-ahead log.
-  if (message === "close") return void opened?.db.close();
-  if (message === "verify") return void verify();
-  opened ??= open();
-  if (message !== "commit") return void opened.writer.write(message);
-  const committed = opened.writer.commit();
+  if (message === "close") opened?.db.close();
+  else if (message === "verify") verify();
+  else {
+    opened ??= open();
+    if (message === "commit") return commit(opened.writer);
+    opened.writer.write(message);
+  }
+  return undefined;
+}
+
+function commit(writer: RowWriter): Committed {
+  const committed = writer.commit();
   digest = committed.digest;
   return committed;
 }

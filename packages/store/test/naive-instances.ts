@@ -1,0 +1,79 @@
+import {
+  DisterError,
+  type InstanceConfig,
+  REDACTED,
+  type Service,
+  type ServiceConfig,
+  type ServiceInstance,
+} from "@dister/types";
+import { NO_RESULT, targetsOf, unchecked } from "./naive-records.ts";
+
+/** The entry that is being applied. */
+export interface Moment {
+  readonly index: number;
+  readonly nowMs: number;
+  readonly wallMs: number;
+}
+
+/** An instance after its registration, with the known state of its id. */
+export function registered(
+  at: Moment,
+  service: Service | undefined,
+  { name, type, forget }: ServiceConfig,
+  given: InstanceConfig,
+  position: number,
+): ServiceInstance {
+  const old = service?.node.find(({ id }) => id === given.id);
+  const oldTargets = old === undefined ? [] : targetsOf(service?.type, old);
+  const config = structuredClone(given);
+  for (const [place, { id, audience, pass }] of targetsOf(type, given).entries()) {
+    if (pass !== REDACTED) continue;
+    const stored = oldTargets.find((one) => one.id === id && one.audience === audience)?.pass;
+    const allowed = `the actual value: ${REDACTED} requires a stored value for the same id, address, and user`;
+    const field = `service ${name}, instance ${given.id}, ${given.checks ? `check ${id}, ` : ""}pass`;
+    if (stored === undefined) throw refusal(field, REDACTED, allowed);
+    (config.checks?.[place] ?? config).pass = stored;
+  }
+  const { index } = at;
+  const checkStates = targetsOf(type, given).map(
+    ({ id }) => old?.checkStates.find((one) => one.id === id) ?? { id, ...NO_RESULT },
+  );
+  const defined = { ...config, checkStates, position };
+  if (old === undefined) return { ...defined, ...unchecked(config), mode: "active", definedIndex: index };
+  const { mode, status, checked, sinceMs, failedAtMs, retained, warning } = old;
+  const statusChangedAtMs = forget !== undefined && status === 0 ? at.nowMs : old.statusChangedAtMs;
+  const found =
+    checked && given.checks?.length !== 0
+      ? { status, checked, statusChangedAtMs, sinceMs, failedAtMs, retained, ...(warning && { warning }) }
+      : unchecked(config);
+  const isSame = old.host === config.host && JSON.stringify(oldTargets) === JSON.stringify(targetsOf(type, config));
+  const redefined = { definedIndex: index, checkStates: checkStates.map(({ endsAtMs: _old, ...state }) => state) };
+  return derived(at, { ...defined, ...found, mode, ...(isSame ? { definedIndex: old.definedIndex } : redefined) });
+}
+
+/** An instance with the status that follows from those of its checks. */
+export function derived(at: Moment, old: ServiceInstance): ServiceInstance {
+  const has = (wanted: string) => old.checkStates.some(({ status }) => status === wanted);
+  if (!has("critical") && (has("unknown") || old.checkStates.length === 0)) return old;
+  const status = has("critical") ? 0 : 1;
+  const { warning: _warning, ...rest } = old;
+  const next: ServiceInstance = status === 1 && has("warning") ? { ...rest, warning: true } : rest;
+  if (old.checked && old.status === status) return next;
+  // Failures of instances that are not active do not count.
+  const hasFallen = old.status === 1 && old.mode === "active";
+  const failedAtMs = status === 1 ? 0 : hasFallen ? at.nowMs : old.failedAtMs;
+  const retained = status === 0 && old.retained;
+  return {
+    ...next,
+    status,
+    checked: true,
+    statusChangedAtMs: at.nowMs,
+    sinceMs: at.wallMs,
+    failedAtMs,
+    retained,
+  };
+}
+
+export function refusal(field: string, got: string, allowed: string): DisterError {
+  return new DisterError("DISTER_ERR_INVALID", { field, got, allowed });
+}

@@ -11,7 +11,7 @@ export const DAMAGED_LOG_MUTATIONS: readonly Mutation[] = [
     find: 'if (s.installing || s.repair !== null || s.role === "leader") return false;',
     replace: 'if (s.installing || s.role === "leader") return false;',
     seedsMax: 300,
-    detectedBy: ["04-leader-completeness"],
+    detectedBy: ["liveness", "04-leader-completeness"],
   },
   {
     name: "damaged-log-trusts-heartbeats",

@@ -55,19 +55,21 @@ export class ProbeWorkload implements Workload {
     this.#progress.acknowledge(atMs, node);
   }
 
-  async #read(node: number, isRepeated = false): Promise<void> {
+  /** @param repeated - the key of a read that has just failed. */
+  async #read(node: number, repeated?: string): Promise<void> {
     const { prefix, chance, startCount } = this.#parts;
     const start = startCount(node);
     const maxStale = chance.one(MAX_STALE);
     const ready = await this.#readiness(node);
     // "Not found" is an answer as well.
-    const key = `${prefix}${chance.is(0.8) ? "key" : "missing"}`;
+    const key = repeated ?? `${prefix}${chance.is(0.8) ? "key" : "missing"}`;
     const query = `k=${encodeURIComponent(key)}${maxStale === undefined ? "" : `&maxStale=${maxStale}`}`;
     const answer = await this.#client.call(node, { method: "GET", path: `/kv?consistency=local&${query}` });
     const result = await this.#result(node, answer, maxStale);
     const readyMs = ready.outcome === "ok" && start === startCount(node) ? ready.startMs : undefined;
-    // A single read without a reply proves nothing: the process may have been paused between the requests.
-    if (answer.status === 0 && readyMs !== undefined && !isRepeated) return this.#read(node, true);
+    // A single failure proves nothing: between the requests, the process may have been paused, or not ready for a moment.
+    const isInconclusive = answer.status === 0 || answer.code === "DISTER_ERR_BEHIND";
+    if (isInconclusive && readyMs !== undefined && repeated === undefined) return this.#read(node, key);
     this.#reads.push({ node, sentMs: answer.startMs, maxStale, readyMs, result });
   }
 

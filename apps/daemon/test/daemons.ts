@@ -77,7 +77,8 @@ let lastPort = 0;
 
 /** Returns the first port of a range. A worker owns it as long as it listens on the port after it. */
 async function claimRange(): Promise<number> {
-  for (let firstPort = 10_000; firstPort <= 30_000; firstPort += 2_000) {
+  // Above 10080, the highest port that `fetch` refuses to connect to.
+  for (let firstPort = 10_100; firstPort <= 30_100; firstPort += 2_000) {
     const server = createServer().unref();
     const isClaimed = await new Promise((resolve) => {
       server.once("error", () => resolve(false)).listen(firstPort + PORTS, "127.0.0.1", () => resolve(true));

@@ -12,7 +12,6 @@ export { MemberAuthorizer } from "./dispatch/authorizer.ts";
 export type { Writes } from "./dispatch/call.ts";
 export type { AuditRecord } from "./dispatch/request-auth.ts";
 export { newToken } from "./dispatch/token-secret.ts";
-export { UnappliedRules } from "./dispatch/unapplied-rules.ts";
 export type { Health } from "./features/admin/node-handlers.ts";
 export { LeaseKeeper } from "./features/leases/lease-keeper.ts";
 export { Gateway, type GatewayOptions } from "./gateway/gateway.ts";

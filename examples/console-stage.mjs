@@ -84,7 +84,7 @@ export async function startShop() {
   for (const timeoutMs of [2_000, 3_000, 30]) {
     await client.kv.set("shop/checkout", JSON.stringify({ provider: "acme-pay", timeoutMs, retries: 3 }));
   }
-  await client.roles.set({ name: "monitoring", rules: ["operate", "service:read"] });
+  await client.roles.set({ name: "monitoring", rules: ["observe", "service:read"] });
   await client.tokens.create({ name: "prometheus", roles: ["monitoring"], ttl: 90 * 86_400_000 });
   const locks = [
     await client.lock("shop/scheduler", { value: "worker-2", ttlMs: 120_000 }),

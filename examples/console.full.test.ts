@@ -209,7 +209,7 @@ describe.runIf(hasBrowser)("the console of a cluster with tokens", () => {
     for (const [name, text] of Object.entries({
       Locks: "shop/scheduler",
       Access: "right admin",
-      Members: "right operate",
+      Members: "right observe",
     })) {
       await follow(name);
       await see(text);

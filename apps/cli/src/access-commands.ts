@@ -9,7 +9,8 @@ import { done, type Reply } from "./output.ts";
 import type { Session } from "./session.ts";
 import { formatTable } from "./table.ts";
 
-const RULES = "kv:read, kv:write, service:read, service:write, each optionally with a prefix; checks, operate, admin";
+const RULES =
+  "kv:read, kv:write, service:read, service:write, each optionally with a prefix; checks, observe, operate, admin";
 const DAY_MS = 86_400_000;
 
 export function addToken(program: Command, session: Session): void {

@@ -78,7 +78,7 @@ export interface Client {
   holder(name: string, options?: CallOptions): Promise<LockView["holder"]>;
   /** Returns the locks that are in use: all, or those with a prefix. */
   locks(options?: CallOptions & { readonly prefix?: string }): Promise<LockView[]>;
-  /** Returns all leases; needs the right `operate`. */
+  /** Returns all leases; needs the right `observe`. */
   leases(options?: CallOptions): Promise<LeaseView[]>;
   /** Returns the newest audit records of one server, newest first; needs the right `admin`. */
   audit(options?: CallOptions): Promise<AuditView[]>;

@@ -63,9 +63,9 @@ export function sessionRoutes(parts: RouteParts): Routes {
     },
     "GET session/info/": ({ name }) =>
       query(leaseNeeds(leaseIdOf(name)), () => [state.lease(leaseIdOf(name) ?? 0) ?? []].flat()),
-    "GET session/list": () => query([{ right: "operate" }], () => [...state.leases()]),
+    "GET session/list": () => query([{ right: "observe" }], () => [...state.leases()]),
     "GET session/node/": ({ name }) =>
-      query([{ right: "operate" }], () => [...state.leases()].filter((lease) => nodeOf(lease, parts) === name)),
+      query([{ right: "observe" }], () => [...state.leases()].filter((lease) => nodeOf(lease, parts) === name)),
   };
 }
 

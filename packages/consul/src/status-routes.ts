@@ -19,7 +19,7 @@ export function statusRoutes({ backend, catalog }: RouteParts): Routes {
       return json(leader === undefined ? "" : raftAddress(leader));
     },
     "GET status/peers": async ({ access }) => {
-      await access.require([{ right: "operate" }]);
+      await access.require([{ right: "observe" }]);
       return json(
         backend
           .members()

@@ -54,7 +54,7 @@ function keyRows(x: string, y: string, lease: number): Row[] {
     ["POST /txn", ["kv:write *|service:write *"], { ttl: 1_000 }],
     ["POST /txn", ["kv:write *|service:write *"], {}],
     ["POST /lease", ["kv:write *|service:write *"], { ttl: 1_000 }],
-    ["GET /lease", ["operate"]],
+    ["GET /lease", ["observe"]],
     [`GET /lease?id=${lease}`, ["admin"]],
     ["POST /lease/renew", ["admin"], [lease]],
     ["DELETE /lease", ["admin"], [lease + 1e12]],
@@ -95,7 +95,7 @@ function serviceRows(x: string, y: string, lease: number): Row[] {
 }
 
 const OTHER_ROWS: readonly Row[] = [
-  ...["/metrics", "/cluster/status", "/node", "/watch?members=1"].map((path): Row => [`GET ${path}`, ["operate"]]),
+  ...["/metrics", "/cluster/status", "/node", "/watch?members=1"].map((path): Row => [`GET ${path}`, ["observe"]]),
   ["POST /cluster/transfer", ["operate"], { to: "missing" }],
   ["POST /node", ["operate"], ["127.0.0.1:1"]],
   ["DELETE /node", ["operate"], ["missing"]],

@@ -103,7 +103,7 @@ it("a connected client continues with the new token in its file", async () => {
   const file = join(folder, "token");
   const connected = connect({ urls: follower().url, token: tokenFromEnvironment({ DISTER_TOKEN_FILE: file }) });
   await expect(connected.tokens.self()).rejects.toThrow("invalid DISTER_TOKEN_FILE");
-  for (const { id, secret } of [await tokenWith(["operate"]), await tokenWith(["operate"])]) {
+  for (const { id, secret } of [await tokenWith(["observe"]), await tokenWith(["observe"])]) {
     writeFileSync(file, `${secret}\n`);
     await until(async () => (await connected.tokens.self()).id === id);
   }
@@ -133,12 +133,12 @@ it("a watch survives the replacement of its token, and a configuration also a ti
 });
 
 it("a token expires", async () => {
-  const token = await tokenWith(["operate"], { ttl: 1_000 });
+  const token = await tokenWith(["observe"], { ttl: 1_000 });
   await until(async () => (await statusOf(token, "GET", "/node")) === 401);
 });
 
 it("a lease shows only the keys that the token may read", async () => {
-  const operator = await tokenWith(["operate", "kv:read b/"]);
+  const operator = await tokenWith(["observe", "kv:read b/"]);
   const { body } = await request<{ lease: number }>(
     client,
     "POST",

@@ -11,14 +11,14 @@ export type Cluster = ReturnType<typeof useCluster>;
 
 /** Follows what all pages share. */
 export function useCluster() {
-  const isOperator = !denied("operate");
+  const canObserve = !denied("observe");
   const services = useServices();
   const status = useRead(
-    async (): Promise<Status | undefined> => (isOperator ? client.status() : undefined),
+    async (): Promise<Status | undefined> => (canObserve ? client.status() : undefined),
     [],
     REFRESH_MS,
   );
-  useChanges(isOperator ? [{ members: true }] : [], status.refresh);
+  useChanges(canObserve ? [{ members: true }] : [], status.refresh);
   const [samples, setSamples] = useState<Sample[]>([]);
   useEffect(() => {
     setSamples((earlier) =>

@@ -15,7 +15,7 @@ const KEYS_MAX = 5;
 export function LocksPage() {
   const list = async () => (await Promise.all(prefixes("kv:read").map((prefix) => client.locks({ prefix })))).flat();
   const locks = useRead(list, [], REFRESH_MS);
-  const leases = useRead(() => (denied("operate") ? undefined : client.leases()), [], REFRESH_MS);
+  const leases = useRead(() => (denied("observe") ? undefined : client.leases()), [], REFRESH_MS);
   const all = locks.data ?? [];
   useChanges(
     all.slice(0, WATCHES_MAX).map(({ name }) => ({ lock: name })),
@@ -41,7 +41,7 @@ export function LocksPage() {
         </Loaded>
       </Card>
       <Card title="Leases" note={leases.data?.length}>
-        <Loaded from={leases} denial={denied("operate")}>
+        <Loaded from={leases} denial={denied("observe")}>
           {(rows) => (
             <Table
               label="Leases"

@@ -15,7 +15,7 @@ export function MembersPage({ status }: Cluster) {
   const note = voters ? `${countText(voters, "voter")} · quorum ${Math.floor(voters / 2) + 1}` : "";
   return (
     <Page title="Members" note={note} tools={<ActionButton action={saveBackup(status.data)} />}>
-      <Loaded from={status} denial={denied("operate")}>
+      <Loaded from={status} denial={denied("observe")}>
         {({ members, leaders, clients = [], node }) => (
           <>
             <div class="members">

@@ -17,8 +17,8 @@ export function OverviewPage({ problems, samples, services, status }: Cluster) {
     leader && `leader ${leader.name}`,
     services.data && countText(services.data.length, "service"),
   ];
-  const isLimited = denied("operate") || denied("service:read", "");
-  const isComplete = services.data && (status.data || denied("operate"));
+  const isLimited = denied("observe") || denied("service:read", "");
+  const isComplete = services.data && (status.data || denied("observe"));
   const found = {
     data: isComplete || problems.length > 0 ? problems : undefined,
     error: status.error ?? services.error,

@@ -65,8 +65,8 @@ export function clientHandlers(parts: ClientParts) {
       return forward(call) as ReturnType<Handler<Name>>;
     };
 
-  /** A server verifies the right `operate`, by a read that needs it. */
-  const assertOperator = async (call: Call): Promise<void> => {
+  /** A server verifies the right `observe`, by a read that needs it. */
+  const assertObserver = async (call: Call): Promise<void> => {
     if (needsServer(call)) replyData(await forwarder.read("member.list", {}, { secret: call.auth.caller.secret }));
   };
 
@@ -78,11 +78,11 @@ export function clientHandlers(parts: ClientParts) {
   const handlers: Partial<Handlers> = {
     ...node,
     "node.metrics": async (_input, call) => {
-      await assertOperator(call);
+      await assertObserver(call);
       return parts.metrics.text();
     },
     "cluster.status": async (_input, call) => {
-      await assertOperator(call);
+      await assertObserver(call);
       const listing = forwarder.read("member.list", {}, { secret: call.auth.caller.secret, holdMs: MEMBERS_HOLD_MS });
       const members = await listing.then(replyData).catch(() => []);
       return { ...operations.view, members };

@@ -17,7 +17,7 @@ export const ADMIN_OPERATIONS = {
     summary: "Returns the members",
     query: z.strictObject(WAITING_READ),
     reply: listOf(NodeViewSchema),
-    needs: only("operate"),
+    needs: only("observe"),
     waitMs: pollMs,
   }),
   "member.add": operation({
@@ -42,7 +42,7 @@ export const ADMIN_OPERATIONS = {
   "cluster.status": operation({
     summary: "Returns the state of this node",
     reply: StatusSchema,
-    needs: only("operate"),
+    needs: only("observe"),
   }),
   "cluster.snapshot": operation({
     summary: "Returns a backup",
@@ -69,7 +69,7 @@ export const ADMIN_OPERATIONS = {
   "node.metrics": operation({
     summary: "Returns metrics",
     reply: z.string(),
-    needs: only("operate"),
+    needs: only("observe"),
     bare: "text/plain; version=0.0.4; charset=utf-8",
   }),
   "node.openapi": operation({

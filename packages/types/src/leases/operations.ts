@@ -22,7 +22,7 @@ export const LEASE_OPERATIONS = {
     reply: LeaseDetailsSchema,
     needs: ({ query }) => leaseNeeds(query.id),
   }),
-  "lease.list": operation({ summary: "Returns all leases", reply: listOf(LeaseDetailsSchema), needs: only("operate") }),
+  "lease.list": operation({ summary: "Returns all leases", reply: listOf(LeaseDetailsSchema), needs: only("observe") }),
   "lease.create": operation({
     summary: "Creates a lease",
     body: jsonBody(LeaseSchema),

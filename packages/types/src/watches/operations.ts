@@ -32,7 +32,7 @@ const events = listOf(EventSchema);
 const watches = {
   query: WatchQuerySchema,
   needs: ({ query: { target } }: { query: WatchQuery }): Permission[] => {
-    if (target.type === "members") return [{ right: "operate" }];
+    if (target.type === "members") return [{ right: "observe" }];
     if (target.type === "services") return [{ right: "service:read" }];
     return [{ right: target.type === "service" ? "service:read" : "kv:read", name: target.name }];
   },

@@ -43,7 +43,7 @@ export class BlockingQueries {
   async answer(
     query: Query,
     { query: parameters, access }: Call,
-    request: Pick<AdapterRequest, "signal" | "turn">,
+    request: Pick<AdapterRequest, "signal" | "turn" | "url">,
   ): Promise<AdapterReply> {
     const { backend, clock, rng } = this.#components;
     const { known, waitMs, isStale, maxStaleMs } = optionsOf(parameters);
@@ -64,7 +64,8 @@ export class BlockingQueries {
       // A stale node may have missed changes.
       if (backend.freshness().isStale || backend.freshness().ageMs > maxStaleMs) await sync();
     }
-    const reply = query.reply();
+    const isShared = index > known && waits && !query.isSmall?.();
+    const reply = { ...query.reply(), ...(isShared && { bodyName: `${index} ${resultName(request.url)}` }) };
     await access.require(query.needs);
     const freshness = backend.freshness();
     // As in Consul, the age is 0 for the answers of a leader.
@@ -81,6 +82,11 @@ export class BlockingQueries {
     for (const stop of this.#stopListening) stop();
     this.#waiting.stop();
   }
+}
+
+/** The URL without the parameters that have no effect on the body. */
+function resultName(url: string): string {
+  return url.replaceAll(/(?<=[?&])(?:index|wait|token)=[^&]*&?/g, "");
 }
 
 function optionsOf(parameters: URLSearchParams) {

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { jsonChunks, LazyFields } from "./json-chunks.ts";
+import { jsonChunks, LazyFields, share } from "./json-chunks.ts";
 
 const textOf = (value: unknown): string => [...jsonChunks(value)].join("");
 
@@ -33,4 +33,13 @@ it("chunks of a JSON reply stay small for text with many escapes", () => {
   const chunks = [...jsonChunks({ data: "\u0001".repeat(1_000_000) })];
   expect(chunks.length).toBeGreaterThan(50);
   expect(Math.max(...chunks.map((chunk) => chunk.length))).toBeLessThan(100_000);
+});
+
+it("replies with a shared value have the same bytes for it", () => {
+  const value = ["é".repeat(200_000)];
+  const shared = share(value);
+  const [first, second] = [[...jsonChunks({ id: 1, shared })], [...jsonChunks({ id: 22, shared })]];
+  expect(second.join("")).toBe(JSON.stringify({ id: 22, shared: value }));
+  expect(second.filter((chunk) => !first.includes(chunk))).toEqual(['{"id":22,"shared":']);
+  expect(second.filter((chunk) => typeof chunk === "string").join("")).toBe('{"id":22,"shared":}');
 });

@@ -1,7 +1,8 @@
 import { DisterError, LIMITS, type Scheduler } from "@dister/types";
+import { type Chunk, Shared } from "./shared.ts";
 
 /** Approximate length of a chunk. Encoding it takes less than 2 ms, even if every character is escaped. */
-export const CHUNK_CHARS = 64 * 1024;
+const CHUNK_CHARS = 64 * 1024;
 /** Values up to this length are encoded in one step. */
 const SMALL_CHARS = 16 * 1024;
 /** Estimated length of a number, name, or bracket. */
@@ -10,8 +11,10 @@ const TOKEN_CHARS = 8;
 /** A reply as one message must fit into a frame between nodes. */
 const MESSAGE_BYTES_MAX = LIMITS.frameBytesMax - 64 * 1024;
 
-/** A value whose lists can be any iterables, and whose records can be {@link LazyFields}. */
-export type Lazy<T> = T extends readonly (infer Item)[]
+/** A value whose lists can be any iterables, whose records can be {@link LazyFields}, and whose parts can be {@link Shared}. */
+export type Lazy<T> = Shared<unknown> | Generated<T>;
+
+type Generated<T> = T extends readonly (infer Item)[]
   ? Iterable<Lazy<Item>>
   : T extends object
     ? { readonly [Field in keyof T]: Lazy<T[Field]> } | (string extends keyof T ? LazyFields : never)
@@ -26,11 +29,8 @@ export class LazyFields {
   }
 }
 
-/**
- * Encodes a value lazily in chunks, with the result of `JSON.stringify`. `toJSON` is not supported. Only the last chunk is
- * shorter than `CHUNK_CHARS`.
- */
-export function jsonChunks(value: unknown): Generator<string, void> {
+/** Encodes a value lazily in chunks, with the result of `JSON.stringify`. `toJSON` is not supported. */
+export function jsonChunks(value: unknown): Generator<Chunk, void> {
   return chunksOf(fragments(value));
 }
 
@@ -39,43 +39,52 @@ export function isSmall(value: unknown): boolean {
   return charsOf(value, SMALL_CHARS, SMALL_CHARS + 1) <= SMALL_CHARS;
 }
 
+/** Prepares a value without generated parts for many replies. A small one costs less to encode again than to send as a part. */
+export function share<T>(value: T): T | Shared<T> {
+  return isSmall(value) ? value : new Shared(value, charsOf(value));
+}
+
 /**
  * Encodes a value in slices, for a transport that sends a reply as one message.
+ * @returns the parts of the message, which other messages can share.
  * @throws DisterError `DISTER_ERR_TOO_LARGE`.
  */
-export async function encodeInSlices(value: unknown, scheduler: Scheduler): Promise<Buffer> {
-  const parts: Buffer[] = [];
+export async function encodeInSlices(value: unknown, scheduler: Scheduler): Promise<Uint8Array[]> {
+  const parts: Uint8Array[] = [];
   let bytes = 0;
   for (const chunk of jsonChunks(value)) {
-    parts.push(Buffer.from(chunk));
+    parts.push(typeof chunk === "string" ? Buffer.from(chunk) : chunk);
     bytes += parts.at(-1)!.length;
     if (bytes > MESSAGE_BYTES_MAX)
       throw new DisterError("DISTER_ERR_TOO_LARGE", { field: "reply", bytes, allowed: MESSAGE_BYTES_MAX });
     if (scheduler.isBusy) await scheduler.next();
   }
-  return Buffer.concat(parts, bytes);
+  return parts;
 }
 
-/** Joins texts lazily. A chunk ends at `CHUNK_CHARS`, or after `textsMax` texts. */
-export function* chunksOf(texts: Iterable<string>, textsMax = Number.POSITIVE_INFINITY): Generator<string, void> {
+/** Joins texts lazily. A chunk ends at `CHUNK_CHARS`, after `textsMax` texts, or before bytes, which are not copied. */
+export function* chunksOf(texts: Iterable<Chunk>, textsMax = Number.POSITIVE_INFINITY): Generator<Chunk, void> {
   let [chunk, count] = ["", 0];
   for (const text of texts) {
-    chunk += text;
-    if (chunk.length < CHUNK_CHARS && ++count < textsMax) continue;
-    yield chunk;
+    if (typeof text === "string") {
+      chunk += text;
+      if (chunk.length < CHUNK_CHARS && ++count < textsMax) continue;
+      yield chunk;
+    } else yield* chunk === "" ? [text] : [chunk, text];
     [chunk, count] = ["", 0];
   }
   yield chunk;
 }
 
-function* fragments(value: unknown): Generator<string, void> {
+function* fragments(value: unknown): Generator<Chunk, void> {
   if (isSmall(value)) yield JSON.stringify(value) ?? "null";
+  else if (value instanceof Shared) yield* value.chunks("json", jsonChunks(value.value));
   else if (typeof value === "string") yield* stringFragments(value);
   else if (isIterable(value)) yield* listFragments(value);
   else yield* objectFragments(value instanceof LazyFields ? value.entries : Object.entries(value as object));
 }
 
-function* listFragments(items: Iterable<unknown>): Generator<string, void> {
+function* listFragments(items: Iterable<unknown>): Generator<Chunk, void> {
   let before = "[";
   for (const item of items) {
     yield before;
@@ -85,7 +94,7 @@ function* listFragments(items: Iterable<unknown>): Generator<string, void> {
   yield before === "[" ? "[]" : "]";
 }
 
-function* objectFragments(entries: Iterable<readonly [string, unknown]>): Generator<string, void> {
+function* objectFragments(entries: Iterable<readonly [string, unknown]>): Generator<Chunk, void> {
   let before = "{";
   for (const [name, value] of entries) {
     if (value === undefined) continue;
@@ -109,7 +118,7 @@ function* stringFragments(text: string): Generator<string, void> {
 }
 
 /**
- * Estimates the length of a value in JSON.
+ * Estimates the length of a value in JSON. A shared part is divided among its replies.
  * @param max - stops counting beyond this length.
  * @param lazyChars - length of each lazily generated part.
  */
@@ -121,6 +130,7 @@ export function charsOf(value: unknown, max = Number.POSITIVE_INFINITY, lazyChar
     for (let at = 0; at < value.length && chars <= max; at++) chars += charsOf(value[at], max - chars, lazyChars);
     return chars;
   }
+  if (value instanceof Shared) return Math.max(lazyChars, Math.ceil(value.chars / (value.replyCount || 1)));
   if (value instanceof LazyFields || isIterable(value)) return lazyChars;
   for (const name in value) {
     chars += name.length + charsOf((value as Record<string, unknown>)[name], max - chars, lazyChars);

@@ -60,9 +60,9 @@ export class AdapterServer {
     }
   }
 
-  #send({ status, headers, body }: AdapterReply, response: ServerResponse): void {
+  #send({ status, headers, body, bodyName }: AdapterReply, response: ServerResponse): void {
     if (response.destroyed) return;
-    const payload = body instanceof Uint8Array ? body : this.#listener.replies.join(body, response);
+    const payload = body instanceof Uint8Array ? body : this.#listener.replies.join(body, response, bodyName);
     this.#listener.send(response, status, headers, payload);
   }
 }

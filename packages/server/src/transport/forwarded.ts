@@ -104,7 +104,7 @@ export class ForwardedRequests {
     try {
       // Requests that have arrived together compete for the limit.
       await scheduler.next();
-      return await encodeInSlices(reply, scheduler);
+      return Buffer.concat(await encodeInSlices(reply, scheduler));
     } finally {
       this.#encodingChars -= chars;
     }

@@ -7,10 +7,12 @@ import {
   type OperationName,
   ROUTES,
   type Route,
-  type WatchBatch,
+  type WatchEvent,
 } from "@dister/types";
 import { type BodyLimits, operationNamed } from "@dister/types/api";
+import { chunksOf, jsonChunks } from "../dispatch/json-chunks.ts";
 import type { ApiRequest, Reply, ReplySource } from "../dispatch/request.ts";
+import { type Chunk, Shared } from "../dispatch/shared.ts";
 import { identifyCaller } from "./caller.ts";
 import { errorHeaders, JSON_REPLY_TYPE, REPLY_HEADERS } from "./http-errors.ts";
 import type { HttpListener } from "./http-listener.ts";
@@ -22,6 +24,12 @@ const BYTES_TYPE = "application/octet-stream";
 const JSON_TYPE = /^application\/json\s*(?:;|$)/i;
 /** `x-accel-buffering`: nginx passes on every event at once. */
 const EVENT_HEADERS = { "content-type": "text/event-stream", "cache-control": "no-store", "x-accel-buffering": "no" };
+
+/** A `WatchBatch`. Shared events always come with the same log id. */
+interface PushedBatch {
+  readonly events: readonly WatchEvent[] | Shared<readonly WatchEvent[]>;
+  readonly logid?: LogId;
+}
 
 /** An HTTP request for an operation, and its response. */
 export class HttpExchange implements ApiRequest {
@@ -86,7 +94,17 @@ export class HttpExchange implements ApiRequest {
       response.writeHead(200, { ...REPLY_HEADERS, ...withSource(headers, source) });
       this.#request.resume();
     }
-    if (response.write(isBytes ? value : eventText(value as WatchBatch)) || response.destroyed) return;
+    const { scheduler } = this.#listener;
+    for (const chunk of isBytes ? [value] : eventChunks(value as PushedBatch)) {
+      if (response.destroyed) return;
+      if (!response.write(chunk)) await this.#drained();
+      if (scheduler.isBusy) await scheduler.next();
+    }
+  }
+
+  async #drained(): Promise<void> {
+    const response = this.#response;
+    if (response.destroyed) return;
     await new Promise<void>((resolve) => {
       const resume = (): void => resolve(void response.off("drain", resume).off("close", resume));
       response.on("drain", resume).on("close", resume);
@@ -102,17 +120,17 @@ export class HttpExchange implements ApiRequest {
     if (body.stale) headers["x-dister-stale"] = body.ageMs ?? "unknown";
     // These replies include new secrets.
     if (ROUTES[this.operation].effect === "once") headers["cache-control"] = "no-store";
-    if (bare === undefined || typeof body.data !== "string") {
-      const payload = this.#listener.replies.encode(bare === undefined ? body : body.data, this.#response);
-      this.#listener.send(this.#response, status, headers, payload);
-    } else if (body.encoding === undefined) this.#listener.send(this.#response, status, headers, body.data);
-    else
-      this.#listener.send(
-        this.#response,
-        status,
-        { ...headers, "content-type": BYTES_TYPE },
-        Buffer.from(body.data, "base64"),
-      );
+    const { data, encoding } = body;
+    const { replies } = this.#listener;
+    const value: unknown = data instanceof Shared ? data.value : data;
+    if (bare === undefined || typeof value !== "string") {
+      const payload = replies.encode(bare === undefined ? body : data, this.#response);
+      return this.#listener.send(this.#response, status, headers, payload);
+    }
+    if (encoding !== undefined) headers["content-type"] = BYTES_TYPE;
+    const own = bareChunks(value, encoding);
+    const [bytes = ""] = data instanceof Shared ? data.chunks("bare", own) : own;
+    this.#listener.send(this.#response, status, headers, bytes);
   }
 
   #endStream(last: ApiReply, isBytes: boolean): void {
@@ -142,12 +160,23 @@ function hasBody({ headers }: IncomingMessage): boolean {
   return headers["transfer-encoding"] !== undefined || (headers["content-length"] ?? "0") !== "0";
 }
 
+/** The bytes of a value without JSON around it. */
+function* bareChunks(value: string, encoding: ApiReply["encoding"]): Generator<Chunk, void> {
+  yield Buffer.from(value, encoding);
+}
+
+function eventChunks({ events, logid }: PushedBatch): Iterable<Chunk> {
+  if (!(events instanceof Shared)) return chunksOf(eventTexts(events, logid));
+  return events.chunks("events", chunksOf(eventTexts(events.value, logid)));
+}
+
 /** Server-sent events. Clients resume after the last id, so only the last event of a log entry has one. */
-function eventText({ events, logid }: WatchBatch): string {
-  const texts = events.map((event, at) => {
+function* eventTexts(events: readonly WatchEvent[], logid: LogId | undefined): Generator<Chunk, void> {
+  for (const [at, event] of events.entries()) {
     const next = events[at + 1];
     const isEnd = logid !== undefined && next?.logid !== event.logid;
-    return `${isEnd ? `id: ${next === undefined ? logid : event.logid}\n` : ""}data: ${JSON.stringify(event)}\n\n`;
-  });
-  return texts.join("");
+    yield `${isEnd ? `id: ${next === undefined ? logid : event.logid}\n` : ""}data: `;
+    yield* jsonChunks(event);
+    yield "\n\n";
+  }
 }

@@ -35,6 +35,7 @@ export class HttpListener {
   readonly server: Server;
   readonly bodies: RequestBodies;
   readonly replies: LargeReplies;
+  readonly scheduler: Scheduler;
   readonly connections: OpenConnections;
   readonly #options: ListenerOptions;
   readonly #signals = new WeakMap<Socket, AbortSignal>();
@@ -47,6 +48,7 @@ export class HttpListener {
     const { connections, handle } = parts;
     this.#options = options;
     this.connections = connections;
+    this.scheduler = parts.scheduler;
     this.bodies = new RequestBodies();
     this.replies = new LargeReplies(parts);
     // Java and `curl --http2` offer an upgrade to HTTP/2 with ordinary requests.

@@ -1,7 +1,8 @@
 import { Readable } from "node:stream";
 import { sleep } from "@dister/model";
 import { type Clock, DisterError, LIMITS, type Scheduler } from "@dister/types";
-import { CHUNK_CHARS, charsOf, chunksOf, isSmall, jsonChunks } from "../dispatch/json-chunks.ts";
+import { charsOf, chunksOf, isSmall, jsonChunks } from "../dispatch/json-chunks.ts";
+import { type Chunk, SharedChunks, WeakValues } from "../dispatch/shared.ts";
 
 /** A reply without progress for this time is aborted if a new one needs its memory. */
 const STALLED_MS = 1_000;
@@ -11,6 +12,8 @@ const BUFFER_BYTES = 256 * 1024;
 const CHUNK_TEXTS = 200;
 /** Time between two requests without room. Some must continue, because they displace the replies that are not read. */
 const FULL_MS = 10;
+/** Start of a text that its replies share: the largest value in base64. A listing can have any length. */
+const SHARED_BYTES_MAX = 2 * LIMITS.valueBytesMax;
 
 interface Response {
   destroy(): unknown;
@@ -31,6 +34,7 @@ export class LargeReplies {
   readonly #scheduler: Scheduler;
   readonly #bytesMax: number;
   readonly #active = new Set<LargeReply>();
+  readonly #texts = new WeakValues<SharedChunks>();
   #bytes = 0;
   #lastTurn = Promise.resolve();
 
@@ -47,11 +51,8 @@ export class LargeReplies {
    * @returns the JSON text of a small value, or a stream for a large one.
    * @throws DisterError `DISTER_ERR_BUSY` if there is not enough memory for a large one.
    */
-  encode(value: unknown, response: Response): string | Readable {
-    if (isSmall(value)) return JSON.stringify(value);
-    const chunks = jsonChunks(value);
-    const first = chunks.next().value ?? "";
-    return first.length < CHUNK_CHARS ? first : this.#stream(first, chunks, response, charsOf(value));
+  encode(value: unknown, response: Response): Chunk | Readable {
+    return isSmall(value) ? JSON.stringify(value) : this.#stream(jsonChunks(value), response, charsOf(value));
   }
 
   /** Resolves when the node has time and memory for a reply that can be large: one change can wake thousands of requests. */
@@ -66,22 +67,30 @@ export class LargeReplies {
     return this.#bytes < this.#bytesMax / 2;
   }
 
-  /** As {@link encode}, for the parts of a text. */
-  join(texts: Iterable<string>, response: Response): string | Readable {
-    const chunks = chunksOf(texts, CHUNK_TEXTS);
-    const [first, second] = [chunks.next().value ?? "", chunks.next().value];
-    return second === undefined ? first : this.#stream(first + second, chunks, response, first.length + second.length);
+  /**
+   * As {@link encode}, for the parts of a text.
+   * @param name - texts with the same name are equal, and share their bytes.
+   */
+  join(texts: Iterable<string>, response: Response, name?: string): Chunk | Readable {
+    const own = chunksOf(texts, CHUNK_TEXTS);
+    if (name === undefined) return this.#stream(own, response, 0);
+    const shared = this.#texts.get(name) ?? this.#texts.set(name, new SharedChunks(SHARED_BYTES_MAX));
+    return this.#stream(shared.read(own), response, 0);
   }
 
-  #stream(first: string, chunks: Iterator<string, void>, response: Response, bytes: number): Readable {
-    const reply = this.#reserve(response, bytes + BUFFER_BYTES);
-    const stream = Readable.from(this.#spread(first, chunks, reply), { objectMode: false });
+  /** @param bytes - memory of the source of the chunks. */
+  #stream(chunks: Iterator<Chunk, void>, response: Response, bytes: number): Chunk | Readable {
+    const [first, second] = [chunks.next().value ?? "", chunks.next().value];
+    if (second === undefined) return first;
+    // Shared bytes need no buffer.
+    const reply = this.#reserve(response, bytes + (typeof second === "string" ? BUFFER_BYTES : second.length));
+    const stream = Readable.from(this.#spread([first, second], chunks, reply), { objectMode: false });
     // The generator does not run at all if the client disconnects before the first chunk.
     return stream.once("close", () => this.#release(reply));
   }
 
-  async *#spread(first: string, rest: Iterator<string, void>, reply: LargeReply): AsyncGenerator<string> {
-    yield first;
+  async *#spread(first: Chunk[], rest: Iterator<Chunk, void>, reply: LargeReply): AsyncGenerator<Chunk> {
+    yield* first;
     for (;;) {
       await this.#scheduler.next();
       reply.progressAtMs = this.#clock.nowMs();

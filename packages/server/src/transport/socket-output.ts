@@ -1,6 +1,7 @@
 import { type Scheduler, SOCKET_PROTOCOL } from "@dister/types";
 import type { WebSocket } from "ws";
 import { charsOf, encodeInSlices, isSmall } from "../dispatch/json-chunks.ts";
+import type { Chunk } from "../dispatch/shared.ts";
 
 /** Unsent bytes above which a socket starts no calls, and its reads and watches wait. */
 const BUFFERED_BYTES_MAX = 1024 * 1024;
@@ -56,10 +57,11 @@ export class SocketOutput {
       try {
         while (this.#isOpen && this.#socket.bufferedAmount > BUFFERED_BYTES_MAX) await this.#nextProgress();
         if (!this.#isOpen) return;
-        const bytes = await encodeInSlices(message, this.#scheduler);
+        const parts = await encodeInSlices(message, this.#scheduler);
+        if (this.#scheduler.isBusy) await this.#scheduler.next();
         // Earlier events of the same watch come first.
         this.#flush();
-        this.#write(bytes);
+        for (const [at, part] of parts.entries()) this.#write(part, at === parts.length - 1);
       } finally {
         this.#waitingChars -= chars;
         this.#sent();
@@ -74,9 +76,9 @@ export class SocketOutput {
     this.#frame = "";
   };
 
-  #write(frame: string | Buffer): void {
+  #write(frame: Chunk, isLast = true): void {
     if (!this.#isOpen) return;
-    this.#socket.send(frame, { binary: false }, this.#sent);
+    this.#socket.send(frame, { binary: false, fin: isLast }, this.#sent);
     if (this.#socket.bufferedAmount > OVERFLOW_BYTES) this.#socket.terminate();
   }
 

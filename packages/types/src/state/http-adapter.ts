@@ -24,6 +24,8 @@ export interface AdapterReply {
   readonly headers: Readonly<Record<string, string>>;
   /** Bytes, or parts of a text, which are generated while they are sent. */
   readonly body: Uint8Array | Iterable<string>;
+  /** For a text that many requests receive: bodies with the same name have the same parts, and are encoded once. */
+  readonly bodyName?: string;
 }
 
 /**

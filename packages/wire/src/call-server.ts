@@ -4,6 +4,9 @@ import { decodeCall, encodeFailureFrame } from "./call-codec.ts";
 import type { Connection } from "./connection.ts";
 import { encodeFrame, FRAME_KIND, type Frame } from "./frame.ts";
 
+/** Estimated memory of a running call, without its body. */
+const CALL_BYTES = 2 * 1024;
+
 /** The calls of one connection. */
 interface Caller {
   running: number;
@@ -35,10 +38,13 @@ export class CallServer {
       const details = { what: `calls of peer ${from.id}`, limit: LIMITS.peerCallsMax };
       this.#fail(connection, frame, new DisterError("DISTER_ERR_BUSY", details));
     } else {
+      const bytes = CALL_BYTES + body.length;
       caller.running++;
-      void this.#run({ connection, frame, method }, () => handler(from, body, caller.closed)).then(
-        () => caller.running--,
-      );
+      void this.#run({ connection, frame, method }, () => handler(from, body, caller.closed)).then(() => {
+        caller.running--;
+        connection.addCallBytes(-bytes);
+      });
+      connection.addCallBytes(bytes);
     }
   }
 

@@ -32,6 +32,9 @@ export class Connection {
   #reader: Reader | undefined;
   #handler: ((frame: Frame) => void) | undefined;
   #onPartialFrame: ((frameNumber: number) => void) | undefined;
+  #onGrowth: (() => void) | undefined;
+  #isSuspended = false;
+  #callBytes = 0;
   #frameCount = 0;
   #handledBytes = 0;
   #closed: string | undefined;
@@ -68,6 +71,11 @@ export class Connection {
     return this.#queueBytes + this.#socket.writableLength;
   }
 
+  /** Memory of undecoded bytes, running calls, and the send queue. */
+  get heldBytes(): number {
+    return this.#decoder.heldBytes + this.#callBytes + this.queuedBytes;
+  }
+
   /** Address of the peer, IPv4 without the IPv6 prefix; empty if the socket is closed. */
   get remoteAddress(): string {
     return (this.#socket.remoteAddress ?? "").replace(/^::ffff:/, "");
@@ -99,6 +107,29 @@ export class Connection {
     this.#onPartialFrame = listener;
   }
 
+  /** Calls the listener whenever {@link heldBytes} of the open connection can have grown. It may close the connection. */
+  onGrowth(listener: () => void): void {
+    this.#onGrowth = listener;
+  }
+
+  /** Counts the memory of a call that starts, or with a negative number, of one that has ended. */
+  addCallBytes(bytes: number): void {
+    this.#callBytes += bytes;
+    if (bytes > 0) this.#grown();
+  }
+
+  /** Passes no frames to the handler until {@link resume}. */
+  suspend(): void {
+    this.#isSuspended = true;
+  }
+
+  resume(): void {
+    if (!this.#isSuspended) return;
+    this.#isSuspended = false;
+    this.#socket.resume();
+    this.#drain();
+  }
+
   /**
    * Queues a frame.
    * @returns false if the frame is dropped: the connection is closed or `LIMITS.sendQueueBytesMax` is reached.
@@ -108,6 +139,7 @@ export class Connection {
     this.#queue.push(frame);
     this.#queueBytes += frame.length;
     this.#flushing ??= setImmediate(() => this.flush());
+    this.#grown();
     return true;
   }
 
@@ -196,11 +228,16 @@ export class Connection {
     this.#decoder.feed(chunk);
     this.#drain();
     if (this.#frameCount === frameCount) this.#onPartialFrame?.(frameCount);
+    this.#grown();
+  }
+
+  #grown(): void {
+    if (this.#closed === undefined) this.#onGrowth?.();
   }
 
   #drain(): void {
     while (this.#closed === undefined) {
-      if (this.#handler === undefined && this.#reader === undefined) {
+      if (this.#isSuspended || (this.#handler === undefined && this.#reader === undefined)) {
         this.#socket.pause();
         return;
       }
@@ -219,7 +256,7 @@ export class Connection {
     if (this.#handledBytes >= TURN_BYTES) {
       this.#handledBytes = 0;
       this.#socket.pause();
-      setImmediate(() => this.#socket.resume());
+      setImmediate(() => this.#isSuspended || this.#socket.resume());
     }
     this.#guarded(() => this.#handler?.(frame));
   }

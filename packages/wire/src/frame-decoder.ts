@@ -72,6 +72,11 @@ export class FrameDecoder {
     return this.#chunk.subarray(this.#offset);
   }
 
+  /** Memory of the bytes that are not decoded yet. */
+  get heldBytes(): number {
+    return this.#carry.length + this.#chunk.length - this.#offset;
+  }
+
   #nextInChunk(): Frame | undefined {
     const available = this.#chunk.length - this.#offset;
     if (available === 0) return undefined;

@@ -69,7 +69,7 @@ export interface Secrets {
  */
 export interface HandshakeResult {
   readonly purpose: Purpose;
-  /** Node info of the peer; an empty `ip` is replaced by the address of the connection. */
+  /** Node info of the peer; an empty `ip`, and that of a client node, is replaced by the address of the connection. */
   readonly info: NodeInfo;
   readonly observedAddress: ObservedAddress;
 }
@@ -267,7 +267,8 @@ async function readHello(
   if (hello === undefined) throw refused(peer, "its hello is not authenticated with the secret");
   const { head, info, body } = decodeMsg(hello);
   if (head !== (role === "dialer" ? MSG_HEAD.raftHi : MSG_HEAD.raftHi2)) throw badHello(`the head ${head}`);
-  const observedAddress = { host: connection.remoteAddress, named: info.ip !== "" };
+  // No node dials the address of a client node, but the audit trail records it.
+  const observedAddress = { host: connection.remoteAddress, named: info.ip !== "" && info.role !== ROLE.client };
   return { info: observedAddress.named ? info : { ...info, ip: observedAddress.host }, observedAddress, body };
 }
 

@@ -1,5 +1,5 @@
 import { type AddressInfo, createServer, type Server, type Socket } from "node:net";
-import { DisterError, isDisterError, LIMITS } from "@dister/types";
+import { DisterError, isDisterError, LIMITS, ROLE } from "@dister/types";
 import { Admission, sourceOf } from "./admission.ts";
 import { Connection } from "./connection.ts";
 import { acceptHandshake, type HandshakeResult, type HandshakeSide, isOrdinary } from "./handshake.ts";
@@ -45,6 +45,8 @@ export class PeerServer {
   #port = 0;
   readonly #incoming = new Set<IncomingConnection>();
   readonly #admission: Admission<IncomingConnection>;
+  /** After their handshakes, client nodes have as much room again, so that they take none from members. */
+  readonly #clientAdmission: Admission<IncomingConnection>;
   readonly #acceptor: TlsAcceptor | undefined;
   readonly #refusals = new Refusals();
 
@@ -52,11 +54,13 @@ export class PeerServer {
     const { connectionsMax } = options;
     this.#side = side;
     this.#options = options;
-    this.#admission = new Admission({
+    const limits = {
       connectionsMax,
       perAddressMax: Math.min(connectionsMax, LIMITS.peerConnectionsPerAddressMax),
       pendingMax: Math.min(connectionsMax, LIMITS.peerHandshakesMax),
-    });
+    };
+    this.#admission = new Admission(limits);
+    this.#clientAdmission = new Admission(limits);
     this.#acceptor = side.tls === undefined ? undefined : new TlsAcceptor({ tls: side.tls, group: side.group });
     this.#server = createServer((socket) => this.#take(socket));
   }
@@ -104,21 +108,20 @@ export class PeerServer {
   #take(socket: Socket): void {
     const arrival = new IncomingConnection(socket);
     socket.on("error", () => {});
-    const result = this.#admission.admit(arrival, arrival.address);
-    if (!result.admitted) {
-      socket.destroy();
-      this.#note(arrival, "too many connections", result.reason);
-      return;
-    }
-    result.evicted?.close("its handshake was not complete, and the port is full");
+    if (!this.#admit(arrival, this.#admission)) return;
     this.#incoming.add(arrival);
     socket.once("close", () => {
       this.#incoming.delete(arrival);
       this.#admission.remove(arrival);
+      this.#clientAdmission.remove(arrival);
     });
     this.#handshake(arrival).then(
       (handshake) => {
-        this.#admission.complete(arrival);
+        if (handshake.info.role === ROLE.client) {
+          this.#admission.remove(arrival);
+          if (socket.destroyed || !this.#admit(arrival, this.#clientAdmission)) return;
+          this.#clientAdmission.complete(arrival);
+        } else this.#admission.complete(arrival);
         this.#options.accepted(arrival.connection!, handshake);
       },
       (error: Error) => {
@@ -126,6 +129,17 @@ export class PeerServer {
         this.#note(arrival, "incoming connection refused", reason);
       },
     );
+  }
+
+  /** Closes a connection for which there is no room. */
+  #admit(arrival: IncomingConnection, admission: Admission<IncomingConnection>): boolean {
+    const result = admission.admit(arrival, arrival.address);
+    if (result.admitted) result.evicted?.close("its handshake was not complete, and the port is full");
+    else {
+      arrival.close(result.reason);
+      this.#note(arrival, "too many connections", result.reason);
+    }
+    return result.admitted;
   }
 
   async #handshake(arrival: IncomingConnection): Promise<HandshakeResult> {

@@ -23,6 +23,7 @@ import {
 } from "@dister/types";
 import { badMessage } from "./byte-writer.ts";
 import { CallServer } from "./call-server.ts";
+import { ClientConnections } from "./client-connections.ts";
 import type { Connection } from "./connection.ts";
 import { dial } from "./dial.ts";
 import { encodeFrame, FRAME_KIND, type Frame } from "./frame.ts";
@@ -70,7 +71,7 @@ export interface TcpPeersOptions {
   readonly tlsMode?: CredentialMode;
   /** Node info of this node; called for every handshake. Ports of 0 are replaced by the bound ones. */
   readonly self: () => NodeInfo;
-  /** Called after every handshake, incoming or outgoing, with the info and the observed address of the peer. */
+  /** Called after every handshake, except an incoming one of a client node, with the info and the address of the peer. */
   readonly onInfo?: ((info: NodeInfo, observedAddress: ObservedAddress) => void) | undefined;
   /** Limit of incoming connections per port; default: `LIMITS.peerConnectionsMax`. */
   readonly connectionsMax?: number;
@@ -91,7 +92,8 @@ export class TcpPeers implements Transport, PeerRpc {
   readonly #peers = new Map<NodeId, Peer>();
   readonly #calls: CallServer;
   readonly #refusals = new Refusals();
-  /** Accepted connections by purpose and peer; a newer one replaces the older one. */
+  readonly #clients: ClientConnections;
+  /** Accepted connections of servers and monitors, by purpose and peer; a newer one replaces the older one. */
   readonly #accepted = new Map<string, Connection>();
   readonly #snapshots = new Map<Connection, NodeId>();
   #servers: { raft: PeerServer; repl: PeerServer } | undefined;
@@ -106,6 +108,7 @@ export class TcpPeers implements Transport, PeerRpc {
     this.#side = { clock, rng, logger, group, secrets, secretMode, tls, tlsMode, self };
     this.#onInfo = options.onInfo ?? (() => {});
     this.#calls = new CallServer(logger);
+    this.#clients = new ClientConnections(logger);
   }
 
   /**
@@ -252,7 +255,7 @@ export class TcpPeers implements Transport, PeerRpc {
     for (const { raft, repl } of this.#peers.values()) {
       dialed += (raft.connection === undefined ? 0 : 1) + (repl.connection === undefined ? 0 : 1);
     }
-    return dialed + this.#accepted.size + this.#snapshots.size;
+    return dialed + this.#accepted.size + this.#clients.count + this.#snapshots.size;
   }
 
   async close(): Promise<void> {
@@ -277,7 +280,8 @@ export class TcpPeers implements Transport, PeerRpc {
   }
 
   #take(connection: Connection, { purpose, info, observedAddress }: HandshakeResult): void {
-    this.#onInfo(info, observedAddress);
+    const isClient = info.role === ROLE.client;
+    if (!isClient) this.#onInfo(info, observedAddress);
     if (purpose === "hello") {
       connection.listen(() => connection.close("unexpected frame after a hello"));
       const timer = this.#side.clock.setTimer(LIMITS.handshakeTimeoutMs, () =>
@@ -286,11 +290,18 @@ export class TcpPeers implements Transport, PeerRpc {
       connection.onClose(() => timer.cancel());
       return;
     }
-    this.#peers.get(info.id)?.reconnectNow();
-    if (purpose === "snapshot" && info.role === ROLE.client) {
-      connection.close("a client node cannot send snapshots");
+    connection.onClose((reason) => {
+      if (!reason.startsWith("bad ") || purpose === "snapshot") return;
+      this.#side.logger.warn("connection closed after invalid input", { peer: info.id, purpose, reason });
+    });
+    // A client node can claim any id, so its connection affects nothing that is stored under an id.
+    if (isClient) {
+      if (purpose === "repl") this.#reportProgress(connection);
+      if (purpose === "snapshot") connection.close("a client node cannot send snapshots");
+      else this.#clients.listen(connection, (frame) => this.#frame(connection, purpose, info, frame));
       return;
     }
+    this.#peers.get(info.id)?.reconnectNow();
     if (purpose === "snapshot") {
       void this.#takeSnapshot(connection, info.id);
       return;
@@ -299,20 +310,17 @@ export class TcpPeers implements Transport, PeerRpc {
     const older = this.#accepted.get(key);
     this.#accepted.set(key, connection);
     older?.close("replaced by a newer connection");
-    connection.onClose((reason) => {
-      if (reason.startsWith("bad ")) {
-        this.#side.logger.warn("connection closed after invalid input", { peer: info.id, purpose, reason });
-      }
+    connection.onClose(() => {
       if (this.#accepted.get(key) !== connection) return;
       this.#accepted.delete(key);
       if (purpose === "raft" && !this.#closed) this.#peers.get(info.id)?.verify();
     });
-    if (purpose === "repl") this.#reportProgress(connection, info.id);
+    if (purpose === "repl") this.#reportProgress(connection, () => this.#receiver?.peerProgress(info.id));
     connection.listen((frame) => this.#frame(connection, purpose, info, frame));
   }
 
   /** On a slow link, one frame can take longer than Raft and the pings wait. Only its receiver detects that it moves. */
-  #reportProgress(connection: Connection, from: NodeId): void {
+  #reportProgress(connection: Connection, onProgress?: () => void): void {
     const { clock } = this.#side;
     let last = { frame: -1, atMs: 0 };
     connection.onPartialFrame((frame) => {
@@ -321,7 +329,7 @@ export class TcpPeers implements Transport, PeerRpc {
       if (atMs - last.atMs < PROGRESS_MS) return;
       last = { frame, atMs };
       connection.send(encodeFrame({ kind: FRAME_KIND.progress }, new Uint8Array(0)));
-      this.#receiver?.peerProgress(from);
+      onProgress?.();
     });
   }
 

@@ -122,10 +122,10 @@ export function memberApi(components: NodeComponents, cluster: ClusterParts, opt
   });
   const peerHandlers = {
     "client.request": (bytes, from, closed) => forwarded.answer(bytes, from, closed),
-    "client.cancel": ({ id }, from) => forwarded.cancel(id, from),
+    "client.cancel": ({ id }, _from, closed) => forwarded.cancel(id, closed),
     "client.service": (call) => clients.service(call),
     "client.services": (call) => clients.services(call),
-    "client.follow": (call, from) => clients.follow(call, from),
+    "client.follow": (call, from, closed) => clients.follow(call, from, closed),
     "watchers.acknowledged": (request) => propagation.propagationHere(request),
     "health.latencies": (call) => latencies.reply(call, (service) => member.services.health.latenciesOf(service)),
     "balance.latencies": (call) => latencies.reply(call, (service) => latencies.of(service)),

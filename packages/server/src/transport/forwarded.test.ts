@@ -26,3 +26,26 @@ it("limits the large replies to reads, but never refuses the reply to a write", 
   expect(await refusedOf("kv.get", "GET /kv")).toBe(15);
   expect(await refusedOf("txn.run", "POST /txn")).toBe(0);
 });
+
+it("a client node cannot cancel the request of another one with the same ids", async () => {
+  const [started, finished] = [Promise.withResolvers<AbortSignal>(), Promise.withResolvers<void>()];
+  const dispatch = (request: ApiRequest) => {
+    started.resolve(request.signal);
+    return finished.promise;
+  };
+  const scheduler = new TurnScheduler(new ManualClock());
+  const requests = new ForwardedRequests({
+    dispatcher: { dispatch } as Dispatcher,
+    scheduler,
+    applied: async () => {},
+  });
+  const head = { id: 1, operation: "kv.get", route: "GET /kv", query: {}, minLogId: 0 };
+  const [own, other] = [new AbortController().signal, new AbortController().signal];
+  void requests.answer(encodeForwarded(head, new Uint8Array(0)), { id: "client", ip: "127.0.0.1" } as NodeInfo, own);
+  const signal = await started.promise;
+  requests.cancel(1, other);
+  expect(signal.aborted).toBe(false);
+  requests.cancel(1, own);
+  expect(signal.aborted).toBe(true);
+  finished.resolve();
+});

@@ -43,8 +43,8 @@ interface ForwardedRequestsParts {
 /** The entrance of a member for the requests of client nodes. */
 export class ForwardedRequests {
   readonly #parts: ForwardedRequestsParts;
-  /** Unanswered requests by node and id. */
-  readonly #open = new Map<string, AbortController>();
+  /** Unanswered requests by connection and id: a client node can claim the id of another one. */
+  readonly #open = new WeakMap<AbortSignal, Map<number, AbortController>>();
   #encodingChars = 0;
 
   constructor(parts: ForwardedRequestsParts) {
@@ -58,10 +58,10 @@ export class ForwardedRequests {
     const route = isOperationName(operation) && ROUTES[operation].routes.find((one) => one === head.route);
     if (!route) throw new DisterError("DISTER_ERR_ROUTE", { method: "operation", path: operation.slice(0, 200) });
     const { dispatcher, applied } = this.#parts;
-    const [key, gone] = [`${from.id} ${head.id}`, new AbortController()];
+    const [open, gone] = [this.#open.get(closed) ?? new Map<number, AbortController>(), new AbortController()];
     let encoded!: Uint8Array;
     const abort = (): void => gone.abort();
-    this.#open.set(key, gone);
+    this.#open.set(closed, open.set(head.id, gone));
     closed.addEventListener("abort", abort);
     try {
       await applied(head.minLogId);
@@ -83,13 +83,13 @@ export class ForwardedRequests {
       return encoded;
     } finally {
       closed.removeEventListener("abort", abort);
-      if (this.#open.get(key) === gone) this.#open.delete(key);
+      if (open.get(head.id) === gone) open.delete(head.id);
     }
   }
 
   /** Ends a request whose caller has left its client node. */
-  cancel(id: number, from: Pick<NodeInfo, "id">): void {
-    this.#open.get(`${from.id} ${id}`)?.abort();
+  cancel(id: number, closed: AbortSignal): void {
+    this.#open.get(closed)?.get(id)?.abort();
   }
 
   /** @throws DisterError `DISTER_ERR_TOO_LARGE`; `DISTER_ERR_BUSY` only for a read, which can be repeated. */

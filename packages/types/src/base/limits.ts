@@ -95,7 +95,7 @@ export const LIMITS = Object.freeze({
   backupsAtOnceMax: 2,
   /** From connecting to the end of the handshake. */
   handshakeTimeoutMs: 3_000,
-  /** Incoming connections to one peer port. */
+  /** Incoming connections to one peer port. Client nodes have this limit and the next once more, for themselves. */
   peerConnectionsMax: 512,
   /**
    * Incoming connections from one address (IPv6: one /64 network): room for all members behind one address, half of the
@@ -109,6 +109,11 @@ export const LIMITS = Object.freeze({
   peerHandshakesMax: 128,
   /** Unanswered calls to one peer. */
   peerCallsMax: 10_000,
+  /**
+   * Incomplete frames, running calls, and unsent replies on the connections of all client nodes at one server. Beyond
+   * it, the connection with the most is closed.
+   */
+  clientNodesBytesMax: 128 * MIB,
   /** Request id of a client, in characters. */
   requestIdCharsMax: 128,
   /** Minimum retention of request ids, in log time. */

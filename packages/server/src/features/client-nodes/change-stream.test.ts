@@ -10,6 +10,8 @@ class Bench {
   readonly clock = new ManualClock();
   readonly stream: ChangeStream;
 
+  readonly connections = new Map<string, AbortController>();
+
   constructor() {
     const changes = (after: LogId): Changes => ({ compacted: false, events: [], throughLogId: after + 1 });
     const state = { changesSince: changes, onChange: () => () => undefined, onReset: () => () => undefined };
@@ -17,8 +19,11 @@ class Bench {
   }
 
   /** A client polls for changes after a log id. */
-  async poll(id: string, after: LogId): Promise<void> {
-    await this.stream.follow({ id, name: `name-${id}`, ip: "", version: "" } as NodeInfo, after, () => "L");
+  async poll(id: string, after: LogId, connection = id): Promise<void> {
+    const closing = this.connections.get(connection) ?? new AbortController();
+    this.connections.set(connection, closing);
+    const info = { id, name: `name-${id}`, ip: "", version: "" } as NodeInfo;
+    await this.stream.follow({ ...info, closed: closing.signal }, after, () => "L");
     await turn();
   }
 
@@ -35,6 +40,17 @@ class Bench {
 }
 
 describe("ChangeStream.waitUntilSent", () => {
+  it("a client node cannot confirm a change for another one, whose own new connection can", async () => {
+    const bench = new Bench();
+    await bench.poll("a", 50);
+    const ended = bench.waitUntilSent(100, 5_000);
+    await bench.poll("a", 100, "impostor");
+    expect(ended).toEqual([]);
+    bench.connections.get("a")!.abort();
+    await bench.poll("a", 100, "second");
+    expect(ended).toMatchObject([{ pending: [] }]);
+  });
+
   it("the wait ends at once without followers, or if all have polled for later changes", async () => {
     const bench = new Bench();
     const none = bench.waitUntilSent(100, 5_000);

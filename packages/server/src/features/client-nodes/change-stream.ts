@@ -18,7 +18,8 @@ export interface ConnectedClient {
 export class ChangeStream {
   readonly #state: Pick<StateReader, "changesSince">;
   readonly #clock: Clock;
-  readonly #followers = new Map<NodeId, { readonly client: ConnectedClient; readonly seenMs: number }>();
+  /** By connection, because a client node can claim the id of another one. */
+  readonly #followers = new Map<AbortSignal, { readonly client: ConnectedClient; readonly seenMs: number }>();
   /** Callbacks that end the waits of followers for a change. */
   readonly #changeWaits = new Set<() => void>();
   /** Callbacks that end the waits for the next poll of a follower. */
@@ -33,17 +34,20 @@ export class ChangeStream {
 
   /** Current followers, sorted by id. */
   get following(): ConnectedClient[] {
-    const nowMs = this.#clock.nowMs();
-    for (const [id, { seenMs }] of this.#followers)
-      if (nowMs - seenMs > FOLLOW_SILENT_MS_MAX) this.#followers.delete(id);
+    this.#removeGone();
     return [...this.#followers.values()].map(({ client }) => client).sort((a, b) => (a.id < b.id ? -1 : 1));
   }
 
   /** @param leader - throws if the state of this server is stale, because it may then have missed changes. */
-  async follow(from: NodeInfo, after: LogId, leader: () => NodeId): Promise<FollowReply> {
+  async follow(
+    from: NodeInfo & { readonly closed: AbortSignal },
+    after: LogId,
+    leader: () => NodeId,
+  ): Promise<FollowReply> {
     leader();
-    const { id, name, ip, version } = from;
-    this.#followers.set(id, { client: { id, name, ip, version, logId: after }, seenMs: this.#clock.nowMs() });
+    const { id, name, ip, version, closed } = from;
+    if (!this.#followers.has(closed)) this.#removeGone(from);
+    this.#followers.set(closed, { client: { id, name, ip, version, logId: after }, seenMs: this.#clock.nowMs() });
     endAll(this.#followWaits);
     if (!this.#hasChanges(after)) await this.#waitIn(this.#changeWaits, FOLLOW_WAIT_MS);
     const by = leader();
@@ -72,6 +76,15 @@ export class ChangeStream {
   /** Answers all waiting polls with the current changes. */
   wake(): void {
     endAll(this.#changeWaits);
+  }
+
+  /** Removes silent followers, and the closed connection of one that has a new connection. */
+  #removeGone(reconnected?: NodeInfo): void {
+    const nowMs = this.#clock.nowMs();
+    for (const [closed, { client, seenMs }] of this.#followers) {
+      const isReplaced = closed.aborted && client.id === reconnected?.id && client.ip === reconnected.ip;
+      if (isReplaced || nowMs - seenMs > FOLLOW_SILENT_MS_MAX) this.#followers.delete(closed);
+    }
   }
 
   #hasChanges(after: LogId): boolean {

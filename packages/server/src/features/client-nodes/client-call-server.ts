@@ -42,10 +42,14 @@ export class ClientCallServer {
     this.#parts = parts;
   }
 
-  async follow({ after }: PeerRequest<"client.follow">, from: NodeInfo): Promise<FollowReply & Confirmed> {
+  async follow(
+    { after }: PeerRequest<"client.follow">,
+    from: NodeInfo,
+    closed: AbortSignal,
+  ): Promise<FollowReply & Confirmed> {
     const { state, member, changes, clock } = this.#parts;
     const startMs = clock.nowMs();
-    const reply = await changes.follow(from, after, () => this.#leader());
+    const reply = await changes.follow({ ...from, closed }, after, () => this.#leader());
     const confirmedMs = clock.nowMs() - member.freshness.ageMs - startMs;
     if (state.access().tokens.size === 0) return { ...reply, confirmedMs };
     const [throughLogId, leader] = [Math.max(after, state.appliedLogId()), this.#leader()];

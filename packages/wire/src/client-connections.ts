@@ -1,0 +1,72 @@
+import { LIMITS, type Logger } from "@dister/types";
+import type { Connection } from "./connection.ts";
+import type { Frame } from "./frame.ts";
+
+/** Frames that the connections share in one turn of the event loop; each gets at least one. */
+const TURN_FRAMES = 128;
+
+/**
+ * The connections of client nodes. Their credential is the weakest, so they share one budget of memory and one of time,
+ * and leave the rest to the members.
+ */
+export class ClientConnections {
+  readonly #logger: Logger;
+  /** Held bytes at the last measurement. They only decrease between two. */
+  readonly #bytes = new Map<Connection, number>();
+  #bytesTotal = 0;
+  /** Frames handled in this turn. */
+  #frames = new Map<Connection, number>();
+
+  constructor(logger: Logger) {
+    this.#logger = logger;
+  }
+
+  get count(): number {
+    return this.#bytes.size;
+  }
+
+  /** Passes the frames of a connection to a handler. */
+  listen(connection: Connection, handler: (frame: Frame) => void): void {
+    this.#bytes.set(connection, 0);
+    connection.onClose(() => {
+      this.#bytesTotal -= this.#bytes.get(connection)!;
+      this.#bytes.delete(connection);
+    });
+    connection.onGrowth(() => this.#limitBytes(connection));
+    connection.listen((frame) => {
+      handler(frame);
+      this.#limitFrames(connection);
+    });
+  }
+
+  #limitFrames(connection: Connection): void {
+    if (this.#frames.size === 0) setImmediate(() => this.#nextTurn());
+    const count = (this.#frames.get(connection) ?? 0) + 1;
+    this.#frames.set(connection, count);
+    if (count * this.#frames.size >= TURN_FRAMES) connection.suspend();
+  }
+
+  #nextTurn(): void {
+    const active = this.#frames.keys();
+    this.#frames = new Map();
+    for (const connection of active) connection.resume();
+  }
+
+  #limitBytes(grown: Connection): void {
+    const limit = LIMITS.clientNodesBytesMax;
+    this.#measure(grown);
+    if (this.#bytesTotal <= limit) return;
+    for (const connection of this.#bytes.keys()) this.#measure(connection);
+    if (this.#bytesTotal <= limit) return;
+    const [largest, bytes] = [...this.#bytes].reduce((most, one) => (one[1] > most[1] ? one : most));
+    const reason = `client nodes hold more than ${limit} bytes, and this connection holds the most: ${bytes}`;
+    this.#logger.warn("connection of a client node closed", { address: largest.remoteAddress, reason });
+    largest.close(reason);
+  }
+
+  #measure(connection: Connection): void {
+    const { heldBytes } = connection;
+    this.#bytesTotal += heldBytes - this.#bytes.get(connection)!;
+    this.#bytes.set(connection, heldBytes);
+  }
+}

@@ -11,9 +11,11 @@ export {
 export { compareText } from "./compare-text.ts";
 export { afterFolder, folderOf, type KvPage, type KvPageQuery, readPage } from "./folder-page.ts";
 export { isLoopback } from "./loopback.ts";
+export { PendingChanges } from "./pending-changes.ts";
 export { type OpenRequest, parseRequestId, type RequestIdParts, RequestNumbers } from "./request-id.ts";
 export {
   forgets,
+  instanceKey,
   isAvailable,
   isDependencyMet,
   isForgotten,
@@ -32,7 +34,9 @@ export {
   worstStatus,
 } from "./service.ts";
 export { ServiceIndex } from "./service-index.ts";
+export { ServiceState } from "./service-state.ts";
 export { sleep } from "./sleep.ts";
+export { SortedList } from "./sorted-list.ts";
 export { staleBackupText } from "./stale-backup.ts";
 export { TurnScheduler } from "./turn-scheduler.ts";
 export { WaitingWatches, type WaitTarget } from "./waiting-watches.ts";

@@ -2,6 +2,7 @@ import {
   CHECK_STATUSES,
   type CheckStatus,
   checksOf,
+  type InstanceName,
   type InstanceState,
   type InstanceView,
   type LeaseDependency,
@@ -15,6 +16,11 @@ import {
   type ServiceView,
   type WithNumbers,
 } from "@dister/types";
+
+/** Unique among all services, whose names contain no slash. */
+export function instanceKey({ service, id }: InstanceName): string {
+  return `${service}/${id}`;
+}
 
 export function stateOf({ mode, checked, status, checks, warning }: ServiceInstance): InstanceState {
   if (mode !== "active") return mode;
@@ -72,11 +78,11 @@ export function protectionOf({ protect }: Pick<ServiceConfig, "protect">): Prote
  * instances, which are checked in turn, and the recovered instance would receive all of their traffic.
  * @param nowMs - log time.
  */
-export function isProtectionOver({ protectedMs, node }: Service, settings: Protection, nowMs: number): boolean {
+export function isProtectionOver(service: Service, settings: Protection, nowMs: number): boolean {
   const { windowMs, limitMs } = settings;
-  if (nowMs - protectedMs <= limitMs) return false;
+  if (nowMs - service.protectedMs <= limitMs) return false;
   const steadyMs = Math.min(windowMs, limitMs);
-  return node.some(
+  return service.node.some(
     ({ mode, checked, status, statusChangedAtMs }) =>
       mode === "active" && checked && status === 1 && nowMs - statusChangedAtMs >= steadyMs,
   );
@@ -96,9 +102,9 @@ export function isForgotten(
   return nowMs - statusChangedAtMs >= Number(forget);
 }
 
-/** Whether a service has instances that {@link isForgotten} can select later. */
-export function forgets(service: Service): boolean {
-  return service.node.some((instance) => isForgotten(instance, service, Number.POSITIVE_INFINITY));
+/** Whether {@link isForgotten} can select one of these instances of a service later. */
+export function forgets(service: Service, instances = service.node): boolean {
+  return instances.some((instance) => isForgotten(instance, service, Number.POSITIVE_INFINITY));
 }
 
 /** Fields of an instance or a check that replies, events, and log lines never include. */

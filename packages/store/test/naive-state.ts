@@ -282,11 +282,11 @@ export class NaiveState {
   }
 
   #endLeases(leases: readonly LeaseId[], isExpiry: boolean): number {
-    let changed = 0;
+    const ended: LeaseId[] = [];
     for (const id of leases) {
       const { keepsKeys, lockDelayMs } = this.#leases.get(id) ?? {};
       if (!this.#leases.delete(id)) continue;
-      changed++;
+      ended.push(id);
       for (const record of this.kvPage({ prefix: "", after: "", limit: 1_000 })) {
         const { key, value, lease, createIndex: _c, modifyIndex: _m, version: _v, ...attributes } = record;
         if (lease !== id) continue;
@@ -296,13 +296,14 @@ export class NaiveState {
         if (lockDelayMs) this.#grant(key, claims, Math.max(delayedUntilMs, this.#nowMs + lockDelayMs));
       }
       for (const { name } of this.locks()) this.#unlock(name, id, isExpiry);
-      for (const { name: service, node } of this.services()) {
-        const ended = node.filter(({ lease }) => lease === String(id));
-        this.#instanceDelete(ended.map((instance) => ({ service, id: instance.id })));
-      }
-      this.#publishServices();
-      this.events.push({ type: "lease", logId: this.#appliedLogId, id, lease: null });
     }
+    for (const { name: service, node } of this.services()) {
+      const leased = node.filter(({ lease }) => ended.includes(Number(lease)));
+      this.#instanceDelete(leased.map(({ id }) => ({ service, id })));
+    }
+    this.#publishServices();
+    for (const id of ended) this.events.push({ type: "lease", logId: this.#appliedLogId, id, lease: null });
+    let changed = ended.length;
     for (const { name, claims, delayedUntilMs } of this.locks()) {
       if (delayedUntilMs === 0 || delayedUntilMs > this.#nowMs) continue;
       this.#grant(name, [...claims], 0);

@@ -5,7 +5,7 @@ import { choice, flag, refine, uint } from "../codec/codec.ts";
 import { list, struct } from "../codec/composite.ts";
 import { type ApplyContext, type CommandDefinitions, Rejection } from "../core/command.ts";
 import { startCheckTimers } from "../services/check-deadlines.ts";
-import { addLease, endLease, type LeasesState, lockChanged, renewLeases, startLeaseTimers } from "./lease-changes.ts";
+import { addLease, endLeases, type LeasesState, lockChanged, renewLeases, startLeaseTimers } from "./lease-changes.ts";
 import { LEASE_BYTES_MAX, LEASE_OPTIONS } from "./table.ts";
 
 const NEW_LEASE = refine(struct<LeaseOptions>(LEASE_OPTIONS), ({ name = "", instances = [] }) => {
@@ -29,7 +29,7 @@ export const LEASE_COMMANDS: CommandDefinitions<LeaseCommand["type"], LeasesStat
     since: 1,
     codec: struct({ leases: list(uint(), LIMITS.leasesPerWriteMax), isExpiry: flag }),
     grows: "nothing",
-    apply: endLeases,
+    apply: endLeasesAndDelays,
   },
   leaseRenew: {
     tag: 17,
@@ -48,21 +48,19 @@ export const LEASE_COMMANDS: CommandDefinitions<LeaseCommand["type"], LeasesStat
 };
 
 /** @returns the number of ended leases and ended delays of locks. */
-function endLeases({ leases, isExpiry }: Omit<LeaseEndCommand, "type">, context: ApplyContext<LeasesState>): number {
+function endLeasesAndDelays(
+  { leases, isExpiry }: Omit<LeaseEndCommand, "type">,
+  context: ApplyContext<LeasesState>,
+): number {
   const { state } = context;
   const keys = leases.reduce((sum, id) => sum + state.leasedKeys.count(id), 0);
   if (leases.length > 1 && !isExpiry && keys > LIMITS.keysPerWriteMax) {
     const allowed = `leases with at most ${LIMITS.keysPerWriteMax} keys together`;
     throw new Rejection("DISTER_ERR_INVALID", { field: "leases", got: `${keys} keys`, allowed });
   }
-  let ended = 0;
-  for (const id of leases) {
-    const lease = state.leases.get(id);
-    if (lease === undefined) continue;
-    endLease(context, lease, isExpiry);
-    ended++;
-  }
+  const ended = [...new Set(leases)].flatMap((id) => state.leases.get(id) ?? []);
+  endLeases(context, ended, isExpiry);
   const due = state.locks.due(state.logTimeMs).sort(compareText);
   for (const name of due) lockChanged(context, name, state.locks.endDelay(name, state));
-  return ended + due.length;
+  return ended.length + due.length;
 }

@@ -47,9 +47,23 @@ function withDeadline(lease: Lease, logTimeMs: number): Lease {
   return lease.ttlMs === 0 ? lease : { ...lease, endsAtMs: logTimeMs + lease.ttlMs };
 }
 
-/** Ends a lease with its keys, claims, and instances. */
-export function endLease(context: Context, lease: Lease, isExpiry: boolean): void {
+/** Ends distinct leases with their keys, claims, and instances. Each service changes once. */
+export function endLeases(context: Context, leases: readonly Lease[], isExpiry: boolean): void {
   const { state, events } = context;
+  for (const lease of leases) releaseKeysAndLocks(context, lease, isExpiry);
+  const instances = leases.flatMap(({ id }) => state.services.ofLease(id));
+  deleteInstances(
+    context,
+    instances.sort((a, b) => compareText(a.service, b.service)),
+  );
+  for (const { id } of leases) {
+    state.leases.delete(id);
+    events.push({ type: "lease", logId: state.appliedLogId, id, lease: null });
+  }
+}
+
+function releaseKeysAndLocks(context: Context, lease: Lease, isExpiry: boolean): void {
+  const { state } = context;
   const { id, keepsKeys, lockDelayMs } = lease;
   for (const key of state.leasedKeys.of(id).sort(compareText)) {
     if (keepsKeys) {
@@ -61,9 +75,6 @@ export function endLease(context: Context, lease: Lease, isExpiry: boolean): voi
   for (const name of state.locks.ofLease(id).sort(compareText)) {
     lockChanged(context, name, state.locks.release(name, id, state, isExpiry) ?? null);
   }
-  deleteInstances(context, state.services.ofLease(id));
-  state.leases.delete(id);
-  events.push({ type: "lease", logId: state.appliedLogId, id, lease: null });
 }
 
 /** @param lock - null if nothing is left of it. */

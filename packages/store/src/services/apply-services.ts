@@ -51,7 +51,7 @@ export function setStatuses(context: Context, changes: readonly StatusChange[]):
   // Log time has advanced for all services.
   if (changes.length === 0) deleteInstances(context, forgottenInstances(context));
   for (const name of services.protectedNames()) {
-    if (evaluateProtection(services.get(name)!, cause).protectedMs === 0) new ServiceEdit(context, name).finish();
+    if (evaluateProtection(services.get(name)!, cause, []).protectedMs === 0) new ServiceEdit(context, name).finish();
   }
   return changed;
 }

@@ -16,20 +16,26 @@ export interface ProtectionState extends Pick<ServiceRecord, "protectedMs" | "pr
  * such a mass failure is more often a failure of the network or the observer than of the instances. It ends when no
  * more than this percentage is missing, or after the time limit if checks demonstrably reach their targets: then
  * critical instances are critical.
+ * @param touched - the instances that changed since the last evaluation; undefined after a change of the settings.
  */
-export function evaluateProtection(service: StoredService, { timeMs, wallMs }: Cause): ProtectionState {
-  const { record, failed, passingCount } = service;
+export function evaluateProtection(
+  service: StoredService,
+  { timeMs, wallMs }: Cause,
+  touched: readonly ServiceInstance[] | undefined,
+): ProtectionState {
+  const { record, passingCount } = service;
   const settings = protectionOf(record);
   if (settings === null || service.instances.size < PROTECTED_INSTANCES_MIN) return ended(service);
   const isOn = record.protectedMs > 0;
   const protectedMs = isOn ? record.protectedMs : timeMs;
-  const counts = ({ mode, failedAtMs }: ServiceInstance): boolean =>
-    mode === "active" && failedAtMs >= protectedMs - settings.windowMs;
-  const failedCount = failed.filter(counts).length;
+  const fromMs = protectedMs - settings.windowMs;
+  const failedCount = service.failedCount(fromMs);
   // Use integers, because 0.29 * 100 is slightly less than 29: exactly the configured percentage must not start
   // protection.
   if (failedCount * 100 <= settings.percent * (passingCount + failedCount)) return ended(service);
-  if (isOn && isProtectionOver(service.whole, settings, timeMs)) return ended(service);
+  if (isOn && passingCount > 0 && isProtectionOver(service.whole, settings, timeMs)) return ended(service);
+  const counts = ({ mode, failedAtMs }: ServiceInstance): boolean => mode === "active" && failedAtMs >= fromMs;
+  const failed = isOn && touched ? touched.filter(({ failedAtMs }) => failedAtMs > 0) : service.failed;
   return {
     protectedMs,
     protectedSinceMs: isOn ? record.protectedSinceMs : wallMs,
@@ -38,7 +44,8 @@ export function evaluateProtection(service: StoredService, { timeMs, wallMs }: C
 }
 
 /** Resets the failures of a protected service: otherwise protection would restart right after the time limit. */
-function ended({ record, failed }: StoredService): ProtectionState {
-  const changed = record.protectedMs === 0 ? [] : failed.map((one) => ({ ...one, failedAtMs: 0, retained: false }));
+function ended(service: StoredService): ProtectionState {
+  const changed =
+    service.record.protectedMs === 0 ? [] : service.failed.map((one) => ({ ...one, failedAtMs: 0, retained: false }));
   return { protectedMs: 0, protectedSinceMs: 0, changed };
 }

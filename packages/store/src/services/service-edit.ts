@@ -1,3 +1,4 @@
+import { protectionOf } from "@dister/model";
 import type { InstanceChange, ServiceInstance, ServiceRecord } from "@dister/types";
 import type { ApplyContext } from "../core/command.ts";
 import type { Cause } from "./instance-changes.ts";
@@ -36,7 +37,10 @@ export class ServiceEdit {
   finish(fields: Partial<ServiceRecord> = {}): void {
     const { services, applied } = this.#context.state;
     const service = services.get(this.#name)!;
-    const { changed, ...protection } = evaluateProtection(service, causeOf(this.#context));
+    const isSameWindow =
+      this.#previous && protectionOf(this.#previous)?.windowMs === protectionOf(service.record)?.windowMs;
+    const touched = isSameWindow ? [...this.#changes.values()].flatMap(({ instance }) => instance ?? []) : undefined;
+    const { changed, ...protection } = evaluateProtection(service, causeOf(this.#context), touched);
     for (const instance of changed) this.setInstance(instance);
     services.setRecord({ ...service.record, ...fields, ...protection, modifyIndex: applied.index });
     this.#emit(service.record);

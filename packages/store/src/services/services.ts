@@ -1,4 +1,4 @@
-import { compareText } from "@dister/model";
+import { compareText, instanceKey } from "@dister/model";
 import type { InstanceName, LeaseId, ServiceInstance, ServiceRecord } from "@dister/types";
 import { Attachments } from "../core/attachments.ts";
 import type { LeaseIds } from "../core/fields.ts";
@@ -68,11 +68,10 @@ export class Services {
     return [...this.#protected].sort(compareText);
   }
 
-  /** The instances that depend on a lease, sorted by service. */
+  /** The instances that depend on a lease, in no defined order. */
   ofLease(lease: LeaseId): InstanceName[] {
     const stored = this.#ofLease.of(lease).map((key) => this.#instances.get(key)!);
-    const names = stored.map(({ service, instance }) => ({ service, id: instance.id }));
-    return names.sort((a, b) => compareText(a.service, b.service));
+    return stored.map(({ service, instance }) => ({ service, id: instance.id }));
   }
 
   setRecord(record: ServiceRecord): StoredService {
@@ -109,11 +108,8 @@ export class Services {
     if (next?.instance.lease !== undefined) this.#ofLease.add(Number(next.instance.lease), key);
     const addedBytes = (next?.bytes ?? 0) - (old?.bytes ?? 0);
     this.#definitionBytes += addedBytes;
-    this.get(name.service)!.replace(name.id, next?.instance, addedBytes);
+    const service = this.get(name.service)!;
+    service.bytes += addedBytes;
+    service.replace(name.id, next?.instance);
   }
-}
-
-/** Unique among all services, whose names contain no slash. */
-export function instanceKey({ service, id }: InstanceName): string {
-  return `${service}/${id}`;
 }

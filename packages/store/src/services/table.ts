@@ -1,3 +1,4 @@
+import { instanceKey } from "@dister/model";
 import {
   CHECK_STATUSES,
   type CheckState,
@@ -16,7 +17,7 @@ import { assertLeaseRestored, INSTANCE_ID, INSTANCE_NAME, NAME } from "../core/f
 import { mapRows } from "../core/row-map.ts";
 import { defineTable, ROW_BYTES_MAX, type Table } from "../core/table.ts";
 import { parseDefinition, SETTINGS, stringifyDefinition } from "./definition.ts";
-import { instanceKey, type ServicesState } from "./services.ts";
+import type { ServicesState } from "./services.ts";
 
 type InstanceStatus = Pick<ServiceInstance, "status" | (typeof INSTANCE_STATE_FIELDS)[number]>;
 

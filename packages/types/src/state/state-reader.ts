@@ -92,7 +92,7 @@ export interface StateReader {
   kvHasMore(query: { prefix: string; after: string }): boolean;
   kvCount(): number;
   services(): Service[];
-  /** The same object until the service changes. The first call after a change takes time for each instance. */
+  /** The same object until the service changes. Only the first use of its `node` takes time for each instance. */
   service(name: string): Service | undefined;
   /** Takes constant time. */
   instance(name: InstanceName): ServiceInstance | undefined;

@@ -73,8 +73,9 @@ export class HealthAggregator {
     this.#publisher.schedule(instanceKeyOf(key));
   }
 
-  serviceChanged({ name, service }: ServiceChange): void {
-    this.#protection.serviceChanged(name, service && (this.#parts.state.service(name) ?? null));
+  serviceChanged(change: ServiceChange): void {
+    const { name, service } = change;
+    this.#protection.serviceChanged(name, service && (this.#parts.state.service(name) ?? null), change);
   }
 
   /** Call this with the key of a check that has changed, or whose observers have. */

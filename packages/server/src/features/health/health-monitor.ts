@@ -14,8 +14,10 @@ import {
   type Service,
   type ServiceChange,
   type ServiceChecks,
+  type ServiceInstance,
   type StateReader,
   stateVersionOf,
+  writtenAddress,
 } from "@dister/types";
 import type { ServiceReport } from "@dister/types/schemas";
 import type { LeaderGateway } from "../../gateway/leader-timers.ts";
@@ -308,9 +310,10 @@ export class HealthMonitor {
   #reportedCheck({ name, id, host, port, check }: ServiceReport, position: number): KnownCheck {
     const service = this.#parts.state.service(name);
     if (service === undefined) throw new DisterError("DISTER_ERR_SERVICE_NOT_FOUND", { name });
-    const found = service.node.find((instance) =>
-      id === undefined ? instance.host === host && (instance.port ?? "") === (port ?? "") : instance.id === id,
-    );
+    const hasAddress = (one: ServiceInstance): boolean => one.host === host && (one.port ?? "") === (port ?? "");
+    // The default id of an instance is its address.
+    const byId = this.#parts.state.instance({ service: name, id: id ?? writtenAddress(host ?? "", port ?? null) });
+    const found = id !== undefined || (byId && hasAddress(byId)) ? byId : service.node.find(hasAddress);
     const checks = (found && this.#instances.get(instanceKey(name, found.id))?.checks) ?? [];
     const reported = checks.filter(({ type }) => type === "ttl");
     const named = reported.filter(({ definition }) => check === undefined || definition.id === check);

@@ -1,5 +1,5 @@
 import { forgets, isForgotten, isProtectionOver, protectionOf } from "@dister/model";
-import type { Clock, Logger, Service, Timer } from "@dister/types";
+import type { Clock, Logger, Service, ServiceChange, Timer } from "@dister/types";
 import type { LeaderGateway } from "../../gateway/leader-timers.ts";
 import { instanceKey } from "./instances.ts";
 
@@ -25,7 +25,7 @@ interface WatchParts {
 export class ProtectionWatch {
   readonly #parts: WatchParts;
   readonly #protected = new Map<string, Service>();
-  /** Services that forget critical instances. */
+  /** Services that forget critical instances, or did at some time since the last check. */
   readonly #forgetting = new Map<string, Service>();
   #timer: Timer;
   #stopped = false;
@@ -38,10 +38,13 @@ export class ProtectionWatch {
     this.#timer = parts.clock.setTimer(FIRST_CHECK_MS, () => void this.#check());
   }
 
-  serviceChanged(name: string, service: Service | null): void {
+  /** @param change - without it, all instances are read. */
+  serviceChanged(name: string, service: Service | null, change?: ServiceChange): void {
     const { logger } = this.#parts;
-    if (service === null || !forgets(service)) this.#forgetting.delete(name);
-    else this.#forgetting.set(name, service);
+    const isSameTime = change?.service?.forget === change?.previous?.forget;
+    const changed = isSameTime ? change?.instances.flatMap(({ instance }) => instance ?? []) : undefined;
+    if (service === null) this.#forgetting.delete(name);
+    else if (this.#forgetting.has(name) || forgets(service, changed)) this.#forgetting.set(name, service);
     const was = this.#protected.get(name);
     if (service === null || service.protectedMs === 0) {
       this.#protected.delete(name);
@@ -65,6 +68,7 @@ export class ProtectionWatch {
     for (const { name, node } of this.#protected.values()) {
       for (const { id, retained } of node) if (retained) recheck(instanceKey(name, id));
     }
+    for (const [name, service] of this.#forgetting) if (!forgets(service)) this.#forgetting.delete(name);
     const nowMs = gateway.logClock.nowMs();
     const forgotten = [...this.#forgetting.values()].flatMap((service) =>
       service.node.filter((one) => isForgotten(one, service, nowMs)).map(({ id }) => instanceKey(service.name, id)),

@@ -1,4 +1,4 @@
-import { isDependencyMet } from "@dister/model";
+import { instanceKey, isDependencyMet } from "@dister/model";
 import type { CoreStatus } from "@dister/raft";
 import {
   DisterError,
@@ -6,6 +6,7 @@ import {
   type LeaseId,
   LIMITS,
   type Logger,
+  type ServiceChange,
   type StateReader,
   type Timer,
 } from "@dister/types";
@@ -43,6 +44,8 @@ export class LeaseKeeper {
   readonly #delays = new Map<string, number>();
   /** Leases that depend on instances. */
   readonly #dependent = new Map<LeaseId, Lease>();
+  /** The same by the key of each instance. */
+  readonly #ofInstance = new Map<string, Set<LeaseId>>();
   /** Leases whose end is being written. */
   readonly #ending = new Set<LeaseId>();
   #timer: Timer | null = null;
@@ -60,7 +63,7 @@ export class LeaseKeeper {
       if (event.type === "lease") this.#leaseChanged(event.id, event.lease);
       if (event.type === "lock") this.#lockChanged(event.name, event.lock?.delayedUntilMs ?? 0);
       if (event.type === "members") for (const lease of state.leases()) this.#endIfOrphaned(lease);
-      if (event.type === "service") this.#serviceChanged(event.name);
+      if (event.type === "service") this.#serviceChanged(event);
     });
     this.statusChanged();
   }
@@ -81,6 +84,7 @@ export class LeaseKeeper {
     this.#expiresMs = null;
     this.#delays.clear();
     this.#dependent.clear();
+    this.#ofInstance.clear();
     if (term > 0) void this.#load(term);
   }
 
@@ -149,6 +153,10 @@ export class LeaseKeeper {
   #leaseChanged(id: LeaseId, lease: Lease | null): void {
     if (lease === null) {
       this.#expiresMs!.delete(id);
+      for (const key of instanceKeys(this.#dependent.get(id))) {
+        const leases = this.#ofInstance.get(key);
+        if (leases?.delete(id) && leases.size === 0) this.#ofInstance.delete(key);
+      }
       this.#dependent.delete(id);
       return;
     }
@@ -158,15 +166,18 @@ export class LeaseKeeper {
 
   #add(lease: Lease, leftMs: number): void {
     if (lease.instances !== undefined) this.#dependent.set(lease.id, lease);
+    for (const key of instanceKeys(lease))
+      this.#ofInstance.set(key, (this.#ofInstance.get(key) ?? new Set()).add(lease.id));
     this.#expire(lease.id, lease.ttlMs === 0 ? Number.POSITIVE_INFINITY : this.#parts.clock.nowMs() + leftMs);
     if (lease.isInherited && lease.ttlMs === 0) this.#expire(lease.id, OVER);
     this.#endIfOrphaned(lease);
   }
 
-  #serviceChanged(name: string): void {
-    for (const lease of this.#dependent.values()) {
-      if (lease.instances!.some(({ service }) => service === name)) this.#endIfOrphaned(lease);
-    }
+  #serviceChanged({ name, instances }: ServiceChange): void {
+    const leases = new Set(
+      instances.flatMap(({ id }) => [...(this.#ofInstance.get(instanceKey({ service: name, id })) ?? [])]),
+    );
+    for (const id of leases) this.#endIfOrphaned(this.#dependent.get(id)!);
   }
 
   #endIfOrphaned({ id, member, instances = [] }: Lease): void {
@@ -266,4 +277,8 @@ export class LeaseKeeper {
     for (const { endsAtMs } of this.#parts.state.leases()) if (endsAtMs !== undefined) return true;
     return false;
   }
+}
+
+function instanceKeys(lease: Lease | undefined): string[] {
+  return lease?.instances?.map(instanceKey) ?? [];
 }

@@ -1,0 +1,90 @@
+/** Values in a block; a larger one is divided. In a single list, removing 100,000 values would move gigabytes. */
+const BLOCK_MAX = 256;
+
+/** Distinct values in order. A change moves the values of one block. */
+export class SortedList<Value> {
+  readonly #compare: (a: Value, b: Value) => number;
+  /** A block is empty only if it is the only one. */
+  readonly #blocks: Value[][] = [[]];
+  /** Blocks that a reader has, which are copied before their next change. */
+  #shared: ReadonlySet<Value[]> | undefined;
+
+  constructor(compare: (a: Value, b: Value) => number) {
+    this.#compare = compare;
+  }
+
+  get first(): Value | undefined {
+    return this.#blocks[0]![0];
+  }
+
+  /** Adds a value, or replaces the one that compares as equal. */
+  set(value: Value): void {
+    const { at, position, isPresent } = this.#find(value);
+    const block = this.#writable(at);
+    block.splice(position, Number(isPresent), value);
+    if (block.length > BLOCK_MAX) this.#blocks.splice(at + 1, 0, block.splice(BLOCK_MAX / 2));
+  }
+
+  delete(value: Value): void {
+    const { at, position, isPresent } = this.#find(value);
+    if (!isPresent) return;
+    const block = this.#writable(at);
+    block.splice(position, 1);
+    if (block.length === 0 && this.#blocks.length > 1) this.#blocks.splice(at, 1);
+  }
+
+  /** @param isBefore - true for the values up to some point, false for all after it, which are counted. */
+  countAfter(isBefore: (value: Value) => boolean): number {
+    const { at, position } = this.#search(isBefore);
+    return this.#blocks.slice(at).reduce((count, block) => count + block.length, -position);
+  }
+
+  /** The values in blocks that later changes do not affect. Copies no value. */
+  frozen(): readonly (readonly Value[])[] {
+    this.#shared = new Set(this.#blocks);
+    return [...this.#blocks];
+  }
+
+  /** Later changes do not affect the result. */
+  values(): Value[] {
+    return joinBlocks(this.#blocks);
+  }
+
+  *[Symbol.iterator](): Generator<Value> {
+    for (const block of this.#blocks) yield* block;
+  }
+
+  #writable(at: number): Value[] {
+    if (this.#shared?.has(this.#blocks[at]!)) this.#blocks[at] = [...this.#blocks[at]!];
+    return this.#blocks[at]!;
+  }
+
+  #find(value: Value): { at: number; position: number; isPresent: boolean } {
+    const { at, position } = this.#search((other) => this.#compare(other, value) < 0);
+    const found = this.#blocks[at]![position];
+    return { at, position, isPresent: found !== undefined && this.#compare(found, value) === 0 };
+  }
+
+  #search(isBefore: (value: Value) => boolean): { at: number; position: number } {
+    const at = lowerBound(this.#blocks.length - 1, (one) => isBefore(this.#blocks[one]!.at(-1)!));
+    const block = this.#blocks[at]!;
+    return { at, position: lowerBound(block.length, (one) => isBefore(block[one]!)) };
+  }
+}
+
+/** Many times faster than `flat`. */
+export function joinBlocks<Value>(blocks: readonly (readonly Value[])[]): Value[] {
+  return ([] as Value[]).concat(...blocks);
+}
+
+/** Returns the first of `count` positions that is not before the searched one. */
+function lowerBound(count: number, isBefore: (position: number) => boolean): number {
+  let low = 0;
+  let high = count;
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if (isBefore(middle)) low = middle + 1;
+    else high = middle;
+  }
+  return low;
+}

@@ -1,4 +1,4 @@
-export { isExpired, rulesOf, storedRequestId } from "./access.ts";
+export { isExpired, rulesOf, sharesByOwner, storedRequestId } from "./access.ts";
 export {
   CATALOG_META,
   type CatalogNode,

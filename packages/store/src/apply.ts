@@ -11,9 +11,10 @@ import {
   type StampedCommand,
 } from "@dister/types";
 import { authorizedCaller } from "./access/commands.ts";
-import { decodeCommand, definitionOf } from "./commands.ts";
+import { commandGrowth, decodeCommand, definitionOf } from "./commands.ts";
 import { Rejection } from "./core/command.ts";
 import type { StateDigests } from "./digest.ts";
+import { endUnusedLeases } from "./leases/lease-changes.ts";
 import { outcomeError } from "./requests/table.ts";
 import type { State } from "./state.ts";
 
@@ -76,9 +77,13 @@ function applyCommand(state: State, stamped: StampedCommand, events: ChangeEvent
   try {
     caller = authorization && authorizedCaller(state, authorization, wallMs);
     requests.assertAcceptable(request);
-    if (definition.returnsRecords?.(command)) requests.assertRoomForRecords(request);
+    const returnsRecords = definition.returnsRecords?.(command) ?? false;
+    // An owner without room must be able to delete and release.
+    if (returnsRecords || commandGrowth(command) !== "nothing") requests.assertRoom(request, caller, returnsRecords);
     isAccepted = true;
-    const result = definition.apply(command, { state, events, wallMs, caller });
+    const context = { state, events, wallMs, caller };
+    const result = definition.apply(command, context);
+    endUnusedLeases(context);
     outcome = typeof result === "number" ? { logId, changed: result } : { logId, ...result };
   } catch (error) {
     if (!(error instanceof Rejection)) throw error;

@@ -17,7 +17,7 @@ const TIME_MS = 1_790_000_000_000;
 /** Log time of one day, and the wall clock. */
 const TIME = "000005265c00 01a0c4506c00";
 /** Version 3, no authorization, the times, and the request id `r1`. */
-const HEAD = `04 00 ${TIME} 02 7231`;
+const HEAD = `05 00 ${TIME} 02 7231`;
 
 /** A minimal definition: required fields are validated before a command exists. */
 const definition = (fields: object) =>
@@ -167,8 +167,8 @@ describe("decodeCommand", () => {
   });
 
   test("decodeCommand rejects an empty or too long request id, and an empty key", () => {
-    expect(refused(`04 00 ${TIME} 00 02 00`)).toThrow(refusal("requestId: got 0 bytes"));
-    expect(refused(`04 00 ${TIME} 8101 ${"61".repeat(129)} 02 00`)).toThrow(refusal("requestId: got 129 char"));
+    expect(refused(`05 00 ${TIME} 00 02 00`)).toThrow(refusal("requestId: got 0 bytes"));
+    expect(refused(`05 00 ${TIME} 8101 ${"61".repeat(129)} 02 00`)).toThrow(refusal("requestId: got 129 char"));
     expect(refused(`${HEAD} 02 01 00`)).toThrow(refusal("got 0 bytes"));
     expect(refused(`${HEAD} 01 01 00 00`)).toThrow(refusal("got 0 bytes"));
     expect(refused(`${HEAD} 04 01 00`)).toThrow(refusal("got 0 bytes"));

@@ -3,11 +3,11 @@ import { LOG_START, NO_MEMBERSHIP, type Scheduler, type StateDigest } from "@dis
 import { encode } from "./codec/codec.ts";
 import { STATE_HEAD } from "./core/state-head.ts";
 import type { Table } from "./core/table.ts";
-import { bytesOfState, type State } from "./state.ts";
+import type { State } from "./state.ts";
 import { TABLES } from "./tables.ts";
 
 /** Version of the digest; increases when equal states get a different one. */
-const VERSION = 5;
+const VERSION = 6;
 /** Minimum number of entries between two digests. */
 const ENTRIES_MIN = 256;
 /** Entries per record between two digests, so that the cost per entry is constant. */
@@ -50,7 +50,7 @@ export class StateDigests {
     if (index % ENTRIES_MIN !== 0) return;
     const entriesFor = (table: Table<State>) => (table.weight?.(state) ?? table.count(state)) * ENTRIES_PER_RECORD;
     const entries = TABLES.reduce((sum, table) => sum + (table.isHistory ? 0 : entriesFor(table)), 0);
-    if (!isDue(index, Math.max(entries, bytesOfState(state) / BYTES_PER_ENTRY))) return;
+    if (!isDue(index, Math.max(entries, state.ledger.total.bytes / BYTES_PER_ENTRY))) return;
     // A history that grows with every entry would postpone all digests if it counted like the other tables.
     const tables = TABLES.filter((table) => !table.isHistory || isDue(index, entriesFor(table)));
     void this.#compute(this.#regular, state, tables);

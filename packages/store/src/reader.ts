@@ -13,6 +13,7 @@ import {
   type Lock,
   type Logger,
   type LogId,
+  type OwnerUsage,
   type Scheduler,
   type Service,
   type ServiceInstance,
@@ -23,7 +24,7 @@ import { getAccess } from "./access/table.ts";
 import { ChangeFeed } from "./change-feed.ts";
 import { StateDigests } from "./digest.ts";
 import { rangeOf } from "./keys/key-range.ts";
-import { bytesOfState, type State } from "./state.ts";
+import type { State } from "./state.ts";
 
 /** The methods of a store that read. */
 export class StoreReader implements StateReader {
@@ -131,7 +132,15 @@ export class StoreReader implements StateReader {
   }
 
   stateBytes(): number {
-    return bytesOfState(this.state);
+    return this.state.ledger.total.bytes;
+  }
+
+  owners(): (string | null)[] {
+    return this.state.ledger.owners().map((owner) => owner ?? null);
+  }
+
+  usage(owner: string | null): OwnerUsage {
+    return this.state.ledger.usage(owner ?? undefined);
   }
 
   logTimeMs(): number {

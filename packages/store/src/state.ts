@@ -1,5 +1,6 @@
 import type { AccessState } from "./access/table.ts";
 import { Attachments } from "./core/attachments.ts";
+import { Ledger } from "./core/ledger.ts";
 import { RowMap } from "./core/row-map.ts";
 import type { StateHead } from "./core/state-head.ts";
 import { ChangeHistory } from "./history/change-history.ts";
@@ -17,6 +18,9 @@ export interface State extends StateHead, LeasesState, AccessState, HistoryState
 }
 
 export function emptyState(): State {
+  const ledger = new Ledger();
+  const leases: State["leases"] = new RowMap();
+  const vacatedLeases: State["vacatedLeases"] = new Set();
   return {
     applied: { index: 0, term: 0 },
     appliedLogId: 0,
@@ -24,19 +28,16 @@ export function emptyState(): State {
     logTimeMs: 0,
     restoredFrom: { index: 0, term: 0 },
     membership: undefined,
-    leases: new RowMap(),
-    locks: new Locks(),
+    ledger,
+    leases,
+    vacatedLeases,
+    locks: new Locks(ledger, leases, new Attachments(vacatedLeases)),
     keys: new KeyTable(),
-    leasedKeys: new Attachments(),
-    versions: new KeyVersions(),
-    services: new Services(),
-    requests: new RequestIds(),
+    leasedKeys: new Attachments(vacatedLeases),
+    versions: new KeyVersions(ledger),
+    services: new Services(ledger, new Attachments(vacatedLeases)),
+    requests: new RequestIds(ledger),
     access: new RowMap(),
     history: new ChangeHistory(),
   };
-}
-
-/** Approximate memory of keys and services. */
-export function bytesOfState({ keys, services }: State): number {
-  return keys.bytes + services.bytes;
 }

@@ -13,7 +13,11 @@ import type { State } from "./state.ts";
  * locks, keys, and instances refer to leases.
  */
 const TABLES_BY_PART: Readonly<Record<Exclude<keyof State, keyof StateHead>, readonly Table<State>[]>> = {
+  // Derived from all rows.
+  ledger: [],
   leases: [LEASE_TABLE],
+  // Has no effect between two commands.
+  vacatedLeases: [],
   locks: [LOCK_TABLE],
   keys: [KEY_TABLE],
   // Derived from the keys.

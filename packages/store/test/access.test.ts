@@ -21,11 +21,11 @@ async function run(store: Store, command: Command, authorization?: Authorization
 
 test.each<[string, Command, Authorization?]>([
   [
-    "04 00 000005265c00 01a0c4506c00 02 7231  0b  01 69 01 68 01 6e  01 05 61646d696e  01 01 72  07  01",
-    add("i", { name: "n", roles: ["r"], expiresMs: 7 }, true),
+    "05 00 000005265c00 01a0c4506c00 02 7231  0b  01  01 69 01 68 01 6e  01 05 61646d696e  01 01 72  07  02 09  01",
+    add("i", { name: "n", roles: ["r"], expiresMs: 7, share: { leases: 9 } }, true),
   ],
   [
-    "04 01 000005265c00 01a0c4506c00 02 7231  01 69 05  0e  01 01 72",
+    "05 01 000005265c00 01a0c4506c00 02 7231  01 69 05  0e  01 01 72",
     { type: "roleDelete", names: ["r"] },
     { token: "i", rulesIndex: 5 },
   ],

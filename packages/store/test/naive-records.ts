@@ -1,4 +1,13 @@
-import type { InstanceConfig, Service, ServiceConfig, ServiceInstance, ServiceRecord, Status } from "@dister/types";
+import type {
+  InstanceConfig,
+  LeaseId,
+  Service,
+  ServiceConfig,
+  ServiceInstance,
+  ServiceRecord,
+  StateReader,
+  Status,
+} from "@dister/types";
 
 // The parts of the naive state that need no state.
 
@@ -26,4 +35,16 @@ export function targetsOf(type: ServiceConfig["type"], { checks, host, pass }: I
 export function unchecked({ start, checks }: InstanceConfig) {
   const status: Status = start === "passing" || (!start && checks?.length === 0) ? 1 : 0;
   return { status, checked: false, statusChangedAtMs: 0, sinceMs: 0, failedAtMs: 0, retained: false };
+}
+
+export function compareBytes(a: string, b: string): number {
+  return Buffer.compare(Buffer.from(a), Buffer.from(b));
+}
+
+/** Whether a key, a claim, or an instance depends on a lease. */
+export function isUsed(state: Pick<StateReader, "kvPage" | "locks" | "services">, id: LeaseId): boolean {
+  const keys = state.kvPage({ prefix: "", after: "", limit: 1_000 });
+  const claims = state.locks().flatMap((lock) => lock.claims);
+  const instances = state.services().flatMap(({ node }) => node);
+  return [...keys, ...claims, ...instances].some(({ lease }) => Number(lease) === id);
 }

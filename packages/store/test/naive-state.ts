@@ -31,7 +31,7 @@ import {
 import { decodeCommand } from "../src/index.ts";
 import { derived, type Moment, refusal, registered } from "./naive-instances.ts";
 import { reviewed } from "./naive-protection.ts";
-import { find, NO_RESULT, recordOf, unchecked } from "./naive-records.ts";
+import { compareBytes, find, isUsed, NO_RESULT, recordOf, unchecked } from "./naive-records.ts";
 
 /**
  * The state in plain maps, a literal implementation of the documented rules for comparison with the store. Supports
@@ -126,6 +126,10 @@ export class NaiveState {
       const result = command.type === "txn" ? this.#txn(command) : { changed: this.#run(command) };
       for (const name of this.#changed) this.#assertLeases(this.#services.get(name)?.node ?? []);
       this.#publishServices();
+      for (const { id } of this.leases().filter((lease) => lease.isImplicit && !isUsed(this, lease.id))) {
+        this.#leases.delete(id);
+        this.events.push({ type: "lease", logId: this.#appliedLogId, id, lease: null });
+      }
       return result;
     } catch (error) {
       if (!isDisterError(error)) throw error;
@@ -167,7 +171,8 @@ export class NaiveState {
       const isKnown = lease === undefined || (lease === 0 ? isNew : this.#leases.has(lease));
       if (!isKnown) throw new DisterError("DISTER_ERR_LEASE_NOT_FOUND", { id: lease });
     }
-    if (isNew) this.#addLease({ id, ttlMs });
+    const isImplicit = operations.some((operation) => "lease" in operation && operation.lease === 0);
+    if (isNew) this.#addLease({ id, ttlMs, ...(isImplicit && { isImplicit }) });
     const records: (KvRecord | null)[] = [];
     let changed = isNew ? 1 : 0;
     for (const operation of operations) {
@@ -492,8 +497,4 @@ export class NaiveState {
     this.#services.set(service.name, reviewed(changed, this.#nowMs, this.#wallMs));
     this.#changed.add(service.name);
   }
-}
-
-function compareBytes(a: string, b: string): number {
-  return Buffer.compare(Buffer.from(a), Buffer.from(b));
 }

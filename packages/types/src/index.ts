@@ -10,6 +10,14 @@ export {
   type Token,
   type TokenView,
 } from "./access/records.ts";
+export {
+  type Amounts,
+  byResource,
+  type OwnerUsage,
+  RESOURCE_NAMES,
+  RESOURCES,
+  type Resource,
+} from "./access/shares.ts";
 export type { ClientStatus, MemberStatus, NodeView } from "./admin/status.ts";
 export type { OperationBody, OperationInput, OperationQuery, OperationReply } from "./api/operations.ts";
 export {

@@ -40,7 +40,7 @@ export class Policy {
     if (need.id === undefined) return this.#prefixes.has("kv:write") || this.#prefixes.has("service:write");
     if (this.#has("admin")) return true;
     const lease = leases.lease(need.id);
-    if (lease !== undefined) return lease.owner === this.token?.name;
+    if (lease !== undefined) return (lease.owner ?? ANONYMOUS) === (this.token?.name ?? ANONYMOUS);
     // A missing lease of the past has ended for good. One of the future can become that of another owner.
     return logIdIndex(need.id) <= logIdIndex(leases.appliedLogId());
   }

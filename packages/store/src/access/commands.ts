@@ -1,5 +1,5 @@
 import { isExpired, rulesOf } from "@dister/model";
-import { type Access, type AccessCommand, type Authorization, LIMITS } from "@dister/types";
+import { type Access, type AccessCommand, ANONYMOUS, type Authorization, LIMITS } from "@dister/types";
 import { encode, flag } from "../codec/codec.ts";
 import { list, struct } from "../codec/composite.ts";
 import { type ApplyContext, type CommandDefinitions, Rejection } from "../core/command.ts";
@@ -58,7 +58,7 @@ export const ACCESS_COMMANDS: CommandDefinitions<AccessCommand["type"], AccessSt
 
 /**
  * Verifies that the decision of the node that allowed a command still holds at its place in the log.
- * @returns the name of the token; undefined without one.
+ * @returns the name of the token, or `ANONYMOUS`; undefined while the cluster has no tokens.
  * @throws Rejection `DISTER_ERR_TOKEN`, `DISTER_ERR_RULES_CHANGED`.
  */
 export function authorizedCaller(state: AccessState, given: Authorization, wallMs: number): string | undefined {
@@ -69,7 +69,7 @@ export function authorizedCaller(state: AccessState, given: Authorization, wallM
     if (isExpired(token, wallMs)) throw new Rejection("DISTER_ERR_TOKEN", { got: "an expired token" });
   }
   if (given.rulesIndex !== rulesIndex) throw new Rejection("DISTER_ERR_RULES_CHANGED");
-  return token?.name;
+  return token?.name ?? (tokens.size > 0 ? ANONYMOUS : undefined);
 }
 
 /** @throws Rejection `DISTER_ERR_CONFLICT`, `DISTER_ERR_TOO_LARGE`. */

@@ -1,12 +1,22 @@
-import { type Access, type AccessRole, LIMITS, NO_ACCESS_CONTROL, type Rule, type Token } from "@dister/types";
+import {
+  type Access,
+  type AccessRole,
+  type Amounts,
+  byResource,
+  LIMITS,
+  NO_ACCESS_CONTROL,
+  type Rule,
+  type Token,
+} from "@dister/types";
 import { type Codec, convert, text, uint } from "../codec/codec.ts";
-import { list, struct } from "../codec/composite.ts";
+import { list, optional, struct } from "../codec/composite.ts";
 import { NAME } from "../core/fields.ts";
+import type { LedgerState } from "../core/ledger.ts";
 import type { RowMap } from "../core/row-map.ts";
 import { defineTable, type Table } from "../core/table.ts";
 
 /** The part of the state with tokens and roles: one row, from the first change on. */
-export interface AccessState {
+export interface AccessState extends LedgerState {
   readonly access: RowMap<typeof ONLY_ROW, Access>;
 }
 
@@ -18,6 +28,8 @@ export const TOKEN_ID: Codec<string> = text(1, TOKEN_ID_BYTES);
 /** A right, and a prefix whose UTF-16 units have at most three bytes each. */
 const RULES = list(text(1, 3 * LIMITS.keyBytesMax) as Codec<Rule>, LIMITS.rulesMax);
 
+const SHARE = optional(struct<Partial<Amounts>>(byResource(() => optional(uint()))));
+
 export const TOKEN: Codec<Token> = struct<Token>({
   id: TOKEN_ID,
   hash: text(1, 64),
@@ -25,9 +37,10 @@ export const TOKEN: Codec<Token> = struct<Token>({
   rules: RULES,
   roles: list(NAME, LIMITS.rulesMax),
   expiresMs: uint(),
+  share: SHARE,
 });
 
-export const ROLE: Codec<AccessRole> = struct<AccessRole>({ name: NAME, rules: RULES });
+export const ROLE: Codec<AccessRole> = struct<AccessRole>({ name: NAME, rules: RULES, share: SHARE });
 
 export const ACCESS_TABLE: Table<AccessState, Access> = defineTable({
   name: "access",
@@ -49,6 +62,7 @@ export function getAccess({ access }: AccessState): Access {
 
 export function setAccess(state: AccessState, access: Access): void {
   state.access.set(ONLY_ROW, access);
+  state.ledger.setShares(access);
 }
 
 /** A map whose values contain their keys. */

@@ -3,6 +3,12 @@ import type { LeaseId } from "@dister/types";
 /** Names of keys, locks, or services by the lease on which they depend. */
 export class Attachments {
   readonly #names = new Map<LeaseId, Set<string>>();
+  readonly #vacated: Set<LeaseId>;
+
+  /** @param vacated - receives each lease that loses its last name. */
+  constructor(vacated: Set<LeaseId>) {
+    this.#vacated = vacated;
+  }
 
   add(lease: LeaseId, name: string): void {
     const names = this.#names.get(lease);
@@ -12,7 +18,9 @@ export class Attachments {
 
   delete(lease: LeaseId, name: string): void {
     const names = this.#names.get(lease);
-    if (names?.delete(name) && names.size === 0) this.#names.delete(lease);
+    if (!names?.delete(name) || names.size > 0) return;
+    this.#names.delete(lease);
+    this.#vacated.add(lease);
   }
 
   count(lease: LeaseId): number {

@@ -17,7 +17,7 @@ export interface ApplyContext<S> {
   readonly events: ChangeEvent[];
   /** Wall clock of the leader, in milliseconds since 1970. */
   readonly wallMs: number;
-  /** Name of the token of the command; undefined without one. */
+  /** Name of the token of the command, or `ANONYMOUS`; undefined in a cluster without tokens, and for its own commands. */
   readonly caller: string | undefined;
 }
 
@@ -35,7 +35,7 @@ export interface CommandDefinition<C, S> {
   readonly since: number | ((command: C) => number);
   readonly codec: Codec<C>;
   readonly grows: Growth | ((command: C) => Growth);
-  /** Whether the outcome can have `records`, which count against the limit of a session; default: never. */
+  /** Whether the outcome can have `records`, which are retained with its request id; default: never. */
   returnsRecords?(command: C): boolean;
   /**
    * Changes the state. Depends only on its arguments: not on clocks, random numbers, the node, or the division into batches.

@@ -1,16 +1,14 @@
 import { type ChangeEvent, type Changes, LIMITS, type LogId } from "@dister/types";
+import { textBytes } from "../core/ledger.ts";
 
-/**
- * Maximum number of characters of keys and values in the history, because few large values use as much memory as many
- * small ones.
- */
-const HISTORY_CHARS_MAX = 32 * 1024 * 1024;
-/** Size of the objects for the change of an instance, in characters. */
-const INSTANCE_WEIGHT = 100;
-/** Size of a part of the history, in characters. A row for each event would double the cost of a checkpoint. */
-const PART_CHARS = 64 * 1024;
-/** Size of the field names and numbers of an encoded event, in characters. */
-const EVENT_CHARS = 200;
+/** Size of a part of the history. A row for each event would double the cost of a checkpoint. */
+const PART_BYTES = 128 * 1024;
+/** Memory of the event of a key or a lock with its records, and of a claim, besides their texts. */
+const EVENT_BYTES = 400;
+const CLAIM_BYTES = 100;
+/** Memory of an object or a text without its content, and of a field or an element. */
+const HEAD_BYTES = 24;
+const FIELD_BYTES = 16;
 
 /** The newest events, limited by number and size. */
 export class ChangeHistory {
@@ -18,10 +16,12 @@ export class ChangeHistory {
   savedPartCount = 0;
   /** Oldest first, starting at `#first`; complete after `#oldest` up to `#newest`. */
   readonly #events: (ChangeEvent | undefined)[] = [];
+  /** Size of each event. */
+  readonly #sizes: number[] = [];
   #first = 0;
   #oldest: LogId = 0;
   #newest: LogId = 0;
-  #chars = 0;
+  #bytes = 0;
 
   /** Log id after which the history is complete. */
   get oldest(): LogId {
@@ -37,7 +37,9 @@ export class ChangeHistory {
   add(events: readonly ChangeEvent[], throughLogId: LogId): void {
     for (const event of events) {
       this.#events.push(event);
-      this.#chars += weightOf(event);
+      const bytes = eventBytes(event);
+      this.#sizes.push(bytes);
+      this.#bytes += bytes;
     }
     this.#newest = throughLogId;
     this.#compact();
@@ -53,14 +55,14 @@ export class ChangeHistory {
   /** Returns all events, in parts that take little time to encode. */
   parts(): ChangeEvent[][] {
     const parts: ChangeEvent[][] = [];
-    let chars = PART_CHARS;
-    for (const event of this.#events.slice(this.#first) as ChangeEvent[]) {
-      if (chars >= PART_CHARS) {
+    let bytes = PART_BYTES;
+    for (let at = this.#first; at < this.#events.length; at++) {
+      if (bytes >= PART_BYTES) {
         parts.push([]);
-        chars = 0;
+        bytes = 0;
       }
-      parts.at(-1)!.push(event);
-      chars += EVENT_CHARS + weightOf(event);
+      parts.at(-1)!.push(this.#events[at]!);
+      bytes += this.#sizes[at]!;
     }
     return parts;
   }
@@ -85,20 +87,21 @@ export class ChangeHistory {
   }
 
   #removeOldest(): void {
-    this.#chars -= weightOf(this.#events[this.#first]!);
+    this.#bytes -= this.#sizes[this.#first]!;
     this.#events[this.#first++] = undefined;
   }
 
   /** Removes the oldest entries. */
   #compact(): void {
     const events = this.#events;
-    while (events.length - this.#first > LIMITS.changesRetainedMax || this.#chars > HISTORY_CHARS_MAX) {
+    while (events.length - this.#first > LIMITS.changesRetainedMax || this.#bytes > LIMITS.changesRetainedBytesMax) {
       this.#oldest = events[this.#first]!.logId;
       while (events[this.#first]?.logId === this.#oldest) this.#removeOldest();
     }
     // Remove the unused half at once: moving the rest after every batch would cost more than the batch.
     if (this.#first * 2 > this.#events.length) {
       this.#events.splice(0, this.#first);
+      this.#sizes.splice(0, this.#first);
       this.#first = 0;
     }
   }
@@ -115,21 +118,27 @@ export class ChangeHistory {
   }
 }
 
-function weightOf(event: ChangeEvent): number {
-  if (event.type === "kv") {
-    return event.key.length + (event.record?.value.length ?? 0) + (event.previous?.value.length ?? 0);
+/** Counts the records that an event shares with others or with the state: a checkpoint writes them, and a restart copies them. */
+function eventBytes(event: ChangeEvent): number {
+  // A lock can have a thousand claims in each of a thousand events, so their texts are not read.
+  if (event.type === "lock" && event.lock !== null) {
+    return event.lock.claims.reduce(
+      (sum, { value }) => sum + CLAIM_BYTES + 2 * value.length,
+      EVENT_BYTES + 4 * event.name.length,
+    );
   }
-  if (event.type === "lease" || event.type === "members") return 0;
-  if (event.type === "lock") return event.name.length + (event.lock?.claims.length ?? 0) * 100;
-  // A new version of an instance is part of the state, or the previous one of a later event.
-  return event.instances.reduce((sum, { previous }) => sum + INSTANCE_WEIGHT + charsIn(previous), event.name.length);
+  if (event.type !== "kv") return bytesIn(event);
+  const { key, record, previous } = event;
+  return EVENT_BYTES + 3 * textBytes(key) + textBytes(record?.value ?? "") + textBytes(previous?.value ?? "");
 }
 
-/** Characters of all texts in a record. */
-function charsIn(value: unknown): number {
-  if (typeof value === "string") return value.length;
+/** Memory of plain data. */
+function bytesIn(value: unknown): number {
+  if (typeof value === "string") return HEAD_BYTES + textBytes(value);
   if (typeof value !== "object" || value === null) return 0;
-  let chars = 0;
-  for (const field in value) chars += field.length + charsIn((value as Record<string, unknown>)[field]);
-  return chars;
+  if (Array.isArray(value)) return value.reduce<number>((sum, one) => sum + FIELD_BYTES + bytesIn(one), HEAD_BYTES);
+  let bytes = HEAD_BYTES;
+  // Callers choose the names in `meta`.
+  for (const field in value) bytes += FIELD_BYTES + field.length + bytesIn((value as Record<string, unknown>)[field]);
+  return bytes;
 }

@@ -1,9 +1,10 @@
 import { type KeyCommand, type KvRecord, LIMITS } from "@dister/types";
 import { convert, text, uint } from "../codec/codec.ts";
 import { list, pair, struct } from "../codec/composite.ts";
-import { busy, type CommandDefinitions, Rejection } from "../core/command.ts";
+import { type ApplyContext, type CommandDefinitions, Rejection } from "../core/command.ts";
 import { KEY } from "../core/fields.ts";
-import { deleteKeys, type KeysState, putKey } from "./key-changes.ts";
+import { Demand } from "../core/ledger.ts";
+import { deleteKeys, demandKey, type KeysState, putKey } from "./key-changes.ts";
 
 /** 0, -1, 1, -2, … are written as 0, 1, 2, 3, … */
 const STEP = convert(uint(2e15), {
@@ -11,9 +12,7 @@ const STEP = convert(uint(2e15), {
   unpack: (packed) => (packed % 2 === 0 ? packed / 2 : -(packed + 1) / 2),
 });
 
-type State = KeysState & { readonly requests: { readonly recordBytes: number } };
-
-export const KEY_COMMANDS: CommandDefinitions<KeyCommand["type"], State> = {
+export const KEY_COMMANDS: CommandDefinitions<KeyCommand["type"], KeysState> = {
   kvSet: {
     tag: 1,
     since: 1,
@@ -22,6 +21,7 @@ export const KEY_COMMANDS: CommandDefinitions<KeyCommand["type"], State> = {
     apply({ pairs }, context) {
       // A map keeps the first position and the last value of a repeated key.
       const distinct = pairs.length === 1 ? pairs : [...new Map(pairs)];
+      assertRoom(context, distinct);
       for (const [key, value] of distinct) putKey(context, { key, value });
       return distinct.length;
     },
@@ -40,21 +40,31 @@ export const KEY_COMMANDS: CommandDefinitions<KeyCommand["type"], State> = {
     grows: "keys",
     returnsRecords: () => true,
     apply({ key, by }, context) {
-      const { keys, requests } = context.state;
-      const { txnRecordsBytesMax } = LIMITS;
-      if (requests.recordBytes >= txnRecordsBytesMax)
-        throw busy("the size of all retained results", txnRecordsBytesMax);
+      const { keys } = context.state;
       const previous = keys.get(key);
       const sum = countOf(previous) + by;
       if (!Number.isSafeInteger(sum)) {
         const reason = `key '${key}' must have an integer below 2^53, before and after adding ${by}`;
         throw new Rejection("DISTER_ERR_CONFLICT", { reason });
       }
+      assertRoom(context, [[key, String(sum)]]);
       putKey(context, { ...previous, key, value: String(sum) });
       return { changed: 1, records: [keys.get(key)!] };
     },
   },
 };
+
+/** @param pairs - with distinct keys. @throws Rejection `DISTER_ERR_SHARE`. */
+function assertRoom(context: ApplyContext<KeysState>, pairs: readonly (readonly [string, string])[]): void {
+  const { state, caller } = context;
+  if (caller === undefined) return;
+  const demand = new Demand();
+  for (const [key, value] of pairs) {
+    const previous = state.keys.get(key);
+    demandKey(demand, previous, { key, value, owner: previous?.owner ?? caller });
+  }
+  demand.assertRoom(context);
+}
 
 /** Returns NaN for a value that is not an exact integer. */
 function countOf(record: KvRecord | undefined): number {

@@ -17,16 +17,12 @@ const FLAGS = refine(text(1, 20), (flags) => {
   if (!/^(?:0|[1-9]\d*)$/.test(flags)) throw new InvalidValue(flags, "decimal digits without leading zeros");
 });
 
-/** `lease` is first, so that its bit is `LEASE_BIT`. */
 export const GIVEN_ATTRIBUTES: Fields<GivenAttributes> = {
   lease: optional(uint()),
   encoding: optional(constant("base64")),
   flags: optional(FLAGS),
   lockIndex: optional(uint()),
 };
-
-/** Set in the first byte of encoded attributes if they have a lease. */
-export const LEASE_BIT = 1;
 
 const ATTRIBUTE_FIELDS: Fields<KeyAttributes> = { ...GIVEN_ATTRIBUTES, owner: optional(NAME), author: optional(NAME) };
 

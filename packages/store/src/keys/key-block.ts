@@ -2,7 +2,8 @@ import { compareText } from "@dister/model";
 import type { KvRecord } from "@dister/types";
 import { BytesError } from "../codec/bytes.ts";
 import { decode, encode } from "../codec/codec.ts";
-import { ATTRIBUTES, hasAttributes, LEASE_BIT } from "./key-attributes.ts";
+import { textBytes } from "../core/ledger.ts";
+import { ATTRIBUTES, hasAttributes, type KeyAttributes } from "./key-attributes.ts";
 
 //  byte 0       2              4                   6              12             18        24
 // +------------+--------------+-------------------+--------------+--------------+---------+-----+-------+------------+
@@ -23,7 +24,15 @@ export const SMALL_VALUE_BYTES_MAX = 512;
 /** A block of this size fits into one page of the database. */
 const BLOCK_BYTES_MAX = 3_968;
 const CAPACITY_STEP = 512;
+/** Memory of a key besides its texts: head and attributes, and its block if deletions have left only a few keys in it. */
+const KEY_BYTES = 250;
 const NO_ATTRIBUTES = new Uint8Array(0);
+
+/** What a key counts towards the share of its owner. Attributes do not change it, so that every writer can replace a value. */
+export function keyBytes({ key, value }: Pick<KvRecord, "key" | "value">): number {
+  const valueBytes = Buffer.byteLength(value);
+  return KEY_BYTES + Buffer.byteLength(key) + (valueBytes > SMALL_VALUE_BYTES_MAX ? textBytes(value) : valueBytes);
+}
 
 /** Sorted records in one buffer, which has the same bytes in memory and in the database. */
 export class KeyBlock {
@@ -97,9 +106,17 @@ export class KeyBlock {
     return this.#bytes.readUIntBE(this.#offsets[position]! + MODIFY_INDEX_AT, NUMBER_BYTES);
   }
 
-  hasLease(position: number): boolean {
+  /** As {@link keyBytes}, without decoding the record. */
+  keyBytes(position: number): number {
+    const at = this.#offsets[position]!;
+    const large = this.largeValue(position);
+    return KEY_BYTES + lengthAt(this.#bytes, at) + (large ? textBytes(large) : smallLengthOf(this.#bytes, at));
+  }
+
+  attributes(position: number): KeyAttributes | undefined {
     const length = lengthAt(this.#bytes, this.#offsets[position]! + ATTRIBUTES_LENGTH_AT);
-    return length > 0 && (this.#bytes[this.#offsets[position + 1]! - length]! & LEASE_BIT) !== 0;
+    const end = this.#offsets[position + 1]!;
+    return length === 0 ? undefined : decode(ATTRIBUTES, this.#bytes.subarray(end - length, end));
   }
 
   record(position: number, key: string = this.key(position)): KvRecord {
@@ -114,8 +131,7 @@ export class KeyBlock {
       modifyIndex: this.modifyIndex(position),
       version: bytes.readUIntBE(at + VERSION_AT, NUMBER_BYTES),
     };
-    const end = this.#offsets[position + 1]!;
-    return attributesAt === end ? record : Object.assign(record, decode(ATTRIBUTES, bytes.subarray(attributesAt, end)));
+    return Object.assign(record, this.attributes(position));
   }
 
   /**
@@ -127,11 +143,11 @@ export class KeyBlock {
     const { key, value } = record;
     const position = found < 0 ? ~found : found;
     const at = this.#offsets[position]!;
-    const keyBytes = found < 0 ? Buffer.byteLength(key) : lengthAt(this.#bytes, at);
+    const keyLength = found < 0 ? Buffer.byteLength(key) : lengthAt(this.#bytes, at);
     const valueBytes = Buffer.byteLength(value);
     const isLarge = valueBytes > SMALL_VALUE_BYTES_MAX;
     const attributes = hasAttributes(record) ? encode(ATTRIBUTES, record) : NO_ATTRIBUTES;
-    const valueAt = at + HEAD_BYTES + keyBytes;
+    const valueAt = at + HEAD_BYTES + keyLength;
     const attributesAt = valueAt + (isLarge ? 0 : valueBytes);
     if (found < 0) {
       this.#offsets.splice(position, 0, at);
@@ -140,13 +156,13 @@ export class KeyBlock {
     this.setLargeValue(position, isLarge ? value : undefined);
     this.#moveEnd(position, attributesAt + attributes.length);
     const bytes = this.#bytes;
-    bytes.writeUInt16BE(keyBytes, at);
+    bytes.writeUInt16BE(keyLength, at);
     bytes.writeUInt16BE(isLarge ? LARGE : valueBytes, at + VALUE_LENGTH_AT);
     bytes.writeUInt16BE(attributes.length, at + ATTRIBUTES_LENGTH_AT);
     bytes.writeUIntBE(record.createIndex, at + CREATE_INDEX_AT, NUMBER_BYTES);
     bytes.writeUIntBE(record.modifyIndex, at + MODIFY_INDEX_AT, NUMBER_BYTES);
     bytes.writeUIntBE(record.version, at + VERSION_AT, NUMBER_BYTES);
-    if (found < 0) bytes.write(key, at + HEAD_BYTES, keyBytes);
+    if (found < 0) bytes.write(key, at + HEAD_BYTES, keyLength);
     if (!isLarge) bytes.write(value, valueAt, valueBytes);
     if (attributes.length > 0) bytes.set(attributes, attributesAt);
     return position;

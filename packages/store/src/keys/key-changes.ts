@@ -1,12 +1,14 @@
 import type { KvRecord } from "@dister/types";
 import type { Attachments } from "../core/attachments.ts";
 import type { ApplyContext } from "../core/command.ts";
+import type { Demand, LedgerState } from "../core/ledger.ts";
 import type { GivenAttributes } from "./key-attributes.ts";
+import { keyBytes } from "./key-block.ts";
 import type { KeyTable } from "./key-table.ts";
 import type { KeyVersions } from "./key-versions.ts";
 
 /** The part of the state with the keys. */
-export interface KeysState {
+export interface KeysState extends LedgerState {
   readonly keys: KeyTable;
   readonly versions: KeyVersions;
   readonly leasedKeys: Attachments;
@@ -31,10 +33,20 @@ export function putKey(context: Context, given: GivenAttributes & Pick<KvRecord,
   if (lockIndex) record.lockIndex = lockIndex;
   if (owner) record.owner = owner;
   if (caller) record.author = caller;
+  state.ledger.add(owner, "bytes", keyBytes(record));
   if (previous !== undefined) retire(context, previous);
   if (lease) state.leasedKeys.add(lease, key);
   state.keys.set(record);
   context.events.push({ type: "kv", logId: state.appliedLogId, key, record, previous: previous ?? null });
+}
+
+/** The fields of a key on which shares and leases depend. */
+export type PlannedKey = Pick<KvRecord, "key" | "value" | "lease" | "owner">;
+
+/** Adds the replacement of a key to a demand; undefined stands for a missing key. */
+export function demandKey(demand: Demand, previous: PlannedKey | undefined, next: PlannedKey | undefined): void {
+  if (previous !== undefined) demand.add(previous.owner, "bytes", -keyBytes(previous));
+  if (next !== undefined) demand.add(next.owner, "bytes", keyBytes(next));
 }
 
 /**
@@ -58,6 +70,7 @@ export function deleteKeys(context: Context, keys: readonly string[], isExpiry =
 
 /** Turns a record into an earlier version. */
 function retire({ state, wallMs }: Context, record: KvRecord): void {
+  state.ledger.add(record.owner, "bytes", -keyBytes(record));
   state.versions.add(record, state.applied.index, wallMs);
   if (record.lease !== undefined) state.leasedKeys.delete(record.lease, record.key);
 }

@@ -76,15 +76,14 @@ test("a checkpoint saves the keys of its start, whatever changes before its rows
       const writer = new RowWriter(db, {});
       let [table, model] = [new KeyTable(), new Map<string, KvRecord>()];
       for (const [beforeRead, beforeWrite, isCrash] of rounds) {
-        const [saved, bytes, taken] = [change(table, model, []), table.bytes, table.takeChanges()];
+        const [saved, taken] = [change(table, model, []), table.takeChanges()];
         change(table, model, beforeRead);
         const rows = [...taken];
         change(table, model, beforeWrite);
         writer.write(rows);
         const loaded = new KeyTable();
-        const leased = loaded.restore(savedBlocks(rowReader(db, writer.commit().digest)));
-        expect([all(loaded), loaded.bytes]).toEqual([saved, bytes]);
-        expect(leased).toEqual(saved.filter(({ lease }) => lease));
+        loaded.restore(savedBlocks(rowReader(db, writer.commit().digest)));
+        expect(all(loaded)).toEqual(saved);
         if (!isCrash) continue;
         [table, model] = [loaded, new Map(saved.map((record) => [record.key, record]))];
         change(table, model, beforeWrite);
@@ -107,7 +106,7 @@ test("the rows of emptied blocks are deleted", () => {
   for (const key of keys) table.set(recordOf(key, "x".repeat(100)));
   expect(savedRows()).toBeGreaterThan(10);
   for (const key of keys) table.delete(key);
-  expect([savedRows(), table.blocks.length, table.bytes]).toEqual([0, 1, 0]);
+  expect([savedRows(), table.blocks.length]).toEqual([0, 1]);
   db.close();
 });
 
@@ -133,7 +132,6 @@ test("frozen blocks depend neither on the order of the writes nor on later ones"
     fc.property(changes, changes, (before, after) => {
       const [table, inOrder, model] = [new KeyTable(), new KeyTable(), new Map<string, KvRecord>()];
       for (const record of change(table, model, before)) inOrder.set(record);
-      expect(table.bytes).toBe(inOrder.bytes);
       const [frozen, ofPrefix] = [table.frozen(), table.frozen(rangeOf("é", ""))];
       change(table, model, after);
       expect(bytesOf(frozen.blocks)).toBe(bytesOf(inOrder.blocks));

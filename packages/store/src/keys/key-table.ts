@@ -6,9 +6,6 @@ import { blockChanges, type SavedBlock } from "./key-rows.ts";
 import { KeyView } from "./key-view.ts";
 import { Listings } from "./listings.ts";
 
-/** Memory of a key besides its record, if deletions have left only a few keys in each block. */
-const KEY_BYTES = 226;
-
 /**
  * All keys, sorted by their UTF-8 bytes. They are in blocks outside of the heap, which the garbage collector does not visit,
  * and which a checkpoint writes and a restart reads without decoding them. The first block starts at the empty key, and is
@@ -22,7 +19,6 @@ export class KeyTable extends KeyView {
   /** Increases whenever blocks are passed to a reader. Those of earlier generations are copied before a change. */
   #generation = 1;
   #size = 0;
-  #bytes = 0;
   /** Key of the last write if it was new; otherwise empty. */
   #added = "";
 
@@ -34,11 +30,6 @@ export class KeyTable extends KeyView {
     return this.#size;
   }
 
-  /** Approximate memory. Depends only on the keys, not on their division into blocks. */
-  get bytes(): number {
-    return this.#bytes + this.#size * KEY_BYTES;
-  }
-
   set(record: KvRecord): void {
     const { key } = record;
     const at = this.blockOf(key);
@@ -46,9 +37,7 @@ export class KeyTable extends KeyView {
     const found = block.find(key);
     const oldLarge = found < 0 ? undefined : block.largeValue(found);
     if (found < 0) this.#size++;
-    this.#bytes -= block.byteLength;
     const position = block.put(found, record);
-    this.#bytes += block.byteLength;
     this.#largeChanged(key, oldLarge, block.largeValue(position));
     if (block.isFull) this.#divide(at, position);
     this.#added = found < 0 ? key : "";
@@ -72,9 +61,7 @@ export class KeyTable extends KeyView {
     const block = this.#toChange(at);
     this.#largeChanged(key, block.largeValue(found), undefined);
     this.#size--;
-    this.#bytes -= block.byteLength;
     block.remove(found);
-    this.#bytes += block.byteLength;
     if (block.count > 0 || at === 0) return;
     this.blocks.splice(at, 1);
     this.bounds.splice(at, 1);
@@ -102,30 +89,21 @@ export class KeyTable extends KeyView {
     return this.#listings.add(this.frozen(range), generation);
   }
 
-  /**
-   * Fills a new table with the rows of a database.
-   * @returns the records that have a lease.
-   */
-  restore(rows: Iterable<SavedBlock>): KvRecord[] {
-    const leased: KvRecord[] = [];
+  /** Fills a new table with the rows of a database. */
+  restore(rows: Iterable<SavedBlock>): void {
     for (const { block, readLargeValue } of rows) {
       const at = block.from === "" ? 0 : this.blocks.length;
       this.blocks[at] = block;
       this.bounds[at] = block.from;
       this.#size += block.count;
-      this.#bytes += block.byteLength;
       for (let position = 0; position < block.count; position++) {
         if (block.isLarge(position)) block.setLargeValue(position, readLargeValue(block.key(position)));
-        this.#bytes += bytesOfText(block.largeValue(position));
-        if (block.hasLease(position)) leased.push(block.record(position));
       }
     }
-    return leased;
   }
 
   #largeChanged(key: string, old: string | undefined, value: string | undefined): void {
     if (old === undefined && value === undefined) return;
-    this.#bytes += bytesOfText(value) - bytesOfText(old);
     this.#listings.replaced(old?.length ?? 0);
     this.#changedValues.set(key, value ?? null);
   }
@@ -143,10 +121,4 @@ export class KeyTable extends KeyView {
     this.#changedBlocks.set(block.from, block);
     return block;
   }
-}
-
-/** One character that is not ASCII can double the size of a text. */
-function bytesOfText(text: string | undefined): number {
-  if (text === undefined) return 0;
-  return text.length * (Buffer.byteLength(text) === text.length ? 1 : 2);
 }

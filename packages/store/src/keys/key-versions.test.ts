@@ -1,5 +1,6 @@
 import { type KeyVersion, LIMITS } from "@dister/types";
 import { expect, test } from "vitest";
+import { Ledger } from "../core/ledger.ts";
 import { KeyVersions, type SavedVersion } from "./key-versions.ts";
 
 const version = (key: string, untilIndex: number, value = ""): KeyVersion => ({
@@ -13,16 +14,16 @@ const changesOf = (versions: KeyVersions) =>
 const countOf = (versions: KeyVersions, key: string): number => versions.of(key).length;
 
 test("a key that is written often displaces its own versions, not those of others", () => {
-  const versions = new KeyVersions();
+  const versions = new KeyVersions(new Ledger());
   add(versions, version("config", 1));
   for (let index = 2; index < 100_000; index++) add(versions, version("counter", index));
   expect([countOf(versions, "config"), countOf(versions, "counter")]).toEqual([1, LIMITS.keyVersionsMax]);
 });
 
 test("beyond the limits of all keys, the oldest entries are forgotten first, also after a restart", () => {
-  const live = new KeyVersions();
+  const live = new KeyVersions(new Ledger());
   for (let index = 1; index <= LIMITS.versionsMax; index++) add(live, version(`k${index % 5_000}`, index));
-  const restored = new KeyVersions();
+  const restored = new KeyVersions(new Ledger());
   for (const row of [...live.rows.frozen()].reverse()) restored.restore(row);
   restored.restored();
   for (const versions of [live, restored]) {
@@ -34,7 +35,7 @@ test("beyond the limits of all keys, the oldest entries are forgotten first, als
 });
 
 test("a database is notified only of removed versions that it has", () => {
-  const versions = new KeyVersions();
+  const versions = new KeyVersions(new Ledger());
   const changes = () => changesOf(versions);
   add(versions, version("stored", 1));
   expect(changes()).toEqual(new Map([["stored", [version("stored", 1)]]]));
@@ -52,7 +53,7 @@ test("a database is notified only of removed versions that it has", () => {
 });
 
 test("a checkpoint reads the versions of its start, even if all of them are displaced meanwhile", () => {
-  const versions = new KeyVersions();
+  const versions = new KeyVersions(new Ledger());
   const first = [version("a", 1, "one"), version("a", 2, "two"), version("b", 3, "three")];
   for (const one of first) add(versions, one);
   const changes = versions.rows.takeChanges();
@@ -61,7 +62,7 @@ test("a checkpoint reads the versions of its start, even if all of them are disp
 });
 
 test("large values are limited by their size", () => {
-  const versions = new KeyVersions();
+  const versions = new KeyVersions(new Ledger());
   const half = "x".repeat(LIMITS.keyVersionsBytesMax / 2);
   for (let index = 1; index <= 5; index++) add(versions, version("large", index, half));
   expect(countOf(versions, "large")).toBe(1);

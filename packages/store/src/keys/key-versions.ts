@@ -1,4 +1,5 @@
 import { type KeyVersion, type KvRecord, LIMITS } from "@dister/types";
+import { type Ledger, type Owner, textBytes } from "../core/ledger.ts";
 import { RowMap, type Rows } from "../core/row-map.ts";
 
 /** A record that an entry has replaced or deleted. */
@@ -8,25 +9,35 @@ export interface SavedVersion extends Pick<KeyVersion, "untilIndex" | "untilMs">
 
 interface Version extends SavedVersion {
   readonly bytes: number;
-  /** Its neighbors among the versions of all keys. */
+  /** Its neighbors among the versions of its owner. */
   older: Version | undefined;
   newer: Version | undefined;
 }
 
+/** The versions of one owner. */
+interface Chain {
+  oldest: Version | undefined;
+  newest: Version | undefined;
+}
+
+const LIMITED = ["versions", "versionBytes"] as const;
+
 /**
  * The newest earlier versions of the keys. A key that is written often displaces its own versions first, so that those of
- * configuration remain.
+ * configuration remain, and then those of its owner.
  */
 export class KeyVersions {
   readonly #byKey = new RowMap<string, readonly Version[]>();
-  #oldest: Version | undefined;
-  #newest: Version | undefined;
-  #count = 0;
-  #bytes = 0;
+  readonly #byOwner = new Map<Owner, Chain>();
+  readonly #ledger: Ledger;
+
+  constructor(ledger: Ledger) {
+    this.#ledger = ledger;
+  }
 
   /** Number of versions of all keys. */
   get count(): number {
-    return this.#count;
+    return this.#ledger.total.versions;
   }
 
   /** The versions of each key, oldest first. */
@@ -49,11 +60,22 @@ export class KeyVersions {
       this.#unlink(versions.shift()!);
     }
     this.#byKey.set(record.key, versions);
-    while (this.#count > LIMITS.versionsMax || this.#bytes > LIMITS.versionsBytesMax) {
-      // All versions of the oldest entry, because a restart loses their order.
-      const entry = this.#oldest!.untilIndex;
-      while (this.#oldest?.untilIndex === entry) this.#removeOldest();
+    for (const resource of LIMITED) {
+      let owner = this.#ledger.excessive(record.owner, resource);
+      for (; owner !== null; owner = this.#ledger.excessive(record.owner, resource)) this.removeOldest(owner);
     }
+  }
+
+  /**
+   * Removes all versions of an owner that its oldest entry replaced, because a restart loses their order.
+   * @returns their number.
+   */
+  removeOldest(owner: Owner): number {
+    const chain = this.#byOwner.get(owner);
+    const entry = chain?.oldest?.untilIndex;
+    let count = 0;
+    for (; chain?.oldest !== undefined && chain.oldest.untilIndex === entry; count++) this.#remove(chain.oldest);
+    return count;
   }
 
   /** Adds the saved versions of a key, at least one; {@link restored} must follow. */
@@ -67,39 +89,45 @@ export class KeyVersions {
     for (const version of all.sort((a, b) => a.untilIndex - b.untilIndex)) this.#link(version);
   }
 
-  /** The oldest version of all keys is also the oldest of its own. */
-  #removeOldest(): void {
-    const { key } = this.#oldest!.record;
+  #remove(version: Version): void {
+    const { key } = version.record;
     const versions = this.#byKey.get(key)!;
-    this.#unlink(this.#oldest!);
+    this.#unlink(version);
     if (versions.length === 1) this.#byKey.delete(key);
-    else this.#byKey.set(key, versions.slice(1));
+    else this.#byKey.set(key, versions.toSpliced(versions.indexOf(version), 1));
   }
 
   #link(version: Version): void {
-    version.older = this.#newest;
-    if (this.#newest === undefined) this.#oldest = version;
-    else this.#newest.newer = version;
-    this.#newest = version;
-    this.#count++;
-    this.#bytes += version.bytes;
+    const { owner } = version.record;
+    const chain = this.#byOwner.get(owner);
+    if (chain === undefined) this.#byOwner.set(owner, { oldest: version, newest: version });
+    else {
+      version.older = chain.newest;
+      chain.newest!.newer = version;
+      chain.newest = version;
+    }
+    this.#ledger.add(owner, "versions", 1);
+    this.#ledger.add(owner, "versionBytes", version.bytes);
   }
 
   #unlink(version: Version): void {
     const { older, newer } = version;
-    if (older === undefined) this.#oldest = newer;
+    const { owner } = version.record;
+    const chain = this.#byOwner.get(owner)!;
+    if (older === undefined) chain.oldest = newer;
     else older.newer = newer;
-    if (newer === undefined) this.#newest = older;
+    if (newer === undefined) chain.newest = older;
     else newer.older = older;
+    if (chain.oldest === undefined) this.#byOwner.delete(owner);
     // A checkpoint can still hold this version, and must not retain all later ones through it.
     version.older = undefined;
     version.newer = undefined;
-    this.#count--;
-    this.#bytes -= version.bytes;
+    this.#ledger.add(owner, "versions", -1);
+    this.#ledger.add(owner, "versionBytes", -version.bytes);
   }
 }
 
 function newVersion({ record, untilIndex, untilMs }: SavedVersion): Version {
-  const bytes = Buffer.byteLength(record.key) + Buffer.byteLength(record.value);
+  const bytes = textBytes(record.key) + textBytes(record.value);
   return { record, untilIndex, untilMs, bytes, older: undefined, newer: undefined };
 }

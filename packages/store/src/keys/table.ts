@@ -6,6 +6,7 @@ import { assertLeaseRestored, type LeaseIds } from "../core/fields.ts";
 import { mapLazily } from "../core/row-map.ts";
 import { defineTable, type Table } from "../core/table.ts";
 import { KV_RECORD } from "./key-attributes.ts";
+import { keyBytes } from "./key-block.ts";
 import type { KeysState } from "./key-changes.ts";
 import { rangeOf } from "./key-range.ts";
 import { BLOCK_TABLE, blockChecksums, blockRows, LARGE_VALUE_TABLE, savedBlocks } from "./key-rows.ts";
@@ -21,12 +22,20 @@ export const KEY_TABLE: Table<KeysState & LeaseIds, KvRecord> = {
   takeChanges: ({ keys }) => keys.takeChanges(),
   allRows: ({ keys }) => blockRows(keys.frozen().blocks),
   load(state, read) {
-    for (const record of state.keys.restore(savedBlocks(read))) attach(state, record);
+    state.keys.restore(savedBlocks(read));
+    for (const block of state.keys.blocks) {
+      for (let position = 0; position < block.count; position++) {
+        const attributes = block.attributes(position);
+        state.ledger.add(attributes?.owner, "bytes", block.keyBytes(position));
+        if (attributes?.lease !== undefined) attach(state, block.record(position));
+      }
+    }
   },
   sorted: ({ keys }) => mapLazily(keys.frozen().range(rangeOf("", "")), (record) => encode(KV_RECORD, record)),
   checksums: ({ keys }) => blockChecksums(keys.frozen().blocks),
   restore(state, record) {
     state.keys.set(record);
+    state.ledger.add(record.owner, "bytes", keyBytes(record));
     attach(state, record);
   },
   isPlausible: ({ createIndex, modifyIndex, version }, { position }) =>

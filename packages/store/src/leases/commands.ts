@@ -4,8 +4,17 @@ import { InvalidValue } from "../codec/bytes.ts";
 import { choice, flag, refine, uint } from "../codec/codec.ts";
 import { list, struct } from "../codec/composite.ts";
 import { type ApplyContext, type CommandDefinitions, Rejection } from "../core/command.ts";
+import { Demand } from "../core/ledger.ts";
 import { startCheckTimers } from "../services/check-deadlines.ts";
-import { addLease, endLeases, type LeasesState, lockChanged, renewLeases, startLeaseTimers } from "./lease-changes.ts";
+import {
+  addLease,
+  countLease,
+  endLeases,
+  type LeasesState,
+  lockChanged,
+  renewLeases,
+  startLeaseTimers,
+} from "./lease-changes.ts";
 import { LEASE_BYTES_MAX, LEASE_OPTIONS } from "./table.ts";
 
 const NEW_LEASE = refine(struct<LeaseOptions>(LEASE_OPTIONS), ({ name = "", instances = [] }) => {
@@ -20,6 +29,9 @@ export const LEASE_COMMANDS: CommandDefinitions<LeaseCommand["type"], LeasesStat
     codec: struct({ lease: NEW_LEASE }),
     grows: "nothing",
     apply({ lease }, context) {
+      const demand = new Demand();
+      countLease(demand, { ...lease, ...(context.caller && { owner: context.caller }) }, 1);
+      demand.assertRoom(context);
       addLease(context, lease);
       return 1;
     },

@@ -1,6 +1,7 @@
 import { compareText } from "@dister/model";
-import { type Lease, type LeaseId, type LeaseOptions, LIMITS, type Lock } from "@dister/types";
-import { type ApplyContext, busy } from "../core/command.ts";
+import type { Lease, LeaseId, Lock } from "@dister/types";
+import type { ApplyContext } from "../core/command.ts";
+import { type Tally, textBytes } from "../core/ledger.ts";
 import type { RowMap } from "../core/row-map.ts";
 import { deleteKeys, type KeysState, putKey } from "../keys/key-changes.ts";
 import { deleteInstances } from "../services/apply-services.ts";
@@ -11,19 +12,31 @@ import type { Locks } from "./locks.ts";
 export interface LeasesState extends KeysState, ServicesState {
   readonly leases: RowMap<LeaseId, Lease>;
   readonly locks: Locks;
+  /** The leases that can have become unused during the current command. */
+  readonly vacatedLeases: Set<LeaseId>;
 }
 
 type Context = ApplyContext<LeasesState>;
 
-/**
- * Creates a lease whose id is the log id of the command, and whose owner is the caller.
- * @throws Rejection `DISTER_ERR_BUSY`.
- */
-export function addLease({ state, events, caller }: Context, options: LeaseOptions): void {
-  if (state.leases.size >= LIMITS.leasesMax) throw busy("the number of leases", LIMITS.leasesMax);
+/** Memory of a lease, and of each instance on which it depends, besides their names. */
+const LEASE_BYTES = 400;
+const DEPENDENCY_BYTES = 150;
+
+/** Adds or removes what a lease counts towards the share of its owner. */
+export function countLease(tally: Tally, { owner, name = "", instances = [] }: Omit<Lease, "id">, sign: 1 | -1): void {
+  let bytes = LEASE_BYTES + textBytes(name);
+  for (const { service, id, check = "" } of instances) bytes += DEPENDENCY_BYTES + textBytes(service + id + check);
+  tally.add(owner, "leases", sign);
+  tally.add(owner, "bytes", sign * bytes);
+}
+
+/** Creates a lease whose id is the log id of the command, and whose owner is the caller. */
+export function addLease({ state, events, caller }: Context, options: Omit<Lease, "id" | "owner">): void {
   const id = state.appliedLogId;
   const lease = withDeadline({ id, ...options, ...(caller && { owner: caller }) }, state.logTimeMs);
   state.leases.set(id, lease);
+  countLease(state.ledger, lease, 1);
+  state.vacatedLeases.add(id);
   events.push({ type: "lease", logId: id, id, lease });
 }
 
@@ -56,8 +69,10 @@ export function endLeases(context: Context, leases: readonly Lease[], isExpiry: 
     context,
     instances.sort((a, b) => compareText(a.service, b.service)),
   );
-  for (const { id } of leases) {
+  for (const lease of leases) {
+    const { id } = lease;
     state.leases.delete(id);
+    countLease(state.ledger, lease, -1);
     events.push({ type: "lease", logId: state.appliedLogId, id, lease: null });
   }
 }
@@ -70,11 +85,23 @@ function releaseKeysAndLocks(context: Context, lease: Lease, isExpiry: boolean):
       const { lease: _ended, ...record } = state.keys.get(key)!;
       putKey(context, record);
     } else deleteKeys(context, [key], isExpiry);
-    if (lockDelayMs) lockChanged(context, key, state.locks.delay(key, state.logTimeMs + lockDelayMs));
+    if (lockDelayMs) lockChanged(context, key, state.locks.delay(key, state.logTimeMs + lockDelayMs, lease.owner));
   }
   for (const name of state.locks.ofLease(id).sort(compareText)) {
     lockChanged(context, name, state.locks.release(name, id, state, isExpiry) ?? null);
   }
+}
+
+/** Ends the implicit leases on which nothing depends after a command. */
+export function endUnusedLeases(context: Context): void {
+  const { leases, leasedKeys, locks, services, vacatedLeases } = context.state;
+  if (vacatedLeases.size === 0) return;
+  for (const id of [...vacatedLeases].sort((a, b) => a - b)) {
+    const lease = leases.get(id);
+    const dependents = leasedKeys.count(id) + locks.countOfLease(id) + services.countOfLease(id);
+    if (lease?.isImplicit && dependents === 0) endLeases(context, [lease], false);
+  }
+  vacatedLeases.clear();
 }
 
 /** @param lock - null if nothing is left of it. */

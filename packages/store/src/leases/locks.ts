@@ -1,6 +1,15 @@
-import { type LeaseId, LIMITS, type Lock, type LockClaim, type LockOperation, type LogId } from "@dister/types";
-import { Attachments } from "../core/attachments.ts";
+import {
+  type Lease,
+  type LeaseId,
+  LIMITS,
+  type Lock,
+  type LockClaim,
+  type LockOperation,
+  type LogId,
+} from "@dister/types";
+import type { Attachments } from "../core/attachments.ts";
 import { busy } from "../core/command.ts";
+import { type Owner, type Tally, textBytes } from "../core/ledger.ts";
 import type { Rows } from "../core/row-map.ts";
 import { SortedMap } from "../core/sorted-map.ts";
 import type { StateHead } from "../core/state-head.ts";
@@ -8,12 +17,33 @@ import type { StateHead } from "../core/state-head.ts";
 /** Log id and log time of the entry that changes a lock. */
 type Timestamp = Pick<StateHead, "appliedLogId" | "logTimeMs">;
 
+/** Memory of a claim and of its lock, besides their texts. */
+const CLAIM_BYTES = 500;
+
+/** Adds or removes what a claim counts towards the share of the owner of its lease. */
+export function countClaim(
+  tally: Tally,
+  owner: Owner,
+  { name, value }: { name: string; value: string },
+  sign: 1 | -1,
+): void {
+  tally.add(owner, "claims", sign);
+  tally.add(owner, "bytes", sign * (CLAIM_BYTES + textBytes(name) + textBytes(value)));
+}
+
 /** All locks that are held, claimed, or delayed. */
 export class Locks {
   readonly #byName = new SortedMap<Lock>();
-  readonly #ofLease = new Attachments();
+  readonly #ofLease: Attachments;
   readonly #delayed = new Set<string>();
-  #claims = 0;
+  readonly #ledger: Tally;
+  readonly #leases: { get(id: LeaseId): Lease | undefined };
+
+  constructor(ledger: Tally, leases: { get(id: LeaseId): Lease | undefined }, ofLease: Attachments) {
+    this.#ofLease = ofLease;
+    this.#ledger = ledger;
+    this.#leases = leases;
+  }
 
   get rows(): Rows<Lock> {
     return this.#byName.rows;
@@ -33,23 +63,25 @@ export class Locks {
     return this.#ofLease.of(lease);
   }
 
+  countOfLease(lease: LeaseId): number {
+    return this.#ofLease.count(lease);
+  }
+
   /** Names of the locks whose delay is over. */
   due(timeMs: number): string[] {
     return [...this.#delayed].filter((name) => this.#byName.get(name)!.delayedUntilMs <= timeMs);
   }
 
-  /** @throws Rejection `DISTER_ERR_BUSY` for another claim beyond a limit. */
+  /** @throws Rejection `DISTER_ERR_BUSY` for another claim beyond the limit of a lock. */
   assertRoom(name: string): void {
     const isFull = (this.get(name)?.claims.length ?? 0) >= LIMITS.claimsPerLockMax;
     if (isFull) throw busy(`the number of claims for lock '${name}'`, LIMITS.claimsPerLockMax);
-    if (this.#claims >= LIMITS.lockClaimsMax) throw busy("the number of claims for all locks", LIMITS.lockClaimsMax);
   }
 
   /** Adds a saved lock. */
   restore(lock: Lock): void {
     this.#put(lock);
-    for (const { lease } of lock.claims) this.#ofLease.add(lease, lock.name);
-    this.#claims += lock.claims.length;
+    for (const claim of lock.claims) this.#count(lock.name, claim, 1);
   }
 
   /**
@@ -59,11 +91,9 @@ export class Locks {
   claim({ name, lease, value, delayMs }: LockOperation, now: Timestamp): Lock {
     const lock = this.get(name) ?? { name, claims: [], delayedUntilMs: 0 };
     const known = lock.claims.findIndex((claim) => claim.lease === lease);
-    if (known < 0) {
-      this.#claims++;
-      this.#ofLease.add(lease, name);
-    }
+    if (known >= 0) this.#count(name, lock.claims[known]!, -1);
     const claim = { lease, value, delayMs, token: lock.claims[known]?.token ?? 0 };
+    this.#count(name, claim, 1);
     const claims = known < 0 ? [...lock.claims, claim] : lock.claims.with(known, claim);
     return this.#put(granted({ ...lock, claims }, now))!;
   }
@@ -77,17 +107,17 @@ export class Locks {
     const lock = this.get(name);
     const claim = lock?.claims.find((one) => one.lease === lease);
     if (lock === undefined || claim === undefined) return undefined;
-    this.#claims--;
-    this.#ofLease.delete(lease, name);
+    this.#count(name, claim, -1);
+    const rest = { ...lock, claims: lock.claims.filter((one) => one !== claim) };
     const isDelayed = isExpiry && claim.token > 0 && claim.delayMs > 0;
-    const delayedUntilMs = isDelayed ? now.logTimeMs + claim.delayMs : lock.delayedUntilMs;
-    return this.#put(granted({ ...lock, claims: lock.claims.filter((one) => one !== claim), delayedUntilMs }, now));
+    const { owner } = this.#leases.get(lease)!;
+    return this.#put(granted(isDelayed ? delayed(rest, now.logTimeMs + claim.delayMs, owner) : rest, now));
   }
 
   /** Grants a lock to no further claim before a log time; a holder keeps it. */
-  delay(name: string, untilMs: number): Lock {
-    const { claims = [], delayedUntilMs = 0 } = this.get(name) ?? {};
-    return this.#put({ name, claims, delayedUntilMs: Math.max(delayedUntilMs, untilMs) })!;
+  delay(name: string, untilMs: number, owner: Owner): Lock {
+    const lock = this.get(name) ?? { name, claims: [], delayedUntilMs: 0 };
+    return this.#put(untilMs > lock.delayedUntilMs ? delayed(lock, untilMs, owner) : lock)!;
   }
 
   /** Ends the delay of a lock if it is over. @returns as {@link release}. */
@@ -102,8 +132,17 @@ export class Locks {
     }
   }
 
+  #count(name: string, { lease, value }: LockClaim, sign: 1 | -1): void {
+    if (sign > 0) this.#ofLease.add(lease, name);
+    else this.#ofLease.delete(lease, name);
+    countClaim(this.#ledger, this.#leases.get(lease)!.owner, { name, value }, sign);
+  }
+
   #put(lock: Lock): Lock | null {
     const { name, claims, delayedUntilMs } = lock;
+    // A delay outlives its lease, and would otherwise belong to nobody.
+    if (this.#delayed.has(name)) countClaim(this.#ledger, this.get(name)!.delayOwner, { name, value: "" }, -1);
+    if (delayedUntilMs > 0) countClaim(this.#ledger, lock.delayOwner, { name, value: "" }, 1);
     if (delayedUntilMs > 0) this.#delayed.add(name);
     else this.#delayed.delete(name);
     if (claims.length > 0 || delayedUntilMs > 0) {
@@ -121,5 +160,9 @@ function granted(lock: Lock, { appliedLogId: logId, logTimeMs }: Timestamp): Loc
   const [first] = lock.claims;
   const isFree = first !== undefined && first.token === 0;
   const claims: readonly LockClaim[] = isFree ? lock.claims.with(0, { ...first, token: logId }) : lock.claims;
-  return { ...lock, claims, delayedUntilMs: 0 };
+  return { name: lock.name, claims, delayedUntilMs: 0 };
+}
+
+function delayed({ name, claims }: Lock, delayedUntilMs: number, owner: Owner): Lock {
+  return { name, claims, delayedUntilMs, ...(owner && { delayOwner: owner }) };
 }

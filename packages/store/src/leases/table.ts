@@ -11,7 +11,7 @@ import { constant, text, uint } from "../codec/codec.ts";
 import { type Fields, list, optional, struct } from "../codec/composite.ts";
 import { assertLeaseRestored, INSTANCE_ID, INSTANCE_NAME, KEY, NAME } from "../core/fields.ts";
 import { defineTable, type Table } from "../core/table.ts";
-import type { LeasesState } from "./lease-changes.ts";
+import { countLease, type LeasesState } from "./lease-changes.ts";
 
 /** The name of a lease and those of its instances together. */
 export const LEASE_BYTES_MAX: number = 16 * 1024;
@@ -43,10 +43,14 @@ export const LEASE_TABLE: Table<LeasesState, Lease> = defineTable({
     owner: optional(NAME),
     isInherited: optional(constant(true)),
     endsAtMs: optional(uint()),
+    isImplicit: optional(constant(true)),
   }),
   keyOf: ({ id }) => id,
   rows: ({ leases }) => leases,
-  restore: ({ leases }, lease) => leases.set(lease.id, lease),
+  restore(state, lease) {
+    state.leases.set(lease.id, lease);
+    countLease(state.ledger, lease, 1);
+  },
   isPlausible: ({ id }, { position }) => logIdIndex(id) <= position.index,
 });
 
@@ -61,6 +65,7 @@ export const LOCK_TABLE: Table<LeasesState, Lock> = defineTable({
       LIMITS.claimsPerLockMax + LIMITS.keysPerWriteMax,
     ),
     delayedUntilMs: uint(),
+    delayOwner: optional(NAME),
   }),
   keyOf: ({ name }) => name,
   rows: ({ locks }) => locks.rows,

@@ -1,16 +1,18 @@
 import { parseRequestId } from "@dister/model";
 import { LIMITS } from "@dister/types";
 import { beforeEach, expect, test } from "vitest";
+import { Ledger } from "../core/ledger.ts";
 import { RequestIds } from "./request-ids.ts";
 
 let requests: RequestIds;
 beforeEach(() => {
-  requests = new RequestIds();
+  requests = new RequestIds(new Ledger());
 });
 
 const known = (id: string) => requests.outcome(parseRequestId(id))?.logId;
 function add(id: string, timeMs = 0, logId = 1) {
   requests.assertAcceptable(parseRequestId(id));
+  requests.assertRoom(parseRequestId(id), undefined, false);
   requests.add(parseRequestId(id), { logId, changed: 1 }, { timeMs });
 }
 
@@ -30,8 +32,11 @@ test("a session with too many open numbers is refused until it confirms some", (
 });
 
 test("ids without a number are refused beyond their limit, and numbered ones are not", () => {
-  for (let at = 0; at < LIMITS.requestIdsMax; at++) add(`plain${at}`);
-  expect(() => add("another")).toThrow("limit of 250000");
+  const fill = () => {
+    for (let at = 0; at < 300_000; at++) add(`plain${at}`);
+  };
+  expect(fill).toThrow(`limit of ${LIMITS.requestBytesMax}`);
+  expect(requests.size).toBeGreaterThan(250_000);
   add("s~1~1");
   expect(known("plain0")).toBe(1);
   requests.expire(LIMITS.requestIdRetentionMs + 1_000);
@@ -40,25 +45,13 @@ test("ids without a number are refused beyond their limit, and numbered ones are
 
 test("too many sessions displace those of the oldest second, also after a restart", () => {
   add("oldest~1~1", 999);
-  const count = LIMITS.requestSessionsMax;
-  for (let at = 0; at < count; at++) add(`s${at}~1~1`, 1_000);
-  add("newest~1~1", 2_000);
-  const restored = new RequestIds();
-  for (const id of ["newest", "oldest"]) {
-    restored.restore({
-      id,
-      timeMs: id === "oldest" ? 999 : 2_000,
-      openFrom: 1,
-      outcomes: new Map([[1, { logId: 1, changed: 1 }]]),
-    });
-  }
-  for (let at = 0; at < count; at++)
-    restored.restore({ id: `s${at}`, timeMs: 1_000, openFrom: 1, outcomes: new Map() });
+  for (let at = 0; at < 300_000; at++) add(`s${at}~1~1`, 1_000);
+  const restored = new RequestIds(new Ledger());
+  for (const session of [...requests.frozen()].reverse()) restored.restore(session);
   restored.startAt(2_000);
-  for (const one of [requests, restored]) {
-    expect(one.size).toBe(count + 2);
-    one.expire(2_000);
-    expect(Array.from(one.frozen(), ({ id }) => id)).toEqual(["newest"]);
+  for (requests of [requests, restored]) {
+    for (let at = 0; at < 100_000; at++) add(`newest${at}~1~1`, 2_000);
+    expect([known("oldest~1~1"), requests.size]).toEqual([undefined, 100_000]);
   }
 });
 

@@ -1,6 +1,7 @@
 import type { RequestIdParts } from "@dister/model";
 import { type CommandOutcome, LIMITS } from "@dister/types";
 import { busy, Rejection } from "../core/command.ts";
+import { type Ledger, type Owner, textBytes } from "../core/ledger.ts";
 import { RowMap, type Rows } from "../core/row-map.ts";
 
 /** The retained outcomes of a session. A request id without a number has the number 0 in a session of its own. */
@@ -20,8 +21,8 @@ interface MutableSession extends Session {
   timeMs: number;
   openFrom: number;
   readonly outcomes: Map<number, CommandOutcome>;
-  /** Size of the records in the outcomes, as JSON. */
-  recordBytes: number;
+  /** What its outcomes count towards the share of its owner. */
+  outcomeBytes: number;
   /** When it was created or copied, see `RequestIds.#generation`. */
   readonly generation: number;
 }
@@ -30,25 +31,33 @@ interface MutableSession extends Session {
 const SECOND_MS = 1_000;
 /** Rejections that are not stored in the state, but retained by this node. */
 const UNSTORED_MAX = 1_000;
+/** Memory of a session, of an outcome, and of a record or an error in it, besides their texts. */
+const SESSION_BYTES = 300;
+const OUTCOME_BYTES = 80;
+const RECORD_BYTES = 200;
+/** Sessions are forgotten early only this far above a limit, so that the refusal of new ids protects the retained ones. */
+const EVICTION_FACTOR = 1.4;
 const NEW_SESSION: Pick<Session, "openFrom" | "outcomes"> = { openFrom: 1, outcomes: new Map() };
 
 /**
  * The outcomes that repeated requests get. A session expires when `LIMITS.requestIdRetentionMs` and up to a second have
- * passed since its last command, depending only on log time, or earlier if there are too many sessions.
+ * passed since its last command, depending only on log time, or earlier if its owner has too many.
  */
 export class RequestIds implements Rows<Session> {
   readonly #sessions = new RowMap<string, MutableSession>();
   /** Increases whenever sessions are passed to a reader. Those of earlier generations are copied before a change. */
   #generation = 0;
-  /** Sessions by the second of their last command. */
-  readonly #bySecond = new Map<number, Set<MutableSession>>();
+  /** The sessions of each owner by the second of their last command. */
+  readonly #byOwner = new Map<Owner, Map<number, Set<MutableSession>>>();
   #second = 0;
-  /** Number of request ids without a number. */
-  #plain = 0;
-  #recordBytes = 0;
-  readonly #sizes = new WeakMap<object, number>();
   /** The newest refusals. They are no part of the state, because refused requests are not remembered. */
   readonly #refusals = new Map<string, CommandOutcome>();
+
+  readonly #ledger: Ledger;
+
+  constructor(ledger: Ledger) {
+    this.#ledger = ledger;
+  }
 
   get size(): number {
     return this.#sessions.size;
@@ -62,11 +71,6 @@ export class RequestIds implements Rows<Session> {
   takeChanges(): Iterable<readonly [string, Session | undefined]> {
     this.#generation++;
     return this.#sessions.takeChanges();
-  }
-
-  /** Size of all retained records of transactions. */
-  get recordBytes(): number {
-    return this.#recordBytes;
   }
 
   outcome({ session, number }: RequestIdParts): CommandOutcome | undefined {
@@ -86,14 +90,11 @@ export class RequestIds implements Rows<Session> {
   }
 
   /**
-   * Rejects a request that cannot be remembered or is finished.
+   * Rejects a request that is finished, or too far ahead of its session.
    * @throws Rejection `DISTER_ERR_BUSY`, `DISTER_ERR_INVALID`.
    */
   assertAcceptable({ session: id, number, openFrom }: RequestIdParts): void {
-    if (number === 0) {
-      if (this.#plain >= LIMITS.requestIdsMax) throw busy("the number of retained request ids", LIMITS.requestIdsMax);
-      return;
-    }
+    if (number === 0) return;
     const finished = this.#sessions.get(id)?.openFrom ?? 1;
     if (number < finished) {
       const allowed = `a number from ${finished} on, because the client has confirmed all earlier outcomes`;
@@ -105,42 +106,40 @@ export class RequestIds implements Rows<Session> {
   }
 
   /**
-   * Rejects a request that returns records while its session retains too many. The lowest open one always passes, so that the
-   * client can confirm the others.
-   * @throws Rejection `DISTER_ERR_BUSY`.
+   * Rejects a request without room for its outcome: an id without a number, which is retained for the full time, or one that
+   * returns records. The lowest open one of a session always passes, so that the client can confirm the others.
+   * @throws Rejection `DISTER_ERR_SHARE`, `DISTER_ERR_BUSY`.
    */
-  assertRoomForRecords({ session: id, number, openFrom }: RequestIdParts): void {
-    if (number === openFrom || (this.#sessions.get(id)?.recordBytes ?? 0) < LIMITS.sessionRecordsBytesMax) return;
+  assertRoom({ session: id, number, openFrom }: RequestIdParts, owner: Owner, returnsRecords: boolean): void {
+    if (number > 0 && (!returnsRecords || number === openFrom)) return;
+    this.#ledger.assertRoom(owner, "requestBytes", sessionBytes(id) + OUTCOME_BYTES);
+    if ((this.#sessions.get(id)?.outcomeBytes ?? 0) < LIMITS.sessionRecordsBytesMax) return;
     throw busy("the size of the unconfirmed results of a session", LIMITS.sessionRecordsBytesMax);
   }
 
-  /** Remembers the outcome of a new request and forgets those that its client has confirmed. */
+  /** Remembers the outcome of a new request, and forgets those that its client has confirmed. */
   add(request: RequestIdParts, outcome: CommandOutcome, { timeMs, owner }: Pick<Session, "timeMs" | "owner">): void {
     const { session: id, number, openFrom } = request;
-    const known = this.#sessions.get(id);
-    const session = known === undefined ? this.#copy({ id, owner, timeMs, ...NEW_SESSION }, 0) : this.#toChange(known);
-    this.#touch(session, timeMs);
-    confirm(session, openFrom);
-    if (number === 0) this.#plain++;
-    session.outcomes.set(number, outcome);
-    if (outcome.records !== undefined || session.recordBytes > 0) this.#countRecords(session);
-  }
-
-  #countRecords(session: MutableSession): void {
-    this.#recordBytes -= session.recordBytes;
-    session.recordBytes = 0;
-    for (const { records } of session.outcomes.values()) {
-      if (records === undefined) continue;
-      if (!this.#sizes.has(records)) this.#sizes.set(records, Buffer.byteLength(JSON.stringify(records)));
-      session.recordBytes += this.#sizes.get(records)!;
+    // First, because the caller must be able to read the new outcome.
+    let excessive = this.#ledger.excessive(owner, "requestBytes", EVICTION_FACTOR);
+    for (; excessive !== null; excessive = this.#ledger.excessive(owner, "requestBytes", EVICTION_FACTOR)) {
+      this.removeOldest(excessive);
     }
-    this.#recordBytes += session.recordBytes;
+    const known = this.#sessions.get(id);
+    const session = known === undefined ? this.restore({ id, owner, timeMs, ...NEW_SESSION }) : this.#toChange(known);
+    this.#touch(session, timeMs);
+    const addedBytes = outcomeBytes(outcome) - confirm(session, openFrom);
+    session.outcomes.set(number, outcome);
+    session.outcomeBytes += addedBytes;
+    this.#ledger.add(session.owner, "requestBytes", addedBytes);
   }
 
-  /** Adds a session of a saved state. */
-  restore(session: Session): void {
-    if (session.outcomes.has(0)) this.#plain++;
-    this.#countRecords(this.#copy(session, 0));
+  /** Adds a session that is new, or of a saved state. */
+  restore(session: Session): MutableSession {
+    let bytes = 0;
+    for (const outcome of session.outcomes.values()) bytes += outcomeBytes(outcome);
+    this.#ledger.add(session.owner, "requestBytes", sessionBytes(session.id) + bytes);
+    return this.#copy(session, bytes);
   }
 
   /** Sets the log time of a saved state, which has no expired sessions. */
@@ -151,68 +150,103 @@ export class RequestIds implements Rows<Session> {
   /** Removes the expired sessions. */
   expire(logTimeMs: number): void {
     const second = Math.floor(logTimeMs / SECOND_MS);
-    if (second !== this.#second) {
-      this.#second = second;
-      for (const last of this.#bySecond.keys()) {
-        if (second - last > LIMITS.requestIdRetentionMs / SECOND_MS) this.#remove(last);
+    if (second === this.#second) return;
+    this.#second = second;
+    for (const [owner, seconds] of this.#byOwner) {
+      for (const last of seconds.keys()) {
+        if (second - last > LIMITS.requestIdRetentionMs / SECOND_MS) this.#remove(owner, last);
       }
     }
-    while (this.#sessions.size > LIMITS.requestSessionsMax) this.#remove(Math.min(...this.#bySecond.keys()));
   }
 
-  #remove(second: number): void {
-    for (const { id, outcomes, recordBytes } of this.#bySecond.get(second)!) {
-      this.#sessions.delete(id);
-      this.#recordBytes -= recordBytes;
-      if (outcomes.has(0)) this.#plain--;
+  /**
+   * Removes the sessions of an owner that have its oldest second, because a restart loses their order.
+   * @returns their number.
+   */
+  removeOldest(owner: Owner): number {
+    const seconds = this.#byOwner.get(owner);
+    return seconds === undefined ? 0 : this.#remove(owner, Math.min(...seconds.keys()));
+  }
+
+  #remove(owner: Owner, second: number): number {
+    const sessions = [...this.#byOwner.get(owner)!.get(second)!];
+    for (const session of sessions) {
+      this.#sessions.delete(session.id);
+      this.#removeFromSecond(session);
+      this.#ledger.add(owner, "requestBytes", -sessionBytes(session.id) - session.outcomeBytes);
     }
-    this.#bySecond.delete(second);
+    return sessions.length;
   }
 
   #toChange(session: MutableSession): MutableSession {
     if (session.generation === this.#generation) return session;
-    this.#bySecond.get(secondOf(session))!.delete(session);
-    return this.#copy(session, session.recordBytes);
+    this.#removeFromSecond(session);
+    return this.#copy(session, session.outcomeBytes);
   }
 
   /** Stores a copy that can be changed until the next reader gets it. */
-  #copy({ id, owner, timeMs, openFrom, outcomes }: Session, recordBytes: number): MutableSession {
+  #copy({ id, owner, timeMs, openFrom, outcomes }: Session, outcomeBytes: number): MutableSession {
     const generation = this.#generation;
-    const session = { id, owner, timeMs, openFrom, outcomes: new Map(outcomes), recordBytes, generation };
+    const session = { id, owner, timeMs, openFrom, outcomes: new Map(outcomes), outcomeBytes, generation };
     this.#sessions.set(id, session);
     this.#addToSecond(session);
     return session;
   }
 
   #addToSecond(session: MutableSession): void {
-    const sessions = this.#bySecond.get(secondOf(session));
-    if (sessions === undefined) this.#bySecond.set(secondOf(session), new Set([session]));
-    else sessions.add(session);
+    const seconds = this.#byOwner.get(session.owner) ?? new Map<number, Set<MutableSession>>();
+    this.#byOwner.set(session.owner, seconds);
+    seconds.set(secondOf(session), (seconds.get(secondOf(session)) ?? new Set<MutableSession>()).add(session));
+  }
+
+  #removeFromSecond(session: MutableSession): void {
+    const seconds = this.#byOwner.get(session.owner)!;
+    const sessions = seconds.get(secondOf(session))!;
+    sessions.delete(session);
+    if (sessions.size === 0) seconds.delete(secondOf(session));
+    if (seconds.size === 0) this.#byOwner.delete(session.owner);
   }
 
   #touch(session: MutableSession, timeMs: number): void {
-    const last = secondOf(session);
+    const isMoved = secondOf({ timeMs }) !== secondOf(session);
+    if (isMoved) this.#removeFromSecond(session);
     session.timeMs = timeMs;
-    if (secondOf(session) === last) return;
-    const sessions = this.#bySecond.get(last)!;
-    sessions.delete(session);
-    if (sessions.size === 0) this.#bySecond.delete(last);
-    this.#addToSecond(session);
+    if (isMoved) this.#addToSecond(session);
   }
 }
 
-function secondOf({ timeMs }: Session): number {
+function secondOf({ timeMs }: Pick<Session, "timeMs">): number {
   return Math.floor(timeMs / SECOND_MS);
 }
 
-function confirm(session: MutableSession, openFrom: number): void {
+/** Forgets the outcomes below a number. @returns their size. */
+function confirm(session: MutableSession, openFrom: number): number {
+  const { outcomes } = session;
   const confirmed = openFrom - session.openFrom;
-  if (confirmed <= 0) return;
+  if (confirmed <= 0) return 0;
+  let bytes = 0;
   // Numbers may skip a long range, so go through the shorter list.
-  if (confirmed > session.outcomes.size) {
-    for (const number of session.outcomes.keys()) {
-      if (number > 0 && number < openFrom) session.outcomes.delete(number);
-    }
-  } else for (let number = session.openFrom; number < openFrom; number++) session.outcomes.delete(number);
+  if (confirmed > outcomes.size) {
+    for (const number of outcomes.keys()) if (number > 0 && number < openFrom) bytes += forget(outcomes, number);
+  } else for (let number = session.openFrom; number < openFrom; number++) bytes += forget(outcomes, number);
   session.openFrom = openFrom;
+  return bytes;
+}
+
+function forget(outcomes: Map<number, CommandOutcome>, number: number): number {
+  const outcome = outcomes.get(number);
+  outcomes.delete(number);
+  return outcome === undefined ? 0 : outcomeBytes(outcome);
+}
+
+function sessionBytes(id: string): number {
+  return SESSION_BYTES + id.length;
+}
+
+function outcomeBytes({ error, records = [] }: CommandOutcome): number {
+  // The details repeat a part of the message.
+  let bytes = OUTCOME_BYTES + (error === undefined ? 0 : RECORD_BYTES + 2 * textBytes(error.message));
+  for (const record of records)
+    bytes += record === null ? 8 : RECORD_BYTES + textBytes(record.key) + textBytes(record.value);
+  return bytes;
 }

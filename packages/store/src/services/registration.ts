@@ -1,7 +1,9 @@
 import { LIMITS, type ServiceConfig, type ServiceInstance, type ServiceSettings } from "@dister/types";
 import { Rejection } from "../core/command.ts";
+import { Demand } from "../core/ledger.ts";
 import { registered, withSecrets, writersAfter } from "./instance-changes.ts";
 import { type Context, causeOf, ServiceEdit } from "./service-edit.ts";
+import { countInstance, countService } from "./services.ts";
 import type { StoredService } from "./stored-service.ts";
 
 /** Registers or replaces complete services; the last one of a name counts. @returns their number. */
@@ -26,6 +28,9 @@ function register(context: Context, services: Iterable<ServiceConfig>, options: 
     registration.add(given);
   }
   for (const registration of byName.values()) registration.assertLeases();
+  const demand = new Demand();
+  for (const registration of byName.values()) registration.count(demand);
+  demand.assertRoom(context);
   for (const registration of byName.values()) registration.store();
 }
 
@@ -81,6 +86,21 @@ class Registration {
       const { lease: id } = instance;
       if (id === undefined || this.#context.state.leases.has(Number(id))) continue;
       throw new Rejection("DISTER_ERR_LEASE_NOT_FOUND", { id });
+    }
+  }
+
+  /** Adds what {@link store} is going to add and remove. */
+  count(demand: Demand): void {
+    const { services } = this.#context.state;
+    const old = this.#old;
+    countService(demand, writersAfter(old?.record, causeOf(this.#context)), 1);
+    for (const stored of this.#instances.values()) countInstance(demand, stored, 1);
+    if (old === undefined) return;
+    countService(demand, old.record, -1);
+    for (const id of (this.#base === undefined ? old.instances : this.#instances).keys()) {
+      const instance = old.instances.get(id);
+      const bytes = services.instanceBytes({ service: old.record.name, id });
+      if (instance !== undefined) countInstance(demand, { instance, bytes }, -1);
     }
   }
 

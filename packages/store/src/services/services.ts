@@ -1,7 +1,8 @@
 import { compareText, instanceKey } from "@dister/model";
-import type { InstanceName, LeaseId, ServiceInstance, ServiceRecord } from "@dister/types";
-import { Attachments } from "../core/attachments.ts";
+import type { InstanceName, LeaseId, ServiceInstance, ServiceRecord, Writers } from "@dister/types";
+import type { Attachments } from "../core/attachments.ts";
 import type { LeaseIds } from "../core/fields.ts";
+import type { LedgerState, Tally } from "../core/ledger.ts";
 import { RowMap, type Rows } from "../core/row-map.ts";
 import { SortedMap } from "../core/sorted-map.ts";
 import { StoredService } from "./stored-service.ts";
@@ -10,9 +11,23 @@ import { StoredService } from "./stored-service.ts";
 const DEFINITION_FACTOR = 4;
 /** Memory of a service without instances. */
 const SERVICE_BYTES = 1_024;
+/** Memory of the state of an instance, and of that of each of its checks with a short output. */
+const INSTANCE_BYTES = 400;
+const CHECK_BYTES = 400;
+
+/** Adds or removes what a service without its instances counts towards the share of its owner. */
+export function countService(tally: Tally, { owner }: Writers, sign: 1 | -1): void {
+  tally.add(owner, "bytes", sign * SERVICE_BYTES);
+}
+
+/** Adds or removes what an instance counts towards the share of its owner. Results of checks do not change it. */
+export function countInstance(tally: Tally, { instance, bytes }: Omit<StoredInstance, "service">, sign: 1 | -1): void {
+  const stateBytes = INSTANCE_BYTES + instance.checkStates.length * CHECK_BYTES;
+  tally.add(instance.owner, "bytes", sign * (stateBytes + bytes * DEFINITION_FACTOR));
+}
 
 /** The part of the state that services use. */
-export interface ServicesState extends LeaseIds {
+export interface ServicesState extends LeaseIds, LedgerState {
   readonly services: Services;
 }
 
@@ -29,8 +44,13 @@ export class Services {
   readonly #instances = new RowMap<string, StoredInstance>();
   readonly #byName = new Map<string, StoredService>();
   readonly #protected = new Set<string>();
-  readonly #ofLease = new Attachments();
-  #definitionBytes = 0;
+  readonly #ofLease: Attachments;
+  readonly #ledger: Tally;
+
+  constructor(ledger: Tally, ofLease: Attachments) {
+    this.#ofLease = ofLease;
+    this.#ledger = ledger;
+  }
 
   get serviceRows(): Rows<ServiceRecord> {
     return this.#records.rows;
@@ -38,11 +58,6 @@ export class Services {
 
   get instanceRows(): Rows<StoredInstance> {
     return this.#instances;
-  }
-
-  /** Approximate memory. */
-  get bytes(): number {
-    return this.#records.size * SERVICE_BYTES + this.#definitionBytes * DEFINITION_FACTOR;
   }
 
   get(name: string): StoredService | undefined {
@@ -74,8 +89,15 @@ export class Services {
     return stored.map(({ service, instance }) => ({ service, id: instance.id }));
   }
 
+  countOfLease(lease: LeaseId): number {
+    return this.#ofLease.count(lease);
+  }
+
   setRecord(record: ServiceRecord): StoredService {
     const { name, protectedMs } = record;
+    const old = this.#records.get(name);
+    countService(this.#ledger, record, 1);
+    if (old !== undefined) countService(this.#ledger, old, -1);
     const service = this.get(name) ?? new StoredService(record);
     service.record = record;
     this.#byName.set(name, service);
@@ -87,6 +109,7 @@ export class Services {
 
   /** Removes a service that has no instances. */
   deleteRecord(name: string): void {
+    countService(this.#ledger, this.#records.get(name)!, -1);
     for (const byName of [this.#byName, this.#records, this.#protected]) byName.delete(name);
   }
 
@@ -107,7 +130,8 @@ export class Services {
     if (old?.instance.lease !== undefined) this.#ofLease.delete(Number(old.instance.lease), key);
     if (next?.instance.lease !== undefined) this.#ofLease.add(Number(next.instance.lease), key);
     const addedBytes = (next?.bytes ?? 0) - (old?.bytes ?? 0);
-    this.#definitionBytes += addedBytes;
+    if (next !== undefined) countInstance(this.#ledger, next, 1);
+    if (old !== undefined) countInstance(this.#ledger, old, -1);
     const service = this.get(name.service)!;
     service.bytes += addedBytes;
     service.replace(name.id, next?.instance);

@@ -3,24 +3,18 @@ import {
   type Comparison,
   type KvRecord,
   type LeaseId,
-  LIMITS,
   type LockOperation,
   NEW_LEASE,
   type TxnCommand,
   type TxnOperation,
 } from "@dister/types";
-import { type ApplyContext, type ApplyResult, busy, Rejection } from "../core/command.ts";
+import type { ApplyContext, ApplyResult } from "../core/command.ts";
 import { deleteKeys, putKey } from "../keys/key-changes.ts";
 import { rangeOf } from "../keys/key-range.ts";
 import { addLease, type LeasesState, lockChanged } from "../leases/lease-changes.ts";
-import type { RequestIds } from "../requests/request-ids.ts";
+import { TxnPlan } from "./txn-plan.ts";
 
-/** The part of the state that transactions use. */
-export interface TxnState extends LeasesState {
-  readonly requests: Pick<RequestIds, "recordBytes">;
-}
-
-type Context = ApplyContext<TxnState>;
+type Context = ApplyContext<LeasesState>;
 type State = Context["state"];
 
 /** @throws Rejection */
@@ -29,8 +23,9 @@ export function applyTxn(command: Omit<TxnCommand, "type">, context: Context): A
   const failed = command.compare.findIndex((comparison) => !isTrue(state, comparison));
   const operations = failed < 0 ? command.then : command.else;
   const ttlMs = failed < 0 ? command.ttlMs : undefined;
-  assertPossible(state, operations, ttlMs !== undefined);
-  if (ttlMs !== undefined) addLease(context, { ttlMs });
+  new TxnPlan(context, ttlMs).assertPossible(operations);
+  const isImplicit = operations.some((operation) => "lease" in operation && operation.lease === NEW_LEASE);
+  if (ttlMs !== undefined) addLease(context, { ttlMs, ...(isImplicit && { isImplicit }) });
   let changed = ttlMs === undefined ? 0 : 1;
   const records: (KvRecord | null)[] = [];
   for (const operation of operations) {
@@ -60,50 +55,6 @@ function holds(order: number, is: Comparison["is"]): boolean {
   if (is === "=") return order === 0;
   if (is === "!=") return order !== 0;
   return is === "<" ? order < 0 : order > 0;
-}
-
-/** Checks all operations before the first one runs. */
-function assertPossible(state: State, operations: readonly TxnOperation[], hasNewLease: boolean): void {
-  const written = new Map<string, string>();
-  const leased = new Map<LeaseId, number>();
-  let deletable: number = LIMITS.keysPerWriteMax;
-  let bytes = 0;
-  for (const operation of operations) {
-    if ("lease" in operation && operation.lease !== undefined) assertLease(state, operation.lease, hasNewLease);
-    if (operation.type === "put") {
-      const { key, value, lease } = operation;
-      written.set(key, value);
-      if (lease === undefined) continue;
-      const count = (leased.get(lease) ?? state.leasedKeys.count(lease)) + 1;
-      if (count > LIMITS.leaseKeysMax) throw busy("the number of keys of a lease", LIMITS.leaseKeysMax);
-      leased.set(lease, count);
-    } else if (operation.type === "get") {
-      const { key } = operation;
-      bytes += Buffer.byteLength(key) + Buffer.byteLength(written.get(key) ?? state.keys.get(key)?.value ?? "");
-      assertRoomForResult(state, bytes);
-    } else if (operation.type === "deletePrefix") {
-      deletable -= state.keys.count(rangeOf(operation.prefix, ""), deletable);
-      if (deletable < 0) throw tooManyKeys(operation.prefix);
-    } else if (operation.type === "lock") state.locks.assertRoom(operation.name);
-  }
-}
-
-function assertLease({ leases }: State, id: LeaseId, hasNewLease: boolean): void {
-  const exists = id === NEW_LEASE ? hasNewLease : leases.has(id);
-  if (!exists) throw new Rejection("DISTER_ERR_LEASE_NOT_FOUND", { id });
-}
-
-function assertRoomForResult({ requests }: State, bytes: number): void {
-  const allowed = LIMITS.txnReadBytesMax;
-  if (bytes > allowed) throw new Rejection("DISTER_ERR_TOO_LARGE", { field: "result", bytes, allowed });
-  if (requests.recordBytes + bytes > LIMITS.txnRecordsBytesMax) {
-    throw busy("the size of all retained results of transactions", LIMITS.txnRecordsBytesMax);
-  }
-}
-
-function tooManyKeys(got: string): Rejection {
-  const allowed = `prefixes with at most ${LIMITS.keysPerWriteMax} keys together`;
-  return new Rejection("DISTER_ERR_INVALID", { field: "prefix", got, allowed });
 }
 
 /** @returns the number of changed keys or locks. */

@@ -5,8 +5,9 @@ import { list, optional, struct, union, type Variant } from "../codec/composite.
 import type { CommandDefinitions } from "../core/command.ts";
 import { KEY } from "../core/fields.ts";
 import { checkValueSize, GIVEN_ATTRIBUTES, VALUE } from "../keys/key-attributes.ts";
+import type { LeasesState } from "../leases/lease-changes.ts";
 import { CLAIM_OPTIONS } from "../leases/table.ts";
-import { applyTxn, type TxnState } from "./apply-txn.ts";
+import { applyTxn } from "./apply-txn.ts";
 
 const PREFIX = text(0, LIMITS.keyBytesMax);
 
@@ -54,7 +55,7 @@ const TTL = refine(uint(LIMITS.leaseTtlMsMax), (ttlMs) => {
   if (ttlMs === 0) throw new InvalidValue("0", `an integer from 1 to ${LIMITS.leaseTtlMsMax}`);
 });
 
-export const TXN_COMMANDS: CommandDefinitions<"txn", TxnState> = {
+export const TXN_COMMANDS: CommandDefinitions<"txn", LeasesState> = {
   txn: {
     tag: 9,
     since: 1,

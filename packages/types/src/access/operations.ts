@@ -3,11 +3,12 @@ import { each, only } from "../base/permission.ts";
 import { jsonBody, operation } from "../schema/operation.ts";
 import { count, listOf, WrittenSchema } from "../schema/reply.ts";
 import type { AuditView } from "./records.ts";
-import { NewTokenSchema, RoleNamesSchema, RoleSchema, RuleSchema, TokenIdsSchema } from "./schemas.ts";
+import { NewTokenSchema, RoleNamesSchema, RoleSchema, RuleSchema, ShareSchema, TokenIdsSchema } from "./schemas.ts";
 
 const name = z.string();
 const rules = listOf(RuleSchema);
-const TokenViewSchema = z.object({ id: name, name, rules, roles: listOf(name), expires: name.nullable() });
+const share = ShareSchema.exactOptional();
+const TokenViewSchema = z.object({ id: name, name, rules, roles: listOf(name), expires: name.nullable(), share });
 const CreatedTokenSchema = TokenViewSchema.extend({
   secret: z.string().describe("The token itself; only in this reply."),
 });
@@ -53,7 +54,7 @@ export const ACCESS_OPERATIONS = {
   }),
   "role.list": operation({
     summary: "Returns the roles",
-    reply: listOf(z.object({ name, rules })),
+    reply: listOf(z.object({ name, rules, share })),
     needs: only("admin"),
   }),
   "role.set": operation({

@@ -1,4 +1,5 @@
 import type { PREFIX_RIGHTS, Right } from "../base/permission.ts";
+import type { Amounts } from "./shares.ts";
 
 /** A right, optionally with a space and a prefix: `kv:read app/`. */
 export type Rule = Right | `${(typeof PREFIX_RIGHTS)[number]} ${string}`;
@@ -12,12 +13,14 @@ export interface Token {
   readonly id: string;
   /** SHA-256 of the secret in hexadecimal. */
   readonly hash: string;
-  /** Tokens with the same name share their leases, so that one can replace the other. */
+  /** Tokens with the same name are one owner, with the same leases and share, so that one can replace the other. */
   readonly name: string;
   readonly rules: readonly Rule[];
   readonly roles: readonly string[];
   /** End of validity in milliseconds since 1970, by the wall clock like that of a certificate; 0: never. */
   readonly expiresMs: number;
+  /** Replaces parts of the default share of its name. The highest number of all its tokens and their roles counts. */
+  readonly share?: Partial<Amounts>;
 }
 
 /** A token in replies. */
@@ -30,6 +33,8 @@ export interface TokenView extends Omit<Token, "hash" | "expiresMs"> {
 export interface AccessRole {
   readonly name: string;
   readonly rules: readonly Rule[];
+  /** As that of a token; each owner with the role has a share of its own. */
+  readonly share?: Partial<Amounts>;
 }
 
 /** Tokens and roles. Access control is on if there is a token. A change replaces the whole object. */

@@ -4,6 +4,7 @@ import { LIMITS } from "../base/limits.ts";
 import { PREFIX_RIGHTS, RIGHTS } from "../base/permission.ts";
 import { chars } from "../schema/chars.ts";
 import { ANONYMOUS, type Rule } from "./records.ts";
+import { byResource, RESOURCES } from "./shares.ts";
 
 const RULE = new RegExp(`^(?:${RIGHTS.join("|")}|(?:${PREFIX_RIGHTS.join("|")}) \\S.*)$`);
 const TEN_YEARS_MS = 3_650 * 86_400_000;
@@ -16,14 +17,19 @@ export const RuleSchema = chars(LIMITS.keyBytesMax)
 const name = chars(LIMITS.nameCharsMax).regex(/^[\w.:@-]+$/, { error: "letters, digits and _ . : @ -" });
 const list = <T extends z.ZodType>(one: T) => z.array(one).max(LIMITS.rulesMax);
 
+export const ShareSchema = z
+  .strictObject(byResource((resource) => z.int().min(0).max(RESOURCES[resource].total).exactOptional()))
+  .describe("Replaces parts of the default share of an owner.");
+
 /** Body of `POST /token`. */
 export const NewTokenSchema = z
   .strictObject({
     name: name
       .refine((text) => text !== ANONYMOUS, { error: "another name" })
-      .describe("Its user. Tokens with the same name share their leases."),
+      .describe("Its user. Tokens with the same name are one owner, with the same leases and share."),
     rules: list(RuleSchema).default([]),
     roles: list(name).default([]),
+    share: ShareSchema.exactOptional(),
     ttl: z.int().min(1_000).max(TEN_YEARS_MS).optional().describe("Milliseconds until it expires; default: never."),
   })
   .refine(({ rules, roles }) => rules.length + roles.length > 0, { path: ["rules"], error: "a rule, or a role" });
@@ -35,7 +41,7 @@ export const TokenIdsSchema = list(z.string())
 
 /** Body of `POST /role`. */
 export const RoleSchema = z
-  .strictObject({ name, rules: list(RuleSchema) })
+  .strictObject({ name, rules: list(RuleSchema), share: ShareSchema.exactOptional() })
   .refine((role) => role.name !== ANONYMOUS || !role.rules.includes("admin"), {
     path: ["rules"],
     error: `rules without admin for the role ${ANONYMOUS}`,

@@ -43,6 +43,10 @@ export const ERRORS = Object.freeze({
     "invalid token: got {got}, expected a valid token in the header Authorization: Bearer",
   ),
   DISTER_ERR_DENIED: rejected(403, "permission denied: {caller} lacks {need}"),
+  DISTER_ERR_SHARE: rejected(
+    429,
+    "share of '{owner}' exceeded: got {used} + {amount} {what}, expected at most {limit}",
+  ),
   DISTER_ERR_RULES_CHANGED: unavailable(503, "access rules changed during the request"),
 
   DISTER_ERR_KEY_NOT_FOUND: decided(404, "data not found"),

@@ -15,7 +15,7 @@ export const LIMITS = Object.freeze({
   /** Earlier versions of one key, and their keys and values. */
   keyVersionsMax: 20,
   keyVersionsBytesMax: 1 * MIB,
-  /** Earlier versions of all keys, and their keys and values. */
+  /** Earlier versions of all keys, and their keys and values; beyond it, the largest owner loses its oldest ones. */
   versionsMax: 10_000,
   versionsBytesMax: 16 * MIB,
   /** `GET /kv` without a key fails above this number of pairs, as in the original. */
@@ -24,10 +24,22 @@ export const LIMITS = Object.freeze({
   txnOperationsMax: 1_000,
   /** Records that one transaction returns, in UTF-8: they are retained for repeated requests. */
   txnReadBytesMax: 64 * KIB,
-  /** All retained records of transactions. */
-  txnRecordsBytesMax: 64 * MIB,
-  /** Those of one session as JSON: with its rejections, they must fit into a record of a snapshot. */
+  /** Retained outcomes of one session, above which it gets no more records: it must fit into a record of a snapshot. */
   sessionRecordsBytesMax: 2 * MIB,
+  /**
+   * Default share of one owner in keys, services, leases, and locks: about 170,000 small keys, or 30,000 instances. With the other
+   * shares, it fits into a heap of 256 MB.
+   */
+  ownerBytesMax: 48 * MIB,
+  /** Default share of one owner in leases, and in claims for locks: a tenth of the total. */
+  ownerLeasesMax: 10_000,
+  ownerClaimsMax: 10_000,
+  /** Default share of one owner in `requestBytesMax`: about 40,000 request ids without a number. */
+  ownerRequestBytesMax: 16 * MIB,
+  /** Default share of one owner in earlier versions; beyond it, the owner loses its oldest ones. */
+  ownerVersionsMax: 5_000,
+  ownerVersionsBytesMax: 8 * MIB,
+  /** Leases of all owners. */
   leasesMax: 100_000,
   /** All tokens and roles as stored, which is about 5,000 tokens. Each change copies them. */
   accessBytesMax: MIB,
@@ -118,10 +130,11 @@ export const LIMITS = Object.freeze({
   requestIdCharsMax: 128,
   /** Minimum retention of request ids, in log time. */
   requestIdRetentionMs: 15 * 60_000,
-  /** Retained request ids without a number, about 0.4 KB each; further ones are refused. */
-  requestIdsMax: 250_000,
-  /** Sessions of numbered requests, and request ids without a number; beyond it, the oldest are forgotten. */
-  requestSessionsMax: 350_000,
+  /**
+   * Retained request ids of all owners with their outcomes, about 0.4 KB each. Beyond it, ids without a number are refused; at 1.4
+   * times as much, the largest owner loses its oldest ones.
+   */
+  requestBytesMax: 96 * MIB,
   /** Range of the open numbers of a session, whose outcomes must fit into a record of a snapshot. */
   requestsOpenMax: 4_000,
   /** Services in one write, and instances of one service. */
@@ -169,6 +182,8 @@ export const LIMITS = Object.freeze({
   checksOpenMax: 4_096,
   /** Change events in memory for subscribers of the change feed. */
   changesRetainedMax: 10_000,
+  /** Their memory, with both versions of each changed record. */
+  changesRetainedBytesMax: 32 * MIB,
   /** Members of one cluster. */
   membersMax: 64,
 } as const);

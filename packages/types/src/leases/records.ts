@@ -26,6 +26,8 @@ export interface Lease extends LeaseOptions {
   readonly id: LeaseId;
   /** Name of the token that created it; absent without one. */
   readonly owner?: string;
+  /** It was created for the keys or claims of a transaction, and ends as soon as nothing depends on it. */
+  readonly isImplicit?: true;
   /** It is from the cluster before a restore or recovery: it cannot be renewed, and ends at once if it has no TTL. */
   readonly isInherited?: true;
   /** Log time at which it expires; absent without a TTL, and after a renewal until the next leader. It changes without an event. */
@@ -48,6 +50,8 @@ export interface Lock {
   readonly claims: readonly LockClaim[];
   /** Log time until which the lock remains free; 0 without a delay. */
   readonly delayedUntilMs: number;
+  /** Owner of the lease whose end caused the delay, which counts as one of its claims. */
+  readonly delayOwner?: string;
 }
 
 /** A lock in replies. */

@@ -1,4 +1,5 @@
 import type { Access } from "../access/records.ts";
+import type { OwnerUsage } from "../access/shares.ts";
 import type { LeaseId, LogId } from "../base/ids.ts";
 import type { Membership } from "../cluster/membership.ts";
 import type { KeyVersion, KvRecord } from "../keys/records.ts";
@@ -113,8 +114,11 @@ export interface StateReader {
   /** The newest digests of the state, oldest first. Members with the same index must have the same hash. */
   digests(): readonly StateDigest[];
 
-  /** Approximate memory of keys and services. */
+  /** Approximate memory of keys, services, leases, and locks. */
   stateBytes(): number;
+  /** The names that use a part of the state, in no defined order; null for the records without an owner. */
+  owners(): (string | null)[];
+  usage(owner: string | null): OwnerUsage;
 
   /**
    * The last outcome of a request that was refused without being remembered; only the newest ones of this node. Such a

@@ -59,13 +59,15 @@ export class LockClaims {
       waits: call.waitMs > 0,
     } as const;
     const ttlMs = ttl === undefined ? {} : { ttlMs: ttl };
-    const { logId } = await call.write({ type: "txn", compare: [], then: [claim], else: [], ...ttlMs });
+    const { logId, changed } = await call.write({ type: "txn", compare: [], then: [claim], else: [], ...ttlMs });
+    // Only the new lease, which has ended at once without its claim.
+    if (ttl !== undefined && changed === 1) throw new DisterError("DISTER_ERR_LOCK_HELD", { name });
     const lease = request.lease ?? logId;
     const token = await this.#wait({ name, lease, ttl }, deadlineMs, call).catch(async (error: unknown) => {
       // With its own lease or request id, a caller that is gone can continue the claim at another node.
       const isAbandoned = ttl !== undefined && call.request.requestId === undefined;
       const isOver = call.signal.aborted ? isAbandoned : isDisterError(error, "DISTER_ERR_LOCK_HELD") && !isKept;
-      const granted = isOver ? await this.#giveUp(name, lease, ttl !== undefined) : undefined;
+      const granted = isOver ? await this.#giveUp(name, lease) : undefined;
       if (granted === undefined) throw error;
       return granted;
     });
@@ -98,10 +100,10 @@ export class LockClaims {
   }
 
   /**
-   * Ends a claim that has not been granted.
+   * Ends a claim that has not been granted, and with it an implicit lease.
    * @returns the token if it has been.
    */
-  async #giveUp(name: string, lease: LeaseId, isNewLease: boolean): Promise<LogId | undefined> {
+  async #giveUp(name: string, lease: LeaseId): Promise<LogId | undefined> {
     const { state, writes } = this.#parts;
     try {
       for (;;) {
@@ -115,7 +117,6 @@ export class LockClaims {
         const { failed } = await writes.write({ type: "txn", compare, then: [unlock], else: [] });
         if (failed === undefined) break;
       }
-      if (isNewLease) await writes.write({ type: "leaseEnd", leases: [lease], isExpiry: false });
     } catch (error) {
       // Otherwise the claim ends with its lease.
       if (!isDisterError(error)) throw error;

@@ -69,8 +69,8 @@ export function tokenHandlers({
   };
 }
 
-function viewToken({ id, name, rules, roles, expiresMs }: Token): TokenView {
-  return { id, name, rules, roles, expires: expiresMs === 0 ? null : new Date(expiresMs).toISOString() };
+function viewToken({ hash: _hash, expiresMs, ...token }: Token): TokenView {
+  return { ...token, expires: expiresMs === 0 ? null : new Date(expiresMs).toISOString() };
 }
 
 function forbidden(reason: string): DisterError {

@@ -1,0 +1,48 @@
+import { LIMITS } from "../base/limits.ts";
+
+/**
+ * What the state limits for each owner, which is the name of a token. `share` is the default for one owner, and `total` the limit
+ * for all of them together. Records without an owner have no share, only the total.
+ * @see docs/formats/command.md, "Shares"
+ */
+export const RESOURCES = Object.freeze({
+  // The total is `State.bytesMax`, which is not replicated.
+  bytes: {
+    what: "bytes of keys, services, leases, and locks",
+    share: LIMITS.ownerBytesMax,
+    total: Number.MAX_SAFE_INTEGER,
+  },
+  leases: { what: "leases", share: LIMITS.ownerLeasesMax, total: LIMITS.leasesMax },
+  claims: { what: "claims for locks", share: LIMITS.ownerClaimsMax, total: LIMITS.lockClaimsMax },
+  requestBytes: {
+    what: "bytes of request ids and results",
+    share: LIMITS.ownerRequestBytesMax,
+    total: LIMITS.requestBytesMax,
+  },
+  versions: { what: "earlier versions", share: LIMITS.ownerVersionsMax, total: LIMITS.versionsMax },
+  versionBytes: {
+    what: "bytes of earlier versions",
+    share: LIMITS.ownerVersionsBytesMax,
+    total: LIMITS.versionsBytesMax,
+  },
+});
+
+export type Resource = keyof typeof RESOURCES;
+
+export const RESOURCE_NAMES = Object.keys(RESOURCES) as readonly Resource[];
+
+/** An amount of each resource. */
+export type Amounts = Readonly<Record<Resource, number>>;
+
+/** What an owner uses, and what it may use. */
+export interface OwnerUsage {
+  /** Null for the records without an owner. */
+  readonly owner: string | null;
+  readonly used: Amounts;
+  readonly share: Amounts;
+}
+
+/** Returns an object with a value for each resource. */
+export function byResource<T>(valueFor: (resource: Resource) => T): Record<Resource, T> {
+  return Object.fromEntries(RESOURCE_NAMES.map((name) => [name, valueFor(name)])) as Record<Resource, T>;
+}

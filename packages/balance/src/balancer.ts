@@ -1,11 +1,11 @@
 import type { Rng } from "@dister/types";
 import { type Candidate, invalid } from "./candidate.ts";
-import { CandidatePool, type Entry } from "./candidate-pool.ts";
+import { CandidatePool } from "./candidate-pool.ts";
 import { buildExplanation, type Explanation } from "./explanation.ts";
 import { BoundedHash, type LoadBound } from "./policies/bounded-hash.ts";
 import { FirstInOrder } from "./policies/first-in-order.ts";
 import { SmoothRoundRobin } from "./policies/smooth-round-robin.ts";
-import type { Strategy } from "./policies/strategy.ts";
+import type { Entry, Strategy } from "./policies/strategy.ts";
 import { WeightedDraw } from "./policies/weighted-draw.ts";
 import { checkSlowStart, type SlowStart } from "./slow-start.ts";
 
@@ -23,7 +23,7 @@ export interface BalancerComponents {
 export interface BalancerOptions<T> {
   readonly policy: Policy;
   /**
-   * Identifies a candidate across updates; distinct within a list. `hash` ranks by it, `round-robin` keeps credits by it.
+   * Identifies a candidate across updates; distinct within a list. `hash` ranks by it, `round-robin` keeps turns by it.
    * Default: the position.
    */
   readonly idOf?: ((candidate: T, position: number) => string) | undefined;
@@ -50,13 +50,19 @@ export interface Balancer<T extends Candidate> {
    */
   update(candidates: readonly T[]): void;
   /**
-   * Returns one candidate, undefined when none is eligible. Allocates nothing, except with a load bound.
+   * Replaces the candidate with this id, or appends one. Takes logarithmic time on average, as does `delete`.
+   * @throws DisterError `DISTER_ERR_INVALID` naming the field; the old candidate stays in use.
+   */
+  set(id: string, candidate: T): void;
+  delete(id: string): void;
+  /**
+   * Returns one candidate, undefined when none is eligible. Takes logarithmic time, with `hash` linear time.
    * @throws DisterError `DISTER_ERR_INVALID` naming `key`, or the load of a candidate.
    */
   pick(key?: string): T | undefined;
   /**
    * Returns up to `count` distinct candidates in the order of choice; the first is chosen as by `pick`. With `round-robin` only
-   * the first is charged for its turn. Takes time in proportion to `count` times the length of the list.
+   * the first is charged for its turn. Takes as long as `count` picks.
    * @param count - an integer, 1 or more.
    */
   pickMany(count: number, key?: string): T[];
@@ -100,25 +106,35 @@ class ListBalancer<T extends Candidate> implements Balancer<T> {
     if (slowStart !== undefined && components.nowMs === undefined) {
       throw invalid("nowMs", undefined, "a clock, required for slow start");
     }
-    this.#pool = new CandidatePool({
-      idOf: idOf ?? ((_candidate, position) => String(position)),
-      byLatency: policy === "latency",
-      slowStart,
-      nowMs: components.nowMs ?? (() => 0),
-    });
+    this.#pool = new CandidatePool(
+      {
+        idOf: idOf ?? ((_candidate, position) => String(position)),
+        byLatency: policy === "latency",
+        slowStart,
+        nowMs: components.nowMs ?? (() => 0),
+      },
+      this.#strategy,
+    );
   }
 
   get size(): number {
-    return this.#pool.entries.length;
+    return this.#pool.size;
   }
 
   update(candidates: readonly T[]): void {
     this.#pool.update(candidates);
-    this.#strategy.update(this.#pool.entries);
+  }
+
+  set(id: string, candidate: T): void {
+    this.#pool.set(id, candidate);
+  }
+
+  delete(id: string): void {
+    this.#pool.delete(id);
   }
 
   pick(key?: string): T | undefined {
-    if (this.#pool.stale) this.#refresh();
+    this.#pool.refresh();
     return this.#strategy.next(key)?.candidate;
   }
 
@@ -147,7 +163,7 @@ class ListBalancer<T extends Candidate> implements Balancer<T> {
 
   #pickDistinct(count: number, next: (taken: ReadonlySet<number>) => Entry<T> | undefined): Entry<T>[] {
     if (!Number.isSafeInteger(count) || count < 1) throw invalid("count", count, "an integer, 1 or more");
-    if (this.#pool.stale) this.#refresh();
+    this.#pool.refresh();
     const taken = new Set<number>();
     const chosen: Entry<T>[] = [];
     while (chosen.length < count) {
@@ -156,12 +172,8 @@ class ListBalancer<T extends Candidate> implements Balancer<T> {
       taken.add(entry.position);
       chosen.push(entry);
     }
+    for (const position of taken) this.#strategy.changed(position);
     return chosen;
-  }
-
-  #refresh(): void {
-    this.#pool.refresh();
-    this.#strategy.update(this.#pool.entries);
   }
 }
 

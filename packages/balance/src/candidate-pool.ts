@@ -1,5 +1,6 @@
 import { LIMITS } from "@dister/types";
 import { type Candidate, checkCandidate, type Exclusion, exclusionOf, invalid } from "./candidate.ts";
+import type { Entries, Entry, Strategy } from "./policies/strategy.ts";
 import { SLOW_START_STEPS, type SlowStart, slowStartShare } from "./slow-start.ts";
 
 /** Lower latencies count as this one: on one machine checks are much faster, and their difference is noise. */
@@ -11,8 +12,6 @@ export const LATENCY_SHARE_MIN = 0.05;
 /** A candidate as it was at the last update; later changes of the object have no effect before the next one. */
 export interface Member<T> {
   readonly candidate: T;
-  /** Its index in the list. */
-  readonly position: number;
   /** Identifies it across updates. */
   readonly id: string;
   readonly weight: number;
@@ -20,21 +19,6 @@ export interface Member<T> {
   readonly excluded: Exclusion | null;
   readonly latencyMs: number | undefined;
   readonly healthySinceMs: number | undefined;
-}
-
-/** An eligible candidate. */
-export interface Entry<T> {
-  readonly candidate: T;
-  /** Its index in the list. */
-  readonly position: number;
-  /** Identifies it across updates. */
-  readonly id: string;
-  /** The effective weight, above 0: the candidate's weight times the two shares below. */
-  readonly weight: number;
-  /** Above 0, at most 1; 1 without slow start. */
-  readonly slowStartShare: number;
-  /** Above 0, at most 1; 1 with policies that ignore latency. */
-  readonly latencyShare: number;
 }
 
 export interface CandidatePoolOptions<T> {
@@ -45,31 +29,47 @@ export interface CandidatePoolOptions<T> {
   readonly nowMs: () => number;
 }
 
-/** The validated list of candidates, and the eligible ones with their current weights. */
+/** The latencies with which those of the candidates are compared. */
+interface Latencies {
+  readonly fastestMs: number;
+  /** Counts for candidates without a measurement. */
+  readonly medianMs: number;
+}
+
+/** The validated list of candidates, and the eligible ones with their current weights. It reports changes to a strategy. */
 export class CandidatePool<T extends Candidate> {
   readonly #options: CandidatePoolOptions<T>;
-  #members: readonly Member<T>[] = [];
-  #entries: readonly Entry<T>[] = [];
-  /** When the weights must be computed again; infinite without a candidate in slow start. */
-  #staleAtMs = Number.POSITIVE_INFINITY;
+  readonly #strategy: Strategy<T>;
+  /** By position. A removed candidate leaves a gap until the next rebuild. */
+  #members: (Member<T> | undefined)[] = [];
+  #entries: (Entry<T> | undefined)[] = [];
+  #positions = new Map<string, number>();
+  #capacity = 0;
+  #size = 0;
+  /** As of the last rebuild; undefined without measurements, and with policies that ignore them. */
+  #latencies: Latencies | undefined;
+  /** Positions of the candidates in slow start. */
+  readonly #warming = new Set<number>();
+  /** When their weights must be computed again. */
+  #staleAtMs = Number.NEGATIVE_INFINITY;
 
-  constructor(options: CandidatePoolOptions<T>) {
+  constructor(options: CandidatePoolOptions<T>, strategy: Strategy<T>) {
     this.#options = options;
+    this.#strategy = strategy;
   }
 
-  /** All candidates, in the order of the list. */
-  get members(): readonly Member<T>[] {
+  /** All candidates by position. */
+  get members(): readonly (Member<T> | undefined)[] {
     return this.#members;
   }
 
-  /** The eligible candidates, in the order of the list. */
-  get entries(): readonly Entry<T>[] {
+  get entries(): Entries<T> {
     return this.#entries;
   }
 
-  /** True when slow start has advanced since the weights were computed. */
-  get stale(): boolean {
-    return this.#staleAtMs !== Number.POSITIVE_INFINITY && this.#options.nowMs() >= this.#staleAtMs;
+  /** Number of eligible candidates. */
+  get size(): number {
+    return this.#size;
   }
 
   /**
@@ -89,46 +89,101 @@ export class CandidatePool<T extends Candidate> {
         throw invalid(`candidates.${position}`, `the id of candidates.${before}`, "each id once");
       }
       seen.set(id, position);
-      const { weight, latencyMs, healthySinceMs } = candidate;
-      return { candidate, position, id, weight, excluded: exclusionOf(candidate), latencyMs, healthySinceMs };
+      return memberOf(id, candidate);
     });
-    this.#members = members;
-    this.refresh();
+    this.#rebuild(members);
   }
 
-  /** Computes the current weights. */
+  /** @throws DisterError `DISTER_ERR_INVALID` naming the field. */
+  set(id: string, candidate: T): void {
+    checkCandidate(candidate, id);
+    const member = memberOf(id, candidate);
+    const position = this.#positions.get(id) ?? this.#members.length;
+    this.#positions.set(id, position);
+    this.#members[position] = member;
+    const fastestMs = this.#latencies?.fastestMs ?? Number.POSITIVE_INFINITY;
+    const isFastest = this.#options.byLatency && (measuredMs(member) ?? fastestMs) < fastestMs;
+    if (position === this.#capacity || isFastest) this.#rebuild(this.#members);
+    else this.#weigh(position, this.#nowMs());
+  }
+
+  delete(id: string): void {
+    const position = this.#positions.get(id);
+    if (position === undefined) return;
+    this.#positions.delete(id);
+    this.#members[position] = undefined;
+    if (2 * this.#positions.size < this.#members.length) this.#rebuild(this.#members);
+    else this.#weigh(position, this.#nowMs());
+  }
+
+  /** Advances slow start if its next step is due. */
   refresh(): void {
-    const { byLatency, slowStart, nowMs } = this.#options;
-    const eligible = this.#members.filter(({ excluded }) => excluded === null);
-    const byMeasure = byLatency ? latencyShares(eligible.map(({ latencyMs }) => latencyMs)) : undefined;
-    const now = slowStart === undefined ? 0 : nowMs();
-    let warming = false;
-    this.#entries = eligible.map(({ candidate, position, id, weight, healthySinceMs }, place) => {
-      const warm = slowStart === undefined ? 1 : slowStartShare(healthySinceMs, now, slowStart);
-      const fast = byMeasure?.[place] ?? 1;
-      if (warm < 1) warming = true;
-      return { candidate, position, id, weight: weight * warm * fast, slowStartShare: warm, latencyShare: fast };
-    });
-    this.#staleAtMs =
-      warming && slowStart !== undefined ? now + slowStart.durationMs / SLOW_START_STEPS : Number.POSITIVE_INFINITY;
+    if (this.#warming.size === 0) return;
+    const nowMs = this.#nowMs();
+    if (nowMs < this.#staleAtMs) return;
+    this.#staleAtMs = nowMs + this.#options.slowStart!.durationMs / SLOW_START_STEPS;
+    for (const position of this.#warming) this.#weigh(position, nowMs);
+  }
+
+  /** Closes the gaps, and leaves room for as many new candidates as there are, so that this is rare. */
+  #rebuild(withGaps: readonly (Member<T> | undefined)[]): void {
+    const members = withGaps.filter((member) => member !== undefined);
+    this.#members = members;
+    this.#positions = new Map(members.map(({ id }, position) => [id, position]));
+    this.#capacity = 2 * members.length;
+    this.#latencies = this.#options.byLatency ? latenciesOf(members) : undefined;
+    this.#warming.clear();
+    const nowMs = this.#nowMs();
+    this.#entries = members.map((_member, position) => this.#entryAt(position, nowMs));
+    this.#size = this.#entries.filter(Boolean).length;
+    this.#strategy.reset(this.#entries, this.#capacity);
+    for (const position of members.keys()) this.#strategy.changed(position);
+  }
+
+  #weigh(position: number, nowMs: number): void {
+    const entry = this.#entryAt(position, nowMs);
+    if (entry === undefined || entry.slowStartShare === 1) this.#warming.delete(position);
+    this.#size += Number(entry !== undefined) - Number(this.#entries[position] !== undefined);
+    this.#entries[position] = entry;
+    this.#strategy.changed(position);
+  }
+
+  #entryAt(position: number, nowMs: number): Entry<T> | undefined {
+    const member = this.#members[position];
+    if (member?.excluded !== null) return undefined;
+    const { candidate, id, weight, healthySinceMs } = member;
+    const { slowStart } = this.#options;
+    const warm = slowStart === undefined ? 1 : slowStartShare(healthySinceMs, nowMs, slowStart);
+    if (warm < 1) this.#warming.add(position);
+    const fast = this.#latencies === undefined ? 1 : latencyShare(member, this.#latencies);
+    return { candidate, position, id, weight: weight * warm * fast, slowStartShare: warm, latencyShare: fast };
+  }
+
+  #nowMs(): number {
+    return this.#options.slowStart === undefined ? 0 : this.#options.nowMs();
   }
 }
 
-/**
- * The share of its weight that each candidate keeps: fastest latency / own latency, at least {@link LATENCY_SHARE_MIN}.
- * Candidates without a measurement count as the median of the others.
- * @param latenciesMs - of the eligible candidates; finite, 0 or more, undefined without a measurement.
- */
-function latencyShares(latenciesMs: readonly (number | undefined)[]): number[] {
-  const measured = latenciesMs
-    .filter((latency) => latency !== undefined)
-    .map((latency) => Math.max(latency, LATENCY_FLOOR_MS))
+function memberOf<T extends Candidate>(id: string, candidate: T): Member<T> {
+  const { weight, latencyMs, healthySinceMs } = candidate;
+  return { candidate, id, weight, excluded: exclusionOf(candidate), latencyMs, healthySinceMs };
+}
+
+/** Undefined for a candidate that has no measurement or is not eligible. */
+function measuredMs({ excluded, latencyMs }: Member<unknown>): number | undefined {
+  return excluded !== null || latencyMs === undefined ? undefined : Math.max(latencyMs, LATENCY_FLOOR_MS);
+}
+
+function latenciesOf(members: readonly Member<unknown>[]): Latencies | undefined {
+  const measured = members
+    .map(measuredMs)
+    .filter((ms) => ms !== undefined)
     .sort((a, b) => a - b);
-  if (measured.length === 0) return latenciesMs.map(() => 1);
-  const fastest = measured[0]!;
-  const median = measured[Math.floor((measured.length - 1) / 2)]!;
-  return latenciesMs.map((latency) => {
-    const counted = latency === undefined ? median : Math.max(latency, LATENCY_FLOOR_MS);
-    return Math.max(fastest / counted, LATENCY_SHARE_MIN);
-  });
+  if (measured.length === 0) return undefined;
+  return { fastestMs: measured[0]!, medianMs: measured[Math.floor((measured.length - 1) / 2)]! };
+}
+
+/** The share of its weight that a candidate keeps: fastest latency / own latency, at least {@link LATENCY_SHARE_MIN}. */
+function latencyShare(member: Member<unknown>, { fastestMs, medianMs }: Latencies): number {
+  return Math.max(fastestMs / (measuredMs(member) ?? medianMs), LATENCY_SHARE_MIN);
 }

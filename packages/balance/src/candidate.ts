@@ -38,8 +38,11 @@ export function exclusionOf(candidate: Candidate): Exclusion | null {
  * Checks all fields, also those of excluded candidates, so that a wrong list fails at once.
  * @throws DisterError `DISTER_ERR_INVALID` naming the field, for example `candidates.2.weight`.
  */
-export function checkCandidate({ weight, latencyMs, healthySinceMs, excluded }: Candidate, position: number): void {
-  const field = `candidates.${position}`;
+export function checkCandidate(
+  { weight, latencyMs, healthySinceMs, excluded }: Candidate,
+  place: number | string,
+): void {
+  const field = `candidates.${place}`;
   if (!Number.isSafeInteger(weight) || weight < 0 || weight > WEIGHT_MAX) {
     throw invalid(`${field}.weight`, weight, `an integer from 0 to ${WEIGHT_MAX}`);
   }

@@ -1,6 +1,6 @@
 import type { Exclusion } from "./candidate.ts";
-import type { Entry, Member } from "./candidate-pool.ts";
-import { formatNumber } from "./policies/strategy.ts";
+import type { Member } from "./candidate-pool.ts";
+import { type Entries, type Entry, formatNumber } from "./policies/strategy.ts";
 
 /** The part of one candidate in a choice. */
 export interface CandidateReport<T> {
@@ -32,10 +32,10 @@ export interface Explanation<T> {
 
 interface Outcome<T> {
   readonly policy: string;
-  /** All candidates, in the order of the list. */
-  readonly members: readonly Member<T>[];
+  /** All candidates by position, with gaps. */
+  readonly members: readonly (Member<T> | undefined)[];
   /** The eligible ones. */
-  readonly entries: readonly Entry<T>[];
+  readonly entries: Entries<T>;
   readonly chosen: readonly Entry<T>[];
   /** The reason for each of `chosen`. */
   readonly reasons: readonly string[];
@@ -45,13 +45,13 @@ interface Outcome<T> {
 
 export function buildExplanation<T>(outcome: Outcome<T>): Explanation<T> {
   const { policy, members, entries, chosen, reasons, overloaded } = outcome;
-  const entryAt = new Map(entries.map((entry) => [entry.position, entry]));
   const rankAt = new Map(chosen.map(({ position }, rank) => [position, rank + 1]));
-  const candidates = members.map((member) => {
-    const rank = rankAt.get(member.position) ?? null;
+  const candidates = members.flatMap((member, position) => {
+    if (member === undefined) return [];
+    const rank = rankAt.get(position) ?? null;
     // A candidate can be chosen in one draw and be over its bound in a later one.
-    const overload = rank === null ? overloaded.get(member.position) : undefined;
-    return reportOf(member, entryAt.get(member.position), { chosen: rank, overload });
+    const overload = rank === null ? overloaded.get(position) : undefined;
+    return reportOf(member, entries[position], { chosen: rank, overload });
   });
   return {
     policy,
@@ -60,7 +60,7 @@ export function buildExplanation<T>(outcome: Outcome<T>): Explanation<T> {
     totalWeight: candidates.reduce((sum, { effectiveWeight }) => sum + effectiveWeight, 0),
     draws:
       chosen.length === 0
-        ? [`No candidate was chosen: 0 of ${members.length} are eligible.`]
+        ? [`No candidate was chosen: 0 of ${candidates.length} are eligible.`]
         : reasons.map((reason, draw) => `Candidate ${chosen[draw]!.id} was chosen: ${reason}.`),
   };
 }

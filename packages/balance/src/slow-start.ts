@@ -10,7 +10,7 @@ export interface SlowStart {
 
 export const SLOW_START_FLOOR = 0.1;
 
-/** Number of steps in which the weight grows; each step computes the weights of the list once. */
+/** Number of steps in which the weight grows; each step computes the weights of the candidates in slow start. */
 export const SLOW_START_STEPS = 100;
 
 /**

@@ -193,7 +193,7 @@ describe("policy first", () => {
 });
 
 describe("policy round-robin", () => {
-  test("round-robin keeps the credits of remaining candidates when the list changes", () => {
+  test("round-robin keeps the turns of remaining candidates when the list changes", () => {
     const chooser = balancer({ policy: "round-robin" }, servers({ a: 1, b: 1, c: 1 }));
     expect([chooser.pick(), chooser.pick()].map(nameOf)).toEqual(["a", "b"]);
     chooser.update(servers({ a: 1, b: 1, c: 1, d: 1 }));

@@ -55,13 +55,13 @@ test("an explanation shows how latency and slow start reduce the weight", () => 
   ]);
 });
 
-test("an explanation of round-robin has the credit and counts as a pick", () => {
-  const chooser = balancer({ policy: "round-robin" }, servers({ a: 3, b: 1 }));
+test("an explanation of round-robin counts as a pick", () => {
+  const chooser = balancer({ policy: "round-robin" }, servers({ a: 2, b: 1, off: 0 }));
   const draws = [1, 2, 3].map(() => chooser.explain().draws[0]);
   expect(draws).toEqual([
-    "Candidate a was chosen: highest credit, 3.",
-    "Candidate a was chosen: highest credit, 2.",
-    "Candidate b was chosen: highest credit, 3.",
+    "Candidate a was chosen: next in turn.",
+    "Candidate b was chosen: next in turn.",
+    "Candidate a was chosen: next in turn.",
   ]);
   expect(nameOf(chooser.pick())).toBe("a");
 });

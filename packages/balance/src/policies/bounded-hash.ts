@@ -1,7 +1,6 @@
 import { invalid } from "../candidate.ts";
-import type { Entry } from "../candidate-pool.ts";
 import { hashOf, ID_SEED, KEY_SEED, scoreOf, winsTie } from "../rendezvous.ts";
-import { type Draw, formatNumber, type Strategy } from "./strategy.ts";
+import { type Draw, type Entries, type Entry, formatNumber, type Strategy } from "./strategy.ts";
 
 /** Bounded load: a key whose candidate is over the bound goes to the next candidate for that key. */
 export interface LoadBound<T> {
@@ -22,25 +21,29 @@ const UNIT = 2 ** -32;
 /**
  * Policy `hash`, weighted rendezvous hashing: with s the score of key and candidate as a number between 0 and 1, the lowest
  * -ln(s) / weight wins. Each candidate gets keys in proportion to its weight, and one that is added or removed moves only its
- * own share of the keys.
+ * own share of the keys. Each choice scores all candidates.
  */
 export class BoundedHash<T> implements Strategy<T> {
   readonly #bound: LoadBound<T> | undefined;
-  #entries: readonly Entry<T>[] = [];
+  #entries: Entries<T> = [];
   #hashes = new Int32Array(0);
-  /** 1 / weight of each. */
+  /** 1 / weight of each; 0 without an entry. */
   #inverses = new Float64Array(0);
-  #total = 0;
 
   constructor(bound: LoadBound<T> | undefined) {
     this.#bound = bound;
   }
 
-  update(entries: readonly Entry<T>[]): void {
+  reset(entries: Entries<T>, capacity: number): void {
     this.#entries = entries;
-    this.#hashes = Int32Array.from(entries, ({ id }) => hashOf(id, ID_SEED));
-    this.#inverses = Float64Array.from(entries, ({ weight }) => 1 / weight);
-    this.#total = entries.reduce((sum, { weight }) => sum + weight, 0);
+    this.#hashes = new Int32Array(capacity);
+    this.#inverses = new Float64Array(capacity);
+  }
+
+  changed(position: number): void {
+    const entry = this.#entries[position];
+    this.#hashes[position] = hashOf(entry?.id ?? "", ID_SEED);
+    this.#inverses[position] = entry === undefined ? 0 : 1 / entry.weight;
   }
 
   next(key: string | undefined): Entry<T> | undefined {
@@ -52,10 +55,8 @@ export class BoundedHash<T> implements Strategy<T> {
     const keyHash = hashOf(checkedKey(key), KEY_SEED);
     const room = this.#withRoom(draw);
     const best = this.#best(keyHash, draw.taken, room);
-    if (best !== undefined) {
-      const count = room?.filter((has) => has).length ?? this.#entries.length - draw.taken.size;
-      draw.explain?.(`best score for the key among ${count}`);
-    }
+    const count = () => room?.filter((has) => has).length ?? this.#entries.filter(Boolean).length - draw.taken.size;
+    if (best !== undefined) draw.explain?.(`best score for the key among ${count()}`);
     return best;
   }
 
@@ -66,15 +67,15 @@ export class BoundedHash<T> implements Strategy<T> {
     let best = -1;
     let bestScore = 0;
     let bestCost = Number.POSITIVE_INFINITY;
-    for (let at = 0; at < hashes.length; at++) {
+    for (let at = 0, count = this.#entries.length; at < count; at++) {
       const score = scoreOf(keyHash, hashes[at]!);
       const inverse = inverses[at]!;
       const share = (score + 0.5) * UNIT;
       // 1 - s is below -ln(s), which saves most logarithms.
-      if ((1 - share) * inverse > bestCost) continue;
+      if ((1 - share) * inverse > bestCost || inverse === 0) continue;
       const cost = -Math.log(share) * inverse;
       if (cost > bestCost || room?.[at] === false) continue;
-      if (taken.size > 0 && taken.has(this.#entries[at]!.position)) continue;
+      if (taken.size > 0 && taken.has(at)) continue;
       if (cost === bestCost && score === bestScore && !winsTie(keyHash, this.#idAt(at), this.#idAt(best))) continue;
       best = at;
       bestScore = score;
@@ -86,7 +87,8 @@ export class BoundedHash<T> implements Strategy<T> {
   /** The candidate with the lowest load for its weight; the first of equals. */
   #leastLoaded(loads: readonly number[]): number {
     const inverses = this.#inverses;
-    return loads.reduce((best, load, at) => (load * inverses[at]! < loads[best]! * inverses[best]! ? at : best), 0);
+    const relative = (at: number): number => (inverses[at] ? loads[at]! * inverses[at] : Number.POSITIVE_INFINITY);
+    return loads.reduce((best, _load, at) => (relative(at) < relative(best) || !inverses[best] ? at : best), 0);
   }
 
   #idAt(at: number): string {
@@ -100,17 +102,18 @@ export class BoundedHash<T> implements Strategy<T> {
   #withRoom({ taken, overloaded }: Draw): boolean[] | undefined {
     const bound = this.#bound;
     if (bound === undefined) return undefined;
-    const loads = this.#entries.map(({ candidate, position }) => checkedLoad(bound.loadOf(candidate), position));
+    const loads = this.#entries.map((entry, at) => (entry ? checkedLoad(bound.loadOf(entry.candidate), at) : 0));
+    const total = this.#entries.reduce((sum, entry) => sum + (entry?.weight ?? 0), 0);
     const factor = bound.factor ?? BOUND_FACTOR;
     const allowed = factor * (loads.reduce((sum, load) => sum + load, 0) + 1);
     const leastLoaded = this.#leastLoaded(loads);
-    return this.#entries.map(({ position, weight }, at) => {
-      if (taken.has(position)) return false;
+    return this.#entries.map((entry, at) => {
+      if (entry === undefined || taken.has(at)) return false;
       // The limits sum up to more than the total load, so the least loaded candidate always has room; with huge loads
       // only rounding could deny that.
-      const limit = Math.ceil((allowed * weight) / this.#total);
+      const limit = Math.ceil((allowed * entry.weight) / total);
       if (loads[at]! < limit || at === leastLoaded) return true;
-      overloaded?.(position, `load ${formatNumber(loads[at]!)}, limit ${limit}`);
+      overloaded?.(at, `load ${formatNumber(loads[at]!)}, limit ${limit}`);
       return false;
     });
   }

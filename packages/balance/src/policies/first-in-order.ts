@@ -1,6 +1,6 @@
 import type { Candidate } from "../candidate.ts";
-import type { Entry } from "../candidate-pool.ts";
-import type { Draw, Strategy } from "./strategy.ts";
+import { PositionTree } from "./position-tree.ts";
+import type { Draw, Entries, Entry, Strategy } from "./strategy.ts";
 
 /**
  * Policy `first`: the first candidate of the list, or with `tagOrder` the first one with the earliest tag. Ignores weights
@@ -8,27 +8,34 @@ import type { Draw, Strategy } from "./strategy.ts";
  */
 export class FirstInOrder<T extends Candidate> implements Strategy<T> {
   readonly #ranks: ReadonlyMap<string, number>;
-  #ordered: readonly Entry<T>[] = [];
+  #entries: Entries<T> = [];
+  #order = new PositionTree("minimum", 0);
 
   constructor(tagOrder: readonly string[]) {
     // Of a repeated tag the first position counts.
     this.#ranks = new Map([...new Set(tagOrder)].map((tag, rank) => [tag, rank]));
   }
 
-  update(entries: readonly Entry<T>[]): void {
-    // The sort is stable: equal candidates stay in the order of the list.
-    this.#ordered = [...entries].sort((a, b) => this.#rankOf(a) - this.#rankOf(b));
+  reset(entries: Entries<T>, capacity: number): void {
+    this.#entries = entries;
+    this.#order = new PositionTree("minimum", capacity);
+  }
+
+  changed(position: number): void {
+    const entry = this.#entries[position];
+    this.#order.set(position, entry && this.#rankOf(entry));
   }
 
   next(): Entry<T> | undefined {
-    return this.#ordered[0];
+    return this.#entries[this.#order.lowest()];
   }
 
   nextOf({ taken, explain }: Draw): Entry<T> | undefined {
-    const first = this.#ordered.find(({ position }) => !taken.has(position));
+    const first = this.next();
     if (first === undefined) return undefined;
     const order = this.#ranks.size === 0 ? "the list" : "the order of tags";
     explain?.(`${taken.size === 0 ? "first" : "next"} in ${order}`);
+    this.#order.set(first.position);
     return first;
   }
 

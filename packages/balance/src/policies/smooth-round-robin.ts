@@ -1,84 +1,90 @@
-import type { Entry } from "../candidate-pool.ts";
-import { type Draw, formatNumber, type Strategy } from "./strategy.ts";
+import { PositionTree } from "./position-tree.ts";
+import type { Draw, Entries, Entry, Strategy } from "./strategy.ts";
 
-interface Slot<T> {
-  readonly entry: Entry<T>;
+/** The next pick of a candidate is due at `start + picks / weight`: repeated additions would accumulate rounding errors. */
+interface Turn {
+  readonly id: string;
   readonly weight: number;
-  /** Picks due minus picks received, times the total weight. */
-  credit: number;
+  start: number;
+  picks: number;
 }
 
-const NONE: ReadonlySet<number> = new Set();
+/** Time after which all times are moved back. Until then, doubles distinguish the turns of the longest and heaviest list. */
+const CYCLES_MAX = 1_024;
 
 /**
  * Policy `round-robin`, smooth and weighted: in a cycle of as many picks as the sum of the weights, each candidate is chosen
  * exactly as often as its weight, spread over the cycle.
  *
- * Each pick adds every candidate's weight to its credit, chooses the highest credit (the first of equals) and subtracts the
- * sum of the weights from it. A choice of several charges only the first; the others are a preview of the next picks. Otherwise
- * a caller that uses the first and keeps the second as a fallback would only ever use two of four equal candidates.
+ * Time is counted in cycles. A candidate is due every 1 / weight, and each pick takes the one that is due next (the first of
+ * equals). A choice of several charges only the first; the others are those that are due after it. Otherwise a caller that uses
+ * the first and keeps the second as a fallback would only ever use two of four equal candidates.
  */
 export class SmoothRoundRobin<T> implements Strategy<T> {
-  #slots: readonly Slot<T>[] = [];
-  #total = 0;
-  /** A copy for the preview, while several are chosen. */
-  #preview: readonly Slot<T>[] | undefined;
+  #entries: Entries<T> = [];
+  /** By position. */
+  #turns: (Turn | undefined)[] = [];
+  #due = new PositionTree("minimum", 0);
+  /** When the last pick was due. */
+  #now = 0;
 
-  /** Candidates of the old list keep their credit; new ones start at 0. */
-  update(entries: readonly Entry<T>[]): void {
-    const credits = new Map(this.#slots.map(({ entry, credit }) => [entry.id, credit]));
-    const slots = entries.map((entry) => ({ entry, weight: entry.weight, credit: credits.get(entry.id) ?? 0 }));
-    const total = entries.reduce((sum, { weight }) => sum + weight, 0);
-    rescale(slots, this.#total, total);
-    this.#slots = slots;
-    this.#total = total;
+  /** Candidates of the old list keep their turns. Those of a first list start at different times, so that light ones are spread. */
+  reset(entries: Entries<T>, capacity: number): void {
+    const old = new Map(this.#turns.filter((turn) => turn !== undefined).map((turn) => [turn.id, turn]));
+    this.#turns = entries.map((entry, position) => {
+      if (entry === undefined || old.size > 0) return entry && old.get(entry.id);
+      return this.#turnOf(entry, (position + 0.5) / entries.length);
+    });
+    this.#entries = entries;
+    this.#due = new PositionTree("minimum", capacity);
+  }
+
+  /** A new candidate waits for a whole turn; one with a new weight for the rest of its turn. */
+  changed(position: number): void {
+    const entry = this.#entries[position];
+    let turn = this.#turns[position];
+    if (entry?.weight !== turn?.weight) {
+      turn = entry && this.#turnOf(entry, turn === undefined ? 1 : (dueAt(turn) - this.#now) * turn.weight);
+    }
+    this.#turns[position] = turn;
+    this.#due.set(position, turn && dueAt(turn));
   }
 
   next(): Entry<T> | undefined {
-    return this.#take(this.#slots, NONE)?.entry;
+    if (this.#now >= CYCLES_MAX) this.#rewind();
+    const position = this.#due.lowest();
+    const turn = this.#turns[position];
+    if (turn === undefined) return undefined;
+    this.#now = this.#due.total;
+    turn.picks++;
+    this.#due.set(position, dueAt(turn));
+    return this.#entries[position];
   }
 
   nextOf({ taken, explain }: Draw): Entry<T> | undefined {
-    const isFirst = taken.size === 0;
-    this.#preview = isFirst ? undefined : (this.#preview ?? this.#slots.map((slot) => ({ ...slot })));
-    const best = this.#take(this.#preview ?? this.#slots, taken);
-    if (best === undefined) return undefined;
-    explain?.(
-      `highest credit, ${formatNumber(best.credit + this.#total)}${isFirst ? "" : ", after the choices before"}`,
-    );
-    return best.entry;
+    const entry = taken.size === 0 ? this.next() : this.#entries[this.#due.lowest()];
+    if (entry === undefined) return undefined;
+    explain?.(`next in turn${taken.size === 0 ? "" : ", after the choices before"}`);
+    this.#due.set(entry.position);
+    return entry;
   }
 
-  /** One pass, no allocation. */
-  #take(slots: readonly Slot<T>[], taken: ReadonlySet<number>): Slot<T> | undefined {
-    let best: Slot<T> | undefined;
-    for (let at = 0; at < slots.length; at++) {
-      const slot = slots[at]!;
-      slot.credit += slot.weight;
-      if (best !== undefined && slot.credit <= best.credit) continue;
-      if (taken.size === 0 || !taken.has(slot.entry.position)) best = slot;
-    }
-    if (best !== undefined) best.credit -= this.#total;
-    return best;
+  /** @param wait - share of its interval until it is due. */
+  #turnOf({ id, weight }: Entry<T>, wait: number): Turn {
+    return { id, weight, start: this.#now + wait / weight, picks: 0 };
+  }
+
+  #rewind(): void {
+    this.#turns.forEach((turn, position) => {
+      if (turn === undefined) return;
+      turn.start = dueAt(turn) - this.#now;
+      turn.picks = 0;
+      this.#due.set(position, turn.start);
+    });
+    this.#now = 0;
   }
 }
 
-/**
- * Converts credits to a new sum of weights. A credit of `total` is one pick, so credits scale with the total; otherwise a
- * candidate at -900,000 of 1,000,000 would wait for hundreds of thousands of picks after the weights became small. Credits are
- * then centered, as only their differences matter, and limited to one pick: they stay below
- * 3 * LIMITS.serviceNodesMax * total (3 * 10^14), which is exact in a double, however often the list changes. Fractional
- * weights (slow start) give fractional credits.
- */
-function rescale<T>(slots: readonly Slot<T>[], oldTotal: number, total: number): void {
-  let sum = 0;
-  for (const slot of slots) sum += slot.credit;
-  if (total === oldTotal && sum === 0) return;
-  const mean = slots.length === 0 ? 0 : sum / slots.length;
-  const scale = oldTotal === 0 ? 0 : total / oldTotal;
-  const whole = slots.every((slot) => Number.isInteger(slot.weight));
-  for (const slot of slots) {
-    const credit = (slot.credit - mean) * scale;
-    slot.credit = Math.max(-total, Math.min(total, whole ? Math.round(credit) : credit));
-  }
+function dueAt({ start, picks, weight }: Turn): number {
+  return start + picks / weight;
 }

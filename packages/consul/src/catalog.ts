@@ -62,12 +62,17 @@ export class Catalog {
   }
 
   ofNode(name: string): Iterable<Entry> {
-    return this.#entries(nodeKey(name), NODES_SERVICE);
+    const key = nodeKey(name);
+    // The index has found the only instance of a service already.
+    const has = ({ service, instance }: Entry): boolean =>
+      service.node.length === 1 || this.#keysOf(service.name, instance).includes(key);
+    return entriesIn(this.#index.get(key), (entry) => entry.service.name !== NODES_SERVICE && has(entry));
   }
 
   findAll({ kind, id, node }: Lookup): Entry[] {
-    const all = [...this.#entries(`${kind} ${id}`)];
-    return node === undefined ? all : all.filter((entry) => this.#hasKey(entry, nodeKey(node)));
+    const { state } = this.#backend;
+    const names = this.#index.instances(`${kind} ${id}`, node === undefined ? undefined : nodeKey(node));
+    return names.map((name) => ({ service: state.service(name.service)!, instance: state.instance(name)! }));
   }
 
   /**
@@ -100,16 +105,6 @@ export class Catalog {
 
   stop(): void {
     this.#index.stop();
-  }
-
-  #entries(key: string, except?: string): Iterable<Entry> {
-    // The index has found the only instance of a service already.
-    const has = (entry: Entry): boolean => entry.service.node.length === 1 || this.#hasKey(entry, key);
-    return entriesIn(this.#index.get(key), (entry) => entry.service.name !== except && has(entry));
-  }
-
-  #hasKey({ service, instance }: Entry, key: string): boolean {
-    return this.#keysOf(service.name, instance).includes(key);
   }
 
   #keysOf(service: string, instance: ServiceInstance): readonly string[] {

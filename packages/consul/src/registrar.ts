@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import { CATALOG_META } from "@dister/model";
+import { CATALOG_META, nodeNameOf } from "@dister/model";
 import {
   type BackendCall,
   type InstanceName,
@@ -86,7 +86,7 @@ export class Registrar {
 
   #sameIdElsewhere({ name, node: [given] }: ServiceConfig): Entry[] {
     const found = given!.id.includes("@")
-      ? this.#parts.catalog.findAll({ kind: "service", id: serviceIdOf(given!) })
+      ? this.#parts.catalog.findAll({ kind: "service", id: serviceIdOf(given!), node: nodeNameOf(given!) })
       : [];
     return found.filter(({ service, instance }) => service.name !== name && instance.id === given!.id);
   }

@@ -1,36 +1,134 @@
-import { CATALOG_META, type CatalogNodes, isAvailable, isHealthy, weightsOf } from "@dister/model";
-import { instanceAddress, type Service } from "@dister/types";
-import { type Host, hostOf } from "./host.ts";
+import {
+  CATALOG_META,
+  type CatalogNodes,
+  isAvailable,
+  isHealthy,
+  PendingChanges,
+  SortedList,
+  weightsOf,
+} from "@dister/model";
+import { instanceAddress, type Service, type ServiceInstance } from "@dister/types";
+import { type Host, HostSet, hostOf } from "./host.ts";
 
 const WEIGHT_MAX = 65_535;
+/** Tags of one service whose endpoints are kept. */
+const TAGS_MAX = 16;
 
 /** An instance that answers include. */
 export interface Endpoint {
+  readonly position: number;
   readonly host: Host;
   readonly port: number;
-  /** As in an SRV record. */
+  /** As registered. */
   readonly weight: number;
   /** In lower case. */
   readonly tags: readonly string[];
 }
 
+/** The endpoints of a service, or those with a tag. */
+class Selection {
+  /**
+   * In the order of their registration: HAProxy takes the records that fit into its buffer, and would exchange its servers all
+   * the time if these were different in each answer.
+   */
+  readonly endpoints = new SortedList<Endpoint>((a, b) => a.position - b.position);
+  readonly hosts = new HostSet();
+
+  /** @param step - 1 adds an endpoint, -1 removes it. */
+  count(endpoint: Endpoint, step: 1 | -1): void {
+    if (step > 0) this.endpoints.set(endpoint);
+    else this.endpoints.delete(endpoint);
+    // An address has no weight, so that 0 can only mean to leave it out.
+    if (endpoint.weight > 0) this.hosts.count(endpoint.host, step);
+  }
+}
+
 /**
- * The healthy instances on healthy nodes, in the order of their registration: HAProxy takes the records that fit into its
- * buffer, and would exchange its servers all the time if these were different in each answer. An answer cannot be marked as
- * protected, so it has retained instances only if the service sets `protect`.
- * @param plainWeights - otherwise the largest becomes 65,535, because HAProxy divides them by 256.
+ * The healthy instances of a service on healthy nodes. An answer cannot be marked as protected, so it has retained instances
+ * only if the service sets `protect`.
  */
-export function endpointsOf({ node, protect }: Service, nodes: CatalogNodes, plainWeights: boolean): Endpoint[] {
-  const largest = node.reduce((max, { priority }) => Math.max(max, Number(priority)), 1);
-  const isIncluded = protect === undefined ? isHealthy : isAvailable;
-  return node.flatMap((instance) => {
+export class Endpoints {
+  readonly pending = new PendingChanges();
+  readonly #nodes: CatalogNodes;
+  readonly #counted = new Map<
+    string,
+    { readonly instance: ServiceInstance; readonly endpoint: Endpoint | undefined }
+  >();
+  #heaviest = new SortedList(heaviestFirst);
+  #all = new Selection();
+  /** Oldest first. */
+  readonly #byTag = new Map<string, Selection>();
+  #hasRetained = false;
+
+  constructor(nodes: CatalogNodes) {
+    this.#nodes = nodes;
+  }
+
+  update(service: Service): void {
+    const changes = this.pending.take(service);
+    const hasRetained = service.protect !== undefined;
+    if (changes !== undefined && hasRetained === this.#hasRetained) {
+      for (const { id, instance } of changes) this.#replace(id, instance);
+      return;
+    }
+    this.#hasRetained = hasRetained;
+    this.#heaviest = new SortedList(heaviestFirst);
+    this.#all = new Selection();
+    this.#byTag.clear();
+    this.#counted.clear();
+    for (const instance of service.node) this.#replace(instance.id, instance);
+  }
+
+  /** @param tag - in lower case; undefined: all. */
+  select(tag: string | undefined): Selection {
+    const known = tag === undefined ? this.#all : this.#byTag.get(tag);
+    if (known !== undefined) return known;
+    const selection = new Selection();
+    for (const endpoint of this.#all.endpoints.values()) if (endpoint.tags.includes(tag!)) selection.count(endpoint, 1);
+    if (this.#byTag.size === TAGS_MAX) this.#byTag.delete(this.#byTag.keys().next().value!);
+    this.#byTag.set(tag!, selection);
+    return selection;
+  }
+
+  /**
+   * The weight in an SRV record.
+   * @param isPlain - otherwise the largest becomes 65,535, because HAProxy divides them by 256.
+   */
+  recordWeight({ weight }: Endpoint, isPlain: boolean): number {
+    const largest = Math.max(1, Number(this.#heaviest.first!.priority));
+    return Math.min(isPlain ? weight : Math.ceil((weight * WEIGHT_MAX) / largest), WEIGHT_MAX);
+  }
+
+  #replace(id: string, instance: ServiceInstance | null): void {
+    const old = this.#counted.get(id);
+    this.#counted.delete(id);
+    if (old !== undefined) this.#heaviest.delete(old.instance);
+    if (old?.endpoint !== undefined) this.#count(old.endpoint, -1);
+    if (instance === null) return;
+    const endpoint = this.#endpointOf(instance);
+    this.#counted.set(id, { instance, endpoint });
+    this.#heaviest.set(instance);
+    if (endpoint !== undefined) this.#count(endpoint, 1);
+  }
+
+  #count(endpoint: Endpoint, step: 1 | -1): void {
+    this.#all.count(endpoint, step);
+    for (const [tag, selection] of this.#byTag) if (endpoint.tags.includes(tag)) selection.count(endpoint, step);
+  }
+
+  #endpointOf(instance: ServiceInstance): Endpoint | undefined {
     const address = instanceAddress(instance);
     const host = hostOf(address.host ?? "");
-    const machine = nodes.nodeOf(instance).entry?.instance;
-    if (host === undefined || !isIncluded(instance) || (machine !== undefined && !isHealthy(machine))) return [];
+    const machine = this.#nodes.nodeOf(instance).entry?.instance;
+    const isIncluded = this.#hasRetained ? isAvailable(instance) : isHealthy(instance);
+    if (host === undefined || !isIncluded || (machine !== undefined && !isHealthy(machine))) return undefined;
     const hasWarning = [instance, machine].some((one) => one?.warning || one?.meta?.[CATALOG_META.warning]);
-    const given = weightsOf(instance)[hasWarning ? "warning" : "passing"];
-    const weight = Math.min(plainWeights ? given : Math.ceil((given * WEIGHT_MAX) / largest), WEIGHT_MAX);
-    return [{ host, port: Number(address.port), weight, tags: instance.tags?.map((tag) => tag.toLowerCase()) ?? [] }];
-  });
+    const weight = weightsOf(instance)[hasWarning ? "warning" : "passing"];
+    const tags = instance.tags?.map((tag) => tag.toLowerCase()) ?? [];
+    return { position: instance.position, host, port: Number(address.port), weight, tags };
+  }
+}
+
+function heaviestFirst(a: ServiceInstance, b: ServiceInstance): number {
+  return Number(b.priority) - Number(a.priority) || a.position - b.position;
 }

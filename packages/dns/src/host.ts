@@ -8,6 +8,31 @@ export interface Host {
   readonly hex: string;
 }
 
+/** Distinct hosts by type, in no defined order. A host remains until it was removed as often as it was added. */
+export class HostSet {
+  readonly byType: Readonly<Record<Host["type"], Host[]>> = { A: [], AAAA: [], CNAME: [] };
+  readonly #places = new Map<string, { at: number; count: number }>();
+
+  /** @param step - 1 adds a host, -1 removes it. */
+  count(host: Host, step: 1 | -1): void {
+    const hosts = this.byType[host.type];
+    const place = this.#places.get(keyOf(host)) ?? { at: hosts.push(host) - 1, count: 0 };
+    this.#places.set(keyOf(host), place);
+    place.count += step;
+    if (place.count > 0) return;
+    const last = hosts.at(-1)!;
+    hosts[place.at] = last;
+    hosts.pop();
+    this.#places.get(keyOf(last))!.at = place.at;
+    this.#places.delete(keyOf(host));
+  }
+}
+
+/** A name with a final dot can look like an address. */
+function keyOf({ type, data }: Host): string {
+  return type === "CNAME" ? `${data}.` : data;
+}
+
 /** Whether the codec can write a name: it does not verify the lengths. */
 export function isDnsName(name: string): boolean {
   return name.length <= 253 && name.split(".").every((label) => /^[ -~]{1,63}$/.test(label));

@@ -1,7 +1,7 @@
 import type { Rng } from "@dister/types";
 import type { Answer } from "dns-packet";
 import type { Endpoint } from "./endpoints.ts";
-import type { Host } from "./host.ts";
+import type { HostSet } from "./host.ts";
 import type { Item } from "./message.ts";
 
 /** A question within a domain of the zone. */
@@ -20,36 +20,40 @@ const TEXT_BYTES_MAX = 255;
 
 /** The addresses of the asked type, each once and in random order. Names count only without any address, as one CNAME. */
 export function* addressItems(
-  hosts: readonly Host[],
+  { byType }: HostSet,
   { name, type, ttl }: Asked,
   rng: Pick<Rng, "next">,
 ): Generator<Item> {
-  const isAlias = hosts.every((host) => host.type === "CNAME") && ["A", "AAAA", "CNAME", "ANY"].includes(type);
-  const left = hosts.filter((host) => (host.type === "CNAME" ? isAlias : type === "ANY" || host.type === type));
-  const sent = new Set<string>();
-  while (left.length > 0 && !(isAlias && sent.size > 0)) {
-    const at = Math.floor(rng.next() * left.length);
-    const host = left[at]!;
-    left[at] = left.at(-1)!;
-    left.pop();
-    if (!sent.has(host.data)) yield [{ name, ttl, type: host.type, data: host.data }];
-    sent.add(host.data);
+  const isAlias = byType.A.length + byType.AAAA.length === 0 && ["A", "AAAA", "CNAME", "ANY"].includes(type);
+  const has = (one: "A" | "AAAA") => (type === one || type === "ANY" ? byType[one] : []);
+  const [first, second] = [isAlias ? byType.CNAME : has("A"), has("AAAA")];
+  // A shuffle that records only the moved positions, because few of the hosts fit into an answer.
+  const moved = new Map<number, number>();
+  for (let left = first.length + second.length; left > 0; left--) {
+    const drawn = Math.floor(rng.next() * left);
+    const at = moved.get(drawn) ?? drawn;
+    moved.set(drawn, moved.get(left - 1) ?? left - 1);
+    const host = first[at] ?? second[at - first.length]!;
+    yield [{ name, ttl, type: host.type, data: host.data }];
+    if (isAlias) return;
   }
 }
 
 /** Each address and port once, in the given order. */
 export function* serviceItems(
-  endpoints: readonly Endpoint[],
+  endpoints: Iterable<Endpoint>,
   { name, ttl, domain, datacenter }: Asked,
+  weightOf: (endpoint: Endpoint) => number,
 ): Generator<Item> {
   const sent = new Set<string>();
-  for (const { host, port, weight } of endpoints) {
+  for (const endpoint of endpoints) {
+    const { host, port } = endpoint;
     const { type, data, hex } = host;
     const target = type === "CNAME" ? data : `${hex}.addr.${datacenter}.${domain}`;
     if (sent.has(`${target}:${port}`)) continue;
     sent.add(`${target}:${port}`);
     const address = type === "CNAME" ? undefined : { name: target, ttl, type, data };
-    yield [{ name, ttl, type: "SRV", data: { priority: 1, weight, port, target } }, address];
+    yield [{ name, ttl, type: "SRV", data: { priority: 1, weight: weightOf(endpoint), port, target } }, address];
   }
 }
 

@@ -1,7 +1,7 @@
 import { CatalogNodes, NODES_SERVICE, publicMeta, ServiceIndex } from "@dister/model";
 import { type Backend, type BackendState, instanceAddress, logIdIndex, type Rng, type Service } from "@dister/types";
-import { type Endpoint, endpointsOf } from "./endpoints.ts";
-import { type Host, hostOf, hostOfHex, isDnsName, reverseHex } from "./host.ts";
+import { Endpoints } from "./endpoints.ts";
+import { type Host, HostSet, hostOf, hostOfHex, isDnsName, reverseHex } from "./host.ts";
 import { type Item, RCODE, type Resolution } from "./message.ts";
 import { type Asked, addressItems, serviceItems, soaOf, textItems } from "./records.ts";
 
@@ -38,7 +38,9 @@ export class Zone {
   readonly #options: Required<ZoneOptions>;
   readonly #index: ServiceIndex;
   #nodes: CatalogNodes | undefined;
-  #endpoints = new WeakMap<Service, Endpoint[]>();
+  /** By the name of the service. */
+  readonly #endpoints = new Map<string, Endpoints>();
+  readonly #stopListening: readonly (() => void)[];
 
   constructor({ backend, rng }: ZoneComponents, options: ZoneOptions) {
     const { domains = ["consul", "dister"], datacenter = "dc1", ttls = [], plainWeights = false } = options;
@@ -55,6 +57,14 @@ export class Zone {
         ? []
         : [`name ${name.toLowerCase()}`, `address ${hostOf(instanceAddress(instance).host ?? "")?.hex}`],
     );
+    this.#stopListening = [
+      backend.state.onReset(() => this.#endpoints.clear()),
+      backend.state.onChange((event) => {
+        if (event.type !== "service") return;
+        if (event.service === null) this.#endpoints.delete(event.name);
+        else this.#endpoints.get(event.name)?.pending.add(event);
+      }),
+    ];
   }
 
   resolve({ name, type }: { name: string; type: string }): Resolution {
@@ -75,6 +85,7 @@ export class Zone {
 
   stop(): void {
     this.#index.stop();
+    for (const stop of this.#stopListening) stop();
   }
 
   #below(labels: readonly string[], asked: Asked): Resolution {
@@ -105,19 +116,13 @@ export class Zone {
     const all = this.#index.get(`name ${name}`);
     const service = all.find((one) => one.name === name) ?? all[0];
     if (!this.#isPublic(service?.name ?? name)) return REFUSED;
-    const available = service === undefined ? [] : this.#endpointsOf(service);
-    const endpoints = tag === undefined ? available : available.filter(({ tags }) => tags.includes(tag));
-    if (endpoints.length === 0) return MISSING;
+    if (service === undefined) return MISSING;
+    const ofService = this.#endpointsOf(service);
+    const { endpoints, hosts } = ofService.select(tag);
+    if (endpoints.first === undefined) return MISSING;
     const asked = { ...question, ttl: this.#ttlOf(name) };
-    if (asked.type === "SRV") return found(serviceItems(endpoints, asked));
-    // An address has no weight, so that 0 can only mean to leave it out.
-    return found(
-      addressItems(
-        endpoints.filter(({ weight }) => weight > 0).map(({ host }) => host),
-        asked,
-        this.#rng,
-      ),
-    );
+    if (asked.type !== "SRV") return found(addressItems(hosts, asked, this.#rng));
+    return found(serviceItems(endpoints, asked, (one) => ofService.recordWeight(one, this.#options.plainWeights)));
   }
 
   #node(name: string, asked: Asked): Resolution {
@@ -129,7 +134,10 @@ export class Zone {
   }
 
   #host(host: Host | undefined, asked: Asked): Resolution {
-    return host === undefined ? MISSING : found(addressItems([host], asked, this.#rng));
+    if (host === undefined) return MISSING;
+    const hosts = new HostSet();
+    hosts.count(host, 1);
+    return found(addressItems(hosts, asked, this.#rng));
   }
 
   /** Other addresses and all other names belong to other servers. */
@@ -147,16 +155,17 @@ export class Zone {
     return found(type === "PTR" || type === "ANY" ? [[{ name, type: "PTR", data }]] : []);
   }
 
-  #endpointsOf(service: Service): Endpoint[] {
+  #endpointsOf(service: Service): Endpoints {
     const nodes = this.#currentNodes();
-    const endpoints = this.#endpoints.get(service) ?? endpointsOf(service, nodes, this.#options.plainWeights);
-    this.#endpoints.set(service, endpoints);
+    const endpoints = this.#endpoints.get(service.name) ?? new Endpoints(nodes);
+    this.#endpoints.set(service.name, endpoints);
+    endpoints.update(service);
     return endpoints;
   }
 
   #currentNodes(): CatalogNodes {
     const nodes = CatalogNodes.of(this.#backend, this.#nodes);
-    if (nodes !== this.#nodes) this.#endpoints = new WeakMap();
+    if (nodes !== this.#nodes) this.#endpoints.clear();
     this.#nodes = nodes;
     return nodes;
   }

@@ -12,7 +12,16 @@ import { type DnsBackend, DnsServer, type ZoneOptions } from "../src/index.ts";
 function service(name: string, instances: Partial<ServiceInstance>[]): Service {
   return {
     name,
-    node: instances.map((one) => ({ port: "80", priority: "100", status: 1, mode: "active", ...one })),
+    modifyIndex: 1,
+    node: instances.map((one, position) => ({
+      id: `i${position}`,
+      position,
+      port: "80",
+      priority: "100",
+      status: 1,
+      mode: "active",
+      ...one,
+    })),
   } as unknown as Service;
 }
 

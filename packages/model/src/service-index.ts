@@ -1,4 +1,4 @@
-import type { Service, ServiceInstance, StateReader } from "@dister/types";
+import type { InstanceName, Service, ServiceInstance, StateReader } from "@dister/types";
 
 /** With more results, filtering the sorted list of all services is faster than sorting. */
 const SORTED_MAX = 1_000;
@@ -10,8 +10,8 @@ type InstanceKeys = (service: string, instance: ServiceInstance) => readonly str
 export class ServiceIndex {
   readonly #state: IndexedState;
   readonly #keys: InstanceKeys;
-  /** Number of instances by key and name of their service. */
-  readonly #counts = new Map<string, Map<string, number>>();
+  /** Ids of the instances by key and name of their service. */
+  readonly #ids = new Map<string, Map<string, Set<string>>>();
   readonly #stopListening: readonly (() => void)[];
 
   constructor(state: IndexedState, keys: InstanceKeys) {
@@ -23,8 +23,8 @@ export class ServiceIndex {
       state.onChange((event) => {
         if (event.type !== "service") return;
         for (const { instance, previous } of event.instances) {
-          if (previous !== null) this.#count(event.name, previous, -1);
-          if (instance !== null) this.#count(event.name, instance, 1);
+          if (previous !== null) this.#delete(event.name, previous);
+          if (instance !== null) this.#add(event.name, instance);
         }
       }),
     ];
@@ -32,10 +32,19 @@ export class ServiceIndex {
 
   /** Sorted by name. */
   get(key: string): Service[] {
-    const counts = this.#counts.get(key);
-    if (counts === undefined) return [];
-    if (counts.size > SORTED_MAX) return this.#state.services().filter(({ name }) => counts.has(name));
-    return [...counts.keys()].sort().flatMap((name) => this.#state.service(name) ?? []);
+    const ids = this.#ids.get(key);
+    if (ids === undefined) return [];
+    if (ids.size > SORTED_MAX) return this.#state.services().filter(({ name }) => ids.has(name));
+    return [...ids.keys()].sort().flatMap((name) => this.#state.service(name) ?? []);
+  }
+
+  /** The instances that have both keys, sorted by service. Reads only those of the rarer key in each service. */
+  instances(key: string, other = key): InstanceName[] {
+    return [...(this.#ids.get(key)?.keys() ?? [])].sort().flatMap((service) => {
+      const [some, others] = [key, other].map((one) => this.#ids.get(one)?.get(service) ?? new Set<string>());
+      const [fewer, more] = some!.size < others!.size ? [some!, others!] : [others!, some!];
+      return [...fewer].filter((id) => more.has(id)).map((id) => ({ service, id }));
+    });
   }
 
   stop(): void {
@@ -43,18 +52,25 @@ export class ServiceIndex {
   }
 
   #load(): void {
-    this.#counts.clear();
+    this.#ids.clear();
     for (const { name, node } of this.#state.services()) {
-      for (const instance of node) this.#count(name, instance, 1);
+      for (const instance of node) this.#add(name, instance);
     }
   }
 
-  #count(service: string, instance: ServiceInstance, step: number): void {
+  #add(service: string, instance: ServiceInstance): void {
     for (const key of this.#keys(service, instance)) {
-      const counts = this.#counts.get(key) ?? new Map<string, number>();
-      const count = (counts.get(service) ?? 0) + step;
-      if (count > 0) this.#counts.set(key, counts.set(service, count));
-      else if (counts.delete(service) && counts.size === 0) this.#counts.delete(key);
+      const byService = this.#ids.get(key) ?? new Map<string, Set<string>>();
+      this.#ids.set(key, byService.set(service, (byService.get(service) ?? new Set<string>()).add(instance.id)));
+    }
+  }
+
+  #delete(service: string, instance: ServiceInstance): void {
+    for (const key of this.#keys(service, instance)) {
+      const byService = this.#ids.get(key);
+      const ids = byService?.get(service);
+      if (ids?.delete(instance.id) && ids.size === 0) byService!.delete(service);
+      if (byService?.size === 0) this.#ids.delete(key);
     }
   }
 }

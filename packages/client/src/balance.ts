@@ -1,5 +1,5 @@
 import { type Candidate, createBalancer, type Policy } from "@dister/balance";
-import { DisterError, type InstanceView, isInUse } from "@dister/types";
+import { DisterError, type InstanceView, isInUse, type WatchEvent } from "@dister/types";
 import type { Client } from "./client.ts";
 
 export interface LocalBalancerOptions {
@@ -53,7 +53,9 @@ class FollowedBalancer implements LocalBalancer {
   readonly #closed = new AbortController();
   readonly #outliers = new Map<string, Outlier>();
   readonly #balancer;
-  #instances: readonly InstanceView[] = [];
+  #instances = new Map<string, InstanceView>();
+  /** The instances of a current state that is not complete yet. */
+  #loading: Map<string, InstanceView> | null = new Map();
   /** When the next ejected instance returns. */
   #returnsMs = Number.POSITIVE_INFINITY;
 
@@ -71,13 +73,11 @@ class FollowedBalancer implements LocalBalancer {
         if (!isStarted) throw error;
       };
       const run = async (): Promise<void> => {
-        let latest: readonly InstanceView[] = [];
-        for await (const event of client.watch({ service: name }, { signal: this.#closed.signal, onRefused })) {
-          if (event.type !== "progress") latest = (event.type === "service" && event.service?.node) || [];
-          // The current state follows.
-          if (event.type === "compacted") continue;
-          this.#instances = latest;
-          this.#update();
+        // Only events of whole services have the order of the instances.
+        const options = { signal: this.#closed.signal, onRefused, instances: this.#options.policy !== "first" };
+        for await (const event of client.watch({ service: name }, options)) {
+          this.#receive(event);
+          if (this.#loading !== null) continue;
           isStarted = true;
           resolve();
         }
@@ -87,7 +87,10 @@ class FollowedBalancer implements LocalBalancer {
   }
 
   pick(key?: string): InstanceView {
-    if (performance.now() >= this.#returnsMs) this.#update();
+    if (performance.now() >= this.#returnsMs) {
+      this.#returnsMs = Number.POSITIVE_INFINITY;
+      for (const id of this.#outliers.keys()) this.#update(id);
+    }
     const choice = this.#balancer.pick(key);
     if (choice === undefined) throw new DisterError("DISTER_ERR_NO_HEALTHY_NODE");
     return choice.instance;
@@ -97,17 +100,17 @@ class FollowedBalancer implements LocalBalancer {
     const outlier = this.#outliers.get(id) ?? { failures: 0, ejections: 0, untilMs: 0 };
     if (isSuccess) {
       this.#outliers.delete(id);
-      if (outlier.untilMs > 0) this.#update();
+      if (outlier.untilMs > 0) this.#update(id);
       return;
     }
     this.#outliers.set(id, outlier);
     outlier.failures++;
     const ejected = [...this.#outliers.values()].filter(({ untilMs }) => untilMs > performance.now()).length;
-    if (outlier.failures < this.#options.failures || ejected + 1 > this.#instances.length * EJECTED_SHARE_MAX) return;
+    if (outlier.failures < this.#options.failures || ejected + 1 > this.#instances.size * EJECTED_SHARE_MAX) return;
     outlier.failures = 0;
     outlier.ejections++;
     outlier.untilMs = performance.now() + this.#options.ejectionMs * outlier.ejections;
-    this.#update();
+    this.#update(id);
   }
 
   close(): void {
@@ -118,15 +121,33 @@ class FollowedBalancer implements LocalBalancer {
     this.close();
   }
 
-  #update(): void {
-    const nowMs = performance.now();
-    this.#returnsMs = Number.POSITIVE_INFINITY;
-    const choices = this.#instances.map((instance): Choice => {
-      const untilMs = this.#outliers.get(instance.id)?.untilMs ?? 0;
-      const isEjected = untilMs > nowMs;
-      if (isEjected) this.#returnsMs = Math.min(this.#returnsMs, untilMs);
-      return { weight: instance.priority, alive: isInUse(instance) && !isEjected, tags: instance.tags, instance };
-    });
-    this.#balancer.update(choices);
+  #receive(event: WatchEvent): void {
+    if (event.type === "compacted") this.#loading = new Map();
+    else if (event.type === "service") this.#replace(new Map(event.service?.node.map((one) => [one.id, one])));
+    else if (event.type === "instance") {
+      const instances = this.#loading ?? this.#instances;
+      if (event.instance === null) instances.delete(event.id);
+      else instances.set(event.id, event.instance);
+      if (this.#loading === null) this.#update(event.id);
+    } else if (this.#loading !== null) this.#replace(this.#loading);
+  }
+
+  #replace(instances: Map<string, InstanceView>): void {
+    this.#instances = instances;
+    this.#loading = null;
+    this.#balancer.update(Array.from(instances.values(), (instance) => this.#choiceOf(instance)));
+  }
+
+  #update(id: string): void {
+    const instance = this.#instances.get(id);
+    if (instance === undefined) this.#balancer.delete(id);
+    else this.#balancer.set(id, this.#choiceOf(instance));
+  }
+
+  #choiceOf(instance: InstanceView): Choice {
+    const untilMs = this.#outliers.get(instance.id)?.untilMs ?? 0;
+    const isEjected = untilMs > performance.now();
+    if (isEjected) this.#returnsMs = Math.min(this.#returnsMs, untilMs);
+    return { weight: instance.priority, alive: isInUse(instance) && !isEjected, tags: instance.tags, instance };
   }
 }

@@ -36,7 +36,7 @@ function reporting(): { metrics: Metrics; reporter: ClusterEventReporter } {
       host: undefined,
       services: () => [],
       checks: () => null,
-      latenciesMs: () => [],
+      latenciesMs: () => new Map(),
     },
     new TurnScheduler(systemClock),
   );

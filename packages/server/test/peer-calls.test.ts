@@ -26,7 +26,7 @@ const argumentOf: Partial<Record<PeerCall, unknown>> = {
   "client.service": { name: "db", consistency: "local", minLogId: 0 },
   "client.services": { after: "", consistency: "local", minLogId: 0 },
   "client.follow": { after: 0 },
-  "balance.latencies": { name: "db", definedIndex: 1 },
+  "balance.latencies": { name: "db" },
 };
 
 const jsonOf = (method: PeerCall): Uint8Array => Buffer.from(JSON.stringify(argumentOf[method] ?? null));

@@ -1,6 +1,6 @@
-import { sleep } from "@dister/model";
+import { compareText, sleep } from "@dister/model";
 import { type Clock, isDisterError, type Logger, type LogId, type NodeId, type Service } from "@dister/types";
-import { FOLLOW_FRESH_MS, type ServicesReply } from "../peers/client-messages.ts";
+import { FOLLOW_FRESH_MS, type ServicesReply, type ServiceUpdate } from "../peers/client-messages.ts";
 import type { PeerRequest } from "../peers/peer-calls.ts";
 import type { KeyCache } from "./key-cache.ts";
 import type { Registry } from "./registry.ts";
@@ -9,8 +9,6 @@ import type { Servers } from "./servers.ts";
 /** Pause between two polls, in milliseconds, which batches changes. */
 const FOLLOW_REST_MS = 5;
 const RETRY_MS = 50;
-/** Maximum number of concurrent requests for services. */
-const SERVICES_AT_ONCE = 16;
 
 export type FollowedServers = Pick<Servers, "stopped" | "ranked" | "call" | "avoid">;
 
@@ -27,15 +25,17 @@ export class ChangeFollower {
   /** Log id for the next poll; null: the services must be loaded first. */
   #after: LogId | null = null;
   /** Services of the first load until the changes after it have arrived; until then, reads go to servers. */
-  #loading: Map<string, Service> | null = null;
+  #loading: Service[] | null = null;
+  /** The parts of the last load: each has the changes up to its own log id, for the services up to its last name. */
+  #parts: { readonly logId: LogId; readonly last: string | undefined }[] = [];
+  /** Callbacks that end the waits for the next changes. */
+  readonly #waits = new Set<() => void>();
   #throughLogId: LogId = 0;
   #confirmedMs = Number.NEGATIVE_INFINITY;
   /** Start of the last successful poll: its answer may have been delayed for any time. */
   #polledMs = Number.NEGATIVE_INFINITY;
   #following: NodeId | null = null;
   #leader: NodeId | null = null;
-  /** Newest log id at which a service was read; later reads must not be older. */
-  #newestLogId: LogId = 0;
   #hasTokens = false;
 
   constructor(parts: { servers: FollowedServers; cache: KeyCache; registry: Registry; clock: Clock; logger: Logger }) {
@@ -58,7 +58,7 @@ export class ChangeFollower {
     this.#after = null;
     this.#loading = null;
     this.#throughLogId = 0;
-    this.#newestLogId = 0;
+    this.#parts = [];
     this.#hasTokens = false;
     this.#confirmedMs = Number.NEGATIVE_INFINITY;
     this.#polledMs = Number.NEGATIVE_INFINITY;
@@ -95,6 +95,21 @@ export class ChangeFollower {
   /** True while the followed server counts this node as a follower and waits for it to receive changes. */
   get isFresh(): boolean {
     return this.#following !== null && this.#clock.nowMs() - this.#polledMs <= FOLLOW_FRESH_MS;
+  }
+
+  /** Resolves when the changes up to a log id have arrived, or after `waitMs`. */
+  reach(logId: LogId, waitMs: number): Promise<void> {
+    return new Promise((resolve) => {
+      const end = (): void => {
+        timer.cancel();
+        this.#waits.delete(check);
+        resolve();
+      };
+      const check = (): void => void (this.#throughLogId >= logId && end());
+      const timer = this.#clock.setTimer(waitMs, end);
+      this.#waits.add(check);
+      check();
+    });
   }
 
   async #run(): Promise<void> {
@@ -139,7 +154,9 @@ export class ChangeFollower {
       return;
     }
     for (const [key, logId] of reply.keys) this.#cache.changed(key, logId);
-    await this.#reload(server, reply.services);
+    if (this.#loading !== null) this.#registry.load(this.#loading);
+    this.#loading = null;
+    for (const update of reply.services) if (!this.#isNeedless(update)) this.#registry.apply(update);
     this.#polledMs = polledMs;
     this.#confirmedMs = polledMs + reply.confirmedMs;
     this.#confirm(server, reply.throughLogId, reply.leader);
@@ -152,13 +169,12 @@ export class ChangeFollower {
   }
 
   #confirm(server: NodeId, throughLogId: LogId, leader: NodeId): void {
-    if (this.#loading !== null) this.#registry.load(this.#loading.values());
-    this.#loading = null;
     this.#after = throughLogId;
     this.#throughLogId = throughLogId;
     this.#leader = leader;
     if (this.#following !== server) this.#logger.info("following a server", { server, logId: throughLogId });
     this.#following = server;
+    for (const check of this.#waits) check();
   }
 
   #disconnected(reason: string): void {
@@ -168,43 +184,32 @@ export class ChangeFollower {
 
   /** Loads all services in parts; later changes are polled from the log id of the first part. */
   async #load(server: NodeId): Promise<LogId> {
-    const services = new Map<string, Service>();
-    let from: LogId | undefined;
+    const services: Service[] = [];
+    const parts = [];
+    let minLogId = Math.max(this.#throughLogId, this.#parts.at(-1)?.logId ?? 0);
     for (let name: string | undefined = ""; name !== undefined; ) {
-      const minLogId = Math.max(this.#throughLogId, this.#newestLogId);
       const call: PeerRequest<"client.services"> = { consistency: "local", minLogId, after: name };
       const reply: ServicesReply = await this.#servers.call(server, "client.services", call);
-      from ??= reply.logId;
-      this.#newestLogId = Math.max(this.#newestLogId, reply.logId);
-      for (const service of reply.services) services.set(service.name, service);
+      minLogId = reply.logId;
+      for (const service of reply.services) services.push(service);
       name = reply.more ? reply.services.at(-1)?.name : undefined;
+      parts.push({ logId: reply.logId, last: name });
     }
-    const loadedLogId = from!;
+    const loadedLogId = parts[0]!.logId;
+    this.#parts = parts;
     this.#after = loadedLogId;
     this.#cache.reset(loadedLogId);
     if (this.#registry.isLoaded) {
       // Apply this before the next poll, which confirms to the server that this node has no older state.
-      this.#registry.load(services.values());
+      this.#registry.load(services);
       this.#throughLogId = loadedLogId;
     } else this.#loading = services;
     return loadedLogId;
   }
 
-  /** Reloads changed services. A service can be newer than its change; the next change then updates it again. */
-  async #reload(server: NodeId, changed: readonly (readonly [name: string, logId: LogId])[]): Promise<void> {
-    const loading = this.#loading;
-    for (let at = 0; at < changed.length; at += SERVICES_AT_ONCE) {
-      await Promise.all(
-        changed.slice(at, at + SERVICES_AT_ONCE).map(async ([name, changedAt]) => {
-          const minLogId = Math.max(changedAt, this.#newestLogId);
-          const call: PeerRequest<"client.service"> = { consistency: "local", minLogId, name };
-          const reply = await this.#servers.call(server, "client.service", call);
-          this.#newestLogId = Math.max(this.#newestLogId, reply.logId);
-          if (loading === null) this.#registry.set(name, reply.service);
-          else if (reply.service === null) loading.delete(name);
-          else loading.set(name, reply.service);
-        }),
-      );
-    }
+  /** Whether the load has this change already, or this node keeps no services. */
+  #isNeedless({ name, logId }: ServiceUpdate): boolean {
+    const part = this.#parts.find(({ last }) => last === undefined || compareText(name, last) <= 0);
+    return part === undefined || logId <= part.logId;
   }
 }

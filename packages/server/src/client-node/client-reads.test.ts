@@ -17,13 +17,19 @@ const NO_FORWARDER = { read: () => expect.fail("unexpected request") };
 
 /** A client node that is complete up to a log id, and a server with a delayed answer. */
 class Bench {
-  readonly follower: { throughLogId: LogId; following: string | null; ageMs: number; isFresh: boolean };
+  readonly follower: {
+    throughLogId: LogId;
+    following: string | null;
+    ageMs: number;
+    isFresh: boolean;
+    reach(): Promise<void>;
+  };
   readonly registry = new Registry();
   readonly answer = Promise.withResolvers<ServiceReply>();
   readonly reads: ClientReads;
 
   constructor(throughLogId: LogId) {
-    this.follower = { throughLogId, following: "server", ageMs: 3, isFresh: true };
+    this.follower = { throughLogId, following: "server", ageMs: 3, isFresh: true, reach: async () => undefined };
     this.registry.load([web("active", 1)]);
     const servers = { holdMs: 1_000, ask: () => this.answer.promise } as Partial<Servers> as Servers;
     const tally = { hit: () => undefined, miss: () => undefined };
@@ -41,7 +47,7 @@ class Bench {
   }
 
   receive(service: Service, throughLogId: LogId): void {
-    this.registry.set("web", service);
+    this.registry.load([service]);
     this.follower.throughLogId = throughLogId;
   }
 }
@@ -56,6 +62,21 @@ describe("ClientReads with a delayed answer of a server", () => {
     bench.answer.resolve({ service: web("active", 1), logId: 20_000 });
     expect(await modeOf(read)).toBe("draining");
     expect((await read).logId).toBe(30_000);
+  });
+
+  it("a local read of a large service waits for the changes, and reads it from a server only if they are late", async () => {
+    const node = Array.from({ length: 101 }, (_, at) => ({ host: "h", port: at + 1 }));
+    for (const [reachedLogId, mode] of [
+      [20_000, "maintenance"],
+      [15_000, "draining"],
+    ] as const) {
+      const bench = new Bench(10_000);
+      bench.registry.load([serviceOf({ name: "web", type: "tcp", node })]);
+      bench.follower.reach = async () =>
+        bench.receive(serviceOf({ name: "web", type: "tcp", node }, { mode: "maintenance" }), reachedLogId);
+      bench.answer.resolve({ service: web("draining", 3), logId: 30_000 });
+      expect(await modeOf(bench.reads.service("web", "local"))).toBe(mode);
+    }
   });
 
   it("a read returns the server's answer if that is newer or the read is linearizable", async () => {
@@ -77,12 +98,18 @@ const LOCAL = named("kept");
 const REMOTE = named("asked");
 
 describe("ClientReads of services", () => {
-  let follower: { throughLogId: number; following: string | null; ageMs: number | null; isFresh: boolean };
+  let follower: {
+    throughLogId: number;
+    following: string | null;
+    ageMs: number | null;
+    isFresh: boolean;
+    reach(): Promise<void>;
+  };
   let server: () => Promise<unknown>;
   let reads: ClientReads;
 
   beforeEach(() => {
-    follower = { throughLogId: 10, following: "S", ageMs: 5, isFresh: true };
+    follower = { throughLogId: 10, following: "S", ageMs: 5, isFresh: true, reach: () => expect.unreachable() };
     server = () => Promise.resolve({ service: REMOTE, logId: 20 });
     const registry = new Registry();
     registry.load([LOCAL]);

@@ -1,5 +1,5 @@
 import type { Consistency, KvRecord, LogId, ReplyMetadata, Service } from "@dister/types";
-import type { ServiceReads } from "../features/services/service-reads.ts";
+import type { ServiceListener, ServiceReads } from "../features/services/service-reads.ts";
 import type { Answer } from "../gateway/reads.ts";
 import type { PeerRequest } from "../peers/peer-calls.ts";
 import type { ChangeFollower } from "./change-follower.ts";
@@ -12,6 +12,10 @@ import type { Servers } from "./servers.ts";
  * Time for which a local read of services waits for a server before it returns the last known state, in milliseconds.
  */
 const SERVICES_HOLD_MS = 1_000;
+/** For a service with more instances, it is cheaper to wait for the next changes than to read it from a server. */
+const FETCHED_INSTANCES_MAX = 100;
+/** Limit of that wait, in milliseconds. */
+const CHANGES_HOLD_MS = 100;
 /** Maximum number of attempts to read a consistent list of services that has several parts. */
 const LIST_ATTEMPTS = 5;
 
@@ -23,7 +27,7 @@ const LIST_ATTEMPTS = 5;
 export class ClientReads implements ServiceReads {
   readonly #forwarder: Pick<Forwarder, "read">;
   readonly #servers: Pick<Servers, "ask" | "holdMs">;
-  readonly #follower: Pick<ChangeFollower, "throughLogId" | "following" | "ageMs" | "isFresh">;
+  readonly #follower: Pick<ChangeFollower, "throughLogId" | "following" | "ageMs" | "isFresh" | "reach">;
   readonly #cache: KeyCache;
   readonly #registry: Registry;
   readonly #tally: { hit(): void; miss(): void };
@@ -34,7 +38,7 @@ export class ClientReads implements ServiceReads {
   constructor(parts: {
     forwarder: Pick<Forwarder, "read">;
     servers: Pick<Servers, "ask" | "holdMs">;
-    follower: Pick<ChangeFollower, "throughLogId" | "following" | "ageMs" | "isFresh">;
+    follower: Pick<ChangeFollower, "throughLogId" | "following" | "ageMs" | "isFresh" | "reach">;
     cache: KeyCache;
     registry: Registry;
     tally: { hit(): void; miss(): void };
@@ -86,6 +90,14 @@ export class ClientReads implements ServiceReads {
   }
 
   async service(name: string, consistency: Consistency): Promise<Answer<Service | undefined>> {
+    const isLarge = this.#registry.instanceCount(name) > FETCHED_INSTANCES_MAX;
+    if (consistency === "local" && isLarge && this.#follower.isFresh && !this.#isFresh) {
+      // What this node returns during the wait is concurrent with this read.
+      const logId = this.#returnedServices;
+      await this.#follower.reach(logId, CHANGES_HOLD_MS);
+      const isReached = this.#follower.isFresh && this.#follower.throughLogId >= logId;
+      if (isReached) return this.#returnServices(this.#fromState(this.#registry.get(name)));
+    }
     return this.#fromRegistry(
       consistency,
       () => this.#registry.get(name),
@@ -98,7 +110,7 @@ export class ClientReads implements ServiceReads {
     );
   }
 
-  onServiceChanged(listener: (name: string, service: Service | null) => void): void {
+  onServiceChanged(listener: ServiceListener): void {
     this.#registry.onChanged(listener);
   }
 

@@ -13,7 +13,7 @@ async function exported(
   const source = {
     services: () => services,
     checks: () => stats,
-    latenciesMs: ({ node }: Service) => node.map(() => latencyMs),
+    latenciesMs: ({ node }: Service) => new Map(latencyMs === undefined ? [] : node.map(({ id }) => [id, latencyMs])),
   };
   serviceGauges(registry, source);
   checkMetrics(registry, source);
@@ -55,7 +55,7 @@ describe("service metrics", () => {
   it("omit deleted services", async () => {
     const registry = new Registry();
     let services = [web(["a"])];
-    serviceGauges(registry, { services: () => services, checks: () => null, latenciesMs: () => [] });
+    serviceGauges(registry, { services: () => services, checks: () => null, latenciesMs: () => new Map() });
     expect(await registry.metrics()).toContain('service="web"');
     services = [];
     expect(await registry.metrics()).not.toContain('service="web"');

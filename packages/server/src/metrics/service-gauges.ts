@@ -22,8 +22,8 @@ export interface ServiceMetricsSource {
   services(): readonly Service[];
   /** Null on a node that runs no checks. */
   checks(): CheckStats | null;
-  /** Latencies of successful checks by position in the service; undefined if unknown. */
-  latenciesMs(service: Service): readonly (number | undefined)[];
+  /** Latencies of successful checks by the id of the instance; unknown ones are missing. */
+  latenciesMs(service: Service): ReadonlyMap<string, number>;
 }
 
 const MS_PER_SECOND = 1_000;
@@ -91,14 +91,14 @@ export function latencyGauges(registry: Registry, source: ServiceMetricsSource):
       for (const service of source.services()) {
         // Omitted instances are only counted. Reading the latencies of ten thousand would block the event loop.
         const latenciesMs = shown < LIMITS.metricInstancesMax ? source.latenciesMs(service) : null;
-        service.node.forEach(({ id }, position) => {
-          const ms = latenciesMs?.[position];
+        for (const { id } of service.node) {
+          const ms = latenciesMs?.get(id);
           if (shown === LIMITS.metricInstancesMax) omitted++;
           else if (ms !== undefined) {
             this.set({ service: service.name, instance: id }, ms / MS_PER_SECOND);
             shown++;
           }
-        });
+        }
       }
     },
   });

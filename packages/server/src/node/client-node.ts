@@ -77,7 +77,7 @@ export class ClientNode {
         host: components.host,
         services: () => registry.all(),
         checks: () => null,
-        latenciesMs: () => [],
+        latenciesMs: () => new Map(),
       },
       scheduler,
     );

@@ -180,7 +180,7 @@ export class MemberNode {
         host: parts.host,
         services: () => (this.#member.isRemoved ? [] : parts.state.services()),
         checks: () => this.#member.current?.health.stats() ?? null,
-        latenciesMs: (service) => this.#member.current?.health.latenciesOf(service) ?? [],
+        latenciesMs: (service) => this.#member.current?.health.latenciesOf(service) ?? new Map(),
       },
       parts.scheduler,
     );

@@ -1,6 +1,6 @@
 /** Requests, replies, and time limits of the calls from client nodes to servers. */
 
-import type { LogId, NodeId, ReplyMetadata, Service } from "@dister/types";
+import type { InstanceChange, LogId, NodeId, ReplyMetadata, Service, ServiceChange } from "@dister/types";
 import * as z from "zod";
 
 /**
@@ -52,13 +52,19 @@ export interface Confirmed {
   readonly confirmedMs: number;
 }
 
+/** A change of a service without secrets, and without the previous state, which the client node has. */
+export interface ServiceUpdate extends Pick<ServiceChange, "logId" | "name" | "service"> {
+  readonly instances: readonly Omit<InstanceChange, "previous">[];
+}
+
 export type FollowReply =
   | { readonly compacted: true }
   | {
       readonly compacted: false;
-      /** Changed names, each once, with the log id of the last change in this reply. */
+      /** Changed keys, each once, with the log id of the last change in this reply. */
       readonly keys: readonly (readonly [key: string, logId: LogId])[];
-      readonly services: readonly (readonly [name: string, logId: LogId])[];
+      /** In log order. */
+      readonly services: readonly ServiceUpdate[];
       /** The reply is complete up to this log id. */
       readonly throughLogId: LogId;
       readonly leader: NodeId;

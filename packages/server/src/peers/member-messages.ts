@@ -23,12 +23,12 @@ export interface LeaderView extends Pick<CoreStatus, "term" | "reason" | "lastIn
   readonly ledForMs: number;
 }
 
-export const LatenciesCallSchema = z.object({ name: z.string(), definedIndex: z.int().min(0) });
+export const LatenciesCallSchema = z.object({ name: z.string() });
 export type LatenciesCall = z.output<typeof LatenciesCallSchema>;
 
 export interface LatenciesReply {
-  /** By position, null if unknown; empty if the node has another definition of the service or none. */
-  readonly latenciesMs: readonly (number | null)[];
+  /** Of the instances that have one. */
+  readonly latenciesMs: readonly (readonly [id: string, latencyMs: number])[];
 }
 
 export const ObserverReportSchema = z.object({

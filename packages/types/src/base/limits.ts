@@ -164,7 +164,7 @@ export const LIMITS = Object.freeze({
   /** Longest wait for the propagation of a mode change. */
   propagationWaitMsMax: 60_000,
   instanceMetaMax: 100,
-  /** Instances that one `GET /balance` chooses: each draw scans all instances, about 0.5 ms for 10,000. */
+  /** Instances that one `GET /balance` chooses: with policy `hash`, each draw scans all instances. */
   balanceCountMax: 100,
   /** Services, and instances of all services, with their own metrics: each has several time series. */
   metricServicesMax: 1_000,

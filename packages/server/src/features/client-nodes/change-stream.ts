@@ -1,8 +1,25 @@
-import type { Clock, LogId, NodeId, NodeInfo, Propagation, StateReader } from "@dister/types";
-import { FOLLOW_SILENT_MS_MAX, FOLLOW_WAIT_MS, type FollowReply } from "../../peers/client-messages.ts";
+import { redactNode } from "@dister/model";
+import {
+  type Clock,
+  LIMITS,
+  type LogId,
+  type NodeId,
+  type NodeInfo,
+  type Propagation,
+  type ServiceChange,
+  type StateReader,
+} from "@dister/types";
+import {
+  FOLLOW_SILENT_MS_MAX,
+  FOLLOW_WAIT_MS,
+  type FollowReply,
+  type ServiceUpdate,
+} from "../../peers/client-messages.ts";
 
 /** Approximate maximum of changes in one reply: an entry is never split. */
 const CHANGES_MAX = 1_000;
+/** Size of the changes of services after which a reply ends. */
+const SERVICE_BYTES = 1024 * 1024;
 
 /** A client node that follows the changes of this server. */
 export interface ConnectedClient {
@@ -109,13 +126,27 @@ export class ChangeStream {
     const changes = this.#state.changesSince(after, CHANGES_MAX);
     if (changes.compacted) return { compacted: true };
     const keys = new Map<string, LogId>();
-    const services = new Map<string, LogId>();
+    const services: ServiceUpdate[] = [];
+    let [throughLogId, bytes] = [after, 0];
     for (const event of changes.events) {
+      const isNextEntry = event.logId > throughLogId;
+      if (isNextEntry && bytes >= SERVICE_BYTES)
+        return { compacted: false, keys: [...keys], services, throughLogId, leader };
+      throughLogId = event.logId;
       if (event.type === "kv") keys.set(event.key, event.logId);
-      else if (event.type === "service") services.set(event.name, event.logId);
+      if (event.type !== "service") continue;
+      services.push(updateOf(event));
+      bytes += Buffer.byteLength(JSON.stringify(services.at(-1)));
+      // An entry cannot be split, but the client can load the services in parts.
+      if (bytes > LIMITS.frameBytesMax / 2) return { compacted: true };
     }
-    return { compacted: false, keys: [...keys], services: [...services], throughLogId: changes.throughLogId, leader };
+    return { compacted: false, keys: [...keys], services, throughLogId: changes.throughLogId, leader };
   }
+}
+
+function updateOf({ logId, name, service, instances }: ServiceChange): ServiceUpdate {
+  const changed = instances.map(({ id, instance }) => ({ id, instance: instance && redactNode(instance) }));
+  return { logId, name, service, instances: changed };
 }
 
 /** Copies the set, because a woken follower can wait again at once. */

@@ -175,11 +175,14 @@ export class HealthMonitor {
   /** Latency of the first probe of each instance of a service, as known by this node. */
   latenciesOf(service: Service): LatenciesMs {
     const aggregator = this.#aggregator;
-    return service.node.map(({ id }) => {
-      const checks = this.#instances.get(instanceKey(service.name, id))?.checks ?? [];
-      const known = checks.find(({ type }) => type !== "ttl");
-      return aggregator === null || known === undefined ? undefined : meanLatencyMs(aggregator.votesOf(known));
-    });
+    const latenciesMs = new Map<string, number>();
+    if (aggregator === null) return latenciesMs;
+    for (const { id } of service.node) {
+      const known = this.#instances.get(instanceKey(service.name, id))?.checks.find(({ type }) => type !== "ttl");
+      const latencyMs = known && meanLatencyMs(aggregator.votesOf(known));
+      if (latencyMs !== undefined) latenciesMs.set(id, latencyMs);
+    }
+    return latenciesMs;
   }
 
   /**

@@ -50,21 +50,21 @@ it("GET /balance omits instances that were drained during the latency request", 
   const answer = bench.get("policy=latency&count=9");
   await bench.requested.promise;
   bench.change("b", { mode: "draining" });
-  bench.latencies.resolve([1, 1, 1]);
+  bench.latencies.resolve(new Map(node.map(({ id }) => [id, 1])));
   const ids = ((await answer).data as { id: string }[]).map(({ id }) => id).sort();
   expect(ids).toEqual(["a", "c"]);
 });
 
-it("GET /balance ignores latencies of an old definition, and returns 404 if the service was deleted in the meantime", async () => {
+it("GET /balance applies latencies to reordered instances, and returns 404 if the service was deleted in the meantime", async () => {
   const bench = new Bench();
   const answer = bench.get("policy=latency&explain=1");
   await bench.requested.promise;
   const turned = [...node].reverse();
   bench.service = serviceOf({ name: "db", type: "tcp", node: turned }, { ...alive, definedIndex: 2, modifyIndex: 2 });
-  bench.latencies.resolve([1, 1, 50]);
+  bench.latencies.resolve(new Map(Object.entries({ a: 1, b: 1, c: 50 })));
   const { candidates } = (await answer).data as { candidates: { id: string; effectiveWeight: number }[] };
   expect(candidates.map(({ id, effectiveWeight }) => [id, effectiveWeight])).toEqual([
-    ["c", 100],
+    ["c", 5],
     ["b", 100],
     ["a", 100],
   ]);
@@ -73,7 +73,7 @@ it("GET /balance ignores latencies of an old definition, and returns 404 if the 
   const gone = other.get("policy=latency");
   await other.requested.promise;
   other.service = undefined;
-  other.latencies.resolve([]);
+  other.latencies.resolve(new Map());
   await expect(gone).rejects.toMatchObject({ code: "DISTER_ERR_SERVICE_NOT_FOUND" });
 });
 

@@ -30,16 +30,14 @@ type BalanceQuery = OperationInput<"balance.pick">["query"];
 /** Selects healthy instances of a service from the local state, which can be slightly stale. */
 export function balanceHandlers({ reads, rng, clock, latencies }: BalanceParts): Handlers<"balance"> {
   const balancers = new ServiceBalancers(rng, clock);
-  reads.onServiceChanged((name, service) => balancers.changed(name, service));
+  reads.onServiceChanged((name, service, change) => balancers.changed(name, service, change));
 
   const read = async (name: string): Promise<Measured> => ({ answer: await reads.service(name, "local") });
   const measured = async (name: string): Promise<Measured> => {
     const { value: before } = await reads.service(name, "local");
     const latenciesMs = before === undefined ? undefined : await latencies.of(before);
     // Read again: the call to the leader can take a while, and instances removed in the meantime must not be selected.
-    const answer = await reads.service(name, "local");
-    // Latencies are listed by position, which changes with the definition.
-    return answer.value?.definedIndex === before?.definedIndex ? { answer, latenciesMs } : { answer };
+    return { answer: await reads.service(name, "local"), latenciesMs };
   };
   const choose = async <T>(
     { name, policy, tags }: BalanceQuery,

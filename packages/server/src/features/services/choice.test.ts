@@ -3,7 +3,9 @@ import { SeededRng } from "@dister/testing";
 import type { Service, ServiceInstance } from "@dister/types";
 import { describe, expect, it } from "vitest";
 import { serviceOf } from "../../../test/service-of.ts";
-import { choicesOf } from "./choice.ts";
+import { Choices } from "./choice.ts";
+
+const choicesOf = (service: Service) => new Choices().all(service);
 
 function choices(type: string, node: readonly object[]): [string, string | null, string | null][] {
   return choicesOf(serviceOf({ name: "s", type, node })).map(({ id, host, port }) => [id, host, port]);

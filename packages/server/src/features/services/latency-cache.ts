@@ -1,23 +1,19 @@
 import type { Clock, Service } from "@dister/types";
 import type { LatenciesCall, LatenciesReply } from "../../peers/member-messages.ts";
 
-/** Latencies in milliseconds by position; undefined if unknown. */
-export type LatenciesMs = readonly (number | undefined)[];
-
-/** Reply without any latency. */
-export const NOTHING_KNOWN: LatenciesReply = { latenciesMs: [] };
+/** Latencies in milliseconds by the id of the instance; unknown ones are missing. */
+export type LatenciesMs = ReadonlyMap<string, number>;
 
 /** Cache duration of replies. */
 const CACHE_MS = 1_000;
 
 interface CachedLatencies {
-  readonly definedIndex: number;
   readonly requestedAtMs: number;
   readonly latencies: Promise<LatenciesMs>;
 }
 
 /**
- * Fetches latencies from another node at most once per second and service. Returns the same list until then, so that
+ * Fetches latencies from another node at most once per second and service. Returns the same map until then, so that
  * balancers can detect changes by identity.
  */
 export class LatencyCache {
@@ -32,26 +28,25 @@ export class LatencyCache {
   }
 
   /** Never rejects. After an error, all latencies are unknown and balancing uses only the weights. */
-  of({ name, definedIndex }: Service): Promise<LatenciesMs> {
+  of({ name }: Service): Promise<LatenciesMs> {
     const nowMs = this.#clock.nowMs();
     for (const [old, { requestedAtMs }] of this.#cache) {
       if (nowMs - requestedAtMs < CACHE_MS) break;
       this.#cache.delete(old);
     }
     const cached = this.#cache.get(name);
-    if (cached?.definedIndex === definedIndex) return cached.latencies;
-    const latencies = this.#request({ name, definedIndex });
-    this.#cache.delete(name);
-    this.#cache.set(name, { definedIndex, requestedAtMs: nowMs, latencies });
+    if (cached !== undefined) return cached.latencies;
+    const latencies = this.#request({ name });
+    this.#cache.set(name, { requestedAtMs: nowMs, latencies });
     return latencies;
   }
 
   async #request(call: LatenciesCall): Promise<LatenciesMs> {
     try {
       const { latenciesMs } = await this.#fetch(call);
-      return latenciesMs.map((latencyMs) => (isLatency(latencyMs) ? latencyMs : undefined));
+      return new Map(latenciesMs.filter(([, latencyMs]) => isLatency(latencyMs)));
     } catch {
-      return [];
+      return new Map();
     }
   }
 }
@@ -59,10 +54,4 @@ export class LatencyCache {
 /** Guards against replies of other versions. */
 function isLatency(value: unknown): value is number {
   return typeof value === "number" && Number.isFinite(value) && value >= 0;
-}
-
-/** Reply to another node. It is empty if the definitions differ, because latencies are listed by position. */
-export function latenciesReply(service: Service, call: LatenciesCall, known: LatenciesMs): LatenciesReply {
-  if (service.definedIndex !== call.definedIndex) return NOTHING_KNOWN;
-  return { latenciesMs: known.map((latencyMs) => latencyMs ?? null) };
 }

@@ -1,7 +1,7 @@
 import type { Clock, Service, StateReader } from "@dister/types";
 import type { LatenciesCall, LatenciesReply } from "../../peers/member-messages.ts";
 import type { Peers } from "../../peers/peers.ts";
-import { type LatenciesMs, LatencyCache, latenciesReply, NOTHING_KNOWN } from "./latency-cache.ts";
+import { type LatenciesMs, LatencyCache } from "./latency-cache.ts";
 
 interface MemberLatenciesParts {
   readonly state: Pick<StateReader, "service">;
@@ -29,6 +29,6 @@ export class MemberLatencies {
     source: (service: Service) => LatenciesMs | Promise<LatenciesMs>,
   ): Promise<LatenciesReply> {
     const service = this.#state.service(call.name);
-    return service === undefined ? NOTHING_KNOWN : latenciesReply(service, call, await source(service));
+    return { latenciesMs: service === undefined ? [] : [...(await source(service))] };
   }
 }

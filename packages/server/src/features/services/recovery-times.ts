@@ -1,11 +1,12 @@
 import { isAvailable } from "@dister/model";
-import { type Clock, checksOf, type Service, type ServiceInstance, STATUS } from "@dister/types";
+import { type Clock, checksOf, type Service, type ServiceChange, type ServiceInstance, STATUS } from "@dister/types";
 
 /** Monotonic time of the last recovery by instance id. Instances that never failed are missing. */
 export type BackSinceMs = ReadonlyMap<string, number>;
 
 interface Known {
-  readonly service: Service;
+  modifyIndex: number;
+  readonly instances: Map<string, ServiceInstance>;
   readonly backSinceMs: Map<string, number>;
   /** For critical instances: when the protection that kept them in use ended. */
   readonly protectedUntilMs: Map<string, number>;
@@ -33,15 +34,27 @@ export class RecoveryTimes {
   }
 
   /** Updates a service; null if it was deleted. */
-  changed(name: string, service: Service | null): void {
+  changed(name: string, service: Service | null, change?: ServiceChange): void {
     if (service === null || !startsSlowly(service)) {
       this.#known.delete(name);
       return;
     }
-    const known = this.#known.get(name);
-    if (known?.service.modifyIndex === service.modifyIndex) return;
-    const isSameList = known?.service.definedIndex === service.definedIndex;
-    this.#known.set(name, isSameList ? this.#updateInstances(known, service) : this.#replaceInstances(known, service));
+    const known = this.#known.get(name) ?? {
+      modifyIndex: 0,
+      instances: new Map(),
+      backSinceMs: new Map(),
+      protectedUntilMs: new Map(),
+    };
+    this.#known.set(name, known);
+    if (change?.service && change.previous?.modifyIndex === known.modifyIndex) {
+      known.modifyIndex = change.service.modifyIndex;
+      for (const { id, instance } of change.instances) this.#put(known, service, id, instance);
+    } else if (service.modifyIndex > known.modifyIndex) {
+      known.modifyIndex = service.modifyIndex;
+      const current = new Map(service.node.map((instance) => [instance.id, instance]));
+      for (const id of new Set([...known.instances.keys(), ...current.keys()]))
+        this.#put(known, service, id, current.get(id) ?? null);
+    }
   }
 
   /** Returns the recovery times of a service. */
@@ -50,28 +63,12 @@ export class RecoveryTimes {
     return this.#known.get(service.name)?.backSinceMs ?? NO_RECOVERIES;
   }
 
-  /** Handles a changed status or mode. Unchanged instances are the same objects and are skipped. */
-  #updateInstances(known: Known, service: Service): Known {
-    const next = { ...known, service };
-    service.node.forEach((instance, position) => {
-      const old = known.service.node[position];
-      if (old !== instance) this.#put(next, instance, before(known, instance.id, old));
-    });
-    return next;
-  }
-
-  /** Handles a new definition: instances can be added, removed, and reordered. */
-  #replaceInstances(known: Known | undefined, service: Service): Known {
-    const olds = new Map(known?.service.node.map((instance) => [instance.id, instance]));
-    const next: Known = { service, backSinceMs: new Map(), protectedUntilMs: new Map() };
-    for (const instance of service.node) this.#put(next, instance, before(known, instance.id, olds.get(instance.id)));
-    return next;
-  }
-
-  #put({ service, backSinceMs, protectedUntilMs }: Known, instance: ServiceInstance, before: Before): void {
-    const { id } = instance;
-    backSinceMs.delete(id);
-    protectedUntilMs.delete(id);
+  #put(known: Known, service: Service, id: string, instance: ServiceInstance | null): void {
+    const { instances, backSinceMs, protectedUntilMs } = known;
+    const before = { old: instances.get(id), backMs: backSinceMs.get(id), protectedMs: protectedUntilMs.get(id) };
+    for (const byId of [instances, backSinceMs, protectedUntilMs]) byId.delete(id);
+    if (instance === null) return;
+    instances.set(id, instance);
     if (isPassing(instance)) {
       const backMs = this.#backMs(service, instance, before);
       if (backMs !== undefined) backSinceMs.set(id, backMs);
@@ -98,10 +95,6 @@ interface Before {
   /** Time of its last recovery. */
   readonly backMs: number | undefined;
   readonly protectedMs: number | undefined;
-}
-
-function before(known: Known | undefined, id: string, old: ServiceInstance | undefined): Before {
-  return { old, backMs: known?.backSinceMs.get(id), protectedMs: known?.protectedUntilMs.get(id) };
 }
 
 /** Maximum time until the recovery of an instance is published: its checks with maximum jitter, and the publishing delay. */

@@ -11,7 +11,7 @@ function service(ports: readonly number[], modifyIndex = 1): Service {
 }
 const weights = (balancers: ServiceBalancers, latenciesMs: readonly number[]): number[] =>
   balancers
-    .of(service([1, 2]), { policy: "latency", latenciesMs })
+    .of(service([1, 2]), { policy: "latency", latenciesMs: new Map(latenciesMs.map((ms, at) => [`h:${at + 1}`, ms])) })
     .explain()
     .candidates.map(({ effectiveWeight }) => effectiveWeight);
 

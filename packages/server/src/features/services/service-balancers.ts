@@ -1,14 +1,16 @@
 import { type Balancer, createBalancer, type Policy } from "@dister/balance";
-import type { Clock, Rng, Service } from "@dister/types";
-import { type Choice, choicesOf } from "./choice.ts";
+import { PendingChanges } from "@dister/model";
+import type { Clock, Rng, Service, ServiceChange } from "@dister/types";
+import { type Choice, Choices } from "./choice.ts";
 import type { LatenciesMs } from "./latency-cache.ts";
 import { RecoveryTimes } from "./recovery-times.ts";
 
 interface CachedBalancer {
   readonly balancer: Balancer<Choice>;
   readonly slowstart: string | undefined;
-  /** Inputs of the current candidate list. */
-  modifyIndex: number;
+  readonly choices: Choices;
+  readonly pending: PendingChanges;
+  /** Those of the current candidates. */
   latenciesMs: LatenciesMs | undefined;
 }
 
@@ -20,7 +22,7 @@ export interface BalanceRequest {
   readonly policy: Policy;
   /** For policy `first`: tags in order of preference. */
   readonly tagOrder?: readonly string[] | undefined;
-  /** For policy `latency`. Changed latencies must be a new list. */
+  /** For policy `latency`. Changed latencies must be a new map. */
   readonly latenciesMs?: LatenciesMs | undefined;
 }
 
@@ -44,23 +46,27 @@ export class ServiceBalancers {
   of(service: Service, request: BalanceRequest): Balancer<Choice> {
     const { latenciesMs } = request;
     const cached = this.#cachedFor(service, request);
+    const { balancer, choices } = cached;
+    const measures = { latenciesMs, backSinceMs: this.#recoveries.of(service) };
+    const changes = cached.pending.take(service);
     // Latencies change without the service.
-    if (cached.latenciesMs !== latenciesMs || cached.modifyIndex !== service.modifyIndex) {
-      cached.balancer.update(this.#choices(service, latenciesMs));
-      cached.modifyIndex = service.modifyIndex;
+    if (changes === undefined || cached.latenciesMs !== latenciesMs) {
+      balancer.update(choices.all(service, measures));
       cached.latenciesMs = latenciesMs;
+      return balancer;
     }
-    return cached.balancer;
+    for (const change of changes) {
+      if (change.instance === null) balancer.delete(change.id);
+      for (const choice of choices.change(change, measures)) balancer.set(choice.id, choice);
+    }
+    return balancer;
   }
 
   /** Updates a service; null if it was deleted. */
-  changed(name: string, service: Service | null): void {
-    this.#recoveries.changed(name, service);
+  changed(name: string, service: Service | null, change?: ServiceChange): void {
+    this.#recoveries.changed(name, service, change);
     if (service === null) this.#cache.delete(name);
-  }
-
-  #choices(service: Service, latenciesMs?: LatenciesMs): Choice[] {
-    return choicesOf(service, { latenciesMs, backSinceMs: this.#recoveries.of(service) });
+    else if (change) for (const { pending } of this.#cache.get(name)?.values() ?? []) pending.add(change);
   }
 
   /** Returns the cached balancer, possibly with outdated instances, or a new one if the slow start duration changed. */
@@ -72,7 +78,13 @@ export class ServiceBalancers {
     const before = ofService.get(key);
     if (before !== undefined && before.slowstart === slowstart) return before;
     if (request.tagOrder !== undefined) evictTagOrder(ofService);
-    const cached = { balancer: this.#make(service, request), slowstart, modifyIndex: -1, latenciesMs: undefined };
+    const cached = {
+      balancer: this.#make(service, request),
+      slowstart,
+      choices: new Choices(),
+      pending: new PendingChanges(),
+      latenciesMs: undefined,
+    };
     ofService.set(key, cached);
     return cached;
   }

@@ -1,14 +1,19 @@
-import { type Consistency, DisterError, type Service, type StateReader } from "@dister/types";
+import { type Consistency, DisterError, type Service, type ServiceChange, type StateReader } from "@dister/types";
 import type { Call } from "../../dispatch/call.ts";
 import type { Answer, Reads } from "../../gateway/reads.ts";
+
+/**
+ * @param service - the newest state; null for a deleted one.
+ * @param change - absent after a reload.
+ */
+export type ServiceListener = (name: string, service: Service | null, change?: ServiceChange) => void;
 
 /** Reads of services, on a member or a client node. */
 export interface ServiceReads {
   /** Sorted by name. */
   services(consistency: Consistency, maxStale?: number): Promise<Answer<readonly Service[]>>;
   service(name: string, consistency: Consistency, maxStale?: number): Promise<Answer<Service | undefined>>;
-  /** Calls the listener with the new state of each changed service; null for a deleted one. */
-  onServiceChanged(listener: (name: string, service: Service | null) => void): void;
+  onServiceChanged(listener: ServiceListener): void;
 }
 
 export function memberServiceReads(state: StateReader, reads: Reads): ServiceReads {
@@ -23,7 +28,7 @@ export function memberServiceReads(state: StateReader, reads: Reads): ServiceRea
     },
     onServiceChanged(listener) {
       state.onChange((event) => {
-        if (event.type === "service") listener(event.name, event.service && (state.service(event.name) ?? null));
+        if (event.type === "service") listener(event.name, event.service && (state.service(event.name) ?? null), event);
       });
     },
   };

@@ -1,3 +1,4 @@
+import { setMaxListeners } from "node:events";
 import {
   type ChunksFrom,
   type Clock,
@@ -50,8 +51,6 @@ interface Link {
 interface Call {
   readonly to: NodeId;
   readonly timer: Timer;
-  /** For the handler. */
-  readonly closing: AbortController;
   settle(result: Uint8Array | DisterError): void;
 }
 
@@ -65,6 +64,8 @@ export class MemoryPeer implements Transport, PeerRpc {
   readonly #links = new Map<NodeId, Link>();
   readonly #handlers = new Map<string, RpcHandler>();
   readonly #calls = new Map<number, Call>();
+  /** For the handlers: one per connection, by peer. */
+  readonly #closings = new Map<NodeId, AbortController>();
   #nextCall = 1;
   #receiver: TransportReceiver | undefined;
   #closed = false;
@@ -180,8 +181,8 @@ export class MemoryPeer implements Transport, PeerRpc {
       const timer = this.#wires.clock.setTimer(leftMs, () => {
         settle(new DisterError("DISTER_ERR_TIMEOUT", { what: `call ${method}`, timeoutMs: options.timeoutMs }));
       });
-      const closing = new AbortController();
-      this.#calls.set(number, { to, timer, closing, settle });
+      const closing = this.#closingOf(to);
+      this.#calls.set(number, { to, timer, settle });
       const [info, copy] = [this.#self(), body.slice()];
       this.#wires.carry({ from: this.id, to, name: "call", lossy: true }, () => {
         void target.#answer(info, method, copy, closing.signal).then((result) => {
@@ -328,11 +329,17 @@ export class MemoryPeer implements Transport, PeerRpc {
     });
   }
 
+  #closingOf(peer: NodeId): AbortController {
+    const closing = this.#closings.get(peer) ?? new AbortController();
+    setMaxListeners(LIMITS.peerCallsMax, closing.signal);
+    this.#closings.set(peer, closing);
+    return closing;
+  }
+
   #failCalls(peer: NodeId, reason: string): void {
-    for (const call of [...this.#calls.values()].filter(({ to }) => to === peer)) {
-      call.settle(unreachable(peer, reason, true));
-      call.closing.abort();
-    }
+    this.#closings.get(peer)?.abort();
+    this.#closings.delete(peer);
+    for (const call of [...this.#calls.values()]) if (call.to === peer) call.settle(unreachable(peer, reason, true));
   }
 
   async *#stream(target: MemoryPeer, chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {

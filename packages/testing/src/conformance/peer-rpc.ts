@@ -158,6 +158,11 @@ function failureChecks(check: LabCheck): void {
     });
     follow(a.rpc.call(B, "wait", bytes(), { timeoutMs: 600_000 }));
     await lab.until(() => signal !== undefined, "the handler runs");
+    const first = signal;
+    signal = undefined as AbortSignal | undefined;
+    follow(a.rpc.call(B, "wait", bytes(), { timeoutMs: 600_000 }));
+    await lab.until(() => signal !== undefined, "the second handler runs");
+    expect(signal === first, "the calls of a connection share the signal");
     expect(signal?.aborted === false, "the signal has not aborted yet");
     a.transport.removePeer(B);
     await lab.until(() => signal?.aborted === true, "the signal aborts");

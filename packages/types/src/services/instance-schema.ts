@@ -53,13 +53,22 @@ const META_NAME = { error: "a name of letters, digits, and _ . : / -, starting w
 
 /** Fields with an empty text in the original if they have no value. */
 const MAY_BE_EMPTY = ["host", "port", "url", "script"] as const;
+/** More than an instance or a check has. Copying 100,000 unknown ones would take 300 ms. */
+const FIELDS_MAX = 100;
 
 function withoutEmpty(node: unknown, context: z.RefinementCtx): unknown {
   if (typeof node !== "object" || node === null || Array.isArray(node)) return node;
+  if (Object.keys(node).length > FIELDS_MAX) {
+    context.addIssue("only known fields");
+    return node;
+  }
   const { meta } = node as { meta?: unknown };
-  // The schema below silently drops a field with this name.
-  if (typeof meta === "object" && meta !== null && Object.hasOwn(meta, "__proto__")) {
+  const names = typeof meta === "object" && meta !== null ? Object.keys(meta) : [];
+  // The schema below silently drops a field with this name, and would validate any number of others.
+  if (names.includes("__proto__")) {
     context.addIssue({ code: "custom", path: ["meta", "__proto__"], message: META_NAME.error });
+  } else if (names.length > LIMITS.instanceMetaMax) {
+    context.addIssue({ code: "custom", path: ["meta"], message: `at most ${LIMITS.instanceMetaMax} names` });
   }
   const entries = Object.entries(node).filter(
     ([field, value]) =>
@@ -153,9 +162,6 @@ const InstanceFieldsSchema = z
       .describe("Tags for the policy `first` and for Prometheus."),
     meta: z
       .record(z.string().regex(/^[A-Za-z0-9][\w.:/-]{0,127}$/, META_NAME), text(1_024))
-      .refine((meta) => Object.keys(meta).length <= LIMITS.instanceMetaMax, {
-        error: `at most ${LIMITS.instanceMetaMax} names`,
-      })
       .optional()
       .describe("Custom metadata by name."),
     ...ADDRESS_FIELDS,

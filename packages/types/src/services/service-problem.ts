@@ -3,12 +3,15 @@ import { DisterError } from "../base/errors.ts";
 import { FIELD_CHARS_MAX, firstProblem, shortened, shown, valueAt } from "../schema/problem.ts";
 import { instanceAddress, writtenAddress } from "./instance-id.ts";
 
+/** Only the first error is reported, and 100,000 of them would overflow the stack. */
+const UNTIL_FIRST_ERROR: z.core.ParseContextInternal<z.core.$ZodIssue> = { abortEarly: true };
+
 /**
  * Like {@link parseOrThrow}, for a body with services: errors also name the service and the instance, for example
  * `0.node.2.port (service web, instance 10.0.0.7:80)`.
  */
 export function parseServices<S extends z.ZodType>(schema: S, body: unknown): z.output<S> {
-  const read = schema.safeParse(body);
+  const read = schema.safeParse(body, UNTIL_FIRST_ERROR);
   if (read.success) return read.data;
   const problem = firstProblem(read.error, body, "body");
   const [service, , instance] = (read.error.issues[0]?.path ?? []).map((step) => Number(step));

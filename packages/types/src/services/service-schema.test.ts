@@ -1,5 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { ServiceNodeSchema } from "./instance-schema.ts";
+import { ServicesSchema } from "./schemas.ts";
+import { parseServices } from "./service-problem.ts";
 import { ServiceConfigSchema } from "./service-schema.ts";
 
 const node = (more: object = {}): unknown => ({ host: "h", port: 1, ...more });
@@ -162,5 +164,19 @@ describe("the type of a service", () => {
   ])("tls %j is stored as text", (tls, kept) => {
     const node = { host: "h", port: 1, tls };
     expect(ServiceConfigSchema.parse({ name: "s", type: "redis", node: [node] }).node[0]!.tls).toBe(kept);
+  });
+});
+
+describe("a registration with very many errors is refused for the first one", () => {
+  const fields = (value: unknown) => Object.fromEntries(Array.from({ length: 140_000 }, (_, at) => [`f${at}`, value]));
+  const numbers = ["port", "rise", "fall", "interval", "timeout", "priority", "jitter", "forget", "ttl", "lease"];
+  const invalid = { id: " ", host: "/", url: "x", ...Object.fromEntries(numbers.map((name) => [name, "x"])) };
+
+  it.each([
+    ["invalid instances", Array.from({ length: 10_000 }, () => invalid), /^invalid 0.node.0.id /],
+    ["invalid metadata", [node({ meta: fields("\u0000") })], /^invalid 0.node.0.meta .* at most 100 names$/],
+    ["unknown fields", [node(fields(0))], /^invalid 0.node.0 .* only known fields$/],
+  ])("%s", (_name, instances, message) => {
+    expect(() => parseServices(ServicesSchema, [{ name: "s", type: "tcp", node: instances }])).toThrow(message);
   });
 });

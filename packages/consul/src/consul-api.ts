@@ -7,6 +7,7 @@ import {
   DisterError,
   type HttpAdapter,
   isDisterError,
+  LIMITS,
   type Logger,
   type Rng,
 } from "@dister/types";
@@ -37,9 +38,6 @@ export interface ConsulOptions {
   readonly legacyGet?: boolean;
 }
 
-const JSON_BYTES_MAX = 128 * 1024;
-/** Each `tag` and `node-meta` is compared with every instance. */
-const PARAMETERS_MAX = 24;
 const LEGACY_GET = /^agent\/(?:service|check)\/(?:deregister|pass|warn|fail)\/$/;
 /** Parameters that would change the result. */
 const UNSUPPORTED = ["filter", "hash", "peer", "sameness-group"];
@@ -79,7 +77,7 @@ export class ConsulApi implements HttpAdapter {
       await access.require([]);
       this.#assertSupported(query);
       const body = async (bytesMax: number) => Buffer.from(await request.body(bytesMax));
-      const fields = async () => new Fields(parseJson((await body(JSON_BYTES_MAX)).toString()));
+      const fields = async () => new Fields(parseJson((await body(LIMITS.consulBodyBytesMax)).toString()));
       const call: Call = { name, query, access, address: request.caller.address, body, fields };
       const result = await handler(call);
       const reply = "targets" in result ? await this.#queries.answer(result, call, request) : result;
@@ -128,7 +126,8 @@ export class ConsulApi implements HttpAdapter {
     this.#catalog.assertDatacenter(query.get("dc") ?? query.get("datacenter"));
     const name = UNSUPPORTED.find((one) => query.getAll(one).some(Boolean));
     if (name !== undefined) throw unsupported(`?${name}`);
-    if (query.size > PARAMETERS_MAX) throw unsupported(`A query with more than ${PARAMETERS_MAX} parameters`);
+    const max = LIMITS.consulParametersMax;
+    if (query.size > max) throw unsupported(`A query with more than ${max} parameters`);
   }
 }
 

@@ -1,6 +1,6 @@
 import { isUtf8 } from "node:buffer";
 import { compareText } from "@dister/model";
-import type { BackendState, Comparison, KvRecord, TxnOperation } from "@dister/types";
+import { type BackendState, type Comparison, type KvRecord, LIMITS, type TxnOperation } from "@dister/types";
 import { ConsulError } from "./errors.ts";
 import { leaseIdOf } from "./session-id.ts";
 
@@ -39,8 +39,6 @@ export interface KvError {
 
 /** In results, the index of the entry that will have the writes. */
 export const PENDING = -1;
-/** Keys of all `get-tree` operations: each becomes a comparison in one log entry. */
-const TREE_KEYS_MAX = 5_000;
 
 /**
  * Runs operations on top of a state without changing it. Each sees the effect of the earlier ones, whereas the comparisons of
@@ -166,9 +164,10 @@ export class KvPlan {
   }
 
   #getTree(prefix: string): undefined {
-    const stored = this.#state.kvPage({ prefix, after: "", limit: TREE_KEYS_MAX + 1 });
+    const max = LIMITS.consulTreeKeysMax;
+    const stored = this.#state.kvPage({ prefix, after: "", limit: max + 1 });
     this.#treeKeys += stored.length;
-    if (this.#treeKeys > TREE_KEYS_MAX) throw new ConsulError(413, `get-tree reads more than ${TREE_KEYS_MAX} keys`);
+    if (this.#treeKeys > max) throw new ConsulError(413, `get-tree reads more than ${max} keys`);
     // While all of these keys exist, their number proves that there is no other.
     for (const { key, modifyIndex } of stored) this.#expect("modifyIndex", key, modifyIndex);
     this.#expect("count", prefix, stored.length);

@@ -1,5 +1,5 @@
 import { afterFolder, folderOf, type KvPageQuery } from "@dister/model";
-import { type AdapterReply, type BackendState, DisterError, type KvRecord } from "@dister/types";
+import { type AdapterReply, type BackendState, DisterError, type KvRecord, LIMITS } from "@dister/types";
 import { FlagsSchema, isBase64Value, KeySchema, parseOrThrow } from "@dister/types/schemas";
 import { ConsulError, unsupported } from "./errors.ts";
 import { Fields, parseJson } from "./fields.ts";
@@ -18,9 +18,6 @@ import {
 } from "./route.ts";
 import { sessionIdOf } from "./session-id.ts";
 
-/** The limits of Consul. */
-const VALUE_BYTES_MAX = 512 * 1024;
-const OPERATIONS_MAX = 128;
 /** A listing is read in pages while its client receives it. */
 const PAGE_KEYS = 200;
 const SMALL_CHARS = 4_096;
@@ -42,10 +39,11 @@ export function kvRoutes(parts: RouteParts): Routes {
   };
   return {
     "GET kv/": (call) => (call.query.has("keys") || call.query.has("recurse") ? prefixQuery : keyQuery)(call, parts),
-    "PUT kv/": async (call) => write(call, verbOf(call, PUT_VERBS) ?? "set", await call.body(VALUE_BYTES_MAX)),
+    "PUT kv/": async (call) =>
+      write(call, verbOf(call, PUT_VERBS) ?? "set", await call.body(LIMITS.consulValueBytesMax)),
     "DELETE kv/": (call) => write(call, verbOf(call, DELETE_VERBS) ?? "delete", Buffer.alloc(0)),
     "PUT txn": async (call) => {
-      const operations = operationsOf((await call.body(VALUE_BYTES_MAX)).toString());
+      const operations = operationsOf((await call.body(LIMITS.consulValueBytesMax)).toString());
       const { results, errors } = await transact(backend, call.access, operations);
       if (errors.length > 0) return json({ Results: null, Errors: errors }, 409);
       return jsonText(enclosed(['{"Results":[', '],"Errors":null}'], results, (one) => [`{"KV":${entryJson(one)}}`]));
@@ -138,8 +136,9 @@ function operationsOf(body: string): KvOperation[] {
   // Keeps all digits. Inside a JSON text, the second quote would have a backslash.
   const list = parseJson(body.replaceAll(/("flags"\s*:\s*)(\d+)/gi, '$1"$2"'));
   if (!Array.isArray(list)) throw new DisterError("DISTER_ERR_BODY", { reason: "expected a list of operations" });
-  if (list.length > OPERATIONS_MAX) {
-    throw new ConsulError(413, `Transaction contains too many operations (${list.length} > ${OPERATIONS_MAX})`);
+  const max = LIMITS.consulOperationsMax;
+  if (list.length > max) {
+    throw new ConsulError(413, `Transaction contains too many operations (${list.length} > ${max})`);
   }
   return list.map((one, at) => {
     const kinds = new Fields(one, String(at));

@@ -184,6 +184,16 @@ export const LIMITS = Object.freeze({
   changesRetainedMax: 10_000,
   /** Their memory, with both versions of each changed record. */
   changesRetainedBytesMax: 32 * MIB,
+  /** Value of a key, and body of a transaction, in the Consul API; as in Consul. */
+  consulValueBytesMax: 512 * KIB,
+  /** Any other body in the Consul API. */
+  consulBodyBytesMax: 128 * KIB,
+  /** Operations of one transaction in the Consul API; as in Consul. */
+  consulOperationsMax: 128,
+  /** Keys of all its `get-tree` operations: each becomes a comparison in one log entry. */
+  consulTreeKeysMax: 5_000,
+  /** Parameters of a query in the Consul API: each `tag` and `node-meta` is compared with every instance. */
+  consulParametersMax: 24,
   /** Members of one cluster. */
   membersMax: 64,
 } as const);

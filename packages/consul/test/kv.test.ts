@@ -89,6 +89,12 @@ test.each([
   expect((await agent.call(`PUT session/renew/${a}`)).status).toBe(404);
 });
 
+test("a session can have the longest TTL of Consul", async () => {
+  const agent = await Agent.open();
+  const id = await agent.session({ TTL: "24h" });
+  expect(await agent.json(`GET session/info/${id}`)).toMatchObject([{ TTL: "86400s" }]);
+});
+
 test("the lease of a session lasts twice its TTL", async () => {
   const agent = await Agent.open();
   const ID = await agent.session({ name: "pg", ttl: "15.0s", lock_delay: "0.001s", checks: [] });

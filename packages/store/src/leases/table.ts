@@ -17,7 +17,8 @@ import { countLease, type LeasesState } from "./lease-changes.ts";
 export const LEASE_BYTES_MAX: number = 16 * 1024;
 
 export const LEASE_OPTIONS: Fields<LeaseOptions> = {
-  ttlMs: uint(LIMITS.leaseTtlMsMax),
+  // A session of Consul lasts twice its TTL.
+  ttlMs: uint(2 * LIMITS.leaseTtlMsMax),
   name: optional(text(0, LEASE_BYTES_MAX)),
   keepsKeys: optional(constant(true)),
   lockDelayMs: optional(uint(LIMITS.leaseTtlMsMax)),

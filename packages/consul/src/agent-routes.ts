@@ -19,7 +19,7 @@ export function agentRoutes(parts: RouteParts, registrar: Registrar): Routes {
 function changeRoutes({ catalog }: RouteParts, registrar: Registrar): Routes {
   const change = (run: (call: Call, fields: Fields) => Promise<void>) => async (call: Call) => {
     const fields = await call.fields();
-    await registrar.serialize(() => run(call, fields));
+    await registrar.serialize(call, () => run(call, fields));
     return EMPTY;
   };
   return {

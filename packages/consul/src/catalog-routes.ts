@@ -20,7 +20,7 @@ export function catalogRoutes(parts: RouteParts, registrar: Registrar): Routes {
     const node = fields.text("Node");
     if (node === undefined) throw new ConsulError(400, "Must provide node");
     catalog.assertDatacenter(fields.text("Datacenter"));
-    await registrar.serialize(() => run(call, fields, node));
+    await registrar.serialize(call, () => run(call, fields, node));
     return json(true);
   };
   return {

@@ -78,7 +78,7 @@ export class ConsulApi implements HttpAdapter {
       this.#assertSupported(query);
       const body = async (bytesMax: number) => Buffer.from(await request.body(bytesMax));
       const fields = async () => new Fields(parseJson((await body(LIMITS.consulBodyBytesMax)).toString()));
-      const call: Call = { name, query, access, address: request.caller.address, body, fields };
+      const call: Call = { name, query, access, address: request.caller.address, secret, body, fields };
       const result = await handler(call);
       const reply = "targets" in result ? await this.#queries.answer(result, call, request) : result;
       access.end("ok");

@@ -13,7 +13,7 @@ import type { ServiceReport } from "@dister/types/schemas";
 import type { CheckStatus, Entry } from "./checks.ts";
 import { Draft, definitionOf } from "./draft.ts";
 import { serviceIdOf } from "./ids.ts";
-import type { RouteParts } from "./route.ts";
+import type { Call, RouteParts } from "./route.ts";
 
 const REPORTED_STATUS = { passing: 1, warning: "warning", critical: 0 } as const;
 
@@ -21,17 +21,27 @@ const REPORTED_STATUS = { passing: 1, warning: "warning", critical: 0 } as const
 export class Registrar {
   readonly #parts: RouteParts;
   #last: Promise<unknown> = Promise.resolve();
+  /** The last change of each token that has an open one. */
+  readonly #lastOf = new Map<Call["secret"], Promise<void>>();
 
   constructor(parts: RouteParts) {
     this.#parts = parts;
   }
 
-  /** Runs a change on a current state, and after all earlier ones of this node, because each replaces whole instances. */
-  async serialize(change: () => Promise<void>): Promise<void> {
+  /**
+   * Runs the changes of this node one at a time and on a current state, because each replaces whole instances. Tokens take turns,
+   * so that a long queue of one does not delay the others.
+   */
+  async serialize({ secret }: Call, change: () => Promise<void>): Promise<void> {
     await this.#parts.backend.sync("linearizable");
-    const done = this.#last.then(change);
-    this.#last = done.catch(() => undefined);
-    return done;
+    const enqueue = (): Promise<void> => {
+      const changed = this.#last.then(change);
+      this.#last = changed.catch(() => undefined);
+      return changed;
+    };
+    const done = this.#lastOf.get(secret)?.then(enqueue, enqueue) ?? enqueue();
+    this.#lastOf.set(secret, done);
+    return done.finally(() => this.#lastOf.get(secret) === done && this.#lastOf.delete(secret));
   }
 
   /** The registered instance that a draft replaces. */

@@ -10,6 +10,8 @@ export interface Call {
   readonly name: string;
   readonly query: URLSearchParams;
   readonly address: string;
+  /** The token as it was sent. */
+  readonly secret: string | undefined;
   readonly access: BackendCall;
   body(bytesMax: number): Promise<Buffer>;
   /** The body as a JSON object. */

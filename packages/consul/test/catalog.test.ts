@@ -237,3 +237,16 @@ test("a service file is translated, with a list of what is not", () => {
   expect(() => servicesOfFile(file)).toThrow("expected an address, or --address");
   expect(() => servicesOfFile({ name: "web", check: checks[1] }, "a.invalid")).toThrow("would always pass");
 });
+
+test("the registrations of one token do not wait for all earlier ones of another", async () => {
+  const agent = await Agent.open();
+  const register = (token: string, ID: string) => agent.json(`${REGISTER}?token=${token}`, { Name: token, ID });
+  await Promise.all([
+    ...Array.from({ length: 20 }, (_, at) => register("shop", `shop${at}`)),
+    register("bank", "bank"),
+  ]);
+  const indexesOf = async (name: string): Promise<number[]> =>
+    (await agent.json(`GET catalog/service/${name}`)).map(({ CreateIndex }: { CreateIndex: number }) => CreateIndex);
+  const [[bank], shop] = [await indexesOf("bank"), await indexesOf("shop")];
+  expect([shop.length, shop.filter((index) => index < bank!).length]).toEqual([20, 1]);
+});

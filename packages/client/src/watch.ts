@@ -1,4 +1,4 @@
-import { follow, sleep, type Watches } from "@dister/model";
+import { follow, queueRoom, sleep, type Watches } from "@dister/model";
 import {
   type DisterError,
   isDisterError,
@@ -39,6 +39,8 @@ export interface WatchOptions {
 
 /** Delay after a failure of all nodes, in milliseconds. */
 const RETRY_MS = 1_000;
+/** Changes that a watch keeps for a busy consumer: as many as the history of a node. */
+const QUEUE_BYTES_MAX = 32 * 1024 * 1024;
 
 /**
  * Follows a target until its signal aborts or the loop ends. Survives outages of any length: it continues at another node, and
@@ -52,8 +54,11 @@ export async function* watch(
 ): AsyncGenerator<WatchEvent, void> {
   const query = { target: watchTarget(watched), previous, instances };
   try {
-    for await (const { events } of follow(new PolledWatches(caller, settings, signal, onRefused), query, from))
+    const open = (ended: AbortSignal): Watches => new PolledWatches(caller, settings, ended, onRefused);
+    for await (const { events } of follow(open, query, { from, signal, room: queueRoom(QUEUE_BYTES_MAX) })) {
+      signal?.throwIfAborted();
       yield* events;
+    }
   } catch (error) {
     if (signal?.aborted !== true) throw error;
   }
@@ -62,15 +67,10 @@ export async function* watch(
 class PolledWatches implements Watches {
   readonly #caller: Caller;
   readonly #settings: Settings;
-  readonly #signal: AbortSignal | undefined;
+  readonly #signal: AbortSignal;
   readonly #onRefused: WatchOptions["onRefused"];
 
-  constructor(
-    caller: Caller,
-    settings: Settings,
-    signal: AbortSignal | undefined,
-    onRefused: WatchOptions["onRefused"],
-  ) {
+  constructor(caller: Caller, settings: Settings, signal: AbortSignal, onRefused: WatchOptions["onRefused"]) {
     this.#onRefused = onRefused;
     this.#caller = caller;
     this.#settings = settings;
@@ -88,14 +88,14 @@ class PolledWatches implements Watches {
   }
 
   async #repeat<T>(call: (options: CallOptions) => Promise<T>): Promise<T> {
-    const options = this.#signal === undefined ? {} : { signal: this.#signal };
+    const options = { signal: this.#signal };
     const { token } = this.#settings;
     for (;;) {
       const sent = token();
       try {
         return await call(options);
       } catch (error) {
-        this.#signal?.throwIfAborted();
+        this.#signal.throwIfAborted();
         // The token can be replaced and revoked while a request waits.
         if (token() !== sent) continue;
         this.#assertRepeatable(error);

@@ -64,8 +64,8 @@ export class BlockingQueries {
       // A stale node may have missed changes.
       if (backend.freshness().isStale || backend.freshness().ageMs > maxStaleMs) await sync();
     }
-    const isShared = index > known && waits && !query.isSmall?.();
-    const reply = { ...query.reply(), ...(isShared && { bodyName: `${index} ${resultName(request.url)}` }) };
+    const isShared = waits && index > known && !query.isSmall?.();
+    const reply = { ...query.reply(), ...(isShared && { bodyName: this.#bodyName(query, request.url, index) }) };
     await access.require(query.needs);
     const freshness = backend.freshness();
     // As in Consul, the age is 0 for the answers of a leader.
@@ -78,15 +78,16 @@ export class BlockingQueries {
     return { ...reply, headers: { ...reply.headers, ...headers } };
   }
 
+  /** Equal for queries with the same body. The index of keys covers all of it; that of the catalog omits some fields. */
+  #bodyName({ targets }: Query, url: string, index: number): string {
+    const isExact = targets.every(({ type }) => type === "key" || type === "prefix");
+    return `${isExact ? index : this.indexes.applied} ${url.replaceAll(/(?<=[?&])(?:index|wait|token)=[^&]*&?/g, "")}`;
+  }
+
   stop(): void {
     for (const stop of this.#stopListening) stop();
     this.#waiting.stop();
   }
-}
-
-/** The URL without the parameters that have no effect on the body. */
-function resultName(url: string): string {
-  return url.replaceAll(/(?<=[?&])(?:index|wait|token)=[^&]*&?/g, "");
 }
 
 function optionsOf(parameters: URLSearchParams) {

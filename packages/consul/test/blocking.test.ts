@@ -84,3 +84,17 @@ test("a caller that disconnects frees its wait", async () => {
   expect(agent.clock.pending).toBe(0);
   await reply;
 });
+
+test("the queries that one change answers name the same body, and a later change another", async () => {
+  const agent = await Agent.open();
+  await agent.json("PUT kv/a", "1");
+  const { index } = await agent.call("GET kv/a");
+  const nameAfter = async (path: string) => (await agent.call(`GET ${path}`)).bodyName;
+  await agent.json("PUT kv/a", "2".repeat(10_000));
+  const name = await nameAfter(`kv/a?index=${index}&wait=1s`);
+  await agent.json("PUT kv/other");
+  expect([typeof name, await nameAfter(`kv/a?wait=2s&index=${index}`)]).toEqual(["string", name]);
+  expect(await nameAfter(`kv/a?keys&index=${index}`)).not.toBe(name);
+  await agent.json("PUT kv/a", "3".repeat(10_000));
+  expect(await nameAfter(`kv/a?index=${index}&wait=1s`)).not.toBe(name);
+});

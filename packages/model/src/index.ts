@@ -8,6 +8,7 @@ export {
   publicMeta,
   weightsOf,
 } from "./catalog.ts";
+export { changesAfter, type QueueRoom, queueRoom } from "./change-queue.ts";
 export { compareText } from "./compare-text.ts";
 export { afterFolder, folderOf, type KvPage, type KvPageQuery, readPage } from "./folder-page.ts";
 export { isLoopback } from "./loopback.ts";

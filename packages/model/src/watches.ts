@@ -1,4 +1,5 @@
-import type { ClusterId, LogId, WatchBatch, WatchChanges, WatchEvent, WatchQuery, WatchState } from "@dister/types";
+import type { LogId, WatchBatch, WatchChanges, WatchEvent, WatchQuery, WatchState } from "@dister/types";
+import { ChangeQueue, type Cursor, type QueueRoom } from "./change-queue.ts";
 import { compareText } from "./compare-text.ts";
 
 /** Source of watches. Both methods can be continued at any node. */
@@ -8,85 +9,153 @@ export interface Watches {
    * @throws DisterError `DISTER_ERR_NO_LEADER` if this node may have missed changes, `DISTER_ERR_STOPPED`.
    */
   changes(query: WatchQuery, from: LogId, waitMs: number): Promise<WatchChanges>;
-  /** @param after - `next` of the previous part; undefined for the first, which includes every acknowledged write. */
+  /** @param after - `next` of the previous part; undefined for the first. Each includes every acknowledged write. */
   state(query: WatchQuery, after?: string): Promise<WatchState>;
 }
 
-/** Where a watch continues. */
-interface Cursor {
-  readonly logid: LogId;
-  readonly cluster: ClusterId | undefined;
+export interface FollowOptions {
+  /** Only changes after this log id; default: first the current state. */
+  readonly from?: LogId | undefined;
+  readonly room: QueueRoom;
+  /** Passed on to the source. */
+  readonly signal?: AbortSignal | undefined;
 }
 
 /** Interval of `progress` events without other events, in milliseconds: proxies close connections after a minute. */
 const PROGRESS_MS = 10_000;
 
-/** Wait for a node that is behind the others, in milliseconds. */
-const BEHIND_MS = 100;
+/** Wait of a request for changes while the state is sent, in milliseconds. A part of the state can depend on its reply. */
+const STATE_WAIT_MS = 1_000;
 
 /**
- * Follows a target: first its current state unless `from` is given, then every change once and in order. Ends only by an error,
- * or with its consumer, which can take any time: a slow one gets the current state instead of missed changes, and so does one
- * whose cluster was replaced.
+ * Follows a target: first its state at one log id unless `from` is given, then every change once and in order. Ends only by an
+ * error, or with its consumer, which can take any time. One that falls behind the changes of its own target by more than the room
+ * and the history gets the current state instead, and so does one whose cluster was replaced.
+ * @param open - returns the source, whose waits end with the signal.
  */
 export async function* follow(
-  watches: Watches,
+  open: (signal: AbortSignal) => Watches,
   query: WatchQuery,
-  from: LogId | undefined,
+  { from, room, signal }: FollowOptions,
 ): AsyncGenerator<WatchBatch, never> {
-  let cursor: Cursor | undefined = from === undefined ? undefined : { logid: from, cluster: query.cluster };
-  for (;;) {
-    cursor ??= yield* currentState(watches, query);
-    const changes: WatchChanges = await watches.changes(
-      { ...query, cluster: cursor.cluster },
-      cursor.logid,
-      PROGRESS_MS,
-    );
-    if (changes.compacted) {
-      yield { events: [{ type: "compacted", logid: changes.logid }] };
-      cursor = undefined;
-      continue;
+  for (let start = from; ; start = undefined) {
+    const ended = new AbortController();
+    const end = (): void => ended.abort(signal?.reason);
+    if (signal?.aborted) end();
+    signal?.addEventListener("abort", end);
+    const run = new WatchRun(open(ended.signal), query, room);
+    let logid: LogId;
+    try {
+      logid = yield* run.batches(start);
+    } finally {
+      signal?.removeEventListener("abort", end);
+      run.close();
+      end();
     }
-    const { events, logid, cluster } = changes;
-    yield { events: events.length > 0 ? events : [{ type: "progress", logid }], logid, cluster };
-    cursor = { logid, cluster };
+    yield { events: [{ type: "compacted", logid }] };
   }
 }
 
-/** Returns the state, and the log id from which changes continue it. */
-async function* currentState(watches: Watches, query: WatchQuery): AsyncGenerator<WatchBatch, Cursor> {
-  const parts: Pick<WatchState, "logid" | "next" | "cluster">[] = [];
-  let after: string | undefined;
-  do {
-    const { events, logid, next, cluster } = await watches.state(query, after);
-    if (events.length > 0) yield { events };
-    parts.push({ logid, next, cluster });
-    after = next ?? undefined;
-  } while (after !== undefined);
+/** A watch until changes are lost. */
+class WatchRun {
+  readonly #watches: Watches;
+  readonly #query: WatchQuery;
+  readonly #room: QueueRoom;
+  #queue: ChangeQueue | undefined;
+  /** True while parts of the state remain to be read. */
+  #isPaging = false;
 
-  // The parts have different log ids, so the changes between them are missing in some. A later part can be the older one, if it
-  // comes from another node.
-  const endLogId = Math.max(...parts.map(({ logid }) => logid));
-  let cursor = Math.min(...parts.map(({ logid }) => logid));
-  // If the cluster was replaced between two parts, the new one answers `compacted` for the first.
-  const { cluster } = parts[0]!;
-  let waitMs = 0;
-  while (cursor < endLogId) {
-    const changes = await watches.changes({ ...query, cluster }, cursor, waitMs);
-    if (changes.compacted) {
-      yield { events: [{ type: "compacted", logid: changes.logid }] };
-      return yield* currentState(watches, query);
-    }
-    const isMissing = (event: WatchEvent): boolean => {
-      const key = "key" in event ? event.key : "name" in event ? event.name : "";
-      const part = parts.find(({ next }) => next === null || compareText(key, next) <= 0);
-      return event.logid > part!.logid;
-    };
-    const events = changes.events.filter(isMissing);
-    if (events.length > 0) yield { events };
-    waitMs = changes.logid === cursor ? BEHIND_MS : 0;
-    cursor = changes.logid;
+  constructor(watches: Watches, query: WatchQuery, room: QueueRoom) {
+    this.#watches = watches;
+    this.#query = query;
+    this.#room = room;
   }
-  yield { events: [{ type: "progress", logid: cursor }], logid: cursor, cluster };
-  return { logid: cursor, cluster };
+
+  /** Returns the log id at which changes were found missing. */
+  async *batches(from: LogId | undefined): AsyncGenerator<WatchBatch, LogId> {
+    if (from !== undefined) this.#start({ logid: from, cluster: this.#query.cluster });
+    const lostAt = from === undefined ? yield* this.#state() : undefined;
+    if (lostAt !== undefined) return lostAt;
+    for (;;) {
+      const changes = await this.#queue!.next();
+      if (changes.compacted) return changes.logid;
+      const { logid, cluster } = changes;
+      const events = this.#query.previous ? changes.events : withoutPrevious(changes.events);
+      yield { events: events.length > 0 ? events : [{ type: "progress", logid }], logid, cluster };
+    }
+  }
+
+  close(): void {
+    this.#queue?.close();
+  }
+
+  /**
+   * Yields the state at the log id of its first part. The later parts are read when the consumer is ready, at any node, and the
+   * queued changes are undone in them: no node keeps a view.
+   */
+  async *#state(): AsyncGenerator<WatchBatch, LogId | undefined> {
+    let { events, next, logid, cluster } = await this.#watches.state(this.#query);
+    this.#isPaging = next !== null;
+    const queue = this.#start({ logid, cluster });
+    for (;;) {
+      if (events.length > 0) yield { events };
+      if (next === null) break;
+      const part = await this.#watches.state(this.#query, next);
+      const changes = part.cluster === cluster ? await queue.through(part.logid) : undefined;
+      if (changes === undefined) return part.logid;
+      events = rewind(part, next, changes).map((event) => ({ ...event, logid }));
+      next = part.next;
+      this.#isPaging = next !== null;
+    }
+    yield { events: [{ type: "progress", logid }], logid, cluster };
+    return undefined;
+  }
+
+  #start(start: Cursor): ChangeQueue {
+    const poll = ({ logid, cluster }: Cursor, isImmediate: boolean): Promise<WatchChanges> => {
+      const query = { ...this.#query, cluster, previous: this.#query.previous || this.#isPaging };
+      return this.#watches.changes(query, logid, isImmediate ? 0 : this.#isPaging ? STATE_WAIT_MS : PROGRESS_MS);
+    };
+    this.#queue = new ChangeQueue(poll, start, this.#room);
+    return this.#queue;
+  }
+}
+
+/** Returns the events of a part of the state as it was before some changes. */
+function rewind({ events, next }: WatchState, after: string, changes: readonly WatchEvent[]): readonly WatchEvent[] {
+  const isInPart = (name: string): boolean =>
+    compareText(name, after) > 0 && (next === null || compareText(name, next) <= 0);
+  const undone = changes.filter((change) => isInPart(sortName(change))).reverse();
+  if (undone.length === 0) return events;
+  const byIdentity = new Map<string, WatchEvent | null>(events.map((event) => [identity(event), event]));
+  for (const change of undone) byIdentity.set(identity(change), stateBefore(change));
+  const present = [...byIdentity.values()].filter((event) => event !== null);
+  return present.sort((a, b) => compareText(sortName(a), sortName(b)));
+}
+
+function sortName(event: WatchEvent): string {
+  return "key" in event ? event.key : "name" in event ? event.name : "";
+}
+
+function identity(event: WatchEvent): string {
+  return event.type === "instance" ? JSON.stringify([event.name, event.id]) : sortName(event);
+}
+
+/** The event that the state had for the subject of a change; null if that did not exist. */
+function stateBefore(change: WatchEvent): WatchEvent | null {
+  if (!("previous" in change) || !change.previous) return null;
+  const { logid } = change;
+  if (change.type === "service") return { type: "service", name: change.name, service: change.previous, logid };
+  if (change.type !== "instance") return { type: "put", ...change.previous, logid };
+  return { type: "instance", name: change.name, id: change.id, instance: change.previous, logid };
+}
+
+/** Changes that were requested for {@link rewind} have more than the consumer has asked for. */
+function withoutPrevious(events: readonly WatchEvent[]): readonly WatchEvent[] {
+  if (events[0] === undefined || !("previous" in events[0])) return events;
+  return events.map((event) => {
+    if (!("previous" in event)) return event;
+    const { previous: _previous, ...rest } = event;
+    return rest;
+  });
 }

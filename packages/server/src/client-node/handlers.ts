@@ -1,5 +1,4 @@
-import type { Watches } from "@dister/model";
-import { type OperationInput, type OperationName, watchParameters } from "@dister/types";
+import type { OperationInput, OperationName } from "@dister/types";
 import { operationNamed, SMALL_BODY, type WaitingRead } from "@dister/types/api";
 import type { Self } from "../cluster/identity/self.ts";
 import type { Call, Handler, Handlers } from "../dispatch/call.ts";
@@ -13,6 +12,7 @@ import type { Metrics } from "../metrics/metrics.ts";
 import type { ChangeFollower } from "./change-follower.ts";
 import type { ClientOperations } from "./client-operations.ts";
 import type { ClientReads } from "./client-reads.ts";
+import { ForwardedWatches } from "./forwarded-watches.ts";
 import { type Forwarder, replyData } from "./forwarder.ts";
 
 /** Time after which the status is returned without the members, in milliseconds. */
@@ -73,6 +73,7 @@ export function clientHandlers(parts: ClientParts) {
   const readKey = async ({ k, consistency, maxStale }: OperationInput<"kv.get">["query"], call: Call) =>
     call.accept(await reads.kv(k, consistency), maxStale);
   const services = { ...serviceReadHandlers(reads), ...balanceHandlers(parts) };
+  const watches = new ForwardedWatches(parts);
   const node = nodeHandlers({ ...parts, health: () => operations.health() });
 
   const handlers: Partial<Handlers> = {
@@ -96,24 +97,7 @@ export function clientHandlers(parts: ClientParts) {
     "balance.pick": cached<"balance.pick">(services["balance.pick"]),
     "balance.pickMany": cached<"balance.pickMany">(services["balance.pickMany"]),
     "balance.explain": cached<"balance.explain">(services["balance.explain"]),
-    ...watchHandlers((call) => forwardedWatches(forwarder, call)),
+    ...watchHandlers((call, signal) => watches.of(call.auth.caller.secret, signal)),
   };
   return { handlers, forward };
-}
-
-/** Watches of a client node, continued at any server. */
-function forwardedWatches(forwarder: Forwarder, call: Call): Watches {
-  const { secret } = call.auth.caller;
-  return {
-    async changes(query, from, waitMs) {
-      const parameters = { ...watchParameters(query), from: String(from), wait: String(waitMs) };
-      return replyData(
-        await forwarder.read("watch.changes", parameters, { secret, wait: { ms: waitMs, signal: call.signal } }),
-      );
-    },
-    async state(query, after) {
-      const parameters = { ...watchParameters(query), ...(after !== undefined && { after }) };
-      return replyData(await forwarder.read("watch.state", parameters, { secret }));
-    },
-  };
 }

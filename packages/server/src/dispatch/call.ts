@@ -33,7 +33,7 @@ export interface WriteSource {
 export type Handler<Name extends OperationName> = (
   input: OperationInput<Name>,
   call: Call,
-) => Lazy<OperationReply<Name>> | Promise<Lazy<OperationReply<Name>>> | AsyncIterable<OperationReply<Name>>;
+) => Lazy<OperationReply<Name>> | Promise<Lazy<OperationReply<Name>>> | AsyncIterable<Lazy<OperationReply<Name>>>;
 
 /** The handlers of all operations, or of those whose names start with one of some words. */
 export type Handlers<Subject extends string = string> = {

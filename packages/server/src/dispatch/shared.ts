@@ -59,6 +59,11 @@ export class Shared<T> {
     this.chars = chars;
   }
 
+  addReply(): this {
+    this.replyCount++;
+    return this;
+  }
+
   /** @param own - the value in this format, as for {@link SharedChunks.read}. */
   chunks(format: "json" | "events" | "bare", own: Generator<Chunk, void>): Generator<Chunk, void> {
     const chunks = this.#formats.get(format) ?? new SharedChunks();

@@ -86,7 +86,7 @@ export function memberApi(components: NodeComponents, cluster: ClusterParts, opt
     },
   };
 
-  const watches = new MemberWatches({ state, reads, self, member, clock });
+  const watches = new MemberWatches({ state, reads, self, member, clock, scheduler });
   const changes = new ChangeStream({ state, clock });
   const clients = new ClientCallServer({ state, reads, member, changes, clock });
   const propagation = new PropagationTracker({ self: self.id, member, peers, changes, clock });
@@ -95,7 +95,7 @@ export function memberApi(components: NodeComponents, cluster: ClusterParts, opt
   const backups = new Backups({ state, reads, member, self, clock, rng, logger }, options.secret);
   const handlers: Handlers = {
     ...keyHandlers({ state, reads, watches }),
-    ...watchHandlers((call) => watches.of(call)),
+    ...watchHandlers((call, signal) => watches.of(call, signal)),
     ...leaseHandlers({ state, reads, claims, member, peers, clock }),
     ...serviceHandlers({ reads: memberServiceReads(state, reads), watches, latencies, propagation, rng, clock }),
     ...healthHandlers({ peers, reads, clock }),

@@ -25,7 +25,7 @@ const JSON_TYPE = /^application\/json\s*(?:;|$)/i;
 /** `x-accel-buffering`: nginx passes on every event at once. */
 const EVENT_HEADERS = { "content-type": "text/event-stream", "cache-control": "no-store", "x-accel-buffering": "no" };
 
-/** A `WatchBatch`. Shared events always come with the same log id. */
+/** A `WatchBatch`, whose events can be shared. */
 interface PushedBatch {
   readonly events: readonly WatchEvent[] | Shared<readonly WatchEvent[]>;
   readonly logid?: LogId;
@@ -173,9 +173,8 @@ function eventChunks({ events, logid }: PushedBatch): Iterable<Chunk> {
 /** Server-sent events. Clients resume after the last id, so only the last event of a log entry has one. */
 function* eventTexts(events: readonly WatchEvent[], logid: LogId | undefined): Generator<Chunk, void> {
   for (const [at, event] of events.entries()) {
-    const next = events[at + 1];
-    const isEnd = logid !== undefined && next?.logid !== event.logid;
-    yield `${isEnd ? `id: ${next === undefined ? logid : event.logid}\n` : ""}data: `;
+    const isEnd = logid !== undefined && events[at + 1]?.logid !== event.logid;
+    yield `${isEnd ? `id: ${event.logid}\n` : ""}data: `;
     yield* jsonChunks(event);
     yield "\n\n";
   }

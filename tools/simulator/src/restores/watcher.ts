@@ -1,4 +1,4 @@
-import { follow, type Watches } from "@dister/model";
+import { follow, queueRoom, type Watches } from "@dister/model";
 import type { KvRecord, LogId, StateReader, WatchBatch, WatchEvent } from "@dister/types";
 import { Violation } from "../simulation/violation.ts";
 
@@ -21,7 +21,8 @@ export class Watcher {
   readonly #modifyIndexes = new Map<string, number>();
 
   constructor(members: Members) {
-    this.#batches = follow(watchesOf(members), ALL_KEYS, undefined);
+    // Without room, it requests changes only in `receive`: the source never waits.
+    this.#batches = follow(() => watchesOf(members), ALL_KEYS, { room: queueRoom(0) });
   }
 
   /** Receives the next batch. @returns the log id up to which it is current; undefined while it receives the state. */

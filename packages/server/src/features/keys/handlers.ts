@@ -14,6 +14,8 @@ import {
 } from "@dister/types";
 import type { WaitingRead } from "@dister/types/api";
 import type { Call, Handlers } from "../../dispatch/call.ts";
+import { charsOf, isSmall } from "../../dispatch/json-chunks.ts";
+import { Shared, WeakValues } from "../../dispatch/shared.ts";
 import type { Reads } from "../../gateway/reads.ts";
 import type { MemberWatches } from "../watches/member-watches.ts";
 import { deleteCommand, setCommand } from "./commands.ts";
@@ -34,13 +36,27 @@ export function keyHandlers({ state, reads, watches }: KeyParts): Handlers<"kv" 
     const waiting = watches.beforeRead(target, query, call);
     if (waiting !== undefined) await waiting;
     await reads.ready(query.consistency, query.maxStale);
-    if (call.isBusy) await call.turn();
+    // One change can wake thousands of long polls, which all find time before the first has used it.
+    if (query.index !== undefined || call.isBusy) await call.turn();
     return call.accept(reads.answer(take(), query.consistency), query.maxStale);
   };
   const readKey = (name: string, query: ReadQuery, call: Call) =>
     read({ type: "key", name }, query, call, () => state.kv(name));
-  const readValue = async (name: string, query: ReadQuery, call: Call) =>
-    replyWithValue(await readKey(name, query, call), call);
+  const polled = new WeakValues<Shared<unknown>>();
+  /** Long polls with the same large result send the same bytes. @param version - differs for different results. */
+  const shared = <T>(value: T, { index }: ReadQuery, version: () => unknown[]): T | Shared<unknown> => {
+    if (index === undefined || isSmall(value)) return value;
+    const name = JSON.stringify(version());
+    return (polled.get(name) ?? polled.set(name, new Shared(value, charsOf(value)))).addReply();
+  };
+  const readValue = async (name: string, query: ReadQuery, call: Call) => {
+    const record = await readKey(name, query, call);
+    return shared(replyWithValue(record, call), query, () => ["value", name, record?.modifyIndex]);
+  };
+  const readRecord = async (name: string, query: ReadQuery, call: Call) => {
+    const record = found(await readKey(name, query, call));
+    return shared(record, query, () => ["record", name, record.modifyIndex]);
+  };
   const readKeys = (page: KvPageQuery, query: ReadQuery, call: Call) =>
     read({ type: "prefix", name: page.prefix }, query, call, () => readPage(state, page));
 
@@ -52,7 +68,7 @@ export function keyHandlers({ state, reads, watches }: KeyParts): Handlers<"kv" 
 
   return {
     "kv.get": ({ query }, call) => readValue(query.k, query, call),
-    "kv.record": async ({ query }, call) => found(await readKey(query.k, query, call)),
+    "kv.record": ({ query }, call) => readRecord(query.k, query, call),
     "kv.history": ({ query }, call) =>
       read({ type: "key", name: query.k }, query, call, () => ({
         current: state.kv(query.k) ?? null,
@@ -65,7 +81,8 @@ export function keyHandlers({ state, reads, watches }: KeyParts): Handlers<"kv" 
     "kv.list": async ({ query }, call) => {
       const { prefix = "", after = "", limit = LIMITS.pageKeysMax, separator, meta } = query;
       const page = { prefix, after, limit, separator };
-      return viewPage(await readKeys(page, query, call), page, meta === "1");
+      const result = await readKeys(page, query, call);
+      return shared(viewPage(result, page, meta === "1"), query, () => [page, meta, ...pageVersion(result)]);
     },
     "kv.all": async ({ query }, call) => {
       const { records, more } = await readKeys({ prefix: "", after: "", limit: LIMITS.keysListedMax }, query, call);
@@ -77,7 +94,7 @@ export function keyHandlers({ state, reads, watches }: KeyParts): Handlers<"kv" 
 
     "key.get": ({ query }, call) => readValue(query.key, query, call),
     "key.raw": ({ query }, call) => readValue(query.key, query, call),
-    "key.record": async ({ query }, call) => found(await readKey(query.key, query, call)),
+    "key.record": ({ query }, call) => readRecord(query.key, query, call),
     "key.put": ({ query: { key, ...query }, body }, call) => {
       const bytes = Buffer.from(body.buffer, body.byteOffset, body.length);
       if (isUtf8(bytes) && !bytes.includes(0)) return write(setCommand([[key, bytes.toString()]], query), call);
@@ -126,6 +143,12 @@ function viewPage({ records, more }: KvPage, query: KvPageQuery, withMetadata: b
     : own.map(({ key, value, encoding }) => ({ key, value, ...(encoding && { encoding }) }));
   if (query.separator === undefined) return { items, next };
   return { items, folders: records.flatMap(({ key }) => folderOf(key, query) ?? []), next };
+}
+
+/** A new or changed key raises the highest index. A deletion changes the number of keys, or the last one. */
+function pageVersion({ records, more }: KvPage): unknown[] {
+  const newest = records.reduce((index, { modifyIndex }) => Math.max(index, modifyIndex), 0);
+  return [newest, records.length, records.at(-1)?.key, more];
 }
 
 /** Error for a false condition, with the current state of its key. */

@@ -1,4 +1,5 @@
-import { viewService } from "@dister/model";
+import { setImmediate } from "node:timers/promises";
+import { follow, queueRoom, TurnScheduler, viewService } from "@dister/model";
 import { encodeCommand, openStore } from "@dister/store";
 import { ManualClock, SeededRng } from "@dister/testing";
 import {
@@ -9,6 +10,8 @@ import {
   NO_LOGGER,
   type ServiceView,
   type WatchEvent,
+  type WatchQuery,
+  type WatchState,
 } from "@dister/types";
 import { ServiceConfigSchema } from "@dister/types/schemas";
 import { expect, onTestFinished, test, vi } from "vitest";
@@ -34,13 +37,23 @@ async function open() {
     await state.apply([{ index, term: 1, r: 0, kind: ENTRY_KIND.command, payload }]);
   };
   const write = (keys: readonly string[]) => apply({ type: "kvSet", pairs: keys.map((key) => [key, ""]) });
+  const watches = new MemberWatches({
+    state,
+    clock,
+    scheduler: new TurnScheduler(clock),
+    member,
+    reads,
+    self: { cluster: "C" },
+  });
+  const source = (signal: AbortSignal) => watches.of({ isBusy: false, turn: async () => undefined }, signal);
   return {
+    source,
     state,
     clock,
     reads,
     apply,
     write,
-    watches: new MemberWatches({ state, clock, member, reads, self: { cluster: "C" } }),
+    watches,
   };
 }
 
@@ -109,3 +122,89 @@ test("a watch gets each earlier version of a service as it was, from any positio
     });
   }
 });
+
+test("the watches of a service get one list of events for a change", async () => {
+  const { apply, watches } = await open();
+  const query = { target: { type: "service", name: "a" }, previous: false } as const;
+  const polls = Array.from({ length: 100 }, () => watches.changes(query, 0, 1_000));
+  await apply({ type: "serviceSet", services: [serviceConfig("a", ["1"], 1)] });
+  const lists = (await Promise.all(polls)).map((changes) => !changes.compacted && changes.events);
+  expect([...new Set(lists)]).toMatchObject([[{ type: "service", name: "a" }]]);
+});
+
+test("thousands of watches that one change wakes continue in several turns", async () => {
+  const { write, watches } = await open();
+  let count = 0;
+  const polls = Array.from({ length: 5_000 }, () => watches.changes(QUIET, 0, 1_000).then(() => count++));
+  await write(["quiet"]);
+  await setImmediate();
+  expect(count).toBeLessThan(100);
+  await Promise.all(polls);
+});
+
+test.each<[string, WatchQuery]>([
+  ["keys", { target: { type: "prefix", name: "" }, previous: false }],
+  ["services", { target: { type: "services" }, previous: false }],
+  ["instances", { target: { type: "services" }, previous: false, instances: true }],
+])("the first state of %s is that of one log id, whatever changes between its parts", async (_name, query) => {
+  const { state, apply, write, source, watches } = await open();
+  const rng = new SeededRng(5);
+  const names = busyKeys(2_000).map((key) => key.replace("/", "-"));
+  const existing = names.filter((_, at) => at % 4 > 0);
+  await write(existing);
+  for (const name of existing) await apply({ type: "serviceSet", services: [serviceConfig(name, ["1"], 1)] });
+  const logid = state.appliedLogId();
+  const expected: WatchEvent[] = [];
+  for (let after: string | null | undefined; after !== null; ) {
+    const part: WatchState = await source(new AbortController().signal).state(query, after);
+    expected.push(...part.events);
+    after = part.next;
+  }
+
+  const received: WatchEvent[] = [];
+  const batches = follow(source, query, { room: queueRoom(Number.POSITIVE_INFINITY) });
+  for (let port = 2; received.at(-1)?.type !== "progress"; port++) {
+    received.push(...(await batches.next()).value.events);
+    const some = () => names.filter(() => rng.next() < 0.01);
+    await write(some());
+    await apply({ type: "kvDelete", keys: some() });
+    await apply({ type: "serviceSet", services: some().map((name) => serviceConfig(name, [`${port % 2}`], port)) });
+    await apply({ type: "serviceDelete", names: some() });
+  }
+  expect(received).toEqual([...expected, { type: "progress", logid }]);
+
+  const changes: WatchEvent[] = [];
+  for (let at = logid; at < state.appliedLogId(); ) {
+    const found = await watches.changes(query, at, 0);
+    changes.push(...(found.compacted ? [] : found.events));
+    at = found.logid;
+  }
+  const later: WatchEvent[] = [];
+  while (later.length < changes.length)
+    later.push(...(await batches.next()).value.events.filter(({ type }) => type !== "progress"));
+  expect(later).toEqual(changes);
+});
+
+test("a watch keeps changes for a busy consumer only within its room, and releases it at its end", async () => {
+  const { apply, write, source } = await open();
+  const room = queueRoom(10_000);
+  const batches = follow(source, QUIET, { room });
+  await batches.next();
+  for (let count = 0; count < 3; count++) {
+    await apply({ type: "kvSet", pairs: [["quiet", String(count).repeat(6_000)]] });
+    await setImmediate();
+  }
+  expect(room.take(6_000)).toBe(false);
+  for (let count = 0; count < 2; count++) await write(busyKeys(LIMITS.changesRetainedMax));
+  expect((await batches.next()).value.events).toMatchObject([{ version: 1 }]);
+  expect((await batches.next()).value.events).toMatchObject([{ type: "compacted" }]);
+  expect((await batches.next()).value.events).toMatchObject([{ version: 3 }]);
+  await apply({ type: "kvSet", pairs: [["quiet", "x".repeat(6_000)]] });
+  await setImmediate();
+  await batches.return(undefined as never);
+  expect(room.take(9_999)).toBe(true);
+});
+
+function serviceConfig(name: string, ids: readonly string[], port: number) {
+  return ServiceConfigSchema.parse({ name, type: "tcp", node: ids.map((id) => ({ id, host: "h", port })) });
+}

@@ -1,8 +1,8 @@
 import { compareText, readPage, WaitingWatches, type Watches } from "@dister/model";
 import type {
-  ChangeEvent,
   Clock,
   LogId,
+  Scheduler,
   StateReader,
   WatchChanges,
   WatchEvent,
@@ -14,9 +14,18 @@ import type { WaitingRead } from "@dister/types/api";
 import type { Self } from "../../cluster/identity/self.ts";
 import type { MemberState } from "../../cluster/member-state.ts";
 import type { Call } from "../../dispatch/call.ts";
+import { WeakValues } from "../../dispatch/shared.ts";
 import type { Reads } from "../../gateway/reads.ts";
 import { ServiceReplay } from "./service-replay.ts";
-import { isWatched, isWatchedKey, putEvent, serviceEvents, watchEventOf, watchEventsOf } from "./watch-events.ts";
+import {
+  isWatched,
+  isWatchedKey,
+  putEvent,
+  serviceEvents,
+  type WatchedEvent,
+  watchEventOf,
+  watchEventsOf,
+} from "./watch-events.ts";
 
 /** Changes that are searched at once. */
 const SEARCHED_MAX = 1_000;
@@ -25,8 +34,17 @@ const PAGE_INSTANCES = 200;
 /** Characters of values after which the other changes are returned later. */
 const CHARS_MAX = 512 * 1024;
 const INSTANCE_CHARS = 200;
+/** Woken watches that continue in one slice. */
+const GROUP_WATCHES = 32;
 
 type StatePart = Omit<WatchState, "cluster">;
+type Turns = Pick<Call, "isBusy" | "turn">;
+
+/** The changes of a target up to a log id. */
+interface Found {
+  readonly changes: readonly WatchedEvent[];
+  readonly logid: LogId;
+}
 
 interface MemberWatchesParts {
   readonly state: StateReader;
@@ -34,12 +52,16 @@ interface MemberWatchesParts {
   readonly self: Pick<Self, "cluster">;
   readonly member: MemberState;
   readonly clock: Clock;
+  readonly scheduler: Scheduler;
 }
 
 /** Watches of a member: of the state that it has applied itself. */
 export class MemberWatches {
   readonly #parts: MemberWatchesParts;
   readonly #waiting: WaitingWatches;
+  readonly #built = new WeakValues<readonly WatchEvent[]>();
+  #wokenCount = 0;
+  #group: Promise<void> | undefined;
 
   constructor(parts: MemberWatchesParts) {
     this.#parts = parts;
@@ -48,10 +70,10 @@ export class MemberWatches {
     parts.state.onReset((logId) => this.#waiting.wakeAll(logId));
   }
 
-  /** The watches of a call, whose waits end with it. */
-  of(call: Call): Watches {
+  /** The watches of a call, whose waits end with a signal. */
+  of(call: Turns, signal: AbortSignal): Watches {
     return {
-      changes: (query, from, waitMs) => this.changes(query, from, waitMs, call.signal),
+      changes: (query, from, waitMs) => this.changes(query, from, waitMs, signal),
       state: async (query, after) => ({
         ...(await this.#state(query, after, call)),
         cluster: this.#parts.self.cluster,
@@ -64,33 +86,54 @@ export class MemberWatches {
     const applied = minIndex === undefined ? undefined : this.#parts.reads.applied(minIndex);
     if (index === undefined) return applied;
     return Promise.resolve(applied).then(() =>
-      this.changes({ target, previous: false }, index, call.waitMs, call.signal),
+      this.#wait({ target, previous: false, instances: true }, index, call.waitMs, call.signal),
     );
   }
 
   /** As {@link Watches.changes}; the signal ends the wait with `DISTER_ERR_STOPPED`. */
   async changes(query: WatchQuery, from: LogId, waitMs: number, signal?: AbortSignal): Promise<WatchChanges> {
+    const { state, self, clock, scheduler } = this.#parts;
+    const endMs = clock.nowMs() + waitMs;
+    let position = await this.#wait(query, from, waitMs, signal);
+    for (;;) {
+      if (position !== state.appliedLogId() && scheduler.isBusy) await scheduler.next();
+      const found = position === undefined ? undefined : this.#since(query, position);
+      const { cluster } = self;
+      if (found === undefined) return { compacted: true, logid: state.appliedLogId(), cluster };
+      const { changes, logid } = found;
+      const events = this.#events(query, changes);
+      if (events.length > 0 || changes.length === 0) return { compacted: false, events, logid, cluster };
+      // No reply shows these changes of instances.
+      position = await this.#wait(query, logid, Math.max(0, endMs - clock.nowMs()), signal);
+    }
+  }
+
+  /**
+   * Waits for a change of a target after a log id.
+   * @returns a log id up to which it has not changed; undefined if that is unknown.
+   */
+  async #wait(query: WatchQuery, from: LogId, waitMs: number, signal?: AbortSignal): Promise<LogId | undefined> {
     const { reads, state, self } = this.#parts;
     const isOwnCluster = (): boolean => (query.cluster ?? self.cluster) === self.cluster;
     // A node that has not joined yet, or is left over from a replaced cluster, must not make a watch start again.
     if (!isOwnCluster()) await reads.ready("linearizable");
-    if (!isOwnCluster()) return this.#compacted();
-    if (from > state.appliedLogId() && !(await reads.includes(from))) return this.#compacted();
+    if (!isOwnCluster()) return undefined;
+    if (from > state.appliedLogId() && !(await reads.includes(from))) return undefined;
     const found = this.#since(query, from);
-    if (found.compacted || found.events.length > 0) return found;
+    if (found === undefined) return undefined;
+    if (found.changes.length > 0) return found.changes[0]!.logId - 1;
     // The target has not changed up to this log id, so it does not matter whether the history still has that part.
-    const unchanged = waitMs === 0 ? found.logid : await this.#waiting.next([query.target], waitMs, signal);
-    const next = this.#since(query, Math.max(found.logid, unchanged));
-    if (next.compacted || next.events.length > 0) return next;
+    const woken = waitMs === 0 ? found.logid : await this.#waiting.next([query.target], waitMs, signal);
+    const unchanged = Math.max(found.logid, woken);
     // Only a current node can report that nothing has changed.
-    const confirming = reads.current();
-    return confirming === undefined ? next : confirming.then(() => this.#since(query, next.logid));
+    await (unchanged < state.appliedLogId() ? this.#pace() : reads.current());
+    return unchanged;
   }
 
-  async #state(query: WatchQuery, after: string | undefined, call: Call): Promise<StatePart> {
+  async #state(query: WatchQuery, after: string | undefined, call: Turns): Promise<StatePart> {
     const { target } = query;
     const { reads, state } = this.#parts;
-    await reads.ready(after === undefined ? "linearizable" : "local");
+    await reads.ready("linearizable");
     if (call.isBusy) await call.turn();
     if (target.type === "prefix") {
       const logid = state.appliedLogId();
@@ -147,42 +190,62 @@ export class MemberWatches {
     }
   }
 
-  #compacted(): WatchChanges {
-    return { compacted: true, logid: this.#parts.state.appliedLogId(), cluster: this.#parts.self.cluster };
+  /** Lets the watches that a change has woken continue in groups, one after the other. */
+  #pace(): Promise<void> | undefined {
+    if (this.#wokenCount++ === 0) queueMicrotask(this.#endWaking);
+    if (this.#wokenCount % GROUP_WATCHES === 0) this.#group = this.#parts.scheduler.next();
+    return this.#group;
   }
 
-  #since(query: WatchQuery, from: LogId): WatchChanges {
+  readonly #endWaking = (): void => {
+    this.#wokenCount = 0;
+    this.#group = undefined;
+  };
+
+  /** Returns the next changes of a target, about as many as fit into a reply; undefined if the history does not have them. */
+  #since(query: WatchQuery, from: LogId): Found | undefined {
     const { state } = this.#parts;
-    const { cluster } = this.#parts.self;
-    const events: WatchEvent[] = [];
-    const replay = new ServiceReplay(state, from);
+    const changes: WatchedEvent[] = [];
     let logid = from;
     let chars = 0;
     for (;;) {
       const start = logid;
-      const changes = state.changesSince(start, SEARCHED_MAX, (key) => isWatchedKey(query.target, key));
-      if (changes.compacted) return this.#compacted();
-      for (const event of changes.events) {
-        if (chars > CHARS_MAX && events.length > 0 && event.logId > logid)
-          return { compacted: false, events, logid, cluster };
+      const searched = state.changesSince(start, SEARCHED_MAX, (key) => isWatchedKey(query.target, key));
+      if (searched.compacted) return undefined;
+      for (const event of searched.events) {
+        if (chars > CHARS_MAX && event.logId > logid) return { changes, logid };
         logid = event.logId;
         if (!isWatched(query.target, event)) continue;
-        const found = watchEventsOf(event, query, replay);
-        events.push(...found);
-        chars += charsOf(event, found[0], query);
+        changes.push(event);
+        chars += this.#charsOf(event, query);
       }
-      logid = changes.throughLogId;
-      if (events.length > 0 || logid === start) return { compacted: false, events, logid, cluster };
+      logid = searched.throughLogId;
+      if (changes.length > 0 || logid === start) return { changes, logid };
     }
   }
-}
 
-/** Approximate size of the events for a change, of which this is the first. */
-function charsOf(event: ChangeEvent, first: WatchEvent | undefined, { previous }: WatchQuery): number {
-  if (event.type === "service") {
-    const whole = first?.type === "service" ? first.service?.node : undefined;
-    return Math.max(event.instances.length, whole?.length ?? 0) * INSTANCE_CHARS;
+  /** Approximate size of the events for a change. */
+  #charsOf(event: WatchedEvent, { previous, instances }: WatchQuery): number {
+    if (event.type === "service") {
+      const whole = instances ? undefined : this.#parts.state.service(event.name)?.node;
+      return Math.max(event.instances.length, whole?.length ?? 0) * INSTANCE_CHARS;
+    }
+    if (event.type !== "kv") return 0;
+    return (event.record?.value.length ?? 0) + (previous ? (event.previous?.value.length ?? 0) : 0);
   }
-  if (event.type !== "kv") return 0;
-  return (event.record?.value.length ?? 0) + (previous ? (event.previous?.value.length ?? 0) : 0);
+
+  /** The watches of a target get the same list for the same changes. */
+  #events(query: WatchQuery, changes: readonly WatchedEvent[]): readonly WatchEvent[] {
+    if (changes.length === 0) return [];
+    const { state, self } = this.#parts;
+    const [first, last] = [changes[0]!.logId, changes.at(-1)!.logId];
+    const name = JSON.stringify([self.cluster, first, last, query.target, query.previous, query.instances]);
+    const known = this.#built.get(name);
+    if (known !== undefined) return known;
+    const replay = new ServiceReplay(state, first - 1);
+    return this.#built.set(
+      name,
+      changes.flatMap((change) => watchEventsOf(change, query, replay)),
+    );
+  }
 }

@@ -14,7 +14,7 @@ import type {
 } from "@dister/types";
 import type { ServiceReplay } from "./service-replay.ts";
 
-type WatchedEvent = Exclude<ChangeEvent, { type: "lease" }>;
+export type WatchedEvent = Exclude<ChangeEvent, { type: "lease" }>;
 
 /** Returns whether a watch of the target follows this change. */
 export function isWatched(target: WatchTarget, event: ChangeEvent): event is WatchedEvent {

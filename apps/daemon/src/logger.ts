@@ -2,9 +2,10 @@ import { write, writeSync } from "node:fs";
 import { setTimeout } from "node:timers/promises";
 import { promisify } from "node:util";
 import type { AuditRecord } from "@dister/server";
-import { DisterError, type LogFields, type Logger } from "@dister/types";
+import { DisterError, LIMITS, type LogFields, type Logger } from "@dister/types";
 import { type Logger as Pino, pino, stdSerializers, stdTimeFunctions } from "pino";
 import { LogQueue, type Output } from "./log-queue.ts";
+import { LineLimiter } from "./rate-limited-logger.ts";
 import { RollingFile } from "./rolling-file.ts";
 
 /** The log and the audit trail of the process. */
@@ -59,8 +60,13 @@ export async function openLogger({ folder, level, fields }: LoggerOptions): Prom
     },
     { write: (line) => queue.add(events, line) },
   );
+  const limiter = new LineLimiter(LIMITS.auditRefusalsMax);
   const audit = ({ wallMs, isRefused, ...record }: AuditRecord): void => {
-    const line = JSON.stringify({ level: "info", time: new Date(wallMs).toISOString(), ...record, msg: "audit" });
+    // By outcome, so that callers without a valid token cannot hide the refusals of those with one.
+    const more = isRefused ? limiter.admit(record.outcome, performance.now()) : {};
+    if (more === null) return;
+    const time = new Date(wallMs).toISOString();
+    const line = JSON.stringify({ level: "info", time, ...record, ...more, msg: "audit" });
     queue.add(isRefused ? refusals : calls, `${line}\n`);
   };
   return { logger: adapt(root), audit, flush: () => queue.flush() };

@@ -15,14 +15,14 @@ interface Window {
  * has the number of suppressed lines. Debug lines are not limited.
  */
 export function rateLimitedLogger(logger: Logger, clock: Pick<Clock, "nowMs">): Logger {
-  return bounded(logger, clock, new Map());
+  return bounded(logger, clock, new LineLimiter(LINES_MAX));
 }
 
-function bounded(logger: Logger, clock: Pick<Clock, "nowMs">, windows: Map<string, Window>): Logger {
+function bounded(logger: Logger, clock: Pick<Clock, "nowMs">, limiter: LineLimiter): Logger {
   const at =
     (level: "info" | "warn" | "error") =>
     (message: string, fields?: LogFields): void => {
-      const more = admit(windows, message, clock.nowMs());
+      const more = limiter.admit(message, clock.nowMs());
       if (more === null) return;
       logger[level](message, Object.keys(more).length === 0 ? fields : { ...fields, ...more });
     };
@@ -31,21 +31,31 @@ function bounded(logger: Logger, clock: Pick<Clock, "nowMs">, windows: Map<strin
     info: at("info"),
     warn: at("warn"),
     error: at("error"),
-    child: (fields) => bounded(logger.child(fields), clock, windows),
+    child: (fields) => bounded(logger.child(fields), clock, limiter),
   };
 }
 
-/** Additional fields of a line, or null to suppress it. Messages are fixed texts, so the number of windows is bounded. */
-function admit(windows: Map<string, Window>, message: string, nowMs: number): LogFields | null {
-  const known = windows.get(message);
-  if (known === undefined || nowMs >= known.endMs) {
-    windows.set(message, { endMs: nowMs + WINDOW_MS, lines: 1, suppressed: 0 });
-    return known === undefined || known.suppressed === 0 ? {} : { suppressed: known.suppressed };
+/** Limits the lines of each kind in ten seconds. There must be few kinds: each keeps its window. */
+export class LineLimiter {
+  readonly #windows = new Map<string, Window>();
+  readonly #linesMax: number;
+
+  constructor(linesMax: number) {
+    this.#linesMax = linesMax;
   }
-  if (known.lines === LINES_MAX) {
-    known.suppressed++;
-    return null;
+
+  /** Additional fields of a line, or null to suppress it. */
+  admit(kind: string, nowMs: number): LogFields | null {
+    const known = this.#windows.get(kind);
+    if (known === undefined || nowMs >= known.endMs) {
+      this.#windows.set(kind, { endMs: nowMs + WINDOW_MS, lines: 1, suppressed: 0 });
+      return known === undefined || known.suppressed === 0 ? {} : { suppressed: known.suppressed };
+    }
+    if (known.lines === this.#linesMax) {
+      known.suppressed++;
+      return null;
+    }
+    known.lines++;
+    return known.lines < this.#linesMax ? {} : { suppressedForMs: Math.ceil(known.endMs - nowMs) };
   }
-  known.lines++;
-  return known.lines < LINES_MAX ? {} : { suppressedForMs: Math.ceil(known.endMs - nowMs) };
 }

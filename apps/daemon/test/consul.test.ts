@@ -197,6 +197,8 @@ function callsOfTeam(session: string): [string, unknown?][] {
 
 test("the Consul API and DNS need the same rights as the API of dister", async () => {
   const { cluster, consul, resolve } = await start(1);
+  const older = (await consul(0)("PUT session/create")).json.ID;
+  await consul(0)(`PUT kv/a/lock?acquire=${older}`);
   const ignored = consul(0, { "x-consul-token": "of Consul" });
   expect((await ignored(REGISTER, { Name: "a", Check: { TTL: "1h", Status: "passing" } })).status).toBe(200);
   const root = ((await api(cluster.url(0), "POST", "/token/bootstrap", {})).data as { secret: string }).secret;
@@ -217,6 +219,11 @@ test("the Consul API and DNS need the same rights as the API of dister", async (
     expect([line, (await team(line, body)).status, (await admin(line, body)).status]).toEqual([line, 403, 200]);
   }
 
+  for (const line of [`PUT session/destroy/${older}`, `PUT session/renew/${older}`, `PUT kv/b?acquire=${older}`]) {
+    expect([line, (await consul(0)(line)).status, (await team(line)).status]).toEqual([line, 403, 403]);
+  }
+  expect((await consul(0, { origin: "http://page.invalid" })("PUT kv/b")).status).toBe(403);
+
   // The ids of another team do not displace those of this one.
   const same = { ID: "same", Check: { TTL: "1h" } };
   await admin(REGISTER, { Name: "a", ...same });
@@ -233,5 +240,6 @@ test("the Consul API and DNS need the same rights as the API of dister", async (
   expect((await waiting).status).toBe(403);
   const { stdout } = await cluster.kill(0, "SIGTERM");
   expect(stdout).toContain("PUT /v1/kv/");
+  expect(stdout).toMatch(/"call":"PUT unknown".*DISTER_ERR_FORBIDDEN/);
   expect(stdout).not.toContain(token.secret);
 });

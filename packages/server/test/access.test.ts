@@ -39,6 +39,9 @@ it("the first token is created once, at a server, and ends the cache of a client
   await request(cache, "POST", "/kv", { k: "v" });
   await request(cache, "GET", "/kv?k=k");
   expect((await request(cache, "POST", "/token/bootstrap", {}, { "x-dister-forwarded": "loopback" })).status).toBe(403);
+  for (const name of ["x-forwarded-for", "forwarded", "x-real-ip", "via"]) {
+    expect((await request(server!, "POST", "/token/bootstrap", {}, { [name]: "127.0.0.1" })).status).toBe(403);
+  }
   expect((await request(cache, "POST", "/token", { name: "first", rules: ["admin"] })).status).toBe(403);
   const attempts = await Promise.all([1, 2, 3].map(() => request(server!, "POST", "/token/bootstrap")));
   expect(attempts.filter(({ status }) => status === 200)).toHaveLength(1);

@@ -68,7 +68,14 @@ const SAMPLES: { readonly [Name in OperationName]: Sample<Name> } = {
   "key.get": poll({ key: "app/color" }),
   "key.put": { query: { key: "new/path" }, body: "text" },
   "key.delete": { query: { key: "missing" } },
-  "txn.run": { body: { then: [{ op: "get", key: "app/color" }] } },
+  "txn.run": {
+    body: {
+      then: [
+        { op: "delete", key: "app/missing" },
+        { op: "get", key: "app/color" },
+      ],
+    },
+  },
   "watch.changes": {
     query: { k: "app/color", from: 0, wait: 0 },
     waiting: { query: { k: "quiet", from: CURRENT, wait: 60_000 } },

@@ -111,6 +111,14 @@ export class StoreReader implements StateReader {
     return this.state.leasedKeys.of(id).sort(compareText);
   }
 
+  leaseHoldings(id: LeaseId): { keys: string[]; services: string[] } {
+    const { leasedKeys, locks, services } = this.state;
+    return {
+      keys: leasedKeys.of(id).concat(locks.ofLease(id)),
+      services: services.ofLease(id).map(({ service }) => service),
+    };
+  }
+
   locks(): Lock[] {
     return this.state.locks.values();
   }

@@ -5,6 +5,7 @@ export {
   ANONYMOUS,
   type AuditView,
   type Authorization,
+  type Grants,
   NO_ACCESS_CONTROL,
   type Rule,
   type Token,
@@ -140,6 +141,7 @@ export type {
   TxnCommand,
   TxnOperation,
 } from "./keys/commands.ts";
+export { operationName } from "./keys/needs.ts";
 export type { KeyVersion, KvRecord } from "./keys/records.ts";
 export type {
   LeaseAddCommand,

@@ -92,9 +92,10 @@ function Audit({ tokens }: { tokens: readonly TokenView[] }) {
               ["Token", (record) => visible(nameOf(record))],
               [
                 "Call",
-                ({ call, names, omitted }) => (
+                ({ call, names, omitted, grants }) => (
                   <>
                     <code>{call}</code> <Tags tags={omitted > 0 ? [...names, `${omitted} more`] : names} />
+                    {grants && <Tags tags={[...grants.rules, ...(grants.roles ?? [])]} />}
                   </>
                 ),
                 "broad",

@@ -18,7 +18,7 @@ export interface Authorizer {
   readonly isOn: boolean;
   /**
    * Decides by the local state.
-   * @throws DisterError `DISTER_ERR_TOKEN`, `DISTER_ERR_DENIED`, `DISTER_ERR_BEHIND`.
+   * @throws DisterError `DISTER_ERR_TOKEN`, `DISTER_ERR_BEHIND`; `DISTER_ERR_DENIED` with the missing need as its cause.
    */
   authorize(secret: string | undefined, needs: readonly Permission[]): Policy;
   /** Resolves when the local state has every acknowledged change of tokens and roles. */
@@ -81,12 +81,10 @@ export class MemberAuthorizer implements Authorizer {
     const { token } = policy;
     if (token === undefined && policy.rules.length === 0) throw invalidToken("none");
     if (token !== undefined && isExpired(token, clock.wallMs())) throw invalidToken("an expired token");
-    for (const need of needs) {
-      if (policy.allows(need, state)) continue;
-      const caller = token === undefined ? `the role ${ANONYMOUS}` : `token '${token.name}' (${token.id})`;
-      throw new DisterError("DISTER_ERR_DENIED", { caller, need: describe(need) });
-    }
-    return policy;
+    const missing = policy.firstMissing(needs, state);
+    if (missing === undefined) return policy;
+    const caller = token === undefined ? `the role ${ANONYMOUS}` : `token '${token.name}' (${token.id})`;
+    throw new DisterError("DISTER_ERR_DENIED", { caller, need: describe(missing) }, { cause: missing });
   }
 
   #findPolicy(secret: string | undefined, access: Access): Policy {

@@ -133,13 +133,13 @@ export class Dispatcher {
 
     if (operation.needs !== "public") {
       const needs = operation.needs(input);
-      auth.isAudited = effect === "read" ? needs[0]?.right === "admin" : effect !== "renewal";
       // No state machine verifies these calls, so they need the current rules.
       const needsBarrier =
         (effect === "renewal" || effect === "once") && (!operation.worksAlone || control.authorizer.isOn);
       if (needsBarrier) await control.authorizer.refresh();
       const authorizing = auth.require(needs);
       if (authorizing !== undefined) await authorizing;
+      auth.isAudited = effect === "read" ? needs[0]?.right === "admin" : effect !== "renewal";
       auth.isReading = effect === "read";
     }
     const message = operation.stream && request.withoutStreams[operation.stream];

@@ -3,6 +3,7 @@ import {
   type Access,
   ANONYMOUS,
   type Authorization,
+  type LeaseId,
   logIdIndex,
   type Permission,
   RIGHTS,
@@ -12,7 +13,7 @@ import {
   type Token,
 } from "@dister/types";
 
-export type LeaseOwners = Pick<StateReader, "lease" | "appliedLogId">;
+export type LeaseOwners = Pick<StateReader, "lease" | "leaseHoldings" | "appliedLogId">;
 
 /** What one caller may do under one version of the tokens and roles. */
 export class Policy {
@@ -35,14 +36,35 @@ export class Policy {
     }
   }
 
+  /** Decides once per lease, which a request can name a thousand times. */
+  firstMissing(needs: readonly Permission[], leases: LeaseOwners): Permission | undefined {
+    let seen: Set<LeaseId | undefined> | undefined;
+    return needs.find((need) => {
+      if (need.right === "lease") {
+        seen ??= new Set();
+        if (seen.has(need.id)) return false;
+        seen.add(need.id);
+      }
+      return !this.allows(need, leases);
+    });
+  }
+
   allows(need: Permission, leases: LeaseOwners): boolean {
     if (need.right !== "lease") return this.#has(need.right, need.name);
-    if (need.id === undefined) return this.#prefixes.has("kv:write") || this.#prefixes.has("service:write");
+    const canCreate = this.#prefixes.has("kv:write") || this.#prefixes.has("service:write");
+    if (need.id === undefined) return canCreate;
     if (this.#has("admin")) return true;
     const lease = leases.lease(need.id);
-    if (lease !== undefined) return (lease.owner ?? ANONYMOUS) === (this.token?.name ?? ANONYMOUS);
     // A missing lease of the past has ended for good. One of the future can become that of another owner.
-    return logIdIndex(need.id) <= logIdIndex(leases.appliedLogId());
+    if (lease === undefined) return canCreate && logIdIndex(need.id) <= logIdIndex(leases.appliedLogId());
+    if ((lease.owner ?? ANONYMOUS) !== ANONYMOUS) return lease.owner === this.token?.name;
+    // Created without a token: its program continues with any token that may write all that depends on it.
+    const { keys, services } = leases.leaseHoldings(need.id);
+    return (
+      canCreate &&
+      keys.every((name) => this.#has("kv:write", name)) &&
+      services.every((name) => this.#has("service:write", name))
+    );
   }
 
   #has(right: Right, name = ""): boolean {

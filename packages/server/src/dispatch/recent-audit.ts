@@ -10,12 +10,22 @@ export class RecentAudit {
   readonly #refused = { entries: [] as Entry[], count: 0 };
   readonly #others = { entries: [] as Entry[], count: 0 };
 
-  add({ wallMs, token, address, call, names: parts, omitted = 0, outcome, isRefused }: AuditRecord): void {
+  add({ wallMs, token, address, call, names: parts, omitted = 0, grants, outcome, isRefused }: AuditRecord): void {
     // Copies, because a part of a string retains the whole request body.
     const names = parts.map((name) => Buffer.from(name).toString());
     const sequence = this.#refused.count + this.#others.count;
     const ring = isRefused ? this.#refused : this.#others;
-    ring.entries[ring.count++ % RECORDS_MAX] = { sequence, wallMs, token, address, call, names, omitted, outcome };
+    ring.entries[ring.count++ % RECORDS_MAX] = {
+      sequence,
+      wallMs,
+      token,
+      address,
+      call,
+      names,
+      omitted,
+      ...(grants && { grants }),
+      outcome,
+    };
   }
 
   newestFirst(): AuditView[] {

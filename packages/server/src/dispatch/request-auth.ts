@@ -4,6 +4,7 @@ import {
   type Clock,
   DisterError,
   type ErrorCode,
+  type Grants,
   invariant,
   isDisterError,
   type LogId,
@@ -22,10 +23,12 @@ export interface AuditRecord {
   readonly address: string;
   /** Method and route. */
   readonly call: string;
-  /** Keys, prefixes, services, locks, leases, members, tokens, or roles. */
+  /** Keys, prefixes, services, locks, leases, members, tokens, or roles; first what was refused or changed. */
   readonly names: readonly string[];
   /** Number of further names. */
   readonly omitted?: number;
+  /** What a new token or a role grants, in full. */
+  readonly grants?: Grants;
   readonly outcome: "ok" | ErrorCode;
   /** True if access control has refused the call. */
   readonly isRefused: boolean;
@@ -52,12 +55,14 @@ export class RequestAuth {
   readonly #control: AccessControl;
   readonly #call: string;
   #needs: readonly Permission[] = [];
-  /** Whether the call is recorded even if it is not refused. */
+  #missing: Permission | undefined;
+  /** Whether the call is recorded even if it is not refused, unless it only reads keys or services. */
   isAudited = false;
   /** True for a read that has been allowed: its rights are checked again before the reply. */
   isReading = false;
-  /** For the audit trail: what the call has created. */
-  created: string | undefined;
+  /** For the audit trail: what the call has changed, where its needs name more or less. */
+  changed: readonly string[] = [];
+  grants: Grants | undefined;
 
   constructor(control: AccessControl, caller: Caller, call: string) {
     this.#control = control;
@@ -92,7 +97,12 @@ export class RequestAuth {
     if (channel === "tls" && secret === undefined && !insecure) {
       throw new DisterError("DISTER_ERR_TOKEN", { got: "none from another machine" });
     }
-    return authorizer.authorize(secret, this.#needs);
+    try {
+      return authorizer.authorize(secret, this.#needs);
+    } catch (error) {
+      if (isDisterError(error, "DISTER_ERR_DENIED")) this.#missing = error.cause as Permission;
+      throw error;
+    }
   }
 
   /** Runs a write with the basis of the decision, and decides again if the rules have changed before it was applied. */
@@ -111,15 +121,20 @@ export class RequestAuth {
     const { audit, authorizer, clock } = this.#control;
     const isRefused = DENIALS.has(outcome);
     if (audit === undefined || !(isRefused || (this.isAudited && authorizer.isOn))) return;
+    const needs = this.#needs;
+    // A transaction can consist of reads, with which a reader could displace the lines of writes.
+    if (!isRefused && needs.length > 0 && needs.every(isRead)) return;
     const { secret = "", address } = this.caller;
-    const named = this.#needs.map((need) => (need.right === "lease" ? need.id?.toString() : need.name));
-    const names = [...new Set([...named, this.created])].filter((name) => name !== undefined);
+    const first = isRefused ? [this.#missing && nameOf(this.#missing)] : this.changed;
+    const others = [...needs.filter((need) => !isRead(need)), ...needs.filter(isRead)].map(nameOf);
+    const names = [...new Set([...first, ...others])].filter((name) => name !== undefined);
     audit({
       ...{ wallMs: clock.wallMs(), token: tokenIdOf(secret) ?? null, address, call: this.#call },
       ...{
         names: names.slice(0, NAMES_MAX).map((name) => name.slice(0, NAME_CHARS_MAX)),
         ...(names.length > NAMES_MAX && { omitted: names.length - NAMES_MAX }),
       },
+      ...(this.grants && { grants: this.grants }),
       ...{ outcome, isRefused, ...(logid && { logid }) },
     });
   }
@@ -133,4 +148,12 @@ export class RequestAuth {
     await this.#control.authorizer.refresh().catch((error: unknown) => Promise.reject(isDenied ? denial : error));
     this.confirm();
   }
+}
+
+function isRead({ right }: Permission): boolean {
+  return right === "kv:read" || right === "service:read";
+}
+
+function nameOf(need: Permission): string | undefined {
+  return need.right === "lease" ? need.id?.toString() : need.name;
 }

@@ -19,6 +19,7 @@ import {
 import type { ServiceReport } from "@dister/types/schemas";
 import type { MemberState } from "../cluster/member-state.ts";
 import type { Writes } from "../dispatch/call.ts";
+import type { LeaseOwners } from "../dispatch/policy.ts";
 import { type AccessControl, RequestAuth } from "../dispatch/request-auth.ts";
 import { sendReports } from "../features/health/handlers.ts";
 import type { LeaseKeeper } from "../features/leases/lease-keeper.ts";
@@ -28,7 +29,7 @@ import type { Peers } from "../peers/peers.ts";
 
 interface MemberBackendParts {
   readonly self: { readonly id: NodeId };
-  readonly state: BackendState;
+  readonly state: BackendState & LeaseOwners;
   readonly member: MemberState<{ readonly gateway: Gateway; readonly leases: LeaseKeeper }>;
   readonly control: AccessControl;
   readonly writes: Writes;
@@ -93,7 +94,7 @@ export class MemberBackend implements Backend {
     let logId: LogId | undefined;
     return {
       require: (needs) => auth.require(needs),
-      allows: (need) => auth.confirm().allows(need, this.state),
+      allows: (need) => auth.confirm().allows(need, this.#parts.state),
       write: async (command) => {
         auth.isAudited = true;
         const outcome = await writes.write(command, { address, auth });

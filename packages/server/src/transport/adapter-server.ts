@@ -1,5 +1,5 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
-import { type AdapterReply, type HttpAdapter, LIMITS } from "@dister/types";
+import { type AdapterReply, type Backend, type HttpAdapter, isDisterError, LIMITS } from "@dister/types";
 import { identifyCaller } from "./caller.ts";
 import type { ApiOptions } from "./http-api.ts";
 import { HttpListener, type ListenerParts } from "./http-listener.ts";
@@ -14,12 +14,17 @@ type AdapterServerOptions = Pick<ApiOptions, "host" | "port" | "hosts" | "tls" |
 /** Serves an adapter on a port of its own, with the limits and the TLS of the API. Web pages have no access. */
 export class AdapterServer {
   readonly #adapter: HttpAdapter;
+  readonly #backend: Pick<Backend, "open">;
   readonly #hosts: readonly string[];
   readonly #listener: HttpListener;
 
-  constructor(parts: ListenerParts & { readonly adapter: HttpAdapter }, options: AdapterServerOptions) {
+  constructor(
+    parts: ListenerParts & { readonly adapter: HttpAdapter; readonly backend: Pick<Backend, "open"> },
+    options: AdapterServerOptions,
+  ) {
     const { openFilesMax } = options;
     this.#adapter = parts.adapter;
+    this.#backend = parts.backend;
     this.#hosts = options.hosts;
     // Half the share of the API, which leaves file descriptors for checks and the disk.
     const connections = new OpenConnections(parts.clock, openFilesMax && openFilesMax / 2, {
@@ -56,6 +61,7 @@ export class AdapterServer {
       });
       this.#send(reply, response);
     } catch (error) {
+      if (isDisterError(error)) this.#backend.open(identifyCaller(request), `${method} unknown`).end(error.code);
       this.#send(this.#adapter.errorReply(error), response);
     }
   }

@@ -3,6 +3,7 @@ import { isLoopback } from "@dister/model";
 import type { Caller } from "@dister/types";
 
 const BEARER = /^bearer +/i;
+const PROXY_HEADERS = ["forwarded", "via", "x-forwarded-for", "x-forwarded-host", "x-forwarded-proto", "x-real-ip"];
 
 /** Returns what a request claims about its caller, and how it has arrived. */
 export function identifyCaller({ socket, headers }: Pick<IncomingMessage, "socket" | "headers">): Caller {
@@ -11,5 +12,6 @@ export function identifyCaller({ socket, headers }: Pick<IncomingMessage, "socke
   // Other schemes belong to a proxy.
   const scheme = BEARER.exec(authorization)?.[0];
   const secret = scheme === undefined ? undefined : authorization.slice(scheme.length);
-  return { secret, address, channel: isLoopback(address) ? "loopback" : "encrypted" in socket ? "tls" : "plain" };
+  if (!isLoopback(address)) return { secret, address, channel: "encrypted" in socket ? "tls" : "plain" };
+  return { secret, address, channel: PROXY_HEADERS.some((name) => name in headers) ? "proxy" : "loopback" };
 }

@@ -5,12 +5,14 @@ import { REPLY_HEADERS } from "./http-errors.ts";
 
 /** Allowed hosts and web origins, in addition to local programs. */
 export interface OriginOptions {
-  /** Allowed host names besides localhost. IP addresses are always allowed. */
+  /** Allowed host names besides localhost. IP addresses are allowed, except unspecified and mapped ones. */
   readonly hosts: readonly string[];
   /** Web origins that may call the API from a browser. */
   readonly origins: readonly string[];
 }
 
+/** They reach loopback, but browsers send them no `Sec-Fetch-Site`, so a page would pass for a program. */
+const DISGUISED_LOOPBACK = /^(?:0\.|::$|::ffff:)/;
 const METHODS = "GET, HEAD, POST, PUT, DELETE";
 
 /**
@@ -25,7 +27,8 @@ export function allowedOrigin(
   // Prevents DNS rebinding: a page whose name resolves to 127.0.0.1 sends that name as host.
   const { host = "", origin } = headers;
   const name = hostName(host);
-  if (name !== "localhost" && !options.hosts.includes(name) && isIP(name) === 0) {
+  const isKnown = name === "localhost" || (isIP(name) !== 0 && !DISGUISED_LOOPBACK.test(name));
+  if (!isKnown && !options.hosts.includes(name)) {
     throw new DisterError("DISTER_ERR_FORBIDDEN", { reason: `host ${JSON.stringify(name)} is not in Api.hosts` });
   }
   if (origin === undefined || isOwnOrigin(origin, host, "encrypted" in socket)) {

@@ -19,6 +19,10 @@ const AuditViewSchema: z.ZodType<AuditView> = z.object({
   call: z.string(),
   names: listOf(name),
   omitted: count.describe("Number of names that are not in `names`."),
+  grants: z
+    .object({ rules, roles: listOf(name).exactOptional(), share })
+    .exactOptional()
+    .describe("Of a new token or a role."),
   outcome: z.string().describe("`ok`, or the code of the error."),
 });
 

@@ -67,6 +67,10 @@ export interface AuditView {
   readonly names: readonly string[];
   /** Number of names that are not in `names`. */
   readonly omitted: number;
+  readonly grants?: Grants;
   /** `ok`, or the code of the error. */
   readonly outcome: string;
 }
+
+/** What a new token or a role grants. */
+export type Grants = Pick<Token, "rules" | "share"> & Partial<Pick<Token, "roles">>;

@@ -19,8 +19,13 @@ export function txnNeeds({ compare, then, else: otherwise, ttlMs }: TxnCommand):
   return ttlMs === undefined && needs.length > 0 ? needs : [...needs, { right: "lease" }];
 }
 
+/** The key, prefix, or lock of an operation. */
+export function operationName(operation: TxnOperation): string {
+  return "key" in operation ? operation.key : "prefix" in operation ? operation.prefix : operation.name;
+}
+
 function operationNeeds(operation: TxnOperation): Permission[] {
-  const name = "key" in operation ? operation.key : "prefix" in operation ? operation.prefix : operation.name;
+  const name = operationName(operation);
   const lease = "lease" in operation ? operation.lease : undefined;
   return [{ right: operation.type === "get" ? "kv:read" : "kv:write", name }, ...leaseNeeds(lease)];
 }

@@ -13,8 +13,11 @@ export interface Caller {
   /** Its token, unverified. */
   readonly secret: string | undefined;
   readonly address: string;
-  /** `tls` and `plain` are from other machines; `peer`: a client node has verified the channel and forwarded the request. */
-  readonly channel: "loopback" | "tls" | "plain" | "peer";
+  /**
+   * `tls` and `plain` are from other machines; `proxy`: loopback, with a header of a proxy; `peer`: a client node has
+   * verified the channel and forwarded the request.
+   */
+  readonly channel: "loopback" | "proxy" | "tls" | "plain" | "peer";
 }
 
 export type BackendState = Pick<

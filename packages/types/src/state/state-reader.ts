@@ -103,6 +103,8 @@ export interface StateReader {
   leaseKeyCount(id: LeaseId): number;
   /** The keys that depend on a lease, sorted. */
   leaseKeys(id: LeaseId): string[];
+  /** The names of the keys and locks, and those of the services, that the end of a lease changes. */
+  leaseHoldings(id: LeaseId): { readonly keys: string[]; readonly services: string[] };
   /** Sorted by name. */
   locks(): Lock[];
   lock(name: string): Lock | undefined;

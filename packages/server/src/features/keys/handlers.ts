@@ -8,6 +8,7 @@ import {
   type KeyVersion,
   type KvRecord,
   LIMITS,
+  operationName,
   type StateReader,
   type TxnCommand,
   type WatchTarget,
@@ -112,6 +113,8 @@ export function keyHandlers({ state, reads, watches }: KeyParts): Handlers<"kv" 
 
     "txn.run": async ({ body: command }, call) => {
       const { logId: logid, changed, failed, records = [] } = await call.write(command);
+      const ran = failed === undefined ? command.then : command.else;
+      call.auth.changed = ran.filter(({ type }) => type !== "get").map(operationName);
       const lease = failed === undefined && command.ttlMs !== undefined ? { lease: logid } : {};
       return { succeeded: failed === undefined, logid, changed, ...lease, results: records };
     },

@@ -10,7 +10,7 @@ import type { LeaseKeeper } from "./lease-keeper.ts";
 import type { LockClaims } from "./lock-claims.ts";
 
 interface LeaseParts extends LeaderCaller {
-  readonly state: Pick<StateReader, "lease" | "leaseKeys" | "appliedLogId" | "locks" | "lock">;
+  readonly state: Pick<StateReader, "lease" | "leaseKeys" | "leaseHoldings" | "appliedLogId" | "locks" | "lock">;
   readonly reads: Reads;
   readonly claims: LockClaims;
   readonly member: MemberState<{ readonly leases: LeaseKeeper }>;

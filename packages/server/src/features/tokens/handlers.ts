@@ -10,6 +10,7 @@ import {
 } from "@dister/types";
 import type { Handlers, Writes } from "../../dispatch/call.ts";
 import type { RecentAudit } from "../../dispatch/recent-audit.ts";
+import type { RequestAuth } from "../../dispatch/request-auth.ts";
 import { newToken } from "../../dispatch/token-secret.ts";
 import type { Reads } from "../../gateway/reads.ts";
 
@@ -38,19 +39,20 @@ export function tokenHandlers({
   return {
     "token.bootstrap": async (_input, call) => {
       const { auth } = call;
-      if (auth.caller.channel !== "loopback") throw forbidden("bootstrap needs the loopback address of a server");
+      if (auth.caller.channel !== "loopback")
+        throw forbidden("bootstrap needs the loopback address of a server, without a proxy");
       // Any local program can send this request, which must not fill the log.
       if ((await currentAccess()).tokens.size > 0) throw forbidden("the cluster already has tokens");
       const { token, secret } = newToken(rng);
       auth.isAudited = true;
-      auth.created = token.id;
+      recordToken(auth, token);
       call.logId = (await writes.write({ type: "tokenAdd", token, isFirst: true })).logId;
       return { ...viewToken(token), secret };
     },
     "token.create": async ({ body: { ttl, ...settings } }, call) => {
       if (call.auth.caller.secret === undefined) throw forbidden("run `dister token bootstrap` first");
       const { token, secret } = newToken(rng, { ...settings, expiresMs: ttl === undefined ? 0 : clock.wallMs() + ttl });
-      call.auth.created = token.id;
+      recordToken(call.auth, token);
       await call.write({ type: "tokenAdd", token, isFirst: false });
       return { ...viewToken(token), secret };
     },
@@ -62,11 +64,20 @@ export function tokenHandlers({
     "token.revoke": ({ body }, call) => call.writeAndReply({ type: "tokenDelete", ids: body }),
 
     "role.list": async () => [...(await currentAccess()).roles.values()],
-    "role.set": ({ body }, call) => call.writeAndReply({ type: "roleSet", role: body }),
+    "role.set": ({ body }, call) => {
+      const { name: _name, ...grants } = body;
+      call.auth.grants = grants;
+      return call.writeAndReply({ type: "roleSet", role: body });
+    },
     "role.delete": ({ body }, call) => call.writeAndReply({ type: "roleDelete", names: body }),
 
     "audit.list": () => recentAudit.newestFirst(),
   };
+}
+
+function recordToken(auth: RequestAuth, { id, name, rules, roles, share }: Token): void {
+  auth.changed = [name, id];
+  auth.grants = { rules, roles, ...(share && { share }) };
 }
 
 function viewToken({ hash: _hash, expiresMs, ...token }: Token): TokenView {

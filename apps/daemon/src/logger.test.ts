@@ -1,0 +1,28 @@
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { LIMITS } from "@dister/types";
+import { expect, onTestFinished, test } from "vitest";
+import { openLogger } from "./logger.ts";
+
+test("a flood of refusals has few lines, and hides neither writes nor refusals of another kind", async () => {
+  const folder = mkdtempSync(join(tmpdir(), "dister-logger-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const { audit, flush } = await openLogger({ folder, level: "info", fields: {} });
+  const record = { wallMs: 0, token: null, address: "127.0.0.1", call: "POST /kv", names: [] };
+  for (let count = 0; count < 1_000; count++) {
+    audit({ ...record, outcome: "DISTER_ERR_TOKEN", isRefused: true });
+    audit({ ...record, outcome: "ok", isRefused: false });
+  }
+  audit({ ...record, outcome: "DISTER_ERR_DENIED", isRefused: true });
+  await flush();
+  const linesOf = (name: string) =>
+    readFileSync(join(folder, `${name}.1.log`), "utf8")
+      .trim()
+      .split("\n");
+  expect(linesOf("audit")).toHaveLength(1_000);
+  expect(linesOf("refused").slice(LIMITS.auditRefusalsMax - 1)).toEqual([
+    expect.stringContaining("suppressedForMs"),
+    expect.stringContaining("DISTER_ERR_DENIED"),
+  ]);
+});

@@ -1,0 +1,56 @@
+import type { AuditView } from "@dister/types";
+import { afterAll, expect, test } from "vitest";
+import { request } from "./memory-cluster.ts";
+import { bearer, securedCluster } from "./secured-cluster.ts";
+
+const { cluster, client, asRoot, tokenWith } = await securedCluster();
+afterAll(() => cluster.close());
+
+const invented = Array.from({ length: 30 }, (_, at) => `shop/invented${at}`);
+const put = (key: string) => ({ op: "put", key, value: "" });
+const get = (key: string) => ({ op: "get", key });
+const absent = (key: string) => ({ key, exists: false });
+const shop = bearer(await tokenWith(["kv:read shop/", "kv:write shop/"]));
+
+test.each([
+  ["comparisons", { compare: invented.map(absent), then: [put("shop/real")] }],
+  ["reads", { then: [...invented.map(get), put("shop/real")] }],
+  [
+    "the other branch",
+    { compare: [{ key: "shop/no", exists: true }], then: invented.map(put), else: [put("shop/real")] },
+  ],
+])("the line of a transaction names its write before %s", async (_name, txn) => {
+  for (const node of [cluster.leader!, client]) {
+    expect((await request(node, "POST", "/txn", txn, shop)).status).toBe(200);
+    expect(cluster.audit.at(-1)!.names[0]).toBe("shop/real");
+  }
+});
+
+test("the line of a refusal names first what was refused", async () => {
+  await request(cluster.leader!, "DELETE", "/kv", [...invented, "bank/limit"], shop);
+  expect(cluster.audit.at(-1)).toMatchObject({ outcome: "DISTER_ERR_DENIED", omitted: 11 });
+  expect(cluster.audit.at(-1)!.names[0]).toBe("bank/limit");
+});
+
+test("the lines of roles and tokens have all their rules", async () => {
+  const rules = [...invented.map((key) => `kv:read ${key}`), "operate"];
+  await asRoot("POST", "/role", { name: "wide", rules });
+  await tokenWith(["admin"], { roles: ["wide"] });
+  const lines = [{ grants: { rules: ["admin"], roles: ["wide"] } }, { grants: { rules } }];
+  expect(cluster.audit.slice(-2).reverse()).toMatchObject(lines);
+  expect((await asRoot<AuditView[]>("GET", "/audit")).body.data.slice(0, 2)).toMatchObject(lines);
+});
+
+test("neither refusals nor the transactions of a reader displace a write", async () => {
+  const reader = bearer(await tokenWith(["kv:read"]));
+  await request(cluster.leader!, "POST", "/kv", { "shop/kept": "" }, shop);
+  for (let round = 0; round < 11; round++) {
+    const flood = Array.from({ length: 50 }, () => [
+      request(cluster.leader!, "POST", "/txn", { then: [get("a")] }, reader),
+      request(cluster.leader!, "GET", "/node"),
+    ]);
+    await Promise.all(flood.flat());
+  }
+  const { data } = (await asRoot<AuditView[]>("GET", "/audit")).body;
+  expect(data.find(({ outcome }) => outcome === "ok")).toMatchObject({ names: ["shop/kept"] });
+}, 60_000);

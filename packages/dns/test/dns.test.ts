@@ -3,7 +3,15 @@ import { connect } from "node:net";
 import { buffer } from "node:stream/consumers";
 import { NODES_SERVICE } from "@dister/model";
 import { SeededRng } from "@dister/testing";
-import { DEFAULT_PORTS, DisterError, NO_LOGGER, ROLE, type Service, type ServiceInstance } from "@dister/types";
+import {
+  type ChangeEvent,
+  DEFAULT_PORTS,
+  DisterError,
+  NO_LOGGER,
+  ROLE,
+  type Service,
+  type ServiceInstance,
+} from "@dister/types";
 import packet, { type Answer, type Packet } from "dns-packet";
 import fc from "fast-check";
 import { expect, onTestFinished, test } from "vitest";
@@ -61,6 +69,7 @@ function open(
   options: ZoneOptions = {},
   sync: DnsBackend["sync"] = async () => undefined,
   freshness = CURRENT,
+  state: Partial<DnsBackend["state"]> = {},
 ): DnsServer {
   const never = () => () => undefined;
   const backend: DnsBackend = {
@@ -75,6 +84,7 @@ function open(
       service: (name) => SERVICES.find((one) => one.name === name),
       onChange: never,
       onReset: never,
+      ...state,
     },
   };
   const server = new DnsServer({ backend, rng: new SeededRng(1), logger: NO_LOGGER }, { port: 0, ...options });
@@ -198,4 +208,49 @@ test("a stale node marks its answers, forbids caching them, and denies no name",
 test("a node that is behind fails, so that resolvers ask another one", async () => {
   const server = open({}, undefined, { ageMs: 5_000, isStale: true, isBehind: true });
   expect((await ask(server, "A web.service.consul")).rcode).toBe("SERVFAIL");
+});
+
+test("after any changes of single instances, the answers are those of a new server", async () => {
+  const anyInstance = fc.record({
+    host: fc.constantFrom("127.0.0.2", "127.0.0.3", "127.0.0.4", "::1", "db.invalid"),
+    priority: fc.constantFrom("0", "1", "50"),
+    status: fc.constantFrom(0 as const, 1 as const, 1 as const),
+    tags: fc.subarray(["a", "b"]),
+  });
+  const anyChange = fc.tuple(fc.constantFrom(..."uvwxyz"), fc.option(anyInstance, { freq: 3 }));
+  const property = fc.asyncProperty(fc.array(anyChange, { minLength: 20, maxLength: 20 }), async (changes) => {
+    let web: Service = { ...service("web", [{ host: "127.0.0.9", status: 0 }]), nextPosition: 1 };
+    const listeners: ((event: ChangeEvent) => void)[] = [];
+    const state = { services: () => [web], service: (name: string) => (name === "web" ? web : undefined) };
+    const onChange = (listener: (event: ChangeEvent) => void) => {
+      listeners.push(listener);
+      return () => undefined;
+    };
+    const following = open({}, undefined, CURRENT, { ...state, onChange });
+    for (const [id, given] of changes) {
+      const [before, previous = null] = [web, web.node.find((one) => one.id === id)];
+      const instance = given && { ...web.node[0]!, ...given, id, position: previous?.position ?? web.nextPosition };
+      const node = web.node
+        .filter((one) => one !== previous)
+        .concat(instance ?? [])
+        .sort((a, b) => a.position - b.position);
+      web = { ...web, node, modifyIndex: web.modifyIndex + 1, nextPosition: web.nextPosition + 1 };
+      const instances = [{ id, instance, previous }];
+      for (const listener of listeners)
+        listener({ type: "service", logId: 1, name: "web", service: web, previous: before, instances });
+      const fresh = open({}, undefined, CURRENT, state);
+      for (const line of ["SRV web", "SRV a.web", "A web", "ANY b.web"]) {
+        const replies = await Promise.all(
+          [following, fresh].map((one) => ask(one, `${line}.service.consul`, { udpPayloadSize: 4_096 })),
+        );
+        // The order of addresses is random.
+        const [got, expected] = replies.map(({ rcode, data }) => [
+          rcode,
+          line.startsWith("SRV") ? data : data.map(String).sort(),
+        ]);
+        expect(got).toEqual(expected);
+      }
+    }
+  });
+  await fc.assert(property, { numRuns: 20 });
 });

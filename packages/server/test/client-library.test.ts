@@ -219,6 +219,34 @@ describe("an instance that joins a service", () => {
     expect(await client.services.get("own")).toBeUndefined();
   });
 
+  it("is added to a local balancer and removed from it, without the other instances", async () => {
+    const client = createClient({ urls: nodes[0]!.url });
+    await client.services.register({ name: "few", type: "ttl", node: [node("a"), node("b")] });
+    const received: string[] = [];
+    const watch: Client["watch"] = async function* (watched, options) {
+      for await (const event of client.watch(watched, options)) {
+        if (event.type !== "progress") received.push(event.type === "instance" ? event.id : event.type);
+        yield event;
+      }
+    };
+    using balancer = await balanceLocally({ watch }, "few", { policy: "round-robin" });
+    const picked = () => [...new Set([1, 2, 3, 4].map(() => balancer.pick().id))].sort().join("");
+    await client.services.registerInstances({ name: "few", type: "ttl", node: [node("c")] });
+    await until(() => picked() === "abc");
+    await request(nodes[0]!, "DELETE", "/service/instance", [{ name: "few", id: "a" }]);
+    await until(() => picked() === "bc");
+    expect(received).toEqual(["a", "b", "c", "a"]);
+  });
+
+  it("is chosen locally by the policy first, also after only the order has changed", async () => {
+    const client = createClient({ urls: nodes[0]!.url });
+    await client.services.register({ name: "ordered", type: "ttl", node: [node("a"), node("b")] });
+    using balancer = await balanceLocally(client, "ordered", { policy: "first" });
+    expect(balancer.pick().id).toBe("a");
+    await client.services.register({ name: "ordered", type: "ttl", node: [node("b"), node("a")] });
+    await until(() => balancer.pick().id === "b");
+  });
+
   it("is chosen locally, except after several failures", async () => {
     const client = createClient({ urls: nodes[0]!.url });
     const service = { name: "local", type: "ttl", node: [node("a"), node("b")] } as const;

@@ -1,4 +1,4 @@
-import { checksOf, type Service, type ServiceChange, type ServiceInstance } from "@dister/types";
+import { checksOf, type Service, type ServiceChange, type ServiceInstance, type ServiceRecord } from "@dister/types";
 import { ServiceConfigSchema } from "@dister/types/schemas";
 
 /**
@@ -46,5 +46,18 @@ export function changeOf(previous: Service | null, service: Service | null): Ser
   const instances = [...new Set([...after!.keys(), ...before!.keys()])]
     .map((id) => ({ id, instance: after!.get(id) ?? null, previous: before!.get(id) ?? null }))
     .filter((change) => change.instance !== change.previous);
-  return { type: "service", logId: 1, name: (service ?? previous)!.name, service, previous, instances };
+  return {
+    type: "service",
+    logId: 1,
+    name: (service ?? previous)!.name,
+    service: recordOf(service),
+    previous: recordOf(previous),
+    instances,
+  };
+}
+
+function recordOf(service: Service | null): ServiceRecord | null {
+  if (service === null) return null;
+  const { node: _node, ...record } = service;
+  return record;
 }

@@ -126,6 +126,20 @@ describe("the history", () => {
     expect(changes.flatMap(({ service, previous }) => [service, previous].filter((one) => "node" in one!))).toEqual([]);
   });
 
+  test("leases that end together change each service once", async () => {
+    const store = await open();
+    const leases: number[] = [];
+    for (const port of [1, 2, 3]) {
+      await run(store, { type: "leaseAdd", lease: { ttlMs: 0 } });
+      leases.push(store.appliedLogId());
+      await run(store, register({ ...someNode(port), lease: String(leases.at(-1)) }));
+    }
+    const events: ChangeEvent[] = [];
+    store.onChange((event) => events.push(event));
+    await run(store, { type: "leaseEnd", leases, isExpiry: true });
+    expect(events.map(({ type }) => type)).toEqual(["service", "lease", "lease", "lease"]);
+  });
+
   test("replaced instances count by their size", async () => {
     const store = await open();
     for (let count = 0; count < 40; count++) {
@@ -172,4 +186,36 @@ test("every registration that the schema accepts is stored, and is equal after a
   await transfer(store, copy);
   expect(copy.services()).toEqual(store.services());
   expect(copy.stateBytes()).toBe(store.stateBytes());
+});
+
+describe("a large service", () => {
+  const PORTS = Array.from({ length: 1_000 }, (_, at) => at + 1);
+
+  test("keeps its instances for a reader that lists them only after later changes", async () => {
+    const store = await open();
+    await run(store, { type: "serviceSet", services: [someService("web", PORTS)] });
+    const before = store.service("web")!;
+    await run(store, { type: "serviceSet", services: [someService("web", PORTS.slice(1).reverse())] });
+    const ports = [before, store.service("web")!].map(({ node }) => node.map(({ port }) => Number(port)));
+    expect(ports).toEqual([PORTS, PORTS.slice(1).reverse()]);
+  });
+
+  test.for([400, 600])("with %i failed instances reads few of them for the next failure", async (failed) => {
+    const store = await open();
+    await run(store, { type: "serviceSet", services: [someService("web", PORTS)] });
+    const reportAll = (ports: readonly number[], status: CheckStatus) => {
+      const changes = ports.map((port) => ({ service: "web", id: String(port), definedIndex: 1, check: "1", status }));
+      return run(store, { type: "serviceStatus", changes });
+    };
+    await reportAll(PORTS, "passing");
+    await reportAll(PORTS.slice(0, failed), "critical");
+    const read = new Set<string>();
+    for (const instance of store.service("web")!.node) {
+      const { id, mode } = instance;
+      Object.defineProperty(instance, "mode", { get: () => read.add(id) && mode });
+    }
+    await reportAll([1_000], "critical");
+    expect(read.size).toBeLessThan(50);
+    expect(store.instance({ service: "web", id: "1000" })!.retained).toBe(failed > 500);
+  });
 });

@@ -1,4 +1,5 @@
-import { Resolver } from "node:dns/promises";
+import { createSocket } from "node:dgram";
+import { once } from "node:events";
 import { setTimeout as delay } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import { freePorts } from "../../../apps/daemon/test/daemons.ts";
@@ -21,6 +22,7 @@ const LEASE_TTL_MS = 1_000;
 const LEASE_PAUSE_MS = 20;
 const MASS_TTL_MS = 8_000;
 
+const [dnsPort] = await freePorts(1);
 let system: System;
 const isSelected = (row: string): boolean => new RegExp(values.only).test(row);
 const range = (length: number): number[] => Array.from({ length }, (_, at) => at);
@@ -61,6 +63,17 @@ const CHANGES: Record<string, (name: string, at: number, nth: number) => Promise
   },
 };
 
+/** Asks for the addresses that fit into a datagram. A resolver would repeat that over TCP, for thousands. */
+async function resolve(name: string): Promise<void> {
+  const labels = [name, "service", "dister", ""].map((label) => String.fromCharCode(label.length) + label).join("");
+  const query = [Buffer.from("000100000001000000000000", "hex"), Buffer.from(labels), Buffer.from("00010001", "hex")];
+  const socket = createSocket("udp4");
+  socket.send(query, dnsPort, "127.0.0.1");
+  const [reply] = (await once(socket, "message")) as [Buffer];
+  socket.close();
+  if (reply.readUInt16BE(6) === 0) throw new Error(`${name} has no address`);
+}
+
 async function measureGrowth(change: string, choice: string, choose: (name: string) => Promise<unknown>) {
   const row = `${change}, ${choice}`;
   if (!isSelected(row)) return;
@@ -87,7 +100,7 @@ async function measureGrowth(change: string, choice: string, choose: (name: stri
 /** @param prepare - returns the work. */
 async function measurePause(row: string, prepare: () => Promise<() => Promise<unknown>>): Promise<void> {
   if (!isSelected(row)) return;
-  const term = async () => (await call<{ term: number }>("GET", "/cluster/status")).term;
+  const term = async () => (await call<{ raft: { term: number } }>("GET", "/cluster/status")).raft.term;
   const work = await prepare();
   await delay(1_000);
   const before = await term();
@@ -116,7 +129,6 @@ async function expiring(services: (leases: readonly number[]) => object[], count
   };
 }
 
-const [dnsPort] = await freePorts(1);
 system = await System.dister("dister", { nodes: 1, firstFlags: [`--DnsPort=${dnsPort}`] });
 try {
   const balance = (policy: string) => (name: string) =>
@@ -124,9 +136,7 @@ try {
   for (const change of Object.keys(CHANGES)) await measureGrowth(change, "priority", balance("priority"));
   for (const policy of ["round-robin", "first", "latency", "hash"])
     await measureGrowth("register", policy, balance(policy));
-  const resolver = new Resolver();
-  resolver.setServers([`127.0.0.1:${dnsPort}`]);
-  await measureGrowth("register", "DNS", (name) => resolver.resolve4(`${name}.service.dister`));
+  await measureGrowth("register", "DNS", resolve);
 } finally {
   await system.stop();
 }

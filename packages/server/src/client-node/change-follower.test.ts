@@ -2,7 +2,7 @@ import { setImmediate as turn } from "node:timers/promises";
 import { ManualClock } from "@dister/testing";
 import { type LogId, NO_LOGGER, type Service } from "@dister/types";
 import { expect, it, onTestFinished } from "vitest";
-import { serviceOf } from "../../test/service-of.ts";
+import { changeOf, serviceOf } from "../../test/service-of.ts";
 import {
   type Confirmed,
   FOLLOW_FRESH_MS,
@@ -104,4 +104,36 @@ it("a client node counts as current from the start of a poll, so that a delayed 
   await answerAfter(1);
   expect(follower.isFresh).toBe(true);
   expect(FOLLOW_FRESH_MS).toBeLessThan(FOLLOW_SILENT_MS_MAX);
+});
+
+it("a client node applies only the changes that the part of its load with that service lacks", async () => {
+  const clock = new ManualClock();
+  const version = (name: string, modifyIndex: number): Service => ({ ...service(modifyIndex), name });
+  const update = (name: string, logId: LogId) => ({ ...changeOf(null, version(name, logId)), logId });
+  const replies: (ServicesReply | FollowReply)[] = [
+    { services: [version("a", 10)], more: true, logId: 10 },
+    { services: [version("b", 25)], more: false, logId: 30 },
+    {
+      compacted: false,
+      keys: [],
+      throughLogId: 40,
+      leader: "L",
+      services: [update("a", 15), update("b", 20), update("removed", 22), update("b", 40)],
+    },
+  ];
+  const servers: FollowedServers = {
+    get stopped() {
+      return replies.length === 0;
+    },
+    ranked: () => ["A"],
+    avoid: () => expect.unreachable(),
+    call: async <_Q, A>() => replies.shift() as A,
+  };
+  const registry = new Registry();
+  const seen: string[] = [];
+  registry.onChanged((name, changed) => seen.push(`${name} ${changed?.modifyIndex}`));
+  const follower = new ChangeFollower({ servers, cache: new KeyCache(0), registry, clock, logger: NO_LOGGER });
+  follower.start();
+  await follower.reach(40, 1_000);
+  expect(seen).toEqual(["a 10", "b 25", "a 15", "b 40"]);
 });

@@ -33,7 +33,7 @@ export type DispatcherParts = SharedParts &
     | { readonly handlers: Partial<Handlers>; readonly forward: (call: Call, body: unknown) => Promise<unknown> }
   );
 
-/** Larger bodies are parsed and validated in a slice of their own. */
+/** Larger bodies are parsed, validated, and handled in separate slices. */
 const SMALL_BODY_BYTES = 64 * 1024;
 
 /**
@@ -128,8 +128,12 @@ export class Dispatcher {
 
     const handler = handlers[request.operation] as ((input: object, call: Call) => unknown) | undefined;
     if (handler === undefined) return forward?.(call, sent);
-    if (sent instanceof Uint8Array && sent.length > SMALL_BODY_BYTES) await scheduler.next();
-    const input = { query, body: operation.body?.parse(decodeBody(sent, operation.body.limits), query) };
+    const isLarge = sent instanceof Uint8Array && sent.length > SMALL_BODY_BYTES;
+    if (isLarge) await scheduler.next();
+    const decoded = operation.body && decodeBody(sent, operation.body.limits);
+    if (isLarge) await scheduler.next();
+    const input = { query, body: operation.body?.parse(decoded, query) };
+    if (isLarge) await scheduler.next();
 
     if (operation.needs !== "public") {
       const needs = operation.needs(input);

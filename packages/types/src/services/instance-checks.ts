@@ -35,10 +35,11 @@ interface Typed {
  */
 export function checksOf({ type }: Typed, instance: ServiceNode): Check[] {
   const checks = instance.checks ?? (type === undefined ? [] : [{ type }]);
+  if (checks.length === 0) return [];
   const fields = Object.keys(instance).filter((field) => !OWN_FIELDS.has(field)) as (keyof ServiceNode)[];
   return checks.map((check, at) => {
     // A loop, because this runs for thousands of instances while one command is applied.
-    const defaults: Record<string, unknown> = Object.setPrototypeOf({ id: String(at + 1) }, null);
+    const defaults: Record<string, unknown> = { id: String(at + 1) };
     for (const field of fields) defaults[field] = instance[field];
     return Object.assign(defaults, check) as Check;
   });

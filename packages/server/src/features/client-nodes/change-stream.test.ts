@@ -2,6 +2,7 @@ import { setImmediate as turn } from "node:timers/promises";
 import { ManualClock } from "@dister/testing";
 import type { Changes, LogId, NodeInfo, Propagation } from "@dister/types";
 import { describe, expect, it } from "vitest";
+import { changeOf, serviceOf } from "../../../test/service-of.ts";
 import { FOLLOW_WAIT_MS } from "../../peers/client-messages.ts";
 import { ChangeStream } from "./change-stream.ts";
 
@@ -104,5 +105,38 @@ describe("ChangeStream.waitUntilSent", () => {
     const ended = bench.waitUntilSent(100, 0);
     await turn();
     expect(ended).toEqual([{ acknowledged: 0, pending: ["name-a"], atMs: 0 }]);
+  });
+});
+
+describe("the reply to a poll", () => {
+  /** @param changes - log id, and the megabytes of an instance that it registers. */
+  function replyTo(...changes: [logId: LogId, megabytes: number][]) {
+    const web = serviceOf({ name: "web", type: "redis", node: [{ host: "h", port: 1, pass: "secret" }] });
+    const events = changes.map(([logId, megabytes]) => {
+      const node = [{ ...web.node[0]!, meta: { large: "x".repeat(megabytes * 1_000_000) } }];
+      return { ...changeOf(web, { ...web, node }), logId };
+    });
+    const changesSince = (): Changes => ({ compacted: false, events, throughLogId: 99 });
+    const state = { changesSince, onChange: () => () => undefined, onReset: () => () => undefined };
+    const from = { id: "a", name: "a", ip: "", version: "" } as NodeInfo;
+    return new ChangeStream({ state, clock: new ManualClock() }).follow(
+      { ...from, closed: new AbortController().signal },
+      0,
+      () => "L",
+    );
+  }
+
+  it("has the changed instances without secrets", async () => {
+    const reply = await replyTo([1, 0]);
+    expect(reply).toMatchObject({ throughLogId: 99, services: [{ name: "web", instances: [{ id: "h:1" }] }] });
+    expect(JSON.stringify(reply)).not.toContain("secret");
+  });
+
+  it("ends after a whole entry if it is large, and asks for a reload if that would not fit into a frame", async () => {
+    expect(await replyTo([1, 2], [1, 0], [2, 0])).toMatchObject({
+      throughLogId: 1,
+      services: [{ logId: 1 }, { logId: 1 }],
+    });
+    expect(await replyTo([1, 5], [1, 5])).toEqual({ compacted: true });
   });
 });

@@ -1,7 +1,8 @@
 import { ManualClock, SeededRng } from "@dister/testing";
 import { type Service, type ServiceInstance, STATUS } from "@dister/types";
+import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { serviceOf } from "../../../test/service-of.ts";
+import { changeOf, serviceOf } from "../../../test/service-of.ts";
 import { ServiceBalancers } from "./service-balancers.ts";
 
 /** A service with passing instances on these ports. */
@@ -209,4 +210,60 @@ it("balancers are cached for a limited number of tag orders", () => {
   expect(by("t99")).toBe(by("t99"));
   expect(by("first")).not.toBe(first);
   expect(balancers.of(service([1, 2]), { policy: "round-robin" })).toBe(turns);
+});
+
+describe("a balancer that follows changes", () => {
+  const base = service([1]);
+  const anyInstance = fc.record({
+    id: fc.constantFrom(..."abcdef"),
+    port: fc.constantFrom("1", "2", "3"),
+    priority: fc.constantFrom("0", "1", "5"),
+    status: fc.constantFrom(STATUS.dead, STATUS.alive, STATUS.alive),
+  });
+  const anyStep = fc.record({
+    given: anyInstance,
+    does: fc.constantFrom("set", "set", "set", "remove", "reverse"),
+    isAsked: fc.boolean(),
+  });
+
+  function after(old: Service, given: Partial<ServiceInstance>, does: string): Service {
+    const next = { ...old, modifyIndex: old.modifyIndex + 1, nextPosition: old.nextPosition + 1 };
+    if (does === "reverse")
+      return { ...next, node: old.node.toReversed().map((one, position) => ({ ...one, position })) };
+    const others = old.node.filter(({ id }) => id !== given.id);
+    const position = old.node.find(({ id }) => id === given.id)?.position ?? old.nextPosition;
+    const added = { ...base.node[0]!, ...given, position, definedIndex: next.modifyIndex };
+    return { ...next, node: does === "remove" ? others : [...others, added].sort((a, b) => a.position - b.position) };
+  }
+
+  it("has the same candidates as a new one, also with duplicates and in a new order", () => {
+    const candidatesOf = (balancers: ServiceBalancers, current: Service) =>
+      balancers.of(current, { policy: "first" }).explain(9).candidates;
+    fc.assert(
+      fc.property(fc.array(anyStep, { maxLength: 40, size: "max" }), (steps) => {
+        const balancers = new ServiceBalancers(new SeededRng(1), new ManualClock());
+        let current = base;
+        for (const { given, does, isAsked } of steps) {
+          const next = after(current, given, does);
+          balancers.changed("s", next, changeOf(current, next));
+          current = next;
+          if (!isAsked) continue;
+          expect(candidatesOf(balancers, next)).toEqual(
+            candidatesOf(new ServiceBalancers(new SeededRng(1), new ManualClock()), next),
+          );
+        }
+      }),
+    );
+  });
+
+  it("reads the list of instances again only for new latencies", () => {
+    const balancers = new ServiceBalancers(new SeededRng(1), new ManualClock());
+    const request = { policy: "latency", latenciesMs: new Map([["h:1", 5]]) } as const;
+    balancers.of(base, request);
+    const next = after(base, { ...base.node[0]!, id: "new", port: "2" }, "set");
+    const unlisted = Object.defineProperty({ ...next }, "node", { get: () => expect.fail("read all instances") });
+    balancers.changed("s", unlisted, changeOf(base, next));
+    expect(balancers.of(unlisted, request).size).toBe(2);
+    expect(() => balancers.of(unlisted, { ...request, latenciesMs: new Map() })).toThrow("read all instances");
+  });
 });

@@ -107,6 +107,10 @@ export class StoreReader implements StateReader {
     return this.state.leasedKeys.count(id);
   }
 
+  leaseInstanceCount(id: LeaseId): number {
+    return this.state.services.countOfLease(id);
+  }
+
   leaseKeys(id: LeaseId): string[] {
     return this.state.leasedKeys.of(id).sort(compareText);
   }

@@ -200,6 +200,21 @@ describe("a large service", () => {
     expect(ports).toEqual([PORTS, PORTS.slice(1).reverse()]);
   });
 
+  test("is not removed by one release of leases with more than 10,000 instances together", async () => {
+    const store = await open();
+    const leases: number[] = [];
+    for (const name of "abcdefghijk") {
+      await run(store, { type: "leaseAdd", lease: { ttlMs: 0 } });
+      leases.push(store.appliedLogId());
+      const node = PORTS.map((port) => ({ ...someNode(port), lease: String(leases.at(-1)) }));
+      await run(store, { type: "serviceSet", services: [{ name, type: "tcp", node }] });
+    }
+    const [outcome] = await store.apply([
+      commandEntry(store.applied().index + 1, { type: "leaseEnd", leases, isExpiry: false }),
+    ]);
+    expect(outcome!.error?.message).toContain("11000 keys and instances");
+  });
+
   test.for([400, 600])("with %i failed instances reads few of them for the next failure", async (failed) => {
     const store = await open();
     await run(store, { type: "serviceSet", services: [someService("web", PORTS)] });

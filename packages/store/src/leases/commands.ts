@@ -65,10 +65,10 @@ function endLeasesAndDelays(
   context: ApplyContext<LeasesState>,
 ): number {
   const { state } = context;
-  const keys = leases.reduce((sum, id) => sum + state.leasedKeys.count(id), 0);
-  if (leases.length > 1 && !isExpiry && keys > LIMITS.keysPerWriteMax) {
-    const allowed = `leases with at most ${LIMITS.keysPerWriteMax} keys together`;
-    throw new Rejection("DISTER_ERR_INVALID", { field: "leases", got: `${keys} keys`, allowed });
+  const count = leases.reduce((sum, id) => sum + state.leasedKeys.count(id) + state.services.countOfLease(id), 0);
+  if (leases.length > 1 && !isExpiry && count > LIMITS.keysPerWriteMax) {
+    const allowed = `leases with at most ${LIMITS.keysPerWriteMax} keys and instances together`;
+    throw new Rejection("DISTER_ERR_INVALID", { field: "leases", got: `${count} keys and instances`, allowed });
   }
   const ended = [...new Set(leases)].flatMap((id) => state.leases.get(id) ?? []);
   endLeases(context, ended, isExpiry);

@@ -101,6 +101,7 @@ export interface StateReader {
   lease(id: LeaseId): Lease | undefined;
   /** Number of keys that depend on a lease. It can include a part of an entry that is being applied. */
   leaseKeyCount(id: LeaseId): number;
+  leaseInstanceCount(id: LeaseId): number;
   /** The keys that depend on a lease, sorted. */
   leaseKeys(id: LeaseId): string[];
   /** The names of the keys and locks, and those of the services, that the end of a lease changes. */

@@ -21,6 +21,7 @@ it("a lease whose end has an unknown outcome is not renewed, and its end is writ
       lease: () => LEASE,
       leases: () => [LEASE].values(),
       leaseKeyCount: () => 0,
+      leaseInstanceCount: () => 0,
       locks: () => [],
       instance: () => undefined,
       onChange: () => () => {},
@@ -45,4 +46,36 @@ it("a lease whose end has an unknown outcome is not renewed, and its end is writ
   await expect(keeper.renewAsLeader([LEASE.id])).rejects.toThrow("no lease 70001");
   await clock.pass(100, 10);
   expect(written).toHaveLength(2);
+});
+
+it("expired leases with many instances end in several entries", async () => {
+  const clock = new ManualClock();
+  const leases = new Map([1, 2, 3].map((id) => [id, { ...LEASE, id }]));
+  const ended: (readonly number[])[] = [];
+  const keeper = new LeaseKeeper({
+    raft: { status: () => ({ role: "leader", term: 1, membership: NO_MEMBERSHIP }) },
+    state: {
+      lease: (id) => leases.get(id),
+      leases: () => leases.values(),
+      leaseKeyCount: () => 0,
+      leaseInstanceCount: () => 2_000,
+      locks: () => [],
+      instance: () => undefined,
+      onChange: () => () => {},
+    },
+    gateway: {
+      caughtUp: async () => {},
+      logClock: { nowMs: () => 1, untilLoggingMs: () => Number.POSITIVE_INFINITY },
+      writeAsLeader(command) {
+        if (command.type === "leaseEnd") ended.push(command.leases);
+        return new Promise(() => {});
+      },
+    },
+    peers: peersOver({}),
+    clock,
+    logger: NO_LOGGER,
+  });
+  keeper.start();
+  await clock.pass(2_000, 10);
+  expect(ended).toEqual([[1, 2], [3]]);
 });

@@ -17,13 +17,18 @@ import { atAnyLeader, type LeaderCaller } from "../../gateway/retry.ts";
 const SEARCH_MS = 100;
 /** Keys after which the other expired leases end later: deleting this many takes about 2 ms. */
 const KEYS_MAX = 1_000;
+/** The same for instances, which take about 20 ms. */
+const INSTANCES_MAX = 2_500;
 
 /** Expiry of a lease that cannot be renewed: it has lost its member or an instance, or its end was proposed. */
 const OVER = Number.NEGATIVE_INFINITY;
 
 export interface LeaseKeeperParts extends LeaderCaller {
   readonly raft: { status(): Pick<CoreStatus, "role" | "term" | "membership"> };
-  readonly state: Pick<StateReader, "lease" | "leases" | "leaseKeyCount" | "locks" | "instance" | "onChange">;
+  readonly state: Pick<
+    StateReader,
+    "lease" | "leases" | "leaseKeyCount" | "leaseInstanceCount" | "locks" | "instance" | "onChange"
+  >;
   readonly gateway: LeaderGateway;
   readonly logger: Logger;
 }
@@ -248,13 +253,14 @@ export class LeaseKeeper {
     const nowMs = clock.nowMs();
     const leases: LeaseId[] = [];
     let nextMs = Number.POSITIVE_INFINITY;
-    let keys = 0;
+    let [keys, instances] = [0, 0];
     for (const [id, expiresMs] of this.#expiresMs!) {
       if (this.#ending.has(id)) continue;
-      const isIncluded = expiresMs <= nowMs && leases.length < LIMITS.leasesPerWriteMax && keys < KEYS_MAX;
-      if (isIncluded) {
+      const hasRoom = leases.length < LIMITS.leasesPerWriteMax && keys < KEYS_MAX && instances < INSTANCES_MAX;
+      if (expiresMs <= nowMs && hasRoom) {
         leases.push(id);
         keys += state.leaseKeyCount(id);
+        instances += state.leaseInstanceCount(id);
       } else nextMs = Math.min(nextMs, expiresMs);
     }
     this.#schedule(nextMs);

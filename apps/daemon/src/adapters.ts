@@ -1,5 +1,5 @@
 import { sleep } from "@dister/model";
-import { AdapterServer, type ApiOptions } from "@dister/server";
+import { type Accounts, AdapterServer, type ApiOptions } from "@dister/server";
 import {
   type Backend,
   type Clock,
@@ -13,6 +13,7 @@ import type { Config } from "@dister/types/schemas";
 
 interface AdapterComponents {
   readonly backend: Backend;
+  readonly accounts: Accounts;
   readonly clock: Clock;
   readonly scheduler: Scheduler;
   readonly rng: Rng;

@@ -198,7 +198,11 @@ async function compose(
     setImmediate(() => void closeAll(closers).catch(() => undefined));
   });
   closers.push(() => watch.close());
-  await openAdapters({ backend: node.backend, scheduler, clock, rng, logger }, { config, api }, closers);
+  await openAdapters(
+    { backend: node.backend, accounts: node.accounts, scheduler, clock, rng, logger },
+    { config, api },
+    closers,
+  );
   const running = new AbortController();
   closers.push(() => running.abort());
   void addPendingToken({ fileSystem, node, clock, logger, audit }, folder, running.signal);

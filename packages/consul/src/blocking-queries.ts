@@ -43,7 +43,7 @@ export class BlockingQueries {
   async answer(
     query: Query,
     { query: parameters, access }: Call,
-    request: Pick<AdapterRequest, "signal" | "turn" | "url">,
+    request: Pick<AdapterRequest, "signal" | "hold" | "turn" | "url">,
   ): Promise<AdapterReply> {
     const { backend, clock, rng } = this.#components;
     const { known, waitMs, isStale, maxStaleMs } = optionsOf(parameters);
@@ -54,6 +54,7 @@ export class BlockingQueries {
     if (isStale && known > this.indexes.applied) await backend.sync("linearizable").catch(() => undefined);
     // An index beyond the log is from another cluster, or from before a restore. A lower one makes the client start again.
     const waits = known > 0 && known <= this.indexes.applied;
+    if (waits) request.hold();
     let index: number;
     for (;;) {
       if (!query.isSmall?.()) await request.turn();

@@ -5,6 +5,7 @@ import {
   type BackendCall,
   type Clock,
   DisterError,
+  type Effect,
   type HttpAdapter,
   isDisterError,
   LIMITS,
@@ -39,6 +40,7 @@ export interface ConsulOptions {
 }
 
 const LEGACY_GET = /^agent\/(?:service|check)\/(?:deregister|pass|warn|fail)\/$/;
+const RENEWAL = /\/(?:session\/renew|check\/(?:pass|warn|fail|update))\/$/;
 /** Parameters that would change the result. */
 const UNSUPPORTED = ["filter", "hash", "peer", "sameness-group"];
 
@@ -74,7 +76,7 @@ export class ConsulApi implements HttpAdapter {
       const { route, handler, name, query } = this.#match(request);
       const secret = query.get("token") || request.headers["x-consul-token"]?.toString() || request.caller.secret;
       access = backend.open({ ...request.caller, secret }, route);
-      await access.require([]);
+      await request.admit(access.identify(), effectOf(route));
       this.#assertSupported(query);
       const body = async (bytesMax: number) => Buffer.from(await request.body(bytesMax));
       const fields = async () => new Fields(parseJson((await body(LIMITS.consulBodyBytesMax)).toString()));
@@ -129,6 +131,11 @@ export class ConsulApi implements HttpAdapter {
     const max = LIMITS.consulParametersMax;
     if (query.size > max) throw unsupported(`A query with more than ${max} parameters`);
   }
+}
+
+function effectOf(route: string): Effect {
+  if (RENEWAL.test(route)) return "renewal";
+  return route.startsWith("GET ") ? "read" : "command";
 }
 
 function decoded(path: string): string {

@@ -30,7 +30,7 @@ export function errorReply(error: unknown): AdapterReply {
   if (status === 401 || status === 403)
     return text(403, `Permission denied: ${message.replace(/^permission denied: /, "")}`);
   if (status === 405) return text(status, message, { Allow: String(details["allowed"]) });
-  if (status === 400 || status === 404 || status === 413) return text(status, message);
+  if (status === 400 || status === 404 || status === 413 || status === 429) return text(status, message);
   if (code === "DISTER_ERR_UNKNOWN_OUTCOME") return text(500, "No cluster leader: the write may still be applied");
   return text(500, NO_LEADER.has(code) ? "No cluster leader" : message);
 }

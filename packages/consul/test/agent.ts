@@ -52,6 +52,7 @@ export class Agent {
       sync: async () => undefined,
       isPublic: () => true,
       open: () => ({
+        identify: () => undefined,
         require: () => undefined,
         allows: () => true,
         write: (command) => this.write(command),
@@ -95,6 +96,8 @@ export class Agent {
       caller,
       signal,
       body: async () => sent,
+      admit: () => undefined,
+      hold: () => undefined,
       turn: async () => undefined,
     });
     const bytes = Buffer.from(body instanceof Uint8Array ? body : [...body].join(""));

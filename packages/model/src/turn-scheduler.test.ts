@@ -24,6 +24,14 @@ describe("the scheduler", () => {
     expect(Math.max(...perTurn)).toBe(4);
   });
 
+  it("lets the owners take turns, so that one with many tasks delays another by one slice", async () => {
+    const scheduler = new TurnScheduler(new ManualClock());
+    const done: string[] = [];
+    const owners = ["shop", "shop", "shop", "bank", undefined, "bank"];
+    await Promise.all(owners.map((owner) => scheduler.next(owner).then(() => done.push(owner ?? "node"))));
+    expect(done).toEqual(["shop", "bank", "node", "shop", "bank", "shop"]);
+  });
+
   it("is busy when the slices of a turn have used the budget, and not in the next turn", async () => {
     const clock = new ManualClock();
     const scheduler = new TurnScheduler(clock);

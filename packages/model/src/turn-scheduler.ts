@@ -9,7 +9,9 @@ const TASKS_MAX = 64;
 export class TurnScheduler implements Scheduler {
   readonly #clock: Pick<Clock, "nowMs">;
   readonly #defer: (run: () => void) => void;
-  readonly #waiting: (() => void)[] = [];
+  /** The tasks of each owner, in the order in which the owners continue. */
+  readonly #waiting = new Map<unknown, Set<() => void>>();
+  #waitingCount = 0;
   /** End of the budget; undefined in a turn without slices. */
   #endMs: number | undefined;
   #isScheduled = false;
@@ -27,9 +29,10 @@ export class TurnScheduler implements Scheduler {
     return nowMs >= this.#endMs;
   }
 
-  next(): Promise<void> {
+  next(owner?: unknown): Promise<void> {
     return new Promise((resolve) => {
-      this.#waiting.push(resolve);
+      this.#waiting.set(owner, (this.#waiting.get(owner) ?? new Set<() => void>()).add(resolve));
+      this.#waitingCount++;
       this.#schedule();
     });
   }
@@ -39,9 +42,9 @@ export class TurnScheduler implements Scheduler {
     this.#isScheduled = true;
     this.#defer(() => this.#startTurn());
     // A task does its slice between two of these callbacks.
-    for (let task = 1; task < Math.min(this.#waiting.length, TASKS_MAX); task++) {
+    for (let task = 1; task < Math.min(this.#waitingCount, TASKS_MAX); task++) {
       this.#defer(() => {
-        if (!this.isBusy) this.#waiting.shift()?.();
+        if (!this.isBusy) this.#take()?.();
       });
     }
   }
@@ -49,10 +52,22 @@ export class TurnScheduler implements Scheduler {
   #startTurn(): void {
     this.#isScheduled = false;
     this.#endMs = undefined;
-    const first = this.#waiting.shift();
+    const first = this.#take();
     if (first === undefined) return;
     this.#endMs = this.#clock.nowMs() + BUDGET_MS;
     this.#schedule();
     first();
+  }
+
+  #take(): (() => void) | undefined {
+    for (const [owner, tasks] of this.#waiting) {
+      const [task] = tasks;
+      tasks.delete(task!);
+      this.#waitingCount--;
+      this.#waiting.delete(owner);
+      if (tasks.size > 0) this.#waiting.set(owner, tasks);
+      return task;
+    }
+    return undefined;
   }
 }

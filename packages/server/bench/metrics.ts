@@ -33,6 +33,7 @@ function reporting(): { metrics: Metrics; reporter: ClusterEventReporter } {
       stateBytes: () => 0,
       peersUp: () => 0,
       openRequests: () => 0,
+      accounts: { report: () => [], budgets: {} },
       host: undefined,
       services: () => [],
       checks: () => null,

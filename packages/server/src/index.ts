@@ -8,6 +8,7 @@ export { type FoundingProposal, type Identity, IdentityFile } from "./cluster/id
 export { Self } from "./cluster/identity/self.ts";
 export { notReadyReason } from "./cluster/member-state.ts";
 export { type CleanupPolicy, NO_CLEANUP } from "./cluster/membership/membership-update.ts";
+export type { Accounts } from "./dispatch/accounts.ts";
 export { MemberAuthorizer } from "./dispatch/authorizer.ts";
 export type { Writes } from "./dispatch/call.ts";
 export type { AuditRecord } from "./dispatch/request-auth.ts";

@@ -78,6 +78,8 @@ export interface MemoryClusterParts {
   readonly ipOf: (number: number) => string;
   /** State version of the servers; default 1. */
   readonly stateVersion: number;
+  /** What the accounts of each node follow; default: the heap of the process. */
+  readonly heapBytes: number;
 }
 
 const usualLogger = (name: string): Logger => (process.env["SHOW_LOG"] ? showLog(name) : NO_LOGGER);
@@ -89,6 +91,7 @@ export class MemoryCluster {
   readonly #loggerOf: (name: string) => Logger;
   readonly #ipOf: (number: number) => string;
   readonly #stateVersion: number;
+  readonly #heapBytes: number | undefined;
   readonly #disks = new Map<number, Disk>();
   readonly #stores: Store[] = [];
   #wiped = 0;
@@ -98,6 +101,7 @@ export class MemoryCluster {
   readonly #clients = new Set<TestClient>();
 
   constructor(parts: Partial<MemoryClusterParts> = {}) {
+    this.#heapBytes = parts.heapBytes;
     const { clock = new SteadyClock(), loggerOf = usualLogger, ipOf = () => "127.0.0.1", stateVersion = 1 } = parts;
     this.#clock = clock;
     this.#loggerOf = loggerOf;
@@ -160,6 +164,7 @@ export class MemoryCluster {
       api: {
         ...{ host: "127.0.0.1", port: 0, hosts: ["api.test"], origins: ["http://console.test"] },
         idleMs: options.idleMs,
+        heapBytes: this.#heapBytes,
         audit: (record) => this.audit.push(record),
         ...(options.consoleFolder === undefined ? {} : { consoleFolder: options.consoleFolder }),
       },
@@ -253,6 +258,7 @@ export class MemoryCluster {
           hosts: ["api.test"],
           origins: ["http://console.test"],
           idleMs: options.idleMs,
+          heapBytes: this.#heapBytes,
         },
         cacheBytes: options.cacheBytes ?? 1024 * 1024,
         holdMs: options.holdMs ?? 2_000,

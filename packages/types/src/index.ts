@@ -19,7 +19,7 @@ export {
   RESOURCES,
   type Resource,
 } from "./access/shares.ts";
-export type { ClientStatus, MemberStatus, NodeView } from "./admin/status.ts";
+export type { AccountUse, ClientStatus, MemberStatus, NodeResource, NodeView } from "./admin/status.ts";
 export type { OperationBody, OperationInput, OperationQuery, OperationReply } from "./api/operations.ts";
 export {
   DisterError,
@@ -194,7 +194,7 @@ export type { InstanceConfig, ServiceConfig } from "./services/service-schema.ts
 export { hasSettings } from "./services/service-settings.ts";
 export { joinTags, splitTags } from "./services/tags.ts";
 export { CHECK_HEADERS_MAX, parseCheckHeaders, parseExpectedStatus } from "./services/web-check.ts";
-export type { Backend, BackendCall, BackendState, Caller } from "./state/backend.ts";
+export type { AccountName, Backend, BackendCall, BackendState, Caller } from "./state/backend.ts";
 export type { Command, CommandOutcome, StampedCommand } from "./state/command.ts";
 export type { AdapterReply, AdapterRequest, HttpAdapter } from "./state/http-adapter.ts";
 export type { ChangeEvent, Changes, ServiceChange, StateDigest, StateReader } from "./state/state-reader.ts";

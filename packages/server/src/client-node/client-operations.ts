@@ -1,5 +1,6 @@
 import type { ClientStatus } from "@dister/types";
 import type { Self } from "../cluster/identity/self.ts";
+import type { Accounts } from "../dispatch/accounts.ts";
 import type { Health } from "../features/admin/node-handlers.ts";
 import type { ChangeFollower } from "./change-follower.ts";
 import type { KeyCache } from "./key-cache.ts";
@@ -12,6 +13,7 @@ interface ClientParts {
   readonly follower: Pick<ChangeFollower, "following" | "leader" | "ageMs" | "throughLogId">;
   readonly cache: Pick<KeyCache, "size" | "bytes" | "bytesMax">;
   readonly registry: Pick<Registry, "size" | "isLoaded">;
+  readonly accounts: Pick<Accounts, "report">;
   readonly isStopping: () => boolean;
 }
 
@@ -41,7 +43,7 @@ export class ClientOperations {
 
   /** The status without the members. */
   get view(): Omit<ClientStatus, "members"> {
-    const { self, servers, follower, cache, registry } = this.#parts;
+    const { self, servers, follower, cache, registry, accounts } = this.#parts;
     const { connected } = servers;
     return {
       node: self.info(),
@@ -51,6 +53,7 @@ export class ClientOperations {
       up: connected.map(({ id }) => id),
       appliedLogId: follower.throughLogId,
       services: registry.size,
+      callers: accounts.report(),
       client: {
         following: follower.following,
         leader: follower.leader,

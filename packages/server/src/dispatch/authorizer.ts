@@ -1,6 +1,7 @@
 import { isExpired } from "@dister/model";
 import {
   type Access,
+  type AccountName,
   ANONYMOUS,
   type Clock,
   DisterError,
@@ -21,19 +22,40 @@ export interface Authorizer {
    * @throws DisterError `DISTER_ERR_TOKEN`, `DISTER_ERR_BEHIND`; `DISTER_ERR_DENIED` with the missing need as its cause.
    */
   authorize(secret: string | undefined, needs: readonly Permission[]): Policy;
+  /** The account of a caller that {@link authorize} has accepted. @throws DisterError as that method. */
+  accountOf(secret: string | undefined): AccountName | Promise<AccountName>;
   /** Resolves when the local state has every acknowledged change of tokens and roles. */
   refresh(): Promise<void>;
 }
 
-/**
- * A client node has neither tokens nor rights: the server that gets its requests decides.
- * @param isUnencrypted - true if a forwarded token could be read on the network.
- */
-export function clientAuthorizer(isUnencrypted: boolean): Authorizer {
+interface ClientAuthorizerParts {
+  /** True if a forwarded token could be read on the network. */
+  readonly isUnencrypted: boolean;
+  readonly hasTokens: () => boolean;
+  /** Requests the name of a valid token from a server. */
+  readonly nameOf: (secret: string) => Promise<string>;
+}
+
+/** Names of tokens that a client node retains: more than a cluster can have. */
+const NAMES_MAX = 10_000;
+
+/** A client node has neither tokens nor rights: the server that gets its requests decides. */
+export function clientAuthorizer({ isUnencrypted, hasTokens, nameOf }: ClientAuthorizerParts): Authorizer {
   const everything = new Policy(undefined, NO_ACCESS_CONTROL);
+  const names = new Map<string, string>();
+  const learn = async (secret: string): Promise<string> => {
+    const name = await nameOf(secret);
+    if (names.size >= NAMES_MAX) names.clear();
+    names.set(secret, name);
+    return name;
+  };
   return {
     isOn: false,
     refresh: async () => undefined,
+    accountOf(secret) {
+      if (secret === undefined) return hasTokens() ? ANONYMOUS : undefined;
+      return names.get(secret) ?? learn(secret);
+    },
     authorize(secret) {
       if (secret === undefined || !isUnencrypted) return everything;
       throw new DisterError("DISTER_ERR_FORBIDDEN", { reason: "this client node needs Tls to forward tokens" });
@@ -62,6 +84,10 @@ export class MemberAuthorizer implements Authorizer {
 
   get isOn(): boolean {
     return this.#parts.state.access().tokens.size > 0;
+  }
+
+  accountOf(secret: string | undefined): AccountName {
+    return this.isOn ? (this.authorize(secret, []).token?.name ?? ANONYMOUS) : undefined;
   }
 
   refresh(): Promise<void> {

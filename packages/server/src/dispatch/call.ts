@@ -105,7 +105,7 @@ export class Call {
   async turn(): Promise<void> {
     do {
       await this.request.whenWritable?.();
-      await this.#parts.scheduler.next();
+      await this.#parts.scheduler.next(this.request.account.caller);
     } while (this.request.isFull);
   }
 }

@@ -1,4 +1,5 @@
 import {
+  type AccountName,
   type Caller,
   type Clock,
   type ClusterId,
@@ -12,6 +13,8 @@ import { type BodyLimits, operationNamed, RequestIdSchema, SMALL_BODY } from "@d
 import { parseOrThrow, ValueSchema } from "@dister/types/schemas";
 import type { Metrics } from "../metrics/metrics.ts";
 import { Call, type Handlers, type Writes } from "./call.ts";
+import { GENERATED_BYTES } from "./call-account.ts";
+import { charsOf, isSmall } from "./json-chunks.ts";
 import { decodeUtf8, parseJson } from "./json-text.ts";
 import { type ApiRequest, errorBody, type Reply } from "./request.ts";
 import { type AccessControl, RequestAuth } from "./request-auth.ts";
@@ -35,10 +38,12 @@ export type DispatcherParts = SharedParts &
 
 /** Larger bodies are parsed, validated, and handled in separate slices. */
 const SMALL_BODY_BYTES = 64 * 1024;
+/** Memory of a large reply without its value. */
+const REPLY_BYTES = 16 * 1024;
 
 /**
- * The one path of every request, whatever its transport: identify the caller, then read and validate, check the needs, run the
- * handler, check again, audit, reply, count. It is the only place that turns an error into a reply.
+ * The one path of every request, whatever its transport: identify the caller and open its account, then read and validate,
+ * check the needs, run the handler, check again, audit, reply, count. It is the only place that turns an error into a reply.
  */
 export class Dispatcher {
   readonly #parts: DispatcherParts;
@@ -64,10 +69,10 @@ export class Dispatcher {
       const data = await this.#run(call);
       if (operationNamed(request.operation).stream !== undefined) {
         await this.#stream(call, data as AsyncIterable<unknown>, startMs);
-        this.#openCount--;
-        return;
+        return this.#end(request);
       }
       if (call.auth.isReading) call.auth.confirm();
+      reserve(request, data);
       const body = { result: 1, message: "ok", data, ...call.metadata } as const;
       reply = { status: 200, logId: call.logId, cluster: this.#parts.cluster(), body };
     } catch (error) {
@@ -81,15 +86,15 @@ export class Dispatcher {
       reply = await this.#sendFailure(call, error);
     }
     this.#count(request, reply.status, startMs);
-    this.#openCount--;
+    this.#end(request);
   }
 
   /**
    * Verifies only the caller, for a transport that must parse a message to find its operation.
-   * @throws DisterError as {@link RequestAuth.require}; no promise is returned in the usual case.
+   * @throws DisterError as {@link RequestAuth.identify}; no promise is returned in the usual case.
    */
-  identify(caller: Caller): Promise<void> | undefined {
-    return new RequestAuth(this.#parts.control, caller, "").require([]);
+  identify(caller: Caller): AccountName | Promise<AccountName> {
+    return new RequestAuth(this.#parts.control, caller, "").identify();
   }
 
   /**
@@ -116,7 +121,7 @@ export class Dispatcher {
     if (this.#isStopped) throw new DisterError("DISTER_ERR_STOPPED", { what: "the node" });
 
     // Each `await` costs a tenth of a small read, so the usual case has none.
-    const identifying = operation.needs === "public" ? undefined : auth.require([]);
+    const identifying = operation.needs === "public" ? undefined : request.account.open(auth.identify(), effect);
     if (identifying !== undefined) await identifying;
 
     let sent = effect === "read" ? undefined : request.body(operation.body?.limits ?? SMALL_BODY);
@@ -124,16 +129,17 @@ export class Dispatcher {
     const query = parseOrThrow(operation.query, request.query, "query");
     if (effect === "command") call.requestId = parseRequestId(request);
     call.waitMs = Math.min(operation.waitMs?.(query) ?? 0, request.waitMsMax ?? Number.POSITIVE_INFINITY);
-    if (call.waitMs > 0) request.hold?.(call.waitMs);
+    if (call.waitMs > 0 || operation.stream !== undefined) request.account.wait();
+    if (call.waitMs > 0 || operation.stream === "events") request.hold?.(call.waitMs);
 
     const handler = handlers[request.operation] as ((input: object, call: Call) => unknown) | undefined;
     if (handler === undefined) return forward?.(call, sent);
     const isLarge = sent instanceof Uint8Array && sent.length > SMALL_BODY_BYTES;
-    if (isLarge) await scheduler.next();
+    if (isLarge) await scheduler.next(request.account.caller);
     const decoded = operation.body && decodeBody(sent, operation.body.limits);
-    if (isLarge) await scheduler.next();
+    if (isLarge) await scheduler.next(request.account.caller);
     const input = { query, body: operation.body?.parse(decoded, query) };
-    if (isLarge) await scheduler.next();
+    if (isLarge) await scheduler.next(request.account.caller);
 
     if (operation.needs !== "public") {
       const needs = operation.needs(input);
@@ -160,12 +166,14 @@ export class Dispatcher {
       for await (const value of values) {
         call.signal.throwIfAborted();
         auth.confirm();
+        reserve(request, value);
         if (!isStarted) {
           auth.end("ok", call.logId);
           this.#count(request, 200, startMs);
           isStarted = true;
         }
         await request.push?.(value, { logId: call.logId, cluster: this.#parts.cluster() });
+        request.account.sent();
       }
     } catch (error) {
       if (!isStarted) throw error;
@@ -186,13 +194,19 @@ export class Dispatcher {
     return reply;
   }
 
+  #end({ account }: ApiRequest): void {
+    account.end();
+    this.#openCount--;
+  }
+
   #count({ route }: ApiRequest, status: number, startMs: number): void {
     this.#parts.metrics.request(route, status, (this.#parts.clock.nowMs() - startMs) / 1_000);
   }
 
   #failure({ request, auth, logId, errorData, metadata }: Call, error: unknown): Reply {
+    request.account.sent();
     const isGone = (!isDisterError(error) || error.code === "DISTER_ERR_STOPPED") && request.signal.aborted;
-    let known = isGone ? new DisterError("DISTER_ERR_CANCELED") : this.#known(error, request.route);
+    let known = isGone ? abortError(request.signal) : this.#known(error, request.route);
     // An error has no mark for a stale state, and what is missing there can have been created since.
     if (metadata?.stale && known.status === 404) {
       known = new DisterError("DISTER_ERR_BEHIND", { reason: `${known.message} in its stale state` });
@@ -215,6 +229,15 @@ export class Dispatcher {
     this.#parts.logger.error("request failed", { route, error });
     return new DisterError("DISTER_ERR_INTERNAL");
   }
+}
+
+/** Enters a large value into the account of its receiver. @throws DisterError `DISTER_ERR_ACCOUNT`. */
+function reserve({ account }: ApiRequest, value: unknown): void {
+  if (!isSmall(value)) account.sending(REPLY_BYTES + charsOf(value, Number.POSITIVE_INFINITY, GENERATED_BYTES));
+}
+
+function abortError({ reason }: AbortSignal): DisterError {
+  return isDisterError(reason) ? reason : new DisterError("DISTER_ERR_CANCELED");
 }
 
 function parseRequestId({ requestId, attemptId }: ApiRequest): string | undefined {

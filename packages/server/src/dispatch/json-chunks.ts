@@ -1,4 +1,5 @@
 import { DisterError, LIMITS, type Scheduler } from "@dister/types";
+import type { CallAccount } from "./call-account.ts";
 import { type Chunk, Shared } from "./shared.ts";
 
 /** Approximate length of a chunk. Encoding it takes less than 2 ms, even if every character is escaped. */
@@ -47,17 +48,22 @@ export function share<T>(value: T): T | Shared<T> {
 /**
  * Encodes a value in slices, for a transport that sends a reply as one message.
  * @returns the parts of the message, which other messages can share.
- * @throws DisterError `DISTER_ERR_TOO_LARGE`.
+ * @throws DisterError `DISTER_ERR_TOO_LARGE`, `DISTER_ERR_ACCOUNT`.
  */
-export async function encodeInSlices(value: unknown, scheduler: Scheduler): Promise<Uint8Array[]> {
+export async function encodeInSlices(
+  value: unknown,
+  scheduler: Scheduler,
+  account: CallAccount,
+): Promise<Uint8Array[]> {
   const parts: Uint8Array[] = [];
   let bytes = 0;
   for (const chunk of jsonChunks(value)) {
+    if (typeof chunk === "string") account.sending(chunk.length);
     parts.push(typeof chunk === "string" ? Buffer.from(chunk) : chunk);
     bytes += parts.at(-1)!.length;
     if (bytes > MESSAGE_BYTES_MAX)
       throw new DisterError("DISTER_ERR_TOO_LARGE", { field: "reply", bytes, allowed: MESSAGE_BYTES_MAX });
-    if (scheduler.isBusy) await scheduler.next();
+    if (scheduler.isBusy) await scheduler.next(account.caller);
   }
   return parts;
 }
@@ -118,7 +124,7 @@ function* stringFragments(text: string): Generator<string, void> {
 }
 
 /**
- * Estimates the length of a value in JSON. A shared part is divided among its replies.
+ * Estimates the length of a value in JSON. Without `max`, a shared part is divided among its replies.
  * @param max - stops counting beyond this length.
  * @param lazyChars - length of each lazily generated part.
  */
@@ -130,7 +136,8 @@ export function charsOf(value: unknown, max = Number.POSITIVE_INFINITY, lazyChar
     for (let at = 0; at < value.length && chars <= max; at++) chars += charsOf(value[at], max - chars, lazyChars);
     return chars;
   }
-  if (value instanceof Shared) return Math.max(lazyChars, Math.ceil(value.chars / (value.replyCount || 1)));
+  if (value instanceof Shared)
+    return Number.isFinite(max) ? value.chars : Math.ceil(value.chars / (value.replyCount || 1));
   if (value instanceof LazyFields || isIterable(value)) return lazyChars;
   for (const name in value) {
     chars += name.length + charsOf((value as Record<string, unknown>)[name], max - chars, lazyChars);

@@ -1,4 +1,5 @@
 import {
+  type AccountName,
   type Authorization,
   type Caller,
   type Clock,
@@ -70,8 +71,14 @@ export class RequestAuth {
     this.#call = call;
   }
 
+  /** Verifies the caller, and returns its account. Returns no promise in the usual case. @throws DisterError as {@link confirm}. */
+  identify(): AccountName | Promise<AccountName> {
+    const accountOf = () => this.#control.authorizer.accountOf(this.caller.secret);
+    return this.require([])?.then(accountOf) ?? accountOf();
+  }
+
   /**
-   * Sets and verifies the needs of the call; without any, only the caller. Returns no promise in the usual case.
+   * Sets and verifies the needs of the call. Returns no promise in the usual case.
    * @throws DisterError as {@link confirm}.
    */
   require(needs: readonly Permission[]): Promise<void> | undefined {

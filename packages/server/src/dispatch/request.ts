@@ -1,5 +1,6 @@
 import type { ApiReply, Caller, ClusterId, DisterError, LogId, OperationName, Route } from "@dister/types";
 import type { BodyLimits } from "@dister/types/api";
+import type { CallAccount } from "./call-account.ts";
 
 /** What a reply was read from, or written to. */
 export interface ReplySource {
@@ -22,14 +23,16 @@ export interface Reply<Data = unknown> extends ReplySource {
  *
  * Duties of the transport:
  * 1. `signal` aborts when the caller has disconnected or canceled the request.
- * 2. `body` parses nothing that was not parsed before.
+ * 2. `body` parses nothing that was not parsed before, and enters the size into `account`.
  * 3. The dispatcher calls `send` last, and once more with the error if it has thrown.
+ * 4. `send` and `push` resolve only when the memory of a large value is free.
  */
 export interface ApiRequest {
   readonly operation: OperationName;
   /** One of the routes of the operation; its name in metrics and the audit trail. */
   readonly route: Route;
   readonly caller: Caller;
+  readonly account: CallAccount;
   readonly query: unknown;
   /** Chosen by the caller, who can repeat the request with it. */
   readonly requestId: unknown;
@@ -55,7 +58,7 @@ export interface ApiRequest {
   push?(value: unknown, source: ReplySource): Promise<void>;
   /**
    * Sends the reply, or ends a stream with it.
-   * @throws DisterError `DISTER_ERR_BUSY`, `DISTER_ERR_TOO_LARGE` if nothing was sent.
+   * @throws DisterError `DISTER_ERR_ACCOUNT`, `DISTER_ERR_TOO_LARGE` if nothing was sent.
    */
   send(reply: Reply): Promise<void> | void;
 }

@@ -1,5 +1,6 @@
 import type { CoreStatus, PeerProgress } from "@dister/raft";
-import { Gauge, type Registry } from "prom-client";
+import type { AccountUse } from "@dister/types";
+import { Counter, Gauge, type Registry } from "prom-client";
 import type { DiskUsage, HostStats } from "./host-stats.ts";
 
 /** Source of the values that are read at each scrape. */
@@ -15,6 +16,10 @@ export interface MetricsSource {
   peersUp(): number;
   /** Requests that wait, run, or stream. */
   openRequests(): number;
+  readonly accounts: {
+    report(): readonly AccountUse[];
+    readonly budgets: Readonly<Record<string, { readonly counts: Readonly<Record<string, number>> }>>;
+  };
   readonly host: HostStats | undefined;
 }
 
@@ -88,6 +93,35 @@ export function peerGauges(registry: Registry, source: MetricsSource): void {
     "Time since the last heartbeat reply of a peer, on the leader.",
     ({ silentMs }) => silentMs / 1_000,
   );
+}
+
+/** What the largest callers hold of the node. */
+export function accountMetrics(registry: Registry, { accounts }: MetricsSource): void {
+  const perAccount = (field: "used" | "allowed", help: string): Gauge =>
+    new Gauge({
+      name: `dister_account_${field}`,
+      help,
+      labelNames: ["caller", "resource"],
+      registers: [registry],
+      collect() {
+        this.reset();
+        for (const use of accounts.report()) this.set({ caller: use.caller, resource: use.resource }, use[field]);
+      },
+    });
+  perAccount("used", "Connections or bytes that a caller holds of this node.");
+  perAccount("allowed", "Limit of dister_account_used.");
+  new Counter({
+    name: "dister_account_limited_total",
+    help: "Requests and connections that were refused or displaced at the limit of an account.",
+    labelNames: ["resource", "outcome"],
+    registers: [registry],
+    collect() {
+      this.reset();
+      for (const [resource, { counts }] of Object.entries(accounts.budgets)) {
+        for (const [outcome, count] of Object.entries(counts)) this.inc({ resource, outcome }, count);
+      }
+    },
+  });
 }
 
 /** Gauges of the process, the disk, and the connections. */

@@ -1,9 +1,9 @@
-import { type Clock, hexIdOf, type NodeInfo, type ObservedAddress, type Timer } from "@dister/types";
+import { type Clock, hexIdOf, LIMITS, type NodeInfo, type ObservedAddress, type Timer } from "@dister/types";
 import { ChangeFollower } from "../client-node/change-follower.ts";
 import { ClientMetrics } from "../client-node/client-metrics.ts";
 import { ClientOperations } from "../client-node/client-operations.ts";
 import { ClientReads } from "../client-node/client-reads.ts";
-import { Forwarder } from "../client-node/forwarder.ts";
+import { Forwarder, replyData } from "../client-node/forwarder.ts";
 import { clientHandlers } from "../client-node/handlers.ts";
 import { KeyCache } from "../client-node/key-cache.ts";
 import { Registry } from "../client-node/registry.ts";
@@ -11,7 +11,9 @@ import { Servers } from "../client-node/servers.ts";
 import { Discovery } from "../cluster/discovery/discovery.ts";
 import type { HelloAddress } from "../cluster/discovery/peer-address.ts";
 import { PeerDirectory } from "../cluster/discovery/peer-directory.ts";
+import { Accounts } from "../dispatch/accounts.ts";
 import { clientAuthorizer } from "../dispatch/authorizer.ts";
+import { CALL_BYTES } from "../dispatch/call-account.ts";
 import { Dispatcher } from "../dispatch/dispatcher.ts";
 import { LatencyCache } from "../features/services/latency-cache.ts";
 import { Metrics } from "../metrics/metrics.ts";
@@ -51,6 +53,7 @@ export class ClientNode {
   readonly discovery: Discovery;
   readonly operations: ClientOperations;
   readonly metrics: Metrics;
+  readonly accounts: Accounts;
   readonly #clock: Clock;
   readonly #servers: Servers;
   readonly #follower: ChangeFollower;
@@ -65,6 +68,9 @@ export class ClientNode {
     this.#clock = clock;
     const cache = new KeyCache(options.cacheBytes);
     const registry = new Registry();
+    // Each wait is a call to a server, and those must leave room for the other requests.
+    const accounts = new Accounts(clock, { ...options.api, waitBytesMax: (LIMITS.peerCallsMax / 2) * CALL_BYTES });
+    this.accounts = accounts;
     this.metrics = new Metrics(
       {
         status: () => null,
@@ -74,6 +80,7 @@ export class ClientNode {
         stateBytes: () => cache.bytes,
         peersUp: () => this.#servers.connected.length,
         openRequests: () => this.#dispatcher.openCount,
+        accounts,
         host: components.host,
         services: () => registry.all(),
         checks: () => null,
@@ -109,7 +116,7 @@ export class ClientNode {
     this.#follower = new ChangeFollower({ servers, cache, registry, clock, logger });
     const follower = this.#follower;
     this.operations = new ClientOperations({
-      ...{ self, servers, follower, cache, registry },
+      ...{ self, servers, follower, cache, registry, accounts },
       isStopping: () => this.#stopping,
     });
     const tally = new ClientMetrics(this.metrics.registry, {
@@ -131,13 +138,18 @@ export class ClientNode {
     });
     const { operations, metrics } = this;
     const { audit, insecure } = options.api;
+    const authorizer = clientAuthorizer({
+      isUnencrypted: options.isUnencrypted === true,
+      hasTokens: () => follower.hasTokens,
+      nameOf: async (secret) => replyData(await forwarder.read("token.self", {}, { secret })).name,
+    });
     this.#dispatcher = new Dispatcher({
-      control: { authorizer: clientAuthorizer(options.isUnencrypted === true), clock, audit, insecure },
+      control: { authorizer, clock, audit, insecure },
       cluster: () => servers.cluster,
       ...{ metrics, scheduler, clock, logger },
       ...clientHandlers({ reads, forwarder, follower, operations, latencies, metrics, self, rng, clock }),
     });
-    this.#api = new HttpApi({ dispatcher: this.#dispatcher, scheduler, clock, logger }, options.api);
+    this.#api = new HttpApi({ dispatcher: this.#dispatcher, accounts, scheduler, clock, logger }, options.api);
   }
 
   /**

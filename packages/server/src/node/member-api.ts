@@ -3,6 +3,7 @@ import type { Discovery } from "../cluster/discovery/discovery.ts";
 import type { OtherClusters } from "../cluster/discovery/other-clusters.ts";
 import type { PeerDirectory } from "../cluster/discovery/peer-directory.ts";
 import type { MemberState } from "../cluster/member-state.ts";
+import type { Accounts } from "../dispatch/accounts.ts";
 import { MemberAuthorizer } from "../dispatch/authorizer.ts";
 import type { Handlers, Writes } from "../dispatch/call.ts";
 import { Dispatcher } from "../dispatch/dispatcher.ts";
@@ -54,6 +55,7 @@ interface ClusterParts {
   }>;
   readonly peers: Peers;
   readonly metrics: Metrics;
+  readonly accounts: Accounts;
   readonly history: LeaderHistory;
   readonly directory: PeerDirectory;
   readonly discovery: Discovery;
@@ -65,7 +67,7 @@ export type MemberApi = ReturnType<typeof memberApi>;
 /** Joins the features of a member with the dispatcher and its entrances. */
 export function memberApi(components: NodeComponents, cluster: ClusterParts, options: NodeOptions) {
   const { self, identity, log, state, transport, host, scheduler, clock, rng, logger } = components;
-  const { member, peers, metrics } = cluster;
+  const { member, peers, metrics, accounts } = cluster;
 
   const reads = new Reads({ state, member });
   const writes = memberWrites(self.id, member);
@@ -114,9 +116,10 @@ export function memberApi(components: NodeComponents, cluster: ClusterParts, opt
     clock,
     logger,
   });
-  const http = new HttpApi({ dispatcher, scheduler, clock, logger }, options.api);
+  const http = new HttpApi({ dispatcher, accounts, scheduler, clock, logger }, options.api);
   const forwarded = new ForwardedRequests({
     dispatcher,
+    accounts,
     scheduler,
     applied: (logId) => member.services.gateway.applied(logIdIndex(logId), CLIENT_HOLD_MS),
   });

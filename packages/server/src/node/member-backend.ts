@@ -93,6 +93,7 @@ export class MemberBackend implements Backend {
     const auth = new RequestAuth(control, caller, name);
     let logId: LogId | undefined;
     return {
+      identify: () => auth.identify(),
       require: (needs) => auth.require(needs),
       allows: (need) => auth.confirm().allows(need, this.#parts.state),
       write: async (command) => {

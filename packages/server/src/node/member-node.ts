@@ -24,6 +24,7 @@ import { MembershipManager } from "../cluster/membership/membership-manager.ts";
 import { NO_CLEANUP } from "../cluster/membership/membership-update.ts";
 import { StateComparison } from "../cluster/membership/state-comparison.ts";
 import { TransferTarget } from "../cluster/membership/transfer-target.ts";
+import { Accounts } from "../dispatch/accounts.ts";
 import { ClusterEventReporter } from "../features/admin/cluster-event-reporter.ts";
 import { leaderView } from "../features/admin/members-report.ts";
 import { HealthMonitor } from "../features/health/health-monitor.ts";
@@ -56,6 +57,8 @@ interface MemberServices {
 export class MemberNode {
   readonly components: NodeComponents;
   readonly metrics: Metrics;
+  /** What the callers hold, also those of adapters. */
+  readonly accounts: Accounts;
   readonly #options: NodeOptions;
   readonly #peers: Peers;
   readonly #directory: PeerDirectory;
@@ -75,6 +78,7 @@ export class MemberNode {
   constructor(components: NodeComponents, options: NodeOptions) {
     const { self, state, clock, transport, identity, network, rng, logger } = components;
     const member = this.#member;
+    this.accounts = new Accounts(clock, options.api);
     const metrics = this.#makeMetrics(components);
     const peers = new Peers({
       rpc: components.rpc,
@@ -109,7 +113,7 @@ export class MemberNode {
     const { history } = this.#events;
     this.#api = memberApi(
       components,
-      { member, peers, metrics, history, directory, discovery, otherClusters },
+      { member, peers, metrics, accounts: this.accounts, history, directory, discovery, otherClusters },
       options,
     );
     peers.serve({ ...this.#peerHandlers(), ...this.#api.peerHandlers });
@@ -177,6 +181,7 @@ export class MemberNode {
         stateBytes: () => parts.state.stateBytes(),
         peersUp: () => this.#peersUp(),
         openRequests: () => this.#api.dispatcher.openCount,
+        accounts: this.accounts,
         host: parts.host,
         services: () => (this.#member.isRemoved ? [] : parts.state.services()),
         checks: () => this.#member.current?.health.stats() ?? null,

@@ -1,15 +1,20 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
-import { type AdapterReply, type Backend, type HttpAdapter, isDisterError, LIMITS } from "@dister/types";
+import { Readable } from "node:stream";
+import { type AdapterReply, type Backend, type HttpAdapter, isDisterError } from "@dister/types";
+import { KEYS_BODY } from "@dister/types/api";
+import { type CallAccount, GENERATED_BYTES } from "../dispatch/call-account.ts";
 import { identifyCaller } from "./caller.ts";
 import type { ApiOptions } from "./http-api.ts";
 import { HttpListener, type ListenerParts } from "./http-listener.ts";
-import { OpenConnections } from "./open-connections.ts";
 import { allowedOrigin } from "./origin.ts";
+import { readBody } from "./request-bodies.ts";
 
 /** Longer than any blocking query. Clients that were written for Go's server do not expect idle connections to close. */
 const IDLE_MS = 15 * 60_000;
+/** A shorter reply is part of the memory of its connection. Every error is. */
+const SMALL_REPLY_BYTES = 32 * 1024;
 
-type AdapterServerOptions = Pick<ApiOptions, "host" | "port" | "hosts" | "tls" | "openFilesMax">;
+type AdapterServerOptions = Pick<ApiOptions, "host" | "port" | "hosts" | "tls">;
 
 /** Serves an adapter on a port of its own, with the limits and the TLS of the API. Web pages have no access. */
 export class AdapterServer {
@@ -22,17 +27,11 @@ export class AdapterServer {
     parts: ListenerParts & { readonly adapter: HttpAdapter; readonly backend: Pick<Backend, "open"> },
     options: AdapterServerOptions,
   ) {
-    const { openFilesMax } = options;
     this.#adapter = parts.adapter;
     this.#backend = parts.backend;
     this.#hosts = options.hosts;
-    // Half the share of the API, which leaves file descriptors for checks and the disk.
-    const connections = new OpenConnections(parts.clock, openFilesMax && openFilesMax / 2, {
-      max: LIMITS.adapterConnectionsMax,
-      isSilent: true,
-    });
     this.#listener = new HttpListener(
-      { ...parts, connections, handle: (request, response) => void this.#answer(request, response) },
+      { ...parts, handle: (request, response) => void this.#answer(request, response) },
       { ...options, idleMs: IDLE_MS, keepAliveMs: IDLE_MS },
     );
   }
@@ -52,23 +51,31 @@ export class AdapterServer {
   async #answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const { method = "", url = "", headers, socket } = request;
     const listener = this.#listener;
+    const account = listener.connections.accountOf(request);
     try {
       allowedOrigin(request, { hosts: this.#hosts, origins: [] });
       const reply = await this.#adapter.handle({
         ...{ method, url, headers, caller: identifyCaller(request), signal: listener.signalOf(socket) },
-        body: (bytesMax) => listener.bodies.read(request, bytesMax),
-        turn: () => listener.replies.turn(),
+        admit: (caller, effect) => account.open(caller, effect),
+        hold: () => account.wait(),
+        body: (bytesMax) => readBody(request, { ...KEYS_BODY, bytesMax }, account),
+        turn: () => listener.replies.turn(account),
       });
-      this.#send(reply, response);
+      this.#send(reply, response, account);
     } catch (error) {
       if (isDisterError(error)) this.#backend.open(identifyCaller(request), `${method} unknown`).end(error.code);
-      this.#send(this.#adapter.errorReply(error), response);
+      account.sent();
+      this.#send(this.#adapter.errorReply(error), response, account);
     }
+    if (account.isSending) await listener.whenSent(response);
+    account.end();
   }
 
-  #send({ status, headers, body, bodyName }: AdapterReply, response: ServerResponse): void {
+  #send({ status, headers, body, bodyName }: AdapterReply, response: ServerResponse, account: CallAccount): void {
     if (response.destroyed) return;
-    const payload = body instanceof Uint8Array ? body : this.#listener.replies.join(body, response, bodyName);
+    const payload = body instanceof Uint8Array ? body : this.#listener.replies.join(body, account, bodyName);
+    const bytes = payload instanceof Readable ? GENERATED_BYTES : payload.length;
+    if (bytes > SMALL_REPLY_BYTES) account.sending(bytes);
     this.#listener.send(response, status, headers, payload);
   }
 }

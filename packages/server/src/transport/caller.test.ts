@@ -9,6 +9,9 @@ import { identifyCaller } from "./caller.ts";
 const REMOTE = "192.0.2.1";
 const TOKEN = { authorization: "Bearer secret" };
 
+const authorizerOf = (isUnencrypted: boolean) =>
+  clientAuthorizer({ isUnencrypted, hasTokens: () => true, nameOf: async () => "team" });
+
 test.each([
   ["a local request needs neither TLS nor a token", { remoteAddress: "::ffff:127.0.0.1" }, {}, {}, undefined],
   ["a token from another machine needs TLS", { remoteAddress: REMOTE }, TOKEN, {}, 403],
@@ -27,12 +30,12 @@ test.each([
     "a client node forwards no token without TLS",
     { remoteAddress: "::1" },
     TOKEN,
-    { authorizer: clientAuthorizer(true) },
+    { authorizer: authorizerOf(true) },
     403,
   ],
 ])("%s", async (_name, connection, headers, options, status) => {
   const socket = Object.defineProperties(new Socket(), Object.getOwnPropertyDescriptors(connection));
-  const control = { authorizer: clientAuthorizer(false), clock: { wallMs: () => 0 }, ...options };
+  const control = { authorizer: authorizerOf(false), clock: { wallMs: () => 0 }, ...options };
   const auth = new RequestAuth(control, identifyCaller({ socket, headers }), "GET /kv");
   expect(await auth.require([])?.catch((error: DisterError) => error.status)).toBe(status);
 });

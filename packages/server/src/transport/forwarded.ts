@@ -1,8 +1,10 @@
 import { DisterError, isOperationName, type LogId, type NodeInfo, ROUTES, type Scheduler } from "@dister/types";
 import { parseOrThrow } from "@dister/types/schemas";
 import { z } from "zod";
+import type { Accounts } from "../dispatch/accounts.ts";
+import { CallAccount } from "../dispatch/call-account.ts";
 import type { Dispatcher } from "../dispatch/dispatcher.ts";
-import { charsOf, encodeInSlices, isSmall } from "../dispatch/json-chunks.ts";
+import { encodeInSlices, isSmall } from "../dispatch/json-chunks.ts";
 import type { Reply } from "../dispatch/request.ts";
 
 const ForwardedSchema = z.object({
@@ -22,8 +24,6 @@ const ForwardedSchema = z.object({
 export type Forwarded = z.output<typeof ForwardedSchema>;
 
 const HEAD_LENGTH_BYTES = 4;
-/** Replies to reads that are encoded at the same time. More of them would delay all other calls of their connections. */
-const REPLIES_CHARS_MAX = 16 * 1024 * 1024;
 
 /** Format: length of the head (4 bytes), head as JSON, body. The reply is a {@link Reply} as JSON. */
 export function encodeForwarded(head: Forwarded, body: Uint8Array): Uint8Array {
@@ -36,16 +36,23 @@ export function encodeForwarded(head: Forwarded, body: Uint8Array): Uint8Array {
 interface ForwardedRequestsParts {
   readonly dispatcher: Dispatcher;
   readonly scheduler: Scheduler;
+  readonly accounts: Accounts;
   /** Resolves when the state of this node includes a log id. */
   readonly applied: (logId: LogId) => Promise<void>;
+}
+
+interface Client {
+  /** Of its account in a cluster without tokens. */
+  readonly name: string;
+  /** Unanswered requests by id. */
+  readonly open: Map<number, AbortController>;
 }
 
 /** The entrance of a member for the requests of client nodes. */
 export class ForwardedRequests {
   readonly #parts: ForwardedRequestsParts;
-  /** Unanswered requests by connection and id: a client node can claim the id of another one. */
-  readonly #open = new WeakMap<AbortSignal, Map<number, AbortController>>();
-  #encodingChars = 0;
+  /** By connection, because a client node can claim the id of another one. */
+  readonly #clients = new WeakMap<AbortSignal, Client>();
 
   constructor(parts: ForwardedRequestsParts) {
     this.#parts = parts;
@@ -57,27 +64,35 @@ export class ForwardedRequests {
     const { operation, query, secret, requestId, attemptId, waitMsMax } = head;
     const route = isOperationName(operation) && ROUTES[operation].routes.find((one) => one === head.route);
     if (!route) throw new DisterError("DISTER_ERR_ROUTE", { method: "operation", path: operation.slice(0, 200) });
-    const { dispatcher, applied } = this.#parts;
-    const [open, gone] = [this.#open.get(closed) ?? new Map<number, AbortController>(), new AbortController()];
+    const { dispatcher, applied, accounts } = this.#parts;
+    const client = this.#clients.get(closed) ?? { name: `client node at ${from.ip}`, open: new Map() };
+    const [{ open }, gone] = [client, new AbortController()];
+    const close = (): void =>
+      gone.abort(new DisterError("DISTER_ERR_BUSY", { what: "the server", limit: "its accounts" }));
+    const account = new CallAccount(accounts, { key: client, close }, bytes.length - body.length);
     let encoded!: Uint8Array;
     const abort = (): void => gone.abort();
-    this.#open.set(closed, open.set(head.id, gone));
+    this.#clients.set(closed, client);
+    open.set(head.id, gone);
     closed.addEventListener("abort", abort);
     try {
       await applied(head.minLogId);
       await dispatcher.dispatch({
-        ...{ operation, route, query, requestId, attemptId, waitMsMax },
+        ...{ operation, route, query, requestId, attemptId, waitMsMax, account },
         caller: { secret, address: from.ip, channel: "peer" },
         withoutStreams: { events: "client nodes poll for events", bytes: "client nodes have no backups, use a server" },
         get signal() {
           return gone.signal;
         },
-        body: ({ bytesMax }) => {
-          if (body.length <= bytesMax) return body.length === 0 ? undefined : body;
-          throw new DisterError("DISTER_ERR_TOO_LARGE", { field: "body", bytes: body.length, allowed: bytesMax });
+        body: (limits) => {
+          const { bytesMax: allowed } = limits;
+          if (body.length > allowed)
+            throw new DisterError("DISTER_ERR_TOO_LARGE", { field: "body", bytes: body.length, allowed });
+          account.setBody(body.length, limits);
+          return body.length === 0 ? undefined : body;
         },
         send: async (reply) => {
-          encoded = await this.#encode(reply, ROUTES[operation].effect === "read");
+          encoded = await this.#encode(reply, account);
         },
       });
       return encoded;
@@ -89,25 +104,15 @@ export class ForwardedRequests {
 
   /** Ends a request whose caller has left its client node. */
   cancel(id: number, closed: AbortSignal): void {
-    this.#open.get(closed)?.get(id)?.abort();
+    this.#clients.get(closed)?.open.get(id)?.abort();
   }
 
-  /** @throws DisterError `DISTER_ERR_TOO_LARGE`; `DISTER_ERR_BUSY` only for a read, which can be repeated. */
-  async #encode(reply: Reply, isRead: boolean): Promise<Uint8Array> {
+  async #encode(reply: Reply, account: CallAccount): Promise<Uint8Array> {
     if (isSmall(reply)) return Buffer.from(JSON.stringify(reply));
     const { scheduler } = this.#parts;
-    const chars = charsOf(reply);
-    if (isRead && this.#encodingChars > 0 && this.#encodingChars + chars > REPLIES_CHARS_MAX) {
-      throw new DisterError("DISTER_ERR_BUSY", { what: "sending large replies", limit: `${REPLIES_CHARS_MAX} bytes` });
-    }
-    this.#encodingChars += chars;
-    try {
-      // Requests that have arrived together compete for the limit.
-      await scheduler.next();
-      return Buffer.concat(await encodeInSlices(reply, scheduler));
-    } finally {
-      this.#encodingChars -= chars;
-    }
+    // Requests that have arrived together compete for their account.
+    await scheduler.next(account.caller);
+    return Buffer.concat(await encodeInSlices(reply, scheduler, account));
   }
 }
 

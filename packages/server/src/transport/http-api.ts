@@ -1,5 +1,6 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { DisterError, type Logger, writtenAddress } from "@dister/types";
+import type { Capacity } from "../dispatch/accounts.ts";
 import type { Dispatcher } from "../dispatch/dispatcher.ts";
 import type { AccessControl } from "../dispatch/request-auth.ts";
 import { identifyCaller } from "./caller.ts";
@@ -7,7 +8,6 @@ import { ConsoleFiles } from "./console-files.ts";
 import { refuseConnection } from "./http-errors.ts";
 import { HttpExchange, sendError } from "./http-exchange.ts";
 import { HttpListener, type ListenerOptions, type ListenerParts } from "./http-listener.ts";
-import { OpenConnections } from "./open-connections.ts";
 import { allowedOrigin, answerCors, type OriginOptions } from "./origin.ts";
 import { Router } from "./router.ts";
 import { Sockets } from "./sockets.ts";
@@ -17,13 +17,15 @@ const IDLE_MS = 30_000;
 /** Keep-alive time. Longer than that of common proxies, so that they never reuse a connection that is being closed. */
 const KEEP_ALIVE_MS = 72_000;
 
-export interface ApiOptions extends ListenerOptions, OriginOptions, Pick<AccessControl, "audit" | "insecure"> {
+export interface ApiOptions
+  extends ListenerOptions,
+    OriginOptions,
+    Capacity,
+    Pick<AccessControl, "audit" | "insecure"> {
   /** Folder of the built console, served under `/ui/`. */
   readonly consoleFolder?: string;
   /** Milliseconds without traffic after which an active connection is closed, 30,000 by default. Long polls extend it. */
   readonly idleMs?: number | undefined;
-  /** File descriptor limit of the process, if known. The API uses at most a third of it. */
-  readonly openFilesMax?: number | undefined;
 }
 
 interface HttpApiParts extends ListenerParts {
@@ -42,18 +44,17 @@ export class HttpApi {
 
   constructor(parts: HttpApiParts, options: ApiOptions) {
     const { consoleFolder, idleMs = IDLE_MS } = options;
-    const connections = new OpenConnections(parts.clock, options.openFilesMax);
     this.#dispatcher = parts.dispatcher;
     this.#options = options;
     this.#listener = new HttpListener(
-      { ...parts, connections, handle: (request, response) => this.#handle(request, response) },
+      { ...parts, handle: (request, response) => this.#handle(request, response) },
       { ...options, idleMs, keepAliveMs: KEEP_ALIVE_MS },
     );
-    this.#sockets = new Sockets({ ...parts, router: this.#router }, options);
+    this.#sockets = new Sockets({ ...parts, router: this.#router, connections: this.#listener.connections }, options);
     this.#console = consoleFolder === undefined ? undefined : new ConsoleFiles(consoleFolder, parts.logger);
-    this.#listener.server.on("clientError", refuseConnection).on("upgrade", (request, socket, head) => {
-      if (this.#sockets.upgrade(request, socket, head)) connections.upgraded(request);
-    });
+    this.#listener.server
+      .on("clientError", refuseConnection)
+      .on("upgrade", (request, socket, head) => this.#sockets.upgrade(request, socket, head));
   }
 
   /** @returns the URL of the API. */

@@ -17,7 +17,7 @@ export function errorHeaders(status: number, { code, details }: ApiReply): Recor
     "content-type": JSON_REPLY_TYPE,
     ...(code === "DISTER_ERR_METHOD" && { allow: String(details?.["allowed"]) }),
     ...(status === 401 && { "www-authenticate": 'Bearer realm="dister"' }),
-    ...(status === 503 && { "retry-after": "1" }),
+    ...((status === 503 || code === "DISTER_ERR_ACCOUNT") && { "retry-after": "1" }),
   };
 }
 

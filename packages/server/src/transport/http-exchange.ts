@@ -10,12 +10,14 @@ import {
   type WatchEvent,
 } from "@dister/types";
 import { type BodyLimits, operationNamed } from "@dister/types/api";
+import type { CallAccount } from "../dispatch/call-account.ts";
 import { chunksOf, jsonChunks } from "../dispatch/json-chunks.ts";
 import type { ApiRequest, Reply, ReplySource } from "../dispatch/request.ts";
 import { type Chunk, Shared } from "../dispatch/shared.ts";
 import { identifyCaller } from "./caller.ts";
 import { errorHeaders, JSON_REPLY_TYPE, REPLY_HEADERS } from "./http-errors.ts";
 import type { HttpListener } from "./http-listener.ts";
+import { readBody } from "./request-bodies.ts";
 import type { Match } from "./router.ts";
 
 /** Idle time of a connection in addition to the wait of its request. */
@@ -37,6 +39,7 @@ export class HttpExchange implements ApiRequest {
   readonly route: Route;
   readonly query: unknown;
   readonly caller: Caller;
+  readonly account: CallAccount;
   readonly #listener: HttpListener;
   readonly #request: IncomingMessage;
   readonly #response: ServerResponse;
@@ -46,6 +49,7 @@ export class HttpExchange implements ApiRequest {
     this.route = route;
     this.query = query;
     this.caller = identifyCaller(response.req);
+    this.account = listener.connections.accountOf(response.req);
     this.#listener = listener;
     this.#request = response.req;
     this.#response = response;
@@ -69,15 +73,15 @@ export class HttpExchange implements ApiRequest {
     return this.#listener.signalOf(this.#request.socket);
   }
 
-  body({ bytesMax, valuesMax }: BodyLimits): Promise<Buffer> | undefined {
+  body(limits: BodyLimits): Promise<Buffer> | undefined {
     const type = this.#request.headers["content-type"];
     if (type === undefined && !hasBody(this.#request)) return undefined;
     // A form of a web page can send other types without a preflight request.
-    if (valuesMax !== undefined && !JSON_TYPE.test(type ?? "")) {
+    if (limits.valuesMax !== undefined && !JSON_TYPE.test(type ?? "")) {
       const got = JSON.stringify((type ?? "nothing").slice(0, 200));
       throw new DisterError("DISTER_ERR_MEDIA_TYPE", { got, allowed: "application/json" });
     }
-    return this.#listener.bodies.read(this.#request, bytesMax);
+    return readBody(this.#request, limits, this.account);
   }
 
   hold(waitMs: number): void {
@@ -98,7 +102,8 @@ export class HttpExchange implements ApiRequest {
     for (const chunk of isBytes ? [value] : eventChunks(value as PushedBatch)) {
       if (response.destroyed) return;
       if (!response.write(chunk)) await this.#drained();
-      if (scheduler.isBusy) await scheduler.next();
+      this.account.progressed();
+      if (scheduler.isBusy) await scheduler.next(this.account.caller);
     }
   }
 
@@ -111,7 +116,12 @@ export class HttpExchange implements ApiRequest {
     });
   }
 
-  send(reply: Reply): void {
+  send(reply: Reply): Promise<void> | undefined {
+    this.#write(reply);
+    return this.account.isSending ? this.#listener.whenSent(this.#response) : undefined;
+  }
+
+  #write(reply: Reply): void {
     const { bare, stream } = operationNamed(this.operation);
     const { status, body } = reply;
     if (this.#response.headersSent) return this.#endStream(body, stream === "bytes");
@@ -124,7 +134,7 @@ export class HttpExchange implements ApiRequest {
     const { replies } = this.#listener;
     const value: unknown = data instanceof Shared ? data.value : data;
     if (bare === undefined || typeof value !== "string") {
-      const payload = replies.encode(bare === undefined ? body : data, this.#response);
+      const payload = replies.encode(bare === undefined ? body : data, this.account);
       return this.#listener.send(this.#response, status, headers, payload);
     }
     if (encoding !== undefined) headers["content-type"] = BYTES_TYPE;

@@ -3,13 +3,13 @@ import type { IncomingMessage, OutgoingHttpHeaders, RequestListener, Server, Ser
 import type { AddressInfo, Socket } from "node:net";
 import { pipeline, Readable } from "node:stream";
 import type { SecureContext } from "node:tls";
-import type { Clock, Scheduler } from "@dister/types";
+import { type Clock, LIMITS, type Scheduler } from "@dister/types";
+import type { Accounts } from "../dispatch/accounts.ts";
 import { REPLY_HEADERS } from "./http-errors.ts";
 import { LargeReplies } from "./large-replies.ts";
 import { http } from "./node-http.ts";
-import type { OpenConnections } from "./open-connections.ts";
+import { OpenConnections } from "./open-connections.ts";
 import { acceptTls } from "./optional-tls.ts";
-import { RequestBodies } from "./request-bodies.ts";
 
 /** Time limit for active requests when the node stops. */
 const ANSWER_MS = 4_000;
@@ -28,12 +28,12 @@ export interface ListenerOptions {
 export interface ListenerParts {
   readonly clock: Clock;
   readonly scheduler: Scheduler;
+  readonly accounts: Accounts;
 }
 
-/** A port for HTTP with optional TLS, and with limits for connections, bodies, and replies. */
+/** A port for HTTP with optional TLS. */
 export class HttpListener {
   readonly server: Server;
-  readonly bodies: RequestBodies;
   readonly replies: LargeReplies;
   readonly scheduler: Scheduler;
   readonly connections: OpenConnections;
@@ -42,20 +42,23 @@ export class HttpListener {
 
   /** @param options.idleMs - time without traffic after which an active connection is closed; `keepAliveMs`: an idle one. */
   constructor(
-    parts: ListenerParts & { readonly connections: OpenConnections; readonly handle: RequestListener },
+    parts: ListenerParts & { readonly handle: RequestListener },
     options: ListenerOptions & { readonly idleMs: number; readonly keepAliveMs: number },
   ) {
-    const { connections, handle } = parts;
+    const connections = new OpenConnections(parts.accounts);
     this.#options = options;
     this.connections = connections;
     this.scheduler = parts.scheduler;
-    this.bodies = new RequestBodies();
     this.replies = new LargeReplies(parts);
     // Java and `curl --http2` offer an upgrade to HTTP/2 with ordinary requests.
     const shouldUpgradeCallback = ({ headers }: IncomingMessage): boolean =>
       headers.upgrade?.toLowerCase() === "websocket";
-    this.server = http.createServer({ requireHostHeader: false, shouldUpgradeCallback }, connections.serialize(handle));
+    this.server = http.createServer(
+      { requireHostHeader: false, shouldUpgradeCallback },
+      connections.serialize(parts.handle),
+    );
     this.server.requestTimeout = REQUEST_MS;
+    this.server.maxHeadersCount = LIMITS.httpHeadersMax;
     this.server.keepAliveTimeout = options.keepAliveMs;
     // A client that has closed only its own side, as netcat does, still gets the reply.
     Object.assign(this.server, { httpAllowHalfOpen: true });
@@ -90,6 +93,11 @@ export class HttpListener {
     signal = gone.signal;
     this.#signals.set(socket, signal);
     return signal;
+  }
+
+  /** Resolves when a response has been sent, or its connection has closed. */
+  async whenSent(response: ServerResponse): Promise<void> {
+    if (!response.destroyed) await new Promise((resolve) => response.once("close", resolve));
   }
 
   /** Sends a complete response. */

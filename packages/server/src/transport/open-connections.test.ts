@@ -4,6 +4,7 @@ import { type AddressInfo, connect, type Socket } from "node:net";
 import { ManualClock } from "@dister/testing";
 import { LIMITS } from "@dister/types";
 import { afterEach, expect, it } from "vitest";
+import { Accounts } from "../dispatch/accounts.ts";
 import { OpenConnections } from "./open-connections.ts";
 
 const closers: (() => void)[] = [];
@@ -14,17 +15,17 @@ afterEach(() => {
 /** Starts a server with a file descriptor limit. */
 async function serve(listener: RequestListener, openFilesMax?: number) {
   const clock = new ManualClock();
-  const connections = new OpenConnections(clock, openFilesMax);
+  const connections = new OpenConnections(new Accounts(clock, { openFilesMax }));
   const server = connections.attach(createServer(connections.serialize(listener)));
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   closers.push(() => server.close());
-  const open = async (localAddress = "127.0.0.1"): Promise<Socket> => {
-    const socket = connect({ port: (server.address() as AddressInfo).port, host: "127.0.0.1", localAddress });
+  const open = async (): Promise<Socket> => {
+    const socket = connect({ port: (server.address() as AddressInfo).port, host: "127.0.0.1" });
     closers.push(() => socket.destroy());
     await once(socket, "connect");
     return socket.on("error", () => undefined).setEncoding("latin1");
   };
-  return { clock, open };
+  return { open };
 }
 
 const get = (path: string): string => `GET ${path} HTTP/1.1\r\nHost: localhost\r\n\r\n`;
@@ -57,45 +58,13 @@ it("an HTTP connection with too many pipelined requests is closed", async () => 
   expect(begun).toBe(1);
 });
 
-it("a new HTTP connection beyond the limit closes an unused one, then the least recently used", async () => {
-  const { open } = await serve((_request, response) => void response.end("ok"), 18);
-  const used = [await open(), await open()];
-  for (const socket of used) {
-    socket.write(get("/"));
-    await once(socket, "data");
-  }
-  const unused = await open();
-  const fourth = await open();
-  await closed(unused);
-  fourth.write(get("/"));
-  await once(fourth, "data");
-  await open();
-  await closed(used[0]!);
-  expect([used[1]!.destroyed, fourth.destroyed]).toEqual([false, false]);
-});
-
-it("a new HTTP connection beyond the limit closes one of the address with the most, which has at most half", async () => {
-  const { open } = await serve(() => undefined, 12);
-  const [first, second] = [await open("127.0.0.2"), await open("127.0.0.2")];
-  const other = await open("127.0.0.3");
-  const third = await open("127.0.0.2");
-  await closed(first);
-  await open("127.0.0.4");
-  await open("127.0.0.5");
-  await closed(second);
-  expect([other.destroyed, third.destroyed]).toEqual([false, false]);
-});
-
-it("a new HTTP connection is rejected with 503 if all others are active, unless one has a long request", async () => {
+it("a new HTTP connection beyond the limit closes the oldest one, even if that is active", async () => {
   const begun = Promise.withResolvers<void>();
-  const { clock, open } = await serve(() => begun.resolve(), 3);
-  const busy = await open();
-  busy.write(get("/"));
+  const { open } = await serve(() => begun.resolve(), 12);
+  const [first, second] = [await open(), await open()];
+  first.write(get("/"));
   await begun.promise;
-  const refused = await open();
-  const [reply] = await once(refused, "data");
-  expect(reply).toMatch(/^HTTP\/1\.1 503 .*retry-after: 1\r\n.*DISTER_ERR_BUSY/s);
-  clock.advance(10_001);
-  await open();
-  await closed(busy);
+  const third = await open();
+  await closed(first);
+  expect([second.destroyed, third.destroyed]).toEqual([false, false]);
 });

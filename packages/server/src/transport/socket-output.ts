@@ -1,12 +1,10 @@
 import { type Scheduler, SOCKET_PROTOCOL } from "@dister/types";
 import type { WebSocket } from "ws";
+import type { CallAccount } from "../dispatch/call-account.ts";
 import { charsOf, encodeInSlices, isSmall } from "../dispatch/json-chunks.ts";
-import type { Chunk } from "../dispatch/shared.ts";
 
 /** Unsent bytes above which a socket starts no calls, and its reads and watches wait. */
 const BUFFERED_BYTES_MAX = 1024 * 1024;
-/** Unsent bytes at which a socket is closed: replies of calls that had already started. */
-const OVERFLOW_BYTES = 32 * 1024 * 1024;
 /** Characters after which the other messages of a turn get another frame. */
 const FRAME_CHARS = 64 * 1024;
 
@@ -14,19 +12,24 @@ const FRAME_CHARS = 64 * 1024;
 export class SocketOutput {
   readonly #socket: WebSocket;
   readonly #scheduler: Scheduler;
+  readonly #onUnsent: (bytes: number) => void;
   readonly #hasLines: boolean;
   #frame = "";
   /** Approximate size of the large messages that wait to be encoded. */
   #waitingChars = 0;
+  /** Unsent bytes of the large message, which its call holds. */
+  #largeBytes = 0;
   #lastLarge: Promise<unknown> = Promise.resolve();
   /** Resolves when a frame has been sent. */
   #progress: PromiseWithResolvers<void> | undefined;
 
-  constructor(socket: WebSocket, scheduler: Scheduler) {
+  /** @param onUnsent - receives the bytes of small messages and pongs that wait for the client, when they change. */
+  constructor(socket: WebSocket, scheduler: Scheduler, onUnsent: (bytes: number) => void) {
+    this.#onUnsent = onUnsent;
     this.#socket = socket;
     this.#scheduler = scheduler;
     this.#hasLines = socket.protocol === SOCKET_PROTOCOL;
-    socket.once("close", this.#sent);
+    socket.once("close", this.#sent).on("ping", () => this.#report());
   }
 
   get isFull(): boolean {
@@ -39,29 +42,33 @@ export class SocketOutput {
 
   /**
    * Sends a small message at once. Large ones are encoded one after the other, as fast as the client receives them.
-   * @throws DisterError `DISTER_ERR_TOO_LARGE`.
+   * @throws DisterError `DISTER_ERR_TOO_LARGE`, `DISTER_ERR_ACCOUNT`.
    */
-  send(message: object): Promise<void> | undefined {
-    if (!isSmall(message)) return this.#sendLarge(message);
+  send(message: object, account: CallAccount): Promise<void> | undefined {
+    if (!isSmall(message)) return this.#sendLarge(message, account);
+    this.sendSmall(message);
+    return undefined;
+  }
+
+  sendSmall(message: object): void {
     if (this.#frame === "") process.nextTick(this.#flush);
     else this.#frame += "\n";
     this.#frame += JSON.stringify(message);
     if (!this.#hasLines || this.#frame.length >= FRAME_CHARS) this.#flush();
-    return undefined;
   }
 
-  #sendLarge(message: object): Promise<void> {
+  #sendLarge(message: object, account: CallAccount): Promise<void> {
     const chars = charsOf(message);
     this.#waitingChars += chars;
     const sending = this.#lastLarge.then(async () => {
       try {
         while (this.#isOpen && this.#socket.bufferedAmount > BUFFERED_BYTES_MAX) await this.#nextProgress();
         if (!this.#isOpen) return;
-        const parts = await encodeInSlices(message, this.#scheduler);
-        if (this.#scheduler.isBusy) await this.#scheduler.next();
+        const parts = await encodeInSlices(message, this.#scheduler, account);
+        if (this.#scheduler.isBusy) await this.#scheduler.next(account.caller);
         // Earlier events of the same watch come first.
         this.#flush();
-        for (const [at, part] of parts.entries()) this.#write(part, at === parts.length - 1);
+        await this.#writeParts(parts, account);
       } finally {
         this.#waitingChars -= chars;
         this.#sent();
@@ -71,15 +78,28 @@ export class SocketOutput {
     return sending;
   }
 
+  /** Resolves when the system has taken all parts, or the socket has closed. */
+  async #writeParts(parts: readonly Uint8Array[], account: CallAccount): Promise<void> {
+    for (const [at, part] of parts.entries()) {
+      this.#largeBytes += part.length;
+      this.#socket.send(part, { binary: false, fin: at === parts.length - 1 }, () => {
+        this.#largeBytes -= part.length;
+        account.progressed();
+        this.#sent();
+      });
+    }
+    while (this.#isOpen && this.#largeBytes > 0) await this.#nextProgress();
+  }
+
   readonly #flush = (): void => {
-    if (this.#frame !== "") this.#write(this.#frame);
+    if (this.#frame === "") return;
+    if (this.#isOpen) this.#socket.send(this.#frame, { binary: false }, this.#sent);
     this.#frame = "";
+    this.#report();
   };
 
-  #write(frame: Chunk, isLast = true): void {
-    if (!this.#isOpen) return;
-    this.#socket.send(frame, { binary: false, fin: isLast }, this.#sent);
-    if (this.#socket.bufferedAmount > OVERFLOW_BYTES) this.#socket.terminate();
+  #report(): void {
+    this.#onUnsent(this.#isOpen ? Math.max(0, this.#socket.bufferedAmount - this.#largeBytes) : 0);
   }
 
   get #isOpen(): boolean {
@@ -92,6 +112,7 @@ export class SocketOutput {
   }
 
   readonly #sent = (): void => {
+    this.#report();
     this.#progress?.resolve();
     this.#progress = undefined;
   };

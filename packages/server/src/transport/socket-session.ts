@@ -1,39 +1,39 @@
 import {
   type Caller,
   DisterError,
+  isDisterError,
   isOperationName,
   LIMITS,
-  type OperationName,
+  type NodeResource,
   ROUTES,
-  type Route,
   type Scheduler,
   SOCKET_PROTOCOL,
 } from "@dister/types";
 import { KEYS_BODY, type SocketMessage, SocketMessageSchema } from "@dister/types/api";
 import { parseOrThrow } from "@dister/types/schemas";
 import type { WebSocket } from "ws";
+import { type AccountKey, type Accounts, Holding, UNKNOWN_CALLER } from "../dispatch/accounts.ts";
+import { CallAccount, type Connection, STALLED_MS } from "../dispatch/call-account.ts";
 import type { Dispatcher } from "../dispatch/dispatcher.ts";
 import { parseJson } from "../dispatch/json-text.ts";
-import type { ApiRequest, Reply } from "../dispatch/request.ts";
 import type { Match, Router } from "./router.ts";
+import { type CallMessage, SocketCall } from "./socket-call.ts";
 import { SocketOutput } from "./socket-output.ts";
 
-/** Longest message that is parsed before its caller is known: enough for `AUTH`. */
-const UNKNOWN_CALLER_CHARS_MAX = 2_048;
+/** Received bytes that are part of the memory of a connection. */
+const FREE_INPUT_BYTES = 16 * 1024;
 /** The id of a message that is not parsed, if it is the first field. */
 const FIRST_ID = /^\{"id":(0|[1-9]\d{0,14}|"[\w .:-]{1,64}")[,}]/;
 /** In metrics and the audit trail, for messages without an operation. */
 export const SOCKET_ROUTE = "GET /ws";
 
 type CallId = SocketMessage["id"];
-type CallMessage = Exclude<SocketMessage, { method: "AUTH" | "CANCEL" }>;
 
 export interface SocketSessionParts {
   readonly dispatcher: Dispatcher;
   readonly router: Router;
   readonly scheduler: Scheduler;
-  /** Number of open calls of all sockets. */
-  readonly count: { open: number };
+  readonly accounts: Accounts;
 }
 
 /** The calls of one WebSocket. */
@@ -43,46 +43,105 @@ export class SocketSession {
   readonly #output: SocketOutput;
   /** Unanswered calls and watches. */
   readonly #open = new Map<CallId, SocketCall>();
-  /** Received messages, until all of them have started. */
-  #messages: string[] = [];
+  /** Received frames, until all of their messages have started. */
+  #frames: string[] = [];
+  #frameChars = 0;
+  /** The calls that neither wait nor stream, and the length of their messages. */
+  readonly #working = { count: 0, chars: 0, ended: undefined as (() => void) | undefined };
+  /** Bytes that no call holds: received and not started, and small replies that are not sent. */
+  readonly #input: Holding;
+  readonly #unsent: Holding;
+  readonly #connection: Required<Connection>;
+  #partialBytes = 0;
+  #isEnded = false;
   #caller: Caller;
+  /** The account of the caller, from the first call that has shown it. */
+  #account: AccountKey = UNKNOWN_CALLER;
 
-  constructor(parts: SocketSessionParts, socket: WebSocket, caller: Caller) {
+  constructor(parts: SocketSessionParts, socket: WebSocket, caller: Caller, connection: Required<Connection>) {
     this.#parts = parts;
     this.#socket = socket;
-    this.#output = new SocketOutput(socket, parts.scheduler);
+    this.#connection = connection;
+    this.#input = new Holding(parts.accounts, connection.close);
+    this.#unsent = new Holding(parts.accounts, connection.close);
+    this.#output = new SocketOutput(socket, parts.scheduler, (bytes) => this.#hold(this.#unsent, "replyBytes", bytes));
     this.#caller = caller;
   }
 
   receive(frame: string): void {
-    const isIdle = this.#messages.length === 0;
-    if (this.#socket.protocol !== SOCKET_PROTOCOL) this.#messages.push(frame);
-    else for (const line of frame.split("\n")) this.#messages.push(line);
-    if (isIdle) this.#startAll().catch((error: unknown) => this.#fail(error));
+    this.#frameChars += frame.length;
+    if (this.#frames.push(frame) === 1) this.#startAll().catch((error: unknown) => this.#fail(error));
+  }
+
+  /** Call it after each read of the connection. @param partialBytes - size of the incomplete message. */
+  countInput(partialBytes = this.#partialBytes): void {
+    this.#partialBytes = partialBytes;
+    const bytes = this.#isEnded ? 0 : partialBytes + 2 * this.#frameChars;
+    this.#hold(this.#input, "callBytes", bytes > FREE_INPUT_BYTES ? bytes : 0);
+  }
+
+  /** Closes the socket unless its caller is known by now. */
+  async expectCaller(): Promise<void> {
+    try {
+      if (this.#account === UNKNOWN_CALLER) await this.#parts.dispatcher.identify(this.#caller);
+    } catch {
+      this.#socket.close(1008, "expected AUTH with a valid token");
+    }
   }
 
   /** Cancels all calls. */
   end(): void {
-    this.#messages.length = 0;
+    this.#isEnded = true;
+    this.countInput(0);
     for (const call of this.#open.values()) call.cancel();
+  }
+
+  /** Unknown callers share one account, in which the newest socket must find room for its `AUTH`. */
+  #hold(holding: Holding, resource: NodeResource, bytes: number): void {
+    holding.setOrEnd(resource, this.#account, bytes, this.#account === UNKNOWN_CALLER ? 0 : STALLED_MS);
   }
 
   /** Starts the messages in order. The socket is not read while one waits. */
   async #startAll(): Promise<void> {
     const { dispatcher, scheduler } = this.#parts;
-    for (const text of this.#messages) {
+    for (const text of this.#messages()) {
       try {
         if (this.#output.isFull) await this.#paused(this.#output.whenWritable());
-        if (scheduler.isBusy) await this.#paused(scheduler.next());
-        const identifying = text.length > UNKNOWN_CALLER_CHARS_MAX ? dispatcher.identify(this.#caller) : undefined;
-        if (identifying !== undefined) await this.#paused(identifying);
-        if (this.#messages.length > 0) this.#start(parseJson(text, KEYS_BODY));
+        while (this.#isWindowFull) await this.#paused(new Promise<void>((resolve) => (this.#working.ended = resolve)));
+        if (scheduler.isBusy) await this.#paused(scheduler.next(this.#account));
+        const identifying = text.length > LIMITS.socketAuthBytesMax ? dispatcher.identify(this.#caller) : undefined;
+        if (identifying instanceof Promise) await this.#paused(identifying);
+        if (!this.#isEnded) this.#start(parseJson(text, KEYS_BODY), text.length);
       } catch (error) {
         this.#refuse(JSON.parse(FIRST_ID.exec(text)?.[1] ?? "null"), error);
       }
     }
-    this.#messages = [];
-    if (this.#socket.isPaused) this.#socket.resume();
+    this.#frames = [];
+    this.#frameChars = 0;
+    if (!this.#socket.isPaused) return;
+    this.countInput();
+    this.#socket.resume();
+  }
+
+  /** One at a time, because a frame can have thousands of empty lines. */
+  *#messages(): Generator<string, void> {
+    const hasLines = this.#socket.protocol === SOCKET_PROTOCOL;
+    for (const frame of this.#frames) {
+      for (let from = 0; from <= frame.length && !this.#isEnded; ) {
+        const end = hasLines ? frame.indexOf("\n", from) : -1;
+        const text = frame.slice(from, end < 0 ? undefined : end);
+        from += text.length + 1;
+        yield text;
+      }
+    }
+  }
+
+  /** An unknown caller has one call at a time. */
+  get #isWindowFull(): boolean {
+    const { count, chars } = this.#working;
+    return (
+      count >= (this.#account === UNKNOWN_CALLER ? 1 : LIMITS.socketCallsMax) || chars > LIMITS.socketCallsBytesMax
+    );
   }
 
   /** A bug costs one connection, not the process. */
@@ -91,12 +150,12 @@ export class SocketSession {
     this.#socket.terminate();
   }
 
-  #paused(waiting: Promise<void>): Promise<void> {
+  #paused(waiting: Promise<unknown>): Promise<unknown> {
     this.#socket.pause();
     return waiting;
   }
 
-  #start(json: unknown): void {
+  #start(json: unknown, chars: number): void {
     try {
       const message = parseOrThrow(SocketMessageSchema, json, "message");
       const { id } = message;
@@ -105,30 +164,54 @@ export class SocketSession {
         this.#open.delete(id);
       } else if (message.method === "AUTH") {
         this.#caller = { ...this.#caller, secret: message.token || undefined };
-        this.#call({ id, method: "GET", path: "/token/self" });
-      } else this.#call(message);
+        this.#account = UNKNOWN_CALLER;
+        this.#call({ id, method: "GET", path: "/token/self" }, chars);
+      } else this.#call(message, chars);
     } catch (error) {
       const id = (json as { id?: unknown } | null)?.id;
       this.#refuse(typeof id === "number" || typeof id === "string" ? id : null, error);
     }
   }
 
-  #call(message: CallMessage): void {
+  #call(message: CallMessage, chars: number): void {
     const { id } = message;
-    const { dispatcher, count } = this.#parts;
+    const { dispatcher, accounts } = this.#parts;
     if (this.#open.has(id)) {
       throw new DisterError("DISTER_ERR_INVALID", { field: "id", got: String(id), allowed: "an unused id" });
     }
-    if (this.#open.size >= LIMITS.socketCallsMax || count.open >= LIMITS.allSocketCallsMax) {
-      throw new DisterError("DISTER_ERR_BUSY", { what: "the number of calls", limit: LIMITS.socketCallsMax });
-    }
-    const call = new SocketCall(this.#output, message, this.#match(message), this.#caller);
+    const match = this.#match(message);
+    const account = new CallAccount(accounts, this.#connection, message.body === undefined ? chars : 0);
+    const caller = this.#caller;
+    const working = this.#working;
+    let isWorking = true;
+    const leaveWindow = (): void => {
+      if (caller === this.#caller) this.#identified(account.caller);
+      if (!isWorking) return;
+      isWorking = false;
+      working.count--;
+      working.chars -= chars;
+      working.ended?.();
+    };
+    const call = new SocketCall(this.#output, { message, chars, caller, account, hold: leaveWindow }, match);
     this.#open.set(id, call);
-    count.open++;
+    working.count++;
+    working.chars += chars;
     void dispatcher.dispatch(call).then(() => {
-      count.open--;
+      leaveWindow();
       if (this.#open.get(id) === call) this.#open.delete(id);
     });
+    this.#identified(account.caller);
+  }
+
+  /** Without room for a lasting connection, the socket still has its calls, but no waits, and new connections can displace it. */
+  #identified(account: AccountKey): void {
+    if (account === UNKNOWN_CALLER || account === this.#account || this.#isEnded) return;
+    this.#account = account;
+    try {
+      this.#connection.place.set("lastingConnections", account, 1);
+    } catch (error) {
+      if (!isDisterError(error, "DISTER_ERR_ACCOUNT")) throw error;
+    }
   }
 
   #match(message: CallMessage): Match {
@@ -146,75 +229,7 @@ export class SocketSession {
 
   #refuse(id: CallId | null, error: unknown): void {
     const { status, body } = this.#parts.dispatcher.refuse(this.#caller, SOCKET_ROUTE, error);
-    void this.#output.send({ id, status, ...body })?.catch(() => undefined);
-  }
-}
-
-/** One call on a WebSocket. Nothing is sent for a canceled one. */
-class SocketCall implements ApiRequest {
-  readonly operation: OperationName;
-  readonly route: Route;
-  readonly query: unknown;
-  readonly caller: Caller;
-  readonly #output: SocketOutput;
-  readonly #message: CallMessage;
-  #controller: AbortController | undefined;
-
-  constructor(output: SocketOutput, message: CallMessage, { operation, route, query }: Match, caller: Caller) {
-    this.operation = operation;
-    this.route = route;
-    this.query = query;
-    this.caller = caller;
-    this.#output = output;
-    this.#message = message;
-  }
-
-  get requestId(): unknown {
-    return this.#message.requestId;
-  }
-
-  get withoutStreams(): ApiRequest["withoutStreams"] {
-    return { bytes: "a backup needs HTTP" };
-  }
-
-  get signal(): AbortSignal {
-    this.#controller ??= new AbortController();
-    return this.#controller.signal;
-  }
-
-  get isFull(): boolean {
-    return this.#output.isFull;
-  }
-
-  cancel(): void {
-    this.#controller ??= new AbortController();
-    this.#controller.abort();
-  }
-
-  whenWritable(): Promise<void> {
-    return this.#output.whenWritable();
-  }
-
-  body(): unknown {
-    return this.#message.body;
-  }
-
-  async push(value: unknown): Promise<void> {
-    await this.#output.send({ id: this.#message.id, ...(value as object) });
-    // A slow client gets later changes when it has received these.
-    await this.#output.whenWritable();
-  }
-
-  send({ status, logId: logid, cluster, body }: Reply): Promise<void> | undefined {
-    return this.#controller?.signal.aborted
-      ? undefined
-      : this.#output.send({
-          id: this.#message.id,
-          status,
-          logid,
-          cluster: logid === undefined ? undefined : cluster,
-          ...body,
-        });
+    this.#output.sendSmall({ id, status, ...body });
   }
 }
 

@@ -1,16 +1,24 @@
 import type { IncomingMessage } from "node:http";
 import type { Duplex } from "node:stream";
-import { type Caller, type Clock, DisterError, LIMITS, type Logger, SOCKET_PROTOCOL, type Timer } from "@dister/types";
+import { type Clock, DisterError, LIMITS, type Logger, SOCKET_PROTOCOL, type Timer } from "@dister/types";
 import { type WebSocket, WebSocketServer } from "ws";
 import { identifyCaller } from "./caller.ts";
 import { rawError } from "./http-errors.ts";
+import type { OpenConnections } from "./open-connections.ts";
 import { allowedOrigin, type OriginOptions } from "./origin.ts";
 import { SOCKET_ROUTE, SocketSession, type SocketSessionParts } from "./socket-session.ts";
 
 /** Interval of pings. A connection without a reply to the last one is closed. */
 const PING_MS = 20_000;
+/** Frames or reads of one message: enough for the largest one in packets of 512 bytes. */
+const PIECES_MAX = 512;
+/** Pings and pongs in one read at which a socket is closed: each ping costs a write. */
+const CONTROL_FRAMES_MAX = 100;
+/** Shortest and longest header of a frame of a client. */
+const [HEADER_BYTES_MIN, HEADER_BYTES_MAX] = [6, 14];
 
-interface SocketParts extends Omit<SocketSessionParts, "count"> {
+interface SocketParts extends SocketSessionParts {
+  readonly connections: Pick<OpenConnections, "upgrade">;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -23,11 +31,13 @@ export class Sockets {
     noServer: true,
     perMessageDeflate: false,
     maxPayload: LIMITS.socketMessageBytesMax,
+    // Each piece of a message uses a hundred bytes more than its content.
+    maxFragments: PIECES_MAX,
+    maxBufferedChunks: PIECES_MAX,
     handleProtocols: (offered) => offered.has(SOCKET_PROTOCOL) && SOCKET_PROTOCOL,
   });
   /** Sockets that have sent something since the last ping. */
   readonly #alive = new Set<WebSocket>();
-  readonly #count = { open: 0 };
   #timer: Timer | null = null;
   #isClosed = false;
 
@@ -36,8 +46,8 @@ export class Sockets {
     this.#options = options;
   }
 
-  /** Handles an upgrade request. @returns false if it was refused. */
-  upgrade(request: IncomingMessage, socket: Duplex, head: Buffer): boolean {
+  /** Handles an upgrade request. */
+  upgrade(request: IncomingMessage, socket: Duplex, head: Buffer): void {
     try {
       const url = request.url ?? "";
       if (this.#isClosed) throw new DisterError("DISTER_ERR_STOPPED", { what: "the node" });
@@ -47,21 +57,23 @@ export class Sockets {
       const { status, body } = this.#parts.dispatcher.refuse(identifyCaller(request), SOCKET_ROUTE, error);
       // After an upgrade request, Node.js neither handles errors of the connection nor closes it.
       socket.on("error", () => undefined).end(rawError(status, body), () => socket.destroy());
-      return false;
+      return;
     }
-    this.#server.handleUpgrade(request, socket, head, (webSocket) => this.#accept(webSocket, identifyCaller(request)));
-    return true;
+    this.#server.handleUpgrade(request, socket, head, (webSocket) => this.#accept(webSocket, request));
   }
 
-  #accept(socket: WebSocket, caller: Caller): void {
-    const { logger } = this.#parts;
-    const session = new SocketSession({ ...this.#parts, count: this.#count }, socket, caller);
+  #accept(socket: WebSocket, request: IncomingMessage): void {
+    const { logger, clock, connections } = this.#parts;
+    const session = new SocketSession(this.#parts, socket, identifyCaller(request), connections.upgrade(request));
+    const authTimer = clock.setTimer(LIMITS.socketAuthMsMax, () => void session.expectCaller());
+    countPartialBytes(socket, request.socket, (bytes) => session.countInput(bytes));
     this.#alive.add(socket);
     this.#timer ??= this.#parts.clock.setTimer(PING_MS, () => this.#ping());
     socket.on("pong", () => this.#alive.add(socket));
     socket.on("error", (error) => logger.debug("WebSocket failed", { error }));
     socket.on("close", () => {
       this.#alive.delete(socket);
+      authTimer.cancel();
       session.end();
     });
     socket.on("message", (data: Buffer, isBinary) => {
@@ -86,4 +98,23 @@ export class Sockets {
     this.#timer?.cancel();
     for (const socket of this.#server.clients) socket.close(1001, "the node is stopping");
   }
+}
+
+/** After each read, reports about how many bytes of an incomplete message `ws` holds. Ends a flood of pings. */
+function countPartialBytes(socket: WebSocket, connection: Duplex, report: (bytes: number) => void): void {
+  let [bytes, lastRead, controlFrames] = [0, 0, 0];
+  const subtractControlFrame = (data: Buffer): void => {
+    bytes -= data.length + HEADER_BYTES_MIN;
+    if (++controlFrames === CONTROL_FRAMES_MAX) socket.terminate();
+  };
+  connection.prependListener("data", (chunk: Buffer) => {
+    controlFrames = 0;
+    lastRead = chunk.length;
+    bytes += lastRead;
+  });
+  socket.on("ping", subtractControlFrame).on("pong", subtractControlFrame);
+  socket.on("message", (data: Buffer) => {
+    bytes = Math.min(Math.max(0, bytes - data.length - HEADER_BYTES_MAX), lastRead);
+  });
+  connection.on("data", () => report(bytes));
 }

@@ -59,6 +59,18 @@ const RaftSchema = z
   })
   .meta({ additionalProperties: true });
 
+const AccountUseSchema = z.object({
+  caller: z
+    .string()
+    .describe("The name of a token, a connection, `(unknown)` for all without a valid token, or `(all)`."),
+  resource: z.enum(["connections", "lastingConnections", "waitBytes", "callBytes", "renewalBytes", "replyBytes"]),
+  used: count,
+  allowed: count,
+});
+/** What a caller holds of one resource of a node. */
+export type AccountUse = z.output<typeof AccountUseSchema>;
+export type NodeResource = AccountUse["resource"];
+
 const ofEveryNode = {
   node: NodeInfoSchema,
   cluster: id.nullable(),
@@ -67,6 +79,7 @@ const ofEveryNode = {
   up: listOf(id).describe("Connected members."),
   appliedLogId: count,
   services: count,
+  callers: listOf(AccountUseSchema).describe("For each resource of this node, its total and the ten largest callers."),
 };
 
 const MemberStatusSchema = z.object({

@@ -70,6 +70,7 @@ export const ERRORS = Object.freeze({
   DISTER_ERR_STALE: unavailable(503, "the state of this node is {ageMs} ms old, expected at most {allowed}"),
   DISTER_ERR_TIMEOUT: interrupted(504, "{what} took longer than {timeoutMs} ms"),
   DISTER_ERR_BUSY: unavailable(503, "{what} is at its limit of {limit}"),
+  DISTER_ERR_ACCOUNT: unavailable(429, "limit of {resource} reached on this node: {caller} uses {used} of {allowed}"),
   DISTER_ERR_TRANSFERRING: misdirected(503, "leadership transfer in progress"),
   DISTER_ERR_CANCELED: fault(499, "the caller has canceled the request"),
   DISTER_ERR_STOPPED: unavailable(503, "{what} has stopped"),

@@ -71,18 +71,25 @@ export const LIMITS = Object.freeze({
   httpBodyBytesMax: 4 * MIB,
   /** Body of any other HTTP request. */
   httpSmallBodyBytesMax: 64 * KIB,
-  /** Request bodies in transfer on all connections, without the first `httpSmallBodyBytesMax` of each. */
-  httpBodiesBytesMax: 64 * MIB,
   /** Bytes read and discarded from a rejected request, so that its client can read the reply. */
   httpDiscardedBytesMax: 64 * MIB,
-  /** Large replies that clients have not received yet, on all connections. */
-  httpRepliesBytesMax: 64 * MIB,
   /** Nesting levels of a JSON body: services need 6. */
   jsonDepthMax: 16,
-  /** HTTP connections, if the process can open enough files; each uses about 50 KB. */
-  httpConnectionsMax: 1_024,
-  /** The same for the Consul API, whose clients have one for each blocking query. */
-  adapterConnectionsMax: 8_192,
+  /** Headers of an HTTP request; further ones are ignored. */
+  httpHeadersMax: 100,
+  /**
+   * The totals of a node for the accounts of its callers; less with a small heap or few file descriptors. Connections are those
+   * of the API, the Consul API, and DNS; two thirds are for WebSockets and requests that wait.
+   */
+  connectionsMax: 65_536,
+  /** Memory of watches and of requests that wait. */
+  waitBytesMax: 512 * MIB,
+  /** Memory of requests that are being received or handled. Those of one caller are below half of `uncommittedBytesMax`. */
+  callBytesMax: 192 * MIB,
+  /** Memory of renewals of leases and reports of checks. They are fewer than `peerCallsMax`. */
+  renewalBytesMax: 48 * MIB,
+  /** Memory of replies and events that callers have not received yet. */
+  replyBytesMax: 256 * MIB,
   /** Pipelined requests on one HTTP connection that wait for earlier replies. */
   httpPipelinedMax: 32,
   /** Payload of one log entry; with its header it must fit the 23-bit length of an index item (8,388,607). */
@@ -158,9 +165,12 @@ export const LIMITS = Object.freeze({
   checkOutputCharsMax: 320,
   /** Longest wait for a change or a lock. */
   watchWaitMsMax: 600_000,
-  /** Watches and unanswered calls on one WebSocket, and on all of them. */
-  socketCallsMax: 10_000,
-  allSocketCallsMax: 50_000,
+  /** Unanswered calls of a WebSocket, without those that wait, and their messages. It is not read beyond that. */
+  socketCallsMax: 512,
+  socketCallsBytesMax: 2 * MIB,
+  /** Time for a WebSocket to show a valid token, and the longest message until then: enough for `AUTH`. */
+  socketAuthMsMax: 5_000,
+  socketAuthBytesMax: 2 * KIB,
   /** Message on a WebSocket: parsing it takes about 2 ms. Larger requests use HTTP. */
   socketMessageBytesMax: 256 * KIB,
   /** Longest wait for the propagation of a mode change. */

@@ -4,11 +4,14 @@
  *
  * Duties:
  * 1. All slices of one turn of the event loop have one budget, however many tasks there are.
- * 2. Waiting tasks continue in order, and at least one in each turn.
+ * 2. The owners of waiting tasks take turns, each with its tasks in order. At least one task continues in each turn.
  */
 export interface Scheduler {
   /** True if the slices of this turn have used its budget. The first query of a turn starts the budget. */
   readonly isBusy: boolean;
-  /** Resolves after pending input and timers have been handled, when the budget allows another slice. */
-  next(): Promise<void>;
+  /**
+   * Resolves after pending input and timers have been handled, when the budget allows another slice.
+   * @param owner - any value that stands for a caller; by default the node itself.
+   */
+  next(owner?: unknown): Promise<void>;
 }

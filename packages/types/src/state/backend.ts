@@ -20,6 +20,9 @@ export interface Caller {
   readonly channel: "loopback" | "proxy" | "tls" | "plain" | "peer";
 }
 
+/** Whose limits a request uses: the name of its token, `anonymous`, or undefined in a cluster without tokens. */
+export type AccountName = string | undefined;
+
 export type BackendState = Pick<
   StateReader,
   | "appliedLogId"
@@ -38,8 +41,10 @@ export type BackendState = Pick<
 
 /** One request with the rights of its caller. */
 export interface BackendCall {
+  /** Verifies the caller. @throws DisterError as {@link require}. */
+  identify(): AccountName | Promise<AccountName>;
   /**
-   * Sets and verifies the needs of the request; without any, only the caller.
+   * Sets and verifies the needs of the request.
    * @throws DisterError `DISTER_ERR_TOKEN`, `DISTER_ERR_DENIED`, `DISTER_ERR_FORBIDDEN`.
    */
   require(needs: readonly Permission[]): Promise<void> | undefined;

@@ -1,4 +1,5 @@
-import type { Caller } from "./backend.ts";
+import type { Effect } from "../base/routes.ts";
+import type { AccountName, Caller } from "./backend.ts";
 
 export interface AdapterRequest {
   readonly method: string;
@@ -10,6 +11,13 @@ export interface AdapterRequest {
   readonly caller: Caller;
   /** Aborts when the client has disconnected. */
   readonly signal: AbortSignal;
+  /**
+   * Enters the request into the account of its caller. Call it before all other methods.
+   * @throws DisterError `DISTER_ERR_ACCOUNT`, as do `hold` and `body`.
+   */
+  admit(caller: AccountName | Promise<AccountName>, effect: Effect): Promise<void> | undefined;
+  /** Call it before the request waits for a change. */
+  hold(): void;
   /**
    * Receives the body; called at most once.
    * @throws DisterError `DISTER_ERR_TOO_LARGE`.

@@ -2,6 +2,7 @@ import type { CoreStatus } from "@dister/raft";
 import type { Clock, MemberStatus, StateMachine, StateReader } from "@dister/types";
 import type { OtherClusters } from "../../cluster/discovery/other-clusters.ts";
 import type { MemberState } from "../../cluster/member-state.ts";
+import type { Accounts } from "../../dispatch/accounts.ts";
 import { knownAge } from "../../gateway/reads.ts";
 import type { HostStats } from "../../metrics/host-stats.ts";
 import type { ChangeStream } from "../client-nodes/change-stream.ts";
@@ -16,6 +17,7 @@ export interface StatusReportParts extends MembersReportParts {
   readonly otherClusters: OtherClusters;
   readonly history: LeaderHistory;
   readonly changes: ChangeStream;
+  readonly accounts: Pick<Accounts, "report">;
 }
 
 /** Returns the content of `GET /cluster/status`. */
@@ -43,6 +45,7 @@ export async function statusReport(parts: StatusReportParts): Promise<MemberStat
     keys: state.kvCount(),
     services: state.services().length,
     clients: parts.changes.following,
+    callers: parts.accounts.report(),
     disk,
   };
 }

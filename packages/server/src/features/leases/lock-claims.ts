@@ -71,6 +71,10 @@ export class LockClaims {
       if (granted === undefined) throw error;
       return granted;
     });
+    // The caller left at the moment of the grant. Without a request id, also one of a client node, nobody can learn of it.
+    if (call.signal.aborted && ttl !== undefined && call.requestId === undefined) {
+      await this.#parts.writes.write({ type: "leaseEnd", leases: [lease], isExpiry: false });
+    }
     return { lease, token, logid: this.#parts.state.appliedLogId() };
   }
 

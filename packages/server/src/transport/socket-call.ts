@@ -1,0 +1,92 @@
+import type { Caller, OperationName, Route } from "@dister/types";
+import type { BodyLimits, SocketMessage } from "@dister/types/api";
+import type { CallAccount } from "../dispatch/call-account.ts";
+import type { ApiRequest, Reply } from "../dispatch/request.ts";
+import type { Match } from "./router.ts";
+import type { SocketOutput } from "./socket-output.ts";
+
+export type CallMessage = Exclude<SocketMessage, { method: "AUTH" | "CANCEL" }>;
+
+interface Received extends Required<Pick<ApiRequest, "caller" | "account" | "hold">> {
+  readonly message: CallMessage;
+  /** Length of the message. */
+  readonly chars: number;
+}
+
+/** One call on a WebSocket. Nothing is sent for a canceled one. */
+export class SocketCall implements ApiRequest {
+  readonly operation: OperationName;
+  readonly route: Route;
+  readonly query: unknown;
+  readonly caller: Caller;
+  readonly account: CallAccount;
+  readonly hold: Received["hold"];
+  readonly #chars: number;
+  readonly #output: SocketOutput;
+  readonly #message: CallMessage;
+  #controller: AbortController | undefined;
+
+  constructor(output: SocketOutput, received: Received, { operation, route, query }: Match) {
+    this.operation = operation;
+    this.route = route;
+    this.query = query;
+    this.caller = received.caller;
+    this.account = received.account;
+    this.hold = received.hold;
+    this.#chars = received.chars;
+    this.#output = output;
+    this.#message = received.message;
+  }
+
+  get requestId(): unknown {
+    return this.#message.requestId;
+  }
+
+  get withoutStreams(): ApiRequest["withoutStreams"] {
+    return { bytes: "a backup needs HTTP" };
+  }
+
+  get signal(): AbortSignal {
+    this.#controller ??= new AbortController();
+    return this.#controller.signal;
+  }
+
+  get isFull(): boolean {
+    return this.#output.isFull;
+  }
+
+  cancel(): void {
+    this.#controller ??= new AbortController();
+    this.#controller.abort();
+  }
+
+  whenWritable(): Promise<void> {
+    return this.#output.whenWritable();
+  }
+
+  body(limits: BodyLimits): unknown {
+    this.account.setBody(this.#chars, limits);
+    return this.#message.body;
+  }
+
+  async push(value: unknown): Promise<void> {
+    await this.#output.send({ id: this.#message.id, ...(value as object) }, this.account);
+    // A slow client gets later changes when it has received these.
+    await this.#output.whenWritable();
+  }
+
+  send({ status, logId: logid, cluster, body }: Reply): Promise<void> | undefined {
+    return this.#controller?.signal.aborted
+      ? undefined
+      : this.#output.send(
+          {
+            id: this.#message.id,
+            status,
+            logid,
+            cluster: logid === undefined ? undefined : cluster,
+            ...body,
+          },
+          this.account,
+        );
+  }
+}

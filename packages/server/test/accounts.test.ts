@@ -1,0 +1,220 @@
+import { once } from "node:events";
+import { connect, type Socket } from "node:net";
+import { LIMITS, type NodeResource, SOCKET_PROTOCOL } from "@dister/types";
+import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
+import { WebSocket } from "ws";
+import { type Sent, type Started, TRANSPORTS } from "./entrances.ts";
+import { request, type TestClient, type TestNode, until } from "./memory-cluster.ts";
+import { bearer, securedCluster, type TestToken } from "./secured-cluster.ts";
+
+const MIB = 1024 * 1024;
+/** 86 connections and 171 lasting ones; 2 MiB for waits, requests, and replies. */
+const HEAP_BYTES = 16 * MIB;
+const LARGE = "v".repeat(400_000);
+
+let scene: Awaited<ReturnType<typeof securedCluster>>;
+let shop: TestToken;
+let bank: TestToken;
+const closers: (() => void)[] = [];
+const everyNode = () => [...scene.nodes, scene.client];
+const usedAt = ({ node }: TestNode | TestClient, resource: NodeResource, caller: string): number =>
+  node.accounts.budgets[resource].usedBy(caller);
+
+beforeAll(async () => {
+  scene = await securedCluster({ heapBytes: HEAP_BYTES });
+  shop = await scene.tokenWith(["kv:read", "kv:write"], { name: "shop" });
+  bank = await scene.tokenWith(["kv:read", "kv:write"], { name: "bank" });
+  for (const key of ["large", "large/a", "large/b"]) await scene.asRoot("POST", "/kv", { [key]: LARGE });
+});
+afterEach(async () => {
+  for (const close of closers.splice(0)) close();
+  const memory = ["waitBytes", "callBytes", "renewalBytes", "replyBytes"] as const;
+  const isEmpty = ({ node }: TestNode | TestClient) => memory.every((one) => node.accounts.budgets[one].used === 0);
+  await until(() => everyNode().every(isEmpty), "all that the callers held to end with them");
+});
+afterAll(() => scene.cluster.close());
+
+/** A connection that reads nothing. */
+async function rawConnection({ url }: { url: string }, text: string): Promise<Socket> {
+  const socket = connect(Number(new URL(url).port), "127.0.0.1").on("error", () => undefined);
+  closers.push(() => socket.destroy());
+  await once(socket, "connect");
+  socket.write(text);
+  return socket;
+}
+
+const head = (line: string, token: TestToken, more = ""): string =>
+  `${line} HTTP/1.1\r\nHost: localhost\r\nAuthorization: Bearer ${token.secret}\r\n${more}\r\n`;
+
+async function webSocket({ url }: { url: string }, token?: TestToken): Promise<WebSocket> {
+  const socket = new WebSocket(`${url}/ws`, [SOCKET_PROTOCOL], { headers: token ? bearer(token) : {} });
+  closers.push(() => socket.terminate());
+  await once(socket, "open");
+  return socket.on("error", () => undefined);
+}
+
+async function expectServed(node: TestNode | TestClient, token: TestToken): Promise<void> {
+  const created = await request<{ id: number }>(node, "POST", "/lease", { ttl: 60_000 }, bearer(token));
+  expect((await request(node, "POST", "/lease/renew", [created.body.data.id], bearer(token))).status).toBe(200);
+  expect((await request(node, "GET", "/health/live")).status).toBe(200);
+}
+
+describe.each([
+  ["a server", () => scene.nodes[0]!],
+  ["a client node", () => scene.client],
+] as const)("at %s", (_kind, nodeOf) => {
+  it.each(Object.entries(TRANSPORTS))("watches over %s leave room for calls and for others", async (_name, send) => {
+    const node = nodeOf();
+    const start = async (sent: Sent): Promise<Started> => {
+      const started = await send(node.url, sent);
+      closers.push(() => started.leave());
+      return started;
+    };
+    const watch = async ({ secret }: TestToken) =>
+      (await start({ operation: "watch.follow", query: { k: "quiet" }, secret })).received;
+    let last = await watch(shop);
+    while (last.status === 200) last = await watch(shop);
+    expect(last).toMatchObject({ status: 429, code: "DISTER_ERR_ACCOUNT" });
+    const own = await start({ operation: "kv.set", body: { own: "1" }, secret: shop.secret });
+    expect((await own.received).status).toBe(200);
+    await expectServed(node, shop);
+    expect((await watch(bank)).status).toBe(200);
+  });
+
+  it("bodies that do not arrive leave room for renewals and for others", async () => {
+    const node = nodeOf();
+    const { id } = (await request<{ id: number }>(node, "POST", "/lease", { ttl: 60_000 }, bearer(shop))).body.data;
+    await rawConnection(node, head("PUT /kv/slow", shop, "Content-Length: 300000\r\n"));
+    await until(() => usedAt(node, "callBytes", "shop") > MIB);
+    const { body } = await request(node, "GET", "/kv?k=large", undefined, bearer(shop));
+    expect(body).toMatchObject({ details: { caller: "shop", resource: "callBytes", allowed: MIB } });
+    expect((await request(node, "POST", "/lease/renew", [id], bearer(shop))).status).toBe(200);
+    await expectServed(node, bank);
+  });
+
+  it.each([
+    ["HTTP", (node) => rawConnection(node, head("GET /kv?prefix=large/", shop).repeat(8))],
+    ["events", (node) => rawConnection(node, head("GET /watch?prefix=large", shop))],
+    [
+      "a WebSocket",
+      async (node) => {
+        const socket = await webSocket(node, shop);
+        socket.pause();
+        for (let id = 0; id < 30; id++) socket.send(JSON.stringify({ id, op: "kv.get", query: { k: "large" } }));
+      },
+    ],
+  ] satisfies [string, (node: { url: string }) => Promise<unknown>][])(
+    "replies that are not read over %s stay within their account",
+    async (_name, open) => {
+      const node = nodeOf();
+      const limited = (): number =>
+        everyNode().reduce((sum, one) => sum + one.node.accounts.budgets.replyBytes.counts.refused, 0);
+      const before = limited();
+      await until(async () => {
+        await Promise.all([open(node), open(node), open(node), open(node)]);
+        return limited() > before;
+      });
+      expect(usedAt(node, "replyBytes", "shop")).toBeLessThanOrEqual(2 * MIB);
+      const { status, body } = await request(node, "GET", "/kv?k=large", undefined, bearer(bank));
+      expect([status, body.data === LARGE]).toEqual([200, true]);
+    },
+  );
+
+  it("a raw value that is not read stays in its account", async () => {
+    const node = nodeOf();
+    await scene.asRoot("POST", "/kv", { raw: "v".repeat(MIB) });
+    // The first replies fill the buffers of the system.
+    await rawConnection(node, head("GET /kv/raw?raw=1", shop).repeat(10));
+    await until(() => usedAt(node, "replyBytes", "shop") > MIB);
+  });
+
+  it("sockets without a token displace each other, not those with one", async () => {
+    const node = nodeOf();
+    const known = await webSocket(node, bank);
+    const call = async (id: number) => {
+      known.send(JSON.stringify({ id, op: "token.self" }));
+      return JSON.parse(String((await once(known, "message"))[0])).status;
+    };
+    expect(await call(1)).toBe(200);
+    const { connections } = node.node.accounts.budgets;
+    const before = connections.counts.displaced;
+    for (let count = 0; count < 2 * connections.total; count++) await webSocket(node);
+    expect(connections.counts.displaced - before).toBeGreaterThanOrEqual(connections.total);
+    expect(await call(2)).toBe(200);
+    await expectServed(node, bank);
+  });
+
+  it("invented tokens get no accounts", async () => {
+    const node = nodeOf();
+    const invented = { id: "", secret: `${shop.secret.slice(0, -4)}AAAA` };
+    const socket = await rawConnection(node, head("PUT /kv/slow", invented, "Content-Length: 300000\r\n"));
+    expect(String((await once(socket, "data"))[0])).toMatch(/^HTTP\/1\.1 401 /);
+  });
+});
+
+describe("a WebSocket", () => {
+  it("without a token is closed after a few seconds, one with a token is not", async () => {
+    const known = await webSocket(scene.nodes[0]!, bank);
+    const [code] = await once(await webSocket(scene.nodes[0]!), "close");
+    expect([code, known.readyState]).toEqual([1008, WebSocket.OPEN]);
+  });
+
+  it("with an incomplete message holds it in its account", async () => {
+    const sockets = [await webSocket(scene.nodes[0]!), await webSocket(scene.nodes[0]!)];
+    sockets[0]!.send("x".repeat(200_000), { fin: false });
+    await until(() => usedAt(scene.nodes[0]!, "callBytes", "(unknown)") >= 200_000);
+    sockets[1]!.send("x".repeat(200_000), { fin: false });
+    expect((await once(sockets[0]!, "close"))[0]).toBe(1006);
+  });
+
+  it("is closed after a flood of pings", async () => {
+    const upgrade = `Connection: Upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Version: 13\r\nSec-WebSocket-Key: ${"A".repeat(22)}==\r\n`;
+    const socket = await rawConnection(scene.nodes[0]!, head("GET /ws", bank, upgrade));
+    await once(socket, "data");
+    const emptyPing = Buffer.from([0x89, 0x80, 0, 0, 0, 0]);
+    socket.resume().write(Buffer.concat(Array.from({ length: 1_000 }, () => emptyPing)));
+    await until(() => socket.destroyed);
+  });
+});
+
+it("a WebSocket is not read beyond a window of unanswered calls", async () => {
+  const { cluster, nodes, root } = await securedCluster();
+  try {
+    const node = cluster.leader!;
+    const socket = await webSocket(node, root);
+    const statuses: number[] = [];
+    socket.on("message", (frame) =>
+      statuses.push(
+        ...String(frame)
+          .split("\n")
+          .map((line) => JSON.parse(line).status),
+      ),
+    );
+    // Without a majority, each write is open until it fails.
+    await Promise.all(nodes.filter((other) => other !== node).map((other) => other.stop()));
+    const write = (id: number) => JSON.stringify({ id, op: "kv.set", body: { k: "" } });
+    socket.send(Array.from({ length: 2 * LIMITS.socketCallsMax }, (_, id) => write(id)).join("\n"));
+    let mostOpen = 0;
+    await until(async () => {
+      mostOpen = Math.max(mostOpen, Number(/^dister_requests_open (\d+)/m.exec(await node.node.metrics.text())![1]));
+      return statuses.length > 0;
+    });
+    expect(mostOpen).toBe(LIMITS.socketCallsMax);
+  } finally {
+    await cluster.close();
+  }
+});
+
+it("the status and the metrics show who uses what", async () => {
+  const node = scene.nodes[0]!;
+  await rawConnection(node, head("GET /watch?k=quiet", shop));
+  await until(() => usedAt(node, "waitBytes", "shop") > 0);
+  const { body } = await request<{ callers: object[] }>(node, "GET", "/cluster/status", undefined, bearer(scene.root));
+  expect(body.data.callers).toContainEqual({
+    caller: "shop",
+    resource: "waitBytes",
+    used: expect.any(Number),
+    allowed: MIB,
+  });
+  expect(await node.node.metrics.text()).toContain(`dister_account_allowed{caller="shop",resource="waitBytes"} ${MIB}`);
+});

@@ -18,6 +18,7 @@ interface AdapterComponents {
   readonly scheduler: Scheduler;
   readonly rng: Rng;
   readonly logger: Logger;
+  readonly metrics: { dnsLimited(limit: string): void };
 }
 
 interface Listener {
@@ -57,7 +58,8 @@ export async function openAdapters(
   }
   if (Dns.port > 0) {
     const { DnsServer } = await import("@dister/dns");
-    await open("Dns", new DnsServer(components, { ...Dns, datacenter }));
+    const onLimit = (limit: string): void => components.metrics.dnsLimited(limit);
+    await open("Dns", new DnsServer({ ...components, onLimit }, { ...Dns, datacenter }));
   }
   const running = new AbortController();
   closers.push(() => running.abort());

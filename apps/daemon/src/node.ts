@@ -199,7 +199,7 @@ async function compose(
   });
   closers.push(() => watch.close());
   await openAdapters(
-    { backend: node.backend, accounts: node.accounts, scheduler, clock, rng, logger },
+    { backend: node.backend, accounts: node.accounts, metrics: node.metrics, scheduler, clock, rng, logger },
     { config, api },
     closers,
   );

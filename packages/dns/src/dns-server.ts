@@ -3,10 +3,13 @@ import { once } from "node:events";
 import { type AddressInfo, createServer, isIPv6, type Server, type Socket } from "node:net";
 import { pipeline } from "node:stream";
 import { TurnScheduler } from "@dister/model";
-import { isDisterError, type Logger, type Rng, type Scheduler } from "@dister/types";
+import { type Clock, isDisterError, LIMITS, type Logger, type Rng, type Scheduler } from "@dister/types";
 import { systemClock } from "@dister/types/system";
-import { decodeQuery, encodeReply, QUERY_BYTES_MAX, RCODE } from "./message.ts";
+import { decodeQuery, encodeReply, QUERY_BYTES_MAX, RCODE, TCP_BYTES, udpBytesOf } from "./message.ts";
+import { ReplyRates } from "./reply-rates.ts";
 import { type DnsBackend, Zone, type ZoneOptions } from "./zone.ts";
+
+type DnsLimit = "dnsBytesPerSecondMax" | "dnsPendingMax" | "dnsConnectionsMax" | "dnsIdleMs";
 
 export interface DnsComponents {
   readonly backend: DnsBackend;
@@ -14,6 +17,10 @@ export interface DnsComponents {
   readonly logger: Logger;
   /** Default: one of its own. */
   readonly scheduler?: Scheduler;
+  /** Default: that of the system. */
+  readonly clock?: Clock;
+  /** Called when a limit truncates or drops a query, or closes a connection. */
+  readonly onLimit?: (limit: DnsLimit) => void;
 }
 
 export interface DnsOptions extends ZoneOptions {
@@ -21,14 +28,10 @@ export interface DnsOptions extends ZoneOptions {
   readonly host?: string;
   /** For UDP and TCP; 0 selects a free one. */
   readonly port: number;
+  /** Largest reply over UDP, from 512; default: `LIMITS.dnsUdpBytesMax`. */
+  readonly udpBytesMax?: number;
 }
 
-/** A further connection closes the oldest. */
-const CONNECTIONS_MAX = 128;
-/** RFC 7766 §6.2.3. */
-const IDLE_MS = 10_000;
-/** Datagrams that wait for the backend or the network; further ones are dropped. */
-const PENDING_MAX = 1_000;
 const LENGTH_BYTES = 2;
 
 /** An authoritative server for the services of a backend. It answers from the local state, also without a leader. */
@@ -38,14 +41,19 @@ export class DnsServer {
   readonly #scheduler: Scheduler;
   readonly #zone: Zone;
   readonly #tcp: Server;
-  readonly #connections = new Set<Socket>();
+  readonly #clock: Clock;
+  readonly #rates: ReplyRates;
+  /** With their addresses, oldest first. */
+  readonly #connections = new Map<Socket, string>();
   #udp: UdpSocket | undefined;
   #pending = 0;
 
   constructor(components: DnsComponents, options: DnsOptions) {
     this.#components = components;
     this.#options = options;
-    this.#scheduler = components.scheduler ?? new TurnScheduler(systemClock);
+    this.#clock = components.clock ?? systemClock;
+    this.#rates = new ReplyRates(this.#clock);
+    this.#scheduler = components.scheduler ?? new TurnScheduler(this.#clock);
     this.#zone = new Zone(components, options);
     this.#tcp = createServer({ allowHalfOpen: true, noDelay: true }, (socket) => this.#accept(socket));
   }
@@ -70,50 +78,76 @@ export class DnsServer {
     this.#zone.stop();
     this.#udp?.close();
     this.#udp = undefined;
-    for (const socket of this.#connections) socket.destroy();
+    for (const socket of this.#connections.keys()) socket.destroy();
     await new Promise((resolve) => this.#tcp.close(resolve));
   }
 
-  /** Answers one message without a socket; undefined for bytes that get no reply. Never rejects. */
-  async answer(bytes: Buffer, transport: "udp" | "tcp"): Promise<Buffer | undefined> {
+  /**
+   * Answers one message without a socket; undefined for bytes that get no reply. Never rejects.
+   * @param sender - the address whose rate limits the reply.
+   */
+  async answer(bytes: Buffer, transport: "udp" | "tcp", sender?: string): Promise<Buffer | undefined> {
     const query = decodeQuery(bytes);
     if (query === undefined) return undefined;
-    const isTcp = transport === "tcp";
-    if (query.rcode !== undefined) return encodeReply(query, { rcode: query.rcode }, isTcp);
+    const { udpBytesMax = LIMITS.dnsUdpBytesMax } = this.#options;
+    const bytesMax = transport === "tcp" ? TCP_BYTES : udpBytesOf(query, udpBytesMax);
+    if (query.rcode !== undefined) return encodeReply(query, { rcode: query.rcode }, bytesMax);
     try {
       const { backend } = this.#components;
       await backend.sync("local");
+      if (sender !== undefined && this.#rates.isExceeded(sender)) {
+        this.#components.onLimit?.("dnsBytesPerSecondMax");
+        return encodeReply(query, { rcode: RCODE.ok }, 0);
+      }
       const resolution = this.#zone.resolve(query.question!);
       const { isStale, isBehind } = backend.freshness();
       // Few resolvers heed the mark of a stale answer, but all ask their next server after a failure.
       const isUnreliable = isBehind || (isStale && resolution.rcode === RCODE.nxDomain);
-      return encodeReply(query, isUnreliable ? { rcode: RCODE.servFail } : { ...resolution, isStale }, isTcp);
+      const reply = encodeReply(query, isUnreliable ? { rcode: RCODE.servFail } : { ...resolution, isStale }, bytesMax);
+      if (sender !== undefined) this.#rates.add(sender, reply.length);
+      return reply;
     } catch (error) {
       if (!isDisterError(error)) this.#components.logger.error("request failed", { path: query.question!.name, error });
-      return encodeReply(query, { rcode: RCODE.servFail }, isTcp);
+      return encodeReply(query, { rcode: RCODE.servFail }, bytesMax);
     }
   }
 
   async #receive(bytes: Buffer, { address, port }: RemoteInfo): Promise<void> {
     // Sending to the port 0 of a forged sender would throw.
-    if (port === 0 || this.#pending >= PENDING_MAX) return;
+    if (port === 0) return;
+    if (this.#pending >= LIMITS.dnsPendingMax) return this.#components.onLimit?.("dnsPendingMax");
     this.#pending++;
-    const reply = await this.answer(bytes, "udp");
+    const reply = await this.answer(bytes, "udp", address);
     const done = (): void => void this.#pending--;
     if (reply === undefined) done();
     else this.#udp?.send(reply, port, address, done);
   }
 
   #accept(socket: Socket): void {
-    const [oldest] = this.#connections;
-    if (this.#connections.size >= CONNECTIONS_MAX) this.#connections.delete(oldest!.destroy());
-    this.#connections.add(socket);
-    socket.setTimeout(IDLE_MS, () => socket.destroy());
-    pipeline(this.#replies(socket), socket, () => this.#connections.delete(socket.destroy()));
+    if (this.#connections.size >= LIMITS.dnsConnectionsMax) {
+      const byAddress = Map.groupBy(this.#connections.keys(), (one) => this.#connections.get(one));
+      const [oldest] = [...byAddress.values()].reduce((most, one) => (one.length > most.length ? one : most));
+      this.#closeAt("dnsConnectionsMax", oldest!);
+    }
+    this.#connections.set(socket, socket.remoteAddress ?? "");
+    // Not the timeout of the socket, which every single byte extends.
+    const startTimer = () => this.#clock.setTimer(LIMITS.dnsIdleMs, () => this.#closeAt("dnsIdleMs", socket));
+    let timer = startTimer();
+    const onReplied = (): void => {
+      timer.cancel();
+      if (!socket.destroyed) timer = startTimer();
+    };
+    socket.on("close", () => timer.cancel());
+    pipeline(this.#replies(socket, onReplied), socket, () => this.#connections.delete(socket.destroy()));
   }
 
-  /** Replies only while the client reads them. */
-  async *#replies(socket: Socket): AsyncGenerator<Buffer> {
+  #closeAt(limit: DnsLimit, socket: Socket): void {
+    this.#connections.delete(socket.destroy());
+    this.#components.onLimit?.(limit);
+  }
+
+  /** Replies only while the client reads them, and reads no further queries meanwhile. */
+  async *#replies(socket: Socket, onReplied: () => void): AsyncGenerator<Buffer> {
     let received = Buffer.alloc(0);
     for await (const chunk of socket.iterator({ destroyOnReturn: false })) {
       received = Buffer.concat([received, chunk as Buffer]);
@@ -124,6 +158,7 @@ export class DnsServer {
         const reply = await this.answer(received.subarray(LENGTH_BYTES, end), "tcp");
         if (reply === undefined) return;
         yield Buffer.concat([Buffer.of(reply.length >> 8, reply.length & 0xff), reply]);
+        onReplied();
         received = received.subarray(end);
         if (this.#scheduler.isBusy) await this.#scheduler.next();
       }

@@ -10,9 +10,7 @@ const OPCODE_BITS = 0x7800;
 /** A question with every option of EDNS is far shorter. */
 export const QUERY_BYTES_MAX = 1_024;
 const UDP_BYTES = 512;
-/** Twice what HAProxy usually asks for. It limits what a forged sender can cause. */
-const EDNS_BYTES_MAX = 16_384;
-const TCP_BYTES = 65_535;
+export const TCP_BYTES = 65_535;
 /** The extended error "Stale Answer" (RFC 8914 §4.4). */
 const STALE_ANSWER = { code: 15, data: Buffer.of(0, 3) };
 
@@ -63,13 +61,17 @@ function sectionsOf(bytes: Buffer): packet.Packet | undefined {
   }
 }
 
+/** The size of a reply over UDP: what the question allows, up to a limit. */
+export function udpBytesOf({ edns }: Query, limit: number): number {
+  return Math.min(Math.max(edns?.udpPayloadSize ?? 0, UDP_BYTES), limit);
+}
+
 /** Encodes as many whole items as fit, and sets TC if there are more. */
 export function encodeReply(
   { id, flags, question, edns }: Query,
   { rcode, items = [], soa, isStale }: Resolution,
-  isTcp: boolean,
+  bytesMax: number,
 ): Buffer {
-  const bytesMax = isTcp ? TCP_BYTES : Math.min(Math.max(edns?.udpPayloadSize ?? 0, UDP_BYTES), EDNS_BYTES_MAX);
   const questions = question === undefined ? [] : [question];
   const opt = edns
     ? [

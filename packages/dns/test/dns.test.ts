@@ -1,12 +1,15 @@
+import { createSocket } from "node:dgram";
 import { Resolver } from "node:dns/promises";
+import { once } from "node:events";
 import { connect } from "node:net";
 import { buffer } from "node:stream/consumers";
 import { NODES_SERVICE } from "@dister/model";
-import { SeededRng } from "@dister/testing";
+import { ManualClock, SeededRng } from "@dister/testing";
 import {
   type ChangeEvent,
   DEFAULT_PORTS,
   DisterError,
+  LIMITS,
   NO_LOGGER,
   ROLE,
   type Service,
@@ -15,7 +18,7 @@ import {
 import packet, { type Answer, type Packet } from "dns-packet";
 import fc from "fast-check";
 import { expect, onTestFinished, test } from "vitest";
-import { type DnsBackend, DnsServer, type ZoneOptions } from "../src/index.ts";
+import { type DnsBackend, type DnsComponents, type DnsOptions, DnsServer } from "../src/index.ts";
 
 function service(name: string, instances: Partial<ServiceInstance>[]): Service {
   return {
@@ -66,7 +69,7 @@ const MEMBERS = [
 const CURRENT = { ageMs: 0, isStale: false, isBehind: false };
 
 function open(
-  options: ZoneOptions = {},
+  { clock, onLimit, ...options }: Partial<DnsOptions & Pick<DnsComponents, "clock" | "onLimit">> = {},
   sync: DnsBackend["sync"] = async () => undefined,
   freshness = CURRENT,
   state: Partial<DnsBackend["state"]> = {},
@@ -87,7 +90,10 @@ function open(
       ...state,
     },
   };
-  const server = new DnsServer({ backend, rng: new SeededRng(1), logger: NO_LOGGER }, { port: 0, ...options });
+  const server = new DnsServer(
+    { backend, rng: new SeededRng(1), logger: NO_LOGGER, ...(clock && { clock }), ...(onLimit && { onLimit }) },
+    { port: 0, ...options },
+  );
   onTestFinished(() => server.close());
   return server;
 }
@@ -157,7 +163,78 @@ test("a truncated reply has the same SRV records each time, each with its addres
   expect((await ask(server, "A many.service.consul")).data).not.toEqual(
     (await ask(server, "A many.service.consul")).data,
   );
-  expect((await ask(server, "SRV many.service.consul", { udpPayloadSize: 8_192 })).data).toHaveLength(40);
+});
+
+test("a reply over UDP is small, whatever the question allows, unless the options raise its size", async () => {
+  const [line, edns] = ["SRV many.service.consul", { udpPayloadSize: 65_535 }];
+  const reply = await ask(open(), line, edns);
+  expect([reply.flag_tc, reply.bytes <= LIMITS.dnsUdpBytesMax, reply.data.length >= 10]).toEqual([true, true, true]);
+  expect((await ask(open({ udpBytesMax: 8_192 }), line, edns)).data).toHaveLength(40);
+});
+
+/** A server whose time stands still, with the limits that it has reported. */
+function limited() {
+  const [clock, limits] = [new ManualClock(), [] as string[]];
+  return { clock, limits, server: open({ clock, onLimit: (limit) => limits.push(limit) }) };
+}
+const LARGE = packet.encode(queryOf("SRV many.service.consul", { udpPayloadSize: 4_096 }));
+
+test("beyond its rate, an address gets empty truncated replies for the rest of the second, and others do not", async () => {
+  const { clock, limits, server } = limited();
+  const [port, socket] = [await server.listen(), createSocket("udp4")];
+  onTestFinished(() => void socket.close());
+  const exchange = async (): Promise<Buffer> => {
+    socket.send(LARGE, port, "127.0.0.1");
+    return (await once(socket, "message"))[0];
+  };
+  for (let bytes = 0; bytes < LIMITS.dnsBytesPerSecondMax; ) bytes += (await exchange()).length;
+  const reply = await exchange();
+  expect(reply).toHaveLength(LARGE.length);
+  expect(packet.decode(reply)).toMatchObject({ flag_tc: true, answers: [] });
+  expect(limits).toEqual(["dnsBytesPerSecondMax"]);
+  expect((await server.answer(LARGE, "udp", "127.0.0.2"))!.length).toBeGreaterThan(1_000);
+  await clock.pass(1_000, 1_000);
+  expect((await exchange()).length).toBeGreaterThan(1_000);
+});
+
+test("the addresses beyond the table share one rate", async () => {
+  const { limits, server } = limited();
+  const small = packet.encode(queryOf("A other.invalid"));
+  for (let n = 0; n < LIMITS.dnsAddressesMax; n++) await server.answer(small, "udp", `127.1.${n >> 8}.${n & 255}`);
+  for (let n = 0; n < 256; n++) await server.answer(LARGE, "udp", `127.2.0.${n}`);
+  expect(limits).toContain("dnsBytesPerSecondMax");
+});
+
+test("many connections of one address displace each other, and not an older one of another", async () => {
+  const { limits, server } = limited();
+  const port = await server.listen();
+  const query = packet.streamEncode(queryOf("A web.service.consul"));
+  const answered = async (localAddress: string) => {
+    const socket = connect({ port, host: "127.0.0.1", localAddress });
+    socket.write(query);
+    await once(socket, "data");
+    return socket;
+  };
+  const modest = await answered("127.0.0.2");
+  for (let n = 0; n < LIMITS.dnsConnectionsMax; n++) await answered("127.0.0.1");
+  expect(limits).toEqual(["dnsConnectionsMax"]);
+  modest.write(query);
+  await once(modest, "data");
+});
+
+test("single bytes do not keep a connection open", async () => {
+  const { clock, limits, server } = limited();
+  const socket = connect(await server.listen(), "127.0.0.1").on("error", () => {});
+  const query = packet.streamEncode(queryOf("A web.service.consul"));
+  socket.write(query);
+  await once(socket, "data");
+  const closed = new Promise((resolve) => socket.on("close", resolve));
+  for (const byte of query.subarray(0, 11)) {
+    socket.write(Buffer.of(byte));
+    await clock.pass(LIMITS.dnsIdleMs / 10, LIMITS.dnsIdleMs / 10);
+  }
+  await closed;
+  expect(limits).toEqual(["dnsIdleMs"]);
 });
 
 test("the first matching rule is the TTL of a service", async () => {

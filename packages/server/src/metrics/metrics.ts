@@ -135,6 +135,10 @@ export class Metrics {
     this.#counters.calls.inc({ method, outcome });
   }
 
+  dnsLimited(limit: string): void {
+    this.#counters.dnsLimits.inc({ limit });
+  }
+
   request(call: string, status: number, seconds: number): void {
     const byStatus = this.#requests.get(call) ?? new Map<number, Series>();
     let series = byStatus.get(status);
@@ -187,6 +191,12 @@ function countersOf(registry: Registry) {
       name: "dister_snapshot_bytes_total",
       help: "Bytes of snapshots sent and received.",
       labelNames: ["direction"],
+      registers,
+    }),
+    dnsLimits: new Counter({
+      name: "dister_dns_limited_total",
+      help: "DNS queries and connections that a limit has truncated, dropped, or closed.",
+      labelNames: ["limit"],
       registers,
     }),
     calls: new Counter({

@@ -206,6 +206,18 @@ export const LIMITS = Object.freeze({
   consulTreeKeysMax: 5_000,
   /** Parameters of a query in the Consul API: each `tag` and `node-meta` is compared with every instance. */
   consulParametersMax: 24,
+  /** Default of `Dns.udpBytesMax`: such a reply is not fragmented, and it limits what a forged sender can cause. */
+  dnsUdpBytesMax: 1_232,
+  /** DNS replies over UDP to one address; further ones in that second are empty and truncated, so that resolvers use TCP. */
+  dnsBytesPerSecondMax: 256 * KIB,
+  /** Addresses with such a rate of their own in one second; all further ones share one. */
+  dnsAddressesMax: 10_000,
+  /** DNS queries over UDP that wait for the state or the network; further ones are dropped. */
+  dnsPendingMax: 1_000,
+  /** DNS connections, each with one query at a time. A further one closes the oldest of the address with the most. */
+  dnsConnectionsMax: 128,
+  /** Time of a DNS connection for sending its next query and accepting the reply (RFC 7766 §6.2.3). */
+  dnsIdleMs: 10_000,
   /** Members of one cluster. */
   membersMax: 64,
 } as const);

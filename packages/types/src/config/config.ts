@@ -163,6 +163,12 @@ const DnsSchema = z.strictObject({
     .describe(
       "Seconds for which resolvers can cache a service: `web=5`, `db-*=10`, `*=1`. The first match counts; without one, 0.",
     ),
+  udpBytesMax: z
+    .int()
+    .min(512)
+    .max(16_384)
+    .default(LIMITS.dnsUdpBytesMax)
+    .describe("Largest reply over UDP. HAProxy needs 8192 for a service with more than ten instances."),
   plainWeights: z
     .boolean()
     .default(false)

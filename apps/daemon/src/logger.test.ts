@@ -8,14 +8,14 @@ import { openLogger } from "./logger.ts";
 test("a flood of refusals has few lines, and hides neither writes nor refusals of another kind", async () => {
   const folder = mkdtempSync(join(tmpdir(), "dister-logger-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
-  const { audit, flush } = await openLogger({ folder, level: "info", fields: {} });
+  const log = await openLogger({ folder, level: "info", fields: {} });
   const record = { wallMs: 0, token: null, address: "127.0.0.1", call: "POST /kv", names: [] };
   for (let count = 0; count < 1_000; count++) {
-    audit({ ...record, outcome: "DISTER_ERR_TOKEN", isRefused: true });
-    audit({ ...record, outcome: "ok", isRefused: false });
+    log.audit({ ...record, outcome: "DISTER_ERR_TOKEN", isRefused: true });
+    log.audit({ ...record, outcome: "ok", isRefused: false });
   }
-  audit({ ...record, outcome: "DISTER_ERR_DENIED", isRefused: true });
-  await flush();
+  log.audit({ ...record, outcome: "DISTER_ERR_DENIED", isRefused: true });
+  await log.flush();
   const linesOf = (name: string) =>
     readFileSync(join(folder, `${name}.1.log`), "utf8")
       .trim()

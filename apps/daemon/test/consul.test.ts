@@ -215,14 +215,14 @@ test("the Consul API and DNS need the same rights as the API of dister", async (
   await api(cluster.url(0), "POST", "/role", { name: "anonymous", rules: ["service:read a"] }, header);
   expect(await resolve(0, "a.service.consul")).toEqual(["127.0.0.1"]);
 
-  for (const [line, body] of callsOfTeam((await admin("PUT session/create")).json.ID)) {
-    expect([line, (await team(line, body)).status, (await admin(line, body)).status]).toEqual([line, 403, 200]);
-  }
-
   for (const line of [`PUT session/destroy/${older}`, `PUT session/renew/${older}`, `PUT kv/b?acquire=${older}`]) {
     expect([line, (await consul(0)(line)).status, (await team(line)).status]).toEqual([line, 403, 403]);
   }
   expect((await consul(0, { origin: "http://page.invalid" })("PUT kv/b")).status).toBe(403);
+
+  for (const [line, body] of callsOfTeam((await admin("PUT session/create")).json.ID)) {
+    expect([line, (await team(line, body)).status, (await admin(line, body)).status]).toEqual([line, 403, 200]);
+  }
 
   // The ids of another team do not displace those of this one.
   const same = { ID: "same", Check: { TTL: "1h" } };

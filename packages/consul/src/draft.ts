@@ -1,4 +1,4 @@
-import { CATALOG_META, type CatalogNode, NODES_SERVICE } from "@dister/model";
+import { CATALOG_META, type CatalogNode, NODES_SERVICE, redactNode } from "@dister/model";
 import {
   DisterError,
   INSTANCE_STATE_FIELDS,
@@ -84,8 +84,9 @@ export class Draft {
     this.#fields = fields;
   }
 
+  /** Without their secrets: the state machine adds those again, unless the check now goes to another address. */
   keepChecks(instance: ServiceInstance): void {
-    const { checks, start, forget } = instance;
+    const { checks, start, forget } = redactNode(instance);
     if (checks === undefined)
       throw unsupported("Changing an instance without a list of `checks`", "use `dister service add`");
     for (const [at, id] of checkIdsOf({ instance }).map(escapedId).entries())

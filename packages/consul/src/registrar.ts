@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import { CATALOG_META, nodeNameOf } from "@dister/model";
+import { CATALOG_META, nodeNameOf, redactNode } from "@dister/model";
 import {
   type BackendCall,
   type InstanceName,
@@ -91,7 +91,8 @@ export class Registrar {
     const old = this.stored({ service, id: given!.id });
     // A node that has joined again under its name has another id, and must check its loopback addresses again.
     const member = old?.member && (given!.member ?? this.#parts.backend.self);
-    return old !== undefined && isDeepStrictEqual(definitionOf(old), { ...given, ...(member && { member }) });
+    const stored = old === undefined ? [] : [definitionOf(old), redactNode(definitionOf(old))];
+    return stored.some((one) => isDeepStrictEqual(one, { ...given, ...(member && { member }) }));
   }
 
   #sameIdElsewhere({ name, node: [given] }: ServiceConfig): Entry[] {

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { allowAddress, allowTargets } from "./address-guard.ts";
+import { allowAddress, allowChecks, allowTargets } from "./address-guard.ts";
 
 test.each([
   ["the metadata address of most clouds", "169.254.169.254"],
@@ -8,6 +8,7 @@ test.each([
   ["the same, mapped into IPv6", "::ffff:169.254.169.254"],
   ["the same, mapped into IPv6, as hexadecimal", "::ffff:a9fe:a9fe"],
   ["the same in full notation", "0:0:0:0:0:FFFF:A9FE:A9FE"],
+  ["the same, translated into IPv6", "::ffff:0:169.254.169.254"],
   ["the same over NAT64", "64:ff9b::a9fe:a9fe"],
   ["the same over 6to4", "2002:a9fe:a9fe::1"],
   ["the same without the ffff", "::169.254.169.254"],
@@ -76,4 +77,14 @@ test.each([
 test("allowTargets refuses link-local addresses even in a listed network", () => {
   expect(allowTargets(["0.0.0.0/0"])("169.254.169.254", "169.254.169.254")).toBe(false);
   expect(allowTargets(["0.0.0.0/0"])("127.0.0.1", "127.0.0.1")).toBe(true);
+});
+
+test("a name leads a check to this machine only if it says so, is listed, or has the address of Debian's host name", () => {
+  const allow = allowChecks([]);
+  for (const address of ["127.0.0.1", "0.0.0.0", "::1", "::ffff:127.0.0.1"]) {
+    expect([address, allow(address, "web.invalid"), allow(address, "localhost")]).toEqual([address, false, true]);
+  }
+  expect([allow("192.0.2.1", "web.invalid"), allow("127.0.1.1", "web.invalid")]).toEqual([true, true]);
+  expect(allowChecks(["WEB.invalid"])("127.0.0.1", "web.invalid")).toBe(true);
+  expect(allowChecks(["127.0.0.0/8"])("127.0.0.1", "web.invalid")).toBe(false);
 });

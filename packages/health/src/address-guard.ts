@@ -1,5 +1,6 @@
 import { lookup } from "node:dns/promises";
 import { BlockList, isIP, type LookupFunction } from "node:net";
+import { isOwnMachine } from "@dister/types";
 
 /** Decides whether a connection is allowed, by its resolved address and by the host in the definition of the check. */
 export type AllowAddress = (address: string, host: string) => boolean;
@@ -23,11 +24,12 @@ REFUSED.addAddress("fd20:ce::254", "ipv6");
 
 /**
  * Refuses an IPv4 range in all its forms. `BlockList` itself matches it inside `::ffff:0:0/96`; the others are the form
- * without ffff, NAT64 with its two prefixes, and 6to4.
+ * without ffff, SIIT, NAT64 with its two prefixes, and 6to4.
  */
 function refuseIpv4(address: string, prefix: number): void {
   REFUSED.addSubnet(address, prefix, "ipv4");
-  for (const before of ["::", "64:ff9b::", "64:ff9b:1::"]) REFUSED.addSubnet(before + address, 96 + prefix, "ipv6");
+  for (const before of ["::", "::ffff:0:", "64:ff9b::", "64:ff9b:1::"])
+    REFUSED.addSubnet(before + address, 96 + prefix, "ipv6");
   const [a, b, c, d] = address.split(".").map(Number) as [number, number, number, number];
   REFUSED.addSubnet(`2002:${(a * 256 + b).toString(16)}:${(c * 256 + d).toString(16)}::`, 16 + prefix, "ipv6");
 }
@@ -61,6 +63,21 @@ export function allowTargets(targets: readonly string[]): AllowAddress {
     else networks.addSubnet(address, Number(prefix ?? (family === 4 ? 32 : 128)), family === 4 ? "ipv4" : "ipv6");
   }
   return (address, host) => allowAddress(address) && (names.has(host.toLowerCase()) || isIn(networks, address));
+}
+
+/** Where Debian resolves the name of the machine. It reaches no program that listens only on 127.0.0.1. */
+const DEBIAN_HOST = "127.0.1.1";
+
+/**
+ * Returns the filter of a node: {@link allowTargets}, or all without any. A name cannot lead to this machine unless it is one of
+ * the targets, because the right for such a check is decided by its definition.
+ */
+export function allowChecks(targets: readonly string[]): AllowAddress {
+  const allow = targets.length === 0 ? allowAddress : allowTargets(targets);
+  const listed = new Set(targets.map((target) => target.toLowerCase()));
+  return (address, host) =>
+    allow(address, host) &&
+    (!isOwnMachine(address) || isOwnMachine(host) || address === DEBIAN_HOST || listed.has(host.toLowerCase()));
 }
 
 /** Error of a connection to a refused address. */

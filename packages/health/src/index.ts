@@ -1,5 +1,5 @@
 /** Health checks of services, usable without a cluster. */
-export { type AllowAddress, allowAddress, allowTargets, type NameLookup } from "./address-guard.ts";
+export { type AllowAddress, allowAddress, allowChecks, allowTargets, type NameLookup } from "./address-guard.ts";
 export {
   CheckScheduler,
   type CheckSchedulerComponents,

@@ -9,6 +9,14 @@ export {
   weightsOf,
 } from "./catalog.ts";
 export { changesAfter, type QueueRoom, queueRoom } from "./change-queue.ts";
+export {
+  isRedacted,
+  redactField,
+  redactNode,
+  SECRET_NODE_FIELDS,
+  secretAudience,
+  splitSecret,
+} from "./check-secrets.ts";
 export { compareText } from "./compare-text.ts";
 export { afterFolder, folderOf, type KvPage, type KvPageQuery, readPage } from "./folder-page.ts";
 export { isLoopback } from "./loopback.ts";
@@ -26,9 +34,6 @@ export {
   PROTECTED_INSTANCES_MIN,
   type Protection,
   protectionOf,
-  redactNode,
-  SECRET_NODE_FIELDS,
-  secretAudience,
   stateOf,
   viewInstance,
   viewService,

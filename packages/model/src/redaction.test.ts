@@ -1,7 +1,7 @@
 import { REDACTED, type ServiceNode } from "@dister/types";
 import { ServiceNodeSchema } from "@dister/types/schemas";
 import { describe, expect, it } from "vitest";
-import { redactNode } from "./service.ts";
+import { redactNode } from "./check-secrets.ts";
 
 const node = (more: object = {}): unknown => ({ host: "h", port: 1, ...more });
 

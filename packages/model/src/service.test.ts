@@ -1,15 +1,8 @@
 import { INSTANCE_MODES, REDACTED, type Service, type ServiceConfig, type ServiceInstance } from "@dister/types";
 import { ServiceConfigSchema } from "@dister/types/schemas";
 import { describe, expect, it } from "vitest";
-import {
-  isAvailable,
-  isProtectionOver,
-  nodeIdentity,
-  protectionOf,
-  secretAudience,
-  stateOf,
-  viewService,
-} from "./service.ts";
+import { secretAudience } from "./check-secrets.ts";
+import { isAvailable, isProtectionOver, nodeIdentity, protectionOf, stateOf, viewService } from "./service.ts";
 
 const NOW_MS = 1_790_000_000_000;
 

@@ -7,15 +7,14 @@ import {
   type InstanceView,
   type LeaseDependency,
   NUMBER_FIELDS,
-  REDACTED,
   type Service,
   type ServiceConfig,
   type ServiceInstance,
   type ServiceNode,
-  type ServiceType,
   type ServiceView,
   type WithNumbers,
 } from "@dister/types";
+import { redactNode } from "./check-secrets.ts";
 
 /** Unique among all services, whose names contain no slash. */
 export function instanceKey({ service, id }: InstanceName): string {
@@ -105,30 +104,6 @@ export function isForgotten(
 /** Whether {@link isForgotten} can select one of these instances of a service later. */
 export function forgets(service: Service, instances = service.node): boolean {
   return instances.some((instance) => isForgotten(instance, service, Number.POSITIVE_INFINITY));
-}
-
-/** Fields of an instance or a check that replies, events, and log lines never include. */
-export const SECRET_NODE_FIELDS = Object.freeze(["pass", "headers"] as const);
-
-/**
- * The target that receives the secrets of a check. A stored secret can only replace a redacted one for the same target.
- * Loopback addresses are different targets on each member.
- */
-export function secretAudience(type: ServiceType, node: Partial<ServiceNode>): string {
-  const { host, port, url, user, script, tls, member } = node;
-  return JSON.stringify([type, host, port, url, user, script, tls, member]);
-}
-
-/** Copies the definition of an instance without its secrets. */
-export function redactNode<T extends ServiceNode>(node: T): T {
-  const shown = redacted(node);
-  return node.checks === undefined ? shown : { ...shown, checks: node.checks.map(redacted) };
-}
-
-function redacted<T extends object>(fields: T): T {
-  const shown = { ...fields } as Record<string, unknown>;
-  for (const field of SECRET_NODE_FIELDS) if (shown[field] !== undefined) shown[field] = REDACTED;
-  return shown as T;
 }
 
 export function viewInstance(instance: ServiceInstance): InstanceView {

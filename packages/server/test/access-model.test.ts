@@ -73,15 +73,16 @@ function serviceRows(x: string, y: string, lease: number): Row[] {
   const service = (type: string, more: object = {}, name = x) => ({
     name,
     type,
-    node: [{ host: "127.0.0.1", port: 1, ...more }],
+    node: [{ host: "a.invalid", port: 1, ...more }],
   });
   const reads = ["/service?name", "/service?prefix", "/service/checks?name", "/balance?name", "/watch?service"];
   return [
     ...reads.map((path): Row => [`GET ${path}=${x}`, [read]]),
     ...["/service", "/service?name=", "/watch?service=*"].map((path): Row => [`GET ${path}`, ["service:read"]]),
     ["POST /service", [write, `service:write ${y}2`], [service("tcp"), service("ttl", { ttl: 9_000 }, `${y}2`)]],
-    ["PUT /service", [write], [service("web", { url: "http://127.0.0.1:1/up" })]],
-    ["PUT /service", [write, "checks"], [service("web", { url: "http://127.0.0.1:2/up" })]],
+    ["PUT /service", [write], [service("web", { url: "http://a.invalid:1/up" })]],
+    ["PUT /service", [write, "checks"], [service("web", { url: "http://a.invalid:2/up" })]],
+    ["PUT /service", [write, "checks"], [service("web", { host: "", url: "http://127.0.0.1:1/up" })]],
     ["POST /service/instance", [write, "checks"], [service("custom", { script: "/bin/true" })]],
     ["PUT /service", [write], [service("ttl", { checks: [{ type: "tcp" }] })]],
     ["PUT /service", [write, "checks"], [service("ttl", { checks: [{ type: "tcp" }, { type: "tcp", port: 2 }] })]],

@@ -22,7 +22,7 @@ const SERVICES: readonly ServiceConfig[] = [
       instance("a", {
         checks: [
           { type: "redis", pass: "hunter2" },
-          { type: "web", headers: "a: first" },
+          { type: "web", url: "http://127.0.0.1/up?key=hunter2", headers: "a: first" },
         ],
       }),
     ],
@@ -84,7 +84,10 @@ describe("the secrets of checks in a backup", SLOW, () => {
     expect(to.services()).toHaveLength(SERVICES.length);
     expect(to.service("db")!.node[0]).toMatchObject({ user: "u", meta: { pass: "no secret" } });
     expect(to.service("db")!.node[0]).not.toHaveProperty("pass");
-    expect(to.service("list")!.node[0]!.checks).toEqual([{ type: "redis" }, { type: "web" }]);
+    expect(to.service("list")!.node[0]!.checks).toEqual([
+      { type: "redis" },
+      { type: "web", url: "http://127.0.0.1/up" },
+    ]);
     expect(to.service("page")!.node[0]).not.toHaveProperty("headers");
   });
 
@@ -123,6 +126,6 @@ test("encrypted secrets match the vector of docs/formats/backup.md", SLOW, async
   const definition = '{"id":"a","pass":"hunter2","status":0}';
   const encrypt = await secretsEncryption("s3cret", Buffer.from(SALT, "hex"));
   expect(encrypt(definition, "db")).toBe(
-    '{"id":"a","pass":null,"status":0,"secrets":"6myRt3JjIclGOZchshof2++BRxSrCoKtFbhO"}',
+    '{"id":"a","pass":"******","status":0,"secrets":"6myRt3JjIclGOZedWaerRQc9znAXYJhmaZ8W"}',
   );
 });

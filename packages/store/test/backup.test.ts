@@ -149,10 +149,10 @@ describe("invalid backups", () => {
     await refused(Buffer.alloc(100_000), /not a dister backup/);
   });
 
-  test.each([3, 5])("a restore rejects the format %i", async (format) => {
+  test.each([4, 6])("a restore rejects the format %i", async (format) => {
     const bytes = await backupOf(await filled(1));
     bytes.writeUInt32BE(format, 8);
-    await refused(bytes, new RegExp(`unsupported format ${format}, expected 4`));
+    await refused(bytes, new RegExp(`unsupported format ${format}, expected 5`));
   });
 
   test("a restore rejects a small backup truncated at any byte", async () => {
@@ -237,12 +237,12 @@ test("the head and the end of a backup match the bytes in docs/formats/backup.md
     '{"group":"g","cluster":"00000000000000CC","node":"00000000000000A1","version":"0.1.0","timeMs":1790000000000,' +
     '"logid":10005,"keys":1,"services":0,"secrets":"none","index":1,"term":1,"membership":{"members":[]}}';
   const expected = [
-    "4449535445524 24b 00000004 000000d1",
+    "4449535445524 24b 00000005 000000d1",
     Buffer.from(text).toString("hex"),
-    "a54762bf",
+    "1bdbd349",
     "00000005 6368756e6b",
     "00000000 00000001 000000000000011e",
-    "e74a76d4e345f0819111ba521b9f61b16a32dfec383f3b80f9200c0b63d32193",
+    "a28308eeef102bc75d2dca182178f98cc8da291ca326ff8289f2cef138110640",
   ];
   expect(Buffer.concat(parts).toString("hex")).toBe(expected.join("").replaceAll(" ", ""));
 });

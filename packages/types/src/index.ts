@@ -169,6 +169,7 @@ export type {
 export { type Check, checksOf, INSTANCE_STATE_FIELDS } from "./services/instance-checks.ts";
 export { instanceAddress, instanceIds, writtenAddress } from "./services/instance-id.ts";
 export type { CheckConfig, ServiceNode, ServiceType } from "./services/instance-schema.ts";
+export { isOwnMachine } from "./services/own-machine.ts";
 export {
   CHECK_STATUSES,
   type CheckState,

@@ -1,7 +1,7 @@
 import { createCipheriv, createDecipheriv, scrypt } from "node:crypto";
 import { promisify } from "node:util";
-import { SECRET_NODE_FIELDS } from "@dister/model";
-import { DisterError } from "@dister/types";
+import { isRedacted, redactField, splitSecret } from "@dister/model";
+import { DisterError, REDACTED } from "@dister/types";
 import { parseDefinition } from "../services/definition.ts";
 import { INSTANCE_TABLE, type InstanceRow } from "../services/table.ts";
 import { snapshotError } from "../snapshot/chunks.ts";
@@ -25,8 +25,7 @@ export function secretsRewriter(rewrite: RewriteDefinition): SnapshotRewriter<In
 }
 
 /** Removes the secrets from a definition. */
-export const omitSecrets: RewriteDefinition = (definition) =>
-  replaceFields(parseDefinition(definition), (field, value) => (isSecret(field) ? undefined : value));
+export const omitSecrets: RewriteDefinition = (definition) => replaceFields(parseDefinition(definition), withoutSecret);
 
 /**
  * Encrypts the secrets of one backup, instance by instance in order, see docs/formats/backup.md, "Secrets".
@@ -38,9 +37,9 @@ export async function secretsEncryption(secret: string, salt: Uint8Array): Promi
   return (definition, service) => {
     const secrets: unknown[] = [];
     const rest = replaceFields(parseDefinition(definition), (field, value) => {
-      if (!isSecret(field)) return value;
-      secrets.push(value);
-      return null;
+      const parts = splitSecret(field, value);
+      if (parts !== undefined) secrets.push(parts.secret);
+      return redactField(field, value);
     });
     if (secrets.length === 0) return definition;
     const cipher = createCipheriv(CIPHER, key, nonceOf(count++)).setAAD(authenticated(service, rest));
@@ -60,10 +59,12 @@ export async function secretsDecryption(candidates: readonly string[], salt: Uin
   return (text, service) => {
     const { secrets: encrypted, ...definition } = parseEncrypted(text);
     if (encrypted === undefined) return text;
-    if (keys.length === 0) return replaceFields(definition, (_field, value) => value ?? undefined);
+    if (keys.length === 0) return replaceFields(definition, withoutSecret);
     const nonce = nonceOf(count++);
     const secrets = decrypt({ keys, nonce, encrypted, service, definition });
-    return replaceFields(definition, (_field, value) => value ?? secrets.shift());
+    return replaceFields(definition, (field, value) =>
+      isRedacted(field, value) ? `${(value as string).slice(0, -REDACTED.length)}${secrets.shift()}` : value,
+    );
   };
 }
 
@@ -103,8 +104,10 @@ function nonceOf(count: number): Buffer {
   return nonce;
 }
 
-function isSecret(field: string): boolean {
-  return SECRET_NODE_FIELDS.some((secret) => secret === field);
+/** Removes a field, or the query of a URL. */
+function withoutSecret(field: string, value: unknown): unknown {
+  const parts = splitSecret(field, value);
+  return parts === undefined ? value : parts.start.slice(0, -1) || undefined;
 }
 
 /** Replaces fields of an instance and its checks; undefined removes a field. */

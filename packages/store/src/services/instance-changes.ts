@@ -1,4 +1,4 @@
-import { nodeIdentity, SECRET_NODE_FIELDS, secretAudience, worstStatus } from "@dister/model";
+import { isRedacted, nodeIdentity, SECRET_NODE_FIELDS, secretAudience, worstStatus } from "@dister/model";
 import {
   type Check,
   type CheckState,
@@ -133,7 +133,7 @@ function unknownCheck(id: string): CheckState {
  */
 export function withSecrets(given: InstanceConfig, { settings, old, oldType }: InstanceContext): InstanceConfig {
   const parts = [given, ...(given.checks ?? [])];
-  if (!parts.some((part) => SECRET_NODE_FIELDS.some((field) => part[field] === REDACTED))) return given;
+  if (!parts.some((part) => SECRET_NODE_FIELDS.some((field) => isRedacted(field, part[field])))) return given;
   const audience = (check: Check, { member }: InstanceConfig) => secretAudience(check.type, { ...check, member });
   const findStored = (check: Check): Check | undefined =>
     old &&
@@ -141,7 +141,7 @@ export function withSecrets(given: InstanceConfig, { settings, old, oldType }: I
       (one) => one.id === check.id && audience(one, old) === audience(check, given),
     );
   const secrets = checksOf(settings, given).map((check) => {
-    const entries = SECRET_NODE_FIELDS.filter((field) => check[field] === REDACTED).map((field) => {
+    const entries = SECRET_NODE_FIELDS.filter((field) => isRedacted(field, check[field])).map((field) => {
       const stored = findStored(check)?.[field];
       if (stored !== undefined) return [field, stored] as const;
       const place = given.checks === undefined ? given.id : `${given.id}, check ${check.id}`;

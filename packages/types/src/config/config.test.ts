@@ -34,7 +34,14 @@ describe("the configuration", () => {
       Cache: { bytes: 67_108_864 },
       Datacenter: "dc1",
       Consul: { port: 0, host: "127.0.0.1", legacyGet: false },
-      Dns: { port: 0, host: "127.0.0.1", domains: ["consul", "dister"], ttls: [], plainWeights: false },
+      Dns: {
+        port: 0,
+        host: "127.0.0.1",
+        domains: ["consul", "dister"],
+        ttls: [],
+        udpBytesMax: 1_232,
+        plainWeights: false,
+      },
     });
     expect(Object.isFrozen(CONFIG_DEFAULTS)).toBe(true);
   });

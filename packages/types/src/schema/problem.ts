@@ -29,13 +29,15 @@ export function shown(value: unknown): string {
 
 /**
  * Removes user and password before an `@` from anything that resembles an address, also without `//` or with a `/` in
- * the password.
+ * the password; and the query of a URL.
  */
-function withoutCredentials(text: string): string {
-  const at = text.lastIndexOf("@");
+function withoutCredentials(whole: string): string {
+  const [at, queryAt] = [whole.lastIndexOf("@"), whole.includes("/") ? whole.search(/[?#]/) : -1];
+  const text = queryAt < 0 ? whole : `${whole.slice(0, queryAt + 1)}***`;
   if (at < 0) return text;
   const scheme = /^[a-z][a-z\d+.-]{0,20}:\/\//i.exec(text)?.[0] ?? "";
-  return `${scheme}***${text.slice(at)}`;
+  // The `?` can be a part of the password, or the `@` one of the query.
+  return `${scheme}***${queryAt >= 0 && queryAt < at ? "" : text.slice(at)}`;
 }
 
 export function shortened(text: string, charsMax: number): string {

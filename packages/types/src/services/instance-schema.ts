@@ -112,7 +112,7 @@ export const TARGET_FIELDS = {
     .transform(String)
     .optional()
     .describe("true: the check uses TLS. A name: also expects this name in the certificate instead of `host`."),
-  url: webUrl.optional().describe("URL of a `web` check."),
+  url: webUrl.optional().describe("URL of a `web` check. Its query is never returned; `?******` keeps the stored one."),
   ...WEB_CHECK_FIELDS,
   service: sentText(255).optional().describe("Service name in a `grpc` check; default: the server as a whole."),
   script: text(1_024).optional().describe("Command of a `custom` check."),

@@ -1,6 +1,7 @@
 import { leaseNeeds, type Permission } from "../base/permission.ts";
 import { checksOf } from "./instance-checks.ts";
 import { instanceAddress } from "./instance-id.ts";
+import { isOwnMachine } from "./own-machine.ts";
 import type { InstanceConfig, ServiceConfig } from "./service-schema.ts";
 
 /** What a registration needs, in every API. */
@@ -12,12 +13,15 @@ export function registrationNeeds(services: readonly ServiceConfig[]): Permissio
   ]);
 }
 
-/** True if the checks run no program, and connect to nothing but the address that the users of the instance get. */
+/**
+ * True if the checks run no program, and connect to nothing but the address that the users of the instance get. A loopback
+ * address is not that of the instance, but of the member that checks it.
+ */
 function checksOnlyItself(service: ServiceConfig, instance: InstanceConfig): boolean {
   const own = instanceAddress(instance);
   return checksOf(service, instance).every(({ type, url, host, port }) => {
     if (type === "ttl" || type === "custom") return type === "ttl";
     const checked = instanceAddress(type === "web" ? { url } : { host, port });
-    return own.host === checked.host && own.port === checked.port;
+    return own.host === checked.host && own.port === checked.port && !isOwnMachine(checked.host ?? "");
   });
 }

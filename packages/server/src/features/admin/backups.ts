@@ -1,4 +1,4 @@
-import { SECRET_NODE_FIELDS } from "@dister/model";
+import { SECRET_NODE_FIELDS, splitSecret } from "@dister/model";
 import { type BackupFacts, backupStream } from "@dister/store";
 import {
   type Check,
@@ -95,6 +95,6 @@ export class Backups {
 function hasSecrets({ node }: Service): boolean {
   // Not `checksOf`, which takes 20 ms for 10,000 instances.
   const isSecret = (fields: Pick<Check, (typeof SECRET_NODE_FIELDS)[number]>) =>
-    SECRET_NODE_FIELDS.some((field) => fields[field] !== undefined);
+    SECRET_NODE_FIELDS.some((field) => splitSecret(field, fields[field]) !== undefined);
   return node.some((instance) => isSecret(instance) || instance.checks?.some(isSecret));
 }

@@ -1,7 +1,6 @@
 import type { SecureContext } from "node:tls";
 import {
-  allowAddress,
-  allowTargets,
+  allowChecks,
   CheckScheduler,
   type CheckTarget,
   type CustomChecks,
@@ -54,7 +53,7 @@ export class Checker {
     this.#settings = {
       custom,
       lookup: sharedLookup(),
-      allow: targets.length === 0 ? allowAddress : allowTargets(targets),
+      allow: allowChecks(targets),
       secureContext: secureContext ?? undefined,
     };
     const prober = (target: Target, signal: AbortSignal) => this.#check(target, signal);

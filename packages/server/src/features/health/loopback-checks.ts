@@ -1,20 +1,13 @@
-import { BlockList, isIP } from "node:net";
 import {
   type Check,
   type Command,
   checksOf,
   DisterError,
   type InstanceConfig,
+  instanceAddress,
+  isOwnMachine,
   type NodeId,
-  writtenAddress,
 } from "@dister/types";
-
-/** Addresses that every machine resolves to itself, including the unspecified address. */
-const LOOPBACK = new BlockList();
-LOOPBACK.addSubnet("127.0.0.0", 8, "ipv4");
-LOOPBACK.addAddress("0.0.0.0", "ipv4");
-LOOPBACK.addAddress("::1", "ipv6");
-LOOPBACK.addAddress("::", "ipv6");
 
 /**
  * Adds the checking member to each instance in a command that is checked at a loopback address, because the address
@@ -28,7 +21,7 @@ export function withCheckingMember(command: Command, member: NodeId | undefined)
     const node = service.node.map(({ member: given, ...instance }): InstanceConfig => {
       const host = checksOf(service, instance)
         .map(checkedHost)
-        .find((one) => one !== undefined && isLoopback(one));
+        .find((one) => one !== undefined && isOwnMachine(one));
       if (host === undefined) return instance;
       const checking = given ?? member;
       if (checking === undefined) throw invalidAddress(`service ${service.name}, instance ${instance.id}`, host);
@@ -42,16 +35,7 @@ export function withCheckingMember(command: Command, member: NodeId | undefined)
 /** Host of the check; for a script, that of its instance. */
 function checkedHost({ type, host, url }: Check): string | undefined {
   if (type === "ttl") return undefined;
-  return type === "web" ? URL.parse(url ?? "")?.hostname : host;
-}
-
-function isLoopback(host: string): boolean {
-  // Normalize like a URL: lower case, and 127.1 as 127.0.0.1.
-  const name = URL.parse(`http://${host.startsWith("[") ? host : writtenAddress(host, null)}`)?.hostname ?? host;
-  const address = name.replace(/^\[|\]$/g, "");
-  const family = isIP(address);
-  if (family === 0) return /^(?:.+\.)?localhost\.?$/.test(address);
-  return LOOPBACK.check(address, family === 4 ? "ipv4" : "ipv6");
+  return type === "web" ? (instanceAddress({ url }).host ?? undefined) : host;
 }
 
 function invalidAddress(field: string, got: string): DisterError {

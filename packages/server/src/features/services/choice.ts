@@ -1,5 +1,5 @@
 import type { Candidate } from "@dister/balance";
-import { isAvailable, SortedList } from "@dister/model";
+import { isAvailable, redactField, SortedList } from "@dister/model";
 import {
   type InstanceChange,
   instanceAddress,
@@ -92,7 +92,7 @@ function canBeChosen(instance: ServiceInstance): boolean {
   return isAvailable(instance) && Number(instance.priority) > 0;
 }
 
-/** Host and port, or the URL, because one server can have several; empty for an instance without an address. */
+/** Host and port, or the URL as client nodes have it, because one server can have several; empty for an instance without an address. */
 function addressKey({ host, port, url }: ServiceInstance): string {
-  return host !== undefined && port !== undefined ? writtenAddress(host, port) : (url ?? "");
+  return host !== undefined && port !== undefined ? writtenAddress(host, port) : redactField("url", url ?? "");
 }

@@ -1,0 +1,70 @@
+import { once } from "node:events";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
+import type { ServiceView } from "@dister/types";
+import { afterAll, expect, test } from "vitest";
+import { MemoryCluster, ready, request, until } from "./memory-cluster.ts";
+
+const SECRET = "hunter2";
+const received: string[] = [];
+const target = createServer(({ url }, response) => {
+  received.push(url!);
+  response.writeHead(302, { location: `/elsewhere?key=${SECRET}` }).end(SECRET);
+});
+await once(target.listen(0, "127.0.0.1"), "listening");
+const base = `http://127.0.0.1:${(target.address() as AddressInfo).port}`;
+
+const cluster = new MemoryCluster();
+afterAll(() => Promise.all([cluster.close(), target[Symbol.asyncDispose]()]));
+const server = (await cluster.found(1))[0]!;
+const client = await cluster.startClient(9, { peers: [1] });
+await ready(client);
+
+const check = { url: `${base}/up?key=${SECRET}`, headers: `x-key: ${SECRET}`, expect: "302", interval: 100 };
+const node = [check, { id: "listed", host: "127.0.0.1", checks: [{ type: "web", ...check, expect: "200" }] }];
+await request(server, "POST", "/service", [{ name: "web", type: "web", node }]);
+await until(() => server.state.service("web")?.node.every(({ checked }) => checked) === true);
+
+test("a probe sends its query, and follows no redirect", () => {
+  expect(new Set(received)).toEqual(new Set([`/up?key=${SECRET}`]));
+});
+
+test.each([
+  ...[
+    "/service",
+    "/service?name=web",
+    "/service?prefix=w",
+    "/service?format=prometheus-sd",
+    "/service/checks?name=web",
+  ],
+  ...["/balance?name=web", "/balance?name=web&count=2", "/balance?name=web&explain=1", "/metrics"],
+  ...["/watch?service=web&wait=0", "/watch?service=web&from=0&wait=0"],
+])("GET %s has no secret of a check", async (path) => {
+  for (const { url } of [server, client]) {
+    const response = await fetch(url + path);
+    const text = await response.text();
+    expect([response.status, text.includes(SECRET)], text).toEqual([200, false]);
+  }
+});
+
+test("a backup has no secret of a check", async () => {
+  const backup = await (await fetch(`${server.url}/cluster/snapshot`)).text();
+  expect([backup.includes(`${base}/up`), backup.includes(SECRET)]).toEqual([true, false]);
+});
+
+test.each([`ftp://a.invalid/?key=${SECRET}`, `http://u:${SECRET}?@a.invalid/`, `ftp://a.invalid/?a=@${SECRET}`])(
+  "the error for the URL %s has no secret",
+  async (url) => {
+    const { status, body } = await request(server, "POST", "/service", [{ name: "a", type: "web", node: [{ url }] }]);
+    expect([status, JSON.stringify(body).includes(SECRET)]).toEqual([400, false]);
+  },
+);
+
+test("a registered reply keeps the stored query, but only for the same URL", async () => {
+  const shown = (await request<ServiceView>(server, "GET", "/service?name=web")).body.data;
+  expect(shown.node[0]!.url).toBe(`${base}/up?******`);
+  expect((await request(server, "POST", "/service", [shown])).status).toBe(200);
+  expect(server.state.service("web")!.node[0]!.url).toBe(check.url);
+  const moved = { ...shown, node: [{ id: shown.node[0]!.id, url: `${base}/echo?******` }] };
+  expect((await request(server, "POST", "/service", [moved])).status).toBe(400);
+});

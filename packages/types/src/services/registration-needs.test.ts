@@ -1,0 +1,43 @@
+import { expect, test } from "vitest";
+import { registrationNeeds } from "./registration-needs.ts";
+import { ServiceConfigSchema } from "./service-schema.ts";
+
+const CONNECTING = ["tcp", "web", "mysql", "pgsql", "redis", "grpc"];
+
+/** Each way to define a check of an instance's own address. */
+function definitionsFor(host: string): object[] {
+  const url = `http://${host.includes(":") ? `[${host.replace(/%.*/, "")}]` : host}:8080/`;
+  const fieldsOf = (type: string) => (type === "web" ? { url } : { user: "u" });
+  return [
+    { type: "web", node: [{ url }] },
+    ...CONNECTING.flatMap((type) => [
+      { type, node: [{ host, port: 8080, ...fieldsOf(type) }] },
+      { node: [{ host, port: 8080, checks: [{ type, ...fieldsOf(type) }] }] },
+    ]),
+  ];
+}
+
+const needsChecks = (definition: object): boolean =>
+  registrationNeeds([ServiceConfigSchema.parse({ name: "web", ...definition })]).some(
+    ({ right }) => right === "checks",
+  );
+
+test.each([
+  ...["127.0.0.1", "127.9.9.9", "127.1", "2130706433", "0x7f.1", "0177.0.0.1", "0.0.0.0", "0", "127.0.0.1."],
+  ...["::1", "::", "0:0:0:0:0:0:0:1", "::1%lo", "::ffff:127.0.0.1", "::FFFF:7f00:1", "::ffff:0.0.0.0"],
+  ...["localhost", "LOCALHOST.", "a.localhost", "ｌocalhost"],
+])("every check of %s needs the right checks", (host) => {
+  expect(definitionsFor(host).filter((one) => !needsChecks(one))).toEqual([]);
+});
+
+// These addresses are only parsed.
+test.each(["192.0.2.1", "2001:db8::1", "web.invalid", "localhost.invalid"])(
+  "no check of %s itself needs it",
+  (host) => {
+    expect(definitionsFor(host).filter(needsChecks)).toEqual([]);
+  },
+);
+
+test("a loopback address without a probe does not need it", () => {
+  expect(needsChecks({ type: "ttl", node: [{ host: "127.0.0.1", ttl: 1_000 }] })).toBe(false);
+});

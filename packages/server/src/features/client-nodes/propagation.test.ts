@@ -20,6 +20,9 @@ class Bench {
   others: PeerRpc["call"] = async () => new TextEncoder().encode(JSON.stringify({ acknowledged: 2, pending: [] }));
   readonly watchers: PropagationTracker;
   members: readonly string[];
+  /** The client nodes of A that lack the change. */
+  clients: string[] = [];
+  readonly caller = new AbortController();
 
   constructor(ids: readonly string[], { appliedMs = 0, failure }: { appliedMs?: number; failure?: DisterError } = {}) {
     this.members = ids;
@@ -54,7 +57,7 @@ class Bench {
           },
         },
       },
-      changes: { waitUntilSent: async () => ({ acknowledged: 1, pending: ["a client"] }) },
+      changes: { waitUntilSent: async () => ({ acknowledged: 1, pending: this.clients }) },
     });
   }
 
@@ -62,7 +65,7 @@ class Bench {
   async wait(waitMs: number) {
     const ended: (Propagation & { readonly atMs: number })[] = [];
     void this.watchers
-      .waitUntilAcknowledged(1, waitMs)
+      .waitUntilAcknowledged(1, waitMs, this.caller.signal)
       .then((answer) => ended.push({ ...answer, atMs: this.clock.nowMs() }));
     for (let passed = 0; passed < 30_000; passed += 100) {
       await turn();
@@ -74,7 +77,30 @@ class Bench {
 
 describe("PropagationTracker", () => {
   it("the result is the sum over all members and their followers", async () => {
-    expect(await new Bench(["A", "B", "C"]).wait(1_000)).toMatchObject([{ acknowledged: 6, pending: ["a client"] }]);
+    const bench = new Bench(["A", "B", "C"]);
+    bench.clients = ["a client"];
+    expect(await bench.wait(1_000)).toMatchObject([{ acknowledged: 6, pending: ["a client"] }]);
+  });
+
+  it("the calls to members are short and limited in number, and end with their caller", async () => {
+    const bench = new Bench(["B"]);
+    let calls = 0;
+    bench.others = (_to, _method, _body, options) => {
+      calls++;
+      return new Promise((_resolve, reject) =>
+        bench.clock.setTimer(options!.timeoutMs!, () => reject(new Error("slow"))),
+      );
+    };
+    const waits = Array.from({ length: 1_500 }, () =>
+      bench.watchers.waitUntilAcknowledged(1, 60_000, bench.caller.signal),
+    );
+    const ended = Promise.allSettled(waits);
+    bench.caller.abort();
+    for (let passed = 0; passed < 2_000; passed += 100) {
+      await turn();
+      bench.clock.advance(100);
+    }
+    expect([calls, (await ended).every(({ status }) => status === "rejected")]).toEqual([1_000, true]);
   });
 
   it("the wait can be longer than the time limit of the gateway", async () => {
@@ -101,10 +127,10 @@ describe("PropagationTracker", () => {
       if (to === "B" && bench.clock.nowMs() < 3_000) throw refused;
       return others(to, ...rest);
     };
-    expect(await bench.wait(5_000)).toEqual([{ acknowledged: 6, pending: ["a client"], atMs: 3_000 }]);
+    expect(await bench.wait(5_000)).toEqual([{ acknowledged: 6, pending: [], atMs: 3_000 }]);
     const tooLate = new Bench(["A", "B"]);
     tooLate.others = () => Promise.reject(refused);
-    expect(await tooLate.wait(5_000)).toEqual([{ acknowledged: 2, pending: ["a client", "name-B"], atMs: 4_900 }]);
+    expect(await tooLate.wait(5_000)).toEqual([{ acknowledged: 2, pending: ["name-B"], atMs: 4_900 }]);
   });
 
   it("the wait skips removed members and members without the call", async () => {
@@ -114,6 +140,6 @@ describe("PropagationTracker", () => {
       if (bench.clock.nowMs() >= 1_000) bench.members = ["A", "C"];
       throw new DisterError("DISTER_ERR_PEER_UNREACHABLE", { peer, reason: "not connected" });
     };
-    expect(await bench.wait(5_000)).toEqual([{ acknowledged: 2, pending: ["a client", "name-C"], atMs: 1_100 }]);
+    expect(await bench.wait(5_000)).toEqual([{ acknowledged: 2, pending: ["name-C"], atMs: 1_100 }]);
   });
 });

@@ -2,6 +2,7 @@ import { sleep } from "@dister/model";
 import {
   type Clock,
   isDisterError,
+  LIMITS,
   type LogId,
   logIdIndex,
   type Member,
@@ -19,6 +20,10 @@ type AppliedCall = PeerRequest<"watchers.acknowledged">;
 /** Additional time for the answer of a member, in milliseconds. */
 const ANSWER_MS = 500;
 const RETRY_MS = 100;
+/** Longest wait of one call, so that the calls end soon after their caller. */
+const ROUND_MS = 1_000;
+/** Further calls wait for a later round, because forwarded writes and renewals need the same connections. */
+const CALLS_MAX = LIMITS.peerCallsMax / 10;
 
 export interface PropagationParts {
   readonly self: NodeId;
@@ -36,18 +41,18 @@ export interface PropagationParts {
 /** Waits until a change has reached all members and the client nodes that follow them. */
 export class PropagationTracker {
   readonly #parts: PropagationParts;
+  #callCount = 0;
 
   constructor(parts: PropagationParts) {
     this.#parts = parts;
   }
 
-  /** Waits for all members; unreachable ones are reported as pending. */
-  async waitUntilAcknowledged(logId: LogId, waitMs: number): Promise<Propagation> {
+  /** Waits for all members; unreachable ones are reported as pending. Rejects with the reason of the signal. */
+  async waitUntilAcknowledged(logId: LogId, waitMs: number, signal: AbortSignal): Promise<Propagation> {
     const deadlineMs = this.#parts.clock.nowMs() + waitMs;
-    const { raft } = this.#parts.member.services;
-    const { members } = raft.membership;
+    const { members } = this.#parts.member.services.raft.membership;
     const answers = await Promise.all(
-      members.map((member) => this.#propagationAt(member, { raft, logId, deadlineMs })),
+      members.map((member) => this.#propagationAt(member, { logId, deadlineMs, signal })),
     );
     return {
       acknowledged: answers.reduce((sum, { acknowledged }) => sum + acknowledged, 0),
@@ -58,47 +63,42 @@ export class PropagationTracker {
   /** Retries until the deadline: a restarting or disconnected member can return at any moment. */
   async #propagationAt(
     { id, name }: Member,
-    { raft, logId, deadlineMs }: { raft: { readonly membership: Membership }; logId: LogId; deadlineMs: number },
+    { logId, deadlineMs, signal }: { logId: LogId; deadlineMs: number; signal: AbortSignal },
   ): Promise<Propagation> {
-    const { clock, self } = this.#parts;
+    const { clock, self, member } = this.#parts;
+    let last: Propagation = { acknowledged: 0, pending: [name] };
     for (;;) {
-      const call: AppliedCall = { logId, waitMs: Math.max(0, deadlineMs - clock.nowMs()) };
+      signal.throwIfAborted();
+      const call: AppliedCall = { logId, waitMs: Math.min(Math.max(0, deadlineMs - clock.nowMs()), ROUND_MS) };
       try {
-        return await (id === self ? this.propagationHere(call) : this.#ask(id, call));
+        if (id === self) last = await this.propagationHere(call);
+        else if (this.#callCount < CALLS_MAX) last = await this.#ask(id, call);
+        if (last.pending.length === 0) return last;
       } catch (error) {
         // Final errors: this node is stopping, or the member runs an older version.
-        const final = id === self ? "DISTER_ERR_STOPPED" : "DISTER_ERR_PEER_METHOD";
-        if (isDisterError(error, final) || clock.nowMs() + RETRY_MS >= deadlineMs)
-          return { acknowledged: 0, pending: [name] };
+        if (isDisterError(error, id === self ? "DISTER_ERR_STOPPED" : "DISTER_ERR_PEER_METHOD")) return last;
       }
+      if (clock.nowMs() + RETRY_MS >= deadlineMs) return last;
       await sleep(clock, RETRY_MS);
       // A removed member no longer counts.
-      if (!raft.membership.members.some((member) => member.id === id)) return { acknowledged: 0, pending: [] };
+      if (!member.services.raft.membership.members.some((one) => one.id === id))
+        return { acknowledged: 0, pending: [] };
     }
   }
 
   #ask(to: NodeId, call: AppliedCall): Promise<Propagation> {
-    return this.#parts.peers.call(to, "watchers.acknowledged", call, call.waitMs + ANSWER_MS);
+    this.#callCount++;
+    return this.#parts.peers
+      .call(to, "watchers.acknowledged", call, call.waitMs + ANSWER_MS)
+      .finally(() => this.#callCount--);
   }
 
   /** This member counts as one: its later replies include the change. */
   async propagationHere({ logId, waitMs }: AppliedCall): Promise<Propagation> {
-    const { changes, clock } = this.#parts;
+    const { changes, member, clock } = this.#parts;
     const deadlineMs = clock.nowMs() + waitMs;
-    await this.#applied(logId, deadlineMs);
+    await member.services.gateway.applied(logIdIndex(logId), waitMs);
     const { acknowledged, pending } = await changes.waitUntilSent(logId, Math.max(0, deadlineMs - clock.nowMs()));
     return { acknowledged: acknowledged + 1, pending };
-  }
-
-  /** The gateway has a shorter time limit than this wait, so repeat the call. */
-  async #applied(logId: LogId, deadlineMs: number): Promise<void> {
-    const { clock } = this.#parts;
-    for (;;) {
-      try {
-        return await this.#parts.member.services.gateway.applied(logIdIndex(logId), deadlineMs - clock.nowMs());
-      } catch (error) {
-        if (!isDisterError(error, "DISTER_ERR_TIMEOUT") || clock.nowMs() >= deadlineMs) throw error;
-      }
-    }
   }
 }

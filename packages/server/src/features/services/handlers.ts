@@ -22,17 +22,10 @@ export function serviceHandlers(parts: ServiceParts): Handlers<"service" | "inst
       const changes = body.map(({ name, ...change }) => ({ service: name, ...change }));
       const written = await call.writeAndReply({ type: "instanceMode", changes });
       if (call.waitMs === 0) return written;
-      const propagation = parts.propagation.waitUntilAcknowledged(written.logid, call.waitMs);
-      return { ...written, propagation: await unlessAborted(propagation, call.signal) };
+      return {
+        ...written,
+        propagation: await parts.propagation.waitUntilAcknowledged(written.logid, call.waitMs, call.signal),
+      };
     },
   };
-}
-
-function unlessAborted<T>(work: Promise<T>, signal: AbortSignal): Promise<T> {
-  return new Promise((resolve, reject) => {
-    const abort = (): void => reject(signal.reason as Error);
-    if (signal.aborted) abort();
-    signal.addEventListener("abort", abort);
-    void work.then(resolve, reject).then(() => signal.removeEventListener("abort", abort));
-  });
 }

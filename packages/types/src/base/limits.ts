@@ -79,7 +79,7 @@ export const LIMITS = Object.freeze({
   httpHeadersMax: 100,
   /**
    * The totals of a node for the accounts of its callers; less with a small heap or few file descriptors. Connections are those
-   * of the API, the Consul API, and DNS; two thirds are for WebSockets and requests that wait.
+   * of the API and the Consul API; two thirds are for WebSockets and requests that wait.
    */
   connectionsMax: 65_536,
   /** Memory of watches and of requests that wait. */

@@ -5,7 +5,7 @@ import { BoundedHash } from "../src/policies/bounded-hash.ts";
 import { PositionTree } from "../src/policies/position-tree.ts";
 import { balancer, counted, nameOf, type Server, servers } from "./scene.ts";
 
-const anyName = fc.constantFrom(..."abcdefghijkl");
+const anyName = fc.constantFrom(..."abcdefghijkl".split(""));
 const anyServer = fc.record({ name: anyName, weight: fc.integer({ min: 0, max: 9 }), alive: fc.boolean() });
 /** A name alone removes its candidate. */
 const anyChanges = fc.array(fc.oneof(anyServer, anyServer, anyName), { maxLength: 60, size: "max" });

@@ -294,7 +294,7 @@ test("after any changes of single instances, the answers are those of a new serv
     status: fc.constantFrom(0 as const, 1 as const, 1 as const),
     tags: fc.subarray(["a", "b"]),
   });
-  const anyChange = fc.tuple(fc.constantFrom(..."uvwxyz"), fc.option(anyInstance, { freq: 3 }));
+  const anyChange = fc.tuple(fc.constantFrom(..."uvwxyz".split("")), fc.option(anyInstance, { freq: 3 }));
   const property = fc.asyncProperty(fc.array(anyChange, { minLength: 20, maxLength: 20 }), async (changes) => {
     let web: Service = { ...service("web", [{ host: "127.0.0.9", status: 0 }]), nextPosition: 1 };
     const listeners: ((event: ChangeEvent) => void)[] = [];

@@ -14,6 +14,7 @@ import { NAME } from "../core/fields.ts";
 type ProtectSettings = Exclude<ServiceSettings["protect"], "off" | undefined>;
 
 const STATE_FIELDS: ReadonlySet<string> = new Set(INSTANCE_STATE_FIELDS);
+const OTHER_THAN_TEXT: ReadonlySet<string> = new Set(["status", "tags", "meta", "checks"]);
 
 const NUMBER_TEXT = optional(text(1, 15));
 
@@ -61,12 +62,13 @@ export function parseDefinition(json: string): InstanceConfig {
 
 function isDefinition(read: unknown): read is InstanceConfig {
   if (!isRecord(read) || (read["status"] !== 0 && read["status"] !== 1)) return false;
-  const { id, status: _status, tags, meta, checks = [], ...texts } = read;
-  // These names are reserved for the state of an instance.
-  if (!isId(id) || INSTANCE_STATE_FIELDS.some((field) => Object.hasOwn(texts, field))) return false;
+  const { id, tags, meta, checks = [] } = read;
+  // The names of the state of an instance are reserved.
+  const isText = (field: string): boolean => typeof read[field] === "string" && !STATE_FIELDS.has(field);
+  if (!isId(id) || !Object.keys(read).every((field) => OTHER_THAN_TEXT.has(field) || isText(field))) return false;
   if (tags !== undefined && !(Array.isArray(tags) && tags.every((tag) => typeof tag === "string"))) return false;
   if (!Array.isArray(checks) || checks.length > LIMITS.instanceChecksMax || !checks.every(isCheck)) return false;
-  return (meta === undefined || isTexts(meta)) && isTexts(texts);
+  return meta === undefined || isTexts(meta);
 }
 
 function isCheck(read: unknown): boolean {

@@ -215,7 +215,7 @@ it("balancers are cached for a limited number of tag orders", () => {
 describe("a balancer that follows changes", () => {
   const base = service([1]);
   const anyInstance = fc.record({
-    id: fc.constantFrom(..."abcdef"),
+    id: fc.constantFrom(..."abcdef".split("")),
     port: fc.constantFrom("1", "2", "3"),
     priority: fc.constantFrom("0", "1", "5"),
     status: fc.constantFrom(STATUS.dead, STATUS.alive, STATUS.alive),

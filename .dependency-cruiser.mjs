@@ -40,7 +40,8 @@ const STORE_FOLDERS = {
   services: ["codec", "core"],
   requests: ["codec", "core", "keys"],
   leases: ["codec", "core", "keys", "services"],
-  txn: ["codec", "core", "keys", "leases", "requests"],
+  txn: ["codec", "core", "keys", "leases"],
+  owners: ["codec", "core", "keys", "services", "leases", "requests"],
   backup: ["codec", "core", "snapshot", "keys", "services", "tables\\.ts", "state\\.ts"],
 };
 // The folders of types and of the server, lowest first: each imports only those before it.
@@ -51,7 +52,7 @@ const TYPES_FOLDERS = [
 const SERVER_FOLDERS = [
   ...["metrics", "peers", "cluster/identity", "cluster/discovery", "cluster/founding", "cluster/membership"],
   ...["cluster/member-state\\.ts", "gateway", "dispatch", "transport"],
-  ...["watches", "client-nodes", "keys", "leases", "services", "health", "tokens", "admin"].map(
+  ...["watches", "client-nodes", "keys", "leases", "services", "health", "owners", "tokens", "admin"].map(
     (name) => `features/${name}`,
   ),
   ...["client-node", "node"],

@@ -58,6 +58,13 @@ groups:
         labels: { severity: ticket }
         annotations:
           summary: "The event loop on {{ $labels.instance }} is delayed: too little CPU or memory"
+      - alert: DisterShareFull
+        expr: max by (cluster, owner, resource) (dister_owner_used{resource!~"version.*"} / dister_owner_share) > 0.8
+        for: 5m
+        labels: { severity: ticket }
+        annotations:
+          summary: "Owner {{ $labels.owner }} uses more than 80 % of its share of {{ $labels.resource }}"
+          description: "At the share, its writes are refused: see `dister owner ls`."
       - alert: DisterDiskFull
         expr: predict_linear(dister_disk_free_bytes[6h], 86400) < 0 or dister_disk_free_bytes < 1e9
         for: 15m

@@ -1,9 +1,10 @@
 import type { NewToken } from "@dister/client";
-import { DisterError, type Rule } from "@dister/types";
-import type { Command } from "commander";
+import { type Amounts, DisterError, RESOURCE_NAMES, type Rule } from "@dister/types";
+import { type Command, InvalidArgumentError } from "commander";
 import { readInteger, readList } from "./arguments.ts";
 import { DAEMON_FLAGS, forDaemon } from "./backup-commands.ts";
 import { sinceText } from "./commands/units.ts";
+import { ownersTable } from "./commands/usage-table.ts";
 import { examples } from "./help.ts";
 import { done, type Reply } from "./output.ts";
 import type { Session } from "./session.ts";
@@ -11,7 +12,12 @@ import { formatTable } from "./table.ts";
 
 const RULES =
   "kv:read, kv:write, service:read, service:write, each optionally with a prefix; checks, observe, operate, admin";
+const SHARE = `Replaces defaults of the share, such as bytes=200MiB,leases=20000; of ${RESOURCE_NAMES.join(", ")}`;
 const DAY_MS = 86_400_000;
+
+interface ShareOption {
+  readonly share?: Partial<Amounts>;
+}
 
 export function addToken(program: Command, session: Session): void {
   const token = program.command("token").description("Create, list, and revoke tokens");
@@ -23,15 +29,21 @@ export function addToken(program: Command, session: Session): void {
   token
     .command("create")
     .description("Print a new token")
-    .argument("<name>", "Its user; tokens with the same name share their leases")
+    .argument("<name>", "Its user; tokens with the same name are one owner")
     .argument("[rule...]", RULES)
     .option("--roles <names>", "Roles, comma-separated", readList)
     .option("--days <count>", "Days until it expires (default: never)", (text) => readInteger(text, 1, 3_650))
+    .option("--share <amounts>", SHARE, readShare)
     .addHelpText("after", examples("dister token create shop 'kv:read shop/' 'kv:write shop/' > shop.token"))
-    .action((name: string, rules: Rule[], { roles = [], days }: { roles?: string[]; days?: number }) =>
-      session.write(async ({ client }) =>
-        created(await client.tokens.create({ name, rules, roles, ...(days && { ttl: days * DAY_MS }) })),
-      ),
+    .action(
+      (
+        name: string,
+        rules: Rule[],
+        { roles = [], days, ...share }: ShareOption & { roles?: string[]; days?: number },
+      ) =>
+        session.write(async ({ client }) =>
+          created(await client.tokens.create({ name, rules, roles, ...share, ...(days && { ttl: days * DAY_MS }) })),
+        ),
     );
   token
     .command("ls")
@@ -46,12 +58,13 @@ export function addToken(program: Command, session: Session): void {
     );
   token
     .command("self")
-    .description("Show the rules of the token in use")
+    .description("Show the rules and the share of the token in use")
     .addHelpText("after", examples("DISTER_TOKEN_FILE=shop.token dister token self"))
     .action(() =>
       session.read(async ({ client }) => {
         const data = await client.tokens.self();
-        return { data, text: table(["Id", "Name", "Rules"], [[data.id ?? "", data.name, data.rules]]) };
+        const rules = table(["Id", "Name", "Rules"], [[data.id ?? "", data.name, data.rules]]);
+        return { data, text: `${rules}\n\n${ownersTable([data.usage])}` };
       }),
     );
   token
@@ -75,9 +88,10 @@ export function addRole(program: Command, session: Session): void {
     .description("Create or replace a role")
     .argument("<name>", "anonymous: the rules of local requests without a token")
     .argument("<rule...>", RULES)
+    .option("--share <amounts>", SHARE, readShare)
     .addHelpText("after", examples("dister role set shop 'kv:read shop/' 'service:write shop-'"))
-    .action((name: string, rules: Rule[]) =>
-      session.write(async ({ client, write }) => done(await client.roles.set({ name, rules }, write))),
+    .action((name: string, rules: Rule[], share: ShareOption) =>
+      session.write(async ({ client, write }) => done(await client.roles.set({ name, rules, ...share }, write))),
     );
   role
     .command("ls")
@@ -103,6 +117,17 @@ export function addRole(program: Command, session: Session): void {
     .action((name: string) =>
       session.write(async ({ client, write }) => removed("role", name, await client.roles.remove([name], write))),
     );
+}
+
+/** The node validates the names and the ranges. */
+function readShare(text: string): Partial<Amounts> {
+  const entries = readList(text).map((part) => {
+    const [, resource, digits, unit = ""] = /^(\w+)=(\d+)([KMG]iB)?$/.exec(part) ?? [];
+    if (resource === undefined)
+      throw new InvalidArgumentError("expected RESOURCE=NUMBER, optionally with KiB, MiB, or GiB");
+    return [resource, Number(digits) * 1_024 ** ["", "KiB", "MiB", "GiB"].indexOf(unit)];
+  });
+  return Object.fromEntries(entries);
 }
 
 /** Only the secret goes to standard output, so that it can be redirected to a file. */

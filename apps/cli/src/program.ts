@@ -13,6 +13,7 @@ import { readApi } from "./connection.ts";
 import { examples } from "./help.ts";
 import { addKv } from "./kv-commands.ts";
 import { addLock } from "./lock-commands.ts";
+import { addOwner } from "./owner-commands.ts";
 import { addService } from "./service-commands.ts";
 import type { Session } from "./session.ts";
 import type { UpOptions } from "./up/up.ts";
@@ -53,6 +54,7 @@ export function buildProgram(session: Session, prepare: (program: Command) => vo
   program.commandsGroup("Access control:");
   addToken(program, session);
   addRole(program, session);
+  addOwner(program, session);
   program.commandsGroup("Backup and recovery:");
   addBackups(program, node, session);
   program.commandsGroup("Other commands:");

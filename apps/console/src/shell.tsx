@@ -11,6 +11,7 @@ import { MembersPage } from "./pages/members.tsx";
 import { OverviewPage } from "./pages/overview.tsx";
 import { ServicePage } from "./pages/service.tsx";
 import { ServicesPage } from "./pages/services.tsx";
+import { UsagePage } from "./pages/usage.tsx";
 import { ActionOutlet } from "./parts/action-dialog.tsx";
 import { Icon } from "./parts/icon.tsx";
 import { Badge } from "./parts/labels.tsx";
@@ -22,6 +23,7 @@ const PAGES = [
   { path: "keys", title: "Keys", icon: "folder", View: KeysPage },
   { path: "members", title: "Members", icon: "members", View: MembersPage },
   { path: "locks", title: "Locks", icon: "lock", View: LocksPage },
+  { path: "usage", title: "Usage", icon: "usage", View: UsagePage },
   { path: "access", title: "Access", icon: "access", View: AccessPage },
 ] as const;
 

@@ -1,14 +1,16 @@
-import type { AccessRole, OperationReply, Rule, TokenView } from "@dister/types";
+import type { AccessRole, Amounts, OperationReply, OwnerUsage, Rule, TokenView } from "@dister/types";
 import type { Caller, CallOptions, WriteOptions } from "./caller.ts";
 import type { WriteResult } from "./kv.ts";
 
 export interface TokenRequest {
-  /** Its user. Tokens with the same name share their leases, so that one can replace the other. */
+  /** Its user. Tokens with the same name are one owner, so that one can replace the other. */
   readonly name: string;
   readonly rules?: readonly Rule[];
   readonly roles?: readonly string[];
   /** Milliseconds until it expires; default: never. */
   readonly ttl?: number;
+  /** Replaces parts of the default share of its name. */
+  readonly share?: Partial<Amounts>;
 }
 
 /** A new token. The cluster cannot return its secret again. */
@@ -21,7 +23,7 @@ export interface TokensClient {
   /** After `DISTER_ERR_UNKNOWN_OUTCOME`, a token whose secret is lost can exist. */
   create(token: TokenRequest, options?: CallOptions): Promise<NewToken>;
   list(options?: CallOptions): Promise<TokenView[]>;
-  /** Returns the token of this client with all its rules; the id is null without a token. */
+  /** Returns the token of this client with all its rules, and what it uses of its share; the id is null without a token. */
   self(options?: CallOptions): Promise<OperationReply<"token.self">>;
   /** @throws DisterError `DISTER_ERR_CONFLICT` for the last token with the right `admin`. */
   revoke(ids: readonly string[], options?: WriteOptions): Promise<WriteResult>;
@@ -36,7 +38,18 @@ export interface RolesClient {
   remove(names: readonly string[], options?: WriteOptions): Promise<WriteResult>;
 }
 
-export function accessClients(caller: Caller): { tokens: TokensClient; roles: RolesClient } {
+/** What an owner holds: numbers, and the first names. */
+export type OwnerHoldings = OperationReply<"owner.end">;
+
+/** The names of tokens, as owners of records. */
+export interface OwnersClient {
+  /** Returns what each owner uses of its share, the fullest first. Needs the right `observe`. */
+  list(options?: CallOptions): Promise<readonly OwnerUsage[]>;
+  /** Removes all that an owner holds, and returns it. It is not atomic: repeat it after an error. Needs the right `admin`. */
+  end(owner: { readonly name: string; readonly dryRun?: boolean }, options?: CallOptions): Promise<OwnerHoldings>;
+}
+
+export function accessClients(caller: Caller): { tokens: TokensClient; roles: RolesClient; owners: OwnersClient } {
   return {
     tokens: {
       bootstrap: (options) => caller.call("token.bootstrap", {}, options),
@@ -44,6 +57,10 @@ export function accessClients(caller: Caller): { tokens: TokensClient; roles: Ro
       list: (options) => caller.call("token.list", {}, options),
       self: (options) => caller.call("token.self", {}, options),
       revoke: (body, options) => caller.call("token.revoke", { body }, options),
+    },
+    owners: {
+      list: (options) => caller.call("owner.list", {}, options),
+      end: (body, options) => caller.call("owner.end", { body }, options),
     },
     roles: {
       list: (options) => caller.call("role.list", {}, options),

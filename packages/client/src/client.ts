@@ -8,7 +8,7 @@ import {
   type OperationReply,
   type WatchEvent,
 } from "@dister/types";
-import { accessClients, type RolesClient, type TokensClient } from "./access.ts";
+import { accessClients, type OwnersClient, type RolesClient, type TokensClient } from "./access.ts";
 import { Caller, type CallOptions, type MetadataOptions, type WriteOptions } from "./caller.ts";
 import { type Config, type ConfigOptions, openConfig, type StandardSchema } from "./config.ts";
 import { HttpTransport } from "./http-transport.ts";
@@ -64,6 +64,7 @@ export interface Client {
   readonly services: ServicesClient;
   readonly tokens: TokensClient;
   readonly roles: RolesClient;
+  readonly owners: OwnersClient;
   /** Compares keys, and then runs one of two lists of operations atomically. */
   txn(transaction: Transaction, options?: WriteOptions): Promise<TransactionResult>;
   /** Creates a lease that renews itself. */

@@ -1,6 +1,6 @@
 /** Client for the API of a cluster. Requires only fetch, not Node.js. */
 export type { AuditView, KvRecord, LockView, NodeView, Propagation, ReplyMetadata, WatchEvent } from "@dister/types";
-export type { NewToken, RolesClient, TokenRequest, TokensClient } from "./access.ts";
+export type { NewToken, OwnerHoldings, OwnersClient, RolesClient, TokenRequest, TokensClient } from "./access.ts";
 export type { CallOptions, MetadataOptions, WriteOptions } from "./caller.ts";
 export {
   type BalanceOptions,

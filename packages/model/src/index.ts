@@ -1,4 +1,4 @@
-export { isExpired, rulesOf, sharesByOwner, storedRequestId } from "./access.ts";
+export { isExpired, rulesOf, storedRequestId } from "./access.ts";
 export {
   CATALOG_META,
   type CatalogNode,
@@ -41,6 +41,7 @@ export {
 } from "./service.ts";
 export { ServiceIndex } from "./service-index.ts";
 export { ServiceState } from "./service-state.ts";
+export { fullestOwners, sharesByOwner } from "./shares.ts";
 export { sleep } from "./sleep.ts";
 export { SortedList } from "./sorted-list.ts";
 export { staleBackupText } from "./stale-backup.ts";

@@ -96,7 +96,9 @@ function serviceRows(x: string, y: string, lease: number): Row[] {
 }
 
 const OTHER_ROWS: readonly Row[] = [
-  ...["/metrics", "/cluster/status", "/node", "/watch?members=1"].map((path): Row => [`GET ${path}`, ["observe"]]),
+  ...["/metrics", "/cluster/status", "/node", "/owner", "/watch?members=1"].map(
+    (path): Row => [`GET ${path}`, ["observe"]],
+  ),
   ["POST /cluster/transfer", ["operate"], { to: "missing" }],
   ["POST /node", ["operate"], ["127.0.0.1:1"]],
   ["DELETE /node", ["operate"], ["missing"]],
@@ -105,6 +107,7 @@ const OTHER_ROWS: readonly Row[] = [
   ["POST /token", ["admin"], { name: "more", rules: ["operate"] }],
   ["DELETE /token", ["admin"], ["0000000000000000"]],
   ["POST /role", ["admin"], { name: "more", rules: [] }],
+  ["DELETE /owner", ["admin"], { name: "missing" }],
   ["DELETE /role", ["admin"], ["more"]],
 ];
 

@@ -76,9 +76,9 @@ const VALID: Partial<Record<OperationName, readonly Input[]>> = {
   "instance.set": registrations,
   "instance.delete": [{ body: [{ name: "s", id: "i" }] }],
   "instance.setMode": [{ body: [{ name: "s", id: "i", mode: "draining" }] }],
-  "token.create": [{ body: { name: "t", rules: ["kv:read p"], roles: ["r"], ttl: 1_000 } }],
+  "token.create": [{ body: { name: "t", rules: ["kv:read p"], roles: ["r"], ttl: 1_000, share: { bytes: 1 } } }],
   "token.revoke": [{ body: ["A".repeat(16)] }],
-  "role.set": [{ body: { name: "r", rules: ["kv:read p"] } }],
+  "role.set": [{ body: { name: "r", rules: ["kv:read p"], share: { leases: 1 } } }],
   "role.delete": [{ body: ["r"] }],
 };
 

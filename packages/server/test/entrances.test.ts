@@ -117,6 +117,8 @@ const SAMPLES: { readonly [Name in OperationName]: Sample<Name> } = {
   "role.set": { body: { name: "more", rules: [] } },
   "role.delete": { body: ["missing"] },
   "audit.list": {},
+  "owner.list": {},
+  "owner.end": { body: { name: "missing" } },
   "member.list": poll({}),
   "member.add": { body: ["127.0.0.1:1"], code: "DISTER_ERR_PEER_UNREACHABLE" },
   "member.remove": { body: ["missing"], code: "DISTER_ERR_INVALID" },

@@ -69,6 +69,7 @@ const READS: Record<string, { query?: NonNullable<Sent["query"]>; is: "marked" |
   "token.list": fails(),
   "token.self": { is: "marked" },
   "role.list": fails(),
+  "owner.list": fails(),
   "audit.list": { is: "about the node" },
   "member.list": { is: "marked" },
   "cluster.status": { is: "about the node" },

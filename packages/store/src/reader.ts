@@ -6,6 +6,7 @@ import {
   type CommandOutcome,
   DisterError,
   type InstanceName,
+  invariant,
   type KeyVersion,
   type KvRecord,
   type Lease,
@@ -14,17 +15,20 @@ import {
   type Logger,
   type LogId,
   type OwnerUsage,
+  onlyReads,
   type Scheduler,
   type Service,
   type ServiceInstance,
   type StateDigest,
   type StateReader,
+  type TxnCommand,
 } from "@dister/types";
 import { getAccess } from "./access/table.ts";
 import { ChangeFeed } from "./change-feed.ts";
 import { StateDigests } from "./digest.ts";
 import { rangeOf } from "./keys/key-range.ts";
 import type { State } from "./state.ts";
+import { applyTxn } from "./txn/apply-txn.ts";
 
 /** The methods of a store that read. */
 export class StoreReader implements StateReader {
@@ -80,6 +84,13 @@ export class StoreReader implements StateReader {
 
   kvCount(): number {
     return this.state.keys.size;
+  }
+
+  readTxn(txn: TxnCommand): CommandOutcome {
+    invariant(onlyReads(txn), "a transaction outside of the log only reads");
+    this.assertOpen();
+    const { state } = this;
+    return { logId: state.appliedLogId, ...applyTxn(txn, { state, events: [], wallMs: 0, caller: undefined }) };
   }
 
   /** Returned services share their instances with the state and must not be modified. */

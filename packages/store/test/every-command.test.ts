@@ -105,6 +105,7 @@ const FIELDS: { readonly [Type in Command["type"]]: fc.Arbitrary<Variant<Command
   tokenDelete: fc.record({ ids: few(text) }),
   roleSet: fc.record({ role: fc.record({ name: text, rules }) }),
   roleDelete: fc.record({ names: few(text) }),
+  ownerEnd: fc.record({ owner: text, keys: few(text) }),
   digest: fc.record({}),
 };
 

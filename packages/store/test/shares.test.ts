@@ -290,6 +290,28 @@ test("an overwrite is no new key of a lease", async () => {
   expect(outcomes.map(({ error }) => error?.code)).toEqual([undefined, undefined, "DISTER_ERR_BUSY"]);
 });
 
+test("ownerEnd removes every kind of record of its owner in bounded steps, and none of another", async () => {
+  const store = await withShare({});
+  for (const owner of ["shop", "bank"]) {
+    const { logId: expired } = await run(store, owner, txn([lock(`${owner}/delayed`, NEW_LEASE, 86_400_000)], 1_000));
+    await run(store, undefined, { type: "leaseEnd", leases: [expired], isExpiry: true });
+    for (let at = 0; at < 1_500; at++)
+      await run(store, owner, txn([lock(`${owner}/${at}`, NEW_LEASE)], 1_000), `r${at}`);
+    const ports = Array.from({ length: 2_500 }, (_, at) => at + 1);
+    await run(store, owner, { type: "serviceSet", services: [{ ...someService(owner, ports), protect: "off" }] });
+    for (const value of ["1", "2"]) await run(store, owner, set(owner, value));
+  }
+  const before = store.usage("bank");
+  let events = 0;
+  store.onChange((event) => {
+    events += event.type === "service" ? event.instances.length : 1;
+  });
+  const step = (keys: string[]) => run(store, undefined, { type: "ownerEnd", owner: "shop", keys });
+  expect((await step(["shop", "bank"])).changed).toBe(1);
+  for (events = 0; (await step([])).changed > 0; events = 0) expect(events).toBeLessThanOrEqual(1_000);
+  expect([store.owners().includes("shop"), store.usage("bank")]).toEqual([false, before]);
+});
+
 describe("after any commands", () => {
   const few = <T>(element: fc.Arbitrary<T>) => fc.array(element, { maxLength: 3 });
   const name = fc.constantFrom("a", "b", "c", "é");
@@ -332,6 +354,7 @@ describe("after any commands", () => {
     }),
     { weight: 2, arbitrary: fc.record({ type: fc.constant("leaseEnd"), leases: few(lease), isExpiry: fc.boolean() }) },
     fc.record({ type: fc.constantFrom("serviceSet", "instanceSet"), services }),
+    fc.record({ type: fc.constant("ownerEnd"), owner: fc.constant("shop"), keys: fc.array(name, { maxLength: 1 }) }),
     fc.record({ type: fc.constant("serviceDelete"), names: few(name) }),
     fc.record({ type: fc.constant("instanceDelete"), instances: few(fc.record({ service: name, id: name })) }),
   );

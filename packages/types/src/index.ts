@@ -1,4 +1,4 @@
-export type { AccessCommand } from "./access/commands.ts";
+export type { AccessCommand, OwnerEndCommand } from "./access/commands.ts";
 export {
   type Access,
   type AccessRole,
@@ -14,6 +14,7 @@ export {
 export {
   type Amounts,
   byResource,
+  fullness,
   type OwnerUsage,
   RESOURCE_NAMES,
   RESOURCES,
@@ -141,6 +142,7 @@ export type {
   TxnCommand,
   TxnOperation,
 } from "./keys/commands.ts";
+export { onlyReads } from "./keys/commands.ts";
 export { operationName } from "./keys/needs.ts";
 export type { KeyVersion, KvRecord } from "./keys/records.ts";
 export type {

@@ -2,11 +2,12 @@ import type { ClientStatus, MemberStatus } from "@dister/types";
 import { type Column, formatTable, printable } from "../table.ts";
 import { MEMBER_COLUMNS, memberRow } from "./members.ts";
 import { bytesText, countText, durationText } from "./units.ts";
+import { callersTable, ownersTable } from "./usage-table.ts";
 
 /** Number of previous leaders in the text; `--json` has more. */
 const PREVIOUS_SHOWN = 4;
 
-/** Formats the status of a member: facts, members, and the last comparison round. */
+/** Formats the status of a member: facts, members, the largest owners and callers, and the last comparison round. */
 export function statusText(report: MemberStatus): string {
   const parts = [factsText(report)];
   if (report.members.length > 0) {
@@ -17,6 +18,8 @@ export function statusText(report: MemberStatus): string {
       ),
     );
   }
+  if (report.owners.some(({ owner }) => owner !== null)) parts.push(ownersTable(report.owners));
+  parts.push(callersTable(report.callers));
   const scores = scoresText(report);
   if (scores !== undefined) parts.push(scores);
   return parts.join("\n\n");
@@ -39,7 +42,7 @@ export function clientText(report: ClientStatus): string {
   if (waitingFor !== null) facts.push(["waiting", waitingFor]);
   const members = report.members.map((member) => memberRow(member, leader));
   const table = members.length === 0 ? "" : `\n\n${formatTable(MEMBER_COLUMNS, members)}`;
-  return factLines(facts) + table;
+  return `${factLines(facts)}${table}\n\n${callersTable(report.callers)}`;
 }
 
 function factLines(facts: readonly (readonly [string, string])[]): string {

@@ -5,6 +5,7 @@ const PATHS = {
   folder: "M2 3h4l2 2h6v8H2z",
   members: "M2 2.5h12v4H2zM2 9.5h12v4H2zM4.5 4.5h.1M4.5 11.5h.1",
   lock: "M3 7h10v7H3zM5 7V5a3 3 0 0 1 6 0v2",
+  usage: "M3 14V9M8 14V2M13 14V6",
   access: "M8 2l5 2v4c0 3-2 5-5 6-3-1-5-3-5-6V4z",
 };
 

@@ -1,5 +1,5 @@
 import type { CoreStatus, PeerProgress } from "@dister/raft";
-import type { AccountUse } from "@dister/types";
+import { type AccountUse, type OwnerUsage, RESOURCE_NAMES } from "@dister/types";
 import { Counter, Gauge, type Registry } from "prom-client";
 import type { DiskUsage, HostStats } from "./host-stats.ts";
 
@@ -10,8 +10,10 @@ export interface MetricsSource {
   /** How old the state can be; infinity if that is unknown. */
   ageMs(): number;
   keyCount(): number;
-  /** Approximate memory of keys and services. */
+  /** Approximate memory of keys, services, leases, and locks. */
   stateBytes(): number;
+  /** The fullest share first; absent on a client node. */
+  owners?(): readonly OwnerUsage[];
   /** Number of connected members. */
   peersUp(): number;
   /** Requests that wait, run, or stream. */
@@ -22,6 +24,9 @@ export interface MetricsSource {
   };
   readonly host: HostStats | undefined;
 }
+
+/** Owners with their own metrics: each has twelve time series. */
+const OWNERS_MAX = 50;
 
 type Read = () => number | Promise<number>;
 
@@ -124,6 +129,26 @@ export function accountMetrics(registry: Registry, { accounts }: MetricsSource):
   });
 }
 
+/** Gauges with one series per resource for the owners with the fullest shares. */
+export function ownerGauges(registry: Registry, source: MetricsSource): void {
+  const perOwner = (name: string, help: string, field: "used" | "share"): Gauge<"owner" | "resource"> =>
+    new Gauge({
+      name,
+      help,
+      labelNames: ["owner", "resource"],
+      registers: [registry],
+      collect() {
+        this.reset();
+        for (const usage of source.owners?.().slice(0, OWNERS_MAX) ?? []) {
+          for (const resource of RESOURCE_NAMES)
+            this.set({ owner: usage.owner ?? "", resource }, usage[field][resource]);
+        }
+      },
+    });
+  perOwner("dister_owner_used", "What an owner uses of a resource of the state.", "used");
+  perOwner("dister_owner_share", "What an owner may use of a resource of the state.", "share");
+}
+
 /** Gauges of the process, the disk, and the connections. */
 export function hostGauges(registry: Registry, source: MetricsSource): void {
   gauge(registry, "dister_requests_open", "Requests of the API that wait, run, or stream.", () =>
@@ -137,7 +162,9 @@ export function hostGauges(registry: Registry, source: MetricsSource): void {
     () => source.ageMs() / 1_000,
   );
   gauge(registry, "dister_kv_keys", "Keys in the applied state.", () => source.keyCount());
-  gauge(registry, "dister_state_bytes", "Approximate memory of keys and services.", () => source.stateBytes());
+  gauge(registry, "dister_state_bytes", "Approximate memory of keys, services, leases, and locks.", () =>
+    source.stateBytes(),
+  );
   gauge(registry, "dister_peers_up", "Other members that are connected.", () => source.peersUp());
   gauge(registry, "dister_process_resident_bytes", "Resident memory of the process.", () => process.memoryUsage.rss());
   const { host } = source;

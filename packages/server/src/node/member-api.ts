@@ -24,6 +24,7 @@ import { keyHandlers } from "../features/keys/handlers.ts";
 import { leaseHandlers } from "../features/leases/handlers.ts";
 import type { LeaseKeeper } from "../features/leases/lease-keeper.ts";
 import { LockClaims } from "../features/leases/lock-claims.ts";
+import { ownerHandlers } from "../features/owners/handlers.ts";
 import { serviceHandlers } from "../features/services/handlers.ts";
 import { MemberLatencies } from "../features/services/member-latencies.ts";
 import { memberServiceReads } from "../features/services/service-reads.ts";
@@ -102,6 +103,7 @@ export function memberApi(components: NodeComponents, cluster: ClusterParts, opt
     ...serviceHandlers({ reads: memberServiceReads(state, reads), watches, latencies, propagation, rng, clock }),
     ...healthHandlers({ peers, reads, clock }),
     ...tokenHandlers({ state, reads, writes, recentAudit, rng, clock }),
+    ...ownerHandlers({ state, reads }),
     ...adminHandlers({ ...cluster, self, identity, state, transport, host, clock, changes, watches, reads, backups }),
     ...nodeHandlers({ health: () => memberHealth(member), metrics, self }),
   };

@@ -1,4 +1,4 @@
-import { sleep } from "@dister/model";
+import { fullestOwners, sleep } from "@dister/model";
 import { COMPACTION_DEFAULTS, type CoreStatus, RaftNode } from "@dister/raft";
 import { decodeCommand } from "@dister/store";
 import {
@@ -179,6 +179,7 @@ export class MemberNode {
         ageMs: () => this.#member.freshness.ageMs,
         keyCount: () => parts.state.kvCount(),
         stateBytes: () => parts.state.stateBytes(),
+        owners: () => fullestOwners(parts.state),
         peersUp: () => this.#peersUp(),
         openRequests: () => this.#api.dispatcher.openCount,
         accounts: this.accounts,

@@ -59,6 +59,27 @@ describe("the changes after a log id", () => {
 });
 
 describe("the history", () => {
+  const MEGA = 1_000_000;
+  const service = (instance: object | null, previous: object | null) =>
+    ({ type: "service", name: "s", instances: [{ id: "a", instance, previous }] }) as const;
+  const manyNames = Object.fromEntries(Array.from({ length: MEGA / 80 }, (_, at) => [`m${at}`, ""]));
+
+  test.each<[string, object]>([
+    ["text with two bytes per character", event(0, "a", "€".padEnd(MEGA / 2))],
+    [
+      "the claims of a lock",
+      { type: "lock", name: "l", lock: { claims: Array(1_000).fill({ value: "€".padEnd(500) }) } },
+    ],
+    ["the name of a lease", { type: "lease", lease: { name: "x".repeat(MEGA) } }],
+    ["a new instance", service({ meta: { m: "x".repeat(MEGA) } }, null)],
+    ["the entries of the meta of a removed instance", service(null, { meta: manyNames })],
+  ])("the history counts the memory of %s", (_what, ofMegabyte) => {
+    const history = startingAt(0);
+    for (let logId = 1; logId <= 40; logId++) history.add([{ ...ofMegabyte, logId } as ChangeEvent], logId);
+    expect((40 - history.oldest) * MEGA).toBeLessThanOrEqual(LIMITS.changesRetainedBytesMax);
+    expect(history.oldest).toBeLessThan(20);
+  });
+
   test("the history returns each change as it was published, also after any number of others", () => {
     const history = startingAt(0);
     const events = Array.from({ length: 3 * LIMITS.changesRetainedMax }, (_, at): ChangeEvent => {

@@ -8,7 +8,9 @@ const EVENT_BYTES = 400;
 const CLAIM_BYTES = 100;
 /** Memory of an object or a text without its content, and of a field or an element. */
 const HEAD_BYTES = 24;
-const FIELD_BYTES = 16;
+const FIELD_BYTES = 8;
+/** Memory of an entry of `meta` besides its texts: its name is not shared with other objects. */
+const META_ENTRY_BYTES = 60;
 
 /** The newest events, limited by number and size. */
 export class ChangeHistory {
@@ -133,12 +135,14 @@ function eventBytes(event: ChangeEvent): number {
 }
 
 /** Memory of plain data. */
-function bytesIn(value: unknown): number {
+function bytesIn(value: unknown, isMeta = false): number {
   if (typeof value === "string") return HEAD_BYTES + textBytes(value);
   if (typeof value !== "object" || value === null) return 0;
   if (Array.isArray(value)) return value.reduce<number>((sum, one) => sum + FIELD_BYTES + bytesIn(one), HEAD_BYTES);
   let bytes = HEAD_BYTES;
-  // Callers choose the names in `meta`.
-  for (const field in value) bytes += FIELD_BYTES + field.length + bytesIn((value as Record<string, unknown>)[field]);
+  for (const field in value) {
+    bytes += isMeta ? META_ENTRY_BYTES + textBytes(field) : FIELD_BYTES;
+    bytes += bytesIn((value as Record<string, unknown>)[field], field === "meta");
+  }
   return bytes;
 }

@@ -92,14 +92,18 @@ function releaseKeysAndLocks(context: Context, lease: Lease, isExpiry: boolean):
   }
 }
 
+/** Number of keys, claims, and instances of a lease. */
+export function dependentCount({ leasedKeys, locks, services }: LeasesState, id: LeaseId): number {
+  return leasedKeys.count(id) + locks.countOfLease(id) + services.countOfLease(id);
+}
+
 /** Ends the implicit leases on which nothing depends after a command. */
 export function endUnusedLeases(context: Context): void {
-  const { leases, leasedKeys, locks, services, vacatedLeases } = context.state;
+  const { leases, vacatedLeases } = context.state;
   if (vacatedLeases.size === 0) return;
   for (const id of [...vacatedLeases].sort((a, b) => a - b)) {
     const lease = leases.get(id);
-    const dependents = leasedKeys.count(id) + locks.countOfLease(id) + services.countOfLease(id);
-    if (lease?.isImplicit && dependents === 0) endLeases(context, [lease], false);
+    if (lease?.isImplicit && dependentCount(context.state, id) === 0) endLeases(context, [lease], false);
   }
   vacatedLeases.clear();
 }

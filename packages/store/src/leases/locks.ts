@@ -72,6 +72,11 @@ export class Locks {
     return [...this.#delayed].filter((name) => this.#byName.get(name)!.delayedUntilMs <= timeMs);
   }
 
+  /** Names of the locks whose delay belongs to an owner. */
+  delayedBy(owner: string): string[] {
+    return [...this.#delayed].filter((name) => this.#byName.get(name)!.delayOwner === owner);
+  }
+
   /** @throws Rejection `DISTER_ERR_BUSY` for another claim beyond the limit of a lock. */
   assertRoom(name: string): void {
     const isFull = (this.get(name)?.claims.length ?? 0) >= LIMITS.claimsPerLockMax;
@@ -120,9 +125,9 @@ export class Locks {
     return this.#put(untilMs > lock.delayedUntilMs ? delayed(lock, untilMs, owner) : lock)!;
   }
 
-  /** Ends the delay of a lock if it is over. @returns as {@link release}. */
+  /** Ends the delay of a lock. @returns as {@link release}. */
   endDelay(name: string, now: Timestamp): Lock | null {
-    return this.#put(granted(this.get(name)!, now));
+    return this.#put(granted({ ...this.get(name)!, delayedUntilMs: 0 }, now));
   }
 
   /** Gives every holder another fencing token. */

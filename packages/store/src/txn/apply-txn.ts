@@ -1,5 +1,6 @@
 import { compareText } from "@dister/model";
 import {
+  type CommandOutcome,
   type Comparison,
   type KvRecord,
   type LeaseId,
@@ -8,7 +9,7 @@ import {
   type TxnCommand,
   type TxnOperation,
 } from "@dister/types";
-import type { ApplyContext, ApplyResult } from "../core/command.ts";
+import type { ApplyContext } from "../core/command.ts";
 import { deleteKeys, putKey } from "../keys/key-changes.ts";
 import { rangeOf } from "../keys/key-range.ts";
 import { addLease, type LeasesState, lockChanged } from "../leases/lease-changes.ts";
@@ -18,7 +19,7 @@ type Context = ApplyContext<LeasesState>;
 type State = Context["state"];
 
 /** @throws Rejection */
-export function applyTxn(command: Omit<TxnCommand, "type">, context: Context): ApplyResult {
+export function applyTxn(command: Omit<TxnCommand, "type">, context: Context): Omit<CommandOutcome, "logId"> {
   const { state } = context;
   const failed = command.compare.findIndex((comparison) => !isTrue(state, comparison));
   const operations = failed < 0 ? command.then : command.else;

@@ -8,3 +8,14 @@ export type AccessCommand =
   | { readonly type: "roleSet"; readonly role: AccessRole }
   /** Rejected while a token has one of the roles. */
   | { readonly type: "roleDelete"; readonly names: readonly string[] };
+
+/** Removes a bounded part of what an owner holds. */
+export interface OwnerEndCommand {
+  readonly type: "ownerEnd";
+  readonly owner: string;
+  /**
+   * Those of them that have this owner are deleted. Without any, the command removes records of other kinds, and changes nothing
+   * once none is left.
+   */
+  readonly keys: readonly string[];
+}

@@ -3,7 +3,8 @@ import { each, only } from "../base/permission.ts";
 import { jsonBody, operation } from "../schema/operation.ts";
 import { count, listOf, WrittenSchema } from "../schema/reply.ts";
 import type { AuditView } from "./records.ts";
-import { NewTokenSchema, RoleNamesSchema, RoleSchema, RuleSchema, ShareSchema, TokenIdsSchema } from "./schemas.ts";
+import { NewTokenSchema, RoleNamesSchema, RoleSchema, RuleSchema, TokenIdsSchema } from "./schemas.ts";
+import { OwnerUsageSchema, ShareSchema } from "./share-schemas.ts";
 
 const name = z.string();
 const rules = listOf(RuleSchema);
@@ -46,8 +47,13 @@ export const ACCESS_OPERATIONS = {
   }),
   "token.list": operation({ summary: "Returns the tokens", reply: listOf(TokenViewSchema), needs: only("admin") }),
   "token.self": operation({
-    summary: "Returns the rules of the caller",
-    reply: z.object({ id: name.nullable(), name, rules: rules.describe("Including those of its roles.") }),
+    summary: "Returns the rules of the caller, and what it uses of its share",
+    reply: z.object({
+      id: name.nullable(),
+      name,
+      rules: rules.describe("Including those of its roles."),
+      usage: OwnerUsageSchema,
+    }),
     needs: () => [],
   }),
   "token.revoke": operation({

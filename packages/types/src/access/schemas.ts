@@ -4,7 +4,7 @@ import { LIMITS } from "../base/limits.ts";
 import { PREFIX_RIGHTS, RIGHTS } from "../base/permission.ts";
 import { chars } from "../schema/chars.ts";
 import { ANONYMOUS, type Rule } from "./records.ts";
-import { byResource, RESOURCES } from "./shares.ts";
+import { ShareSchema } from "./share-schemas.ts";
 
 const RULE = new RegExp(`^(?:${RIGHTS.join("|")}|(?:${PREFIX_RIGHTS.join("|")}) \\S.*)$`);
 const TEN_YEARS_MS = 3_650 * 86_400_000;
@@ -14,12 +14,11 @@ export const RuleSchema = chars(LIMITS.keyBytesMax)
   .refine((rule) => rule.isWellFormed() && !rule.endsWith("*"), { error: "a prefix of well-formed text, without *" })
   .transform((rule) => rule as Rule);
 
-const name = chars(LIMITS.nameCharsMax).regex(/^[\w.:@-]+$/, { error: "letters, digits and _ . : @ -" });
+export const TokenNameSchema = chars(LIMITS.nameCharsMax).regex(/^[\w.:@-]+$/, {
+  error: "letters, digits and _ . : @ -",
+});
+const name = TokenNameSchema;
 const list = <T extends z.ZodType>(one: T) => z.array(one).max(LIMITS.rulesMax);
-
-export const ShareSchema = z
-  .strictObject(byResource((resource) => z.int().min(0).max(RESOURCES[resource].total).exactOptional()))
-  .describe("Replaces parts of the default share of an owner.");
 
 /** Body of `POST /token`. */
 export const NewTokenSchema = z

@@ -2,26 +2,30 @@ import { LIMITS } from "../base/limits.ts";
 
 /**
  * What the state limits for each owner, which is the name of a token. `share` is the default for one owner, and `total` the limit
- * for all of them together. Records without an owner have no share, only the total.
+ * for all of them together. Records without an owner have no share, only the total. `atShare` is the effect of a further write:
+ * it is refused, or evicts the oldest records of its owner.
  * @see docs/formats/command.md, "Shares"
  */
 export const RESOURCES = Object.freeze({
   // The total is `State.bytesMax`, which is not replicated.
   bytes: {
     what: "bytes of keys, services, leases, and locks",
+    atShare: "refuse",
     share: LIMITS.ownerBytesMax,
     total: Number.MAX_SAFE_INTEGER,
   },
-  leases: { what: "leases", share: LIMITS.ownerLeasesMax, total: LIMITS.leasesMax },
-  claims: { what: "claims for locks", share: LIMITS.ownerClaimsMax, total: LIMITS.lockClaimsMax },
+  leases: { what: "leases", atShare: "refuse", share: LIMITS.ownerLeasesMax, total: LIMITS.leasesMax },
+  claims: { what: "claims for locks", atShare: "refuse", share: LIMITS.ownerClaimsMax, total: LIMITS.lockClaimsMax },
   requestBytes: {
     what: "bytes of request ids and results",
+    atShare: "refuse",
     share: LIMITS.ownerRequestBytesMax,
     total: LIMITS.requestBytesMax,
   },
-  versions: { what: "earlier versions", share: LIMITS.ownerVersionsMax, total: LIMITS.versionsMax },
+  versions: { what: "earlier versions", atShare: "evict", share: LIMITS.ownerVersionsMax, total: LIMITS.versionsMax },
   versionBytes: {
     what: "bytes of earlier versions",
+    atShare: "evict",
     share: LIMITS.ownerVersionsBytesMax,
     total: LIMITS.versionsBytesMax,
   },
@@ -45,4 +49,10 @@ export interface OwnerUsage {
 /** Returns an object with a value for each resource. */
 export function byResource<T>(valueFor: (resource: Resource) => T): Record<Resource, T> {
   return Object.fromEntries(RESOURCE_NAMES.map((name) => [name, valueFor(name)])) as Record<Resource, T>;
+}
+
+/** The highest part of a share that is used, from 0 to 1 and above. Only resources count at whose limit writes are refused. */
+export function fullness({ used, share }: OwnerUsage): number {
+  const refusing = RESOURCE_NAMES.filter((resource) => RESOURCES[resource].atShare === "refuse");
+  return Math.max(...refusing.map((resource) => used[resource] / Math.max(1, share[resource])));
 }

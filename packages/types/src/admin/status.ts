@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { OwnerUsageSchema } from "../access/share-schemas.ts";
 import { NodeInfoSchema } from "../cluster/schemas.ts";
 import { count, listOf } from "../schema/reply.ts";
 
@@ -94,6 +95,7 @@ const MemberStatusSchema = z.object({
   ageMs: ms.nullable().describe("How old the applied state can be; null until a leader has confirmed it."),
   durableIndex: count,
   keys: count,
+  owners: listOf(OwnerUsageSchema).describe("The five owners with the fullest shares."),
   clients: listOf(z.object({ id, name: z.string(), ip: z.string(), version: z.string(), logId: count })).describe(
     "Client nodes that follow this member.",
   ),

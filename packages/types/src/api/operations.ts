@@ -1,5 +1,6 @@
 import type { z } from "zod";
 import { ACCESS_OPERATIONS } from "../access/operations.ts";
+import { OWNER_OPERATIONS } from "../access/owner-operations.ts";
 import { ADMIN_OPERATIONS } from "../admin/operations.ts";
 import type { OperationName } from "../base/routes.ts";
 import { KEY_OPERATIONS } from "../keys/operations.ts";
@@ -15,6 +16,7 @@ export const OPERATIONS = Object.freeze({
   ...LEASE_OPERATIONS,
   ...SERVICE_OPERATIONS,
   ...ACCESS_OPERATIONS,
+  ...OWNER_OPERATIONS,
   ...ADMIN_OPERATIONS,
 } satisfies Record<OperationName, unknown>);
 

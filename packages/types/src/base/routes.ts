@@ -76,6 +76,8 @@ export const ROUTES = Object.freeze({
   "role.set": command("POST /role"),
   "role.delete": command("DELETE /role"),
   "audit.list": read("GET /audit"),
+  "owner.list": read("GET /owner"),
+  "owner.end": once("DELETE /owner"),
 
   "member.list": read("GET /node"),
   "member.add": once("POST /node"),

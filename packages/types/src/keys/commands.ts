@@ -92,3 +92,8 @@ export interface TxnCommand {
   /** With `then`: creates a lease, {@link NEW_LEASE} in the operations. Its id is the log id of the command. */
   readonly ttlMs?: number;
 }
+
+/** True for a transaction that changes nothing, whichever branch it takes. */
+export function onlyReads(txn: TxnCommand): boolean {
+  return txn.ttlMs === undefined && [...txn.then, ...txn.else].every(({ type }) => type === "get");
+}

@@ -1,4 +1,4 @@
-import type { AccessCommand } from "../access/commands.ts";
+import type { AccessCommand, OwnerEndCommand } from "../access/commands.ts";
 import type { Authorization } from "../access/records.ts";
 import type { ErrorCode, ErrorDetails } from "../base/errors.ts";
 import type { LogId } from "../base/ids.ts";
@@ -11,7 +11,14 @@ import type { ServiceCommand } from "../services/commands.ts";
 type DigestCommand = { readonly type: "digest" };
 
 /** All commands of the state machine. */
-export type Command = KeyCommand | TxnCommand | LeaseCommand | ServiceCommand | AccessCommand | DigestCommand;
+export type Command =
+  | KeyCommand
+  | TxnCommand
+  | LeaseCommand
+  | ServiceCommand
+  | AccessCommand
+  | OwnerEndCommand
+  | DigestCommand;
 
 /** A command as stored in the log, with the values that must be equal on every node. */
 export interface StampedCommand {

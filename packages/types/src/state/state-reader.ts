@@ -2,6 +2,7 @@ import type { Access } from "../access/records.ts";
 import type { OwnerUsage } from "../access/shares.ts";
 import type { LeaseId, LogId } from "../base/ids.ts";
 import type { Membership } from "../cluster/membership.ts";
+import type { TxnCommand } from "../keys/commands.ts";
 import type { KeyVersion, KvRecord } from "../keys/records.ts";
 import type { Lease, Lock } from "../leases/records.ts";
 import type { InstanceName } from "../services/commands.ts";
@@ -92,6 +93,11 @@ export interface StateReader {
   /** Whether keys with `prefix` exist that sort after `after`; reads no values. */
   kvHasMore(query: { prefix: string; after: string }): boolean;
   kvCount(): number;
+  /**
+   * Runs a transaction that has no TTL and only `get` operations.
+   * @throws DisterError `DISTER_ERR_TOO_LARGE` for its result.
+   */
+  readTxn(txn: TxnCommand): CommandOutcome;
   services(): Service[];
   /** The same object until the service changes. Only the first use of its `node` takes time for each instance. */
   service(name: string): Service | undefined;

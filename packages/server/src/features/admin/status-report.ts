@@ -1,3 +1,4 @@
+import { fullestOwners } from "@dister/model";
 import type { CoreStatus } from "@dister/raft";
 import type { Clock, MemberStatus, StateMachine, StateReader } from "@dister/types";
 import type { OtherClusters } from "../../cluster/discovery/other-clusters.ts";
@@ -9,6 +10,8 @@ import type { ChangeStream } from "../client-nodes/change-stream.ts";
 import type { LeaderHistory, Leadership, Timestamp } from "./leader-history.ts";
 import { leaderlessReason } from "./leaderless.ts";
 import { type MembersReportParts, membersReport } from "./members-report.ts";
+
+const OWNERS_MAX = 5;
 
 export interface StatusReportParts extends MembersReportParts {
   readonly state: StateReader & Pick<StateMachine, "durable">;
@@ -44,6 +47,7 @@ export async function statusReport(parts: StatusReportParts): Promise<MemberStat
     durableIndex: state.durable().index,
     keys: state.kvCount(),
     services: state.services().length,
+    owners: fullestOwners(state).slice(0, OWNERS_MAX),
     clients: parts.changes.following,
     callers: parts.accounts.report(),
     disk,

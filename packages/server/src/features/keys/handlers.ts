@@ -8,6 +8,7 @@ import {
   type KeyVersion,
   type KvRecord,
   LIMITS,
+  onlyReads,
   operationName,
   type StateReader,
   type TxnCommand,
@@ -61,6 +62,14 @@ export function keyHandlers({ state, reads, watches }: KeyParts): Handlers<"kv" 
   const readKeys = (page: KvPageQuery, query: ReadQuery, call: Call) =>
     read({ type: "prefix", name: page.prefix }, query, call, () => readPage(state, page));
 
+  /** Needs neither a log entry nor a request id. */
+  const readTxn = async (txn: TxnCommand, call: Call) => {
+    await reads.ready("linearizable");
+    if (call.isBusy) await call.turn();
+    call.auth.confirm();
+    return call.accept(reads.answer(state.readTxn(txn), "linearizable"));
+  };
+
   const write = async (command: Command, call: Call) => {
     const { logId: logid, changed, failed } = await call.write(command);
     if (failed !== undefined) throw conflict((command as TxnCommand).compare[failed]!, state);
@@ -112,7 +121,8 @@ export function keyHandlers({ state, reads, watches }: KeyParts): Handlers<"kv" 
     },
 
     "txn.run": async ({ body: command }, call) => {
-      const { logId: logid, changed, failed, records = [] } = await call.write(command);
+      const outcome = await (onlyReads(command) ? readTxn(command, call) : call.write(command));
+      const { logId: logid, changed, failed, records = [] } = outcome;
       const ran = failed === undefined ? command.then : command.else;
       call.auth.changed = ran.filter(({ type }) => type !== "get").map(operationName);
       const lease = failed === undefined && command.ttlMs !== undefined ? { lease: logid } : {};

@@ -15,7 +15,7 @@ import { newToken } from "../../dispatch/token-secret.ts";
 import type { Reads } from "../../gateway/reads.ts";
 
 interface TokenParts {
-  readonly state: Pick<StateReader, "access">;
+  readonly state: Pick<StateReader, "access" | "usage">;
   readonly reads: Reads;
   readonly writes: Writes;
   readonly recentAudit: RecentAudit;
@@ -59,7 +59,9 @@ export function tokenHandlers({
     "token.list": async () => [...(await currentAccess()).tokens.values()].map(viewToken),
     "token.self": (_input, call) => {
       const { token, rules } = call.auth.confirm();
-      return call.accept(reads.answer({ id: token?.id ?? null, name: token?.name ?? ANONYMOUS, rules }, "local"));
+      const name = token?.name ?? ANONYMOUS;
+      const usage = state.usage(state.access().tokens.size === 0 ? null : name);
+      return call.accept(reads.answer({ id: token?.id ?? null, name, rules, usage }, "local"));
     },
     "token.revoke": ({ body }, call) => call.writeAndReply({ type: "tokenDelete", ids: body }),
 

@@ -1,0 +1,47 @@
+import { type AccountUse, fullness, type OwnerUsage, RESOURCE_NAMES } from "@dister/types";
+import { formatTable } from "../table.ts";
+import { bytesText } from "./units.ts";
+
+/** Formats what owners use, each amount with its share. */
+export function ownersTable(owners: readonly OwnerUsage[]): string {
+  const columns = ["Full", ...RESOURCE_NAMES].map((name) => ({ title: titleOf(name), align: "right" }) as const);
+  const rows = owners.map((usage) => [
+    usage.owner ?? "(none)",
+    `${Math.floor(100 * fullness(usage))} %`,
+    ...RESOURCE_NAMES.map((resource) => useText(resource, usage.used[resource], usage.share[resource])),
+  ]);
+  return formatTable([{ title: "Owner" }, ...columns], rows);
+}
+
+/** Formats what is in use of a node: for each resource its total, and its largest caller. */
+export function callersTable(callers: readonly AccountUse[]): string {
+  const rows = [...Map.groupBy(callers, ({ resource }) => resource)].flatMap(([resource, uses]) => {
+    const [all, largest] = uses.toSorted(
+      (a, b) => Number(b.caller === "(all)") - Number(a.caller === "(all)") || b.used - a.used,
+    );
+    if (all === undefined || largest === undefined) return [];
+    return [
+      [
+        titleOf(resource),
+        useText(resource, all.used, all.allowed),
+        largest.caller,
+        useText(resource, largest.used, largest.allowed),
+      ],
+    ];
+  });
+  const right = (title: string) => ({ title, align: "right" }) as const;
+  return formatTable(
+    [{ title: "This node" }, right("All callers"), { title: "Largest caller" }, right("Its use")],
+    rows,
+  );
+}
+
+function useText(resource: string, used: number, allowed: number): string {
+  const amounts = allowed === Number.MAX_SAFE_INTEGER ? [used] : [used, allowed];
+  return amounts.map(/bytes$/i.test(resource) ? bytesText : String).join(" / ");
+}
+
+/** `requestBytes` becomes `Request bytes`. */
+function titleOf(name: string): string {
+  return name[0]!.toUpperCase() + name.slice(1).replace(/[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`);
+}

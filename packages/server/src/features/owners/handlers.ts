@@ -1,0 +1,70 @@
+import { fullestOwners, instanceKey } from "@dister/model";
+import { LIMITS, type StateReader } from "@dister/types";
+import type { Call, Handlers } from "../../dispatch/call.ts";
+import type { Reads } from "../../gateway/reads.ts";
+
+/** Names of each kind in the reply of `owner.end`. */
+const NAMES_MAX = 20;
+
+export function ownerHandlers({
+  state,
+  reads,
+}: {
+  readonly state: StateReader;
+  readonly reads: Reads;
+}): Handlers<"owner"> {
+  /** Generates the keys of an owner in batches. It reads all keys, a page in each turn. */
+  async function* keysOf(owner: string, call: Call): AsyncGenerator<string[]> {
+    let keys: string[] = [];
+    for (let after: string | undefined = ""; after !== undefined; ) {
+      await call.turn();
+      call.signal.throwIfAborted();
+      const page = state.kvPage({ prefix: "", after, limit: LIMITS.pageKeysMax });
+      after = page.at(-1)?.key;
+      keys.push(...page.filter((record) => record.owner === owner).map(({ key }) => key));
+      if (keys.length < (after === undefined ? 1 : LIMITS.pageKeysMax)) continue;
+      yield keys;
+      keys = [];
+    }
+  }
+
+  return {
+    "owner.list": async () => {
+      await reads.ready("linearizable");
+      return fullestOwners(state);
+    },
+    "owner.end": async ({ body: { name: owner, dryRun } }, call) => {
+      const held = { ...holdingsOf(state, owner), keys: summary([]) };
+      for await (const keys of keysOf(owner, call)) {
+        held.keys = { count: held.keys.count + keys.length, first: summary([...held.keys.first, ...keys]).first };
+        if (!dryRun) await call.write({ type: "ownerEnd", owner, keys });
+      }
+      if (dryRun) return held;
+      while ((await call.write({ type: "ownerEnd", owner, keys: [] })).changed > 0) call.signal.throwIfAborted();
+      return held;
+    },
+  };
+}
+
+function holdingsOf(state: StateReader, owner: string) {
+  const instances = state
+    .services()
+    .flatMap(({ name: service, node }) =>
+      node.filter((one) => one.owner === owner).map(({ id }) => instanceKey({ service, id })),
+    );
+  const locks = state
+    .locks()
+    .filter(
+      ({ claims, delayOwner }) =>
+        delayOwner === owner || claims.some(({ lease }) => state.lease(lease)?.owner === owner),
+    );
+  return {
+    instances: summary(instances),
+    locks: summary(locks.map(({ name }) => name)),
+    leases: state.usage(owner).used.leases,
+  };
+}
+
+function summary(names: readonly string[]) {
+  return { count: names.length, first: names.slice(0, NAMES_MAX) };
+}

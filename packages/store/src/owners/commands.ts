@@ -1,0 +1,97 @@
+import { compareText, instanceKey } from "@dister/model";
+import { type Lease, LIMITS, type OwnerEndCommand } from "@dister/types";
+import { list, struct } from "../codec/composite.ts";
+import type { ApplyContext, CommandDefinitions } from "../core/command.ts";
+import { KEY, NAME } from "../core/fields.ts";
+import { deleteKeys } from "../keys/key-changes.ts";
+import { dependentCount, endLeases, type LeasesState, lockChanged } from "../leases/lease-changes.ts";
+import type { RequestIds } from "../requests/request-ids.ts";
+import { deleteInstances, deleteServices } from "../services/apply-services.ts";
+
+type OwnersState = LeasesState & { readonly requests: RequestIds };
+type Context = ApplyContext<OwnersState>;
+
+/** Records that one command removes, unless a single lease, entry, or second has more. */
+const STEP_RECORDS = 1_000;
+
+/** Each removes some records of an owner, and returns 0 if none was left. Later steps remove what earlier ones leave behind. */
+const STEPS = [
+  endSomeLeases,
+  endSomeDelays,
+  deleteSomeInstances,
+  deleteSomeServices,
+  forgetSomeVersions,
+  forgetSomeRequests,
+];
+
+export const OWNER_COMMANDS: CommandDefinitions<OwnerEndCommand["type"], OwnersState> = {
+  ownerEnd: {
+    tag: 20,
+    since: 1,
+    codec: struct({ owner: NAME, keys: list(KEY, LIMITS.keysPerWriteMax) }),
+    grows: "nothing",
+    apply({ owner, keys }, context) {
+      const isOwn = (key: string): boolean => context.state.keys.get(key)?.owner === owner;
+      if (keys.length > 0) return deleteKeys(context, keys.filter(isOwn));
+      return STEPS.reduce((changed, step) => changed || step(context, owner), 0);
+    },
+  },
+};
+
+function endSomeLeases(context: Context, owner: string): number {
+  const { state } = context;
+  const own = [...state.leases.values()].filter((lease) => lease.owner === owner).sort((a, b) => a.id - b.id);
+  const ended: Lease[] = [];
+  let records = 0;
+  for (const lease of own) {
+    records += 1 + dependentCount(state, lease.id);
+    if (records > STEP_RECORDS && ended.length > 0) break;
+    ended.push(lease);
+  }
+  endLeases(context, ended, false);
+  return ended.length;
+}
+
+function endSomeDelays(context: Context, owner: string): number {
+  const { state } = context;
+  const names = state.locks.delayedBy(owner).sort(compareText).slice(0, STEP_RECORDS);
+  for (const name of names) lockChanged(context, name, state.locks.endDelay(name, state));
+  return names.length;
+}
+
+function deleteSomeInstances(context: Context, owner: string): number {
+  const own = [...context.state.services.instanceRows.frozen()].filter(({ instance }) => instance.owner === owner);
+  const names = own.map(({ service, instance }) => ({ service, id: instance.id }));
+  const keyed = names.map((name) => ({ name, key: instanceKey(name) })).sort((a, b) => compareText(a.key, b.key));
+  return deleteInstances(
+    context,
+    keyed.slice(0, STEP_RECORDS).map(({ name }) => name),
+  );
+}
+
+/** A service remains while it has instances of others. */
+function deleteSomeServices(context: Context, owner: string): number {
+  const empty = context.state.services
+    .values()
+    .filter(({ record, instances }) => record.owner === owner && instances.size === 0);
+  return deleteServices(
+    context,
+    empty.slice(0, STEP_RECORDS).map(({ record }) => record.name),
+  );
+}
+
+function forgetSomeVersions({ state }: Context, owner: string): number {
+  let count = 0;
+  while (state.ledger.used(owner).versions > 0) count += state.versions.removeOldest(owner);
+  return count;
+}
+
+/** The last ones do not count, because a caller that ends its own name adds one with each command. */
+function forgetSomeRequests({ state }: Context, owner: string): number {
+  let count = 0;
+  while (state.ledger.used(owner).requestBytes > 0) {
+    if (count >= STEP_RECORDS) return count;
+    count += state.requests.removeOldest(owner);
+  }
+  return 0;
+}

@@ -1,0 +1,28 @@
+import { z } from "zod";
+import { each, only } from "../base/permission.ts";
+import { jsonBody, operation } from "../schema/operation.ts";
+import { count, listOf } from "../schema/reply.ts";
+import { TokenNameSchema } from "./schemas.ts";
+import { OwnerUsageSchema } from "./share-schemas.ts";
+
+const holdings = z.object({ count, first: listOf(z.string()).describe("The first 20 names.") });
+
+/** Who uses what of the state. */
+export const OWNER_OPERATIONS = {
+  "owner.list": operation({
+    summary: "Returns what each owner uses of the state, the fullest share first",
+    reply: listOf(OwnerUsageSchema),
+    needs: only("observe"),
+  }),
+  "owner.end": operation({
+    summary: "Removes all that an owner holds",
+    body: jsonBody(
+      z.strictObject({
+        name: TokenNameSchema,
+        dryRun: z.boolean().default(false).describe("Only returns what the owner holds."),
+      }),
+    ),
+    reply: z.object({ keys: holdings, instances: holdings, locks: holdings, leases: count }),
+    needs: ({ body }) => each("admin", [body.name]),
+  }),
+};

@@ -1,0 +1,17 @@
+import * as z from "zod";
+import { count } from "../schema/reply.ts";
+import { byResource, type OwnerUsage, RESOURCES } from "./shares.ts";
+
+export const ShareSchema = z
+  .strictObject(byResource((resource) => count.max(RESOURCES[resource].total).exactOptional()))
+  .describe("Replaces parts of the default share of an owner.");
+
+const AmountsSchema = z
+  .object(byResource((resource) => count.describe(`Number of ${RESOURCES[resource].what}.`)))
+  .meta({ id: "Amounts" });
+
+export const OwnerUsageSchema = z.object({
+  owner: z.string().nullable().describe("Name of a token; null for what was written without tokens."),
+  used: AmountsSchema,
+  share: AmountsSchema,
+}) satisfies z.ZodType<OwnerUsage>;

@@ -180,9 +180,10 @@ export class System {
     return text;
   }
 
-  /** CPU time of all nodes in microseconds. */
-  cpuUs(): number {
-    return this.#processes.reduce((sum, { pid }) => {
+  /** CPU time of a node in microseconds, by default of all. */
+  cpuUs(node?: number): number {
+    const processes = node === undefined ? this.#processes : [this.#processes[node]!];
+    return processes.reduce((sum, { pid }) => {
       const fields = readFileSync(`/proc/${pid}/stat`, "utf8").split(") ")[1]!.split(" ");
       // User and system time, in hundredths of a second.
       return sum + (Number(fields[11]) + Number(fields[12])) * 10_000;

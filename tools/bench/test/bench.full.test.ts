@@ -30,3 +30,12 @@ test("a short measurement of the Consul API and of DNS prints its results", asyn
   const { stdout } = await promisify(execFile)(process.execPath, [consul, "--rounds=1", "--seconds=1"]);
   expect(stdout).toMatch(/^500 blocking queries add .*\n\d+ A answers .*\n\d+ SRV answers/);
 });
+
+test("a small fleet prints its costs and times, and loses no instance", async () => {
+  const fleet = new URL("../src/fleet.ts", import.meta.url).pathname;
+  const options = ["--connections=20", "--services=10", "--samples=5", "--ttl-seconds=6"];
+  const { stdout } = await promisify(execFile)(process.execPath, ["--conditions=@dister/source", fleet, ...options]);
+  expect(stdout.match(/^at rest, \w+: [\d.]+ % of a core, \d+ MiB$/gm)).toHaveLength(3);
+  expect(stdout.match(/: p50 \d+ ms, p99 \d+ ms, at most \d+ ms$/gm)).toHaveLength(3);
+  expect(stdout).toMatch(/^live instances lost: 0; watches that started again: 0$/m);
+});

@@ -1,13 +1,21 @@
-import { type ChangeEvent, type Clock, DisterError, type LogId, type WatchTarget } from "@dister/types";
+import { type ChangeEvent, type Clock, DisterError, type LogId, type Timer, type WatchTarget } from "@dister/types";
 
 /** What a watch or a blocking query waits for. */
 export type WaitTarget = WatchTarget | { readonly type: "leases" };
 
 type Wake = (unchangedThrough: LogId) => void;
 
+interface Due {
+  readonly timer: Timer;
+  readonly watches: Set<Wake>;
+}
+
+/** Waits from this length on end at a full second, up to a tenth early. */
+const LONG_MS = 10_000;
+
 /** Watches that wait for the next change of their target. A change only costs time for the watches that follow it. */
 export class WaitingWatches {
-  readonly #clock: Pick<Clock, "setTimer">;
+  readonly #clock: Pick<Clock, "nowMs" | "setTimer">;
   readonly #applied: () => LogId;
   /** By type and name of the target. */
   readonly #byTarget: Readonly<Record<WaitTarget["type"], Map<string, Set<Wake>>>> = {
@@ -17,23 +25,25 @@ export class WaitingWatches {
   };
   /** Number of watched prefixes of each length. */
   readonly #prefixLengths = new Map<number, number>();
+  /** The watches whose waits end at each millisecond. They continue in one turn, so those of a WebSocket share a frame. */
+  readonly #byEnd = new Map<number, Due>();
   readonly #cancels = new Set<() => void>();
   #isStopped = false;
 
-  constructor(clock: Pick<Clock, "setTimer">, applied: () => LogId) {
+  constructor(clock: Pick<Clock, "nowMs" | "setTimer">, applied: () => LogId) {
     this.#applied = applied;
     this.#clock = clock;
   }
 
   /**
-   * Resolves at the next change of one of distinct targets, or after `waitMs`, with a log id up to which none has changed.
+   * Resolves at the next change of one of distinct targets, or after about `waitMs`, with a log id up to which none has changed.
    * @throws DisterError `DISTER_ERR_STOPPED` after {@link stop} or the signal.
    */
   next(targets: readonly WaitTarget[], waitMs: number, signal?: AbortSignal): Promise<LogId> {
     return new Promise((resolve, reject) => {
       if (this.#isStopped || signal?.aborted) return reject(stopped());
       const end = (): void => {
-        timer.cancel();
+        cancelTimer();
         signal?.removeEventListener("abort", cancel);
         for (const target of targets) this.#remove(target.type, nameOf(target), wake);
         this.#cancels.delete(cancel);
@@ -46,7 +56,7 @@ export class WaitingWatches {
         end();
         reject(stopped());
       };
-      const timer = this.#clock.setTimer(waitMs, () => wake(this.#applied()));
+      const cancelTimer = this.#wakeAfter(waitMs, wake);
       this.#cancels.add(cancel);
       signal?.addEventListener("abort", cancel);
       for (const target of targets) this.#add(target.type, nameOf(target), wake);
@@ -79,6 +89,23 @@ export class WaitingWatches {
   stop(): void {
     this.#isStopped = true;
     for (const cancel of [...this.#cancels]) cancel();
+  }
+
+  #wakeAfter(waitMs: number, wake: Wake): () => void {
+    const nowMs = this.#clock.nowMs();
+    const endMs = waitMs < LONG_MS ? Math.ceil(nowMs + waitMs) : Math.floor((nowMs + waitMs) / 1_000) * 1_000;
+    const due: Due = this.#byEnd.get(endMs) ?? {
+      timer: this.#clock.setTimer(endMs - nowMs, () => wakeEach(due.watches, this.#applied() + 1)),
+      watches: new Set<Wake>(),
+    };
+    this.#byEnd.set(endMs, due);
+    due.watches.add(wake);
+    return () => {
+      due.watches.delete(wake);
+      if (due.watches.size > 0) return;
+      due.timer.cancel();
+      this.#byEnd.delete(endMs);
+    };
   }
 
   #wake(type: WaitTarget["type"], name: string, logId: LogId): void {

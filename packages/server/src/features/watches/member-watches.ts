@@ -126,7 +126,9 @@ export class MemberWatches {
     const woken = waitMs === 0 ? found.logid : await this.#waiting.next([query.target], waitMs, signal);
     const unchanged = Math.max(found.logid, woken);
     // Only a current node can report that nothing has changed.
-    await (unchanged < state.appliedLogId() ? this.#pace() : reads.current());
+    const confirming = unchanged < state.appliedLogId() ? undefined : reads.current();
+    if (confirming !== undefined) await confirming;
+    await this.#pace();
     return unchanged;
   }
 
@@ -190,7 +192,7 @@ export class MemberWatches {
     }
   }
 
-  /** Lets the watches that a change has woken continue in groups, one after the other. */
+  /** Lets the watches that wake together continue in groups, one after the other. */
   #pace(): Promise<void> | undefined {
     if (this.#wokenCount++ === 0) queueMicrotask(this.#endWaking);
     if (this.#wokenCount % GROUP_WATCHES === 0) this.#group = this.#parts.scheduler.next();

@@ -64,10 +64,15 @@ async function leadership(node: number): Promise<{ term: number; leader: number 
   return { term: data.raft.term, leader: Number(data.leadership?.name.replace("node", "")) };
 }
 
-function printTimes(what: string, timesMs: readonly number[]): void {
-  const sorted = timesMs.toSorted((a, b) => a - b);
+/** Prints the times that a measurement returns, and its CPU time: other processes of the machine change that much less. */
+async function printTimes(what: string, measure: () => Promise<number[]>, nodes = [0, 1, 2]): Promise<void> {
+  const serversMs = (): number => nodes.reduce((sum, node) => sum + system.cpuUs(node), 0) / 1_000;
+  const [beforeMs, ownBefore] = [serversMs(), process.cpuUsage()];
+  const sorted = (await measure()).sort((a, b) => a - b);
+  const own = process.cpuUsage(ownBefore);
   const at = (share: number): string => sorted[Math.ceil(share * sorted.length) - 1]!.toFixed(0);
-  console.log(`${what}: p50 ${at(0.5)} ms, p99 ${at(0.99)} ms, at most ${at(1)} ms`);
+  const cpu = `servers ${serversMs() - beforeMs} ms, load ${((own.user + own.system) / 1_000).toFixed(0)} ms`;
+  console.log(`${what}: p50 ${at(0.5)} ms, p99 ${at(0.99)} ms, at most ${at(1)} ms; CPU time of ${cpu}`);
 }
 
 async function measureRest(): Promise<void> {
@@ -91,7 +96,7 @@ async function removeOne(program: FleetProgram): Promise<number> {
   return atMs;
 }
 
-async function measureSingleEnds(programs: readonly FleetProgram[]): Promise<void> {
+async function endOneByOne(programs: readonly FleetProgram[]): Promise<number[]> {
   const timesMs: number[] = [];
   for (const program of programs) {
     const startMs = performance.now();
@@ -99,7 +104,7 @@ async function measureSingleEnds(programs: readonly FleetProgram[]): Promise<voi
     await program.register(program.instances.slice(0, 1));
     await delay(SAMPLE_PAUSE_MS);
   }
-  printTimes("one instance ends", timesMs);
+  return timesMs;
 }
 
 /** The deadlines are counted from the start of the last renewals, which is a little too early. */
@@ -107,20 +112,22 @@ async function measureExpiry(programs: readonly FleetProgram[]): Promise<void> {
   const deadlineMs = performance.now() + ttlMs;
   const ends = programs.flatMap(({ instances }) => instances.map(delivered));
   await Promise.all(programs.map((program) => program.abandonLease()));
-  printTimes(
-    `${ends.length} instances expire`,
+  await delay(deadlineMs - performance.now());
+  await printTimes(`${ends.length} instances expire`, async () =>
     (await Promise.all(ends)).map((atMs) => atMs - deadlineMs),
   );
 }
 
 async function measureKill(programs: readonly FleetProgram[], leader: number): Promise<void> {
-  const startMs = performance.now();
-  await system.end(leader, "SIGKILL");
-  const ends = await Promise.all(programs.map(removeOne));
-  printTimes(
-    `${ends.length} instances end as the leader is killed`,
-    ends.map((atMs) => atMs - startMs),
-  );
+  const kill = async (): Promise<number[]> => {
+    const startMs = performance.now();
+    await system.end(leader, "SIGKILL");
+    return (await Promise.all(programs.map(removeOne))).map((atMs) => atMs - startMs);
+  };
+  await printTimes(`${programs.length} instances end as the leader is killed`, kill, [
+    (leader + 1) % 3,
+    (leader + 2) % 3,
+  ]);
   // Every lease that the new leader has not renewed ends in this time.
   await delay(ttlMs * 1.2);
 }
@@ -139,7 +146,7 @@ try {
   }
   console.log(`${connections * PER_PROGRAM} instances in ${services} services, ${connections} connections`);
   await measureRest();
-  await measureSingleEnds(fleet.slice(0, samples));
+  await printTimes("one instance ends", () => endOneByOne(fleet.slice(0, samples)));
   await measureExpiry(fleet.slice(-Math.ceil(connections / 10)));
   const before = await leadership(0);
   await measureKill(fleet.slice(0, samples), before.leader);

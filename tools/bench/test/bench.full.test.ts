@@ -36,6 +36,6 @@ test("a small fleet prints its costs and times, and loses no instance", async ()
   const options = ["--connections=20", "--services=10", "--samples=5", "--ttl-seconds=6"];
   const { stdout } = await promisify(execFile)(process.execPath, ["--conditions=@dister/source", fleet, ...options]);
   expect(stdout.match(/^at rest, \w+: [\d.]+ % of a core, \d+ MiB$/gm)).toHaveLength(3);
-  expect(stdout.match(/: p50 \d+ ms, p99 \d+ ms, at most \d+ ms$/gm)).toHaveLength(3);
+  expect(stdout.match(/: p50 \d+ ms, p99 \d+ ms, at most \d+ ms; CPU time/gm)).toHaveLength(3);
   expect(stdout).toMatch(/^live instances lost: 0; watches that started again: 0$/m);
 });

@@ -39,8 +39,6 @@ export interface WatchOptions {
 
 /** Delay after a failure of all nodes, in milliseconds. */
 const RETRY_MS = 1_000;
-/** Changes that a watch keeps for a busy consumer: as many as the history of a node. */
-const QUEUE_BYTES_MAX = 32 * 1024 * 1024;
 
 /**
  * Follows a target until its signal aborts or the loop ends. Survives outages of any length: it continues at another node, and
@@ -55,7 +53,8 @@ export async function* watch(
   const query = { target: watchTarget(watched), previous, instances };
   try {
     const open = (ended: AbortSignal): Watches => new PolledWatches(caller, settings, ended, onRefused);
-    for await (const { events } of follow(open, query, { from, signal, room: queueRoom(QUEUE_BYTES_MAX) })) {
+    const room = queueRoom(LIMITS.watchQueueBytesMax);
+    for await (const { events } of follow(open, query, { from, signal, room })) {
       signal?.throwIfAborted();
       yield* events;
     }

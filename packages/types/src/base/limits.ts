@@ -165,6 +165,11 @@ export const LIMITS = Object.freeze({
   checkOutputCharsMax: 320,
   /** Longest wait for a change or a lock. */
   watchWaitMsMax: 600_000,
+  /**
+   * Changes that wait for slow consumers: of all streams of a node, where a caller has at most half, or of one watch of the client
+   * library. Beyond it, a watch depends on the history, and can get `compacted`.
+   */
+  watchQueueBytesMax: 32 * MIB,
   /** Unanswered calls of a WebSocket, without those that wait, and their messages. It is not read beyond that. */
   socketCallsMax: 512,
   socketCallsBytesMax: 2 * MIB,

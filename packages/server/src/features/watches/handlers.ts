@@ -1,17 +1,15 @@
-import { follow, queueRoom, type Watches } from "@dister/model";
-import type { WatchEvent } from "@dister/types";
+import { follow, type Watches } from "@dister/model";
+import { LIMITS, type WatchEvent } from "@dister/types";
 import type { Call, Handlers } from "../../dispatch/call.ts";
 import { share } from "../../dispatch/json-chunks.ts";
 import { Shared } from "../../dispatch/shared.ts";
+import { QueueRooms } from "./queue-rooms.ts";
 
 type Events = readonly WatchEvent[];
 
-/** Changes that a node keeps for streams whose callers read slowly. */
-const QUEUED_BYTES_MAX = 32 * 1024 * 1024;
-
 /** @param watchesOf - returns the watches for a call; their waits end with the signal. */
 export function watchHandlers(watchesOf: (call: Call, signal: AbortSignal) => Watches): Handlers<"watch"> {
-  const room = queueRoom(QUEUED_BYTES_MAX);
+  const rooms = new QueueRooms(LIMITS.watchQueueBytesMax);
   const sharedLists = new WeakMap<Events, Shared<Events>>();
   /** Watches that get the same list send the same bytes. */
   const shared = (events: Events): Events | Shared<Events> => {
@@ -27,6 +25,7 @@ export function watchHandlers(watchesOf: (call: Call, signal: AbortSignal) => Wa
     },
     "watch.state": ({ query }, call) => watchesOf(call, call.signal).state(query, query.after),
     async *"watch.follow"({ query }, call) {
+      const room = rooms.of(call.request.account.caller);
       const options = { from: call.request.resumeFrom ?? query.from, room, signal: call.signal };
       for await (const batch of follow((signal) => watchesOf(call, signal), query, options))
         yield batch.logid === undefined ? batch : { ...batch, events: shared(batch.events) };

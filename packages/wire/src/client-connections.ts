@@ -16,6 +16,8 @@ export class ClientConnections {
   #bytesTotal = 0;
   /** Frames handled in this turn. */
   #frames = new Map<Connection, number>();
+  /** Number of connections with frames in the turn before. */
+  #activeBefore = 0;
 
   constructor(logger: Logger) {
     this.#logger = logger;
@@ -43,11 +45,12 @@ export class ClientConnections {
     if (this.#frames.size === 0) setImmediate(() => this.#nextTurn());
     const count = (this.#frames.get(connection) ?? 0) + 1;
     this.#frames.set(connection, count);
-    if (count * this.#frames.size >= TURN_FRAMES) connection.suspend();
+    if (count * Math.max(this.#frames.size, this.#activeBefore) >= TURN_FRAMES) connection.suspend();
   }
 
   #nextTurn(): void {
     const active = this.#frames.keys();
+    this.#activeBefore = this.#frames.size;
     this.#frames = new Map();
     for (const connection of active) connection.resume();
   }

@@ -91,7 +91,7 @@ export function memberApi(components: NodeComponents, cluster: ClusterParts, opt
 
   const watches = new MemberWatches({ state, reads, self, member, clock, scheduler });
   const changes = new ChangeStream({ state, clock });
-  const clients = new ClientCallServer({ state, reads, member, changes, clock });
+  const clients = new ClientCallServer({ state, reads, member, changes, clock, scheduler });
   const propagation = new PropagationTracker({ self: self.id, member, peers, changes, clock });
   const latencies = new MemberLatencies({ state, peers, clock });
   const claims = new LockClaims({ state, writes, watches, member, clock });

@@ -106,12 +106,17 @@ export class Peers {
       throw new DisterError("DISTER_ERR_PEER_FORBIDDEN", { method: name, caller, allowed: kind.from });
     }
     const request = kind.request === "bytes" ? body : parseOrThrow(kind.request, parseJson(body), name);
+    this.#assertPublic(kind, from);
     const reply = await this.#run(name, request, from, closed);
-    // After the read, whose state can be newer than the one before it.
-    if (kind.hasData && from.role === ROLE.client && this.#parts.hasTokens?.()) {
+    // The state of the read can be newer than the one before it.
+    this.#assertPublic(kind, from);
+    return encode(kind, reply);
+  }
+
+  #assertPublic({ hasData }: PeerCallKind, { role }: NodeInfo): void {
+    if (hasData && role === ROLE.client && this.#parts.hasTokens?.()) {
       throw new DisterError("DISTER_ERR_TOKEN", { got: "none" });
     }
-    return encode(kind, reply);
   }
 
   /** The handshake has verified that the credentials allow this role. */

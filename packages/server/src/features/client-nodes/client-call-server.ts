@@ -5,6 +5,7 @@ import {
   logIdIndex,
   type NodeId,
   type NodeInfo,
+  type Scheduler,
   type Service,
   type StateReader,
 } from "@dister/types";
@@ -32,6 +33,7 @@ interface ClientCallParts {
   readonly reads: Pick<Reads, "ready" | "answer">;
   readonly changes: ChangeStream;
   readonly clock: Pick<Clock, "nowMs">;
+  readonly scheduler: Scheduler;
 }
 
 /** Serves the calls with which client nodes keep their copy of the services and their cache of keys. */
@@ -87,6 +89,8 @@ export class ClientCallServer {
     const { gateway } = this.#parts.member.services;
     if (consistency === "linearizable") await gateway.readBarrier(CLIENT_HOLD_MS);
     else await Promise.all([gateway.applied(logIdIndex(minLogId), CLIENT_HOLD_MS), this.#parts.reads.ready("local")]);
+    // Many large reads can become ready together.
+    await this.#parts.scheduler.next();
   }
 
   /** A stale server must not report "no changes", because it may have missed some. */

@@ -149,7 +149,7 @@ export const LIMITS = Object.freeze({
   /** Services in one write, and instances of one service. */
   servicesPerWriteMax: 1_000,
   serviceNodesMax: 10_000,
-  /** Instances of all services in one `POST /service`: validation, and then applying, block the event loop for about 20 µs each. */
+  /** Instances of all services in one `POST /service`: validation, and then applying, block the event loop for 10 to 30 µs each. */
   serviceNodesPerWriteMax: 10_000,
   /** Definitions of all instances of one service as JSON, in UTF-8: the service must fit into one message. */
   serviceBytesMax: 7 * MIB,

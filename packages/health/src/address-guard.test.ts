@@ -79,7 +79,7 @@ test("allowTargets refuses link-local addresses even in a listed network", () =>
   expect(allowTargets(["0.0.0.0/0"])("127.0.0.1", "127.0.0.1")).toBe(true);
 });
 
-test("a name leads a check to this machine only if it says so, is listed, or has the address of Debian's host name", () => {
+test("a name leads a check to this machine only if it is localhost, is listed, or has the address of Debian's host name", () => {
   const allow = allowChecks([]);
   for (const address of ["127.0.0.1", "0.0.0.0", "::1", "::ffff:127.0.0.1"]) {
     expect([address, allow(address, "web.invalid"), allow(address, "localhost")]).toEqual([address, false, true]);

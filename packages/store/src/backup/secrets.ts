@@ -74,7 +74,7 @@ function decrypt(parts: {
   encrypted: string;
   service: string;
   definition: object;
-}): unknown[] {
+}): string[] {
   const { keys, nonce, encrypted, service, definition } = parts;
   const bytes = Buffer.from(encrypted, "base64");
   if (bytes.length < TAG_BYTES) throw snapshotError(`incomplete secrets of service ${service}`);

@@ -41,6 +41,7 @@ import { addPendingToken } from "./offline/token-reset.ts";
 import { rateLimitedLogger } from "./rate-limited-logger.ts";
 import { secretList, withSecretFiles } from "./secrets.ts";
 import { warnInsecureConfig } from "./security-warnings.ts";
+import { defaultStateBytesMax } from "./state-size.ts";
 import { TlsFiles } from "./tls-files.ts";
 import { VERSION } from "./version.ts";
 
@@ -111,7 +112,7 @@ function memberOptions(config: Config): Omit<NodeOptions, "api" | "onFatal"> {
     cleanup: config.Cleanup,
     checks: checkOptions(config),
     secret: secretList(config.Secret)[0] ?? "",
-    gateway: { stateBytesMax: config.State.bytesMax || getHeapStatistics().heap_size_limit / 2 },
+    gateway: { stateBytesMax: config.State.bytesMax || defaultStateBytesMax(getHeapStatistics().heap_size_limit) },
   };
 }
 

@@ -282,7 +282,7 @@ export const ConfigSchema = z.strictObject({
         .max(1024 * 1024 * 1024 * 1024)
         .default(0)
         .describe(
-          "Approximate memory for keys and services; beyond it, keys can only be deleted. 0: half of the heap limit of Node.js.",
+          "Approximate memory for keys, services, leases, and locks; beyond it, keys can only be deleted. 0: about half of `--max-old-space-size` of Node.js.",
         ),
     })
     .prefault({}),

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Readable } from "node:stream";
-import { LIMITS } from "@dister/types";
+import { byResource, LIMITS } from "@dister/types";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { run } from "../src/index.ts";
 import { Capture } from "./capture.ts";
@@ -147,6 +147,8 @@ const STATUS = {
   appliedLogId: 180_042,
   keys: 3,
   services: 1,
+  owners: [],
+  callers: [],
   disk: { folder: "/d/dister.db", logBytes: 8_388_608, stateBytes: 4_096, freeBytes: 3 * 2 ** 30, totalBytes: 2 ** 33 },
 };
 const TABLE = [
@@ -189,6 +191,20 @@ describe("status", () => {
       "gamma         -      -        -      -     -",
       "",
     ]);
+  });
+
+  test("shows the fullest shares, and the largest callers of the resources that are in use", async () => {
+    const owners = [{ owner: "shop", used: { ...byResource(() => 0), leases: 9 }, share: byResource(() => 10) }];
+    const callers = [
+      { caller: "(all)", resource: "waitBytes", used: 3_072, allowed: 8_192 },
+      { caller: "bank", resource: "waitBytes", used: 1_024, allowed: 4_096 },
+      { caller: "shop", resource: "waitBytes", used: 2_048, allowed: 4_096 },
+      ...["(all)", "root"].map((caller) => ({ caller, resource: "connections", used: 1, allowed: 1_000 })),
+    ];
+    api.on("GET /cluster/status", { ...STATUS, owners, callers });
+    expect(await dister("status")).toBe(0);
+    expect(io.out).toMatch(/\nshop +90 % +0 B \/ 10 B +9 \/ 10 /);
+    expect(io.out).toMatch(/Its use\nWait bytes +3.0 KiB \/ 8.0 KiB +shop +2.0 KiB \/ 4.0 KiB\n$/);
   });
 
   test("marks members with a damaged log or lost data", async () => {
@@ -238,6 +254,7 @@ describe("status", () => {
       waitingFor: null,
       raft: null,
       services: 3,
+      callers: [],
     };
     api.on("GET /cluster/status", { ...report, members: MEMBERS, client: asClient });
     expect(await dister("status")).toBe(0);

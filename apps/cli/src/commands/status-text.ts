@@ -19,10 +19,7 @@ export function statusText(report: MemberStatus): string {
     );
   }
   if (report.owners.some(({ owner }) => owner !== null)) parts.push(ownersTable(report.owners));
-  parts.push(callersTable(report.callers));
-  const scores = scoresText(report);
-  if (scores !== undefined) parts.push(scores);
-  return parts.join("\n\n");
+  return [...parts, callersTable(report.callers), scoresText(report)].filter(Boolean).join("\n\n");
 }
 
 /** Formats the status of a client node: its servers, and the age of its data. */
@@ -41,8 +38,8 @@ export function clientText(report: ClientStatus): string {
   ];
   if (waitingFor !== null) facts.push(["waiting", waitingFor]);
   const members = report.members.map((member) => memberRow(member, leader));
-  const table = members.length === 0 ? "" : `\n\n${formatTable(MEMBER_COLUMNS, members)}`;
-  return `${factLines(facts)}${table}\n\n${callersTable(report.callers)}`;
+  const table = members.length === 0 ? undefined : formatTable(MEMBER_COLUMNS, members);
+  return [factLines(facts), table, callersTable(report.callers)].filter(Boolean).join("\n\n");
 }
 
 function factLines(facts: readonly (readonly [string, string])[]): string {

@@ -2,6 +2,9 @@ import { type AccountUse, fullness, type OwnerUsage, RESOURCE_NAMES } from "@dis
 import { formatTable } from "../table.ts";
 import { bytesText } from "./units.ts";
 
+/** Part of a resource of a node from which its use is shown. */
+const SHOWN_PART_MIN = 0.01;
+
 /** Formats what owners use, each amount with its share. */
 export function ownersTable(owners: readonly OwnerUsage[]): string {
   const columns = ["Full", ...RESOURCE_NAMES].map((name) => ({ title: titleOf(name), align: "right" }) as const);
@@ -13,13 +16,13 @@ export function ownersTable(owners: readonly OwnerUsage[]): string {
   return formatTable([{ title: "Owner" }, ...columns], rows);
 }
 
-/** Formats what is in use of a node: for each resource its total, and its largest caller. */
-export function callersTable(callers: readonly AccountUse[]): string {
+/** Formats what is in use of a node: for each resource its total, and its largest caller. Undefined if all use is negligible. */
+export function callersTable(callers: readonly AccountUse[]): string | undefined {
   const rows = [...Map.groupBy(callers, ({ resource }) => resource)].flatMap(([resource, uses]) => {
     const [all, largest] = uses.toSorted(
       (a, b) => Number(b.caller === "(all)") - Number(a.caller === "(all)") || b.used - a.used,
     );
-    if (all === undefined || largest === undefined) return [];
+    if (all === undefined || largest === undefined || all.used < all.allowed * SHOWN_PART_MIN) return [];
     return [
       [
         titleOf(resource),
@@ -29,6 +32,7 @@ export function callersTable(callers: readonly AccountUse[]): string {
       ],
     ];
   });
+  if (rows.length === 0) return undefined;
   const right = (title: string) => ({ title, align: "right" }) as const;
   return formatTable(
     [{ title: "This node" }, right("All callers"), { title: "Largest caller" }, right("Its use")],

@@ -1,0 +1,29 @@
+import { expect, onTestFinished, test } from "vitest";
+import { run } from "../src/index.ts";
+import { Capture } from "./capture.ts";
+import { FakeApi } from "./fake-api.ts";
+
+async function started() {
+  const api = await FakeApi.start();
+  onTestFinished(() => api.close());
+  const io = new Capture({ DISTER_URL: api.url });
+  return { api, io, bodies: () => api.requests.map(({ body }) => body) };
+}
+
+test("owner end shows what an owner holds, and deletes it only without --dry-run", async () => {
+  const { api, io, bodies } = await started();
+  const none = { count: 0, first: [] };
+  api.on("DELETE /owner", { keys: { count: 3, first: ["a", "b"] }, instances: none, locks: none, leases: 1 });
+  expect(await run(["owner", "end", "shop", "--dry-run"], io)).toBe(0);
+  expect(io.out).toBe("shop holds:\n  3 keys: a, b, …\n  0 instances\n  0 locks\n  1 lease\n");
+  expect(await run(["owner", "end", "shop"], io)).toBe(0);
+  expect(bodies()).toEqual([{ name: "shop", dryRun: true }, { name: "shop" }]);
+});
+
+test("--share takes numbers with units, and refuses other text", async () => {
+  const { api, io, bodies } = await started();
+  api.on("POST /role", { logid: 1, changed: 1 });
+  expect(await run(["role", "set", "r", "kv:read", "--share", "bytes=2MiB,leases=5"], io)).toBe(0);
+  expect(await run(["role", "set", "r", "kv:read", "--share", "much"], io)).toBe(2);
+  expect(bodies()).toEqual([{ name: "r", rules: ["kv:read"], share: { bytes: 2 * 2 ** 20, leases: 5 } }]);
+});

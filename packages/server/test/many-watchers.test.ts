@@ -127,15 +127,16 @@ describe.each([
     expect(changes[0]).not.toHaveProperty("previous");
     await events.return();
   });
-});
 
-it.each(["/kv?k=KEY", "/kv?k=KEY&meta=1", "/kv?prefix=KEY", "/kv/KEY?", "/kv/KEY?meta=1"])(
-  "a value is encoded once for all long polls of %s",
-  async (path) => {
-    const key = `${++prefixCount}-polled`;
-    const poll = `${path.replace("KEY", key)}&index=${await put(key, "")}`;
-    const readers = Array.from({ length: WATCHERS }, async () => (await request(member, "GET", poll)).body);
-    await untilOpen(member.url, WATCHERS);
-    expect(await encodingsOf(key, readers)).toBe(1);
-  },
-);
+  it.each(["/kv?k=KEY", "/kv?k=KEY&meta=1", "/kv?prefix=KEY", "/kv/KEY?", "/kv/KEY?meta=1"])(
+    "a value is not encoded for each long poll of %s",
+    async (path) => {
+      const key = `${++prefixCount}-polled`;
+      const poll = `${path.replace("KEY", key)}&index=${await put(key, "")}`;
+      const readers = Array.from({ length: WATCHERS }, async () => (await request({ url: url() }, "GET", poll)).body);
+      await untilOpen(url(), WATCHERS);
+      // A client node sends a request for the first, and then one for all others.
+      expect(await encodingsOf(key, readers)).toBeLessThanOrEqual(nodeCount === 1 ? 1 : 4);
+    },
+  );
+});

@@ -1,13 +1,20 @@
 import { changesAfter, type Watches } from "@dister/model";
-import { type Clock, DisterError, type LogId, type WatchChanges, watchParameters } from "@dister/types";
+import {
+  type Clock,
+  type LogId,
+  type WatchChanges,
+  type WatchQuery,
+  type WatchState,
+  watchParameters,
+} from "@dister/types";
 import { type Forwarder, replyData } from "./forwarder.ts";
+import { SharedReads, SharedRequest } from "./shared-requests.ts";
 
 /** A request for changes that waits at a server. */
 interface Poll {
   readonly from: LogId;
   readonly endMs: number;
-  readonly abandoned: AbortController;
-  readonly watches: Set<PromiseWithResolvers<WatchChanges>>;
+  readonly request: SharedRequest<WatchChanges>;
 }
 
 interface ForwardedWatchesParts {
@@ -15,67 +22,53 @@ interface ForwardedWatchesParts {
   readonly clock: Pick<Clock, "nowMs">;
 }
 
-/** Watches of a client node, continued at any server. Those with the same target and token share a request and its reply. */
+interface Watcher {
+  readonly secret: string | undefined;
+  /** Ends its waits. */
+  readonly signal: AbortSignal;
+}
+
+/** Watches of a client node, continued at any server. Those with the same target and token share their requests. */
 export class ForwardedWatches {
   readonly #parts: ForwardedWatchesParts;
   /** The newest request of each target and token. */
   readonly #polls = new Map<string, Poll>();
+  readonly #states = new SharedReads<WatchState>();
 
   constructor(parts: ForwardedWatchesParts) {
     this.#parts = parts;
   }
 
-  /** The watches of a caller, whose waits end with the signal. */
-  of(secret: string | undefined, signal: AbortSignal): Watches {
-    const { forwarder, clock } = this.#parts;
+  of(watcher: Watcher): Watches {
+    const { secret, signal } = watcher;
     return {
-      changes: async (query, from, waitMs) => {
-        const parameters = watchParameters(query);
-        const name = JSON.stringify([secret, parameters]);
-        const endMs = clock.nowMs() + waitMs;
-        const open = this.#polls.get(name);
-        if (open !== undefined && waitMs > 0 && open.from <= from && open.endMs <= endMs) {
-          const changes = await this.#join(name, open, signal);
-          // Otherwise the reply is only about earlier positions.
-          if (open.from === from || (!changes.compacted && changes.logid >= from)) return changesAfter(changes, from);
-        }
-        const abandoned = new AbortController();
-        const wait = { ms: Math.min(waitMs, Math.max(0, Math.ceil(endMs - clock.nowMs()))), signal: abandoned.signal };
-        const position = { from: String(from), wait: String(wait.ms) };
-        const reply = forwarder.read("watch.changes", { ...parameters, ...position }, { secret, wait }).then(replyData);
-        const poll: Poll = { from, endMs, abandoned, watches: new Set() };
-        if (waitMs > 0) this.#polls.set(name, poll);
-        const settle = (): void => {
-          this.#forget(name, poll);
-          for (const { resolve } of poll.watches) resolve(reply);
-        };
-        reply.then(settle, settle);
-        return this.#join(name, poll, signal);
-      },
-      async state(query, after) {
+      changes: (query, from, waitMs) => this.#changes(watcher, query, from, waitMs),
+      state: (query, after) => {
         const parameters = { ...watchParameters(query), ...(after !== undefined && { after }) };
-        return replyData(await forwarder.read("watch.state", parameters, { secret }));
+        const send = () => this.#parts.forwarder.read("watch.state", parameters, { secret }).then(replyData);
+        return this.#states.read(JSON.stringify([secret, parameters]), signal, send);
       },
     };
   }
 
-  /** Waits for the reply to a request, which ends when its last watch has left. */
-  #join(name: string, poll: Poll, signal: AbortSignal): Promise<WatchChanges> {
-    const watch = Promise.withResolvers<WatchChanges>();
-    const leave = (): void => {
-      watch.reject(new DisterError("DISTER_ERR_CANCELED"));
-      poll.watches.delete(watch);
-      if (poll.watches.size > 0) return;
-      this.#forget(name, poll);
-      poll.abandoned.abort();
-    };
-    poll.watches.add(watch);
-    if (signal.aborted) leave();
-    signal.addEventListener("abort", leave);
-    return watch.promise.finally(() => signal.removeEventListener("abort", leave));
-  }
-
-  #forget(name: string, poll: Poll): void {
-    if (this.#polls.get(name) === poll) this.#polls.delete(name);
+  async #changes({ secret, signal }: Watcher, query: WatchQuery, from: LogId, waitMs: number): Promise<WatchChanges> {
+    const { forwarder, clock } = this.#parts;
+    const parameters = watchParameters(query);
+    const name = JSON.stringify([secret, parameters]);
+    const endMs = clock.nowMs() + waitMs;
+    const open = this.#polls.get(name);
+    if (open !== undefined && waitMs > 0 && open.from <= from && open.endMs <= endMs) {
+      const changes = await open.request.join(signal);
+      // Otherwise the reply is only about earlier positions.
+      if (open.from === from || (!changes.compacted && changes.logid >= from)) return changesAfter(changes, from);
+    }
+    const ms = Math.min(waitMs, Math.max(0, Math.ceil(endMs - clock.nowMs())));
+    const position = { ...parameters, from: String(from), wait: String(ms) };
+    const request: Poll["request"] = new SharedRequest(
+      (ended) => forwarder.read("watch.changes", position, { secret, wait: { ms, signal: ended } }).then(replyData),
+      () => this.#polls.get(name)?.request === request && this.#polls.delete(name),
+    );
+    if (waitMs > 0) this.#polls.set(name, { from, endMs, request });
+    return request.join(signal);
   }
 }

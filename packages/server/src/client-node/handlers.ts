@@ -1,8 +1,11 @@
-import type { OperationInput, OperationName } from "@dister/types";
+import { type OperationInput, type OperationName, ROUTES } from "@dister/types";
 import { operationNamed, SMALL_BODY, type WaitingRead } from "@dister/types/api";
 import type { Self } from "../cluster/identity/self.ts";
 import type { Call, Handler, Handlers } from "../dispatch/call.ts";
 import { bodyBytes } from "../dispatch/dispatcher.ts";
+import { share } from "../dispatch/json-chunks.ts";
+import type { Reply } from "../dispatch/request.ts";
+import { Shared } from "../dispatch/shared.ts";
 import { nodeHandlers } from "../features/admin/node-handlers.ts";
 import { found, replyWithValue } from "../features/keys/handlers.ts";
 import { type BalanceParts, balanceHandlers } from "../features/services/balance-handlers.ts";
@@ -14,6 +17,7 @@ import type { ClientOperations } from "./client-operations.ts";
 import type { ClientReads } from "./client-reads.ts";
 import { ForwardedWatches } from "./forwarded-watches.ts";
 import { type Forwarder, replyData } from "./forwarder.ts";
+import { SharedReads } from "./shared-requests.ts";
 
 /** Time after which the status is returned without the members, in milliseconds. */
 const MEMBERS_HOLD_MS = 500;
@@ -31,25 +35,7 @@ interface ClientParts extends BalanceParts {
 export function clientHandlers(parts: ClientParts) {
   const { reads, forwarder, follower, operations } = parts;
 
-  const forward = async (call: Call, sent?: unknown): Promise<unknown> => {
-    const { operation, route, query, caller } = call.request;
-    const body = bodyBytes(sent, operationNamed(operation).body?.limits ?? SMALL_BODY);
-    const wait = call.waitMs > 0 ? { ms: call.waitMs, signal: call.signal } : undefined;
-    const reply = await forwarder.send({
-      operation,
-      route,
-      query,
-      body,
-      wait,
-      secret: caller.secret,
-      requestId: call.requestId,
-    });
-    const { result: _result, message: _message, data: _data, ...metadata } = reply.body;
-    if (reply.logId !== undefined) reads.answered(reply.logId);
-    call.logId = reply.logId;
-    call.metadata = metadata;
-    return replyData(reply);
-  };
+  const forward = forwarding(parts);
 
   /** This node has no rights of its own. */
   const needsServer = (call: Call): boolean => call.auth.caller.secret !== undefined || follower.hasTokens;
@@ -97,7 +83,35 @@ export function clientHandlers(parts: ClientParts) {
     "balance.pick": cached<"balance.pick">(services["balance.pick"]),
     "balance.pickMany": cached<"balance.pickMany">(services["balance.pickMany"]),
     "balance.explain": cached<"balance.explain">(services["balance.explain"]),
-    ...watchHandlers((call, signal) => watches.of(call.auth.caller.secret, signal)),
+    ...watchHandlers((call, signal) => watches.of({ secret: call.auth.caller.secret, signal })),
   };
   return { handlers, forward };
+}
+
+/** Returns the handler of all operations that a server executes. Equal long polls share a request, and the bytes of its reply. */
+function forwarding({ reads, forwarder, clock }: ClientParts) {
+  const polls = new SharedReads<Reply>();
+  return async (call: Call, sent?: unknown): Promise<unknown> => {
+    const { operation, route, query, caller } = call.request;
+    const body = bodyBytes(sent, operationNamed(operation).body?.limits ?? SMALL_BODY);
+    const request = { operation, route, query, body, secret: caller.secret, requestId: call.requestId };
+    const endMs = clock.nowMs() + call.waitMs;
+    const poll = async (signal: AbortSignal): Promise<Reply> => {
+      const reply = await forwarder.send({ ...request, wait: { ms: Math.max(1, endMs - clock.nowMs()), signal } });
+      return { ...reply, body: { ...reply.body, data: share(reply.body.data) } };
+    };
+    const wait = call.waitMs > 0 ? { ms: call.waitMs, signal: call.signal } : undefined;
+    const reply = await (wait !== undefined && ROUTES[operation].effect === "read"
+      ? polls.read(JSON.stringify([operation, query, caller.secret]), call.signal, poll)
+      : forwarder.send({ ...request, wait }));
+    const { result: _result, message: _message, data, ...metadata } = reply.body;
+    if (data instanceof Shared) {
+      data.addReply();
+      await call.turn();
+    }
+    if (reply.logId !== undefined) reads.answered(reply.logId);
+    call.logId = reply.logId;
+    call.metadata = metadata;
+    return replyData(reply);
+  };
 }

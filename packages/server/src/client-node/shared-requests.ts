@@ -1,0 +1,51 @@
+import { DisterError } from "@dister/types";
+
+/** A request to a server for several callers. It ends when the last of them has left. */
+export class SharedRequest<T> {
+  readonly #callers = new Set<PromiseWithResolvers<T>>();
+  readonly #abandoned = new AbortController();
+  #isOpen = true;
+
+  /** @param onEnd - called once, before the callers continue. */
+  constructor(send: (signal: AbortSignal) => Promise<T>, onEnd: () => void) {
+    const end = (): void => {
+      if (this.#isOpen) onEnd();
+      this.#isOpen = false;
+    };
+    const reply = send(this.#abandoned.signal);
+    const settle = (): void => {
+      end();
+      for (const { resolve } of this.#callers) resolve(reply);
+    };
+    reply.then(settle, settle);
+    this.#abandoned.signal.addEventListener("abort", end);
+  }
+
+  /** @throws DisterError `DISTER_ERR_CANCELED` after the signal, or the error of the request. */
+  join(signal: AbortSignal): Promise<T> {
+    const caller = Promise.withResolvers<T>();
+    const leave = (): void => {
+      caller.reject(new DisterError("DISTER_ERR_CANCELED"));
+      this.#callers.delete(caller);
+      if (this.#callers.size === 0) this.#abandoned.abort();
+    };
+    this.#callers.add(caller);
+    if (signal.aborted) leave();
+    signal.addEventListener("abort", leave);
+    return caller.promise.finally(() => signal.removeEventListener("abort", leave));
+  }
+}
+
+/** Equal reads, of which a server gets one at a time: it would send a copy of a large reply for each. */
+export class SharedReads<T> {
+  readonly #open = new Map<string, SharedRequest<T>>();
+
+  /** Returns the reply to a request that starts after this call, so it includes every acknowledged write. */
+  async read(name: string, signal: AbortSignal, send: (signal: AbortSignal) => Promise<T>): Promise<T> {
+    const earlier = this.#open.get(name);
+    if (earlier !== undefined) await earlier.join(signal);
+    const request = this.#open.get(name) ?? new SharedRequest(send, () => this.#open.delete(name));
+    this.#open.set(name, request);
+    return request.join(signal);
+  }
+}

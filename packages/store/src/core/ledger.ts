@@ -24,7 +24,7 @@ const NOTHING: Amounts = byResource(() => 0);
 const DEFAULT_SHARE: Amounts = byResource((resource) => RESOURCES[resource].share);
 const TOTALS: Amounts = byResource((resource) => RESOURCES[resource].total);
 
-/** What each owner uses of the state. It is derived from the rows: whoever adds or removes one reports it here. */
+/** What each owner uses of the state. It is derived from the rows: each table reports those that it adds or removes. */
 export class Ledger {
   readonly #used = new Map<Owner, Record<Resource, number>>();
   readonly #total = { ...NOTHING };

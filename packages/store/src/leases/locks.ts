@@ -145,7 +145,7 @@ export class Locks {
 
   #put(lock: Lock): Lock | null {
     const { name, claims, delayedUntilMs } = lock;
-    // A delay outlives its lease, and would otherwise belong to nobody.
+    // A delay outlives its lease, and would otherwise count towards no share.
     if (this.#delayed.has(name)) countClaim(this.#ledger, this.get(name)!.delayOwner, { name, value: "" }, -1);
     if (delayedUntilMs > 0) countClaim(this.#ledger, lock.delayOwner, { name, value: "" }, 1);
     if (delayedUntilMs > 0) this.#delayed.add(name);

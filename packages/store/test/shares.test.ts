@@ -81,6 +81,24 @@ describe("an owner at its share", () => {
     ],
     ["the name of a lease", "bytes", 9_000, () => ({ type: "leaseAdd", lease: { ttlMs: 0, name: "n".repeat(2_000) } })],
     ["the name of a lock", "bytes", 9_000, (name) => txn([lock(name.padEnd(1_000), NEW_LEASE)], 1_000)],
+    [
+      "a check of the type of a service",
+      "probes",
+      100,
+      (name) => ({
+        type: "serviceSet",
+        services: [{ name, type: "tcp", node: [{ ...someNode(1), interval: "2000" }] }],
+      }),
+    ],
+    [
+      "a check of an instance",
+      "probes",
+      100,
+      (name) => ({
+        type: "instanceSet",
+        services: [{ name, node: [{ ...someNode(1), checks: [{ type: "tcp", interval: "2000" }] }] }],
+      }),
+    ],
     ["leaseAdd", "leases", 3, () => LEASE],
     ["a transaction with a TTL", "leases", 3, () => txn([], 1_000)],
     ["lock", "claims", 3, (name) => txn([lock(name, NEW_LEASE)], 1_000)],

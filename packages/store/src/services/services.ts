@@ -1,5 +1,12 @@
 import { compareText, instanceKey } from "@dister/model";
-import type { InstanceName, LeaseId, ServiceInstance, ServiceRecord, Writers } from "@dister/types";
+import {
+  type InstanceName,
+  type LeaseId,
+  LIMITS,
+  type ServiceInstance,
+  type ServiceRecord,
+  type Writers,
+} from "@dister/types";
 import type { Attachments } from "../core/attachments.ts";
 import type { LeaseIds } from "../core/fields.ts";
 import type { LedgerState, Tally } from "../core/ledger.ts";
@@ -24,6 +31,15 @@ export function countService(tally: Tally, { owner }: Writers, sign: 1 | -1): vo
 export function countInstance(tally: Tally, { instance, bytes }: Omit<StoredInstance, "service">, sign: 1 | -1): void {
   const stateBytes = INSTANCE_BYTES + instance.checkStates.length * CHECK_BYTES;
   tally.add(instance.owner, "bytes", sign * (stateBytes + bytes * DEFINITION_FACTOR));
+  tally.add(instance.owner, "probes", sign * probesPerMinute(instance));
+}
+
+/** Without `checks`, an instance has one of the type of its service, and only the type `ttl` has that field. */
+function probesPerMinute({ checks, ttl, interval }: ServiceInstance): number {
+  const perMinute = (intervalMs = interval): number =>
+    Math.ceil(60_000 / Math.max(Number(intervalMs) || 0, LIMITS.checkIntervalMsMin));
+  if (checks === undefined) return ttl === undefined ? perMinute() : 0;
+  return checks.reduce((sum, check) => sum + (check.type === "ttl" ? 0 : perMinute(check.interval)), 0);
 }
 
 /** The part of the state that services use. */

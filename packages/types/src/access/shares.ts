@@ -29,6 +29,12 @@ export const RESOURCES = Object.freeze({
     share: LIMITS.ownerVersionsBytesMax,
     total: LIMITS.versionsBytesMax,
   },
+  probes: {
+    what: "runs of checks per minute",
+    atShare: "refuse",
+    share: LIMITS.ownerProbesMax,
+    total: Number.MAX_SAFE_INTEGER,
+  },
 });
 
 export type Resource = keyof typeof RESOURCES;

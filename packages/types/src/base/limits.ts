@@ -39,6 +39,8 @@ export const LIMITS = Object.freeze({
   /** Default share of one owner in earlier versions; beyond it, the owner loses its oldest ones. */
   ownerVersionsMax: 5_000,
   ownerVersionsBytesMax: 8 * MIB,
+  /** Default share of one owner in runs of checks per minute: 10,000 instances at the default interval. */
+  ownerProbesMax: 300_000,
   /** Leases of all owners. */
   leasesMax: 100_000,
   /** All tokens and roles as stored, which is about 5,000 tokens. Each change copies them. */

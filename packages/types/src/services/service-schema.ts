@@ -34,6 +34,8 @@ type Reject = (path: (string | number)[], expected: string) => void;
 function validateChecks(type: ServiceType | undefined, node: ServiceNode, reject: Reject): void {
   const unused = node.checks && Object.keys(TARGET_FIELDS).find((field) => field in node);
   if (unused !== undefined) reject([unused], "no value next to checks: move it into a check");
+  if (node.checks === undefined && type !== "ttl" && node.ttl !== undefined)
+    reject(["ttl"], "no value unless the type is ttl");
   checksOf({ type }, node).forEach((check, at, all) => {
     const path = node.checks === undefined ? [] : ["checks", at];
     for (const field of NEEDED[check.type]) {

@@ -14,11 +14,13 @@ const TITLES: Readonly<Record<Resource | NodeResource, string>> = {
   requestBytes: "Request ids",
   versions: "Versions",
   versionBytes: "Version data",
+  probes: "Checks per minute",
   connections: "Connections",
   lastingConnections: "Lasting connections",
   waitBytes: "Waits and watches",
   callBytes: "Calls",
   renewalBytes: "Renewals",
+  queueBytes: "Queued changes",
   replyBytes: "Replies",
 };
 

@@ -3,7 +3,7 @@ import { LIMITS } from "@dister/types";
 import fc from "fast-check";
 import { expect, it } from "vitest";
 import { type AccountKey, Accounts, Holding, UNKNOWN_CALLER } from "./accounts.ts";
-import { CALL_BYTES } from "./call-account.ts";
+import { CALL_BYTES, CallAccount } from "./call-account.ts";
 
 /** The total of `waitBytes` is 160. */
 function scene() {
@@ -102,6 +102,22 @@ it("the report has tokens, and connections only if they hold much", () => {
     { caller: "127.0.0.1:2", resource: "waitBytes", used: 100, allowed: 500 },
     { caller: "bank", resource: "waitBytes", used: 1, allowed: 500 },
   ]);
+});
+
+it("the queues of slow watches stay within the account of their caller, and leave room for another one", () => {
+  const { accounts } = scene();
+  const closed: string[] = [];
+  const roomOf = (name: string) => {
+    const call = new CallAccount(accounts, { key: name, close: () => void closed.push(name) }, 0);
+    void call.open(name, "read");
+    call.end();
+    return call.queueRoom();
+  };
+  const [shop, ro] = [roomOf("shop"), roomOf("ro")];
+  expect([shop.take(80), shop.take(1), ro.take(80), closed]).toEqual([true, false, true, []]);
+  expect([roomOf("bank").take(10), closed]).toEqual([true, ["shop"]]);
+  ro.release(80);
+  expect(accounts.budgets.queueBytes.used).toBe(10);
 });
 
 it("the renewals of all callers leave room for other calls to the leader", () => {

@@ -34,6 +34,7 @@ function totalsOf(capacity: Capacity): Record<NodeResource, number> {
     callBytes: Math.min(LIMITS.callBytesMax, heapBytes / 8),
     renewalBytes: Math.min(LIMITS.renewalBytesMax, heapBytes / 16),
     replyBytes: Math.min(LIMITS.replyBytesMax, heapBytes / 8),
+    queueBytes: Math.min(LIMITS.watchQueueBytesMax, heapBytes / 8),
   };
 }
 

@@ -1,3 +1,4 @@
+import type { QueueRoom } from "@dister/model";
 import type { AccountName, Effect } from "@dister/types";
 import type { BodyLimits } from "@dister/types/api";
 import { type AccountKey, type Accounts, Holding, UNKNOWN_CALLER } from "./accounts.ts";
@@ -100,6 +101,30 @@ export class CallAccount {
     this.#reply?.refresh(STALLED_MS);
   }
 
+  /** Room for the changes of a watch whose caller reads slowly. */
+  queueRoom(): QueueRoom {
+    const queue = new Holding(this.#accounts, this.#connection.close);
+    const budget = this.#accounts.budgets.queueBytes;
+    let queuedBytes = 0;
+    return {
+      take: (bytes) => {
+        if (bytes === 0) return true;
+        if (budget.usedBy(this.#caller) + bytes > budget.allowedTo(this.#caller)) return false;
+        try {
+          queue.set("queueBytes", this.#caller, queuedBytes + bytes);
+        } catch {
+          return false;
+        }
+        queuedBytes += bytes;
+        return true;
+      },
+      release: (bytes) => {
+        queuedBytes -= bytes;
+        queue.setOrEnd("queueBytes", this.#caller, queuedBytes);
+      },
+    };
+  }
+
   sent(): void {
     this.#replyBytes = 0;
     this.#reply?.release();
@@ -111,7 +136,7 @@ export class CallAccount {
   }
 
   async #openLater(name: Promise<AccountName>, effect: Effect): Promise<void> {
-    // A refusal leaves nobody to wait for it.
+    // After a refusal, it is not awaited.
     name.catch(() => undefined);
     this.#update();
     await this.open(await name, effect);

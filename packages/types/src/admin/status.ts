@@ -64,7 +64,15 @@ const AccountUseSchema = z.object({
   caller: z
     .string()
     .describe("The name of a token, a connection, `(unknown)` for all without a valid token, or `(all)`."),
-  resource: z.enum(["connections", "lastingConnections", "waitBytes", "callBytes", "renewalBytes", "replyBytes"]),
+  resource: z.enum([
+    "connections",
+    "lastingConnections",
+    "waitBytes",
+    "callBytes",
+    "renewalBytes",
+    "replyBytes",
+    "queueBytes",
+  ]),
   used: count,
   allowed: count,
 });

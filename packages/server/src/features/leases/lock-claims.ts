@@ -71,7 +71,7 @@ export class LockClaims {
       if (granted === undefined) throw error;
       return granted;
     });
-    // The caller left at the moment of the grant. Without a request id, also one of a client node, nobody can learn of it.
+    // The caller left at the moment of the grant. Without a request id, also one of a client node, it cannot come back.
     if (call.signal.aborted && ttl !== undefined && call.requestId === undefined) {
       await this.#parts.writes.write({ type: "leaseEnd", leases: [lease], isExpiry: false });
     }

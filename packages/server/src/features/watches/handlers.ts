@@ -1,15 +1,13 @@
 import { follow, type Watches } from "@dister/model";
-import { LIMITS, type WatchEvent } from "@dister/types";
+import type { WatchEvent } from "@dister/types";
 import type { Call, Handlers } from "../../dispatch/call.ts";
 import { share } from "../../dispatch/json-chunks.ts";
 import { Shared } from "../../dispatch/shared.ts";
-import { QueueRooms } from "./queue-rooms.ts";
 
 type Events = readonly WatchEvent[];
 
 /** @param watchesOf - returns the watches for a call; their waits end with the signal. */
 export function watchHandlers(watchesOf: (call: Call, signal: AbortSignal) => Watches): Handlers<"watch"> {
-  const rooms = new QueueRooms(LIMITS.watchQueueBytesMax);
   const sharedLists = new WeakMap<Events, Shared<Events>>();
   /** Watches that get the same list send the same bytes. */
   const shared = (events: Events): Events | Shared<Events> => {
@@ -25,7 +23,7 @@ export function watchHandlers(watchesOf: (call: Call, signal: AbortSignal) => Wa
     },
     "watch.state": ({ query }, call) => watchesOf(call, call.signal).state(query, query.after),
     async *"watch.follow"({ query }, call) {
-      const room = rooms.of(call.request.account.caller);
+      const room = call.request.account.queueRoom();
       const options = { from: call.request.resumeFrom ?? query.from, room, signal: call.signal };
       for await (const batch of follow((signal) => watchesOf(call, signal), query, options))
         yield batch.logid === undefined ? batch : { ...batch, events: shared(batch.events) };

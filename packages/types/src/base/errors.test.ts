@@ -29,8 +29,9 @@ describe("the error catalog", () => {
     },
   );
 
-  it("only errors with a status of 500 or above are retryable", () => {
-    for (const kind of Object.values(ERRORS)) if (kind.retryable) expect(kind.status).toBeGreaterThanOrEqual(500);
+  it("only errors with a status of 429, or of 500 or above, are retryable", () => {
+    for (const kind of Object.values(ERRORS))
+      if (kind.retryable && kind.status !== 429) expect(kind.status).toBeGreaterThanOrEqual(500);
   });
 
   it("the error catalog is immutable", () => {

@@ -39,7 +39,7 @@ export function checksOf({ type }: Typed, instance: ServiceNode): Check[] {
   const fields = Object.keys(instance).filter((field) => !OWN_FIELDS.has(field)) as (keyof ServiceNode)[];
   return checks.map((check, at) => {
     // A loop, because this runs for thousands of instances while one command is applied.
-    const defaults: Record<string, unknown> = { id: String(at + 1) };
+    const defaults: Record<string, unknown> = Object.setPrototypeOf({ id: String(at + 1) }, null);
     for (const field of fields) defaults[field] = instance[field];
     return Object.assign(defaults, check) as Check;
   });

@@ -205,6 +205,28 @@ test("the addresses beyond the table share one rate", async () => {
   expect(limits).toContain("dnsBytesPerSecondMax");
 });
 
+test("queries beyond those that can wait are dropped", async () => {
+  const [limits, state] = [[] as string[], Promise.withResolvers<void>()];
+  let arrived = Promise.withResolvers<void>();
+  const onLimit = (limit: string): void => {
+    limits.push(limit);
+    arrived.resolve();
+  };
+  const sync = (): Promise<void> => {
+    arrived.resolve();
+    return state.promise;
+  };
+  const port = await open({ onLimit }, sync).listen();
+  const socket = createSocket("udp4");
+  onTestFinished(() => void socket.close());
+  for (let n = 0; n <= LIMITS.dnsPendingMax; n++) {
+    arrived = Promise.withResolvers();
+    socket.send(packet.encode(queryOf("A web.service.consul")), port, "127.0.0.1");
+    await arrived.promise;
+  }
+  expect(limits).toEqual(["dnsPendingMax"]);
+});
+
 test("many connections of one address displace each other, and not an older one of another", async () => {
   const { limits, server } = limited();
   const port = await server.listen();

@@ -144,12 +144,21 @@ importers:
         specifier: ^10.4.0
         version: 10.4.0
     devDependencies:
+      '@dister/client':
+        specifier: workspace:*
+        version: link:../../packages/client
       '@dister/raft':
         specifier: workspace:*
         version: link:../../packages/raft
       '@dister/testing':
         specifier: workspace:*
         version: link:../../packages/testing
+      '@types/ws':
+        specifier: ^8.18.2
+        version: 8.18.2
+      ws:
+        specifier: ^8.23.4
+        version: 8.23.4
     optionalDependencies:
       mysql2:
         specifier: ^3.24.6

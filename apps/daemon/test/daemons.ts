@@ -131,11 +131,17 @@ export class DaemonCluster {
   readonly folder = mkdtempSync(join(tmpdir(), "dister-daemons-"));
   readonly slots: Slot[] = [];
   extraArgs: ExtraArgs = [];
+  env: Record<string, string> = {};
 
   /** Starts a new cluster of `count` servers. */
-  static async start(count: number, extraArgs: ExtraArgs = []): Promise<DaemonCluster> {
+  static async start(
+    count: number,
+    extraArgs: ExtraArgs = [],
+    env: Record<string, string> = {},
+  ): Promise<DaemonCluster> {
     const cluster = new DaemonCluster();
     cluster.extraArgs = extraArgs;
+    cluster.env = env;
     const ports = await freePorts(3 * count);
     const raftPorts = ports.filter((_, i) => i % 3 === 0);
     for (let i = 0; i < count; i++) {
@@ -162,7 +168,7 @@ export class DaemonCluster {
   }
 
   run(i: number): Daemon {
-    const daemon = startDaemon(this.args(i), this.folder);
+    const daemon = startDaemon(this.args(i), this.folder, this.env);
     this.slots[i]!.daemon = daemon;
     return daemon;
   }

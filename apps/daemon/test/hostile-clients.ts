@@ -3,11 +3,11 @@ import { connect, type Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type ApiAnswer, api, type Daemon, freePorts, startDaemon, until } from "./daemons.ts";
+import { measure, measuredEnv } from "./measurements.ts";
 
 const HEAP_MIB = 512;
 const OPEN_FILES = 400;
 const MIB = 1024 * 1024;
-const MEMORY_PROBE = new URL("memory-probe.ts", import.meta.url).href;
 
 /** Measurements of an attacked node and its honest client. */
 export interface AttackResult {
@@ -31,12 +31,11 @@ export interface AttackResult {
 export async function attack(order: { seconds: number; values: number }): Promise<AttackResult> {
   const folder = mkdtempSync(join(tmpdir(), "dister-hostile-"));
   const [raft, repl, port, ...others] = (await freePorts(6)) as [number, number, number, ...number[]];
-  const node = startDaemon(
-    argsOf("attacked", [raft, repl, port]),
-    folder,
-    { NODE_OPTIONS: `--max-old-space-size=${HEAP_MIB} --import=${MEMORY_PROBE}` },
-    ["sh", "-c", `ulimit -n ${OPEN_FILES}; exec "$0" "$@"`],
-  );
+  const node = startDaemon(argsOf("attacked", [raft, repl, port]), folder, measuredEnv(HEAP_MIB), [
+    "sh",
+    "-c",
+    `ulimit -n ${OPEN_FILES}; exec "$0" "$@"`,
+  ]);
   const url = `http://127.0.0.1:${port}`;
   const hostile = new HostileClients(port);
   let joining: Daemon | undefined;
@@ -46,7 +45,7 @@ export async function attack(order: { seconds: number; values: number }): Promis
       () => node.output,
     );
     await fill(url, order.values);
-    const before = await memoryOf(node);
+    const before = await measure(node);
     await loopP99Ms(url);
     hostile.start();
     const honest = honestClient(url, order.seconds * 1_000);
@@ -54,20 +53,19 @@ export async function attack(order: { seconds: number; values: number }): Promis
     const [{ latenciesMs, failures }, isJoined] = await Promise.all([honest, hasJoined(url, order.seconds)]);
     const measuredMs = await loopP99Ms(url);
     hostile.stop();
-    let after = await memoryOf(node);
+    let after = await measure(node);
     // The node frees a connection only after it is closed.
-    for (let attempt = 0; attempt < 20 && after.heap > before.heap; attempt++) {
+    for (let attempt = 0; attempt < 20 && after.heapMiB > before.heapMiB; attempt++) {
       await new Promise((resolve) => setTimeout(resolve, 250));
-      after = await memoryOf(node);
+      after = await measure(node);
     }
-    if (node.process.exitCode !== null) failures.push(`the node ended: ${node.output.slice(-2_000)}`);
     return {
       honest: latenciesMs.length,
       failures,
       honestP99Ms: latenciesMs.sort((a, b) => a - b)[Math.floor(latenciesMs.length * 0.99)]!,
       loopP99Ms: measuredMs,
-      memoryMiBMax: after.rssMax,
-      heapMiB: [before.heap, after.heap],
+      memoryMiBMax: after.residentMiBMax,
+      heapMiB: [before.heapMiB, after.heapMiB],
       isJoined,
       connections: hostile.opened,
     };
@@ -144,24 +142,6 @@ async function hasJoined(url: string, seconds: number): Promise<boolean> {
 async function loopP99Ms(url: string): Promise<number> {
   const text = await (await fetch(`${url}/metrics`)).text();
   return 1_000 * Number(/^dister_event_loop_delay_p99_seconds (\S+)$/m.exec(text)?.[1]);
-}
-
-/** In MiB. */
-interface Memory {
-  readonly heap: number;
-  readonly rssMax: number;
-}
-
-/** Memory of a process with the memory probe. */
-async function memoryOf(node: Daemon): Promise<Memory> {
-  const reports = (): string[] => node.output.match(/^memory .*$/gm) ?? [];
-  const count = reports().length;
-  node.process.kill("SIGUSR2");
-  await until(
-    async () => reports().length > count || node.process.exitCode !== null,
-    () => node.output,
-  );
-  return JSON.parse((reports()[count] ?? 'memory {"heap":0,"rssMax":0}').slice("memory ".length)) as Memory;
 }
 
 /** Connections that exhaust the resources of a node. Each one is reopened when it closes. */

@@ -1,0 +1,193 @@
+import type { Socket } from "node:net";
+import { type ErrorCode, LIMITS } from "@dister/types";
+import { expect } from "vitest";
+import { until } from "../daemons.ts";
+import {
+  type Answer,
+  API_ENTRANCES,
+  type Attacker,
+  bodyText,
+  type Entrance,
+  isSocket,
+  post,
+  type Request,
+} from "./attacker.ts";
+
+/** The cluster, as an attack uses it. */
+export interface Target {
+  /** Has no token, and so the role `anonymous`, with which DNS reads services. */
+  readonly stranger: Attacker;
+  /** Has an invalid token, and so is no known caller at all. */
+  readonly impostor: Attacker;
+  /** Can read keys and services that start with `shop`. */
+  readonly reader: Attacker;
+  /** Can also write them. */
+  readonly writer: Attacker;
+  /** Has all rights, to observe the effect. */
+  readonly admin: Attacker;
+  /** Waits until the second team has made all of its calls once more, at every node. */
+  readonly teamRound: () => Promise<void>;
+  /** Returns the sum of the time series that start with a text, over all nodes. */
+  readonly metric: (selector: string) => Promise<number>;
+  readonly logOfLeader: (name: "refused") => string;
+}
+
+/** Presses on a limit, and asserts that it was reached. It can leave its connections open and its data behind. */
+export type Attack = (target: Target) => Promise<void>;
+
+/** The test of a limit that these attackers cannot reach. */
+export class TestedElsewhere {
+  /** From the root of the repository. */
+  readonly file: string;
+  /** A part of its name. */
+  readonly test: string;
+
+  constructor(file: string, test: string) {
+    this.file = file;
+    this.test = test;
+  }
+}
+
+/** The attacks on a limit, by name. */
+export type Attacks = Readonly<Record<string, Attack>> | TestedElsewhere;
+export type AttacksByLimit = { readonly [Limit in keyof typeof LIMITS]: Attacks };
+
+export const KIB = 1024;
+export const MIB = 1024 * KIB;
+
+export function times<T>(count: number, create: (at: number) => T): T[] {
+  return Array.from({ length: count }, (_, at) => create(at));
+}
+
+/** A text of this length that the attackers have rights for. */
+export const nameOf = (length: number): string => "shop".padEnd(length, "x");
+
+/** The body of a write of keys. */
+export function pairs(count: number, value = "", prefix = "shop/"): Record<string, string> {
+  return Object.fromEntries(times(count, (at) => [`${prefix}${at}`, value]));
+}
+
+/** Instances without checks. */
+export function instances(count: number, fields: (at: number) => object = () => ({})): object[] {
+  return times(count, (at) => ({ id: `i${at}`, host: "127.0.0.1", port: 1, checks: [], ...fields(at) }));
+}
+
+export function register(node: readonly object[], name = "shop"): Request {
+  return post("/service", [{ name, node }]);
+}
+
+export async function newLease(attacker: Attacker, ttl = 3_600_000): Promise<number> {
+  return (await attacker.must<{ id: number }>(post("/lease", { ttl }))).id;
+}
+
+/** What a refusal has: its code, or for Consul its status, and a part of its message. */
+export interface Refusal {
+  readonly code?: ErrorCode;
+  readonly status?: number;
+  readonly naming?: string | number;
+}
+
+export function expectRefusal(answer: Answer | undefined, { naming = "", ...fields }: Refusal, what?: string): void {
+  const { status, code, message } = answer ?? {};
+  expect({ status, code, message }, what).toMatchObject({ ...fields, message: expect.stringContaining(`${naming}`) });
+}
+
+/** The entrances of the API that can carry a request. */
+export function entrancesFor(request: Request): Entrance[] {
+  const fitsSocket = bodyText(request).length < LIMITS.socketMessageBytesMax - KIB && request.path.length < 8 * KIB;
+  return API_ENTRANCES.filter((entrance) => fitsSocket || !isSocket(entrance));
+}
+
+interface Boundary extends Refusal {
+  /** The first value that is refused; default: one more. */
+  readonly beyond?: number;
+  /** Default: all of the API that can carry the request. */
+  readonly entrances?: readonly Entrance[];
+  /** Status of the request at the limit; default: 200. */
+  readonly accepted?: number;
+}
+
+/** Sends a request at a limit, which the writer gets through, and one beyond it, which is refused to all. */
+export function largest(limit: number, requestOf: (size: number) => Request, boundary: Boundary = {}): Attack {
+  const { beyond = limit + 1, entrances, accepted = 200, ...refusal } = boundary;
+  const expected: Refusal = { naming: limit, ...(!refusal.status && { code: "DISTER_ERR_INVALID" }), ...refusal };
+  return async ({ stranger, impostor, reader, writer }) => {
+    const [allowed, excessive] = [requestOf(limit), requestOf(beyond)];
+    for (const entrance of entrances ?? entrancesFor(excessive)) {
+      const { status, message } = await writer.send(allowed, entrance);
+      expect(status, `${entrance}: ${message.slice(0, 300)}`).toBe(accepted);
+      expectRefusal(await writer.send(excessive, entrance), expected, entrance);
+      for (const other of [stranger, impostor, reader]) {
+        expect((await other.send(excessive, entrance)).status, entrance).not.toBe(200);
+      }
+    }
+  };
+}
+
+/**
+ * Sends up to `count` requests, some at a time, until one fails.
+ * @returns that answer.
+ */
+export async function flood(
+  send: (at: number) => Promise<Answer>,
+  { count, atOnce = 64 }: { count: number; atOnce?: number },
+): Promise<Answer | undefined> {
+  let [next, failure]: [number, Answer | undefined] = [0, undefined];
+  const work = async (): Promise<void> => {
+    while (next < count && failure === undefined) {
+      const answer = await send(next++);
+      if (answer.status !== 200) failure ??= answer;
+    }
+  };
+  await Promise.all(times(atOnce, work));
+  return failure;
+}
+
+/** As {@link flood}, for requests that all have to succeed. */
+export async function sendAll(...order: Parameters<typeof flood>): Promise<void> {
+  expect(await flood(...order)).toBeUndefined();
+}
+
+/** Repeats a step at least `count` times, and until the second team has completed a round under this load. */
+export async function keepUp(
+  { teamRound }: Target,
+  step: (at: number) => Promise<unknown>,
+  { count, atOnce = 1 }: { count: number; atOnce?: number },
+): Promise<void> {
+  let [next, isOver] = [0, false];
+  const work = async (): Promise<void> => {
+    while (next < count || !isOver) await step(next++);
+  };
+  await Promise.all([...times(atOnce, work), teamRound().finally(() => (isOver = true))]);
+}
+
+/** Runs an attack, and waits until a counter of the nodes shows that it has reached its limit. */
+export function counted(selector: string, attack: Attack): Attack {
+  return async (target) => {
+    const before = await target.metric(selector);
+    await attack(target);
+    await until(
+      async () => (await target.metric(selector)) > before,
+      () => `${selector} has not increased`,
+    );
+  };
+}
+
+/** The same attack for each entrance. */
+export function atEach<Some extends Entrance>(
+  entrances: readonly Some[],
+  name: string,
+  attackAt: (entrance: Some) => Attack,
+): Record<string, Attack> {
+  return Object.fromEntries(entrances.map((entrance) => [`${name}, over ${entrance}`, attackAt(entrance)]));
+}
+
+/** Reads a stream up to the first match. @returns it; undefined if the connection ends before. */
+export async function readUntil(watch: Socket, pattern: RegExp): Promise<string | undefined> {
+  let received = "";
+  for await (const chunk of watch) {
+    received = received.slice(-20) + String(chunk);
+    if (pattern.test(received)) break;
+  }
+  return pattern.exec(received)?.[0];
+}

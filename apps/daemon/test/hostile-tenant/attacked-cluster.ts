@@ -1,0 +1,175 @@
+import { type ChildProcess, fork } from "node:child_process";
+import { once } from "node:events";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { LIMITS } from "@dister/types";
+import { DaemonCluster, freePorts, until } from "../daemons.ts";
+import { hasEnded, type Measurement, measure, measuredEnv } from "../measurements.ts";
+import { pairs, type Target } from "./attack.ts";
+import { Attacker, get, type Ports, post, remove } from "./attacker.ts";
+import type { TeamOrder, TeamReport } from "./second-team.ts";
+
+const HEAP_MIB = 256;
+/** A slow machine must not cause an election. The test limits the pauses of the nodes by their CPU time instead. */
+const ELECTION_TIMEOUT_MS = 10_000;
+const SERVERS = 3;
+
+type Callers = Pick<Target, "stranger" | "impostor" | "reader" | "writer" | "admin">;
+
+const rulesOf = (rights: readonly string[], prefix: string): string[] => rights.map((right) => `${right} ${prefix}`);
+const READING = ["kv:read", "service:read"];
+const WRITING = [...READING, "kv:write", "service:write"];
+
+/** Three servers and a client node with small heaps and with tokens, and a second team that uses all of them. */
+export class AttackedCluster implements Target {
+  readonly stranger: Attacker;
+  readonly impostor: Attacker;
+  readonly reader: Attacker;
+  readonly writer: Attacker;
+  readonly admin: Attacker;
+  readonly #failures = new Set<string>();
+  readonly #daemons: DaemonCluster;
+  readonly #team: ChildProcess;
+
+  private constructor(daemons: DaemonCluster, callers: Callers, team: ChildProcess) {
+    this.stranger = callers.stranger;
+    this.impostor = callers.impostor;
+    this.reader = callers.reader;
+    this.writer = callers.writer;
+    this.admin = callers.admin;
+    this.#daemons = daemons;
+    this.#team = team;
+  }
+
+  static async start(): Promise<AttackedCluster> {
+    const [consulPorts, dnsPorts] = [await freePorts(SERVERS), await freePorts(SERVERS)];
+    const argsOf = (name: string): string[] => {
+      const at = Number(name.slice("node".length)) - 1;
+      const adapters = at < SERVERS ? [`--ConsulPort=${consulPorts[at]}`, `--DnsPort=${dnsPorts[at]}`] : [];
+      return [`--LogPath=${name}-logs`, `--TimeoutMs=${ELECTION_TIMEOUT_MS}`, ...adapters];
+    };
+    const daemons = await DaemonCluster.start(SERVERS, argsOf, measuredEnv(HEAP_MIB));
+    try {
+      const [client, leader] = [await daemons.grow("client"), await daemons.leader()];
+      const apiPort = (at: number): number => daemons.slots[at]!.ports.api;
+      const ports: Ports = {
+        HTTP: apiPort(leader),
+        "HTTP at a follower": apiPort((leader + 1) % SERVERS),
+        "HTTP at the client node": apiPort(client),
+        WebSocket: apiPort(leader),
+        "WebSocket at the client node": apiPort(client),
+        Consul: consulPorts[leader]!,
+        DNS: dnsPorts[leader]!,
+      };
+      const { token, ...callers } = await createCallers(ports);
+      const nodes = daemons.running.map((at) => ({
+        name: at === leader ? "leader" : at === client ? "client-node" : `follower${at}`,
+        url: daemons.url(at),
+        ...(at !== client && { consulPort: consulPorts[at]!, dnsPort: dnsPorts[at]! }),
+      }));
+      return new AttackedCluster(daemons, callers, await startTeam({ token, nodes }));
+    } catch (error) {
+      await daemons.close();
+      throw error;
+    }
+  }
+
+  /** The last output of a node that has ended, if there is one. */
+  get outputOfEnded(): string | undefined {
+    return this.#daemons.slots.find(({ daemon }) => hasEnded(daemon!))?.daemon!.output.slice(-3_000);
+  }
+
+  /** Closes the connections of the attackers, and ends all that they own. */
+  async dismissAttackers(): Promise<void> {
+    for (const attacker of [this.stranger, this.impostor, this.reader, this.writer]) attacker.leave();
+    // Their last calls can still be under way.
+    const accounts = ["shop", "ro", "anonymous"].map((name) => `dister_account_used{caller="${name}"`);
+    await until(
+      async () => (await this.metric(...accounts)) === 0,
+      () => "the accounts of the attackers are not empty",
+    );
+    await this.admin.must(remove("/owner", { name: "shop" }));
+  }
+
+  readonly teamRound = async (): Promise<void> => {
+    this.#team.send("report");
+    for (const failure of await reportOf(this.#team)) this.#failures.add(failure);
+  };
+
+  /** Returns what went wrong for the second team since the last call. */
+  takeFailures(): string[] {
+    const failures = [...this.#failures];
+    this.#failures.clear();
+    return failures;
+  }
+
+  readonly metric = async (...selectors: string[]): Promise<number> => {
+    const headers = { authorization: `Bearer ${this.admin.token}` };
+    const pages = this.#daemons.running.map(async (at) =>
+      (await fetch(`${this.#daemons.url(at)}/metrics`, { headers })).text(),
+    );
+    const lines = (await Promise.all(pages)).flatMap((page) => page.split("\n"));
+    return lines
+      .filter((line) => selectors.some((one) => line.startsWith(one)))
+      .reduce((sum, line) => sum + Number(line.split(" ").at(-1)), 0);
+  };
+
+  readonly logOfLeader = (name: string): string => {
+    const leader = this.#daemons.slots.find(({ ports }) => ports.api === this.admin.ports.HTTP)!;
+    return readFileSync(join(this.#daemons.folder, `${leader.name}-logs`, `${name}.1.log`), "utf8");
+  };
+
+  async term(): Promise<number> {
+    return (await this.admin.must<{ raft: { term: number } }>(get("/cluster/status"))).raft.term;
+  }
+
+  /** Of each node. @throws Error if one has ended. */
+  measure(): Promise<Measurement[]> {
+    return Promise.all(this.#daemons.slots.map(({ daemon }) => measure(daemon!)));
+  }
+
+  /** Returns the live memory of each node, without the changes of attackers that its history retains. */
+  async heapsMiB(): Promise<number[]> {
+    await this.writer.must(post("/kv", pairs(LIMITS.changesRetainedMax)));
+    await this.dismissAttackers();
+    await this.teamRound();
+    return (await this.measure()).map(({ heapMiB }) => heapMiB);
+  }
+
+  async close(): Promise<void> {
+    for (const attacker of [this.stranger, this.impostor, this.reader, this.writer, this.admin]) attacker.leave();
+    this.#team.kill("SIGKILL");
+    await this.#daemons.close();
+  }
+}
+
+/** @returns the callers of attacks, and the token of the second team. */
+async function createCallers(ports: Ports): Promise<Callers & { token: string }> {
+  const stranger = new Attacker(ports);
+  const admin = new Attacker(ports, (await stranger.must<{ secret: string }>(post("/token/bootstrap"))).secret);
+  const create = async (name: string, rules: readonly string[]): Promise<string> =>
+    (await admin.must<{ secret: string }>(post("/token", { name, rules }))).secret;
+  await admin.must(post("/role", { name: "anonymous", rules: ["service:read"] }));
+  return {
+    stranger,
+    admin,
+    impostor: new Attacker(ports, "invalid"),
+    reader: new Attacker(ports, await create("ro", rulesOf(READING, "shop"))),
+    writer: new Attacker(ports, await create("shop", rulesOf(WRITING, "shop"))),
+    token: await create("bank", rulesOf(WRITING, "bank")),
+  };
+}
+
+async function startTeam(order: TeamOrder): Promise<ChildProcess> {
+  const execArgv = ["--conditions=@dister/source", "--disable-warning=ExperimentalWarning"];
+  const team = fork(new URL("second-team.ts", import.meta.url), [JSON.stringify(order)], { execArgv });
+  await reportOf(team);
+  return team;
+}
+
+async function reportOf(team: ChildProcess): Promise<TeamReport> {
+  const done = new AbortController();
+  const ended = once(team, "exit", done).then(() => Promise.reject(new Error("the second team has ended")));
+  const [report] = await Promise.race([once(team, "message", done), ended]).finally(() => done.abort());
+  return report as TeamReport;
+}

@@ -1,0 +1,193 @@
+import { once } from "node:events";
+import { Agent, request as httpRequest } from "node:http";
+import { connect, type Socket } from "node:net";
+import { text } from "node:stream/consumers";
+import { LIMITS, logIdIndex, SOCKET_PROTOCOL } from "@dister/types";
+import { WebSocket } from "ws";
+
+export const HTTP_ENTRANCES = ["HTTP", "HTTP at a follower", "HTTP at the client node"] as const;
+export const SOCKET_ENTRANCES = ["WebSocket", "WebSocket at the client node"] as const;
+export const API_ENTRANCES = [...HTTP_ENTRANCES, ...SOCKET_ENTRANCES] as const;
+/** A transport at a node; without a node in its name, at the leader. */
+export type Entrance = (typeof API_ENTRANCES)[number] | "Consul" | "DNS";
+export type Ports = Readonly<Record<Entrance, number>>;
+
+export interface Request {
+  readonly method: "GET" | "POST" | "PUT" | "DELETE";
+  readonly path: string;
+  /** Over HTTP, a text is sent as it is; everything else as JSON. */
+  readonly body?: unknown;
+  readonly requestId?: string;
+}
+
+export interface Answer {
+  /** 0 if the node closed the connection instead. */
+  readonly status: number;
+  readonly code?: string;
+  /** For Consul, the whole body. */
+  readonly message: string;
+  readonly data?: unknown;
+}
+
+export const get = (path: string): Request => ({ method: "GET", path });
+export const post = (path: string, body?: unknown): Request => ({ method: "POST", path, body });
+export const put = (path: string, body?: unknown): Request => ({ method: "PUT", path, body });
+export const remove = (path: string, body?: unknown): Request => ({ method: "DELETE", path, body });
+
+export function isSocket(entrance: Entrance): boolean {
+  return entrance.startsWith("WebSocket");
+}
+
+export function bodyText({ body }: Request): string {
+  return typeof body === "string" ? body : (JSON.stringify(body) ?? "");
+}
+
+/** A caller that follows no rules of the client library. All its connections come from the address of the second team. */
+export class Attacker {
+  readonly ports: Ports;
+  readonly token: string | undefined;
+  readonly #agent = new Agent({ keepAlive: true });
+  readonly #open = new Set<Socket | WebSocket>();
+  /** For {@link send}. */
+  readonly #sockets = new Map<Entrance, Promise<AttackSocket>>();
+
+  constructor(ports: Ports, token?: string) {
+    this.ports = ports;
+    this.token = token;
+  }
+
+  /** Sends a request and reads its answer. Never rejects. */
+  async send(request: Request, entrance: Entrance = "HTTP"): Promise<Answer> {
+    if (!isSocket(entrance)) return this.#sendHttp(request, entrance);
+    if (!this.#sockets.has(entrance)) this.#sockets.set(entrance, this.socket(entrance));
+    const answer = await (await this.#sockets.get(entrance)!).send(request);
+    if (answer.status === 0) this.#sockets.delete(entrance);
+    return answer;
+  }
+
+  /** Sends a request that has to succeed, and returns its data. */
+  async must<Data>(request: Request, entrance: Entrance = "HTTP"): Promise<Data> {
+    const { status, message, data } = await this.send(request, entrance);
+    if (status === 200) return data as Data;
+    throw new Error(`${request.method} ${request.path.slice(0, 100)} over ${entrance}: ${status} ${message}`);
+  }
+
+  /** Returns a read that waits for ten minutes. */
+  async waitingRead(entrance: Entrance): Promise<Request> {
+    const { logid } = await this.must<{ logid: number }>(get("/watch?k=shop&wait=0"));
+    if (entrance === "Consul") return get(`/v1/kv/shop?index=${logIdIndex(logid)}&wait=10m`);
+    return get(`/kv?k=shop&index=${logid}&wait=${LIMITS.watchWaitMsMax}`);
+  }
+
+  #sendHttp(request: Request, entrance: Entrance): Promise<Answer> {
+    const { method, path } = request;
+    const options = { host: "127.0.0.1", port: this.ports[entrance], agent: this.#agent };
+    return new Promise((resolve) => {
+      const closed = ({ message }: Error): void => resolve({ status: 0, message });
+      httpRequest({ ...options, method, path, headers: this.#headers(request) }, (response) => {
+        const isJson = response.headers["content-type"]?.startsWith("application/json") === true;
+        text(response).then((message) => {
+          const json: unknown = isJson ? JSON.parse(message) : undefined;
+          const fields = entrance === "Consul" ? { data: json } : (json as Partial<Answer> | undefined);
+          resolve({ message, ...fields, status: response.statusCode! });
+        }, closed);
+      })
+        .on("error", closed)
+        .end(bodyText(request));
+    });
+  }
+
+  #headers(request: Request): Record<string, string> {
+    return {
+      host: "localhost",
+      ...(this.token !== undefined && { authorization: `Bearer ${this.token}` }),
+      ...(request.requestId !== undefined && { "x-request-id": request.requestId }),
+      ...(request.body !== undefined && {
+        "content-type": "application/json",
+        "content-length": String(Buffer.byteLength(bodyText(request))),
+      }),
+    };
+  }
+
+  /** A request as HTTP sends it. */
+  httpText(request: Request, more: Record<string, string> = {}): string {
+    const headers = Object.entries({ ...this.#headers(request), ...more }).map(([name, value]) => `${name}: ${value}`);
+    return [`${request.method} ${request.path} HTTP/1.1`, ...headers, "", bodyText(request)].join("\r\n");
+  }
+
+  /** Opens a TCP connection and sends some bytes. It reads nothing unless the caller does. */
+  async connect(entrance: Entrance, bytes: string | Buffer = ""): Promise<Socket> {
+    const socket = this.#keep(connect(this.ports[entrance], "127.0.0.1"));
+    await new Promise((resolve) => socket.once("connect", resolve).once("close", resolve));
+    socket.write(bytes);
+    return socket;
+  }
+
+  /** Opens a WebSocket, and authenticates if there is a token. One that the node refuses answers with the status 0. */
+  async socket(entrance: Entrance): Promise<AttackSocket> {
+    const webSocket = this.#keep(new WebSocket(`ws://127.0.0.1:${this.ports[entrance]}/ws`, SOCKET_PROTOCOL));
+    const socket = new AttackSocket(webSocket);
+    await once(webSocket, "open").catch(() => undefined);
+    if (this.token !== undefined) await socket.send({ method: "AUTH", token: this.token });
+    return socket;
+  }
+
+  #keep<Connection extends Socket | WebSocket>(connection: Connection): Connection {
+    this.#open.add(connection);
+    connection.on("error", () => undefined).once("close", () => this.#open.delete(connection));
+    return connection;
+  }
+
+  /** Closes all connections without a word. */
+  leave(): void {
+    this.#agent.destroy();
+    this.#sockets.clear();
+    for (const one of this.#open) {
+      if (one instanceof WebSocket) one.terminate();
+      else one.destroy();
+    }
+  }
+}
+
+type Message = Request | { readonly method: "AUTH"; readonly token: string };
+
+/** A WebSocket with any number of open calls. */
+export class AttackSocket {
+  readonly webSocket: WebSocket;
+  readonly closed: Promise<Answer>;
+  readonly #waiting = new Map<number, (answer: Answer) => void>();
+  #closure: Answer | undefined;
+  #lastId = 0;
+
+  constructor(webSocket: WebSocket) {
+    this.webSocket = webSocket;
+    webSocket.on("message", (frame: Buffer) => {
+      for (const line of frame.toString().split("\n")) this.#receive(line);
+    });
+    this.closed = new Promise((resolve) => {
+      webSocket.once("close", (code) => {
+        this.#closure = { status: 0, message: `closed with ${code}` };
+        for (const answer of [...this.#waiting.values(), resolve]) answer(this.#closure);
+      });
+    });
+  }
+
+  #receive(line: string): void {
+    const { id, status = 200, ...rest } = JSON.parse(line) as { id: number; status?: number; message: string };
+    this.#waiting.get(id)?.({ status, ...rest });
+    this.#waiting.delete(id);
+  }
+
+  /** Resolves with the first message for the call, which for a watch has its first events. */
+  send(message: Message): Promise<Answer> {
+    return this.sendAll([message])[0]!;
+  }
+
+  /** Sends the messages in one frame. */
+  sendAll(messages: readonly Message[]): Promise<Answer>[] {
+    if (this.webSocket.readyState !== WebSocket.OPEN) return messages.map(() => this.closed);
+    const numbered = messages.map((message) => ({ id: ++this.#lastId, ...message }));
+    this.webSocket.send(numbered.map((one) => JSON.stringify(one)).join("\n"));
+    return numbered.map(({ id }) => new Promise((resolve) => this.#waiting.set(id, resolve)));
+  }
+}

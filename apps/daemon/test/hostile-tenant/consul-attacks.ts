@@ -1,0 +1,50 @@
+import { LIMITS } from "@dister/types";
+import { type AttacksByLimit, expectRefusal, keepUp, largest, MIB, pairs, times } from "./attack.ts";
+import { get, post, put } from "./attacker.ts";
+
+const TOO_LARGE = { entrances: ["Consul"], status: 413 } as const;
+
+export const CONSUL_ATTACKS = {
+  consulValueBytesMax: {
+    "the largest value": largest(LIMITS.consulValueBytesMax, (size) => put("/v1/kv/shop", "x".repeat(size)), TOO_LARGE),
+    "the deepest transaction": async ({ stranger }) => {
+      const depth = LIMITS.consulValueBytesMax / 2;
+      const answer = await stranger.send(put("/v1/txn", "[".repeat(depth) + "]".repeat(depth)), "Consul");
+      expectRefusal(answer, { status: 400 });
+    },
+  },
+  consulBodyBytesMax: {
+    "the largest registration": largest(
+      LIMITS.consulBodyBytesMax,
+      (size) => put("/v1/agent/service/register", '{"Name":"shop"}'.padEnd(size)),
+      TOO_LARGE,
+    ),
+    "a long queue of registrations": (target) => {
+      const register = (at: number) => put("/v1/agent/service/register", { Name: "shop", Port: 1 + (at % 60_000) });
+      return keepUp(target, (at) => target.writer.send(register(at), "Consul"), { count: 500, atOnce: 300 });
+    },
+  },
+  consulOperationsMax: {
+    "the most reads of a large value": async (target) => {
+      await target.writer.must(put("/kv/shop", "x".repeat(MIB / 4)));
+      const reads = (count: number) => times(count, () => ({ KV: { Verb: "get", Key: "shop" } }));
+      await largest(LIMITS.consulOperationsMax, (count) => put("/v1/txn", reads(count)), TOO_LARGE)(target);
+    },
+  },
+  consulTreeKeysMax: {
+    "the largest tree": async ({ writer, reader }) => {
+      const tree = put("/v1/txn", [{ KV: { Verb: "get-tree", Key: "shop/" } }]);
+      await writer.must(post("/kv", pairs(LIMITS.consulTreeKeysMax)));
+      await reader.must(tree, "Consul");
+      await writer.must(post("/kv", { "shop/more": "" }));
+      expectRefusal(await reader.send(tree, "Consul"), { status: 413, naming: LIMITS.consulTreeKeysMax });
+    },
+  },
+  consulParametersMax: {
+    "the most tags in a query": largest(
+      LIMITS.consulParametersMax,
+      (count) => get(`/v1/health/service/shop?${times(count, (at) => `tag=t${at}`).join("&")}`),
+      { entrances: ["Consul"], status: 400 },
+    ),
+  },
+} satisfies Partial<AttacksByLimit>;

@@ -1,0 +1,126 @@
+import { LIMITS } from "@dister/types";
+import { expect } from "vitest";
+import { type AttacksByLimit, expectRefusal, KIB, largest, MIB, nameOf, pairs, sendAll, times } from "./attack.ts";
+import { API_ENTRANCES, get, HTTP_ENTRANCES, post, put, remove } from "./attacker.ts";
+
+interface Page {
+  readonly items: readonly unknown[];
+  readonly next: string | null;
+}
+interface History {
+  readonly versions: readonly unknown[];
+}
+
+const CONSUL = { entrances: ["Consul"], status: 400 } as const;
+
+export const KEY_ATTACKS = {
+  keyBytesMax: {
+    "the longest key": largest(LIMITS.keyBytesMax, (size) => post("/kv", { [nameOf(size)]: "" })),
+    "the longest name of a lock": largest(
+      LIMITS.keyBytesMax,
+      (size) => post("/lock", { name: nameOf(size), ttl: 60_000 }),
+      { entrances: ["HTTP"] },
+    ),
+    "the longest key at Consul": largest(LIMITS.keyBytesMax, (size) => put(`/v1/kv/${nameOf(size)}`, "1"), CONSUL),
+  },
+  valueBytesMax: {
+    "the largest value": largest(LIMITS.valueBytesMax, (size) => post("/kv", { shop: "x".repeat(size) })),
+    "the largest value as a body": largest(LIMITS.valueBytesMax, (size) => put("/kv/shop", "\u0001".repeat(size)), {
+      code: "DISTER_ERR_TOO_LARGE",
+    }),
+  },
+  keysPerWriteMax: {
+    "the most keys in a write": largest(LIMITS.keysPerWriteMax, (count) => post("/kv", pairs(count))),
+    "the most keys in a deletion": largest(LIMITS.keysPerWriteMax, (count) => remove("/kv", Object.keys(pairs(count)))),
+    "the deletion of a prefix with more keys": async ({ writer }) => {
+      await writer.must(post("/kv", pairs(LIMITS.keysPerWriteMax)));
+      await writer.must(post("/kv", { "shop/more": "" }));
+      const refusal = { naming: LIMITS.keysPerWriteMax, status: 400 };
+      const deletion = post("/txn", { then: [{ op: "deletePrefix", prefix: "shop/" }] });
+      for (const entrance of API_ENTRANCES) expectRefusal(await writer.send(deletion, entrance), refusal);
+      expectRefusal(await writer.send(remove("/v1/kv/shop/?recurse"), "Consul"), refusal);
+    },
+  },
+  keyVersionsMax: {
+    "one key, written again and again": async ({ writer, reader }) => {
+      await sendAll((at) => writer.send(post("/kv", { shop: `${at}` }), "WebSocket"), { count: 12_000 });
+      expect((await reader.must<History>(get("/kv?k=shop&history=20"))).versions).toHaveLength(LIMITS.keyVersionsMax);
+    },
+  },
+  keyVersionsBytesMax: {
+    "one large key, written again and again": async ({ writer, reader }) => {
+      const value = "x".repeat(LIMITS.keyVersionsBytesMax / 2 - KIB);
+      await sendAll(() => writer.send(put("/kv/shop", value)), { count: 300, atOnce: 2 });
+      expect((await reader.must<History>(get("/kv?k=shop&history=20"))).versions).toHaveLength(2);
+    },
+  },
+  keysListedMax: {
+    "a listing of all keys": async ({ writer, admin }) => {
+      await writer.must(post("/kv", pairs(LIMITS.keysListedMax + 1)));
+      for (const entrance of API_ENTRANCES) {
+        expectRefusal(await admin.send(get("/kv"), entrance), { code: "DISTER_ERR_TOO_MANY_KEYS" });
+      }
+    },
+  },
+  pageKeysMax: {
+    "the longest page": async (target) => {
+      await target.writer.must(post("/kv", pairs(2 * LIMITS.pageKeysMax)));
+      await largest(LIMITS.pageKeysMax, (limit) => get(`/kv?prefix=shop&limit=${limit}`))(target);
+      expect((await target.reader.must<Page>(get("/kv?prefix=shop"))).items).toHaveLength(LIMITS.pageKeysMax);
+    },
+  },
+  pageBytesMax: {
+    "pages of values that are six times larger in JSON": async ({ writer, reader }) => {
+      const value = "\u0001".repeat(LIMITS.pageBytesMax / 2);
+      for (let at = 0; at < 4; at++) await writer.must(put(`/kv/shop/${at}`, value));
+      for (const entrance of API_ENTRANCES) {
+        expect((await reader.must<Page>(get("/kv?prefix=shop"), entrance)).items, entrance).toHaveLength(2);
+      }
+    },
+  },
+  txnOperationsMax: {
+    "the most operations": largest(LIMITS.txnOperationsMax, (count) =>
+      post("/txn", { then: times(count, (at) => ({ op: "put", key: `shop/${at}`, value: "" })) }),
+    ),
+    "the most comparisons with the largest value": async (target) => {
+      await target.writer.must(put("/kv/shop", "x".repeat(LIMITS.valueBytesMax)));
+      const comparison = { key: "shop", is: "!=", value: "x".repeat(2 * KIB) };
+      await largest(LIMITS.txnOperationsMax, (count) => post("/txn", { compare: times(count, () => comparison) }))(
+        target,
+      );
+    },
+    "lists of invalid operations": async ({ stranger, reader }) => {
+      const request = post("/txn", { compare: times(9_900, () => ({})) });
+      for (const entrance of API_ENTRANCES) {
+        for (const attacker of [stranger, reader]) {
+          expectRefusal(await attacker.send(request, entrance), { code: "DISTER_ERR_INVALID" }, entrance);
+        }
+      }
+    },
+  },
+  txnReadBytesMax: {
+    "a transaction that reads a large value": async ({ writer, reader }) => {
+      await writer.must(put("/kv/shop", "x".repeat(MIB)));
+      const request = post("/txn", { then: times(LIMITS.txnOperationsMax, () => ({ op: "get", key: "shop" })) });
+      for (const entrance of HTTP_ENTRANCES) {
+        expectRefusal(await reader.send(request, entrance), {
+          code: "DISTER_ERR_TOO_LARGE",
+          naming: LIMITS.txnReadBytesMax,
+        });
+      }
+    },
+  },
+  requestIdCharsMax: {
+    "the longest request id": largest(LIMITS.requestIdCharsMax, (size) => ({
+      ...post("/kv", { shop: "" }),
+      requestId: nameOf(size),
+    })),
+  },
+  requestsOpenMax: {
+    "a session that confirms nothing": largest(
+      LIMITS.requestsOpenMax,
+      (number) => ({ ...post("/kv", { shop: "" }), requestId: `open~${number}~1` }),
+      { code: "DISTER_ERR_BUSY" },
+    ),
+  },
+} satisfies Partial<AttacksByLimit>;

@@ -1,0 +1,83 @@
+import { LIMITS } from "@dister/types";
+import { expect } from "vitest";
+import {
+  type AttacksByLimit,
+  expectRefusal,
+  flood,
+  instances,
+  largest,
+  newLease,
+  pairs,
+  register,
+  sendAll,
+  times,
+} from "./attack.ts";
+import { API_ENTRANCES, get, post, put, remove } from "./attacker.ts";
+
+const HOUR_MS = 3_600_000;
+
+export const LEASE_ATTACKS = {
+  leaseTtlMsMin: {
+    "the shortest lease": largest(LIMITS.leaseTtlMsMin, (ttl) => post("/lease", { ttl }), {
+      beyond: LIMITS.leaseTtlMsMin - 1,
+    }),
+  },
+  leaseTtlMsMax: {
+    "the longest lease": largest(LIMITS.leaseTtlMsMax, (ttl) => post("/lease", { ttl })),
+    "the longest life of a key": largest(LIMITS.leaseTtlMsMax, (ttl) => post(`/kv?ttl=${ttl}`, { shop: "" })),
+    "the longest session at Consul": largest(
+      LIMITS.leaseTtlMsMax,
+      (ttl) => put("/v1/session/create", { TTL: `${ttl}ms` }),
+      { entrances: ["Consul"], status: 500, naming: "Invalid Session TTL" },
+    ),
+  },
+  leasesPerWriteMax: {
+    "the end of the most leases, each with instances of one large service": async (target) => {
+      const { writer } = target;
+      const leases = await Promise.all(times(LIMITS.leasesPerWriteMax / 20, () => newLease(writer)));
+      while (leases.length < LIMITS.leasesPerWriteMax) leases.push(await newLease(writer));
+      await writer.must(register(instances(LIMITS.serviceNodesMax, (at) => ({ lease: leases[at] }))));
+      expect(await writer.must(remove("/lease", leases))).toMatchObject({ changed: leases.length });
+      expectRefusal(await writer.send(remove("/lease", [...leases, 1])), {
+        code: "DISTER_ERR_INVALID",
+        naming: LIMITS.leasesPerWriteMax,
+      });
+    },
+  },
+  leaseKeysMax: {
+    "the most keys of a lease, written twice": async ({ writer }) => {
+      const lease = await newLease(writer);
+      for (let round = 0; round < 2; round++) await writer.must(post(`/kv?lease=${lease}`, pairs(LIMITS.leaseKeysMax)));
+      for (const entrance of API_ENTRANCES) {
+        expectRefusal(await writer.send(post(`/kv?lease=${lease}`, { "shop/more": "" }), entrance), {
+          naming: LIMITS.leaseKeysMax,
+        });
+      }
+      await writer.must(remove("/lease", [lease]));
+    },
+  },
+  lockValueBytesMax: {
+    "the longest value of a lock": (target) => {
+      let locks = 0;
+      const lock = (size: number) => post("/lock", { name: `shop/${locks++}`, ttl: HOUR_MS, value: "x".repeat(size) });
+      return API_ENTRANCES.reduce(
+        (earlier, entrance) =>
+          earlier.then(() => largest(LIMITS.lockValueBytesMax, lock, { entrances: [entrance] })(target)),
+        Promise.resolve(),
+      );
+    },
+  },
+  claimsPerLockMax: {
+    "the longest queue for a lock, with a watch": async ({ writer, reader }) => {
+      await reader.must(get("/watch?lock=shop"), "WebSocket");
+      const value = "x".repeat(LIMITS.lockValueBytesMax);
+      const claim = async () => {
+        const lock = { name: "shop", lease: await newLease(writer), value };
+        const answer = await writer.send(post("/lock?wait=1&keep=1", lock), "WebSocket");
+        return answer.code === "DISTER_ERR_LOCK_HELD" ? { ...answer, status: 200 } : answer;
+      };
+      await sendAll(claim, { count: LIMITS.claimsPerLockMax });
+      expectRefusal(await flood(claim, { count: 1 }), { naming: LIMITS.claimsPerLockMax });
+    },
+  },
+} satisfies Partial<AttacksByLimit>;

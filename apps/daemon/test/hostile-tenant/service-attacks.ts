@@ -1,0 +1,196 @@
+import { LIMITS } from "@dister/types";
+import { expect } from "vitest";
+import {
+  type Attack,
+  type AttacksByLimit,
+  expectRefusal,
+  flood,
+  instances,
+  KIB,
+  largest,
+  nameOf,
+  register,
+  sendAll,
+  times,
+} from "./attack.ts";
+import { API_ENTRANCES, get, HTTP_ENTRANCES, post, put, remove } from "./attacker.ts";
+
+const CONSUL = { entrances: ["Consul"], status: 400 } as const;
+const TTL_CHECK = { type: "ttl", ttl: 3_600_000 };
+
+const withFields = (fields: object) => register(instances(1, () => fields));
+const atConsul = (fields: object) => put("/v1/agent/service/register", { Name: "shop", ...fields });
+const services = (count: number, node = instances(1)) =>
+  post(
+    "/service",
+    times(count, (at) => ({ name: `shop${at}`, node })),
+  );
+const meta = (count: number, value = "x") => Object.fromEntries(times(count, (at) => [`m${at}`, value]));
+const tags = (count: number) => times(count, (at) => `t${at}`);
+
+/** Runs an attack after the registration of a service. */
+function on(node: readonly object[], attack: Attack): Attack {
+  return async (target) => {
+    await target.writer.must(register(node));
+    await attack(target);
+  };
+}
+
+export const SERVICE_ATTACKS = {
+  nameCharsMax: {
+    "the longest name of a service": largest(LIMITS.nameCharsMax, (size) => register(instances(1), nameOf(size))),
+    "the same at Consul": largest(LIMITS.nameCharsMax, (size) => atConsul({ Name: nameOf(size) }), CONSUL),
+  },
+  instanceIdCharsMax: {
+    "the longest id": largest(LIMITS.instanceIdCharsMax, (size) => withFields({ id: nameOf(size) })),
+    "the same at Consul": largest(LIMITS.instanceIdCharsMax, (size) => atConsul({ ID: nameOf(size) }), {
+      ...CONSUL,
+      accepted: 400,
+    }),
+  },
+  instanceChecksMax: {
+    "the most checks": largest(LIMITS.instanceChecksMax, (count) =>
+      withFields({ checks: times(count, () => TTL_CHECK) }),
+    ),
+    "the same at Consul": largest(
+      LIMITS.instanceChecksMax,
+      (count) => atConsul({ Checks: times(count, () => ({ TTL: "1h" })) }),
+      CONSUL,
+    ),
+  },
+  instanceTagsMax: {
+    "the most tags": largest(LIMITS.instanceTagsMax, (count) => withFields({ tags: tags(count) })),
+    "the same at Consul": largest(LIMITS.instanceTagsMax, (count) => atConsul({ Tags: tags(count) }), CONSUL),
+  },
+  tagCharsMax: {
+    "the longest tag": largest(LIMITS.tagCharsMax, (size) => withFields({ tags: [nameOf(size)] })),
+    "the same at Consul": largest(LIMITS.tagCharsMax, (size) => atConsul({ Tags: [nameOf(size)] }), CONSUL),
+  },
+  instanceMetaMax: {
+    "the most metadata": largest(LIMITS.instanceMetaMax, (count) => withFields({ meta: meta(count) })),
+    "the same at Consul": async ({ writer }) => {
+      const answer = await writer.send(atConsul({ Meta: meta(LIMITS.instanceMetaMax + 1) }), "Consul");
+      expectRefusal(answer, { status: 400, naming: LIMITS.instanceMetaMax });
+    },
+  },
+  checkIntervalMsMin: {
+    "the shortest life of a report": largest(
+      LIMITS.checkIntervalMsMin,
+      (ttl) => withFields({ checks: [{ type: "ttl", ttl }] }),
+      { beyond: LIMITS.checkIntervalMsMin - 1 },
+    ),
+  },
+  checkIntervalMsMax: {
+    "the longest interval": largest(LIMITS.checkIntervalMsMax, (interval) => withFields({ interval })),
+  },
+  reportOutputCharsMax: {
+    "the longest report": on(
+      instances(1, () => ({ checks: [TTL_CHECK] })),
+      largest(LIMITS.reportOutputCharsMax, (size) =>
+        post("/service/report", [{ name: "shop", id: "i0", output: "x".repeat(size) }]),
+      ),
+    ),
+  },
+  propagationWaitMsMax: {
+    "the longest wait for a change of mode": on(
+      instances(1),
+      largest(LIMITS.propagationWaitMsMax, (wait) =>
+        post(`/service/mode?wait=${wait}`, [{ name: "shop", id: "i0", mode: "draining" }]),
+      ),
+    ),
+  },
+  servicesPerWriteMax: {
+    "the most services in a write": largest(LIMITS.servicesPerWriteMax, services),
+    "the most reports, each with another status": on(
+      instances(1, () => ({ checks: [TTL_CHECK] })),
+      largest(LIMITS.servicesPerWriteMax, (count) =>
+        post(
+          "/service/report",
+          times(count, (at) => ({ name: "shop", id: "i0", status: at % 2 })),
+        ),
+      ),
+    ),
+  },
+  serviceNodesPerWriteMax: {
+    "the most instances in a write": largest(
+      LIMITS.serviceNodesPerWriteMax,
+      (count) => services(100, instances(Math.ceil(count / 100))),
+      { entrances: ["HTTP at the client node"] },
+    ),
+  },
+  serviceNodesMax: {
+    "one more instance of the largest service": on(instances(LIMITS.serviceNodesMax), async ({ writer }) => {
+      const refusal = { status: 400, naming: LIMITS.serviceNodesMax };
+      const another = post("/service/instance", [{ name: "shop", node: instances(1, () => ({ id: "more" })) }]);
+      for (const entrance of API_ENTRANCES) expectRefusal(await writer.send(another, entrance), refusal);
+      expectRefusal(await writer.send(atConsul({}), "Consul"), refusal);
+    }),
+    "every read of the largest service": on(instances(LIMITS.serviceNodesMax), async ({ reader, stranger }) => {
+      const balancing = ["priority", "round-robin", "latency", "first", "hash&key=a"].flatMap((policy) =>
+        ["count=100", "explain=1"].map((more) => `/balance?name=shop&policy=${policy}&${more}`),
+      );
+      const paths = ["/service?name=shop", "/service?name=shop&format=prometheus-sd", "/service/checks?name=shop"];
+      for (const path of [...paths, ...balancing, "/watch?service=shop&wait=0"]) {
+        for (const entrance of ["HTTP", "WebSocket at the client node"] as const)
+          await reader.must(get(path), entrance);
+      }
+      for (const path of ["health/service/shop", "catalog/service/shop", "health/checks/shop", "health/state/any"]) {
+        await stranger.must(get(`/v1/${path}`), "Consul");
+      }
+    }),
+    "lists of invalid instances": async ({ stranger, reader }) => {
+      const invalid = times(7 * LIMITS.serviceNodesMax, () => ({}));
+      for (const request of [
+        remove("/service/instance", invalid),
+        remove("/service", invalid),
+        post("/service/mode", invalid),
+        post("/service/report", invalid),
+        withFields({ tags: invalid }),
+        withFields({ meta: meta(invalid.length, "\u0000") }),
+        register(times(LIMITS.serviceNodesMax, () => ({ id: 0, host: 0, port: "x", tags: 0, meta: 0, rise: "x" }))),
+      ]) {
+        for (const attacker of [stranger, reader]) {
+          expectRefusal(await attacker.send(request), { code: "DISTER_ERR_INVALID" }, request.path);
+        }
+      }
+    },
+  },
+  serviceBytesMax: {
+    "a service that grows by large instances": async ({ writer }) => {
+      const large = (round: number) => instances(8, (at) => ({ id: `i${round}-${at}`, meta: meta(100, nameOf(KIB)) }));
+      const add = (round: number) => writer.send(post("/service/instance", [{ name: "shop", node: large(round) }]));
+      expectRefusal(await flood(add, { count: 20, atOnce: 1 }), {
+        code: "DISTER_ERR_TOO_LARGE",
+        naming: LIMITS.serviceBytesMax,
+      });
+    },
+  },
+  pageInstancesMax: {
+    "a page of large services": async ({ writer, reader }) => {
+      await writer.must(services(4, instances(LIMITS.pageInstancesMax / 2)));
+      for (const entrance of HTTP_ENTRANCES) {
+        const request = get("/service?prefix=shop&limit=1000&consistency=linearizable");
+        expect((await reader.must<{ items: unknown[] }>(request, entrance)).items).toHaveLength(2);
+      }
+    },
+  },
+  balanceCountMax: {
+    "the most choices": on(instances(LIMITS.balanceCountMax), async (target) => {
+      await target.writer.must(post("/service/mode?wait=60000", [{ name: "shop", id: "i0", mode: "active" }]));
+      await largest(LIMITS.balanceCountMax, (count) => get(`/balance?name=shop&count=${count}`))(target);
+    }),
+    "the most choices from the largest service, each with a new order of tags": on(
+      instances(LIMITS.serviceNodesMax, (at) => ({ tags: [`t${at % 100}`] })),
+      ({ reader }) => {
+        const path = `/balance?name=shop&count=${LIMITS.balanceCountMax}&policy=first`;
+        return sendAll((at) => reader.send(get(`${path}&tags=t${at}`)), { count: 200 });
+      },
+    ),
+  },
+  metricServicesMax: {
+    "more services than have metrics": async ({ writer, admin }) => {
+      await writer.must(services(LIMITS.metricServicesMax));
+      expect((await admin.send(get("/metrics"))).message).toMatch(/^dister_services_left_out [1-9]/m);
+    },
+  },
+} satisfies Partial<AttacksByLimit>;

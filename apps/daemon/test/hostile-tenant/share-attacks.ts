@@ -1,0 +1,235 @@
+import { LIMITS, type OwnerUsage, type Resource } from "@dister/types";
+import { expect } from "vitest";
+import {
+  type Attack,
+  type AttacksByLimit,
+  expectRefusal,
+  flood,
+  instances,
+  KIB,
+  keepUp,
+  MIB,
+  nameOf,
+  newLease,
+  pairs,
+  readUntil,
+  register,
+  sendAll,
+  type Target,
+  times,
+} from "./attack.ts";
+import { type Answer, API_ENTRANCES, get, post, put, type Request, remove } from "./attacker.ts";
+
+const HOUR_MS = 3_600_000;
+
+async function usedBy({ admin }: Target, name: string, resource: Resource): Promise<number> {
+  return (await admin.must<OwnerUsage[]>(get("/owner"))).find(({ owner }) => owner === name)?.used[resource] ?? 0;
+}
+
+interface Filling {
+  /** More requests than fit. */
+  readonly count: number;
+  readonly atOnce?: number;
+  /** A request of the Consul API that needs the same resource. */
+  readonly consul?: Request;
+}
+
+/** Sends requests until the share of the writer refuses one, and then one more at each entrance. */
+function fill(share: number, requestOf: (at: number) => Request, { consul, ...filling }: Filling): Attack {
+  const refusal = { code: "DISTER_ERR_SHARE", naming: share } as const;
+  return async ({ writer }) => {
+    const isSmall = (JSON.stringify(requestOf(0).body)?.length ?? 0) < KIB;
+    const send = (at: number) => writer.send(requestOf(at), isSmall ? "WebSocket" : "HTTP");
+    expectRefusal(await flood(send, filling), refusal);
+    for (const [at, entrance] of API_ENTRANCES.entries()) {
+      if (!isSmall && entrance.startsWith("WebSocket")) continue;
+      expectRefusal(await writer.send(requestOf(filling.count + at), entrance), refusal, entrance);
+    }
+    if (consul !== undefined) expectRefusal(await writer.send(consul, "Consul"), { naming: share });
+  };
+}
+
+const largeValue = "x".repeat(MIB / 2);
+const largeInstances = instances(35, () => ({ meta: Object.fromEntries(times(100, (at) => [`m${at}`, nameOf(KIB)])) }));
+
+/** The attacks on each resource of a share. */
+const BY_RESOURCE = {
+  bytes: {
+    "small keys": fill(LIMITS.ownerBytesMax, (at) => post("/kv", pairs(5_000, "", `shop/${at}/`)), {
+      count: 100,
+      atOnce: 1,
+    }),
+    "large keys": fill(LIMITS.ownerBytesMax, (at) => put(`/kv/shop/${at}`, largeValue), {
+      count: 200,
+      atOnce: 2,
+      consul: put("/v1/kv/shop/more", largeValue),
+    }),
+    "small instances": fill(LIMITS.ownerBytesMax, (at) => register(instances(2_000), `shop${at}`), {
+      count: 100,
+      atOnce: 1,
+    }),
+    "services without instances": fill(
+      LIMITS.ownerBytesMax,
+      (round) =>
+        post(
+          "/service",
+          times(1_000, (at) => ({ name: `shop${round}-${at}`, slowstart: 1_000, node: [] })),
+        ),
+      { count: 100, atOnce: 1 },
+    ),
+    "small services, each with every kind of balancer": async (target) => {
+      const services = (round: number) => times(10, (at) => ({ name: `shop${round}-${at}`, node: instances(200) }));
+      await fill(LIMITS.ownerBytesMax, (round) => post("/service", services(round)), { count: 100, atOnce: 1 })(target);
+      const names = Object.keys(await target.reader.must<object>(get("/service?prefix=shop")));
+      const policies = ["priority", "round-robin", "latency", "hash&key=a", ...times(8, (at) => `first&tags=t${at}`)];
+      const paths = names.flatMap((name) => policies.map((policy) => `/balance?name=${name}&policy=${policy}`));
+      await sendAll((at) => target.stranger.send(get(paths[at]!)), { count: paths.length, atOnce: 8 });
+    },
+  },
+  leases: {
+    "the most leases": fill(LIMITS.ownerLeasesMax, () => post("/lease", { ttl: HOUR_MS }), {
+      count: 2 * LIMITS.ownerLeasesMax,
+      consul: put("/v1/session/create"),
+    }),
+    "a heartbeat key, which leaves no leases behind": async (target) => {
+      const beat = () => target.writer.send(post(`/kv?ttl=${HOUR_MS}`, { shop: "1" }), "WebSocket");
+      await sendAll(beat, { count: LIMITS.ownerLeasesMax + 1 });
+      expect(await usedBy(target, "shop", "leases")).toBe(1);
+    },
+  },
+  claims: {
+    "the most locks, and lists of them": async (target) => {
+      const lease = await newLease(target.writer);
+      const value = "x".repeat(LIMITS.lockValueBytesMax - 100);
+      const lock = (at: number) => post("/lock", { name: `shop/${at}`, lease, value });
+      await fill(LIMITS.ownerClaimsMax, lock, { count: 2 * LIMITS.ownerClaimsMax })(target);
+      await keepUp(target, () => target.reader.send(get("/lock?prefix=shop")), { count: 20, atOnce: 10 });
+    },
+    "delays of locks that outlast their sessions": async (target) => {
+      const { writer } = target;
+      const session = (await writer.must<{ ID: string }>(put("/v1/session/create", { LockDelay: "60s" }), "Consul")).ID;
+      const locking = (round: number) =>
+        times(100, (at) => ({ KV: { Verb: "lock", Key: `shop/${round}/${at}`, Session: session } }));
+      await sendAll((round) => writer.send(put("/v1/txn", locking(round)), "Consul"), { count: 100, atOnce: 1 });
+      await writer.must(put(`/v1/session/destroy/${session}`), "Consul");
+      expectRefusal(await writer.send(post("/lock", { name: "shop", ttl: HOUR_MS })), {
+        code: "DISTER_ERR_SHARE",
+        naming: LIMITS.ownerClaimsMax,
+      });
+    },
+  },
+  requestBytes: {
+    "request ids with large results": async (target) => {
+      await target.writer.must(put("/kv/shop", "x".repeat(LIMITS.txnReadBytesMax - KIB)));
+      const read = { op: "get", key: "shop" };
+      const sent = (then: object[]) => (at: number) => ({ ...post("/txn", { then }), requestId: `id${at}` });
+      await sendAll((at) => target.reader.send(sent([read])(at)), { count: 1_100, atOnce: 8 });
+      expect(await usedBy(target, "ro", "requestBytes")).toBe(0);
+      const write = sent([read, { op: "delete", key: "shop/none" }]);
+      await fill(LIMITS.ownerRequestBytesMax, write, { count: 1_100, atOnce: 8 })(target);
+    },
+    "sessions that confirm nothing": async (target) => {
+      await target.writer.must(put("/kv/shop", "x".repeat(8 * KIB)));
+      const body = {
+        then: [
+          { op: "get", key: "shop" },
+          { op: "delete", key: "shop/none" },
+        ],
+      };
+      const write = (at: number) => ({ ...post("/txn", body), requestId: `session${at}~1~1` });
+      const count = (2 * LIMITS.ownerRequestBytesMax) / (8 * KIB);
+      await keepUp(target, (at) => target.writer.send(write(at), "WebSocket"), { count, atOnce: 32 });
+      const shares = (await usedBy(target, "shop", "requestBytes")) / LIMITS.ownerRequestBytesMax;
+      expect(shares).toBeGreaterThan(0.9);
+      expect(shares).toBeLessThan(1.5);
+    },
+  },
+  probes: {
+    "checks at the shortest interval": fill(
+      LIMITS.ownerProbesMax,
+      (at) =>
+        register(
+          instances(100, () => ({ checks: [{ type: "tcp", interval: LIMITS.checkIntervalMsMin }] })),
+          `shop${at}`,
+        ),
+      {
+        count: 10,
+        atOnce: 1,
+        consul: put("/v1/agent/service/register", {
+          Name: "shop",
+          Address: "127.0.0.1",
+          Port: 1,
+          Check: { TCP: "127.0.0.1:1", Interval: "1s" },
+        }),
+      },
+    ),
+  },
+  versions: {
+    "all keys written twice": async (target) => {
+      for (let round = 0; round < 3; round++) await target.writer.must(post("/kv", pairs(LIMITS.keysPerWriteMax)));
+      expect(await usedBy(target, "shop", "versions")).toBeLessThanOrEqual(LIMITS.ownerVersionsMax);
+    },
+  },
+  versionBytes: {
+    "large keys, written and deleted": async (target) => {
+      const count = (2 * LIMITS.versionsBytesMax) / largeValue.length;
+      const write = async (at: number): Promise<Answer> => {
+        await target.writer.must(put(`/kv/shop/${at}`, largeValue));
+        return target.writer.send(remove(`/kv/shop/${at}`));
+      };
+      await sendAll(write, { count, atOnce: 2 });
+      const bytes = await usedBy(target, "shop", "versionBytes");
+      expect(bytes).toBeGreaterThan(LIMITS.ownerVersionsBytesMax - 2 * largeValue.length);
+      expect(bytes).toBeLessThanOrEqual(LIMITS.ownerVersionsBytesMax);
+    },
+  },
+} satisfies Record<Resource, Record<string, Attack>>;
+
+/** Whether the changes after a log id are no longer retained. */
+async function isCompacted({ reader }: Target, from: number): Promise<boolean> {
+  return (await reader.must<{ compacted: boolean }>(get(`/watch?service=shop&from=${from}&wait=0`))).compacted;
+}
+
+export const SHARE_ATTACKS = {
+  ownerBytesMax: BY_RESOURCE.bytes,
+  ownerLeasesMax: BY_RESOURCE.leases,
+  ownerClaimsMax: BY_RESOURCE.claims,
+  ownerRequestBytesMax: BY_RESOURCE.requestBytes,
+  ownerProbesMax: BY_RESOURCE.probes,
+  ownerVersionsMax: BY_RESOURCE.versions,
+  ownerVersionsBytesMax: BY_RESOURCE.versionBytes,
+  sessionRecordsBytesMax: {
+    "one session with large results": async ({ writer }) => {
+      await writer.must(put("/kv/shop", "x".repeat(LIMITS.txnReadBytesMax - KIB)));
+      const body = {
+        then: [
+          { op: "get", key: "shop" },
+          { op: "delete", key: "shop/none" },
+        ],
+      };
+      const write = (at: number) => writer.send({ ...post("/txn", body), requestId: `large~${at + 1}~1` });
+      expectRefusal(await flood(write, { count: 100, atOnce: 1 }), { naming: LIMITS.sessionRecordsBytesMax });
+    },
+  },
+  changesRetainedBytesMax: {
+    "a service of large instances, registered again and again": async (target) => {
+      const { logid } = await target.writer.must<{ logid: number }>(register(instances(1)));
+      const version = (at: number) => register(largeInstances.map((one) => ({ ...one, port: at + 1 })));
+      await sendAll((at) => target.writer.send(version(at)), { count: 45, atOnce: 1 });
+      expect(await isCompacted(target, logid)).toBe(true);
+    },
+  },
+  changesRetainedMax: {
+    "a watch that is not read while other keys overtake the history": async (target) => {
+      const { writer, reader } = target;
+      const { logid } = await writer.must<{ logid: number }>(register(instances(1)));
+      // More than the buffers of the connection hold.
+      for (let at = 0; at < 5; at++) await writer.must(post("/kv", pairs(400, nameOf(8 * KIB), `shop/quiet/${at}/`)));
+      const watch = await reader.connect("HTTP", reader.httpText(get("/watch?prefix=shop/quiet/")));
+      await new Promise((resolve) => watch.once("readable", resolve));
+      for (let round = 0; round < 2; round++) await writer.must(post("/kv", pairs(LIMITS.changesRetainedMax)));
+      expect(await isCompacted(target, logid)).toBe(true);
+      expect(await readUntil(watch, /"(progress|compacted)"/)).toBe('"progress"');
+    },
+  },
+} satisfies Partial<AttacksByLimit>;

@@ -1,0 +1,110 @@
+import { text } from "node:stream/consumers";
+import { LIMITS } from "@dister/types";
+import { expect } from "vitest";
+import { type AttacksByLimit, atEach, expectRefusal, KIB, largest, MIB, nameOf, times } from "./attack.ts";
+import { type AttackSocket, get, HTTP_ENTRANCES, post, put, type Request, SOCKET_ENTRANCES } from "./attacker.ts";
+
+const ALL_HTTP = ["HTTP", "HTTP at the client node", "Consul"] as const;
+const TOO_LARGE = { code: "DISTER_ERR_TOO_LARGE", entrances: HTTP_ENTRANCES } as const;
+
+const nested = (depth: number): unknown => (depth === 0 ? 0 : [nested(depth - 1)]);
+
+/** Sends writes and then a probe, which needs no time. @returns the writes that were unanswered at its reply. */
+async function overtaken(socket: AttackSocket, frames: readonly (readonly Request[])[]): Promise<number> {
+  const writes = frames.flatMap((frame) => socket.sendAll(frame));
+  let unanswered = writes.length;
+  for (const write of writes) void write.then(() => unanswered--);
+  await socket.send(get("/health/live"));
+  const count = unanswered;
+  expect((await Promise.all(writes)).find(({ status }) => status !== 200)).toBeUndefined();
+  return count;
+}
+
+export const TRANSPORT_ATTACKS = {
+  httpBodyBytesMax: {
+    "the largest body": largest(LIMITS.httpBodyBytesMax, (size) => post("/kv", '{"shop":""}'.padEnd(size)), TOO_LARGE),
+    "the most values": async ({ stranger }) => {
+      for (const path of ["/kv", "/service"]) {
+        expectRefusal(await stranger.send(post(path, `[${"{},".repeat(MIB)}`)), { code: "DISTER_ERR_BODY" });
+      }
+    },
+  },
+  httpSmallBodyBytesMax: {
+    "the largest body": largest(
+      LIMITS.httpSmallBodyBytesMax,
+      (size) => post("/lease", '{"ttl":1000}'.padEnd(size)),
+      TOO_LARGE,
+    ),
+  },
+  httpDiscardedBytesMax: atEach(ALL_HTTP, "a refused body without an end", (entrance) => async ({ impostor }) => {
+    const length = 16 * LIMITS.httpDiscardedBytesMax;
+    const request = put(entrance === "Consul" ? "/v1/kv/shop" : "/kv/shop", "");
+    const head = impostor.httpText(request, { "content-length": String(length) });
+    const socket = await impostor.connect(entrance, head);
+    const chunk = Buffer.alloc(MIB);
+    while (!socket.destroyed && socket.bytesWritten < length) await new Promise((sent) => socket.write(chunk, sent));
+    expect(socket.bytesWritten).toBeLessThan(length);
+  }),
+  jsonDepthMax: {
+    "the deepest body": async ({ stranger }) => {
+      for (const entrance of HTTP_ENTRANCES) {
+        for (const body of [nested(LIMITS.jsonDepthMax + 1), "[".repeat(LIMITS.httpBodyBytesMax)]) {
+          const refusal = { code: "DISTER_ERR_BODY", naming: LIMITS.jsonDepthMax } as const;
+          expectRefusal(await stranger.send(post("/kv", body), entrance), refusal);
+        }
+      }
+      for (const entrance of SOCKET_ENTRANCES) {
+        expectRefusal(await stranger.send(post("/kv", nested(LIMITS.jsonDepthMax)), entrance), {
+          code: "DISTER_ERR_BODY",
+        });
+      }
+    },
+  },
+  httpPipelinedMax: atEach(ALL_HTTP, "requests behind one that waits", (entrance) => async ({ reader }) => {
+    const wait = await reader.waitingRead(entrance);
+    const requests = reader.httpText(wait).repeat(LIMITS.httpPipelinedMax + 2);
+    const socket = await reader.connect(entrance, requests);
+    await new Promise((resolve) => socket.resume().once("close", resolve));
+    expect(socket.bytesRead).toBe(0);
+  }),
+  httpHeadersMax: atEach(ALL_HTTP, "a token after too many headers", (entrance) => async ({ stranger, reader }) => {
+    const request = get(entrance === "Consul" ? "/v1/kv/shop" : "/kv/shop");
+    const headers = Object.fromEntries(times(10 * LIMITS.httpHeadersMax, (at) => [`h${at}`, ""]));
+    const all = { connection: "close", ...headers, authorization: `Bearer ${reader.token}` };
+    expect(await text(await stranger.connect(entrance, stranger.httpText(request, all)))).toMatch(/^HTTP.1.1 4(03|31)/);
+  }),
+  watchWaitMsMax: {
+    "the longest wait": largest(LIMITS.watchWaitMsMax, (wait) => get(`/watch?prefix=shop&wait=${wait}`)),
+  },
+  socketMessageBytesMax: atEach(SOCKET_ENTRANCES, "the largest message", (entrance) => async ({ writer }) => {
+    const write = (size: number) => post("/kv", { shop: "x".repeat(size) });
+    await writer.must(write(LIMITS.socketMessageBytesMax - 100), entrance);
+    expectRefusal(await writer.send(write(LIMITS.socketMessageBytesMax), entrance), { naming: "closed with 1009" });
+  }),
+  socketCallsMax: atEach(SOCKET_ENTRANCES, "thousands of writes at once", (entrance) => async ({ writer }) => {
+    const frames = times(3, () => times(1_000, () => post("/kv", { shop: "" })));
+    expect(await overtaken(await writer.socket(entrance), frames)).toBeLessThanOrEqual(LIMITS.socketCallsMax);
+  }),
+  socketCallsBytesMax: atEach(SOCKET_ENTRANCES, "large writes at once", (entrance) => async ({ writer }) => {
+    const size = 200 * KIB;
+    const frames = times(100, () => [post("/kv", { shop: "x".repeat(size) })]);
+    expect(await overtaken(await writer.socket(entrance), frames)).toBeLessThan(LIMITS.socketCallsBytesMax / size + 2);
+  }),
+  socketAuthBytesMax: atEach(SOCKET_ENTRANCES, "large messages without a valid token", (entrance) => async (target) => {
+    const socket = await target.impostor.socket(entrance);
+    const request = post("/txn", { compare: times(9_900, () => ({})) });
+    for (const { status } of await Promise.all(times(1_500, () => socket.send(request)))) {
+      // The socket can also run out of time or of room.
+      expect([401, 0]).toContain(status);
+    }
+    expectRefusal(await target.impostor.send(post("/kv", nameOf(LIMITS.socketAuthBytesMax)), entrance), {
+      status: 401,
+    });
+  }),
+  socketAuthMsMax: {
+    "sockets that never show a valid token": async ({ impostor }) => {
+      const sockets = await Promise.all(SOCKET_ENTRANCES.map((entrance) => impostor.socket(entrance)));
+      for (const { closed } of sockets) expectRefusal(await closed, { naming: "closed with 1008" });
+    },
+  },
+} satisfies Partial<AttacksByLimit>;

@@ -76,7 +76,10 @@ export class AttackedCluster implements Target {
 
   /** The last output of a node that has ended, if there is one. */
   get outputOfEnded(): string | undefined {
-    return this.#daemons.slots.find(({ daemon }) => hasEnded(daemon!))?.daemon!.output.slice(-3_000);
+    return this.#daemons.slots
+      .map(({ daemon }) => daemon!)
+      .find(hasEnded)
+      ?.output.slice(-3_000);
   }
 
   /** Closes the connections of the attackers, and ends all that they own. */

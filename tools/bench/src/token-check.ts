@@ -16,7 +16,12 @@ const { token, secret } = newToken(
   { name: "team", rules, roles: [], expiresMs: 2 * Date.now() },
 );
 const access = { rulesIndex: 1, tokens: new Map([[token.id, token]]), roles: new Map() };
-const state = { access: () => access, lease: () => undefined, appliedLogId: () => 0 };
+const state = {
+  access: () => access,
+  lease: () => undefined,
+  leaseHoldings: () => ({ keys: [], services: [] }),
+  appliedLogId: () => 0,
+};
 const clock = { wallMs: Date.now };
 const control = {
   authorizer: new MemberAuthorizer({ state, clock, readBarrier: async () => undefined, hasOldRules: () => false }),

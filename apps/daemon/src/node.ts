@@ -33,6 +33,7 @@ import { checkOptions } from "./check-options.ts";
 import { assertPossible } from "./config.ts";
 import { DamagedStart, isDamage } from "./damaged-start.ts";
 import { FileWatch } from "./file-watch.ts";
+import { lastingHeapBytes } from "./heap-size.ts";
 import { hostStats, openFilesMax } from "./host-stats.ts";
 import { dialsUnencrypted, warnIfNoIpv4 } from "./listen-rules.ts";
 import { machineNetwork } from "./machine-network.ts";
@@ -41,9 +42,10 @@ import { addPendingToken } from "./offline/token-reset.ts";
 import { rateLimitedLogger } from "./rate-limited-logger.ts";
 import { secretList, withSecretFiles } from "./secrets.ts";
 import { warnInsecureConfig } from "./security-warnings.ts";
-import { defaultStateBytesMax } from "./state-size.ts";
 import { TlsFiles } from "./tls-files.ts";
 import { VERSION } from "./version.ts";
+
+const HEAP_BYTES = lastingHeapBytes(getHeapStatistics().heap_size_limit);
 
 /** Time between two verifications of the database. */
 const SCRUB_MS = 3_600_000;
@@ -112,7 +114,7 @@ function memberOptions(config: Config): Omit<NodeOptions, "api" | "onFatal"> {
     cleanup: config.Cleanup,
     checks: checkOptions(config),
     secret: secretList(config.Secret)[0] ?? "",
-    gateway: { stateBytesMax: config.State.bytesMax || defaultStateBytesMax(getHeapStatistics().heap_size_limit) },
+    gateway: { stateBytesMax: config.State.bytesMax || HEAP_BYTES / 2 },
   };
 }
 
@@ -275,6 +277,7 @@ function apiOptions({ Api, Ports, Insecure }: Config): ApiOptions {
     insecure: Insecure || Api.insecure,
     port: Ports.api,
     consoleFolder: consoleFolder(),
+    heapBytes: HEAP_BYTES,
     openFilesMax: openFilesMax(),
   };
 }

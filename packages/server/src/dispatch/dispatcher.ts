@@ -16,7 +16,7 @@ import { Call, type Handlers, type Writes } from "./call.ts";
 import { GENERATED_BYTES } from "./call-account.ts";
 import { charsOf, isSmall } from "./json-chunks.ts";
 import { decodeUtf8, parseJson } from "./json-text.ts";
-import { type ApiRequest, errorBody, type Reply } from "./request.ts";
+import { type ApiRequest, CALLER_GONE, errorBody, type Reply } from "./request.ts";
 import { type AccessControl, RequestAuth } from "./request-auth.ts";
 
 interface SharedParts {
@@ -237,7 +237,7 @@ function reserve({ account }: ApiRequest, value: unknown): void {
 }
 
 function abortError({ reason }: AbortSignal): DisterError {
-  return isDisterError(reason) ? reason : new DisterError("DISTER_ERR_CANCELED");
+  return isDisterError(reason) ? reason : CALLER_GONE;
 }
 
 function parseRequestId({ requestId, attemptId }: ApiRequest): string | undefined {

@@ -1,4 +1,12 @@
-import type { ApiReply, Caller, ClusterId, DisterError, LogId, OperationName, Route } from "@dister/types";
+import {
+  type ApiReply,
+  type Caller,
+  type ClusterId,
+  DisterError,
+  type LogId,
+  type OperationName,
+  type Route,
+} from "@dister/types";
 import type { BodyLimits } from "@dister/types/api";
 import type { CallAccount } from "./call-account.ts";
 
@@ -62,6 +70,9 @@ export interface ApiRequest {
    */
   send(reply: Reply): Promise<void> | void;
 }
+
+/** The reason of the signal when a caller is gone. It is one object, because thousands of callers can leave at once. */
+export const CALLER_GONE = new DisterError("DISTER_ERR_CANCELED");
 
 export function errorBody({ message, code, details }: DisterError, data: unknown = null): ApiReply {
   return { result: 0, message, data, code, ...(Object.keys(details).length > 0 && { details }) };

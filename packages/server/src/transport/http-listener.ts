@@ -5,6 +5,7 @@ import { pipeline, Readable } from "node:stream";
 import type { SecureContext } from "node:tls";
 import { type Clock, LIMITS, type Scheduler } from "@dister/types";
 import type { Accounts } from "../dispatch/accounts.ts";
+import { CALLER_GONE } from "../dispatch/request.ts";
 import { REPLY_HEADERS } from "./http-errors.ts";
 import { LargeReplies } from "./large-replies.ts";
 import { http } from "./node-http.ts";
@@ -45,7 +46,7 @@ export class HttpListener {
     parts: ListenerParts & { readonly handle: RequestListener },
     options: ListenerOptions & { readonly idleMs: number; readonly keepAliveMs: number },
   ) {
-    const connections = new OpenConnections(parts.accounts);
+    const connections = new OpenConnections(parts);
     this.#options = options;
     this.connections = connections;
     this.scheduler = parts.scheduler;
@@ -87,9 +88,10 @@ export class HttpListener {
     let signal = this.#signals.get(socket);
     if (signal !== undefined) return signal;
     const gone = new AbortController();
-    const abort = (): void => gone.abort();
+    const abort = (): void => gone.abort(CALLER_GONE);
+    const abortInTurn = (): void => this.connections.inTurn(socket, abort);
     if (socket.destroyed || socket.readableEnded) abort();
-    else socket.once("end", abort).once("close", abort);
+    else socket.once("end", abortInTurn).once("close", abortInTurn);
     signal = gone.signal;
     this.#signals.set(socket, signal);
     return signal;

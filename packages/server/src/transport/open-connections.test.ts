@@ -1,6 +1,7 @@
 import { once } from "node:events";
 import { createServer, type RequestListener } from "node:http";
 import { type AddressInfo, connect, type Socket } from "node:net";
+import { TurnScheduler } from "@dister/model";
 import { ManualClock } from "@dister/testing";
 import { LIMITS } from "@dister/types";
 import { afterEach, expect, it } from "vitest";
@@ -15,7 +16,10 @@ afterEach(() => {
 /** Starts a server with a file descriptor limit. */
 async function serve(listener: RequestListener, openFilesMax?: number) {
   const clock = new ManualClock();
-  const connections = new OpenConnections(new Accounts(clock, { openFilesMax }));
+  const connections = new OpenConnections({
+    accounts: new Accounts(clock, { openFilesMax }),
+    scheduler: new TurnScheduler(clock),
+  });
   const server = connections.attach(createServer(connections.serialize(listener)));
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   closers.push(() => server.close());
@@ -25,7 +29,7 @@ async function serve(listener: RequestListener, openFilesMax?: number) {
     await once(socket, "connect");
     return socket.on("error", () => undefined).setEncoding("latin1");
   };
-  return { open };
+  return { clock, open };
 }
 
 const get = (path: string): string => `GET ${path} HTTP/1.1\r\nHost: localhost\r\n\r\n`;
@@ -67,4 +71,19 @@ it("a new HTTP connection beyond the limit closes the oldest one, even if that i
   const third = await open();
   await closed(first);
   expect([second.destroyed, third.destroyed]).toEqual([false, false]);
+});
+
+it("requests that arrive together on many connections leave turns to timers", async () => {
+  let [handled, inTurn, mostInTurn] = [0, 0, 0];
+  const { clock, open } = await serve((_request, response) => {
+    clock.advance(1);
+    if (inTurn++ === 0) setTimeout(() => (inTurn = 0));
+    mostInTurn = Math.max(mostInTurn, inTurn);
+    handled++;
+    response.end();
+  });
+  const sockets = await Promise.all(Array.from({ length: 200 }, open));
+  for (const socket of sockets) socket.write(get("/"));
+  await Promise.all(sockets.map((socket) => once(socket, "data")));
+  expect([handled, mostInTurn < 100]).toEqual([200, true]);
 });

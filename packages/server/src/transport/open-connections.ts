@@ -1,6 +1,6 @@
 import type { IncomingMessage, RequestListener, Server, ServerResponse } from "node:http";
 import type { Socket } from "node:net";
-import { type Clock, LIMITS, writtenAddress } from "@dister/types";
+import { type Clock, LIMITS, type Scheduler, writtenAddress } from "@dister/types";
 import { type Accounts, Holding, UNKNOWN_CALLER } from "../dispatch/accounts.ts";
 import { CallAccount, type Connection } from "../dispatch/call-account.ts";
 
@@ -27,11 +27,13 @@ interface OpenConnection extends Connection {
 export class OpenConnections {
   readonly #clock: Pick<Clock, "nowMs">;
   readonly #accounts: Accounts;
+  readonly #scheduler: Scheduler;
   readonly #connections = new WeakMap<Socket, OpenConnection>();
   readonly #open = new Set<OpenConnection>();
   #ending = false;
 
-  constructor(accounts: Accounts) {
+  constructor({ accounts, scheduler }: { readonly accounts: Accounts; readonly scheduler: Scheduler }) {
+    this.#scheduler = scheduler;
     this.#clock = accounts.clock;
     this.#accounts = accounts;
   }
@@ -51,6 +53,12 @@ export class OpenConnections {
       else if (connection.waiting.push(answer) > LIMITS.httpPipelinedMax) connection.close();
       else countWaiting(connection);
     };
+  }
+
+  /** Runs work for a connection now, or when its caller has its turn: thousands of connections can send or close at once. */
+  inTurn(socket: Socket, work: () => void): void {
+    if (this.#scheduler.isBusy) void this.#scheduler.next(this.#connections.get(socket)?.place.caller).then(work);
+    else work();
   }
 
   /** Returns the empty account of a request. */
@@ -107,7 +115,7 @@ export class OpenConnections {
       if (request.complete) this.#next(connection);
       else this.#discardRest(connection, request);
     });
-    listener(request, response);
+    this.inTurn(socket, () => socket.destroyed || listener(request, response));
   }
 
   #next(connection: OpenConnection): void {

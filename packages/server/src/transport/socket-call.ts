@@ -1,7 +1,7 @@
 import type { Caller, OperationName, Route } from "@dister/types";
 import type { BodyLimits, SocketMessage } from "@dister/types/api";
 import type { CallAccount } from "../dispatch/call-account.ts";
-import type { ApiRequest, Reply } from "../dispatch/request.ts";
+import { type ApiRequest, CALLER_GONE, type Reply } from "../dispatch/request.ts";
 import type { Match } from "./router.ts";
 import type { SocketOutput } from "./socket-output.ts";
 
@@ -57,7 +57,7 @@ export class SocketCall implements ApiRequest {
 
   cancel(): void {
     this.#controller ??= new AbortController();
-    this.#controller.abort();
+    this.#controller.abort(CALLER_GONE);
   }
 
   whenWritable(): Promise<void> {

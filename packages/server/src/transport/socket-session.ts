@@ -89,11 +89,16 @@ export class SocketSession {
     }
   }
 
-  /** Cancels all calls. */
-  end(): void {
+  /** Cancels all calls, in slices. */
+  async end(): Promise<void> {
+    const { scheduler } = this.#parts;
     this.#isEnded = true;
     this.countInput(0);
-    for (const call of this.#open.values()) call.cancel();
+    for (const call of this.#open.values()) {
+      call.cancel();
+      // Most of the work follows in promise callbacks, which must run before the next query of the scheduler.
+      await (scheduler.isBusy ? scheduler.next(this.#account) : Promise.resolve());
+    }
   }
 
   /** Unknown callers share one account, in which the newest socket must find room for its `AUTH`. */

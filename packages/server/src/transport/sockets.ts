@@ -74,7 +74,7 @@ export class Sockets {
     socket.on("close", () => {
       this.#alive.delete(socket);
       authTimer.cancel();
-      session.end();
+      void session.end();
     });
     socket.on("message", (data: Buffer, isBinary) => {
       this.#alive.add(socket);

@@ -2,7 +2,7 @@ import { Readable } from "node:stream";
 import { sleep } from "@dister/model";
 import { type AccountName, type Clock, LIMITS, type Scheduler } from "@dister/types";
 import type { Accounts } from "../dispatch/accounts.ts";
-import type { CallAccount } from "../dispatch/call-account.ts";
+import { type CallAccount, GENERATED_BYTES } from "../dispatch/call-account.ts";
 import { chunksOf, isSmall, jsonChunks } from "../dispatch/json-chunks.ts";
 import { type Chunk, SharedChunks, WeakValues } from "../dispatch/shared.ts";
 
@@ -12,6 +12,8 @@ const CHUNK_TEXTS = 200;
 const FULL_MS = 10;
 /** Start of a text that its replies share: the largest value in base64. A listing can have any length. */
 const SHARED_BYTES_MAX = 2 * LIMITS.valueBytesMax;
+/** A reply holds its first two chunks, the one that is being sent, and the next as text and as bytes. */
+const CHUNK_COPIES = 5;
 
 interface LargeRepliesParts {
   readonly clock: Pick<Clock, "nowMs" | "setTimer">;
@@ -65,17 +67,35 @@ export class LargeReplies {
   #stream(chunks: Iterator<Chunk, void>, account: CallAccount): Chunk | Readable {
     const [first, second] = [chunks.next().value ?? "", chunks.next().value];
     if (second === undefined) return first;
-    return Readable.from(this.#spread([first, second], chunks, account), { objectMode: false });
+    const start = [first, second];
+    const longest = start.reduce((counted, chunk) => countChunk(chunk, counted, account), 0);
+    return Readable.from(this.#spread(start, chunks, account, longest), { objectMode: false });
   }
 
-  async *#spread(first: Chunk[], rest: Iterator<Chunk, void>, account: CallAccount): AsyncGenerator<Chunk> {
+  async *#spread(
+    first: Chunk[],
+    rest: Iterator<Chunk, void>,
+    account: CallAccount,
+    longest: number,
+  ): AsyncGenerator<Chunk> {
     yield* first;
     for (;;) {
       await this.#parts.scheduler.next(account.caller);
       account.progressed();
       const { value, done } = rest.next();
       if (done === true) return;
+      if (account.isSending) longest = countChunk(value, longest, account);
       yield value;
     }
   }
+}
+
+/**
+ * Counts a chunk that exceeds the buffers of a generated reply: one text of an adapter can have a whole value.
+ * @returns the length of the longest counted chunk.
+ */
+function countChunk(chunk: Chunk, longest: number, account: CallAccount): number {
+  if (typeof chunk !== "string" || chunk.length <= Math.max(longest, GENERATED_BYTES)) return longest;
+  account.sending(CHUNK_COPIES * (chunk.length - longest));
+  return chunk.length;
 }

@@ -60,8 +60,8 @@ function stepsAt(node: TeamNode, fence: string): Record<string, (round: string) 
     watch: async (round) => {
       const watch = events ?? socket.watch({ key });
       events = undefined;
+      // After `compacted`, which one large write of any owner can cause between two requests, the watch has the key as its state.
       for (let event = (await watch.next()).value; event?.type !== "put" || event.value !== round; ) {
-        if (event?.type === "compacted") throw new Error("got compacted");
         event = (await watch.next()).value;
       }
       events = watch;

@@ -183,7 +183,7 @@ it("a WebSocket is not read beyond a window of unanswered calls", async () => {
     const node = cluster.leader!;
     const socket = await webSocket(node, root);
     const statuses: number[] = [];
-    socket.on("message", (frame) =>
+    socket.on("message", (frame: Buffer) =>
       statuses.push(
         ...String(frame)
           .split("\n")

@@ -1,4 +1,4 @@
-import { DisterError, type Lease, type LeaseId, type StateReader } from "@dister/types";
+import { DisterError, type Lease, type LeaseId, type Lock, type StateReader } from "@dister/types";
 import type { MemberState } from "../../cluster/member-state.ts";
 import type { Call, Handlers } from "../../dispatch/call.ts";
 import type { Policy } from "../../dispatch/policy.ts";
@@ -54,10 +54,7 @@ export function leaseHandlers({ state, reads, claims, member, peers, clock }: Le
     },
     "lock.list": async ({ query: { prefix = "" } }) => {
       await reads.ready("linearizable");
-      return state
-        .locks()
-        .filter(({ name }) => name.startsWith(prefix))
-        .map(viewLock);
+      return viewLocks(state.locks(), prefix);
     },
     "lock.acquire": async ({ query, body }, call) => {
       const acquired = await claims.acquire(body, call, query.keep !== undefined);
@@ -69,6 +66,11 @@ export function leaseHandlers({ state, reads, claims, member, peers, clock }: Le
       return call.writeAndReply({ type: "txn", compare: [], then, else: [] });
     },
   };
+}
+
+/** Generated while they are sent, because there can be 100,000. */
+function* viewLocks(locks: readonly Lock[], prefix: string) {
+  for (const lock of locks) if (lock.name.startsWith(prefix)) yield viewLock(lock);
 }
 
 function viewLease({ id, ttlMs: ttl, owner }: Lease) {

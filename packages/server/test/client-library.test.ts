@@ -289,7 +289,7 @@ it("the settings of a service outlive its last instance, until it is removed by 
   const client = createClient({ urls: nodes[0]!.url });
   const { services } = client;
   const [name, node] = ["settings", [{ id: "a", host: "127.0.0.1", port: 1, ttl: 600_000 }]];
-  await services.register({ name, type: "tcp", slowstart: 1_000, node });
+  await services.register({ name, type: "tcp", slowstart: 1_000, node: [{ id: "a", host: "127.0.0.1", port: 1 }] });
   await services.removeInstances({ name, id: "a" });
   const empty = await services.get(name);
   expect(empty).toEqual({ name, type: "tcp", slowstart: 1_000, node: [] });

@@ -1,4 +1,4 @@
-import type { Authorization, Command, Token } from "@dister/types";
+import { type Authorization, type Command, LIMITS, type Token } from "@dister/types";
 import { expect, test } from "vitest";
 import { decodeCommand, encodeCommand, type Store } from "../src/index.ts";
 import { commandEntry, drain, open } from "./harness.ts";
@@ -73,6 +73,14 @@ test.each<[string, Command]>([
   const access = store.access();
   expect(await run(store, command)).toBe("DISTER_ERR_CONFLICT");
   expect(store.access()).toBe(access);
+});
+
+test("roles beyond the size of all tokens and roles are rejected", async () => {
+  const store = await open();
+  const rules = Array.from({ length: LIMITS.rulesMax }, (_, at) => `kv:read ${"x".repeat(1_000)}${at}` as const);
+  const errors: unknown[] = [];
+  for (let at = 0; at < 11; at++) errors.push(await run(store, { type: "roleSet", role: { name: `r${at}`, rules } }));
+  expect([store.access().roles.size, errors.at(-1)]).toEqual([10, "DISTER_ERR_TOO_LARGE"]);
 });
 
 test("tokens, roles, and the owners of leases survive a restart and a snapshot", async () => {

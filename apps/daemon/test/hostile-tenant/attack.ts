@@ -21,7 +21,7 @@ export interface Target {
   readonly impostor: Attacker;
   /** Can read keys and services that start with `shop`. */
   readonly reader: Attacker;
-  /** Can also write them. */
+  /** Can also write them, and have loopback addresses checked. */
   readonly writer: Attacker;
   /** Has all rights, to observe the effect. */
   readonly admin: Attacker;

@@ -158,7 +158,7 @@ async function createCallers(ports: Ports): Promise<Callers & { token: string }>
     admin,
     impostor: new Attacker(ports, "invalid"),
     reader: new Attacker(ports, await create("ro", rulesOf(READING, "shop"))),
-    writer: new Attacker(ports, await create("shop", rulesOf(WRITING, "shop"))),
+    writer: new Attacker(ports, await create("shop", [...rulesOf(WRITING, "shop"), "checks"])),
     token: await create("bank", rulesOf(WRITING, "bank")),
   };
 }

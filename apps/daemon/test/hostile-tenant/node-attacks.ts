@@ -8,18 +8,16 @@ import {
   type AttacksByLimit,
   counted,
   expectRefusal,
-  flood,
   instances,
   KIB,
   keepUp,
-  largest,
   MIB,
   nameOf,
   register,
   sendAll,
   times,
 } from "./attack.ts";
-import { get, post, put, remove } from "./attacker.ts";
+import { get, post, put } from "./attacker.ts";
 
 /** Starts a server that accepts connections and never replies. @returns its port. */
 async function silentServer(): Promise<number> {
@@ -43,13 +41,15 @@ async function silentServer(): Promise<number> {
 function tooManyChecks(count: number, checkOf: (port: number) => object): Attack {
   return async (target) => {
     const port = await silentServer();
-    const check = { ...checkOf(port), interval: Math.ceil((count * 60_000) / LIMITS.ownerProbesMax), timeout: 60_000 };
+    const check = {
+      ...checkOf(port),
+      interval: Math.ceil(60_000 / Math.floor(LIMITS.ownerProbesMax / count)),
+      timeout: 60_000,
+    };
     const registration = register(instances(count, () => ({ port, checks: [check] })));
     await counted("dister_checks_late_total", ({ writer }) => writer.must(registration))(target);
   };
 }
-
-const rules = (count: number): string[] => times(count, (at) => `kv:read ${nameOf(500)}${at}`);
 
 export const NODE_ATTACKS = {
   checksAtOnceMax: {
@@ -80,23 +80,13 @@ export const NODE_ATTACKS = {
       await until(async () => target.logOfLeader("refused").includes("suppressedForMs"));
     },
   },
-  // Only an administrator gets as far as these three.
   rulesMax: {
-    "the most rules": async (target) => {
-      const role = (count: number) => post("/role", { name: "large", rules: rules(count) });
-      await largest(LIMITS.rulesMax, role)({ ...target, writer: target.admin });
-      await target.admin.must(remove("/role", ["large"]));
+    "too many rules": async ({ stranger }) => {
+      const rules = times(LIMITS.rulesMax + 1, () => "admin");
+      expectRefusal(await stranger.send(post("/token", { name: "shop", rules })), { naming: LIMITS.rulesMax });
     },
   },
-  accessBytesMax: {
-    "the most roles": async ({ admin }) => {
-      const names = times(40, (at) => `large${at}`);
-      const add = (at: number) => admin.send(post("/role", { name: names[at], rules: rules(LIMITS.rulesMax) }));
-      const refusal = await flood(add, { count: names.length, atOnce: 1 });
-      await admin.must(remove("/role", names));
-      expectRefusal(refusal, { code: "DISTER_ERR_TOO_LARGE", naming: LIMITS.accessBytesMax });
-    },
-  },
+  // Only an administrator gets this far.
   backupsAtOnceMax: {
     "backups that are not read": async ({ writer, admin }) => {
       // More than the buffers of a connection hold.

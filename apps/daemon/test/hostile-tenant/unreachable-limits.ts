@@ -25,6 +25,9 @@ export const UNREACHABLE_LIMITS = {
   sendQueueBytesMax: testsIn("wire/src/connection")("a connection drops frames beyond the limit of its send queue"),
   peerCallsMax: testsIn("wire/src/tcp-peers")("a peer cannot run more simultaneous calls than the limit"),
 
+  // It takes the right `admin`.
+  accessBytesMax: testsIn("store/test/access")("roles beyond the size of all tokens and roles are rejected"),
+
   // Sizes and times by which a node divides its own work.
   requestIdRetentionMs: testsIn("store/test/snapshot")("expired and retained requests are equal on a restored node"),
   checkSlotMs: testsIn("health/src/hanging-targets")("new targets that hang do not delay the checks of others"),

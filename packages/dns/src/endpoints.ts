@@ -1,13 +1,5 @@
-import {
-  CATALOG_META,
-  type CatalogNodes,
-  isAvailable,
-  isHealthy,
-  PendingChanges,
-  SortedList,
-  weightsOf,
-} from "@dister/model";
-import { instanceAddress, type Service, type ServiceInstance } from "@dister/types";
+import { CATALOG_META, type CatalogNodes, isAvailable, isHealthy, SortedList, weightsOf } from "@dister/model";
+import { type InstanceChange, instanceAddress, type Service, type ServiceInstance } from "@dister/types";
 import { type Host, HostSet, hostOf } from "./host.ts";
 
 const WEIGHT_MAX = 65_535;
@@ -48,7 +40,6 @@ class Selection {
  * only if the service sets `protect`.
  */
 export class Endpoints {
-  readonly pending = new PendingChanges();
   readonly #nodes: CatalogNodes;
   readonly #counted = new Map<
     string,
@@ -64,8 +55,13 @@ export class Endpoints {
     this.#nodes = nodes;
   }
 
-  update(service: Service): void {
-    const changes = this.pending.take(service);
+  /** Number of instances. A selection by a tag has only references to them, and counts an eighth. */
+  get size(): number {
+    return this.#counted.size * (1 + this.#byTag.size / 8);
+  }
+
+  /** @param changes - since the last call; undefined: unknown. */
+  update(service: Service, changes: readonly InstanceChange[] | undefined): void {
     const hasRetained = service.protect !== undefined;
     if (changes !== undefined && hasRetained === this.#hasRetained) {
       for (const { id, instance } of changes) this.#replace(id, instance);

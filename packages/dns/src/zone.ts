@@ -1,4 +1,4 @@
-import { CatalogNodes, NODES_SERVICE, publicMeta, ServiceIndex } from "@dister/model";
+import { CatalogNodes, NODES_SERVICE, publicMeta, ServiceCache, ServiceIndex } from "@dister/model";
 import { type Backend, type BackendState, instanceAddress, logIdIndex, type Rng, type Service } from "@dister/types";
 import { Endpoints } from "./endpoints.ts";
 import { type Host, HostSet, hostOf, hostOfHex, isDnsName, reverseHex } from "./host.ts";
@@ -38,8 +38,7 @@ export class Zone {
   readonly #options: Required<ZoneOptions>;
   readonly #index: ServiceIndex;
   #nodes: CatalogNodes | undefined;
-  /** By the name of the service. */
-  readonly #endpoints = new Map<string, Endpoints>();
+  readonly #endpoints = new ServiceCache<Endpoints>(({ size }) => size);
   readonly #stopListening: readonly (() => void)[];
 
   constructor({ backend, rng }: ZoneComponents, options: ZoneOptions) {
@@ -62,7 +61,7 @@ export class Zone {
       backend.state.onChange((event) => {
         if (event.type !== "service") return;
         if (event.service === null) this.#endpoints.delete(event.name);
-        else this.#endpoints.get(event.name)?.pending.add(event);
+        else this.#endpoints.changed(event);
       }),
     ];
   }
@@ -157,10 +156,11 @@ export class Zone {
 
   #endpointsOf(service: Service): Endpoints {
     const nodes = this.#currentNodes();
-    const endpoints = this.#endpoints.get(service.name) ?? new Endpoints(nodes);
-    this.#endpoints.set(service.name, endpoints);
-    endpoints.update(service);
-    return endpoints;
+    return this.#endpoints.use(service, "", (last, changes) => {
+      const endpoints = last ?? new Endpoints(nodes);
+      endpoints.update(service, changes);
+      return endpoints;
+    });
   }
 
   #currentNodes(): CatalogNodes {

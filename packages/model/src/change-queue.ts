@@ -136,7 +136,8 @@ function eventBytes(event: WatchEvent): number {
   return KEY_EVENT_BYTES + event.key.length + valueChars;
 }
 
-function valueBytes(value: unknown): number {
+/** Estimated memory of a value of JSON. */
+export function valueBytes(value: unknown): number {
   if (typeof value === "string") return value.length;
   if (typeof value !== "object" || value === null) return 0;
   return Object.values(value).reduce((sum: number, field) => sum + FIELD_BYTES + valueBytes(field), 0);

@@ -20,7 +20,6 @@ export {
 export { compareText } from "./compare-text.ts";
 export { afterFolder, folderOf, type KvPage, type KvPageQuery, readPage } from "./folder-page.ts";
 export { isLoopback } from "./loopback.ts";
-export { PendingChanges } from "./pending-changes.ts";
 export { type OpenRequest, parseRequestId, type RequestIdParts, RequestNumbers } from "./request-id.ts";
 export {
   forgets,
@@ -39,6 +38,7 @@ export {
   viewService,
   worstStatus,
 } from "./service.ts";
+export { ServiceCache } from "./service-cache.ts";
 export { ServiceIndex } from "./service-index.ts";
 export { ServiceState } from "./service-state.ts";
 export { fullestOwners, sharesByOwner } from "./shares.ts";

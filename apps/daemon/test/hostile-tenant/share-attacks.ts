@@ -77,14 +77,6 @@ const BY_RESOURCE = {
         ),
       { count: 100, atOnce: 1 },
     ),
-    "small services, each with every kind of balancer": async (target) => {
-      const services = (round: number) => times(10, (at) => ({ name: `shop${round}-${at}`, node: instances(200) }));
-      await fill(LIMITS.ownerBytesMax, (round) => post("/service", services(round)), { count: 100, atOnce: 1 })(target);
-      const names = Object.keys(await target.reader.must<object>(get("/service?prefix=shop")));
-      const policies = ["priority", "round-robin", "latency", "hash&key=a", ...times(8, (at) => `first&tags=t${at}`)];
-      const paths = names.flatMap((name) => policies.map((policy) => `/balance?name=${name}&policy=${policy}`));
-      await sendAll((at) => target.stranger.send(get(paths[at]!)), { count: paths.length, atOnce: 8 });
-    },
   },
   leases: {
     "the most leases": fill(LIMITS.ownerLeasesMax, () => post("/lease", { ttl: HOUR_MS }), {
@@ -190,6 +182,14 @@ async function isCompacted({ reader }: Target, from: number): Promise<boolean> {
   return (await reader.must<{ compacted: boolean }>(get(`/watch?service=shop&from=${from}&wait=0`))).compacted;
 }
 
+/** Makes the first choice of a round-robin. @returns a function that finds whether the node has forgotten it. */
+async function roundRobin({ writer }: Target): Promise<() => Promise<boolean>> {
+  await writer.must(register(instances(2, (at) => ({ port: at + 1 }))));
+  const choose = async () => (await writer.must<{ id: string }>(get("/balance?name=shop&policy=round-robin"))).id;
+  const first = await choose();
+  return async () => (await choose()) === first;
+}
+
 export const SHARE_ATTACKS = {
   ownerBytesMax: BY_RESOURCE.bytes,
   ownerLeasesMax: BY_RESOURCE.leases,
@@ -209,6 +209,27 @@ export const SHARE_ATTACKS = {
       };
       const write = (at: number) => writer.send({ ...post("/txn", body), requestId: `large~${at + 1}~1` });
       expectRefusal(await flood(write, { count: 100, atOnce: 1 }), { naming: LIMITS.sessionRecordsBytesMax });
+    },
+  },
+  serviceCacheBytesMax: {
+    "every kind of balancer for a share full of instances": async (target) => {
+      const isRestarted = await roundRobin(target);
+      const services = (round: number) => times(10, (at) => ({ name: `shop${round}-${at}`, node: instances(200) }));
+      await fill(LIMITS.ownerBytesMax, (round) => post("/service", services(round)), { count: 100, atOnce: 1 })(target);
+      const names = Object.keys(await target.reader.must<object>(get("/service?prefix=shop"))).slice(1);
+      const policies = ["priority", "round-robin", "latency", "hash&key=a", ...times(8, (at) => `first&tags=t${at}`)];
+      const paths = names.flatMap((name) => policies.map((policy) => `/balance?name=${name}&policy=${policy}`));
+      await sendAll((at) => target.stranger.send(get(paths[at]!)), { count: paths.length, atOnce: 8 });
+      expect(await isRestarted()).toBe(true);
+    },
+    "balancers that retain large instances, which small ones have replaced": async (target) => {
+      const isRestarted = await roundRobin(target);
+      for (let at = 0; at < 20; at++) {
+        await target.writer.must(register(largeInstances, `shop${at}`));
+        await target.reader.must(get(`/balance?name=shop${at}`));
+        await target.writer.must(register(instances(1), `shop${at}`));
+      }
+      expect(await isRestarted()).toBe(true);
     },
   },
   changesRetainedBytesMax: {

@@ -185,6 +185,8 @@ export const LIMITS = Object.freeze({
   instanceMetaMax: 100,
   /** Instances that one `GET /balance` chooses: with policy `hash`, each draw scans all instances. */
   balanceCountMax: 100,
+  /** Balancers of a node, and again its endpoints for DNS: about 70,000 instances. The least recently used are removed. */
+  serviceCacheBytesMax: 48 * MIB,
   /** Services, and instances of all services, with their own metrics: each has several time series. */
   metricServicesMax: 1_000,
   metricInstancesMax: 1_000,

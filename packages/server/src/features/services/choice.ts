@@ -28,12 +28,15 @@ interface Measures {
 
 /** Converts the instances of a service to candidates. Of those at one address, only the last registered one is eligible. */
 export class Choices {
+  /** Number of candidates, eligible or not. */
+  count = 0;
   /** The instances that can be chosen, the newest first. */
   readonly #byAddress = new Map<string, SortedList<ServiceInstance>>();
 
   /** Starts again, and returns all candidates in the order of the instances. */
   all({ node }: Service, measures: Measures = {}): Choice[] {
     this.#byAddress.clear();
+    this.count = node.length;
     for (const instance of node) this.#add(instance);
     return node.map((instance) => this.#choiceOf(instance, measures));
   }
@@ -42,6 +45,7 @@ export class Choices {
   change({ id, instance, previous }: InstanceChange, measures: Measures): Choice[] {
     const newest = () => [previous, instance].flatMap((one) => (one && this.#atAddress(one)?.first) ?? []);
     const before = newest();
+    this.count += Number(instance !== null) - Number(previous !== null);
     if (previous !== null) this.#remove(previous);
     if (instance !== null) this.#add(instance);
     const others = [...new Set([...before, ...newest()])].filter((one) => one.id !== id);

@@ -212,6 +212,39 @@ it("balancers are cached for a limited number of tag orders", () => {
   expect(balancers.of(service([1, 2]), { policy: "round-robin" })).toBe(turns);
 });
 
+describe("beyond their memory, the least recently used balancers are removed", () => {
+  const named = (name: string, of: Service): Service => ({ ...of, name });
+  function withTwoBalancers() {
+    const balancers = new ServiceBalancers(new SeededRng(1), new ManualClock());
+    const use = (name: string) => balancers.of(named(name, service([1])), { policy: "round-robin" });
+    const [idle, busy] = [use("idle"), use("busy")];
+    return { balancers, use, kept: () => [use("idle") === idle, use("busy") === busy] };
+  }
+
+  it("with many instances, also if they are not eligible", () => {
+    const { balancers, use, kept } = withTwoBalancers();
+    const large = service(Array.from({ length: 1_000 }, () => 1));
+    for (let at = 0; at < 100; at++) {
+      balancers.of(named(`s${at}`, large), { policy: "priority" });
+      use("busy");
+    }
+    expect(kept()).toEqual([false, true]);
+  });
+
+  it("with large instances that changes have replaced", () => {
+    const { balancers, use, kept } = withTwoBalancers();
+    const small = service([1], 2);
+    const large = { ...service([1]), node: [{ ...small.node[0]!, meta: { large: "x".repeat(1024 * 1024) } }] };
+    for (let at = 0; at < 60; at++) {
+      const [before, after] = [named(`s${at}`, large), named(`s${at}`, small)];
+      balancers.of(before, { policy: "priority" });
+      balancers.changed(after.name, after, changeOf(before, after));
+      use("busy");
+    }
+    expect(kept()).toEqual([false, true]);
+  });
+});
+
 describe("a balancer that follows changes", () => {
   const base = service([1]);
   const anyInstance = fc.record({

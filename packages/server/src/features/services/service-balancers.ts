@@ -1,5 +1,5 @@
 import { type Balancer, createBalancer, type Policy } from "@dister/balance";
-import { PendingChanges } from "@dister/model";
+import { ServiceCache } from "@dister/model";
 import type { Clock, Rng, Service, ServiceChange } from "@dister/types";
 import { type Choice, Choices } from "./choice.ts";
 import type { LatenciesMs } from "./latency-cache.ts";
@@ -9,9 +9,8 @@ interface CachedBalancer {
   readonly balancer: Balancer<Choice>;
   readonly slowstart: string | undefined;
   readonly choices: Choices;
-  readonly pending: PendingChanges;
   /** Those of the current candidates. */
-  latenciesMs: LatenciesMs | undefined;
+  readonly latenciesMs: LatenciesMs | undefined;
 }
 
 /** Maximum number of cached tag orders per service. Usually all clients of a node use the same. */
@@ -34,7 +33,7 @@ export class ServiceBalancers {
   readonly #rng: Rng;
   readonly #clock: Pick<Clock, "nowMs" | "wallMs">;
   readonly #recoveries: RecoveryTimes;
-  readonly #cache = new Map<string, Map<string, CachedBalancer>>();
+  readonly #cache = new ServiceCache<CachedBalancer>(({ choices }) => choices.count);
 
   constructor(rng: Rng, clock: Pick<Clock, "nowMs" | "wallMs">) {
     this.#rng = rng;
@@ -45,48 +44,36 @@ export class ServiceBalancers {
   /** Returns a balancer with the current instances of a service. */
   of(service: Service, request: BalanceRequest): Balancer<Choice> {
     const { latenciesMs } = request;
-    const cached = this.#cachedFor(service, request);
-    const { balancer, choices } = cached;
     const measures = { latenciesMs, backSinceMs: this.#recoveries.of(service) };
-    const changes = cached.pending.take(service);
-    // Latencies change without the service.
-    if (changes === undefined || cached.latenciesMs !== latenciesMs) {
-      balancer.update(choices.all(service, measures));
-      cached.latenciesMs = latenciesMs;
-      return balancer;
-    }
-    for (const change of changes) {
-      if (change.instance === null) balancer.delete(change.id);
-      for (const choice of choices.change(change, measures)) balancer.set(choice.id, choice);
-    }
-    return balancer;
+    return this.#cache.use(service, keyOf(request), (last, changes) => {
+      const cached = last !== undefined && last.slowstart === service.slowstart ? last : this.#create(service, request);
+      const { balancer, choices } = cached;
+      // Latencies change without the service.
+      if (changes === undefined || cached !== last || cached.latenciesMs !== latenciesMs) {
+        balancer.update(choices.all(service, measures));
+        return { ...cached, latenciesMs };
+      }
+      for (const change of changes) {
+        if (change.instance === null) balancer.delete(change.id);
+        for (const choice of choices.change(change, measures)) balancer.set(choice.id, choice);
+      }
+      return cached;
+    }).balancer;
   }
 
   /** Updates a service; null if it was deleted. */
   changed(name: string, service: Service | null, change?: ServiceChange): void {
     this.#recoveries.changed(name, service, change);
     if (service === null) this.#cache.delete(name);
-    else if (change) for (const { pending } of this.#cache.get(name)?.values() ?? []) pending.add(change);
+    else if (change) this.#cache.changed(change);
   }
 
-  /** Returns the cached balancer, possibly with outdated instances, or a new one if the slow start duration changed. */
-  #cachedFor(service: Service, request: BalanceRequest): CachedBalancer {
+  #create(service: Service, request: BalanceRequest): CachedBalancer {
     const { name, slowstart } = service;
-    const ofService = this.#cache.get(name) ?? new Map<string, CachedBalancer>();
-    this.#cache.set(name, ofService);
-    const key = keyOf(request);
-    const before = ofService.get(key);
-    if (before !== undefined && before.slowstart === slowstart) return before;
-    if (request.tagOrder !== undefined) evictTagOrder(ofService);
-    const cached = {
-      balancer: this.#make(service, request),
-      slowstart,
-      choices: new Choices(),
-      pending: new PendingChanges(),
-      latenciesMs: undefined,
-    };
-    ofService.set(key, cached);
-    return cached;
+    // Policy `first` has no state, so nothing is lost with the oldest tag order.
+    const orders = this.#cache.variants(name).filter((key) => key.includes(" ") && key !== keyOf(request));
+    if (request.tagOrder !== undefined && orders.length >= TAG_ORDERS_MAX) this.#cache.delete(name, [orders[0]!]);
+    return { balancer: this.#make(service, request), slowstart, choices: new Choices(), latenciesMs: undefined };
   }
 
   #make({ slowstart }: Service, { policy, tagOrder }: BalanceRequest): Balancer<Choice> {
@@ -100,10 +87,4 @@ export class ServiceBalancers {
 /** Cache key. Tags have no spaces and no commas. */
 function keyOf({ policy, tagOrder }: BalanceRequest): string {
   return tagOrder === undefined ? policy : `${policy} ${JSON.stringify(tagOrder)}`;
-}
-
-/** Removes the oldest tag order at the limit. Policy `first` has no state, so nothing is lost. */
-function evictTagOrder(ofService: Map<string, CachedBalancer>): void {
-  const orders = [...ofService.keys()].filter((key) => key.includes(" "));
-  if (orders.length >= TAG_ORDERS_MAX) ofService.delete(orders[0]!);
 }

@@ -27,6 +27,7 @@ export interface Query {
   index(): number;
   /** True if index and reply take so little time that they need not wait for those of other queries. */
   isSmall?(): boolean;
+  /** It must not depend on the caller: queries with the same URL share its bytes, whatever their tokens. */
   reply(): AdapterReply;
 }
 

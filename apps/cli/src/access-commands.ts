@@ -52,8 +52,15 @@ export function addToken(program: Command, session: Session): void {
     .action(() =>
       session.read(async ({ client }) => {
         const data = await client.tokens.list();
-        const rows = data.map((one) => [one.id, one.name, sinceText(one.expires ?? undefined), one.roles, one.rules]);
-        return { data, text: table(["Id", "Name", "Expires", "Roles", "Rules"], rows) };
+        const rows = data.map((one) => [
+          one.id,
+          one.name,
+          sinceText(one.expires ?? undefined),
+          one.roles,
+          one.rules,
+          shareTexts(one),
+        ]);
+        return { data, text: table(["Id", "Name", "Expires", "Roles", "Rules", "Share"], rows) };
       }),
     );
   token
@@ -85,7 +92,7 @@ export function addRole(program: Command, session: Session): void {
   const role = program.command("role").description("Manage names for lists of rules");
   role
     .command("set")
-    .description("Create or replace a role")
+    .description("Create a role, or replace its rules and its share")
     .argument("<name>", "anonymous: the rules of local requests without a token")
     .argument("<rule...>", RULES)
     .option("--share <amounts>", SHARE, readShare)
@@ -103,8 +110,8 @@ export function addRole(program: Command, session: Session): void {
         return {
           data,
           text: table(
-            ["Name", "Rules"],
-            data.map(({ name, rules }) => [name, rules]),
+            ["Name", "Rules", "Share"],
+            data.map((one) => [one.name, one.rules, shareTexts(one)]),
           ),
         };
       }),
@@ -119,15 +126,23 @@ export function addRole(program: Command, session: Session): void {
     );
 }
 
-/** The node validates the names and the ranges. */
-function readShare(text: string): Partial<Amounts> {
+/** Adds to the amounts of earlier flags. The node validates the ranges. */
+function readShare(text: string, earlier: Partial<Amounts> | undefined): Partial<Amounts> {
   const entries = readList(text).map((part) => {
-    const [, resource, digits, unit = ""] = /^(\w+)=(\d+)([KMG]iB)?$/.exec(part) ?? [];
-    if (resource === undefined)
-      throw new InvalidArgumentError("expected RESOURCE=NUMBER, optionally with KiB, MiB, or GiB");
+    const [, name, digits, unit = ""] = /^(\w+)=(\d+)([KMG]iB)?$/.exec(part) ?? [];
+    const resource = RESOURCE_NAMES.find((one) => one === name);
+    if (resource === undefined || (unit !== "" && !/bytes$/i.test(resource))) {
+      throw new InvalidArgumentError(
+        `expected RESOURCE=INTEGER, for bytes optionally with KiB, MiB, or GiB; resources: ${RESOURCE_NAMES.join(", ")}`,
+      );
+    }
     return [resource, Number(digits) * 1_024 ** ["", "KiB", "MiB", "GiB"].indexOf(unit)];
   });
-  return Object.fromEntries(entries);
+  return { ...earlier, ...Object.fromEntries(entries) };
+}
+
+function shareTexts({ share = {} }: ShareOption): string[] {
+  return Object.entries(share).map(([resource, amount]) => `${resource}=${amount}`);
 }
 
 /** Only the secret goes to standard output, so that it can be redirected to a file. */

@@ -38,7 +38,13 @@ export function addOwner(program: Command, session: Session): void {
           await confirm(`${text}\nDelete all of it, with the earlier versions of its keys?`, session.io);
         }
         const data = await client.owners.end({ name }, END_OPTIONS);
-        return { data, text: holdingsText("deleted", data) };
+        const isEmpty = data.keys.count + data.instances.count + data.locks.count + data.leases === 0;
+        // It can be a mistyped name, or a repeated call.
+        return {
+          data,
+          text: holdingsText("deleted", data),
+          ...(isEmpty && { note: "no such records; see dister owner ls" }),
+        };
       }),
     );
 }

@@ -23,7 +23,11 @@ test("owner end shows what an owner holds, and deletes it only without --dry-run
 test("--share takes numbers with units, and refuses other text", async () => {
   const { api, io, bodies } = await started();
   api.on("POST /role", { logid: 1, changed: 1 });
-  expect(await run(["role", "set", "r", "kv:read", "--share", "bytes=2MiB,leases=5"], io)).toBe(0);
-  expect(await run(["role", "set", "r", "kv:read", "--share", "much"], io)).toBe(2);
-  expect(bodies()).toEqual([{ name: "r", rules: ["kv:read"], share: { bytes: 2 * 2 ** 20, leases: 5 } }]);
+  expect(await run(["role", "set", "r", "kv:read", "--share", "bytes=2MiB,leases=5", "--share", "claims=1"], io)).toBe(
+    0,
+  );
+  for (const wrong of ["much", "byte=1", "leases=1KiB"]) {
+    expect(await run(["role", "set", "r", "kv:read", "--share", wrong], io)).toBe(2);
+  }
+  expect(bodies()).toEqual([{ name: "r", rules: ["kv:read"], share: { bytes: 2 * 2 ** 20, leases: 5, claims: 1 } }]);
 });

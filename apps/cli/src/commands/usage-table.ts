@@ -18,11 +18,11 @@ export function ownersTable(owners: readonly OwnerUsage[]): string {
 
 /** Formats what is in use of a node: for each resource its total, and its largest caller. Undefined if all use is negligible. */
 export function callersTable(callers: readonly AccountUse[]): string | undefined {
-  const rows = [...Map.groupBy(callers, ({ resource }) => resource)].flatMap(([resource, uses]) => {
-    const [all, largest] = uses.toSorted(
-      (a, b) => Number(b.caller === "(all)") - Number(a.caller === "(all)") || b.used - a.used,
-    );
-    if (all === undefined || largest === undefined || all.used < all.allowed * SHOWN_PART_MIN) return [];
+  const totals = callers.filter(({ caller }) => caller === "(all)");
+  const rows = totals.flatMap((all) => {
+    const { resource } = all;
+    const [largest] = callers.filter((use) => use.resource === resource && use !== all).sort((a, b) => b.used - a.used);
+    if (largest === undefined || all.used < all.allowed * SHOWN_PART_MIN) return [];
     return [
       [
         titleOf(resource),

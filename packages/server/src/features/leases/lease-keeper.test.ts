@@ -48,9 +48,10 @@ it("a lease whose end has an unknown outcome is not renewed, and its end is writ
   expect(written).toHaveLength(2);
 });
 
-it("expired leases with many instances end in several entries", async () => {
+/** Returns the leases of each end that a new leader writes in this time. */
+async function endsOf(all: readonly Lease[], withinMs: number): Promise<(readonly number[])[]> {
   const clock = new ManualClock();
-  const leases = new Map([1, 2, 3].map((id) => [id, { ...LEASE, id }]));
+  const leases = new Map(all.map((lease) => [lease.id, lease]));
   const ended: (readonly number[])[] = [];
   const keeper = new LeaseKeeper({
     raft: { status: () => ({ role: "leader", term: 1, membership: NO_MEMBERSHIP }) },
@@ -76,6 +77,22 @@ it("expired leases with many instances end in several entries", async () => {
     logger: NO_LOGGER,
   });
   keeper.start();
-  await clock.pass(2_000, 10);
-  expect(ended).toEqual([[1, 2], [3]]);
+  await clock.pass(withinMs, 10);
+  return ended;
+}
+
+it("expired leases with many instances end in several entries", async () => {
+  expect(
+    await endsOf(
+      [1, 2, 3].map((id) => ({ ...LEASE, id })),
+      2_000,
+    ),
+  ).toEqual([[1, 2], [3]]);
+});
+
+it("a session ends with its member, but after a restore only with its TTL", async () => {
+  const session = { ...LEASE, member: "0000000000000001" };
+  const sessions = [{ ...session, id: 1 }, { ...session, id: 2, isInherited: true } as const];
+  expect(await endsOf(sessions, 900)).toEqual([[1]]);
+  expect(await endsOf(sessions, 1_200)).toEqual([[1], [2]]);
 });

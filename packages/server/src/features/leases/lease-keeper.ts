@@ -185,9 +185,11 @@ export class LeaseKeeper {
     for (const id of leases) this.#endIfOrphaned(this.#dependent.get(id)!);
   }
 
-  #endIfOrphaned({ id, member, instances = [] }: Lease): void {
+  #endIfOrphaned({ id, member, isInherited, instances = [] }: Lease): void {
     const { raft, state } = this.#parts;
-    const hasMember = member === undefined || raft.status().membership.members.some((one) => one.id === member);
+    // A restore replaces all members, and the holder of such a lease counts on its TTL.
+    const hasMember =
+      member === undefined || isInherited || raft.status().membership.members.some((one) => one.id === member);
     const hasInstances = instances.every((one) => isDependencyMet(one, state.instance(one)));
     if (!hasMember || !hasInstances) this.#expire(id, OVER);
   }

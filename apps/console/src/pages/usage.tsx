@@ -1,4 +1,4 @@
-import { fullness, type NodeResource, type OwnerUsage, RESOURCE_NAMES, type Resource } from "@dister/types";
+import { type AccountUse, type NodeResource, type OwnerUsage, RESOURCE_NAMES, type Resource } from "@dister/types";
 import { client, denied } from "../live/session.ts";
 import type { Cluster } from "../live/use-cluster.ts";
 import { REFRESH_MS, useRead } from "../live/use-read.ts";
@@ -24,6 +24,8 @@ const TITLES: Readonly<Record<Resource | NodeResource, string>> = {
   replyBytes: "Replies",
 };
 
+type Use = Omit<AccountUse, "resource"> & { readonly resource: Resource | NodeResource };
+
 /** Part of a limit from which its use is marked. */
 const WARNING_PART = 0.8;
 
@@ -34,52 +36,42 @@ export function UsagePage({ status }: Cluster) {
     [],
     REFRESH_MS,
   );
-  const amounts = RESOURCE_NAMES.map((resource) => {
-    const cell = ({ used, share }: OwnerUsage) => (
-      <Amount resource={resource} used={used[resource]} allowed={share[resource]} />
-    );
-    return [TITLES[resource], cell, "number"] as const;
-  });
   return (
     <Page title="Usage" note="A program at its limit is refused, and the others continue.">
       <Card title="Shares of the state" note={owners.data?.length}>
-        <Loaded from={owners}>
-          {(rows) => (
-            <Table
-              label="Owners"
-              rows={rows}
-              empty="The state is empty."
-              isWide
-              columns={[
-                [
-                  "Owner",
-                  ({ owner }) => (owner === null ? <span class="muted">none</span> : <strong>{visible(owner)}</strong>),
-                ],
-                ["Full", (usage) => <Fullness part={fullness(usage)} />, "narrow"],
-                ...amounts,
-              ]}
-            />
-          )}
-        </Loaded>
+        <Loaded from={owners}>{(rows) => <UseTable subject="Owner" uses={rows.flatMap(usesOf)} />}</Loaded>
       </Card>
       <Card title="Callers of this node">
         <Loaded from={status} denial={denied("observe")}>
-          {({ callers }) => (
-            <Table
-              label="Callers"
-              rows={callers.filter(({ used }) => used > 0)}
-              empty="Nothing is in use."
-              columns={[
-                ["Resource", ({ resource }) => TITLES[resource]],
-                ["Caller", ({ caller }) => <strong>{visible(caller)}</strong>],
-                ["Full", ({ used, allowed }) => <Fullness part={used / allowed} />, "narrow"],
-                ["Use", (use) => <Amount {...use} />, "number"],
-              ]}
-            />
-          )}
+          {({ callers }) => <UseTable subject="Caller" uses={callers} />}
         </Loaded>
       </Card>
     </Page>
+  );
+}
+
+function usesOf({ owner, used, share }: OwnerUsage): Use[] {
+  return RESOURCE_NAMES.map((resource) => ({
+    caller: owner ?? "(none)",
+    resource,
+    used: used[resource],
+    allowed: share[resource],
+  }));
+}
+
+function UseTable({ subject, uses }: { subject: string; uses: readonly Use[] }) {
+  return (
+    <Table
+      label={`${subject}s`}
+      rows={uses.filter(({ used }) => used > 0)}
+      empty="Nothing is in use."
+      columns={[
+        [subject, ({ caller }) => <strong>{visible(caller)}</strong>],
+        ["Resource", ({ resource }) => TITLES[resource]],
+        ["Full", ({ used, allowed }) => <Fullness part={used / Math.max(1, allowed)} />, "narrow"],
+        ["Use", (use) => <Amount {...use} />],
+      ]}
+    />
   );
 }
 
@@ -87,7 +79,7 @@ function Fullness({ part }: { part: number }) {
   return <Badge state={part < WARNING_PART ? "passing" : "warning"} text={`${Math.floor(100 * part)} %`} />;
 }
 
-function Amount({ resource, used, allowed }: { resource: string; used: number; allowed: number }) {
+function Amount({ resource, used, allowed }: Use) {
   const text = /bytes$/i.test(resource) ? bytesText : numberText;
   return (
     <>

@@ -49,6 +49,7 @@ it("ending an owner shows first, then removes what its revoked token has left, a
   await admin.tokens.revoke([shop.id]);
   const [ofShop, ofBank] = [follower.state.usage("shop"), follower.state.usage("bank")];
   const shown = await admin.owners.end({ name: "shop", dryRun: true });
+  expect(cluster.audit.at(-1)!.names).toEqual(["(dry run)", "shop"]);
   expect(shown).toMatchObject({
     keys: { count: 2_500 },
     instances: { first: ["shop/a"] },

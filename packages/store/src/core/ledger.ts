@@ -80,7 +80,8 @@ export class Ledger {
     const used = this.used(owner)[resource];
     const limit = Math.floor(this.share(owner, resource) / (caller === owner ? 1 : 2));
     if (owner !== undefined && used + amount > limit) {
-      throw new Rejection("DISTER_ERR_SHARE", { owner, resource, what, used, amount, limit });
+      const named = caller === owner ? what : `${what} (another caller can fill only half)`;
+      throw new Rejection("DISTER_ERR_SHARE", { owner, resource, what: named, used, amount, limit });
     }
     if (this.#total[resource] + amount > total) throw busy(`the number of ${what} of all owners`, total);
   }

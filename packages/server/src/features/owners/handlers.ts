@@ -34,6 +34,7 @@ export function ownerHandlers({
       return fullestOwners(state);
     },
     "owner.end": async ({ body: { name: owner, dryRun } }, call) => {
+      if (dryRun) call.auth.changed = ["(dry run)"];
       const held = { ...holdingsOf(state, owner), keys: summary([]) };
       for await (const keys of keysOf(owner, call)) {
         held.keys = { count: held.keys.count + keys.length, first: summary([...held.keys.first, ...keys]).first };

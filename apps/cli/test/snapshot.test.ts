@@ -14,7 +14,7 @@ const HEAD = {
 };
 
 /** A backup with a valid head and checksum; the CLI does not read the rest. */
-function backup(head: object = HEAD, format = 4): Buffer {
+function backup(head: object = HEAD, format = 5): Buffer {
   const text = Buffer.from(JSON.stringify(head));
   const fixed = Buffer.from("DISTERBK\0\0\0\0\0\0\0\0");
   fixed.writeUInt32BE(format, 8);
@@ -106,7 +106,7 @@ describe("snapshot save", () => {
     ["has a flipped bit", (r) => r.writeHead(200, stream).end(flipped), /incomplete or damaged/],
     ["is empty", (r) => r.writeHead(200, stream).end(), /incomplete or damaged/],
     ["is something else", (r) => r.writeHead(200, stream).end("hello, hello, hello"), /not a dister backup/],
-    ["is of a newer format", (r) => r.writeHead(200, stream).end(backup(HEAD, 5)), /unsupported format: got 5/],
+    ["is of a newer format", (r) => r.writeHead(200, stream).end(backup(HEAD, 6)), /unsupported format: got 6/],
     ["has an invalid head", (r) => r.writeHead(200, stream).end(backup({ a: 1 })), /head is damaged/],
     ["is a web page", (r) => r.writeHead(200, { "content-type": "text/html" }).end("<p>"), /not a reply of dister/],
   ])("leaves the existing file unchanged if the reply %s", async (_what, reply, error) => {

@@ -19,6 +19,7 @@ export const PAGES = [
   { name: "keys", hash: "#/keys?prefix=shop/&key=shop/checkout", text: "Version 1" },
   { name: "members", hash: "#/members", text: "Elected" },
   { name: "locks", hash: "#/locks", text: "worker-2" },
+  { name: "usage", hash: "#/usage", text: "Checks per minute" },
   { name: "access", hash: "#/access", text: "POST /" },
 ];
 

@@ -1,10 +1,11 @@
 import { once } from "node:events";
 import { type AddressInfo, createServer, type Socket } from "node:net";
 import { LIMITS } from "@dister/types";
+import { CONFIG_DEFAULTS } from "@dister/types/schemas";
 import { expect, onTestFinished } from "vitest";
+import { checkOptions } from "../../src/check-options.ts";
 import { until } from "../daemons.ts";
 import {
-  type Attack,
   type AttacksByLimit,
   counted,
   expectRefusal,
@@ -15,12 +16,13 @@ import {
   nameOf,
   register,
   sendAll,
+  type Target,
   times,
 } from "./attack.ts";
 import { get, post, put } from "./attacker.ts";
 
-/** Starts a server that accepts connections and never replies. @returns its port. */
-async function silentServer(): Promise<number> {
+/** Starts a server that accepts connections and never replies. */
+async function silentServer(): Promise<{ port: number; sockets: ReadonlySet<Socket> }> {
   const sockets = new Set<Socket>();
   const server = createServer((socket) => {
     sockets.add(socket);
@@ -34,38 +36,37 @@ async function silentServer(): Promise<number> {
     for (const socket of sockets) socket.destroy();
     server.close();
   });
-  return (server.address() as AddressInfo).port;
+  return { port: (server.address() as AddressInfo).port, sockets };
 }
 
-/** Registers checks that use the whole share of the writer, which is more than the node starts in time. */
-function tooManyChecks(count: number, checkOf: (port: number) => object): Attack {
-  return async (target) => {
-    const port = await silentServer();
-    const check = {
-      ...checkOf(port),
-      interval: Math.ceil(60_000 / Math.floor(LIMITS.ownerProbesMax / count)),
-      timeout: 60_000,
-    };
-    const registration = register(instances(count, () => ({ port, checks: [check] })));
-    await counted("dister_checks_late_total", ({ writer }) => writer.must(registration))(target);
-  };
+/** Registers checks that hang, as often as the share of the writer allows. @returns their connections. */
+async function hangingChecks({ writer }: Target, count: number): Promise<ReadonlySet<Socket>> {
+  const { port, sockets } = await silentServer();
+  const interval = Math.ceil(60_000 / Math.floor(LIMITS.ownerProbesMax / count));
+  const check = { type: "web", url: `http://127.0.0.1:${port}/`, interval, timeout: 60_000 };
+  await writer.must(register(instances(count, () => ({ port, checks: [check] }))));
+  return sockets;
 }
 
 export const NODE_ATTACKS = {
   checksAtOnceMax: {
-    "checks that wait for the greeting of a database": tooManyChecks(4 * LIMITS.checksAtOnceMax, () => ({
-      type: "redis",
-    })),
+    "more checks than can start in time": counted("dister_checks_late_total", async (target) => {
+      await hangingChecks(target, 4 * LIMITS.checksAtOnceMax);
+    }),
   },
   checksOpenMax: {
-    "checks of a target that hangs": tooManyChecks(LIMITS.checksOpenMax, (port) => ({
-      type: "web",
-      url: `http://127.0.0.1:${port}/`,
-    })),
+    "more checks that hang than can run": async (target) => {
+      // Targets that have never answered get half.
+      const allowed = Math.ceil(checkOptions(CONFIG_DEFAULTS).openMax! / 2);
+      const sockets = await hangingChecks(target, LIMITS.checksOpenMax);
+      await until(async () => sockets.size >= allowed);
+      await target.teamRound();
+      expect(sockets.size).toBeLessThanOrEqual(allowed);
+    },
   },
   metricInstancesMax: {
     "more instances than have metrics": async ({ writer, metric }) => {
-      const port = await silentServer();
+      const { port } = await silentServer();
       await writer.must(
         register(instances(LIMITS.metricInstancesMax + 1, () => ({ port, checks: [{ type: "tcp" }] }))),
       );

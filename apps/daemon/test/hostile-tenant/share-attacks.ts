@@ -1,3 +1,4 @@
+import { Resolver } from "node:dns/promises";
 import { LIMITS, type OwnerUsage, type Resource } from "@dister/types";
 import { expect } from "vitest";
 import {
@@ -222,11 +223,14 @@ export const SHARE_ATTACKS = {
       await sendAll((at) => target.stranger.send(get(paths[at]!)), { count: paths.length, atOnce: 8 });
       expect(await isRestarted()).toBe(true);
     },
-    "balancers that retain large instances, which small ones have replaced": async (target) => {
+    "balancers and DNS endpoints that retain large instances, which small ones have replaced": async (target) => {
       const isRestarted = await roundRobin(target);
+      const resolver = new Resolver();
+      resolver.setServers([`127.0.0.1:${target.reader.ports.DNS}`]);
       for (let at = 0; at < 20; at++) {
         await target.writer.must(register(largeInstances, `shop${at}`));
         await target.reader.must(get(`/balance?name=shop${at}`));
+        await resolver.resolve4(`shop${at}.service.consul`);
         await target.writer.must(register(instances(1), `shop${at}`));
       }
       expect(await isRestarted()).toBe(true);

@@ -81,6 +81,20 @@ describe.each([
     expect((await watch(bank)).status).toBe(200);
   });
 
+  it("long values on a WebSocket count as their size, and not as the values that would fit into it", async () => {
+    const socket = await webSocket(nodeOf(), shop);
+    const statuses: number[] = [];
+    socket.on("message", (frame: Buffer) => {
+      for (const line of frame.toString().split("\n")) statuses.push((JSON.parse(line) as { status: number }).status);
+    });
+    const write = (id: number) => JSON.stringify({ id, op: "kv.set", body: { long: "v".repeat(16_000) } });
+    socket.send(JSON.stringify({ id: 0, op: "token.self" }));
+    await until(() => statuses.length === 1, "the caller to be known");
+    socket.send([1, 2, 3, 4, 5, 6].map(write).join("\n"));
+    await until(() => statuses.length === 7, "all replies");
+    expect(new Set(statuses)).toEqual(new Set([200]));
+  });
+
   it("bodies that do not arrive leave room for renewals and for others", async () => {
     const node = nodeOf();
     const { id } = (await request<{ id: number }>(node, "POST", "/lease", { ttl: 60_000 }, bearer(shop))).body.data;

@@ -2,6 +2,9 @@ import { isUtf8 } from "node:buffer";
 import { DisterError, LIMITS } from "@dister/types";
 import type { BodyLimits } from "@dister/types/api";
 
+/** The values of a shorter text are not worth counting. */
+const UNCOUNTED_CHARS_MAX = 1024;
+
 /** @throws DisterError `DISTER_ERR_BODY`: replacing invalid bytes with U+FFFD would change the data. */
 export function decodeUtf8(bytes: Uint8Array): string {
   if (!isUtf8(bytes)) throw bodyError("it is not UTF-8");
@@ -14,7 +17,9 @@ export function decodeUtf8(bytes: Uint8Array): string {
  */
 export function parseJson(text: string, { valuesMax = 0 }: BodyLimits): unknown {
   if (text === "") throw bodyError("it is empty");
-  assertShape(text, valuesMax);
+  const { values, depth } = shapeOf(text, valuesMax);
+  if (depth > LIMITS.jsonDepthMax) throw bodyError(`it has more than ${LIMITS.jsonDepthMax} levels`);
+  if (values > valuesMax) throw bodyError(`it has more than ${valuesMax} values`);
   try {
     return JSON.parse(text);
   } catch {
@@ -22,21 +27,29 @@ export function parseJson(text: string, { valuesMax = 0 }: BodyLimits): unknown 
   }
 }
 
-/** Syntax errors are left to the parser. */
-function assertShape(text: string, valuesMax: number): void {
+/** Returns an upper bound of the values that parsing creates. Long strings make it far lower than the size would allow. */
+export function countValues(json: string | Uint8Array, { valuesMax = 0 }: BodyLimits): number {
+  if (json.length <= UNCOUNTED_CHARS_MAX || valuesMax === 0) return valuesMax;
+  const text =
+    typeof json === "string" ? json : Buffer.from(json.buffer, json.byteOffset, json.length).toString("latin1");
+  return shapeOf(text, valuesMax).values;
+}
+
+/** Counts values up to the first one beyond a limit, whose depth it returns. Syntax errors are left to the parser. */
+function shapeOf(text: string, valuesMax: number): { values: number; depth: number } {
   let depth = 0;
   let values = 1;
-  for (let at = 0; at < text.length; at++) {
+  for (let at = 0; at < text.length && values <= valuesMax && depth <= LIMITS.jsonDepthMax; at++) {
     const char = text[at];
     if (char === '"') at = closingQuote(text, at);
     else if (char === ",") values++;
     else if (char === "]" || char === "}") depth--;
     else if (char === "[" || char === "{") {
       values++;
-      if (++depth > LIMITS.jsonDepthMax) throw bodyError(`it has more than ${LIMITS.jsonDepthMax} levels`);
+      depth++;
     }
-    if (values > valuesMax) throw bodyError(`it has more than ${valuesMax} values`);
   }
+  return { values, depth };
 }
 
 /** Returns the length of the text for a string without an end. */

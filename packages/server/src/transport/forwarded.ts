@@ -5,6 +5,7 @@ import type { Accounts } from "../dispatch/accounts.ts";
 import { CallAccount } from "../dispatch/call-account.ts";
 import type { Dispatcher } from "../dispatch/dispatcher.ts";
 import { encodeInSlices, isSmall } from "../dispatch/json-chunks.ts";
+import { countValues } from "../dispatch/json-text.ts";
 import type { Reply } from "../dispatch/request.ts";
 
 const ForwardedSchema = z.object({
@@ -88,7 +89,7 @@ export class ForwardedRequests {
           const { bytesMax: allowed } = limits;
           if (body.length > allowed)
             throw new DisterError("DISTER_ERR_TOO_LARGE", { field: "body", bytes: body.length, allowed });
-          account.setBody(body.length, limits);
+          account.setBody(body.length, { valuesMax: countValues(body, limits) });
           return body.length === 0 ? undefined : body;
         },
         send: async (reply) => {

@@ -1,5 +1,5 @@
 import type { Caller, OperationName, Route } from "@dister/types";
-import type { BodyLimits, SocketMessage } from "@dister/types/api";
+import type { SocketMessage } from "@dister/types/api";
 import type { CallAccount } from "../dispatch/call-account.ts";
 import { type ApiRequest, CALLER_GONE, type Reply } from "../dispatch/request.ts";
 import type { Match } from "./router.ts";
@@ -11,6 +11,8 @@ interface Received extends Required<Pick<ApiRequest, "caller" | "account" | "hol
   readonly message: CallMessage;
   /** Length of the message. */
   readonly chars: number;
+  /** Upper bound of its JSON values. */
+  readonly values: number;
 }
 
 /** One call on a WebSocket. Nothing is sent for a canceled one. */
@@ -22,6 +24,7 @@ export class SocketCall implements ApiRequest {
   readonly account: CallAccount;
   readonly hold: Received["hold"];
   readonly #chars: number;
+  readonly #values: number;
   readonly #output: SocketOutput;
   readonly #message: CallMessage;
   #controller: AbortController | undefined;
@@ -34,6 +37,7 @@ export class SocketCall implements ApiRequest {
     this.account = received.account;
     this.hold = received.hold;
     this.#chars = received.chars;
+    this.#values = received.values;
     this.#output = output;
     this.#message = received.message;
   }
@@ -64,8 +68,8 @@ export class SocketCall implements ApiRequest {
     return this.#output.whenWritable();
   }
 
-  body(limits: BodyLimits): unknown {
-    this.account.setBody(this.#chars, limits);
+  body(): unknown {
+    this.account.setBody(this.#chars, { valuesMax: this.#values });
     return this.#message.body;
   }
 

@@ -15,7 +15,7 @@ import type { WebSocket } from "ws";
 import { type AccountKey, type Accounts, Holding, UNKNOWN_CALLER } from "../dispatch/accounts.ts";
 import { CallAccount, type Connection, STALLED_MS } from "../dispatch/call-account.ts";
 import type { Dispatcher } from "../dispatch/dispatcher.ts";
-import { parseJson } from "../dispatch/json-text.ts";
+import { countValues, parseJson } from "../dispatch/json-text.ts";
 import type { Match, Router } from "./router.ts";
 import { type CallMessage, SocketCall } from "./socket-call.ts";
 import { SocketOutput } from "./socket-output.ts";
@@ -116,7 +116,7 @@ export class SocketSession {
         if (scheduler.isBusy) await this.#paused(scheduler.next(this.#account));
         const identifying = text.length > LIMITS.socketAuthBytesMax ? dispatcher.identify(this.#caller) : undefined;
         if (identifying instanceof Promise) await this.#paused(identifying);
-        if (!this.#isEnded) this.#start(parseJson(text, KEYS_BODY), text.length);
+        if (!this.#isEnded) this.#start(parseJson(text, KEYS_BODY), text);
       } catch (error) {
         this.#refuse(JSON.parse(FIRST_ID.exec(text)?.[1] ?? "null"), error);
       }
@@ -160,7 +160,7 @@ export class SocketSession {
     return waiting;
   }
 
-  #start(json: unknown, chars: number): void {
+  #start(json: unknown, text: string): void {
     try {
       const message = parseOrThrow(SocketMessageSchema, json, "message");
       const { id } = message;
@@ -170,15 +170,16 @@ export class SocketSession {
       } else if (message.method === "AUTH") {
         this.#caller = { ...this.#caller, secret: message.token || undefined };
         this.#account = UNKNOWN_CALLER;
-        this.#call({ id, method: "GET", path: "/token/self" }, chars);
-      } else this.#call(message, chars);
+        this.#call({ id, method: "GET", path: "/token/self" }, text);
+      } else this.#call(message, text);
     } catch (error) {
       const id = (json as { id?: unknown } | null)?.id;
       this.#refuse(typeof id === "number" || typeof id === "string" ? id : null, error);
     }
   }
 
-  #call(message: CallMessage, chars: number): void {
+  #call(message: CallMessage, text: string): void {
+    const [chars, values] = [text.length, countValues(text, KEYS_BODY)];
     const { id } = message;
     const { dispatcher, accounts } = this.#parts;
     if (this.#open.has(id)) {
@@ -197,7 +198,7 @@ export class SocketSession {
       working.chars -= chars;
       working.ended?.();
     };
-    const call = new SocketCall(this.#output, { message, chars, caller, account, hold: leaveWindow }, match);
+    const call = new SocketCall(this.#output, { message, chars, values, caller, account, hold: leaveWindow }, match);
     this.#open.set(id, call);
     working.count++;
     working.chars += chars;

@@ -31,7 +31,7 @@ const ATTACKS: AttacksByLimit = {
 /** With the default of `Election.timeoutMs`, a longer pause of the leader can cause an election. */
 const PAUSE_MS_MAX = 1_000;
 
-/** Compiled code, and the newest entries of the log. */
+/** The cache of the log keeps 16 MiB of their entries, and the nodes have compiled more code. */
 const GROWTH_MIB_MAX = 40;
 
 const limits = Object.entries<Attacks>(ATTACKS);

@@ -1,5 +1,18 @@
+import { once } from "node:events";
+import type { Socket } from "node:net";
 import { LIMITS } from "@dister/types";
-import { type AttacksByLimit, expectRefusal, keepUp, largest, MIB, pairs, times } from "./attack.ts";
+import { expect } from "vitest";
+import {
+  type AttacksByLimit,
+  expectRefusal,
+  keepUp,
+  largest,
+  MIB,
+  pairs,
+  readUntil,
+  sendAll,
+  times,
+} from "./attack.ts";
 import { get, post, put } from "./attacker.ts";
 
 const TOO_LARGE = { entrances: ["Consul"], status: 413 } as const;
@@ -38,6 +51,20 @@ export const CONSUL_ATTACKS = {
       await reader.must(tree, "Consul");
       await writer.must(post("/kv", { "shop/more": "" }));
       expectRefusal(await reader.send(tree, "Consul"), { status: 413, naming: LIMITS.consulTreeKeysMax });
+    },
+  },
+  listingReplacedBytesMax: {
+    "listings that are not read, while their keys are replaced": async ({ writer, reader }) => {
+      // Node.js would keep values of 1 MiB outside of the heap.
+      const [count, value] = [80, "x".repeat(MIB / 2)];
+      const listings: Socket[] = [];
+      for (let round = 0; (round - 2) * count * value.length < 2 * LIMITS.listingReplacedBytesMax; round++) {
+        await sendAll((at) => writer.send(put(`/kv/shop/${at}`, value)), { count, atOnce: 4 });
+        const request = reader.httpText(get("/v1/kv/shop/?recurse"), { connection: "close" });
+        listings.push(await reader.connect("Consul", request));
+        await once(listings.at(-1)!, "readable");
+      }
+      expect(await readUntil(listings[0]!, /\}\]/).catch(() => undefined)).toBeUndefined();
     },
   },
   consulParametersMax: {

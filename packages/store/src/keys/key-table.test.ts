@@ -1,4 +1,4 @@
-import type { KvRecord } from "@dister/types";
+import { type KvRecord, LIMITS } from "@dister/types";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { MEMORY_PATH, openForWriting } from "../sqlite/database.ts";
@@ -9,7 +9,6 @@ import { type KeyBlock, SMALL_VALUE_BYTES_MAX } from "./key-block.ts";
 import { rangeOf } from "./key-range.ts";
 import { savedBlocks } from "./key-rows.ts";
 import { KeyTable } from "./key-table.ts";
-import { REPLACED_BYTES_MAX } from "./listings.ts";
 import { KEY_TABLE } from "./table.ts";
 
 const byBytes = (a: string, b: string): number => Buffer.compare(Buffer.from(a), Buffer.from(b));
@@ -143,7 +142,7 @@ test("frozen blocks depend neither on the order of the writes nor on later ones"
 });
 
 test("a listing that is not read ends before it retains too many replaced values", () => {
-  const [table, value] = [new KeyTable(), "x".repeat(REPLACED_BYTES_MAX / 128)];
+  const [table, value] = [new KeyTable(), "x".repeat(LIMITS.listingReplacedBytesMax / 128)];
   table.set(recordOf("k", "first"));
   const listing = table.listing(rangeOf("", ""));
   const readAfter = (writes: number): KvRecord[] => {
@@ -161,7 +160,7 @@ test.each([
   const [table, value] = [new KeyTable(), "x".repeat(SMALL_VALUE_BYTES_MAX)];
   for (const key of "abcdefg") table.set(recordOf(key, value));
   const listing = table.listing(rangeOf("", ""));
-  for (let bytes = 0; bytes <= 2 * REPLACED_BYTES_MAX; bytes += 7 * value.length) {
+  for (let bytes = 0; bytes <= 2 * LIMITS.listingReplacedBytesMax; bytes += 7 * value.length) {
     freeze(table);
     table.set(recordOf("a", value));
   }

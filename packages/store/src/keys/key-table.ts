@@ -1,4 +1,5 @@
 import type { KvRecord } from "@dister/types";
+import { textBytes } from "../core/ledger.ts";
 import type { RowChange } from "../core/table.ts";
 import { KeyBlock } from "./key-block.ts";
 import type { KeyRange } from "./key-range.ts";
@@ -104,7 +105,7 @@ export class KeyTable extends KeyView {
 
   #largeChanged(key: string, old: string | undefined, value: string | undefined): void {
     if (old === undefined && value === undefined) return;
-    this.#listings.replaced(old?.length ?? 0);
+    this.#listings.replaced(textBytes(old ?? ""));
     this.#changedValues.set(key, value ?? null);
   }
 

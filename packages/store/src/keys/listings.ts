@@ -1,9 +1,6 @@
-import { DisterError, type StateReader } from "@dister/types";
+import { DisterError, LIMITS, type StateReader } from "@dister/types";
 
 type Listing = Pick<StateReader, "kvPage">;
-
-/** A listing survives the replacement of this many bytes of keys, and all listings together retain at most twice as many. */
-export const REPLACED_BYTES_MAX: number = 128 * 1024 * 1024;
 
 /** Limits the memory of frozen keys whose readers are slow or never finish. */
 export class Listings {
@@ -30,7 +27,7 @@ export class Listings {
   replaced(bytes: number, generation = 0): void {
     if (generation > this.#newestGeneration) return;
     this.#replacedBytes += bytes;
-    if (this.#replacedBytes < REPLACED_BYTES_MAX) return;
+    if (this.#replacedBytes < LIMITS.listingReplacedBytesMax) return;
     this.#replacedBytes = 0;
     this.#older = this.#newer;
     this.#newer = new WeakMap();
@@ -41,7 +38,7 @@ export class Listings {
     if (keys !== undefined) return keys;
     throw new DisterError("DISTER_ERR_BUSY", {
       what: "changes during a listing",
-      limit: `${REPLACED_BYTES_MAX} bytes`,
+      limit: `${LIMITS.listingReplacedBytesMax} bytes`,
     });
   }
 }

@@ -213,6 +213,8 @@ export const LIMITS = Object.freeze({
   consulOperationsMax: 128,
   /** Keys of all its `get-tree` operations: each becomes a comparison in one log entry. */
   consulTreeKeysMax: 5_000,
+  /** A listing of the Consul API survives the replacement of this much; all listings together retain at most twice as much. */
+  listingReplacedBytesMax: 32 * MIB,
   /** Parameters of a query in the Consul API: each `tag` and `node-meta` is compared with every instance. */
   consulParametersMax: 24,
   /** Default of `Dns.udpBytesMax`: such a reply is not fragmented, and it limits what a forged sender can cause. */

@@ -85,7 +85,7 @@ export interface StateReader {
   kvPage(query: { prefix: string; after: string; limit: number; bytesMax?: number }): KvRecord[];
   /**
    * Returns the current keys with a prefix, for pages of that prefix in later turns. Copies no key and needs no closing. A page
-   * can throw `DISTER_ERR_BUSY` after 128 MiB of the state have been replaced.
+   * can throw `DISTER_ERR_BUSY` after `LIMITS.listingReplacedBytesMax` have been replaced.
    */
   kvFrozen(prefix: string): Pick<StateReader, "kvPage">;
   /** Highest modify index of the keys with a prefix: 0 without any, undefined for more than `keysMax`. */

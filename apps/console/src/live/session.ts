@@ -21,7 +21,7 @@ export const prefixes = (right: Right) => grantedPrefixes(caller.value?.rules ??
 export async function refreshSession(): Promise<void> {
   health.value = await client.health({ timeoutMs: 5_000 });
   try {
-    const self = await client.tokens.self({ timeoutMs: 5_000 });
+    const self = await readCaller({ timeoutMs: 5_000 });
     if (JSON.stringify(self) !== JSON.stringify(caller.value)) caller.value = self;
   } catch (error) {
     if (isDisterError(error, "DISTER_ERR_TOKEN")) return promptForToken(token && error.message);
@@ -29,6 +29,12 @@ export async function refreshSession(): Promise<void> {
     // A client node without a server has no rules, but can have cached data. It denies what is not allowed.
     caller.value ??= { id: null, name: ANONYMOUS, rules: RIGHTS };
   }
+}
+
+/** Without its usage, which changes all the time: a different caller starts all pages again. */
+async function readCaller(options?: { timeoutMs: number }) {
+  const { id, name, rules } = await client.tokens.self(options);
+  return { id, name, rules };
 }
 
 export function promptForToken(reason = ""): void {
@@ -40,7 +46,7 @@ export function promptForToken(reason = ""): void {
 export async function signIn(secret: string): Promise<void> {
   token = secret;
   try {
-    caller.value = await client.tokens.self();
+    caller.value = await readCaller();
     sessionStorage.setItem(TOKEN_ITEM, secret);
     tokenPrompt.value = undefined;
   } catch (error) {

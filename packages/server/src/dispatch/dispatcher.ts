@@ -14,6 +14,7 @@ import { parseOrThrow, ValueSchema } from "@dister/types/schemas";
 import type { Metrics } from "../metrics/metrics.ts";
 import { Call, type Handlers, type Writes } from "./call.ts";
 import { GENERATED_BYTES } from "./call-account.ts";
+import { Gathering } from "./gathering.ts";
 import { charsOf, isSmall } from "./json-chunks.ts";
 import { decodeUtf8, parseJson } from "./json-text.ts";
 import { type ApiRequest, CALLER_GONE, errorBody, type Reply } from "./request.ts";
@@ -25,7 +26,7 @@ interface SharedParts {
   readonly cluster: () => ClusterId;
   readonly metrics: Pick<Metrics, "request">;
   readonly scheduler: Scheduler;
-  readonly clock: Pick<Clock, "nowMs">;
+  readonly clock: Pick<Clock, "nowMs" | "setTimer">;
   readonly logger: Logger;
 }
 
@@ -38,6 +39,8 @@ export type DispatcherParts = SharedParts &
 
 /** Larger bodies are parsed, validated, and handled in separate slices. */
 const SMALL_BODY_BYTES = 64 * 1024;
+/** Renewals of leases in this time share their read barriers and their writes to the leader: each alone costs two rounds. */
+const RENEWALS_MS = 100;
 /** Memory of a large reply without its value. */
 const REPLY_BYTES = 16 * 1024;
 
@@ -47,11 +50,13 @@ const REPLY_BYTES = 16 * 1024;
  */
 export class Dispatcher {
   readonly #parts: DispatcherParts;
+  readonly #renewals: Gathering;
   #isStopped = false;
   #openCount = 0;
 
   constructor(parts: DispatcherParts) {
     this.#parts = parts;
+    this.#renewals = new Gathering(parts.clock, RENEWALS_MS);
   }
 
   /** Number of requests that wait, run, or stream. */
@@ -146,6 +151,7 @@ export class Dispatcher {
       // No state machine verifies these calls, so they need the current rules.
       const needsBarrier =
         (effect === "renewal" || effect === "once") && (!operation.worksAlone || control.authorizer.isOn);
+      if (request.operation === "lease.renew") await this.#renewals.join();
       if (needsBarrier) await control.authorizer.refresh();
       const authorizing = auth.require(needs);
       if (authorizing !== undefined) await authorizing;

@@ -1,0 +1,26 @@
+import { sleep } from "@dister/model";
+import type { Clock } from "@dister/types";
+
+/** Lets frequent calls continue together, at most once in an interval. A call after a quiet interval does not wait. */
+export class Gathering {
+  readonly #clock: Pick<Clock, "nowMs" | "setTimer">;
+  readonly #intervalMs: number;
+  #lastMs = Number.NEGATIVE_INFINITY;
+  #next: Promise<void> | undefined;
+
+  constructor(clock: Pick<Clock, "nowMs" | "setTimer">, intervalMs: number) {
+    this.#clock = clock;
+    this.#intervalMs = intervalMs;
+  }
+
+  join(): Promise<void> | undefined {
+    if (this.#next !== undefined) return this.#next;
+    const nowMs = this.#clock.nowMs();
+    this.#lastMs = Math.max(nowMs, this.#lastMs + this.#intervalMs);
+    if (this.#lastMs === nowMs) return undefined;
+    this.#next = sleep(this.#clock, this.#lastMs - nowMs).then(() => {
+      this.#next = undefined;
+    });
+    return this.#next;
+  }
+}

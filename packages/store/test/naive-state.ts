@@ -349,7 +349,7 @@ export class NaiveState {
       case "serviceStatus":
         return this.#serviceStatus(command.changes);
       case "instanceSet":
-        for (const given of command.services) this.#instanceSet(given);
+        for (const given of command.services) this.#instanceSet(given, command.services);
         return command.services.reduce((sum, { node }) => sum + node.length, 0);
       case "instanceDelete":
         return this.#instanceDelete(command.instances);
@@ -390,7 +390,7 @@ export class NaiveState {
     return true;
   }
 
-  #instanceSet(given: ServiceConfig): void {
+  #instanceSet(given: ServiceConfig, all: readonly ServiceConfig[]): void {
     const old = this.#services.get(given.name);
     if (given.type && old?.node.some(({ checks }) => !checks) && old.type !== given.type) {
       throw refusal(`service ${given.name}, type`, given.type, `${old.type}, as registered`);
@@ -406,7 +406,7 @@ export class NaiveState {
         registered(this.#moment(), this.#services.get(given.name), { ...old, ...given }, instance, position),
       );
     }
-    this.#define({ ...old, ...given, node, nextPosition });
+    this.#define({ ...old, ...given, node, nextPosition }, all.findLast(({ name }) => name === given.name) === given);
   }
 
   #instanceDelete(instances: readonly InstanceName[]): number {
@@ -487,14 +487,14 @@ export class NaiveState {
     }
   }
 
-  #define(given: Omit<Service, "definedIndex" | "modifyIndex" | "protectedMs" | "protectedSinceMs">): void {
+  #define(given: Omit<Service, `${"defined" | "modify"}Index` | `protected${string}`>, isLast = true): void {
     const { protectedMs = 0, protectedSinceMs = 0 } = this.#services.get(given.name) ?? {};
-    this.#put({ ...given, protectedMs, protectedSinceMs, definedIndex: this.#applied.index });
+    this.#put({ ...given, protectedMs, protectedSinceMs, definedIndex: this.#applied.index }, isLast);
   }
 
-  #put(service: Omit<Service, "modifyIndex">): void {
+  #put(service: Omit<Service, "modifyIndex">, isLast = true): void {
     const changed = { ...service, modifyIndex: this.#applied.index };
-    this.#services.set(service.name, reviewed(changed, this.#nowMs, this.#wallMs));
+    this.#services.set(service.name, isLast ? reviewed(changed, this.#nowMs, this.#wallMs) : changed);
     this.#changed.add(service.name);
   }
 }

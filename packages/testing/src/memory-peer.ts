@@ -306,6 +306,9 @@ export class MemoryPeer implements Transport, PeerRpc {
   ): Promise<Uint8Array | DisterError> {
     const handler = this.#handlers.get(method);
     if (this.#closed) return new Promise(() => {});
+    if (this.#handlers.size === 0) {
+      return new DisterError("DISTER_ERR_PEER_UNREACHABLE", { peer: this.id, reason: "it is starting", sent: false });
+    }
     if (handler === undefined) return new DisterError("DISTER_ERR_PEER_METHOD", { peer: this.id, method });
     try {
       return (await handler(from, body, closed)).slice();

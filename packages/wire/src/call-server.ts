@@ -32,7 +32,10 @@ export class CallServer {
     const { method, body } = decodeCall(frame.body);
     const handler = this.#handlers.get(method);
     const caller = this.#callers.get(connection) ?? this.#accept(connection);
-    if (handler === undefined) {
+    if (this.#handlers.size === 0) {
+      const details = { peer: ownId(), reason: "it is starting", sent: false };
+      this.#fail(connection, frame, new DisterError("DISTER_ERR_PEER_UNREACHABLE", details));
+    } else if (handler === undefined) {
       this.#fail(connection, frame, new DisterError("DISTER_ERR_PEER_METHOD", { peer: ownId(), method }));
     } else if (caller.running >= LIMITS.peerCallsMax) {
       const details = { what: `calls of peer ${from.id}`, limit: LIMITS.peerCallsMax };

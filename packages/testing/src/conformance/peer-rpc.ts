@@ -191,8 +191,15 @@ function failureChecks(check: LabCheck): void {
     expect(!`${error.message}${JSON.stringify(error.details)}`.includes("hunter2"), "no text of the peer");
   });
 
-  check("a call of an unknown method fails with its own code", async (lab) => {
+  check("a peer without any method is still starting, and counts as unreachable", async (lab) => {
     const { a } = await pair(lab);
+    const call = a.rpc.call(B, "echo", bytes(), { timeoutMs: 5_000 });
+    expectEqual(expectCode(await ended(lab, call), "DISTER_ERR_PEER_UNREACHABLE").effect, "none", "the effect");
+  });
+
+  check("a call of an unknown method fails with its own code", async (lab) => {
+    const { a, b } = await pair(lab);
+    b.rpc.serve("echo", async (_from, body) => body);
     const error = expectCode(
       await ended(lab, a.rpc.call(B, "constructor", bytes(), { timeoutMs: 5_000 })),
       "DISTER_ERR_PEER_METHOD",

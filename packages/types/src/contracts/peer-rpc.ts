@@ -16,6 +16,7 @@ export type RpcHandler = (from: NodeInfo, body: Uint8Array, closed: AbortSignal)
  * 2. A broken connection rejects all of its calls at once with `DISTER_ERR_PEER_UNREACHABLE`; `details.sent` is false
  *    if the peer cannot have received the call.
  * 3. Replies can arrive in any order; a slow call does not block others.
+ * 4. Until its first `serve`, a node is starting: calls to it fail as unreachable and not sent, so that callers try another one.
  */
 export interface PeerRpc {
   /** Registers the handler of a method; one per method. */

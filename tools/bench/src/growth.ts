@@ -67,7 +67,8 @@ const CHANGES: Record<string, (name: string, at: number, nth: number) => Promise
 async function resolve(name: string): Promise<void> {
   const labels = [name, "service", "dister", ""].map((label) => String.fromCharCode(label.length) + label).join("");
   const query = [Buffer.from("000100000001000000000000", "hex"), Buffer.from(labels), Buffer.from("00010001", "hex")];
-  const socket = createSocket("udp4");
+  // From many addresses, because each has a limit for its rate.
+  const socket = createSocket("udp4").bind(0, `127.0.1.${1 + Math.floor(200 * Math.random())}`);
   socket.send(query, dnsPort, "127.0.0.1");
   const [reply] = (await once(socket, "message")) as [Buffer];
   socket.close();

@@ -1,4 +1,4 @@
-import { DisterError } from "@dister/types";
+import { CALLER_GONE } from "../dispatch/request.ts";
 
 /** A request to a server for several callers. It ends when the last of them has left. */
 export class SharedRequest<T> {
@@ -25,7 +25,7 @@ export class SharedRequest<T> {
   join(signal: AbortSignal): Promise<T> {
     const caller = Promise.withResolvers<T>();
     const leave = (): void => {
-      caller.reject(new DisterError("DISTER_ERR_CANCELED"));
+      caller.reject(CALLER_GONE);
       this.#callers.delete(caller);
       if (this.#callers.size === 0) this.#abandoned.abort();
     };

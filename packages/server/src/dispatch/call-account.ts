@@ -25,8 +25,8 @@ export interface Connection {
 }
 
 /**
- * What one call holds in the account of its caller, on any transport. Each method except `end` throws `DISTER_ERR_ACCOUNT` if
- * there is no room. A call that is displaced loses its connection.
+ * What one call holds in the account of its caller, on any transport. `open`, `setBody`, `wait`, and `sending` throw
+ * `DISTER_ERR_ACCOUNT` if there is no room. A call that is displaced loses its connection.
  */
 export class CallAccount {
   readonly #accounts: Accounts;
@@ -83,7 +83,10 @@ export class CallAccount {
     this.#update();
   }
 
-  /** Adds to the memory of a large reply or event, until {@link sent}. After a write, the caller gets no refusal, but no reply. */
+  /**
+   * Adds to the memory of a large reply or event, until {@link sent}. A write has taken effect and cannot be refused, so without
+   * room its connection is closed instead.
+   */
   sending(bytes: number): void {
     this.#reply ??= new Holding(this.#accounts, this.#connection.close);
     this.#replyBytes += bytes;

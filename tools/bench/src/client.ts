@@ -6,7 +6,7 @@ export const HOST = "dister.example";
 /** Sends one call at a time to a node. */
 export interface BenchClient {
   put(key: string, value: string): Promise<unknown>;
-  get(key: string, isLocal: boolean): Promise<void>;
+  get(key: string, isLocal: boolean): Promise<unknown>;
   close(): void;
 }
 

@@ -16,9 +16,6 @@ const PROBE = `--import=${new URL("./step-probe.ts", import.meta.url).href}`;
 
 type Command = (node: number, folder: string) => readonly [program: string, ...args: string[]];
 
-/** What a load needs: nodes, and a way to call them. */
-export type Target = Pick<System, "name" | "connect" | "ports" | "keys" | "loads" | "cpuUs" | "rssMib">;
-
 /** The nodes of a system on this machine, by default three. */
 export class System {
   readonly name: string;
@@ -52,12 +49,6 @@ export class System {
     this.#processes[node] = spawn(program, args, {
       stdio: args.includes(PROBE) ? ["ignore", "ignore", "ignore", "ipc"] : "ignore",
     });
-  }
-
-  /** The same nodes with other clients. */
-  through(name: string, connect: System["connect"]): Target {
-    const { ports, keys } = this;
-    return { name, connect, ports, keys, loads: 0, cpuUs: () => this.cpuUs(), rssMib: (node) => this.rssMib(node) };
   }
 
   /** Durations of the turns of all event loops since the last call, plus at most a millisecond. Requires `isProbed`. */
@@ -134,6 +125,29 @@ export class System {
           ...(["etcd", "--name", `node${node}`, "--data-dir", folder, "--initial-cluster", cluster] as const),
           ...["--listen-peer-urls", url(node), "--initial-advertise-peer-urls", url(node)],
           ...["--listen-client-urls", url(NODES + node), "--advertise-client-urls", url(NODES + node)],
+        ],
+      }),
+    );
+  }
+
+  /** With the timeouts that its guide recommends for production. It does not look for updates. */
+  static async consul(connect: System["connect"]): Promise<System> {
+    const ports = await freePorts(3 * NODES);
+    const settings = (node: number): string[] => [
+      `ports { http = ${ports[node]}, serf_lan = ${ports[NODES + node]}, server = ${ports[2 * NODES + node]} }`,
+      ...["ports { serf_wan = -1, dns = -1 }", "disable_update_check = true", "performance { raft_multiplier = 1 }"],
+      "limits { http_max_conns_per_client = 5000 }",
+    ];
+    return System.#ready(
+      new System({
+        name: "consul",
+        connect,
+        ports: ports.slice(0, NODES),
+        command: (node, folder) => [
+          ...(["consul", "agent", "-server", `-bootstrap-expect=${NODES}`, `-node=node${node}`] as const),
+          ...[`-data-dir=${folder}`, "-disable-host-node-id", "-bind=127.0.0.1", "-client=127.0.0.1"],
+          ...[`-retry-join=127.0.0.1:${ports[NODES]}`, "-retry-interval=1s"],
+          ...settings(node).map((setting) => `-hcl=${setting}`),
         ],
       }),
     );

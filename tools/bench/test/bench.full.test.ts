@@ -4,10 +4,18 @@ import { expect, test } from "vitest";
 
 test("a short benchmark of three nodes prints a row per workload", async () => {
   const main = new URL("../src/main.ts", import.meta.url).pathname;
-  const options = ["--kinds=put", "--connections=4", "--rounds=1", "--seconds=0.2", "--empty", "--against=socket"];
+  const options = ["--kinds=put", "--connections=4", "--rounds=1", "--seconds=0.2", "--empty"];
   const { stdout } = await promisify(execFile)(process.execPath, ["--conditions=@dister/source", main, ...options]);
   expect(stdout).toMatch(/^put, 4 at once, dister +\d+ +[\d.]+/m);
-  expect(stdout).toMatch(/^put, 4 at once, dister by WebSocket( +[\d.]+){7}$/m);
+});
+
+test("a short benchmark through the client prints a row per cell, with its log entries", async () => {
+  const clients = new URL("../src/clients.ts", import.meta.url).pathname;
+  const cells = "--cells=put:1,get:4,cas:4,lock:2,watch:6,watch-apart:6";
+  const options = ["--systems=dister", cells, "--rounds=1", "--seconds=0.1"];
+  const { stdout } = await promisify(execFile)(process.execPath, ["--conditions=@dister/source", clients, ...options]);
+  expect(stdout.match(/^[\w-]+:\d+, dister( +[\d.]+){6}$/gm)).toHaveLength(6);
+  expect(stdout).toMatch(/^get:4, dister .* 0\.0\d$/m);
 });
 
 test("a short measurement of starts and failures prints a line per time", async () => {

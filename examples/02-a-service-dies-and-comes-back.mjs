@@ -16,14 +16,14 @@ const client = createClient({ urls: node.url });
 
 const listen = (port) => createServer((socket) => socket.end()).listen(port, "127.0.0.1");
 const backends = [listen(first), listen(second)];
-const backend = (port) => ({ host: "127.0.0.1", port, interval: 100, priority: 100 });
-await client.services.register([{ name: "cache", type: "tcp", node: [backend(first), backend(second)] }]);
+const backend = (port) => ({ host: "127.0.0.1", port, intervalMs: 100, weight: 100 });
+await client.services.register([{ name: "cache", type: "tcp", instances: [backend(first), backend(second)] }]);
 
 /** Waits until the statuses of the two backends are these. */
 async function statuses(...wanted) {
   for (;;) {
     const service = await client.services.get("cache");
-    if (service.node.every(({ status }, i) => status === wanted[i])) return wanted.join(" ");
+    if (service.instances.every(({ status }, i) => status === wanted[i])) return wanted.join(" ");
     await new Promise((resolve) => setTimeout(resolve, 50));
   }
 }

@@ -89,7 +89,7 @@ test("leader-election.ts has a new leader after a crash", { timeout: 60_000 }, a
 test("service-with-drain.ts is registered while it runs", async () => {
   const { prints, child, exit } = run("service-with-drain");
   await prints("registered");
-  expect((await client.services.get("hello"))?.node).toHaveLength(1);
+  expect((await client.services.get("hello"))?.instances).toHaveLength(1);
   child.kill("SIGTERM");
   expect(await exit).toBe(0);
   expect(await client.services.get("hello")).toBeUndefined();

@@ -101,17 +101,17 @@ export async function startShop() {
 }
 
 async function registerServices(client, port) {
-  const target = { host: "127.0.0.1", port, timeout: 30_000 };
+  const target = { host: "127.0.0.1", port, timeoutMs: 30_000 };
   const service = (name, version, statuses) => ({
     name,
-    node: statuses.map((status, n) => ({
+    instances: statuses.map((status, n) => ({
       id: `${name}-${n + 1}`,
       host: `127.0.1.${n + 1}`,
       port: 8080,
       tags: [n % 2 ? "us" : "eu", version],
       meta: { rack: `r${n + 1}` },
       checks: [
-        { id: "ready", type: "web", url: `http://127.0.0.1:${port}/${status}`, fall: 1, ...target },
+        { id: "ready", type: "http", url: `http://127.0.0.1:${port}/${status}`, fall: 1, ...target },
         { id: "port", type: "tcp", ...target },
       ],
     })),
@@ -120,11 +120,11 @@ async function registerServices(client, port) {
     service("checkout", "v2.4", [200, 200, 503, 200]),
     service("search", "v1.9", [200, 429, 200]),
     service("storefront", "v7.0", [200, 200, 200]),
-    { name: "orders-db", type: "tcp", node: [{ id: "db-1", tags: ["primary"], ...target }] },
-    { name: "reports", slowstart: 30_000, node: [] },
+    { name: "orders-db", type: "tcp", instances: [{ id: "db-1", tags: ["primary"], ...target }] },
+    { name: "reports", slowStartMs: 30_000, instances: [] },
   ]);
   await client.services.setMode({ name: "storefront", id: "storefront-3", mode: "draining" });
   await until("the first checks", async () =>
-    (await client.services.list()).every(({ node }) => node.every(({ state }) => state !== "unknown")),
+    (await client.services.list()).every(({ instances }) => instances.every(({ state }) => state !== "unknown")),
   );
 }

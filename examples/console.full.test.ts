@@ -113,9 +113,9 @@ describe.runIf(hasBrowser)("the console of a cluster with tokens", () => {
     await follow("search-1");
     await page.getByRole("heading", { name: "search-1" }).waitFor();
     expect(await act("Drain")).toBe("dister service drain search search-1");
-    expect((await shop.client.services.get("search"))!.node[0]!.state).toBe("draining");
+    expect((await shop.client.services.get("search"))!.instances[0]!.state).toBe("draining");
     await act("Resume");
-    expect((await shop.client.services.get("search"))!.node[0]!.state).toBe("passing");
+    expect((await shop.client.services.get("search"))!.instances[0]!.state).toBe("passing");
   });
 
   test("registers, filters, and removes services", async () => {
@@ -123,7 +123,9 @@ describe.runIf(hasBrowser)("the console of a cluster with tokens", () => {
     await button("Register").click();
     await page
       .getByLabel("Definition")
-      .fill(JSON.stringify({ name: "mail", node: ["m1", "m2"].map((id) => ({ id, tags: ["smtp"], checks: [] })) }));
+      .fill(
+        JSON.stringify({ name: "mail", instances: ["m1", "m2"].map((id) => ({ id, tags: ["smtp"], checks: [] })) }),
+      );
     await confirm();
     await page.getByLabel("tag", { exact: true }).selectOption("smtp");
     await gone("checkout");
@@ -296,7 +298,7 @@ describe.runIf(hasBrowser)("the console of a cluster without tokens", () => {
   }
 
   test("renders a bounded part of 10,000 instances", async () => {
-    await client.services.register({ name: "big", node: numbers.map((n) => ({ id: `i-${n}`, checks: [] })) });
+    await client.services.register({ name: "big", instances: numbers.map((n) => ({ id: `i-${n}`, checks: [] })) });
     await open(cluster.url(0), "#/services/big");
     await see("i-0000");
     await scrollTo("i-9999");
@@ -323,7 +325,7 @@ describe.runIf(hasBrowser)("the console of a cluster without tokens", () => {
   });
 
   test("shows the cached services of a client node without a server", async () => {
-    await client.services.register({ name: "cached", node: [{ id: "one", checks: [] }] });
+    await client.services.register({ name: "cached", instances: [{ id: "one", checks: [] }] });
     await cluster.start(1);
     await open(cluster.url(1), "#/services");
     await see("cached");

@@ -161,7 +161,7 @@ function addBalance(program: Command, session: Session): void {
     .addArgument(filled("<name>"))
     .addOption(
       new Option("--policy <policy>", "Balancing policy").choices([
-        "priority",
+        "weighted",
         "round-robin",
         "hash",
         "latency",

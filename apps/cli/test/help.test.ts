@@ -55,7 +55,7 @@ describe("completion", () => {
     ["kv p", "put"],
     ["--json kv rm", "rm"],
     ["--api http://127.0.0.1:1 kv del --p", "--prefix"],
-    ["balance web --policy ", "priority round-robin hash latency first"],
+    ["balance web --policy ", "weighted round-robin hash latency first"],
     ["completion ", "bash zsh fish"],
     ["kv put a --file ", ""],
     ["lock a -- k", ""],

@@ -249,7 +249,7 @@ describe("services, getservice and balance", () => {
     api.on("GET /balance?name=db&explain=1", explanation);
     expect(await dister("balance", "db", "--explain")).toBe(0);
     expect(io.out.split("\n")).toEqual([
-      "Id          Address     Weight  Effective  Result (priority)",
+      "Id          Address     Weight  Effective  Result (weighted)",
       "six         [::1]:3306     100        100  eligible",
       "b:3306      b:3306           9          0  excluded: critical",
       "instance-2  -                1       0.12  eligible",

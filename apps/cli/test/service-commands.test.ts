@@ -52,7 +52,7 @@ describe("service ls", () => {
     expect(lines()).toEqual([
       "Service  Type   Instances  Passing  Warning  Critical  Unknown  Draining  Maintenance  Protected",
       "db       pgsql          2        1        0         1        0         0            0  -",
-      "web      web            6        1        0         2        1         1            1  since 2026-11-22T10:00:00Z",
+      "web      http           6        1        0         2        1         1            1  since 2026-11-22T10:00:00Z",
       "",
     ]);
   });
@@ -89,7 +89,7 @@ describe("service get", () => {
     expect(await dister("service", "get", "web", "--table")).toBe(0);
     const protection = "mass-failure protection active since 2026-11-22T10:00:00Z";
     expect(lines()).toEqual([
-      `web (web): 3 of 6 eligible; ${protection}; critical but in use: c, d`,
+      `web (http): 3 of 6 eligible; ${protection}; critical but in use: c, d`,
       "",
       "Id          Address        State              Weight  Tags          Since",
       "a           10.0.0.5:80    passing               100  blue, canary  2026-11-22T10:00:00Z",
@@ -119,7 +119,7 @@ describe("stale data", () => {
   test.each([
     [["service", "ls"], "GET /service", { db: DB }],
     [["service", "get", "db", "--table"], "GET /service", DB],
-    [["service", "checks", "db"], "GET /service/checks", { ...DB, protected: false, instances: [] }],
+    [["service", "checks", "db"], "GET /service/checks", { name: "db", type: "web", protected: false, instances: [] }],
     [["balance", "db", "--explain"], "GET /balance", { policy: "first", chosen: [{}], candidates: [], draws: [] }],
   ])("is reported below the table of %j, and next to the data with --json", async (argv, call, data) => {
     api.answers.set(call, { body: { result: 1, message: "ok", data, ...metadata } });

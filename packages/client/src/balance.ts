@@ -1,10 +1,11 @@
-import { type Candidate, createBalancer, type Policy } from "@dister/balance";
-import { DisterError, type InstanceView, isInUse, type WatchEvent } from "@dister/types";
+import { type Candidate, createBalancer } from "@dister/balance";
+import { DisterError, isInUse } from "@dister/types";
 import type { Client } from "./client.ts";
+import type { BalancePolicy, Instance, WatchEvent } from "./instances.ts";
 
 export interface LocalBalancerOptions {
-  /** Default: `priority`. `latency` has no measurements here. */
-  readonly policy?: Exclude<Policy, "latency">;
+  /** Default: `weighted`. `latency` has no measurements here. */
+  readonly policy?: Exclude<BalancePolicy, "latency">;
   /** Consecutive failures after which an instance is ejected, default 5. */
   readonly failures?: number;
   /** Milliseconds of the first ejection, default 10,000; each further one takes as much longer. */
@@ -18,14 +19,14 @@ export interface LocalBalancer extends Disposable {
    * @param key - for policy `hash`.
    * @throws DisterError `DISTER_ERR_NO_HEALTHY_NODE`.
    */
-  pick(key?: string): InstanceView;
+  pick(key?: string): Instance;
   /** Reports the result of a request to an instance, so that this process avoids it after failures, before its checks fail. */
-  report(instance: InstanceView, isSuccess: boolean): void;
+  report(instance: Instance, isSuccess: boolean): void;
   close(): void;
 }
 
 interface Choice extends Candidate {
-  readonly instance: InstanceView;
+  readonly instance: Instance;
 }
 
 interface Outlier {
@@ -53,16 +54,19 @@ class FollowedBalancer implements LocalBalancer {
   readonly #closed = new AbortController();
   readonly #outliers = new Map<string, Outlier>();
   readonly #balancer;
-  #instances = new Map<string, InstanceView>();
+  #instances = new Map<string, Instance>();
   /** The instances of a current state that is not complete yet. */
-  #loading: Map<string, InstanceView> | null = new Map();
+  #loading: Map<string, Instance> | null = new Map();
   /** When the next ejected instance returns. */
   #returnsMs = Number.POSITIVE_INFINITY;
 
-  constructor({ policy = "priority", failures = 5, ejectionMs = 10_000 }: LocalBalancerOptions) {
+  constructor({ policy = "weighted", failures = 5, ejectionMs = 10_000 }: LocalBalancerOptions) {
     this.#options = { policy, failures, ejectionMs };
     const rng = { next: () => Math.random() };
-    this.#balancer = createBalancer<Choice>({ rng }, { policy, idOf: ({ instance }) => instance.id });
+    this.#balancer = createBalancer<Choice>(
+      { rng },
+      { policy: policy === "weighted" ? "priority" : policy, idOf: ({ instance }) => instance.id },
+    );
   }
 
   follow(client: Pick<Client, "watch">, name: string): Promise<void> {
@@ -86,7 +90,7 @@ class FollowedBalancer implements LocalBalancer {
     });
   }
 
-  pick(key?: string): InstanceView {
+  pick(key?: string): Instance {
     if (performance.now() >= this.#returnsMs) {
       this.#returnsMs = Number.POSITIVE_INFINITY;
       for (const id of this.#outliers.keys()) this.#update(id);
@@ -96,7 +100,7 @@ class FollowedBalancer implements LocalBalancer {
     return choice.instance;
   }
 
-  report({ id }: InstanceView, isSuccess: boolean): void {
+  report({ id }: Instance, isSuccess: boolean): void {
     const outlier = this.#outliers.get(id) ?? { failures: 0, ejections: 0, untilMs: 0 };
     if (isSuccess) {
       this.#outliers.delete(id);
@@ -123,7 +127,7 @@ class FollowedBalancer implements LocalBalancer {
 
   #receive(event: WatchEvent): void {
     if (event.type === "compacted") this.#loading = new Map();
-    else if (event.type === "service") this.#replace(new Map(event.service?.node.map((one) => [one.id, one])));
+    else if (event.type === "service") this.#replace(new Map(event.service?.instances.map((one) => [one.id, one])));
     else if (event.type === "instance") {
       const instances = this.#loading ?? this.#instances;
       if (event.instance === null) instances.delete(event.id);
@@ -132,7 +136,7 @@ class FollowedBalancer implements LocalBalancer {
     } else if (this.#loading !== null) this.#replace(this.#loading);
   }
 
-  #replace(instances: Map<string, InstanceView>): void {
+  #replace(instances: Map<string, Instance>): void {
     this.#instances = instances;
     this.#loading = null;
     this.#balancer.update(Array.from(instances.values(), (instance) => this.#choiceOf(instance)));
@@ -144,10 +148,10 @@ class FollowedBalancer implements LocalBalancer {
     else this.#balancer.set(id, this.#choiceOf(instance));
   }
 
-  #choiceOf(instance: InstanceView): Choice {
+  #choiceOf(instance: Instance): Choice {
     const untilMs = this.#outliers.get(instance.id)?.untilMs ?? 0;
     const isEjected = untilMs > performance.now();
     if (isEjected) this.#returnsMs = Math.min(this.#returnsMs, untilMs);
-    return { weight: instance.priority, alive: isInUse(instance) && !isEjected, tags: instance.tags, instance };
+    return { weight: instance.weight, alive: isInUse(instance) && !isEjected, tags: instance.tags, instance };
   }
 }

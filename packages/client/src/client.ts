@@ -1,17 +1,9 @@
-import {
-  type AuditView,
-  type BalanceExplanation,
-  type BalancePolicy,
-  type InstanceView,
-  joinTags,
-  type LockView,
-  type OperationReply,
-  type WatchEvent,
-} from "@dister/types";
+import { type AuditView, joinTags, type LockView, type OperationReply } from "@dister/types";
 import { accessClients, type OwnersClient, type RolesClient, type TokensClient } from "./access.ts";
 import { Caller, type CallOptions, type MetadataOptions, type WriteOptions } from "./caller.ts";
 import { type Config, type ConfigOptions, openConfig, type StandardSchema } from "./config.ts";
 import { HttpTransport } from "./http-transport.ts";
+import { type BalanceExplanation, type BalancePolicy, fromApi, type Instance, type WatchEvent } from "./instances.ts";
 import { Kv, type KvClient } from "./kv.ts";
 import {
   acquireLease,
@@ -34,7 +26,7 @@ import { type Watched, type WatchOptions, watch } from "./watch.ts";
 
 export interface BalanceOptions extends MetadataOptions {
   /**
-   * `priority` (default): weighted random. `round-robin`: weighted, in turns. `hash`: the same instance for the same
+   * `weighted` (default): random, by weight. `round-robin`: weighted, in turns. `hash`: the same instance for the same
    * `key`. `latency`: random, by weight / latency of the checks. `first`: the first eligible instance of the service.
    */
   readonly policy?: BalancePolicy;
@@ -99,13 +91,13 @@ export interface Client {
    * Returns one eligible instance of a service.
    * @throws DisterError `DISTER_ERR_SERVICE_NOT_FOUND`, `DISTER_ERR_NO_HEALTHY_NODE` (after retries).
    */
-  balance(name: string, options?: BalanceOptions): Promise<InstanceView>;
+  balance(name: string, options?: BalanceOptions): Promise<Instance>;
   /**
    * Returns up to `count` distinct eligible instances in the order of choice; at least one.
    * @param count - an integer from 1 to `LIMITS.balanceCountMax`.
    * @throws DisterError as {@link balance}.
    */
-  balanceMany(name: string, count: number, options?: BalanceOptions): Promise<InstanceView[]>;
+  balanceMany(name: string, count: number, options?: BalanceOptions): Promise<Instance[]>;
   /**
    * Chooses instances and returns the reasons: each instance with its weight or why it is excluded. If no instance is
    * eligible, `chosen` is empty; this is not an error.
@@ -183,13 +175,16 @@ function assembleClient(settings: Settings, transport: Transport): Client {
     locks: (options) => caller.call("lock.list", { query: { prefix: options?.prefix || undefined } }, options),
     leases: (options) => caller.call("lease.list", {}, options),
     audit: (options) => caller.call("audit.list", {}, options),
-    balance: async (name, options = {}) => caller.call("balance.pick", { query: balanceQuery(name, options) }, options),
+    balance: async (name, options = {}) =>
+      fromApi(await caller.call("balance.pick", { query: balanceQuery(name, options) }, options)),
     async balanceMany(name, count, options = {}) {
-      return caller.call("balance.pickMany", { query: { ...balanceQuery(name, options), count } }, options);
+      return fromApi(
+        await caller.call("balance.pickMany", { query: { ...balanceQuery(name, options), count } }, options),
+      );
     },
     async explainBalance(name, options = {}) {
       const query = { ...balanceQuery(name, options), count: options.count, explain: "1" } as const;
-      return caller.call("balance.explain", { query }, options);
+      return fromApi(await caller.call("balance.explain", { query }, options));
     },
     health: (options) => caller.call("node.ready", { retries: 0 }, options).catch(unreadyReport),
     status: (options) => caller.call("cluster.status", {}, options),
@@ -211,7 +206,7 @@ function unreadyReport(error: unknown): HealthReport {
 function balanceQuery(name: string, { policy, key, tags }: BalanceOptions) {
   return {
     name: checkedName(name),
-    policy,
+    policy: policy === "weighted" ? ("priority" as const) : policy,
     key,
     tags: tags === undefined ? undefined : checkedName(joinTags(tags), "tags"),
   };

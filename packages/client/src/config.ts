@@ -1,5 +1,6 @@
-import { DisterError, isDisterError, type KvRecord, type WatchEvent } from "@dister/types";
+import { DisterError, isDisterError, type KvRecord } from "@dister/types";
 import type { CallOptions } from "./caller.ts";
+import type { WatchEvent } from "./instances.ts";
 import type { KvClient } from "./kv.ts";
 import type { Watched, WatchOptions } from "./watch.ts";
 

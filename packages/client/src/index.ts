@@ -1,5 +1,5 @@
 /** Client for the API of a cluster. Requires only fetch, not Node.js. */
-export type { AuditView, KvRecord, LockView, NodeView, Propagation, ReplyMetadata, WatchEvent } from "@dister/types";
+export type { AuditView, KvRecord, LockView, NodeView, Propagation, ReplyMetadata } from "@dister/types";
 export type { NewToken, OwnerHoldings, OwnersClient, RolesClient, TokenRequest, TokensClient } from "./access.ts";
 export type { CallOptions, MetadataOptions, WriteOptions } from "./caller.ts";
 export {
@@ -12,6 +12,19 @@ export {
   type NodeStatus,
 } from "./client.ts";
 export type { Config, ConfigOptions, StandardSchema } from "./config.ts";
+export {
+  type BalanceExplanation,
+  type BalancePolicy,
+  type CheckDefinition,
+  type Instance,
+  type InstanceChecks,
+  type InstanceDefinition,
+  type Service,
+  type ServiceChecks,
+  type ServiceDefinition,
+  toApi,
+  type WatchEvent,
+} from "./instances.ts";
 export type {
   Conditions,
   KeyHistory,
@@ -28,13 +41,10 @@ export type { Lease, LeaseOptions, LeaseView, Lock, LockOptions } from "./lease.
 export type { NodesClient } from "./nodes.ts";
 export type { OwnService, Registration } from "./registration.ts";
 export type {
-  CheckDefinition,
   InstanceModeChange,
   InstanceName,
   ModeOptions,
   ModeResult,
-  ServiceDefinition,
-  ServiceNodeDefinition,
   ServiceReport,
   ServicesClient,
 } from "./services.ts";

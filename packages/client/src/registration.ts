@@ -1,17 +1,18 @@
 import { sleep } from "@dister/model";
 import { DisterError, isDisterError } from "@dister/types";
 import type { CallOptions } from "./caller.ts";
+import type { InstanceDefinition, ServiceDefinition } from "./instances.ts";
 import { acquireLease, type LeaseOptions, type LeaseParts, type RenewedLease } from "./lease.ts";
-import type { ModeOptions, ServiceDefinition, ServiceNodeDefinition, ServicesClient } from "./services.ts";
+import type { ModeOptions, ServicesClient } from "./services.ts";
 import { invalid } from "./settings.ts";
 
 /** Delay after a failed registration, in milliseconds. */
 const RETRY_MS = 1_000;
 
 /** The service of this process, with its instance and the settings of the service. */
-export interface OwnService extends Omit<ServiceDefinition, "node"> {
+export interface OwnService extends Omit<ServiceDefinition, "instances"> {
   /** Requires an `id`. */
-  readonly node: ServiceNodeDefinition & { readonly id: string };
+  readonly node: InstanceDefinition & { readonly id: string };
 }
 
 /** An instance that remains registered while this process runs. */
@@ -52,7 +53,10 @@ class RenewedRegistration implements Registration {
     this.#lease = lease;
     const { node, ...service } = this.#service;
     try {
-      await this.#parts.services.registerInstances({ ...service, node: [{ ...node, lease: lease.id }] }, this.#options);
+      await this.#parts.services.registerInstances(
+        { ...service, instances: [{ ...node, lease: lease.id }] },
+        this.#options,
+      );
     } catch (error) {
       await lease.release().catch(() => undefined);
       throw error;

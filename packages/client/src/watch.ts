@@ -5,13 +5,13 @@ import {
   LIMITS,
   type LogId,
   type WatchChanges,
-  type WatchEvent,
   type WatchQuery,
   type WatchState,
   type WatchTarget,
   watchParameters,
 } from "@dister/types";
 import type { Caller, CallOptions } from "./caller.ts";
+import { eventFromApi, type WatchEvent } from "./instances.ts";
 import { checkedName, invalid, type Settings } from "./settings.ts";
 
 /** What a watch follows: exactly one field. */
@@ -56,7 +56,7 @@ export async function* watch(
     const room = queueRoom(LIMITS.watchQueueBytesMax);
     for await (const { events } of follow(open, query, { from, signal, room })) {
       signal?.throwIfAborted();
-      yield* events;
+      yield* events.map(eventFromApi);
     }
   } catch (error) {
     if (signal?.aborted !== true) throw error;

@@ -141,7 +141,8 @@ describe("services", () => {
   test("services.get returns one service, or undefined", async () => {
     const missing = { code: "DISTER_ERR_SERVICE_NOT_FOUND", status: 404 };
     const { node, client } = await scene({ data: service }, missing);
-    expect(await client.services.get("db", { consistency: "linearizable" })).toEqual(service);
+    const read = await client.services.get("db", { consistency: "linearizable" });
+    expect(read).toEqual({ name: "db", type: "tcp", instances: service.node });
     expect(await client.services.get("db")).toBeUndefined();
     expect(node.requests[0]!.query).toEqual({ name: "db", consistency: "linearizable" });
   });
@@ -149,8 +150,9 @@ describe("services", () => {
   test("services.register and services.remove send lists, also for one item", async () => {
     const { node, client } = await scene({ data: write });
     const definition = { name: "web", type: "web", node: [{ url: "http://h/", priority: 5 }] } as const;
-    await client.services.register(definition);
-    await client.services.register([definition, definition]);
+    const given = { name: "web", type: "http", instances: [{ url: "http://h/", weight: 5 }] } as const;
+    await client.services.register(given);
+    await client.services.register([given, given]);
     await client.services.remove("web");
     expect(node.requests.map(({ method, url, body }) => [method, url, JSON.parse(body)])).toEqual([
       ["POST", "/service", [definition]],

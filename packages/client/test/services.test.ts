@@ -1,6 +1,6 @@
 import { isDisterError, LIMITS } from "@dister/types";
 import { describe, expect, test } from "vitest";
-import { createClient } from "../src/index.ts";
+import { createClient, toApi } from "../src/index.ts";
 import { type Answer, fakeNode } from "./fake-node.ts";
 
 const write = { logid: 120_345, changed: 1 };
@@ -13,13 +13,15 @@ async function scene(...answers: Answer[]) {
 describe("instances of services", () => {
   test("registerInstances and removeInstances send one write, also for a list", async () => {
     const { node, client } = await scene({ data: write });
-    const web = { name: "web", type: "tcp", node: [{ id: "a", host: "h", port: 1, tags: ["blue"] }] } as const;
+    const instances = [{ id: "a", host: "h", port: 1, tags: ["blue"] }];
+    const web = { name: "web", type: "tcp", instances } as const;
+    const sent = { name: "web", type: "tcp", node: instances };
     expect(await client.services.registerInstances(web)).toEqual(write);
     await client.services.registerInstances([web, web], { requestId: "mine" });
     expect(await client.services.removeInstances({ name: "web", id: "a" })).toEqual(write);
     expect(node.requests.map(({ method, url, body }) => [method, url, JSON.parse(body)])).toEqual([
-      ["POST", "/service/instance", [web]],
-      ["POST", "/service/instance", [web, web]],
+      ["POST", "/service/instance", [sent]],
+      ["POST", "/service/instance", [sent, sent]],
       ["DELETE", "/service/instance", [{ name: "web", id: "a" }]],
     ]);
     expect(node.requests[1]!.headers["x-request-id"]).toBe("mine");
@@ -92,6 +94,60 @@ describe("instances of services", () => {
     expect(node.requests[0]!.url).toBe("/balance?name=web&policy=first&tags=blue%2Ca%20b&count=2");
     await expect(client.balance("web", { policy: "first", tags: [] })).rejects.toThrow(/^invalid tags: got ""/);
     expect(node.requests).toHaveLength(1);
+  });
+});
+
+describe("the names of the library", () => {
+  const meta = { priority: "high", node: "a", type: "web" };
+  const sentInstance = {
+    id: "a",
+    priority: 5,
+    interval: 500,
+    forget: 60_000,
+    meta,
+    checks: [{ type: "web", timeout: 90 }],
+  };
+  const instance = {
+    id: "a",
+    weight: 5,
+    intervalMs: 500,
+    forgetMs: 60_000,
+    meta,
+    checks: [{ type: "http", timeoutMs: 90 }],
+  };
+  const sent = { name: "web", type: "web", slowstart: 9, protect: { window: 1, limit: 2 }, node: [sentInstance] };
+  const service = {
+    name: "web",
+    type: "http",
+    slowStartMs: 9,
+    protect: { windowMs: 1, limitMs: 2 },
+    instances: [instance],
+  };
+
+  test("a service is converted in both directions, except for its meta", async () => {
+    const { node, client } = await scene({ data: sent }, { data: { web: sent } }, { data: write });
+    expect(await client.services.get("web")).toEqual(service);
+    const listed = await client.services.list();
+    expect(listed).toEqual([service]);
+    await client.services.register(listed);
+    expect(JSON.parse(node.requests[2]!.body)).toEqual([sent]);
+  });
+
+  test("chosen instances and the policy are converted", async () => {
+    const explanation = { policy: "priority", chosen: [sentInstance], candidates: [{ weight: 5 }] };
+    const { node, client } = await scene({ data: sentInstance }, { data: [sentInstance] }, { data: explanation });
+    expect(await client.balance("web", { policy: "weighted" })).toEqual(instance);
+    expect(node.requests[0]!.url).toBe("/balance?name=web&policy=priority");
+    expect(await client.balanceMany("web", 2)).toEqual([instance]);
+    const explained = await client.explainBalance("web");
+    expect(explained).toEqual({ ...explanation, policy: "weighted", chosen: [instance] });
+    expect(toApi(explained)).toEqual(explanation);
+  });
+
+  test("an observer in check results remains a node", async () => {
+    const results = (type: string) => ({ type, instances: [{ checks: [{ type, observers: [{ node: "n" }] }] }] });
+    const { client } = await scene({ data: results("web") });
+    expect(await client.services.checks("web")).toEqual(results("http"));
   });
 });
 

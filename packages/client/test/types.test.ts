@@ -1,19 +1,20 @@
 import type { OperationBody } from "@dister/types";
 import { expectTypeOf, test } from "vitest";
 import type * as client from "../src/index.ts";
+import type { FromApi } from "../src/instances.ts";
 
 /** The fields of all members of a union. */
 type Fields<T> = T extends unknown ? keyof T : never;
 
-type Service = OperationBody<"service.set">[number];
-type Instance = Service["node"][number];
+type Service = FromApi<OperationBody<"service.set">[number]>;
+type Instance = Service["instances"][number];
 type Transaction = Required<OperationBody<"txn.run">>;
 type Item<List> = NonNullable<List> extends readonly (infer One)[] ? One : never;
 
 // Each call checks the types of the fields, but not that a node accepts all of them. The compiler runs this test.
 test("the documented inputs have the fields of their operations", () => {
   expectTypeOf<keyof client.ServiceDefinition>().toEqualTypeOf<keyof Service>();
-  expectTypeOf<keyof client.ServiceNodeDefinition>().toEqualTypeOf<Exclude<keyof Instance, "member">>();
+  expectTypeOf<keyof client.InstanceDefinition>().toEqualTypeOf<keyof Instance>();
   expectTypeOf<keyof client.CheckDefinition>().toEqualTypeOf<keyof Item<Instance["checks"]>>();
   expectTypeOf<keyof client.ServiceReport>().toEqualTypeOf<keyof Item<OperationBody<"check.report">>>();
   expectTypeOf<keyof client.InstanceName>().toEqualTypeOf<keyof Item<OperationBody<"instance.delete">>>();

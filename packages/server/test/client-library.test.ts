@@ -35,8 +35,8 @@ for (const transport of ["HTTP", "a WebSocket"]) {
 
     it("watches only the instances that change, with their previous values", async () => {
       const service = `watched-${name}`;
-      const instance = (id: string, priority = 1) => ({ id, host: "a.invalid", ttl: 86_400_000, priority });
-      const register = (...node: object[]) => client.services.register({ name: service, type: "ttl", node });
+      const instance = (id: string, weight = 1) => ({ id, host: "a.invalid", ttlMs: 86_400_000, weight });
+      const register = (...instances: object[]) => client.services.register({ name: service, type: "ttl", instances });
       const { logid: from } = await register(instance("a"), instance("b"));
       const events = client.watch({ service }, { instances: true, previous: true });
       const expectNext = async (event: object) => expect((await events.next()).value).toMatchObject(event);
@@ -48,14 +48,14 @@ for (const transport of ["HTTP", "a WebSocket"]) {
       await client.services.removeInstances({ name: service, id: "a" });
       await client.services.setMode({ name: service, id: "c", mode: "draining" });
       await client.services.remove(service);
-      await expectNext({ id: "b", instance: { priority: 2 }, previous: { priority: 1 } });
+      await expectNext({ id: "b", instance: { weight: 2 }, previous: { weight: 1 } });
       await expectNext({ id: "c", previous: null });
       await expectNext({ id: "a", instance: null, previous: { id: "a" } });
       await expectNext({ id: "c", instance: { state: "draining" }, previous: { state: "unknown" } });
       for (const id of ["b", "c"]) await expectNext({ id, instance: null });
 
       const { value } = await client.watch({ service }, { from, previous: true }).next();
-      expect(value).toMatchObject({ type: "service", previous: { node: [{ id: "a" }, { id: "b" }] } });
+      expect(value).toMatchObject({ type: "service", previous: { instances: [{ id: "a" }, { id: "b" }] } });
       await expect(client.watch({ key: "k" }, { instances: true }).next()).rejects.toThrow("invalid instances");
     });
 
@@ -205,23 +205,25 @@ describe("configuration with a schema", () => {
 });
 
 describe("an instance that joins a service", () => {
-  const node = (id: string) => ({ id, host: "127.0.0.1", ttl: 60_000, start: "passing" }) as const;
+  const node = (id: string) => ({ id, host: "127.0.0.1", ttlMs: 60_000, start: "passing" }) as const;
 
   it("is registered again after its lease was lost, and removed when it leaves", async () => {
     const client = createClient({ urls: nodes.map(({ url }) => url) });
     const registration = await client.join({ name: "own", type: "ttl", node: node("a") }, { ttlMs: 1_000 });
-    const lease = Number((await client.services.get("own"))?.node[0]?.lease);
+    const lease = Number((await client.services.get("own"))?.instances[0]?.lease);
     await nodes[0]!.node.write({ type: "leaseEnd", leases: [lease], isExpiry: true });
-    await until(async () => (await client.services.get("own"))?.node.some((one) => Number(one.lease) > lease) === true);
+    await until(
+      async () => (await client.services.get("own"))?.instances.some((one) => Number(one.lease) > lease) === true,
+    );
     await registration.drain({ waitMs: 1_000 });
-    expect((await client.services.get("own"))?.node[0]?.state).toBe("draining");
+    expect((await client.services.get("own"))?.instances[0]?.state).toBe("draining");
     await registration.leave();
     expect(await client.services.get("own")).toBeUndefined();
   });
 
   it("is added to a local balancer and removed from it, without the other instances", async () => {
     const client = createClient({ urls: nodes[0]!.url });
-    await client.services.register({ name: "few", type: "ttl", node: [node("a"), node("b")] });
+    await client.services.register({ name: "few", type: "ttl", instances: [node("a"), node("b")] });
     const received: string[] = [];
     const watch: Client["watch"] = async function* (watched, options) {
       for await (const event of client.watch(watched, options)) {
@@ -231,7 +233,7 @@ describe("an instance that joins a service", () => {
     };
     using balancer = await balanceLocally({ watch }, "few", { policy: "round-robin" });
     const picked = () => [...new Set([1, 2, 3, 4].map(() => balancer.pick().id))].sort().join("");
-    await client.services.registerInstances({ name: "few", type: "ttl", node: [node("c")] });
+    await client.services.registerInstances({ name: "few", type: "ttl", instances: [node("c")] });
     await until(() => picked() === "abc");
     await request(nodes[0]!, "DELETE", "/service/instance", [{ name: "few", id: "a" }]);
     await until(() => picked() === "bc");
@@ -240,16 +242,16 @@ describe("an instance that joins a service", () => {
 
   it("is chosen locally by the policy first, also after only the order has changed", async () => {
     const client = createClient({ urls: nodes[0]!.url });
-    await client.services.register({ name: "ordered", type: "ttl", node: [node("a"), node("b")] });
+    await client.services.register({ name: "ordered", type: "ttl", instances: [node("a"), node("b")] });
     using balancer = await balanceLocally(client, "ordered", { policy: "first" });
     expect(balancer.pick().id).toBe("a");
-    await client.services.register({ name: "ordered", type: "ttl", node: [node("b"), node("a")] });
+    await client.services.register({ name: "ordered", type: "ttl", instances: [node("b"), node("a")] });
     await until(() => balancer.pick().id === "b");
   });
 
   it("is chosen locally, except after several failures", async () => {
     const client = createClient({ urls: nodes[0]!.url });
-    const service = { name: "local", type: "ttl", node: [node("a"), node("b")] } as const;
+    const service = { name: "local", type: "ttl", instances: [node("a"), node("b")] } as const;
     await client.services.register(service);
     using balancer = await balanceLocally(client, "local", { policy: "round-robin", failures: 2 });
     expect(new Set([balancer.pick().id, balancer.pick().id])).toEqual(new Set(["a", "b"]));
@@ -276,7 +278,7 @@ it("a tag with commas and spaces is one tag for the policy first, for filters, a
   const tags = ["a", "a, b", "a%2C b"];
   await client.services.register({
     name: "tagged",
-    node: tags.map((tag, at) => ({ host: "127.0.0.1", port: at + 1, tags: [tag], checks: [] })),
+    instances: tags.map((tag, at) => ({ host: "127.0.0.1", port: at + 1, tags: [tag], checks: [] })),
   });
   const first = async (...order: string[]) => (await client.balance("tagged", { policy: "first", tags: order })).tags;
   expect(await first("a", " b")).toEqual(["a"]);
@@ -288,15 +290,20 @@ it("a tag with commas and spaces is one tag for the policy first, for filters, a
 it("the settings of a service outlive its last instance, until it is removed by name", async () => {
   const client = createClient({ urls: nodes[0]!.url });
   const { services } = client;
-  const [name, node] = ["settings", [{ id: "a", host: "127.0.0.1", port: 1, ttl: 600_000 }]];
-  await services.register({ name, type: "tcp", slowstart: 1_000, node: [{ id: "a", host: "127.0.0.1", port: 1 }] });
+  const [name, instances] = ["settings", [{ id: "a", host: "127.0.0.1", port: 1, ttlMs: 600_000 }]];
+  await services.register({
+    name,
+    type: "tcp",
+    slowStartMs: 1_000,
+    instances: [{ id: "a", host: "127.0.0.1", port: 1 }],
+  });
   await services.removeInstances({ name, id: "a" });
   const empty = await services.get(name);
-  expect(empty).toEqual({ name, type: "tcp", slowstart: 1_000, node: [] });
+  expect(empty).toEqual({ name, type: "tcp", slowStartMs: 1_000, instances: [] });
   expect((await fetch(`${nodes[0]!.url}/balance?name=${name}`)).status).toBe(503);
   await services.register(empty!);
-  await services.registerInstances({ name, type: "ttl", node });
-  expect(await services.get(name)).toMatchObject({ type: "ttl", slowstart: 1_000, node });
+  await services.registerInstances({ name, type: "ttl", instances });
+  expect(await services.get(name)).toMatchObject({ type: "ttl", slowStartMs: 1_000, instances });
   await services.remove(name);
   expect(await services.get(name)).toBeUndefined();
 });

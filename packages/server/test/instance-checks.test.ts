@@ -26,7 +26,7 @@ const register = (name: string, more: object) =>
   request(follower, "POST", "/service/instance", [
     { name, node: [{ id: "a", host: "127.0.0.1", interval: 100, fall: 1, ...more }] },
   ]);
-const stateOf = async (name: string) => (await client.services.get(name))?.node[0]?.state;
+const stateOf = async (name: string) => (await client.services.get(name))?.instances[0]?.state;
 const becomes = (name: string, state: string) => until(async () => (await stateOf(name)) === state, state);
 const resultsOf = async (name: string) => (await client.services.checks(name)).instances[0]!.checks!;
 

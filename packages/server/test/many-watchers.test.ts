@@ -1,6 +1,7 @@
 import { on, once } from "node:events";
+import type { WatchEvent } from "@dister/client";
 import { connect, createClient } from "@dister/client";
-import { LIMITS, type WatchEvent } from "@dister/types";
+import { LIMITS } from "@dister/types";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import { WebSocket } from "ws";
 import { MemoryCluster, ready, request, type TestClient, type TestNode, until } from "./memory-cluster.ts";

@@ -1,5 +1,6 @@
-import type { BalanceOptions, Client } from "@dister/client";
-import { type BalanceCandidate, type BalanceExplanation, writtenAddress } from "@dister/types";
+import type { BalanceExplanation, BalanceOptions, Client } from "@dister/client";
+import { toApi } from "@dister/client";
+import { type BalanceCandidate, writtenAddress } from "@dister/types";
 import { InvalidArgumentError } from "commander";
 import { EXIT } from "../exit-code.ts";
 import { indented, type Reply, withMetadataText } from "../output.ts";
@@ -21,7 +22,7 @@ export async function balance(client: Client, name: string, request: BalanceRequ
       ? client.balance(name, { ...options, onMetadata })
       : client.balanceMany(name, count, { ...options, onMetadata }),
   );
-  return withMetadataText(indented(value), metadata);
+  return withMetadataText(indented(toApi(value)), metadata);
 }
 
 /** Chooses instances, and shows every candidate with its weight or the reason for its exclusion. */
@@ -35,7 +36,7 @@ export async function explainBalance(client: Client, name: string, request: Bala
 
 /** @throws CommanderError for options that do not match, before a request is sent. */
 function checked(request: BalanceRequest): BalanceRequest {
-  const { policy = "priority", key, tags } = request;
+  const { policy = "weighted", key, tags } = request;
   if (policy === "hash" && (key === undefined || key === "")) {
     throw new InvalidArgumentError("--policy hash requires --key");
   }
@@ -59,7 +60,7 @@ function viewOf(explanation: BalanceExplanation): View {
     { title: `Result (${policy})` },
   ];
   return {
-    data: explanation,
+    data: toApi(explanation),
     columns,
     rows: candidates.map(rowOf),
     below: draws,

@@ -1,5 +1,6 @@
-import type { CallOptions, Client } from "@dister/client";
-import type { InstanceChecks, NodeId, ObserverChecks, ServiceChecks } from "@dister/types";
+import type { CallOptions, Client, InstanceChecks, ServiceChecks } from "@dister/client";
+import { toApi } from "@dister/client";
+import type { NodeId, ObserverChecks } from "@dister/types";
 import type { Column } from "../table.ts";
 import type { Row, View } from "../view.ts";
 import { protectedText, stateText, titleText } from "./instance-table.ts";
@@ -38,7 +39,7 @@ export class ChecksTable {
     const observers = instances.flatMap((instance) => instance.observers.map(({ node }) => node));
     if (observers.some((node) => !this.#names.has(node))) await this.#loadNames(options);
     return {
-      data: checks,
+      data: apiFormat(checks),
       heading: headingOf(checks),
       columns: COLUMNS,
       rows: instances.flatMap((instance) => this.#rowsOf(instance)),
@@ -72,6 +73,11 @@ export class ChecksTable {
       compared: JSON.stringify([...facts, name, state, output]),
     };
   }
+}
+
+/** Unlike a service, this reply calls its list `instances` also in the HTTP API. */
+function apiFormat({ instances, ...service }: ServiceChecks): unknown {
+  return Object.assign({}, toApi(service), { instances: toApi(instances) });
 }
 
 /** Repeats an instance for each of its `checks`, with the check in its id. */

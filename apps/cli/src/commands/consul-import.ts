@@ -1,11 +1,10 @@
-import type { ServiceDefinition } from "@dister/client";
 import { redactNode } from "@dister/model";
 import { DisterError } from "@dister/types";
 import type { Connection } from "../connection.ts";
 import type { Io } from "../io.ts";
 import { indented, type Reply } from "../output.ts";
 import { printable } from "../table.ts";
-import { servicesIn } from "./services.ts";
+import { asDefinitions, servicesIn } from "./services.ts";
 
 export interface ImportOptions {
   readonly address?: string;
@@ -28,6 +27,6 @@ export async function importConsulServices(
   const { servicesOfFile } = await import("@dister/consul");
   const { services, omitted } = servicesOfFile(await servicesIn(file), address);
   for (const line of omitted) stderr.write(`not taken over: ${printable(line)}\n`);
-  if (!dryRun) await client.services.registerInstances(services as readonly ServiceDefinition[], write);
+  if (!dryRun) await client.services.registerInstances(asDefinitions(services), write);
   return indented(services.map((service) => ({ ...service, node: service.node.map(redactNode) })));
 }

@@ -1,12 +1,6 @@
-import type { Client, ReadOptions } from "@dister/client";
-import {
-  type InstanceChecks,
-  type InstanceView,
-  instanceAddress,
-  isInUse,
-  type ServiceView,
-  writtenAddress,
-} from "@dister/types";
+import type { Client, Instance, InstanceChecks, ReadOptions, Service } from "@dister/client";
+import { toApi } from "@dister/client";
+import { instanceAddress, isInUse, writtenAddress } from "@dister/types";
 import type { Column } from "../table.ts";
 import type { Row, View } from "../view.ts";
 import { serviceNamed } from "./services.ts";
@@ -27,11 +21,17 @@ const COLUMNS: readonly Column[] = [
  */
 export async function instanceTable(client: Client, name: string, options: ReadOptions = {}): Promise<View> {
   const { value: service, metadata } = await serviceNamed(client, name, options);
-  return { data: service, heading: serviceText(service), columns: COLUMNS, rows: service.node.map(rowOf), metadata };
+  return {
+    data: toApi(service),
+    heading: serviceText(service),
+    columns: COLUMNS,
+    rows: service.instances.map(rowOf),
+    metadata,
+  };
 }
 
 /** The state, with a mark on instances that are in use although they are not passing. */
-export function stateText(instance: Pick<InstanceView | InstanceChecks, "state" | "status" | "retained">): string {
+export function stateText(instance: Pick<Instance | InstanceChecks, "state" | "status" | "retained">): string {
   const { state } = instance;
   return isInUse(instance) && state !== "passing" ? `${state} (in use)` : state;
 }
@@ -49,18 +49,18 @@ export function titleText(name: string, type: string | undefined): string {
 }
 
 /** A service in one line. */
-export function serviceText({ name, type, node, protection }: ServiceView): string {
-  const eligible = node.filter((one) => isInUse(one) && one.priority > 0).length;
-  const summary = `${titleText(name, type)}: ${eligible} of ${node.length} eligible`;
+export function serviceText({ name, type, instances, protection }: Service): string {
+  const eligible = instances.filter((one) => isInUse(one) && one.weight > 0).length;
+  const summary = `${titleText(name, type)}: ${eligible} of ${instances.length} eligible`;
   return protection === undefined ? summary : `${summary}; ${protectedText(protection.retained, protection.since)}`;
 }
 
-function rowOf(instance: InstanceView): Row {
-  const { id, priority, tags = [], since } = instance;
+function rowOf(instance: Instance): Row {
+  const { id, weight, tags = [], since } = instance;
   const { host, port } = instanceAddress(instance);
   const address = host === null ? "-" : writtenAddress(host, port);
   return {
     key: id,
-    cells: [id, address, stateText(instance), String(priority), tags.join(", ") || "-", sinceText(since)],
+    cells: [id, address, stateText(instance), String(weight), tags.join(", ") || "-", sinceText(since)],
   };
 }

@@ -1,5 +1,5 @@
-import type { Client, ReadOptions } from "@dister/client";
-import type { InstanceState, ServiceView } from "@dister/types";
+import type { Client, ReadOptions, Service } from "@dister/client";
+import type { InstanceState } from "@dister/types";
 import type { Column } from "../table.ts";
 import type { Row, View } from "../view.ts";
 import { byName } from "./services.ts";
@@ -35,8 +35,8 @@ export async function serviceTable(client: Client, options: ReadOptions & { pref
   };
 }
 
-function rowOf({ name, type, node, protection }: ServiceView): Row {
-  const counts = COUNTED.map((state) => String(node.filter((instance) => instance.state === state).length));
+function rowOf({ name, type, instances, protection }: Service): Row {
+  const counts = COUNTED.map((state) => String(instances.filter((instance) => instance.state === state).length));
   const since = protection === undefined ? "-" : `since ${timeText(protection.since)}`;
-  return { key: name, cells: [name, type ?? "-", String(node.length), ...counts, since] };
+  return { key: name, cells: [name, type ?? "-", String(instances.length), ...counts, since] };
 }

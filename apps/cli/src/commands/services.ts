@@ -1,6 +1,7 @@
 import { readFile } from "node:fs/promises";
-import type { Client, ReadOptions, ServiceDefinition, WriteOptions } from "@dister/client";
-import { DisterError, type ServiceView } from "@dister/types";
+import type { Client, ReadOptions, Service, ServiceDefinition, WriteOptions } from "@dister/client";
+import { toApi } from "@dister/client";
+import { DisterError } from "@dister/types";
 import { EXIT } from "../exit-code.ts";
 import { CommandError } from "../failure.ts";
 import { readJson } from "../json-text.ts";
@@ -15,12 +16,12 @@ export async function listServices(client: Client): Promise<Reply> {
 
 export async function getService(client: Client, name: string): Promise<Reply> {
   const { value: service, metadata } = await serviceNamed(client, name);
-  return withMetadataText(indented(service), metadata);
+  return withMetadataText(indented(toApi(service)), metadata);
 }
 
 /** Services by name, as in `GET /service`. */
-export function byName(services: readonly ServiceView[]): Readonly<Record<string, ServiceView>> {
-  return Object.fromEntries(services.map((service) => [service.name, service]));
+export function byName(services: readonly Service[]): Readonly<Record<string, unknown>> {
+  return Object.fromEntries(services.map((service) => [service.name, toApi(service)]));
 }
 
 /** @throws DisterError `DISTER_ERR_SERVICE_NOT_FOUND`. */
@@ -28,7 +29,7 @@ export async function serviceNamed(
   client: Client,
   name: string,
   options: ReadOptions = {},
-): Promise<WithMetadata<ServiceView>> {
+): Promise<WithMetadata<Service>> {
   const { value, metadata } = await withMetadata((onMetadata) => client.services.get(name, { ...options, onMetadata }));
   if (value === undefined) throw new DisterError("DISTER_ERR_SERVICE_NOT_FOUND", { name });
   return { value, metadata };
@@ -65,6 +66,11 @@ export async function servicesIn(path: string | undefined): Promise<ServiceDefin
   const services = read.value;
   if (typeof services !== "object" || services === null)
     throw unusable(path, "expected a service or a list of services");
+  return asDefinitions(services);
+}
+
+/** The library sends the format of the HTTP API as it is, and the node validates it. */
+export function asDefinitions(services: object): ServiceDefinition | readonly ServiceDefinition[] {
   return services as ServiceDefinition | readonly ServiceDefinition[];
 }
 

@@ -1,4 +1,5 @@
 import type { Client, WatchEvent, Watched } from "@dister/client";
+import { toApi } from "@dister/client";
 import type { Clock, Timer } from "@dister/types";
 import { timeText } from "../commands/units.ts";
 import { EXIT, type ExitCode } from "../exit-code.ts";
@@ -43,7 +44,7 @@ export async function followEvents(
   }
 
   function show(event: WatchEvent, isChange: boolean): void {
-    if (json) return showReply(io, true, { data: event, text: "" });
+    if (json) return showReply(io, true, { data: "name" in event ? toApi(event) : event, text: "" });
     const text = eventText(event);
     if (text !== undefined) io.stdout.write(`${isChange ? `${now()} ` : ""}${text}\n`);
   }

@@ -1,14 +1,15 @@
-import { type InstanceView, isInUse, type ServiceView } from "@dister/types";
+import type { Instance, Service } from "@dister/client";
+import { isInUse } from "@dister/types";
 import { client, denied, prefixes } from "../live/session.ts";
 import { commandLine, quoted } from "../model/command-line.ts";
 import { countText } from "../model/format.ts";
 import type { Action } from "./action.ts";
 
 /** Drains an instance, or puts it back. */
-export function toggleDrain({ name, node }: ServiceView, { id, state }: InstanceView): Action {
+export function toggleDrain({ name, instances }: Service, { id, state }: Instance): Action {
   const isOut = state === "draining" || state === "maintenance";
   const [verb, mode] = isOut ? (["Resume", "active"] as const) : (["Drain", "draining"] as const);
-  const others = countText(node.filter((one) => isInUse(one) && one.id !== id).length, "instance");
+  const others = countText(instances.filter((one) => isInUse(one) && one.id !== id).length, "instance");
   return {
     verb,
     title: `${verb} ${id}?`,
@@ -25,9 +26,9 @@ export function toggleDrain({ name, node }: ServiceView, { id, state }: Instance
   };
 }
 
-export function register(service?: ServiceView): Action {
+export function register(service?: Service): Action {
   const name = service?.name ?? `${prefixes("service:write")[0] ?? ""}web`;
-  const example = { name, node: [{ host: "127.0.0.1", port: 8080, checks: [{ type: "tcp" }] }] };
+  const example = { name, instances: [{ host: "127.0.0.1", port: 8080, checks: [{ type: "tcp" }] }] };
   return {
     verb: "Register",
     title: "Register instances",
@@ -42,7 +43,7 @@ export function register(service?: ServiceView): Action {
   };
 }
 
-export function removeInstance({ name }: ServiceView, { id }: InstanceView): Action {
+export function removeInstance({ name }: Service, { id }: Instance): Action {
   return {
     verb: "Remove",
     title: `Remove ${id} from ${name}?`,
@@ -54,11 +55,11 @@ export function removeInstance({ name }: ServiceView, { id }: InstanceView): Act
   };
 }
 
-export function removeService({ name, node }: ServiceView): Action {
+export function removeService({ name, instances }: Service): Action {
   return {
     verb: "Remove service",
     title: `Remove ${name}?`,
-    effect: `Deletes its settings and ${countText(node.length, "instance")}. This cannot be undone.`,
+    effect: `Deletes its settings and ${countText(instances.length, "instance")}. This cannot be undone.`,
     disabledReason: denied("service:write", name),
     isDestructive: true,
     command: () => commandLine("service rm", name),

@@ -1,5 +1,4 @@
-import type { Watched } from "@dister/client";
-import type { ServiceView } from "@dister/types";
+import type { Service, Watched } from "@dister/client";
 import { signal } from "@preact/signals";
 import { useMemo } from "preact/hooks";
 import { ALL, InstanceMirror, mergeServices } from "../model/instance-mirror.ts";
@@ -10,7 +9,7 @@ import { useWatches } from "./use-watches.ts";
 const BATCH_MS = 100;
 
 /** Follows the readable services. Watches deliver instances; a list adds settings, and the new services of a prefix. */
-export function useServices(): Reading<ServiceView[]> {
+export function useServices(): Reading<Service[]> {
   const readable = prefixes("service:read");
   const hasAll = readable.includes("");
   const list = async () => (await Promise.all(readable.map((prefix) => client.services.list({ prefix })))).flat();

@@ -1,6 +1,6 @@
-import type { InstanceView, ServiceView, WatchEvent } from "@dister/types";
+import type { Instance, Service, WatchEvent } from "@dister/client";
 
-type ByService = Map<string, Map<string, InstanceView>>;
+type ByService = Map<string, Map<string, Instance>>;
 
 /** The instances that a watch has delivered. A state in transfer is not visible until it is complete. */
 export class InstanceMirror {
@@ -11,7 +11,7 @@ export class InstanceMirror {
     if (event.type === "compacted") this.#incoming = new Map();
     if (event.type === "progress") this.complete = this.#incoming;
     if (event.type !== "instance") return;
-    const instances = this.#incoming.get(event.name) ?? new Map<string, InstanceView>();
+    const instances = this.#incoming.get(event.name) ?? new Map<string, Instance>();
     if (event.instance === null) instances.delete(event.id);
     else instances.set(event.id, event.instance);
     if (instances.size === 0) this.#incoming.delete(event.name);
@@ -23,19 +23,17 @@ export class InstanceMirror {
 export const ALL = "*";
 
 /** Combines the settings from a list with the instances from watches. Without a leader, there is only the list. */
-export function mergeServices(
-  listed: readonly ServiceView[],
-  mirrors: ReadonlyMap<string, InstanceMirror>,
-): ServiceView[] {
+export function mergeServices(listed: readonly Service[], mirrors: ReadonlyMap<string, InstanceMirror>): Service[] {
   const all = mirrors.get(ALL)?.complete;
   const byName = new Map(listed.map((service) => [service.name, service]));
   return [...new Set([...byName.keys(), ...(all?.keys() ?? [])])]
-    .map((name): ServiceView => {
-      const service = byName.get(name) ?? { name, node: [] };
+    .map((name): Service => {
+      const service = byName.get(name) ?? { name, instances: [] };
       const watched = all ?? mirrors.get(name)?.complete;
-      return watched ? { ...service, node: [...(watched.get(name)?.values() ?? [])] } : service;
+      return watched ? { ...service, instances: [...(watched.get(name)?.values() ?? [])] } : service;
     })
     .filter(
-      ({ node, protect, slowstart, forget }) => node.length > 0 || (protect ?? slowstart ?? forget) !== undefined,
+      ({ instances, protect, slowStartMs, forgetMs }) =>
+        instances.length > 0 || (protect ?? slowStartMs ?? forgetMs) !== undefined,
     );
 }

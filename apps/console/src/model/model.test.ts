@@ -1,5 +1,5 @@
 import { execFileSync } from "node:child_process";
-import type { InstanceView } from "@dister/types";
+import type { Instance } from "@dister/client";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { hrefOf, parseAddress } from "./address.ts";
@@ -12,7 +12,7 @@ import { grantedPrefixes, missingRight } from "./rights.ts";
 import type { Status } from "./status.ts";
 import { displayOf } from "./value.ts";
 
-const instance = (id: string, state = "passing") => ({ id, state, status: 1 }) as InstanceView;
+const instance = (id: string, state = "passing") => ({ id, state, status: 1 }) as Instance;
 
 test("an address preserves any key", () => {
   fc.assert(
@@ -60,7 +60,7 @@ test("rules grant a right for their prefixes only", () => {
 test("the state of a watch replaces earlier services only when it is complete", () => {
   const mirror = new InstanceMirror();
   const names = () =>
-    mergeServices([{ name: "listed", node: [instance("1")] }], new Map([[ALL, mirror]])).map(({ name }) => name);
+    mergeServices([{ name: "listed", instances: [instance("1")] }], new Map([[ALL, mirror]])).map(({ name }) => name);
   for (const [before, name] of [
     ["listed", "first"],
     ["first", "second"],
@@ -80,7 +80,7 @@ test("problems include protection, disk, and lag, with critical ones first", () 
     members: [{ name: "b", status: 1, lag: 5_000 }],
   };
   const problems = findProblems(undefined, status as unknown as Status, [
-    { name: "web", node: [{ ...instance("1", "critical"), status: 0, retained: true }] },
+    { name: "web", instances: [{ ...instance("1", "critical"), status: 0, retained: true }] },
   ]);
   expect(problems.map(({ title }) => title)).toEqual([
     "web is protected after a mass failure",

@@ -1,5 +1,5 @@
-import type { HealthReport, NodeView } from "@dister/client";
-import { isInUse, type ServiceView } from "@dister/types";
+import type { HealthReport, NodeView, Service } from "@dister/client";
+import { isInUse } from "@dister/types";
 import { hrefOf } from "./address.ts";
 import { bytesText, countText, durationText, numberText } from "./format.ts";
 import { isProtected, stateCounts } from "./services.ts";
@@ -19,7 +19,7 @@ const DISK_FREE_SHARE_MIN = 0.1;
 export function findProblems(
   health: HealthReport | undefined,
   status: Status | undefined,
-  services: readonly ServiceView[],
+  services: readonly Service[],
 ): Problem[] {
   return [
     ...nodeProblems(health, status),
@@ -49,13 +49,13 @@ function memberProblems({ name, status, silentMs, mark, lag }: NodeView): Proble
   return [{ level: "warning", title: `${name} lags`, detail: `${numberText(lag)} entries behind the leader`, href }];
 }
 
-function serviceProblems(service: ServiceView): Problem[] {
-  const { name, node } = service;
-  const [worst] = stateCounts(node);
+function serviceProblems(service: Service): Problem[] {
+  const { name, instances } = service;
+  const [worst] = stateCounts(instances);
   if (worst?.state !== "critical" && worst?.state !== "warning") return [];
   const title = isProtected(service)
     ? `${name} is protected after a mass failure`
     : `${name} has ${countText(worst.count, worst.state === "critical" ? "critical instance" : "warning")}`;
-  const detail = `${numberText(node.filter(isInUse).length)} of ${countText(node.length, "instance")} in use`;
+  const detail = `${numberText(instances.filter(isInUse).length)} of ${countText(instances.length, "instance")} in use`;
   return [{ level: worst.state, title, detail, href: hrefOf(`services/${name}`) }];
 }

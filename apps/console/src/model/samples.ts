@@ -1,4 +1,5 @@
-import { isInUse, logIdIndex, type ServiceView } from "@dister/types";
+import type { Service } from "@dister/client";
+import { isInUse, logIdIndex } from "@dister/types";
 import type { Status } from "./status.ts";
 
 const WINDOW_MS = 300_000;
@@ -15,11 +16,11 @@ export function withSample(
   samples: readonly Sample[],
   wallMs: number,
   status: Status | undefined,
-  services: readonly ServiceView[] | undefined,
+  services: readonly Service[] | undefined,
 ): Sample[] {
   const last = samples.at(-1);
   const index = status && logIdIndex(status.appliedLogId);
-  const instances = services?.flatMap(({ node }) => node);
+  const instances = services?.flatMap((service) => service.instances);
   const sample = {
     wallMs,
     cluster: status?.cluster,

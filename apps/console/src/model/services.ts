@@ -1,4 +1,5 @@
-import { type InstanceView, instanceAddress, type ServiceView, writtenAddress } from "@dister/types";
+import type { Instance, Service } from "@dister/client";
+import { instanceAddress, writtenAddress } from "@dister/types";
 
 /** Most urgent first. */
 export const STATES = ["critical", "warning", "unknown", "draining", "maintenance", "passing"] as const;
@@ -10,43 +11,45 @@ export interface Filter {
 }
 
 /** Returns the states that occur, most urgent first. */
-export function stateCounts(instances: readonly InstanceView[]) {
+export function stateCounts(instances: readonly Instance[]) {
   const counts = STATES.map((state) => ({ state, count: instances.filter((one) => one.state === state).length }));
   return counts.filter(({ count }) => count > 0);
 }
 
 /** True while critical instances remain in use after a mass failure. */
-export function isProtected({ node }: ServiceView): boolean {
-  return node.some(({ retained }) => retained);
+export function isProtected({ instances }: Service): boolean {
+  return instances.some(({ retained }) => retained);
 }
 
-export function addressOf(instance: InstanceView): string {
+export function addressOf(instance: Instance): string {
   const { host, port } = instanceAddress({ host: instance.host, url: instance.url, port: instance.port?.toString() });
   return host === null ? "" : writtenAddress(host, port);
 }
 
-export function tagsOf(instances: readonly InstanceView[]): string[] {
+export function tagsOf(instances: readonly Instance[]): string[] {
   return [...new Set(instances.flatMap(({ tags }) => tags ?? []))].sort();
 }
 
 /** Returns the matching instances, most urgent first. */
-export function filterInstances({ name, node }: ServiceView, { search, state, tag }: Filter): InstanceView[] {
-  return node
+export function filterInstances({ name, instances }: Service, { search, state, tag }: Filter): Instance[] {
+  return instances
     .filter((one) => (!state || one.state === state) && (!tag || one.tags?.includes(tag)))
     .filter((one) => !search || contains([name, one.id, addressOf(one), ...(one.tags ?? [])].join(" "), search))
     .sort((a, b) => rankOf(a) - rankOf(b));
 }
 
 /** Returns the matching services, most urgent first. */
-export function filterServices(services: readonly ServiceView[], filter: Filter): ServiceView[] {
+export function filterServices(services: readonly Service[], filter: Filter): Service[] {
   return services
-    .map((service) => ({ service, name: service.name, node: filterInstances(service, filter) }))
-    .filter(({ name, node }) => node.length > 0 || (!filter.state && !filter.tag && contains(name, filter.search)))
-    .sort((a, b) => rankOf(a.node[0]) - rankOf(b.node[0]) || a.name.localeCompare(b.name))
+    .map((service) => ({ service, name: service.name, instances: filterInstances(service, filter) }))
+    .filter(
+      ({ name, instances }) => instances.length > 0 || (!filter.state && !filter.tag && contains(name, filter.search)),
+    )
+    .sort((a, b) => rankOf(a.instances[0]) - rankOf(b.instances[0]) || a.name.localeCompare(b.name))
     .map(({ service }) => service);
 }
 
-function rankOf(instance: InstanceView | undefined): number {
+function rankOf(instance: Instance | undefined): number {
   return instance === undefined ? STATES.length : STATES.indexOf(instance.state);
 }
 

@@ -1,4 +1,5 @@
-import { type BalancePolicy, isInUse, type ServiceView } from "@dister/types";
+import type { BalancePolicy, Service } from "@dister/client";
+import { isInUse } from "@dister/types";
 import { useEffect } from "preact/hooks";
 import { route } from "../live/route.ts";
 import { client } from "../live/session.ts";
@@ -13,20 +14,20 @@ import { Table } from "../parts/table.tsx";
 const FOLLOWED_INSTANCES_MAX = 1_000;
 
 /** Explains a choice. It is a real one and advances `round-robin`, so no timer repeats it. */
-export function Balancing({ service: { name, node } }: { service: ServiceView }) {
-  const { policy = "priority", key = "example" } = route.value.query;
+export function Balancing({ service: { name, instances } }: { service: Service }) {
+  const { policy = "weighted", key = "example" } = route.value.query;
   const options = { policy: policy as BalancePolicy, ...(policy === "hash" && { key }) };
   const explanation = useRead(() => client.explainBalance(name, options), [name, policy, key]);
   const states =
-    node.length <= FOLLOWED_INSTANCES_MAX &&
-    node.map((one) => [one.id, one.state, isInUse(one), one.priority].join()).join();
+    instances.length <= FOLLOWED_INSTANCES_MAX &&
+    instances.map((one) => [one.id, one.state, isInUse(one), one.weight].join()).join();
   useEffect(() => {
     if (explanation.data || explanation.error) explanation.refresh();
   }, [states]);
   const tools = (
     <>
       {policy === "hash" && <Search name="key" label="Key (default: example)" />}
-      <Choice name="policy" unset="priority" options={["round-robin", "hash", "latency", "first"]} />
+      <Choice name="policy" unset="weighted" options={["round-robin", "hash", "latency", "first"]} />
       <button type="button" onClick={explanation.refresh}>
         Choose again
       </button>

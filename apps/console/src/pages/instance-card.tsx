@@ -1,4 +1,5 @@
-import { type InstanceChecks, type InstanceView, isInUse, type ServiceView } from "@dister/types";
+import type { Instance, InstanceChecks, Service } from "@dister/client";
+import { isInUse } from "@dister/types";
 import { removeInstance, toggleDrain } from "../actions/services.ts";
 import { countText, numberText, visible } from "../model/format.ts";
 import { addressOf } from "../model/services.ts";
@@ -8,8 +9,8 @@ import { Ago, Badge, Tags } from "../parts/labels.tsx";
 import { Card, Facts } from "../parts/layout.tsx";
 
 interface InstanceProps {
-  service: ServiceView;
-  instance: InstanceView;
+  service: Service;
+  instance: Instance;
   results: InstanceChecks | undefined;
   status: Status | undefined;
 }
@@ -50,7 +51,7 @@ export function InstanceCard({ service, instance, results, status }: InstancePro
             "In use": isInUse(instance) ? "yes" : "no",
             "Last change": since && <Ago time={since} />,
             Checks: instance.checks?.length === 0 && "none",
-            Weight: instance.priority,
+            Weight: instance.weight,
             Lease: instance.lease,
             Tags: tags && <Tags tags={tags} />,
             Meta: meta && <Tags tags={Object.entries(meta).map((pair) => pair.join(": "))} />,

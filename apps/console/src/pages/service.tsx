@@ -1,4 +1,5 @@
-import { type InstanceChecks, isInUse, type ServiceView } from "@dister/types";
+import type { InstanceChecks, Service } from "@dister/client";
+import { isInUse } from "@dister/types";
 import { useRef } from "preact/hooks";
 import { register, removeService } from "../actions/services.ts";
 import { hrefWith, route } from "../live/route.ts";
@@ -41,14 +42,14 @@ export function ServicePage({ services, status }: Cluster) {
   );
 }
 
-function Instances({ service, status }: { service: ServiceView; status: Status | undefined }) {
-  const { name, node } = service;
+function Instances({ service, status }: { service: Service; status: Status | undefined }) {
+  const { name, instances } = service;
   const { query } = route.value;
   // The reply has all instances, so large services refresh less often.
   const checks = useRead(
     () => client.services.checks(name),
     [name],
-    REFRESH_MS * Math.ceil((node.length || 1) / 1_000),
+    REFRESH_MS * Math.ceil((instances.length || 1) / 1_000),
   );
   const results = new Map(checks.data?.instances.map((one) => [one.id, one]));
   const rows = filterInstances(service, query);
@@ -65,7 +66,7 @@ function Instances({ service, status }: { service: ServiceView; status: Status |
       <Notice level="warning" text={checks.error && `Check results cannot be refreshed: ${checks.error.message}`} />
       <div class="split">
         <div class="stack">
-          <InstanceFilters instances={node} />
+          <InstanceFilters instances={instances} />
           <div class="card">
             <Table
               label="Instances"
@@ -90,7 +91,7 @@ function Instances({ service, status }: { service: ServiceView; status: Status |
               ]}
             />
           </div>
-          {node.length > 0 && <Balancing service={service} />}
+          {instances.length > 0 && <Balancing service={service} />}
         </div>
         {selected && (
           <Detail id={query["instance"]}>
@@ -107,11 +108,11 @@ function worstOutput(results: InstanceChecks | undefined): string {
   return visible(reports.toSorted((a, b) => STATES.indexOf(a.state) - STATES.indexOf(b.state))[0]?.output ?? "");
 }
 
-function summaryOf({ node, slowstart, forget, protect }: ServiceView): string {
+function summaryOf({ instances, slowStartMs, forgetMs, protect }: Service): string {
   const parts = [
-    `${numberText(node.filter(isInUse).length)} of ${countText(node.length, "instance")} in use`,
-    slowstart && `slow start ${durationText(slowstart)}`,
-    forget && `critical instances are removed after ${durationText(forget)}`,
+    `${numberText(instances.filter(isInUse).length)} of ${countText(instances.length, "instance")} in use`,
+    slowStartMs && `slow start ${durationText(slowStartMs)}`,
+    forgetMs && `critical instances are removed after ${durationText(forgetMs)}`,
     protect === "off" && "no protection",
   ];
   return parts.filter(Boolean).join(" · ");

@@ -1,4 +1,4 @@
-import type { ServiceView } from "@dister/types";
+import type { Service } from "@dister/client";
 import { register } from "../actions/services.ts";
 import { route } from "../live/route.ts";
 import { denied } from "../live/session.ts";
@@ -15,7 +15,7 @@ import { Table } from "../parts/table.tsx";
 export function ServicesPage({ services }: Cluster) {
   const { query } = route.value;
   const all = services.data ?? [];
-  const instances = all.flatMap(({ node }) => node);
+  const instances = all.flatMap(({ instances }) => instances);
   return (
     <Page
       title="Services"
@@ -35,7 +35,7 @@ export function ServicesPage({ services }: Cluster) {
                 ["Service", ({ name }) => <a href={hrefOf(`services/${name}`, query)}>{name}</a>],
                 ["Instances", (service) => <Counts {...service} />, "broad"],
                 ["Health", (service) => <HealthBar {...service} />, "optional"],
-                ["Tags", ({ node }) => <Tags tags={tagsOf(node)} />, "optional"],
+                ["Tags", ({ instances }) => <Tags tags={tagsOf(instances)} />, "optional"],
               ]}
             />
           )}
@@ -45,22 +45,22 @@ export function ServicesPage({ services }: Cluster) {
   );
 }
 
-function Counts(service: ServiceView) {
-  if (service.node.length === 0) return <span class="muted">No instances</span>;
+function Counts(service: Service) {
+  if (service.instances.length === 0) return <span class="muted">No instances</span>;
   return (
     <>
       {isProtected(service) && <Badge state="warning" text="protected" />}
-      {stateCounts(service.node).map(({ state, count }) => (
+      {stateCounts(service.instances).map(({ state, count }) => (
         <Badge key={state} state={state} text={`${numberText(count)} ${state}`} />
       ))}
     </>
   );
 }
 
-function HealthBar({ node }: ServiceView) {
+function HealthBar({ instances }: Service) {
   return (
     <span class="bar">
-      {stateCounts(node).map(({ state, count }) => (
+      {stateCounts(instances).map(({ state, count }) => (
         <span key={state} class={state} style={{ flexGrow: count }} />
       ))}
     </span>

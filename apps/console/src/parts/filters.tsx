@@ -1,4 +1,4 @@
-import type { InstanceView } from "@dister/types";
+import type { Instance } from "@dister/client";
 import { route, setQuery } from "../live/route.ts";
 import { visible } from "../model/format.ts";
 import { STATES, tagsOf } from "../model/services.ts";
@@ -39,7 +39,7 @@ export function Choice({ name, unset, options }: { name: string; unset: string; 
   );
 }
 
-export function InstanceFilters({ instances }: { instances: readonly InstanceView[] }) {
+export function InstanceFilters({ instances }: { instances: readonly Instance[] }) {
   return (
     <div class="row">
       <Search label="Search by name, address, or tag" />

@@ -95,7 +95,7 @@ export interface InstanceChange {
 
 /** Fields that are stored as text, as in the original, and are numbers in replies. */
 export const NUMBER_FIELDS = Object.freeze([
-  ...(["port", "priority", "interval", "timeout", "rise", "fall", "jitter", "ttl"] as const),
+  ...(["port", "priority", "interval", "timeout", "rise", "fall", "jitter", "ttl", "lease"] as const),
   ...(["slowstart", "forget", "percent", "window", "limit"] as const),
 ]);
 

@@ -1,0 +1,127 @@
+// The HTTP API keeps the names of the original. This file converts between them and those of the library.
+
+import type * as api from "@dister/types";
+
+/** The library's name for each field of the HTTP API that has another one. */
+const FIELDS = {
+  node: "instances",
+  priority: "weight",
+  interval: "intervalMs",
+  timeout: "timeoutMs",
+  ttl: "ttlMs",
+  forget: "forgetMs",
+  slowstart: "slowStartMs",
+  window: "windowMs",
+  limit: "limitMs",
+} as const;
+
+/** The same for the values of `type` and `policy`. */
+const VALUES = { web: "http", priority: "weighted" } as const;
+
+/** Fields that contain services, instances, checks, or settings. Others, such as `meta`, are never converted. */
+const NESTED = ["node", "instances", "checks", "protect", "chosen", "service", "instance", "previous"] as const;
+
+type Renamed<Name, Names> = Name extends keyof Names ? Names[Name] : Name;
+
+/** A type of the HTTP API with the names of the library. */
+export type FromApi<T> = T extends readonly unknown[]
+  ? { [Index in keyof T]: FromApi<T[Index]> }
+  : T extends object
+    ? {
+        readonly [Field in keyof T as Renamed<Field, typeof FIELDS> & string]: Field extends "type" | "policy"
+          ? Renamed<T[Field], typeof VALUES>
+          : Field extends (typeof NESTED)[number]
+            ? FromApi<T[Field]>
+            : T[Field];
+      }
+    : T;
+
+/** An instance with its state, without secrets. Its fields are described in docs/reference/http-api.md. */
+export interface Instance extends FromApi<api.InstanceView> {}
+
+/** A service with its settings and its `instances`. */
+export interface Service extends FromApi<api.ServiceView> {}
+
+/** The check results of the instances of a service. */
+export interface ServiceChecks extends FromApi<api.ServiceChecks> {}
+
+export type InstanceChecks = ServiceChecks["instances"][number];
+
+/** A choice among the instances of a service, with its reasons. */
+export interface BalanceExplanation extends FromApi<api.BalanceExplanation> {}
+
+export type BalancePolicy = Renamed<api.BalancePolicy, typeof VALUES>;
+
+type ServiceEvent = Extract<api.WatchEvent, { type: "service" | "instance" }>;
+
+/** An event of a watch. `logid` is that of the change. */
+export type WatchEvent = Exclude<api.WatchEvent, ServiceEvent> | FromApi<ServiceEvent>;
+
+type Optional<T> = { readonly [Field in keyof T]?: T[Field] | undefined };
+
+/** Fields whose type in a definition is wider than in a reply. */
+interface Widened {
+  /** True: the check uses TLS. A name: also expects this name in the certificate. */
+  readonly tls?: boolean | string | undefined;
+}
+
+type Check = NonNullable<Instance["checks"]>[number];
+
+/** A check of an instance. Address and timing default to those of the instance. */
+export interface CheckDefinition extends Optional<Omit<Check, "type" | "tls">>, Widened {
+  readonly type: Check["type"];
+}
+
+/** Definition of an instance. The fields of its state are ignored, so that an {@link Instance} can be registered again. */
+export interface InstanceDefinition extends Optional<Omit<Instance, "checks" | "tags" | "tls">>, Widened {
+  readonly tags?: readonly string[] | undefined;
+  /** Checks in place of the one of the `type` of the service; without any, the instance is passing. */
+  readonly checks?: readonly CheckDefinition[] | undefined;
+}
+
+/** Definition of a service. A {@link Service} can be registered again. */
+export interface ServiceDefinition extends Optional<Omit<Service, "name" | "instances">> {
+  readonly name: string;
+  readonly instances: readonly InstanceDefinition[];
+}
+
+const toLibrary = converter(Object.entries(FIELDS), Object.entries(VALUES));
+
+/** Converts services, instances, check results, and explanations of the HTTP API. */
+export function fromApi<T>(value: T): FromApi<T> {
+  return toLibrary(value) as FromApi<T>;
+}
+
+/** Converts the events of services and instances; others have no names to convert. */
+export function eventFromApi(event: api.WatchEvent): WatchEvent {
+  return event.type === "service" || event.type === "instance" ? fromApi(event) : event;
+}
+
+/**
+ * Converts services, instances, explanations, and their events to the format of the HTTP API. Whatever has that format already
+ * remains as it is.
+ */
+export const toApi: (value: unknown) => unknown = converter(inverted(FIELDS), inverted(VALUES));
+
+type Pairs = readonly (readonly [from: string, to: string])[];
+
+function inverted(names: Readonly<Record<string, string>>): Pairs {
+  return Object.entries(names).map(([from, to]) => [to, from]);
+}
+
+function converter(fieldPairs: Pairs, valuePairs: Pairs): (value: unknown) => unknown {
+  const fields = new Map(fieldPairs);
+  const values = new Map<unknown, string>(valuePairs);
+  const nested = new Set<string>(NESTED);
+  const convertField = (field: string, value: unknown): unknown => {
+    if (field === "type" || field === "policy") return values.get(value) ?? value;
+    return nested.has(field) ? convert(value) : value;
+  };
+  const convert = (value: unknown): unknown => {
+    if (Array.isArray(value)) return value.map(convert);
+    if (typeof value !== "object" || value === null) return value;
+    const entries = Object.entries(value);
+    return Object.fromEntries(entries.map(([field, one]) => [fields.get(field) ?? field, convertField(field, one)]));
+  };
+  return convert;
+}

@@ -193,9 +193,9 @@ describe("services, getservice and balance", () => {
   test.each([
     [["--policy", "hash"], "--policy hash requires --key"],
     [["--policy", "hash", "--key", ""], "--policy hash requires --key"],
-    [["--key", "k"], "--key requires --policy hash, got priority"],
+    [["--key", "k"], "--key requires --policy hash, got weighted"],
     [["--policy", "first", "--key", "k"], "--key requires --policy hash, got first"],
-    [["--tags", "a"], "--tags requires --policy first, got priority"],
+    [["--tags", "a"], "--tags requires --policy first, got weighted"],
     [["--policy", "first", "--tags", ","], "Expected at least one value."],
     [["--watch"], "--watch requires --explain"],
     [["--count", "0"], "Expected an integer from 1 to 100."],

@@ -15,7 +15,7 @@ const MAY = {
   server: ["types", "model", "raft", "store", "balance", "health"],
 };
 const APPS = {
-  daemon: ["types", "model", "wire", "log", "store", "server", "consul", "dns", "console"],
+  daemon: ["types", "model", "wire", "log", "store", "server", "consul", "dns", "console", "client"],
   cli: ["types", "model", "client", "consul"],
   console: ["types", "model", "client"],
 };

@@ -110,6 +110,9 @@ importers:
 
   apps/daemon:
     dependencies:
+      '@dister/client':
+        specifier: workspace:*
+        version: link:../../packages/client
       '@dister/console':
         specifier: workspace:*
         version: link:../console
@@ -144,9 +147,6 @@ importers:
         specifier: ^10.4.0
         version: 10.4.0
     devDependencies:
-      '@dister/client':
-        specifier: workspace:*
-        version: link:../../packages/client
       '@dister/raft':
         specifier: workspace:*
         version: link:../../packages/raft

@@ -6,12 +6,12 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createClient } from "@dister/client";
 import { createNode } from "@dister/daemon";
-import { freePorts } from "./free-ports.mjs";
+import { reservePorts } from "@dister/daemon/testing";
 
 const SavePath = mkdtempSync(join(tmpdir(), "dister-example-"));
-const [raft, repl, api, first, second] = await freePorts(5);
+const [raft, repl, api, first, second] = await reservePorts(5);
 const config = { SavePath, MinNode: 1, Ip: "127.0.0.1", Listen: "127.0.0.1", Ports: { raft, repl, api } };
-const node = await createNode({ config });
+const node = await createNode(config);
 const client = createClient({ urls: node.url });
 
 const listen = (port) => createServer((socket) => socket.end()).listen(port, "127.0.0.1");

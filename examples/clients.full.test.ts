@@ -6,8 +6,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createClient } from "@dister/client";
 import { createNode, type RunningNode } from "@dister/daemon";
+import { reservePorts } from "@dister/daemon/testing";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { freePorts } from "./free-ports.mjs";
 import { isInstalled } from "./needs.mjs";
 
 const folder = mkdtempSync(join(tmpdir(), "dister-clients-"));
@@ -19,12 +19,10 @@ let client: ReturnType<typeof createClient>;
 beforeAll(async () => {
   await new Promise<void>((resolve) => pageServer.listen(0, "127.0.0.1", resolve));
   const origin = `http://127.0.0.1:${(pageServer.address() as AddressInfo).port}`;
-  const [raft, repl, api] = await freePorts(3);
+  const [raft, repl, api] = await reservePorts(3);
   const Ports = { raft, repl, api };
   const Api = { host: "127.0.0.1", hosts: [], origins: [origin], insecure: false };
-  node = await createNode({
-    config: { SavePath: folder, MinNode: 1, Ip: "127.0.0.1", Listen: "127.0.0.1", Ports, Api },
-  });
+  node = await createNode({ SavePath: folder, MinNode: 1, Ip: "127.0.0.1", Listen: "127.0.0.1", Ports, Api });
   client = createClient({ urls: node.url });
 });
 afterAll(async () => {

@@ -7,8 +7,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createClient } from "@dister/client";
 import { createNode } from "@dister/daemon";
+import { reservePorts } from "@dister/daemon/testing";
 import { chromium } from "playwright-core";
-import { freePorts } from "./free-ports.mjs";
 import { until } from "./until.mjs";
 
 /** Every page with its address, and a text that it has when the shop is loaded. */
@@ -37,7 +37,7 @@ export function launchBrowser() {
 /** Starts servers in this process, numbered from 0. `start(count)` adds a client node. */
 export async function startCluster(count) {
   const folder = mkdtempSync(join(tmpdir(), "dister-console-"));
-  const ports = await freePorts(3 * (count + 1));
+  const ports = await reservePorts(3 * (count + 1));
   const Peers = Array.from({ length: count }, (_, n) => `127.0.0.1:${ports[3 * n]}`);
   const running = new Map();
   const url = (n) => `http://127.0.0.1:${ports[3 * n + 2]}`;
@@ -50,7 +50,7 @@ export async function startCluster(count) {
       Ports: { raft, repl, api },
     };
     const config = { Group: "shop", Ip: "127.0.0.1", Listen: "127.0.0.1", MinNode: count, Peers, ...own };
-    running.set(n, await createNode({ config }));
+    running.set(n, await createNode(config));
     await until("a leader", async () => (await fetch(`${url(n)}/health`)).ok);
   };
   const stop = async (n) => {

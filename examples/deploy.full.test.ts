@@ -6,9 +6,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { createNode, loadConfig, type RunningNode } from "@dister/daemon";
+import { reservePorts } from "@dister/daemon/testing";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { parse, parseAllDocuments } from "yaml";
-import { freePorts } from "./free-ports.mjs";
 import { isInstalled, PROGRAMS_ENV } from "./needs.mjs";
 import { outcomeOf } from "./programs.ts";
 
@@ -150,7 +150,7 @@ describe("probes", () => {
   });
 
   it("the container's health check is content with a node that runs, and with nothing else", async () => {
-    const [raft, repl, api] = (await freePorts(3)) as [number, number, number];
+    const [raft, repl, api] = (await reservePorts(3)) as [number, number, number];
     const [program, ...args] = JSON.parse(/^ +CMD (\[.*\])$/m.exec(text("Containerfile"))![1]!) as string[];
     expect(program).toBe("node");
     const check = () =>
@@ -161,7 +161,7 @@ describe("probes", () => {
     const address = { Ip: "127.0.0.1", Listen: "127.0.0.1" };
     // It waits for others for ever: alive, and not ready.
     const config = { SavePath: temporary, MinNode: 3, ...address, Ports: { raft, repl, api } };
-    const node = await createNode({ config });
+    const node = await createNode(config);
     expect(await check()).toEqual({ code: 0, output: "" });
     await node.stop();
     expect((await check()).code).toBe(1);
@@ -177,11 +177,11 @@ describe.skipIf(!isInstalled("haproxy"))("haproxy.cfg", () => {
   });
 
   it("sends requests only to a node that serves: not to one that waits for others, nor to one that is away", async () => {
-    const [front, away, ...ports] = (await freePorts(8)) as [number, number, ...number[]];
+    const [front, away, ...ports] = (await reservePorts(8)) as [number, number, ...number[]];
     const start = ([raft, repl, api]: number[], MinNode: number): Promise<RunningNode> => {
       const SavePath = join(temporary, `haproxy-${MinNode}`);
       const Ports = { raft: raft!, repl: repl!, api: api! };
-      return createNode({ config: { SavePath, MinNode, Ip: "127.0.0.1", Listen: "127.0.0.1", Ports } });
+      return createNode({ SavePath, MinNode, Ip: "127.0.0.1", Listen: "127.0.0.1", Ports });
     };
     const nodes = [await start(ports.slice(0, 3), 3), await start(ports.slice(3), 1)];
     const targets = [away, ports[2], ports[5]];

@@ -3,17 +3,17 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { createNode, type RunningNode } from "@dister/daemon";
+import { reservePorts } from "@dister/daemon/testing";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { freePorts } from "./free-ports.mjs";
 import { isInstalled } from "./needs.mjs";
 import { outcomeOf } from "./programs.ts";
 
 const SavePath = mkdtempSync(join(tmpdir(), "dister-languages-"));
 let node: RunningNode;
 beforeAll(async () => {
-  const [raft, repl, api] = (await freePorts(3)) as [number, number, number];
+  const [raft, repl, api] = (await reservePorts(3)) as [number, number, number];
   const address = { Ip: "127.0.0.1", Listen: "127.0.0.1", Ports: { raft, repl, api } };
-  node = await createNode({ config: { SavePath, MinNode: 1, ...address } });
+  node = await createNode({ SavePath, MinNode: 1, ...address });
 });
 afterAll(async () => {
   await node?.stop();

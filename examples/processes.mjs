@@ -4,8 +4,8 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { reservePorts } from "@dister/daemon/testing";
 import { atExit } from "./at-exit.mjs";
-import { freePorts } from "./free-ports.mjs";
 import { until } from "./until.mjs";
 
 const bin = (path) => fileURLToPath(new URL(`../apps/${path}`, import.meta.url));
@@ -32,7 +32,7 @@ export class Cluster {
 
   /** Configures a node. `role` is server, client, or monitor; `knows` has the names of the nodes in its Peers. */
   async add(name, { role = "server", minNode = 3, knows = [] }) {
-    const [raft, repl, api] = await freePorts(3);
+    const [raft, repl, api] = await reservePorts(3);
     this.#nodes.set(name, { name, role, minNode, knows, ports: { raft, repl, api }, process: null });
   }
 

@@ -3,9 +3,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { createNode, type RunningNode } from "@dister/daemon";
+import { reservePorts } from "@dister/daemon/testing";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { parse } from "yaml";
-import { freePorts } from "./free-ports.mjs";
 import { isInstalled } from "./needs.mjs";
 import { outcomeOf } from "./programs.ts";
 
@@ -143,9 +143,9 @@ describe.skipIf(!hasPromtool)("the relabelling of the guide, as promtool does it
   let node: RunningNode;
   let sd: string;
   beforeAll(async () => {
-    const [raft, repl, api] = (await freePorts(3)) as [number, number, number];
+    const [raft, repl, api] = (await reservePorts(3)) as [number, number, number];
     const address = { Ip: "127.0.0.1", Listen: "127.0.0.1" };
-    node = await createNode({ config: { SavePath: temporary, MinNode: 1, ...address, Ports: { raft, repl, api } } });
+    node = await createNode({ SavePath: temporary, MinNode: 1, ...address, Ports: { raft, repl, api } });
     await vi.waitUntil(async () => (await fetch(`http://127.0.0.1:${api}/health`)).ok, { timeout: 30_000 });
     const url = `http://127.0.0.1:${api}/service`;
     sd = `${url}?format=prometheus-sd`;

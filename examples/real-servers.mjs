@@ -2,8 +2,8 @@ import { execFile, spawn } from "node:child_process";
 import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { reservePorts } from "@dister/daemon/testing";
 import { atExit } from "./at-exit.mjs";
-import { freePorts } from "./free-ports.mjs";
 import { PROGRAMS_ENV } from "./needs.mjs";
 import { until } from "./until.mjs";
 
@@ -39,7 +39,7 @@ export class RealServers {
       "--auth-root-authentication-method=normal",
       "--skip-test-db",
     ]);
-    const [port] = await freePorts(1);
+    const [port] = await reservePorts(1);
     const args = [
       "--no-defaults",
       ...asUser,
@@ -63,7 +63,7 @@ export class RealServers {
   async addNginx(name) {
     const folder = join(this.#folder, name);
     mkdirSync(folder);
-    const [port] = await freePorts(1);
+    const [port] = await reservePorts(1);
     const config = join(folder, "nginx.conf");
     writeFileSync(config, readFileSync(NGINX_CONF, "utf8").replace("127.0.0.1:8080", `127.0.0.1:${port}`));
     const args = ["-p", folder, "-e", "stderr", "-c", config];

@@ -1,3 +1,9 @@
 import { defineConfig, library } from "../../tsup.base.ts";
 
-export default defineConfig(library("src/index.ts", "src/main.ts"));
+const testing = { testing: "src/testing/index.ts" };
+
+export default defineConfig([
+  { ...library(), entry: { index: "src/index.ts", main: "src/main.ts", ...testing } },
+  // Jest loads only CommonJS by default.
+  { ...library(), entry: testing, format: ["cjs"], clean: false, define: { "import.meta.filename": "__filename" } },
+]);

@@ -25,7 +25,7 @@ const logger = {
 } as never;
 
 const config = JSON.parse(process.argv[2]!);
-const { url } = await createNode({ config, logger });
+const { url } = await createNode({ ...config, logger });
 
 const loop = monitorEventLoopDelay({ resolution: 1 });
 let begun = { cpu: process.cpuUsage(), rss: 0 };

@@ -10,7 +10,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
-import { api, freePorts } from "../test/daemons.ts";
+import { reservePorts } from "../src/testing/ports.ts";
+import { api } from "../test/daemons.ts";
 import { BenchNode } from "./bench-node.ts";
 
 const [instances = 10_000, flapping = 200, seconds = 60, observers = 1] = process.argv.slice(2).map(Number);
@@ -90,7 +91,7 @@ async function metric(node: BenchNode, name: string): Promise<number> {
 }
 
 async function startNodes(folder: string): Promise<BenchNode[]> {
-  const ports = await freePorts(3 * NODES);
+  const ports = await reservePorts(3 * NODES);
   const peers = ports.filter((_, at) => at % 3 === 0).map((port) => `127.0.0.1:${port}`);
   const nodes = Array.from({ length: NODES }, (_, at) => {
     const [raft, repl, apiPort] = ports.slice(3 * at, 3 * at + 3);

@@ -4,7 +4,8 @@
 import { closeSync, fsyncSync, mkdtempSync, openSync, readSync, rmSync, statSync, writeSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { api, freePorts } from "../test/daemons.ts";
+import { reservePorts } from "../src/testing/ports.ts";
+import { api } from "../test/daemons.ts";
 import { BenchNode } from "./bench-node.ts";
 
 const [keys = 1_000_000, writesPerSecond = 200, founders = 3] = process.argv.slice(2).map(Number);
@@ -12,7 +13,7 @@ const BATCH = 10_000;
 const VALUE = "v".repeat(100);
 const folder = mkdtempSync(join(tmpdir(), "dister-takeover-"));
 
-const ports = await freePorts(3 * (founders + 1));
+const ports = await reservePorts(3 * (founders + 1));
 function configOf(at: number): object {
   const [raft, repl, apiPort] = ports.slice(3 * at, 3 * at + 3);
   const all = ports.filter((_, i) => i % 3 === 0);

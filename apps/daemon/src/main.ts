@@ -1,11 +1,11 @@
-import { type DisterError, isDisterError, type Logger } from "@dister/types";
+import { type DisterError, isDisterError } from "@dister/types";
 import type { Config } from "@dister/types/schemas";
 import { parseCommandLine } from "./command-line.ts";
 import { fileWithSecret, loadConfig, unknownVariables } from "./config.ts";
 import { EXIT, exitCodeOf, stoppedCodeOf } from "./exit-code.ts";
 import { helpText } from "./help.ts";
 import { type OpenLogger, openLogger } from "./logger.ts";
-import { createNode, type RunningNode } from "./node.ts";
+import { openNode, type RunningNode } from "./node.ts";
 import { runOffline } from "./offline/offline.ts";
 import { offlineParts } from "./offline/offline-parts.ts";
 import { reset } from "./offline/reset.ts";
@@ -36,10 +36,9 @@ async function main(): Promise<void> {
   warnSecretFlags(flags, log.logger);
   const withSecret = fileWithSecret(sources);
   if (withSecret !== undefined) warnIfReadable(withSecret, "Secret", log.logger);
-  const nodeOptions = { config, logger: log.logger, audit: log.audit };
-  let running = await createNode(nodeOptions).catch((error: unknown) => {
+  let running = await openNode(config, log).catch((error: unknown) => {
     if (!isDisterError(error) || !("leader" in error.details)) throw error;
-    return joinAgain(nodeOptions, error);
+    return joinAgain(config, log, error);
   });
   // Without certificates, SIGHUP ends the process, as is the default.
   if (config.Tls.cert !== "") process.on("SIGHUP", () => running.reload());
@@ -52,19 +51,18 @@ async function main(): Promise<void> {
       process.exit(stoppedCodeOf(error));
     }
     await running.stop();
-    running = await joinAgain(nodeOptions, error);
+    running = await joinAgain(config, log, error);
   }
 }
 
 /** Moves the data aside and starts a new member. */
-async function joinAgain(options: { config: Config; logger: Logger }, cause: DisterError): Promise<RunningNode> {
-  const { config, logger } = options;
+async function joinAgain(config: Config, log: OpenLogger, cause: DisterError): Promise<RunningNode> {
   const { aside } = await reset(offlineParts(), { savePath: config.SavePath, remove: false, confirm: async () => {} });
-  logger.error("data directory moved aside, joining as a new member", { reason: cause.message, aside });
+  log.logger.error("data directory moved aside, joining as a new member", { reason: cause.message, aside });
   // The first node of a cluster can have no peers and `MinNode` 1, and would found an empty cluster.
   const { leader } = cause.details;
   const Peers = typeof leader === "string" ? [...config.Peers, leader] : config.Peers;
-  return createNode({ ...options, config: { ...config, Peers, MinNode: Math.max(config.MinNode, 3) } });
+  return openNode({ ...config, Peers, MinNode: Math.max(config.MinNode, 3) }, log);
 }
 
 function stopOnSignals(stopNode: () => Promise<void>, log: OpenLogger): void {

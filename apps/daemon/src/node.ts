@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { getHeapStatistics } from "node:v8";
 import { consoleFolder } from "@dister/console";
 import { NodeFileSystem, openLog } from "@dister/log";
-import { TurnScheduler } from "@dister/model";
+import { sleep, TurnScheduler } from "@dister/model";
 import {
   type ApiOptions,
   type ClientComponents,
@@ -22,10 +22,11 @@ import {
   isDisterError,
   type Logger,
   NO_LOGGER,
+  type Ports,
   ROLE,
   type Scheduler,
 } from "@dister/types";
-import { CONFIG_DEFAULTS, type Config, ConfigSchema, parseOrThrow } from "@dister/types/schemas";
+import { type Config, type ConfigInput, ConfigSchema, parseOrThrow } from "@dister/types/schemas";
 import { assertNodeVersion, systemClock as clock, systemRng as rng } from "@dister/types/system";
 import { TcpPeers } from "@dister/wire";
 import { openAdapters } from "./adapters.ts";
@@ -50,10 +51,21 @@ const HEAP_BYTES = lastingHeapBytes(getHeapStatistics().heap_size_limit);
 /** Time between two verifications of the database. */
 const SCRUB_MS = 3_600_000;
 
+/** Longest wait of {@link createNode} for a node that founds a cluster alone; a full disk can prevent that. */
+const FOUNDING_MS = 10_000;
+
+/** Where a node writes its log and its audit trail. */
+interface Outputs {
+  readonly logger: Logger;
+  readonly audit: ApiOptions["audit"];
+}
+
 /** A running node. */
 export interface RunningNode {
   /** Address of the API, for example `http://127.0.0.1:4168`. */
   readonly url: string;
+  /** The ports that the node listens on, also if `Ports` has 0. */
+  readonly ports: Ports;
   /** Unique id of the node. */
   readonly id: string;
   readonly node: MemberNode | ClientNode;
@@ -65,10 +77,11 @@ export interface RunningNode {
   stop(): Promise<void>;
 }
 
-/** Options of {@link createNode}. */
-export interface CreateNodeOptions {
-  /** Keys of the configuration file; missing keys have their defaults. */
-  readonly config?: Partial<Config>;
+/**
+ * Options of {@link createNode}: the keys of the configuration file, with the same defaults. Only `MinNode` differs: it is 1
+ * without `Peers` and `Scan`, because such a node would wait for ever.
+ */
+export interface CreateNodeOptions extends ConfigInput {
   /** Default: no log. */
   readonly logger?: Logger;
   /** Receives the audit trail; default: none. */
@@ -76,19 +89,32 @@ export interface CreateNodeOptions {
 }
 
 /**
- * Runs a node in this process. This is the only place that names the concrete classes for disk, sockets, clock, and database.
+ * Runs a node in this process. A standalone node serves requests as soon as this resolves; others need their peers first.
  * @throws DisterError `DISTER_ERR_INVALID`, `DISTER_ERR_CONFIG` (also for a port in use), `DISTER_ERR_LOCKED`,
  *   `DISTER_ERR_IDENTITY`, `DISTER_ERR_LOG_CORRUPT`, `DISTER_ERR_DAMAGED`, `DISTER_ERR_STORE`; everything is closed in this case. An error
  *   for damage has `details.leader` if the cluster goes on without this node, which can then join again with an empty folder.
  */
-export async function createNode(options: CreateNodeOptions = {}): Promise<RunningNode> {
+export async function createNode({ logger = NO_LOGGER, audit, ...keys }: CreateNodeOptions = {}): Promise<RunningNode> {
+  const config = parseOrThrow(ConfigSchema, keys, "config");
+  const isAlone = config.Role === ROLE.server && config.Peers.length === 0 && !config.Scan && (keys.MinNode ?? 1) === 1;
+  const running = await openNode(isAlone ? { ...config, MinNode: 1 } : config, { logger, audit });
+  const endMs = clock.nowMs() + FOUNDING_MS;
+  while (isAlone && running.node instanceof MemberNode && running.node.status === null && clock.nowMs() < endMs)
+    await sleep(clock, 5);
+  return running;
+}
+
+/**
+ * As {@link createNode}, but with a complete configuration, and without waiting for a cluster. This is the only place that
+ * names the concrete classes for disk, sockets, clock, and database.
+ */
+export async function openNode(config: Config, { logger: output, audit }: Outputs): Promise<RunningNode> {
   assertNodeVersion();
-  const config = parseOrThrow(ConfigSchema, { ...CONFIG_DEFAULTS, ...options.config }, "config");
   assertPossible(config);
-  const logger = rateLimitedLogger(options.logger ?? NO_LOGGER, clock);
+  const logger = rateLimitedLogger(output, clock);
   const closers: (() => unknown)[] = [];
   try {
-    return await compose(withSecretFiles(config, logger), { logger, audit: options.audit }, closers);
+    return await compose(withSecretFiles(config, logger), { logger, audit }, closers);
   } catch (error) {
     await closeAll(closers);
     throw error;
@@ -118,11 +144,7 @@ function memberOptions(config: Config): Omit<NodeOptions, "api" | "onFatal"> {
   };
 }
 
-async function compose(
-  config: Config,
-  { logger, audit }: { logger: Logger; audit: ApiOptions["audit"] },
-  closers: (() => unknown)[],
-): Promise<RunningNode> {
+async function compose(config: Config, { logger, audit }: Outputs, closers: (() => unknown)[]): Promise<RunningNode> {
   const tls = await TlsFiles.open(config, { clock, logger: logger.child({ part: "tls" }) });
   closers.push(() => tls?.close());
   const fileSystem: FileSystem = new NodeFileSystem(takeFileLock);
@@ -160,11 +182,16 @@ async function compose(
     },
   });
   closers.push(() => peers.close());
+  self.setPorts(peers.ports());
   const host = hostStats(folder, () => peers.connections());
   const scheduler = new TurnScheduler(clock);
   const network = machineNetwork;
   const parts = { identity, self, transport: peers, rpc: peers, network, clock, scheduler, rng, logger, host };
   const api = { ...apiOptions(config), audit, tls: tls && (() => tls.current.context) };
+  const started = (node: RunningNode["node"], url: string, failed: Promise<never>): RunningNode => {
+    const { ports } = self.info();
+    return { url, ports, id: nodeId, node, failed, reload: () => void tls?.reload(), stop: () => closeAll(closers) };
+  };
   if (role === ROLE.client) {
     const node = clientNode(config, parts, api);
     observers.delete(damagedStart);
@@ -172,8 +199,7 @@ async function compose(
     closers.push(() => node.stop());
     const url = await node.start();
     logger.info("client node started", { node: nodeId, name, group: config.Group, api: url });
-    const failed = new Promise<never>(() => {});
-    return { url, id: nodeId, node, failed, reload: () => void tls?.reload(), stop: () => closeAll(closers) };
+    return started(node, url, new Promise<never>(() => {}));
   }
 
   const refuse = async (error: unknown): Promise<never> => {
@@ -181,10 +207,7 @@ async function compose(
   };
   const { log, store } = await openData({ fileSystem, folder, identity, scheduler, logger }, closers).catch(refuse);
 
-  let fail: (reason: unknown) => void = () => {};
-  const failed = new Promise<never>((_resolve, reject) => {
-    fail = reject;
-  });
+  const { promise: failed, reject: fail } = Promise.withResolvers<never>();
   failed.catch(() => undefined);
   const node = new MemberNode(
     { ...parts, log, state: store },
@@ -209,8 +232,9 @@ async function compose(
   const running = new AbortController();
   closers.push(() => running.abort());
   void addPendingToken({ fileSystem, node, clock, logger, audit }, folder, running.signal);
-  logger.info("node started", { node: nodeId, name, group: config.Group, cluster: clusterId || null, api: url });
-  return { url, id: nodeId, node, failed, reload: () => void tls?.reload(), stop: () => closeAll(closers) };
+  const fields = { node: nodeId, name, group: config.Group, cluster: clusterId || null };
+  logger.info("node started", { ...fields, api: url, ports: peers.ports() });
+  return started(node, url, failed);
 }
 
 /** Opens the log and the database of a member. */

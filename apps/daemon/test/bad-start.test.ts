@@ -4,7 +4,8 @@ import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { api, type Daemon, type Ended, freePorts, startDaemon, until } from "./daemons.ts";
+import { reservePorts } from "../src/testing/ports.ts";
+import { api, type Daemon, type Ended, startDaemon, until } from "./daemons.ts";
 
 let folder: string;
 let ports: [number, number, number];
@@ -12,7 +13,7 @@ const running = new Set<Daemon>();
 
 beforeEach(async () => {
   folder = mkdtempSync(join(tmpdir(), "dister-start-"));
-  ports = (await freePorts(3)) as [number, number, number];
+  ports = (await reservePorts(3)) as [number, number, number];
 });
 afterEach(async () => {
   await Promise.all([...running].map((daemon) => daemon.signal("SIGKILL")));
@@ -99,7 +100,7 @@ describe("a start with a temporary problem exits with 1 and a one-line error", {
 
   it("for a data folder in use by another process, which continues", async () => {
     const first = await started();
-    ports = [...((await freePorts(2)) as [number, number]), ports[2]].reverse() as [number, number, number];
+    ports = [...((await reservePorts(2)) as [number, number]), ports[2]].reverse() as [number, number, number];
     const second = await refused(start());
     expect(second.code).toBe(1);
     expect(second.stderr).toContain(String(first.pid));
@@ -111,7 +112,7 @@ describe("a start with a temporary problem exits with 1 and a one-line error", {
     skip(spawnSync(unshare[0]!, [...unshare.slice(1), "true"]).status !== 0, "cannot create namespaces");
     const first = await started();
     const used = ports;
-    ports = (await freePorts(3)) as [number, number, number];
+    ports = (await reservePorts(3)) as [number, number, number];
     const second = await refused(startWithin(unshare));
     expect(second.code).toBe(1);
     expect(second.stderr).toContain("in use by a process that is not visible");

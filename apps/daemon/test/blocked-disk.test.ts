@@ -5,10 +5,11 @@ import { join } from "node:path";
 import { NodeFileSystem, openLog } from "@dister/log";
 import { encodeCommand, openStore } from "@dister/store";
 import { ENTRY_KIND, type LogEntry, NO_LOGGER, NO_MEMBERSHIP } from "@dister/types";
+import { ConfigSchema } from "@dister/types/schemas";
 import { afterEach, beforeEach, expect, it, onTestFinished, vi } from "vitest";
 import { openLogger } from "../src/logger.ts";
-import { createNode } from "../src/node.ts";
-import { api, freePorts, until } from "./daemons.ts";
+import { openNode } from "../src/node.ts";
+import { api, until } from "./daemons.ts";
 
 // A frozen disk blocks every call that changes it. After the start, none may run on the event loop.
 
@@ -98,16 +99,11 @@ it("the store does not block when it checkpoints, sends and receives snapshots, 
 });
 
 it("a node does not block when it founds a cluster, serves, logs, and audits", { timeout: 60_000 }, async () => {
-  const [raft, repl, http] = (await freePorts(3)) as [number, number, number];
   const output = await openLogger({ folder: join(folder, "logs"), level: "debug", fields: {} });
-  const config = {
-    SavePath: folder,
-    MinNode: 1,
-    Ip: "127.0.0.1",
-    Listen: "127.0.0.1",
-    Ports: { raft, repl, api: http },
-  };
-  const node = await createNode({ config, logger: output.logger, audit: output.audit });
+  const node = await openNode(
+    ConfigSchema.parse({ SavePath: folder, MinNode: 1, Ports: { raft: 0, repl: 0, api: 0 } }),
+    output,
+  );
   const { url } = node;
   const calls = await blockingCalls(async () => {
     await until(async () => (await api(url, "POST", "/kv", { key: "value" })).status === 200);

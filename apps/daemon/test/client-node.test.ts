@@ -24,7 +24,7 @@ describe("a client node of three servers", { timeout: 120_000 }, () => {
     const own = "--ClientSecret=what client nodes have";
     const servers = ["--Secret=what servers have", own];
     cluster = await DaemonCluster.start(3, (name) => (name === "node4" ? [own] : servers));
-    const client = await cluster.grow("client");
+    const client = await cluster.add({ Role: "client" });
     expect(readdirSync(join(cluster.slots[client]!.folder, "dister.db")).sort()).toEqual(["identity.json", "lock"]);
     expect(await put(client, { a: "1" })).toMatchObject({ status: 200 });
     // The only instance is the client node itself, which remains reachable.
@@ -55,17 +55,17 @@ describe("a client node of three servers", { timeout: 120_000 }, () => {
 
   it("cannot use the data folder of a member, and can restart as a server", async () => {
     cluster = await DaemonCluster.start(3);
-    cluster.slots[2]!.role = "client";
+    cluster.slots[2]!.config.Role = "client";
     await cluster.kill(2, "SIGTERM");
     const ended = await cluster.run(2).ended;
     cluster.slots[2]!.daemon = null;
     expect(ended.code).toBe(65);
     expect(ended.stderr).toMatch(/^disterd: unusable data directory: it has the data of a member: [^\n]+\n$/);
 
-    const client = await cluster.grow("client");
+    const client = await cluster.add({ Role: "client" });
     expect(await put(client, { a: "1" })).toMatchObject({ status: 200 });
     await cluster.kill(client, "SIGTERM");
-    cluster.slots[client]!.role = "server";
+    cluster.slots[client]!.config.Role = "server";
     cluster.run(client);
     await cluster.ready([client]);
     await until(async () => {

@@ -73,7 +73,7 @@ describe("a cluster of three processes", { timeout: 120_000 }, () => {
   it("accepts a fourth node, which has all keys and the complete member list", async () => {
     cluster = await DaemonCluster.start(3);
     await api(cluster.url(0), "POST", "/kv", { early: "bird" });
-    const fourth = await cluster.grow();
+    const fourth = await cluster.add({});
     expect(await read(fourth, "early")).toBe("bird");
     const nodes = (await api(cluster.url(fourth), "GET", "/node")).data as { name: string }[];
     expect(nodes.map(({ name }) => name).sort()).toEqual(["node1", "node2", "node3", "node4"]);

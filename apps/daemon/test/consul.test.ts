@@ -3,12 +3,13 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { expect, onTestFinished, test } from "vitest";
-import { api, DaemonCluster, freePorts, startDaemon, until } from "./daemons.ts";
+import { reservePorts } from "../src/testing/ports.ts";
+import { api, DaemonCluster, startDaemon, until } from "./daemons.ts";
 
 const REGISTER = "PUT agent/service/register";
 
 async function start(count: number) {
-  const ports = await freePorts(2 * count);
+  const ports = await reservePorts(2 * count);
   const cluster = await DaemonCluster.start(count, (name) => {
     const at = Number(name.slice("node".length)) - 1;
     return [`--ConsulPort=${ports[at]}`, `--DnsPort=${ports[count + at]}`, "--ChecksDampingMs=0"];
@@ -147,7 +148,7 @@ test("hundreds of queries for a large service all get the change that wakes them
 
 test("a start with an adapter that cannot work ends with one line", async () => {
   const { cluster, ports } = await start(1);
-  const [raft, repl, own] = await freePorts(3);
+  const [raft, repl, own] = await reservePorts(3);
   for (const [flags, text, code] of [
     [[`--ConsulPort=${ports[0]}`], "invalid Consul.port", 1],
     [[`--DnsPort=${ports[1]}`], "invalid Dns.port", 1],

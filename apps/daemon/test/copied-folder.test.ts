@@ -1,7 +1,8 @@
 import { cpSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, expect, it } from "vitest";
-import { api, DaemonCluster, freePorts, startDaemon } from "./daemons.ts";
+import { reservePorts } from "../src/testing/ports.ts";
+import { api, DaemonCluster, startDaemon } from "./daemons.ts";
 
 let cluster: DaemonCluster;
 afterEach(() => cluster.close(), 30_000);
@@ -18,7 +19,7 @@ it("M9: a node on a copied data folder stops with an error that names the addres
   cluster.run(2);
   await cluster.ready();
 
-  const [raft, repl, apiPort] = (await freePorts(3)) as [number, number, number];
+  const [raft, repl, apiPort] = (await reservePorts(3)) as [number, number, number];
   const daemon = startDaemon(
     [
       `--SavePath=${copy}`,

@@ -2,7 +2,8 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { networkInterfaces, tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { api, type Daemon, freePorts, startDaemon, until } from "./daemons.ts";
+import { reservePorts } from "../src/testing/ports.ts";
+import { api, type Daemon, startDaemon, until } from "./daemons.ts";
 
 const hasIpv6 = Object.values(networkInterfaces()).some((addresses) =>
   addresses?.some(({ address }) => address === "::1"),
@@ -23,7 +24,7 @@ afterEach(async () => {
 
 /** Starts two nodes with the address of the other one in Peers, and without Ip. */
 async function pair(host: string, listen: string): Promise<string[]> {
-  const ports = await freePorts(6);
+  const ports = await reservePorts(6);
   const urls: string[] = [];
   for (const one of [0, 1]) {
     const [raft, repl, apiPort] = ports.slice(3 * one, 3 * one + 3) as [number, number, number];

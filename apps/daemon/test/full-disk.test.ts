@@ -3,7 +3,8 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { api, type Daemon, freePorts, startDaemon, until } from "./daemons.ts";
+import { reservePorts } from "../src/testing/ports.ts";
+import { api, type Daemon, startDaemon, until } from "./daemons.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "dister-full-"));
 
@@ -20,7 +21,7 @@ const mounted = process.platform === "linux" && mountSmallDisk();
 
 let ports: number[];
 beforeAll(async () => {
-  ports = await freePorts(3);
+  ports = await reservePorts(3);
 });
 afterAll(() => {
   if (mounted) execFileSync("umount", ["-l", folder]);

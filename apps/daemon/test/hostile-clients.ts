@@ -2,7 +2,8 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { connect, type Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { type ApiAnswer, api, type Daemon, freePorts, startDaemon, until } from "./daemons.ts";
+import { reservePorts } from "../src/testing/ports.ts";
+import { type ApiAnswer, api, type Daemon, startDaemon, until } from "./daemons.ts";
 import { measure, measuredEnv } from "./measurements.ts";
 
 const HEAP_MIB = 512;
@@ -30,7 +31,7 @@ export interface AttackResult {
 /** Attacks a node with a small heap and few file descriptors in several ways at once, next to an honest client. */
 export async function attack(order: { seconds: number; values: number }): Promise<AttackResult> {
   const folder = mkdtempSync(join(tmpdir(), "dister-hostile-"));
-  const [raft, repl, port, ...others] = (await freePorts(6)) as [number, number, number, ...number[]];
+  const [raft, repl, port, ...others] = (await reservePorts(6)) as [number, number, number, ...number[]];
   const node = startDaemon(argsOf("attacked", [raft, repl, port]), folder, measuredEnv(HEAP_MIB), [
     "sh",
     "-c",

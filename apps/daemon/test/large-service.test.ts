@@ -8,7 +8,8 @@ import { ROLE, type StateReader } from "@dister/types";
 import { CONFIG_DEFAULTS } from "@dister/types/schemas";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { createNode, type RunningNode } from "../src/node.ts";
-import { api, freePorts, until } from "./daemons.ts";
+import { reservePorts } from "../src/testing/ports.ts";
+import { api, until } from "./daemons.ts";
 
 // A change of one instance, and the choices after it, read only a few of the other instances of its service.
 
@@ -25,23 +26,21 @@ let state: StateReader;
 
 beforeAll(async () => {
   const somePorts = async () => {
-    const [raft, repl, api] = (await freePorts(3)) as [number, number, number];
+    const [raft, repl, api] = (await reservePorts(3)) as [number, number, number];
     return { raft, repl, api };
   };
   const Ports = await somePorts();
-  [dns, consul] = (await freePorts(2)) as [number, number];
+  [dns, consul] = (await reservePorts(2)) as [number, number];
   const shared = { Ip: "127.0.0.1", Listen: "127.0.0.1", MinNode: 1 };
   member = await createNode({
-    config: {
-      ...shared,
-      SavePath: join(folder, "member"),
-      Ports,
-      Consul: { ...CONFIG_DEFAULTS.Consul, port: consul },
-      Dns: { ...CONFIG_DEFAULTS.Dns, port: dns },
-    },
+    ...shared,
+    SavePath: join(folder, "member"),
+    Ports,
+    Consul: { ...CONFIG_DEFAULTS.Consul, port: consul },
+    Dns: { ...CONFIG_DEFAULTS.Dns, port: dns },
   });
   const own = { Role: ROLE.client, Peers: [`127.0.0.1:${Ports.raft}`], Ports: await somePorts() };
-  client = await createNode({ config: { ...shared, ...own, SavePath: join(folder, "client") } });
+  client = await createNode({ ...shared, ...own, SavePath: join(folder, "client") });
   if (!(member.node instanceof MemberNode)) throw new Error("not a member");
   state = member.node.components.state;
   await until(async () => (await api(client.url, "POST", "/kv", { a: "1" })).status === 200);

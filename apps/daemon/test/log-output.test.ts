@@ -2,7 +2,8 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "n
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { api, type Daemon, freePorts, startDaemon, until } from "./daemons.ts";
+import { reservePorts } from "../src/testing/ports.ts";
+import { api, type Daemon, startDaemon, until } from "./daemons.ts";
 
 let folder: string;
 let daemon: Daemon | null = null;
@@ -16,7 +17,7 @@ afterEach(async () => {
 });
 
 async function startAlone(...more: string[]): Promise<string> {
-  const [raft, repl, http] = (await freePorts(3)) as [number, number, number];
+  const [raft, repl, http] = (await reservePorts(3)) as [number, number, number];
   const ports = [`--RaftPort=${raft}`, `--ReplPort=${repl}`, `--ApiPort=${http}`];
   const address = ["--MinNode=1", "--Ip=127.0.0.1", "--Listen=127.0.0.1"];
   daemon = startDaemon([...address, ...ports, `--SavePath=${folder}`, ...more], folder);

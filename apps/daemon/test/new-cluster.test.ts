@@ -1,7 +1,8 @@
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { api, DaemonCluster, freePorts, until } from "./daemons.ts";
+import { reservePorts } from "../src/testing/ports.ts";
+import { api, DaemonCluster, until } from "./daemons.ts";
 
 /** Blocking queries of Consul, whose results all change after the backup. */
 const QUERIES = [
@@ -17,7 +18,7 @@ const QUERIES = [
 ];
 
 async function start(count: number) {
-  const ports = await freePorts(count);
+  const ports = await reservePorts(count);
   const cluster = await DaemonCluster.start(count, (name) => [`--ConsulPort=${ports[Number(name.at(-1)) - 1]}`]);
   onTestFinished(() => cluster.close());
   const call = async <T>(method: string, path: string, body?: unknown): Promise<T> => {

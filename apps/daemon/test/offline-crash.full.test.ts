@@ -21,7 +21,7 @@ import { type OfflineParts, offlineParts } from "../src/offline/offline-parts.ts
 import { type RecoverFound, recover } from "../src/offline/recover.ts";
 import { reset } from "../src/offline/reset.ts";
 import { restore } from "../src/offline/restore.ts";
-import { freePorts } from "./daemons.ts";
+import { reservePorts } from "../src/testing/ports.ts";
 import { DyingFileSystem, Killed } from "./dying-file-system.ts";
 
 const CLUSTER = "00000000000000CC";
@@ -48,7 +48,7 @@ const intact = (): OfflineParts => offlineParts(disk, TUNING);
 
 beforeEach(async () => {
   folder = mkdtempSync(join(tmpdir(), "dister-offline-"));
-  const [raft, repl, api] = (await freePorts(3)) as [number, number, number];
+  const [raft, repl, api] = (await reservePorts(3)) as [number, number, number];
   const address = { Ip: "127.0.0.1", Listen: "127.0.0.1", Ports: { raft, repl, api } };
   config = { ...CONFIG_DEFAULTS, ...address, Group: "g", MinNode: 1, SavePath: join(folder, "data") };
 });
@@ -97,7 +97,7 @@ async function backup(): Promise<string> {
 
 /** Starts the node, reads its data, and stops it. */
 async function started(): Promise<{ cluster: string; key: unknown; status: unknown; node: string }> {
-  const node = await createNode({ config });
+  const node = await createNode(config);
   const get = async (path: string) => (await (await fetch(`${node.url}${path}`)).json()) as { data: never };
   try {
     const { cluster } = (await get("/cluster/status")).data as { cluster: string };
@@ -306,7 +306,7 @@ describe("a recovery", { timeout: 120_000 }, () => {
     expect(found!.plan).toMatchObject({ last: { term: 9 }, unsureCount: 2, term: 10, lostUpTo: 0 });
     expect(found!.plan.removedMembers.map((member) => member.id)).toEqual(["00000000000000B1", "00000000000000B2"]);
     expect(done).toMatchObject({ node: id, folder: place().folder });
-    const node = await createNode({ config });
+    const node = await createNode(config);
     const keys = (await (await fetch(`${node.url}/kv`)).json()) as { data: unknown };
     const status = (await (await fetch(`${node.url}/cluster/status`)).json()) as { data: { cluster: string } };
     expect(status.data).toMatchObject({ raft: { role: "leader", term: 11, membership: { members: [{ id }] } } });
@@ -319,7 +319,7 @@ describe("a recovery", { timeout: 120_000 }, () => {
 
   it("A2: retains all entries before a committed one that no member can apply", async () => {
     const { last } = await survivor(true);
-    const stopped = await createNode({ config });
+    const stopped = await createNode(config);
     await expect(stopped.failed).rejects.toMatchObject({
       code: "DISTER_ERR_ENTRY",
       message: expect.stringMatching(new RegExp(`^log entry ${last + 1} is committed .*dister recover`)),
@@ -331,7 +331,7 @@ describe("a recovery", { timeout: 120_000 }, () => {
     };
     await recover(intact(), { config, acceptDamage: false, confirm });
     expect(found!.plan).toMatchObject({ last: { index: last }, droppedEntry: { index: last + 1 } });
-    const node = await createNode({ config });
+    const node = await createNode(config);
     const keys = (await (await fetch(`${node.url}/kv`)).json()) as { data: unknown };
     expect(keys.data).toEqual({ a: "1", tail: "2" });
     await node.stop();

@@ -46,7 +46,7 @@ describe.skipIf(PROMETHEUS === undefined)(
 
     beforeAll(async () => {
       cluster = await DaemonCluster.start(1);
-      client = await cluster.grow("client");
+      client = await cluster.add({ Role: "client" });
       const [discovery, scraped] = [cluster.url(client), cluster.url(0)].map((url) => url.slice("http://".length));
       // A healthy and an unreachable instance: both are targets.
       const web = [`${cluster.url(0)}/health/live`, "http://127.0.0.1:1/health"].map((url) => ({ url, interval: 200 }));

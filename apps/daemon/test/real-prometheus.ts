@@ -3,7 +3,8 @@ import { once } from "node:events";
 import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { freePorts, until } from "./daemons.ts";
+import { reservePorts } from "../src/testing/ports.ts";
+import { until } from "./daemons.ts";
 
 /** Path of an installed Prometheus; without one, its tests are skipped. */
 export const PROMETHEUS = ["/usr/bin/prometheus", "/usr/local/bin/prometheus"].find((path) => existsSync(path));
@@ -32,7 +33,7 @@ export class Prometheus {
   /** @param config - `prometheus.yml`, with `scrape_configs` as its last section. */
   static async start(config: string): Promise<Prometheus> {
     const folder = mkdtempSync(join(tmpdir(), "dister-prometheus-"));
-    const [port] = (await freePorts(1)) as [number];
+    const [port] = (await reservePorts(1)) as [number];
     const marker = `\n  - job_name: ${MARKER}\n    scrape_interval: 1h\n    file_sd_configs: [{ files: [marker.json], refresh_interval: 1s }]\n`;
     mkdirSync(join(folder, "data"));
     writeFileSync(join(folder, "prometheus.yml"), `${config}${marker}`);

@@ -11,9 +11,9 @@ async function voters(at: number): Promise<string[]> {
   return members.filter(({ voter }) => voter).map(({ name }) => name);
 }
 
-async function restart(i: number, role: string): Promise<void> {
+async function restart(i: number, role: "server" | "monitor"): Promise<void> {
   await cluster.kill(i, "SIGTERM");
-  cluster.slots[i]!.role = role;
+  cluster.slots[i]!.config.Role = role;
   cluster.run(i);
   await cluster.ready([i]);
 }

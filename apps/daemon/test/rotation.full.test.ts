@@ -76,7 +76,7 @@ async function expectRefused(node: number, step: Step, reason: string): Promise<
 
 it("rolling restarts under load enable a secret, change it, and enable TLS", { timeout: 400_000 }, async () => {
   cluster = await DaemonCluster.start(3);
-  await cluster.grow("client");
+  await cluster.add({ Role: "client" });
   for (const { name } of cluster.slots) {
     dister("cert", "create", "--dir", ".", "--node", name, ...(name === CLIENT ? ["--client"] : []));
   }

@@ -8,7 +8,8 @@ import { type CommandOutcome, type Membership, membershipOf, NO_LOGGER, type Nod
 import { systemClock as clock, systemRng as rng } from "@dister/types/system";
 import { TcpPeers } from "@dister/wire";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { freePorts, until } from "./daemons.ts";
+import { reservePorts } from "../src/testing/ports.ts";
+import { until } from "./daemons.ts";
 
 /** The components of a node below its API, with small log files, so that the log is compacted often. */
 interface Part {
@@ -28,7 +29,7 @@ const running = new Map<string, Part>();
 
 beforeEach(async () => {
   folder = mkdtempSync(join(tmpdir(), "dister-snapshot-"));
-  ports = await freePorts(6);
+  ports = await reservePorts(6);
 });
 afterEach(async () => {
   await Promise.all([...running.values()].map((part) => part.close()));

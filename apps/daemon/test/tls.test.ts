@@ -4,7 +4,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { api, type Daemon, DaemonCluster, freePorts, startDaemon, until } from "./daemons.ts";
+import { reservePorts } from "../src/testing/ports.ts";
+import { api, type Daemon, DaemonCluster, startDaemon, until } from "./daemons.ts";
 
 const DISTER = fileURLToPath(new URL("../../cli/dist/bundled.js", import.meta.url));
 const SECRET = "a long and random secret of a test";
@@ -38,7 +39,7 @@ async function status(i: number): Promise<Status> {
 
 /** Starts a node outside of the cluster, with the addresses of its members. */
 async function stranger(...argv: string[]): Promise<Daemon> {
-  const [raft, repl, http] = (await freePorts(3)) as [number, number, number];
+  const [raft, repl, http] = (await reservePorts(3)) as [number, number, number];
   const peers = cluster.slots.map(({ ports }) => `127.0.0.1:${ports.raft}`).join(",");
   const own = ["--Name=stranger", `--SavePath=${mkdtempSync(path("stranger-"))}`, "--MinNode=2", `--Peers=${peers}`];
   const ports = [`--RaftPort=${raft}`, `--ReplPort=${repl}`, `--ApiPort=${http}`];
@@ -178,7 +179,7 @@ describe("a start with invalid certificates exits with 78 and a one-line error",
 
 describe("a start with an insecure configuration logs a warning", { timeout: 60_000 }, () => {
   async function started(...argv: string[]): Promise<string> {
-    const [raft, repl, http] = (await freePorts(3)) as [number, number, number];
+    const [raft, repl, http] = (await reservePorts(3)) as [number, number, number];
     const ports = [`--RaftPort=${raft}`, `--ReplPort=${repl}`, `--ApiPort=${http}`];
     const daemon = startDaemon(["--MinNode=1", `--SavePath=${mkdtempSync(path("open-"))}`, ...ports, ...argv], folder);
     await until(

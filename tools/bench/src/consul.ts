@@ -2,7 +2,7 @@ import { createSocket } from "node:dgram";
 import { once } from "node:events";
 import { setTimeout as delay } from "node:timers/promises";
 import { parseArgs } from "node:util";
-import { freePorts } from "../../../apps/daemon/test/daemons.ts";
+import { reservePorts } from "../../../apps/daemon/src/testing/ports.ts";
 import { System } from "./systems.ts";
 
 /** Measures what waiting queries of the Consul API cost, and how many DNS questions a core answers. */
@@ -16,7 +16,7 @@ const WAIT_MS = 120_000;
 const QUESTIONS_AT_ONCE = 32;
 const TYPES = { A: 1, SRV: 33 };
 
-const [consulPort, dnsPort] = (await freePorts(2)) as [number, number];
+const [consulPort, dnsPort] = (await reservePorts(2)) as [number, number];
 const system = await System.dister("dister", { firstFlags: [`--ConsulPort=${consulPort}`, `--DnsPort=${dnsPort}`] });
 try {
   const node = [1, 2, 3].map((n) => ({ host: `127.0.0.${n}`, port: 80, checks: [] }));

@@ -2,7 +2,7 @@ import { createSocket } from "node:dgram";
 import { once } from "node:events";
 import { setTimeout as delay } from "node:timers/promises";
 import { parseArgs } from "node:util";
-import { freePorts } from "../../../apps/daemon/test/daemons.ts";
+import { reservePorts } from "../../../apps/daemon/src/testing/ports.ts";
 import { System } from "./systems.ts";
 
 /**
@@ -22,7 +22,7 @@ const LEASE_TTL_MS = 1_000;
 const LEASE_PAUSE_MS = 20;
 const MASS_TTL_MS = 8_000;
 
-const [dnsPort] = await freePorts(1);
+const [dnsPort] = await reservePorts(1);
 let system: System;
 const isSelected = (row: string): boolean => new RegExp(values.only).test(row);
 const range = (length: number): number[] => Array.from({ length }, (_, at) => at);

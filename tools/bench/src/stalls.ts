@@ -2,7 +2,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { setTimeout as delay } from "node:timers/promises";
 import { parseArgs } from "node:util";
-import { freePorts } from "../../../apps/daemon/test/daemons.ts";
+import { reservePorts } from "../../../apps/daemon/src/testing/ports.ts";
 import { fill, keyAt, load, median, VALUE } from "./load.ts";
 import { System } from "./systems.ts";
 
@@ -36,7 +36,7 @@ const LONG_MS = 10;
 /** Time for the work that follows a change, such as new health checks. */
 const AFTER_MS = 300;
 
-const [consulPort] = await freePorts(1);
+const [consulPort] = await reservePorts(1);
 const system = await System.dister("dister", { firstFlags: [`--ConsulPort=${consulPort}`], isProbed: true });
 
 function register(from: number, count: number): Promise<string> {

@@ -4,7 +4,7 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import { freePorts } from "../../../apps/daemon/test/daemons.ts";
+import { reservePorts } from "../../../apps/daemon/src/testing/ports.ts";
 import { type BenchClient, HOST, HttpClient } from "./client.ts";
 import { EtcdClient } from "./etcd-client.ts";
 
@@ -84,7 +84,7 @@ export class System {
   ): Promise<System> {
     const { root = ROOT, nodes = NODES, connect = (port: number) => HttpClient.connect(port) } = options;
     execFileSync(process.execPath, [join(root, "tools/ci/src/bundle-programs.ts")], { stdio: "inherit" });
-    const ports = await freePorts(3 * nodes);
+    const ports = await reservePorts(3 * nodes);
     const peers = ports.slice(0, nodes).map((port) => `127.0.0.1:${port}`);
     return System.#ready(
       new System({
@@ -113,7 +113,7 @@ export class System {
   }
 
   static async etcd(): Promise<System> {
-    const ports = await freePorts(2 * NODES);
+    const ports = await reservePorts(2 * NODES);
     const url = (at: number): string => `http://127.0.0.1:${ports[at]}`;
     const cluster = [0, 1, 2].map((node) => `node${node}=${url(node)}`).join(",");
     return System.#ready(
@@ -132,7 +132,7 @@ export class System {
 
   /** With the timeouts that its guide recommends for production. It does not look for updates. */
   static async consul(connect: System["connect"]): Promise<System> {
-    const ports = await freePorts(3 * NODES);
+    const ports = await reservePorts(3 * NODES);
     const settings = (node: number): string[] => [
       `ports { http = ${ports[node]}, serf_lan = ${ports[NODES + node]}, server = ${ports[2 * NODES + node]} }`,
       ...["ports { serf_wan = -1, dns = -1 }", "disable_update_check = true", "performance { raft_multiplier = 1 }"],

@@ -3,7 +3,8 @@ import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { LIMITS } from "@dister/types";
-import { DaemonCluster, freePorts, until } from "../daemons.ts";
+import { reservePorts } from "../../src/testing/ports.ts";
+import { DaemonCluster, until } from "../daemons.ts";
 import { hasEnded, type Measurement, measure, measuredEnv } from "../measurements.ts";
 import { pairs, type Target } from "./attack.ts";
 import { Attacker, get, type Ports, post, remove } from "./attacker.ts";
@@ -42,7 +43,7 @@ export class AttackedCluster implements Target {
   }
 
   static async start(): Promise<AttackedCluster> {
-    const [consulPorts, dnsPorts] = [await freePorts(SERVERS), await freePorts(SERVERS)];
+    const [consulPorts, dnsPorts] = [await reservePorts(SERVERS), await reservePorts(SERVERS)];
     const argsOf = (name: string): string[] => {
       const at = Number(name.slice("node".length)) - 1;
       const adapters = at < SERVERS ? [`--ConsulPort=${consulPorts[at]}`, `--DnsPort=${dnsPorts[at]}`] : [];
@@ -50,7 +51,7 @@ export class AttackedCluster implements Target {
     };
     const daemons = await DaemonCluster.start(SERVERS, argsOf, measuredEnv(HEAP_MIB));
     try {
-      const [client, leader] = [await daemons.grow("client"), await daemons.leader()];
+      const [client, leader] = [await daemons.add({ Role: "client" }), await daemons.leader()];
       const apiPort = (at: number): number => daemons.slots[at]!.ports.api;
       const ports: Ports = {
         HTTP: apiPort(leader),

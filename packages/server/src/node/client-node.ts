@@ -11,6 +11,7 @@ import { Servers } from "../client-node/servers.ts";
 import { Discovery } from "../cluster/discovery/discovery.ts";
 import type { HelloAddress } from "../cluster/discovery/peer-address.ts";
 import { PeerDirectory } from "../cluster/discovery/peer-directory.ts";
+import type { Self } from "../cluster/identity/self.ts";
 import { Accounts } from "../dispatch/accounts.ts";
 import { clientAuthorizer } from "../dispatch/authorizer.ts";
 import { CALL_BYTES } from "../dispatch/call-account.ts";
@@ -58,6 +59,7 @@ export class ClientNode {
   readonly #servers: Servers;
   readonly #follower: ChangeFollower;
   readonly #dispatcher: Dispatcher;
+  readonly #self: Self;
   readonly #api: HttpApi;
   readonly #slowness: SlownessMonitor;
   #timer: Timer | null = null;
@@ -149,6 +151,7 @@ export class ClientNode {
       ...{ metrics, scheduler, clock, logger },
       ...clientHandlers({ reads, forwarder, follower, operations, latencies, metrics, self, rng, clock }),
     });
+    this.#self = self;
     this.#api = new HttpApi({ dispatcher: this.#dispatcher, accounts, scheduler, clock, logger }, options.api);
   }
 
@@ -157,7 +160,8 @@ export class ClientNode {
    * @returns the address of the API, for example `http://127.0.0.1:4168`.
    */
   async start(): Promise<string> {
-    const url = await this.#api.listen();
+    const { url, port } = await this.#api.listen();
+    this.#self.setPorts({ api: port });
     this.discovery.start();
     this.#refresh();
     this.#follower.start();

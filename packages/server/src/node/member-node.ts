@@ -197,7 +197,8 @@ export class MemberNode {
    * @returns the address of the API, for example `http://127.0.0.1:4168`.
    */
   async start(): Promise<string> {
-    const url = await this.#api.http.listen();
+    const { url, port } = await this.#api.http.listen();
+    this.components.self.setPorts({ api: port });
     this.#discovery.start();
     this.#formation.start();
     if (this.components.identity.current.clusterId !== "") this.#enterCluster();

@@ -57,11 +57,11 @@ export class HttpApi {
       .on("upgrade", (request, socket, head) => this.#sockets.upgrade(request, socket, head));
   }
 
-  /** @returns the URL of the API. */
-  async listen(): Promise<string> {
+  /** @returns the URL and the port of the API. */
+  async listen(): Promise<{ url: string; port: number }> {
     try {
       const { address, port } = await this.#listener.listen();
-      return `http://${writtenAddress(address === "0.0.0.0" ? "127.0.0.1" : address, port)}`;
+      return { url: `http://${writtenAddress(address === "0.0.0.0" ? "127.0.0.1" : address, port)}`, port };
     } catch (cause) {
       const allowed = `a free port: ${(cause as Error).message}`;
       throw new DisterError("DISTER_ERR_CONFIG", { key: "Ports.api", got: this.#options.port, allowed }, { cause });

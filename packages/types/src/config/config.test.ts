@@ -64,7 +64,7 @@ describe("the configuration", () => {
     [{ Role: 3 }, "invalid Role: got 3, expected 0, 1, 2, server, client or monitor"],
     [{ Role: "leader" }, 'invalid Role: got "leader", expected 0, 1, 2, server, client or monitor'],
     [{ Ports: { raft: 4167 } }, "invalid Ports: got an object, expected three different ports"],
-    [{ Ports: { raft: 0 } }, "invalid Ports.raft: got 0, expected number to be >=1"],
+    [{ Ports: { raft: -1 } }, "invalid Ports.raft: got -1, expected number to be >=0"],
     [{ Ports: { http: 1 } }, "invalid Ports.http: got 1, expected a known field"],
     [{ Election: { heartbeatMs: 400 } }, "invalid Election.timeoutMs: got nothing, expected at least three heartbeats"],
     [{ Peers: "host" }, 'invalid Peers: got "host", expected array'],

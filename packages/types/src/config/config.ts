@@ -2,7 +2,7 @@ import * as z from "zod";
 import { LIMITS } from "../base/limits.ts";
 import { DEFAULT_PORTS } from "../cluster/node-info.ts";
 
-const port = z.int().min(1).max(65_535);
+const port = z.int().min(0).max(65_535);
 const ROLES = { server: 0, client: 1, monitor: 2 } as const;
 
 /** Election timing in milliseconds. All nodes of a cluster should have the same values. */
@@ -129,7 +129,7 @@ const TlsSchema = z
     });
   });
 
-const optionalPort = z.int().min(0).max(65_535).default(0);
+const optionalPort = port.default(0);
 const listenHost = z.string().min(1).max(255).default("127.0.0.1");
 
 /** The HTTP API of Consul. `Api.hosts`, `Api.insecure`, and `Tls` apply to it too. */
@@ -225,12 +225,18 @@ export const ConfigSchema = z.strictObject({
     .describe("Seed addresses to contact: host, host:raftPort, or [IPv6]:raftPort; all addresses of a name are tried."),
   Ports: z
     .strictObject({
-      raft: port.default(DEFAULT_PORTS.raft).describe("TCP port for discovery, heartbeats, and votes."),
-      repl: port.default(DEFAULT_PORTS.repl).describe("TCP port for log entries, snapshots, and calls between nodes."),
-      api: port.default(DEFAULT_PORTS.api).describe("TCP port of the HTTP API."),
+      raft: port
+        .default(DEFAULT_PORTS.raft)
+        .describe("TCP port for discovery, heartbeats, and votes; 0: any free port."),
+      repl: port
+        .default(DEFAULT_PORTS.repl)
+        .describe("TCP port for log entries, snapshots, and calls between nodes; 0: any free port."),
+      api: port.default(DEFAULT_PORTS.api).describe("TCP port of the HTTP API; 0: any free port."),
     })
     .prefault({})
-    .refine((ports) => new Set(Object.values(ports)).size === 3, { error: "three different ports" }),
+    .refine((ports) => Object.values(ports).every((one, at, all) => one === 0 || all.indexOf(one) === at), {
+      error: "three different ports",
+    }),
   Api: z
     .strictObject({
       host: listenHost.describe("Listen address of the API; other than loopback only with `Tls` or `Insecure`."),
@@ -298,6 +304,8 @@ export const ConfigSchema = z.strictObject({
     .prefault({}),
 });
 export type Config = z.output<typeof ConfigSchema>;
+/** The configuration as it is written: every key is optional. */
+export type ConfigInput = z.input<typeof ConfigSchema>;
 
 /** The default configuration. */
 export const CONFIG_DEFAULTS: Config = Object.freeze(ConfigSchema.parse({}));

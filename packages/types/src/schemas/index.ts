@@ -10,7 +10,7 @@ export {
   NodeInfosSchema,
   TransferSchema,
 } from "../cluster/schemas.ts";
-export { CONFIG_DEFAULTS, type Config, ConfigSchema } from "../config/config.ts";
+export { CONFIG_DEFAULTS, type Config, type ConfigInput, ConfigSchema } from "../config/config.ts";
 export {
   Base64ValueSchema,
   isBase64Value,

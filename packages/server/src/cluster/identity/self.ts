@@ -18,7 +18,7 @@ import type { IdentityFile } from "./identity.ts";
 export class Self {
   readonly #identity: IdentityFile;
   readonly #fixed: Pick<NodeInfo, "name" | "ip" | "role" | "version" | "stateVersion" | "boot">;
-  readonly #ports: Ports;
+  #ports: Ports;
   #sources: { log: LogStore; state: StateReader } | null = null;
   #raftRole: () => RaftRole = () => RAFT_ROLE.follower;
 
@@ -41,6 +41,11 @@ export class Self {
 
   attach(log: LogStore, state: StateReader): void {
     this.#sources = { log, state };
+  }
+
+  /** Records the ports that are bound, which differ from configured ports of 0. */
+  setPorts(bound: Partial<Ports>): void {
+    this.#ports = { ...this.#ports, ...bound };
   }
 
   setRaftRole(raftRole: () => RaftRole): void {

@@ -1,0 +1,177 @@
+import { readFileSync, writeFileSync } from "node:fs";
+import { get } from "node:http";
+import { join } from "node:path";
+import { json } from "node:stream/consumers";
+import { setTimeout } from "node:timers/promises";
+import type { Ports } from "@dister/types";
+import type { ConfigInput } from "@dister/types/schemas";
+import type { Child, Ended } from "./child.ts";
+import { type ReservedPort, reservePort } from "./ports.ts";
+import { daemonCommand, TestFolder } from "./test-folder.ts";
+
+const POLL_MS = 10;
+const WAIT_MS = 30_000;
+/** A paused node never replies. */
+const REPLY_MS = 1_000;
+
+/** A node, whether it runs or not. */
+export interface Slot {
+  readonly name: string;
+  /** Its `SavePath`. */
+  readonly folder: string;
+  readonly ports: Ports;
+  /** Configuration for its next start. */
+  config: ConfigInput;
+  /** Null after {@link DaemonGroup.kill}. */
+  daemon: Child | null;
+}
+
+/** Nodes on loopback, each in a process of its own, numbered from 0. */
+export class DaemonGroup {
+  readonly slots: Slot[] = [];
+  /** Added to the environment of the nodes. */
+  env: Readonly<Record<string, string>> = {};
+  readonly #folder = new TestFolder();
+  readonly #reserved: ReservedPort[] = [];
+
+  get folder(): string {
+    return this.#folder.path;
+  }
+
+  get running(): number[] {
+    return this.slots.flatMap((slot, i) => (slot.daemon === null ? [] : [i]));
+  }
+
+  /** Starts the first servers, and waits until they are ready. Closes everything if that fails. */
+  async found(count: number, configOf: (i: number) => ConfigInput): Promise<void> {
+    try {
+      for (let i = 0; i < count; i++) await this.#addSlot({ MinNode: count, ...configOf(i) });
+      for (let i = 0; i < count; i++) this.run(i);
+      await this.ready();
+    } catch (error) {
+      await this.close();
+      throw error;
+    }
+  }
+
+  /** Starts another node, and returns its number when it is ready. */
+  async add(config: ConfigInput): Promise<number> {
+    const i = await this.#addSlot(config);
+    this.run(i);
+    await this.ready([i]);
+    return i;
+  }
+
+  async #addSlot(config: ConfigInput): Promise<number> {
+    const portOf = async (name: keyof Ports): Promise<number> => config.Ports?.[name] || this.#reservePort();
+    const ports = { raft: await portOf("raft"), repl: await portOf("repl"), api: await portOf("api") };
+    const name = `node${this.slots.length + 1}`;
+    const folder = config.SavePath || join(this.folder, name);
+    return this.slots.push({ name, folder, ports, config, daemon: null }) - 1;
+  }
+
+  async #reservePort(): Promise<number> {
+    const reserved = await reservePort();
+    this.#reserved.push(reserved);
+    return reserved.port;
+  }
+
+  /** Starts the process of a node. */
+  run(i: number): Child {
+    const slot = this.#slot(i);
+    if (slot.daemon?.hasEnded === false) throw new Error(`${slot.name} is already running`);
+    slot.daemon = this.command(i, []);
+    return slot.daemon;
+  }
+
+  /** Runs `disterd` with the configuration of a node. */
+  protected command(i: number, args: readonly string[]): Child {
+    const { name, folder, ports, config } = this.#slot(i);
+    const others = this.slots.filter((slot) => slot.name !== name && ![1, "client"].includes(slot.config.Role ?? 0));
+    const Peers = others.map((slot) => `127.0.0.1:${slot.ports.raft}`);
+    const file = join(this.folder, `${name}.json`);
+    writeFileSync(
+      file,
+      JSON.stringify({ Name: name, SavePath: folder, Ip: "127.0.0.1", Peers, ...config, Ports: ports }),
+    );
+    return this.#folder.run(daemonCommand([...args, `--cfg=${file}`]), this.env);
+  }
+
+  url(i: number): string {
+    return `http://127.0.0.1:${this.#slot(i).ports.api}`;
+  }
+
+  /** Waits until the nodes can serve requests. */
+  async ready(which: readonly number[] = this.running): Promise<void> {
+    for (const i of which) {
+      const { name, daemon } = this.#slot(i);
+      await this.#waitFor(`${name} to be ready`, async () => {
+        if (daemon?.hasEnded) throw new Error(`${name} has ended:\n${daemon.output.slice(-2_000)}`);
+        return healthOf(this.url(i));
+      });
+    }
+  }
+
+  /** Waits for a leader, and returns its number. */
+  leader(): Promise<number> {
+    return this.#waitFor("a leader", async () => {
+      for (const i of this.running) {
+        const health = await healthOf(this.url(i));
+        if (health !== undefined && health.leader === this.#idOf(i)) return i;
+      }
+      return undefined;
+    });
+  }
+
+  /** Sends a signal to a node, and waits for its end. */
+  async kill(i: number, signal: NodeJS.Signals = "SIGKILL"): Promise<Ended> {
+    const slot = this.#slot(i);
+    const { daemon } = slot;
+    if (daemon === null) throw new Error(`${slot.name} is not running`);
+    slot.daemon = null;
+    return daemon.signal(signal);
+  }
+
+  /** Kills all nodes, and removes their data. */
+  async close(): Promise<void> {
+    await this.#folder.remove();
+    for (const reserved of this.#reserved.splice(0)) reserved.release();
+  }
+
+  /** The API would require a token for this. */
+  #idOf(i: number): string {
+    return JSON.parse(readFileSync(join(this.#slot(i).folder, "dister.db", "identity.json"), "utf8")).nodeId;
+  }
+
+  #slot(i: number): Slot {
+    const slot = this.slots[i];
+    if (slot === undefined) throw new RangeError(`invalid node: got ${i}, expected 0 to ${this.slots.length - 1}`);
+    return slot;
+  }
+
+  /** Uses no global timer or clock, because tests replace them. */
+  async #waitFor<T>(what: string, find: () => Promise<T | undefined>): Promise<T> {
+    const endMs = process.uptime() * 1_000 + WAIT_MS;
+    while (process.uptime() * 1_000 < endMs) {
+      const found = await find();
+      if (found !== undefined) return found;
+      await setTimeout(POLL_MS);
+    }
+    const logs = this.slots.map(({ name, daemon }) => `${name}: ${daemon?.output.slice(-1_500) ?? "killed"}`);
+    throw new Error(`waited ${WAIT_MS} ms for ${what}\n${logs.join("\n")}`);
+  }
+}
+
+/** Undefined unless the node is ready. Does not use `fetch`, which tests replace and jsdom lacks. */
+function healthOf(url: string): Promise<{ leader: string | null } | undefined> {
+  return new Promise((resolve) => {
+    const fail = (): void => resolve(undefined);
+    const request = get(`${url}/health`, { agent: false, timeout: REPLY_MS }, (response) => {
+      json(response).then(
+        (body) => (response.statusCode === 200 ? resolve((body as { data: never }).data) : fail()),
+        fail,
+      );
+    });
+    request.on("error", fail).on("timeout", () => request.destroy());
+  });
+}

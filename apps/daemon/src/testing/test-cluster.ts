@@ -1,0 +1,82 @@
+import { type Client, createClient } from "@dister/client";
+import type { ConfigInput } from "@dister/types/schemas";
+import { DaemonGroup } from "./daemon-group.ts";
+
+/** Keys of the configuration file. `Checks.dampingMs` is 0 by default. Paths must be absolute. */
+export type TestConfig = ConfigInput;
+
+/** A node for a test. */
+export interface TestNode extends AsyncDisposable {
+  /** Address of the API. */
+  readonly url: string;
+  /** Closed by `stop`. */
+  readonly client: Client;
+  /** Closes the client, kills the node, and removes its data. */
+  stop(): Promise<void>;
+}
+
+/** A cluster for a test. Its nodes are numbered from 0. */
+export interface TestCluster extends AsyncDisposable {
+  /** Addresses of the APIs, by node. They never change. */
+  readonly urls: readonly string[];
+  /** Uses the first servers; closed by `stop`. */
+  readonly client: Client;
+  /** Waits for a leader, and returns its number. */
+  leader(): Promise<number>;
+  /** Ends the process of a node, by default with SIGKILL. Its data stays. */
+  kill(node: number, signal?: "SIGKILL" | "SIGTERM"): Promise<void>;
+  /** Starts nodes again, after a SIGTERM to those that run, and waits until they are ready. That requires a majority. */
+  restart(...nodes: number[]): Promise<void>;
+  /** Starts another node, for example with `Role: "client"`, and returns its number when it is ready. */
+  add(config?: TestConfig): Promise<number>;
+  /** What a node has logged since its last start; empty after `kill`. */
+  log(node: number): string;
+  /** Closes the client, kills all nodes, and removes their data. */
+  stop(): Promise<void>;
+}
+
+/** Starts a cluster of one server. @see startTestCluster */
+export async function startTestNode(config: TestConfig = {}): Promise<TestNode> {
+  const cluster = await startTestCluster(1, config);
+  const stop = (): Promise<void> => cluster.stop();
+  return { url: cluster.urls[0]!, client: cluster.client, stop, [Symbol.asyncDispose]: stop };
+}
+
+/**
+ * Starts servers on free ports of loopback with their data in a temporary folder, and waits until they are ready. They do
+ * not keep this process alive. Processes and folder are removed when it ends in any way.
+ * @param config - for all nodes, or a function of the node's number.
+ * @throws Error with the output of a node that has ended, or is not ready within 30 s.
+ */
+export async function startTestCluster(
+  count = 3,
+  config: TestConfig | ((node: number) => TestConfig) = {},
+): Promise<TestCluster> {
+  if (!Number.isInteger(count) || count < 1) throw new RangeError(`invalid count: got ${count}, expected 1 or more`);
+  const configOf = (node: number, own?: TestConfig): TestConfig => {
+    const keys = { ...(typeof config === "function" ? config(node) : config), ...own };
+    return { ...keys, Checks: { dampingMs: 0, ...keys.Checks } };
+  };
+  const group = new DaemonGroup();
+  await group.found(count, configOf);
+  const urls = (): string[] => group.slots.map((_, i) => group.url(i));
+  const client = createClient({ urls: urls() });
+  const stop = (): Promise<void> => group.close();
+  return {
+    get urls() {
+      return urls();
+    },
+    client,
+    leader: () => group.leader(),
+    kill: async (node, signal) => void (await group.kill(node, signal)),
+    restart: async (...nodes) => {
+      await Promise.all(nodes.filter((i) => group.running.includes(i)).map((i) => group.kill(i, "SIGTERM")));
+      for (const i of nodes) group.run(i);
+      await group.ready(nodes);
+    },
+    add: (own) => group.add(configOf(group.slots.length, own)),
+    log: (node) => group.slots[node]?.daemon?.output ?? "",
+    stop,
+    [Symbol.asyncDispose]: stop,
+  };
+}

@@ -1,0 +1,60 @@
+import { randomUUID } from "node:crypto";
+import { mkdirSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { Child } from "./child.ts";
+
+/** From the sources, this is the bundle that the tests of this repository build. */
+const DISTERD = import.meta.filename.endsWith(".ts")
+  ? join(import.meta.filename, "../../../dist/bundled.js")
+  : join(import.meta.filename, "../../bin/disterd.js");
+
+/** Reads lists of process ids. At the end of its input, it kills those of the last list and removes the folder. */
+const CLEANER = `
+let pids = [];
+require("node:readline").createInterface({ input: process.stdin })
+  .on("line", (line) => (pids = JSON.parse(line)))
+  .on("close", () => {
+    for (const pid of pids) try { process.kill(pid, "SIGKILL"); } catch {}
+    require("node:fs").rmSync(process.argv[1], { recursive: true, force: true, maxRetries: 10 });
+  });`;
+
+/** The command line that runs `disterd`. */
+export function daemonCommand(args: readonly string[]): string[] {
+  return [process.execPath, "--disable-warning=ExperimentalWarning", DISTERD, ...args];
+}
+
+/**
+ * A temporary folder and the processes that run in it. Another process removes both when its input is closed, which the
+ * system also does after a SIGKILL of this one.
+ */
+export class TestFolder {
+  readonly path = join(tmpdir(), `dister-test-${randomUUID()}`);
+  readonly #cleaner = new Child([process.execPath, "--eval", CLEANER, this.path], { detached: true, hasInput: true });
+  readonly #running = new Set<Child>();
+
+  constructor() {
+    mkdirSync(this.path, { mode: 0o700 });
+  }
+
+  run(command: readonly string[], env: Readonly<Record<string, string>>): Child {
+    const child = new Child(command, { cwd: this.path, env });
+    this.#running.add(child);
+    this.#sendPids();
+    child.process.once("exit", () => {
+      this.#running.delete(child);
+      this.#sendPids();
+    });
+    return child;
+  }
+
+  async remove(): Promise<void> {
+    await Promise.all([...this.#running].map((child) => child.signal("SIGKILL")));
+    this.#cleaner.process.stdin.end();
+    await this.#cleaner.ended;
+  }
+
+  #sendPids(): void {
+    this.#cleaner.process.stdin.write(`${JSON.stringify([...this.#running].map(({ pid }) => pid))}\n`);
+  }
+}

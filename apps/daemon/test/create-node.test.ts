@@ -1,0 +1,63 @@
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterEach, expect, it } from "vitest";
+import { type CreateNodeOptions, createNode, type RunningNode } from "../src/index.ts";
+import { api, until } from "./daemons.ts";
+
+const Ports = { raft: 0, repl: 0, api: 0 };
+const folder = mkdtempSync(join(tmpdir(), "dister-embedded-"));
+const nodes: RunningNode[] = [];
+
+afterEach(async () => {
+  for (const node of nodes.splice(0).reverse()) await node.stop();
+  rmSync(folder, { recursive: true, force: true });
+});
+
+async function start(Name: string, options: CreateNodeOptions = {}): Promise<RunningNode> {
+  nodes.push(await createNode({ Name, SavePath: join(folder, Name), Ports, ...options }));
+  return nodes.at(-1)!;
+}
+
+async function memberPorts({ url }: RunningNode): Promise<unknown[]> {
+  const { data } = await api(url, "GET", "/cluster/status");
+  const { members } = (data as { raft: { membership: { members: { address: { ports: unknown } }[] } } }).raft
+    .membership;
+  return members.map(({ address }) => address.ports);
+}
+
+it("a node without peers serves its first request, on the ports that the system has assigned", async () => {
+  const node = await start("alone", { Checks: { dampingMs: 0 } });
+  expect(await api(node.url, "POST", "/kv", { a: "1" })).toMatchObject({ status: 200 });
+  expect(node.url).toBe(`http://127.0.0.1:${node.ports.api}`);
+  expect(Object.values(node.ports)).not.toContain(0);
+  expect(await memberPorts(node)).toEqual([node.ports]);
+});
+
+it("a node with ports of 0 has its data after a restart, and records its new ports", async () => {
+  const first = await start("alone");
+  await api(first.url, "POST", "/kv", { a: "1" });
+  await first.stop();
+  const second = await start("alone");
+  expect(await api(second.url, "GET", "/kv?k=a")).toMatchObject({ data: "1" });
+  await expect.poll(() => memberPorts(second), { timeout: 30_000 }).toEqual([second.ports]);
+});
+
+it.each(["server", "monitor", "client"] as const)("a %s with ports of 0 joins a node with ports of 0", async (Role) => {
+  const first = await start("first");
+  const second = await start("second", { Role, Peers: [`127.0.0.1:${first.ports.raft}`] });
+  await until(async () => (await api(second.url, "POST", "/kv", { a: "1" })).status === 200);
+  expect(second.url).toBe(`http://127.0.0.1:${second.ports.api}`);
+  expect(await memberPorts(first)).toHaveLength(Role === "client" ? 1 : 2);
+  if (Role !== "client") expect(await memberPorts(first)).toContainEqual(second.ports);
+});
+
+it("a node with a MinNode of its own waits for the others", async () => {
+  const node = await start("waiting", { MinNode: 2 });
+  expect(await api(node.url, "GET", "/kv")).toMatchObject({ code: "DISTER_ERR_NOT_FORMED" });
+});
+
+it("an unknown option is refused", async () => {
+  // @ts-expect-error The keys of the configuration are options themselves.
+  await expect(createNode({ config: {} })).rejects.toThrow("invalid config: got an object, expected a known field");
+});

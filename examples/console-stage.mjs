@@ -81,7 +81,7 @@ export async function startShop() {
     "shop/limits/cart": "50",
     "billing/vat": "19",
   });
-  await client.kv.set("shop/logo", "iVBORw0KGgoAAAANSUhEUg==", { encoding: "base64" });
+  await client.kv.set("shop/logo", Buffer.from("iVBORw0KGgoAAAANSUhEUg==", "base64"));
   for (const timeoutMs of [2_000, 3_000, 30]) {
     await client.kv.set("shop/checkout", JSON.stringify({ provider: "acme-pay", timeoutMs, retries: 3 }));
   }

@@ -3,10 +3,9 @@ import { createClient } from "@dister/client";
 
 const client = createClient(process.env["DISTER_URL"] ? { urls: process.env["DISTER_URL"] } : {});
 const lock = await client.lock("jobs");
-const { items } = await client.kv.getMany({ prefix: "jobs/" });
-for (const { key, value } of items) {
+for await (const { key, value } of client.kv.list("jobs/")) {
   lock.signal.throwIfAborted();
-  console.log(`worker ${process.pid}: ${value}`);
-  await client.kv.delete([key], { fence: lock.fence });
+  console.log(`worker ${process.pid}: ${String(value)}`);
+  await client.kv.delete(key, { fence: lock.fence });
 }
 await lock.release();

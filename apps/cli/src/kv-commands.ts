@@ -92,9 +92,9 @@ function addPut(kv: Command, session: Session): void {
       }
       return session.write(async ({ client, write }) => {
         const path = file ?? (argument === "-" ? "-" : undefined);
-        const value = path === undefined ? { value: argument! } : await readValue(path, session.io);
+        const value = path === undefined ? argument! : await readValue(path, session.io);
         const options = { ...write, ...conditions, ...(ttl === undefined ? {} : { ttlMs: ttl }) };
-        return setValue(client, { key, ...value }, options);
+        return setValue(client, { key, value }, options);
       });
     });
   kv.command("set")
@@ -105,8 +105,8 @@ function addPut(kv: Command, session: Session): void {
     .action((key: string, argument: string) =>
       session.write(async ({ client, write }) => {
         const path = argument === "-" ? "-" : argument.startsWith("@") ? argument.slice(1) : undefined;
-        const value = path === undefined ? { value: argument } : await readValue(path, session.io);
-        return setValue(client, { key, ...value }, write);
+        const value = path === undefined ? argument : await readValue(path, session.io);
+        return setValue(client, { key, value }, write);
       }),
     );
 }

@@ -176,7 +176,7 @@ function addOriginal(program: Command, session: Session): void {
   add("delnode node4,node5", "Same as node rm")
     .addArgument(list("<nodes>", "Id or name,..."))
     .action((names: string[]) => session.write(({ client, write }) => removeNodes(client, names, write)));
-  add("kvs", "Same as kv ls, for up to 1000 keys").action(() => session.read(({ client }) => allPairs(client)));
+  add("kvs", "Same as kv ls").action(() => session.read(({ client }) => allPairs(client)));
   add("getkv color", "Same as kv get")
     .addArgument(filled("<key>"))
     .action((key: string) => session.read(({ client }) => getValue(client, key)));

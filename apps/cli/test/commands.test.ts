@@ -27,7 +27,7 @@ const document = (): unknown => JSON.parse(io.out);
 
 describe("kv", () => {
   test("get, set, and del send one request each", async () => {
-    api.on("GET /kv?k=a", "1").on("POST /kv", { logid: 10_001, changed: 1 });
+    api.on("GET /kv?k=a&meta=1", { key: "a", value: "1" }).on("POST /kv", { logid: 10_001, changed: 1 });
     api.on("DELETE /kv", { logid: 20_001, changed: 2 });
     expect(await dister("kv", "get", "a")).toBe(0);
     expect(await dister("kv", "set", "a", "")).toBe(0);
@@ -73,8 +73,8 @@ describe("kv", () => {
       { key: "k/a", value: "1" },
       { key: "k/b", value: "2" },
     ];
-    api.on("GET /kv?prefix=k%2F&limit=1000", { items: [a], next: "k/a" });
-    api.on("GET /kv?prefix=k%2F&limit=1000&after=k%2Fa", { items: [b], next: null });
+    api.on("GET /kv?prefix=k%2F&meta=1", { items: [a], next: "k/a" });
+    api.on("GET /kv?prefix=k%2F&after=k%2Fa&meta=1", { items: [b], next: null });
     expect(await dister("kv", "ls", "k/")).toBe(0);
     expect(io.out).toBe("K   : V\nk/a : 1\nk/b : 2\n");
     io.out = "";
@@ -324,7 +324,7 @@ describe("leader transfer", () => {
 
 describe("--json", () => {
   test("is accepted at any position and prints one document in one line", async () => {
-    api.on("GET /kv", "one\ntwo");
+    api.on("GET /kv", { key: "a", value: "one\ntwo" });
     for (const argv of [
       ["--json", "getkv", "a"],
       ["getkv", "--json", "a"],
@@ -339,7 +339,9 @@ describe("--json", () => {
   test("prints errors to standard output", async () => {
     api.fail("GET /kv", 404, "DISTER_ERR_KEY_NOT_FOUND", "data not found");
     expect(await dister("kv", "get", "a", "--json")).toBe(4);
-    expect(io.out).toBe('{"result":0,"message":"data not found","code":"DISTER_ERR_KEY_NOT_FOUND"}\n');
+    expect(io.out).toBe(
+      '{"result":0,"message":"data not found: key \'a\' does not exist","code":"DISTER_ERR_KEY_NOT_FOUND"}\n',
+    );
     expect(io.err).toBe("");
   });
 
@@ -408,7 +410,7 @@ describe("an unreachable node", () => {
     const closed = await FakeApi.start();
     const closedUrl = closed.url;
     await closed.close();
-    api.on("GET /kv", {});
+    api.on("GET /kv", { items: [], next: null });
     expect(await dister("kvs", "--api", `${closedUrl},${api.url}`)).toBe(0);
     expect(await dister("kvs", "--api", closedUrl, "--api", api.url.replace("http://", ""))).toBe(0);
   });

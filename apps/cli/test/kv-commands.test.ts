@@ -80,14 +80,14 @@ describe("kv get", () => {
     const written: (string | Uint8Array)[] = [];
     Object.assign(io, { stdout: { write: (chunk: string | Uint8Array) => written.push(chunk) } });
     expect(await dister("kv", "get", "a", "--raw")).toBe(0);
-    expect(written).toEqual([Buffer.of(0xff, 0, 10)]);
+    expect(written).toEqual([Uint8Array.of(0xff, 0, 10)]);
     expect(await dister("kv", "get", "a", "--meta")).toBe(0);
     expect(JSON.parse(String(written[1]))).toEqual(record);
     expect(await dister("kv", "get", "a", "--raw", "--json")).toBe(2);
   });
 
   test("prints bytes as base64, with a note", async () => {
-    api.answers.set("GET /kv", { body: { result: 1, message: "ok", data: "/wAK", encoding: "base64" } });
+    api.on("GET /kv", record);
     expect(await dister("kv", "get", "a")).toBe(0);
     expect([io.out, io.err]).toEqual(["/wAK\n", "binary value, printed as base64; kv get --raw prints its bytes\n"]);
   });
@@ -95,11 +95,11 @@ describe("kv get", () => {
 
 describe("kv ls", () => {
   test("prints each page when it arrives, in one table", async () => {
-    api.on("GET /kv?limit=1000", { items: [{ key: "longer", value: "1" }], next: "longer" });
-    api.answers.set("GET /kv?limit=1000&after=longer", "silence");
+    api.on("GET /kv?meta=1", { items: [{ key: "longer", value: "1" }], next: "longer" });
+    api.answers.set("GET /kv?after=longer&meta=1", "silence");
     const ended = dister("kv", "ls", "--timeout", "3000");
     await io.seen(/longer : 1\n/);
-    api.on("GET /kv?limit=1000&after=longer", { items: [{ key: "z", value: "2" }], next: null });
+    api.on("GET /kv?after=longer&meta=1", { items: [{ key: "z", value: "2" }], next: null });
     expect(await ended).toBe(0);
     expect(io.out).toBe("K      : V\nlonger : 1\nz      : 2\n");
   });
@@ -158,7 +158,7 @@ describe("kv export", () => {
       { key: "b", value: "/wAK", encoding: "base64", ...meta },
       { key: "c", value: "1", lease: 5, ...meta },
     ];
-    api.on("GET /kv?prefix=x&limit=1000&meta=1", { items, next: null });
+    api.on("GET /kv?prefix=x&meta=1", { items, next: null });
     expect(await dister("kv", "export", "--prefix", "x")).toBe(0);
     const lines = '{"key":"a","value":"1"}\n{"key":"b","value":"/wAK","encoding":"base64"}\n';
     expect([io.out, io.err]).toEqual([lines, "omitted 1 key with a lease\n"]);

@@ -87,8 +87,13 @@ describe("addnode and delnode", () => {
 });
 
 describe("kvs", () => {
+  const page = (pairs: object) => ({
+    items: Object.entries(pairs).map(([key, value]) => ({ key, value })),
+    next: null,
+  });
+
   test("aligns keys and truncates values at 100 characters", async () => {
-    api.on("GET /kv", { a: "1", longest: "x".repeat(150), line: "one\ntwo", "😀": "😀".repeat(101) });
+    api.on("GET /kv", page({ a: "1", longest: "x".repeat(150), line: "one\ntwo", "😀": "😀".repeat(101) }));
     expect(await dister("kvs")).toBe(0);
     expect(io.out).toBe(
       [
@@ -103,20 +108,13 @@ describe("kvs", () => {
   });
 
   test("reports an empty store", async () => {
-    api.on("GET /kv", {});
+    api.on("GET /kv", page({}));
     expect(await dister("kvs")).toBe(0);
     expect(io.out).toBe("it's empty\n");
   });
 
-  test("prints the error of the node above 1,000 keys", async () => {
-    const message = "too large data size, need a key, a prefix or a page to search";
-    api.fail("GET /kv", 400, "DISTER_ERR_TOO_MANY_KEYS", message);
-    expect(await dister("kvs")).toBe(1);
-    expect(io.err).toBe(`ERROR: ${message}\n`);
-  });
-
   test("X4: prints a key named __proto__ like any other", async () => {
-    api.answers.set("GET /kv", { body: JSON.parse('{"result":1,"message":"ok","data":{"__proto__":"x"}}') });
+    api.on("GET /kv", page({ ["__proto__"]: "x" }));
     expect(await dister("kvs", "--json")).toBe(0);
     expect(io.out).toBe('{"result":1,"message":"ok","data":{"__proto__":"x"}}\n');
   });
@@ -124,7 +122,7 @@ describe("kvs", () => {
 
 describe("getkv, addkv and delkv", () => {
   test("getkv prints the unchanged value", async () => {
-    api.on("GET /kv?k=a%26b", "one\ntwo");
+    api.on("GET /kv?k=a%26b&meta=1", { key: "a&b", value: "one\ntwo" });
     expect(await dister("getkv", "a&b")).toBe(0);
     expect(io.out).toBe("one\ntwo\n");
   });
@@ -132,7 +130,7 @@ describe("getkv, addkv and delkv", () => {
   test("getkv exits with 4 for a missing key", async () => {
     api.fail("GET /kv", 404, "DISTER_ERR_KEY_NOT_FOUND", "data not found");
     expect(await dister("getkv", "a")).toBe(4);
-    expect(io.err).toBe("ERROR: data not found\n");
+    expect(io.err).toBe("ERROR: data not found: key 'a' does not exist\n");
   });
 
   test("addkv sets one pair, and delkv deletes a list of keys", async () => {

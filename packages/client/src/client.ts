@@ -21,7 +21,7 @@ import { type ClientComponents, type ClientOptions, checkedName, resolveSettings
 import { downloadSnapshot, type SnapshotDownload, type SnapshotOptions } from "./snapshot.ts";
 import { SocketTransport } from "./socket-transport.ts";
 import { ReplyError, type Transport } from "./transport.ts";
-import type { Transaction, TransactionResult } from "./txn.ts";
+import { runTransaction, type Transaction, type TransactionResult } from "./txn.ts";
 import { type Watched, type WatchOptions, watch } from "./watch.ts";
 
 export interface BalanceOptions extends MetadataOptions {
@@ -154,7 +154,7 @@ export function createClient(options: ClientOptions = {}, components: ClientComp
 function assembleClient(settings: Settings, transport: Transport): Client {
   const caller = new Caller(settings, transport);
   const parts = { caller, settings };
-  const kv = new Kv(caller);
+  const kv = new Kv(caller, "");
   const services = servicesClient(caller);
   const follow: Client["watch"] = (watched, options) => watch(parts, watched, options);
   return {
@@ -165,7 +165,7 @@ function assembleClient(settings: Settings, transport: Transport): Client {
     watch: follow,
     join: (service, options) => joinService({ ...parts, services }, service, options),
     config: (key, schema, options) => openConfig({ kv, watch: follow }, key, schema, options),
-    txn: (body, options) => caller.call("txn.run", { body }, options),
+    txn: (transaction, options) => runTransaction({ caller, namespace: "" }, transaction, options),
     lease: (options) => acquireLease(parts, options),
     lock: (name, options) => acquireLock(parts, name, options),
     async holder(name, options) {

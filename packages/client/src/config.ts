@@ -1,7 +1,8 @@
-import { DisterError, isDisterError, type KvRecord } from "@dister/types";
+import { DisterError, isDisterError } from "@dister/types";
 import type { CallOptions } from "./caller.ts";
 import type { WatchEvent } from "./instances.ts";
 import type { KvClient } from "./kv.ts";
+import { decodeJson, type KvRecord } from "./values.ts";
 import type { Watched, WatchOptions } from "./watch.ts";
 
 /** A schema of Zod, Valibot, ArkType, or any other library with the Standard Schema interface (standardschema.dev). */
@@ -155,17 +156,7 @@ class FollowedConfig<T> implements Config<T> {
 }
 
 async function parsed<T>(key: string, schema: StandardSchema<T>, { value }: Pick<KvRecord, "value">): Promise<T> {
-  let json: unknown;
-  try {
-    json = JSON.parse(value);
-  } catch {
-    throw new DisterError("DISTER_ERR_INVALID", {
-      field: `value of ${key}`,
-      got: "malformed text",
-      allowed: "JSON",
-    });
-  }
-  return validated(key, schema, json);
+  return validated(key, schema, decodeJson(value, key));
 }
 
 async function validated<T>(key: string, schema: StandardSchema<T>, value: unknown): Promise<T> {

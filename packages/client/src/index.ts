@@ -1,5 +1,5 @@
 /** Client for the API of a cluster. Requires only fetch, not Node.js. */
-export type { AuditView, KvRecord, LockView, NodeView, Propagation, ReplyMetadata } from "@dister/types";
+export type { AuditView, LockView, NodeView, Propagation, ReplyMetadata } from "@dister/types";
 export type { NewToken, OwnerHoldings, OwnersClient, RolesClient, TokenRequest, TokensClient } from "./access.ts";
 export type { CallOptions, MetadataOptions, WriteOptions } from "./caller.ts";
 export {
@@ -29,7 +29,6 @@ export type {
   Conditions,
   KeyHistory,
   KvClient,
-  KvPair,
   Page,
   PageOptions,
   Pairs,
@@ -53,4 +52,5 @@ export type { SnapshotDownload, SnapshotOptions } from "./snapshot.ts";
 export { type TokenSource, tokenFromEnvironment } from "./token-source.ts";
 export { ReplyError } from "./transport.ts";
 export type { Condition, Operation, Transaction, TransactionResult } from "./txn.ts";
+export type { KvRecord, Value } from "./values.ts";
 export type { Watched, WatchOptions } from "./watch.ts";

@@ -1,6 +1,15 @@
-import { isDisterError, type KvRecord, LIMITS, type OperationReply } from "@dister/types";
+import { type KvRecord as EncodedRecord, isDisterError, LIMITS, type OperationReply } from "@dister/types";
 import type { Caller, MetadataOptions, WriteOptions } from "./caller.ts";
 import { checkedName, invalid } from "./settings.ts";
+import {
+  decodeJson,
+  decodeRecord,
+  encodeJson,
+  encodeValue,
+  invalidValue,
+  type KvRecord,
+  type Value,
+} from "./values.ts";
 
 export interface ReadOptions extends MetadataOptions {
   /**
@@ -11,8 +20,6 @@ export interface ReadOptions extends MetadataOptions {
 }
 
 export interface PageOptions extends ReadOptions {
-  /** Only keys with this prefix; default: all. */
-  readonly prefix?: string;
   /** Number of keys, 1 to `LIMITS.pageKeysMax` (default). */
   readonly limit?: number;
   /** Only keys after this one: `next` of the previous page. */
@@ -22,24 +29,20 @@ export interface PageOptions extends ReadOptions {
 }
 
 /** A page of keys, sorted by their UTF-8 bytes. */
-export interface Page<Item> {
-  readonly items: readonly Item[];
+export interface Page {
+  readonly items: readonly KvRecord[];
   /** With `separator`: prefixes that end with it. Each counts as one key for `limit`. */
   readonly folders?: readonly string[];
   /** Value of `after` for the next page; null at the end. */
   readonly next: string | null;
 }
 
-export interface KvPair {
-  readonly key: string;
-  readonly value: string;
+export interface KeyHistory {
+  /** Null for a deleted key. */
+  readonly current: KvRecord | null;
+  /** The earlier versions, newest first, with the log entry and the time (ISO 8601) that replaced or deleted each. */
+  readonly versions: readonly (KvRecord & { readonly untilIndex: number; readonly until: string })[];
 }
-
-/**
- * `current`: null for a deleted key. `versions`: the earlier ones, newest first, each with `until`, the time at which it was
- * replaced or deleted.
- */
-export type KeyHistory = OperationReply<"kv.history">;
 
 /**
  * Result of a write. `logid`: the entry that was applied. `changed`: the number of changed keys, services, or instances.
@@ -64,19 +67,27 @@ export interface SetOptions extends Conditions {
   readonly lease?: number;
   /** Creates a lease of this many milliseconds, which must be renewed: `lease` of the result. */
   readonly ttlMs?: number;
-  /** The values are bytes in base64. */
-  readonly encoding?: "base64";
   /** A number from 0 to 2^64 - 1 in decimal, which is stored with the values. */
   readonly flags?: string;
 }
 
 /** Pairs in any form; for an object, its own enumerable fields. */
-export type Pairs = Readonly<Record<string, string>> | Iterable<readonly [key: string, value: string]>;
+export type Pairs<Kind extends Value> = Readonly<Record<string, Kind>> | Iterable<readonly [key: string, value: Kind]>;
 
 /** Keys and values. All keys are ordinary data, including `__proto__`. */
 export interface KvClient {
-  /** Returns the value, or undefined for a missing key. */
+  /**
+   * Returns the text of a key, or undefined for a missing key.
+   * @throws DisterError `DISTER_ERR_INVALID` if the key holds bytes.
+   */
   get(key: string, options?: ReadOptions): Promise<string | undefined>;
+  /** Returns the bytes of a key, text in UTF-8, or undefined for a missing key. */
+  getBytes(key: string, options?: ReadOptions): Promise<Uint8Array | undefined>;
+  /**
+   * Returns the parsed JSON of a key, or undefined for a missing key.
+   * @throws DisterError `DISTER_ERR_INVALID` if the key holds anything else.
+   */
+  getJson(key: string, options?: ReadOptions): Promise<unknown>;
   /** Returns the value with its indexes, version, and lease, or undefined for a missing key. */
   record(key: string, options?: ReadOptions): Promise<KvRecord | undefined>;
   /**
@@ -85,105 +96,149 @@ export interface KvClient {
    */
   history(key: string, options?: ReadOptions & { readonly limit?: number }): Promise<KeyHistory>;
   /**
-   * Returns a page of keys: `{items: [{key, value}], next}`; with `meta` also `createIndex`, `modifyIndex`, and
-   * `version`.
+   * Yields all keys with a prefix (default: all keys), sorted by their UTF-8 bytes. Each page is a read of its own, so later
+   * keys can include later writes; `timeoutMs` applies to each page.
    */
-  getMany(options: PageOptions & { readonly meta: true }): Promise<Page<KvRecord>>;
-  getMany(options?: PageOptions & { readonly meta?: boolean }): Promise<Page<KvPair>>;
-  /**
-   * Returns all pairs in undefined order.
-   * @throws DisterError `DISTER_ERR_TOO_MANY_KEYS` above `LIMITS.keysListedMax`: use {@link getMany}.
-   */
-  all(options?: ReadOptions): Promise<Map<string, string>>;
+  list(prefix?: string, options?: ReadOptions): AsyncGenerator<KvRecord, void>;
+  /** Returns one page of the keys with a prefix, from one moment. */
+  page(prefix?: string, options?: PageOptions): Promise<Page>;
   /**
    * Sets pairs atomically. They are durable on a majority when the promise resolves.
    * @throws DisterError `DISTER_ERR_UNKNOWN_OUTCOME` if the write may have been applied; repeat it with
    *   `details.requestId`.
    */
-  set(key: string, value: string, options?: SetOptions): Promise<WriteResult>;
-  set(pairs: Pairs, options?: SetOptions): Promise<WriteResult>;
+  set(key: string, value: Value, options?: SetOptions): Promise<WriteResult>;
+  /** The values are all text or all bytes; a transaction can mix them. */
+  set(pairs: Pairs<string> | Pairs<Uint8Array>, options?: SetOptions): Promise<WriteResult>;
+  /** Sets a key to the text of `JSON.stringify`. Otherwise like {@link set}. */
+  setJson(key: string, value: unknown, options?: SetOptions): Promise<WriteResult>;
   /**
    * Adds an integer (default: 1, also negative) to a key atomically, and exactly once. A missing key counts as 0.
    * @throws DisterError `DISTER_ERR_CONFLICT` if the key has no integer, or the sum is not a safe one; and as {@link set}.
    */
   increment(key: string, by?: number, options?: WriteOptions): Promise<OperationReply<"counter.add">>;
   /** Deletes keys atomically; missing keys are ignored. Otherwise like {@link set}. */
-  delete(...keys: string[]): Promise<WriteResult>;
-  delete(keys: readonly string[], options?: Conditions): Promise<WriteResult>;
+  delete(keys: string | readonly string[], options?: Conditions): Promise<WriteResult>;
 }
 
 export class Kv implements KvClient {
   readonly #caller: Caller;
+  readonly #namespace: string;
 
-  constructor(caller: Caller) {
+  /** @param namespace - prefix that is added to every key on its way to the cluster, and removed on its way back. */
+  constructor(caller: Caller, namespace: string) {
     this.#caller = caller;
+    this.#namespace = namespace;
   }
 
   async get(key: string, options: ReadOptions = {}): Promise<string | undefined> {
-    const query = { k: checkedName(key, "key"), consistency: options.consistency };
-    return await this.#caller.call("kv.get", { query }, options).catch(ignoreMissingKey);
+    const query = { k: this.#absolute(key), consistency: options.consistency };
+    const onMetadata: ReadOptions["onMetadata"] = (metadata) => {
+      if (metadata.encoding !== undefined) throw invalidValue(query.k, "bytes", "text; use getBytes or record");
+      options.onMetadata?.(metadata);
+    };
+    return await this.#caller.call("kv.get", { query }, { ...options, onMetadata }).catch(ignoreMissingKey);
+  }
+
+  async getBytes(key: string, options?: ReadOptions): Promise<Uint8Array | undefined> {
+    const value = (await this.record(key, options))?.value;
+    return typeof value === "string" ? new TextEncoder().encode(value) : value;
+  }
+
+  async getJson(key: string, options?: ReadOptions): Promise<unknown> {
+    const record = await this.record(key, options);
+    return record && decodeJson(record.value, this.#absolute(key));
   }
 
   async record(key: string, options: ReadOptions = {}): Promise<KvRecord | undefined> {
-    const query = { k: checkedName(key, "key"), consistency: options.consistency, meta: "1" } as const;
-    return await this.#caller.call("kv.record", { query }, options).catch(ignoreMissingKey);
+    const query = { k: this.#absolute(key), consistency: options.consistency, meta: "1" } as const;
+    const record = await this.#caller.call("kv.record", { query }, options).catch(ignoreMissingKey);
+    return record && decodeRecord(record, this.#namespace);
   }
 
-  async history(
-    key: string,
-    { limit = LIMITS.keyVersionsMax, ...options }: ReadOptions & { readonly limit?: number } = {},
-  ): Promise<KeyHistory> {
-    const query = { k: checkedName(key, "key"), history: limit, consistency: options.consistency };
-    return this.#caller.call("kv.history", { query }, options);
-  }
-
-  getMany(options: PageOptions & { readonly meta: true }): Promise<Page<KvRecord>>;
-  getMany(options?: PageOptions & { readonly meta?: boolean }): Promise<Page<KvPair>>;
-  async getMany(options: PageOptions & { readonly meta?: boolean } = {}): Promise<Page<KvPair>> {
-    const { prefix, after, consistency, meta, limit = LIMITS.pageKeysMax } = options;
-    // Always send the limit: without any parameter the API would return all pairs.
-    const query = {
-      prefix: optional(prefix, "prefix"),
-      limit,
-      after: optional(after, "after"),
-      separator: optional(options.separator, "separator"),
-      meta: flag(meta),
-      consistency,
+  async history(key: string, options: ReadOptions & { readonly limit?: number } = {}): Promise<KeyHistory> {
+    const { limit = LIMITS.keyVersionsMax, consistency } = options;
+    const query = { k: this.#absolute(key), history: limit, consistency };
+    const { current, versions } = await this.#caller.call("kv.history", { query }, options);
+    return {
+      current: current && decodeRecord(current, this.#namespace),
+      versions: versions.map((version) => decodeRecord(version, this.#namespace)),
     };
-    return this.#caller.call("kv.list", { query }, options);
   }
 
-  async all(options: ReadOptions = {}): Promise<Map<string, string>> {
-    const query = { consistency: options.consistency };
-    return new Map(Object.entries(await this.#caller.call("kv.all", { query }, options)));
+  async *list(prefix = "", options: ReadOptions = {}): AsyncGenerator<KvRecord, void> {
+    for (let after: string | null = ""; after !== null; ) {
+      const page: Page = await this.page(prefix, { ...options, after });
+      yield* page.items;
+      after = page.next;
+    }
   }
 
-  set(key: string, value: string, options?: SetOptions): Promise<WriteResult>;
-  set(pairs: Pairs, options?: SetOptions): Promise<WriteResult>;
-  async set(first: string | Pairs, second?: string | SetOptions, third: SetOptions = {}): Promise<WriteResult> {
-    const [pairs, options] =
-      typeof first === "string"
-        ? ([[[first, second as string]], third] as const)
-        : ([entries(first), (second as SetOptions | undefined) ?? {}] as const);
-    const { ifVersion, ifModifyIndex, fence, ifAbsent, lease, ttlMs: ttl, encoding, flags } = options;
+  async page(prefix = "", options: PageOptions = {}): Promise<Page> {
+    const namespace = this.#namespace;
+    const query = {
+      prefix: absolutePrefix(prefix, namespace) || undefined,
+      limit: options.limit,
+      after: options.after ? this.#absolute(options.after, "after") : undefined,
+      separator: options.separator ? checkedName(options.separator, "separator") : undefined,
+      meta: "1",
+      consistency: options.consistency,
+    } as const;
+    const { items, folders, next } = await this.#caller.call("kv.list", { query }, options);
+    return {
+      // With `meta`, the items are complete records.
+      items: (items as readonly EncodedRecord[]).map((item) => decodeRecord(item, namespace)),
+      ...(folders && { folders: folders.map((folder) => folder.slice(namespace.length)) }),
+      next: next?.slice(namespace.length) ?? null,
+    };
+  }
+
+  set(key: string, value: Value, options?: SetOptions): Promise<WriteResult>;
+  set(pairs: Pairs<string> | Pairs<Uint8Array>, options?: SetOptions): Promise<WriteResult>;
+  async set(first: string | Pairs<Value>, second?: Value | SetOptions, third?: SetOptions): Promise<WriteResult> {
+    const isOne = typeof first === "string";
+    const options = (isOne ? third : (second as SetOptions | undefined)) ?? {};
+    const { body, encoding } = this.#encodePairs(isOne ? [[first, second as Value]] : entries(first));
+    const { ifVersion, ifModifyIndex, fence, ifAbsent, lease, ttlMs: ttl, flags } = options;
     const query = { ifVersion, ifModifyIndex, fence, ifAbsent: flag(ifAbsent), lease, ttl, encoding, flags };
-    return await this.#caller.call("kv.set", { query, body: checkedPairs(pairs) }, options);
+    return await this.#caller.call("kv.set", { query, body }, options);
+  }
+
+  async setJson(key: string, value: unknown, options?: SetOptions): Promise<WriteResult> {
+    return await this.set(key, encodeJson(value, this.#absolute(key)), options);
   }
 
   async increment(key: string, by = 1, options: WriteOptions = {}): Promise<OperationReply<"counter.add">> {
-    return await this.#caller.call("counter.add", { body: { key: checkedName(key, "key"), by } }, options);
+    return await this.#caller.call("counter.add", { body: { key: this.#absolute(key), by } }, options);
   }
 
-  delete(...keys: string[]): Promise<WriteResult>;
-  delete(keys: readonly string[], options?: Conditions): Promise<WriteResult>;
-  async delete(...args: readonly (string | readonly string[] | Conditions | undefined)[]): Promise<WriteResult> {
-    const listed = Array.isArray(args[0]);
-    const keys = (listed ? args[0] : args) as readonly string[];
-    const options = listed ? ((args[1] as Conditions | undefined) ?? {}) : {};
-    for (const [position, key] of keys.entries()) checkedName(key, `keys.${position}`);
+  async delete(keys: string | readonly string[], options: Conditions = {}): Promise<WriteResult> {
+    const body = [keys].flat().map((key) => this.#absolute(key));
     const { ifVersion, ifModifyIndex, fence } = options;
-    return this.#caller.call("kv.delete", { query: { ifVersion, ifModifyIndex, fence }, body: keys }, options);
+    return await this.#caller.call("kv.delete", { query: { ifVersion, ifModifyIndex, fence }, body }, options);
   }
+
+  #absolute(key: string, field = "key"): string {
+    return this.#namespace + checkedName(key, field);
+  }
+
+  #encodePairs(pairs: Iterable<readonly [string, Value]>) {
+    // Without a prototype, `__proto__` is an ordinary key.
+    const body: Record<string, string> = Object.create(null);
+    let isText: boolean | undefined;
+    for (const [name, value] of pairs) {
+      const key = this.#absolute(name);
+      body[key] = typeof value === "string" ? value : encodeValue(value, key).value;
+      isText ??= typeof value === "string";
+      if (isText !== (typeof value === "string")) throw invalid("pairs", "text and bytes", "one kind; txn takes both");
+    }
+    return { body, encoding: isText === false ? ("base64" as const) : undefined };
+  }
+}
+
+/** Unlike a key, a prefix can be empty. */
+export function absolutePrefix(prefix: string, namespace: string): string {
+  return prefix === "" ? namespace : namespace + checkedName(prefix, "prefix");
 }
 
 function ignoreMissingKey(error: unknown): undefined {
@@ -194,22 +249,6 @@ function flag(isSet: boolean | undefined): "1" | undefined {
   return isSet === true ? "1" : undefined;
 }
 
-/** Converts an empty prefix or start to undefined. */
-function optional(text: string | undefined, field: string): string | undefined {
-  return text === undefined || text === "" ? undefined : checkedName(text, field);
-}
-
-function entries(pairs: Pairs): Iterable<readonly [string, string]> {
-  return Symbol.iterator in pairs ? (pairs as Iterable<readonly [string, string]>) : Object.entries(pairs);
-}
-
-function checkedPairs(pairs: Iterable<readonly [string, string]>): Record<string, string> {
-  // Without a prototype, `__proto__` is an ordinary key.
-  const body: Record<string, string> = Object.create(null);
-  for (const [key, value] of pairs) {
-    checkedName(key, "key");
-    if (typeof value !== "string") throw invalid(`value of ${key.slice(0, 80)}`, typeof value, "a string");
-    body[key] = value;
-  }
-  return body;
+function entries(pairs: Pairs<Value>): Iterable<readonly [string, Value]> {
+  return Symbol.iterator in pairs ? (pairs as Iterable<readonly [string, Value]>) : Object.entries(pairs);
 }

@@ -210,7 +210,7 @@ describe("fail-over", () => {
   test("a reply with data of a wrong type is rejected", async () => {
     const node = await fakeNode({ data: 7 });
     const { client } = fastClient(node.url);
-    for (const call of [client.kv.get("a"), client.kv.all(), client.services.list(), client.status()]) {
+    for (const call of [client.kv.get("a"), client.kv.page(), client.services.list(), client.status()]) {
       expect((await errorOf(call)).code).toBe("DISTER_ERR_MESSAGE");
     }
   });

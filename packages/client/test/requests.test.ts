@@ -1,4 +1,4 @@
-import { isDisterError, LIMITS } from "@dister/types";
+import { isDisterError } from "@dister/types";
 import { describe, expect, test } from "vitest";
 import { createClient } from "../src/index.ts";
 import { type Answer, fakeNode } from "./fake-node.ts";
@@ -43,43 +43,23 @@ describe("kv", () => {
       expect(JSON.parse(remove!.body)).toEqual([key]);
 
       const object = JSON.parse(`{${JSON.stringify(key)}:"v"}`) as Record<string, string>;
-      const { client: reader } = await scene({
-        raw: `{"result":1,"message":"ok","data":${JSON.stringify(object)}}`,
-        status: 200,
-      });
-      const all = await reader.kv.all();
-      expect([...all]).toEqual([[key, "v"]]);
-      expect(Object.getPrototypeOf(all)).toBe(Map.prototype);
       await client.kv.set(object);
       expect(node.requests.at(-1)!.body).toBe(JSON.stringify(object));
     },
   );
 
-  test("kv.all sends no parameters and returns a map", async () => {
-    const { node, client } = await scene({ data: { b: "2", a: "1" } });
-    expect(await client.kv.all()).toEqual(
-      new Map([
-        ["a", "1"],
-        ["b", "2"],
-      ]),
-    );
-    expect(node.requests[0]!.url).toBe("/kv");
-  });
-
-  test("kv.getMany requests a page, always with a limit, and returns its items and the next start", async () => {
-    const items = [{ key: "a/1", value: "1", createIndex: 3, modifyIndex: 4, version: 2 }];
-    const { node, client } = await scene({ data: { items, next: "a/1" } });
-    expect(await client.kv.getMany()).toEqual({ items, next: "a/1" });
-    expect(node.requests[0]!.query).toEqual({ limit: String(LIMITS.pageKeysMax) });
-    const page = await client.kv.getMany({ prefix: "a/", limit: 1, after: "a/0", meta: true, consistency: "local" });
-    expect(page.items[0]!.version).toBe(2);
-    expect(node.requests[1]!.query).toEqual({
-      prefix: "a/",
-      limit: "1",
-      after: "a/0",
-      meta: "1",
-      consistency: "local",
-    });
+  test("kv.list requests one page after the other, and none after its loop has ended", async () => {
+    const page = (key: string, next: string | null) => ({ data: { items: [{ key, value: "1" }], next } });
+    const { node, client } = await scene(page("a/1", "a/1"), page("a/2", null), page("a/1", "a/1"));
+    const keys = [];
+    for await (const { key } of client.kv.list("a/", { consistency: "local" })) keys.push(key);
+    expect(keys).toEqual(["a/1", "a/2"]);
+    for await (const _record of client.kv.list()) break;
+    expect(node.requests.map(({ query }) => query)).toEqual([
+      { prefix: "a/", meta: "1", consistency: "local" },
+      { prefix: "a/", after: "a/1", meta: "1", consistency: "local" },
+      { meta: "1" },
+    ]);
   });
 
   test("kv.set sends all pairs as one JSON object with a request id, and returns the result", async () => {
@@ -93,10 +73,10 @@ describe("kv", () => {
     expect(node.requests[1]!.headers["x-request-id"]).not.toBe(headers["x-request-id"]);
   });
 
-  test("kv.delete accepts separate keys, or a list with options", async () => {
+  test("kv.delete accepts a list of keys, or one key", async () => {
     const { node, client } = await scene({ data: write });
-    await client.kv.delete("a", "b");
-    await client.kv.delete(["c"], { requestId: "mine" });
+    await client.kv.delete(["a", "b"]);
+    await client.kv.delete("c", { requestId: "mine" });
     expect(node.requests.map(({ method, url, body }) => [method, url, body])).toEqual([
       ["DELETE", "/kv", '["a","b"]'],
       ["DELETE", "/kv", '["c"]'],
@@ -109,11 +89,16 @@ describe("kv", () => {
     const wrong = [
       client.kv.get(""),
       client.kv.get("\ud800"),
-      client.kv.getMany({ prefix: "\udc00" }),
+      client.kv.page("\udc00"),
       client.kv.set("", "v"),
       client.kv.set("k", JSON.parse("[]")[0] as string),
       client.kv.set(JSON.parse('{"k":1}') as Record<string, string>),
-      client.kv.delete("ok", ""),
+      client.kv.delete(["ok", ""]),
+      client.kv.set(JSON.parse('{"a":"text"}', (key, value) => (key ? value : { ...value, b: Uint8Array.of(1) }))),
+      client.kv.setJson("k", undefined),
+      client.kv.setJson("k", { big: 1n }),
+      client.txn(JSON.parse('{"ttl":1000}')),
+      client.txn(JSON.parse('{"then":[{"op":"put","key":"k","value":"AA==","encoding":"base64"}]}')),
       client.kv.set("k", "v", { requestId: "two words" }),
       client.kv.set("k", "v", { requestId: "x".repeat(129) }),
       client.kv.get("k", { timeoutMs: 0 }),

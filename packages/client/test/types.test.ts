@@ -20,7 +20,7 @@ test("the documented inputs have the fields of their operations", () => {
   expectTypeOf<keyof client.InstanceName>().toEqualTypeOf<keyof Item<OperationBody<"instance.delete">>>();
   expectTypeOf<keyof client.InstanceModeChange>().toEqualTypeOf<keyof Item<OperationBody<"instance.setMode">>>();
   expectTypeOf<keyof client.TokenRequest>().toEqualTypeOf<keyof OperationBody<"token.create">>();
-  expectTypeOf<keyof client.Transaction>().toEqualTypeOf<keyof Transaction>();
-  expectTypeOf<Fields<client.Condition>>().toEqualTypeOf<Fields<Item<Transaction["compare"]>>>();
-  expectTypeOf<Fields<client.Operation>>().toEqualTypeOf<Fields<Item<Transaction["then"]>>>();
+  expectTypeOf<keyof client.Transaction>().toEqualTypeOf<Exclude<keyof Transaction, "ttl"> | "ttlMs">();
+  expectTypeOf<Fields<client.Condition> | "encoding">().toEqualTypeOf<Fields<Item<Transaction["compare"]>>>();
+  expectTypeOf<Fields<client.Operation> | "encoding">().toEqualTypeOf<Fields<Item<Transaction["then"]>>>();
 });

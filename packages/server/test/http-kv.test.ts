@@ -69,7 +69,13 @@ describe("POST /kv and GET /kv?k=", () => {
     const { status, body } = await get(follower, "?k=nothing");
     expect([status, body]).toEqual([
       404,
-      { result: 0, message: "data not found", data: null, code: "DISTER_ERR_KEY_NOT_FOUND" },
+      {
+        result: 0,
+        message: "data not found",
+        data: null,
+        code: "DISTER_ERR_KEY_NOT_FOUND",
+        details: { key: "nothing" },
+      },
     ]);
   });
 

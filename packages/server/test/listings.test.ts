@@ -1,4 +1,4 @@
-import { createClient } from "@dister/client";
+import { createClient, type Page } from "@dister/client";
 import { afterAll, expect, test } from "vitest";
 import { RecentAudit } from "../src/dispatch/recent-audit.ts";
 import { securedCluster } from "./secured-cluster.ts";
@@ -12,12 +12,7 @@ test.each([1, 2, 100])("pages of %i with a separator have each key and folder of
   await client.kv.set(keys.map((key) => [key, ""] as const));
   const found = { keys: [] as string[], folders: [] as string[] };
   for (let after: string | null = ""; after !== null; ) {
-    const page: Awaited<ReturnType<typeof client.kv.getMany>> = await client.kv.getMany({
-      prefix: "t/",
-      separator: "/",
-      limit,
-      after,
-    });
+    const page: Page = await client.kv.page("t/", { separator: "/", limit, after });
     found.keys.push(...page.items.map(({ key }) => key));
     found.folders.push(...page.folders!);
     after = page.next;

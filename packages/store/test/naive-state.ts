@@ -153,14 +153,17 @@ export class NaiveState {
   }
 
   #txn({ compare, then, else: otherwise, ttlMs }: TxnCommand): Omit<CommandOutcome, "logId"> {
-    const failed = compare.findIndex(({ field, name, is, to }) => {
+    const failed = compare.findIndex(({ field, name, is, to, encoding }) => {
       const record = this.#kv.get(name);
       if (field === "value" && record === undefined) return is !== "!=";
       const token = this.#locks.get(name)?.claims[0]?.token;
       const delay = Math.max(0, (this.#locks.get(name)?.delayedUntilMs ?? 0) - this.#nowMs);
       const count = [...this.#kv.keys()].filter((key) => key.startsWith(name)).length;
       const actual = { ...record, token, delay, count }[field] ?? 0;
-      const order = field === "value" ? compareBytes(String(actual), String(to)) : Number(actual) - Number(to);
+      const order =
+        field === "value"
+          ? Buffer.from(String(actual), record?.encoding).compare(Buffer.from(String(to), encoding))
+          : Number(actual) - Number(to);
       return !{ "=": order === 0, "!=": order !== 0, "<": order < 0, ">": order > 0 }[is];
     });
     const id = this.#appliedLogId;

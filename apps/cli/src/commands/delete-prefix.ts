@@ -18,7 +18,7 @@ export async function deletePrefix(
   { prefix, yes = false }: DeletePrefixOptions,
   io: Pick<Io, "stdin" | "stderr">,
 ): Promise<Reply> {
-  let page = await client.kv.getMany({ prefix });
+  let page = await client.kv.page(prefix);
   const count = `${page.next === null ? "" : "more than "}${countText(page.items.length, "key")}`;
   if (!yes && page.items.length > 0) await confirm(`Delete ${count} with the prefix ${JSON.stringify(prefix)}?`, io);
   const progress = new Progress(io);
@@ -34,7 +34,7 @@ export async function deletePrefix(
       changed += result.changed;
       if (isLast) return { ...done({ logid: result.logid, changed }), text: `deleted ${countText(changed, "key")}` };
       progress.show(`deleted ${countText(changed, "key")}`);
-      page = await client.kv.getMany({ prefix });
+      page = await client.kv.page(prefix);
     }
   } finally {
     progress.end();

@@ -6,6 +6,7 @@ import { Progress } from "../progress.ts";
 import { NewFile } from "../snapshot/new-file.ts";
 import { pagesOf } from "./kv.ts";
 import { countText } from "./units.ts";
+import { encoded } from "./value.ts";
 
 export interface ExportOptions {
   readonly prefix?: string;
@@ -67,9 +68,8 @@ class ExportLines {
 
   /** Text of one page of keys, with complete lines. */
   async *pages(): AsyncGenerator<string> {
-    const prefix = this.#prefix;
-    for await (const page of pagesOf((after) => this.#client.kv.getMany({ prefix, after, meta: true }))) {
-      const records = page.filter(({ lease }) => lease === undefined);
+    for await (const page of pagesOf(this.#client, this.#prefix)) {
+      const records = page.filter(({ lease }) => lease === undefined).map(encoded);
       this.keys += records.length;
       this.omitted += page.length - records.length;
       yield records

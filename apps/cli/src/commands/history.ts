@@ -1,8 +1,10 @@
-import type { Client, KeyHistory, WriteOptions } from "@dister/client";
-import { DisterError, type KvRecord } from "@dister/types";
+import type { Client, KeyHistory, KvRecord, WriteOptions } from "@dister/client";
+import { DisterError } from "@dister/types";
 import { createTwoFilesPatch } from "diff";
 import { done, type Reply } from "../output.ts";
 import { firstCharacters, formatTable } from "../table.ts";
+import { keyNotFound } from "./kv.ts";
+import { encoded } from "./value.ts";
 
 const SHOWN_CHARACTERS = 60;
 
@@ -14,18 +16,21 @@ export async function showHistory(client: Client, key: string): Promise<Reply> {
     ...versions.map((version) => [String(version.modifyIndex), version.until, shortened(version)]),
   ];
   const columns = [{ title: "INDEX" }, { title: "UNTIL" }, { title: "VALUE" }];
-  return { data: { current, versions }, text: formatTable(columns, rows) };
+  return {
+    data: { current: current && encoded(current), versions: versions.map(encoded) },
+    text: formatTable(columns, rows),
+  };
 }
 
 /** The changes from an earlier value to the current one, as a patch. */
 export async function showDifference(client: Client, key: string, index: number | undefined): Promise<Reply> {
   const { current, versions } = await readHistory(client, key);
-  const old = versionAt(versions, key, index);
+  const [old, now] = [encoded(versionAt(versions, key, index)), current && encoded(current)];
   const [from, to] = [`${key} (index ${old.modifyIndex})`, current === null ? "deleted" : `${key} (now)`];
-  const text = createTwoFilesPatch(from, to, old.value, current?.value ?? "")
+  const text = createTwoFilesPatch(from, to, old.value, now?.value ?? "")
     .replace(/^=+\n/, "")
     .trimEnd();
-  return { data: { from: old, to: current }, text };
+  return { data: { from: old, to: now }, text };
 }
 
 /** Writes an earlier value again, unless the key has changed in the meantime. */
@@ -35,16 +40,14 @@ export async function rollBack(
   write: WriteOptions,
 ): Promise<Reply> {
   const { current, versions } = await readHistory(client, key);
-  const { value, encoding, flags } = versionAt(versions, key, index);
+  const { value, flags } = versionAt(versions, key, index);
   const condition = current === null ? { ifAbsent: true } : { ifModifyIndex: current.modifyIndex };
-  return done(
-    await client.kv.set(key, value, { ...write, ...condition, ...(encoding && { encoding }), ...(flags && { flags }) }),
-  );
+  return done(await client.kv.set(key, value, { ...write, ...condition, ...(flags && { flags }) }));
 }
 
 async function readHistory(client: Client, key: string): Promise<KeyHistory> {
   const history = await client.kv.history(key);
-  if (history.current === null && history.versions.length === 0) throw new DisterError("DISTER_ERR_KEY_NOT_FOUND");
+  if (history.current === null && history.versions.length === 0) throw keyNotFound(key);
   return history;
 }
 
@@ -56,6 +59,6 @@ function versionAt(versions: KeyHistory["versions"], key: string, index: number 
   throw new DisterError("DISTER_ERR_INVALID", { field: "index", got: index ?? `none for ${key}`, allowed });
 }
 
-function shortened({ value }: KvRecord): string {
-  return firstCharacters(value, SHOWN_CHARACTERS);
+function shortened(record: KvRecord): string {
+  return firstCharacters(encoded(record).value, SHOWN_CHARACTERS);
 }

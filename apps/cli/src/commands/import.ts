@@ -2,14 +2,14 @@ import { isUtf8 } from "node:buffer";
 import { stat } from "node:fs/promises";
 import type { Client, Operation } from "@dister/client";
 import { DisterError, LIMITS } from "@dister/types";
-import { Base64ValueSchema, FlagsSchema, KeySchema, parseOrThrow, ValueSchema } from "@dister/types/schemas";
+import { FlagsSchema, KeySchema, parseOrThrow } from "@dister/types/schemas";
 import type { Io } from "../io.ts";
 import { readJson } from "../json-text.ts";
 import type { Reply } from "../output.ts";
 import { Progress } from "../progress.ts";
 import { repeatable } from "./repeatable.ts";
 import { countText } from "./units.ts";
-import { inputAt } from "./value.ts";
+import { decodedValue, inputAt } from "./value.ts";
 
 /** Size of a portion. A larger line is written alone. */
 const PORTION_BYTES = 1024 * 1024;
@@ -91,18 +91,16 @@ function parsePut(line: Buffer, where: string): Put {
   if (typeof read.value !== "object" || read.value === null || Array.isArray(read.value)) {
     throw invalid(where, "another JSON value");
   }
-  const { key, value, encoding, flags } = read.value as Readonly<Record<string, unknown>>;
+  const fields = read.value as Readonly<Record<string, unknown>>;
+  const { key, flags } = fields;
   const unknown = Object.keys(read.value).find((field) => !FIELDS.has(field));
   if (unknown !== undefined) throw invalid(where, `the field ${JSON.stringify(unknown.slice(0, 80))}`);
-  const pair = {
+  return {
+    op: "put",
     key: parseOrThrow(KeySchema, key, `key (${where})`),
-    value: parseOrThrow(encoding === "base64" ? Base64ValueSchema : ValueSchema, value, `value (${where})`),
+    value: decodedValue(fields, where),
+    ...(flags === undefined ? {} : { flags: parseOrThrow(FlagsSchema, flags, `flags (${where})`) }),
   };
-  const more = flags === undefined ? {} : { flags: parseOrThrow(FlagsSchema, flags, `flags (${where})`) };
-  if (encoding === undefined) return { op: "put", ...pair, ...more };
-  if (encoding === "base64") return { op: "put", ...pair, ...more, encoding };
-  const got = JSON.stringify(encoding).slice(0, 80);
-  throw new DisterError("DISTER_ERR_INVALID", { field: `encoding (${where})`, got, allowed: "base64" });
 }
 
 function invalid(field: string, got: string): DisterError {

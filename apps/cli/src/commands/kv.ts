@@ -1,49 +1,48 @@
-import type { Client, Conditions, KvPair, Page, SetOptions } from "@dister/client";
+import type { Client, Conditions, KvRecord, Page, SetOptions, Value } from "@dister/client";
 import { DisterError } from "@dister/types";
 import { EXIT, type ExitCode } from "../exit-code.ts";
 import type { Io } from "../io.ts";
 import { done, indented, type Reply, withMetadataText } from "../output.ts";
 import { displayLength, firstCharacters, formatTable, printable } from "../table.ts";
-import { type Value, valueBytes } from "./value.ts";
+import { encoded } from "./value.ts";
 import { withMetadata } from "./with-metadata.ts";
 
 /** Lists truncate values, as in the original system. */
 const SHOWN_CHARACTERS = 100;
 
+type Pair = { readonly key: string; readonly value: Value };
+
 const AS_BASE64 = "binary value, printed as base64; kv get --raw prints its bytes";
 
 export async function getValue(client: Client, key: string): Promise<Reply> {
-  const { value, metadata } = await withMetadata((onMetadata) => client.kv.get(key, { onMetadata }));
-  const reply = withMetadataText({ data: found(value), text: found(value) }, metadata);
-  return metadata.encoding === undefined ? reply : { ...reply, note: AS_BASE64 };
+  const { value: record, metadata } = await withMetadata((onMetadata) => client.kv.record(key, { onMetadata }));
+  const { value, encoding } = encoded(found(record, key));
+  const reply = withMetadataText({ data: value, text: value }, { ...metadata, ...(encoding && { encoding }) });
+  return encoding === undefined ? reply : { ...reply, note: AS_BASE64 };
 }
 
 /** The value with its version, indexes, and lease. */
 export async function getRecord(client: Client, key: string): Promise<Reply> {
-  return indented(found(await client.kv.record(key)));
+  return indented(encoded(found(await client.kv.record(key), key)));
 }
 
 /** Writes exactly the bytes of a value. */
 export async function writeRawValue(client: Client, key: string, { stdout }: Pick<Io, "stdout">): Promise<ExitCode> {
-  stdout.write(valueBytes(found(await client.kv.record(key))));
+  stdout.write(found(await client.kv.getBytes(key), key));
   return EXIT.done;
 }
 
-export async function setValue(
-  client: Client,
-  { key, value, encoding }: Pick<KvPair, "key"> & Value,
-  options: SetOptions,
-): Promise<Reply> {
-  return done(await client.kv.set(key, value, { ...options, ...(encoding === undefined ? {} : { encoding }) }));
+export async function setValue(client: Client, { key, value }: Pair, options: SetOptions): Promise<Reply> {
+  return done(await client.kv.set(key, value, options));
 }
 
 export async function deleteKeys(client: Client, keys: readonly string[], options: Conditions): Promise<Reply> {
   return done(await client.kv.delete(keys, options));
 }
 
-/** All pairs as one object, as in `GET /kv`; the node rejects more than 1,000 keys. */
+/** All pairs as one object, as in `GET /kv`. */
 export async function allPairs(client: Client): Promise<Reply> {
-  const pairs = [...(await client.kv.all())].map(([key, value]) => ({ key, value }));
+  const pairs = await readPairs(client, "");
   const text = pairs.length === 0 ? EMPTY : new PairTable().add(pairs);
   return { data: Object.fromEntries(pairs.map(({ key, value }) => [key, value])), text };
 }
@@ -56,9 +55,14 @@ export interface ListOptions {
 
 /** All keys with a prefix. Each page is consistent, but pages can be from different moments. */
 export async function listPairs(client: Client, { prefix, keys }: ListOptions): Promise<Reply> {
-  const pairs: KvPair[] = [];
-  for await (const page of pagesOf((after) => client.kv.getMany({ prefix, after }))) pairs.push(...page);
+  const pairs = await readPairs(client, prefix);
   return indented(keys === true ? pairs.map(({ key }) => key) : pairs);
+}
+
+async function readPairs(client: Client, prefix: string) {
+  const pairs = [];
+  for await (const { key, value } of client.kv.list(prefix)) pairs.push(encoded({ key, value }));
+  return pairs;
 }
 
 /** Prints each page when it arrives. */
@@ -69,7 +73,7 @@ export async function printPairs(
 ): Promise<ExitCode> {
   const table = new PairTable();
   let count = 0;
-  for await (const pairs of pagesOf((after) => client.kv.getMany({ prefix, after }))) {
+  for await (const pairs of pagesOf(client, prefix)) {
     if (pairs.length === 0) continue;
     count += pairs.length;
     const text = keys === true ? pairs.map(({ key }) => printable(key)).join("\n") : table.add(pairs);
@@ -80,15 +84,19 @@ export async function printPairs(
 }
 
 /** One pair for people. */
-export function pairText({ key, value }: KvPair): string {
-  return printable(`${key} : ${firstCharacters(value, SHOWN_CHARACTERS)}`);
+export function pairText(pair: Pair): string {
+  return printable(`${pair.key} : ${shortValue(pair)}`);
+}
+
+function shortValue(pair: Pair): string {
+  return firstCharacters(encoded(pair).value, SHOWN_CHARACTERS);
 }
 
 /** All pages of a list. */
-export async function* pagesOf<Item>(load: (after: string) => Promise<Page<Item>>): AsyncGenerator<readonly Item[]> {
+export async function* pagesOf(client: Client, prefix: string): AsyncGenerator<readonly KvRecord[]> {
   let after: string | null = "";
   while (after !== null) {
-    const { items, next }: Page<Item> = await load(after);
+    const { items, next }: Page = await client.kv.page(prefix, { after });
     yield items;
     after = next;
   }
@@ -101,17 +109,23 @@ class PairTable {
   #width = 0;
 
   /** @returns the rows, and before the first ones the titles. */
-  add(pairs: readonly KvPair[]): string {
+  add(pairs: readonly Pair[]): string {
     const isFirst = this.#width === 0;
     for (const { key } of pairs) this.#width = Math.max(this.#width, displayLength(printable(key)));
-    const rows = pairs.map(({ key, value }) => [key, firstCharacters(value, SHOWN_CHARACTERS)]);
+    const rows = pairs.map((pair) => [pair.key, shortValue(pair)]);
     const text = formatTable([{ title: "K", width: this.#width }, { title: "V" }], rows, " : ");
     return isFirst ? text : text.slice(text.indexOf("\n") + 1);
   }
 }
 
 /** @throws DisterError `DISTER_ERR_KEY_NOT_FOUND` for undefined. */
-function found<T>(value: T | undefined): T {
-  if (value === undefined) throw new DisterError("DISTER_ERR_KEY_NOT_FOUND");
+function found<T>(value: T | undefined, key: string): T {
+  if (value === undefined) throw keyNotFound(key);
   return value;
+}
+
+/** Starts with the message of the original system. */
+export function keyNotFound(key: string): DisterError {
+  const message = `data not found: key '${printable(key)}' does not exist`;
+  return new DisterError("DISTER_ERR_KEY_NOT_FOUND", { key }, { message });
 }

@@ -1,10 +1,11 @@
-import type { Client, Transaction, WriteOptions } from "@dister/client";
-import { DisterError, LIMITS } from "@dister/types";
+import type { Client, WriteOptions } from "@dister/client";
+import { DisterError, LIMITS, type OperationBody } from "@dister/types";
+import { parseOrThrow, TxnSchema } from "@dister/types/schemas";
 import { EXIT } from "../exit-code.ts";
 import type { Io } from "../io.ts";
 import { readJson } from "../json-text.ts";
 import { indented, type Reply } from "../output.ts";
-import { readInput } from "./value.ts";
+import { decodedValue, encoded, readInput } from "./value.ts";
 
 /**
  * Sends a transaction. The exit code is `EXIT.conflict` if a comparison is false.
@@ -21,7 +22,16 @@ export async function runTransaction(
     const got = `invalid JSON (${read.error})`;
     throw new DisterError("DISTER_ERR_INVALID", { field: "transaction", got, allowed: "a JSON object" });
   }
-  // The node validates the fields.
-  const result = await client.txn(read.value as Transaction, options);
-  return { ...indented(result), exitCode: result.succeeded ? EXIT.done : EXIT.conflict };
+  parseOrThrow(TxnSchema, read.value, "transaction");
+  const { ttl: ttlMs, ...lists } = read.value as OperationBody<"txn.run">;
+  const decoded = Object.entries(lists).map(([name, steps]) => [name, steps?.map(decodedStep)]);
+  const result = await client.txn({ ...Object.fromEntries(decoded), ttlMs }, options);
+  const results = result.results.map((record) => record && encoded(record));
+  return { ...indented({ ...result, results }), exitCode: result.succeeded ? EXIT.done : EXIT.conflict };
+}
+
+/** The file has the format of `POST /txn`. */
+function decodedStep(step: Readonly<Record<string, unknown>>): object {
+  const { encoding, ...fields } = step;
+  return encoding === undefined ? step : { ...fields, value: decodedValue(step, "transaction") };
 }

@@ -1,28 +1,45 @@
 import { isUtf8 } from "node:buffer";
 import { createReadStream } from "node:fs";
+import type { Value } from "@dister/client";
 import { DisterError, LIMITS } from "@dister/types";
+import { Base64ValueSchema, parseOrThrow, ValueSchema } from "@dister/types/schemas";
 import type { Io } from "../io.ts";
 
-/** A value as the API has it: text, or bytes in base64. */
-export interface Value {
+/** A value in JSON, as the API has it: text, or bytes in base64. */
+interface EncodedValue {
   readonly value: string;
   readonly encoding?: "base64";
 }
 
-/** The bytes of a value. */
-export function valueBytes({ value, encoding }: Value): Uint8Array {
-  return Buffer.from(value, encoding ?? "utf8");
+/** Prepares a record or an event for printing. */
+export function encoded<Fields extends { readonly value: Value }>(
+  fields: Fields,
+): Omit<Fields, "value"> & EncodedValue {
+  const { value } = fields;
+  if (typeof value === "string") return { ...fields, value };
+  return { ...fields, value: Buffer.from(value).toString("base64"), encoding: "base64" };
 }
 
 /**
- * Reads a value from a file, or from standard input for `-`. It remains unchanged: other bytes than text get an encoding.
+ * The opposite of {@link encoded}, for input.
+ * @param where - place of the value in the input, for errors.
+ * @throws DisterError `DISTER_ERR_INVALID`.
+ */
+export function decodedValue({ value, encoding }: Readonly<Record<string, unknown>>, where: string): Value {
+  if (encoding === undefined) return parseOrThrow(ValueSchema, value, `value (${where})`);
+  if (encoding === "base64") return Buffer.from(parseOrThrow(Base64ValueSchema, value, `value (${where})`), encoding);
+  const got = JSON.stringify(encoding).slice(0, 80);
+  throw new DisterError("DISTER_ERR_INVALID", { field: `encoding (${where})`, got, allowed: "base64" });
+}
+
+/**
+ * Reads a value from a file, or from standard input for `-`. It remains unchanged.
  * @throws DisterError `DISTER_ERR_INVALID` for an unreadable file, and for too many bytes.
  */
 export async function readValue(path: string, { stdin }: Pick<Io, "stdin">): Promise<Value> {
   const bytes = await readInput(path, { stdin, field: "value", bytesMax: LIMITS.valueBytesMax });
   // The same rule as that of `PUT /kv/<key>`.
-  if (isUtf8(bytes) && !bytes.includes(0)) return { value: bytes.toString("utf8") };
-  return { value: bytes.toString("base64"), encoding: "base64" };
+  return isUtf8(bytes) && !bytes.includes(0) ? bytes.toString("utf8") : bytes;
 }
 
 export interface InputLimits extends Pick<Io, "stdin"> {

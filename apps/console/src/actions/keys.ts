@@ -1,11 +1,11 @@
-import type { KvRecord } from "@dister/types";
+import type { KvRecord } from "@dister/client";
 import { setQuery } from "../live/route.ts";
 import { client, denied } from "../live/session.ts";
 import { commandLine, quoted } from "../model/command-line.ts";
-import { diffValues, isJson } from "../model/value.ts";
+import { diffValues, editableText, editedValue, isJson } from "../model/value.ts";
 import type { Action } from "./action.ts";
 
-type Content = Pick<KvRecord, "key" | "value" | "encoding" | "flags">;
+type Content = Pick<KvRecord, "key" | "value" | "flags">;
 
 export function createKey(prefix: string): Action {
   return {
@@ -17,7 +17,7 @@ export function createKey(prefix: string): Action {
       { label: "Key", initial: prefix },
       { label: "Value", isMultiline: true, isOptional: true },
     ],
-    command: ([key = "", value = ""]) => putCommand({ key, value }, "--if-absent"),
+    command: ([key = "", text = ""]) => putCommand({ key, text, isBytes: false }, "--if-absent"),
     async run([key = "", value = ""]) {
       await compareAndSet({ key, value }, null);
       setQuery({ key });
@@ -27,18 +27,25 @@ export function createKey(prefix: string): Action {
 }
 
 export function editKey(current: KvRecord): Action {
-  const { key, value, version, encoding } = current;
-  // A text area converts all line ends to line feeds.
-  const edited = (text = "") => ({ ...current, value: value.includes("\r\n") ? text.replace(/\r?\n/g, "\r\n") : text });
+  const { key, value, version } = current;
+  const isBytes = typeof value !== "string";
+  const initial = editableText(value);
   return {
     verb: "Save",
     title: `Edit ${key}`,
     effect: `Nothing is written if the key has changed since version ${version}.`,
     disabledReason: denied("kv:write", key),
-    fields: [{ label: encoding ? "Value in base64" : "Value", initial: value, isMultiline: true, isOptional: true }],
-    warning: ([text = ""]) => (isJson(value) && !isJson(text) ? "The value is no longer valid JSON." : undefined),
-    command: ([text]) => putCommand(edited(text), `--if-version ${version}`),
-    run: ([text]) => compareAndSet(edited(text), current).then(() => `Saved ${key}`),
+    fields: [{ label: isBytes ? "Value in base64" : "Value", initial, isMultiline: true, isOptional: true }],
+    warning: ([text = ""]) => (isJson(initial) && !isJson(text) ? "The value is no longer valid JSON." : undefined),
+    command: ([text = ""]) =>
+      putCommand(
+        { key, text: isBytes ? text : editableText(editedValue(text, value)), isBytes },
+        `--if-version ${version}`,
+      ),
+    async run([text = ""]) {
+      await compareAndSet({ ...current, value: editedValue(text, value) }, current);
+      return `Saved ${key}`;
+    },
   };
 }
 
@@ -63,21 +70,23 @@ export function deleteKey({ key, modifyIndex }: KvRecord): Action {
     disabledReason: denied("kv:write", key),
     isDestructive: true,
     command: () => commandLine("kv rm", key),
-    run: () => client.kv.delete([key], { ifModifyIndex: modifyIndex }).then(() => `Deleted ${key}`),
+    run: () => client.kv.delete(key, { ifModifyIndex: modifyIndex }).then(() => `Deleted ${key}`),
   };
 }
 
 /** The key keeps its lease. */
-function compareAndSet({ key, value, encoding, flags }: Content, current: KvRecord | null) {
+function compareAndSet({ key, value, flags }: Content, current: KvRecord | null) {
   return client.kv.set(key, value, {
     ...(current ? { ifModifyIndex: current.modifyIndex } : { ifAbsent: true }),
     ...(current?.lease && { lease: current.lease }),
-    ...(encoding && { encoding }),
     ...(flags && { flags }),
   });
 }
 
-function putCommand({ key, value, encoding }: Content, condition: string): string {
-  if (!encoding && value !== "-") return commandLine(`kv put ${condition}`, key, value);
-  return `printf %s ${quoted(value)} | ${encoding ? "base64 -d | " : ""}${commandLine(`kv put ${condition}`, key, "-")}`;
+function putCommand(
+  { key, text, isBytes }: { key: string; text: string; isBytes: boolean },
+  condition: string,
+): string {
+  if (!isBytes && text !== "-") return commandLine(`kv put ${condition}`, key, text);
+  return `printf %s ${quoted(text)} | ${isBytes ? "base64 -d | " : ""}${commandLine(`kv put ${condition}`, key, "-")}`;
 }

@@ -38,7 +38,7 @@ test("JSON is indented without a change of its numbers or texts, and bytes are a
   expect(displayOf({ value: '{"a, \\"":12345678901234567890, "1":[]}' }).text).toBe(
     '{\n  "a, \\"": 12345678901234567890,\n  "1": []\n}',
   );
-  expect(displayOf({ value: btoa("A\n\xff"), encoding: "base64" }).text).toMatch(/^00000 {2}41 0a ff +A\.\.$/);
+  expect(displayOf({ value: Uint8Array.of(0x41, 0x0a, 0xff) }).text).toMatch(/^00000 {2}41 0a ff +A\.\.$/);
 });
 
 test("characters that hide or reorder text are shown as code points", () => {

@@ -1,9 +1,9 @@
-import type { KvRecord } from "@dister/types";
+import type { KvRecord, Value } from "@dister/client";
 import { type DiffLine, diffLines } from "./diff.ts";
 
 /** A value for display: bytes as a hex dump, JSON with indentation. */
-export function displayOf({ value, encoding }: Pick<KvRecord, "value" | "encoding">) {
-  if (encoding === "base64") return { kind: "bytes", text: hexDump(atob(value)) };
+export function displayOf({ value }: Pick<KvRecord, "value">) {
+  if (typeof value !== "string") return { kind: "bytes", text: hexDump(binaryText(value)) };
   return isJson(value) ? { kind: "JSON", text: indented(value) } : { kind: "text", text: value };
 }
 
@@ -13,8 +13,25 @@ export function diffValues(before: KvRecord | null, after: KvRecord | null): Dif
   return diffLines(linesOf(before), linesOf(after));
 }
 
-export function sizeOf({ value, encoding }: KvRecord): number {
-  return encoding === "base64" ? atob(value).length : new TextEncoder().encode(value).length;
+export function sizeOf({ value }: KvRecord): number {
+  return (typeof value === "string" ? new TextEncoder().encode(value) : value).length;
+}
+
+/** A value for a text field: bytes in base64. */
+export function editableText(value: Value): string {
+  return typeof value === "string" ? value : btoa(binaryText(value));
+}
+
+/** The opposite of {@link editableText}, for a value of the same kind as `before`. */
+export function editedValue(text: string, before: Value): Value {
+  if (typeof before !== "string") return Uint8Array.from(atob(text), (byte) => byte.charCodeAt(0));
+  // A text area converts all line ends to line feeds.
+  return before.includes("\r\n") ? text.replace(/\r?\n/g, "\r\n") : text;
+}
+
+/** One character for each byte. */
+function binaryText(bytes: Uint8Array): string {
+  return Array.from(bytes, (byte) => String.fromCharCode(byte)).join("");
 }
 
 /** True for an object or a list. */

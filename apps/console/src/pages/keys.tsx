@@ -1,4 +1,4 @@
-import type { KvRecord } from "@dister/types";
+import type { KvRecord } from "@dister/client";
 import { createKey } from "../actions/keys.ts";
 import { hrefWith, route } from "../live/route.ts";
 import { client, denied, prefixes } from "../live/session.ts";
@@ -49,7 +49,7 @@ function Folder({ prefix, after }: { prefix: string; after: string }) {
   const page = useRead(
     async () =>
       isReadable
-        ? client.kv.getMany({ prefix, after, separator: "/", meta: true, consistency: "local" })
+        ? client.kv.page(prefix, { after, separator: "/", consistency: "local" })
         : { items: [], folders: roots, next: null },
     [prefix, after],
   );
@@ -93,7 +93,9 @@ function Folder({ prefix, after }: { prefix: string; after: string }) {
                   (row) =>
                     typeof row !== "string" && (
                       <code class="muted">
-                        {row.encoding ? countText(sizeOf(row), "byte") : visible(row.value.slice(0, 200))}
+                        {typeof row.value === "string"
+                          ? visible(row.value.slice(0, 200))
+                          : countText(sizeOf(row), "byte")}
                       </code>
                     ),
                 ],

@@ -57,7 +57,7 @@ export function clientHandlers(parts: ClientParts) {
   };
 
   const readKey = async ({ k, consistency, maxStale }: OperationInput<"kv.get">["query"], call: Call) =>
-    call.accept(await reads.kv(k, consistency), maxStale);
+    found(call.accept(await reads.kv(k, consistency), maxStale), k);
   const services = { ...serviceReadHandlers(reads), ...balanceHandlers(parts) };
   const watches = new ForwardedWatches(parts);
   const node = nodeHandlers({ ...parts, health: () => operations.health() });
@@ -75,7 +75,7 @@ export function clientHandlers(parts: ClientParts) {
       return { ...operations.view, members };
     },
     "kv.get": cached<"kv.get">(async ({ query }, call) => replyWithValue(await readKey(query, call), call)),
-    "kv.record": cached<"kv.record">(async ({ query }, call) => found(await readKey(query, call))),
+    "kv.record": cached<"kv.record">(({ query }, call) => readKey(query, call)),
     "service.get": cached<"service.get">(services["service.get"]),
     "service.list": cached<"service.list">(services["service.list"]),
     "service.all": cached<"service.all">(services["service.all"]),

@@ -1,4 +1,3 @@
-import { compareText } from "@dister/model";
 import {
   type CommandOutcome,
   type Comparison,
@@ -36,10 +35,14 @@ export function applyTxn(command: Omit<TxnCommand, "type">, context: Context): O
   return { changed, ...(failed < 0 ? {} : { failed }), ...(records.length === 0 ? {} : { records }) };
 }
 
-function isTrue(state: State, { field, name, is, to }: Comparison): boolean {
+function isTrue(state: State, { field, name, is, to, encoding }: Comparison): boolean {
   if (field !== "value") return holds(numberOf(state, { field, name, expected: Number(to) }) - Number(to), is);
   const record = state.keys.get(name);
-  return record === undefined ? is === "!=" : holds(compareText(record.value, String(to)), is);
+  if (record === undefined) return is === "!=";
+  const expected = Buffer.from(String(to), encoding);
+  // One byte more than expected determines the order, so a large value is not decoded for a small comparison.
+  const start = record.value.slice(0, 4 * Math.ceil((expected.length + 1) / 3));
+  return holds(Buffer.compare(Buffer.from(start, record.encoding), expected), is);
 }
 
 /** @param query.expected - counting stops above it. */

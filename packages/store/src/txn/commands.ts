@@ -21,10 +21,12 @@ const PACKED_COMPARISON = refine(
     is: choice(["=", "!=", "<", ">"]),
     text: optional(VALUE),
     number: optional(uint()),
+    encoding: GIVEN_ATTRIBUTES.encoding,
   }),
-  ({ field, name, text, number }) => {
+  ({ field, name, text, number, encoding }) => {
     if (name === "" && field !== "count") throw new InvalidValue("empty text", "a key or a lock").within(".name");
     const isText = field === "value";
+    if (!isText && encoding !== undefined) throw new InvalidValue(encoding, "none for a number").within(".encoding");
     if (isText !== (text !== undefined) || isText === (number !== undefined)) {
       throw new InvalidValue("another type", isText ? "a text" : "a number").within(".to");
     }

@@ -46,6 +46,8 @@ export interface Comparison {
   readonly is: "=" | "!=" | "<" | ">";
   /** A text for `value`, otherwise a number. */
   readonly to: string | number;
+  /** For `value`: `to` is bytes in base64. Values are compared by their bytes, text in UTF-8. */
+  readonly encoding?: KvRecord["encoding"];
 }
 
 export interface PutOperation {

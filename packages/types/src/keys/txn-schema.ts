@@ -24,22 +24,29 @@ export const FlagsSchema = z
 
 const number = z.int().min(0).optional();
 const is = z.enum(["=", "!=", "<", ">"]).default("=");
+const encoding = z.literal("base64").optional().describe("The value is bytes in base64.");
+
+const assertValue = z.superRefine<{ value?: string | undefined; encoding?: "base64" | undefined }>(
+  ({ value, encoding }, context) => {
+    const isValid = encoding ? value !== undefined && isBase64Value(value) : value === undefined || isValue(value);
+    if (!isValid) context.addIssue({ code: "custom", path: ["value"], message: encoding ? BASE64_VALUE : TEXT_VALUE });
+  },
+);
 
 const KeyComparisonSchema = z
   .strictObject({
     key: KeySchema,
     is: is.describe("Relation between the field of the key and the given value; default: equal."),
-    value: z
-      .string()
-      .refine((value) => isValue(value) || isBase64Value(value), { error: "a value of text, or of bytes in base64" })
-      .optional(),
+    value: z.string().optional().describe("Values are compared by their bytes, text in UTF-8."),
+    encoding,
     version: number.describe("Number of writes since the key was created; 0: the key does not exist."),
     createIndex: number,
     modifyIndex: number,
     lease: number.describe("Id of its lease; 0: none."),
     exists: z.boolean().optional(),
   })
-  .transform(({ key: name, is: relation, exists, ...fields }, context): Comparison => {
+  .check(assertValue)
+  .transform(({ key: name, is: relation, exists, encoding, ...fields }, context): Comparison => {
     const given = Object.entries(fields).filter(([, to]) => to !== undefined);
     if (exists !== undefined) given.push(["version", 0]);
     const [field, to] = given[0] ?? [];
@@ -48,7 +55,13 @@ const KeyComparisonSchema = z
       return z.NEVER;
     }
     if (exists !== undefined && relation !== "=") context.addIssue("exists without is");
-    return { field: field as Comparison["field"], name, is: exists === true ? "!=" : relation, to };
+    return {
+      field: field as Comparison["field"],
+      name,
+      is: exists === true ? "!=" : relation,
+      to,
+      ...(encoding && { encoding }),
+    };
   });
 
 const LockComparisonSchema = z
@@ -70,15 +83,11 @@ const OperationSchema = z.discriminatedUnion(
         op: z.literal("put"),
         key: KeySchema,
         value: z.string(),
-        encoding: z.literal("base64").optional().describe("The value is bytes in base64."),
+        encoding,
         lease: LeaseIdSchema.optional(),
         flags: FlagsSchema.optional(),
       })
-      .refine(({ encoding, value }) => encoding !== undefined || isValue(value), { path: ["value"], error: TEXT_VALUE })
-      .refine(({ encoding, value }) => encoding === undefined || isBase64Value(value), {
-        path: ["value"],
-        error: BASE64_VALUE,
-      }),
+      .check(assertValue),
     z.strictObject({ op: z.literal("delete"), key: KeySchema }),
     z.strictObject({ op: z.literal("deletePrefix"), prefix: PrefixSchema }),
     z.strictObject({ op: z.literal("get"), key: KeySchema }),

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import { type Client, type ConnectedClient, connect, createClient } from "@dister/client";
+import { type Client, type ConnectedClient, connect, createClient, type Value } from "@dister/client";
 import { sleep } from "@dister/model";
 import { isDisterError } from "@dister/types";
 import { systemClock } from "@dister/types/system";
@@ -47,7 +47,8 @@ export class RunningClients {
   async verifyWatchers(): Promise<void> {
     this.#isWriting = false;
     const isEqual = async (): Promise<boolean> => {
-      const stored = await this.#client.kv.all();
+      const stored = new Map<string, Value>();
+      for await (const { key, value } of this.#client.kv.list()) stored.set(key, value);
       return this.#mirrors.every((mirror) => isDeepStrictEqual(mirror, stored));
     };
     if (!(await waitFor(() => isEqual().catch(() => false), CATCH_UP_MS))) {

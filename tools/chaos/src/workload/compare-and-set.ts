@@ -57,7 +57,7 @@ export class CompareAndSetWorkload implements Workload {
     const value = String(++this.#values);
     const write = drawWrite(chance.integer(0, 4), { client, key, known, value });
     const answer = await this.#settled(write);
-    const input = { kind: "compareAndSet", key, from: known?.value ?? null, value } as const;
+    const input = { kind: "compareAndSet", key, from: textOf(known), value } as const;
     if (answer.code === "DISTER_ERR_CONFLICT") return this.#history.read(input, answer, "kept");
     if (answer.value === undefined) return this.#history.wrote(input, answer);
     const { logid, current } = answer.value;
@@ -65,7 +65,7 @@ export class CompareAndSetWorkload implements Workload {
     if (logid !== undefined) this.#learn(key, { value, version: (known?.version ?? 0) + 1 });
     // A transaction reads and compares at the same time, so each of both must fit.
     if (current === undefined) return;
-    this.#history.read({ kind: "get", key }, answer, current?.value ?? null);
+    this.#history.read({ kind: "get", key }, answer, textOf(current));
     if (current !== null) this.#learn(key, current);
   }
 
@@ -82,7 +82,7 @@ export class CompareAndSetWorkload implements Workload {
   async #read(client: Client, key: string): Promise<void> {
     const answer = await this.#calls.run("read", () => client.kv.record(key));
     if (answer.outcome !== "ok") return;
-    this.#history.read({ kind: "get", key }, answer, answer.value?.value ?? null);
+    this.#history.read({ kind: "get", key }, answer, textOf(answer.value));
     if (answer.value !== undefined) this.#learn(key, answer.value);
   }
 
@@ -126,4 +126,9 @@ function drawWrite(
     const { succeeded, logid, results } = await client.txn(transaction, withId(requestId));
     return succeeded ? { logid } : { logid: undefined, current: results[0]! };
   };
+}
+
+/** This workload writes only text, so bytes appear in the history as a value that nobody has written. */
+function textOf(record: Known | null | undefined): string | null {
+  return record ? String(record.value) : null;
 }

@@ -52,11 +52,11 @@ export function keyHandlers({ state, reads, watches }: KeyParts): Handlers<"kv" 
     return (polled.get(name) ?? polled.set(name, new Shared(value, charsOf(value)))).addReply();
   };
   const readValue = async (name: string, query: ReadQuery, call: Call) => {
-    const record = await readKey(name, query, call);
-    return shared(replyWithValue(record, call), query, () => ["value", name, record?.modifyIndex]);
+    const record = found(await readKey(name, query, call), name);
+    return shared(replyWithValue(record, call), query, () => ["value", name, record.modifyIndex]);
   };
   const readRecord = async (name: string, query: ReadQuery, call: Call) => {
-    const record = found(await readKey(name, query, call));
+    const record = found(await readKey(name, query, call), name);
     return shared(record, query, () => ["record", name, record.modifyIndex]);
   };
   const readKeys = (page: KvPageQuery, query: ReadQuery, call: Call) =>
@@ -132,14 +132,13 @@ export function keyHandlers({ state, reads, watches }: KeyParts): Handlers<"kv" 
 }
 
 /** @throws DisterError `DISTER_ERR_KEY_NOT_FOUND`. */
-export function found(record: KvRecord | undefined): KvRecord {
-  if (record === undefined) throw new DisterError("DISTER_ERR_KEY_NOT_FOUND");
+export function found(record: KvRecord | undefined, key: string): KvRecord {
+  if (record === undefined) throw new DisterError("DISTER_ERR_KEY_NOT_FOUND", { key });
   return record;
 }
 
-/** Returns the value of a key, and marks the reply if it is bytes. @throws DisterError `DISTER_ERR_KEY_NOT_FOUND`. */
-export function replyWithValue(record: KvRecord | undefined, call: Call): string {
-  const { value, encoding } = found(record);
+/** Returns the value of a key, and marks the reply if it is bytes. */
+export function replyWithValue({ value, encoding }: KvRecord, call: Call): string {
   if (encoding !== undefined) call.metadata = { ...call.metadata, encoding };
   return value;
 }

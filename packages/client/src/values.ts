@@ -1,0 +1,70 @@
+/** Values as applications have them, and as the API has them: bytes in base64, marked by `encoding`. */
+import type { KvRecord as EncodedRecord } from "@dister/types";
+import { invalid } from "./settings.ts";
+
+/** Text or bytes. A key returns the kind that was written. */
+export type Value = string | Uint8Array;
+
+/** A key with its value, indexes, version, and lease. */
+export type KvRecord = Decoded<EncodedRecord>;
+
+export type Decoded<Encoded> = Omit<Encoded, "value" | "encoding"> & { readonly value: Value };
+
+type EncodedValue = Pick<EncodedRecord, "value" | "encoding">;
+
+/** Bytes per call of a function, which takes a limited number of arguments. */
+const CHUNK_BYTES = 8_192;
+
+/** @throws DisterError `DISTER_ERR_INVALID` for anything but text and bytes. */
+export function encodeValue(value: Value, key: string): EncodedValue {
+  if (typeof value === "string") return { value };
+  // `instanceof` fails for a Buffer in a test runner that has globals of its own.
+  if (!ArrayBuffer.isView(value)) throw invalidValue(key, typeof value, "a string or a Uint8Array");
+  const bytes = new Uint8Array(value.buffer, value.byteOffset, value.byteLength);
+  let binary = "";
+  for (let start = 0; start < bytes.length; start += CHUNK_BYTES) {
+    binary += Reflect.apply(String.fromCharCode, undefined, bytes.subarray(start, start + CHUNK_BYTES));
+  }
+  return { value: btoa(binary), encoding: "base64" };
+}
+
+/** Decodes the value, and removes the namespace from the key. Other fields remain. */
+export function decodeRecord<Encoded extends EncodedRecord>(record: Encoded, namespace: string): Decoded<Encoded> {
+  if (record.encoding === undefined && namespace === "") return record;
+  const { encoding, value, ...fields } = record;
+  return { ...fields, key: record.key.slice(namespace.length), value: encoding ? decodeBytes(value) : value };
+}
+
+function decodeBytes(base64: string): Uint8Array {
+  const binary = atob(base64);
+  const bytes = new Uint8Array(binary.length);
+  for (let position = 0; position < bytes.length; position++) bytes[position] = binary.charCodeAt(position);
+  return bytes;
+}
+
+/** @throws DisterError `DISTER_ERR_INVALID` for bytes, and for text that is not JSON. */
+export function decodeJson(value: Value, key: string): unknown {
+  if (typeof value !== "string") throw invalidValue(key, "bytes", "JSON");
+  try {
+    return JSON.parse(value);
+  } catch {
+    // The value can be secret, and the error of the parser quotes it.
+    throw invalidValue(key, "malformed text", "JSON");
+  }
+}
+
+/** @throws DisterError `DISTER_ERR_INVALID` for what JSON cannot express, such as undefined, a bigint, or a cycle. */
+export function encodeJson(value: unknown, key: string): string {
+  let got: string = typeof value;
+  try {
+    const text: string | undefined = JSON.stringify(value);
+    if (text !== undefined) return text;
+  } catch (error) {
+    got += ` (${String(error)})`;
+  }
+  throw invalidValue(key, got, "a value that JSON can express");
+}
+
+export function invalidValue(key: string, got: string, allowed: string) {
+  return invalid(`value of ${key.slice(0, 80)}`, got, allowed);
+}

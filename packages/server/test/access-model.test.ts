@@ -29,6 +29,7 @@ function keyRows(x: string, y: string, lease: number): Row[] {
     ...["k", "prefix", "lock"].map((name): Row => [`GET /watch?${name}=${x}`, [read]]),
     [`GET /kv?k=${x}&consistency=local`, [read]],
     [`GET /watch?prefix=${x}&wait=0`, [read]],
+    [`GET /follower?k=${x}`, [read]],
     [`GET /kv?after=${x}`, ["kv:read"]],
     [`GET /kv/${x}`, [read]],
     ["POST /kv", [write, `kv:write ${y}`], { [x]: "", [y]: "" }],
@@ -78,6 +79,8 @@ function serviceRows(x: string, y: string, lease: number): Row[] {
   const reads = ["/service?name", "/service?prefix", "/service/checks?name", "/balance?name", "/watch?service"];
   return [
     ...reads.map((path): Row => [`GET ${path}=${x}`, [read]]),
+    [`GET /follower?service=${x}`, [read]],
+    [`GET /follower/acknowledge?service=${x}&name=a&follower=1&logid=0`, [read]],
     ...["/service", "/service?name=", "/watch?service=*"].map((path): Row => [`GET ${path}`, ["service:read"]]),
     ["POST /service", [write, `service:write ${y}2`], [service("tcp"), service("ttl", { ttl: 9_000 }, `${y}2`)]],
     ["PUT /service", [write], [service("web", { url: "http://a.invalid:1/up" })]],

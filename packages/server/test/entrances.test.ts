@@ -82,6 +82,11 @@ const SAMPLES: { readonly [Name in OperationName]: Sample<Name> } = {
   },
   "watch.state": { query: { k: "app/color", wait: 0 } },
   "watch.follow": { query: { k: "app/color" }, waiting: { query: { k: "quiet", from: CURRENT } } },
+  "follower.list": { query: { k: "app/color" } },
+  "follower.acknowledge": {
+    query: { service: "web", name: "shop", follower: "1", logid: 0, leave: "1" },
+    waiting: { query: { service: "web", name: "shop", follower: "1", logid: 0, leave: "1", wait: 60_000 } },
+  },
   "lease.get": { query: { id: lease } },
   "lease.list": {},
   "lease.create": { body: { ttl: 3_600_000 } },

@@ -203,6 +203,9 @@ export type { AdapterReply, AdapterRequest, HttpAdapter } from "./state/http-ada
 export type { ChangeEvent, Changes, ServiceChange, StateDigest, StateReader } from "./state/state-reader.ts";
 export { untilTick } from "./system/until-tick.ts";
 export {
+  FOLLOWER_NAME,
+  type FollowerList,
+  type FollowerView,
   type WatchBatch,
   type WatchChanges,
   type WatchEvent,

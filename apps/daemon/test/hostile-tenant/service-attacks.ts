@@ -1,5 +1,6 @@
 import { LIMITS } from "@dister/types";
 import { expect } from "vitest";
+import { until } from "../daemons.ts";
 import {
   type Attack,
   type AttacksByLimit,
@@ -98,6 +99,19 @@ export const SERVICE_ATTACKS = {
         post(`/service/mode?wait=${wait}`, [{ name: "shop", id: "i0", mode: "draining" }]),
       ),
     ),
+  },
+  followersListedMax: {
+    "more followers than a list has, which never acknowledge": on(instances(1), async ({ reader, writer }) => {
+      const follow = (at: number) =>
+        get(`/follower/acknowledge?service=shop&name=a&logid=0&wait=600000&follower=${at}`);
+      times(LIMITS.followersListedMax + 1, (at) => reader.send(follow(at), "WebSocket"));
+      await until(
+        async () => (await reader.must<{ omitted: number }>(get("/follower?service=shop"))).omitted === 1,
+        () => "the followers are not listed",
+      );
+      const drain = post("/service/mode?wait=100", [{ name: "shop", id: "i0", mode: "draining" }]);
+      expect(await writer.must(drain)).toMatchObject({ propagation: { omitted: 1 } });
+    }),
   },
   servicesPerWriteMax: {
     "the most services in a write": largest(LIMITS.servicesPerWriteMax, services),

@@ -30,6 +30,7 @@ export const UNREACHABLE_LIMITS = {
 
   // Sizes and times by which a node divides its own work.
   requestIdRetentionMs: testsIn("store/test/snapshot")("expired and retained requests are equal on a restored node"),
+  followerAbsenceMsMax: testsIn("server/src/features/watches/propagation")("a caller that has lost its connection"),
   checkSlotMs: testsIn("health/src/hanging-targets")("new targets that hang do not delay the checks of others"),
   appendEntriesMax: testsIn("raft/test/write-limits")("are sent to a follower in several messages"),
   appendBytesMax: replication("an append is limited by bytes but has at least one entry"),

@@ -28,7 +28,7 @@ interface Watcher {
   readonly signal: AbortSignal;
 }
 
-/** Watches of a client node, continued at any server. Those with the same target and token share their requests. */
+/** Watches of a client node, continued at any server. Those with the same target, token, and name share their requests, as one follower. */
 export class ForwardedWatches {
   readonly #parts: ForwardedWatchesParts;
   /** The newest request of each target and token. */
@@ -44,7 +44,7 @@ export class ForwardedWatches {
     return {
       changes: (query, from, waitMs) => this.#changes(watcher, query, from, waitMs),
       state: (query, after) => {
-        const parameters = { ...watchParameters(query), ...(after !== undefined && { after }) };
+        const parameters = { ...sharedParameters(query), ...(after !== undefined && { after }) };
         const send = () => this.#parts.forwarder.read("watch.state", parameters, { secret }).then(replyData);
         return this.#states.read(JSON.stringify([secret, parameters]), signal, send);
       },
@@ -53,7 +53,7 @@ export class ForwardedWatches {
 
   async #changes({ secret, signal }: Watcher, query: WatchQuery, from: LogId, waitMs: number): Promise<WatchChanges> {
     const { forwarder, clock } = this.#parts;
-    const parameters = watchParameters(query);
+    const parameters = sharedParameters(query);
     const name = JSON.stringify([secret, parameters]);
     const endMs = clock.nowMs() + waitMs;
     const open = this.#polls.get(name);
@@ -71,4 +71,8 @@ export class ForwardedWatches {
     if (waitMs > 0) this.#polls.set(name, { from, endMs, request });
     return request.join(signal);
   }
+}
+
+function sharedParameters(query: WatchQuery): Record<string, string> {
+  return watchParameters({ ...query, follower: undefined });
 }

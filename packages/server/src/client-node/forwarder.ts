@@ -94,8 +94,7 @@ export class Forwarder {
         { ...head, attemptId, minLogId: effect === "command" ? 0 : minLogId(), id, waitMsMax },
         body,
       );
-      const [server] =
-        effect === "read" ? servers.ranked(JSON.stringify(request.query)) : servers.ranked(requestId, leader());
+      const [server] = effect === "read" ? servers.ranked(readKey(request)) : servers.ranked(requestId, leader());
       const timeoutMs = isOnce
         ? SINGLE_ATTEMPT_MS
         : Math.min((waitMsMax ?? 0) + CLIENT_ATTEMPT_MS, deadlineMs - clock.nowMs());
@@ -139,6 +138,11 @@ export class Forwarder {
     if (servers.recordFailure(server, error) && classifyError(error) !== "final") throw error;
     return reply;
   }
+}
+
+/** Equal reads go to the same server, and so do the acknowledgments of one follower. */
+function readKey({ query }: Outgoing): string {
+  return (query as { follower?: string }).follower ?? JSON.stringify(query);
 }
 
 /** Returns the data of a reply, or throws its error. */

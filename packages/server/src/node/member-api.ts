@@ -16,7 +16,6 @@ import type { LeaderHistory } from "../features/admin/leader-history.ts";
 import { type Health, nodeHandlers } from "../features/admin/node-handlers.ts";
 import { ChangeStream } from "../features/client-nodes/change-stream.ts";
 import { ClientCallServer } from "../features/client-nodes/client-call-server.ts";
-import { PropagationTracker } from "../features/client-nodes/propagation.ts";
 import { healthHandlers } from "../features/health/handlers.ts";
 import type { HealthMonitor } from "../features/health/health-monitor.ts";
 import { withCheckingMember } from "../features/health/loopback-checks.ts";
@@ -29,8 +28,10 @@ import { serviceHandlers } from "../features/services/handlers.ts";
 import { MemberLatencies } from "../features/services/member-latencies.ts";
 import { memberServiceReads } from "../features/services/service-reads.ts";
 import { tokenHandlers } from "../features/tokens/handlers.ts";
-import { watchHandlers } from "../features/watches/handlers.ts";
+import { Followers } from "../features/watches/followers.ts";
+import { followerHandlers, watchHandlers } from "../features/watches/handlers.ts";
 import { MemberWatches } from "../features/watches/member-watches.ts";
+import { PropagationTracker } from "../features/watches/propagation.ts";
 import type { Gateway } from "../gateway/gateway.ts";
 import { Reads } from "../gateway/reads.ts";
 import type { Metrics } from "../metrics/metrics.ts";
@@ -92,13 +93,19 @@ export function memberApi(components: NodeComponents, cluster: ClusterParts, opt
   const watches = new MemberWatches({ state, reads, self, member, clock, scheduler });
   const changes = new ChangeStream({ state, clock });
   const clients = new ClientCallServer({ state, reads, member, changes, clock, scheduler });
-  const propagation = new PropagationTracker({ self: self.id, member, peers, changes, clock });
+  const followers = new Followers({ state, accounts, clock });
+  const propagation = new PropagationTracker({
+    ...{ self: self.id, member, peers, followers, scheduler, clock },
+    clientNodes: changes,
+    isRestarted: log.lastIndex() > 0,
+  });
   const latencies = new MemberLatencies({ state, peers, clock });
   const claims = new LockClaims({ state, writes, watches, member, clock });
   const backups = new Backups({ state, reads, member, self, clock, rng, logger }, options.secret);
   const handlers: Handlers = {
     ...keyHandlers({ state, reads, watches }),
-    ...watchHandlers((call, signal) => watches.of(call, signal)),
+    ...watchHandlers((call, signal) => watches.of(call, signal), followers),
+    ...followerHandlers({ followers, propagation, reads }),
     ...leaseHandlers({ state, reads, claims, member, peers, clock }),
     ...serviceHandlers({ reads: memberServiceReads(state, reads), watches, latencies, propagation, rng, clock }),
     ...healthHandlers({ peers, reads, clock }),
@@ -131,7 +138,8 @@ export function memberApi(components: NodeComponents, cluster: ClusterParts, opt
     "client.service": (call) => clients.service(call),
     "client.services": (call) => clients.services(call),
     "client.follow": (call, from, closed) => clients.follow(call, from, closed),
-    "watchers.acknowledged": (request) => propagation.propagationHere(request),
+    "followers.acknowledged": (request) => propagation.acknowledgedHere(request),
+    "followers.list": (target) => propagation.listHere(target),
     "health.latencies": (call) => latencies.reply(call, (service) => member.services.health.latenciesOf(service)),
     "balance.latencies": (call) => latencies.reply(call, (service) => latencies.of(service)),
   } satisfies Partial<PeerHandlers>;
@@ -140,6 +148,7 @@ export function memberApi(components: NodeComponents, cluster: ClusterParts, opt
   /** Ends all waits, and completes the other requests. */
   const close = async (): Promise<void> => {
     watches.stop();
+    followers.stop();
     await http.close();
     changes.wake();
   };

@@ -1,6 +1,7 @@
 /** Requests and replies of the calls between servers. Unknown fields of a request are ignored. */
 
 import type { CoreStatus } from "@dister/raft";
+import type { FollowerView } from "@dister/types";
 import { type ClusterId, type NodeId, STATUS } from "@dister/types";
 import * as z from "zod";
 
@@ -49,3 +50,27 @@ export const ObserverReportSchema = z.object({
 
 /** Result of a check at one observer. */
 export type ObserverReport = Readonly<z.output<typeof ObserverReportSchema>>;
+
+/** A follower that a drain may have to wait for. */
+export interface PendingFollower {
+  readonly name: string;
+  /** Present if it has the change, but still has requests to the instances in `busy`. */
+  readonly requests?: { readonly service: string; readonly busy: string };
+  /** Its key, if it has no waiting call at this member. */
+  readonly absent?: string;
+}
+
+/** What one member and its followers have acknowledged at the moment. */
+export interface Acknowledgments {
+  readonly acknowledged: number;
+  readonly pending: readonly PendingFollower[];
+  /** Number of further pending followers. */
+  readonly omitted: number;
+  /** The followers that were absent in the last round, and have the change here. */
+  readonly moved: readonly string[];
+}
+
+export interface MemberFollowers {
+  readonly followers: readonly (readonly [key: string, view: Omit<FollowerView, "node">])[];
+  readonly omitted: number;
+}

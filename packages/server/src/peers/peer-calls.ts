@@ -7,7 +7,6 @@ import {
   type NodeId,
   type NodeInfo,
   type PeerAddress,
-  type Propagation,
   type ServiceChecks,
   type StateDigest,
 } from "@dister/types";
@@ -23,10 +22,12 @@ import {
   type ServicesReply,
 } from "./client-messages.ts";
 import {
+  type Acknowledgments,
   type FounderState,
   LatenciesCallSchema,
   type LatenciesReply,
   type LeaderView,
+  type MemberFollowers,
   type MembersView,
   ObserverReportSchema,
 } from "./member-messages.ts";
@@ -131,12 +132,23 @@ export const PEER_CALLS = Object.freeze({
   /** A batch of forwarded writes; Raft rejects them on a follower. The gateway has the shorter time limit. */
   propose: { from: "member", request: "bytes", reply: reply<Uint8Array>(), timeoutMs: 5_000 },
   "state.digests": { from: "member", request: z.null(), reply: reply<readonly StateDigest[]>(), timeoutMs: 1_000 },
-  /** Waits until a member and its followers have the changes up to a log id, or for `waitMs`. */
-  "watchers.acknowledged": {
+  /** Which followers have the changes of some services up to a log id, after the member has applied it within `waitMs`. */
+  "followers.acknowledged": {
     from: "member",
-    request: z.object({ logId: z.int().min(0), waitMs: z.number().min(0) }),
-    reply: reply<Propagation>(),
+    request: z.object({
+      logId: z.int().min(0),
+      services: z.array(z.string()),
+      absent: z.array(z.string()),
+      waitMs: z.number().min(0),
+    }),
+    reply: reply<Acknowledgments>(),
     timeoutMs: LIMITS.propagationWaitMsMax,
+  },
+  "followers.list": {
+    from: "member",
+    request: z.object({ type: z.enum(["key", "service"]), name: z.string() }),
+    reply: reply<MemberFollowers>(),
+    timeoutMs: 1_000,
   },
 
   "members.add": {

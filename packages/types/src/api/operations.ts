@@ -7,12 +7,14 @@ import { KEY_OPERATIONS } from "../keys/operations.ts";
 import { LEASE_OPERATIONS } from "../leases/operations.ts";
 import type { Operation } from "../schema/operation.ts";
 import { SERVICE_OPERATIONS } from "../services/operations.ts";
+import { FOLLOWER_OPERATIONS } from "../watches/followers.ts";
 import { WATCH_OPERATIONS } from "../watches/operations.ts";
 
 /** The table of operations. Routes, validation, rights, OpenAPI, and the types of handlers and clients follow from it. */
 export const OPERATIONS = Object.freeze({
   ...KEY_OPERATIONS,
   ...WATCH_OPERATIONS,
+  ...FOLLOWER_OPERATIONS,
   ...LEASE_OPERATIONS,
   ...SERVICE_OPERATIONS,
   ...ACCESS_OPERATIONS,

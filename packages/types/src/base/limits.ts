@@ -182,6 +182,10 @@ export const LIMITS = Object.freeze({
   socketMessageBytesMax: 256 * KIB,
   /** Longest wait for the propagation of a mode change. */
   propagationWaitMsMax: 60_000,
+  /** Time for which drains wait for a follower without an open call, and for those of a member that has restarted. */
+  followerAbsenceMsMax: 5_000,
+  /** Followers of one member in a list, and among those that a drain reports as pending; further ones are only counted. */
+  followersListedMax: 1_000,
   instanceMetaMax: 100,
   /** Instances that one `GET /balance` chooses: with policy `hash`, each draw scans all instances. */
   balanceCountMax: 100,

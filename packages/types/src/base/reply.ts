@@ -21,11 +21,13 @@ export interface ReplyMetadata {
   readonly protected?: true;
 }
 
-/** Acknowledgment of a change by members that have applied it and by the client nodes that follow them. */
+/** Acknowledgment of a change by members that have applied it, and by the client nodes and callers that follow them. */
 export interface Propagation {
   readonly acknowledged: number;
-  /** Names of nodes without an acknowledgment at the end of the wait. */
+  /** Those without an acknowledgment at the end of the wait: a node by its name, a caller as `name at address`. */
   readonly pending: readonly string[];
+  /** Number of further pending callers. */
+  readonly omitted?: number;
 }
 
 /** Every reply of the HTTP API. */

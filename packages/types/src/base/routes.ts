@@ -41,6 +41,8 @@ export const ROUTES = Object.freeze({
   "watch.changes": read("GET /watch"),
   "watch.state": read("GET /watch"),
   "watch.follow": read("GET /watch"),
+  "follower.list": read("GET /follower"),
+  "follower.acknowledge": read("GET /follower/acknowledge"),
 
   "lease.get": read("GET /lease"),
   "lease.list": read("GET /lease"),

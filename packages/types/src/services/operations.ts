@@ -93,7 +93,9 @@ export const SERVICE_OPERATIONS = {
     query: WaitQuerySchema,
     body: jsonBody(ModeChangesSchema, SERVICES_BODY),
     reply: WrittenSchema.extend({
-      propagation: z.object({ acknowledged: count, pending: listOf(z.string()) }).exactOptional(),
+      propagation: z
+        .object({ acknowledged: count, pending: listOf(z.string()), omitted: count.exactOptional() })
+        .exactOptional(),
     }),
     needs: writesNamed,
     waitMs: ({ wait }) => wait,

@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { LIMITS } from "../base/limits.ts";
 import { chars } from "../schema/chars.ts";
-import { ConsistencySchema, maxStale, pageLimit, WAITING_READ } from "../schema/query.ts";
+import { ConsistencySchema, integerText, maxStale, pageLimit, WAITING_READ } from "../schema/query.ts";
 import { INSTANCE_MODES } from "./records.ts";
 import { ServiceConfigSchema } from "./service-schema.ts";
 import { splitTags } from "./tags.ts";
@@ -89,17 +89,16 @@ export const ModeChangesSchema = z
   .min(1)
   .max(LIMITS.serviceNodesMax);
 
+const propagationMs = integerText(0, LIMITS.propagationWaitMsMax);
+
 /** Query of `POST /service/mode`. */
 export const WaitQuerySchema = z.strictObject({
-  wait: z
-    .string()
-    .refine((text) => /^\d{1,9}$/.test(text) && Number(text) <= LIMITS.propagationWaitMsMax, {
-      error: `milliseconds from 0 to ${LIMITS.propagationWaitMsMax}`,
-    })
-    .meta({ type: "integer", minimum: 0, maximum: LIMITS.propagationWaitMsMax })
-    .transform(Number)
+  wait: propagationMs
     .default(0)
-    .describe("Milliseconds to wait until all connected nodes have acknowledged the change."),
+    .describe("Milliseconds to wait until all nodes and callers have acknowledged the change."),
+  minWait: propagationMs
+    .default(1_000)
+    .describe("Milliseconds of `wait` that always pass if an instance is taken out of use, for callers that use DNS."),
 });
 
 /** Query of `GET /service/checks`. */

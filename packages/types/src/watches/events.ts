@@ -22,6 +22,37 @@ export interface WatchQuery {
   readonly instances?: boolean;
   /** The cluster that gave the log id to continue from; any other answers `compacted`. */
   readonly cluster?: ClusterId | undefined;
+  /** Lists the caller as a follower of the target. */
+  readonly name?: string | undefined;
+  /** With `name`: an id that is unique among the followers of its token. */
+  readonly follower?: string | undefined;
+}
+
+/** The characters in the name and the id of a follower: printable ASCII without spaces, which cannot forge output. */
+export const FOLLOWER_NAME = /^[!-~]+$/;
+
+/** The caller of a named watch. */
+export interface FollowerView {
+  readonly name: string;
+  /** Name of its token; null in a cluster without tokens. */
+  readonly token: string | null;
+  readonly address: string;
+  /** Name of the member that it uses. */
+  readonly node: string;
+  /** False for a few seconds after its last call. */
+  readonly connected: boolean;
+  /** True if drains wait for it. */
+  readonly acknowledges: boolean;
+  /** Log entries from the changes that it has been sent to the last change of the key or service. */
+  readonly behind: number;
+}
+
+export interface FollowerList {
+  readonly followers: readonly FollowerView[];
+  /** Number of followers beyond `LIMITS.followersListedMax` of a member. */
+  readonly omitted: number;
+  /** Names of the members whose followers are missing. */
+  readonly unreachable: readonly string[];
 }
 
 /** An event of a watch. `logid` is that of the change. */
@@ -58,12 +89,15 @@ export type WatchEvent =
   | { readonly type: "compacted"; readonly logid: LogId };
 
 /** Parameters of `GET /watch`. */
-export function watchParameters({ target, previous, instances, cluster }: WatchQuery): Record<string, string> {
+export function watchParameters(query: WatchQuery): Record<string, string> {
+  const { target, previous, instances, cluster, name, follower } = query;
   return {
     ...targetParameters(target),
     ...(previous && { previous: "1" }),
     ...(instances && { instances: "1" }),
     ...(cluster && { cluster }),
+    ...(name && { name }),
+    ...(follower && { follower }),
   };
 }
 

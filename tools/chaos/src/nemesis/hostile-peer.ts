@@ -30,7 +30,7 @@ const CALLS = [
   "cluster.transfer",
   "health.votes",
   "health.report",
-  "watchers.acknowledged",
+  "followers.acknowledged",
 ];
 
 /**

@@ -1,6 +1,6 @@
 import { setImmediate as turn } from "node:timers/promises";
 import { ManualClock } from "@dister/testing";
-import type { Changes, LogId, NodeInfo, Propagation } from "@dister/types";
+import type { Changes, LogId, NodeInfo } from "@dister/types";
 import { describe, expect, it } from "vitest";
 import { changeOf, serviceOf } from "../../../test/service-of.ts";
 import { FOLLOW_WAIT_MS } from "../../peers/client-messages.ts";
@@ -28,11 +28,8 @@ class Bench {
     await turn();
   }
 
-  /** Records the result of a wait and its time. */
-  waitUntilSent(logId: LogId, waitMs: number) {
-    const ended: (Propagation & { readonly atMs: number })[] = [];
-    void this.stream.waitUntilSent(logId, waitMs).then((answer) => ended.push({ ...answer, atMs: this.clock.nowMs() }));
-    return ended;
+  get positions(): LogId[] {
+    return this.stream.following.map(({ logId }) => logId);
   }
 
   pass(ms: number): Promise<void> {
@@ -40,71 +37,24 @@ class Bench {
   }
 }
 
-describe("ChangeStream.waitUntilSent", () => {
+describe("ChangeStream.following", () => {
   it("a client node cannot confirm a change for another one, whose own new connection can", async () => {
     const bench = new Bench();
     await bench.poll("a", 50);
-    const ended = bench.waitUntilSent(100, 5_000);
     await bench.poll("a", 100, "impostor");
-    expect(ended).toEqual([]);
+    expect(bench.positions).toContain(50);
     bench.connections.get("a")!.abort();
     await bench.poll("a", 100, "second");
-    expect(ended).toMatchObject([{ pending: [] }]);
+    expect(bench.positions).not.toContain(50);
   });
 
-  it("the wait ends at once without followers, or if all have polled for later changes", async () => {
-    const bench = new Bench();
-    const none = bench.waitUntilSent(100, 5_000);
-    await turn();
-    expect(none).toEqual([{ acknowledged: 0, pending: [], atMs: 0 }]);
-    await bench.poll("a", 100);
-    await bench.poll("b", 250);
-    const all = bench.waitUntilSent(100, 5_000);
-    await turn();
-    expect(all).toEqual([{ acknowledged: 2, pending: [], atMs: 0 }]);
-  });
-
-  it("the wait ends with the last poll of its followers, whichever clients started to follow later", async () => {
+  it("a client node that stops polling is removed", async () => {
     const bench = new Bench();
     await bench.poll("a", 50);
-    await bench.poll("b", 50);
-    const ended = bench.waitUntilSent(100, 5_000);
-    await bench.pass(200);
-    await bench.poll("a", 100);
-    await bench.poll("late", 50);
-    expect(ended).toEqual([]);
-    await bench.poll("b", 99);
-    expect(ended).toEqual([]);
-    await bench.poll("b", 101);
-    expect(ended).toEqual([{ acknowledged: 2, pending: [], atMs: 200 }]);
-  });
-
-  it("clients that have not acknowledged by the deadline are pending", async () => {
-    const bench = new Bench();
-    await bench.poll("a", 100);
-    await bench.poll("b", 50);
-    const ended = bench.waitUntilSent(100, 1_300);
-    await bench.pass(1_250);
-    expect(ended).toEqual([]);
-    await bench.pass(100);
-    expect(ended).toEqual([{ acknowledged: 1, pending: ["name-b"], atMs: 1_300 }]);
-  });
-
-  it("a client that stops polling is neither acknowledged nor pending", async () => {
-    const bench = new Bench();
-    await bench.poll("a", 50);
-    const ended = bench.waitUntilSent(100, 60_000);
-    await bench.pass(5 * FOLLOW_WAIT_MS);
-    expect(ended).toMatchObject([{ acknowledged: 0, pending: [] }]);
-    expect(ended[0]!.atMs).toBeLessThanOrEqual(4 * FOLLOW_WAIT_MS);
-  });
-
-  it("a wait of 0 ms returns the current state", async () => {
-    const bench = new Bench();
-    await bench.poll("a", 50);
-    const ended = bench.waitUntilSent(100, 0);
-    await turn();
-    expect(ended).toEqual([{ acknowledged: 0, pending: ["name-a"], atMs: 0 }]);
+    await bench.pass(2 * FOLLOW_WAIT_MS);
+    expect(bench.positions).toEqual([50]);
+    await bench.pass(2 * FOLLOW_WAIT_MS);
+    expect(bench.positions).toEqual([]);
   });
 });
 

@@ -5,7 +5,6 @@ import {
   type LogId,
   type NodeId,
   type NodeInfo,
-  type Propagation,
   type ServiceChange,
   type StateReader,
 } from "@dister/types";
@@ -27,7 +26,7 @@ export interface ConnectedClient {
   readonly name: string;
   readonly ip: string;
   readonly version: string;
-  /** It has received all changes up to this log id. */
+  /** It has received all changes up to this log id: a poll for later changes confirms that. */
   readonly logId: LogId;
 }
 
@@ -39,8 +38,6 @@ export class ChangeStream {
   readonly #followers = new Map<AbortSignal, { readonly client: ConnectedClient; readonly seenMs: number }>();
   /** Callbacks that end the waits of followers for a change. */
   readonly #changeWaits = new Set<() => void>();
-  /** Callbacks that end the waits for the next poll of a follower. */
-  readonly #followWaits = new Set<() => void>();
 
   constructor(parts: { state: Pick<StateReader, "changesSince" | "onChange" | "onReset">; clock: Clock }) {
     this.#state = parts.state;
@@ -65,34 +62,14 @@ export class ChangeStream {
     const { id, name, ip, version, closed } = from;
     if (!this.#followers.has(closed)) this.#removeGone(from);
     this.#followers.set(closed, { client: { id, name, ip, version, logId: after }, seenMs: this.#clock.nowMs() });
-    endAll(this.#followWaits);
-    if (!this.#hasChanges(after)) await this.#waitIn(this.#changeWaits, FOLLOW_WAIT_MS);
+    if (!this.#hasChanges(after)) await this.#nextChange();
     const by = leader();
     return this.#changesAfter(after, by);
   }
 
-  /**
-   * Resolves when all current followers have received the changes up to a log id, or after `waitMs`. A poll for later
-   * changes confirms receipt. A follower that stops polling is no longer counted.
-   */
-  async waitUntilSent(logId: LogId, waitMs: number): Promise<Propagation> {
-    const deadlineMs = this.#clock.nowMs() + waitMs;
-    const ids = new Set(this.following.map(({ id }) => id));
-    for (;;) {
-      const following = this.following.filter(({ id }) => ids.has(id));
-      const behind = following.filter((one) => one.logId < logId);
-      if (behind.length === 0 || this.#clock.nowMs() >= deadlineMs) {
-        return { acknowledged: following.length - behind.length, pending: behind.map(({ name }) => name) };
-      }
-      const leftMs = Math.max(1, deadlineMs - this.#clock.nowMs());
-      // Recheck periodically to drop followers that no longer poll.
-      await this.#waitIn(this.#followWaits, Math.min(leftMs, FOLLOW_WAIT_MS));
-    }
-  }
-
   /** Answers all waiting polls with the current changes. */
   wake(): void {
-    endAll(this.#changeWaits);
+    for (const end of this.#changeWaits) end();
   }
 
   /** Removes silent followers, and the closed connection of one that has a new connection. */
@@ -109,16 +86,16 @@ export class ChangeStream {
     return changes.compacted || changes.throughLogId > after;
   }
 
-  /** Resolves when the waits of a set are ended, or after `waitMs`. */
-  #waitIn(waits: Set<() => void>, waitMs: number): Promise<void> {
+  /** Resolves at the next change, or after the longest wait of a poll. */
+  #nextChange(): Promise<void> {
     return new Promise((resolve) => {
       const end = (): void => {
         timer.cancel();
-        waits.delete(end);
+        this.#changeWaits.delete(end);
         resolve();
       };
-      const timer = this.#clock.setTimer(waitMs, end);
-      waits.add(end);
+      const timer = this.#clock.setTimer(FOLLOW_WAIT_MS, end);
+      this.#changeWaits.add(end);
     });
   }
 
@@ -147,9 +124,4 @@ export class ChangeStream {
 function updateOf({ logId, name, service, instances }: ServiceChange): ServiceUpdate {
   const changed = instances.map(({ id, instance }) => ({ id, instance: instance && redactNode(instance) }));
   return { logId, name, service, instances: changed };
-}
-
-/** Copies the set, because a woken follower can wait again at once. */
-function endAll(waits: ReadonlySet<() => void>): void {
-  for (const end of [...waits]) end();
 }

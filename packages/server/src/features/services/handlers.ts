@@ -1,6 +1,6 @@
 import type { Handlers } from "../../dispatch/call.ts";
-import type { PropagationTracker } from "../client-nodes/propagation.ts";
 import type { MemberWatches } from "../watches/member-watches.ts";
+import type { PropagationTracker } from "../watches/propagation.ts";
 import { type BalanceParts, balanceHandlers } from "./balance-handlers.ts";
 import { serviceReadHandlers } from "./read-handlers.ts";
 
@@ -18,14 +18,13 @@ export function serviceHandlers(parts: ServiceParts): Handlers<"service" | "inst
     "instance.set": ({ body }, call) => call.writeAndReply({ type: "instanceSet", services: body }),
     "instance.delete": ({ body }, call) =>
       call.writeAndReply({ type: "instanceDelete", instances: body.map(({ name, id }) => ({ service: name, id })) }),
-    "instance.setMode": async ({ body }, call) => {
+    "instance.setMode": async ({ query, body }, call) => {
       const changes = body.map(({ name, ...change }) => ({ service: name, ...change }));
       const written = await call.writeAndReply({ type: "instanceMode", changes });
       if (call.waitMs === 0) return written;
-      return {
-        ...written,
-        propagation: await parts.propagation.waitUntilAcknowledged(written.logid, call.waitMs, call.signal),
-      };
+      const options = { waitMs: call.waitMs, minWaitMs: query.minWait, signal: call.signal };
+      const propagation = await parts.propagation.waitUntilAcknowledged({ logId: written.logid, changes }, options);
+      return { ...written, propagation };
     },
   };
 }

@@ -1,13 +1,24 @@
 import { follow, type Watches } from "@dister/model";
-import type { WatchEvent } from "@dister/types";
+import type { WatchEvent, WatchQuery } from "@dister/types";
 import type { Call, Handlers } from "../../dispatch/call.ts";
 import { share } from "../../dispatch/json-chunks.ts";
 import { Shared } from "../../dispatch/shared.ts";
+import type { Reads } from "../../gateway/reads.ts";
+import type { FollowerCall, Followers } from "./followers.ts";
+import type { PropagationTracker } from "./propagation.ts";
 
 type Events = readonly WatchEvent[];
 
-/** @param watchesOf - returns the watches for a call; their waits end with the signal. */
-export function watchHandlers(watchesOf: (call: Call, signal: AbortSignal) => Watches): Handlers<"watch"> {
+/**
+ * @param watchesOf - returns the watches for a call; their waits end with the signal.
+ * @param followers - absent on a client node, whose servers list its followers.
+ */
+export function watchHandlers(
+  watchesOf: (call: Call, signal: AbortSignal) => Watches,
+  followers?: Followers,
+): Handlers<"watch"> {
+  const open = ({ target, name, follower }: WatchQuery, call: Call): FollowerCall | undefined =>
+    name === undefined ? undefined : followers?.open({ target, name, follower }, call);
   const sharedLists = new WeakMap<Events, Shared<Events>>();
   /** Watches that get the same list send the same bytes. */
   const shared = (events: Events): Events | Shared<Events> => {
@@ -18,15 +29,44 @@ export function watchHandlers(watchesOf: (call: Call, signal: AbortSignal) => Wa
 
   return {
     "watch.changes": async ({ query }, call) => {
-      const changes = await watchesOf(call, call.signal).changes(query, query.from ?? 0, call.waitMs);
-      return changes.compacted ? changes : { ...changes, events: shared(changes.events) };
+      const follower = open(query, call);
+      try {
+        follower?.sent(query.from ?? 0);
+        const changes = await watchesOf(call, call.signal).changes(query, query.from ?? 0, call.waitMs);
+        return changes.compacted ? changes : { ...changes, events: shared(changes.events) };
+      } finally {
+        follower?.end();
+      }
     },
     "watch.state": ({ query }, call) => watchesOf(call, call.signal).state(query, query.after),
     async *"watch.follow"({ query }, call) {
       const room = call.request.account.queueRoom();
       const options = { from: call.request.resumeFrom ?? query.from, room, signal: call.signal };
-      for await (const batch of follow((signal) => watchesOf(call, signal), query, options))
-        yield batch.logid === undefined ? batch : { ...batch, events: shared(batch.events) };
+      const follower = open(query, call);
+      try {
+        follower?.sent(options.from ?? 0);
+        for await (const batch of follow((signal) => watchesOf(call, signal), query, options)) {
+          yield batch.logid === undefined ? batch : { ...batch, events: shared(batch.events) };
+          follower?.sent(batch.logid ?? 0);
+        }
+      } finally {
+        follower?.end();
+      }
+    },
+  };
+}
+
+export function followerHandlers(parts: {
+  readonly followers: Followers;
+  readonly propagation: Pick<PropagationTracker, "list">;
+  readonly reads: Pick<Reads, "ready">;
+}): Handlers<"follower"> {
+  return {
+    "follower.list": ({ query }) => parts.propagation.list(query),
+    "follower.acknowledge": async ({ query: { service, name, follower, logid, busy, leave } }, call) => {
+      await parts.reads.ready("local");
+      const query = { target: { type: "service", name: service }, name, follower } as const;
+      return { logid: await parts.followers.acknowledge(query, leave ? undefined : { logid, busy }, call) };
     },
   };
 }

@@ -92,20 +92,14 @@ export class MemberWatches {
 
   /** As {@link Watches.changes}; the signal ends the wait with `DISTER_ERR_STOPPED`. */
   async changes(query: WatchQuery, from: LogId, waitMs: number, signal?: AbortSignal): Promise<WatchChanges> {
-    const { state, self, clock, scheduler } = this.#parts;
-    const endMs = clock.nowMs() + waitMs;
-    let position = await this.#wait(query, from, waitMs, signal);
-    for (;;) {
-      if (position !== state.appliedLogId() && scheduler.isBusy) await scheduler.next();
-      const found = position === undefined ? undefined : this.#since(query, position);
-      const { cluster } = self;
-      if (found === undefined) return { compacted: true, logid: state.appliedLogId(), cluster };
-      const { changes, logid } = found;
-      const events = this.#events(query, changes);
-      if (events.length > 0 || changes.length === 0) return { compacted: false, events, logid, cluster };
-      // No reply shows these changes of instances.
-      position = await this.#wait(query, logid, Math.max(0, endMs - clock.nowMs()), signal);
-    }
+    const { state, self, scheduler } = this.#parts;
+    const position = await this.#wait(query, from, waitMs, signal);
+    if (position !== state.appliedLogId() && scheduler.isBusy) await scheduler.next();
+    const found = position === undefined ? undefined : this.#since(query, position);
+    const { cluster } = self;
+    if (found === undefined) return { compacted: true, logid: state.appliedLogId(), cluster };
+    // A change that no reply shows has no events, but a drain can wait for its log id.
+    return { compacted: false, events: this.#events(query, found.changes), logid: found.logid, cluster };
   }
 
   /**

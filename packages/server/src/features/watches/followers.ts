@@ -1,0 +1,249 @@
+import {
+  type Clock,
+  DisterError,
+  type FollowerView,
+  LIMITS,
+  type LogId,
+  logIdIndex,
+  logIdOf,
+  type Timer,
+  type WatchTarget,
+} from "@dister/types";
+import { type Accounts, Holding } from "../../dispatch/accounts.ts";
+import type { ApiRequest } from "../../dispatch/request.ts";
+import type { Acknowledgments, PendingFollower } from "../../peers/member-messages.ts";
+
+/** Memory of a follower without the name of its target. */
+const FOLLOWER_BYTES = 2 * 1024;
+
+export type ListedTarget = Extract<WatchTarget, { type: "key" | "service" }>;
+
+interface Call {
+  readonly request: Pick<ApiRequest, "caller"> & { readonly account: Pick<ApiRequest["account"], "caller"> };
+  readonly waitMs: number;
+  readonly signal: AbortSignal;
+}
+
+/** What a call states about its follower. */
+export interface FollowerQuery {
+  readonly target: WatchTarget;
+  readonly name: string;
+  /** Without an id, the calls of one name from one address are one follower. */
+  readonly follower?: string | undefined;
+}
+
+/** What a caller of a service has applied, and the instances out of use to which it still has requests. */
+interface Acknowledgment {
+  readonly logid: LogId;
+  readonly busy: string;
+}
+
+interface Follower extends Pick<FollowerView, "name" | "token" | "address"> {
+  /** The same at every member. It includes the name of the token, so that no other token can act for it. */
+  readonly key: string;
+  readonly holding: Holding;
+  openCount: number;
+  /** Removes it, while it has no open call. */
+  timer?: Timer;
+  /** Its watch has been sent the changes up to this log id. */
+  sentLogId: LogId;
+  acknowledged?: Acknowledgment | undefined;
+  /** When its acknowledgment expires, even if its watch remains. */
+  expiresAtMs: number;
+  /** Answers its waiting acknowledgment with the log id that is needed. */
+  wake?: ((logId: LogId) => void) | undefined;
+}
+
+/** An open call of a follower. */
+export interface FollowerCall {
+  sent(logId: LogId): void;
+  end(): void;
+}
+
+interface FollowersParts {
+  readonly state: Record<"service" | "kv", (name: string) => { readonly modifyIndex: number } | undefined>;
+  readonly accounts: Accounts;
+  readonly clock: Clock;
+}
+
+/** The followers at one member. Each is listed while it has an open call, and for `LIMITS.followerAbsenceMsMax` after the last one. */
+export class Followers {
+  readonly #parts: FollowersParts;
+  /** By target, then by key. */
+  readonly #byTarget = new Map<string, Map<string, Follower>>();
+  #isStopped = false;
+
+  constructor(parts: FollowersParts) {
+    this.#parts = parts;
+  }
+
+  /** Lists the follower of a watch. @throws DisterError `DISTER_ERR_ACCOUNT`, `DISTER_ERR_STOPPED`. */
+  open(query: FollowerQuery, call: Call): FollowerCall {
+    const follower = this.#open(query, call);
+    return {
+      sent: (logId) => {
+        follower.sentLogId = logId;
+      },
+      end: () => this.#close(follower, call),
+    };
+  }
+
+  /**
+   * Records the position of a caller, and waits until a drain needs a later one: other changes cost no acknowledgment.
+   * @param acknowledged - undefined if drains no longer have to wait for it.
+   * @returns the log id that it needs for every change of the service.
+   * @throws DisterError as {@link open}.
+   */
+  async acknowledge(
+    query: FollowerQuery & { readonly target: ListedTarget },
+    acknowledged: Acknowledgment | undefined,
+    call: Call,
+  ): Promise<LogId> {
+    const follower = this.#open(query, call);
+    // If this call was overtaken by the one that waits, the caller then sends its position again.
+    follower.wake?.(0);
+    follower.acknowledged = acknowledged;
+    const needed = await this.#wait(follower, call);
+    this.#close(follower, call);
+    if (this.#isStopped) throw stopped();
+    return Math.max(needed, this.#changedAt(query.target) ?? 0);
+  }
+
+  /**
+   * Returns which callers have the changes of some services up to a log id, and requests an acknowledgment from the others.
+   * @param absent - keys of followers that another member waits for, although they can have moved here.
+   */
+  request(services: readonly string[], logId: LogId, absent: ReadonlySet<string>): Acknowledgments {
+    const [pending, moved]: [PendingFollower[], string[]] = [[], []];
+    let [acknowledged, omitted] = [0, 0];
+    for (const service of services) {
+      const target = { type: "service", name: service } as const;
+      const needed = Math.min(logId, this.#changedAt(target) ?? logId);
+      for (const follower of this.#of(target)) {
+        const position = this.#acknowledgment(follower);
+        if (position === undefined) continue;
+        const { key, name, address, wake } = follower;
+        const isBehind = position.logid < needed;
+        if (isBehind) wake?.(needed);
+        if (wake !== undefined && !isBehind && absent.has(key)) moved.push(key);
+        if (!isBehind && position.busy === "") acknowledged++;
+        else if (pending.length === LIMITS.followersListedMax) omitted++;
+        else {
+          const reason = isBehind ? {} : { requests: { service, busy: position.busy } };
+          pending.push({ name: `${name} at ${address}`, ...reason, ...(wake === undefined && { absent: key }) });
+        }
+      }
+    }
+    return { acknowledged, pending, omitted, moved };
+  }
+
+  /** The followers whose watches include a key or a service, each with its key. */
+  *list(target: ListedTarget): Generator<[key: string, view: Omit<FollowerView, "node">]> {
+    const changedIndex = logIdIndex(this.#changedAt(target) ?? 0);
+    for (const watched of targetsWith(target)) {
+      for (const follower of this.#of(watched)) {
+        const { key, name, token, address, openCount, sentLogId } = follower;
+        const position = this.#acknowledgment(follower);
+        const behind = Math.max(0, changedIndex - logIdIndex(Math.max(sentLogId, position?.logid ?? 0)));
+        yield [key, { name, token, address, connected: openCount > 0, acknowledges: position !== undefined, behind }];
+      }
+    }
+  }
+
+  /** Ends all waits. The followers remain listed, because they have not reached another member yet. */
+  stop(): void {
+    this.#isStopped = true;
+    for (const followers of this.#byTarget.values()) {
+      for (const { timer, wake } of followers.values()) {
+        timer?.cancel();
+        wake?.(0);
+      }
+    }
+  }
+
+  #of(target: WatchTarget): Iterable<Follower> {
+    return this.#byTarget.get(targetText(target))?.values() ?? [];
+  }
+
+  #acknowledgment({ acknowledged, wake, expiresAtMs }: Follower): Acknowledgment | undefined {
+    return wake !== undefined || this.#parts.clock.nowMs() < expiresAtMs ? acknowledged : undefined;
+  }
+
+  /** The lowest log id of the entry with the last change. */
+  #changedAt({ type, name }: ListedTarget): LogId | undefined {
+    const { state } = this.#parts;
+    const record = type === "key" ? state.kv(name) : state.service(name);
+    return record && logIdOf(record.modifyIndex, 0);
+  }
+
+  #open({ target, name, follower: id }: FollowerQuery, { request }: Call): Follower {
+    if (this.#isStopped) throw stopped();
+    const { caller } = request.account;
+    const { address } = request.caller;
+    const token = typeof caller === "string" ? caller : null;
+    const text = targetText(target);
+    const key = JSON.stringify([text, token, id ?? [name, address]]);
+    let follower = this.#byTarget.get(text)?.get(key);
+    if (follower === undefined) {
+      const holding = new Holding(this.#parts.accounts, () => this.#remove(text, key, holding));
+      holding.set("waitBytes", caller, FOLLOWER_BYTES + 4 * text.length);
+      follower = { key, name, token, address, holding, openCount: 0, sentLogId: 0, expiresAtMs: 0 };
+      this.#byTarget.set(text, (this.#byTarget.get(text) ?? new Map()).set(key, follower));
+    }
+    follower.timer?.cancel();
+    follower.openCount++;
+    return follower;
+  }
+
+  #close(follower: Follower, call: Call): void {
+    if (--follower.openCount > 0 || this.#isStopped) return;
+    // Only a drain needs a follower whose connection has ended.
+    if (follower.acknowledged === undefined && call.signal.aborted) follower.holding.end();
+    else follower.timer = this.#parts.clock.setTimer(LIMITS.followerAbsenceMsMax, follower.holding.end);
+  }
+
+  #remove(text: string, key: string, holding: Holding): void {
+    const followers = this.#byTarget.get(text);
+    const follower = followers?.get(key);
+    // A displaced follower can have returned while a call of it was still open.
+    if (followers === undefined || follower?.holding !== holding) return;
+    holding.release();
+    follower.timer?.cancel();
+    followers.delete(key);
+    if (followers.size === 0) this.#byTarget.delete(text);
+    follower.wake?.(0);
+  }
+
+  #wait(follower: Follower, { waitMs, signal }: Call): Promise<LogId> {
+    return new Promise((resolve) => {
+      const end = (): void => wake(0);
+      const wake = (logId: LogId): void => {
+        timer.cancel();
+        signal.removeEventListener("abort", end);
+        follower.wake = undefined;
+        follower.expiresAtMs = this.#parts.clock.nowMs() + LIMITS.propagationWaitMsMax;
+        resolve(logId);
+      };
+      const timer = this.#parts.clock.setTimer(waitMs, end);
+      signal.addEventListener("abort", end);
+      follower.wake = wake;
+      if (waitMs === 0 || signal.aborted) end();
+    });
+  }
+}
+
+function targetText(target: WatchTarget): string {
+  return "name" in target ? `${target.type} ${target.name}` : target.type;
+}
+
+function* targetsWith(target: ListedTarget): Generator<WatchTarget> {
+  yield target;
+  if (target.type === "service") return yield { type: "services" };
+  for (let length = 0; length <= target.name.length; length++) {
+    yield { type: "prefix", name: target.name.slice(0, length) };
+  }
+}
+
+function stopped(): DisterError {
+  return new DisterError("DISTER_ERR_STOPPED", { what: "the node" });
+}

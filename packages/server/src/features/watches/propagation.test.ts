@@ -1,0 +1,267 @@
+import { ManualClock } from "@dister/testing";
+import { DisterError, type InstanceMode, LIMITS, logIdOf, membershipOf, type PeerRpc, ROLE } from "@dister/types";
+import { describe, expect, it } from "vitest";
+import { peersOver } from "../../../test/peers-over.ts";
+import { Accounts } from "../../dispatch/accounts.ts";
+import { Followers } from "./followers.ts";
+import { type PropagationOptions, PropagationTracker } from "./propagation.ts";
+
+const WEB = { type: "service", name: "web" } as const;
+const [BEFORE, DRAINED] = [logIdOf(4, 7), logIdOf(5, 7)];
+const ABSENCE_MS = LIMITS.followerAbsenceMsMax;
+const STEP_MS = 50;
+/** The longest pause between two rounds, and a step of the clock. */
+const LATE_MS = 300;
+
+const member = (id: string) => ({
+  ...{ id, name: `node${id}`, role: ROLE.server, voter: true },
+  address: { host: "h", ports: { raft: 1, repl: 2, api: 3 } },
+});
+
+interface Node {
+  readonly followers: Followers;
+  readonly tracker: PropagationTracker;
+  readonly accounts: Accounts;
+  readonly following: { name: string; logId: number }[];
+}
+
+/** The members A, B, and C. The last change of the service `web` is the drain of its instance `a`, which A coordinates. */
+class Bench {
+  readonly clock = new ManualClock();
+  readonly nodes = new Map<string, Node>();
+  members = ["A", "B", "C"];
+  appliedAtMs = 0;
+  callCount = 0;
+
+  constructor() {
+    for (const id of this.members) this.start(id, false);
+  }
+
+  start(self: string, isRestarted: boolean): void {
+    const { clock } = this;
+    const accounts = new Accounts(clock);
+    const state = { service: () => ({ modifyIndex: 5 }), kv: () => ({ modifyIndex: 5 }) };
+    const followers = new Followers({ state, accounts, clock });
+    const following: Node["following"] = [];
+    const membership = () => membershipOf(this.members.map(member));
+    const applied = async (): Promise<void> => {
+      if (clock.nowMs() < this.appliedAtMs) throw new DisterError("DISTER_ERR_NO_LEADER");
+    };
+    const raft = {
+      get membership() {
+        return membership();
+      },
+    };
+    const tracker = new PropagationTracker({
+      ...{
+        self,
+        followers,
+        isRestarted,
+        clock,
+        peers: peersOver(this.#rpc),
+        scheduler: { isBusy: false, next: async () => undefined },
+      },
+      clientNodes: { following },
+      member: { services: { raft, gateway: { applied } } },
+    });
+    this.nodes.set(self, { followers, tracker, accounts, following });
+  }
+
+  readonly #rpc: PeerRpc = {
+    serve: () => undefined,
+    hello: () => Promise.reject(new Error("unexpected call")),
+    ports: () => ({ raft: 1, repl: 2, api: 3 }),
+    call: async (peer, method, body) => {
+      this.callCount++;
+      const tracker = this.nodes.get(peer)?.tracker;
+      if (tracker === undefined) throw new DisterError("DISTER_ERR_PEER_UNREACHABLE", { peer, reason: "killed" });
+      const request = JSON.parse(Buffer.from(body).toString());
+      const reply = method === "followers.list" ? tracker.listHere(request) : tracker.acknowledgedHere(request);
+      return Buffer.from(JSON.stringify(await reply));
+    },
+  };
+
+  /** Sends an acknowledgment that waits; without a log id, the caller leaves. */
+  acknowledge(at: string, logid: number | undefined, { busy = "", token = "team", follower = "1" } = {}) {
+    const { call, connection } = callOf(token);
+    const replies: number[] = [];
+    void this.nodes
+      .get(at)!
+      .followers.acknowledge({ target: WEB, name: "shop", follower }, logid ? { logid, busy } : undefined, call)
+      .then((needed) => replies.push(needed));
+    return { replies, connection };
+  }
+
+  drain({ mode = "draining", ...options }: Partial<PropagationOptions> & { mode?: InstanceMode } = {}) {
+    const ended: { acknowledged: number; pending: readonly string[]; omitted?: number; atMs: number }[] = [];
+    const changes = [{ service: "web", id: "a", mode }];
+    const defaults = { waitMs: 20_000, minWaitMs: 0, signal: new AbortController().signal };
+    this.nodes
+      .get("A")!
+      .tracker.waitUntilAcknowledged({ logId: DRAINED + 20_000, changes }, { ...defaults, ...options })
+      .then((answer) => ended.push({ ...answer, atMs: this.clock.nowMs() }))
+      .catch(() => undefined);
+    return ended;
+  }
+
+  pass(ms: number): Promise<void> {
+    return this.clock.pass(ms, STEP_MS);
+  }
+}
+
+function callOf(token = "team") {
+  const connection = new AbortController();
+  const caller = { secret: undefined, address: "127.0.0.7", channel: "peer" } as const;
+  const request = { caller, account: { caller: token } };
+  return { connection, call: { request, waitMs: 600_000, signal: connection.signal } };
+}
+
+describe("a drain", () => {
+  it("requests an acknowledgment, and ends when the caller has the change and no request to the instance", async () => {
+    const bench = new Bench();
+    const { replies } = bench.acknowledge("B", BEFORE);
+    await bench.pass(1_000);
+    expect(replies).toEqual([]);
+    const ended = bench.drain();
+    await bench.pass(1_000);
+    expect([replies, ended]).toEqual([[logIdOf(5, 0)], []]);
+    for (const busy of ["b,a", "*"]) {
+      bench.acknowledge("B", DRAINED, { busy });
+      await bench.pass(1_000);
+      expect(ended).toEqual([]);
+    }
+    bench.acknowledge("B", DRAINED, { busy: "b" });
+    await bench.pass(LATE_MS);
+    expect(ended).toMatchObject([{ acknowledged: 4, pending: [] }]);
+  });
+
+  it("lists the members, client nodes, and callers that are pending at its limit", async () => {
+    const bench = new Bench();
+    bench.nodes.delete("C");
+    bench.nodes.get("B")!.following.push({ name: "behind", logId: BEFORE }, { name: "current", logId: 2 * DRAINED });
+    bench.acknowledge("B", BEFORE);
+    const ended = bench.drain({ waitMs: 1_000 });
+    await bench.pass(2_000);
+    expect(ended).toEqual([{ acknowledged: 3, pending: ["behind", "shop at 127.0.0.7", "nodeC"], atMs: 1_000 }]);
+  });
+
+  it("waits for a member that lacks the change, and not for one that was removed", async () => {
+    const bench = new Bench();
+    bench.nodes.delete("C");
+    bench.appliedAtMs = 10_000;
+    const ended = bench.drain();
+    await bench.pass(1_000);
+    bench.members = ["A", "B"];
+    await bench.pass(8_900);
+    expect(ended).toEqual([]);
+    await bench.pass(100 + LATE_MS);
+    expect(ended).toMatchObject([{ acknowledged: 2, pending: [] }]);
+  });
+
+  it("waits for a caller that was stalled while its member restarted, and then arrives at one that has answered", async () => {
+    const bench = new Bench();
+    bench.acknowledge("C", BEFORE);
+    bench.start("C", true);
+    const ended = bench.drain();
+    await bench.pass(ABSENCE_MS - 1_000);
+    bench.acknowledge("B", BEFORE);
+    await bench.pass(2_000);
+    expect(ended).toEqual([]);
+    bench.acknowledge("B", DRAINED);
+    await bench.pass(LATE_MS);
+    expect(ended).toMatchObject([{ acknowledged: 4, pending: [] }]);
+  });
+
+  it("waits a limited time for a caller that has lost its connection, which then holds nothing", async () => {
+    const bench = new Bench();
+    bench.acknowledge("B", BEFORE).connection.abort();
+    const ended = bench.drain();
+    const { waitBytes } = bench.nodes.get("B")!.accounts.budgets;
+    await bench.pass(ABSENCE_MS - STEP_MS);
+    expect([ended, waitBytes.usedBy("team") > 0]).toEqual([[], true]);
+    await bench.pass(STEP_MS + LATE_MS);
+    expect([ended, waitBytes.used]).toMatchObject([[{ acknowledged: 3, pending: [] }], 0]);
+  });
+
+  it("waits longer for a stalled caller whose watch is open, but not for ever", async () => {
+    const bench = new Bench();
+    bench.nodes.get("B")!.followers.open({ target: WEB, name: "shop", follower: "1" }, callOf().call);
+    bench.acknowledge("B", BEFORE);
+    const first = bench.drain({ waitMs: 50_000 });
+    await bench.clock.pass(61_000, 250);
+    const second = bench.drain();
+    await bench.pass(LATE_MS);
+    expect([first, second]).toMatchObject([[{ pending: ["shop at 127.0.0.7"] }], [{ pending: [] }]]);
+  });
+
+  it("accepts the acknowledgment of a caller at another member, but not that of another token", async () => {
+    const bench = new Bench();
+    bench.acknowledge("B", BEFORE);
+    const ended = bench.drain();
+    for (const at of ["B", "C"]) bench.acknowledge(at, DRAINED, { token: "other" });
+    await bench.pass(1_000);
+    expect(ended).toEqual([]);
+    bench.acknowledge("C", DRAINED);
+    await bench.pass(LATE_MS);
+    expect(ended).toMatchObject([{ pending: [] }]);
+  });
+
+  it("does not wait for a caller that has left, or for a watch that acknowledges nothing", async () => {
+    const bench = new Bench();
+    bench.nodes.get("B")!.followers.open({ target: WEB, name: "console" }, callOf().call);
+    bench.acknowledge("B", BEFORE);
+    bench.acknowledge("B", undefined);
+    const ended = bench.drain();
+    await bench.pass(LATE_MS);
+    expect(ended).toMatchObject([{ acknowledged: 3, pending: [] }]);
+  });
+
+  it("lasts its minimum time within its limit, unless the instance is put back", async () => {
+    const bench = new Bench();
+    const waits = [{}, { waitMs: 500 }, { mode: "active" } as const].map((one) =>
+      bench.drain({ minWaitMs: 2_000, ...one }),
+    );
+    await bench.pass(3_000);
+    expect(waits.map(([one]) => one!.atMs)).toEqual([2_000, 500, STEP_MS]);
+  });
+
+  it("only counts the pending callers beyond the limit of a list", async () => {
+    const bench = new Bench();
+    for (let at = 0; at < LIMITS.followersListedMax + 2; at++) bench.acknowledge("B", BEFORE, { follower: `${at}` });
+    const ended = bench.drain({ waitMs: 100 });
+    await bench.pass(200);
+    expect([ended[0]!.pending.length, ended[0]!.omitted]).toEqual([LIMITS.followersListedMax, 2]);
+  });
+
+  it("limits its calls to members, and ends with its caller", async () => {
+    const bench = new Bench();
+    bench.acknowledge("B", BEFORE);
+    const caller = new AbortController();
+    const waits = Array.from({ length: 1_500 }, () => bench.drain({ signal: caller.signal }));
+    caller.abort();
+    await bench.pass(1_000);
+    expect([bench.callCount, waits.flat()]).toEqual([1_000, []]);
+  });
+});
+
+it("the list of followers has those of prefixes, each once, and names unreachable members", async () => {
+  const bench = new Bench();
+  const open = (at: string, prefix: string, name: string) =>
+    bench.nodes
+      .get(at)!
+      .followers.open({ target: { type: "prefix", name: prefix }, name, follower: name }, callOf().call);
+  open("A", "app/", "moved").end();
+  open("B", "app/", "moved").sent(DRAINED);
+  open("A", "", "behind").sent(logIdOf(2, 0));
+  open("A", "other/", "other");
+  bench.nodes.delete("C");
+  const common = { token: "team", address: "127.0.0.7", connected: true, acknowledges: false };
+  expect(await bench.nodes.get("A")!.tracker.list({ type: "key", name: "app/color" })).toEqual({
+    followers: [
+      { ...common, name: "behind", node: "nodeA", behind: 3 },
+      { ...common, name: "moved", node: "nodeB", behind: 0 },
+    ],
+    omitted: 0,
+    unreachable: ["nodeC"],
+  });
+});

@@ -1,0 +1,209 @@
+import { compareText, sleep } from "@dister/model";
+import {
+  type Clock,
+  DisterError,
+  type FollowerList,
+  type FollowerView,
+  type InstanceMode,
+  isDisterError,
+  LIMITS,
+  type LogId,
+  logIdIndex,
+  type Member,
+  type Membership,
+  type NodeId,
+  type Propagation,
+  type Scheduler,
+} from "@dister/types";
+import type { Gateway } from "../../gateway/gateway.ts";
+import type { Acknowledgments, MemberFollowers, PendingFollower } from "../../peers/member-messages.ts";
+import type { PeerRequest } from "../../peers/peer-calls.ts";
+import type { Peers } from "../../peers/peers.ts";
+import type { Followers, ListedTarget } from "./followers.ts";
+
+type RoundCall = PeerRequest<"followers.acknowledged">;
+
+/** Additional time for the answer of a member, in milliseconds. */
+const ANSWER_MS = 500;
+/** Longest wait of one call, so that the calls end soon after their caller. */
+const ROUND_MS = 1_000;
+/** The pause between two rounds doubles within this range, in milliseconds. */
+const PAUSE_MS_MIN = 10;
+const PAUSE_MS_MAX = 250;
+/** Services in open calls. Further calls wait for a later round, because forwarded writes and renewals need the same connections. */
+const ASKED_MAX = LIMITS.peerCallsMax / 10;
+
+export interface PropagationParts {
+  readonly self: NodeId;
+  readonly peers: Pick<Peers, "call">;
+  readonly member: {
+    readonly services: {
+      readonly raft: { readonly membership: Membership };
+      readonly gateway: Pick<Gateway, "applied">;
+    };
+  };
+  readonly followers: Pick<Followers, "request" | "list">;
+  /** Client nodes follow all services. */
+  readonly clientNodes: { readonly following: readonly { readonly name: string; readonly logId: LogId }[] };
+  /** True if this member has run before: it has lost the followers of that time. */
+  readonly isRestarted: boolean;
+  readonly scheduler: Scheduler;
+  readonly clock: Clock;
+}
+
+/** A written change of modes. */
+export interface ModeChanges {
+  readonly logId: LogId;
+  readonly changes: readonly { readonly service: string; readonly id: string; readonly mode: InstanceMode }[];
+}
+
+export interface PropagationOptions {
+  readonly waitMs: number;
+  /** Shortest wait if an instance is taken out of use, for callers that are no followers. */
+  readonly minWaitMs: number;
+  readonly signal: AbortSignal;
+}
+
+/** Collects the followers of all members: their list, and their acknowledgments of a change. */
+export class PropagationTracker {
+  readonly #parts: PropagationParts;
+  /** Until this time, former followers of this member can be on their way to another one. */
+  readonly #completeAtMs: number;
+  #askedCount = 0;
+
+  constructor(parts: PropagationParts) {
+    this.#parts = parts;
+    this.#completeAtMs = parts.clock.nowMs() + (parts.isRestarted ? LIMITS.followerAbsenceMsMax : 0);
+  }
+
+  /**
+   * Waits until no member has anything pending in the same round: a follower can move to a member that has answered before.
+   * Unreachable members are pending. Rejects with the reason of the signal.
+   */
+  async waitUntilAcknowledged({ logId, changes }: ModeChanges, options: PropagationOptions): Promise<Propagation> {
+    const { clock, member } = this.#parts;
+    const { waitMs, minWaitMs, signal } = options;
+    const startMs = clock.nowMs();
+    const leftOf = (ms: number): number => Math.max(0, startMs + ms - clock.nowMs());
+    const services = [...new Set(changes.map(({ service }) => service))];
+    const drained = drainedInstances(changes);
+    let absent: string[] = [];
+    for (let pauseMs = PAUSE_MS_MIN; ; pauseMs = Math.min(2 * pauseMs, PAUSE_MS_MAX)) {
+      signal.throwIfAborted();
+      const call = { logId, services, absent, waitMs: Math.min(leftOf(waitMs), ROUND_MS) };
+      const answers = await Promise.all(member.services.raft.membership.members.map((one) => this.#ask(one, call)));
+      const propagation = merge(answers, drained);
+      if (leftOf(waitMs) === 0) return propagation;
+      if (propagation.pending.length === 0 && propagation.omitted === undefined) {
+        if (drained.size > 0) await sleep(clock, leftOf(Math.min(minWaitMs, waitMs)), signal);
+        signal.throwIfAborted();
+        return propagation;
+      }
+      absent = answers.flatMap(({ pending }) => pending.flatMap((one) => one.absent ?? []));
+      absent = absent.slice(0, LIMITS.followersListedMax);
+      await sleep(clock, Math.min(pauseMs, leftOf(waitMs)), signal);
+    }
+  }
+
+  /** This member counts as one: its later replies include the change. */
+  async acknowledgedHere({ logId, services, absent, waitMs }: RoundCall): Promise<Acknowledgments> {
+    const { followers, clientNodes, member, scheduler, clock, self } = this.#parts;
+    await member.services.gateway.applied(logIdIndex(logId), waitMs);
+    if (scheduler.isBusy) await scheduler.next(this);
+    const callers = followers.request(services, logId, new Set(absent));
+    const { following } = clientNodes;
+    const name = member.services.raft.membership.members.find(({ id }) => id === self)?.name ?? self;
+    const nodes = [{ name, logId: clock.nowMs() < this.#completeAtMs ? 0 : logId }, ...following];
+    const behind = nodes.filter((node) => node.logId < logId).map((node) => ({ name: node.name }));
+    return {
+      ...callers,
+      acknowledged: callers.acknowledged + nodes.length - behind.length,
+      pending: [...behind, ...callers.pending],
+    };
+  }
+
+  /** Returns the followers at all members, sorted by name. */
+  async list(target: ListedTarget): Promise<FollowerList> {
+    const { member, peers, self } = this.#parts;
+    const byKey = new Map<string, FollowerView>();
+    const unreachable: string[] = [];
+    let omitted = 0;
+    const collect = async ({ id, name: node }: Member): Promise<void> => {
+      const asked =
+        id === self ? this.listHere(target) : this.#limited(1, () => peers.call(id, "followers.list", target));
+      const answer = await asked.catch(() => undefined);
+      if (answer === undefined) unreachable.push(node);
+      omitted += answer?.omitted ?? 0;
+      for (const [key, view] of answer?.followers ?? []) byKey.set(key, joined({ ...view, node }, byKey.get(key)));
+    };
+    await Promise.all(member.services.raft.membership.members.map(collect));
+    const followers = [...byKey.values()].sort(
+      (a, b) => compareText(a.name, b.name) || compareText(a.address, b.address),
+    );
+    return { followers, omitted, unreachable: unreachable.sort() };
+  }
+
+  async listHere(target: ListedTarget): Promise<MemberFollowers> {
+    const { followers, scheduler } = this.#parts;
+    if (scheduler.isBusy) await scheduler.next(this);
+    const all = [...followers.list(target)];
+    const listed = all.slice(0, LIMITS.followersListedMax);
+    return { followers: listed, omitted: all.length - listed.length };
+  }
+
+  /** A member that does not answer is pending: a restarting or disconnected one can return at any moment. */
+  async #ask({ id, name }: Member, call: RoundCall): Promise<Acknowledgments> {
+    const { peers, self } = this.#parts;
+    try {
+      if (id === self) return await this.acknowledgedHere(call);
+      const send = () => peers.call(id, "followers.acknowledged", call, call.waitMs + ANSWER_MS);
+      return await this.#limited(call.services.length + call.absent.length, send);
+    } catch (error) {
+      // The caller can repeat its request at another member.
+      if (id === self && isDisterError(error, "DISTER_ERR_STOPPED")) throw error;
+      return { acknowledged: 0, pending: [{ name }], omitted: 0, moved: [] };
+    }
+  }
+
+  async #limited<T>(count: number, send: () => Promise<T>): Promise<T> {
+    if (this.#askedCount >= ASKED_MAX) throw new DisterError("DISTER_ERR_BUSY", { what: "the node", limit: ASKED_MAX });
+    this.#askedCount += count;
+    return send().finally(() => (this.#askedCount -= count));
+  }
+}
+
+type Drained = ReadonlyMap<string, ReadonlySet<string>>;
+
+/** The instances that are taken out of use, by service. An id counts up to its first comma, which separates those in `busy`. */
+function drainedInstances(changes: ModeChanges["changes"]): Drained {
+  const drained = new Map<string, Set<string>>();
+  for (const { service, id, mode } of changes) {
+    if (mode !== "active") drained.set(service, (drained.get(service) ?? new Set(["*"])).add(id.split(",")[0]!));
+  }
+  return drained;
+}
+
+/** Requests to other instances do not delay a drain, and a follower that has moved counts only at its new member. */
+function merge(answers: readonly Acknowledgments[], drained: Drained): Propagation {
+  const moved = new Set(answers.flatMap((answer) => answer.moved));
+  const isPending = ({ requests }: PendingFollower): boolean =>
+    requests === undefined || requests.busy.split(",").some((id) => drained.get(requests.service)?.has(id));
+  const listed = answers.flatMap((answer) => answer.pending).filter(({ absent = "" }) => !moved.has(absent));
+  const pending = listed.filter(isPending).map(({ name }) => name);
+  const sum = (field: "acknowledged" | "omitted"): number => answers.reduce((all, answer) => all + answer[field], 0);
+  const omitted = sum("omitted");
+  return {
+    acknowledged: sum("acknowledged") + listed.length - pending.length,
+    pending,
+    ...(omitted > 0 && { omitted }),
+  };
+}
+
+/** A follower can have calls at two members, or have left one of them. */
+function joined(one: FollowerView, other = one): FollowerView {
+  return {
+    ...(one.connected ? one : other),
+    acknowledges: one.acknowledges || other.acknowledges,
+    behind: Math.min(one.behind, other.behind),
+  };
+}

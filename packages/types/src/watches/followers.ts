@@ -1,0 +1,65 @@
+import { z } from "zod";
+import { LIMITS } from "../base/limits.ts";
+import { each } from "../base/permission.ts";
+import { operation } from "../schema/operation.ts";
+import { integerText, waitText } from "../schema/query.ts";
+import { count, listOf, logid } from "../schema/reply.ts";
+import type { FollowerList } from "./events.ts";
+import { followerId, followerName } from "./schemas.ts";
+
+const service = z.string().min(1).max(LIMITS.nameCharsMax).describe("Name of the service.");
+
+const FollowerListSchema: z.ZodType<FollowerList> = z.object({
+  followers: listOf(
+    z.object({
+      name: z.string(),
+      token: z.string().nullable().describe("Name of its token; null in a cluster without tokens."),
+      address: z.string(),
+      node: z.string().describe("Name of the member that it uses."),
+      connected: z.boolean().describe("False for a few seconds after its last call."),
+      acknowledges: z.boolean().describe("True if drains wait for it."),
+      behind: count.describe("Log entries from its position to the last change."),
+    }),
+  ),
+  omitted: count.describe("Number of further followers."),
+  unreachable: listOf(z.string()).describe("Members whose followers are missing."),
+});
+
+/** Named watches, and the acknowledgments that a drain waits for. */
+export const FOLLOWER_OPERATIONS = {
+  "follower.list": operation({
+    summary: "Returns the followers of a key or a service",
+    query: z
+      .strictObject({
+        k: z.string().min(1).max(LIMITS.keyBytesMax).optional().describe("A key."),
+        service: service.optional(),
+      })
+      .transform(({ k, service }, context) => {
+        if (k !== undefined && service === undefined) return { type: "key", name: k } as const;
+        if (k === undefined && service !== undefined) return { type: "service", name: service } as const;
+        context.addIssue("exactly one of k, service");
+        return z.NEVER;
+      }),
+    reply: FollowerListSchema,
+    needs: ({ query }) => each(query.type === "key" ? "kv:read" : "service:read", [query.name]),
+  }),
+  "follower.acknowledge": operation({
+    summary: "Reports the position of a caller of a service, and waits until a drain needs a later one",
+    query: z.strictObject({
+      service,
+      name: followerName,
+      follower: followerId,
+      logid: integerText(0).describe("The caller chooses by the state at this log id."),
+      busy: z
+        .string()
+        .max(LIMITS.instanceIdCharsMax)
+        .default("")
+        .describe("Ids of the instances out of use to which it still has requests, separated by commas; `*`: any."),
+      wait: waitText.default(0).describe("Milliseconds to wait."),
+      leave: z.literal("1").optional().describe("1: drains no longer wait for this caller."),
+    }),
+    reply: z.object({ logid: logid.describe("The caller has every change of the service from this log id on.") }),
+    needs: ({ query }) => each("service:read", [query.service]),
+    waitMs: ({ wait }) => wait,
+  }),
+};

@@ -7,7 +7,7 @@ const MAY = {
   log: ["types"],
   raft: ["types"],
   store: ["types", "model"],
-  balance: ["types"],
+  balance: ["types", "model"],
   health: ["types"],
   consul: ["types", "model"],
   dns: ["types", "model"],

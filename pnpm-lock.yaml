@@ -203,6 +203,9 @@ importers:
 
   packages/balance:
     dependencies:
+      '@dister/model':
+        specifier: workspace:*
+        version: link:../model
       '@dister/types':
         specifier: workspace:*
         version: link:../types

@@ -143,7 +143,7 @@ try {
 // prints: weights: web-1 100, web-2 50
 // prints: MariaDB stops: db-1 critical
 // prints: detected within `fall` intervals and one timeout: true
-// prints: GET /balance: 503 no nodes of this service are alive
+// prints: GET /balance: 503 service 'shop-db' has no eligible instance: 1 critical
 // prints: dister balance --explain: db-1 excluded: critical
 // prints: dister service checks: connect ECONNREFUSED
 // prints: the printed definition hides the password and can be written back: true
@@ -152,7 +152,7 @@ try {
 // prints: one nginx is killed: web-1 critical, web-2 passing
 // prints: 20 requests select: web-2
 // prints: the other one is drained: web-2 of shop-web is draining (acknowledged by 3 of 3 nodes)
-// prints: no instance is left: ERROR: no nodes of this service are alive
+// prints: no instance is left: ERROR: service 'shop-web' has no eligible instance: 1 critical, 1 draining
 // prints: because: web-1 excluded: critical, web-2 excluded: draining
 // prints: back in service: web-2
 // prints: the logs contain the database: true its password: false

@@ -1,4 +1,4 @@
-import { type InstanceMode, LIMITS, splitTags } from "@dister/types";
+import { type InstanceMode, joinMeta, LIMITS, splitMeta, splitTags } from "@dister/types";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { filled, readInteger, readList, readNonEmpty } from "./arguments.ts";
 import { type BalanceRequest, balance, explainBalance } from "./commands/balance.ts";
@@ -169,11 +169,9 @@ function addBalance(program: Command, session: Session): void {
       ]),
     )
     .addOption(new Option("--key <key>", "Key for policy hash: equal keys get the same instance"))
-    .addOption(
-      new Option("--tags <tags>", "Comma-separated tags in order of preference, for policy first").argParser((text) =>
-        readList(text).flatMap(splitTags),
-      ),
-    )
+    .option("--tag <tags>", "Only instances with all of these comma-separated tags", readTags)
+    .option("--meta <name=value>", "Only instances with all of these comma-separated values in their meta", readMeta)
+    .option("--prefer <tags>", "Comma-separated tags in order of preference, for policy first", readTags)
     .addOption(
       new Option("--count <n>", "Return up to n distinct instances").argParser((text) =>
         readInteger(text, 1, LIMITS.balanceCountMax),
@@ -181,7 +179,7 @@ function addBalance(program: Command, session: Session): void {
     )
     .option("--explain", "Show the weight of every instance, or the reason for its exclusion")
     .option("--watch", "Repeat --explain and print changes until Ctrl-C")
-    .addHelpText("after", examples("dister balance web", "dister balance web --policy hash --key user-7"))
+    .addHelpText("after", examples("dister balance web --tag v2", "dister balance web --policy hash --key user-7"))
     .action((name: string, { explain, watch, ...request }: BalanceFlags) => {
       if (watch === true && explain !== true) {
         throw new InvalidArgumentError("--watch requires --explain");
@@ -193,4 +191,15 @@ function addBalance(program: Command, session: Session): void {
         explain === true ? viewReply(await explainBalance(client, name, request)) : balance(client, name, request),
       );
     });
+}
+
+/** A repeated option adds to the earlier ones. */
+function readTags(text: string, earlier: readonly string[] = []): string[] {
+  return [...earlier, ...readList(text).flatMap(splitTags)];
+}
+
+function readMeta(text: string, earlier: Readonly<Record<string, string>> = {}): Record<string, string> {
+  const meta = splitMeta([joinMeta(earlier), text].filter(Boolean).join(","));
+  if (meta === undefined) throw new InvalidArgumentError("Expected name=value, each name once.");
+  return meta;
 }

@@ -177,8 +177,10 @@ describe("services, getservice and balance", () => {
   });
 
   test("balance sends key, count, and tags", async () => {
-    api.on("GET /balance?name=db&policy=first&tags=blue%2Cgreen", db.node[0]);
-    expect(await dister("balance", "db", "--policy", "first", "--tags", "blue,green")).toBe(0);
+    api.on("GET /balance?name=db&tag=a%2Cb&meta=zone%3Deu%2Ctier%3D1", db.node[0]);
+    expect(await dister("balance", "db", "--tag", "a", "--tag", "b", "--meta", "zone=eu", "--meta", "tier=1")).toBe(0);
+    api.on("GET /balance?name=db&policy=first&prefer=blue%2Cgreen", db.node[0]);
+    expect(await dister("balance", "db", "--policy", "first", "--prefer", "blue,green")).toBe(0);
     io.out = "";
     api.on("GET /balance?name=db&policy=hash&key=a%20b", db.node[0]);
     expect(await dister("balance", "db", "--policy", "hash", "--key", "a b")).toBe(0);
@@ -193,8 +195,9 @@ describe("services, getservice and balance", () => {
     [["--policy", "hash", "--key", ""], "--policy hash requires --key"],
     [["--key", "k"], "--key requires --policy hash, got weighted"],
     [["--policy", "first", "--key", "k"], "--key requires --policy hash, got first"],
-    [["--tags", "a"], "--tags requires --policy first, got weighted"],
-    [["--policy", "first", "--tags", ","], "Expected at least one value."],
+    [["--meta", "a=1", "--meta", "a=2"], "Expected name=value, each name once."],
+    [["--prefer", "a"], "--prefer requires --policy first, got weighted"],
+    [["--policy", "first", "--prefer", ","], "Expected at least one value."],
     [["--watch"], "--watch requires --explain"],
     [["--count", "0"], "Expected an integer from 1 to 100."],
     [["--count", "many"], "Expected an integer from 1 to 100."],

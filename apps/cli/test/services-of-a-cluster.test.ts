@@ -87,7 +87,7 @@ describe("service commands on a running cluster", () => {
 
   test("no node chooses a drained instance, and every watch shows its state", async () => {
     const watches = [watching(["service", "get", "web"], 1), watching(["service", "ls", "--json"], 2)];
-    const explained = watching(["balance", "web", "--policy", "first", "--tags", "blue", "--explain"]);
+    const explained = watching(["balance", "web", "--policy", "first", "--prefer", "blue", "--explain"]);
     await Promise.all([...watches, explained].map(({ io }) => io.seen(/web|chosen/)));
 
     const drained = await dister(["service", "drain", "web", "b", "--wait", "20000"]);

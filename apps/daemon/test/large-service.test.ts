@@ -16,7 +16,7 @@ import { api, until } from "./daemons.ts";
 const COUNT = 1_000;
 /** Binary searches, and the instances that are chosen. */
 const READ_MAX = 100;
-const POLICIES = ["priority", "round-robin", "first", "first&tags=even", "hash&key=k"];
+const POLICIES = ["priority", "round-robin", "first", "first&prefer=even", "hash&key=k"];
 
 const folder = mkdtempSync(join(tmpdir(), "dister-large-"));
 let [dns, consul] = [0, 0];

@@ -1,5 +1,5 @@
 import { LIMITS } from "@dister/types";
-import { type Candidate, checkCandidate, type Exclusion, exclusionOf, invalid } from "./candidate.ts";
+import { type Candidate, checkCandidate, exclusionOf, invalid } from "./candidate.ts";
 import type { Entries, Entry, Strategy } from "./policies/strategy.ts";
 import { SLOW_START_STEPS, type SlowStart, slowStartShare } from "./slow-start.ts";
 
@@ -16,7 +16,7 @@ export interface Member<T> {
   readonly id: string;
   readonly weight: number;
   /** Why it is not eligible; null when it is. */
-  readonly excluded: Exclusion | null;
+  readonly excluded: string | null;
   readonly latencyMs: number | undefined;
   readonly healthySinceMs: number | undefined;
 }

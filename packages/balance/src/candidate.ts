@@ -6,11 +6,8 @@ export interface Candidate {
   readonly weight: number;
   /** False: never chosen. */
   readonly alive: boolean;
-  /**
-   * Never chosen although alive: it finishes its open work (`draining`), an operator works on it (`maintenance`), or another
-   * candidate has the same address (`duplicate`).
-   */
-  readonly excluded?: "draining" | "maintenance" | "duplicate" | undefined;
+  /** Why it is never chosen although it is alive, for example `draining`. Explanations show this text. */
+  readonly excluded?: string | undefined;
   /** For slow start: when it became healthy, by the balancer's clock. Omitted: long ago. */
   readonly healthySinceMs?: number | undefined;
   /** For policy `latency`: duration of its checks, 0 or more milliseconds. Omitted: not measured yet. */
@@ -22,13 +19,8 @@ export interface Candidate {
 /** The largest weight. The sum of any list of such weights is exact in a double. */
 export const WEIGHT_MAX = 1_000_000;
 
-/** Why a candidate is not eligible, whatever the policy. */
-export type Exclusion = "dead" | "draining" | "maintenance" | "duplicate" | "weight 0";
-
-const EXCLUSIONS: readonly string[] = ["draining", "maintenance", "duplicate"] satisfies Exclusion[];
-
 /** Why a candidate is not eligible; null when it is. Of several reasons the first in this order. */
-export function exclusionOf(candidate: Candidate): Exclusion | null {
+export function exclusionOf(candidate: Candidate): string | null {
   if (!candidate.alive) return "dead";
   if (candidate.excluded !== undefined) return candidate.excluded;
   return candidate.weight === 0 ? "weight 0" : null;
@@ -52,8 +44,8 @@ export function checkCandidate(
   if (healthySinceMs !== undefined && !Number.isFinite(healthySinceMs)) {
     throw invalid(`${field}.healthySinceMs`, healthySinceMs, "a finite number of milliseconds");
   }
-  if (excluded !== undefined && !EXCLUSIONS.includes(excluded)) {
-    throw invalid(`${field}.excluded`, excluded, `${EXCLUSIONS.join(", ")} or undefined`);
+  if (excluded !== undefined && typeof excluded !== "string") {
+    throw invalid(`${field}.excluded`, excluded, "a reason as text, or undefined");
   }
 }
 

@@ -1,4 +1,3 @@
-import type { Exclusion } from "./candidate.ts";
 import type { Member } from "./candidate-pool.ts";
 import { type Entries, type Entry, formatNumber } from "./policies/strategy.ts";
 
@@ -9,8 +8,8 @@ export interface CandidateReport<T> {
   readonly weight: number;
   /** The weight after slow start and latency; 0 for an excluded candidate. */
   readonly effectiveWeight: number;
-  /** Why the candidate is excluded; null when it is eligible. */
-  readonly excluded: Exclusion | "overloaded" | null;
+  /** Why the candidate is excluded: `dead`, `weight 0`, `overloaded`, or its own reason; null when it is eligible. */
+  readonly excluded: string | null;
   /** 1 for the first choice, 2 for the second …; null when not chosen. */
   readonly chosen: number | null;
   /** The fields above as text. */

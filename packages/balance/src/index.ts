@@ -7,9 +7,18 @@ export {
   POLICIES,
   type Policy,
 } from "./balancer.ts";
-export { type Candidate, type Exclusion, WEIGHT_MAX } from "./candidate.ts";
+export { type Candidate, WEIGHT_MAX } from "./candidate.ts";
 export { LATENCY_FLOOR_MS, LATENCY_SHARE_MIN } from "./candidate-pool.ts";
 export type { CandidateReport, Explanation } from "./explanation.ts";
 export { BOUND_FACTOR, type LoadBound } from "./policies/bounded-hash.ts";
 export { rankByKey } from "./rendezvous.ts";
+export type { BalancedInstance } from "./services/balanced-instance.ts";
+export { RecoveryTimes } from "./services/recovery-times.ts";
+export {
+  type Choice,
+  type Measures,
+  type Selection,
+  ServiceBalancer,
+  selectionKey,
+} from "./services/service-balancer.ts";
 export { SLOW_START_FLOOR, type SlowStart } from "./slow-start.ts";

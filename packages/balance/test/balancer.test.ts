@@ -121,7 +121,7 @@ describe.each(POLICIES)("policy %s", (policy) => {
     ["latencyMs", "5"],
     ["healthySinceMs", Number.NaN],
     ["healthySinceMs", Number.NEGATIVE_INFINITY],
-    ["excluded", "holiday"],
+    ["excluded", 7],
   ])("%s %s is invalid, also for a dead candidate", (field, value) => {
     const list = [...servers({ a: 1 }), { name: "b", weight: 1, alive: false, [field]: value }];
     expect(errorOf(() => balancer({ policy }, list))).toContain(

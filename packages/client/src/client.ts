@@ -1,4 +1,4 @@
-import { type AuditView, joinTags, type LockView, type OperationReply } from "@dister/types";
+import { type AuditView, joinMeta, joinTags, type LockView, type OperationReply } from "@dister/types";
 import { accessClients, type OwnersClient, type RolesClient, type TokensClient } from "./access.ts";
 import { Caller, type CallOptions, type MetadataOptions, type WriteOptions } from "./caller.ts";
 import { type Config, type ConfigOptions, openConfig, type StandardSchema } from "./config.ts";
@@ -32,8 +32,12 @@ export interface BalanceOptions extends MetadataOptions {
   readonly policy?: BalancePolicy;
   /** Required for policy `hash`, invalid for others. 1 to 1,024 characters. */
   readonly key?: string;
-  /** For policy `first`, invalid for others: tags in order of preference. Instances without any of them come last. */
+  /** Only instances with all of these tags. */
   readonly tags?: readonly string[];
+  /** Only instances with all of these values in their `meta`. */
+  readonly meta?: Readonly<Record<string, string>>;
+  /** For policy `first`, invalid for others: tags in order of preference. Instances without any of them come last. */
+  readonly prefer?: readonly string[];
 }
 
 /** Readiness of a node. `ready`: it serves reads and writes, otherwise `reason` is set. `leader`: an id, null if unknown. */
@@ -89,7 +93,7 @@ export interface Client {
   watch(watched: Watched, options?: WatchOptions): AsyncGenerator<WatchEvent, void>;
   /**
    * Returns one eligible instance of a service.
-   * @throws DisterError `DISTER_ERR_SERVICE_NOT_FOUND`, `DISTER_ERR_NO_HEALTHY_NODE` (after retries).
+   * @throws DisterError `DISTER_ERR_SERVICE_NOT_FOUND`, `DISTER_ERR_NO_HEALTHY_NODE`.
    */
   balance(name: string, options?: BalanceOptions): Promise<Instance>;
   /**
@@ -203,11 +207,13 @@ function unreadyReport(error: unknown): HealthReport {
   return report;
 }
 
-function balanceQuery(name: string, { policy, key, tags }: BalanceOptions) {
+function balanceQuery(name: string, { policy, key, tags = [], meta = {}, prefer }: BalanceOptions) {
   return {
     name: checkedName(name),
     policy: policy === "weighted" ? ("priority" as const) : policy,
     key,
-    tags: tags === undefined ? undefined : checkedName(joinTags(tags), "tags"),
+    tag: tags.length === 0 ? undefined : checkedName(joinTags(tags), "tags"),
+    meta: joinMeta(meta) || undefined,
+    prefer: prefer && checkedName(joinTags(prefer), "prefer"),
   };
 }

@@ -52,7 +52,7 @@ export interface BalanceExplanation extends FromApi<api.BalanceExplanation> {}
 
 export type BalancePolicy = Renamed<api.BalancePolicy, typeof VALUES>;
 
-type ServiceEvent = Extract<api.WatchEvent, { type: "service" | "instance" }>;
+type ServiceEvent = Extract<api.WatchEvent, { type: "service" | "instance" | "settings" }>;
 
 /** An event of a watch. `logid` is that of the change. */
 export type WatchEvent = Exclude<api.WatchEvent, ServiceEvent> | FromApi<ServiceEvent>;
@@ -94,7 +94,7 @@ export function fromApi<T>(value: T): FromApi<T> {
 
 /** Converts the events of services and instances; others have no names to convert. */
 export function eventFromApi(event: api.WatchEvent): WatchEvent {
-  return event.type === "service" || event.type === "instance" ? fromApi(event) : event;
+  return event.type === "service" || event.type === "instance" || event.type === "settings" ? fromApi(event) : event;
 }
 
 /**

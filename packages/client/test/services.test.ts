@@ -90,9 +90,9 @@ describe("instances of services", () => {
 
   test("balanceMany sends tags in order and rejects an empty list", async () => {
     const { node, client } = await scene({ data: [] });
-    await client.balanceMany("web", 2, { policy: "first", tags: ["blue", "a b"] });
-    expect(node.requests[0]!.url).toBe("/balance?name=web&policy=first&tags=blue%2Ca%20b&count=2");
-    await expect(client.balance("web", { policy: "first", tags: [] })).rejects.toThrow(/^invalid tags: got ""/);
+    await client.balanceMany("web", 2, { policy: "first", prefer: ["blue", "a b"] });
+    expect(node.requests[0]!.url).toBe("/balance?name=web&policy=first&prefer=blue%2Ca%20b&count=2");
+    await expect(client.balance("web", { policy: "first", prefer: [] })).rejects.toThrow(/^invalid prefer: got ""/);
     expect(node.requests).toHaveLength(1);
   });
 });

@@ -43,6 +43,7 @@ export class ServiceCache<Value> {
     const entry = variants.get(variant) ?? { name, variant, pending: new PendingChanges(), value: undefined, bytes: 0 };
     const value = update(entry.value, entry.pending.take(service));
     entry.value = value;
+    variants.delete(variant);
     this.#entries.set(name, variants.set(variant, entry));
     this.#byUse.delete(entry);
     this.#byUse.add(entry);
@@ -60,7 +61,7 @@ export class ServiceCache<Value> {
     }
   }
 
-  /** Oldest first. */
+  /** Least recently used first. */
   variants(name: string): string[] {
     return [...(this.#entries.get(name)?.keys() ?? [])];
   }

@@ -21,7 +21,11 @@ export function instanceKey({ service, id }: InstanceName): string {
   return `${service}/${id}`;
 }
 
-export function stateOf({ mode, checked, status, checks, warning }: ServiceInstance): InstanceState {
+type Checked = Pick<ServiceInstance, "mode" | "checked" | "status" | "warning"> & {
+  readonly checks?: readonly unknown[] | undefined;
+};
+
+export function stateOf({ mode, checked, status, checks, warning }: Checked): InstanceState {
   if (mode !== "active") return mode;
   if (!checked && checks?.length !== 0) return "unknown";
   if (warning) return "warning";
@@ -34,7 +38,7 @@ export function isHealthy({ mode, status }: Pick<ServiceInstance, "mode" | "stat
 }
 
 /** Whether an instance can be chosen: it is healthy, or mass-failure protection retains it. Only for choosing. */
-export function isAvailable(instance: ServiceInstance): boolean {
+export function isAvailable(instance: Pick<ServiceInstance, "mode" | "status" | "retained">): boolean {
   return isHealthy(instance) || (instance.mode === "active" && instance.retained);
 }
 

@@ -48,6 +48,8 @@ for (const transport of ["HTTP", "a WebSocket"]) {
       await client.services.removeInstances({ name: service, id: "a" });
       await client.services.setMode({ name: service, id: "c", mode: "draining" });
       await client.services.remove(service);
+      for (const [position, id] of ["b", "a"].entries()) await expectNext({ id, balancing: { position } });
+      await expectNext({ id: "a", balancing: { position: 0 } });
       await expectNext({ id: "b", instance: { weight: 2 }, previous: { weight: 1 } });
       await expectNext({ id: "c", previous: null });
       await expectNext({ id: "a", instance: null, previous: { id: "a" } });
@@ -280,7 +282,7 @@ it("a tag with commas and spaces is one tag for the policy first, for filters, a
     name: "tagged",
     instances: tags.map((tag, at) => ({ host: "127.0.0.1", port: at + 1, tags: [tag], checks: [] })),
   });
-  const first = async (...order: string[]) => (await client.balance("tagged", { policy: "first", tags: order })).tags;
+  const first = async (...order: string[]) => (await client.balance("tagged", { policy: "first", prefer: order })).tags;
   expect(await first("a", " b")).toEqual(["a"]);
   for (const tag of tags) expect(await first(tag)).toEqual([tag]);
   const targets = await fetch(`${url}/service?name=tagged&format=prometheus-sd&tag=a,%20b`);

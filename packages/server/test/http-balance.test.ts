@@ -117,6 +117,32 @@ describe("GET /balance", () => {
     }
   });
 
+  it.each(["priority", "round-robin", "latency", "first", "hash&key=k"])(
+    "with policy=%s returns only instances with all tags and meta values, on every node",
+    async (policy) => {
+      await registered("filtered", [
+        { id: "old", tags: ["v1", "eu"], meta: { zone: "a" } },
+        { id: "new", tags: ["v2", "eu"], meta: { zone: "a", note: "x=1,y" } },
+        { id: "far", tags: ["v2"], meta: { zone: "b" } },
+        { id: "broken", tags: ["v3"], up: false },
+      ]);
+      for (const node of [...nodes, client]) {
+        const chosen = async (filter: string) => {
+          const { body } = await balance<InstanceView[]>(`name=filtered&policy=${policy}&count=9&${filter}`, node);
+          return body.data?.map(({ id }) => id).sort() ?? body.message;
+        };
+        expect(await chosen("tag=v2")).toEqual(["far", "new"]);
+        expect(await chosen("tag=v2,eu")).toEqual(["new"]);
+        expect(await chosen("meta=zone=a")).toEqual(["new", "old"]);
+        expect(await chosen("meta=zone=a,note=x=1%252Cy")).toEqual(["new"]);
+        expect(await chosen("tag=v2&meta=zone=b")).toEqual(["far"]);
+        expect(await chosen("tag=v3")).toBe("service 'filtered' has no eligible instance: 1 critical, 3 filtered out");
+        const { candidates } = await explain(`name=filtered&policy=${policy}&tag=eu`, node);
+        expect(candidates.map(({ excluded }) => excluded)).toEqual([null, null, "filtered out", "filtered out"]);
+      }
+    },
+  );
+
   it("explains a choice by the address and weight of each instance or why it is excluded", async () => {
     const [one, two, three] = ports(0, 1, 2);
     await registered("explained", [{ priority: 30 }, { up: false }, { priority: 0 }, {}]);
@@ -239,8 +265,12 @@ describe("GET /balance", () => {
     ["count=1e3", /^invalid count: got "1e3"/],
     ["count=101", /^invalid count: got "101"/],
     ["count=1&count=2", /^invalid count: got a list of 2/],
-    ["policy=first&tags=", /^invalid tags: got "", expected comma-separated tags, 1 to 1024 characters$/],
-    ["tags=eu", /^invalid tags: got "eu", expected no value with policy=priority: only policy=first uses tags$/],
+    ["policy=first&prefer=", /^invalid prefer: got "", expected comma-separated tags, 1 to 1024 characters$/],
+    ["prefer=eu", /^invalid prefer: got "eu", expected no value with policy=priority: only policy=first has/],
+    ["policy=first&tags=v2", /tags/],
+    ["tag=", /^invalid tag: got "", expected comma-separated tags/],
+    ["meta=zone", /^invalid meta: got "zone", expected comma-separated name=value, each name once$/],
+    ["meta=zone=a,zone=b", /^invalid meta: got "zone=a,zone=b", expected comma-separated name=value, each name once$/],
     ["explain=yes", /^invalid explain: got "yes", expected .*0.*1/],
   ])("%s returns 400 with the expected value", async (query, message) => {
     const { status, body } = await balance(`name=x&${query}`);

@@ -351,7 +351,12 @@ describe("health checks and /balance", () => {
       const { status, body } = await balance("live", "", node);
       expect([status, body]).toEqual([
         503,
-        { result: 0, message: "no nodes of this service are alive", data: null, code: "DISTER_ERR_NO_HEALTHY_NODE" },
+        {
+          result: 0,
+          message: "service 'live' has no eligible instance: 1 critical",
+          data: null,
+          code: "DISTER_ERR_NO_HEALTHY_NODE",
+        },
       ]);
     }
     await backend.open();

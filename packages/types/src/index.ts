@@ -173,6 +173,7 @@ export { instanceAddress, instanceIds, writtenAddress } from "./services/instanc
 export type { CheckConfig, ServiceNode, ServiceType } from "./services/instance-schema.ts";
 export { isOwnMachine } from "./services/own-machine.ts";
 export {
+  type BalancingState,
   CHECK_STATUSES,
   type CheckState,
   type CheckStatus,
@@ -195,7 +196,7 @@ export { registrationNeeds } from "./services/registration-needs.ts";
 export type { BalancePolicy, ServiceReport } from "./services/schemas.ts";
 export type { InstanceConfig, ServiceConfig } from "./services/service-schema.ts";
 export { hasSettings } from "./services/service-settings.ts";
-export { joinTags, splitTags } from "./services/tags.ts";
+export { joinMeta, joinTags, splitMeta, splitTags } from "./services/tags.ts";
 export { CHECK_HEADERS_MAX, parseCheckHeaders, parseExpectedStatus } from "./services/web-check.ts";
 export type { AccountName, Backend, BackendCall, BackendState, Caller } from "./state/backend.ts";
 export type { Command, CommandOutcome, StampedCommand } from "./state/command.ts";

@@ -9,7 +9,8 @@ import type { Row, View } from "../view.ts";
 import { withMetadata } from "./with-metadata.ts";
 
 /** Options of `balance`. */
-export interface BalanceRequest extends BalanceOptions {
+export interface BalanceRequest extends Omit<BalanceOptions, "tags"> {
+  readonly tag?: readonly string[];
   /** Return a list of up to this many distinct instances. */
   readonly count?: number;
 }
@@ -35,18 +36,18 @@ export async function explainBalance(client: Client, name: string, request: Bala
 }
 
 /** @throws CommanderError for options that do not match, before a request is sent. */
-function checked(request: BalanceRequest): BalanceRequest {
-  const { policy = "weighted", key, tags } = request;
+function checked({ tag, ...request }: BalanceRequest): BalanceOptions & Pick<BalanceRequest, "count"> {
+  const { policy = "weighted", key, prefer } = request;
   if (policy === "hash" && (key === undefined || key === "")) {
     throw new InvalidArgumentError("--policy hash requires --key");
   }
   if (policy !== "hash" && key !== undefined) {
     throw new InvalidArgumentError(`--key requires --policy hash, got ${policy}`);
   }
-  if (policy !== "first" && tags !== undefined) {
-    throw new InvalidArgumentError(`--tags requires --policy first, got ${policy}`);
+  if (policy !== "first" && prefer !== undefined) {
+    throw new InvalidArgumentError(`--prefer requires --policy first, got ${policy}`);
   }
-  return request;
+  return { ...request, ...(tag && { tags: tag }) };
 }
 
 /** Exits with the same code as `balance` without `--explain` if no instance is eligible. */

@@ -22,6 +22,7 @@ export function eventText(event: WatchEvent): string | undefined {
       return printable(event.members.map(memberText).join(", "));
     case "compacted":
       return "changes may be missing; the current state follows";
+    case "settings":
     case "progress":
       return undefined;
   }

@@ -193,11 +193,11 @@ export const SERVICE_ATTACKS = {
       await target.writer.must(post("/service/mode?wait=60000", [{ name: "shop", id: "i0", mode: "active" }]));
       await largest(LIMITS.balanceCountMax, (count) => get(`/balance?name=shop&count=${count}`))(target);
     }),
-    "the most choices from the largest service, each with a new order of tags": on(
+    "the most choices from the largest service, each with a new filter and order of tags": on(
       instances(LIMITS.serviceNodesMax, (at) => ({ tags: [`t${at % 100}`] })),
       ({ reader }) => {
         const path = `/balance?name=shop&count=${LIMITS.balanceCountMax}&policy=first`;
-        return sendAll((at) => reader.send(get(`${path}&tags=t${at}`)), { count: 200 });
+        return sendAll((at) => reader.send(get(`${path}&prefer=t${at}&tag=t${at % 100}`)), { count: 200 });
       },
     ),
   },

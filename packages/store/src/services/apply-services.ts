@@ -20,14 +20,15 @@ export function deleteServices(context: Context, names: readonly string[]): numb
   return existing.length;
 }
 
-export function deleteInstances(context: Context, instances: readonly InstanceName[]): number {
+/** @param isExpiry - their leases have expired. */
+export function deleteInstances(context: Context, instances: readonly InstanceName[], isExpiry = false): number {
   const { services, applied } = context.state;
   let changed = 0;
   for (const [name, ofService] of Map.groupBy(instances, ({ service }) => service)) {
     const service = services.get(name);
     const ids = new Set(ofService.map(({ id }) => id).filter((id) => service?.instances.has(id)));
     if (service === undefined || ids.size === 0) continue;
-    const edit = new ServiceEdit(context, name);
+    const edit = new ServiceEdit(context, name, isExpiry);
     for (const id of ids) edit.deleteInstance(id);
     if (service.instances.size === 0 && !hasSettings(service.record)) edit.remove();
     else edit.finish({ definedIndex: applied.index });

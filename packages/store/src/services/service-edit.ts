@@ -13,8 +13,11 @@ export class ServiceEdit {
   readonly #name: string;
   readonly #previous: ServiceRecord | null;
   readonly #changes = new Map<string, InstanceChange>();
+  readonly #isExpiry: boolean;
 
-  constructor(context: Context, name: string) {
+  /** @param isExpiry - the leases of the removed instances have expired. */
+  constructor(context: Context, name: string, isExpiry = false) {
+    this.#isExpiry = isExpiry;
     this.#context = context;
     this.#name = name;
     this.#previous = context.state.services.get(name)?.record ?? null;
@@ -65,7 +68,8 @@ export class ServiceEdit {
     const logId = state.appliedLogId;
     const instances = [...this.#changes.values()].sort(compareChanges);
     state.serviceLogId = logId;
-    events.push({ type: "service", logId, name: this.#name, service, previous: this.#previous, instances });
+    const event = { type: "service", logId, name: this.#name, service, previous: this.#previous, instances } as const;
+    events.push(this.#isExpiry ? { ...event, isExpiry: true } : event);
   }
 }
 

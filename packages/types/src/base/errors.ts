@@ -56,7 +56,7 @@ export const ERRORS = Object.freeze({
   DISTER_ERR_LOCK_HELD: decided(409, "lock '{name}' is held by another lease"),
   DISTER_ERR_SERVICE_NOT_FOUND: decided(404, "no service named '{name}'"),
   DISTER_ERR_INSTANCE_NOT_FOUND: decided(404, "service '{name}' has no instance '{id}'"),
-  DISTER_ERR_NO_HEALTHY_NODE: unavailable(503, "no nodes of this service are alive"),
+  DISTER_ERR_NO_HEALTHY_NODE: decided(503, "service '{name}' has no eligible instance: {reason}"),
 
   DISTER_ERR_NO_LEADER: misdirected(503, "leader not found, please try again after leader election done"),
   DISTER_ERR_NO_SERVER: misdirected(503, "this client node has no available server: {reason}"),

@@ -159,7 +159,7 @@ const InstanceFieldsSchema = z
       .max(LIMITS.instanceTagsMax)
       .transform((tags) => [...new Set(tags)])
       .optional()
-      .describe("Tags for the policy `first` and for Prometheus."),
+      .describe("Tags for filters, for the policy `first`, and for Prometheus."),
     meta: z
       .record(z.string().regex(/^[A-Za-z0-9][\w.:/-]{0,127}$/, META_NAME), text(1_024))
       .optional()

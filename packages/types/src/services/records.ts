@@ -87,11 +87,17 @@ export interface Service extends ServiceRecord {
 }
 
 /** An instance after and before a change; null where it does not exist. */
-export interface InstanceChange {
+export interface InstanceChange<Instance = ServiceInstance> {
   readonly id: string;
-  readonly instance: ServiceInstance | null;
-  readonly previous: ServiceInstance | null;
+  readonly instance: Instance | null;
+  readonly previous: Instance | null;
 }
+
+/** The state of an instance that the choice of instances depends on. */
+export type BalancingState = Pick<
+  ServiceInstance,
+  "position" | "definedIndex" | "mode" | "status" | "checked" | "retained" | "sinceMs"
+>;
 
 /** Fields that are stored as text, as in the original, and are numbers in replies. */
 export const NUMBER_FIELDS = Object.freeze([

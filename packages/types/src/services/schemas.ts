@@ -4,7 +4,7 @@ import { chars } from "../schema/chars.ts";
 import { ConsistencySchema, integerText, maxStale, pageLimit, WAITING_READ } from "../schema/query.ts";
 import { INSTANCE_MODES } from "./records.ts";
 import { ServiceConfigSchema } from "./service-schema.ts";
-import { splitTags } from "./tags.ts";
+import { splitMeta, splitTags } from "./tags.ts";
 
 /** Number of nodes in a list of unvalidated services; one with several checks counts for each. */
 function nodeCount(services: readonly unknown[]): number {
@@ -179,7 +179,13 @@ export const ServiceQuerySchema = z
 const BalancePolicySchema = z.enum(["priority", "round-robin", "hash", "latency", "first"]);
 export type BalancePolicy = z.infer<typeof BalancePolicySchema>;
 
-const TAG_ORDER_CHARS_MAX = 1_024;
+const LIST_CHARS_MAX = 1_024;
+
+const commaSeparated = (items: string) =>
+  z.string().refine((text) => text !== "" && text.length <= LIST_CHARS_MAX, {
+    error: `comma-separated ${items}, 1 to ${LIST_CHARS_MAX} characters`,
+    abort: true,
+  });
 
 /** Query of `GET /balance`. */
 export const BalanceQuerySchema = z
@@ -202,20 +208,25 @@ export const BalanceQuerySchema = z
       .transform(Number)
       .optional()
       .describe("Returns up to this number of distinct instances, as a list."),
-    tags: z
-      .string()
-      .refine((tags) => tags !== "" && tags.length <= TAG_ORDER_CHARS_MAX, {
-        error: `comma-separated tags, 1 to ${TAG_ORDER_CHARS_MAX} characters`,
-      })
+    tag: commaSeparated("tags")
       .transform(splitTags)
       .optional()
-      .describe("With policy first: comma-separated tags in order of preference; `%2C` is a comma within a tag."),
+      .describe("Only instances with all of these comma-separated tags; `%2C` is a comma within a tag."),
+    meta: commaSeparated("name=value")
+      .refine((text) => splitMeta(text) !== undefined, { error: "comma-separated name=value, each name once" })
+      .transform(splitMeta)
+      .optional()
+      .describe("Only instances with all of these values in `meta`: comma-separated `name=value`."),
+    prefer: commaSeparated("tags")
+      .transform(splitTags)
+      .optional()
+      .describe("With policy first: comma-separated tags in order of preference. It excludes no instance."),
     explain: z.enum(["0", "1"]).optional().describe("1: include all candidates and the reasons."),
   })
-  .superRefine(({ policy, key, tags }, context) => {
-    if (policy !== "first" && tags !== undefined) {
-      const message = `no value with policy=${policy}: only policy=first uses tags`;
-      context.addIssue({ code: "custom", path: ["tags"], message });
+  .superRefine(({ policy, key, prefer }, context) => {
+    if (policy !== "first" && prefer !== undefined) {
+      const message = `no value with policy=${policy}: only policy=first has preferences; tag filters for every policy`;
+      context.addIssue({ code: "custom", path: ["prefer"], message });
     }
     if (policy === "hash" && key === undefined) {
       const message = "text, required by policy=hash";

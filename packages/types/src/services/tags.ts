@@ -7,3 +7,15 @@ export function joinTags(tags: readonly string[]): string {
 export function splitTags(text: string): string[] {
   return text.split(",").map((tag) => tag.replaceAll(/%2[5C]/gi, decodeURIComponent));
 }
+
+/** Joins entries as `name=value`, like tags. A name has no `=`. */
+export function joinMeta(meta: Readonly<Record<string, string>>): string {
+  return joinTags(Object.entries(meta).map(([name, value]) => `${name}=${value}`));
+}
+
+/** Reverses {@link joinMeta}; undefined unless each entry has a name of its own and a `=`. */
+export function splitMeta(text: string): Record<string, string> | undefined {
+  const entries = splitTags(text).map((entry) => /^([^=]+)=(.*)$/s.exec(entry)?.slice(1));
+  const meta = Object.fromEntries(entries.filter((entry) => entry !== undefined));
+  return Object.keys(meta).length === entries.length ? meta : undefined;
+}

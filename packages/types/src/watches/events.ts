@@ -2,7 +2,7 @@ import type { ClusterId, LogId } from "../base/ids.ts";
 import type { Member } from "../cluster/membership.ts";
 import type { KvRecord } from "../keys/records.ts";
 import type { LockView } from "../leases/records.ts";
-import type { InstanceView, ServiceView } from "../services/records.ts";
+import type { BalancingState, InstanceView, ServiceView } from "../services/records.ts";
 
 /** What a watch follows. */
 export type WatchTarget =
@@ -80,7 +80,13 @@ export type WatchEvent =
       readonly id: string;
       readonly instance: InstanceView | null;
       readonly previous?: InstanceView | null;
+      /** In a watch of one service, unless the instance was removed: what a follower needs to choose as a node does. */
+      readonly balancing?: BalancingState;
+      /** Present if the instance was removed because its lease has expired. */
+      readonly expired?: true;
     }
+  /** In a watch of the instances of one service, before those of the same log id: a new `slowstart`, which begins as 0. */
+  | { readonly type: "settings"; readonly logid: LogId; readonly name: string; readonly slowstart: number }
   | { readonly type: "lock"; readonly logid: LogId; readonly name: string; readonly lock: LockView | null }
   | { readonly type: "members"; readonly logid: LogId; readonly members: readonly Member[] }
   /** All changes up to this log id have been sent. A watch can be resumed from here at any node. */

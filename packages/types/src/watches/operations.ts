@@ -4,7 +4,8 @@ import { MemberSchema } from "../cluster/schemas.ts";
 import { KeyRecordSchema } from "../keys/replies.ts";
 import { LockViewSchema } from "../leases/replies.ts";
 import { operation } from "../schema/operation.ts";
-import { listOf, logid, next } from "../schema/reply.ts";
+import { count, listOf, logid, next } from "../schema/reply.ts";
+import { INSTANCE_MODES } from "../services/records.ts";
 import { InstanceViewSchema, ServiceViewSchema } from "../services/replies.ts";
 import type { WatchEvent, WatchQuery } from "./events.ts";
 import { WatchQuerySchema } from "./schemas.ts";
@@ -16,12 +17,31 @@ const previous = KeyRecordSchema.nullable()
 const cluster = z.string().describe("Id of the cluster that the log id belongs to.");
 const service = ServiceViewSchema.nullable();
 const instance = InstanceViewSchema.nullable();
+const balancing = z.object({
+  position: count,
+  definedIndex: count,
+  mode: z.enum(INSTANCE_MODES),
+  status: z.literal([0, 1]),
+  checked: z.boolean(),
+  retained: z.boolean(),
+  sinceMs: count,
+});
 const EventSchema: z.ZodType<WatchEvent> = z
   .discriminatedUnion("type", [
     KeyRecordSchema.extend({ type: z.literal("put"), logid, previous }),
     z.object({ type: z.enum(["delete", "expire"]), logid, key: name, previous }),
     z.object({ type: z.literal("service"), logid, name, service, previous: service.exactOptional() }),
-    z.object({ type: z.literal("instance"), logid, name, id: name, instance, previous: instance.exactOptional() }),
+    z.object({
+      type: z.literal("instance"),
+      logid,
+      name,
+      id: name,
+      instance,
+      previous: instance.exactOptional(),
+      balancing: balancing.exactOptional().describe("In a watch of one service: what a choice depends on."),
+      expired: z.literal(true).exactOptional().describe("The lease of the removed instance has expired."),
+    }),
+    z.object({ type: z.literal("settings"), logid, name, slowstart: count }),
     z.object({ type: z.literal("lock"), logid, name, lock: LockViewSchema.nullable() }),
     z.object({ type: z.literal("members"), logid, members: listOf(MemberSchema) }),
     z.object({ type: z.enum(["progress", "compacted"]), logid }),

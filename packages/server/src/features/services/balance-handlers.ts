@@ -1,10 +1,9 @@
-import type { Balancer, Explanation } from "@dister/balance";
-import { stateOf, viewInstance } from "@dister/model";
+import type { Choice, Explanation, ServiceBalancer } from "@dister/balance";
+import { viewInstance } from "@dister/model";
 import {
-  type BalanceCandidate,
   type BalanceExplanation,
   type Clock,
-  DisterError,
+  instanceAddress,
   type OperationInput,
   type Rng,
   type Service,
@@ -12,7 +11,6 @@ import {
 } from "@dister/types";
 import type { Call, Handlers } from "../../dispatch/call.ts";
 import type { Answer } from "../../gateway/reads.ts";
-import type { Choice } from "./choice.ts";
 import type { LatenciesMs } from "./latency-cache.ts";
 import { ServiceBalancers } from "./service-balancers.ts";
 import { foundService, markProtection, type ServiceReads } from "./service-reads.ts";
@@ -40,25 +38,21 @@ export function balanceHandlers({ reads, rng, clock, latencies }: BalanceParts):
     return { answer: await reads.service(name, "local"), latenciesMs };
   };
   const choose = async <T>(
-    { name, policy, tags }: BalanceQuery,
+    { name, policy, tag: tags, meta, prefer }: BalanceQuery,
     call: Call,
-    use: (balancer: Balancer<Choice>) => T,
+    use: (balancer: ServiceBalancer<ServiceInstance>) => T,
   ): Promise<T> => {
     const { answer, latenciesMs } = await (policy === "latency" ? measured(name) : read(name));
     call.accept(answer);
     const service = foundService(name, answer);
     markProtection(call, [service]);
-    return use(balancers.of(service, { policy, tagOrder: tags, latenciesMs }));
+    return use(balancers.of(service, { policy, tags, meta, prefer, latenciesMs }));
   };
 
   return {
-    "balance.pick": ({ query }, call) =>
-      choose(query, call, (balancer) => viewInstance((balancer.pick(query.key) ?? noHealthyInstance()).instance)),
+    "balance.pick": ({ query }, call) => choose(query, call, (balancer) => viewInstance(balancer.pick(query.key))),
     "balance.pickMany": ({ query }, call) =>
-      choose(query, call, (balancer) => {
-        const chosen = balancer.pickMany(query.count ?? 1, query.key);
-        return chosen.length === 0 ? noHealthyInstance() : chosen.map(({ instance }) => viewInstance(instance));
-      }),
+      choose(query, call, (balancer) => balancer.pickMany(query.count ?? 1, query.key).map(viewInstance)),
     "balance.explain": ({ query }, call) =>
       choose(query, call, (balancer) => shown(balancer.explain(query.count, query.key))),
   };
@@ -70,17 +64,20 @@ interface Measured {
   readonly latenciesMs?: LatenciesMs | undefined;
 }
 
-function noHealthyInstance(): never {
-  throw new DisterError("DISTER_ERR_NO_HEALTHY_NODE");
-}
-
 /** Excludes the credentials of candidates. */
-function shown({ policy, chosen, candidates, totalWeight, draws }: Explanation<Choice>): BalanceExplanation {
+function shown({
+  policy,
+  chosen,
+  candidates,
+  totalWeight,
+  draws,
+}: Explanation<Choice<ServiceInstance>>): BalanceExplanation {
   return {
     policy,
     chosen: chosen.map(({ instance }) => viewInstance(instance)),
     candidates: candidates.map(({ candidate, weight, effectiveWeight, excluded, chosen, summary }) => {
-      const { id, host, port, instance } = candidate;
+      const { id, retained } = candidate.instance;
+      const { host, port } = instanceAddress(candidate.instance);
       return {
         id,
         host,
@@ -88,21 +85,11 @@ function shown({ policy, chosen, candidates, totalWeight, draws }: Explanation<C
         weight,
         effectiveWeight,
         chosen,
-        ...withState({ excluded, summary }, instance),
+        excluded,
+        summary: retained && excluded === null ? `${summary}; critical, but its service is protected` : summary,
       };
     }),
     totalWeight,
     draws,
   };
-}
-
-/** Replaces `dead` with the state of the instance, and marks critical instances that a protection keeps in use. */
-function withState(
-  report: Pick<BalanceCandidate, "excluded" | "summary">,
-  instance: ServiceInstance,
-): Pick<BalanceCandidate, "excluded" | "summary"> {
-  const state = stateOf(instance);
-  if (report.excluded === "dead") return { excluded: state, summary: `excluded: ${state}` };
-  if (!instance.retained || report.excluded !== null) return report;
-  return { ...report, summary: `${report.summary}; critical, but its service is protected` };
 }

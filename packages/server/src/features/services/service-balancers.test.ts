@@ -25,8 +25,7 @@ it("changed latencies take effect without a change of the service", () => {
 
 it("round-robin continues after a change of the service and restarts after its deletion", () => {
   const balancers = new ServiceBalancers(new SeededRng(1), new ManualClock());
-  const next = (of: Service): string | undefined =>
-    balancers.of(of, { policy: "round-robin" }).pick()?.port ?? undefined;
+  const next = (of: Service): string | undefined => balancers.of(of, { policy: "round-robin" }).pick().port;
   expect([next(service([1, 2, 3])), next(service([1, 2, 3]))]).toEqual(["1", "2"]);
   expect(next(service([4, 3, 2, 1], 2))).toBe("3");
   balancers.changed("s", null);
@@ -194,19 +193,22 @@ it("policy first prefers instances by the requested tag order", () => {
   const balancers = new ServiceBalancers(new SeededRng(1), new ManualClock());
   const node = ["x", "y"].map((tag, at) => ({ host: "h", port: at + 1, tags: [tag] }));
   const of = serviceOf({ name: "s", type: "tcp", node }, { status: STATUS.alive, checked: true });
-  const first = (tagOrder: string[]) => balancers.of(of, { policy: "first", tagOrder }).pick()?.id;
+  const first = (prefer: string[]) => balancers.of(of, { policy: "first", prefer }).pick().id;
   expect([first(["y", "x"]), first(["x"]), first(["y"]), first(["none"])]).toEqual(["h:2", "h:1", "h:2", "h:1"]);
 });
 
-it("balancers are cached for a limited number of tag orders", () => {
+it("balancers are cached for a limited number of filters and preferences, and those in use remain", () => {
   const balancers = new ServiceBalancers(new SeededRng(1), new ManualClock());
-  const by = (...tagOrder: string[]) => balancers.of(service([1, 2]), { policy: "first", tagOrder });
+  const by = (...tags: string[]) => balancers.of(service([1, 2]), { policy: "first", tags });
   const turns = balancers.of(service([1, 2]), { policy: "round-robin" });
   expect(by("a", "b")).toBe(by("a", "b"));
   expect(by("a", "b")).not.toBe(by("a"));
   expect(by("")).not.toBe(balancers.of(service([1, 2]), { policy: "first" }));
   const first = by("first");
-  for (let nth = 0; nth < 100; nth++) by(`t${nth}`);
+  for (let nth = 0; nth < 100; nth++) {
+    by(`t${nth}`);
+    balancers.of(service([1, 2]), { policy: "round-robin" });
+  }
   expect(by("t99")).toBe(by("t99"));
   expect(by("first")).not.toBe(first);
   expect(balancers.of(service([1, 2]), { policy: "round-robin" })).toBe(turns);
@@ -298,5 +300,43 @@ describe("a balancer that follows changes", () => {
     balancers.changed("s", unlisted, changeOf(base, next));
     expect(balancers.of(unlisted, request).size).toBe(2);
     expect(() => balancers.of(unlisted, { ...request, latenciesMs: new Map() })).toThrow("read all instances");
+  });
+});
+
+describe("instances at one address", () => {
+  const alive = { checked: true, status: 1 } as const;
+  const candidatesOf = (service: Service, tags?: string[]) =>
+    new ServiceBalancers(new SeededRng(1), new ManualClock()).of(service, { policy: "first", tags }).explain()
+      .candidates;
+  const ids = (service: Service, tags?: string[]) =>
+    candidatesOf(service, tags).flatMap(({ candidate, excluded }) => (excluded === null ? candidate.instance.id : []));
+
+  it("have one eligible instance: the one that was registered last", () => {
+    const node = ["a", "b", "c"].map((id) => ({ id, host: "h", port: 1 }));
+    const service = serviceOf({ name: "s", type: "tcp", node: [...node, { id: "d", host: "h", port: 2 }] }, alive);
+    expect(ids(service)).toEqual(["a", "d"]);
+    const restarted = service.node.map((one) => (one.id === "b" ? { ...one, definedIndex: 9 } : one));
+    expect(ids({ ...service, node: restarted })).toEqual(["b", "d"]);
+  });
+
+  it("replace an ineligible one", () => {
+    const node = ["a", "b", "c", "d"].map((id) => ({ id, host: "h", port: 1, priority: id === "a" ? 0 : 1 }));
+    const service = serviceOf({ name: "s", type: "tcp", node }, alive);
+    const [a, b, c, d] = service.node as [ServiceInstance, ServiceInstance, ServiceInstance, ServiceInstance];
+    const changed = { ...service, node: [a, { ...b, status: 0 as const }, { ...c, mode: "draining" as const }, d] };
+    expect(candidatesOf(changed).map(({ excluded }) => excluded)).toEqual(["weight 0", "critical", "draining", null]);
+  });
+
+  it("are not eligible by the tags of an older one", () => {
+    const node = ["v2", "v1"].map((id) => ({ id, host: "h", port: 1, tags: [id] }));
+    const service = serviceOf({ name: "s", type: "tcp", node }, alive);
+    expect([ids(service, ["v2"]), ids(service, ["v1"])]).toEqual([["v2"], []]);
+  });
+
+  it("are all eligible if they have different check URLs or no port", () => {
+    const urls = serviceOf({ name: "s", type: "web", node: [{ url: "http://h/a" }, { url: "http://h/b" }] }, alive);
+    expect(ids(urls)).toHaveLength(2);
+    const workers = ["a", "b"].map((id) => ({ id, host: "h", ttl: 1_000 }));
+    expect(ids(serviceOf({ name: "s", type: "ttl", node: workers }, alive))).toHaveLength(2);
   });
 });

@@ -1,90 +1,87 @@
-import { type Balancer, createBalancer, type Policy } from "@dister/balance";
+import { RecoveryTimes, type Selection, ServiceBalancer, selectionKey } from "@dister/balance";
 import { ServiceCache } from "@dister/model";
-import type { Clock, Rng, Service, ServiceChange } from "@dister/types";
-import { type Choice, Choices } from "./choice.ts";
+import type { Clock, Rng, Service, ServiceChange, ServiceInstance } from "@dister/types";
 import type { LatenciesMs } from "./latency-cache.ts";
-import { RecoveryTimes } from "./recovery-times.ts";
 
 interface CachedBalancer {
-  readonly balancer: Balancer<Choice>;
-  readonly slowstart: string | undefined;
-  readonly choices: Choices;
+  readonly balancer: ServiceBalancer<ServiceInstance>;
   /** Those of the current candidates. */
   readonly latenciesMs: LatenciesMs | undefined;
 }
 
-/** Maximum number of cached tag orders per service. Usually all clients of a node use the same. */
-const TAG_ORDERS_MAX = 8;
+/** Cached balancers of one service: each change of the service visits all of them. */
+const SELECTIONS_MAX = 64;
 
-/** Policy and its inputs. */
-export interface BalanceRequest {
-  readonly policy: Policy;
-  /** For policy `first`: tags in order of preference. */
-  readonly tagOrder?: readonly string[] | undefined;
+export interface BalanceRequest extends Selection {
   /** For policy `latency`. Changed latencies must be a new map. */
   readonly latenciesMs?: LatenciesMs | undefined;
 }
 
 /**
- * Caches a balancer for each requested combination of service, policy, and tag order. This preserves the state of
+ * Caches a balancer for each requested combination of service, policy, and filters. This preserves the state of
  * round-robin and avoids reading all instances for each request.
  */
 export class ServiceBalancers {
   readonly #rng: Rng;
   readonly #clock: Pick<Clock, "nowMs" | "wallMs">;
-  readonly #recoveries: RecoveryTimes;
-  readonly #cache = new ServiceCache<CachedBalancer>(({ choices }) => choices.count);
+  /** Of the services with slow start, with the version of the service that they include. */
+  readonly #recoveries = new Map<string, { readonly times: RecoveryTimes; readonly modifyIndex: number }>();
+  readonly #cache = new ServiceCache<CachedBalancer>(({ balancer }) => balancer.count);
 
   constructor(rng: Rng, clock: Pick<Clock, "nowMs" | "wallMs">) {
     this.#rng = rng;
     this.#clock = clock;
-    this.#recoveries = new RecoveryTimes(clock);
   }
 
   /** Returns a balancer with the current instances of a service. */
-  of(service: Service, request: BalanceRequest): Balancer<Choice> {
+  of(service: Service, request: BalanceRequest): ServiceBalancer<ServiceInstance> {
     const { latenciesMs } = request;
-    const measures = { latenciesMs, backSinceMs: this.#recoveries.of(service) };
-    return this.#cache.use(service, keyOf(request), (last, changes) => {
-      const cached = last !== undefined && last.slowstart === service.slowstart ? last : this.#create(service, request);
-      const { balancer, choices } = cached;
+    this.#trackRecoveries(service.name, service);
+    const measures = { latenciesMs, backSinceMs: this.#recoveries.get(service.name)?.times.backSinceMs };
+    return this.#cache.use(service, selectionKey(request), (last, changes) => {
+      const isValid = last !== undefined && last.balancer.service.slowStartMs === slowStartMs(service);
       // Latencies change without the service.
-      if (changes === undefined || cached !== last || cached.latenciesMs !== latenciesMs) {
-        balancer.update(choices.all(service, measures));
-        return { ...cached, latenciesMs };
+      if (isValid && changes !== undefined && last.latenciesMs === latenciesMs) {
+        for (const change of changes) last.balancer.change(change, measures);
+        return last;
       }
-      for (const change of changes) {
-        if (change.instance === null) balancer.delete(change.id);
-        for (const choice of choices.change(change, measures)) balancer.set(choice.id, choice);
-      }
-      return cached;
+      const balancer = isValid ? last.balancer : this.#create(service, request);
+      balancer.update(service.node, measures);
+      return { balancer, latenciesMs };
     }).balancer;
   }
 
   /** Updates a service; null if it was deleted. */
   changed(name: string, service: Service | null, change?: ServiceChange): void {
-    this.#recoveries.changed(name, service, change);
+    this.#trackRecoveries(name, service, change);
     if (service === null) this.#cache.delete(name);
     else if (change) this.#cache.changed(change);
   }
 
-  #create(service: Service, request: BalanceRequest): CachedBalancer {
-    const { name, slowstart } = service;
-    // Policy `first` has no state, so nothing is lost with the oldest tag order.
-    const orders = this.#cache.variants(name).filter((key) => key.includes(" ") && key !== keyOf(request));
-    if (request.tagOrder !== undefined && orders.length >= TAG_ORDERS_MAX) this.#cache.delete(name, [orders[0]!]);
-    return { balancer: this.#make(service, request), slowstart, choices: new Choices(), latenciesMs: undefined };
+  #trackRecoveries(name: string, service: Service | null, change?: ServiceChange): void {
+    if (service === null || slowStartMs(service) === 0) {
+      this.#recoveries.delete(name);
+      return;
+    }
+    const { times = new RecoveryTimes(this.#clock), modifyIndex = 0 } = this.#recoveries.get(name) ?? {};
+    if (change?.service && change.previous?.modifyIndex === modifyIndex) {
+      for (const { id, instance } of change.instances) times.set(id, instance);
+      this.#recoveries.set(name, { times, modifyIndex: change.service.modifyIndex });
+    } else if (service.modifyIndex > modifyIndex) {
+      times.update(service.node);
+      this.#recoveries.set(name, { times, modifyIndex: service.modifyIndex });
+    }
   }
 
-  #make({ slowstart }: Service, { policy, tagOrder }: BalanceRequest): Balancer<Choice> {
-    const durationMs = Number(slowstart ?? 0);
+  #create(service: Service, selection: Selection): ServiceBalancer<ServiceInstance> {
+    const { name } = service;
+    const others = this.#cache.variants(name).filter((key) => key !== selectionKey(selection));
+    if (others.length >= SELECTIONS_MAX) this.#cache.delete(name, [others[0]!]);
     const components = { rng: this.#rng, nowMs: () => this.#clock.nowMs() };
-    const slowStart = durationMs > 0 ? { durationMs } : undefined;
-    return createBalancer<Choice>(components, { policy, idOf: ({ id }) => id, tagOrder, slowStart });
+    return new ServiceBalancer(components, { name, slowStartMs: slowStartMs(service) }, selection);
   }
 }
 
-/** Cache key. Tags have no spaces and no commas. */
-function keyOf({ policy, tagOrder }: BalanceRequest): string {
-  return tagOrder === undefined ? policy : `${policy} ${JSON.stringify(tagOrder)}`;
+function slowStartMs({ slowstart }: Service): number {
+  return Number(slowstart ?? 0);
 }

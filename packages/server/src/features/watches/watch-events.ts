@@ -8,6 +8,8 @@ import type {
   LogId,
   Service,
   ServiceChange,
+  ServiceInstance,
+  ServiceRecord,
   WatchEvent,
   WatchQuery,
   WatchTarget,
@@ -39,27 +41,51 @@ export function isWatchedKey(target: WatchTarget, key: string): boolean {
 /** The events that a watch receives for a change. */
 export function watchEventsOf(event: WatchedEvent, query: WatchQuery, replay: ServiceReplay): WatchEvent[] {
   if (event.type !== "service") return [watchEventOf(event, query.previous)];
-  if (query.instances) return instanceEvents(event, query.previous);
+  if (query.instances) return instanceEvents(event, query);
   const { service, previous } = replay.next(event);
   const more = query.previous ? { previous: previous && viewService(previous) } : {};
   return [{ type: "service", name: event.name, service: service && viewService(service), ...more, logid: event.logId }];
 }
 
 /** A service as a part of the current state. */
-export function serviceEvents(service: Service, logid: LogId, { instances }: WatchQuery): WatchEvent[] {
+export function serviceEvents(service: Service, logid: LogId, query: WatchQuery): WatchEvent[] {
   const { name, node } = service;
-  if (!instances) return [{ type: "service", name, service: viewService(service), logid }];
-  return node.map((one) => ({ type: "instance", name, id: one.id, instance: viewInstance(one), logid }));
+  if (!query.instances) return [{ type: "service", name, service: viewService(service), logid }];
+  return [
+    ...settingsEvents({ name, logId: logid, service, previous: null }, query),
+    ...node.map((one): WatchEvent => ({ type: "instance", name, id: one.id, ...shown(one, query), logid })),
+  ];
 }
 
-/** An event for each instance that differs in replies. */
-function instanceEvents({ name, logId: logid, instances }: ServiceChange, withPrevious: boolean): WatchEvent[] {
-  return instances.flatMap((change): WatchEvent[] => {
-    const instance = change.instance && viewInstance(change.instance);
-    const previous = change.previous && viewInstance(change.previous);
-    if (isDeepStrictEqual(previous, instance)) return [];
-    return [{ type: "instance", name, id: change.id, instance, ...(withPrevious && { previous }), logid }];
+/** An event for each instance that differs for the watch. */
+function instanceEvents(change: ServiceChange, query: WatchQuery): WatchEvent[] {
+  const { name, logId: logid, instances, isExpiry } = change;
+  const events = instances.flatMap(({ id, instance, previous }): WatchEvent[] => {
+    const [after, before] = [shown(instance, query), shown(previous, query)];
+    if (isDeepStrictEqual(before, after)) return [];
+    const more = { ...(query.previous && { previous: before.instance }), ...(!instance && isExpiry && EXPIRED) };
+    return [{ type: "instance", name, id, ...after, ...more, logid }];
   });
+  return [...settingsEvents(change, query), ...events];
+}
+
+const EXPIRED = { expired: true } as const;
+
+function shown(instance: ServiceInstance | null, { target }: WatchQuery) {
+  if (instance === null || target.type !== "service") return { instance: instance && viewInstance(instance) };
+  const { position, definedIndex, mode, status, checked, retained, sinceMs } = instance;
+  const balancing = { position, definedIndex, mode, status, checked, retained, sinceMs };
+  return { instance: viewInstance(instance), balancing };
+}
+
+function settingsEvents(
+  { name, logId: logid, service, previous }: Omit<ServiceChange, "type" | "instances">,
+  { target }: WatchQuery,
+): WatchEvent[] {
+  const slowstartOf = (record: ServiceRecord | null): number => Number(record?.slowstart ?? 0);
+  const slowstart = slowstartOf(service);
+  if (target.type !== "service" || slowstart === slowstartOf(previous)) return [];
+  return [{ type: "settings", name, slowstart, logid }];
 }
 
 /** Converts a change for people and programs. */

@@ -1,0 +1,15 @@
+import type { BalancingState } from "@dister/types";
+
+type Timing = { readonly [Field in "interval" | "rise" | "timeout"]?: string | number | undefined };
+
+/** What the choice of an instance depends on. Nodes have it in their state, followers in the events of a watch. */
+export interface BalancedInstance extends BalancingState, Timing {
+  readonly id: string;
+  readonly host?: string | undefined;
+  readonly port?: string | number | undefined;
+  readonly url?: string | undefined;
+  readonly priority: string | number;
+  readonly tags?: readonly string[] | undefined;
+  readonly meta?: Readonly<Record<string, string>> | undefined;
+  readonly checks?: readonly Timing[] | undefined;
+}

@@ -1,0 +1,195 @@
+import { isAvailable, redactField, SortedList, stateOf } from "@dister/model";
+import { DisterError, type InstanceChange, writtenAddress } from "@dister/types";
+import { type Balancer, type BalancerComponents, createBalancer, type Policy } from "../balancer.ts";
+import { type Candidate, exclusionOf } from "../candidate.ts";
+import type { Explanation } from "../explanation.ts";
+import type { BalancedInstance } from "./balanced-instance.ts";
+
+/** How a caller chooses among the instances of a service. */
+export interface Selection {
+  readonly policy: Policy;
+  /** Only instances with all of these tags. */
+  readonly tags?: readonly string[] | undefined;
+  /** Only instances with all of these values in their `meta`. */
+  readonly meta?: Readonly<Record<string, string>> | undefined;
+  /** For policy `first`: tags in order of preference. It excludes no instance. */
+  readonly prefer?: readonly string[] | undefined;
+}
+
+/** What one process has observed of the instances, by id. */
+export interface Measures {
+  readonly latenciesMs?: ReadonlyMap<string, number> | undefined;
+  /** For slow start, see `RecoveryTimes`. */
+  readonly backSinceMs?: ReadonlyMap<string, number> | undefined;
+  /** Instances that the process avoids because its requests failed. */
+  readonly ejected?: ReadonlyMap<string, unknown> | undefined;
+}
+
+/** An instance as a balancing candidate. */
+export interface Choice<T> extends Candidate {
+  readonly instance: T;
+}
+
+interface BalancedService {
+  readonly name: string;
+  /** Duration of slow start; 0 for none. */
+  readonly slowStartMs: number;
+}
+
+/** Equal for selections that can share a balancer. */
+export function selectionKey({ policy, tags, meta, prefer }: Selection): string {
+  return (tags ?? meta ?? prefer) === undefined ? policy : `${policy} ${JSON.stringify([tags, meta, prefer])}`;
+}
+
+/**
+ * Chooses among the instances of one service, at a node and in the client library alike. Of the instances at one address, only
+ * the last registered one is eligible, whatever the filters: the others describe a process that is gone.
+ */
+export class ServiceBalancer<T extends BalancedInstance> {
+  readonly service: BalancedService;
+  readonly #balancer: Balancer<Choice<T>>;
+  readonly #tags: ReadonlySet<string>;
+  readonly #meta: readonly (readonly [string, string])[];
+  readonly #choices = new Map<string, Choice<T>>();
+  /** The instances that can be chosen, the newest first. */
+  readonly #byAddress = new Map<string, SortedList<T>>();
+
+  constructor(components: BalancerComponents, service: BalancedService, { policy, tags, meta, prefer }: Selection) {
+    const slowStart = service.slowStartMs > 0 ? { durationMs: service.slowStartMs } : undefined;
+    const idOf = ({ instance }: Choice<T>): string => instance.id;
+    this.service = service;
+    this.#balancer = createBalancer(components, { policy, idOf, tagOrder: prefer, slowStart });
+    this.#tags = new Set(tags);
+    this.#meta = Object.entries(meta ?? {});
+  }
+
+  /** Number of instances, eligible or not. */
+  get count(): number {
+    return this.#choices.size;
+  }
+
+  /** Number of eligible instances. */
+  get size(): number {
+    return this.#balancer.size;
+  }
+
+  /** Replaces all instances. @param instances - sorted by position. */
+  update(instances: readonly T[], measures: Measures = {}): void {
+    this.#byAddress.clear();
+    this.#choices.clear();
+    for (const instance of instances) this.#add(instance);
+    this.#balancer.update(instances.map((instance) => this.#evaluate(instance, measures)));
+  }
+
+  /** Applies a change that keeps the order: an instance keeps its place, and a new one is last. */
+  change({ id, instance, previous }: InstanceChange<T>, measures: Measures): void {
+    const newest = () => [previous, instance].flatMap((one) => (one && this.#atAddress(one)?.first) ?? []);
+    const before = newest();
+    if (previous !== null) this.#remove(previous);
+    if (instance === null) {
+      this.#choices.delete(id);
+      this.#balancer.delete(id);
+    } else this.#add(instance);
+    const others = [...new Set([...before, ...newest()])].filter((one) => one.id !== id);
+    for (const one of instance === null ? others : [instance, ...others]) {
+      this.#balancer.set(one.id, this.#evaluate(one, measures));
+    }
+  }
+
+  /** @throws DisterError `DISTER_ERR_NO_HEALTHY_NODE` with the cause. */
+  pick(key?: string): T {
+    const choice = this.#balancer.pick(key);
+    if (choice === undefined) throw this.noneEligible();
+    return choice.instance;
+  }
+
+  /** Returns at least one instance. @throws DisterError as {@link pick}. */
+  pickMany(count: number, key?: string): T[] {
+    const chosen = this.#balancer.pickMany(count, key);
+    if (chosen.length === 0) throw this.noneEligible();
+    return chosen.map(({ instance }) => instance);
+  }
+
+  explain(count?: number, key?: string): Explanation<Choice<T>> {
+    return this.#balancer.explain(count, key);
+  }
+
+  /** The error for a balancer without an eligible instance. It counts the instances by the reason of their exclusion. */
+  noneEligible(): DisterError {
+    const counts = new Map<string | null, number>();
+    for (const choice of this.#choices.values()) {
+      const reason = exclusionOf(choice);
+      counts.set(reason, (counts.get(reason) ?? 0) + 1);
+    }
+    const reasons = [...counts.keys()].sort().map((reason) => `${counts.get(reason)} ${REASONS[reason!] ?? reason}`);
+    const reason = reasons.join(", ") || "none is registered";
+    return new DisterError("DISTER_ERR_NO_HEALTHY_NODE", { name: this.service.name, reason });
+  }
+
+  #evaluate(instance: T, { latenciesMs, backSinceMs, ejected }: Measures): Choice<T> {
+    const { id, priority, tags } = instance;
+    const choice = {
+      weight: Number(priority),
+      alive: true,
+      excluded: this.#exclusion(instance) ?? (ejected?.has(id) ? "ejected" : undefined),
+      healthySinceMs: backSinceMs?.get(id),
+      latencyMs: latenciesMs?.get(id),
+      tags,
+      instance,
+    };
+    this.#choices.set(id, choice);
+    return choice;
+  }
+
+  #exclusion(instance: T): string | undefined {
+    if (!this.#matches(instance)) return "filtered out";
+    if (!isAvailable(instance)) return stateOf(instance);
+    const isDuplicate = canBeChosen(instance) && (this.#atAddress(instance)?.first ?? instance) !== instance;
+    return isDuplicate ? "duplicate" : undefined;
+  }
+
+  #matches({ tags = [], meta }: T): boolean {
+    const wanted = this.#tags;
+    // The tags of an instance are distinct.
+    const hasTags = wanted.size === 0 || tags.filter((tag) => wanted.has(tag)).length === wanted.size;
+    return hasTags && this.#meta.every(([name, value]) => meta?.[name] === value);
+  }
+
+  #atAddress(instance: T): SortedList<T> | undefined {
+    return this.#byAddress.get(addressKey(instance));
+  }
+
+  #add(instance: T): void {
+    const key = addressKey(instance);
+    if (key === "" || !canBeChosen(instance)) return;
+    const instances = this.#byAddress.get(key) ?? new SortedList<T>(newestFirst);
+    instances.set(instance);
+    this.#byAddress.set(key, instances);
+  }
+
+  #remove(instance: T): void {
+    const instances = this.#atAddress(instance);
+    instances?.delete(instance);
+    if (instances?.first === undefined) this.#byAddress.delete(addressKey(instance));
+  }
+}
+
+/** Exclusions whose names do not read well after a number. */
+const REASONS: Readonly<Record<string, string>> = {
+  unknown: "not checked yet",
+  maintenance: "in maintenance",
+  "weight 0": "with weight 0",
+};
+
+function newestFirst(a: BalancedInstance, b: BalancedInstance): number {
+  return b.definedIndex - a.definedIndex || a.position - b.position;
+}
+
+function canBeChosen(instance: BalancedInstance): boolean {
+  return isAvailable(instance) && Number(instance.priority) > 0;
+}
+
+/** Host and port, or the URL as replies have it, because one server can have several; empty for an instance without an address. */
+function addressKey({ host, port, url }: BalancedInstance): string {
+  return host !== undefined && port !== undefined ? writtenAddress(host, port) : redactField("url", url ?? "");
+}

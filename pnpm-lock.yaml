@@ -222,6 +222,9 @@ importers:
       '@dister/types':
         specifier: workspace:*
         version: link:../types
+      ws:
+        specifier: ^8.23.4
+        version: 8.23.4
     devDependencies:
       '@dister/balance':
         specifier: workspace:*
@@ -232,9 +235,6 @@ importers:
       '@types/ws':
         specifier: ^8.18.2
         version: 8.18.2
-      ws:
-        specifier: ^8.23.4
-        version: 8.23.4
 
   packages/consul:
     dependencies:

@@ -3,7 +3,7 @@ import "./suitable-node.mjs";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { createClient } from "@dister/client";
+import { connect } from "@dister/client";
 import { createNode } from "@dister/daemon";
 import { reservePorts } from "@dister/daemon/testing";
 
@@ -12,11 +12,11 @@ const [raft, repl, api] = await reservePorts(3);
 const config = { SavePath, MinNode: 1, Ip: "127.0.0.1", Listen: "127.0.0.1", Ports: { raft, repl, api } };
 
 let node = await createNode(config);
-await createClient({ urls: node.url }).kv.set("greeting", "hello");
+await connect({ urls: node.url }).kv.set("greeting", "hello");
 await node.stop();
 
 node = await createNode(config); // The same folder: the same node, the same data.
-console.log(await createClient({ urls: node.url }).kv.get("greeting"));
+console.log(await connect({ urls: node.url }).kv.get("greeting"));
 await node.stop();
 rmSync(SavePath, { recursive: true });
 // prints: hello

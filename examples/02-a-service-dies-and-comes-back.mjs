@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { createClient } from "@dister/client";
+import { connect } from "@dister/client";
 import { createNode } from "@dister/daemon";
 import { reservePorts } from "@dister/daemon/testing";
 
@@ -12,7 +12,7 @@ const SavePath = mkdtempSync(join(tmpdir(), "dister-example-"));
 const [raft, repl, api, first, second] = await reservePorts(5);
 const config = { SavePath, MinNode: 1, Ip: "127.0.0.1", Listen: "127.0.0.1", Ports: { raft, repl, api } };
 const node = await createNode(config);
-const client = createClient({ urls: node.url });
+const client = connect({ urls: node.url });
 
 const listen = (port) => createServer((socket) => socket.end()).listen(port, "127.0.0.1");
 const backends = [listen(first), listen(second)];

@@ -4,7 +4,7 @@ import { createServer, type IncomingMessage, type ServerResponse } from "node:ht
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { createClient } from "@dister/client";
+import { connect } from "@dister/client";
 import { createNode, type RunningNode } from "@dister/daemon";
 import { reservePorts } from "@dister/daemon/testing";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -14,7 +14,7 @@ const folder = mkdtempSync(join(tmpdir(), "dister-clients-"));
 const pageServer = createServer();
 const children: ChildProcess[] = [];
 let node: RunningNode;
-let client: ReturnType<typeof createClient>;
+let client: ReturnType<typeof connect>;
 
 beforeAll(async () => {
   await new Promise<void>((resolve) => pageServer.listen(0, "127.0.0.1", resolve));
@@ -23,7 +23,7 @@ beforeAll(async () => {
   const Ports = { raft, repl, api };
   const Api = { host: "127.0.0.1", hosts: [], origins: [origin], insecure: false };
   node = await createNode({ SavePath: folder, MinNode: 1, Ip: "127.0.0.1", Listen: "127.0.0.1", Ports, Api });
-  client = createClient({ urls: node.url });
+  client = connect({ urls: node.url });
 });
 afterAll(async () => {
   for (const child of children) child.kill("SIGKILL");

@@ -5,7 +5,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { createServer } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { createClient } from "@dister/client";
+import { connect } from "@dister/client";
 import { createNode } from "@dister/daemon";
 import { reservePorts } from "@dister/daemon/testing";
 import { chromium } from "playwright-core";
@@ -68,8 +68,8 @@ export async function startCluster(count) {
 /** Starts three servers with tokens, services in every state, keys with a history, and locks. */
 export async function startShop() {
   const cluster = await startCluster(3);
-  const { secret } = await createClient({ urls: cluster.url(0) }).tokens.bootstrap();
-  const client = createClient({ urls: cluster.url(0), token: secret, timeoutMs: 60_000 });
+  const { secret } = await connect({ urls: cluster.url(0) }).tokens.bootstrap();
+  const client = connect({ urls: cluster.url(0), token: secret, timeoutMs: 60_000 });
   // The path of a request is the status of its response.
   const backend = createServer(({ url }, response) => response.writeHead(Number(url.slice(1))).end());
   await once(backend.listen(0, "127.0.0.1"), "listening");

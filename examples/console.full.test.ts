@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
-import { createClient } from "@dister/client";
+import { connect } from "@dister/client";
 import axe from "axe-core";
 import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
@@ -283,10 +283,10 @@ describe.runIf(hasBrowser)("the console of a cluster with tokens", () => {
 
 describe.runIf(hasBrowser)("the console of a cluster without tokens", () => {
   let cluster: Awaited<ReturnType<typeof startCluster>>;
-  let client: ReturnType<typeof createClient>;
+  let client: ReturnType<typeof connect>;
   beforeAll(async () => {
     cluster = await startCluster(1);
-    client = createClient({ urls: cluster.url(0), timeoutMs: WAIT.timeout });
+    client = connect({ urls: cluster.url(0), timeoutMs: WAIT.timeout });
     return cluster.end;
   });
   const numbers = Array.from({ length: 10_000 }, (_, n) => String(n).padStart(4, "0"));

@@ -1,7 +1,7 @@
 // One of several processes leads; another one takes over within seconds if it stops or crashes.
-import { createClient } from "@dister/client";
+import { connect } from "@dister/client";
 
-const client = createClient(process.env["DISTER_URL"] ? { urls: process.env["DISTER_URL"] } : {});
+const client = connect();
 const name = process.argv[2] ?? String(process.pid);
 void client.lock("leader", { value: name, ttlMs: 5_000 }).then((lock) => {
   // Writes with `fence: lock.fence` fail when another process leads.

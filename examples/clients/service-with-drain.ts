@@ -1,9 +1,9 @@
 // A web server that registers itself, and finishes its requests before it stops.
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
-import { createClient } from "@dister/client";
+import { connect } from "@dister/client";
 
-const client = createClient(process.env["DISTER_URL"] ? { urls: process.env["DISTER_URL"] } : {});
+const client = connect();
 const server = createServer((_request, response) => response.end("hello"));
 await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
 const { port } = server.address() as AddressInfo;

@@ -1,7 +1,7 @@
 // Any number of these workers can run: each job is done by one of them, also if a worker crashes.
-import { createClient } from "@dister/client";
+import { connect } from "@dister/client";
 
-const client = createClient(process.env["DISTER_URL"] ? { urls: process.env["DISTER_URL"] } : {});
+const client = connect();
 const lock = await client.lock("jobs");
 for await (const { key, value } of client.kv.list("jobs/")) {
   lock.signal.throwIfAborted();

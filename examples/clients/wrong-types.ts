@@ -1,8 +1,8 @@
 // What the compiler refuses in the other examples. This file is only compiled.
-import { createClient } from "@dister/client";
+import { connect } from "@dister/client";
 import { z } from "zod";
 
-const client = createClient();
+const client = connect();
 const flags = await client.config("shop/flags", z.object({ newCheckout: z.boolean() }));
 // @ts-expect-error: a boolean
 await flags.update(() => ({ newCheckout: "yes" }));

@@ -1,4 +1,4 @@
-import { type Client, createClient, tokenFromEnvironment, type WriteOptions } from "@dister/client";
+import { type Client, type ClientOptions, connect as connectClient, type WriteOptions } from "@dister/client";
 import { DEFAULT_PORTS } from "@dister/types";
 import { InvalidArgumentError } from "commander";
 import { splitList } from "./arguments.ts";
@@ -39,16 +39,12 @@ export function apiUrls(options: GlobalOptions, io: Io): readonly string[] {
 export function connect(
   options: GlobalOptions & Pick<Io, "env">,
   urls: readonly string[],
-  retries: number = ROUNDS * urls.length - 1,
+  overrides: ClientOptions = {},
 ): Connection {
-  const { timeout, requestId, env } = options;
-  const client = createClient({
-    urls,
-    retries,
-    token: tokenFromEnvironment(env),
-    insecure: env["DISTER_INSECURE"] === "true",
-    ...(timeout === undefined ? {} : { timeoutMs: timeout }),
-  });
+  const { timeout: timeoutMs, requestId, env } = options;
+  // Most commands have one call, for which a WebSocket takes longer. They report outages themselves.
+  const defaults = { transport: "http", retries: ROUNDS * urls.length - 1, onError: () => undefined } as const;
+  const client = connectClient({ urls, timeoutMs, ...defaults, ...overrides }, { env });
   return { client, write: requestId === undefined ? {} : { requestId } };
 }
 
@@ -57,7 +53,7 @@ export function readApi(text: string, before: readonly string[] = []): readonly 
   const urls = splitList(text).map(withScheme);
   if (urls.length === 0) throw new InvalidArgumentError("Expected an address, for example http://127.0.0.1:4168.");
   try {
-    createClient({ urls });
+    connectClient({ urls });
   } catch {
     throw new InvalidArgumentError("Expected an http or https address without user, query, and fragment.");
   }

@@ -17,7 +17,9 @@ export function addLock(program: Command, session: Session): void {
   ).argParser((text) => readInteger(text, leaseTtlMsMin, leaseTtlMsMax));
   // A wait can be long, and survives restarts of nodes.
   const run = (request: LockRequest): Promise<void> =>
-    session.run(({ client }) => runWithLock(client, request, session.io), { retries: Number.MAX_SAFE_INTEGER });
+    session.run(({ client }) => runWithLock(client, request, session.io), {
+      client: { transport: "websocket", retries: undefined },
+    });
   program
     .command("lock")
     .description("Run a command while holding a lock; the command is ended if the lock is lost")

@@ -34,10 +34,11 @@ export async function run(argv: readonly string[], io: Io, options: RunOptions =
       get json() {
         return globals().json === true;
       },
-      async run(work, { timeout, retries } = {}) {
+      async run(work, { timeout, client } = {}) {
         request.urls = apiUrls(globals(), io);
         const defaults = timeout === undefined ? {} : { timeout };
-        exitCode = await work(connect({ ...defaults, ...globals(), env: io.env }, request.urls, retries));
+        const connection = connect({ ...defaults, ...globals(), env: io.env }, request.urls, client);
+        exitCode = await work(connection).finally(() => connection.client.close());
       },
       read(work) {
         return this.run(async (connection) => {

@@ -1,4 +1,4 @@
-import type { Watched } from "@dister/client";
+import type { ClientOptions, Watched } from "@dister/client";
 import type { Connection } from "./connection.ts";
 import type { Io } from "./io.ts";
 import type { Reply } from "./output.ts";
@@ -9,8 +9,7 @@ import type { View } from "./view.ts";
 export interface CallDefaults {
   /** Time limit of a call in milliseconds, unless `--timeout` sets it. */
   readonly timeout?: number;
-  /** Number of retries within the time limit. */
-  readonly retries?: number;
+  readonly client?: ClientOptions;
 }
 
 /** The functions of a run that commands use. */

@@ -4,7 +4,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { createClient } from "@dister/client";
+import { connect } from "@dister/client";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { run } from "../src/index.ts";
 import { Capture } from "./capture.ts";
@@ -201,7 +201,7 @@ async function endLeaseOf(name: string): Promise<void> {
 
 describe("watch", () => {
   test("prints the current state, then each change with its time, and exits with 0 on Ctrl-C", async () => {
-    const client = createClient({ urls: url });
+    const client = connect({ urls: url });
     await client.kv.set("w/old", "1");
     const { child, output, ended } = start("kv", "watch", "w/");
     await output.seen(/^put w\/old : 1\n/);
@@ -272,7 +272,7 @@ describe("export and import", () => {
   });
 
   test("more keys than fit into a page are listed, exported, and deleted", async () => {
-    const client = createClient({ urls: url });
+    const client = connect({ urls: url });
     const pairs = Array.from({ length: 2_500 }, (_, i) => [`m/${String(i).padStart(4, "0")}`, "v"] as const);
     await client.kv.set(pairs);
     const keys = (await dister("kv", "ls", "m/", "--keys")).out.trimEnd().split("\n");

@@ -1,4 +1,4 @@
-import { createClient } from "@dister/client";
+import { connect } from "@dister/client";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { explainBalance } from "../src/commands/balance.ts";
 import { ChecksTable } from "../src/commands/checks-table.ts";
@@ -35,7 +35,7 @@ describe("a watch detects a change", () => {
     ["the reason for an exclusion", { excluded: "draining" }, true],
     ["another address", { port: 2 }, true],
   ])("in balance --explain: %s", async (_what, more, change) => {
-    const client = createClient({ urls: api.url });
+    const client = connect({ transport: "http", urls: api.url });
     const load = (): Promise<View> => explainBalance(client, "web", {});
     const replies = [explanation({}), explanation(more, ["drew 2"])] as const;
     expect(await differ("GET /balance", load, replies)).toBe(change);
@@ -55,14 +55,14 @@ describe("a watch detects a change", () => {
     ["the protection", checks({}, true), true],
   ])("in service checks: %s", async (_what, answer, change) => {
     api.on("GET /node", []);
-    const table = new ChecksTable(createClient({ urls: api.url }));
+    const table = new ChecksTable(connect({ transport: "http", urls: api.url }));
     const load = (): Promise<View> => table.load("web");
     expect(await differ("GET /service/checks", load, [checks({}), answer])).toBe(change);
   });
 
   test("the names of members are requested only for unknown observers", async () => {
     api.on("GET /node", [{ id: "AA", name: "alpha" }]).on("GET /service/checks", checks({}));
-    const table = new ChecksTable(createClient({ urls: api.url }));
+    const table = new ChecksTable(connect({ transport: "http", urls: api.url }));
     for (let i = 0; i < 3; i++) await table.load("web");
     expect(api.requests.filter(({ url }) => url === "/node")).toHaveLength(1);
     api.on("GET /node", [{ id: "BB", name: "beta" }]).on("GET /service/checks", checks({ node: "BB" }));

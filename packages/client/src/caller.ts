@@ -1,7 +1,8 @@
-import { RequestNumbers, sleep } from "@dister/model";
+import { RequestNumbers } from "@dister/model";
 import {
   type ApiReply,
   DisterError,
+  type ErrorCode,
   LIMITS,
   type OperationBody,
   type OperationName,
@@ -10,16 +11,18 @@ import {
   type ReplyMetadata,
   ROUTES,
 } from "@dister/types";
+import type { Core } from "./core.ts";
 import type { Download } from "./http-transport.ts";
-import { checkedTimeout, invalid, type Settings } from "./settings.ts";
+import { checkedTimeout, invalid } from "./settings.ts";
+import { closedError } from "./tasks.ts";
 import type { EncodedCall, Outcome, Transport } from "./transport.ts";
 
 /** Options of every call. */
 export interface CallOptions {
   /** Cancels the call: the promise rejects with the reason of the signal. A write can still be applied. */
-  readonly signal?: AbortSignal;
+  readonly signal?: AbortSignal | undefined;
   /** Overrides the limit of the client. */
-  readonly timeoutMs?: number;
+  readonly timeoutMs?: number | undefined;
 }
 
 /** Options of reads of keys and services. */
@@ -48,10 +51,45 @@ type WithQuery<Name extends OperationName> = { readonly query: OperationQuery<Na
 type WithBody<Name extends OperationName> = { readonly body: OperationBody<Name> };
 
 interface Schedule {
-  /** Milliseconds for which the node may delay its reply; added to every limit. */
-  readonly holdMs?: number;
+  /** Milliseconds for which the node may delay its reply, in addition to the time limit. Each attempt sends the rest as `wait`. */
+  readonly waitMs?: number | undefined;
   /** Overrides the number of the client. */
   readonly retries?: number;
+  /** The call does not keep the process alive. */
+  readonly isBackground?: boolean;
+}
+
+/** The connection of a client, according to the last attempt at its node. */
+export interface ConnectionState {
+  /** `connecting`: no attempt has ended yet. `disconnected`: the node was unreachable, or had no leader. */
+  readonly status: "connecting" | "connected" | "disconnected" | "closed";
+  /** The node of the next call. */
+  readonly url: string;
+  /** While it is disconnected. */
+  readonly error: DisterError | undefined;
+}
+
+export interface Stream {
+  /** Returns the query for the next attempt. */
+  readonly query: () => EncodedCall["query"];
+  readonly onPush: (message: object) => void;
+  /** Time without a message after which an attempt has failed. */
+  readonly silenceMs: number;
+  readonly signal: AbortSignal;
+}
+
+interface AttemptLimits {
+  readonly limitMs: number;
+  readonly isWaiting: boolean;
+  readonly signal: AbortSignal | undefined;
+  readonly onPush?: Stream["onPush"];
+}
+
+/** The failed attempts of a call. */
+interface Failures {
+  count: number;
+  /** Number of delays so far. */
+  rounds: number;
 }
 
 /** `data` of the reply to an operation. A list belongs to the caller, and a stream of bytes is still unread. */
@@ -72,21 +110,42 @@ const SCALAR_REPLIES: Partial<Record<OperationName, string>> = {
   "member.remove": "null",
 } satisfies { [Name in OperationName as OperationReply<Name> extends object ? never : Name]: string };
 
-/** First and longest delay; the delay doubles after each round, in which every URL is tried once. */
-const PAUSE_MS_FIRST = 50;
-const PAUSE_MS_MAX = 1_000;
+/** Retryable errors that last until someone acts, so that a caller gets them at once. */
+const LASTING: ReadonlySet<ErrorCode> = new Set(["DISTER_ERR_NO_HEALTHY_NODE", "DISTER_ERR_STATE_FULL"]);
+/** Retryable errors of a node that works. All others move the client to the next node. */
+const TEMPORARY: ReadonlySet<ErrorCode> = new Set([
+  "DISTER_ERR_BUSY",
+  "DISTER_ERR_ACCOUNT",
+  "DISTER_ERR_RULES_CHANGED",
+  "DISTER_ERR_MEMBERSHIP_PENDING",
+]);
+/** No attempt starts in this last part of the time limit: it would only replace a definite error with an unknown outcome. */
+const LAST_SHARE = 0.02;
+/** Delays of a stream after which its errors are reported: about two seconds, more than an election. */
+const UNREPORTED_ROUNDS = 6;
+
+type Parts = Pick<Core, "settings" | "platform" | "tasks">;
 
 /** Executes calls, with retries, failover, backoff, and time limits. */
 export class Caller {
-  readonly #settings: Settings;
+  readonly #parts: Parts;
   readonly #transport: Transport;
-  readonly #requests = new RequestNumbers(newSession());
-  /** Position of the URL that replied last. */
-  #preferred = 0;
+  readonly #requests: RequestNumbers;
+  /** Ends the open attempts and delays. */
+  readonly #interrupts = new Set<() => void>();
+  /** Position of the URL that all calls use. */
+  #position = 0;
+  #status: ConnectionState["status"] = "connecting";
+  #error: DisterError | undefined;
 
-  constructor(settings: Settings, transport: Transport) {
-    this.#settings = settings;
+  constructor(parts: Parts, transport: Transport) {
+    this.#parts = parts;
     this.#transport = transport;
+    this.#requests = new RequestNumbers(parts.platform.uniqueId());
+  }
+
+  get state(): ConnectionState {
+    return { status: this.#status, url: this.#parts.settings.urls[this.#position]!, error: this.#error };
   }
 
   /**
@@ -106,74 +165,146 @@ export class Caller {
     return await (options.requestId === undefined ? this.#requests.run(run) : run(checkedId(options.requestId)));
   }
 
-  async #run(call: EncodedCall, schedule: Schedule, options: MetadataOptions): Promise<unknown> {
-    const { urls, clock } = this.#settings;
-    const { holdMs = 0, retries = this.#settings.retries } = schedule;
-    const isOnce = ROUTES[call.name].effect === "once";
-    const timeoutMs = checkedTimeout(options.timeoutMs ?? this.#settings.timeoutMs);
-    const deadlineMs = clock.nowMs() + timeoutMs + holdMs;
-    // A call that is not repeated after a timeout needs no time for other nodes.
-    const shareMs = timeoutMs / (isOnce ? 1 : Math.min(urls.length, retries + 1)) + holdMs;
-    const first = this.#preferred;
-    let maybeApplied = false;
-    for (let attempt = 0; ; attempt++) {
-      const position = (first + attempt) % urls.length;
-      // A late process can have passed the deadline.
-      const limitMs = attempt === 0 ? shareMs : Math.max(1, Math.min(shareMs, deadlineMs - clock.nowMs()));
-      const outcome = await this.#attempt(call, urls[position]!, { limitMs, signal: options.signal });
-      if (!(outcome instanceof DisterError)) {
-        this.#preferred = position;
-        options.onMetadata?.(replyMetadata(outcome));
-        return checkedData(call.name, outcome.data);
-      }
-      if (!outcome.retryable) {
-        this.#preferred = position;
-        throw maybeApplied ? unknownOutcome(call, outcome) : outcome;
-      }
-      maybeApplied ||= outcome.effect === "unknown";
-
-      const pauseMs = this.#pauseAfter(attempt);
-      const isLast = (isOnce && maybeApplied) || attempt >= retries || clock.nowMs() + pauseMs >= deadlineMs;
-      if (isLast) throw maybeApplied ? unknownOutcome(call, outcome) : outcome;
-      // The next attempt throws if the signal was aborted.
-      if (pauseMs > 0) await sleep(clock, pauseMs, options.signal);
+  /**
+   * Receives a stream through any outage, until its signal aborts. Resolves when its node offers none.
+   * @throws DisterError that is not retryable.
+   */
+  async stream(name: OperationName, { query, onPush, silenceMs, signal }: Stream): Promise<void> {
+    let failures: Failures = { count: 0, rounds: 0 };
+    const receive = (message: object): void => {
+      if (failures.count > 0) failures = { count: 0, rounds: 0 };
+      onPush(message);
+    };
+    while (this.#transport.canPush(this.state.url)) {
+      const call = { name, query: query(), body: undefined, requestId: undefined };
+      const outcome = await this.#attempt(call, { limitMs: silenceMs, isWaiting: true, signal, onPush: receive });
+      if (!(outcome instanceof DisterError)) return;
+      if (!outcome.retryable) throw outcome;
+      if (failures.rounds >= UNREPORTED_ROUNDS) this.#parts.tasks.report(outcome);
+      await this.#pause(this.#pauseAfter(outcome, failures), signal);
     }
   }
 
-  /** Retries at the next URL are immediate; a delay follows when all URLs have been tried. */
-  #pauseAfter(attempt: number): number {
-    const { urls, rng } = this.#settings;
-    if ((attempt + 1) % urls.length !== 0) return 0;
-    const round = Math.floor(attempt / urls.length);
-    // Half fixed, half random, so that many clients do not retry at the same time.
-    return Math.min(PAUSE_MS_FIRST * 2 ** round, PAUSE_MS_MAX) * (0.5 + rng.next() * 0.5);
+  /** Fails all open and later calls. */
+  close(): void {
+    this.#status = "closed";
+    this.#error = undefined;
+    for (const interrupt of this.#interrupts) interrupt();
+    this.#transport.close();
+  }
+
+  async #run(call: EncodedCall, schedule: Schedule, options: MetadataOptions): Promise<unknown> {
+    const { settings, platform, tasks } = this.#parts;
+    const { waitMs, retries = settings.retries } = schedule;
+    const { signal } = options;
+    const isOnce = ROUTES[call.name].effect === "once";
+    const timeoutMs = checkedTimeout(options.timeoutMs ?? settings.timeoutMs);
+    // A call that is not repeated after a timeout needs no time for other nodes.
+    const shareMs = timeoutMs / (isOnce ? 1 : Math.min(settings.urls.length, retries + 1));
+    const startMs = platform.clock.nowMs();
+    const lastStartMs = (waitMs ?? 0) + timeoutMs * (1 - LAST_SHARE);
+    const failures: Failures = { count: 0, rounds: 0 };
+    const release = schedule.isBackground ? undefined : tasks.hold();
+    let maybeApplied = false;
+    try {
+      for (let elapsedMs = 0; ; ) {
+        const wait = Math.max(0, Math.ceil((waitMs ?? 0) - elapsedMs));
+        const limitMs = Math.min(wait + shareMs, (waitMs ?? 0) + timeoutMs - elapsedMs);
+        const sent = waitMs === undefined ? call : { ...call, query: { ...call.query, wait } };
+        const outcome = await this.#attempt(sent, { limitMs, isWaiting: wait > 0, signal });
+        if (!(outcome instanceof DisterError)) {
+          options.onMetadata?.(replyMetadata(outcome));
+          return checkedData(call.name, outcome.data);
+        }
+        // With the same request id, this is also the outcome of all earlier attempts.
+        if (outcome.effect === "decided") throw outcome;
+        const isFinal = !outcome.retryable || LASTING.has(outcome.code);
+        maybeApplied ||= outcome.effect === "unknown" && (outcome.retryable || this.#status === "closed");
+        const pauseMs = this.#pauseAfter(outcome, failures);
+        const isLate = platform.clock.nowMs() - startMs + pauseMs >= lastStartMs;
+        const isLast = isFinal || isLate || (isOnce && maybeApplied) || failures.count > retries;
+        if (!isLast) await this.#pause(pauseMs, signal);
+        elapsedMs = platform.clock.nowMs() - startMs;
+        // The process can have been paused.
+        if (isLast || elapsedMs >= lastStartMs) throw maybeApplied ? unknownOutcome(call, outcome) : outcome;
+      }
+    } finally {
+      release?.();
+    }
+  }
+
+  /** Counts a failure. Retries at the next URL are immediate; a delay follows when all URLs have been tried. */
+  #pauseAfter({ code }: DisterError, failures: Failures): number {
+    const isRoundOver = ++failures.count % this.#parts.settings.urls.length === 0 || TEMPORARY.has(code);
+    return isRoundOver ? this.#parts.tasks.pauseMs(failures.rounds++) : 0;
+  }
+
+  /** Ends early with the signal or the client; the next attempt then fails. */
+  #pause(pauseMs: number, signal: AbortSignal | undefined): Promise<void> {
+    return new Promise((resolve) => {
+      if (pauseMs <= 0 || signal?.aborted || this.#status === "closed") return resolve();
+      const end = (): void => {
+        timer.cancel();
+        this.#interrupts.delete(end);
+        signal?.removeEventListener("abort", end);
+        resolve();
+      };
+      const timer = this.#parts.platform.clock.setTimer(pauseMs, end);
+      this.#interrupts.add(end);
+      signal?.addEventListener("abort", end);
+    });
   }
 
   /** Rejects only with the reason of the signal, or if the token cannot be sent. */
-  #attempt(
-    call: EncodedCall,
-    url: string,
-    { limitMs, signal }: { readonly limitMs: number; readonly signal: AbortSignal | undefined },
-  ): Promise<Outcome> {
+  #attempt(call: EncodedCall, { limitMs, isWaiting, signal, onPush }: AttemptLimits): Promise<Outcome> {
+    const { settings, platform } = this.#parts;
     return new Promise((resolve, reject) => {
       signal?.throwIfAborted();
-      const onOutcome = (outcome: Outcome): void => {
+      if (this.#status === "closed") return resolve(closedError(false));
+      const position = this.#position;
+      const end = (): void => {
         timer.cancel();
-        signal?.removeEventListener("abort", abort);
+        this.#interrupts.delete(interrupt);
+        signal?.removeEventListener("abort", interrupt);
+      };
+      const onOutcome = (outcome: Outcome): void => {
+        end();
+        this.#observe(position, outcome instanceof DisterError ? outcome : undefined);
         resolve(outcome);
       };
-      const abort = (): void => {
-        timer.cancel();
-        cancel();
-        reject(signal!.reason);
+      const interrupt = (): void => {
+        end();
+        const sent = cancel();
+        if (signal?.aborted) reject(signal.reason);
+        else resolve(closedError(sent));
       };
-      const cancel = this.#transport.send({ call, url, token: this.#settings.token(), onOutcome });
-      const timer = this.#settings.clock.setTimer(limitMs, () => {
+      const expire = (): void => {
         const details = { what: ROUTES[call.name].routes[0], timeoutMs: Math.round(limitMs), sent: cancel() };
         onOutcome(new DisterError("DISTER_ERR_TIMEOUT", details));
-      });
-      signal?.addEventListener("abort", abort, { once: true });
+      };
+      const push =
+        onPush &&
+        ((message: object): void => {
+          timer.cancel();
+          timer = platform.clock.setTimer(limitMs, expire);
+          this.#observe(position, undefined);
+          onPush(message);
+        });
+      const url = settings.urls[position]!;
+      const cancel = this.#transport.send({ call, url, token: settings.token(), isWaiting, onPush: push, onOutcome });
+      let timer = platform.clock.setTimer(limitMs, expire);
+      this.#interrupts.add(interrupt);
+      signal?.addEventListener("abort", interrupt);
     });
+  }
+
+  /** Moves to the next node after a failure of the current one: once, however many calls it has failed. */
+  #observe(position: number, error: DisterError | undefined): void {
+    if (position !== this.#position) return;
+    const hasFailed = error?.retryable === true && !TEMPORARY.has(error.code) && !LASTING.has(error.code);
+    this.#status = hasFailed ? "disconnected" : "connected";
+    this.#error = hasFailed ? error : undefined;
+    if (hasFailed) this.#position = (position + 1) % this.#parts.settings.urls.length;
   }
 }
 
@@ -207,13 +338,6 @@ function checkedData(name: OperationName, data: unknown): unknown {
   if (got === expected) return data;
   const reason = `invalid reply of ${ROUTES[name].routes[0]}: got ${got}, expected ${expected}`;
   throw new DisterError("DISTER_ERR_MESSAGE", { reason });
-}
-
-/** Returns a unique name with 122 random bits. */
-function newSession(): string {
-  // Browsers support randomUUID only in secure contexts.
-  if (typeof crypto.randomUUID === "function") return crypto.randomUUID();
-  return Array.from(crypto.getRandomValues(new Uint8Array(16)), (byte) => byte.toString(16).padStart(2, "0")).join("");
 }
 
 function checkedId(requestId: string): string {

@@ -1,26 +1,30 @@
 import { type AuditView, joinMeta, joinTags, type LockView, type OperationReply } from "@dister/types";
+import { platform } from "#platform";
 import { accessClients, type OwnersClient, type RolesClient, type TokensClient } from "./access.ts";
-import { Caller, type CallOptions, type MetadataOptions, type WriteOptions } from "./caller.ts";
+import type { CallOptions, ConnectionState, MetadataOptions, WriteOptions } from "./caller.ts";
 import { type Config, type ConfigOptions, openConfig, type StandardSchema } from "./config.ts";
-import { HttpTransport } from "./http-transport.ts";
+import {
+  type Campaign,
+  type CampaignOptions,
+  campaign,
+  type LockedWork,
+  type OnceOptions,
+  type OnceResult,
+  once,
+  withLock,
+} from "./coordination.ts";
+import { type Core, closeCore, createCore } from "./core.ts";
 import { type BalanceExplanation, type BalancePolicy, fromApi, type Instance, type WatchEvent } from "./instances.ts";
 import { Kv, type KvClient } from "./kv.ts";
-import {
-  acquireLease,
-  acquireLock,
-  type Lease,
-  type LeaseOptions,
-  type LeaseView,
-  type Lock,
-  type LockOptions,
-} from "./lease.ts";
+import { createLease, type Lease, type LeaseOptions, type LeaseView } from "./lease.ts";
+import { type Lock, type LockOptions, lock } from "./lock.ts";
 import { type NodesClient, nodesClient } from "./nodes.ts";
+import type { Platform } from "./platform.ts";
 import { joinService, type OwnService, type Registration } from "./registration.ts";
 import { type ServicesClient, servicesClient } from "./services.ts";
-import { type ClientComponents, type ClientOptions, checkedName, resolveSettings, type Settings } from "./settings.ts";
+import { type ClientOptions, checkedName } from "./settings.ts";
 import { downloadSnapshot, type SnapshotDownload, type SnapshotOptions } from "./snapshot.ts";
-import { SocketTransport } from "./socket-transport.ts";
-import { ReplyError, type Transport } from "./transport.ts";
+import { ReplyError } from "./transport.ts";
 import { runTransaction, type Transaction, type TransactionResult } from "./txn.ts";
 import { type Watched, type WatchOptions, watch } from "./watch.ts";
 
@@ -54,7 +58,8 @@ export type NodeStatus = OperationReply<"cluster.status">;
  * `DISTER_ERR_MESSAGE` for a reply that is not from dister; `DISTER_ERR_UNKNOWN_OUTCOME` for a write that may have been
  * applied. Only an abort rejects with the reason of the signal.
  */
-export interface Client {
+export interface Client extends AsyncDisposable {
+  readonly state: ConnectionState;
   readonly kv: KvClient;
   readonly nodes: NodesClient;
   readonly services: ServicesClient;
@@ -66,11 +71,26 @@ export interface Client {
   /** Creates a lease that renews itself. */
   lease(options?: LeaseOptions): Promise<Lease>;
   /**
-   * Acquires a lock with a lease of its own; requests are served in order. An election is a lock with a `value`, and the others
-   * {@link watch} it.
+   * Acquires a lock with a lease of its own; requests are served in order. It waits through outages.
    * @throws DisterError `DISTER_ERR_LOCK_HELD` after `waitMs`.
    */
   lock(name: string, options?: LockOptions): Promise<Lock>;
+  /**
+   * Runs a function under a lock, and releases it when the function has ended.
+   * @throws DisterError as {@link lock}; `DISTER_ERR_LEASE_NOT_FOUND` if the lock was lost while the function ran.
+   */
+  withLock<T>(name: string, work: LockedWork<T>, options?: LockOptions): Promise<T>;
+  /**
+   * Takes part in an election, which is a lock, and calls `lead` each time that this process wins it. The process leads until
+   * the signal aborts, also after `lead` has returned. It then campaigns again, as it does after an error of `lead`.
+   */
+  campaign(name: string, lead: LockedWork<unknown>, options?: CampaignOptions): Campaign;
+  /**
+   * Runs a job unless a call with the same name has done it, in any process. The others wait, and one of them takes over if the job
+   * throws or its process dies. The key `<name>.done` marks a job that has returned.
+   * @throws the error of the job, and as {@link lock}.
+   */
+  once<T>(name: string, job: LockedWork<T>, options?: OnceOptions): Promise<OnceResult<T>>;
   /** Returns the holder of a lock, which is the leader of an election; null for none. */
   holder(name: string, options?: CallOptions): Promise<LockView["holder"]>;
   /** Returns the locks that are in use: all, or those with a prefix. */
@@ -125,56 +145,58 @@ export interface Client {
    * id.
    */
   transferLeadership(to?: string, options?: WriteOptions): Promise<string>;
-}
-
-/** A client with a permanent connection. */
-export interface ConnectedClient extends Client, Disposable {
-  close(): void;
-}
-
-/**
- * As {@link createClient}, but all calls and watches share one WebSocket, which costs less than HTTP requests. A closed
- * connection is opened again when it is needed, to any of the URLs.
- */
-export function connect(options: ClientOptions = {}, components: ClientComponents = {}): ConnectedClient {
-  const settings = resolveSettings(options, components);
-  const http = new HttpTransport(settings.fetch);
-  const socket = new SocketTransport(http);
-  const close = (): void => socket.close();
-  // Node.js 20 has no WebSockets.
-  const client = assembleClient(settings, typeof WebSocket === "undefined" ? http : socket);
-  return { ...client, close, [Symbol.dispose]: close };
+  /**
+   * Ends all that this client has begun: watches, campaigns, registrations, leases, locks, and calls. Work under a lock gets its
+   * abort first, and up to `timeoutMs` to end. Never rejects.
+   */
+  close(): Promise<void>;
 }
 
 /**
- * Creates a client. It has no permanent connection and does not need to be closed.
+ * Creates a client. It connects when it is first used, and keeps the process alive only while a call or a watch waits, or it has
+ * a lease.
+ * @param components - replaces parts of the platform, for tests and simulations.
  * @throws DisterError `DISTER_ERR_INVALID` with the name of the option.
  */
-export function createClient(options: ClientOptions = {}, components: ClientComponents = {}): Client {
-  const settings = resolveSettings(options, components);
-  return assembleClient(settings, new HttpTransport(settings.fetch));
+export function connect(options: ClientOptions = {}, components: Partial<Platform> = {}): Client {
+  const core = createCore(options, { ...platform, ...components });
+  let closing: Promise<void> | undefined;
+  const close = (): Promise<void> => {
+    closing ??= closeCore(core);
+    return closing;
+  };
+  return {
+    ...clientMethods(core),
+    get state() {
+      return core.caller.state;
+    },
+    close,
+    [Symbol.asyncDispose]: close,
+  };
 }
 
-function assembleClient(settings: Settings, transport: Transport): Client {
-  const caller = new Caller(settings, transport);
-  const parts = { caller, settings };
+function clientMethods(core: Core): Omit<Client, "state" | "close" | typeof Symbol.asyncDispose> {
+  const { caller } = core;
   const kv = new Kv(caller, "");
   const services = servicesClient(caller);
-  const follow: Client["watch"] = (watched, options) => watch(parts, watched, options);
+  const follow: Client["watch"] = (watched, options) => watch(core, watched, options);
   return {
     kv,
     services,
     nodes: nodesClient(caller),
     ...accessClients(caller),
     watch: follow,
-    join: (service, options) => joinService({ ...parts, services }, service, options),
+    join: (service, options) => joinService({ ...core, services }, service, options),
     config: (key, schema, options) => openConfig({ kv, watch: follow }, key, schema, options),
     txn: (transaction, options) => runTransaction({ caller, namespace: "" }, transaction, options),
-    lease: (options) => acquireLease(parts, options),
-    lock: (name, options) => acquireLock(parts, name, options),
+    lease: (options) => createLease(core, options),
+    lock: (name, options) => lock(core, name, options),
+    withLock: (name, work, options) => withLock(core, name, work, options),
+    campaign: (name, lead, options) => campaign(core, name, lead, options),
+    once: (name, job, options) => once(core, name, job, options),
     async holder(name, options) {
-      const lock = await caller.call("lock.get", { query: { name: checkedName(name) } }, options);
-      return lock.holder;
+      const { holder } = await caller.call("lock.get", { query: { name: checkedName(name) } }, options);
+      return holder;
     },
     locks: (options) => caller.call("lock.list", { query: { prefix: options?.prefix || undefined } }, options),
     leases: (options) => caller.call("lease.list", {}, options),
@@ -192,7 +214,7 @@ function assembleClient(settings: Settings, transport: Transport): Client {
     },
     health: (options) => caller.call("node.ready", { retries: 0 }, options).catch(unreadyReport),
     status: (options) => caller.call("cluster.status", {}, options),
-    snapshot: (options) => downloadSnapshot(caller, settings, options),
+    snapshot: (options) => downloadSnapshot(core, options),
     async transferLeadership(to, options) {
       const transfer = await caller.call("cluster.transfer", { body: { to } }, options);
       return transfer.to;

@@ -18,13 +18,21 @@ export class HttpTransport implements Transport {
 
   send(attempt: Attempt): Cancel {
     const controller = new AbortController();
-    this.#request(attempt, controller.signal).then(attempt.onOutcome, (thrown) =>
-      attempt.onOutcome(networkError(attempt.url, thrown)),
-    );
+    void this.#request(attempt, controller.signal)
+      .catch((thrown: unknown) => networkError(attempt.url, thrown))
+      .then((outcome) => controller.signal.aborted || attempt.onOutcome(outcome));
     return () => {
       controller.abort();
       return true;
     };
+  }
+
+  canPush(): boolean {
+    return false;
+  }
+
+  close(): void {
+    // The connections belong to the platform.
   }
 
   async #request({ call, url, token }: Attempt, signal: AbortSignal): Promise<Outcome> {

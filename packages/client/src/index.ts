@@ -1,17 +1,16 @@
-/** Client for the API of a cluster. Requires only fetch, not Node.js. */
+/** Client for the API of a cluster. Runs in Node.js and in browsers. */
 export type { AuditView, LockView, NodeView, Propagation, ReplyMetadata } from "@dister/types";
 export type { NewToken, OwnerHoldings, OwnersClient, RolesClient, TokenRequest, TokensClient } from "./access.ts";
-export type { CallOptions, MetadataOptions, WriteOptions } from "./caller.ts";
+export type { CallOptions, ConnectionState, MetadataOptions, WriteOptions } from "./caller.ts";
 export {
   type BalanceOptions,
   type Client,
-  type ConnectedClient,
   connect,
-  createClient,
   type HealthReport,
   type NodeStatus,
 } from "./client.ts";
 export type { Config, ConfigOptions, StandardSchema } from "./config.ts";
+export type { Campaign, CampaignOptions, LockedWork, OnceOptions, OnceResult } from "./coordination.ts";
 export {
   type BalanceExplanation,
   type BalancePolicy,
@@ -36,8 +35,10 @@ export type {
   SetOptions,
   WriteResult,
 } from "./kv.ts";
-export type { Lease, LeaseOptions, LeaseView, Lock, LockOptions } from "./lease.ts";
+export type { Lease, LeaseOptions, LeaseView } from "./lease.ts";
+export type { Lock, LockHolding, LockOptions } from "./lock.ts";
 export type { NodesClient } from "./nodes.ts";
+export type { Platform, Socket, SocketListener } from "./platform.ts";
 export type { OwnService, Registration } from "./registration.ts";
 export type {
   InstanceModeChange,
@@ -47,9 +48,9 @@ export type {
   ServiceReport,
   ServicesClient,
 } from "./services.ts";
-export type { ClientComponents, ClientOptions } from "./settings.ts";
+export type { ClientOptions } from "./settings.ts";
 export type { SnapshotDownload, SnapshotOptions } from "./snapshot.ts";
-export { type TokenSource, tokenFromEnvironment } from "./token-source.ts";
+export type { TokenSource } from "./token-source.ts";
 export { ReplyError } from "./transport.ts";
 export type { Condition, Operation, Transaction, TransactionResult } from "./txn.ts";
 export type { KvRecord, Value } from "./values.ts";

@@ -1,14 +1,15 @@
 import { DisterError, isDisterError, LIMITS, type LogId, type OperationReply, type Timer } from "@dister/types";
-import type { Caller, CallOptions, WriteOptions } from "./caller.ts";
-import { checkedName, invalid, type Settings } from "./settings.ts";
-import { watch } from "./watch.ts";
+import type { CallOptions } from "./caller.ts";
+import type { Core } from "./core.ts";
+import { assertOptions, checkedInteger } from "./settings.ts";
+import { closedError } from "./tasks.ts";
 
 export interface LeaseOptions extends CallOptions {
   /**
    * Milliseconds after the last renewal at which the cluster ends the lease: 1,000 to 86,400,000, default 15,000. A shorter time
    * frees the locks of a crashed owner earlier; a longer one survives longer outages.
    */
-  readonly ttlMs?: number;
+  readonly ttlMs?: number | undefined;
 }
 
 /** A lease that renews itself until its release. Its keys, locks, and instances end with it. */
@@ -19,133 +20,168 @@ export interface Lease extends AsyncDisposable {
    * process was paused.
    */
   readonly signal: AbortSignal;
-  /** Ends the lease. Until then, its renewals keep the process running. */
-  release(): Promise<void>;
+  /** Ends the lease. Until then, it keeps the process running. After an error, the cluster ends it within its TTL. */
+  release(options?: CallOptions): Promise<void>;
 }
 
 /** A lease in replies: its `ttl` in milliseconds, and as `owner` the name of the token that created it. */
 export type LeaseView = OperationReply<"lease.get">;
 
-export interface LockOptions extends LeaseOptions {
-  /** Text that others see, for example the address of an elected leader. */
-  readonly value?: string;
-  /** Milliseconds to wait for the lock, 0 to 600,000; default: without a limit. */
-  readonly waitMs?: number;
-  /** Milliseconds for which the lock remains free after its holder has crashed, default 0. */
-  readonly delayMs?: number;
+/** A lease that the cluster has created. */
+export interface Grant {
+  readonly id: LogId;
+  readonly ttlMs: number;
+  /** Time at which its request was first sent. The TTL counts from here, so that this process stops before the cluster. */
+  readonly sentMs: number;
 }
 
-/** A held lock. Its signal also aborts as soon as another program releases it. */
-export interface Lock extends Lease {
-  readonly name: string;
-  /** Fencing token: higher than that of every earlier holder. Pass it on with each write that the lock protects. */
-  readonly token: LogId;
-  /** The same as `fence` for `client.kv` writes. */
-  readonly fence: string;
-}
-
-/** Parts of a client that leases need. */
-export interface LeaseParts {
-  readonly caller: Caller;
-  readonly settings: Settings;
-}
+type Parts = Pick<Core, "settings" | "platform" | "tasks" | "caller">;
 
 const DEFAULT_TTL_MS = 15_000;
-/** Longest wait at one node: it can lose its power without closing the connection. */
-const WAIT_MS = 20_000;
-/** Renewals per TTL: two can fail. */
+/** Renewals per TTL. */
 const RENEWALS = 3;
+/** Longest delay after a failed renewal, in milliseconds. */
+const RETRY_MS = 1_000;
+const RELEASED = new DisterError("DISTER_ERR_STOPPED", { what: "the lease" });
 
-export async function acquireLease(parts: LeaseParts, options: LeaseOptions = {}): Promise<RenewedLease> {
-  const { ttlMs = DEFAULT_TTL_MS, ...call } = options;
-  const { leaseTtlMsMin: min, leaseTtlMsMax: max } = LIMITS;
-  if (!Number.isSafeInteger(ttlMs) || ttlMs < min || ttlMs > max) {
-    throw invalid("ttlMs", String(ttlMs), `milliseconds from ${min} to ${max}`);
-  }
-  const startMs = parts.settings.clock.nowMs();
-  const { id } = await parts.caller.call("lease.create", { body: { ttl: ttlMs } }, call);
-  return new RenewedLease(parts, id, { ttlMs, startMs });
+export async function createLease(core: Core, options: LeaseOptions = {}): Promise<HeldLease> {
+  assertOptions(options, ["ttlMs", "signal", "timeoutMs"]);
+  const { ttlMs: given, ...call } = options;
+  const [ttlMs, sentMs] = [checkedTtl(given), core.platform.clock.nowMs()];
+  const { id } = await core.caller.call("lease.create", { body: { ttl: ttlMs } }, call);
+  return await core.leases.add({ id, ttlMs, sentMs }, call);
 }
 
-export async function acquireLock(parts: LeaseParts, name: string, options: LockOptions = {}): Promise<Lock> {
-  checkedName(name, "name");
-  for (let hasWaited = false; ; ) {
-    try {
-      return await claimLock(parts, name, options);
-    } catch (error) {
-      // An outage can outlast the lease: a wait without a limit then starts again, behind all other claims.
-      if (options.waitMs !== undefined || options.signal?.aborted === true || !isDisterError(error)) throw error;
-      hasWaited ||= error.code === "DISTER_ERR_LEASE_NOT_FOUND";
-      if (!hasWaited || (error.code !== "DISTER_ERR_LEASE_NOT_FOUND" && !error.retryable)) throw error;
+/** @throws DisterError `DISTER_ERR_INVALID`. */
+export function checkedTtl(ttlMs = DEFAULT_TTL_MS, field = "ttlMs"): number {
+  return checkedInteger(field, ttlMs, LIMITS.leaseTtlMsMin, LIMITS.leaseTtlMsMax);
+}
+
+/** The leases of a client, which are renewed together. */
+export class Leases {
+  readonly #parts: Parts;
+  readonly #held = new Map<LogId, HeldLease>();
+  #renewal: { readonly dueMs: number; readonly timer: Timer } | undefined;
+  #isClosed = false;
+
+  constructor(parts: Parts) {
+    this.#parts = parts;
+  }
+
+  /** Renews a lease from now on. If its request has taken most of the TTL, as during an election, first before it is used. */
+  async add({ id, ttlMs, sentMs }: Grant, options: CallOptions): Promise<HeldLease> {
+    const { platform, caller } = this.#parts;
+    let renewedMs = sentMs;
+    for (let count = 0; platform.clock.nowMs() - renewedMs > ttlMs / 2; count++) {
+      if (count === RENEWALS) throw new DisterError("DISTER_ERR_TIMEOUT", { what: "a renewal", timeoutMs: ttlMs / 2 });
+      renewedMs = platform.clock.nowMs();
+      await caller.call("lease.renew", { body: [id] }, options);
+    }
+    if (this.#isClosed) throw closedError();
+    const lease = new HeldLease(this.#parts, { id, ttlMs, sentMs: renewedMs }, () => this.#remove(lease));
+    this.#held.set(id, lease);
+    this.#renewAt(renewedMs + ttlMs / RENEWALS);
+    return lease;
+  }
+
+  /** Releases a lease whose owner has no use for an error. Never rejects. */
+  release({ id }: Lease): Promise<void> {
+    const lease = this.#held.get(id);
+    return this.#releaseAll(lease === undefined ? [] : [lease], RELEASED);
+  }
+
+  /** Releases all leases. Never rejects. */
+  close(): Promise<void> {
+    this.#isClosed = true;
+    return this.#releaseAll([...this.#held.values()], closedError());
+  }
+
+  /** Does not wait for a cluster that is down, because leases end by themselves. */
+  async #releaseAll(leases: readonly HeldLease[], reason: DisterError): Promise<void> {
+    const { caller, settings, tasks } = this.#parts;
+    for (const lease of leases) lease.end(reason);
+    const ends = batches(leases).map((batch) => {
+      return caller.call("lease.end", { body: batch.map(({ id }) => id), retries: settings.urls.length });
+    });
+    await Promise.all(ends).catch((error: unknown) => tasks.report(error));
+  }
+
+  #remove(lease: HeldLease): void {
+    this.#held.delete(lease.id);
+    if (this.#held.size > 0) return;
+    this.#renewal?.timer.cancel();
+    this.#renewal = undefined;
+  }
+
+  #renewAt(dueMs: number): void {
+    if (this.#held.size === 0 || dueMs >= (this.#renewal?.dueMs ?? Number.POSITIVE_INFINITY)) return;
+    const { clock } = this.#parts.platform;
+    this.#renewal?.timer.cancel();
+    this.#renewal = { dueMs, timer: clock.setTimer(Math.max(0, dueMs - clock.nowMs()), () => this.#renewAll()) };
+  }
+
+  /** Does not wait for an earlier renewal, which counts only from its own start, and lacks newer leases. */
+  #renewAll(): void {
+    const { platform, settings, tasks } = this.#parts;
+    const leases = [...this.#held.values()];
+    const shortestMs = leases.reduce((least, { ttlMs }) => Math.min(least, ttlMs), LIMITS.leaseTtlMsMax as number);
+    this.#renewal = undefined;
+    this.#renewAt(platform.clock.nowMs() + shortestMs / RENEWALS);
+    for (const batch of batches(leases)) {
+      this.#renew(batch, Math.min(settings.timeoutMs, shortestMs)).catch((error: unknown) => {
+        if (this.#isClosed) return;
+        tasks.report(error);
+        this.#renewAt(platform.clock.nowMs() + RETRY_MS);
+      });
     }
   }
-}
 
-async function claimLock(parts: LeaseParts, name: string, options: LockOptions): Promise<Lock> {
-  const { value = "", waitMs, delayMs = 0, signal } = options;
-  const lease = await acquireLease(parts, options);
-  const body = { name, lease: lease.id, value, delay: delayMs };
-  const { clock } = parts.settings;
-  const deadlineMs = clock.nowMs() + (waitMs ?? Number.POSITIVE_INFINITY);
-  const both = signal === undefined ? lease.signal : AbortSignal.any([signal, lease.signal]);
-  try {
-    for (;;) {
-      const leftMs = Math.max(0, Math.ceil(deadlineMs - clock.nowMs()));
-      const wait = Math.min(leftMs, WAIT_MS);
-      const isLast = wait === leftMs;
+  async #renew(leases: readonly HeldLease[], timeoutMs: number): Promise<void> {
+    const { caller, platform } = this.#parts;
+    for (let held = leases; held.length > 0; held = held.filter(({ id }) => this.#held.has(id))) {
+      const sentMs = platform.clock.nowMs();
       try {
-        const query = { wait, keep: isLast ? undefined : "1" } as const;
-        const { token } = await parts.caller.call("lock.acquire", { query, body, holdMs: wait }, { signal: both });
-        const lock = new HeldLock(lease, name, token);
-        // If the watch fails, the next renewal still detects the end of the lease.
-        endWhenLost(parts, lock, lease).catch(() => undefined);
-        return lock;
+        await caller.call("lease.renew", { body: held.map(({ id }) => id), isBackground: true }, { timeoutMs });
+        for (const lease of held) lease.renewed(sentMs);
+        return;
       } catch (error) {
-        if (isLast || !isDisterError(error, "DISTER_ERR_LOCK_HELD")) throw error;
+        // One lease that has ended fails the renewal of all.
+        const endedId = isDisterError(error, "DISTER_ERR_LEASE_NOT_FOUND") && error.details["id"];
+        const ended = held.find(({ id }) => id === endedId);
+        if (ended === undefined) throw error;
+        ended.lost();
       }
     }
-  } catch (error) {
-    // Otherwise the claim ends with the lease.
-    await lease.release().catch(() => undefined);
-    throw error;
   }
 }
 
-async function endWhenLost(parts: LeaseParts, { name, token, signal }: Lock, lease: RenewedLease): Promise<void> {
-  let isHeld = false;
-  for await (const event of watch(parts, { lock: name }, { signal })) {
-    if (event.type === "lock") isHeld = event.lock?.holder?.token === token;
-    // The current state follows, which has no event for a free lock.
-    if (event.type === "compacted") isHeld = false;
-    else if (!isHeld) return lease.lost();
-  }
-}
-
-export class RenewedLease implements Lease {
+export class HeldLease implements Lease {
   readonly id: LogId;
-  readonly #parts: LeaseParts;
-  readonly #ttlMs: number;
+  readonly ttlMs: number;
+  readonly #parts: Parts;
   readonly #ended = new AbortController();
+  readonly #onEnd: () => void;
+  readonly #endHold: () => void;
   #expiresMs: number;
-  #renewal: Timer;
   #expiry: Timer;
 
-  constructor(parts: LeaseParts, id: LogId, { ttlMs, startMs }: { readonly ttlMs: number; readonly startMs: number }) {
+  constructor(parts: Parts, { id, ttlMs, sentMs }: Grant, onEnd: () => void) {
     this.id = id;
+    this.ttlMs = ttlMs;
     this.#parts = parts;
-    this.#ttlMs = ttlMs;
-    this.#expiresMs = startMs + ttlMs;
-    this.#renewal = this.#after(ttlMs / RENEWALS, () => void this.#renew());
-    this.#expiry = this.#after(this.#expiresMs - parts.settings.clock.nowMs(), () => this.#checkExpiry());
+    this.#onEnd = onEnd;
+    this.#endHold = parts.tasks.hold();
+    this.#expiresMs = sentMs + ttlMs;
+    this.#expiry = this.#expiryTimer();
   }
 
   get signal(): AbortSignal {
     return this.#ended.signal;
   }
 
-  async release(options: WriteOptions = {}): Promise<void> {
+  async release(options: CallOptions = {}): Promise<void> {
     if (this.signal.aborted) return;
-    this.#end(new DisterError("DISTER_ERR_STOPPED", { what: "the lease" }));
+    this.end(RELEASED);
     await this.#parts.caller.call("lease.end", { body: [this.id] }, options);
   }
 
@@ -153,71 +189,39 @@ export class RenewedLease implements Lease {
     return this.release();
   }
 
-  async #renew(): Promise<void> {
-    const { caller, settings } = this.#parts;
-    const startMs = settings.clock.nowMs();
-    const leftMs = this.#expiresMs - startMs;
-    if (leftMs <= 0) return;
-    try {
-      await caller.call("lease.renew", { body: [this.id] }, { timeoutMs: Math.max(1, leftMs), signal: this.signal });
-      // From the time of the request on, so that this process stops before the cluster ends the lease.
-      this.#expiresMs = Math.max(this.#expiresMs, startMs + this.#ttlMs);
-    } catch (error) {
-      if (isDisterError(error, "DISTER_ERR_LEASE_NOT_FOUND")) this.#end(error);
-    }
-    if (!this.signal.aborted) this.#renewal = this.#after(this.#ttlMs / RENEWALS, () => void this.#renew());
+  renewed(sentMs: number): void {
+    this.#expiresMs = Math.max(this.#expiresMs, sentMs + this.ttlMs);
   }
 
-  #checkExpiry(): void {
-    const leftMs = this.#expiresMs - this.#parts.settings.clock.nowMs();
-    if (leftMs > 0) this.#expiry = this.#after(leftMs, () => this.#checkExpiry());
-    else this.lost();
+  /** Also right after a pause of the process, before its timers have run. @throws the reason of the signal. */
+  assertHeld(): void {
+    if (this.#parts.platform.clock.nowMs() >= this.#expiresMs) this.lost();
+    this.signal.throwIfAborted();
+  }
+
+  lost(): void {
+    this.end(new DisterError("DISTER_ERR_LEASE_NOT_FOUND", { id: this.id }));
   }
 
   /** Aborts the signal and ends the renewals. */
-  lost(): void {
-    this.#end(new DisterError("DISTER_ERR_LEASE_NOT_FOUND", { id: this.id }));
-  }
-
-  #after(delayMs: number, run: () => void): Timer {
-    return this.#parts.settings.clock.setTimer(Math.max(0, delayMs), run);
-  }
-
-  #end(reason: DisterError): void {
-    this.#renewal.cancel();
+  end(reason: DisterError): void {
+    if (this.signal.aborted) return;
     this.#expiry.cancel();
+    this.#onEnd();
+    this.#endHold();
     this.#ended.abort(reason);
+  }
+
+  #expiryTimer(): Timer {
+    const { clock } = this.#parts.platform;
+    return clock.setTimer(Math.max(0, this.#expiresMs - clock.nowMs()), () => {
+      if (clock.nowMs() >= this.#expiresMs) this.lost();
+      else this.#expiry = this.#expiryTimer();
+    });
   }
 }
 
-class HeldLock implements Lock {
-  readonly name: string;
-  readonly token: LogId;
-  readonly #lease: Lease;
-
-  constructor(lease: Lease, name: string, token: LogId) {
-    this.#lease = lease;
-    this.name = name;
-    this.token = token;
-  }
-
-  get id(): LogId {
-    return this.#lease.id;
-  }
-
-  get signal(): AbortSignal {
-    return this.#lease.signal;
-  }
-
-  get fence(): string {
-    return `${this.name}:${this.token}`;
-  }
-
-  release(): Promise<void> {
-    return this.#lease.release();
-  }
-
-  [Symbol.asyncDispose](): Promise<void> {
-    return this.release();
-  }
+function batches(leases: readonly HeldLease[]): HeldLease[][] {
+  const size = LIMITS.leasesPerWriteMax;
+  return Array.from({ length: Math.ceil(leases.length / size) }, (_, at) => leases.slice(at * size, (at + 1) * size));
 }

@@ -1,8 +1,9 @@
 import { sleep } from "@dister/model";
 import { DisterError, isDisterError } from "@dister/types";
 import type { CallOptions } from "./caller.ts";
+import type { Core } from "./core.ts";
 import type { InstanceDefinition, ServiceDefinition } from "./instances.ts";
-import { acquireLease, type LeaseOptions, type LeaseParts, type RenewedLease } from "./lease.ts";
+import { createLease, type HeldLease, type LeaseOptions } from "./lease.ts";
 import type { ModeOptions, ServicesClient } from "./services.ts";
 import { invalid } from "./settings.ts";
 
@@ -25,7 +26,7 @@ export interface Registration extends AsyncDisposable {
 
 /** Registers an instance with a lease, and again if the lease was lost, for example after a long outage. */
 export async function joinService(
-  parts: LeaseParts & { readonly services: ServicesClient },
+  parts: Core & { readonly services: ServicesClient },
   service: OwnService,
   options: LeaseOptions = {},
 ): Promise<Registration> {
@@ -36,20 +37,20 @@ export async function joinService(
 }
 
 class RenewedRegistration implements Registration {
-  readonly #parts: LeaseParts & { readonly services: ServicesClient };
+  readonly #parts: Core & { readonly services: ServicesClient };
   readonly #service: OwnService;
   readonly #options: LeaseOptions;
   readonly #left = new AbortController();
-  #lease: RenewedLease | undefined;
+  #lease: HeldLease | undefined;
 
-  constructor(parts: LeaseParts & { readonly services: ServicesClient }, service: OwnService, options: LeaseOptions) {
+  constructor(parts: Core & { readonly services: ServicesClient }, service: OwnService, options: LeaseOptions) {
     this.#parts = parts;
     this.#service = service;
     this.#options = options;
   }
 
   async register(): Promise<void> {
-    const lease = await acquireLease(this.#parts, this.#options);
+    const lease = await createLease(this.#parts, this.#options);
     this.#lease = lease;
     const { node, ...service } = this.#service;
     try {
@@ -86,8 +87,8 @@ class RenewedRegistration implements Registration {
         if (this.#left.signal.aborted) await this.#lease?.release();
         return;
       } catch (error) {
-        if (!isDisterError(error)) throw error;
-        await sleep(this.#parts.settings.clock, RETRY_MS, this.#left.signal);
+        if (!isDisterError(error) || error.code === "DISTER_ERR_CLOSED") return;
+        await sleep(this.#parts.platform.clock, RETRY_MS, this.#left.signal);
       }
     }
   }

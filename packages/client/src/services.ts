@@ -2,7 +2,7 @@ import { type InstanceMode, isDisterError, LIMITS, type OperationBody, type Oper
 import type { Caller, MetadataOptions, WriteOptions } from "./caller.ts";
 import { fromApi, type Service, type ServiceChecks, type ServiceDefinition, toApi } from "./instances.ts";
 import type { ReadOptions, WriteResult } from "./kv.ts";
-import { checkedName, invalid } from "./settings.ts";
+import { checkedInteger, checkedName } from "./settings.ts";
 
 /** Identifies an instance. */
 export interface InstanceName {
@@ -100,9 +100,8 @@ export function servicesClient(caller: Caller): ServicesClient {
     registerInstances: (services, options) => caller.call("instance.set", { body: definitions(services) }, options),
     removeInstances: (instances, options) => caller.call("instance.delete", { body: [instances].flat() }, options),
     async setMode(changes, { waitMs = 0, ...options } = {}) {
-      const holdMs = checkedWait(waitMs);
-      const query = { wait: holdMs || undefined };
-      return caller.call("instance.setMode", { query, body: [changes].flat(), holdMs }, options);
+      const wait = checkedInteger("waitMs", waitMs, 0, LIMITS.propagationWaitMsMax) || undefined;
+      return caller.call("instance.setMode", { body: [changes].flat(), waitMs: wait }, options);
     },
     async checks(name, options) {
       return fromApi(await caller.call("check.list", { query: { name: checkedName(name) } }, options));
@@ -116,9 +115,4 @@ export function servicesClient(caller: Caller): ServicesClient {
 
 function definitions(services: ServiceDefinition | readonly ServiceDefinition[]) {
   return toApi([services].flat()) as OperationBody<"service.set">;
-}
-
-function checkedWait(waitMs: number): number {
-  if (Number.isSafeInteger(waitMs) && waitMs >= 0 && waitMs <= LIMITS.propagationWaitMsMax) return waitMs;
-  throw invalid("waitMs", String(waitMs), `an integer of milliseconds from 0 to ${LIMITS.propagationWaitMsMax}`);
 }

@@ -1,104 +1,101 @@
 import { isLoopback } from "@dister/model";
-import { type Clock, DEFAULT_PORTS, DisterError, type Rng } from "@dister/types";
+import { DEFAULT_PORTS, DisterError } from "@dister/types";
+import type { Platform } from "./platform.ts";
 import { type TokenSource, tokenFromEnvironment } from "./token-source.ts";
 
 /** Options for the connection to a cluster. */
 export interface ClientOptions {
   /**
-   * API addresses of nodes, default `http://127.0.0.1:4168`. Any node can serve every call; the others are used when it
-   * is unreachable or unavailable. The node that replied last is tried first.
+   * API addresses of nodes, also as one text with commas. Default: `DISTER_URL`, otherwise `http://127.0.0.1:4168`. Any node can
+   * serve every call; the client moves to the next one when its node is unreachable or unavailable.
    */
-  readonly urls?: string | readonly string[];
+  readonly urls?: string | readonly string[] | undefined;
+  /**
+   * The token, or a function that returns the current one; empty: none. Default: the content of the file `DISTER_TOKEN_FILE`,
+   * which can change, otherwise `DISTER_TOKEN`.
+   */
+  readonly token?: string | TokenSource | undefined;
+  /** Sends the token to other machines even without https; default: only if `DISTER_INSECURE` is `true`. */
+  readonly insecure?: boolean | undefined;
+  /** Name of this program for operators; default: its script and host, such as `server.js@web1`. */
+  readonly name?: string | undefined;
   /**
    * Time limit of a call including retries, 1 to 2,147,483,647 milliseconds, default 10,000. With several URLs each
    * attempt has an equal share, so that one unresponsive node does not use all the time. With less than a few seconds,
    * calls fail during an election.
    */
-  readonly timeoutMs?: number;
-  /** Number of retries, default 8; 0: one attempt at one node. */
-  readonly retries?: number;
-  /** The token, or a function that returns the current one; empty: none. Default: {@link tokenFromEnvironment}. */
-  readonly token?: string | TokenSource;
-  /** Sends the token to other machines even without https; default: false. */
-  readonly insecure?: boolean;
-  /** Replaces the fetch function of the platform. */
-  readonly fetch?: typeof globalThis.fetch;
-}
-
-/** External components; default: those of the platform. */
-export interface ClientComponents {
-  readonly clock?: Pick<Clock, "nowMs" | "setTimer">;
-  readonly rng?: Pick<Rng, "next">;
+  readonly timeoutMs?: number | undefined;
+  /** Largest number of retries of a call; 0: one attempt at one node. Default: as many as fit into `timeoutMs`. */
+  readonly retries?: number | undefined;
+  /**
+   * `websocket` (default without `fetch`): one connection for all calls and watches, and HTTP where a proxy refuses it.
+   * `http`: a request for each call, which is slower.
+   */
+  readonly transport?: "websocket" | "http" | undefined;
+  /** Replaces the fetch function of the platform for requests to the cluster. */
+  readonly fetch?: typeof globalThis.fetch | undefined;
+  /** Receives the errors of work in the background, which continues. Default: a warning, once for each outage or problem. */
+  readonly onError?: ((error: Error) => unknown) | undefined;
 }
 
 /** Validated settings with defaults. Addresses have no trailing slash. */
 export interface Settings {
   readonly urls: readonly string[];
-  readonly timeoutMs: number;
-  readonly retries: number;
   /** @throws DisterError `DISTER_ERR_INVALID` if the token cannot be sent safely. */
   readonly token: TokenSource;
+  readonly name: string;
+  readonly timeoutMs: number;
+  readonly retries: number;
+  readonly transport: "websocket" | "http";
   readonly fetch: typeof globalThis.fetch;
-  readonly clock: Pick<Clock, "nowMs" | "setTimer">;
-  readonly rng: Pick<Rng, "next">;
+  readonly onError: ClientOptions["onError"];
 }
 
 const DEFAULTS = Object.freeze({
   urls: `http://127.0.0.1:${DEFAULT_PORTS.api}`,
   timeoutMs: 10_000,
-  retries: 8,
+  retries: Number.MAX_SAFE_INTEGER,
 });
-
-const OPTIONS: readonly string[] = [
-  "urls",
-  "token",
-  "insecure",
-  "timeoutMs",
-  "retries",
-  "fetch",
-] satisfies (keyof ClientOptions)[];
 
 const TIMER_MS_MAX = 2_147_483_647;
 
-/** Clock and random numbers for every platform with fetch; those of `@dister/types/system` require Node.js. */
-const platform: Required<ClientComponents> = {
-  clock: {
-    nowMs: () => performance.now(),
-    setTimer(delayMs, fire) {
-      const timer = setTimeout(fire, delayMs);
-      return { cancel: () => clearTimeout(timer) };
-    },
-  },
-  rng: { next: () => Math.random() },
-};
-
 /** @throws DisterError `DISTER_ERR_INVALID` with the name of the option. */
-export function resolveSettings(options: ClientOptions, components: ClientComponents): Settings {
-  const unknown = Object.keys(options).find((name) => !OPTIONS.includes(name));
-  if (unknown !== undefined) throw invalid("option", unknown, `one of ${OPTIONS.join(", ")}`);
-  const urls = [options.urls ?? DEFAULTS.urls].flat();
-  if (urls.length === 0) throw invalid("urls", "an empty list", "at least one address");
-  const retries = options.retries ?? DEFAULTS.retries;
-  if (!Number.isSafeInteger(retries) || retries < 0) {
-    throw invalid("retries", String(retries), "an integer from 0");
-  }
-  const bases = urls.map((url, position) => baseUrl(url, `urls.${position}`));
+export function resolveSettings(options: ClientOptions, platform: Platform): Settings {
+  assertOptions(options, [
+    "urls",
+    "token",
+    "insecure",
+    "name",
+    "timeoutMs",
+    "retries",
+    "transport",
+    "fetch",
+    "onError",
+  ]);
+  const { fetch = platform.fetch, transport = options.fetch ? "http" : "websocket", onError } = options;
+  if (transport !== "websocket" && transport !== "http") throw invalid("transport", transport, "websocket or http");
+  const urls = checkedUrls(options.urls, platform);
   return {
-    urls: bases,
-    token: checkedTokenSource(options, bases),
+    urls,
+    token: checkedTokenSource(options, urls, platform),
+    name: checkedName(options.name ?? platform.programName()),
     timeoutMs: checkedTimeout(options.timeoutMs ?? DEFAULTS.timeoutMs),
-    retries,
-    // Resolved at each call, because a program can replace it.
-    fetch: options.fetch ?? ((input, init) => globalThis.fetch(input, init)),
-    clock: components.clock ?? platform.clock,
-    rng: components.rng ?? platform.rng,
+    retries: checkedInteger("retries", options.retries ?? DEFAULTS.retries, 0, DEFAULTS.retries),
+    transport,
+    fetch,
+    onError,
   };
 }
 
-function checkedTokenSource(
-  { token = tokenFromEnvironment(), insecure }: ClientOptions,
-  urls: readonly string[],
-): TokenSource {
+function checkedUrls(given: ClientOptions["urls"], { env }: Platform): string[] {
+  const list = given ?? (env["DISTER_URL"] || DEFAULTS.urls);
+  const urls = typeof list === "string" ? list.split(",") : list;
+  if (urls.length === 0) throw invalid("urls", "an empty list", "at least one address");
+  return urls.map((url, position) => baseUrl(url, given === undefined ? "DISTER_URL" : `urls.${position}`));
+}
+
+function checkedTokenSource(options: ClientOptions, urls: readonly string[], platform: Platform): TokenSource {
+  const { token = tokenFromEnvironment(platform), insecure = platform.env["DISTER_INSECURE"] === "true" } = options;
   const exposed = urls.find((url) => !insecure && url.startsWith("http:") && !isLoopback(new URL(url).hostname));
   return () => {
     const secret = typeof token === "string" ? token : token();
@@ -115,6 +112,20 @@ export function checkedTimeout(timeoutMs: number): number {
   throw invalid("timeoutMs", String(timeoutMs), `milliseconds from 1 to ${TIMER_MS_MAX}`);
 }
 
+/** @throws DisterError `DISTER_ERR_INVALID`. */
+export function checkedInteger(field: string, value: number, min: number, max: number): number {
+  if (Number.isSafeInteger(value) && value >= min && value <= max) return value;
+  throw invalid(field, String(value), `an integer from ${min}${max < Number.MAX_SAFE_INTEGER ? ` to ${max}` : ""}`);
+}
+
+/** Without this, a misspelled option in JavaScript would have no effect. @throws DisterError `DISTER_ERR_INVALID`. */
+export function assertOptions<Options extends object>(options: Options, names: readonly (keyof Options)[]): void {
+  if (typeof options !== "object" || options === null) throw invalid("options", typeof options, "an object");
+  for (const name in options) {
+    if (!names.includes(name)) throw invalid("option", name, `one of ${names.join(", ")}`);
+  }
+}
+
 export function invalid(field: string, got: string, allowed: string): DisterError {
   return new DisterError("DISTER_ERR_INVALID", { field, got, allowed });
 }
@@ -128,7 +139,8 @@ export function checkedName(name: string, field = "name"): string {
   throw invalid(field, typeof name === "string" ? JSON.stringify(name.slice(0, 80)) : typeof name, "well-formed text");
 }
 
-function baseUrl(text: string, field: string): string {
+function baseUrl(address: string, field: string): string {
+  const text = address.includes("://") ? address : `http://${address.trim()}`;
   const url = URL.canParse(text) ? new URL(text) : undefined;
   const usable =
     (url?.protocol === "http:" || url?.protocol === "https:") &&

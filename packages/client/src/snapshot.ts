@@ -1,7 +1,8 @@
 import { DisterError } from "@dister/types";
-import type { Caller, CallOptions } from "./caller.ts";
+import type { CallOptions } from "./caller.ts";
+import type { Core } from "./core.ts";
 import { networkError } from "./http-transport.ts";
-import { checkedTimeout, type Settings } from "./settings.ts";
+import { checkedTimeout } from "./settings.ts";
 
 export interface SnapshotOptions extends CallOptions {
   /**
@@ -21,19 +22,18 @@ export interface SnapshotDownload {
 }
 
 export async function downloadSnapshot(
-  caller: Caller,
-  settings: Settings,
+  { caller, settings, platform }: Core,
   { consistency, ...options }: SnapshotOptions = {},
 ): Promise<SnapshotDownload> {
   const { url, response } = await caller.call("cluster.snapshot", { query: { consistency } }, options);
   const timeoutMs = checkedTimeout(options.timeoutMs ?? settings.timeoutMs);
   const logId = Number(response.headers.get("x-dister-logid"));
-  return { logId, chunks: readChunks(response, { url, timeoutMs, signal: options.signal, clock: settings.clock }) };
+  return { logId, chunks: readChunks(response, { url, timeoutMs, signal: options.signal, clock: platform.clock }) };
 }
 
 async function* readChunks(
   response: Response,
-  limits: { url: string; timeoutMs: number; signal: AbortSignal | undefined; clock: Settings["clock"] },
+  limits: { url: string; timeoutMs: number; signal: AbortSignal | undefined; clock: Core["platform"]["clock"] },
 ): AsyncGenerator<Uint8Array> {
   const { url, timeoutMs, signal, clock } = limits;
   const reader = response.body!.getReader();

@@ -1,21 +1,32 @@
-import { DisterError, LIMITS, SOCKET_PROTOCOL } from "@dister/types";
+import { DisterError, isDisterError, LIMITS, SOCKET_PROTOCOL, type Timer } from "@dister/types";
+import type { Platform, Socket } from "./platform.ts";
 import { type Attempt, type Cancel, decodeReply, type EncodedCall, parseJson, type Transport } from "./transport.ts";
 
 /** A UTF-16 code unit has at most three bytes in UTF-8. */
 const FRAME_CHARS_MAX = Math.floor(LIMITS.socketMessageBytesMax / 3);
 
-/** Browsers have no `setImmediate`, and delay the timers of hidden pages. */
-const afterTurn: (run: () => void) => void = globalThis.setImmediate ?? queueMicrotask;
+/** Silence is counted in ticks, not by the clock, so that a pause of this process does not count as one of the node. */
+const TICK_MS = 500;
+/** Silent ticks before a ping: while a reply is due, and with only waits and watches. */
+const [PING_TICKS, IDLE_PING_TICKS] = [2, 6];
+/** Silent ticks after a ping at which the connection has failed. */
+const PONG_TICKS = 4;
+/** Time after which a refused WebSocket is tried again, in milliseconds. */
+const REFUSED_MS = 30_000;
 
-/** Sends calls by the name of their operation over one WebSocket per node, any number at the same time. */
+/** Sends calls by the name of their operation over a WebSocket, any number at the same time. */
 export class SocketTransport implements Transport {
+  readonly #platform: Platform;
   readonly #http: Transport;
+  /** That of the last call, and those with calls from before a move to another node. */
   readonly #connections = new Map<string, Connection>();
+  readonly #refusedUntilMs = new Map<string, number>();
+  #current: Connection | undefined;
   #lastId = 0;
-  #isClosed = false;
 
-  /** @param http - for calls that exceed a frame, or whose reply is a stream. */
-  constructor(http: Transport) {
+  /** @param http - for calls that exceed a frame or return a file, and where WebSockets are refused. */
+  constructor(platform: Platform, http: Transport) {
+    this.#platform = platform;
     this.#http = http;
   }
 
@@ -24,21 +35,43 @@ export class SocketTransport implements Transport {
     const id = ++this.#lastId;
     const line = encodeCall(id, call);
     if (line.length > FRAME_CHARS_MAX || call.name === "cluster.snapshot") return this.#http.send(attempt);
-    if (this.#isClosed) {
-      queueMicrotask(() => attempt.onOutcome(unreachable(url, "the client is closed", false)));
-      return () => false;
-    }
+    if (!this.canPush(url)) return this.#sendWithoutSocket(attempt);
     let connection = this.#connections.get(url);
-    if (connection === undefined || !connection.isUsable) {
-      connection = new Connection(url);
+    if (connection === undefined || connection.isClosed) {
+      connection = new Connection(this.#platform, url, (unsent) => this.#refused(url, unsent));
       this.#connections.set(url, connection);
     }
+    if (connection !== this.#current) this.#current?.retire();
+    this.#current = connection;
     return connection.send({ id, line, attempt });
   }
 
+  canPush(url: string): boolean {
+    const untilMs = this.#refusedUntilMs.get(url);
+    return untilMs === undefined || this.#platform.clock.nowMs() >= untilMs;
+  }
+
   close(): void {
-    this.#isClosed = true;
     for (const connection of this.#connections.values()) connection.close("the client is closed");
+  }
+
+  #refused(url: string, unsent: readonly SocketCall[]): void {
+    this.#refusedUntilMs.set(url, this.#platform.clock.nowMs() + REFUSED_MS);
+    for (const call of unsent) {
+      if (call.attempt.onPush === undefined) call.cancelOverHttp = this.#sendWithoutSocket(call.attempt);
+      else call.attempt.onOutcome(unreachable(url, "WebSocket refused", false));
+    }
+  }
+
+  #sendWithoutSocket(attempt: Attempt): Cancel {
+    return this.#http.send({
+      ...attempt,
+      onOutcome: (outcome) => {
+        // It is not only the WebSocket that fails.
+        if (isDisterError(outcome, "DISTER_ERR_PEER_UNREACHABLE")) this.#refusedUntilMs.delete(attempt.url);
+        attempt.onOutcome(outcome);
+      },
+    });
   }
 }
 
@@ -46,45 +79,76 @@ interface SocketCall {
   readonly id: number;
   readonly line: string;
   readonly attempt: Attempt;
+  /** Set when the call has moved to HTTP. */
+  cancelOverHttp?: Cancel;
 }
 
-/** One WebSocket. The messages of a turn of the event loop share a frame, one per line. */
+/** One WebSocket, which fails when it is silent. The messages of a turn of the event loop share a frame, one per line. */
 class Connection {
+  readonly #platform: Platform;
   readonly #url: string;
-  readonly #socket: WebSocket;
+  readonly #socket: Socket;
   readonly #unsent = new Set<SocketCall>();
   /** Calls that wait for their reply, by id. */
   readonly #sent = new Map<number, Attempt>();
+  #state: "opening" | "open" | "closed" = "opening";
   /** Lines of the next frame. */
   #frame = "";
   /** The token that the node has for this connection. */
   #token = "";
   #isFlushDue = false;
-  #isClosed = false;
+  #isRetired = false;
+  #tick: Timer | undefined;
+  #silentTicks = 0;
+  /** The silent tick at which the connection has failed, once a reply to a ping or to the handshake is due. */
+  #failsAtTick: number | undefined = PING_TICKS + PONG_TICKS;
 
-  constructor(url: string) {
+  /** @param onRefused - takes over the calls if the address has no WebSockets. */
+  constructor(platform: Platform, url: string, onRefused: (unsent: readonly SocketCall[]) => void) {
+    this.#platform = platform;
     this.#url = url;
-    this.#socket = new WebSocket(`${url.replace(/^http/, "ws")}/ws`, SOCKET_PROTOCOL);
-    this.#socket.addEventListener("open", () => this.#flush());
-    this.#socket.addEventListener("message", ({ data }) => this.#receive(String(data)));
-    this.#socket.addEventListener("error", () => this.close("connection failed"));
-    this.#socket.addEventListener("close", () => this.close("connection closed"));
+    this.#socket = platform.openSocket(`${url.replace(/^http/, "ws")}/ws`, SOCKET_PROTOCOL, {
+      opened: () => {
+        if (this.isClosed) return;
+        this.#state = "open";
+        this.#progressed();
+        this.#flush();
+      },
+      received: (frame) => this.#receive(frame),
+      progressed: () => this.#progressed(),
+      closed: (reason, isRefused) => {
+        if (isRefused && !this.isClosed) {
+          onRefused([...this.#unsent]);
+          this.#unsent.clear();
+        }
+        this.close(reason);
+      },
+    });
   }
 
-  get isUsable(): boolean {
-    return !this.#isClosed;
+  get isClosed(): boolean {
+    return this.#state === "closed";
   }
 
   send(call: SocketCall): Cancel {
+    this.#isRetired = false;
     this.#unsent.add(call);
     this.#scheduleFlush();
+    this.#supervise();
     return () => this.#cancel(call);
+  }
+
+  /** Closes the connection when its calls have ended. Its streams then continue at the current node. */
+  retire(): void {
+    this.#isRetired = true;
+    this.#supervise();
   }
 
   /** Fails all open calls. */
   close(reason: string): void {
-    if (this.#isClosed) return;
-    this.#isClosed = true;
+    if (this.isClosed) return;
+    this.#state = "closed";
+    this.#tick?.cancel();
     this.#socket.close();
     for (const { attempt } of this.#unsent) attempt.onOutcome(unreachable(this.#url, reason, false));
     for (const attempt of this.#sent.values()) attempt.onOutcome(unreachable(this.#url, reason, true));
@@ -92,7 +156,34 @@ class Connection {
     this.#sent.clear();
   }
 
+  #supervise(): void {
+    if (!this.isClosed) this.#tick ??= this.#platform.clock.setTimer(TICK_MS, () => this.#check());
+  }
+
+  #check(): void {
+    this.#tick = undefined;
+    const attempts = [...this.#sent.values(), ...Array.from(this.#unsent, ({ attempt }) => attempt)];
+    if (this.#isRetired && attempts.every(({ onPush }) => onPush)) return this.close("moved to another node");
+    // Without calls, silence does no harm until the next one.
+    if (attempts.length === 0 && this.#failsAtTick === undefined) return;
+    this.#silentTicks++;
+    if (this.#silentTicks === this.#failsAtTick) return this.close(`no reply for ${this.#silentTicks * TICK_MS} ms`);
+    const pingTicks = attempts.every(({ isWaiting }) => isWaiting) ? IDLE_PING_TICKS : PING_TICKS;
+    if (this.#failsAtTick === undefined && this.#silentTicks >= pingTicks) {
+      this.#failsAtTick = this.#silentTicks + PONG_TICKS;
+      this.#append('{"id":0,"method":"PING"}');
+      this.#flush();
+    }
+    this.#supervise();
+  }
+
+  #progressed(): void {
+    this.#silentTicks = 0;
+    this.#failsAtTick = undefined;
+  }
+
   #cancel(call: SocketCall): boolean {
+    if (call.cancelOverHttp !== undefined) return call.cancelOverHttp();
     if (this.#unsent.delete(call)) return false;
     if (this.#sent.delete(call.id)) {
       this.#append(`{"id":${call.id},"method":"CANCEL"}`);
@@ -104,12 +195,12 @@ class Connection {
   #scheduleFlush(): void {
     if (this.#isFlushDue) return;
     this.#isFlushDue = true;
-    afterTurn(() => this.#flush());
+    this.#platform.afterTurn(() => this.#flush());
   }
 
   #flush(): void {
     this.#isFlushDue = false;
-    if (this.#socket.readyState !== WebSocket.OPEN) return;
+    if (this.#state !== "open") return;
     for (const { id, line, attempt } of this.#unsent) {
       // The calls report an invalid token, so the reply to this message is ignored.
       if (attempt.token !== this.#token) this.#append(JSON.stringify({ id: 0, method: "AUTH", token: attempt.token }));
@@ -132,15 +223,18 @@ class Connection {
   }
 
   #receive(frame: string): void {
+    this.#progressed();
     for (const line of frame.split("\n")) {
-      const message = parseJson(line) as { readonly id?: number } | null | undefined;
+      const message = parseJson(line) as { readonly id?: number; readonly events?: unknown } | null | undefined;
       const id = message?.id ?? 0;
       const attempt = this.#sent.get(id);
-      if (attempt === undefined) continue;
-      this.#sent.delete(id);
-      attempt.onOutcome(
-        decodeReply(message) ?? new DisterError("DISTER_ERR_MESSAGE", { reason: "not a reply of dister" }),
-      );
+      if (attempt?.onPush !== undefined && Array.isArray(message?.events)) attempt.onPush(message);
+      else if (attempt !== undefined) {
+        this.#sent.delete(id);
+        attempt.onOutcome(
+          decodeReply(message) ?? new DisterError("DISTER_ERR_MESSAGE", { reason: "not a reply of dister" }),
+        );
+      }
     }
   }
 }

@@ -1,4 +1,5 @@
 import { DisterError } from "@dister/types";
+import type { Platform } from "./platform.ts";
 
 /** Returns the current token; empty for none. */
 export type TokenSource = () => string;
@@ -6,29 +7,21 @@ export type TokenSource = () => string;
 /** Time after which a token file is read again. */
 const REREAD_MS = 1_000;
 
-/** Absent in browsers. */
-const { process: nodeJs } = globalThis as {
-  process?: {
-    readonly env: Readonly<Record<string, string | undefined>>;
-    getBuiltinModule(name: "node:fs"): { readFileSync(path: string, encoding: "utf8"): string };
-  };
-};
-
 /**
  * The token in the file `DISTER_TOKEN_FILE`, otherwise `DISTER_TOKEN`. A changed file takes effect within a second; while it is
  * missing or empty, its last token is used.
- * @param env - default: that of this Node.js program.
  */
-export function tokenFromEnvironment(env = nodeJs?.env ?? {}): TokenSource {
+export function tokenFromEnvironment(platform: Platform): TokenSource {
+  const { env, clock } = platform;
   const path = env["DISTER_TOKEN_FILE"];
-  if (!path || nodeJs === undefined) return () => env["DISTER_TOKEN"] ?? "";
+  if (!path) return () => env["DISTER_TOKEN"] ?? "";
   let [token, readMs] = ["", 0];
   return () => {
-    if (token !== "" && performance.now() - readMs < REREAD_MS) return token;
-    readMs = performance.now();
+    if (token !== "" && clock.nowMs() - readMs < REREAD_MS) return token;
+    readMs = clock.nowMs();
     let problem = "empty";
     try {
-      token = nodeJs.getBuiltinModule("node:fs").readFileSync(path, "utf8").trim() || token;
+      token = platform.readFile(path).trim() || token;
     } catch (error) {
       problem = String((error as { code?: string }).code);
     }

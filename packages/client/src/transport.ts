@@ -16,6 +16,10 @@ export interface Attempt {
   readonly url: string;
   /** Empty for none. */
   readonly token: string;
+  /** True if the node can delay its reply on purpose. */
+  readonly isWaiting: boolean;
+  /** For a stream: receives its messages until the outcome. */
+  readonly onPush: ((message: object) => void) | undefined;
   /** Called at most once, and not before `send` has returned. */
   readonly onOutcome: (outcome: Outcome) => void;
 }
@@ -29,6 +33,10 @@ export type Cancel = () => boolean;
 /** Sends calls to nodes, without retries and time limits. */
 export interface Transport {
   send(attempt: Attempt): Cancel;
+  /** False if streams from this node are not available now. */
+  canPush(url: string): boolean;
+  /** Closes all connections. The attempts have been canceled. */
+  close(): void;
 }
 
 /** An error that a node has sent. All other errors arise in the client. */

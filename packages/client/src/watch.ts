@@ -1,18 +1,20 @@
-import { follow, queueRoom, sleep, type Watches } from "@dister/model";
+import { follow, PROGRESS_MS, queueRoom, type Watches } from "@dister/model";
 import {
   type DisterError,
-  isDisterError,
   LIMITS,
   type LogId,
+  type WatchBatch,
   type WatchChanges,
   type WatchQuery,
   type WatchState,
   type WatchTarget,
   watchParameters,
 } from "@dister/types";
-import type { Caller, CallOptions } from "./caller.ts";
+import type { Core } from "./core.ts";
 import { eventFromApi, type WatchEvent } from "./instances.ts";
-import { checkedName, invalid, type Settings } from "./settings.ts";
+import { assertOptions, checkedName, invalid } from "./settings.ts";
+import type { Subscriber } from "./subscriptions.ts";
+import { isRetryable } from "./tasks.ts";
 
 /** What a watch follows: exactly one field. */
 export type Watched =
@@ -37,77 +39,126 @@ export interface WatchOptions {
   readonly onRefused?: (error: DisterError) => void;
 }
 
-/** Delay after a failure of all nodes, in milliseconds. */
-const RETRY_MS = 1_000;
+/** Options of a watch that a feature of the client owns. */
+export interface BackgroundWatchOptions extends WatchOptions {
+  /** Whether the watch reports an error and continues; otherwise it throws it. Default: always, because a token can be replaced. */
+  readonly isRepeated?: (error: unknown) => boolean;
+}
 
 /**
- * Follows a target until its signal aborts or the loop ends. Survives outages of any length: it continues at another node, and
- * receives every change once and in order, or `compacted` followed by the current state.
+ * Follows a target until its signal aborts, the loop ends, or the client closes. Survives outages of any length: it continues at
+ * another node, and receives every change once and in order, or `compacted` followed by the current state.
  * @throws DisterError for errors that cannot end by themselves.
  */
 export async function* watch(
-  { caller, settings }: { readonly caller: Caller; readonly settings: Settings },
+  core: Core,
   watched: Watched,
-  { signal, from, previous = false, instances = false, onRefused }: WatchOptions = {},
+  options: WatchOptions = {},
 ): AsyncGenerator<WatchEvent, void> {
-  const query = { target: watchTarget(watched), previous, instances };
+  assertOptions(options, ["signal", "from", "previous", "instances", "onRefused"]);
+  const { signal, end } = core.tasks.scope(options.signal);
+  const isRepeated = (error: unknown): boolean => {
+    if (!isRetryable(error)) options.onRefused?.(error as DisterError);
+    return isRetryable(error) || options.onRefused !== undefined;
+  };
   try {
-    const open = (ended: AbortSignal): Watches => new PolledWatches(caller, settings, ended, onRefused);
-    const room = queueRoom(LIMITS.watchQueueBytesMax);
-    for await (const { events } of follow(open, query, { from, signal, room })) {
-      signal?.throwIfAborted();
-      yield* events.map(eventFromApi);
+    const batches = openWatch(core, watched, { ...options, signal, isRepeated });
+    for (;;) {
+      // Only a consumer that waits keeps the process alive.
+      const { value } = await batches.next().finally(core.tasks.hold());
+      for (const event of value.events) {
+        signal.throwIfAborted();
+        yield eventFromApi(event);
+      }
     }
   } catch (error) {
-    if (signal?.aborted !== true) throw error;
+    if (!signal.aborted) throw error;
+  } finally {
+    end();
   }
 }
 
-class PolledWatches implements Watches {
-  readonly #caller: Caller;
-  readonly #settings: Settings;
-  readonly #signal: AbortSignal;
-  readonly #onRefused: WatchOptions["onRefused"];
+/**
+ * As {@link watch}, in the batches in which the changes arrive, which never split those of a log id. `logid` is absent until the
+ * state is complete. It does not keep the process alive.
+ */
+export async function* followInBackground(
+  core: Core,
+  watched: Watched,
+  options: BackgroundWatchOptions,
+): AsyncGenerator<WatchBatch, void> {
+  const { signal, end } = core.tasks.scope(options.signal);
+  try {
+    for await (const batch of openWatch(core, watched, { ...options, signal })) {
+      signal.throwIfAborted();
+      yield batch;
+    }
+  } catch (error) {
+    if (!signal.aborted) throw error;
+  } finally {
+    end();
+  }
+}
 
-  constructor(caller: Caller, settings: Settings, signal: AbortSignal, onRefused: WatchOptions["onRefused"]) {
-    this.#onRefused = onRefused;
-    this.#caller = caller;
-    this.#settings = settings;
+function openWatch(core: Core, watched: Watched, options: BackgroundWatchOptions): AsyncGenerator<WatchBatch, never> {
+  const { signal, from, previous = false, instances = false, isRepeated = () => true } = options;
+  const query = { target: watchTarget(watched), previous, instances };
+  const room = queueRoom(LIMITS.watchQueueBytesMax);
+  return follow((ended) => new WatchSource(core, ended, isRepeated), query, { from, signal, room });
+}
+
+/** A watch that is current gets its changes from the subscription of its target. It requests its state, and what it has missed. */
+class WatchSource implements Watches {
+  readonly #core: Core;
+  readonly #signal: AbortSignal;
+  readonly #isRepeated: (error: unknown) => boolean;
+  #subscriber: Subscriber | undefined;
+
+  constructor(core: Core, signal: AbortSignal, isRepeated: (error: unknown) => boolean) {
+    this.#core = core;
     this.#signal = signal;
+    this.#isRepeated = isRepeated;
+    signal.addEventListener("abort", () => this.#leave());
   }
 
-  changes(watched: WatchQuery, from: LogId, waitMs: number): Promise<WatchChanges> {
-    const query = { ...watchParameters(watched), from, wait: waitMs };
-    return this.#repeat((options) => this.#caller.call("watch.changes", { query, holdMs: waitMs }, options));
+  async changes(watched: WatchQuery, from: LogId, waitMs: number): Promise<WatchChanges> {
+    this.#signal.throwIfAborted();
+    const { cluster } = watched;
+    // Shorter waits belong to the reading of the state. Without its cluster, a node must verify the log id first.
+    if (waitMs === PROGRESS_MS && cluster !== undefined) {
+      this.#subscriber ??= this.#core.subscriptions.join({ ...watched, cluster }, from);
+      const pushed = await this.#subscriber.next(from);
+      if (pushed !== undefined) return pushed;
+      this.#leave();
+    }
+    const input = { query: { ...watchParameters(watched), from }, waitMs, isBackground: true };
+    return this.#repeat(() => this.#core.caller.call("watch.changes", input, { signal: this.#signal }));
   }
 
   state(watched: WatchQuery, after?: string): Promise<WatchState> {
-    const query = { ...watchParameters(watched), after, wait: 0 };
-    return this.#repeat((options) => this.#caller.call("watch.state", { query }, options));
+    const input = { query: { ...watchParameters(watched), after }, waitMs: 0, isBackground: true };
+    return this.#repeat(() => this.#core.caller.call("watch.state", input, { signal: this.#signal }));
   }
 
-  async #repeat<T>(call: (options: CallOptions) => Promise<T>): Promise<T> {
-    const options = { signal: this.#signal };
-    const { token } = this.#settings;
-    for (;;) {
-      const sent = token();
-      try {
-        return await call(options);
-      } catch (error) {
-        this.#signal.throwIfAborted();
-        // The token can be replaced and revoked while a request waits.
-        if (token() !== sent) continue;
-        this.#assertRepeatable(error);
-        await sleep(this.#settings.clock, RETRY_MS, this.#signal);
+  #repeat<T>(call: () => Promise<T>): Promise<T> {
+    const { settings, tasks } = this.#core;
+    const attempt = async (): Promise<T> => {
+      for (;;) {
+        const sent = settings.token();
+        try {
+          return await call();
+        } catch (error) {
+          // The token can be replaced and revoked while a request waits.
+          if (settings.token() === sent) throw error;
+        }
       }
-    }
+    };
+    return tasks.persist(attempt, this.#signal, this.#isRepeated);
   }
 
-  #assertRepeatable(error: unknown): void {
-    if (!isDisterError(error)) throw error;
-    if (error.retryable) return;
-    if (this.#onRefused === undefined) throw error;
-    this.#onRefused(error);
+  #leave(): void {
+    this.#subscriber?.leave();
+    this.#subscriber = undefined;
   }
 }
 

@@ -2,7 +2,7 @@ import { getEventListeners } from "node:events";
 import { ManualClock } from "@dister/testing";
 import { type DisterError, ERRORS, type ErrorCode, isDisterError } from "@dister/types";
 import { describe, expect, test } from "vitest";
-import { type Client, createClient, ReplyError } from "../src/index.ts";
+import { type Client, connect, ReplyError } from "../src/index.ts";
 import { deadUrl, fakeNode, fastClient } from "./fake-node.ts";
 
 const write = { logid: 10_001, changed: 1 };
@@ -19,7 +19,9 @@ async function errorOf(promise: Promise<unknown>): Promise<DisterError> {
 }
 
 describe("retries", () => {
-  const retryable = (Object.keys(ERRORS) as ErrorCode[]).filter((code) => ERRORS[code].retryable);
+  const codes = Object.keys(ERRORS) as ErrorCode[];
+  const lasting: ErrorCode[] = ["DISTER_ERR_NO_HEALTHY_NODE", "DISTER_ERR_STATE_FULL"];
+  const retryable = codes.filter((code) => ERRORS[code].retryable && !lasting.includes(code));
 
   test.each(retryable)("%s is retried, a write with the same request id", async (code) => {
     const node = await fakeNode({ code }, { code }, { data: write });
@@ -30,7 +32,7 @@ describe("retries", () => {
     expect(new Set(node.requests.map(({ body }) => body))).toEqual(new Set(['{"a":"1"}']));
   });
 
-  const final = (Object.keys(ERRORS) as ErrorCode[]).filter((code) => !ERRORS[code].retryable);
+  const final = codes.filter((code) => !retryable.includes(code));
 
   test.each(final.filter((code) => code !== "DISTER_ERR_KEY_NOT_FOUND"))(
     "%s is not retried, and its code and message are returned",
@@ -67,7 +69,7 @@ describe("retries", () => {
     expect(pausesMs).toEqual([25, 50, 100, 200, 400, 500, 500]);
   });
 
-  test("no attempt has a negative time limit after a pause of the process", async () => {
+  test("no attempt starts after the time limit has passed in a pause of the process", async () => {
     const node = await fakeNode({ code: "DISTER_ERR_BUSY" });
     let nowMs = 0;
     const delaysMs: number[] = [];
@@ -78,8 +80,10 @@ describe("retries", () => {
       return { cancel: () => {} };
     };
     const components = { clock: { nowMs: () => nowMs, setTimer }, rng: { next: () => 0 } };
-    expect((await errorOf(createClient({ urls: node.url }, components).kv.get("a"))).code).toBe("DISTER_ERR_BUSY");
-    expect(delaysMs).toEqual([10_000, 25, 1]);
+    expect((await errorOf(connect({ transport: "http", urls: node.url }, components).kv.get("a"))).code).toBe(
+      "DISTER_ERR_BUSY",
+    );
+    expect(delaysMs).toEqual([10_000, 25]);
   });
 
   test("a call fails at once if the next delay would exceed its time limit", async () => {
@@ -120,7 +124,7 @@ describe("effects", () => {
   test("a call that is not repeated after a timeout has the whole time limit", async () => {
     const node = await fakeNode("never");
     const clock = new ManualClock();
-    const client = createClient({ urls: [node.url, await deadUrl()], timeoutMs: 4_000 }, { clock });
+    const client = connect({ transport: "http", urls: [node.url, await deadUrl()], timeoutMs: 4_000 }, { clock });
     const adding = errorOf(client.nodes.add("h:1"));
     await node.got(1);
     clock.advance(4_000);
@@ -185,7 +189,7 @@ describe("fail-over", () => {
     const silent = await fakeNode("never");
     const node = await fakeNode({ data: "v" });
     const clock = new ManualClock();
-    const client = createClient({ urls: [silent.url, node.url], timeoutMs: 4_000 }, { clock });
+    const client = connect({ transport: "http", urls: [silent.url, node.url], timeoutMs: 4_000 }, { clock });
     const asking = client.kv.get("a");
     await silent.got(1);
     clock.advance(1_999);
@@ -228,7 +232,7 @@ describe("time limits", () => {
   test("a call without a reply ends at its time limit", async () => {
     const node = await fakeNode("never");
     const clock = new ManualClock();
-    const asking = errorOf(createClient({ urls: node.url, timeoutMs: 700 }, { clock }).kv.get("a"));
+    const asking = errorOf(connect({ transport: "http", urls: node.url, timeoutMs: 700 }, { clock }).kv.get("a"));
     await node.got(1);
     clock.advance(700);
     const error = await asking;
@@ -247,7 +251,7 @@ describe("time limits", () => {
           },
         }),
       );
-    const client = createClient({ fetch: half }, { clock });
+    const client = connect({ fetch: half }, { clock });
     const asking = errorOf(client.kv.get("a", { timeoutMs: 50 }));
     clock.advance(50);
     expect((await asking).code).toBe("DISTER_ERR_TIMEOUT");
@@ -281,7 +285,7 @@ describe("C2: the outcome of a failed write", () => {
   test("C2: a node without a reply leaves the outcome unknown", async () => {
     const node = await fakeNode("never");
     const clock = new ManualClock();
-    const writing = errorOf(createClient({ urls: node.url, timeoutMs: 500 }, { clock }).kv.set("a", "1"));
+    const writing = errorOf(connect({ transport: "http", urls: node.url, timeoutMs: 500 }, { clock }).kv.set("a", "1"));
     await node.got(1);
     clock.advance(500);
     expect((await writing).code).toBe("DISTER_ERR_UNKNOWN_OUTCOME");
@@ -293,23 +297,13 @@ describe("C2: the outcome of a failed write", () => {
     expect(error.details["reason"]).toBe("ECONNREFUSED");
   });
 
-  test("a lock is claimed again in time, with its place, in case the node is gone", async () => {
-    const held = { code: "DISTER_ERR_LOCK_HELD", status: 409 };
-    const node = await fakeNode(
-      { data: { id: 7, ttl: 60_000 } },
-      held,
-      { data: { token: 9 } },
-      { data: { changed: 1 } },
-    );
-    const lock = await createClient({ urls: node.url }).lock("a", { ttlMs: 60_000 });
-    expect(lock.token).toBe(9);
-    const waits = node.requests.slice(1).map(({ query }) => query);
-    expect(waits).toEqual([
-      { wait: "20000", keep: "1" },
-      { wait: "20000", keep: "1" },
-    ]);
-    await lock.release();
-  });
+  test.each(["DISTER_ERR_LOCK_HELD", "DISTER_ERR_CONFLICT", "DISTER_ERR_LEASE_NOT_FOUND"])(
+    "%s remains a definite answer after a broken attempt",
+    async (code) => {
+      const node = await fakeNode("disconnect", { code });
+      expect((await errorOf(fastClient(node.url).client.kv.set("a", "1"))).code).toBe(code);
+    },
+  );
 
   test("C2: with a port that fetch blocks the write was not applied, and the message names the reason", async () => {
     const error = await errorOf(fastClient(["http://127.0.0.1:6000"], { retries: 1 }).client.kv.set("a", "1"));
@@ -339,7 +333,7 @@ describe("abort", () => {
     const controller = new AbortController();
     const reason = new Error("canceled");
     const clock = new ManualClock();
-    const client = createClient({ urls: [node.url, await deadUrl()] }, { clock });
+    const client = connect({ transport: "http", urls: [node.url, await deadUrl()] }, { clock });
     const asking = client.kv.set("a", "1", { signal: controller.signal });
     await node.got(1);
     controller.abort(reason);
@@ -358,7 +352,7 @@ describe("abort", () => {
       if (delayMs <= 50) pausing.resolve();
       return timer(delayMs, fire);
     };
-    const asking = createClient({ urls: node.url }, { clock }).kv.get("a", { signal: controller.signal });
+    const asking = connect({ transport: "http", urls: node.url }, { clock }).kv.get("a", { signal: controller.signal });
     const rejected = expect(asking).rejects.toBe("later");
     await pausing.promise;
     controller.abort("later");

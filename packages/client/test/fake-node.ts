@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { onTestFinished } from "vitest";
-import { type ClientComponents, type ClientOptions, createClient } from "../src/index.ts";
+import { type ClientOptions, connect, type Platform } from "../src/index.ts";
 
 /** A received request. */
 export interface ReceivedRequest {
@@ -101,7 +101,7 @@ const PAUSES_MS = [25, 50, 100, 200, 400, 500];
 export function fastClient(urls: string | readonly string[], options: ClientOptions = {}) {
   let nowMs = 0;
   const pausesMs: number[] = [];
-  const clock: NonNullable<ClientComponents["clock"]> = {
+  const clock: Platform["clock"] = {
     nowMs: () => nowMs,
     setTimer(delayMs, fire) {
       if (!PAUSES_MS.includes(delayMs)) return { cancel: () => {} };
@@ -113,6 +113,6 @@ export function fastClient(urls: string | readonly string[], options: ClientOpti
       return { cancel: () => clearImmediate(immediate) };
     },
   };
-  const client = createClient({ urls, timeoutMs: 60_000, ...options }, { clock, rng: { next: () => 0 } });
+  const client = connect({ transport: "http", urls, timeoutMs: 60_000, ...options }, { clock, rng: { next: () => 0 } });
   return { client, pausesMs };
 }

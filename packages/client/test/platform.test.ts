@@ -3,14 +3,16 @@ import { readdirSync, readFileSync } from "node:fs";
 import { promisify } from "node:util";
 import { expect, test } from "vitest";
 
-test("the source imports no Node.js modules, so that it runs in browsers", () => {
+test("only the platforms use Node.js, time, and random numbers, so that the client runs in browsers and in the simulator", () => {
   const folder = new URL("../src/", import.meta.url);
-  const files = readdirSync(folder).filter((name) => name.endsWith(".ts"));
+  const files = readdirSync(folder).filter((name) => name.endsWith(".ts") && !/^balance|-platform/.test(name));
   expect(files).toContain("index.ts");
   for (const name of files) {
     const source = readFileSync(new URL(name, folder), "utf8");
     expect(source, name).not.toMatch(/from "(node:|@dister\/types\/)/);
-    expect(source, name).not.toMatch(/\b(Buffer|process)\./);
+    expect(source, name).not.toMatch(
+      /\b(Buffer|process|performance|crypto|Date)\.\w|Math\.random|\bset(Timeout|Interval|Immediate)\(/,
+    );
   }
 });
 

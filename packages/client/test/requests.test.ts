@@ -1,13 +1,13 @@
 import { isDisterError } from "@dister/types";
 import { describe, expect, test } from "vitest";
-import { createClient } from "../src/index.ts";
+import { connect } from "../src/index.ts";
 import { type Answer, fakeNode } from "./fake-node.ts";
 
 const write = { logid: 120_345, changed: 1 };
 
 async function scene(...answers: Answer[]) {
   const node = await fakeNode(...answers);
-  return { node, client: createClient({ urls: node.url, retries: 0 }) };
+  return { node, client: connect({ transport: "http", urls: node.url, retries: 0 }) };
 }
 
 describe("kv", () => {
@@ -201,7 +201,7 @@ describe("nodes and the cluster", () => {
     const ready = { live: true, ready: true, leader: "A", reason: null };
     const waiting = { live: true, ready: false, leader: null, reason: "no leader" };
     const node = await fakeNode({ data: ready }, { code: "DISTER_ERR_NO_LEADER", data: waiting });
-    const client = createClient({ urls: node.url });
+    const client = connect({ transport: "http", urls: node.url });
     expect(await client.health()).toEqual(ready);
     expect(await client.health()).toEqual(waiting);
     expect(node.requests.map(({ url }) => url)).toEqual(["/health", "/health"]);
@@ -209,14 +209,14 @@ describe("nodes and the cluster", () => {
 
   test("a URL with a path keeps it, and its trailing slash is not doubled", async () => {
     const node = await fakeNode({ data: "v" });
-    await createClient({ urls: `${node.url}/dister/` }).kv.get("a");
+    await connect({ transport: "http", urls: `${node.url}/dister/` }).kv.get("a");
     expect(node.requests[0]!.url).toBe("/dister/kv?k=a");
   });
 });
 
 test.each([
   [{ urls: [] }, "urls:"],
-  [{ urls: "127.0.0.1:4168" }, "urls.0"],
+  [{ urls: "127.0.0.1:4168,a b" }, "urls.1"],
   [{ urls: ["http://ok", "ftp://x"] }, "urls.1"],
   [{ urls: "http://me:s3cret@h" }, "urls.0"],
   [{ urls: "http://h/?a=b" }, "urls.0"],
@@ -226,7 +226,7 @@ test.each([
   [{ retries: 0.5 }, "retries"],
 ])("the options %j are rejected by name, without repeating a password", (options, field) => {
   try {
-    createClient(options);
+    connect(options);
     expect.unreachable();
   } catch (error) {
     expect(isDisterError(error, "DISTER_ERR_INVALID")).toBe(true);

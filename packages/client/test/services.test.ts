@@ -1,13 +1,13 @@
 import { isDisterError, LIMITS } from "@dister/types";
 import { describe, expect, test } from "vitest";
-import { createClient, toApi } from "../src/index.ts";
+import { connect, toApi } from "../src/index.ts";
 import { type Answer, fakeNode } from "./fake-node.ts";
 
 const write = { logid: 120_345, changed: 1 };
 
 async function scene(...answers: Answer[]) {
   const node = await fakeNode(...answers);
-  return { node, client: createClient({ urls: node.url, retries: 0 }) };
+  return { node, client: connect({ transport: "http", urls: node.url, retries: 0 }) };
 }
 
 describe("instances of services", () => {

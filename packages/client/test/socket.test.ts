@@ -19,7 +19,7 @@ afterAll(() => {
 });
 
 test("a call over a WebSocket to a node that does not reply ends at its time limit", async () => {
-  using client = connect({
+  await using client = connect({
     urls: `http://127.0.0.1:${(paused.address() as AddressInfo).port}`,
     timeoutMs: 50,
     retries: 0,
@@ -30,14 +30,14 @@ test("a call over a WebSocket to a node that does not reply ends at its time lim
 
 test("a write that times out before its connection is open has no effect", async () => {
   const urls = `http://127.0.0.1:${(paused.address() as AddressInfo).port}`;
-  using client = connect({ urls, timeoutMs: 50, retries: 0 });
+  await using client = connect({ urls, timeoutMs: 50, retries: 0 });
   await expect(client.kv.set("a", "1")).rejects.toMatchObject({ code: "DISTER_ERR_TIMEOUT", effect: "none" });
 });
 
 describe("frames", () => {
   test("a call has the name of its operation, its input, and a request id only for a command", async () => {
     const node = await fakeSocketNode(({ op }) => ok(op === "kv.get" ? "v" : written));
-    using client = connect({ urls: `${node.url}/dister` });
+    await using client = connect({ urls: `${node.url}/dister` });
     expect(await client.kv.get("app/a")).toBe("v");
     expect(await client.kv.set("app/a", "line\nbreak", { ttlMs: 5_000, requestId: "mine" })).toEqual(written);
     expect(node.connections).toEqual([`/dister/ws ${SOCKET_PROTOCOL}`]);
@@ -50,7 +50,7 @@ describe("frames", () => {
 
   test("the calls of one turn share a frame, and each gets its own reply", async () => {
     const node = await fakeSocketNode(echoKey);
-    using client = connect({ urls: node.url });
+    await using client = connect({ urls: node.url });
     await client.kv.get("first");
     const early = ["a", "b"].map((key) => client.kv.get(key));
     for (let step = 0; step < 20; step++) await Promise.resolve();
@@ -60,7 +60,7 @@ describe("frames", () => {
 
   test("calls that exceed the limit of a frame in bytes are split, and keep their order", async () => {
     const node = await fakeSocketNode(() => ok(written));
-    using client = connect({ urls: node.url, retries: 0 });
+    await using client = connect({ urls: node.url, retries: 0 });
     const keys = Array.from({ length: 12 }, (_, at) => `k${at}`);
     const tenthOfFrame = "€".repeat(LIMITS.socketMessageBytesMax / 30);
     await Promise.all(keys.map((key) => client.kv.set(key, tenthOfFrame)));
@@ -70,7 +70,7 @@ describe("frames", () => {
 
   test("a call that exceeds a frame, and a snapshot, use HTTP", async () => {
     const node = await fakeSocketNode(() => ok(written));
-    using client = connect({ urls: node.url, retries: 0 });
+    await using client = connect({ urls: node.url, retries: 0 });
     await client.kv.set("a", "€".repeat(LIMITS.socketMessageBytesMax / 3));
     await client.snapshot().catch(() => undefined);
     expect(node.httpRequests).toEqual(["POST /kv", "GET /cluster/snapshot"]);
@@ -80,7 +80,7 @@ describe("frames", () => {
   test("a token is sent before the first call that has it", async () => {
     const node = await fakeSocketNode(echoKey);
     let token = "";
-    using client = connect({ urls: node.url, token: () => token });
+    await using client = connect({ urls: node.url, token: () => token });
     const calls = ["", "one", "one", "two", ""].map((next) => {
       token = next;
       return client.kv.get("a");
@@ -94,7 +94,7 @@ describe("frames", () => {
 describe("cancellation", () => {
   test("an aborted call is canceled at the node", async () => {
     const node = await fakeSocketNode(() => undefined);
-    using client = connect({ urls: node.url });
+    await using client = connect({ urls: node.url });
     const controller = new AbortController();
     const call = client.kv.get("a", { signal: controller.signal });
     await node.received(1);
@@ -107,7 +107,7 @@ describe("cancellation", () => {
   test("a write that times out is canceled at the node, and its outcome is unknown", async () => {
     const node = await fakeSocketNode(() => undefined);
     const clock = new ManualClock();
-    using client = connect({ urls: node.url, timeoutMs: 500 }, { clock });
+    await using client = connect({ urls: node.url, timeoutMs: 500 }, { clock });
     const call = client.kv.set("a", "1");
     await node.received(1);
     clock.advance(500);
@@ -118,7 +118,7 @@ describe("cancellation", () => {
 
   test("a call that is aborted before its frame leaves is never sent", async () => {
     const node = await fakeSocketNode(echoKey);
-    using client = connect({ urls: node.url });
+    await using client = connect({ urls: node.url });
     const controller = new AbortController();
     const call = client.kv.set("a", "1", { signal: controller.signal });
     controller.abort("enough");
@@ -132,9 +132,10 @@ describe("cancellation", () => {
     const client = connect({ urls: node.url, retries: 0 });
     const call = client.kv.get("a");
     await node.received(1);
-    client.close();
-    await expect(call).rejects.toThrow("the client is closed");
-    await expect(client.kv.set("a", "1")).rejects.toMatchObject({ code: "DISTER_ERR_PEER_UNREACHABLE" });
+    const failed = expect(call).rejects.toThrow("the client is closed");
+    await client.close();
+    await failed;
+    await expect(client.kv.set("a", "1")).rejects.toMatchObject({ code: "DISTER_ERR_CLOSED", effect: "none" });
     expect(node.connections).toHaveLength(1);
   });
 });
@@ -147,7 +148,7 @@ describe("failures", () => {
 
   test("a command is repeated on a new connection with its request id and its token", async () => {
     const node = await fakeSocketNode((call, socket) => (call.id === 1 ? disconnect(call, socket) : ok(written)));
-    using client = connect({ urls: node.url, token: "secret" });
+    await using client = connect({ urls: node.url, token: "secret" });
     expect(await client.kv.set("a", "1")).toEqual(written);
     const [first, second] = node.frames.map((frame) => frame.map(({ token, requestId }) => token ?? requestId));
     expect(first).toEqual(["secret", expect.stringContaining("~")]);
@@ -157,7 +158,7 @@ describe("failures", () => {
 
   test("a new token is requested at the next node without a connection, but not after a broken one", async () => {
     const node = await fakeSocketNode(disconnect);
-    using client = connect({ urls: [await deadUrl(), node.url] });
+    await using client = connect({ urls: [await deadUrl(), node.url] });
     const call = client.tokens.create({ name: "shop", rules: ["operate"] });
     await expect(call).rejects.toMatchObject({ code: "DISTER_ERR_UNKNOWN_OUTCOME" });
     expect(node.frames.flat().map(({ op }) => op)).toEqual(["token.create"]);
@@ -166,14 +167,14 @@ describe("failures", () => {
   test("an error has the code, message, and details of the reply", async () => {
     const error = { code: "DISTER_ERR_CONFLICT", message: "not met", details: { reason: "a exists" } };
     const node = await fakeSocketNode(() => ({ status: 409, result: 0, data: null, ...error }));
-    using client = connect({ urls: node.url });
+    await using client = connect({ urls: node.url });
     await expect(client.kv.set("a", "1")).rejects.toMatchObject(error);
   });
 });
 
 test("metadata has a log id only for a cached or stale value, as over HTTP", async () => {
   const node = await fakeSocketNode(({ id }) => ({ ...ok("v"), ...(id === 2 && { stale: true, ageMs: 5 }) }));
-  using client = connect({ urls: node.url });
+  await using client = connect({ urls: node.url });
   const received: object[] = [];
   for (const key of ["a", "b"]) await client.kv.get(key, { onMetadata: (metadata) => received.push(metadata) });
   expect(received).toEqual([{}, { stale: true, ageMs: 5, logid: 7 }]);

@@ -1,11 +1,11 @@
 import { expect, test, vi } from "vitest";
-import { createClient } from "../src/index.ts";
+import { connect } from "../src/index.ts";
 
 test("a token is not sent to another machine without https, unless the client is insecure", async () => {
   const fetch = vi.fn<typeof globalThis.fetch>(async () => Response.json({ result: 1, message: "ok", data: "v" }));
   const options = { urls: "http://node.invalid", token: "secret", fetch };
-  await expect(createClient(options).kv.get("k")).rejects.toThrow("expected https or a loopback address");
+  await expect(connect(options).kv.get("k")).rejects.toThrow("expected https or a loopback address");
   expect(fetch).not.toHaveBeenCalled();
-  await createClient({ ...options, insecure: true }).kv.get("k");
+  await connect({ transport: "http", ...options, insecure: true }).kv.get("k");
   expect(fetch.mock.lastCall![1]!.headers).toMatchObject({ authorization: "Bearer secret" });
 });

@@ -47,4 +47,4 @@ export { SortedList } from "./sorted-list.ts";
 export { staleBackupText } from "./stale-backup.ts";
 export { TurnScheduler } from "./turn-scheduler.ts";
 export { WaitingWatches, type WaitTarget } from "./waiting-watches.ts";
-export { follow, type Watches } from "./watches.ts";
+export { follow, PROGRESS_MS, type Watches } from "./watches.ts";

@@ -22,7 +22,7 @@ export interface FollowOptions {
 }
 
 /** Interval of `progress` events without other events, in milliseconds: proxies close connections after a minute. */
-const PROGRESS_MS = 10_000;
+export const PROGRESS_MS = 10_000;
 
 /** Wait of a request for changes while the state is sent, in milliseconds. A part of the state can depend on its reply. */
 const STATE_WAIT_MS = 1_000;

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { connect, createClient, tokenFromEnvironment } from "@dister/client";
+import { connect } from "@dister/client";
 import { afterAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import { MemoryCluster, ready, request, until } from "./memory-cluster.ts";
 import { bearer, securedCluster, type TestToken } from "./secured-cluster.ts";
@@ -104,18 +104,18 @@ it("a connected client continues with the new token in its file", async () => {
   const folder = mkdtempSync(join(tmpdir(), "dister-token-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const file = join(folder, "token");
-  const connected = connect({ urls: follower().url, token: tokenFromEnvironment({ DISTER_TOKEN_FILE: file }) });
+  const connected = connect({ urls: follower().url }, { env: { DISTER_TOKEN_FILE: file } });
   await expect(connected.tokens.self()).rejects.toThrow("invalid DISTER_TOKEN_FILE");
   for (const { id, secret } of [await tokenWith(["observe"]), await tokenWith(["observe"])]) {
     writeFileSync(file, `${secret}\n`);
     await until(async () => (await connected.tokens.self()).id === id);
   }
-  connected.close();
+  await connected.close();
 });
 
 it("a watch survives the replacement of its token, and a configuration also a time without a valid one", async () => {
   let token = await tokenWith(["kv:read"]);
-  const sdk = createClient({ urls: follower().url, token: () => token.secret });
+  const sdk = connect({ urls: follower().url, token: () => token.secret });
   const events = sdk.watch({ key: "rotated" });
   await events.next();
   const [waiting, old] = [events.next(), token];

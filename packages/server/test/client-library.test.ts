@@ -1,5 +1,5 @@
 import { once } from "node:events";
-import { type Client, connect, createClient, type StandardSchema, type WatchEvent } from "@dister/client";
+import { type Client, connect, type StandardSchema, type WatchEvent } from "@dister/client";
 import { balanceLocally } from "@dister/client/balance";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { MemoryCluster, ready, request, type TestNode, until } from "./memory-cluster.ts";
@@ -17,21 +17,14 @@ const textOf = (event: WatchEvent): string => {
   return "key" in event ? `${event.type} ${event.key}` : event.type;
 };
 
-for (const transport of ["HTTP", "a WebSocket"]) {
+for (const transport of ["http", "websocket"] as const) {
   describe(`a client over ${transport}`, () => {
     let client: Client;
-    let close = (): void => {};
     const name = transport.slice(-4);
     beforeAll(() => {
-      const urls = nodes.map(({ url }) => url);
-      if (transport === "HTTP") client = createClient({ urls });
-      else {
-        const connected = connect({ urls });
-        client = connected;
-        close = () => connected.close();
-      }
+      client = connect({ urls: nodes.map(({ url }) => url), transport });
     });
-    afterAll(() => close());
+    afterAll(() => client.close());
 
     it("watches only the instances that change, with their previous values", async () => {
       const service = `watched-${name}`;
@@ -134,7 +127,7 @@ for (const transport of ["HTTP", "a WebSocket"]) {
 
 it("a watch has every change once and in order while nodes stop and start", { timeout: 120_000 }, async () => {
   // Each node has a new port after its restart.
-  const client = createClient({
+  const client = connect({
     urls: ["http://node0.invalid", "http://node1.invalid", "http://node2.invalid"],
     fetch: (input, init) => {
       const url = input as string;
@@ -187,7 +180,7 @@ describe("configuration with a schema", () => {
   };
 
   it("is typed, followed, and keeps its last valid value", async () => {
-    const client = createClient({ urls: nodes[0]!.url });
+    const client = connect({ urls: nodes[0]!.url });
     await expect(client.config("flags", schema)).rejects.toMatchObject({ code: "DISTER_ERR_KEY_NOT_FOUND" });
     const problems: string[] = [];
     const initial = { limit: 1 };
@@ -210,7 +203,7 @@ describe("an instance that joins a service", () => {
   const node = (id: string) => ({ id, host: "127.0.0.1", ttlMs: 60_000, start: "passing" }) as const;
 
   it("is registered again after its lease was lost, and removed when it leaves", async () => {
-    const client = createClient({ urls: nodes.map(({ url }) => url) });
+    const client = connect({ urls: nodes.map(({ url }) => url) });
     const registration = await client.join({ name: "own", type: "ttl", node: node("a") }, { ttlMs: 1_000 });
     const lease = Number((await client.services.get("own"))?.instances[0]?.lease);
     await nodes[0]!.node.write({ type: "leaseEnd", leases: [lease], isExpiry: true });
@@ -224,7 +217,7 @@ describe("an instance that joins a service", () => {
   });
 
   it("is added to a local balancer and removed from it, without the other instances", async () => {
-    const client = createClient({ urls: nodes[0]!.url });
+    const client = connect({ urls: nodes[0]!.url });
     await client.services.register({ name: "few", type: "ttl", instances: [node("a"), node("b")] });
     const received: string[] = [];
     const watch: Client["watch"] = async function* (watched, options) {
@@ -243,7 +236,7 @@ describe("an instance that joins a service", () => {
   });
 
   it("is chosen locally by the policy first, also after only the order has changed", async () => {
-    const client = createClient({ urls: nodes[0]!.url });
+    const client = connect({ urls: nodes[0]!.url });
     await client.services.register({ name: "ordered", type: "ttl", instances: [node("a"), node("b")] });
     using balancer = await balanceLocally(client, "ordered", { policy: "first" });
     expect(balancer.pick().id).toBe("a");
@@ -252,7 +245,7 @@ describe("an instance that joins a service", () => {
   });
 
   it("is chosen locally, except after several failures", async () => {
-    const client = createClient({ urls: nodes[0]!.url });
+    const client = connect({ urls: nodes[0]!.url });
     const service = { name: "local", type: "ttl", instances: [node("a"), node("b")] } as const;
     await client.services.register(service);
     using balancer = await balanceLocally(client, "local", { policy: "round-robin", failures: 2 });
@@ -276,7 +269,7 @@ describe("an instance that joins a service", () => {
 
 it("a tag with commas and spaces is one tag for the policy first, for filters, and for Prometheus", async () => {
   const { url } = nodes[0]!;
-  const client = createClient({ urls: url });
+  const client = connect({ urls: url });
   const tags = ["a", "a, b", "a%2C b"];
   await client.services.register({
     name: "tagged",
@@ -290,7 +283,7 @@ it("a tag with commas and spaces is one tag for the policy first, for filters, a
 });
 
 it("the settings of a service outlive its last instance, until it is removed by name", async () => {
-  const client = createClient({ urls: nodes[0]!.url });
+  const client = connect({ urls: nodes[0]!.url });
   const { services } = client;
   const [name, instances] = ["settings", [{ id: "a", host: "127.0.0.1", port: 1, ttlMs: 600_000 }]];
   await services.register({
@@ -311,7 +304,7 @@ it("the settings of a service outlive its last instance, until it is removed by 
 });
 
 it("the signal of a lock aborts when another program releases it, long before the next renewal", async () => {
-  const lock = await createClient({ urls: nodes[0]!.url }).lock("taken", { ttlMs: 3_600_000 });
+  const lock = await connect({ urls: nodes[0]!.url }).lock("taken", { ttlMs: 3_600_000 });
   const aborted = once(lock.signal, "abort");
   await request(nodes[1]!, "DELETE", "/lock", [{ name: "taken", lease: lock.id }]);
   await aborted;

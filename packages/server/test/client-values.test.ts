@@ -1,10 +1,10 @@
-import { createClient, type Value } from "@dister/client";
+import { connect, type Value } from "@dister/client";
 import { LIMITS } from "@dister/types";
 import { afterAll, expect, test } from "vitest";
 import { securedCluster } from "./secured-cluster.ts";
 
 const { cluster, nodes, root } = await securedCluster();
-const client = createClient({ urls: nodes[0]!.url, token: root.secret });
+const client = connect({ urls: nodes[0]!.url, token: root.secret });
 afterAll(() => cluster.close());
 
 const BYTES = Uint8Array.of(0, 255);

@@ -1,5 +1,5 @@
 import { inspect } from "node:util";
-import { type Client, createClient } from "@dister/client";
+import { type Client, connect } from "@dister/client";
 import { REDACTED } from "@dister/types";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { Backend } from "./backend.ts";
@@ -14,7 +14,7 @@ beforeAll(async () => {
   cluster = new MemoryCluster({ ipOf: (number) => `127.0.1.${number}`, loggerOf: () => lines.logger });
   const nodes = await cluster.found(3, () => ({ dampingMs: 0 }));
   follower = nodes.find((node) => node !== cluster.leader)!;
-  client = createClient({ urls: follower.url });
+  client = connect({ urls: follower.url });
 });
 afterAll(async () => {
   await cluster.close();

@@ -1,10 +1,10 @@
-import { createClient, type Page } from "@dister/client";
+import { connect, type Page } from "@dister/client";
 import { afterAll, expect, test } from "vitest";
 import { RecentAudit } from "../src/dispatch/recent-audit.ts";
 import { securedCluster } from "./secured-cluster.ts";
 
 const { cluster, nodes, root } = await securedCluster();
-const client = createClient({ urls: nodes[0]!.url, token: root.secret });
+const client = connect({ urls: nodes[0]!.url, token: root.secret });
 afterAll(() => cluster.close());
 
 test.each([1, 2, 100])("pages of %i with a separator have each key and folder of one level once", async (limit) => {

@@ -1,6 +1,6 @@
 import { on, once } from "node:events";
 import type { WatchEvent } from "@dister/client";
-import { connect, createClient } from "@dister/client";
+import { connect } from "@dister/client";
 import { LIMITS } from "@dister/types";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import { WebSocket } from "ws";
@@ -37,7 +37,7 @@ const FOLLOWERS: Record<string, (url: string, prefix: string) => Events> = {
     socket.send(JSON.stringify({ id: 1, op: "watch.follow", query: { prefix } }));
     for await (const [frame] of on(socket, "message", { highWaterMark: 1 })) yield* JSON.parse(String(frame)).events;
   },
-  "the library over HTTP": (url, prefix) => createClient({ urls: [url] }).watch({ prefix }),
+  "the library over HTTP": (url, prefix) => connect({ urls: [url], transport: "http" }).watch({ prefix }),
   "the library over a WebSocket"(url, prefix) {
     const client = connect({ urls: [url] });
     onTestFinished(() => client.close());

@@ -1,4 +1,4 @@
-import { createClient } from "@dister/client";
+import { connect } from "@dister/client";
 import { afterAll, expect, it } from "vitest";
 import { request } from "./memory-cluster.ts";
 import { bearer, securedCluster } from "./secured-cluster.ts";
@@ -7,7 +7,7 @@ const { cluster, nodes, root, asRoot, tokenWith } = await securedCluster();
 afterAll(() => cluster.close());
 
 const follower = nodes.find((one) => one !== cluster.leader)!;
-const clientOf = ({ secret }: { secret: string }) => createClient({ urls: follower.url, token: secret });
+const clientOf = ({ secret }: { secret: string }) => connect({ urls: follower.url, token: secret });
 const admin = clientOf(root);
 const RULES = ["kv:read", "kv:write", "service:write"] as const;
 

@@ -1,6 +1,6 @@
 import { once } from "node:events";
 import { Agent } from "node:http";
-import { connect, createClient } from "@dister/client";
+import { connect } from "@dister/client";
 import Consul from "consul";
 import { Etcd3, EtcdLockFailedError } from "etcd3";
 
@@ -20,8 +20,7 @@ export interface Library {
 const HOST = "127.0.0.1";
 
 export function disterLibrary(port: number, transport: "websocket" | "http"): Library {
-  const options = { urls: `http://${HOST}:${port}`, token: "" };
-  const client = transport === "http" ? { ...createClient(options), close: () => undefined } : connect(options);
+  const client = connect({ urls: `http://${HOST}:${port}`, token: "", transport, onError: () => undefined });
   return {
     put: (key, value) => client.kv.set(key, value),
     get: (key) => client.kv.get(key),

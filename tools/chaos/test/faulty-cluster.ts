@@ -1,4 +1,4 @@
-import { createClient } from "@dister/client";
+import { connect } from "@dister/client";
 import type { Answer, Api, Call } from "../src/api.ts";
 import type { Connect, ConnectSocket } from "../src/workload/sdk.ts";
 
@@ -64,13 +64,15 @@ export class FaultyCluster implements Pick<Api, "call" | "nodeCount"> {
   /** A client of `@dister/client` whose requests do not leave this process. */
   readonly connect: Connect = (node) => {
     const urls = Array.from({ length: this.nodeCount }, (_, i) => `http://node${(node + i) % this.nodeCount}`);
-    return createClient({ urls, retries: 2, fetch: (input, init = {}) => this.#fetch(input as string, init) });
+    return connect({
+      urls,
+      retries: 2,
+      onError: () => undefined,
+      fetch: (input, init = {}) => this.#fetch(input as string, init),
+    });
   };
 
-  readonly connectSocket: ConnectSocket = (node) => {
-    const close = (): void => {};
-    return { ...this.connect(node), close, [Symbol.dispose]: close };
-  };
+  readonly connectSocket: ConnectSocket = (node) => this.connect(node);
 
   async #fetch(input: string, { method, body, headers }: RequestInit): Promise<Response> {
     const url = new URL(input);

@@ -1,5 +1,5 @@
 import { setTimeout as delay } from "node:timers/promises";
-import { connect, createClient } from "@dister/client";
+import { connect } from "@dister/client";
 import { expect, onTestFinished, test } from "vitest";
 import { DaemonCluster, until } from "../../../apps/daemon/test/daemons.ts";
 
@@ -19,11 +19,11 @@ test("four watchers get 20,000 changes once and in order while each node is kill
     return cluster.close();
   });
   const urlsFrom = (first: number) => [0, 1, 2].map((at) => cluster.url((first + at) % 3));
-  const writer = createClient({ urls: urlsFrom(0), timeoutMs: 60_000, retries: 1_000 });
+  const writer = connect({ urls: urlsFrom(0), timeoutMs: 60_000, retries: 1_000 });
   const { logid: from } = await writer.kv.set("start", "");
   const seen: string[][] = [[], [], [], []];
   const watching = seen.map(async (values, at) => {
-    const client = (at % 2 === 0 ? connect : createClient)({ urls: urlsFrom(at) });
+    const client = connect({ urls: urlsFrom(at), transport: at % 2 === 0 ? "websocket" : "http" });
     for await (const event of client.watch({ prefix: "w/" }, { from, signal: ending.signal })) {
       if (event.type !== "progress") values.push(event.type === "put" ? event.value : event.type);
     }

@@ -58,15 +58,11 @@ export async function showLeader(client: Client, name: string): Promise<Reply> {
   return { data, text: data.value };
 }
 
-function acquire(client: Client, request: LockRequest, signal: AbortSignal): Promise<Lock> {
+async function acquire(client: Client, request: LockRequest, signal: AbortSignal): Promise<Lock> {
   const { name, ttl: ttlMs, wait: waitMs, value } = request;
-  const options = {
-    ...{ signal, delayMs: GRACE_MS },
-    ...(ttlMs === undefined ? {} : { ttlMs }),
-    ...(waitMs === undefined ? {} : { waitMs }),
-    ...(value === undefined ? {} : { value }),
-  };
-  return client.lock(name, options);
+  // The wait for the lock outlasts any outage, but a wrong address must not look like a held lock.
+  await client.tokens.self({ signal });
+  return await client.lock(name, { signal, ttlMs, waitMs, value, delayMs: GRACE_MS });
 }
 
 async function runCommand(

@@ -3,7 +3,7 @@ import { mkdirSync } from "node:fs";
 import { relative, resolve } from "node:path";
 import { createInterface } from "node:readline";
 import { setTimeout as delay } from "node:timers/promises";
-import { createClient } from "@dister/client";
+import { connect } from "@dister/client";
 import { DEFAULT_PORTS, DisterError } from "@dister/types";
 import { EXIT, type ExitCode } from "../exit-code.ts";
 import type { Io } from "../io.ts";
@@ -166,7 +166,9 @@ function readable(line: string): string {
 
 /** Waits until every node is ready. @returns the name of the leader, if known. */
 async function untilReady(nodes: readonly LocalNode[], signal: AbortSignal): Promise<string | undefined> {
-  const clients = nodes.map(({ url }) => createClient({ urls: url, timeoutMs: 1_000, retries: 0, token: "" }));
+  const clients = nodes.map(({ url }) =>
+    connect({ urls: url, timeoutMs: 1_000, retries: 0, token: "", transport: "http" }),
+  );
   for (const [at, node] of nodes.entries()) {
     const isReady = async (): Promise<boolean> =>
       node.isStarted && (await clients[at]!.health().catch(() => undefined))?.ready === true;

@@ -6,8 +6,15 @@ import { grantedPrefixes, missingRight } from "../model/rights.ts";
 const TOKEN_ITEM = "dister-token";
 let token = sessionStorage.getItem(TOKEN_ITEM) ?? "";
 
-/** `insecure`: over plain HTTP from another machine, only a node with `Insecure` gets as far as the token prompt. */
-export const client = connect({ urls: location.origin, token: () => token, retries: 2, insecure: true });
+/** `insecure`: over plain HTTP from another machine, only a node with `Insecure` gets as far as the token prompt. Pages show outages themselves. */
+export const client = connect({
+  urls: location.origin,
+  token: () => token,
+  retries: 2,
+  insecure: true,
+  name: "console",
+  onError: () => undefined,
+});
 
 export const caller = signal<{ id: string | null; name: string; rules: readonly Rule[] }>();
 export const health = signal<HealthReport>();

@@ -1,4 +1,4 @@
-import { type Client, createClient } from "@dister/client";
+import { type Client, connect } from "@dister/client";
 import type { ConfigInput } from "@dister/types/schemas";
 import { DaemonGroup } from "./daemon-group.ts";
 
@@ -60,7 +60,7 @@ export async function startTestCluster(
   const group = new DaemonGroup();
   await group.found(count, configOf);
   const urls = (): string[] => group.slots.map((_, i) => group.url(i));
-  const client = createClient({ urls: urls() });
+  const client = connect({ urls: urls() });
   const stop = (): Promise<void> => group.close();
   return {
     get urls() {

@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { type IncomingMessage, request } from "node:http";
 import { text } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
-import { type Client, connect, createClient, type WatchEvent } from "@dister/client";
+import { type Client, connect, type WatchEvent } from "@dister/client";
 
 export interface TeamOrder {
   readonly token: string;
@@ -44,14 +44,14 @@ async function send(url: string, body?: object): Promise<void> {
 
 /** What the team does at one node in each round, by name. */
 function stepsAt(node: TeamNode, fence: string): Record<string, (round: string) => Promise<unknown>> {
-  const [http, socket] = [createClient(optionsOf(node)), connect(optionsOf(node))];
+  const [http, socket] = [connect({ ...optionsOf(node), transport: "http" }), connect(optionsOf(node))];
   const key = `bank/${node.name}`;
   let events: AsyncGenerator<WatchEvent, void> | undefined;
   const consul = `http://127.0.0.1:${node.consulPort}/v1`;
   const resolver = new Resolver({ timeout: TIMEOUT_MS, tries: 1 });
   if (node.dnsPort !== undefined) resolver.setServers([`127.0.0.1:${node.dnsPort}`]);
   const withNewSocket = async <T>(use: (client: Client) => Promise<T>): Promise<T> => {
-    using client = connect(optionsOf(node));
+    await using client = connect(optionsOf(node));
     return await use(client);
   };
   return {
@@ -108,14 +108,14 @@ function work(node: TeamNode, fence: string): () => Promise<void> {
   };
 }
 
-const first = createClient(optionsOf(nodes[0]!));
+const first = connect(optionsOf(nodes[0]!));
 await first.kv.set("bank/rate", "old");
 await first.kv.set("bank/rate", "new");
 await first.services.register({ name: "bank-web", instances: [{ host: "127.0.0.1", port: 80, checks: [] }] });
 const lock = await first.lock("bank/leader");
 lock.signal.addEventListener("abort", () => failures.push(`the lock is lost: ${String(lock.signal.reason)}`));
 for (const node of nodes)
-  await createClient({ urls: node.url, token }).services.get("bank-web", { consistency: "linearizable" });
+  await connect({ urls: node.url, token }).services.get("bank-web", { consistency: "linearizable" });
 const nextRounds = nodes.map((node) => work(node, lock.fence));
 
 process.on("message", () => {

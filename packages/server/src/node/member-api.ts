@@ -100,7 +100,7 @@ export function memberApi(components: NodeComponents, cluster: ClusterParts, opt
     isRestarted: log.lastIndex() > 0,
   });
   const latencies = new MemberLatencies({ state, peers, clock });
-  const claims = new LockClaims({ state, writes, watches, member, clock });
+  const claims = new LockClaims({ state, reads, writes, watches, member, clock });
   const backups = new Backups({ state, reads, member, self, clock, rng, logger }, options.secret);
   const handlers: Handlers = {
     ...keyHandlers({ state, reads, watches }),

@@ -5,7 +5,7 @@ import { type ApiRequest, CALLER_GONE, type Reply } from "../dispatch/request.ts
 import type { Match } from "./router.ts";
 import type { SocketOutput } from "./socket-output.ts";
 
-export type CallMessage = Exclude<SocketMessage, { method: "AUTH" | "CANCEL" }>;
+export type CallMessage = Exclude<SocketMessage, { method: "AUTH" | "CANCEL" | "PING" }>;
 
 interface Received extends Required<Pick<ApiRequest, "caller" | "account" | "hold">> {
   readonly message: CallMessage;

@@ -167,7 +167,8 @@ export class SocketSession {
       if (message.method === "CANCEL") {
         this.#open.get(id)?.cancel();
         this.#open.delete(id);
-      } else if (message.method === "AUTH") {
+      } else if (message.method === "PING") this.#output.sendSmall({ id });
+      else if (message.method === "AUTH") {
         this.#caller = { ...this.#caller, secret: message.token || undefined };
         this.#account = UNKNOWN_CALLER;
         this.#call({ id, method: "GET", path: "/token/self" }, text);

@@ -31,10 +31,11 @@ export const SocketMessageSchema = z.discriminatedUnion(
       path: z.string().startsWith("/").max(8_192).describe("Path and query of a call of the HTTP API."),
     }),
     z.strictObject({ id, method: z.literal("CANCEL") }).describe("Ends the call with this id."),
+    z.strictObject({ id, method: z.literal("PING") }).describe("Is answered with only its id."),
     z
       .strictObject({ id, method: z.literal("AUTH"), token: z.string().max(1_000) })
       .describe("Sets the token of all later calls."),
   ],
-  { error: "GET, POST, PUT, DELETE, AUTH, or CANCEL; or no method with op" },
+  { error: "GET, POST, PUT, DELETE, AUTH, CANCEL, or PING; or no method with op" },
 );
 export type SocketMessage = z.output<typeof SocketMessageSchema>;

@@ -73,6 +73,7 @@ export const ERRORS = Object.freeze({
   DISTER_ERR_ACCOUNT: unavailable(429, "limit of {resource} reached on this node: {caller} uses {used} of {allowed}"),
   DISTER_ERR_TRANSFERRING: misdirected(503, "leadership transfer in progress"),
   DISTER_ERR_CANCELED: fault(499, "the caller has canceled the request"),
+  DISTER_ERR_CLOSED: fault(499, "the client is closed"),
   DISTER_ERR_STOPPED: unavailable(503, "{what} has stopped"),
 
   DISTER_ERR_MEMBERSHIP_PENDING: unavailable(503, "another membership change is in progress"),

@@ -44,7 +44,10 @@ export type LockRequest = z.output<typeof LockSchema>;
 /** Query of `POST /lock`. */
 export const LockWaitSchema = z.strictObject({
   wait: waitText.default(0).describe("Milliseconds to wait for the lock."),
-  keep: z.literal("1").optional().describe("1: the claim keeps its place when the wait is over."),
+  keep: z
+    .literal("1")
+    .optional()
+    .describe("1: the claim keeps its place when the wait is over; the error has its `lease`."),
 });
 
 /** Body of `DELETE /lock`. */

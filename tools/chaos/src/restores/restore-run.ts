@@ -1,6 +1,6 @@
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { createClient } from "@dister/client";
+import { connect } from "@dister/client";
 import { sleep } from "@dister/model";
 import { systemClock } from "@dister/types/system";
 import { Chance } from "../chance.ts";
@@ -56,7 +56,7 @@ export async function runRestores(options: RestoreRunOptions): Promise<string[]>
 }
 
 async function saveBackup({ api }: Cluster, path: string): Promise<string> {
-  const { chunks } = await createClient({ urls: api.urlsFrom(0), timeoutMs: JOIN_MS }).snapshot();
+  const { chunks } = await connect({ urls: api.urlsFrom(0), timeoutMs: JOIN_MS }).snapshot();
   await writeFile(path, chunks);
   return path;
 }

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import { type Client, type ConnectedClient, connect, createClient, type Value } from "@dister/client";
+import { type Client, connect, type Value } from "@dister/client";
 import { sleep } from "@dister/model";
 import { isDisterError } from "@dister/types";
 import { systemClock } from "@dister/types/system";
@@ -20,13 +20,13 @@ export class RunningClients {
   readonly #highest = new Map<string, number>();
   readonly #ending = new AbortController();
   readonly #client: Client;
-  readonly #socket: ConnectedClient;
+  readonly #socket: Client;
   readonly #mirrors: Map<string, string>[] = [];
   readonly #loops: readonly Promise<void>[];
   #isWriting = true;
 
   constructor(api: Api) {
-    this.#client = createClient({ urls: api.urlsFrom(0), retries: 1_000 });
+    this.#client = connect({ urls: api.urlsFrom(0), transport: "http" });
     this.#socket = connect({ urls: api.urlsFrom(api.nodeCount - 1) });
     this.#loops = [this.#client, this.#socket].flatMap((client) => [
       this.#repeat((turn) => this.#write(client, turn)),
@@ -60,7 +60,7 @@ export class RunningClients {
   async stop(): Promise<void> {
     this.#ending.abort();
     await Promise.all(this.#loops);
-    this.#socket.close();
+    await this.#socket.close();
   }
 
   async #repeat(act: (turn: number) => Promise<void>): Promise<void> {

@@ -1,4 +1,4 @@
-import type { Client, Condition, ConnectedClient, KvRecord } from "@dister/client";
+import type { Client, Condition, KvRecord } from "@dister/client";
 import { registerModel } from "@dister/linearizability";
 import { Generations } from "./generations.ts";
 import { History } from "./history.ts";
@@ -27,7 +27,7 @@ export class CompareAndSetWorkload implements Workload {
   readonly #history = new History(registerModel);
   readonly #parts: WorkloadParts;
   readonly #calls: SdkCalls;
-  readonly #sockets: readonly ConnectedClient[];
+  readonly #sockets: readonly Client[];
   readonly #clients: readonly Client[];
   readonly #keys: Generations;
   readonly #known = new Map<string, Known>();
@@ -95,7 +95,7 @@ export class CompareAndSetWorkload implements Workload {
   }
 
   violations(): string[] {
-    for (const socket of this.#sockets) socket.close();
+    for (const socket of this.#sockets) void socket.close();
     return this.#history.violations();
   }
 }

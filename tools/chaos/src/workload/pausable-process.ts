@@ -1,4 +1,4 @@
-import type { ClientComponents } from "@dister/client";
+import type { Platform } from "@dister/client";
 
 /**
  * The clock and the network of a client whose process can be paused: its time goes on, but no timer fires, no request leaves, and no
@@ -9,7 +9,7 @@ export class PausableProcess {
   #resume: () => void = () => {};
   #isPaused = false;
 
-  readonly clock: NonNullable<ClientComponents["clock"]> = {
+  readonly clock: Platform["clock"] = {
     nowMs: () => performance.now(),
     setTimer: (delayMs, fire) => {
       let isCanceled = false;

@@ -1,14 +1,14 @@
-import type { Client, ClientComponents, ClientOptions, ConnectedClient } from "@dister/client";
+import type { Client, ClientOptions, Platform } from "@dister/client";
 import type { Outcome } from "@dister/linearizability";
 import { invariant, isDisterError } from "@dister/types";
 import { outcomeOf } from "../outcome.ts";
 import type { Tally } from "./tally.ts";
 
 /** Returns a client that prefers a node and uses the others when it is unavailable. */
-export type Connect = (node: number, options?: ClientOptions, components?: ClientComponents) => Client;
+export type Connect = (node: number, options?: ClientOptions, components?: Partial<Platform>) => Client;
 
-/** As {@link Connect}, with one WebSocket per node, which must be closed. */
-export type ConnectSocket = (node: number) => ConnectedClient;
+/** As {@link Connect}, over a WebSocket, which must be closed. */
+export type ConnectSocket = (node: number) => Client;
 
 /** The result of a call of `@dister/client`, which includes its retries. */
 export interface SdkAnswer<T> {

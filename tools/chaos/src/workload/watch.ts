@@ -1,4 +1,4 @@
-import type { ConnectedClient, WatchEvent } from "@dister/client";
+import type { Client as Library, WatchEvent } from "@dister/client";
 import { checkWatches, type KeyChange, type WatchedEvent, type WatchStream } from "@dister/linearizability";
 import { sleep } from "@dister/model";
 import { systemClock } from "@dister/types/system";
@@ -45,7 +45,7 @@ export class WatchWorkload implements Workload {
   readonly #parts: WorkloadParts;
   readonly #client: Client;
   /** Half of the watches use them. */
-  readonly #sockets: readonly ConnectedClient[];
+  readonly #sockets: readonly Library[];
   readonly #changes: KeyChange[] = [];
   readonly #unknown: Write[] = [];
   readonly #streams: Stream[] = [];
@@ -163,7 +163,7 @@ export class WatchWorkload implements Workload {
 
   violations(): string[] {
     this.#ending.abort();
-    for (const socket of this.#sockets) socket.close();
+    for (const socket of this.#sockets) void socket.close();
     // Without a recovery, changes with unknown outcomes are missing, which is reported separately.
     if (this.#unknown.length > 0) return this.#violations;
     const problems = checkWatches(this.#changes, this.#streams).map(({ kind, message }) => `${kind}: ${message}`);

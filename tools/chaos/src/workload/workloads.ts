@@ -1,4 +1,4 @@
-import { connect, createClient } from "@dister/client";
+import { connect } from "@dister/client";
 import type { Chance } from "../chance.ts";
 import type { Progress } from "../check/progress.ts";
 import type { Cluster } from "../cluster.ts";
@@ -34,10 +34,13 @@ export function workloadsOf(options: {
   rates: Rates;
 }): PhaseWorkloads {
   const { cluster, chance, tally, progress, prefix, rates } = options;
+  // Outages are the point of a run.
+  const onError = (): void => undefined;
   const partsFor = (name: string): WorkloadParts => ({
     api: cluster.api,
-    connect: (node, options, components) => createClient({ urls: cluster.api.urlsFrom(node), ...options }, components),
-    connectSocket: (node) => connect({ urls: cluster.api.urlsFrom(node) }),
+    connect: (node, options, components) =>
+      connect({ urls: cluster.api.urlsFrom(node), transport: "http", onError, ...options }, components),
+    connectSocket: (node) => connect({ urls: cluster.api.urlsFrom(node), onError }),
     chance: chance.fork(name),
     prefix: `${prefix}${name}/`,
     tally,

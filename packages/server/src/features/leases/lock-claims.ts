@@ -10,6 +10,7 @@ import {
 import type { LockRequest } from "@dister/types/schemas";
 import type { MemberState } from "../../cluster/member-state.ts";
 import type { Call, Writes } from "../../dispatch/call.ts";
+import type { Reads } from "../../gateway/reads.ts";
 import type { MemberWatches } from "../watches/member-watches.ts";
 import type { LeaseKeeper } from "./lease-keeper.ts";
 
@@ -28,6 +29,7 @@ interface AcquiredLock {
 
 interface LockClaimsParts {
   readonly state: Pick<StateReader, "lock" | "lease" | "appliedLogId">;
+  readonly reads: Pick<Reads, "ready">;
   readonly writes: Writes;
   readonly watches: Pick<MemberWatches, "changes">;
   readonly member: MemberState<{ readonly leases: LeaseKeeper }>;
@@ -56,13 +58,15 @@ export class LockClaims {
       lease: request.lease ?? NEW_LEASE,
       value,
       delayMs,
-      waits: call.waitMs > 0,
+      waits: call.waitMs > 0 || isKept,
     } as const;
     const ttlMs = ttl === undefined ? {} : { ttlMs: ttl };
-    const { logId, changed } = await call.write({ type: "txn", compare: [], then: [claim], else: [], ...ttlMs });
+    const written = (await this.#isClaimed(request, call))
+      ? undefined
+      : await call.write({ type: "txn", compare: [], then: [claim], else: [], ...ttlMs });
     // Only the new lease, which has ended at once without its claim.
-    if (ttl !== undefined && changed === 1) throw new DisterError("DISTER_ERR_LOCK_HELD", { name });
-    const lease = request.lease ?? logId;
+    if (ttl !== undefined && written?.changed === 1) throw new DisterError("DISTER_ERR_LOCK_HELD", { name });
+    const lease = request.lease ?? written!.logId;
     const token = await this.#wait({ name, lease, ttl }, deadlineMs, call).catch(async (error: unknown) => {
       // With its own lease or request id, a caller that is gone can continue the claim at another node.
       const isAbandoned = ttl !== undefined && call.request.requestId === undefined;
@@ -78,6 +82,18 @@ export class LockClaims {
     return { lease, token, logid: this.#parts.state.appliedLogId() };
   }
 
+  /** A caller that continues its wait needs no log entry. */
+  async #isClaimed({ name, lease, value, delay }: LockRequest, call: Call): Promise<boolean> {
+    const { state, reads } = this.#parts;
+    const hasClaim = (): boolean =>
+      state.lock(name)?.claims.some((one) => one.lease === lease && one.value === value && one.delayMs === delay) ??
+      false;
+    if (!hasClaim()) return false;
+    await reads.ready("linearizable");
+    call.auth.confirm();
+    return hasClaim();
+  }
+
   async #wait(
     { name, lease, ttl }: { name: string; lease: LeaseId; ttl: number | undefined },
     deadlineMs: number,
@@ -91,7 +107,7 @@ export class LockClaims {
       if (claim !== undefined && claim.token > 0) return claim.token;
       if (state.lease(lease) === undefined) throw new DisterError("DISTER_ERR_LEASE_NOT_FOUND", { id: lease });
       const leftMs = deadlineMs - clock.nowMs();
-      if (claim === undefined || leftMs <= 0) throw new DisterError("DISTER_ERR_LOCK_HELD", { name });
+      if (claim === undefined || leftMs <= 0) throw new DisterError("DISTER_ERR_LOCK_HELD", { name, lease });
       await watches.changes(
         query,
         logId,

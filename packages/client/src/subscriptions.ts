@@ -1,0 +1,140 @@
+import { PROGRESS_MS } from "@dister/model";
+import {
+  type ClusterId,
+  type LogId,
+  type WatchBatch,
+  type WatchChanges,
+  type WatchEvent,
+  type WatchQuery,
+  watchParameters,
+} from "@dister/types";
+import type { Core } from "./core.ts";
+import type { Task } from "./tasks.ts";
+
+type Parts = Pick<Core, "caller" | "tasks">;
+
+/** Receives the next changes of a subscription; undefined if it has ended. */
+type Waiter = (changes: WatchChanges | undefined) => void;
+
+/** The place of one watch in a subscription. */
+export interface Subscriber {
+  /**
+   * Resolves with the next changes that arrive, which can begin before the log id. Undefined if the subscription does not have
+   * all changes after it, or has ended: only a request of the watch itself shows why.
+   */
+  next(from: LogId): Promise<WatchChanges | undefined>;
+  leave(): void;
+}
+
+/** A stream without any message for this long is stuck, even if its node replies to pings. */
+const SILENCE_MS = PROGRESS_MS + 5_000;
+
+/** The subscriptions of a client: one for all watches of a target. */
+export class Subscriptions {
+  readonly #parts: Parts;
+  readonly #open = new Map<string, Subscription>();
+
+  constructor(parts: Parts) {
+    this.#parts = parts;
+  }
+
+  /** Joins the subscription of a target. A new one starts after the log id. */
+  join(query: WatchQuery & { readonly cluster: ClusterId }, from: LogId): Subscriber {
+    const name = JSON.stringify(watchParameters(query));
+    const subscription =
+      this.#open.get(name) ?? new Subscription(this.#parts, query, from, () => this.#open.delete(name));
+    this.#open.set(name, subscription);
+    return subscription.join();
+  }
+}
+
+/**
+ * Receives the changes of a target, from any node, and passes them to the watches that wait. It retains none, so a slow
+ * consumer costs the others nothing: it catches up with requests of its own.
+ */
+class Subscription {
+  readonly #parts: Parts;
+  readonly #query: WatchQuery & { readonly cluster: ClusterId };
+  readonly #onEnd: () => void;
+  readonly #task: Task;
+  readonly #waiters = new Set<Waiter>();
+  #subscriberCount = 0;
+  /** All changes up to here have been received. */
+  #cursor: LogId;
+  /** No change after this log id has been passed on. */
+  #passedOn: LogId;
+  /** The events of this turn, which the watches get together. */
+  #received: readonly WatchEvent[] | undefined;
+  #isEnded = false;
+
+  constructor(parts: Parts, query: WatchQuery & { readonly cluster: ClusterId }, from: LogId, onEnd: () => void) {
+    this.#parts = parts;
+    this.#query = query;
+    this.#onEnd = onEnd;
+    this.#cursor = from;
+    this.#passedOn = from;
+    const end = (): void => this.#end();
+    this.#task = parts.tasks.run((signal) => this.#follow(signal).then(end, end));
+  }
+
+  join(): Subscriber {
+    this.#subscriberCount++;
+    let waiter: Waiter | undefined;
+    return {
+      next: (from) =>
+        new Promise((resolve) => {
+          if (this.#isEnded || from < this.#passedOn) return resolve(undefined);
+          waiter = resolve;
+          this.#waiters.add(waiter);
+        }),
+      leave: () => {
+        if (waiter !== undefined && this.#waiters.delete(waiter)) waiter(undefined);
+        if (--this.#subscriberCount === 0) this.#end();
+      },
+    };
+  }
+
+  async #follow(signal: AbortSignal): Promise<void> {
+    const { caller, tasks } = this.#parts;
+    const query = () => ({ ...watchParameters(this.#query), from: this.#cursor });
+    const poll = () =>
+      caller.call("watch.changes", { query: query(), waitMs: PROGRESS_MS, isBackground: true }, { signal });
+    const onPush = (batch: object): void => this.#push(batch as WatchBatch);
+    while (!signal.aborted) {
+      await caller.stream("watch.follow", { query, silenceMs: SILENCE_MS, onPush, signal });
+      // Without a WebSocket.
+      const changes = await tasks.persist(poll, signal);
+      if (changes.compacted) return;
+      this.#push(changes);
+    }
+  }
+
+  #push({ events, logid }: WatchBatch): void {
+    // Only `compacted`, and the state after it, have no log id.
+    if (logid === undefined) return this.#end();
+    if (this.#received === undefined) void Promise.resolve().then(() => this.#passOn());
+    const changes = events[0]?.type === "progress" ? [] : events;
+    this.#received = this.#received?.concat(changes) ?? changes;
+    this.#cursor = logid;
+  }
+
+  #passOn(): void {
+    const events = this.#received!;
+    this.#received = undefined;
+    this.#passedOn = events.at(-1)?.logid ?? this.#passedOn;
+    this.#wake({ compacted: false, events, logid: this.#cursor, cluster: this.#query.cluster });
+  }
+
+  #end(): void {
+    if (this.#isEnded) return;
+    this.#isEnded = true;
+    this.#onEnd();
+    void this.#task.stop();
+    this.#wake(undefined);
+  }
+
+  #wake(changes: WatchChanges | undefined): void {
+    for (const waiter of this.#waiters) waiter(changes);
+    this.#waiters.clear();
+  }
+}

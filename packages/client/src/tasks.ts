@@ -1,0 +1,171 @@
+import { sleep } from "@dister/model";
+import { DisterError, isDisterError } from "@dister/types";
+import type { Platform } from "./platform.ts";
+import type { Settings } from "./settings.ts";
+
+/** Work in the background. */
+export interface Task {
+  /** Aborts its signal, and resolves when it has ended. */
+  stop(): Promise<void>;
+}
+
+/** The lifetime of something that the client has begun. */
+export interface Scope {
+  readonly signal: AbortSignal;
+  /** Aborts the signal. Its owner must call it. */
+  end(reason?: unknown): void;
+}
+
+/** First and longest delay between two attempts, in milliseconds. */
+const PAUSE_MS_FIRST = 50;
+const PAUSE_MS_MAX = 1_000;
+/** An error causes another warning only after it has not occurred for this long. */
+const WARNING_QUIET_MS = 60_000;
+const WARNINGS_MAX = 100;
+
+/** Owns everything that outlasts a call: it ends with the client, and no error of it can end the process. */
+export class Tasks {
+  readonly #settings: Settings;
+  readonly #platform: Platform;
+  readonly #scopes = new Set<Scope>();
+  readonly #running = new Set<Promise<unknown>>();
+  /** When each kind of error occurred last. */
+  readonly #warnedMs = new Map<string, number>();
+  #holdCount = 0;
+  #endKeepAlive: (() => void) | undefined;
+  #isClosed = false;
+
+  constructor(settings: Settings, platform: Platform) {
+    this.#settings = settings;
+    this.#platform = platform;
+  }
+
+  /** Returns a scope that also ends with the client, and with a signal. */
+  scope(signal?: AbortSignal): Scope {
+    const controller = new AbortController();
+    const abort = (): void => end(signal!.reason);
+    const end = (reason: unknown = ENDED): void => {
+      this.#scopes.delete(scope);
+      signal?.removeEventListener("abort", abort);
+      controller.abort(reason);
+    };
+    const scope = { signal: controller.signal, end };
+    this.#scopes.add(scope);
+    signal?.addEventListener("abort", abort);
+    if (signal?.aborted) abort();
+    else if (this.#isClosed) end(closedError());
+    return scope;
+  }
+
+  /** Starts work in the background. Its error is reported, unless its signal has aborted. */
+  run(work: (signal: AbortSignal) => Promise<void>): Task {
+    const scope = this.scope();
+    const ended = this.#track(scope, (signal) =>
+      work(signal).catch((error: unknown) => {
+        if (!signal.aborted) this.report(error);
+      }),
+    );
+    return {
+      stop: async () => {
+        const release = this.hold();
+        scope.end();
+        await ended.finally(release);
+      },
+    };
+  }
+
+  /** Runs work for a caller, who gets its result. It keeps the process alive, and `close` aborts it and waits for it. */
+  runFor<T>(signal: AbortSignal | undefined, work: (signal: AbortSignal) => Promise<T>): Promise<T> {
+    return this.#track(this.scope(signal), work).finally(this.hold());
+  }
+
+  /**
+   * Repeats an attempt until it succeeds, and reports its errors.
+   * @param isRepeated - default: only retryable errors.
+   * @throws the reason of the signal, or an error that is not repeated.
+   */
+  async persist<T>(attempt: () => Promise<T>, signal: AbortSignal, isRepeated = isRetryable): Promise<T> {
+    for (let round = 0; ; round++) {
+      try {
+        return await attempt();
+      } catch (error) {
+        signal.throwIfAborted();
+        if (!isRepeated(error)) throw error;
+        this.report(error);
+      }
+      await sleep(this.#platform.clock, this.pauseMs(round), signal);
+      signal.throwIfAborted();
+    }
+  }
+
+  /** Doubles with each round. Half fixed, half random, so that many clients do not retry at the same time. */
+  pauseMs(round: number): number {
+    return Math.min(PAUSE_MS_FIRST * 2 ** round, PAUSE_MS_MAX) * (0.5 + this.#platform.rng.next() * 0.5);
+  }
+
+  /** Passes an error to the application. Never throws. */
+  report(thrown: unknown): void {
+    const error = thrown instanceof Error ? thrown : new Error(textOf(thrown), { cause: thrown });
+    const { onError } = this.#settings;
+    if (onError === undefined) return this.#warn(error);
+    new Promise((resolve) => resolve(onError(error))).catch((again: unknown) => {
+      this.#warn(new Error(`onError has failed: ${textOf(again)}`));
+    });
+  }
+
+  /** Keeps the process alive until the returned function is called, which must happen once. */
+  hold(): () => void {
+    if (this.#holdCount++ === 0) this.#endKeepAlive = this.#platform.keepAlive();
+    return this.#release;
+  }
+
+  /** Ends all scopes, and waits for their work at most for the time limit of a call. */
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    const reason = closedError();
+    for (const scope of this.#scopes) scope.end(reason);
+    const ended = new AbortController();
+    void Promise.allSettled(this.#running).then(() => ended.abort());
+    await sleep(this.#platform.clock, this.#settings.timeoutMs, ended.signal);
+  }
+
+  readonly #release = (): void => {
+    if (--this.#holdCount === 0) this.#endKeepAlive!();
+  };
+
+  async #track<T>(scope: Scope, work: (signal: AbortSignal) => Promise<T>): Promise<T> {
+    const running = new Promise<T>((resolve) => resolve(work(scope.signal)));
+    this.#running.add(running);
+    try {
+      return await running;
+    } finally {
+      this.#running.delete(running);
+      scope.end();
+    }
+  }
+
+  #warn(error: Error): void {
+    const kind = isRetryable(error) ? "outage" : error.message;
+    const [lastMs, nowMs] = [this.#warnedMs.get(kind), this.#platform.clock.nowMs()];
+    if (this.#warnedMs.size >= WARNINGS_MAX) this.#warnedMs.clear();
+    this.#warnedMs.set(kind, nowMs);
+    if (lastMs === undefined || nowMs - lastMs > WARNING_QUIET_MS) this.#platform.warn(error.message);
+  }
+}
+
+const ENDED = new DisterError("DISTER_ERR_CANCELED");
+
+/** @param sent - whether a call can have reached a node. */
+export function closedError(sent = false): DisterError {
+  return new DisterError("DISTER_ERR_CLOSED", { sent });
+}
+
+export function isRetryable(error: unknown): boolean {
+  return isDisterError(error) && error.retryable;
+}
+
+/** An application can throw anything, even an object without `toString`. */
+function textOf(thrown: unknown): string {
+  const text = (thrown as { message?: unknown } | null | undefined)?.message ?? thrown;
+  return typeof text === "string" ? text : `a value of type ${typeof thrown} was thrown`;
+}

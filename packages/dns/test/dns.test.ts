@@ -172,6 +172,18 @@ test("a reply over UDP is small, whatever the question allows, unless the option
   expect((await ask(open({ udpBytesMax: 8_192 }), line, edns)).data).toHaveLength(40);
 });
 
+test.each([
+  [undefined, 512],
+  [100, 512],
+  [700, 700],
+  [4_096, LIMITS.dnsUdpBytesMax],
+])("a question that allows %s bytes over UDP gets as many records as fit into %i", async (udpPayloadSize, bytesMax) => {
+  const reply = await ask(open(), "SRV many.service.consul", udpPayloadSize ? { udpPayloadSize } : undefined);
+  expect(reply.flag_tc).toBe(true);
+  expect(reply.bytes).toBeLessThanOrEqual(bytesMax);
+  expect(reply.bytes + reply.bytes / reply.data.length).toBeGreaterThan(bytesMax);
+});
+
 /** A server whose time stands still, with the limits that it has reported. */
 function limited() {
   const [clock, limits] = [new ManualClock(), [] as string[]];

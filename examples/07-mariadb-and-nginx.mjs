@@ -151,7 +151,7 @@ try {
 // prints: MariaDB restarts and accepts the stored password: db-1 passing
 // prints: one nginx is killed: web-1 critical, web-2 passing
 // prints: 20 requests select: web-2
-// prints: the other one is drained: web-2 of shop-web is draining (acknowledged by 3 of 3 nodes)
+// prints: the other one is drained: web-2 of shop-web is draining (acknowledged by 3 of 3 nodes and callers)
 // prints: no instance is left: ERROR: service 'shop-web' has no eligible instance: 1 critical, 1 draining
 // prints: because: web-1 excluded: critical, web-2 excluded: draining
 // prints: back in service: web-2

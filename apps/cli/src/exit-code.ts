@@ -14,7 +14,7 @@ export const EXIT = Object.freeze({
   unknown: 5,
   /** `status`: the cluster has no leader, or the node is not ready for another reason. */
   noLeader: 6,
-  /** `service drain`: done, but not acknowledged by all nodes in time. */
+  /** `service drain`: done, but not acknowledged by all nodes and callers in time. */
   notPropagated: 7,
   /** A condition is false: nothing was written, or `txn` ran its `else` list. Or another owner holds the lock. */
   conflict: 8,

@@ -4,6 +4,7 @@ import { Argument, type Command, InvalidArgumentError, Option } from "commander"
 import { filled, readInteger, readNonEmpty } from "./arguments.ts";
 import { type DeletePrefixOptions, deletePrefix } from "./commands/delete-prefix.ts";
 import { exportToFile, printExport } from "./commands/export.ts";
+import { listFollowers } from "./commands/followers.ts";
 import { rollBack, showDifference, showHistory } from "./commands/history.ts";
 import { importPairs } from "./commands/import.ts";
 import {
@@ -40,8 +41,10 @@ function addGet(kv: Command, session: Session): void {
     .addArgument(filled("<key>"))
     .option("--meta", "Print the value with its version, indexes, and lease as JSON")
     .addOption(new Option("--raw", "Print exactly the bytes of the value").conflicts("meta"))
+    .addOption(new Option("--followers", "List who watches it").conflicts(["meta", "raw"]))
     .addHelpText("after", examples("dister kv get color", "dister kv get --raw logo > logo.png"))
-    .action((key: string, { meta, raw }: { meta?: boolean; raw?: boolean }) => {
+    .action((key: string, { meta, raw, followers }: { meta?: boolean; raw?: boolean; followers?: boolean }) => {
+      if (followers === true) return session.read(({ client }) => listFollowers(client, { key }));
       if (raw !== true) return session.read(({ client }) => (meta === true ? getRecord : getValue)(client, key));
       assertNoJson(session, "--raw");
       return session.run(({ client }) => writeRawValue(client, key, session.io));

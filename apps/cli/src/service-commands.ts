@@ -4,6 +4,7 @@ import { filled, readInteger, readList, readNonEmpty } from "./arguments.ts";
 import { type BalanceRequest, balance, explainBalance } from "./commands/balance.ts";
 import { ChecksTable } from "./commands/checks-table.ts";
 import { type ImportOptions, importConsulServices } from "./commands/consul-import.ts";
+import { listFollowers } from "./commands/followers.ts";
 import { instanceTable } from "./commands/instance-table.ts";
 import { addInstances, removeInstances, setMode } from "./commands/instances.ts";
 import { serviceTable } from "./commands/service-table.ts";
@@ -12,8 +13,8 @@ import { examples } from "./help.ts";
 import type { Session } from "./session.ts";
 import { viewReply } from "./view.ts";
 
-/** Default time that `service drain` waits for acknowledgements. */
-const WAIT_MS = 5_000;
+/** Default time that `service drain` waits for acknowledgements: long enough for a member to restart. */
+const WAIT_MS = 15_000;
 
 const WATCH = ["--watch", "Keep running and print changes until Ctrl-C"] as const;
 
@@ -46,9 +47,11 @@ function addReadCommands(service: Command, session: Session): void {
     .description("Print the definition of a service and the state of its instances as JSON")
     .addArgument(filled("<name>"))
     .option("--table", "Print a table instead of JSON")
+    .addOption(new Option("--followers", "List who watches or calls it").conflicts(["table", "watch"]))
     .option(...WATCH)
     .addHelpText("after", examples("dister service get web --table"))
-    .action((name: string, { table, watch }: Watched & { table?: boolean }) => {
+    .action((name: string, { table, watch, followers }: Watched & { table?: boolean; followers?: boolean }) => {
+      if (followers === true) return session.read(({ client }) => listFollowers(client, { service: name }));
       if (watch === true) {
         return session.watch(({ client }, signal) => instanceTable(client, name, { signal, consistency: "local" }));
       }
@@ -126,6 +129,7 @@ function readIds(id: string, before: readonly string[] = []): readonly string[] 
 
 interface DrainOptions {
   readonly wait: number;
+  readonly minWait?: number;
   readonly off?: boolean;
   readonly maintenance?: boolean;
 }
@@ -133,20 +137,26 @@ interface DrainOptions {
 function addDrain(service: Command, session: Session): void {
   service
     .command("drain")
-    .description("Stop sending new clients to an instance; existing connections remain")
+    .description("Take an instance out of use, and wait for its callers")
     .addArgument(filled("<name>"))
     .addArgument(filled("<id>"))
     .addOption(
-      new Option("--wait <ms>", "Time to wait until all nodes acknowledge, in milliseconds; 0 does not wait")
+      new Option("--wait <ms>", "Time to wait for all nodes and callers, in milliseconds; 0 does not wait")
         .default(WAIT_MS)
         .argParser((text) => readInteger(text, 0, LIMITS.propagationWaitMsMax)),
+    )
+    .addOption(
+      new Option(
+        "--min-wait <ms>",
+        "Part of --wait that always passes, for callers that use DNS; default 1000",
+      ).argParser((text) => readInteger(text, 0, LIMITS.propagationWaitMsMax)),
     )
     .addOption(new Option("--maintenance", "Set maintenance instead of draining").conflicts("off"))
     .option("--off", "Put the instance back into service")
     .addHelpText("after", examples("dister service drain web web-1", "dister service drain web web-1 --off"))
-    .action((name: string, id: string, { wait: waitMs, off, maintenance }: DrainOptions) => {
+    .action((name: string, id: string, { wait: waitMs, minWait: minWaitMs, off, maintenance }: DrainOptions) => {
       const mode: InstanceMode = off === true ? "active" : maintenance === true ? "maintenance" : "draining";
-      return session.write(({ client, write }) => setMode(client, { name, id, mode, waitMs }, write));
+      return session.write(({ client, write }) => setMode(client, { name, id, mode, waitMs, minWaitMs }, write));
     });
 }
 

@@ -254,11 +254,15 @@ describe("service drain", () => {
   });
 
   test.each([
-    [[], "draining", "a of web is draining (acknowledged by 3 of 3 nodes)\n"],
-    [["--maintenance"], "maintenance", "a of web is in maintenance (acknowledged by 3 of 3 nodes)\n"],
-    [["--off"], "active", "a of web is back in service, subject to health checks (acknowledged by 3 of 3 nodes)\n"],
+    [[], "draining", "a of web is draining (acknowledged by 3 of 3 nodes and callers)\n"],
+    [["--maintenance"], "maintenance", "a of web is in maintenance (acknowledged by 3 of 3 nodes and callers)\n"],
+    [
+      ["--off"],
+      "active",
+      "a of web is back in service, subject to health checks (acknowledged by 3 of 3 nodes and callers)\n",
+    ],
   ])("with %j sets the mode %s and waits for all nodes", async (flags, mode, text) => {
-    api.on("POST /service/mode?wait=5000", result([]));
+    api.on("POST /service/mode?wait=15000", result([]));
     expect(await dister("service", "drain", "web", "a", ...flags)).toBe(0);
     expect(io.out).toBe(text);
     expect(api.requests[0]!.body).toEqual([{ name: "web", id: "a", mode }]);
@@ -268,11 +272,18 @@ describe("service drain", () => {
     api.on("POST /service/mode?wait=100", result(["two", "th\u001bree"], 1));
     expect(await dister("service", "drain", "web", "a", "--wait", "100")).toBe(7);
     expect(io.out).toBe(
-      "a of web is draining (acknowledged by 1 of 3 nodes; pending after 100 ms: two, th\\u001bree)\n",
+      "a of web is draining (acknowledged by 1 of 3 nodes and callers; pending after 100 ms: two, th\\u001bree)\n",
     );
     io.out = "";
     expect(await dister("service", "drain", "web", "a", "--wait", "100", "--json")).toBe(7);
     expect(document()).toEqual({ result: 1, message: "ok", data: result(["two", "th\u001bree"], 1) });
+  });
+
+  test("passes on --min-wait, and counts the callers that are not listed", async () => {
+    const propagation = { acknowledged: 3, pending: ["shop at 127.0.0.7"], omitted: 2 };
+    api.on("POST /service/mode?wait=100&minWait=50", { logid: 1, changed: 1, propagation });
+    expect(await dister("service", "drain", "web", "a", "--wait", "100", "--min-wait", "50")).toBe(7);
+    expect(io.out).toContain("3 of 6 nodes and callers; pending after 100 ms: shop at 127.0.0.7, 2 more)");
   });
 
   test("with --wait 0 does not wait, and reports an unchanged mode", async () => {
@@ -293,4 +304,15 @@ describe("service drain", () => {
     expect(await dister("service", "drain", "web", "a", "--timeout", "100")).toBe(5);
     expect(io.err).toContain("--request-id");
   });
+});
+
+test.each([
+  ["service", "service"],
+  ["kv", "k"],
+])("%s get --followers lists them, and the members whose followers are missing", async (subject, parameter) => {
+  const shop = { name: "shop", token: null, address: "127.0.0.7", node: "one", behind: 2 };
+  const followers = [{ ...shop, connected: false, acknowledges: true }];
+  api.on(`GET /follower?${parameter}=web`, { followers, omitted: 0, unreachable: ["two"] });
+  expect(await dister(subject, "get", "web", "--followers")).toBe(0);
+  expect(io.out).toMatch(/^shop +- +127.0.0.7 +one \(disconnected\) +2 +yes\n\ntwo is unreachable/m);
 });

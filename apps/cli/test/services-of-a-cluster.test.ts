@@ -91,7 +91,10 @@ describe("service commands on a running cluster", () => {
     await Promise.all([...watches, explained].map(({ io }) => io.seen(/web|chosen/)));
 
     const drained = await dister(["service", "drain", "web", "b", "--wait", "20000"]);
-    expect(drained).toMatchObject({ code: 0, out: "b of web is draining (acknowledged by 3 of 3 nodes)\n" });
+    expect(drained).toMatchObject({
+      code: 0,
+      out: "b of web is draining (acknowledged by 3 of 3 nodes and callers)\n",
+    });
     // All nodes have acknowledged, so each one has the new state immediately.
     for (const node of [0, 1, 2]) {
       const { out } = await dister(["service", "get", "web", "--table"], node);
@@ -132,7 +135,9 @@ describe("service commands on a running cluster", () => {
     try {
       const late = await dister(["service", "drain", "web", "c", "--wait", "300", "--timeout", "20000"], other);
       expect(late).toMatchObject({ code: 7, err: "" });
-      expect(late.out).toBe(`c of web is draining (acknowledged by 2 of 3 nodes; pending after 300 ms: ${name})\n`);
+      expect(late.out).toBe(
+        `c of web is draining (acknowledged by 2 of 3 nodes and callers; pending after 300 ms: ${name})\n`,
+      );
       await vi.waitFor(() => expect(watched.io.err).toMatch(/GET \/service took longer than \d+ ms\n/), 20_000);
     } finally {
       process.kill(pid, "SIGCONT");

@@ -1,4 +1,11 @@
-import { type AuditView, joinMeta, joinTags, type LockView, type OperationReply } from "@dister/types";
+import {
+  type AuditView,
+  type FollowerList,
+  joinMeta,
+  joinTags,
+  type LockView,
+  type OperationReply,
+} from "@dister/types";
 import { platform } from "#platform";
 import { accessClients, type OwnersClient, type RolesClient, type TokensClient } from "./access.ts";
 import type { CallOptions, ConnectionState, MetadataOptions, WriteOptions } from "./caller.ts";
@@ -14,6 +21,7 @@ import {
   withLock,
 } from "./coordination.ts";
 import { type Core, closeCore, createCore } from "./core.ts";
+import { type Followed, listFollowers } from "./followers.ts";
 import { type BalanceExplanation, type BalancePolicy, fromApi, type Instance, type WatchEvent } from "./instances.ts";
 import { Kv, type KvClient } from "./kv.ts";
 import { createLease, type Lease, type LeaseOptions, type LeaseView } from "./lease.ts";
@@ -111,6 +119,8 @@ export interface Client extends AsyncDisposable {
   config<T>(key: string, schema: StandardSchema<T>, options?: ConfigOptions<T>): Promise<Config<T>>;
   /** Follows keys, services, a lock, or the members: `for await (const event of client.watch({ prefix: "app/" }))`. */
   watch(watched: Watched, options?: WatchOptions): AsyncGenerator<WatchEvent, void>;
+  /** Returns who follows a key or a service, at all members. */
+  followers(followed: Followed, options?: CallOptions): Promise<FollowerList>;
   /**
    * Returns one eligible instance of a service.
    * @throws DisterError `DISTER_ERR_SERVICE_NOT_FOUND`, `DISTER_ERR_NO_HEALTHY_NODE`.
@@ -186,6 +196,7 @@ function clientMethods(core: Core): Omit<Client, "state" | "close" | typeof Symb
     nodes: nodesClient(caller),
     ...accessClients(caller),
     watch: follow,
+    followers: (followed, options) => listFollowers(caller, followed, options),
     join: (service, options) => joinService({ ...core, services }, service, options),
     config: (key, schema, options) => openConfig({ kv, watch: follow }, key, schema, options),
     txn: (transaction, options) => runTransaction({ caller, namespace: "" }, transaction, options),

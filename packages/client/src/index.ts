@@ -1,5 +1,13 @@
 /** Client for the API of a cluster. Runs in Node.js and in browsers. */
-export type { AuditView, LockView, NodeView, Propagation, ReplyMetadata } from "@dister/types";
+export type {
+  AuditView,
+  FollowerList,
+  FollowerView,
+  LockView,
+  NodeView,
+  Propagation,
+  ReplyMetadata,
+} from "@dister/types";
 export type { NewToken, OwnerHoldings, OwnersClient, RolesClient, TokenRequest, TokensClient } from "./access.ts";
 export type { CallOptions, ConnectionState, MetadataOptions, WriteOptions } from "./caller.ts";
 export {
@@ -11,6 +19,7 @@ export {
 } from "./client.ts";
 export type { Config, ConfigOptions, StandardSchema } from "./config.ts";
 export type { Campaign, CampaignOptions, LockedWork, OnceOptions, OnceResult } from "./coordination.ts";
+export type { Followed } from "./followers.ts";
 export {
   type BalanceExplanation,
   type BalancePolicy,

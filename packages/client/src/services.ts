@@ -18,10 +18,12 @@ export interface InstanceModeChange extends InstanceName {
 
 export interface ModeOptions extends WriteOptions {
   /**
-   * Milliseconds to wait after the write until all connected nodes have acknowledged it, 0 to
+   * Milliseconds to wait after the write until all nodes, and the callers that use `fetch`, have acknowledged it, 0 to
    * `LIMITS.propagationWaitMsMax`, default 0. Added to `timeoutMs`.
    */
   readonly waitMs?: number;
+  /** Milliseconds of `waitMs` that always pass if an instance is taken out of use, for callers that use DNS; default 1,000. */
+  readonly minWaitMs?: number | undefined;
 }
 
 /** The result of a write; with `propagation` if `waitMs` is above 0. */
@@ -99,9 +101,13 @@ export function servicesClient(caller: Caller): ServicesClient {
     register: (services, options) => caller.call("service.set", { body: definitions(services) }, options),
     registerInstances: (services, options) => caller.call("instance.set", { body: definitions(services) }, options),
     removeInstances: (instances, options) => caller.call("instance.delete", { body: [instances].flat() }, options),
-    async setMode(changes, { waitMs = 0, ...options } = {}) {
+    async setMode(changes, { waitMs = 0, minWaitMs, ...options } = {}) {
       const wait = checkedInteger("waitMs", waitMs, 0, LIMITS.propagationWaitMsMax) || undefined;
-      return caller.call("instance.setMode", { body: [changes].flat(), waitMs: wait }, options);
+      return caller.call(
+        "instance.setMode",
+        { query: { minWait: minWaitMs }, body: [changes].flat(), waitMs: wait },
+        options,
+      );
     },
     async checks(name, options) {
       return fromApi(await caller.call("check.list", { query: { name: checkedName(name) } }, options));

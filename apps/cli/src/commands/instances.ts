@@ -26,19 +26,20 @@ export interface SetModeRequest {
   readonly name: string;
   readonly id: string;
   readonly mode: InstanceMode;
-  /** Milliseconds to wait until all nodes have the change. */
+  /** Milliseconds to wait until all nodes and callers have the change. */
   readonly waitMs: number;
+  readonly minWaitMs?: number | undefined;
 }
 
-/** Sets the mode of an instance. The exit code is `EXIT.notPropagated` if a node did not acknowledge in time. */
+/** Sets the mode of an instance. The exit code is `EXIT.notPropagated` if a node or caller did not acknowledge in time. */
 export async function setMode(client: Client, request: SetModeRequest, options: WriteOptions): Promise<Reply> {
-  const { name, id, mode, waitMs } = request;
-  const result = await client.services.setMode({ name, id, mode }, { ...options, waitMs });
-  const pending = result.propagation?.pending ?? [];
+  const { name, id, mode, waitMs, minWaitMs } = request;
+  const result = await client.services.setMode({ name, id, mode }, { ...options, waitMs, minWaitMs });
+  const { pending = [], omitted = 0 } = result.propagation ?? {};
   return {
     data: result,
     text: printable(modeText(request, result)),
-    ...(pending.length === 0 ? {} : { exitCode: EXIT.notPropagated }),
+    ...(pending.length + omitted === 0 ? {} : { exitCode: EXIT.notPropagated }),
   };
 }
 
@@ -51,7 +52,8 @@ const MODE_WORDS: Readonly<Record<InstanceMode, string>> = {
 function modeText({ name, id, mode, waitMs }: SetModeRequest, { changed, propagation }: ModeResult): string {
   const fact = `${id} of ${name} ${changed === 0 ? "was already" : "is"} ${MODE_WORDS[mode]}`;
   if (propagation === undefined) return fact;
-  const { acknowledged, pending } = propagation;
-  const nodes = `acknowledged by ${acknowledged} of ${acknowledged + pending.length} nodes`;
-  return `${fact} (${nodes}${pending.length === 0 ? "" : `; pending after ${waitMs} ms: ${pending.join(", ")}`})`;
+  const { acknowledged, pending, omitted = 0 } = propagation;
+  const count = `acknowledged by ${acknowledged} of ${acknowledged + pending.length + omitted} nodes and callers`;
+  const names = [...pending, ...(omitted > 0 ? [`${omitted} more`] : [])].join(", ");
+  return `${fact} (${count}${names === "" ? "" : `; pending after ${waitMs} ms: ${names}`})`;
 }

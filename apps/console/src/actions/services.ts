@@ -21,7 +21,7 @@ export function toggleDrain({ name, instances }: Service, { id, state }: Instanc
     async run() {
       const { propagation } = await client.services.setMode({ name, id, mode }, { waitMs: 5_000 });
       const { acknowledged, pending } = propagation!;
-      return `${id} is ${mode} (acknowledged by ${acknowledged} of ${countText(acknowledged + pending.length, "node")})`;
+      return `${id} is ${mode} (acknowledged by ${acknowledged} of ${acknowledged + pending.length} nodes and callers)`;
     },
   };
 }

@@ -5,11 +5,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { connect } from "@dister/client";
 import { createNode } from "@dister/daemon";
-import { reservePorts } from "@dister/daemon/testing";
 
 const SavePath = mkdtempSync(join(tmpdir(), "dister-example-"));
-const [raft, repl, api] = await reservePorts(3);
-const config = { SavePath, MinNode: 1, Ip: "127.0.0.1", Listen: "127.0.0.1", Ports: { raft, repl, api } };
+const config = { SavePath, Ports: { raft: 0, repl: 0, api: 0 } }; // 0: any free port
 
 let node = await createNode(config);
 await connect({ urls: node.url }).kv.set("greeting", "hello");

@@ -1,18 +1,10 @@
 // A service is registered, one of its backends dies and comes back: the registry and the balancer notice.
 import "./suitable-node.mjs";
-import { mkdtempSync, rmSync } from "node:fs";
 import { createServer } from "node:net";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { connect } from "@dister/client";
-import { createNode } from "@dister/daemon";
-import { reservePorts } from "@dister/daemon/testing";
+import { reservePorts, startTestNode } from "@dister/daemon/testing";
 
-const SavePath = mkdtempSync(join(tmpdir(), "dister-example-"));
-const [raft, repl, api, first, second] = await reservePorts(5);
-const config = { SavePath, MinNode: 1, Ip: "127.0.0.1", Listen: "127.0.0.1", Ports: { raft, repl, api } };
-const node = await createNode(config);
-const client = connect({ urls: node.url });
+const { client, stop } = await startTestNode();
+const [first, second] = await reservePorts(2);
 
 const listen = (port) => createServer((socket) => socket.end()).listen(port, "127.0.0.1");
 const backends = [listen(first), listen(second)];
@@ -37,8 +29,7 @@ backends[0] = listen(first);
 console.log("back again:", await statuses(1, 1));
 
 for (const server of backends) server.close();
-await node.stop();
-rmSync(SavePath, { recursive: true });
+await stop();
 // prints: both alive: 1 1
 // prints: one dead: 0 1
 // prints: balanced to the other: true

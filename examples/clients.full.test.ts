@@ -4,26 +4,21 @@ import { createServer, type IncomingMessage, type ServerResponse } from "node:ht
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { connect } from "@dister/client";
-import { createNode, type RunningNode } from "@dister/daemon";
-import { reservePorts } from "@dister/daemon/testing";
+import { startTestNode, type TestNode } from "@dister/daemon/testing";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { isInstalled } from "./needs.mjs";
 
 const folder = mkdtempSync(join(tmpdir(), "dister-clients-"));
 const pageServer = createServer();
 const children: ChildProcess[] = [];
-let node: RunningNode;
-let client: ReturnType<typeof connect>;
+let node: TestNode;
+let client: TestNode["client"];
 
 beforeAll(async () => {
   await new Promise<void>((resolve) => pageServer.listen(0, "127.0.0.1", resolve));
   const origin = `http://127.0.0.1:${(pageServer.address() as AddressInfo).port}`;
-  const [raft, repl, api] = await reservePorts(3);
-  const Ports = { raft, repl, api };
-  const Api = { host: "127.0.0.1", hosts: [], origins: [origin], insecure: false };
-  node = await createNode({ SavePath: folder, MinNode: 1, Ip: "127.0.0.1", Listen: "127.0.0.1", Ports, Api });
-  client = connect({ urls: node.url });
+  node = await startTestNode({ Api: { origins: [origin] } });
+  ({ client } = node);
 });
 afterAll(async () => {
   for (const child of children) child.kill("SIGKILL");

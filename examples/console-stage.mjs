@@ -1,13 +1,9 @@
 // A staged cluster and a browser, for the pictures and the tests of the console.
 import { execFileSync } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, rmSync } from "node:fs";
 import { createServer } from "node:http";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { connect } from "@dister/client";
-import { createNode } from "@dister/daemon";
-import { reservePorts } from "@dister/daemon/testing";
+import { startTestCluster } from "@dister/daemon/testing";
 import { chromium } from "playwright-core";
 import { until } from "./until.mjs";
 
@@ -34,35 +30,15 @@ export function launchBrowser() {
   return chromium.launch({ executablePath, args });
 }
 
-/** Starts servers in this process, numbered from 0. `start(count)` adds a client node. */
+/** Starts servers, numbered from 0. `start(count)` adds a client node. */
 export async function startCluster(count) {
-  const folder = mkdtempSync(join(tmpdir(), "dister-console-"));
-  const ports = await reservePorts(3 * (count + 1));
-  const Peers = Array.from({ length: count }, (_, n) => `127.0.0.1:${ports[3 * n]}`);
-  const running = new Map();
-  const url = (n) => `http://127.0.0.1:${ports[3 * n + 2]}`;
-  const start = async (n) => {
-    const [raft, repl, api] = ports.slice(3 * n);
-    const own = {
-      Name: `node${n + 1}`,
-      Role: n < count ? "server" : "client",
-      SavePath: join(folder, `${n}`),
-      Ports: { raft, repl, api },
-    };
-    const config = { Group: "shop", Ip: "127.0.0.1", Listen: "127.0.0.1", MinNode: count, Peers, ...own };
-    running.set(n, await createNode(config));
-    await until("a leader", async () => (await fetch(`${url(n)}/health`)).ok);
+  const cluster = await startTestCluster(count, { Group: "shop" });
+  return {
+    url: (n) => `${cluster.urls[n]}`,
+    start: (n) => (n < cluster.urls.length ? cluster.restart(n) : cluster.add({ Role: "client" })),
+    stop: (n) => cluster.kill(n, "SIGTERM"),
+    end: cluster.stop,
   };
-  const stop = async (n) => {
-    await running.get(n).stop();
-    running.delete(n);
-  };
-  const end = async () => {
-    await Promise.all([...running.keys()].map(stop));
-    rmSync(folder, { recursive: true, force: true });
-  };
-  await Promise.all(Peers.map((_, n) => start(n)));
-  return { url, start, stop, end };
 }
 
 /** Starts three servers with tokens, services in every state, keys with a history, and locks. */

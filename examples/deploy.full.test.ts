@@ -12,6 +12,7 @@ import { parse, parseAllDocuments } from "yaml";
 import { isInstalled, PROGRAMS_ENV } from "./needs.mjs";
 import { outcomeOf } from "./programs.ts";
 
+const ANY_PORTS = { raft: 0, repl: 0, api: 0 };
 const folder = fileURLToPath(new URL("deploy/", import.meta.url));
 const docs = fileURLToPath(new URL("../docs/reference/", import.meta.url));
 const text = (name: string): string => readFileSync(join(folder, name), "utf8");
@@ -150,18 +151,15 @@ describe("probes", () => {
   });
 
   it("the container's health check is content with a node that runs, and with nothing else", async () => {
-    const [raft, repl, api] = (await reservePorts(3)) as [number, number, number];
+    // It waits for others for ever: alive, and not ready.
+    const node = await createNode({ SavePath: temporary, MinNode: 3, Ports: ANY_PORTS });
     const [program, ...args] = JSON.parse(/^ +CMD (\[.*\])$/m.exec(text("Containerfile"))![1]!) as string[];
     expect(program).toBe("node");
     const check = () =>
       outcomeOf(
         process.execPath,
-        args.map((arg) => arg.replace("4168", String(api))),
+        args.map((arg) => arg.replace("4168", String(node.ports.api))),
       );
-    const address = { Ip: "127.0.0.1", Listen: "127.0.0.1" };
-    // It waits for others for ever: alive, and not ready.
-    const config = { SavePath: temporary, MinNode: 3, ...address, Ports: { raft, repl, api } };
-    const node = await createNode(config);
     expect(await check()).toEqual({ code: 0, output: "" });
     await node.stop();
     expect((await check()).code).toBe(1);
@@ -177,14 +175,11 @@ describe.skipIf(!isInstalled("haproxy"))("haproxy.cfg", () => {
   });
 
   it("sends requests only to a node that serves: not to one that waits for others, nor to one that is away", async () => {
-    const [front, away, ...ports] = (await reservePorts(8)) as [number, number, ...number[]];
-    const start = ([raft, repl, api]: number[], MinNode: number): Promise<RunningNode> => {
-      const SavePath = join(temporary, `haproxy-${MinNode}`);
-      const Ports = { raft: raft!, repl: repl!, api: api! };
-      return createNode({ SavePath, MinNode, Ip: "127.0.0.1", Listen: "127.0.0.1", Ports });
-    };
-    const nodes = [await start(ports.slice(0, 3), 3), await start(ports.slice(3), 1)];
-    const targets = [away, ports[2], ports[5]];
+    const [front, away] = (await reservePorts(2)) as [number, number];
+    const start = (MinNode: number): Promise<RunningNode> =>
+      createNode({ SavePath: join(temporary, `haproxy-${MinNode}`), MinNode, Ports: ANY_PORTS });
+    const nodes = [await start(3), await start(1)];
+    const targets = [away, ...nodes.map(({ ports }) => ports.api)];
     const config = text("haproxy.cfg")
       .replace("127.0.0.1:8168", `127.0.0.1:${front}`)
       .replace(/10\.0\.0\.(\d):4168/g, (_, n: string) => `127.0.0.1:${targets[Number(n) - 1]}`);

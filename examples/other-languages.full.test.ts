@@ -1,23 +1,13 @@
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { createNode, type RunningNode } from "@dister/daemon";
-import { reservePorts } from "@dister/daemon/testing";
-import { afterAll, beforeAll, expect, it } from "vitest";
+import { startTestNode, type TestNode } from "@dister/daemon/testing";
+import { beforeAll, expect, it } from "vitest";
 import { isInstalled } from "./needs.mjs";
 import { outcomeOf } from "./programs.ts";
 
-const SavePath = mkdtempSync(join(tmpdir(), "dister-languages-"));
-let node: RunningNode;
+let node: TestNode;
 beforeAll(async () => {
-  const [raft, repl, api] = (await reservePorts(3)) as [number, number, number];
-  const address = { Ip: "127.0.0.1", Listen: "127.0.0.1", Ports: { raft, repl, api } };
-  node = await createNode({ SavePath, MinNode: 1, ...address });
-});
-afterAll(async () => {
-  await node?.stop();
-  rmSync(SavePath, { recursive: true });
+  node = await startTestNode();
+  return node.stop;
 });
 
 for (const [program, ...args] of [

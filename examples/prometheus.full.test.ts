@@ -2,9 +2,8 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { createNode, type RunningNode } from "@dister/daemon";
-import { reservePorts } from "@dister/daemon/testing";
-import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
+import { startTestNode, type TestNode } from "@dister/daemon/testing";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import { isInstalled } from "./needs.mjs";
 import { outcomeOf } from "./programs.ts";
@@ -140,14 +139,11 @@ interface Discovered {
 }
 
 describe.skipIf(!hasPromtool)("the relabelling of the guide, as promtool does it on what a node answers", () => {
-  let node: RunningNode;
+  let node: TestNode;
   let sd: string;
   beforeAll(async () => {
-    const [raft, repl, api] = (await reservePorts(3)) as [number, number, number];
-    const address = { Ip: "127.0.0.1", Listen: "127.0.0.1" };
-    node = await createNode({ SavePath: temporary, MinNode: 1, ...address, Ports: { raft, repl, api } });
-    await vi.waitUntil(async () => (await fetch(`http://127.0.0.1:${api}/health`)).ok, { timeout: 30_000 });
-    const url = `http://127.0.0.1:${api}/service`;
+    node = await startTestNode();
+    const url = `${node.url}/service`;
     sd = `${url}?format=prometheus-sd`;
     const at = (port: number) => ({ host: "127.0.0.1", port });
     const services = [

@@ -1,6 +1,6 @@
 import { createServer } from "node:net";
 
-/** Ports of this worker of Vitest, behind those that the tests of the daemon use. */
+/** `dister up` needs consecutive ports, which cannot be reserved. Each worker of Vitest has its own range. */
 const firstPort = 11_400 + (Number(process.env["VITEST_POOL_ID"] ?? 0) % 10) * 2_000;
 
 /** A base port for three nodes whose ports are free, below the range of ephemeral ports. */

@@ -5,35 +5,26 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { connect } from "@dister/client";
+import { startTestNode } from "@dister/daemon/testing";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { run } from "../src/index.ts";
 import { Capture } from "./capture.ts";
-import { freeBase } from "./free-base.ts";
 
 vi.setConfig({ testTimeout: 60_000, hookTimeout: 60_000 });
 
-/** The programs, bundled from their sources. */
-const [DAEMON, MAIN] = ["../../daemon/dist/bundled.js", "../dist/bundled.js"].map((path) =>
-  fileURLToPath(new URL(path, import.meta.url)),
-) as [string, string];
+/** `dister`, bundled from its sources. */
+const MAIN = fileURLToPath(new URL("../dist/bundled.js", import.meta.url));
 const NODE_OPTIONS = "--conditions=@dister/source";
 
 const folder = mkdtempSync(join(tmpdir(), "dister-locks-"));
-const upIo = new Capture({ PATH: process.env["PATH"], NODE_OPTIONS });
-let upEnded: Promise<number>;
 let url: string;
 
 beforeAll(async () => {
-  const base = await freeBase();
-  url = `http://127.0.0.1:${base + 2}`;
-  const argv = ["up", "--nodes", "1", "--data", join(folder, "data"), "--base-port", String(base)];
-  upEnded = run(argv, upIo, { daemon: DAEMON });
-  const failed = upEnded.then(() => Promise.reject(new Error(upIo.err)));
-  await Promise.race([upIo.seen(/Ctrl-C to stop the cluster/), failed]);
+  const node = await startTestNode();
+  ({ url } = node);
+  return node.stop;
 });
-afterAll(async () => {
-  upIo.signal();
-  await upEnded;
+afterAll(() => {
   rmSync(folder, { recursive: true, force: true });
 });
 

@@ -2,43 +2,30 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { createServer, type Server } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
+import { startTestCluster, type TestCluster } from "@dister/daemon/testing";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { run } from "../src/index.ts";
 import { Capture } from "./capture.ts";
-import { freeBase } from "./free-base.ts";
 
 vi.setConfig({ testTimeout: 60_000, hookTimeout: 60_000 });
 
-/** `disterd`, bundled from its sources. */
-const DAEMON = fileURLToPath(new URL("../../daemon/dist/bundled.js", import.meta.url));
-const UP_ENV = { PATH: process.env["PATH"], NODE_OPTIONS: "--conditions=@dister/source" };
-
 const folder = mkdtempSync(join(tmpdir(), "dister-cluster-"));
-const upIo = new Capture(UP_ENV);
-let upEnded: Promise<number>;
-let urls: string[];
+let cluster: TestCluster;
+let urls: readonly string[];
 /** The servers of the instances a, b, and c. */
 let servers: Server[];
 let file: string;
 
 beforeAll(async () => {
-  const base = await freeBase();
-  urls = [2, 12, 22].map((offset) => `http://127.0.0.1:${base + offset}`);
-  const argv = ["up", "--data", join(folder, "data"), "--base-port", String(base)];
-  upEnded = run(argv, upIo, { daemon: DAEMON });
+  cluster = await startTestCluster(3);
+  ({ urls } = cluster);
   servers = await Promise.all(["a", "b", "c"].map(() => listening()));
   file = join(folder, "web.json");
   const node = servers.map((server, i) => ({ ...instanceAt(server, "abc"[i]!), tags: i === 1 ? ["blue"] : [] }));
   writeFileSync(file, JSON.stringify({ name: "web", type: "tcp", node }));
-  await Promise.race([
-    upIo.seen(/Ctrl-C to stop the cluster/),
-    upEnded.then(() => Promise.reject(new Error(upIo.err))),
-  ]);
+  return cluster.stop;
 });
-afterAll(async () => {
-  upIo.signal();
-  await upEnded;
+afterAll(() => {
   for (const server of servers) server.close();
   rmSync(folder, { recursive: true, force: true });
 });
@@ -69,10 +56,8 @@ function watching(argv: readonly string[], node = 0): { io: Capture; ended: Prom
 
 /** A follower: its process, name, and position in `urls`. */
 async function follower(): Promise<{ pid: number; name: string; node: number }> {
-  const { data } = JSON.parse((await dister(["status", "--json"])).out) as { data: { leadership: { name: string } } };
-  const rows = [...upIo.out.matchAll(/^(node(\d)) +http:\S+ +(\d+)/gm)];
-  const [, name, number, pid] = rows.find((row) => row[1] !== data.leadership.name)!;
-  return { pid: Number(pid), name: name!, node: Number(number) - 1 };
+  const node = ((await cluster.leader()) + 1) % urls.length;
+  return { pid: cluster.pid(node)!, name: `node${node + 1}`, node };
 }
 
 const counts = async (): Promise<string> => (await dister(["service", "ls"])).out.split("\n")[1]!.replace(/ +/g, " ");

@@ -4,8 +4,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { ClientNode, MemberNode } from "@dister/server";
-import { ROLE, type StateReader } from "@dister/types";
-import { CONFIG_DEFAULTS } from "@dister/types/schemas";
+import type { StateReader } from "@dister/types";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { createNode, type RunningNode } from "../src/node.ts";
 import { reservePorts } from "../src/testing/ports.ts";
@@ -25,22 +24,11 @@ let client: RunningNode;
 let state: StateReader;
 
 beforeAll(async () => {
-  const somePorts = async () => {
-    const [raft, repl, api] = (await reservePorts(3)) as [number, number, number];
-    return { raft, repl, api };
-  };
-  const Ports = await somePorts();
+  const Ports = { raft: 0, repl: 0, api: 0 };
   [dns, consul] = (await reservePorts(2)) as [number, number];
-  const shared = { Ip: "127.0.0.1", Listen: "127.0.0.1", MinNode: 1 };
-  member = await createNode({
-    ...shared,
-    SavePath: join(folder, "member"),
-    Ports,
-    Consul: { ...CONFIG_DEFAULTS.Consul, port: consul },
-    Dns: { ...CONFIG_DEFAULTS.Dns, port: dns },
-  });
-  const own = { Role: ROLE.client, Peers: [`127.0.0.1:${Ports.raft}`], Ports: await somePorts() };
-  client = await createNode({ ...shared, ...own, SavePath: join(folder, "client") });
+  member = await createNode({ SavePath: join(folder, "member"), Ports, Consul: { port: consul }, Dns: { port: dns } });
+  const Peers = [`127.0.0.1:${member.ports.raft}`];
+  client = await createNode({ SavePath: join(folder, "client"), Ports, Role: "client", Peers });
   if (!(member.node instanceof MemberNode)) throw new Error("not a member");
   state = member.node.components.state;
   await until(async () => (await api(client.url, "POST", "/kv", { a: "1" })).status === 200);

@@ -74,8 +74,7 @@ describe("startTestCluster", () => {
       import { readdirSync } from "node:fs";
       import { startTestCluster } from "@dister/daemon/testing";
       const cluster = await startTestCluster(1);
-      while (!cluster.log(0).includes("\\n")) await cluster.client.kv.get("a");
-      const { pid } = JSON.parse(cluster.log(0).split("\\n")[0]);
+      const pid = cluster.pid(0);
       console.log(JSON.stringify({ pid, folders: readdirSync(process.env.TMPDIR).length }));
       ${ending}`;
     const command = [process.execPath, "--conditions=@dister/source", "--input-type=module", "--eval", script];

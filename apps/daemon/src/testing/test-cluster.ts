@@ -12,7 +12,7 @@ export interface TestNode extends AsyncDisposable {
   /** Closed by `stop`. */
   readonly client: Client;
   /** Closes the client, kills the node, and removes its data. */
-  stop(): Promise<void>;
+  stop(this: void): Promise<void>;
 }
 
 /** A cluster for a test. Its nodes are numbered from 0. */
@@ -29,10 +29,12 @@ export interface TestCluster extends AsyncDisposable {
   restart(...nodes: number[]): Promise<void>;
   /** Starts another node, for example with `Role: "client"`, and returns its number when it is ready. */
   add(config?: TestConfig): Promise<number>;
+  /** Process id of a node, for example to pause it with SIGSTOP; undefined after `kill`. */
+  pid(node: number): number | undefined;
   /** What a node has logged since its last start; empty after `kill`. */
   log(node: number): string;
   /** Closes the client, kills all nodes, and removes their data. */
-  stop(): Promise<void>;
+  stop(this: void): Promise<void>;
 }
 
 /** Starts a cluster of one server. @see startTestCluster */
@@ -75,6 +77,7 @@ export async function startTestCluster(
       await group.ready(nodes);
     },
     add: (own) => group.add(configOf(group.slots.length, own)),
+    pid: (node) => group.slots[node]?.daemon?.pid,
     log: (node) => group.slots[node]?.daemon?.output ?? "",
     stop,
     [Symbol.asyncDispose]: stop,

@@ -1,11 +1,11 @@
 import { type ChildProcess, execFile, spawn } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, globSync, mkdtempSync, rmSync } from "node:fs";
-import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
+import { reservePort } from "../../../../apps/daemon/src/testing/ports.ts";
 
 const run = promisify(execFile);
 
@@ -63,7 +63,7 @@ export async function startServer(recipe: Recipe): Promise<RealServer> {
   if (account !== undefined) await run("chown", [account, folder]);
   const place: Place = {
     folder,
-    port: await freePort(),
+    port: (await reservePort()).port,
     program,
     run: (command, ...args) => run(...under(command, args), { cwd: folder }),
   };
@@ -114,13 +114,4 @@ export async function startServer(recipe: Recipe): Promise<RealServer> {
     restart,
     end,
   };
-}
-
-async function freePort(): Promise<number> {
-  const server = createServer().listen(0, "127.0.0.1");
-  await once(server, "listening");
-  const { port } = server.address() as { port: number };
-  server.close();
-  await once(server, "close");
-  return port;
 }

@@ -1,5 +1,5 @@
 import { isLoopback } from "@dister/model";
-import { DEFAULT_PORTS, DisterError } from "@dister/types";
+import { DEFAULT_PORTS, DisterError, FOLLOWER_NAME, LIMITS } from "@dister/types";
 import type { Platform } from "./platform.ts";
 import { type TokenSource, tokenFromEnvironment } from "./token-source.ts";
 
@@ -17,7 +17,10 @@ export interface ClientOptions {
   readonly token?: string | TokenSource | undefined;
   /** Sends the token to other machines even without https; default: only if `DISTER_INSECURE` is `true`. */
   readonly insecure?: boolean | undefined;
-  /** Name of this program for operators; default: its script and host, such as `server.js@web1`. */
+  /**
+   * Name of this program for operators, up to 128 visible ASCII characters; default: its script and host, such as
+   * `server.js@web1`.
+   */
   readonly name?: string | undefined;
   /**
    * Time limit of a call including retries, 1 to 2,147,483,647 milliseconds, default 10,000. With several URLs each
@@ -44,6 +47,8 @@ export interface Settings {
   /** @throws DisterError `DISTER_ERR_INVALID` if the token cannot be sent safely. */
   readonly token: TokenSource;
   readonly name: string;
+  /** Distinguishes this client from other followers with its name. */
+  readonly id: string;
   readonly timeoutMs: number;
   readonly retries: number;
   readonly transport: "websocket" | "http";
@@ -78,7 +83,8 @@ export function resolveSettings(options: ClientOptions, platform: Platform): Set
   return {
     urls,
     token: checkedTokenSource(options, urls, platform),
-    name: checkedName(options.name ?? platform.programName()),
+    name: programName(options.name, platform),
+    id: platform.uniqueId(),
     timeoutMs: checkedTimeout(options.timeoutMs ?? DEFAULTS.timeoutMs),
     retries: checkedInteger("retries", options.retries ?? DEFAULTS.retries, 0, DEFAULTS.retries),
     transport,
@@ -92,6 +98,14 @@ function checkedUrls(given: ClientOptions["urls"], { env }: Platform): string[] 
   const urls = typeof list === "string" ? list.split(",") : list;
   if (urls.length === 0) throw invalid("urls", "an empty list", "at least one address");
   return urls.map((url, position) => baseUrl(url, given === undefined ? "DISTER_URL" : `urls.${position}`));
+}
+
+function programName(name: string | undefined, platform: Platform): string {
+  const { nameCharsMax } = LIMITS;
+  const visible = (text: string): string => text.replace(/[^!-~]/g, "_");
+  if (name === undefined) return visible(platform.programName()).slice(0, nameCharsMax);
+  if (FOLLOWER_NAME.test(checkedName(name)) && name.length <= nameCharsMax) return name;
+  throw invalid("name", JSON.stringify(name.slice(0, 80)), `1 to ${nameCharsMax} visible ASCII characters`);
 }
 
 function checkedTokenSource(options: ClientOptions, urls: readonly string[], platform: Platform): TokenSource {

@@ -102,7 +102,13 @@ export async function* followInBackground(
 
 function openWatch(core: Core, watched: Watched, options: BackgroundWatchOptions): AsyncGenerator<WatchBatch, never> {
   const { signal, from, previous = false, instances = false, isRepeated = () => true } = options;
-  const query = { target: watchTarget(watched), previous, instances };
+  const query = {
+    target: watchTarget(watched),
+    previous,
+    instances,
+    name: core.settings.name,
+    follower: core.settings.id,
+  };
   const room = queueRoom(LIMITS.watchQueueBytesMax);
   return follow((ended) => new WatchSource(core, ended, isRepeated), query, { from, signal, room });
 }

@@ -1,3 +1,4 @@
+import { connect } from "@dister/client";
 import type { FollowerList, Propagation } from "@dister/types";
 import { afterAll, describe, expect, it } from "vitest";
 import { request, until } from "./memory-cluster.ts";
@@ -100,4 +101,14 @@ it.each(["a b", "a\nb", "\u001b[2J", "\u202e", "x".repeat(129)])("the name %j is
     );
     expect(body.code).toBe("DISTER_ERR_INVALID");
   }
+});
+
+it.each(["websocket", "http"] as const)("the library follows under its name, over %s", async (transport) => {
+  await using library = connect({ urls: [nodes[0]!.url], token: reader.secret, name: "checkout", transport });
+  const key = `library/${transport}`;
+  const events = library.watch({ key });
+  await events.next();
+  await until(async () => (await library.followers({ key })).followers.length === 1);
+  expect(await list(`k=${key}`)).toMatchObject([{ name: "checkout", node: "node1", acknowledges: false }]);
+  expect(() => connect({ name: "check out" })).toThrow("invalid name");
 });

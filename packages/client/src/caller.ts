@@ -40,7 +40,7 @@ export interface WriteOptions extends CallOptions {
    * Id of the request, 1 to 128 visible ASCII characters; default: generated. To repeat a write of keys or
    * services with an unknown outcome, use its id: it is applied only once within about 15 minutes.
    */
-  readonly requestId?: string;
+  readonly requestId?: string | undefined;
 }
 
 /** Query and body of an operation, as in the table of operations; each is optional if the operation allows it. */

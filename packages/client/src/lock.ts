@@ -1,4 +1,4 @@
-import { isDisterError, LIMITS, type LogId } from "@dister/types";
+import { isDisterError, LIMITS, type LogId, type Timer } from "@dister/types";
 import type { Core } from "./core.ts";
 import { checkedTtl, type HeldLease, type Lease, type LeaseOptions } from "./lease.ts";
 import { assertOptions, checkedInteger, checkedName } from "./settings.ts";
@@ -84,6 +84,8 @@ class Claim {
   readonly #request: LockRequest;
   readonly #signal: AbortSignal;
   readonly #deadlineMs: number;
+  /** A claim with an unknown outcome. A new one would wait behind it until its lease has expired. */
+  #unknown: { readonly requestId: string; readonly sentMs: number } | undefined;
 
   constructor(core: Core, request: LockRequest, signal: AbortSignal) {
     this.#core = core;
@@ -100,8 +102,8 @@ class Claim {
     const { platform, leases } = this.#core;
     const { name, ttlMs, timeoutMs } = this.#request;
     this.#signal.throwIfAborted();
-    const sentMs = platform.clock.nowMs();
-    const claimed = await this.#claim();
+    const sentMs = this.#unknown?.sentMs ?? platform.clock.nowMs();
+    const claimed = await this.#claim(sentMs);
     const lease = await leases.add({ id: claimed.lease, ttlMs, sentMs }, { signal: this.#signal, timeoutMs });
     try {
       const token = claimed.token ?? (await this.#wait(lease));
@@ -115,20 +117,33 @@ class Claim {
   }
 
   /** Does not wait for the lock, so that this client has the lease while it waits. */
-  async #claim(): Promise<{ readonly lease: LogId; readonly token?: LogId }> {
+  async #claim(sentMs: number): Promise<{ readonly lease: LogId; readonly token?: LogId }> {
     const { caller, platform } = this.#core;
     const { name, value, ttlMs: ttl, delayMs: delay, waitMs, timeoutMs } = this.#request;
     const late = new AbortController();
-    const abortLater = (): void => void platform.clock.setTimer(LATE_CLAIM_MS, () => late.abort(this.#signal.reason));
+    let timer: Timer | undefined;
+    const abortLater = (): void => {
+      timer = platform.clock.setTimer(LATE_CLAIM_MS, () => late.abort(this.#signal.reason));
+    };
     this.#signal.addEventListener("abort", abortLater);
+    const unknown = this.#unknown;
+    this.#unknown = undefined;
     try {
       const input = { query: { keep: waitMs > 0 ? "1" : undefined }, body: { name, ttl, value, delay } } as const;
-      return await caller.call("lock.acquire", input, { signal: late.signal, timeoutMs });
+      return await caller.call("lock.acquire", input, {
+        signal: late.signal,
+        timeoutMs,
+        requestId: unknown?.requestId,
+      });
     } catch (error) {
+      if (isDisterError(error, "DISTER_ERR_UNKNOWN_OUTCOME")) {
+        this.#unknown = { requestId: String(error.details["requestId"]), sentMs };
+      } else if (isRetryable(error)) this.#unknown = unknown;
       const lease = isDisterError(error, "DISTER_ERR_LOCK_HELD") && waitMs > 0 && error.details["lease"];
       if (typeof lease !== "number") throw error;
       return { lease };
     } finally {
+      timer?.cancel();
       this.#signal.removeEventListener("abort", abortLater);
     }
   }

@@ -101,6 +101,14 @@ describe("locks", () => {
     expect([await locking, await limited]).toMatchObject([{ name: "a" }, { code: "DISTER_ERR_PEER_UNREACHABLE" }]);
   });
 
+  test("a claim with an unknown outcome is repeated with its request id, so that it does not wait behind itself", async () => {
+    const { client, calls, pass } = scriptedClient();
+    void client.lock("a");
+    await pass(35_000);
+    expect(calls("lock.acquire").length).toBeGreaterThan(6);
+    expect(new Set(calls("lock.acquire").map(({ requestId }) => requestId)).size).toBe(1);
+  });
+
   test("a lock that is granted just after its caller has left is released", async () => {
     const { client, calls, pass } = scriptedClient((call) => call.op === "lock.acquire" || grant(call));
     const leaving = new AbortController();

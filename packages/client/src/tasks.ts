@@ -13,7 +13,7 @@ export interface Task {
 export interface Scope {
   readonly signal: AbortSignal;
   /** Aborts the signal. Its owner must call it. */
-  end(reason?: unknown): void;
+  readonly end: (reason?: unknown) => void;
 }
 
 /** First and longest delay between two attempts, in milliseconds. */

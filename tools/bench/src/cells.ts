@@ -6,7 +6,7 @@ export interface Subject {
   /** A client for each node. */
   readonly clients: readonly Library[];
   /** Returns a new client of a node. */
-  connect(node: number): Library;
+  readonly connect: (node: number) => Library;
 }
 
 interface CellWork extends Work {

@@ -1,4 +1,11 @@
-import { DisterError, type FilePart, type HardState, isDisterError, LOG_START } from "@dister/types";
+import {
+  DisterError,
+  type DurableWriter,
+  type FilePart,
+  type HardState,
+  isDisterError,
+  LOG_START,
+} from "@dister/types";
 import { type Beginning, createFile } from "./file-making.ts";
 import { encodeHardState } from "./hard-state.ts";
 import { ITEM_BYTES, packItem, viewOf } from "./item.ts";
@@ -35,6 +42,7 @@ export class LogWriter {
   readonly #context: LogContext;
   readonly #state: StateFile;
   readonly #owner: WriterOwner;
+  readonly #durable: DurableWriter;
   #queue: Step[] = [];
   #current: readonly Step[] = [];
   #running: Promise<void> | undefined;
@@ -53,6 +61,7 @@ export class LogWriter {
     this.#active = at.active;
     this.#syncedIndex = at.syncedIndex;
     this.#owner = owner;
+    this.#durable = context.fileSystem.background.durableWriter();
   }
 
   /** The reason why the writer has stopped. */
@@ -95,6 +104,7 @@ export class LogWriter {
     // Stops the preallocation.
     this.#isFull = true;
     while (this.#running !== undefined) await this.#running;
+    await this.#durable.close();
     this.#active.close();
     for (const file of this.#abandoned) file.close();
     this.#state.close();
@@ -219,36 +229,32 @@ export class LogWriter {
     const handle = file.writable(fileSystem);
     const slab = this.#slabOf(steps);
     await file.reserve(fileSystem, { end: file.writtenEnd + slab.length, lastIndex: rangeOf(steps)[1] });
+    await this.#fillAhead();
     const { parts, crc } = encodeBatch(file, { steps, syncedIndex: this.#syncedIndex, slab });
     const hardState = steps.findLast((step) => step.hardState !== undefined)?.hardState;
     const { term, vote } = this.#state.values!.hardState;
     // The commit alone is a hint, which is not worth a second sync.
     const isCopied = hardState !== undefined && (hardState.term !== term || hardState.vote !== vote);
-    const written = fileSystem.background.write(handle, parts);
+    const written = this.#durable.write(handle, parts);
     if (!isCopied) await written;
     else await bothDone(written, this.#writeCopy(hardState, Math.min(this.#syncedIndex, rangeOf(steps)[0] - 1)));
     file.writtenEnd += slab.length;
     file.chain = crc;
-    await this.#fillAhead();
-    if (!isCopied) return handle.datasync();
-    await bothDone(handle.datasync(), this.#state.datasync());
   }
 
   /**
-   * Writes the second copy of a hard state. Its commit covers only entries that are durable already: the copy may survive a
+   * Writes and syncs the second copy of a hard state. Its commit covers only entries that are durable already: the copy may survive a
    * crash that the entries of this batch do not.
    */
   #writeCopy(hardState: HardState, syncedIndex: number): Promise<void> {
     const commit = Math.min(hardState.commit, syncedIndex);
-    return this.#state.writeInBackground({ ...this.#state.values!, hardState: { ...hardState, commit } });
+    return this.#state.store({ ...this.#state.values!, hardState: { ...hardState, commit } });
   }
 
   /** A reset removes committed entries on purpose. */
   async #lowerCommit(index: number): Promise<void> {
     const { hardState } = this.#state.values!;
-    if (hardState.commit <= index) return;
-    await this.#writeCopy(hardState, index);
-    await this.#state.datasync();
+    if (hardState.commit > index) await this.#writeCopy(hardState, index);
   }
 
   #slabOf(steps: readonly RecordsStep[]): Uint8Array {

@@ -38,6 +38,21 @@ describe("NodeFileSystem", () => {
     file.close();
   });
 
+  test("a durable writer reports a failed write and a failed sync, and continues", async () => {
+    const writer = fileSystem.background.durableWriter();
+    const files = [fileSystem.open("/dev/full", "write"), fileSystem.open("/dev/null", "write")] as const;
+    const file = fileSystem.open(join(folder, "f"), "create");
+    const parts = [[0, Uint8Array.of(1)]] as const;
+    await expect(writer.write(files[0], parts)).rejects.toMatchObject({ code: "DISTER_ERR_DISK_FULL" });
+    // It takes every write, and cannot be synced.
+    await expect(writer.write(files[1], parts)).rejects.toThrow("/dev/null failed: EINVAL");
+    await writer.write(file, parts);
+    expect(file.size()).toBe(1);
+    await writer.close();
+    await expect(writer.write(file, parts)).rejects.toMatchObject({ code: "DISTER_ERR_DISK" });
+    for (const each of [...files, file]) each.close();
+  });
+
   test("an error has the operation, the path, and the system error code", () => {
     const path = join(folder, "missing");
     expect(codeOf(() => fileSystem.open(path, "read"))).toBe("DISTER_ERR_DISK");

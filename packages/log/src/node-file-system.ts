@@ -28,6 +28,7 @@ import {
   invariant,
 } from "@dister/types";
 import { takeLock } from "./process-lock.ts";
+import { WriteThread } from "./write-thread.ts";
 
 const FILE_MODE = 0o600;
 const FOLDER_MODE = 0o700;
@@ -40,11 +41,18 @@ const [openAsync, writeAsync, truncateAsync, fdatasyncAsync] = [
   promisify(fdatasync),
 ];
 
-/** Runs in the thread pool of Node.js. */
+/** Runs in the thread pool of Node.js, except for the durable writers. */
 const BACKGROUND: BackgroundFiles = {
   open: (path, mode) =>
     attemptAsync("open", path, async () => new NodeFileHandle(path, await openAsync(path, FLAGS[mode], FILE_MODE))),
   write: (file, parts) => ownHandle(file).write(parts),
+  durableWriter() {
+    const thread = new WriteThread();
+    return {
+      write: (file, parts) => ownHandle(file).inBackground("write", (descriptor) => thread.write(descriptor, parts)),
+      close: () => thread.close(),
+    };
+  },
   truncate: (file, size) => ownHandle(file).inBackground("truncate", (descriptor) => truncateAsync(descriptor, size)),
   remove: (path) => attemptAsync("remove", path, () => promises.unlink(path)),
   rename: (from, to) => attemptAsync("rename", from, () => promises.rename(from, to)),

@@ -73,23 +73,14 @@ export class StateFile {
     this.#handle!.writeAt([bytes], position);
   }
 
-  /** Writes the older slot in the background; durable when the promise resolves. */
+  /** Writes the older slot in the background; durable when the promise resolves. One call at a time. */
   async store(values: StateValues): Promise<void> {
-    await this.writeInBackground(values);
-    await this.datasync();
-  }
-
-  /** As {@link write}; one call at a time. */
-  writeInBackground(values: StateValues): Promise<void> {
     const written = this.#fileSystem.background.write(this.#handle!, [this.#advance(values)]).finally(() => {
       this.#pendingWrite = undefined;
     });
     this.#pendingWrite = written.catch(() => undefined);
-    return written;
-  }
-
-  datasync(): Promise<void> {
-    return this.#handle!.datasync();
+    await written;
+    await this.#handle!.datasync();
   }
 
   /** Returns the next slot, and counts it as written. */

@@ -69,8 +69,12 @@ describe("second copy of the hard state (duty 8)", () => {
     await log.append({ entries: [entryOf(1, 1)] });
     expect([lab.fileSystem.syncs - before, lab.fileSystem.syncsInFlightMax]).toEqual([1, 1]);
     before = lab.fileSystem.syncs;
-    await log.append({ entries: [entryOf(2, 1)], hardState: { term: 1, vote: VOTE, commit: 0 } });
-    expect([lab.fileSystem.syncs - before, lab.fileSystem.syncsInFlightMax]).toEqual([2, 2]);
+    const release = lab.fileSystem.holdSyncs();
+    const appended = log.append({ entries: [entryOf(2, 1)], hardState: { term: 1, vote: VOTE, commit: 0 } });
+    await expect.poll(() => lab.fileSystem.syncsInFlightMax).toBe(2);
+    release();
+    await appended;
+    expect(lab.fileSystem.syncs - before).toBe(2);
     await log.close();
   });
 

@@ -2,11 +2,19 @@ import type { BackgroundFiles, FileSystem } from "@dister/types";
 
 /** The `background` of a file system that never blocks: each operation runs in the call. */
 export function inlineFiles(fileSystem: Omit<FileSystem, "background">): BackgroundFiles {
+  const write: BackgroundFiles["write"] = async (file, parts) => {
+    for (const [position, bytes] of parts) file.writeAt([bytes], position);
+  };
   return {
     open: async (path, mode) => fileSystem.open(path, mode),
-    write: async (file, parts) => {
-      for (const [position, bytes] of parts) file.writeAt([bytes], position);
-    },
+    write,
+    durableWriter: () => ({
+      write: async (file, parts) => {
+        await write(file, parts);
+        await file.datasync();
+      },
+      close: async () => undefined,
+    }),
     truncate: async (file, size) => file.truncate(size),
     remove: async (path) => fileSystem.remove(path),
     rename: async (from, to) => fileSystem.rename(from, to),

@@ -123,7 +123,7 @@ export type {
 } from "./cluster/raft-message.ts";
 export { messagePort } from "./cluster/raft-message.ts";
 export type { Clock, Timer } from "./contracts/clock.ts";
-export type { BackgroundFiles, FileHandle, FilePart, FileSystem } from "./contracts/file-system.ts";
+export type { BackgroundFiles, DurableWriter, FileHandle, FilePart, FileSystem } from "./contracts/file-system.ts";
 export type { LogCheck, LogRecovery, LogStore, LogWrite } from "./contracts/log-store.ts";
 export { type LogFields, type Logger, NO_LOGGER } from "./contracts/logger.ts";
 export type { PeerRpc, RpcHandler } from "./contracts/peer-rpc.ts";

@@ -51,6 +51,24 @@ export function fileSystemConformance(suite: Suite<FileSystemSubject>): void {
     }
   });
 
+  check("a durable writer writes small and large parts to any open file", async ({ fileSystem, folder }) => {
+    const writer = fileSystem.background.durableWriter();
+    for (const bytes of [1, 3_000_000, 2]) {
+      const file = fileSystem.open(`${folder}/f${bytes}`, "create");
+      await writer.write(file, [
+        [3, new Uint8Array(bytes).fill(3)],
+        [0, Uint8Array.of(1, 2)],
+      ]);
+      const target = new Uint8Array(bytes + 3);
+      expectEqual([file.readAt(target, 0), file.size()], [bytes + 3, bytes + 3], "size");
+      expectEqual([...target.subarray(0, 4), target.at(-1)], [1, 2, 0, 3, 3], "content");
+      file.close();
+      const error = await writer.write(file, [[0, target]]).catch((reason: unknown) => reason);
+      expect(isDisterError(error, "DISTER_ERR_DISK"), "a closed file is an error of the catalog");
+    }
+    await writer.close();
+  });
+
   check("readAt returns fewer bytes at the end of the file and none after it", ({ fileSystem, folder }) => {
     const file = fileSystem.open(`${folder}/f`, "create");
     file.writeAt([Uint8Array.of(1, 2, 3)], 0);

@@ -26,11 +26,21 @@ export interface FileHandle {
 /** Bytes for a position in a file. */
 export type FilePart = readonly [position: number, bytes: Uint8Array];
 
+/** Writes and syncs as one operation, which costs half as much as two. */
+export interface DurableWriter {
+  /** As {@link BackgroundFiles.write} followed by {@link FileHandle.datasync}. One call at a time, with at most 32 MiB. */
+  write(file: FileHandle, parts: readonly FilePart[]): Promise<void>;
+  /** Frees its thread. No write may be pending. */
+  close(): Promise<void>;
+}
+
 /** The operations of {@link FileSystem} and {@link FileHandle} that change the disk, without blocking the event loop. */
 export interface BackgroundFiles {
   open(path: string, mode: "create" | "write"): Promise<FileHandle>;
   /** Writes parts that do not overlap, in any order. The file must stay open and the bytes unchanged until it settles. */
   write(file: FileHandle, parts: readonly FilePart[]): Promise<void>;
+  /** For the frequent writes of one owner, who closes it. */
+  durableWriter(): DurableWriter;
   truncate(file: FileHandle, size: number): Promise<void>;
   remove(path: string): Promise<void>;
   rename(from: string, to: string): Promise<void>;

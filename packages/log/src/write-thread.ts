@@ -1,0 +1,105 @@
+import { getSystemErrorName } from "node:util";
+import { Worker } from "node:worker_threads";
+import { type FilePart, invariant } from "@dister/types";
+
+/** Slots of the shared numbers. `started` and `ended` count the jobs; `errno` is 0 after a success. */
+const SLOT = { started: 0, ended: 1, descriptor: 2, partCount: 3, errno: 4 } as const;
+/** The shared bytes start with the position and the length of each part, followed by the parts. */
+const PART_HEADER_BYTES = 16;
+/** Far above the largest batch. Only the bytes that a batch has needed are memory. */
+const SHARED_BYTES_MAX = 64 * 1024 * 1024;
+
+/** As text, because a file of its own would have to accompany every bundle. */
+const PROGRAM = `
+const { fdatasyncSync, writeSync } = process.getBuiltinModule("node:fs");
+const { slots, shared } = process.getBuiltinModule("node:worker_threads").workerData;
+for (let job = 0; ; ) {
+  while (Atomics.load(slots, ${SLOT.started}) === job) Atomics.wait(slots, ${SLOT.started}, job);
+  const descriptor = slots[${SLOT.descriptor}];
+  const headers = new Float64Array(shared, 0, 2 * slots[${SLOT.partCount}]);
+  try {
+    for (let at = 0, offset = headers.byteLength; at < headers.length; offset += headers[at + 1], at += 2) {
+      const bytes = new Uint8Array(shared, offset, headers[at + 1]);
+      for (let done = 0; done < bytes.length; ) {
+        done += writeSync(descriptor, bytes, done, bytes.length - done, headers[at] + done);
+      }
+    }
+    fdatasyncSync(descriptor);
+  } catch (error) {
+    if (error.errno === undefined) throw error;
+    slots[${SLOT.errno}] = error.errno;
+  }
+  job = (job + 1) | 0;
+  Atomics.store(slots, ${SLOT.ended}, job);
+  Atomics.notify(slots, ${SLOT.ended});
+}`;
+
+/**
+ * A thread that writes parts of a file and syncs it. The thread pool of Node.js needs a job for each system call, and its round
+ * trips cost as much CPU time as the calls; so do messages to a worker, hence the shared memory.
+ */
+export class WriteThread {
+  readonly #slots = new Int32Array(new SharedArrayBuffer(Object.keys(SLOT).length * Int32Array.BYTES_PER_ELEMENT));
+  readonly #shared = new SharedArrayBuffer(0, { maxByteLength: SHARED_BYTES_MAX });
+  readonly #worker: Worker;
+  #isBusy = false;
+  #failure: Error | undefined;
+
+  constructor() {
+    this.#worker = new Worker(PROGRAM, {
+      // Without the options and the preloaded modules of the process.
+      ...{ eval: true, execArgv: [], env: {} },
+      workerData: { slots: this.#slots, shared: this.#shared },
+      resourceLimits: { maxYoungGenerationSizeMb: 1 },
+    });
+    this.#worker.on("error", (error: Error) => (this.#failure ??= error));
+    this.#worker.on("exit", () => {
+      this.#failure ??= new Error("the thread that writes has ended");
+      Atomics.notify(this.#slots, SLOT.ended);
+    });
+    this.#worker.unref();
+  }
+
+  /** Resolves when the parts are durable. One call at a time. @throws an error with the `code` of the system. */
+  async write(descriptor: number, parts: readonly FilePart[]): Promise<void> {
+    invariant(!this.#isBusy, "a thread has one write at a time");
+    const slots = this.#slots;
+    this.#share(parts);
+    slots[SLOT.descriptor] = descriptor;
+    slots[SLOT.partCount] = parts.length;
+    slots[SLOT.errno] = 0;
+    this.#isBusy = true;
+    // Only a pending write keeps the process running.
+    this.#worker.ref();
+    const job = Atomics.add(slots, SLOT.started, 1);
+    Atomics.notify(slots, SLOT.started);
+    // A late notice of the previous job can end a wait.
+    while (Atomics.load(slots, SLOT.ended) === job && this.#failure === undefined) {
+      await Atomics.waitAsync(slots, SLOT.ended, job).value;
+    }
+    this.#worker.unref();
+    this.#isBusy = false;
+    if (this.#failure !== undefined) throw this.#failure;
+    if (slots[SLOT.errno] === 0) return;
+    const code = getSystemErrorName(slots[SLOT.errno]!);
+    throw Object.assign(new Error(code), { code });
+  }
+
+  async close(): Promise<void> {
+    await this.#worker.terminate();
+  }
+
+  #share(parts: readonly FilePart[]): void {
+    const shared = this.#shared;
+    const totalBytes = parts.reduce((sum, [, bytes]) => sum + PART_HEADER_BYTES + bytes.length, 0);
+    if (totalBytes > shared.byteLength) shared.grow(totalBytes);
+    const headers = new Float64Array(shared, 0, 2 * parts.length);
+    let offset = headers.byteLength;
+    for (const [at, [position, bytes]] of parts.entries()) {
+      headers[2 * at] = position;
+      headers[2 * at + 1] = bytes.length;
+      new Uint8Array(shared, offset, bytes.length).set(bytes);
+      offset += bytes.length;
+    }
+  }
+}

@@ -216,6 +216,9 @@ importers:
 
   packages/client:
     dependencies:
+      '@dister/balance':
+        specifier: workspace:*
+        version: link:../balance
       '@dister/model':
         specifier: workspace:*
         version: link:../model
@@ -226,9 +229,6 @@ importers:
         specifier: ^8.23.4
         version: 8.23.4
     devDependencies:
-      '@dister/balance':
-        specifier: workspace:*
-        version: link:../balance
       '@dister/testing':
         specifier: workspace:*
         version: link:../testing

@@ -3,6 +3,7 @@ import type { Platform, Socket, SocketListener } from "./platform.ts";
 export const platform: Platform = {
   clock: {
     nowMs: () => performance.now(),
+    wallMs: () => Date.now(),
     setTimer(delayMs, fire) {
       const timer = setTimeout(fire, delayMs);
       return { cancel: () => clearTimeout(timer) };
@@ -11,6 +12,7 @@ export const platform: Platform = {
   rng: { next: () => Math.random() },
   env: {},
   fetch: (input, init) => globalThis.fetch(input, init),
+  showsRedirects: false,
   programName: () => "browser",
   // Browsers support randomUUID only in secure contexts.
   uniqueId: () =>

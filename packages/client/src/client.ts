@@ -8,6 +8,7 @@ import {
 } from "@dister/types";
 import { platform } from "#platform";
 import { accessClients, type OwnersClient, type RolesClient, type TokensClient } from "./access.ts";
+import { type Balancer, type BalancerOptions, checkedFilters, type InstanceFilters, openBalancer } from "./balancer.ts";
 import type { CallOptions, ConnectionState, MetadataOptions, WriteOptions } from "./caller.ts";
 import { type Config, type ConfigOptions, openConfig, type StandardSchema } from "./config.ts";
 import {
@@ -29,6 +30,8 @@ import { type Lock, type LockOptions, lock } from "./lock.ts";
 import { type NodesClient, nodesClient } from "./nodes.ts";
 import type { Platform } from "./platform.ts";
 import { joinService, type OwnService, type Registration } from "./registration.ts";
+import { createFetch, type FetchOptions } from "./service-fetch.ts";
+import { ServiceTables } from "./service-table.ts";
 import { type ServicesClient, servicesClient } from "./services.ts";
 import { type ClientOptions, checkedName } from "./settings.ts";
 import { downloadSnapshot, type SnapshotDownload, type SnapshotOptions } from "./snapshot.ts";
@@ -36,7 +39,7 @@ import { ReplyError } from "./transport.ts";
 import { runTransaction, type Transaction, type TransactionResult } from "./txn.ts";
 import { type Watched, type WatchOptions, watch } from "./watch.ts";
 
-export interface BalanceOptions extends MetadataOptions {
+export interface BalanceOptions extends InstanceFilters, MetadataOptions {
   /**
    * `weighted` (default): random, by weight. `round-robin`: weighted, in turns. `hash`: the same instance for the same
    * `key`. `latency`: random, by weight / latency of the checks. `first`: the first eligible instance of the service.
@@ -44,12 +47,6 @@ export interface BalanceOptions extends MetadataOptions {
   readonly policy?: BalancePolicy;
   /** Required for policy `hash`, invalid for others. 1 to 1,024 characters. */
   readonly key?: string;
-  /** Only instances with all of these tags. */
-  readonly tags?: readonly string[];
-  /** Only instances with all of these values in their `meta`. */
-  readonly meta?: Readonly<Record<string, string>>;
-  /** For policy `first`, invalid for others: tags in order of preference. Instances without any of them come last. */
-  readonly prefer?: readonly string[];
 }
 
 /** Readiness of a node. `ready`: it serves reads and writes, otherwise `reason` is set. `leader`: an id, null if unknown. */
@@ -122,6 +119,19 @@ export interface Client extends AsyncDisposable {
   /** Returns who follows a key or a service, at all members. */
   followers(followed: Followed, options?: CallOptions): Promise<FollowerList>;
   /**
+   * The `fetch` of the platform, except that the host of a URL is the name of a service: `fetch("http://orders/items/7")`. It
+   * chooses an instance in this process, and tries another one where that is safe. It can be passed on without its client.
+   * @throws DisterError as {@link Balancer.pick}, and the errors of `fetch`.
+   */
+  readonly fetch: typeof globalThis.fetch;
+  /** Returns a {@link fetch} with filters, another policy, or other retries. */
+  createFetch(options?: FetchOptions): typeof globalThis.fetch;
+  /**
+   * Follows a service, to choose its instances without a request. Resolves when they are known, and otherwise after `timeoutMs`
+   * with a balancer that has none until the cluster answers.
+   */
+  balancer(name: string, options?: BalancerOptions): Promise<Balancer>;
+  /**
    * Returns one eligible instance of a service.
    * @throws DisterError `DISTER_ERR_SERVICE_NOT_FOUND`, `DISTER_ERR_NO_HEALTHY_NODE`.
    */
@@ -189,6 +199,7 @@ function clientMethods(core: Core): Omit<Client, "state" | "close" | typeof Symb
   const { caller } = core;
   const kv = new Kv(caller, "");
   const services = servicesClient(caller);
+  const tables = new ServiceTables(core);
   const follow: Client["watch"] = (watched, options) => watch(core, watched, options);
   return {
     kv,
@@ -212,6 +223,9 @@ function clientMethods(core: Core): Omit<Client, "state" | "close" | typeof Symb
     locks: (options) => caller.call("lock.list", { query: { prefix: options?.prefix || undefined } }, options),
     leases: (options) => caller.call("lease.list", {}, options),
     audit: (options) => caller.call("audit.list", {}, options),
+    fetch: createFetch(core, tables),
+    createFetch: (options) => createFetch(core, tables, options),
+    balancer: (name, options) => openBalancer(tables, name, options),
     balance: async (name, options = {}) =>
       fromApi(await caller.call("balance.pick", { query: balanceQuery(name, options) }, options)),
     async balanceMany(name, count, options = {}) {
@@ -240,13 +254,14 @@ function unreadyReport(error: unknown): HealthReport {
   return report;
 }
 
-function balanceQuery(name: string, { policy, key, tags = [], meta = {}, prefer }: BalanceOptions) {
+function balanceQuery(name: string, { policy, key, ...filters }: BalanceOptions) {
+  const { tags, meta, prefer } = checkedFilters(filters);
   return {
     name: checkedName(name),
     policy: policy === "weighted" ? ("priority" as const) : policy,
     key,
-    tag: tags.length === 0 ? undefined : checkedName(joinTags(tags), "tags"),
-    meta: joinMeta(meta) || undefined,
-    prefer: prefer && checkedName(joinTags(prefer), "prefer"),
+    tag: tags && joinTags(tags),
+    meta: meta && joinMeta(meta),
+    prefer: prefer && joinTags(prefer),
   };
 }

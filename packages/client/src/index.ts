@@ -9,6 +9,7 @@ export type {
   ReplyMetadata,
 } from "@dister/types";
 export type { NewToken, OwnerHoldings, OwnersClient, RolesClient, TokenRequest, TokensClient } from "./access.ts";
+export type { Balancer, BalancerOptions, ChoiceOptions, InstanceFilters } from "./balancer.ts";
 export type { CallOptions, ConnectionState, MetadataOptions, WriteOptions } from "./caller.ts";
 export {
   type BalanceOptions,
@@ -49,6 +50,8 @@ export type { Lock, LockHolding, LockOptions } from "./lock.ts";
 export type { NodesClient } from "./nodes.ts";
 export type { Platform, Socket, SocketListener } from "./platform.ts";
 export type { OwnService, Registration } from "./registration.ts";
+export type { FetchOptions } from "./service-fetch.ts";
+export type { ChosenInstance } from "./service-table.ts";
 export type {
   InstanceModeChange,
   InstanceName,

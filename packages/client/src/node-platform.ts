@@ -13,6 +13,7 @@ const DAY_MS = 86_400_000;
 export const platform: Platform = {
   clock: {
     nowMs: () => performance.now(),
+    wallMs: () => Date.now(),
     setTimer(delayMs, fire) {
       const timer = setTimeout(fire, delayMs).unref();
       return { cancel: () => clearTimeout(timer) };
@@ -22,6 +23,7 @@ export const platform: Platform = {
   env: process.env,
   // Resolved at each call, because a program can replace it.
   fetch: (input, init) => globalThis.fetch(input, init),
+  showsRedirects: true,
   programName: () => `${basename(process.argv[1] ?? "node")}@${hostname()}`,
   uniqueId: () => randomUUID(),
   afterTurn: (run) => void setImmediate(run),

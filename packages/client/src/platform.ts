@@ -3,10 +3,12 @@ import type { Clock, Rng } from "@dister/types";
 /** Everything that differs between Node.js, browsers, and the simulator. The rest of the client uses nothing else. */
 export interface Platform {
   /** Its timers do not keep the process alive. */
-  readonly clock: Pick<Clock, "nowMs" | "setTimer">;
+  readonly clock: Pick<Clock, "nowMs" | "wallMs" | "setTimer">;
   readonly rng: Pick<Rng, "next">;
   readonly env: Readonly<Record<string, string | undefined>>;
   readonly fetch: typeof globalThis.fetch;
+  /** Whether `fetch` returns the location of a redirect that it does not follow. Browsers hide it. */
+  readonly showsRedirects: boolean;
   /** Returns the default name of a client. */
   programName(): string;
   /** Returns visible ASCII characters with at least 122 random bits. */

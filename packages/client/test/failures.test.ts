@@ -79,7 +79,7 @@ describe("retries", () => {
       if (delayMs === 25) setImmediate(fire);
       return { cancel: () => {} };
     };
-    const components = { clock: { nowMs: () => nowMs, setTimer }, rng: { next: () => 0 } };
+    const components = { clock: { nowMs: () => nowMs, wallMs: () => nowMs, setTimer }, rng: { next: () => 0 } };
     expect((await errorOf(connect({ transport: "http", urls: node.url }, components).kv.get("a"))).code).toBe(
       "DISTER_ERR_BUSY",
     );

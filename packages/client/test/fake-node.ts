@@ -102,6 +102,7 @@ export function fastClient(urls: string | readonly string[], options: ClientOpti
   let nowMs = 0;
   const pausesMs: number[] = [];
   const clock: Platform["clock"] = {
+    wallMs: () => Date.now(),
     nowMs: () => nowMs,
     setTimer(delayMs, fire) {
       if (!PAUSES_MS.includes(delayMs)) return { cancel: () => {} };

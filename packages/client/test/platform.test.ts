@@ -5,7 +5,7 @@ import { expect, test } from "vitest";
 
 test("only the platforms use Node.js, time, and random numbers, so that the client runs in browsers and in the simulator", () => {
   const folder = new URL("../src/", import.meta.url);
-  const files = readdirSync(folder).filter((name) => name.endsWith(".ts") && !/^balance|-platform/.test(name));
+  const files = readdirSync(folder).filter((name) => name.endsWith(".ts") && !name.endsWith("-platform.ts"));
   expect(files).toContain("index.ts");
   for (const name of files) {
     const source = readFileSync(new URL(name, folder), "utf8");
@@ -25,8 +25,7 @@ test("the client loads no zod", async () => {
         return next(specifier, context);
       },
     });
-    await import("@dister/client");
-    await import("@dister/client/balance");`;
+    await import("@dister/client");`;
   const flags = ["--conditions=@dister/source", "--input-type=module", "--eval", program];
   const { stdout } = await promisify(execFile)(process.execPath, flags, { cwd: import.meta.dirname });
   expect(stdout).toContain("@dister/types");

@@ -92,7 +92,7 @@ describe("instances of services", () => {
     const { node, client } = await scene({ data: [] });
     await client.balanceMany("web", 2, { policy: "first", prefer: ["blue", "a b"] });
     expect(node.requests[0]!.url).toBe("/balance?name=web&policy=first&prefer=blue%2Ca%20b&count=2");
-    await expect(client.balance("web", { policy: "first", prefer: [] })).rejects.toThrow(/^invalid prefer: got ""/);
+    await expect(client.balance("web", { policy: "first", prefer: [""] })).rejects.toThrow(/^invalid prefer: got ""/);
     expect(node.requests).toHaveLength(1);
   });
 });

@@ -1,6 +1,5 @@
 import { once } from "node:events";
 import { type Client, connect, type StandardSchema, type WatchEvent } from "@dister/client";
-import { balanceLocally } from "@dister/client/balance";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { MemoryCluster, ready, request, type TestNode, until } from "./memory-cluster.ts";
 
@@ -214,56 +213,6 @@ describe("an instance that joins a service", () => {
     expect((await client.services.get("own"))?.instances[0]?.state).toBe("draining");
     await registration.leave();
     expect(await client.services.get("own")).toBeUndefined();
-  });
-
-  it("is added to a local balancer and removed from it, without the other instances", async () => {
-    const client = connect({ urls: nodes[0]!.url });
-    await client.services.register({ name: "few", type: "ttl", instances: [node("a"), node("b")] });
-    const received: string[] = [];
-    const watch: Client["watch"] = async function* (watched, options) {
-      for await (const event of client.watch(watched, options)) {
-        if (event.type !== "progress") received.push(event.type === "instance" ? event.id : event.type);
-        yield event;
-      }
-    };
-    using balancer = await balanceLocally({ watch }, "few", { policy: "round-robin" });
-    const picked = () => [...new Set([1, 2, 3, 4].map(() => balancer.pick().id))].sort().join("");
-    await client.services.registerInstances({ name: "few", type: "ttl", instances: [node("c")] });
-    await until(() => picked() === "abc");
-    await request(nodes[0]!, "DELETE", "/service/instance", [{ name: "few", id: "a" }]);
-    await until(() => picked() === "bc");
-    expect(received).toEqual(["a", "b", "c", "a"]);
-  });
-
-  it("is chosen locally by the policy first, also after only the order has changed", async () => {
-    const client = connect({ urls: nodes[0]!.url });
-    await client.services.register({ name: "ordered", type: "ttl", instances: [node("a"), node("b")] });
-    using balancer = await balanceLocally(client, "ordered", { policy: "first" });
-    expect(balancer.pick().id).toBe("a");
-    await client.services.register({ name: "ordered", type: "ttl", instances: [node("b"), node("a")] });
-    await until(() => balancer.pick().id === "b");
-  });
-
-  it("is chosen locally, except after several failures", async () => {
-    const client = connect({ urls: nodes[0]!.url });
-    const service = { name: "local", type: "ttl", instances: [node("a"), node("b")] } as const;
-    await client.services.register(service);
-    using balancer = await balanceLocally(client, "local", { policy: "round-robin", failures: 2 });
-    expect(new Set([balancer.pick().id, balancer.pick().id])).toEqual(new Set(["a", "b"]));
-    const failing = balancer.pick();
-    for (const isSuccess of [false, true, false, false]) balancer.report(failing, isSuccess);
-    for (let pick = 0; pick < 5; pick++) expect(balancer.pick().id).not.toBe(failing.id);
-    // The last one is never ejected.
-    for (let failure = 0; failure < 9; failure++) balancer.report(balancer.pick(), false);
-    expect(balancer.pick().id).not.toBe(failing.id);
-    await client.services.remove("local");
-    await until(() => {
-      try {
-        return balancer.pick() === undefined;
-      } catch {
-        return true;
-      }
-    });
   });
 });
 

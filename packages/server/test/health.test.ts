@@ -1,5 +1,4 @@
 import { connect } from "@dister/client";
-import { balanceLocally } from "@dister/client/balance";
 import { STATE_VERSION } from "@dister/store";
 import type {
   BalanceExplanation,
@@ -259,7 +258,8 @@ describe("mass-failure protection", () => {
       expect(used).toHaveLength(3);
     }
     expect(lines.messages.filter((message) => message === "service protected")).toHaveLength(1);
-    using balancer = await balanceLocally(connect({ urls: nodes[1]!.url }), "web", { policy: "round-robin" });
+    await using caller = connect({ urls: nodes[1]!.url });
+    using balancer = await caller.balancer("web", { policy: "round-robin" });
     expect(backends.map(() => balancer.pick()).filter(({ retained }) => retained)).toHaveLength(3);
 
     cutOff(backends.slice(1), false);

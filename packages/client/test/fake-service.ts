@@ -1,0 +1,121 @@
+import { setImmediate } from "node:timers/promises";
+import { ManualClock, SeededRng } from "@dister/testing";
+import type { BalancingState, InstanceView, WatchEvent } from "@dister/types";
+import { onTestFinished } from "vitest";
+import { type ClientOptions, connect, type Platform } from "../src/index.ts";
+
+type Fields = Partial<Pick<InstanceView, "host" | "port" | "priority" | "tags" | "meta"> & BalancingState>;
+
+const CLUSTER = "0123456789abcdef";
+
+/** A node that serves the watch of the service `orders` from events that a test provides, and a client on a manual clock. */
+export class FakeService {
+  readonly clock = new ManualClock();
+  readonly errors: Error[] = [];
+  /** Number of requests for the state, and of those for changes that are waiting. */
+  stateCount = 0;
+  waitingCount = 0;
+  /** While it is set, the node answers with this error, or not at all. */
+  failure: "silent" | { readonly status: number; readonly code: string } | undefined;
+  #logid = 1;
+  /** The history begins after this log id. */
+  #oldest = 1;
+  readonly #history: WatchEvent[] = [];
+  readonly #state = new Map<string, WatchEvent>();
+  readonly #positions = new Map<string, number>();
+  #changed = Promise.withResolvers<void>();
+
+  connect(options: ClientOptions = {}, components: Partial<Platform> = {}) {
+    const client = connect(
+      { token: "secret", onError: (error) => void this.errors.push(error), fetch: this.#fetch, ...options },
+      { clock: this.clock, rng: new SeededRng(1), ...components },
+    );
+    onTestFinished(() => client.close());
+    return client;
+  }
+
+  /** Adds or replaces an instance, by default a passing one. */
+  set(id: string, { host = `${id}.invalid`, port = 80, priority = 100, tags, meta, ...given }: Fields = {}) {
+    if (!this.#positions.has(id)) this.#positions.set(id, this.#positions.size);
+    const passing = { mode: "active", status: 1, checked: true, retained: false, sinceMs: 1, definedIndex: 1 } as const;
+    const balancing: BalancingState = { ...passing, position: this.#positions.get(id)!, ...given };
+    const timing = { interval: 2_000, timeout: 2_000, rise: 1, fall: 2 };
+    const state = balancing.status === 1 ? "passing" : "critical";
+    const instance = { id, host, port, priority, tags, meta, ...timing, status: balancing.status, state } as const;
+    return this.publish({ type: "instance", name: "orders", id, instance, balancing, logid: 0 });
+  }
+
+  remove(id: string, more: { expired?: true } = {}) {
+    return this.publish({ type: "instance", name: "orders", id, instance: null, ...more, logid: 0 });
+  }
+
+  /** Adds a log entry, and resolves when the clients have applied it. */
+  async publish(...events: WatchEvent[]): Promise<number> {
+    const logid = ++this.#logid;
+    for (const event of events.map((one) => ({ ...one, logid }))) {
+      this.#history.push(event);
+      if (event.type === "instance" && event.instance === null) this.#state.delete(event.id);
+      else this.#state.set(event.type === "instance" ? event.id : "", event);
+    }
+    await this.wake();
+    return logid;
+  }
+
+  /** Makes changes that the history does not have. */
+  async compacted(change: () => unknown): Promise<void> {
+    this.#oldest = Number.POSITIVE_INFINITY;
+    const changing = change();
+    this.#oldest = this.#logid;
+    await changing;
+  }
+
+  /** Answers the waiting requests. */
+  async wake(): Promise<void> {
+    this.#changed.resolve();
+    this.#changed = Promise.withResolvers();
+    // Nothing here waits for I/O, so a few turns end all work.
+    for (let turn = 0; turn < 4; turn++) await setImmediate();
+  }
+
+  /** Moves the clock in steps, after each of which the node answers, as it does when a wait ends. */
+  async pass(ms: number): Promise<void> {
+    for (let leftMs = ms; leftMs > 0; leftMs -= 5_000) {
+      this.clock.advance(Math.min(leftMs, 5_000));
+      await this.wake();
+    }
+  }
+
+  readonly #fetch: typeof fetch = async (input, init) => {
+    const { pathname, searchParams } = new URL(String(input));
+    const from = Number(searchParams.get("from") ?? 0);
+    const waits = Number(searchParams.get("wait")) > 0 && (pathname !== "/watch" || from === this.#logid);
+    if (waits) await this.#wait(init!.signal!, pathname === "/watch");
+    while (this.failure === "silent" && pathname === "/watch") await this.#wait(init!.signal!, true);
+    if (typeof this.failure === "object") {
+      const { status, code } = this.failure;
+      return Response.json({ result: 0, message: `error ${code}`, data: null, code }, { status });
+    }
+    const isOwn = searchParams.get("service") === "orders";
+    const data = pathname !== "/watch" ? {} : from === 0 ? this.#current(isOwn) : this.#changes(from, isOwn);
+    return Response.json({ result: 1, message: "ok", data: { ...data, logid: this.#logid, cluster: CLUSTER } });
+  };
+
+  #current(isOwn: boolean) {
+    this.stateCount++;
+    const position = (event: WatchEvent) => (event.type === "instance" ? event.balancing!.position : -1);
+    return { events: isOwn ? [...this.#state.values()].sort((a, b) => position(a) - position(b)) : [], next: null };
+  }
+
+  #changes(from: number, isOwn: boolean) {
+    if (from < this.#oldest) return { compacted: true };
+    return { compacted: false, events: this.#history.filter(({ logid }) => isOwn && logid > from) };
+  }
+
+  async #wait(signal: AbortSignal, isWatch: boolean): Promise<void> {
+    const aborted = new Promise((resolve) => signal.addEventListener("abort", resolve));
+    this.waitingCount += Number(isWatch);
+    if (!signal.aborted) await Promise.race([this.#changed.promise, aborted]);
+    this.waitingCount -= Number(isWatch);
+    signal.throwIfAborted();
+  }
+}

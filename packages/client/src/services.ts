@@ -14,6 +14,8 @@ export interface InstanceName {
 /** Mode of an instance: `draining` and `maintenance` are never chosen, `active` depends on the checks. */
 export interface InstanceModeChange extends InstanceName {
   readonly mode: InstanceMode;
+  /** Makes it the drain of the holder of this lease, which ends with it. Nothing changes unless the instance has the lease. */
+  readonly lease?: number;
 }
 
 export interface ModeOptions extends WriteOptions {
@@ -65,7 +67,7 @@ export interface ServicesClient {
   /** Removes instances atomically; missing instances are ignored. A service without settings ends with its last instance. */
   removeInstances(instances: InstanceName | readonly InstanceName[], options?: WriteOptions): Promise<WriteResult>;
   /**
-   * Sets the mode of instances atomically. The mode persists across registrations.
+   * Sets the mode of instances atomically. Without `lease`, it persists across registrations.
    * @throws DisterError `DISTER_ERR_INSTANCE_NOT_FOUND`.
    */
   setMode(changes: InstanceModeChange | readonly InstanceModeChange[], options?: ModeOptions): Promise<ModeResult>;

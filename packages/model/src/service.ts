@@ -118,6 +118,7 @@ export function viewInstance(instance: ServiceInstance): InstanceView {
     sinceMs,
     failedAtMs: _fell,
     mode: _mode,
+    operatorMode,
     retained,
     warning: _warning,
     checkStates: _checkStates,
@@ -132,7 +133,10 @@ export function viewInstance(instance: ServiceInstance): InstanceView {
     withNumbers(node),
     checks && { checks: checks.map((check) => withNumbers({ ...check })) },
     { status: isHealthy(instance) ? 1 : 0, state: stateOf(instance), ...(retained && { retained }) } as const,
-    sinceMs === 0 ? {} : { since: new Date(sinceMs).toISOString() },
+    {
+      ...(sinceMs !== 0 && { since: new Date(sinceMs).toISOString() }),
+      ...(operatorMode && { draining: true as const }),
+    },
   );
 }
 

@@ -50,7 +50,14 @@ describe.each([
     await call("POST", "/service/mode", [{ name, id: "a", mode: "draining" }]);
     expect(await call("GET", `/service/checks?name=${name}`)).toMatchObject({ instances: [{ state: "draining" }] });
     const { lease } = await call<{ lease: number }>("POST", "/kv?ttl=60000", { [name]: "1" });
-    const shown = { id: lease, ttl: 60_000, left: expect.closeTo(55_000, -4.1), keyCount: 1, keys: [name] };
+    const shown = {
+      id: lease,
+      ttl: 60_000,
+      left: expect.closeTo(55_000, -4.1),
+      keyCount: 1,
+      instanceCount: 0,
+      keys: [name],
+    };
     expect(await call("GET", `/lease?id=${lease}`)).toEqual(shown);
     expect(await call("GET", "/lease")).toContainEqual(shown);
     await call("POST", "/lease/renew", [lease]);

@@ -66,8 +66,8 @@ const GOLDEN: readonly [name: string, hex: string, command: Command][] = [
   [
     "instanceSet",
     // {"status":0,"id":"a"}
-    `${HEAD} 06  01  03 01 73 03 746370 00  01 15 7b22737461747573223a302c226964223a2261227d`,
-    { type: "instanceSet", services: [definition({ protect: "off", node: [{ status: 0, id: "a" }] })] },
+    `${HEAD} 06  01  01  03 01 73 03 746370 00  01 15 7b22737461747573223a302c226964223a2261227d  07`,
+    { type: "instanceSet", ifLease: 7, services: [definition({ protect: "off", node: [{ status: 0, id: "a" }] })] },
   ],
   [
     "instanceDelete",
@@ -82,12 +82,12 @@ const GOLDEN: readonly [name: string, hex: string, command: Command][] = [
   ],
   [
     "instanceMode",
-    `${HEAD} 08  03  03 776562 03 683a31 00  03 776562 01 61 01  03 776562 01 62 02`,
+    `${HEAD} 08  03  00 03 776562 03 683a31 00  01 03 776562 01 61 01 07  00 03 776562 01 62 02`,
     {
       type: "instanceMode",
       changes: [
         { service: "web", id: "h:1", mode: "active" },
-        { service: "web", id: "a", mode: "draining" },
+        { service: "web", id: "a", mode: "draining", lease: 7 },
         { service: "web", id: "b", mode: "maintenance" },
       ],
     },
@@ -193,13 +193,13 @@ describe("decodeCommand", () => {
     expect(refused(`${HEAD} 05 01 00 01 61 01 61 01 31 00 04`)).toThrow(
       refusal("status: got 4, expected an integer from 0 to 3"),
     );
-    expect(refused(`${HEAD} 08 01 01 61 01 61 03`)).toThrow(refusal("mode: got 3, expected an integer from 0 to 2"));
+    expect(refused(`${HEAD} 08 01 00 01 61 01 61 03`)).toThrow(refusal("mode: got 3, expected an integer from 0 to 2"));
   });
 
   test.each(["05", "07", "08"])(
     "decodeCommand rejects in type %s: an empty name, an empty id, an id of 901 bytes, 10,001 instances",
     (type) => {
-      const one = `${HEAD} ${type} 01 ${type === "05" ? "00" : ""}`;
+      const one = `${HEAD} ${type} 01 ${type === "07" ? "" : "00"}`;
       expect(refused(`${one} 00 01 61 00 00`)).toThrow(refusal("got 0 bytes"));
       expect(refused(`${one} 01 61 00 00 00`)).toThrow(refusal("got 0 bytes"));
       expect(refused(`${one} 01 61 8507 ${"61".repeat(901)} 00 00`)).toThrow(
@@ -213,7 +213,7 @@ describe("decodeCommand", () => {
     const withInstance = (json: string, type = "03") => {
       const bytes = Buffer.from(json);
       const length = bytes.length < 128 ? [bytes.length] : [(bytes.length & 0x7f) | 0x80, bytes.length >> 7];
-      return `${HEAD} ${type} 01 00 01 73 01 ${Buffer.from(length).toString("hex")} ${bytes.toString("hex")}`;
+      return `${HEAD} ${type} ${type === "06" ? "00" : ""} 01 00 01 73 01 ${Buffer.from(length).toString("hex")} ${bytes.toString("hex")}`;
     };
     expect(refused(withInstance("{"))).toThrow(refusal("not valid JSON"));
     const shapes = [
@@ -222,6 +222,7 @@ describe("decodeCommand", () => {
       `{"id":"a","host":"h"}`,
       `{"id":"a","host":1,"status":0}`,
       `{"id":"a","status":2}`,
+      `{"id":"a","status":0,"draining":"true"}`,
       `{"host":"h","status":0}`,
       `{"id":"","status":0}`,
       `{"id":1,"status":0}`,

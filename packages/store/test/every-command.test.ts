@@ -96,9 +96,16 @@ const FIELDS: { readonly [Type in Command["type"]]: fc.Arbitrary<Variant<Command
       }),
     ),
   }),
-  instanceSet: fc.record({ services }),
+  instanceSet: fc.record({ services, ifLease: number }, { requiredKeys: ["services"] }),
   instanceDelete: fc.record({ instances: few(fc.record(instance)) }),
-  instanceMode: fc.record({ changes: few(fc.record({ ...instance, mode: fc.constantFrom(...INSTANCE_MODES) })) }),
+  instanceMode: fc.record({
+    changes: few(
+      fc.record(
+        { ...instance, mode: fc.constantFrom(...INSTANCE_MODES), lease: number },
+        { requiredKeys: ["service", "id", "mode"] },
+      ),
+    ),
+  }),
   tokenAdd: fc.record({
     token: fc.record({ id: text, hash: text, name: text, rules, roles: few(text), expiresMs: number }),
     isFirst: fc.boolean(),

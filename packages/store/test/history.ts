@@ -55,10 +55,12 @@ const instance = fc
       tags: fc.constantFrom<string[]>(["a"], ["a", "b"]),
       checks: fc.array(check, { maxLength: 2 }),
       lease: fc.constantFrom("1", "2", "3"),
+      draining: fc.constant(true),
       meta: fc.constantFrom<Record<string, string>>({ a: "x" }, { b: "c" }),
     },
     { requiredKeys: ["id", "status", "host", "interval", "timeout", "rise", "fall"], noNullPrototype: true },
   )
+  .map(({ draining, ...fields }) => (draining && fields.lease ? { ...fields, draining } : fields))
   .map(({ pass, ...fields }) => (pass === undefined || fields.checks ? fields : { ...fields, pass }) as InstanceConfig);
 const instances = fc.uniqueArray(instance, { maxLength: 6, selector: (one) => one.id });
 const protect = fc.constantFrom(
@@ -203,6 +205,13 @@ const command = fc.oneof(
       changes,
     })),
   ),
+  weighted(
+    2,
+    few(fc.record({ service: name, id, mode: fc.constantFrom(...INSTANCE_MODES), lease }), 3).map((changes) => ({
+      type: "instanceMode",
+      changes,
+    })),
+  ),
 );
 
 /** One entry of a history. */
@@ -257,6 +266,10 @@ function resolved(described: Described, state: NaiveState): Command {
   }
   if (described.type === "leaseEnd" || described.type === "leaseRenew")
     return { ...described, leases: described.leases.map(leaseAt) };
+  if (described.type === "instanceMode") {
+    const changes = described.changes.map((one) => (one.lease ? { ...one, lease: leaseAt(one.lease) } : one));
+    return { ...described, changes };
+  }
   if (described.type === "serviceSet" || described.type === "instanceSet") {
     const services = described.services.map((one) => ({
       ...one,

@@ -1,6 +1,9 @@
+import { isDeepStrictEqual } from "node:util";
 import {
   DisterError,
   type InstanceConfig,
+  type InstanceMode,
+  type ModeChange,
   REDACTED,
   type Service,
   type ServiceConfig,
@@ -25,7 +28,7 @@ export function registered(
 ): ServiceInstance {
   const old = service?.node.find(({ id }) => id === given.id);
   const oldTargets = old === undefined ? [] : targetsOf(service?.type, old);
-  const config = structuredClone(given);
+  const { draining, ...config } = structuredClone(given);
   for (const [place, { id, audience, pass }] of targetsOf(type, given).entries()) {
     if (pass !== REDACTED) continue;
     const stored = oldTargets.find((one) => one.id === id && one.audience === audience)?.pass;
@@ -39,7 +42,8 @@ export function registered(
     ({ id }) => old?.checkStates.find((one) => one.id === id) ?? { id, ...NO_RESULT },
   );
   const defined = { ...config, checkStates, position };
-  if (old === undefined) return { ...defined, ...unchecked(config), mode: "active", definedIndex: index };
+  if (old === undefined)
+    return inModes({ ...defined, ...unchecked(config), mode: "active", definedIndex: index }, "active", draining);
   const { mode, status, checked, sinceMs, failedAtMs, retained, warning } = old;
   const statusChangedAtMs = forget !== undefined && status === 0 ? at.nowMs : old.statusChangedAtMs;
   const found =
@@ -48,7 +52,23 @@ export function registered(
       : unchecked(config);
   const isSame = old.host === config.host && JSON.stringify(oldTargets) === JSON.stringify(targetsOf(type, config));
   const redefined = { definedIndex: index, checkStates: checkStates.map(({ endsAtMs: _old, ...state }) => state) };
-  return derived(at, { ...defined, ...found, mode, ...(isSame ? { definedIndex: old.definedIndex } : redefined) });
+  const next = { ...defined, ...found, mode, ...(isSame ? { definedIndex: old.definedIndex } : redefined) };
+  const isDrained = draining || ("operatorMode" in old && old.lease === given.lease);
+  return derived(at, inModes(next, old.operatorMode ?? mode, isDrained));
+}
+
+export function afterModeChange(old: ServiceInstance, { mode, lease }: ModeChange): ServiceInstance {
+  let next = old;
+  if (lease === undefined) next = inModes(old, mode, "operatorMode" in old);
+  else if (lease === Number(old.lease)) next = inModes(old, old.operatorMode ?? old.mode, mode !== "active");
+  return isDeepStrictEqual(next, old) ? old : next;
+}
+
+/** An instance with the mode of an operator, and with or without a drain by its lease. */
+function inModes(old: ServiceInstance, operatorMode: InstanceMode, isDrained = false): ServiceInstance {
+  const { operatorMode: _old, ...rest } = old;
+  if (!isDrained) return { ...rest, mode: operatorMode };
+  return { ...rest, operatorMode, mode: operatorMode === "maintenance" ? operatorMode : "draining" };
 }
 
 /** An instance with the status that follows from those of its checks. */

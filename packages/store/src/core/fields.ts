@@ -1,4 +1,4 @@
-import { type InstanceName, type LeaseId, LIMITS } from "@dister/types";
+import { type InstanceName, type Lease, type LeaseId, LIMITS } from "@dister/types";
 import { BytesError } from "../codec/bytes.ts";
 import { type Codec, chars, text } from "../codec/codec.ts";
 import type { Fields } from "../codec/composite.ts";
@@ -18,7 +18,7 @@ export const INSTANCE_NAME: Fields<InstanceName> = { service: NAME, id: INSTANCE
 
 /** The part of the state that features use whose records can depend on a lease. */
 export interface LeaseIds {
-  readonly leases: { has(id: LeaseId): boolean };
+  readonly leases: { has(id: LeaseId): boolean; get(id: LeaseId): Lease | undefined };
 }
 
 /** @throws BytesError if a saved row refers to a missing lease. */

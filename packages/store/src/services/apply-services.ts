@@ -38,10 +38,10 @@ export function deleteInstances(context: Context, instances: readonly InstanceNa
 }
 
 export function setModes(context: Context, changes: readonly ModeChange[]): number {
-  const missing = changes.find((change) => context.state.services.instance(change) === undefined);
+  const missing = changes.find((change) => change.lease === undefined && !context.state.services.instance(change));
   if (missing) throw new Rejection("DISTER_ERR_INSTANCE_NOT_FOUND", { name: missing.service, id: missing.id });
   const cause = causeOf(context);
-  return changeInstances(context, changes, (instance, { mode }) => withMode(instance, mode, cause));
+  return changeInstances(context, changes, (instance, change) => withMode(instance, change, cause));
 }
 
 export function setStatuses(context: Context, changes: readonly StatusChange[]): number {

@@ -57,7 +57,7 @@ const STATUS_CHANGE = refine(
   },
 );
 
-const MODE_CHANGE = struct<ModeChange>({ ...INSTANCE_NAME, mode: choice(INSTANCE_MODES) });
+const MODE_CHANGE = struct<ModeChange>({ ...INSTANCE_NAME, mode: choice(INSTANCE_MODES), lease: optional(uint()) });
 
 export const SERVICE_COMMANDS: CommandDefinitions<ServiceCommand["type"], ServicesState> = {
   serviceSet: {
@@ -84,9 +84,9 @@ export const SERVICE_COMMANDS: CommandDefinitions<ServiceCommand["type"], Servic
   instanceSet: {
     tag: 6,
     since: 1,
-    codec: struct({ services: SERVICES }),
+    codec: struct({ services: SERVICES, ifLease: optional(uint()) }),
     grows: "services",
-    apply: ({ services }, context) => setInstances(context, services),
+    apply: (command, context) => setInstances(context, command),
   },
   instanceDelete: {
     tag: 7,

@@ -14,7 +14,7 @@ import { NAME } from "../core/fields.ts";
 type ProtectSettings = Exclude<ServiceSettings["protect"], "off" | undefined>;
 
 const STATE_FIELDS: ReadonlySet<string> = new Set(INSTANCE_STATE_FIELDS);
-const OTHER_THAN_TEXT: ReadonlySet<string> = new Set(["status", "tags", "meta", "checks"]);
+const OTHER_THAN_TEXT: ReadonlySet<string> = new Set(["status", "tags", "meta", "checks", "draining"]);
 
 const NUMBER_TEXT = optional(text(1, 15));
 
@@ -62,7 +62,8 @@ export function parseDefinition(json: string): InstanceConfig {
 
 function isDefinition(read: unknown): read is InstanceConfig {
   if (!isRecord(read) || (read["status"] !== 0 && read["status"] !== 1)) return false;
-  const { id, tags, meta, checks = [] } = read;
+  const { id, tags, meta, checks = [], draining = true } = read;
+  if (draining !== true) return false;
   // The names of the state of an instance are reserved.
   const isText = (field: string): boolean => typeof read[field] === "string" && !STATE_FIELDS.has(field);
   if (!isId(id) || !Object.keys(read).every((field) => OTHER_THAN_TEXT.has(field) || isText(field))) return false;

@@ -5,6 +5,7 @@ import {
   checksOf,
   type InstanceConfig,
   type InstanceMode,
+  type ModeChange,
   REDACTED,
   type ServiceInstance,
   type ServiceSettings,
@@ -37,20 +38,25 @@ export interface InstanceContext {
  * Returns an instance after its registration. The state of its id, and of the ids of its checks, remains valid until the new
  * checks have results.
  */
-export function registered(config: InstanceConfig, context: InstanceContext, cause: Cause): ServiceInstance {
+export function registered(
+  { draining, ...config }: InstanceConfig,
+  context: InstanceContext,
+  cause: Cause,
+): ServiceInstance {
   const { settings, position, old, oldType } = context;
   const checkStates = checksOf(settings, config).map(
     ({ id }) => old?.checkStates.find((check) => check.id === id) ?? unknownCheck(id),
   );
   const isSame = old !== undefined && nodeIdentity(settings, config) === nodeIdentity({ type: oldType }, old);
   const keepsStatus = old?.checked && checkStates.length > 0;
+  const isDrained = draining === true || (old?.operatorMode !== undefined && old.lease === config.lease);
   const instance: ServiceInstance = {
     ...config,
     ...(keepsStatus ? checkedStatus(old) : unchecked(config)),
     checkStates: isSame ? checkStates : checkStates.map(withoutDeadline),
     position,
     definedIndex: isSame ? old.definedIndex : cause.index,
-    mode: old?.mode ?? "active",
+    ...modes(old?.operatorMode ?? old?.mode ?? "active", isDrained),
     ...writersAfter(old, cause),
   };
   // An instance that registers again gets the time to pass its checks.
@@ -70,11 +76,20 @@ export function withResult(old: ServiceInstance, change: StatusChange, cause: Ca
   return change.reachable && next.failedAtMs > 0 ? { ...next, failedAtMs: 0, retained: false } : next;
 }
 
-/** Returns an instance in a new mode; the same object if nothing changes. Protection only retains active instances. */
-export function withMode(old: ServiceInstance, mode: InstanceMode, { caller }: Cause): ServiceInstance {
-  if (old.mode === mode) return old;
-  const { author: _author, ...rest } = old;
-  return { ...rest, mode, retained: false, ...(caller && { author: caller }) };
+/** Returns an instance in a new mode; the same object if nothing changes. */
+export function withMode(old: ServiceInstance, { mode, lease }: ModeChange, { caller }: Cause): ServiceInstance {
+  if (lease !== undefined && old.lease !== String(lease)) return old;
+  const { author: _author, operatorMode, ...rest } = old;
+  const next =
+    lease === undefined ? modes(mode, operatorMode !== undefined) : modes(operatorMode ?? old.mode, mode !== "active");
+  if (next.mode === old.mode && next.operatorMode === operatorMode) return old;
+  return { ...rest, ...next, ...(caller && { author: caller }) };
+}
+
+/** Combines the mode that an operator has set with a drain by the holder of the lease. Protection only retains active instances. */
+function modes(operatorMode: InstanceMode, isDrained: boolean) {
+  const mode = operatorMode === "active" && isDrained ? "draining" : operatorMode;
+  return { mode, ...(isDrained && { operatorMode }), ...(mode !== "active" && { retained: false }) } as const;
 }
 
 /** The owner and the author of a service or an instance after its registration. */

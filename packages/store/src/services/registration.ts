@@ -1,4 +1,10 @@
-import { LIMITS, type ServiceConfig, type ServiceInstance, type ServiceSettings } from "@dister/types";
+import {
+  type InstanceSetCommand,
+  LIMITS,
+  type ServiceConfig,
+  type ServiceInstance,
+  type ServiceSettings,
+} from "@dister/types";
 import { Rejection } from "../core/command.ts";
 import { Demand } from "../core/ledger.ts";
 import { registered, withSecrets, writersAfter } from "./instance-changes.ts";
@@ -14,9 +20,20 @@ export function setServices(context: Context, services: readonly ServiceConfig[]
 }
 
 /** Registers or replaces instances. @returns their number. */
-export function setInstances(context: Context, services: readonly ServiceConfig[]): number {
+export function setInstances(context: Context, { services, ifLease }: Omit<InstanceSetCommand, "type">): number {
+  if (ifLease !== undefined) for (const service of services) assertReplaceable(context, service, ifLease);
   register(context, services, { replacesAll: false });
   return services.reduce((sum, { node }) => sum + node.length, 0);
+}
+
+function assertReplaceable({ state }: Context, { name, node }: ServiceConfig, ifLease: number): void {
+  for (const { id, lease, draining } of node) {
+    const old = state.services.instance({ service: name, id });
+    if (old === undefined || old.lease === lease || old.lease === String(ifLease)) continue;
+    // Its process is ending, or can no longer renew its lease.
+    if ((old.operatorMode !== undefined && !draining) || state.leases.get(Number(old.lease))?.isInherited) continue;
+    throw new Rejection("DISTER_ERR_CONFLICT", { reason: `another registration has taken instance ${id} of ${name}` });
+  }
 }
 
 /** Checks all services before storing any, so that one rejection rejects the whole command. */
@@ -72,7 +89,7 @@ class Registration {
       const context = { settings, position, old, oldType };
       const definition = withSecrets(config, context);
       // As long as the definition in its row.
-      const bytes = Buffer.byteLength(JSON.stringify(definition));
+      const bytes = Buffer.byteLength(JSON.stringify({ ...definition, draining: undefined }));
       this.#instances.set(config.id, { instance: registered(definition, context, cause), bytes });
       this.#bytes += bytes - (replaced?.bytes ?? 0);
       if (replaced === undefined) this.#count++;

@@ -54,6 +54,7 @@ const INSTANCE_STATUS = struct<InstanceStatus>({
   failedAtMs: uint(),
   checkStates: list(CHECK_STATE, LIMITS.instanceChecksMax),
   ...WRITERS,
+  operatorMode: optional(choice(INSTANCE_MODES)),
 });
 
 export const SERVICE_TABLE: Table<ServicesState, ServiceRecord> = defineTable({

@@ -1,3 +1,4 @@
+import type { LeaseId } from "../base/ids.ts";
 import type { CheckStatus, InstanceMode } from "./records.ts";
 import type { ServiceConfig } from "./service-schema.ts";
 
@@ -18,6 +19,8 @@ export interface InstanceSetCommand {
   readonly type: "instanceSet";
   /** Missing services are created; the type of a service cannot change while instances use it. */
   readonly services: readonly ServiceConfig[];
+  /** Fails if another process uses one of the instances: it has neither this lease nor that of its new definition. */
+  readonly ifLease?: LeaseId | undefined;
 }
 
 /** Identifies an instance by service name and instance id. */
@@ -34,9 +37,11 @@ export interface InstanceDeleteCommand {
 
 export interface ModeChange extends InstanceName {
   readonly mode: InstanceMode;
+  /** The holder of this lease starts its own drain, or ends it with `active`. Ignored unless the instance has the lease. */
+  readonly lease?: LeaseId | undefined;
 }
 
-/** Sets the mode of instances atomically; fails if an instance is missing. */
+/** Sets the mode of instances atomically; fails if an instance is missing and its change has no lease. */
 export interface InstanceModeCommand {
   readonly type: "instanceMode";
   readonly changes: readonly ModeChange[];

@@ -12,6 +12,7 @@ export const INSTANCE_STATE_FIELDS = Object.freeze([
   "sinceMs",
   "failedAtMs",
   "mode",
+  "operatorMode",
   "retained",
   "checkStates",
   "position",
@@ -21,7 +22,7 @@ export const INSTANCE_STATE_FIELDS = Object.freeze([
 
 /** Fields of an instance that are not part of its checks. */
 const OWN_FIELDS: ReadonlySet<string> = new Set([
-  ...["id", "tags", "meta", "status", "start", "lease", "priority", "forget", "member", "checks"],
+  ...["id", "tags", "meta", "status", "start", "lease", "draining", "priority", "forget", "member", "checks"],
   ...INSTANCE_STATE_FIELDS,
 ]);
 

@@ -2,6 +2,7 @@ import * as z from "zod";
 import { isHexId } from "../base/ids.ts";
 import { LIMITS } from "../base/limits.ts";
 import { chars } from "../schema/chars.ts";
+import { instanceAddress, writtenAddress } from "./instance-id.ts";
 import { WEB_CHECK_FIELDS } from "./web-check-schema.ts";
 
 /** A number or numeric text. Stored as text, as in the original; replies have numbers. */
@@ -34,19 +35,43 @@ const hostName = text(255)
 export const ServiceTypeSchema = z.enum(["tcp", "web", "mysql", "pgsql", "redis", "grpc", "custom", "ttl"]);
 export type ServiceType = z.infer<typeof ServiceTypeSchema>;
 
+const URL_CHARS_MAX = 2_048;
+
+/** Whether a check can request a URL. */
+function isCheckUrl(value: string): boolean {
+  const url = value.length <= URL_CHARS_MAX ? URL.parse(value) : null;
+  if (url === null || url.hostname.length > 255 || url.port === "0") return false;
+  return (url.protocol === "http:" || url.protocol === "https:") && url.username === "" && url.password === "";
+}
+
 const webUrl = z
   .string()
-  .max(2_048)
+  .max(URL_CHARS_MAX)
   .regex(/^\P{Cc}*$/u, { error: "a URL without control characters" })
-  .refine(
-    (value) => {
-      if (!URL.canParse(value)) return false;
-      const { protocol, username, password, hostname } = new URL(value);
-      if (hostname.length > 255) return false;
-      return (protocol === "http:" || protocol === "https:") && username === "" && password === "";
-    },
-    { error: "an http or https URL without user and password, with a host of at most 255 characters" },
-  );
+  .refine((value) => /^\/(?!\/)/.test(value) || isCheckUrl(value), {
+    error: "a path, or an http or https URL without user and password, with a host of at most 255 characters",
+  });
+
+type Target = Readonly<Partial<Record<"host" | "port" | "url", string | undefined>>>;
+
+/** Makes a URL of a path. It remains a path without an address, which the schema of the service rejects. */
+function withFullUrl<T extends Target>(target: T, instance: Target): T {
+  const { host = instance.host, port = instance.port, url } = target;
+  if (!url?.startsWith("/") || host === undefined || port === undefined) return target;
+  const full = `http://${writtenAddress(host, port)}${url}`;
+  return isCheckUrl(full) ? { ...target, url: full } : target;
+}
+
+/** Completes the address of an instance from its `url`, and the paths of its checks from its address. */
+function withAddress<T extends Target & { readonly checks?: Target[] | undefined }>(instance: T): T {
+  const { host, port, url, checks } = instance;
+  if (checks !== undefined) return { ...instance, checks: checks.map((check) => withFullUrl(check, instance)) };
+  if (url === undefined || (host !== undefined && port !== undefined)) return withFullUrl(instance, instance);
+  const checked = instanceAddress({ url });
+  // The port of a URL at another host is not that of the instance.
+  if (checked.host === null || (host ?? checked.host) !== checked.host) return instance;
+  return { ...instance, host: checked.host, port: port ?? checked.port };
+}
 
 /** Error for invalid names in `meta`. */
 const META_NAME = { error: "a name of letters, digits, and _ . : / -, starting with a letter or digit" };
@@ -112,7 +137,11 @@ export const TARGET_FIELDS = {
     .transform(String)
     .optional()
     .describe("true: the check uses TLS. A name: also expects this name in the certificate instead of `host`."),
-  url: webUrl.optional().describe("URL of a `web` check. Its query is never returned; `?******` keeps the stored one."),
+  url: webUrl
+    .optional()
+    .describe(
+      "URL of a `web` check, or a path at `host` and `port`. Its query is never returned; `?******` keeps the stored one.",
+    ),
   ...WEB_CHECK_FIELDS,
   service: sentText(255).optional().describe("Service name in a `grpc` check; default: the server as a whole."),
   script: text(1_024).optional().describe("Command of a `custom` check."),
@@ -177,6 +206,10 @@ const InstanceFieldsSchema = z
       .refine((id) => Number.isSafeInteger(Number(id)) && Number(id) > 0, { error: "the id of a lease" })
       .optional()
       .describe("Lease that removes the instance when it ends."),
+    draining: z
+      .literal(true)
+      .optional()
+      .describe("The holder of `lease` drains the instance. Ends with a registration under another lease."),
     priority: numeric("a weight", 0, 1_000_000).default("100").describe("Weight for balancing; 0 is never chosen."),
     interval: TIMING_FIELDS.interval.default("2000"),
     timeout: TIMING_FIELDS.timeout.default("2000"),
@@ -214,7 +247,7 @@ const InstanceFieldsSchema = z
       .optional()
       .meta({ type: "string", description: "Time of the last status change; ignored in a registration." }),
   })
-  .transform(({ state: _state, retained: _retained, since: _since, ...node }) => node);
+  .transform(({ state: _state, retained: _retained, since: _since, ...node }) => withAddress(node));
 
 /** An instance of a service as stored, with numbers as text. */
 export const ServiceNodeSchema = ignoringEmpty(InstanceFieldsSchema).meta({ id: "Instance" });

@@ -1,8 +1,8 @@
 import { z } from "zod";
 import { LIMITS } from "../base/limits.ts";
-import { each, type Permission } from "../base/permission.ts";
+import { each, leaseNeeds, type Permission } from "../base/permission.ts";
 import { jsonBody, operation } from "../schema/operation.ts";
-import { pollMs } from "../schema/query.ts";
+import { integerText, pollMs } from "../schema/query.ts";
 import { count, listOf, next, WrittenSchema } from "../schema/reply.ts";
 import { registrationNeeds } from "./registration-needs.ts";
 import { BalanceExplanationSchema, InstanceViewSchema, ServiceChecksSchema, ServiceViewSchema } from "./replies.ts";
@@ -81,7 +81,13 @@ export const SERVICE_OPERATIONS = {
     reply: WrittenSchema,
     needs: ({ body }) => each("service:write", body),
   }),
-  "instance.set": operation({ ...registration(InstancesSchema), summary: "Adds or replaces instances" }),
+  "instance.set": operation({
+    ...registration(InstancesSchema),
+    summary: "Adds or replaces instances",
+    query: z.strictObject({
+      ifLease: integerText(1).optional().describe("Replace only instances that have this lease, or their new one."),
+    }),
+  }),
   "instance.delete": operation({
     summary: "Removes instances",
     body: jsonBody(InstanceNamesSchema, SERVICES_BODY),
@@ -97,7 +103,7 @@ export const SERVICE_OPERATIONS = {
         .object({ acknowledged: count, pending: listOf(z.string()), omitted: count.exactOptional() })
         .exactOptional(),
     }),
-    needs: writesNamed,
+    needs: (input) => [...writesNamed(input), ...input.body.flatMap(({ lease }) => leaseNeeds(lease))],
     waitMs: ({ wait }) => wait,
   }),
   "check.list": operation({

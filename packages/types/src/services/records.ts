@@ -2,7 +2,7 @@ import type { Status } from "../cluster/node-info.ts";
 import type { CheckConfig } from "./instance-schema.ts";
 import type { InstanceConfig, ServiceConfig } from "./service-schema.ts";
 
-/** Modes that an operator sets; only `active` instances can be chosen. */
+/** Modes of an instance; only `active` instances can be chosen. */
 export const INSTANCE_MODES = Object.freeze(["active", "draining", "maintenance"] as const);
 export type InstanceMode = (typeof INSTANCE_MODES)[number];
 
@@ -37,7 +37,7 @@ export interface Writers {
 }
 
 /** An instance in the state machine: its definition and its state. */
-export interface ServiceInstance extends InstanceConfig, Writers {
+export interface ServiceInstance extends Omit<InstanceConfig, "draining">, Writers {
   /** One for each check, in the order of their definitions. */
   readonly checkStates: readonly CheckState[];
   /** The worst status of its checks. It does not change while that is unknown, and starts as configured in `start`. */
@@ -57,7 +57,10 @@ export interface ServiceInstance extends InstanceConfig, Writers {
   readonly sinceMs: number;
   /** Log time at which the instance became critical while in use; 0 if it has not, or has recovered. */
   readonly failedAtMs: number;
+  /** The mode that an operator has set, or else `draining` while the holder of its lease drains it. */
   readonly mode: InstanceMode;
+  /** Present while the holder of its lease drains it: the mode that it has without this drain. */
+  readonly operatorMode?: InstanceMode;
   /** Critical but still in use, because its service is protected. */
   readonly retained: boolean;
   /** Sorts the instances of a service; there can be gaps. */

@@ -78,13 +78,23 @@ export const InstanceNamesSchema = z
 /** Body of `POST /service/mode`. */
 export const ModeChangesSchema = z
   .array(
-    z.strictObject({
-      name: serviceName.describe("Name of the service."),
-      id: instanceId,
-      mode: z
-        .enum(INSTANCE_MODES, { error: INSTANCE_MODES.join(", ") })
-        .describe("draining, maintenance: never chosen; active: depends on the checks."),
-    }),
+    z
+      .strictObject({
+        name: serviceName.describe("Name of the service."),
+        id: instanceId,
+        mode: z
+          .enum(INSTANCE_MODES, { error: INSTANCE_MODES.join(", ") })
+          .describe("draining, maintenance: never chosen; active: depends on the checks."),
+        lease: z
+          .int()
+          .min(1)
+          .optional()
+          .describe("The drain belongs to this lease. Nothing changes unless the instance has it."),
+      })
+      .refine(({ mode, lease }) => mode !== "maintenance" || lease === undefined, {
+        path: ["mode"],
+        error: "active or draining with a lease",
+      }),
   )
   .min(1)
   .max(LIMITS.serviceNodesMax);

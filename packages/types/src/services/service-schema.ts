@@ -36,11 +36,13 @@ function validateChecks(type: ServiceType | undefined, node: ServiceNode, reject
   if (unused !== undefined) reject([unused], "no value next to checks: move it into a check");
   if (node.checks === undefined && type !== "ttl" && node.ttl !== undefined)
     reject(["ttl"], "no value unless the type is ttl");
+  if (node.draining && node.lease === undefined) reject(["draining"], "no value without a lease");
   checksOf({ type }, node).forEach((check, at, all) => {
     const path = node.checks === undefined ? [] : ["checks", at];
     for (const field of NEEDED[check.type]) {
       if (!check[field]) reject([...path, field], `a value, required by type ${check.type}`);
     }
+    if (check.url?.startsWith("/")) reject([...path, "url"], "a URL, or a path together with a valid host and port");
     if (check.tls !== undefined && !TLS_TYPES.has(check.type)) {
       const types = [...TLS_TYPES].join(", ");
       reject([...path, "tls"], `for a service of type ${types}; a web check uses TLS with an https address`);

@@ -10,7 +10,10 @@ import type { LeaseKeeper } from "./lease-keeper.ts";
 import type { LockClaims } from "./lock-claims.ts";
 
 interface LeaseParts extends LeaderCaller {
-  readonly state: Pick<StateReader, "lease" | "leaseKeys" | "leaseHoldings" | "appliedLogId" | "locks" | "lock">;
+  readonly state: Pick<
+    StateReader,
+    "lease" | "leaseKeys" | "leaseInstanceCount" | "leaseHoldings" | "appliedLogId" | "locks" | "lock"
+  >;
   readonly reads: Reads;
   readonly claims: LockClaims;
   readonly member: MemberState<{ readonly leases: LeaseKeeper }>;
@@ -24,7 +27,7 @@ export function leaseHandlers({ state, reads, claims, member, peers, clock }: Le
       if (lease === undefined) continue;
       const all = state.leaseKeys(id);
       const keys = all.filter((name) => policy.allows({ right: "kv:read", name }, state));
-      yield { ...viewLease(lease), left, keyCount: all.length, keys };
+      yield { ...viewLease(lease), left, keyCount: all.length, instanceCount: state.leaseInstanceCount(id), keys };
     }
   }
   const details = async (id: LeaseId | null, call: Call) => {

@@ -15,7 +15,7 @@ export function serviceHandlers(parts: ServiceParts): Handlers<"service" | "inst
     ...balanceHandlers(parts),
     "service.set": ({ body }, call) => call.writeAndReply({ type: "serviceSet", services: body }),
     "service.delete": ({ body }, call) => call.writeAndReply({ type: "serviceDelete", names: body }),
-    "instance.set": ({ body }, call) => call.writeAndReply({ type: "instanceSet", services: body }),
+    "instance.set": ({ query, body }, call) => call.writeAndReply({ type: "instanceSet", services: body, ...query }),
     "instance.delete": ({ body }, call) =>
       call.writeAndReply({ type: "instanceDelete", instances: body.map(({ name, id }) => ({ service: name, id })) }),
     "instance.setMode": async ({ query, body }, call) => {

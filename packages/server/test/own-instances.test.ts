@@ -1,0 +1,117 @@
+import type { ServiceView } from "@dister/types";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { MemoryCluster, request, type TestNode } from "./memory-cluster.ts";
+
+let cluster: MemoryCluster;
+let node: TestNode;
+beforeAll(async () => {
+  cluster = new MemoryCluster();
+  node = (await cluster.found(1))[0]!;
+});
+afterAll(() => cluster.close());
+
+type Data = Record<"id" | "changed" | "instanceCount", number>;
+
+const post = async (path: string, body: unknown) => (await request<Data>(node, "POST", path, body)).body;
+const newLease = async (): Promise<number> => (await post("/lease", { ttl: 600_000 })).data.id;
+const read = async (name: string) => (await request<ServiceView>(node, "GET", `/service?name=${name}`)).body.data;
+
+describe.each(["/service", "/service/instance"])("with registrations at %s", (path) => {
+  let count = 0;
+  function newService() {
+    const name = `${path.length}-${++count}`;
+    return {
+      name,
+      register: (fields: object) => post(path, [{ name, node: [{ id: "a", checks: [], ...fields }] }]),
+      setMode: async (mode: string, lease?: number) =>
+        (await post("/service/mode", [{ name, id: "a", mode, lease }])).data.changed,
+      state: async () => (await read(name)).node[0]!.state,
+    };
+  }
+
+  it("the drain of a process remains under its lease, and ends with a registration under another", async () => {
+    const [{ register, setMode, state }, old] = [newService(), await newLease()];
+    await register({ lease: old });
+    expect(await setMode("draining", old)).toBe(1);
+    await register({ lease: old, priority: 5 });
+    expect(await state()).toBe("draining");
+    await register({ lease: await newLease() });
+    expect(await state()).toBe("passing");
+  });
+
+  it("a drain by a process that does not own the instance changes nothing", async () => {
+    const [{ register, setMode, state }, old] = [newService(), await newLease()];
+    expect(await setMode("draining", old)).toBe(0);
+    await register({ lease: await newLease() });
+    expect(await setMode("draining", old)).toBe(0);
+    expect(await state()).toBe("passing");
+  });
+
+  it("a registration starts a drain in the same write, which an operator cannot end", async () => {
+    const [{ name, register, setMode, state }, lease] = [newService(), await newLease()];
+    await register({ lease, draining: true });
+    expect((await read(name)).node).toMatchObject([{ lease, draining: true, state: "draining", status: 0 }]);
+    expect(await setMode("active")).toBe(0);
+    expect(await setMode("active", lease)).toBe(1);
+    expect(await state()).toBe("passing");
+    expect((await register({ draining: true })).message).toContain("no value without a lease");
+  });
+
+  it.each(["draining", "maintenance"])("an operator's mode %s outlasts the drains of processes", async (mode) => {
+    const [{ register, setMode, state }, old, next] = [newService(), await newLease(), await newLease()];
+    await register({ lease: old, draining: true });
+    await setMode(mode);
+    expect(await state()).toBe(mode);
+    await register({ lease: next });
+    expect(await state()).toBe(mode);
+    await setMode("draining", next);
+    await setMode("active", next);
+    expect(await state()).toBe(mode);
+    await setMode("active");
+    expect(await state()).toBe("passing");
+  });
+
+  it.each([
+    [{ url: "http://127.29.2.1:8/up" }, { id: "127.29.2.1:8", host: "127.29.2.1", port: 8 }],
+    [{ url: "https://[::1]/" }, { host: "::1", port: 443 }],
+    [{ host: "127.29.2.1", url: "http://127.29.2.1:8/" }, { port: 8 }],
+    [{ host: "::1", port: 8, url: "/up?key=1" }, { url: "http://[::1]:8/up?******" }],
+    [
+      { host: "127.29.2.1", port: 8, checks: [{ type: "web", url: "/up", port: 9 }] },
+      { port: 8, checks: [{ url: "http://127.29.2.1:9/up" }] },
+    ],
+  ])("the instance %j has its address and a full URL, and can be written back", async (given, shown) => {
+    const { name } = newService();
+    await post(path, [{ name, type: "web", node: [{ ...given, start: "passing", fall: 100 }] }]);
+    expect((await request(node, "GET", `/balance?name=${name}`)).body.data).toMatchObject(shown);
+    expect(await post(path, [await read(name)])).toMatchObject({ result: 1 });
+  });
+
+  it.each([{ id: "a" }, { host: "a.invalid" }, { host: "a%b.invalid", port: 1 }])(
+    "a path is rejected for the instance %j",
+    async (given) => {
+      const { message } = await post(path, [{ name: "path", type: "web", node: [{ ...given, url: "/up" }] }]);
+      expect(message).toContain("expected a URL, or a path together with a valid host and port");
+    },
+  );
+});
+
+it("a registration with ifLease replaces only an instance with that lease or its own", async () => {
+  const [first, second, third] = [await newLease(), await newLease(), await newLease()];
+  const register = (lease: number, ifLease: number) =>
+    post(`/service/instance?ifLease=${ifLease}`, [{ name: "if", node: [{ id: "a", checks: [], lease }] }]);
+  const instanceCount = async (id: number) =>
+    (await request<Data>(node, "GET", `/lease?id=${id}`)).body.data.instanceCount;
+  for (const lease of [first, second, second]) expect(await register(lease, first)).toMatchObject({ result: 1 });
+  expect(await register(third, first)).toMatchObject({ code: "DISTER_ERR_CONFLICT" });
+  expect([await instanceCount(first), await instanceCount(second)]).toEqual([0, 1]);
+});
+
+it("a registration with ifLease replaces an instance whose process drains, unless it drains too", async () => {
+  const [old, lease] = [await newLease(), await newLease()];
+  const register = (fields: object) =>
+    post(`/service/instance?ifLease=${lease}`, [{ name: "ending", node: [{ id: "a", checks: [], ...fields }] }]);
+  await register({ lease: old, draining: true });
+  expect(await register({ lease, draining: true })).toMatchObject({ code: "DISTER_ERR_CONFLICT" });
+  expect(await register({ lease })).toMatchObject({ result: 1 });
+});

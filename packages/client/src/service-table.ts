@@ -1,6 +1,7 @@
 import { type BalancedInstance, RecoveryTimes, type Selection, selectionKey } from "@dister/balance";
 import { isAvailable, sleep } from "@dister/model";
 import { DisterError, LIMITS, type LogId, type WatchEvent } from "@dister/types";
+import { Acknowledgments, type CallerPosition } from "./acknowledgments.ts";
 import { Chooser } from "./chooser.ts";
 import type { Core } from "./core.ts";
 import { ExpiredInstances } from "./expired-instances.ts";
@@ -17,14 +18,6 @@ export interface ChosenInstance extends Instance {
 
 export interface FollowedInstance extends BalancedInstance {
   readonly shown: ChosenInstance;
-}
-
-/** How far a process has followed a service. */
-export interface CallerPosition {
-  /** It chooses by the state at this log id. */
-  readonly logid: LogId;
-  /** Ids of the instances that are out of use in that state, and still have requests of this process. */
-  readonly busy: readonly string[];
 }
 
 type InstanceEvent = Extract<WatchEvent, { type: "instance" }>;
@@ -61,9 +54,8 @@ export class ServiceTable {
   readonly name: string;
   readonly expired: ExpiredInstances;
   readonly retryBudget = new RetryBudget();
-  /** Called after each change of {@link position}. */
-  onPosition: (() => void) | undefined;
   readonly #core: Core;
+  readonly #acknowledgments: Acknowledgments;
   readonly #choosers = new Map<string, Chooser>();
   /** Requests in flight by the id of their instance. */
   readonly #requests = new Map<string, number>();
@@ -87,13 +79,15 @@ export class ServiceTable {
     this.expired = new ExpiredInstances(platform.clock);
     this.#core = core;
     void sleep(platform.clock, settings.timeoutMs, this.#waited.signal).then(() => this.#waited.abort());
+    this.#acknowledgments = new Acknowledgments(core, name, this);
     const following = tasks.run((signal) => this.#follow(signal));
+    const acknowledging = tasks.run((signal) => this.#acknowledgments.run(signal));
     tasks.run(async (signal) => {
       await this.#untilUnused(signal);
       this.#isClosed = true;
       this.#waited.abort();
       onDropped();
-      await following.stop();
+      await Promise.all([following.stop(), acknowledging.stop()]);
     });
   }
 
@@ -109,10 +103,9 @@ export class ServiceTable {
     return this.#instances;
   }
 
-  /** Undefined until the instances are known. With an empty `busy`, a drain up to its log id is complete for this process. */
-  get position(): CallerPosition | undefined {
-    if (this.#logid === undefined) return undefined;
-    return { logid: this.#logid, busy: [...this.#requests.keys()].filter((id) => !this.#isInUse(id)) };
+  /** With an empty `busy`, a drain up to its log id is complete for this process. */
+  get position(): CallerPosition {
+    return { logid: this.#logid ?? 0, busy: [...this.#requests.keys()].filter((id) => !this.#isInUse(id)) };
   }
 
   acquire(): void {
@@ -125,16 +118,18 @@ export class ServiceTable {
   }
 
   /**
-   * Waits for the first state, until `timeoutMs` after the first use of the service, or until a node refuses the watch.
+   * Waits for the first state, until `timeoutMs` after the first use of the service, or until a node refuses the watch. Then,
+   * and after a stall of this process, it waits a short time for the drains that have ended without it.
    * @throws the reason of the signal.
    */
   async started(signal?: AbortSignal | null): Promise<void> {
     signal?.throwIfAborted();
-    if (this.#waited.signal.aborted) return;
-    await this.#core.tasks.runFor(signal ?? undefined, async (ended) => {
-      await Promise.race([this.#whenWaited, whenAborted(ended)]);
-      ended.throwIfAborted();
-    });
+    for (let wait = this.#pending(); wait !== undefined; wait = this.#pending()) {
+      await this.#core.tasks.runFor(signal ?? undefined, async (ended) => {
+        await Promise.race([wait, whenAborted(ended)]);
+        ended.throwIfAborted();
+      });
+    }
   }
 
   /** @throws DisterError as {@link Chooser.pick}, also while the instances are unknown; `DISTER_ERR_CLOSED`. */
@@ -161,8 +156,13 @@ export class ServiceTable {
       const count = this.#requests.get(id)! - 1;
       if (count > 0) this.#requests.set(id, count);
       else this.#requests.delete(id);
-      if (count === 0 && !this.#isInUse(id)) this.onPosition?.();
+      if (count === 0 && !this.#isInUse(id)) this.#acknowledgments.changed();
     }
+  }
+
+  #pending(): Promise<unknown> | undefined {
+    if (!this.#waited.signal.aborted) return this.#whenWaited;
+    return this.#logid === undefined ? undefined : this.#acknowledgments.confirmed();
   }
 
   #chooser(selection: Selection): Chooser {
@@ -191,7 +191,7 @@ export class ServiceTable {
       state = undefined;
       this.#logid = logid;
       this.#waited.abort();
-      this.onPosition?.();
+      this.#acknowledgments.changed();
     }
   }
 

@@ -112,3 +112,25 @@ it.each(["websocket", "http"] as const)("the library follows under its name, ove
   expect(await list(`k=${key}`)).toMatchObject([{ name: "checkout", node: "node1", acknowledges: false }]);
   expect(() => connect({ name: "check out" })).toThrow("invalid name");
 });
+
+it.each(["websocket", "http"] as const)("a drain waits for the request of a fetch, over %s", async (transport) => {
+  const name = `called-${transport}`;
+  await asRoot("POST", "/service", [{ name, node: [{ id: "a", host: "a.invalid", port: 1, checks: [] }] }]);
+  const library = connect({ urls: [client.url], token: reader.secret, name: "checkout", transport });
+  const [sent, response] = [Promise.withResolvers<void>(), Promise.withResolvers<Response>()];
+  const send = () => {
+    sent.resolve();
+    return response.promise;
+  };
+  const fetching = library.createFetch({ fetch: send })(`http://${name}/`);
+  await sent.promise;
+  expect((await setMode(name, "draining", 500)).propagation.pending).toContainEqual(
+    expect.stringMatching(/^checkout at /),
+  );
+  const repeated = setMode(name, "draining", 30_000);
+  response.resolve(new Response());
+  await fetching;
+  expect((await repeated).propagation).toEqual({ acknowledged: 5, pending: [] });
+  await library.close();
+  expect(await list(`service=${name}`)).not.toContainEqual(expect.objectContaining({ acknowledges: true }));
+});

@@ -1,18 +1,7 @@
-// A web server that registers itself, and finishes its requests before it stops.
+// A web server that registers itself. At SIGTERM it waits for its callers and its requests, and ends.
 import { createServer } from "node:http";
-import type { AddressInfo } from "node:net";
 import { connect } from "@dister/client";
 
-const client = connect();
-const server = createServer((_request, response) => response.end("hello"));
-await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
-const { port } = server.address() as AddressInfo;
-const node = { id: `hello-${port}`, host: "127.0.0.1", port };
-const registration = await client.join({ name: "hello", type: "tcp", node });
+const server = createServer((_request, response) => response.end("hello")).listen(0, "127.0.0.1");
+await connect().register("hello", server, { check: "/", drainOnSignal: true });
 console.log("registered");
-process.once("SIGTERM", () => void stop());
-
-async function stop(): Promise<void> {
-  await registration.drain({ waitMs: 5_000 });
-  server.close(() => void registration.leave());
-}

@@ -15,7 +15,7 @@ for await (const event of client.watch({ lock: "leader" })) {
   // @ts-expect-error: only events of keys have a value
   console.log(event.value);
 }
-// @ts-expect-error: an instance needs an id
-await client.join({ name: "hello", type: "tcp", node: { host: "127.0.0.1", port: 80 } });
+// @ts-expect-error: a server, or at least a port
+await client.register("hello", { host: "127.0.0.1" });
 // @ts-expect-error: exactly one field
 client.watch({ keys: "greeting" });

@@ -24,6 +24,8 @@ export const platform: Platform = {
   readFile() {
     throw new Error("a browser has no files");
   },
+  localAddress: async () => undefined,
+  onStopSignal: () => () => undefined,
   warn: (message) => console.warn(`dister: ${message}`),
 };
 

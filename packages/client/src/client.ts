@@ -28,8 +28,9 @@ import { Kv, type KvClient } from "./kv.ts";
 import { createLease, type Lease, type LeaseOptions, type LeaseView } from "./lease.ts";
 import { type Lock, type LockOptions, lock } from "./lock.ts";
 import { type NodesClient, nodesClient } from "./nodes.ts";
+import type { BoundAddress, ListeningServer } from "./own-address.ts";
 import type { Platform } from "./platform.ts";
-import { joinService, type OwnService, type Registration } from "./registration.ts";
+import { type RegisterOptions, type Registration, register } from "./registration.ts";
 import { createFetch, type FetchOptions } from "./service-fetch.ts";
 import { ServiceTables } from "./service-table.ts";
 import { type ServicesClient, servicesClient } from "./services.ts";
@@ -105,10 +106,11 @@ export interface Client extends AsyncDisposable {
   /** Returns the newest audit records of one server, newest first; needs the right `admin`. */
   audit(options?: CallOptions): Promise<AuditView[]>;
   /**
-   * Registers an instance that remains until `leave`, or until this process ends.
-   * @param options.ttlMs - time after a crash until the instance is removed, default 15,000 ms.
+   * Registers a server of this process as an instance, and again whenever the cluster has lost it. Resolves when it is registered,
+   * or after at most two seconds without a cluster; it then goes on in the background.
+   * @throws DisterError `DISTER_ERR_INVALID`, `DISTER_ERR_DENIED`. After the start, these go to `onError`.
    */
-  join(service: OwnService, options?: LeaseOptions): Promise<Registration>;
+  register(name: string, server: ListeningServer | BoundAddress, options?: RegisterOptions): Promise<Registration>;
   /**
    * Opens typed configuration: a key with JSON text that is validated by a schema and followed until `close`.
    * @throws DisterError `DISTER_ERR_KEY_NOT_FOUND` without `initial`, `DISTER_ERR_INVALID` for an invalid value.
@@ -208,7 +210,7 @@ function clientMethods(core: Core): Omit<Client, "state" | "close" | typeof Symb
     ...accessClients(caller),
     watch: follow,
     followers: (followed, options) => listFollowers(caller, followed, options),
-    join: (service, options) => joinService({ ...core, services }, service, options),
+    register: (name, server, options) => register(core, name, server, options),
     config: (key, schema, options) => openConfig({ kv, watch: follow }, key, schema, options),
     txn: (transaction, options) => runTransaction({ caller, namespace: "" }, transaction, options),
     lease: (options) => createLease(core, options),

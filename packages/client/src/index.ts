@@ -48,8 +48,9 @@ export type {
 export type { Lease, LeaseOptions, LeaseView } from "./lease.ts";
 export type { Lock, LockHolding, LockOptions } from "./lock.ts";
 export type { NodesClient } from "./nodes.ts";
+export type { BoundAddress, ListeningServer } from "./own-address.ts";
 export type { Platform, Socket, SocketListener } from "./platform.ts";
-export type { OwnService, Registration } from "./registration.ts";
+export type { DrainLimits, OwnInstance, RegisterOptions, Registration } from "./registration.ts";
 export type { FetchOptions } from "./service-fetch.ts";
 export type { ChosenInstance } from "./service-table.ts";
 export type {

@@ -1,4 +1,5 @@
 import { randomUUID } from "node:crypto";
+import { createSocket, type SocketType } from "node:dgram";
 import { readFileSync } from "node:fs";
 import { hostname } from "node:os";
 import { basename } from "node:path";
@@ -6,9 +7,15 @@ import { performance } from "node:perf_hooks";
 // Not the global timers, which the tests of an application can replace.
 import { clearInterval, clearTimeout, setImmediate, setInterval, setTimeout } from "node:timers";
 import WebSocket from "ws";
-import type { Platform, Socket, SocketListener } from "./platform.ts";
+import type { Platform, Socket, SocketListener, StopSteps } from "./platform.ts";
 
 const DAY_MS = 86_400_000;
+const STOP_SIGNALS = ["SIGTERM", "SIGINT"] as const;
+/** Milliseconds in which a stopped process can end by itself. */
+const EXIT_MS = 1_000;
+
+/** One for all clients, because signals belong to the process. */
+const stopping = { participants: new Set<StopSteps>(), isRunning: false };
 
 export const platform: Platform = {
   clock: {
@@ -33,6 +40,16 @@ export const platform: Platform = {
   },
   openSocket,
   readFile: (path) => readFileSync(path, "utf8"),
+  localAddress: async (host, isIpv4Only) =>
+    (await routeTo(host, "udp4")) ?? (isIpv4Only ? undefined : routeTo(host, "udp6")),
+  onStopSignal(steps) {
+    stopping.participants.add(steps);
+    updateSignalListeners();
+    return () => {
+      stopping.participants.delete(steps);
+      updateSignalListeners();
+    };
+  },
   warn: (message) => process.emitWarning(message, "DisterWarning"),
 };
 
@@ -56,4 +73,42 @@ function openSocket(url: string, protocol: string, listener: SocketListener): So
   socket.on("error", (error: NodeJS.ErrnoException) => listener.closed(error.code ?? error.message, false));
   socket.on("close", () => listener.closed("connection closed", false));
   return { send: (frame) => socket.send(frame), close: () => socket.terminate() };
+}
+
+/** Connecting a UDP socket selects a route, and sends nothing. */
+function routeTo(host: string, type: SocketType): Promise<string | undefined> {
+  return new Promise((resolve) => {
+    const socket = createSocket(type);
+    const end = (error?: Error): void => {
+      resolve(error ? undefined : socket.address().address);
+      socket.close();
+    };
+    // Not through the primary of `node:cluster`, whose workers would share one socket.
+    socket.once("error", end).bind({ exclusive: true }, () => socket.connect(1, host, end));
+  });
+}
+
+function updateSignalListeners(): void {
+  const isNeeded = stopping.isRunning || stopping.participants.size > 0;
+  for (const signal of STOP_SIGNALS) {
+    if (!isNeeded) process.off(signal, onStopSignal);
+    // First, so that it can count the listeners that run only once.
+    else if (!process.listeners(signal).includes(onStopSignal)) process.prependListener(signal, onStopSignal);
+  }
+}
+
+/** Ignores further signals, because npm forwards the one that its child has received too. */
+function onStopSignal(signal: NodeJS.Signals): void {
+  if (!stopping.isRunning) void stop([...stopping.participants], process.listenerCount(signal) === 1);
+}
+
+async function stop(participants: readonly StopSteps[], exits: boolean): Promise<void> {
+  stopping.isRunning = true;
+  await Promise.all(participants.map((steps) => steps.drain()));
+  await Promise.all(participants.map((steps) => steps.stop()));
+  if (exits) await Promise.all(participants.map((steps) => steps.beforeExit()));
+  stopping.isRunning = false;
+  updateSignalListeners();
+  // Without this listener the signal would have ended the process, whatever else it has open.
+  if (exits) setTimeout(() => process.exit(), EXIT_MS).unref();
 }

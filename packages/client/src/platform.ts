@@ -21,7 +21,19 @@ export interface Platform {
   openSocket(url: string, protocol: string, listener: SocketListener): Socket;
   /** @throws an error with the `code` of the system. */
   readFile(path: string): string;
+  /** Returns the address of this machine on the route to a host, without sending to it; undefined without a route. */
+  localAddress(host: string, isIpv4Only: boolean): Promise<string | undefined>;
+  /** Takes part in the end of the process at SIGTERM and SIGINT, until the returned function is called. */
+  onStopSignal(steps: StopSteps): () => void;
   warn(message: string): void;
+}
+
+/** All participants of a process finish one step before any starts the next. None rejects. */
+export interface StopSteps {
+  drain(): Promise<unknown>;
+  stop(): Promise<unknown>;
+  /** Only if the application has no listener of its own for the signal. */
+  beforeExit(): Promise<unknown>;
 }
 
 export interface Socket {

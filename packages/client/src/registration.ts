@@ -1,95 +1,290 @@
 import { sleep } from "@dister/model";
-import { DisterError, isDisterError } from "@dister/types";
+import { isDisterError, LIMITS, type LogId, type Propagation, writtenAddress } from "@dister/types";
 import type { CallOptions } from "./caller.ts";
-import type { Core } from "./core.ts";
-import type { InstanceDefinition, ServiceDefinition } from "./instances.ts";
-import { createLease, type HeldLease, type LeaseOptions } from "./lease.ts";
-import type { ModeOptions, ServicesClient } from "./services.ts";
-import { invalid } from "./settings.ts";
+import { type Core, closeCore } from "./core.ts";
+import type { CheckDefinition, InstanceDefinition } from "./instances.ts";
+import { checkedTtl, type HeldLease } from "./lease.ts";
+import { type BoundAddress, boundAddress, isServer, isWildcard, type ListeningServer, ownHost } from "./own-address.ts";
+import { apiDefinitions, servicesClient } from "./services.ts";
+import { assertOptions, checkedInteger, checkedName, invalid } from "./settings.ts";
+import { isRetryable, type Scope, type Task } from "./tasks.ts";
 
-/** Delay after a failed registration, in milliseconds. */
-const RETRY_MS = 1_000;
-
-/** The service of this process, with its instance and the settings of the service. */
-export interface OwnService extends Omit<ServiceDefinition, "instances"> {
-  /** Requires an `id`. */
-  readonly node: InstanceDefinition & { readonly id: string };
+export interface RegisterOptions extends Pick<InstanceDefinition, "tags" | "meta" | "weight"> {
+  /**
+   * A path or URL that must answer with a status of 2xx, or any checks. The instance is used when they pass. Default: only the
+   * lease, and it is used at once.
+   */
+  readonly check?: string | CheckDefinition | readonly CheckDefinition[] | undefined;
+  /** Default: `host:port`. A process takes the id from an earlier one, which returns only when the id is free again. */
+  readonly id?: string | undefined;
+  /** Default: the address that the server is bound to, or else that of this machine on the route to the cluster. */
+  readonly host?: string | undefined;
+  /** Milliseconds after a crash until the instance is removed: 1,000 to 86,400,000, default 15,000. */
+  readonly ttlMs?: number | undefined;
+  /**
+   * At SIGTERM and SIGINT: drains, leaves, closes the server, and waits for its requests, again for up to `waitMs`. Then the
+   * process ends, unless the application has its own listener for the signal.
+   */
+  readonly drainOnSignal?: boolean | DrainLimits | undefined;
 }
 
-/** An instance that remains registered while this process runs. */
+export interface DrainLimits {
+  /** Milliseconds to wait for the nodes and callers, 0 to `LIMITS.propagationWaitMsMax`, default 15,000. */
+  readonly waitMs?: number | undefined;
+  /** Milliseconds of `waitMs` that always pass, for callers that use DNS; default 1,000. */
+  readonly minWaitMs?: number | undefined;
+}
+
+/** The instance of this process. It remains until `leave`, or until its server or the client is closed. */
 export interface Registration extends AsyncDisposable {
-  /** Stops new requests: the instance is not chosen any more. With `waitMs`, resolves when all nodes have acknowledged it. */
-  drain(options?: ModeOptions): Promise<void>;
-  /** Removes the instance. */
+  /** Undefined until the address has been found. */
+  readonly instance: OwnInstance | undefined;
+  /** Whether the cluster has confirmed the instance, and its lease is valid. */
+  readonly isRegistered: boolean;
+  /**
+   * Takes the instance out of use for good, and waits until the callers have ended their requests to it. After an error, the
+   * drain is repeated in the background.
+   * @returns the nodes and callers that have acknowledged it, and those that have not.
+   */
+  drain(options?: DrainLimits & CallOptions): Promise<Propagation>;
+  /** Removes the instance. Never rejects: without a cluster, the instance ends with its lease. */
   leave(): Promise<void>;
 }
 
-/** Registers an instance with a lease, and again if the lease was lost, for example after a long outage. */
-export async function joinService(
-  parts: Core & { readonly services: ServicesClient },
-  service: OwnService,
-  options: LeaseOptions = {},
+export interface OwnInstance {
+  readonly id: string;
+  readonly host: string;
+  readonly port: number;
+}
+
+/** Milliseconds for which a start waits for the cluster; longer than most elections. */
+const START_MS = 2_000;
+const DRAIN_WAIT_MS = 15_000;
+/** Milliseconds for which a process that is to end tries to reach the cluster. */
+const SIGNAL_TIMEOUT_MS = 3_000;
+/** Milliseconds between two searches for connections whose last request has ended. */
+const IDLE_SWEEP_MS = 50;
+const NOBODY: Propagation = Object.freeze({ acknowledged: 0, pending: [] });
+
+export async function register(
+  core: Core,
+  name: string,
+  server: ListeningServer | BoundAddress,
+  options: RegisterOptions = {},
 ): Promise<Registration> {
-  if (!service.node.id) throw invalid("node.id", "nothing", "a unique id of this instance");
-  const registration = new RenewedRegistration(parts, service, options);
-  await registration.register();
+  assertOptions(options, ["check", "tags", "meta", "weight", "id", "host", "ttlMs", "drainOnSignal"]);
+  const { host, weight = 0, drainOnSignal } = options;
+  if (host !== undefined && isWildcard(host)) throw invalid("host", host, "an address that callers can reach");
+  checkedInteger("weight", weight, 0, Number.MAX_SAFE_INTEGER);
+  if (typeof drainOnSignal === "object") assertOptions(drainOnSignal, ["waitMs", "minWaitMs"]);
+  const registration = new LeasedRegistration(core, checkedName(name), server, options);
+  await core.tasks.runFor(undefined, (signal) => registration.start(signal));
   return registration;
 }
 
-class RenewedRegistration implements Registration {
-  readonly #parts: Core & { readonly services: ServicesClient };
-  readonly #service: OwnService;
-  readonly #options: LeaseOptions;
-  readonly #left = new AbortController();
+class LeasedRegistration implements Registration {
+  readonly #core: Core;
+  readonly #name: string;
+  readonly #server: ListeningServer | BoundAddress;
+  readonly #options: RegisterOptions;
+  readonly #checks: readonly CheckDefinition[];
+  readonly #ttlMs: number;
+  readonly #signalLimits: ReturnType<typeof checkedLimits> | undefined;
+  #task: Task | undefined;
+  /** Ends the wait of `start`, with an error if the registration is refused; undefined afterwards. */
+  #endStart: ((refusal?: unknown) => void) | undefined;
+  /** The delay until the next round. */
+  #pause: Scope | undefined;
+  #instance: OwnInstance | undefined;
   #lease: HeldLease | undefined;
+  #isDraining = false;
+  #hasLeft = false;
+  /** The lease of the last confirmed write. */
+  #writtenLease: LogId | undefined;
+  /** False while the cluster can lack the instance, or its drain. */
+  #isWritten = false;
 
-  constructor(parts: Core & { readonly services: ServicesClient }, service: OwnService, options: LeaseOptions) {
-    this.#parts = parts;
-    this.#service = service;
+  constructor(core: Core, name: string, server: ListeningServer | BoundAddress, options: RegisterOptions) {
+    const { check = [], ttlMs, drainOnSignal } = options;
+    this.#core = core;
+    this.#name = name;
+    this.#server = server;
     this.#options = options;
+    this.#checks = typeof check === "string" ? [httpCheck(check)] : [check].flat();
+    this.#ttlMs = checkedTtl(ttlMs);
+    this.#signalLimits = drainOnSignal ? checkedLimits(drainOnSignal === true ? {} : drainOnSignal) : undefined;
   }
 
-  async register(): Promise<void> {
-    const lease = await createLease(this.#parts, this.#options);
-    this.#lease = lease;
-    const { node, ...service } = this.#service;
-    try {
-      await this.#parts.services.registerInstances(
-        { ...service, instances: [{ ...node, lease: lease.id }] },
-        this.#options,
-      );
-    } catch (error) {
-      await lease.release().catch(() => undefined);
-      throw error;
-    }
-    lease.signal.addEventListener("abort", () => void this.#repeat(), { once: true });
+  get instance(): OwnInstance | undefined {
+    return this.#instance;
   }
 
-  async drain(options: ModeOptions = {}): Promise<void> {
-    const { name, node } = this.#service;
-    await this.#parts.services.setMode({ name, id: node.id, mode: "draining" }, options);
+  get isRegistered(): boolean {
+    return this.#isWritten && this.#lease?.signal.aborted === false;
   }
 
-  async leave(options: CallOptions = {}): Promise<void> {
-    this.#left.abort(new DisterError("DISTER_ERR_STOPPED", { what: "the registration" }));
-    await this.#lease?.release(options);
+  async start(signal: AbortSignal): Promise<void> {
+    const { platform, tasks } = this.#core;
+    signal.throwIfAborted();
+    const waiting = tasks.scope(signal);
+    let refusal: unknown;
+    this.#endStart = (error) => {
+      refusal = error;
+      waiting.end();
+    };
+    this.#task = tasks.run((running) => this.#run(running));
+    await sleep(platform.clock, START_MS, waiting.signal);
+    waiting.end();
+    this.#endStart = undefined;
+    signal.throwIfAborted();
+    if (refusal === undefined) return;
+    await this.leave();
+    throw refusal;
+  }
+
+  async drain(options: DrainLimits & CallOptions = {}): Promise<Propagation> {
+    assertOptions(options, ["waitMs", "minWaitMs", "signal", "timeoutMs"]);
+    const limits = checkedLimits(options);
+    const call = { signal: options.signal, timeoutMs: options.timeoutMs };
+    this.#isDraining = true;
+    const lease = this.#lease?.id;
+    if (lease === undefined || this.#hasLeft) return NOBODY;
+    // A registration, and not only a mode, because the one of the background may not have arrived yet.
+    await this.#write(lease, call).catch((error: unknown) => {
+      this.#isWritten = false;
+      this.#pause?.end();
+      // Then this process has no instance, but callers can still have requests at it.
+      if (!isDisterError(error, "DISTER_ERR_CONFLICT") && !isDisterError(error, "DISTER_ERR_LEASE_NOT_FOUND"))
+        throw error;
+    });
+    const change = { name: this.#name, id: this.#instance!.id, mode: "draining", lease } as const;
+    const { propagation } = await servicesClient(this.#core.caller).setMode(change, { ...limits, ...call });
+    return propagation ?? NOBODY;
+  }
+
+  async leave(): Promise<void> {
+    await this.#task?.stop();
   }
 
   [Symbol.asyncDispose](): Promise<void> {
     return this.leave();
   }
 
-  async #repeat(): Promise<void> {
-    while (!this.#left.signal.aborted) {
-      try {
-        await this.register();
-        // It has left in the meantime.
-        if (this.#left.signal.aborted) await this.#lease?.release();
-        return;
-      } catch (error) {
-        if (!isDisterError(error) || error.code === "DISTER_ERR_CLOSED") return;
-        await sleep(this.#parts.platform.clock, RETRY_MS, this.#left.signal);
+  async #run(signal: AbortSignal): Promise<void> {
+    const { platform, tasks, leases } = this.#core;
+    const server = isServer(this.#server) ? this.#server : undefined;
+    const leave = (): void => void this.leave();
+    server?.once("close", leave);
+    const endListening = this.#listenForSignals(server);
+    try {
+      for (let failures = 0; !signal.aborted; ) {
+        let pauseMs = this.#ttlMs;
+        try {
+          await this.#reconcile(signal);
+          this.#endStart?.();
+          failures = 0;
+        } catch (error) {
+          signal.throwIfAborted();
+          const isLost = isDisterError(error, "DISTER_ERR_LEASE_NOT_FOUND");
+          if (isLost) this.#lease?.lost();
+          const isPassing = isLost || isRetryable(error);
+          if (!isPassing && this.#endStart) return this.#endStart(error);
+          tasks.report(error);
+          if (isDisterError(error, "DISTER_ERR_PEER_UNREACHABLE")) this.#endStart?.();
+          pauseMs = isPassing ? tasks.pauseMs(failures++) : this.#ttlMs / 3;
+        }
+        this.#pause = tasks.scope(signal);
+        await sleep(platform.clock, pauseMs, this.#pause.signal);
+        this.#pause.end();
       }
+    } finally {
+      this.#hasLeft = true;
+      server?.off("close", leave);
+      if (this.#lease) await leases.release(this.#lease);
+      endListening?.();
     }
   }
+
+  /** Brings the cluster to the present state of this registration. */
+  async #reconcile(signal: AbortSignal): Promise<void> {
+    const { caller, leases, platform } = this.#core;
+    const instance = this.#instance ?? (await this.#findAddress(signal));
+    this.#instance = instance;
+    if (this.isRegistered) {
+      // An operator, or another process with the id, can have taken the instance from its lease.
+      const lease = await caller.call("lease.get", { query: { id: this.#lease!.id }, ...this.#oneRound() }, { signal });
+      if (lease.instanceCount === 0) this.#isWritten = false;
+    }
+    while (!this.isRegistered) {
+      if (this.#lease?.signal.aborted !== false) {
+        const [ttlMs, sentMs] = [this.#ttlMs, platform.clock.nowMs()];
+        const { id } = await caller.call("lease.create", { body: { ttl: ttlMs }, ...this.#oneRound() }, { signal });
+        this.#isWritten = false;
+        this.#lease = await leases.add({ id, ttlMs, sentMs }, { signal });
+        this.#lease.signal.addEventListener("abort", () => this.#pause?.end());
+      }
+      await this.#write(this.#lease.id, { signal });
+    }
+  }
+
+  async #findAddress(signal: AbortSignal): Promise<OwnInstance> {
+    const memberHost = async () =>
+      (await this.#core.caller.call("token.self", this.#oneRound(), { signal })).memberHost;
+    const bound = await boundAddress(this.#server, signal);
+    const host = this.#options.host ?? (await ownHost(this.#core, bound, memberHost));
+    return { id: this.#options.id ?? writtenAddress(host, bound.port), host, port: bound.port };
+  }
+
+  /** Only the first write takes the id from another process, so that two processes with one id do not take turns. */
+  async #write(lease: LogId, options: CallOptions): Promise<void> {
+    const { tags, meta, weight } = this.#options;
+    const draining = this.#isDraining || undefined;
+    const instance = { ...this.#instance, tags, meta, weight, checks: this.#checks, lease, draining };
+    const body = apiDefinitions({ name: this.#name, instances: [instance] });
+    const ifLease = this.#writtenLease ?? (draining && lease);
+    await this.#core.caller.call("instance.set", { query: { ifLease }, body }, options);
+    if (lease !== this.#lease?.id) return;
+    this.#writtenLease = lease;
+    if (draining || !this.#isDraining) this.#isWritten = true;
+  }
+
+  /** Tries each address once, so that a start does not wait for a cluster that is down. */
+  #oneRound() {
+    return { retries: this.#core.settings.urls.length - 1, isBackground: true };
+  }
+
+  #listenForSignals(server: ListeningServer | undefined): (() => void) | undefined {
+    const [core, limits] = [this.#core, this.#signalLimits];
+    if (limits === undefined) return undefined;
+    return core.platform.onStopSignal({
+      drain: () => this.drain({ ...limits, timeoutMs: SIGNAL_TIMEOUT_MS }).catch((error) => core.tasks.report(error)),
+      stop: () => Promise.all([this.leave(), server && closeServer(core, server, limits.waitMs)]),
+      beforeExit: () => closeCore(core),
+    });
+  }
+}
+
+/** Waits for the requests of a server, and ends those that remain after the limit. */
+async function closeServer({ platform, tasks }: Core, server: ListeningServer, limitMs: number): Promise<void> {
+  const release = tasks.hold();
+  const closed = new AbortController();
+  server.close(() => closed.abort());
+  const endMs = platform.clock.nowMs() + limitMs;
+  while (!closed.signal.aborted && platform.clock.nowMs() < endMs) {
+    // `close` ends only the connections that are idle at that time.
+    server.closeIdleConnections?.();
+    await sleep(platform.clock, IDLE_SWEEP_MS, closed.signal);
+  }
+  server.closeAllConnections?.();
+  release();
+}
+
+function httpCheck(url: string): CheckDefinition {
+  if (!/^(\/|https?:\/\/)/.test(url)) throw invalid("check", "other text", "a path that starts with /, or a URL");
+  return { type: "http", url, expect: "2xx" };
+}
+
+function checkedLimits({ waitMs = DRAIN_WAIT_MS, minWaitMs }: DrainLimits) {
+  if (minWaitMs !== undefined) checkedInteger("minWaitMs", minWaitMs, 0, LIMITS.propagationWaitMsMax);
+  return { waitMs: checkedInteger("waitMs", waitMs, 0, LIMITS.propagationWaitMsMax), minWaitMs };
 }

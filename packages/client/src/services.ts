@@ -100,8 +100,8 @@ export function servicesClient(caller: Caller): ServicesClient {
         throw error;
       }
     },
-    register: (services, options) => caller.call("service.set", { body: definitions(services) }, options),
-    registerInstances: (services, options) => caller.call("instance.set", { body: definitions(services) }, options),
+    register: (services, options) => caller.call("service.set", { body: apiDefinitions(services) }, options),
+    registerInstances: (services, options) => caller.call("instance.set", { body: apiDefinitions(services) }, options),
     removeInstances: (instances, options) => caller.call("instance.delete", { body: [instances].flat() }, options),
     async setMode(changes, { waitMs = 0, minWaitMs, ...options } = {}) {
       const wait = checkedInteger("waitMs", waitMs, 0, LIMITS.propagationWaitMsMax) || undefined;
@@ -121,6 +121,6 @@ export function servicesClient(caller: Caller): ServicesClient {
   };
 }
 
-function definitions(services: ServiceDefinition | readonly ServiceDefinition[]) {
+export function apiDefinitions(services: ServiceDefinition | readonly ServiceDefinition[]) {
   return toApi([services].flat()) as OperationBody<"service.set">;
 }

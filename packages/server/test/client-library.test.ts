@@ -198,24 +198,6 @@ describe("configuration with a schema", () => {
   });
 });
 
-describe("an instance that joins a service", () => {
-  const node = (id: string) => ({ id, host: "127.0.0.1", ttlMs: 60_000, start: "passing" }) as const;
-
-  it("is registered again after its lease was lost, and removed when it leaves", async () => {
-    const client = connect({ urls: nodes.map(({ url }) => url) });
-    const registration = await client.join({ name: "own", type: "ttl", node: node("a") }, { ttlMs: 1_000 });
-    const lease = Number((await client.services.get("own"))?.instances[0]?.lease);
-    await nodes[0]!.node.write({ type: "leaseEnd", leases: [lease], isExpiry: true });
-    await until(
-      async () => (await client.services.get("own"))?.instances.some((one) => Number(one.lease) > lease) === true,
-    );
-    await registration.drain({ waitMs: 1_000 });
-    expect((await client.services.get("own"))?.instances[0]?.state).toBe("draining");
-    await registration.leave();
-    expect(await client.services.get("own")).toBeUndefined();
-  });
-});
-
 it("a tag with commas and spaces is one tag for the policy first, for filters, and for Prometheus", async () => {
   const { url } = nodes[0]!;
   const client = connect({ urls: url });

@@ -109,7 +109,7 @@ export function memberApi(components: NodeComponents, cluster: ClusterParts, opt
     ...leaseHandlers({ state, reads, claims, member, peers, clock }),
     ...serviceHandlers({ reads: memberServiceReads(state, reads), watches, latencies, propagation, rng, clock }),
     ...healthHandlers({ peers, reads, clock }),
-    ...tokenHandlers({ state, reads, writes, recentAudit, rng, clock }),
+    ...tokenHandlers({ self, state, reads, writes, recentAudit, rng, clock }),
     ...ownerHandlers({ state, reads }),
     ...adminHandlers({ ...cluster, self, identity, state, transport, host, clock, changes, watches, reads, backups }),
     ...nodeHandlers({ health: () => memberHealth(member), metrics, self }),

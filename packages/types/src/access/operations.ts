@@ -53,6 +53,7 @@ export const ACCESS_OPERATIONS = {
       name,
       rules: rules.describe("Including those of its roles."),
       usage: OwnerUsageSchema,
+      memberHost: z.string().describe("Address of the member that answers, as other members reach it."),
     }),
     needs: () => [],
   }),

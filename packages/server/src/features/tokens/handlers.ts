@@ -8,6 +8,7 @@ import {
   type Token,
   type TokenView,
 } from "@dister/types";
+import type { Self } from "../../cluster/identity/self.ts";
 import type { Handlers, Writes } from "../../dispatch/call.ts";
 import type { RecentAudit } from "../../dispatch/recent-audit.ts";
 import type { RequestAuth } from "../../dispatch/request-auth.ts";
@@ -15,6 +16,7 @@ import { newToken } from "../../dispatch/token-secret.ts";
 import type { Reads } from "../../gateway/reads.ts";
 
 interface TokenParts {
+  readonly self: Pick<Self, "info">;
   readonly state: Pick<StateReader, "access" | "usage">;
   readonly reads: Reads;
   readonly writes: Writes;
@@ -24,6 +26,7 @@ interface TokenParts {
 }
 
 export function tokenHandlers({
+  self,
   state,
   reads,
   writes,
@@ -61,7 +64,9 @@ export function tokenHandlers({
       const { token, rules } = call.auth.confirm();
       const name = token?.name ?? ANONYMOUS;
       const usage = state.usage(state.access().tokens.size === 0 ? null : name);
-      return call.accept(reads.answer({ id: token?.id ?? null, name, rules, usage }, "local"));
+      return call.accept(
+        reads.answer({ id: token?.id ?? null, name, rules, usage, memberHost: self.info().ip }, "local"),
+      );
     },
     "token.revoke": ({ body }, call) => call.writeAndReply({ type: "tokenDelete", ids: body }),
 

@@ -5,6 +5,8 @@ import { z } from "zod";
 const Flags = z.object({ newCheckout: z.boolean() });
 const client = connect();
 const flags = await client.config("shop/flags", Flags, { initial: { newCheckout: false } });
-for await (const { newCheckout } of flags) {
-  console.log(newCheckout ? "the new checkout is on" : "the new checkout is off");
-}
+const show = ({ newCheckout }: typeof flags.value) => console.log(`the new checkout is ${newCheckout ? "on" : "off"}`);
+show(flags.value);
+flags.onChange(show);
+// A configuration does not keep the process alive. In a real program, its server does.
+setInterval(() => undefined, 60_000);

@@ -24,6 +24,7 @@ export const platform: Platform = {
   readFile() {
     throw new Error("a browser has no files");
   },
+  writeFile: () => Promise.reject(new Error("a browser has no files")),
   localAddress: async () => undefined,
   onStopSignal: () => () => undefined,
   warn: (message) => console.warn(`dister: ${message}`),

@@ -13,9 +13,10 @@ import {
 } from "@dister/types";
 import type { Core } from "./core.ts";
 import type { Download } from "./http-transport.ts";
-import { checkedTimeout, invalid } from "./settings.ts";
+import { assertOptions, checkedTimeout, invalid } from "./settings.ts";
 import { closedError } from "./tasks.ts";
 import type { EncodedCall, Outcome, Transport } from "./transport.ts";
+import { invalidValue } from "./values.ts";
 
 /** Options of every call. */
 export interface CallOptions {
@@ -42,6 +43,10 @@ export interface WriteOptions extends CallOptions {
    */
   readonly requestId?: string | undefined;
 }
+
+export const CALL_OPTIONS = ["signal", "timeoutMs"] as const;
+export const METADATA_OPTIONS = ["onMetadata", ...CALL_OPTIONS] as const;
+export const WRITE_OPTIONS = ["requestId", ...CALL_OPTIONS] as const;
 
 /** Query and body of an operation, as in the table of operations; each is optional if the operation allows it. */
 export type Input<Name extends OperationName> = Schedule &
@@ -151,12 +156,15 @@ export class Caller {
   /**
    * Calls an operation and returns the data of its reply. Retries follow from its effect: a `read` or `renewal` is repeated
    * freely, a `command` with one request id, and `once` only after errors without an effect.
+   * @param optionNames - all options of the method; others are refused. Default: those of every read, or of every write.
    */
   async call<Name extends OperationName>(
     name: Name,
     input: Input<Name>,
     options: MetadataOptions & WriteOptions = {},
+    optionNames: readonly string[] = ROUTES[name].effect === "read" ? METADATA_OPTIONS : WRITE_OPTIONS,
   ): Promise<Result<Name>> {
+    assertOptions(options, optionNames as readonly (keyof typeof options)[]);
     const { query, body } = input as Pick<EncodedCall, "query"> & { readonly body?: unknown };
     const text = body === undefined ? undefined : JSON.stringify(body);
     const run = (requestId?: string) =>
@@ -214,7 +222,7 @@ export class Caller {
         const outcome = await this.#attempt(sent, { limitMs, isWaiting: wait > 0, signal });
         if (!(outcome instanceof DisterError)) {
           options.onMetadata?.(replyMetadata(outcome));
-          return checkedData(call.name, outcome.data);
+          return checkedData(call, outcome);
         }
         // With the same request id, this is also the outcome of all earlier attempts.
         if (outcome.effect === "decided") throw outcome;
@@ -332,7 +340,9 @@ function replyMetadata(reply: ApiReply & Partial<Record<"id" | "status" | "clust
   return (reply.cached || reply.stale) && logid !== undefined ? { ...metadata, logid } : metadata;
 }
 
-function checkedData(name: OperationName, data: unknown): unknown {
+function checkedData({ name, query }: EncodedCall, { data, encoding }: ApiReply): unknown {
+  // Only the reply with a bare value has an encoding: records have their own.
+  if (encoding !== undefined) throw invalidValue(String(query?.["k"]), "bytes", "text; use getBytes or record");
   const got = data === null ? "null" : typeof data;
   const expected = SCALAR_REPLIES[name] ?? "object";
   if (got === expected) return data;

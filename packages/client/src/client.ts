@@ -1,32 +1,26 @@
-import {
-  type AuditView,
-  type FollowerList,
-  joinMeta,
-  joinTags,
-  type LockView,
-  type OperationReply,
-} from "@dister/types";
+import { type AuditView, type FollowerList, joinMeta, joinTags, type OperationReply } from "@dister/types";
 import { platform } from "#platform";
 import { accessClients, type OwnersClient, type RolesClient, type TokensClient } from "./access.ts";
-import { type Balancer, type BalancerOptions, checkedFilters, type InstanceFilters, openBalancer } from "./balancer.ts";
-import type { CallOptions, ConnectionState, MetadataOptions, WriteOptions } from "./caller.ts";
-import { type Config, type ConfigOptions, openConfig, type StandardSchema } from "./config.ts";
 import {
-  type Campaign,
-  type CampaignOptions,
-  campaign,
-  type LockedWork,
-  type OnceOptions,
-  type OnceResult,
-  once,
-  withLock,
-} from "./coordination.ts";
+  type Balancer,
+  type BalancerOptions,
+  CHOICE_OPTIONS,
+  checkedFilters,
+  type InstanceFilters,
+  openBalancer,
+} from "./balancer.ts";
+import {
+  type CallOptions,
+  type ConnectionState,
+  METADATA_OPTIONS,
+  type MetadataOptions,
+  type WriteOptions,
+} from "./caller.ts";
 import { type Core, closeCore, createCore } from "./core.ts";
 import { type Followed, listFollowers } from "./followers.ts";
-import { type BalanceExplanation, type BalancePolicy, fromApi, type Instance, type WatchEvent } from "./instances.ts";
-import { Kv, type KvClient } from "./kv.ts";
+import { type BalanceExplanation, type BalancePolicy, fromApi, type Instance } from "./instances.ts";
 import { createLease, type Lease, type LeaseOptions, type LeaseView } from "./lease.ts";
-import { type Lock, type LockOptions, lock } from "./lock.ts";
+import { type Namespace, namespaceMethods } from "./namespace.ts";
 import { type NodesClient, nodesClient } from "./nodes.ts";
 import type { BoundAddress, ListeningServer } from "./own-address.ts";
 import type { Platform } from "./platform.ts";
@@ -37,8 +31,8 @@ import { type ServicesClient, servicesClient } from "./services.ts";
 import { type ClientOptions, checkedName } from "./settings.ts";
 import { downloadSnapshot, type SnapshotDownload, type SnapshotOptions } from "./snapshot.ts";
 import { ReplyError } from "./transport.ts";
-import { runTransaction, type Transaction, type TransactionResult } from "./txn.ts";
-import { type Watched, type WatchOptions, watch } from "./watch.ts";
+import { type WatchOptions, watch } from "./watch.ts";
+import type { WatchEvent, Watched } from "./watch-events.ts";
 
 export interface BalanceOptions extends InstanceFilters, MetadataOptions {
   /**
@@ -49,6 +43,8 @@ export interface BalanceOptions extends InstanceFilters, MetadataOptions {
   /** Required for policy `hash`, invalid for others. 1 to 1,024 characters. */
   readonly key?: string;
 }
+
+const BALANCE_OPTIONS = [...CHOICE_OPTIONS, "key", ...METADATA_OPTIONS];
 
 /** Readiness of a node. `ready`: it serves reads and writes, otherwise `reason` is set. `leader`: an id, null if unknown. */
 export type HealthReport = OperationReply<"node.ready">;
@@ -64,43 +60,15 @@ export type NodeStatus = OperationReply<"cluster.status">;
  * `DISTER_ERR_MESSAGE` for a reply that is not from dister; `DISTER_ERR_UNKNOWN_OUTCOME` for a write that may have been
  * applied. Only an abort rejects with the reason of the signal.
  */
-export interface Client extends AsyncDisposable {
+export interface Client extends Namespace, AsyncDisposable {
   readonly state: ConnectionState;
-  readonly kv: KvClient;
   readonly nodes: NodesClient;
   readonly services: ServicesClient;
   readonly tokens: TokensClient;
   readonly roles: RolesClient;
   readonly owners: OwnersClient;
-  /** Compares keys, and then runs one of two lists of operations atomically. */
-  txn(transaction: Transaction, options?: WriteOptions): Promise<TransactionResult>;
   /** Creates a lease that renews itself. */
   lease(options?: LeaseOptions): Promise<Lease>;
-  /**
-   * Acquires a lock with a lease of its own; requests are served in order. It waits through outages.
-   * @throws DisterError `DISTER_ERR_LOCK_HELD` after `waitMs`.
-   */
-  lock(name: string, options?: LockOptions): Promise<Lock>;
-  /**
-   * Runs a function under a lock, and releases it when the function has ended.
-   * @throws DisterError as {@link lock}; `DISTER_ERR_LEASE_NOT_FOUND` if the lock was lost while the function ran.
-   */
-  withLock<T>(name: string, work: LockedWork<T>, options?: LockOptions): Promise<T>;
-  /**
-   * Takes part in an election, which is a lock, and calls `lead` each time that this process wins it. The process leads until
-   * the signal aborts, also after `lead` has returned. It then campaigns again, as it does after an error of `lead`.
-   */
-  campaign(name: string, lead: LockedWork<unknown>, options?: CampaignOptions): Campaign;
-  /**
-   * Runs a job unless a call with the same name has done it, in any process. The others wait, and one of them takes over if the job
-   * throws or its process dies. The key `<name>.done` marks a job that has returned.
-   * @throws the error of the job, and as {@link lock}.
-   */
-  once<T>(name: string, job: LockedWork<T>, options?: OnceOptions): Promise<OnceResult<T>>;
-  /** Returns the holder of a lock, which is the leader of an election; null for none. */
-  holder(name: string, options?: CallOptions): Promise<LockView["holder"]>;
-  /** Returns the locks that are in use: all, or those with a prefix. */
-  locks(options?: CallOptions & { readonly prefix?: string }): Promise<LockView[]>;
   /** Returns all leases; needs the right `observe`. */
   leases(options?: CallOptions): Promise<LeaseView[]>;
   /** Returns the newest audit records of one server, newest first; needs the right `admin`. */
@@ -111,13 +79,8 @@ export interface Client extends AsyncDisposable {
    * @throws DisterError `DISTER_ERR_INVALID`, `DISTER_ERR_DENIED`. After the start, these go to `onError`.
    */
   register(name: string, server: ListeningServer | BoundAddress, options?: RegisterOptions): Promise<Registration>;
-  /**
-   * Opens typed configuration: a key with JSON text that is validated by a schema and followed until `close`.
-   * @throws DisterError `DISTER_ERR_KEY_NOT_FOUND` without `initial`, `DISTER_ERR_INVALID` for an invalid value.
-   */
-  config<T>(key: string, schema: StandardSchema<T>, options?: ConfigOptions<T>): Promise<Config<T>>;
   /** Follows keys, services, a lock, or the members: `for await (const event of client.watch({ prefix: "app/" }))`. */
-  watch(watched: Watched, options?: WatchOptions): AsyncGenerator<WatchEvent, void>;
+  watch<Target extends Watched>(watched: Target, options?: WatchOptions): AsyncGenerator<WatchEvent<Target>, void>;
   /** Returns who follows a key or a service, at all members. */
   followers(followed: Followed, options?: CallOptions): Promise<FollowerList>;
   /**
@@ -199,45 +162,31 @@ export function connect(options: ClientOptions = {}, components: Partial<Platfor
 
 function clientMethods(core: Core): Omit<Client, "state" | "close" | typeof Symbol.asyncDispose> {
   const { caller } = core;
-  const kv = new Kv(caller, "");
   const services = servicesClient(caller);
   const tables = new ServiceTables(core);
-  const follow: Client["watch"] = (watched, options) => watch(core, watched, options);
   return {
-    kv,
+    ...namespaceMethods(core, ""),
     services,
     nodes: nodesClient(caller),
     ...accessClients(caller),
-    watch: follow,
+    watch: (watched, options) => watch(core, watched, options),
     followers: (followed, options) => listFollowers(caller, followed, options),
     register: (name, server, options) => register(core, name, server, options),
-    config: (key, schema, options) => openConfig({ kv, watch: follow }, key, schema, options),
-    txn: (transaction, options) => runTransaction({ caller, namespace: "" }, transaction, options),
     lease: (options) => createLease(core, options),
-    lock: (name, options) => lock(core, name, options),
-    withLock: (name, work, options) => withLock(core, name, work, options),
-    campaign: (name, lead, options) => campaign(core, name, lead, options),
-    once: (name, job, options) => once(core, name, job, options),
-    async holder(name, options) {
-      const { holder } = await caller.call("lock.get", { query: { name: checkedName(name) } }, options);
-      return holder;
-    },
-    locks: (options) => caller.call("lock.list", { query: { prefix: options?.prefix || undefined } }, options),
     leases: (options) => caller.call("lease.list", {}, options),
     audit: (options) => caller.call("audit.list", {}, options),
     fetch: createFetch(core, tables),
     createFetch: (options) => createFetch(core, tables, options),
     balancer: (name, options) => openBalancer(tables, name, options),
     balance: async (name, options = {}) =>
-      fromApi(await caller.call("balance.pick", { query: balanceQuery(name, options) }, options)),
+      fromApi(await caller.call("balance.pick", { query: balanceQuery(name, options) }, options, BALANCE_OPTIONS)),
     async balanceMany(name, count, options = {}) {
-      return fromApi(
-        await caller.call("balance.pickMany", { query: { ...balanceQuery(name, options), count } }, options),
-      );
+      const query = { ...balanceQuery(name, options), count };
+      return fromApi(await caller.call("balance.pickMany", { query }, options, BALANCE_OPTIONS));
     },
     async explainBalance(name, options = {}) {
       const query = { ...balanceQuery(name, options), count: options.count, explain: "1" } as const;
-      return fromApi(await caller.call("balance.explain", { query }, options));
+      return fromApi(await caller.call("balance.explain", { query }, options, ["count", ...BALANCE_OPTIONS]));
     },
     health: (options) => caller.call("node.ready", { retries: 0 }, options).catch(unreadyReport),
     status: (options) => caller.call("cluster.status", {}, options),

@@ -1,172 +1,147 @@
-import { DisterError, isDisterError } from "@dister/types";
-import type { CallOptions } from "./caller.ts";
-import type { WatchEvent } from "./instances.ts";
-import type { KvClient } from "./kv.ts";
-import { decodeJson, type KvRecord } from "./values.ts";
-import type { Watched, WatchOptions } from "./watch.ts";
+import { sleep } from "@dister/model";
+import { isDisterError, type LogId } from "@dister/types";
+import { CALL_OPTIONS, type CallOptions } from "./caller.ts";
+import { parseVersion, type StandardSchema } from "./config-schema.ts";
+import { type ConfigDefinition, ConfigSource, type ConfigState } from "./config-source.ts";
+import type { Core } from "./core.ts";
+import { Kv } from "./kv.ts";
+import { assertFunction, assertOptions, checkedTimeout } from "./settings.ts";
+import type { Scope } from "./tasks.ts";
+import { decodeJson, encodeJson } from "./values.ts";
 
-/** A schema of Zod, Valibot, ArkType, or any other library with the Standard Schema interface (standardschema.dev). */
-export interface StandardSchema<T> {
-  readonly "~standard": {
-    readonly version: 1;
-    readonly vendor: string;
-    readonly validate: (value: unknown) => SchemaResult<T> | Promise<SchemaResult<T>>;
-    readonly types?: { readonly input: unknown; readonly output: T } | undefined;
-  };
+/** `signal` and `timeoutMs` apply only to the start. */
+export interface ConfigOptions<Input> extends CallOptions {
+  /** The JSON of the key while it does not exist, as input of the schema. */
+  readonly initial?: Input | undefined;
 }
 
-type SchemaResult<T> =
-  | { readonly value: T; readonly issues?: undefined }
-  | { readonly issues: readonly { readonly message: string; readonly path?: readonly unknown[] | undefined }[] };
-
-export interface ConfigOptions<T> extends CallOptions {
-  /** Value while the key does not exist; default: {@link openConfig} rejects. */
-  readonly initial?: T;
-  /** Called when the key has an invalid value, or the token is rejected: the last valid value remains in use. */
-  readonly onInvalid?: (error: DisterError) => void;
-}
-
-/** A typed value of a key with JSON text, which follows the key until `close`. */
-export interface Config<T> extends AsyncIterable<T>, Disposable {
-  /** The last valid value. */
-  readonly value: T;
+/** The typed value of a key with JSON. It follows the key until `close`, and does not keep the process alive. */
+export interface Config<Output, Input = Output> extends Disposable {
+  /** The output of the schema for the newest valid value. */
+  readonly value: Output;
+  /** True if changes can be missing: the value is from a fallback, or the client has lost the cluster. */
+  readonly stale: boolean;
+  /** Calls a listener with each new value, until the returned function is called. Its errors go to `onError` of the client. */
+  onChange(listener: (value: Output) => unknown): () => void;
   /**
-   * Validates and writes a value that is computed from the current one; repeated if another client has written in between.
-   * @throws DisterError `DISTER_ERR_INVALID`: nothing was written.
+   * Writes JSON that is computed from the stored JSON, which includes fields that the schema does not have. Repeats that if another
+   * client has written in between. The key keeps its lease and flags. Waits up to `timeoutMs` until `value` has the change.
+   * @throws DisterError `DISTER_ERR_INVALID` if the result fails the schema: nothing was written.
    */
-  update(change: (value: T) => T): Promise<void>;
+  update(change: (stored: Input) => Input, options?: CallOptions): Promise<void>;
   close(): void;
 }
 
-interface ConfigParts {
-  readonly kv: KvClient;
-  readonly watch: (watched: Watched, options: WatchOptions) => AsyncIterable<WatchEvent>;
-}
-
-/** @throws DisterError `DISTER_ERR_KEY_NOT_FOUND` without `initial`, `DISTER_ERR_INVALID` for an invalid first value. */
-export async function openConfig<T>(
-  parts: ConfigParts,
+export async function openConfig<Output, Input>(
+  core: Core,
   key: string,
-  schema: StandardSchema<T>,
-  options: ConfigOptions<T> = {},
-): Promise<Config<T>> {
-  const { initial, onInvalid = () => undefined, ...call } = options;
-  const record = await parts.kv.record(key, call);
-  if (record === undefined && initial === undefined) throw new DisterError("DISTER_ERR_KEY_NOT_FOUND");
-  const value = record === undefined ? initial! : await parsed(key, schema, record);
-  return new FollowedConfig(parts, { key, schema, initial, onInvalid }, value);
+  schema: StandardSchema<Output, Input>,
+  options: ConfigOptions<Input> = {},
+): Promise<Config<Output, Input>> {
+  assertOptions(options, ["initial", ...CALL_OPTIONS]);
+  assertFunction(schema?.["~standard"]?.validate, "schema.~standard.validate");
+  const timeoutMs = checkedTimeout(options.timeoutMs ?? core.settings.timeoutMs);
+  const text = options.initial === undefined ? undefined : encodeJson(options.initial, key);
+  const definition = { key, schema, initial: text === undefined ? undefined : await parseVersion(schema, key, text) };
+  const source = new ConfigSource(core, definition);
+  const scope = core.tasks.scope();
+  const states = source.follow(scope.signal);
+  const first = states.next();
+  try {
+    const state = await core.tasks.runFor(options.signal, (signal) =>
+      Promise.race([first.then(({ value }) => value), source.fallBack(signal, timeoutMs)]),
+    );
+    const config = new FollowedConfig<Output, Input>(core, definition, state, scope);
+    core.tasks.run(async () => {
+      try {
+        for (let next = first; ; next = states.next()) config.receive((await next).value);
+      } catch (error) {
+        if (!scope.signal.aborted) throw error;
+      }
+    });
+    return config;
+  } catch (error) {
+    scope.end();
+    throw error;
+  }
 }
 
-class FollowedConfig<T> implements Config<T> {
-  readonly #parts: ConfigParts;
-  readonly #source: {
-    key: string;
-    schema: StandardSchema<T>;
-    initial: T | undefined;
-    onInvalid: (error: DisterError) => void;
-  };
-  readonly #closed = new AbortController();
-  #value: T;
-  /** Number of changes of the value. */
-  #changes = 0;
-  #changed: () => void = () => undefined;
-  /** Resolves with the next change, or with the end. */
-  #next: Promise<void>;
+class FollowedConfig<Output, Input> implements Config<Output, Input> {
+  readonly #core: Core;
+  readonly #definition: ConfigDefinition<Output>;
+  readonly #scope: Scope;
+  readonly #listeners = new Set<(value: Output) => unknown>();
+  /** Updates that wait for the log id of their write. */
+  readonly #updates = new Map<Scope, LogId>();
+  #state: ConfigState<Output>;
 
-  constructor(
-    parts: ConfigParts,
-    source: { key: string; schema: StandardSchema<T>; initial: T | undefined; onInvalid: (error: DisterError) => void },
-    value: T,
-  ) {
-    this.#parts = parts;
-    this.#source = source;
-    this.#value = value;
-    this.#next = this.#nextChange();
-    void this.#follow();
+  constructor(core: Core, definition: ConfigDefinition<Output>, state: ConfigState<Output>, scope: Scope) {
+    this.#core = core;
+    this.#definition = definition;
+    this.#state = state;
+    this.#scope = scope;
   }
 
-  get value(): T {
-    return this.#value;
+  get value(): Output {
+    return this.#state.version.value;
   }
 
-  async update(change: (value: T) => T): Promise<void> {
-    const { key, schema, initial } = this.#source;
-    for (;;) {
-      const record = await this.#parts.kv.record(key);
-      const current = record === undefined ? initial! : await parsed(key, schema, record);
-      const value = await validated(key, schema, change(current));
-      try {
-        const condition = record === undefined ? { ifAbsent: true } : { ifModifyIndex: record.modifyIndex };
-        await this.#parts.kv.set(key, JSON.stringify(value), condition);
-        return;
-      } catch (error) {
-        if (!isDisterError(error, "DISTER_ERR_CONFLICT")) throw error;
-      }
-    }
+  get stale(): boolean {
+    const isFollowing = this.#state.logid !== undefined && !this.#scope.signal.aborted;
+    return !isFollowing || this.#core.caller.state.status !== "connected";
   }
 
-  async *[Symbol.asyncIterator](): AsyncGenerator<T, void> {
-    for (let seen = -1; ; ) {
-      if (seen === this.#changes) await this.#next;
-      if (this.#closed.signal.aborted) return;
-      seen = this.#changes;
-      yield this.#value;
-    }
+  onChange(listener: (value: Output) => unknown): () => void {
+    assertFunction(listener, "listener");
+    this.#listeners.add(listener);
+    return () => void this.#listeners.delete(listener);
+  }
+
+  async update(change: (stored: Input) => Input, options: CallOptions = {}): Promise<void> {
+    assertOptions(options, CALL_OPTIONS);
+    const { platform, settings, tasks } = this.#core;
+    const logid = await this.#write(change, options);
+    if (logid <= (this.#state.logid ?? 0)) return;
+    const waiting = tasks.scope(this.#scope.signal);
+    this.#updates.set(waiting, logid);
+    await sleep(platform.clock, options.timeoutMs ?? settings.timeoutMs, waiting.signal).finally(tasks.hold());
+    this.#updates.delete(waiting);
+    waiting.end();
   }
 
   close(): void {
-    this.#closed.abort();
-    this.#changed();
+    this.#scope.end();
   }
 
   [Symbol.dispose](): void {
     this.close();
   }
 
-  #nextChange(): Promise<void> {
-    return new Promise((resolve) => {
-      this.#changed = resolve;
-    });
-  }
-
-  async #follow(): Promise<void> {
-    const { key, schema, initial, onInvalid } = this.#source;
-    // The current state, at the start and after `compacted`, has no event for a missing key.
-    let isMissing = true;
-    for await (const event of this.#parts.watch({ key }, { signal: this.#closed.signal, onRefused: onInvalid })) {
-      const isDeleted = event.type === "delete" || (event.type === "progress" && isMissing);
-      isMissing = event.type === "compacted";
-      // After an accidental deletion, the last value remains in use.
-      if (event.type !== "put" && !(isDeleted && initial !== undefined)) continue;
-      try {
-        const value = event.type === "put" ? await parsed(key, schema, event) : initial!;
-        if (JSON.stringify(value) === JSON.stringify(this.#value)) continue;
-        this.#value = value;
-        this.#changes++;
-      } catch (error) {
-        if (!isDisterError(error)) throw error;
-        onInvalid(error);
-        continue;
-      }
-      const changed = this.#changed;
-      this.#next = this.#nextChange();
-      changed();
+  receive(state: ConfigState<Output>): void {
+    this.#scope.signal.throwIfAborted();
+    // Outputs cannot be compared: a Set or a class has no JSON of its own.
+    const isChanged = state.version.text !== this.#state.version.text;
+    this.#state = isChanged ? state : { ...state, version: this.#state.version };
+    for (const [waiting, logid] of this.#updates) if (logid <= (state.logid ?? 0)) waiting.end();
+    if (!isChanged) return;
+    for (const listener of [...this.#listeners]) {
+      new Promise((resolve) => resolve(listener(this.value))).catch((error) => this.#core.tasks.report(error));
     }
   }
-}
 
-async function parsed<T>(key: string, schema: StandardSchema<T>, { value }: Pick<KvRecord, "value">): Promise<T> {
-  return validated(key, schema, decodeJson(value, key));
-}
-
-async function validated<T>(key: string, schema: StandardSchema<T>, value: unknown): Promise<T> {
-  const result = await schema["~standard"].validate(value);
-  if (result.issues === undefined) return result.value;
-  const [{ message, path = [] } = { message: "a valid value" }] = result.issues;
-  const names = path.map((step) =>
-    String(typeof step === "object" && step !== null && "key" in step ? step.key : step),
-  );
-  const field = [`value of ${key}`, ...names].join(".");
-  // The value can be secret, so only the message of the schema is repeated.
-  throw new DisterError("DISTER_ERR_INVALID", { field, got: "an invalid value", allowed: message });
+  async #write(change: (stored: Input) => Input, options: CallOptions): Promise<LogId> {
+    const { key, schema, initial } = this.#definition;
+    const kv = new Kv(this.#core.caller, "");
+    for (;;) {
+      const record = await kv.record(key, options);
+      const stored = decodeJson(record?.value ?? (initial ?? this.#state.version).text, key);
+      const { text } = await parseVersion(schema, key, encodeJson(await change(stored as Input), key));
+      const kept = { ifModifyIndex: record?.modifyIndex ?? 0, lease: record?.lease, flags: record?.flags };
+      try {
+        return (await kv.set(key, text, { ...options, ...kept })).logid;
+      } catch (error) {
+        if (!isDisterError(error, "DISTER_ERR_CONFLICT")) throw error;
+      }
+    }
+  }
 }

@@ -10,7 +10,7 @@ import {
   type LockRequest,
   lockRequest,
 } from "./lock.ts";
-import { assertOptions, invalid } from "./settings.ts";
+import { assertFunction, assertOptions } from "./settings.ts";
 import { isRetryable } from "./tasks.ts";
 
 /** A function that runs under a lock. */
@@ -146,8 +146,4 @@ async function whileHeld<T>(
     scope.end();
     await core.leases.release(lock);
   }
-}
-
-function assertFunction(value: unknown, field: string): void {
-  if (typeof value !== "function") throw invalid(field, typeof value, "a function");
 }

@@ -18,7 +18,8 @@ export {
   type HealthReport,
   type NodeStatus,
 } from "./client.ts";
-export type { Config, ConfigOptions, StandardSchema } from "./config.ts";
+export type { Config, ConfigOptions } from "./config.ts";
+export type { StandardSchema } from "./config-schema.ts";
 export type { Campaign, CampaignOptions, LockedWork, OnceOptions, OnceResult } from "./coordination.ts";
 export type { Followed } from "./followers.ts";
 export {
@@ -32,7 +33,6 @@ export {
   type ServiceChecks,
   type ServiceDefinition,
   toApi,
-  type WatchEvent,
 } from "./instances.ts";
 export type {
   Conditions,
@@ -47,6 +47,7 @@ export type {
 } from "./kv.ts";
 export type { Lease, LeaseOptions, LeaseView } from "./lease.ts";
 export type { Lock, LockHolding, LockOptions } from "./lock.ts";
+export type { Namespace } from "./namespace.ts";
 export type { NodesClient } from "./nodes.ts";
 export type { BoundAddress, ListeningServer } from "./own-address.ts";
 export type { Platform, Socket, SocketListener } from "./platform.ts";
@@ -67,4 +68,5 @@ export type { TokenSource } from "./token-source.ts";
 export { ReplyError } from "./transport.ts";
 export type { Condition, Operation, Transaction, TransactionResult } from "./txn.ts";
 export type { KvRecord, Value } from "./values.ts";
-export type { Watched, WatchOptions } from "./watch.ts";
+export type { WatchOptions } from "./watch.ts";
+export type { WatchEvent, Watched } from "./watch-events.ts";

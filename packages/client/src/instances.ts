@@ -52,10 +52,7 @@ export interface BalanceExplanation extends FromApi<api.BalanceExplanation> {}
 
 export type BalancePolicy = Renamed<api.BalancePolicy, typeof VALUES>;
 
-type ServiceEvent = Extract<api.WatchEvent, { type: "service" | "instance" | "settings" }>;
-
-/** An event of a watch. `logid` is that of the change. */
-export type WatchEvent = Exclude<api.WatchEvent, ServiceEvent> | FromApi<ServiceEvent>;
+export type ServiceEvent = FromApi<Extract<api.WatchEvent, { type: "service" | "instance" | "settings" }>>;
 
 type Optional<T> = { readonly [Field in keyof T]?: T[Field] | undefined };
 
@@ -90,11 +87,6 @@ const toLibrary = converter(Object.entries(FIELDS), Object.entries(VALUES));
 /** Converts services, instances, check results, and explanations of the HTTP API. */
 export function fromApi<T>(value: T): FromApi<T> {
   return toLibrary(value) as FromApi<T>;
-}
-
-/** Converts the events of services and instances; others have no names to convert. */
-export function eventFromApi(event: api.WatchEvent): WatchEvent {
-  return event.type === "service" || event.type === "instance" || event.type === "settings" ? fromApi(event) : event;
 }
 
 /**

@@ -1,15 +1,7 @@
 import { type KvRecord as EncodedRecord, isDisterError, LIMITS, type OperationReply } from "@dister/types";
-import type { Caller, MetadataOptions, WriteOptions } from "./caller.ts";
-import { checkedName, invalid } from "./settings.ts";
-import {
-  decodeJson,
-  decodeRecord,
-  encodeJson,
-  encodeValue,
-  invalidValue,
-  type KvRecord,
-  type Value,
-} from "./values.ts";
+import { type Caller, METADATA_OPTIONS, type MetadataOptions, WRITE_OPTIONS, type WriteOptions } from "./caller.ts";
+import { assertOptions, checkedName, invalid } from "./settings.ts";
+import { decodeJson, decodeRecord, encodeJson, encodeValue, type KvRecord, type Value } from "./values.ts";
 
 export interface ReadOptions extends MetadataOptions {
   /**
@@ -55,7 +47,7 @@ export interface Conditions extends WriteOptions {
   /** The keys have this `version`, the number of writes since they were created. */
   readonly ifVersion?: number;
   /** The keys were last written by this log entry: the `modifyIndex` that was read. */
-  readonly ifModifyIndex?: number;
+  readonly ifModifyIndex?: number | undefined;
   /** A lock is held with this token: `fence` of the lock. */
   readonly fence?: string;
 }
@@ -64,11 +56,11 @@ export interface SetOptions extends Conditions {
   /** The keys do not exist. */
   readonly ifAbsent?: boolean;
   /** Id of a lease that deletes the keys when it ends. Without one, the keys are permanent. */
-  readonly lease?: number;
+  readonly lease?: number | undefined;
   /** Creates a lease of this many milliseconds, which must be renewed: `lease` of the result. */
   readonly ttlMs?: number;
   /** A number from 0 to 2^64 - 1 in decimal, which is stored with the values. */
-  readonly flags?: string;
+  readonly flags?: string | undefined;
 }
 
 /** Pairs in any form; for an object, its own enumerable fields. */
@@ -121,6 +113,12 @@ export interface KvClient {
   delete(keys: string | readonly string[], options?: Conditions): Promise<WriteResult>;
 }
 
+export const READ_OPTIONS = ["consistency", ...METADATA_OPTIONS] as const;
+const HISTORY_OPTIONS = ["limit", ...READ_OPTIONS];
+const PAGE_OPTIONS = ["limit", "after", "separator", ...READ_OPTIONS];
+const DELETE_OPTIONS = ["ifVersion", "ifModifyIndex", "fence", ...WRITE_OPTIONS];
+const SET_OPTIONS = ["ifAbsent", "lease", "ttlMs", "flags", ...DELETE_OPTIONS];
+
 export class Kv implements KvClient {
   readonly #caller: Caller;
   readonly #namespace: string;
@@ -133,11 +131,7 @@ export class Kv implements KvClient {
 
   async get(key: string, options: ReadOptions = {}): Promise<string | undefined> {
     const query = { k: this.#absolute(key), consistency: options.consistency };
-    const onMetadata: ReadOptions["onMetadata"] = (metadata) => {
-      if (metadata.encoding !== undefined) throw invalidValue(query.k, "bytes", "text; use getBytes or record");
-      options.onMetadata?.(metadata);
-    };
-    return await this.#caller.call("kv.get", { query }, { ...options, onMetadata }).catch(ignoreMissingKey);
+    return await this.#caller.call("kv.get", { query }, options, READ_OPTIONS).catch(ignoreMissingKey);
   }
 
   async getBytes(key: string, options?: ReadOptions): Promise<Uint8Array | undefined> {
@@ -152,14 +146,14 @@ export class Kv implements KvClient {
 
   async record(key: string, options: ReadOptions = {}): Promise<KvRecord | undefined> {
     const query = { k: this.#absolute(key), consistency: options.consistency, meta: "1" } as const;
-    const record = await this.#caller.call("kv.record", { query }, options).catch(ignoreMissingKey);
+    const record = await this.#caller.call("kv.record", { query }, options, READ_OPTIONS).catch(ignoreMissingKey);
     return record && decodeRecord(record, this.#namespace);
   }
 
   async history(key: string, options: ReadOptions & { readonly limit?: number } = {}): Promise<KeyHistory> {
     const { limit = LIMITS.keyVersionsMax, consistency } = options;
     const query = { k: this.#absolute(key), history: limit, consistency };
-    const { current, versions } = await this.#caller.call("kv.history", { query }, options);
+    const { current, versions } = await this.#caller.call("kv.history", { query }, options, HISTORY_OPTIONS);
     return {
       current: current && decodeRecord(current, this.#namespace),
       versions: versions.map((version) => decodeRecord(version, this.#namespace)),
@@ -167,6 +161,7 @@ export class Kv implements KvClient {
   }
 
   async *list(prefix = "", options: ReadOptions = {}): AsyncGenerator<KvRecord, void> {
+    assertOptions(options, READ_OPTIONS);
     for (let after: string | null = ""; after !== null; ) {
       const page: Page = await this.page(prefix, { ...options, after });
       yield* page.items;
@@ -184,7 +179,7 @@ export class Kv implements KvClient {
       meta: "1",
       consistency: options.consistency,
     } as const;
-    const { items, folders, next } = await this.#caller.call("kv.list", { query }, options);
+    const { items, folders, next } = await this.#caller.call("kv.list", { query }, options, PAGE_OPTIONS);
     return {
       // With `meta`, the items are complete records.
       items: (items as readonly EncodedRecord[]).map((item) => decodeRecord(item, namespace)),
@@ -201,7 +196,7 @@ export class Kv implements KvClient {
     const { body, encoding } = this.#encodePairs(isOne ? [[first, second as Value]] : entries(first));
     const { ifVersion, ifModifyIndex, fence, ifAbsent, lease, ttlMs: ttl, flags } = options;
     const query = { ifVersion, ifModifyIndex, fence, ifAbsent: flag(ifAbsent), lease, ttl, encoding, flags };
-    return await this.#caller.call("kv.set", { query, body }, options);
+    return await this.#caller.call("kv.set", { query, body }, options, SET_OPTIONS);
   }
 
   async setJson(key: string, value: unknown, options?: SetOptions): Promise<WriteResult> {
@@ -215,7 +210,12 @@ export class Kv implements KvClient {
   async delete(keys: string | readonly string[], options: Conditions = {}): Promise<WriteResult> {
     const body = [keys].flat().map((key) => this.#absolute(key));
     const { ifVersion, ifModifyIndex, fence } = options;
-    return await this.#caller.call("kv.delete", { query: { ifVersion, ifModifyIndex, fence }, body }, options);
+    return await this.#caller.call(
+      "kv.delete",
+      { query: { ifVersion, ifModifyIndex, fence }, body },
+      options,
+      DELETE_OPTIONS,
+    );
   }
 
   #absolute(key: string, field = "key"): string {
@@ -241,7 +241,7 @@ export function absolutePrefix(prefix: string, namespace: string): string {
   return prefix === "" ? namespace : namespace + checkedName(prefix, "prefix");
 }
 
-function ignoreMissingKey(error: unknown): undefined {
+export function ignoreMissingKey(error: unknown): undefined {
   if (!isDisterError(error, "DISTER_ERR_KEY_NOT_FOUND")) throw error;
 }
 

@@ -184,7 +184,7 @@ export class HeldLock implements Lock {
     this.release = (options) => lease.release(options);
     this.assertHeld = () => lease.assertHeld();
     // Without the right to read the lock, the next renewal still detects the end of the lease.
-    const watch = (): void => void this.#endWhenLost(core, lease).catch(() => undefined);
+    const watch = (): void => void this.#endWhenLost(core, lease, name).catch(() => undefined);
     const timer = core.platform.clock.setTimer(UNWATCHED_MS, watch);
     lease.signal.addEventListener("abort", () => timer.cancel());
   }
@@ -193,10 +193,10 @@ export class HeldLock implements Lock {
     return this.release();
   }
 
-  async #endWhenLost(core: Core, lease: HeldLease): Promise<void> {
+  async #endWhenLost(core: Core, lease: HeldLease, name: string): Promise<void> {
     let isHeld = false;
     const options = { signal: this.signal, isRepeated: isRetryable };
-    for await (const { events, logid } of followInBackground(core, { lock: this.name }, options)) {
+    for await (const { events, logid } of followInBackground(core, { lock: name }, options)) {
       for (const event of events) {
         if (event.type === "lock") isHeld = event.lock?.holder?.token === this.token;
         // The current state follows, which has no event for a free lock.

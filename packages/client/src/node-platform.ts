@@ -1,8 +1,9 @@
 import { randomUUID } from "node:crypto";
 import { createSocket, type SocketType } from "node:dgram";
 import { readFileSync } from "node:fs";
+import { mkdir, open, rename, rm } from "node:fs/promises";
 import { hostname } from "node:os";
-import { basename } from "node:path";
+import { basename, dirname } from "node:path";
 import { performance } from "node:perf_hooks";
 // Not the global timers, which the tests of an application can replace.
 import { clearInterval, clearTimeout, setImmediate, setInterval, setTimeout } from "node:timers";
@@ -40,6 +41,7 @@ export const platform: Platform = {
   },
   openSocket,
   readFile: (path) => readFileSync(path, "utf8"),
+  writeFile: replaceFile,
   localAddress: async (host, isIpv4Only) =>
     (await routeTo(host, "udp4")) ?? (isIpv4Only ? undefined : routeTo(host, "udp6")),
   onStopSignal(steps) {
@@ -52,6 +54,23 @@ export const platform: Platform = {
   },
   warn: (message) => process.emitWarning(message, "DisterWarning"),
 };
+
+async function replaceFile(path: string, text: string): Promise<void> {
+  await mkdir(dirname(path), { recursive: true, mode: 0o700 });
+  // Several processes can share the folder.
+  const temporary = `${path}.${randomUUID()}`;
+  const file = await open(temporary, "wx", 0o600);
+  try {
+    await file
+      .writeFile(text)
+      .then(() => file.sync())
+      .finally(() => file.close());
+    await rename(temporary, path);
+  } catch (error) {
+    await rm(temporary, { force: true });
+    throw error;
+  }
+}
 
 function openSocket(url: string, protocol: string, listener: SocketListener): Socket {
   const socket = new WebSocket(url, protocol, {

@@ -21,6 +21,8 @@ export interface Platform {
   openSocket(url: string, protocol: string, listener: SocketListener): Socket;
   /** @throws an error with the `code` of the system. */
   readFile(path: string): string;
+  /** Replaces a file atomically, and creates its folder. Only this user can read them. */
+  writeFile(path: string, text: string): Promise<void>;
   /** Returns the address of this machine on the route to a host, without sending to it; undefined without a route. */
   localAddress(host: string, isIpv4Only: boolean): Promise<string | undefined>;
   /** Takes part in the end of the process at SIGTERM and SIGINT, until the returned function is called. */

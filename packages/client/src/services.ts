@@ -1,7 +1,7 @@
 import { type InstanceMode, isDisterError, LIMITS, type OperationBody, type OperationReply } from "@dister/types";
-import type { Caller, MetadataOptions, WriteOptions } from "./caller.ts";
+import { type Caller, type MetadataOptions, WRITE_OPTIONS, type WriteOptions } from "./caller.ts";
 import { fromApi, type Service, type ServiceChecks, type ServiceDefinition, toApi } from "./instances.ts";
-import type { ReadOptions, WriteResult } from "./kv.ts";
+import { READ_OPTIONS, type ReadOptions, type WriteResult } from "./kv.ts";
 import { checkedInteger, checkedName } from "./settings.ts";
 
 /** Identifies an instance. */
@@ -89,12 +89,13 @@ export function servicesClient(caller: Caller): ServicesClient {
   return {
     async list(options = {}) {
       const query = { prefix: options.prefix || undefined, consistency: options.consistency };
-      return Object.values(await caller.call("service.all", { query }, options)).map(fromApi);
+      const services = await caller.call("service.all", { query }, options, ["prefix", ...READ_OPTIONS]);
+      return Object.values(services).map(fromApi);
     },
     async get(name, options = {}) {
       const query = { name: checkedName(name), consistency: options.consistency };
       try {
-        return fromApi(await caller.call("service.get", { query }, options));
+        return fromApi(await caller.call("service.get", { query }, options, READ_OPTIONS));
       } catch (error) {
         if (isDisterError(error, "DISTER_ERR_SERVICE_NOT_FOUND")) return undefined;
         throw error;
@@ -103,12 +104,14 @@ export function servicesClient(caller: Caller): ServicesClient {
     register: (services, options) => caller.call("service.set", { body: apiDefinitions(services) }, options),
     registerInstances: (services, options) => caller.call("instance.set", { body: apiDefinitions(services) }, options),
     removeInstances: (instances, options) => caller.call("instance.delete", { body: [instances].flat() }, options),
-    async setMode(changes, { waitMs = 0, minWaitMs, ...options } = {}) {
+    async setMode(changes, options = {}) {
+      const { waitMs = 0, minWaitMs } = options;
       const wait = checkedInteger("waitMs", waitMs, 0, LIMITS.propagationWaitMsMax) || undefined;
       return caller.call(
         "instance.setMode",
         { query: { minWait: minWaitMs }, body: [changes].flat(), waitMs: wait },
         options,
+        ["waitMs", "minWaitMs", ...WRITE_OPTIONS],
       );
     },
     async checks(name, options) {

@@ -37,6 +37,11 @@ export interface ClientOptions {
   readonly transport?: "websocket" | "http" | undefined;
   /** Replaces the fetch function of the platform for requests to the cluster. */
   readonly fetch?: typeof globalThis.fetch | undefined;
+  /**
+   * Folder in which `config` saves the last good value of each key, for a start without the cluster; default: none. The values
+   * are not encrypted. Use a folder for only one cluster.
+   */
+  readonly cacheDir?: string | undefined;
   /** Receives the errors of work in the background, which continues. Default: a warning, once for each outage or problem. */
   readonly onError?: ((error: Error) => unknown) | undefined;
 }
@@ -53,6 +58,7 @@ export interface Settings {
   readonly retries: number;
   readonly transport: "websocket" | "http";
   readonly fetch: typeof globalThis.fetch;
+  readonly cacheDir: string | undefined;
   readonly onError: ClientOptions["onError"];
 }
 
@@ -75,6 +81,7 @@ export function resolveSettings(options: ClientOptions, platform: Platform): Set
     "retries",
     "transport",
     "fetch",
+    "cacheDir",
     "onError",
   ]);
   const { fetch = platform.fetch, transport = options.fetch ? "http" : "websocket", onError } = options;
@@ -89,6 +96,7 @@ export function resolveSettings(options: ClientOptions, platform: Platform): Set
     retries: checkedInteger("retries", options.retries ?? DEFAULTS.retries, 0, DEFAULTS.retries),
     transport,
     fetch,
+    cacheDir: options.cacheDir === undefined ? undefined : checkedName(options.cacheDir, "cacheDir"),
     onError,
   };
 }
@@ -138,6 +146,11 @@ export function assertOptions<Options extends object>(options: Options, names: r
   for (const name in options) {
     if (!names.includes(name)) throw invalid("option", name, `one of ${names.join(", ")}`);
   }
+}
+
+/** @throws DisterError `DISTER_ERR_INVALID`. */
+export function assertFunction(value: unknown, field: string): void {
+  if (typeof value !== "function") throw invalid(field, typeof value, "a function");
 }
 
 export function invalid(field: string, got: string, allowed: string): DisterError {

@@ -1,5 +1,5 @@
 import { DisterError } from "@dister/types";
-import type { CallOptions } from "./caller.ts";
+import { CALL_OPTIONS, type CallOptions } from "./caller.ts";
 import type { Core } from "./core.ts";
 import { networkError } from "./http-transport.ts";
 import { checkedTimeout } from "./settings.ts";
@@ -23,9 +23,10 @@ export interface SnapshotDownload {
 
 export async function downloadSnapshot(
   { caller, settings, platform }: Core,
-  { consistency, ...options }: SnapshotOptions = {},
+  options: SnapshotOptions = {},
 ): Promise<SnapshotDownload> {
-  const { url, response } = await caller.call("cluster.snapshot", { query: { consistency } }, options);
+  const query = { consistency: options.consistency };
+  const { url, response } = await caller.call("cluster.snapshot", { query }, options, ["consistency", ...CALL_OPTIONS]);
   const timeoutMs = checkedTimeout(options.timeoutMs ?? settings.timeoutMs);
   const logId = Number(response.headers.get("x-dister-logid"));
   return { logId, chunks: readChunks(response, { url, timeoutMs, signal: options.signal, clock: platform.clock }) };

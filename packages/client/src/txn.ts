@@ -1,7 +1,7 @@
 import type { Comparison, LogId, OperationBody, OperationReply } from "@dister/types";
 import type { Caller, WriteOptions } from "./caller.ts";
 import { absolutePrefix } from "./kv.ts";
-import { checkedName, invalid } from "./settings.ts";
+import { assertOptions, checkedName, invalid } from "./settings.ts";
 import { decodeRecord, encodeValue, type KvRecord, type Value } from "./values.ts";
 
 /** A condition on a key, with exactly one field besides `key` and `is`, or on the holder of a lock. */
@@ -55,8 +55,8 @@ export async function runTransaction(
   transaction: Transaction,
   options?: WriteOptions,
 ): Promise<TransactionResult> {
-  const { compare, then, else: otherwise, ttlMs, ...unknown } = transaction;
-  for (const name in unknown) throw invalid("option", name, "one of compare, then, else, ttlMs");
+  assertOptions(transaction, ["compare", "then", "else", "ttlMs"]);
+  const { compare, then, else: otherwise, ttlMs } = transaction;
   const encode = (steps?: readonly Step[]) => steps?.map((step) => encodeStep(step, namespace));
   const body = { compare: encode(compare), then: encode(then), else: encode(otherwise), ttl: ttlMs };
   const reply = await caller.call("txn.run", { body: body as OperationBody<"txn.run"> }, options);

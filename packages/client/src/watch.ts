@@ -11,20 +11,10 @@ import {
   watchParameters,
 } from "@dister/types";
 import type { Core } from "./core.ts";
-import { eventFromApi, type WatchEvent } from "./instances.ts";
 import { assertOptions, checkedName, invalid } from "./settings.ts";
 import type { Subscriber } from "./subscriptions.ts";
 import { isRetryable } from "./tasks.ts";
-
-/** What a watch follows: exactly one field. */
-export type Watched =
-  | { readonly key: string }
-  /** All keys with this prefix; empty: all keys. */
-  | { readonly prefix: string }
-  | { readonly service: string }
-  | { readonly services: true }
-  | { readonly lock: string }
-  | { readonly members: true };
+import { decodeEvent, type WatchEvent, type Watched } from "./watch-events.ts";
 
 export interface WatchOptions {
   /** Ends the watch without an error. */
@@ -50,11 +40,12 @@ export interface BackgroundWatchOptions extends WatchOptions {
  * another node, and receives every change once and in order, or `compacted` followed by the current state.
  * @throws DisterError for errors that cannot end by themselves.
  */
-export async function* watch(
+export async function* watch<Target extends Watched>(
   core: Core,
-  watched: Watched,
+  watched: Target,
   options: WatchOptions = {},
-): AsyncGenerator<WatchEvent, void> {
+  namespace = "",
+): AsyncGenerator<WatchEvent<Target>, void> {
   assertOptions(options, ["signal", "from", "previous", "instances", "onRefused"]);
   const { signal, end } = core.tasks.scope(options.signal);
   const isRepeated = (error: unknown): boolean => {
@@ -62,13 +53,13 @@ export async function* watch(
     return isRetryable(error) || options.onRefused !== undefined;
   };
   try {
-    const batches = openWatch(core, watched, { ...options, signal, isRepeated });
+    const batches = openWatch(core, watchTarget(watched, namespace), { ...options, signal, isRepeated });
     for (;;) {
       // Only a consumer that waits keeps the process alive.
       const { value } = await batches.next().finally(core.tasks.hold());
       for (const event of value.events) {
         signal.throwIfAborted();
-        yield eventFromApi(event);
+        yield decodeEvent(event, namespace) as WatchEvent<Target>;
       }
     }
   } catch (error) {
@@ -89,7 +80,7 @@ export async function* followInBackground(
 ): AsyncGenerator<WatchBatch, void> {
   const { signal, end } = core.tasks.scope(options.signal);
   try {
-    for await (const batch of openWatch(core, watched, { ...options, signal })) {
+    for await (const batch of openWatch(core, watchTarget(watched, ""), { ...options, signal })) {
       signal.throwIfAborted();
       yield batch;
     }
@@ -100,15 +91,13 @@ export async function* followInBackground(
   }
 }
 
-function openWatch(core: Core, watched: Watched, options: BackgroundWatchOptions): AsyncGenerator<WatchBatch, never> {
+function openWatch(
+  core: Core,
+  target: WatchTarget,
+  options: BackgroundWatchOptions,
+): AsyncGenerator<WatchBatch, never> {
   const { signal, from, previous = false, instances = false, isRepeated = () => true } = options;
-  const query = {
-    target: watchTarget(watched),
-    previous,
-    instances,
-    name: core.settings.name,
-    follower: core.settings.id,
-  };
+  const query = { target, previous, instances, name: core.settings.name, follower: core.settings.id };
   const room = queueRoom(LIMITS.watchQueueBytesMax);
   return follow((ended) => new WatchSource(core, ended, isRepeated), query, { from, signal, room });
 }
@@ -168,13 +157,16 @@ class WatchSource implements Watches {
   }
 }
 
-function watchTarget(watched: Watched): WatchTarget {
+function watchTarget(watched: Watched, namespace: string): WatchTarget {
   const [[type, value] = [], ...others] = Object.entries(watched);
   if (others.length > 0) throw invalid("watched", `${others.length + 1} fields`, "one field");
+  if (namespace !== "" && type !== "key" && type !== "prefix" && type !== "lock") {
+    throw invalid("watched", type ?? "nothing", "key, prefix, or lock in a namespace");
+  }
   if (type === "members" || type === "services") return { type };
-  if (type === "prefix" && value === "") return { type, name: "" };
+  if (type === "prefix" && value === "") return { type, name: namespace };
   if (type === "key" || type === "prefix" || type === "service" || type === "lock") {
-    const name = checkedName(value as string, type);
+    const name = namespace + checkedName(value as string, type);
     if (name.length <= LIMITS.keyBytesMax) return { type, name };
   }
   throw invalid("watched", type ?? "nothing", "key, prefix, service, services, lock, or members");

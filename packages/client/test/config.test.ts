@@ -1,5 +1,7 @@
+import { setImmediate } from "node:timers/promises";
+import { ManualClock } from "@dister/testing";
 import { expect, test } from "vitest";
-import { connect, type StandardSchema } from "../src/index.ts";
+import { type Config, connect, type StandardSchema } from "../src/index.ts";
 import { fakeNode } from "./fake-node.ts";
 
 const ANY: StandardSchema<unknown> = { "~standard": { version: 1, vendor: "test", validate: (value) => ({ value }) } };
@@ -7,7 +9,6 @@ const ANY: StandardSchema<unknown> = { "~standard": { version: 1, vendor: "test"
 test("a configuration returns to its initial value if a restore removes its key", async () => {
   const record = { key: "limit", value: "2", createIndex: 5, modifyIndex: 5, version: 1 };
   const node = await fakeNode(
-    { data: record },
     { data: { events: [{ type: "put", ...record, logid: 50_000 }], logid: 50_000, next: null, cluster: "A" } },
     // For the subscription, and then for the watch itself.
     { data: { compacted: true, logid: 90_000, cluster: "B" } },
@@ -15,9 +16,30 @@ test("a configuration returns to its initial value if a restore removes its key"
     { data: { events: [], logid: 90_000, next: null, cluster: "B" } },
     "never",
   );
-  using config = await connect({ transport: "http", urls: [node.url] }).config("limit", ANY, { initial: 1 });
+  // The local read for a fallback gets no reply.
+  const onlyWatches: typeof fetch = (url, init) =>
+    String(url).includes("/watch") ? fetch(url, init) : new Promise(() => {});
+  await using client = connect({ fetch: onlyWatches, urls: [node.url] });
+  const config = await client.config("limit", ANY, { initial: 1 });
   expect(config.value).toBe(2);
-  await node.got(6);
+  await new Promise((resolve) => config.onChange(resolve));
+  await node.got(5);
   expect(config.value).toBe(1);
-  expect(node.requests.map(({ query }) => query["cluster"])).toEqual([undefined, undefined, "A", "A", undefined, "B"]);
+  expect(node.requests.map(({ query }) => query["cluster"])).toEqual([undefined, "A", "A", undefined, "B"]);
+});
+
+test.each([
+  ["refuses connections", () => Promise.reject(new Error("refused")), 100],
+  ["is silent", () => new Promise<Response>(() => {}), 2_010],
+])("a start with an initial value does not wait long for a cluster that %s", async (_how, fetch, limitMs) => {
+  const clock = new ManualClock();
+  const urls = ["a", "b", "c"].map((name) => `http://${name}.invalid`);
+  const client = connect({ urls, token: "", fetch, onError: () => undefined }, { clock });
+  const startMs = clock.nowMs();
+  let config: Config<unknown> | undefined;
+  void client.config("limit", ANY, { initial: 1 }).then((opened) => (config = opened));
+  for (await setImmediate(); config === undefined && clock.nowMs() - startMs < limitMs; await setImmediate())
+    clock.advance(10);
+  expect([config?.value, config?.stale]).toEqual([1, true]);
+  config?.close();
 });

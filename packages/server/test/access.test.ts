@@ -115,7 +115,8 @@ it("a connected client continues with the new token in its file", async () => {
 
 it("a watch survives the replacement of its token, and a configuration also a time without a valid one", async () => {
   let token = await tokenWith(["kv:read"]);
-  const sdk = connect({ urls: follower().url, token: () => token.secret });
+  const onError = vi.fn();
+  const sdk = connect({ urls: follower().url, token: () => token.secret, onError });
   const events = sdk.watch({ key: "rotated" });
   await events.next();
   const [waiting, old] = [events.next(), token];
@@ -124,12 +125,11 @@ it("a watch survives the replacement of its token, and a configuration also a ti
   await asRoot("POST", "/kv", { rotated: "1" });
   expect((await waiting).value).toMatchObject({ value: "1" });
 
-  const onInvalid = vi.fn();
   const schema = { "~standard": { version: 1, vendor: "test", validate: (value: unknown) => ({ value }) } } as const;
-  using config = await sdk.config("rotated", schema, { onInvalid });
+  using config = await sdk.config("rotated", schema);
   await asRoot("DELETE", "/token", [token.id]);
   await asRoot("POST", "/kv", { rotated: "2" });
-  await until(() => onInvalid.mock.calls.length > 0);
+  await until(() => onError.mock.calls.length > 0);
   expect(config.value).toBe(1);
   token = await tokenWith(["kv:read"]);
   await until(() => config.value === 2);

@@ -1,5 +1,5 @@
 import { once } from "node:events";
-import { type Client, connect, type StandardSchema, type WatchEvent } from "@dister/client";
+import { type Client, connect, type WatchEvent } from "@dister/client";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { MemoryCluster, ready, request, type TestNode, until } from "./memory-cluster.ts";
 
@@ -162,40 +162,6 @@ it("a watch has every change once and in order while nodes stop and start", { ti
   expect(changes).toEqual(Array.from({ length: written }, (_, at) => at + 1));
   ended.abort();
   await watching;
-});
-
-describe("configuration with a schema", () => {
-  interface Flags {
-    readonly limit: number;
-  }
-  const schema: StandardSchema<Flags> = {
-    "~standard": {
-      ...({ version: 1, vendor: "test" } as const),
-      validate: (value) => {
-        const { limit } = value as Flags;
-        return limit > 0 ? { value: { limit } } : { issues: [{ message: "a positive number", path: ["limit"] }] };
-      },
-    },
-  };
-
-  it("is typed, followed, and keeps its last valid value", async () => {
-    const client = connect({ urls: nodes[0]!.url });
-    await expect(client.config("flags", schema)).rejects.toMatchObject({ code: "DISTER_ERR_KEY_NOT_FOUND" });
-    const problems: string[] = [];
-    const initial = { limit: 1 };
-    using config = await client.config("flags", schema, {
-      initial,
-      onInvalid: ({ message }) => problems.push(message),
-    });
-    expect(config.value).toEqual({ limit: 1 });
-    await Promise.all(Array.from({ length: 5 }, () => config.update(({ limit }) => ({ limit: limit + 1 }))));
-    for await (const { limit } of config) if (limit === 6) break;
-    await client.kv.set("flags", '{"limit":-1}');
-    await until(() => problems.length === 1);
-    expect(problems).toEqual(["invalid value of flags.limit: got an invalid value, expected a positive number"]);
-    expect(config.value).toEqual({ limit: 6 });
-    await expect(config.update(() => ({ limit: 0 }))).rejects.toMatchObject({ code: "DISTER_ERR_INVALID" });
-  });
 });
 
 it("a tag with commas and spaces is one tag for the policy first, for filters, and for Prometheus", async () => {

@@ -1,4 +1,4 @@
-import { connect, type Value } from "@dister/client";
+import { connect, type Value, type WatchEvent } from "@dister/client";
 import { LIMITS } from "@dister/types";
 import { afterAll, expect, test } from "vitest";
 import { securedCluster } from "./secured-cluster.ts";
@@ -10,6 +10,11 @@ afterAll(() => cluster.close());
 const BYTES = Uint8Array.of(0, 255);
 const BASE64 = "AP8=";
 
+async function firstPut(events: AsyncIterable<WatchEvent>) {
+  for await (const event of events) if (event.type === "put") return event;
+  throw new Error("the watch has ended");
+}
+
 /** Every way in which a value reaches an application. The key has been written twice. */
 const READS: Record<string, (key: string) => Promise<Value | undefined>> = {
   record: async (key) => (await client.kv.record(key))?.value,
@@ -17,6 +22,12 @@ const READS: Record<string, (key: string) => Promise<Value | undefined>> = {
   list: async (key) => (await client.kv.list(key).next()).value?.value,
   "history, current": async (key) => (await client.kv.history(key)).current?.value,
   "history, earlier": async (key) => (await client.kv.history(key)).versions[0]?.value,
+  watch: async (key) => (await firstPut(client.watch({ key }))).value,
+  "watch, previous": async (key) => {
+    const { logid } = await client.kv.set("elsewhere", "");
+    await client.kv.set(key, "next");
+    return (await firstPut(client.watch({ key }, { from: logid, previous: true }))).previous?.value;
+  },
   txn: async (key) => (await client.txn({ then: [{ op: "get", key }] })).results[0]?.value,
 };
 

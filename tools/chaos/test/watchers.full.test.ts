@@ -25,7 +25,7 @@ test("four watchers get 20,000 changes once and in order while each node is kill
   const watching = seen.map(async (values, at) => {
     const client = connect({ urls: urlsFrom(at), transport: at % 2 === 0 ? "websocket" : "http" });
     for await (const event of client.watch({ prefix: "w/" }, { from, signal: ending.signal })) {
-      if (event.type !== "progress") values.push(event.type === "put" ? event.value : event.type);
+      if (event.type !== "progress") values.push(event.type === "put" ? String(event.value) : event.type);
     }
   });
   const reached = (count: number) => until(async () => seen.every(({ length }) => length >= count));

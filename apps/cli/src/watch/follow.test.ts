@@ -63,3 +63,9 @@ test("a watch reports an outage once, and its end", async () => {
     "",
   ]);
 });
+
+test("bytes are printed in base64, and marked in JSON", async () => {
+  const event = { ...put(""), value: Uint8Array.of(0, 255) };
+  expect((await output([event])).out).toContain(": AP8=");
+  expect(JSON.parse((await output([event], true)).out).data).toMatchObject({ value: "AP8=", encoding: "base64" });
+});

@@ -1,7 +1,8 @@
-import type { Client, WatchEvent, Watched } from "@dister/client";
+import type { WatchEvent, Watched, WatchOptions } from "@dister/client";
 import { toApi } from "@dister/client";
 import type { Clock, Timer } from "@dister/types";
 import { timeText } from "../commands/units.ts";
+import { encoded } from "../commands/value.ts";
 import { EXIT, type ExitCode } from "../exit-code.ts";
 import type { Io } from "../io.ts";
 import { showReply } from "../output.ts";
@@ -13,7 +14,7 @@ const SILENCE_MS = 15_000;
 const FIRST_SILENCE_MS = 3_000;
 
 export interface FollowOptions {
-  readonly client: Pick<Client, "watch">;
+  readonly client: { watch(watched: Watched, options: WatchOptions): AsyncIterable<WatchEvent> };
   readonly json: boolean;
 }
 
@@ -44,10 +45,16 @@ export async function followEvents(
   }
 
   function show(event: WatchEvent, isChange: boolean): void {
-    if (json) return showReply(io, true, { data: "name" in event ? toApi(event) : event, text: "" });
+    if (json) return showReply(io, true, { data: apiEvent(event), text: "" });
     const text = eventText(event);
     if (text !== undefined) io.stdout.write(`${isChange ? `${now()} ` : ""}${text}\n`);
   }
+}
+
+/** Returns an event in the format of the HTTP API. */
+function apiEvent(event: WatchEvent): unknown {
+  if (event.type === "put") return encoded(event);
+  return "name" in event ? toApi(event) : event;
 }
 
 /** Reports the start and the end of an outage. The client retries by itself. */

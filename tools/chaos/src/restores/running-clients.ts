@@ -21,7 +21,7 @@ export class RunningClients {
   readonly #ending = new AbortController();
   readonly #client: Client;
   readonly #socket: Client;
-  readonly #mirrors: Map<string, string>[] = [];
+  readonly #mirrors: Map<string, Value>[] = [];
   readonly #loops: readonly Promise<void>[];
   #isWriting = true;
 
@@ -88,7 +88,7 @@ export class RunningClients {
   }
 
   async #watch(client: Client): Promise<void> {
-    const [mirror, modifyIndexes] = [new Map<string, string>(), new Map<string, number>()];
+    const [mirror, modifyIndexes] = [new Map<string, Value>(), new Map<string, number>()];
     this.#mirrors.push(mirror);
     for await (const event of client.watch({ prefix: PREFIX }, { signal: this.#ending.signal })) {
       this.counts.set(event.type, (this.counts.get(event.type) ?? 0) + 1);

@@ -179,6 +179,7 @@ function take(stream: Stream, event: WatchEvent): void {
   else if (stream.cursor !== undefined) stream.cursor = logId - 1;
   if (stream.cursor !== undefined) stream.reached = logId;
   if (event.type === "compacted" || event.type === "progress") stream.events.push({ type: event.type, logId });
-  else if (event.type === "put") stream.events.push({ type: "change", logId, key: event.key, value: event.value });
+  else if (event.type === "put")
+    stream.events.push({ type: "change", logId, key: event.key, value: String(event.value) });
   else if (event.type === "delete") stream.events.push({ type: "change", logId, key: event.key, value: null });
 }

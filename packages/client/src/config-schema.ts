@@ -1,0 +1,48 @@
+import { DisterError } from "@dister/types";
+import { invalid } from "./settings.ts";
+import { decodeJson, type Value } from "./values.ts";
+
+/** A schema of Zod, Valibot, ArkType, or any other library with the Standard Schema interface (standardschema.dev). */
+export interface StandardSchema<Output, Input = Output> {
+  readonly "~standard": {
+    readonly version: 1;
+    readonly vendor: string;
+    readonly validate: (value: unknown) => SchemaResult<Output> | Promise<SchemaResult<Output>>;
+    readonly types?: { readonly input: Input; readonly output: Output } | undefined;
+  };
+}
+
+type SchemaResult<Output> =
+  | { readonly value: Output; readonly issues?: undefined }
+  | { readonly issues: readonly { readonly message: string; readonly path?: readonly unknown[] | undefined }[] };
+
+/** A valid value: its JSON, and the output of the schema for it. */
+export interface Version<Output> {
+  readonly text: string;
+  readonly value: Output;
+}
+
+/**
+ * Validates the value of a key. The value can be secret, so errors do not quote it.
+ * @throws DisterError `DISTER_ERR_INVALID`, also if the schema throws.
+ */
+export async function parseVersion<Output>(
+  schema: StandardSchema<Output, unknown>,
+  key: string,
+  stored: Value,
+): Promise<Version<Output>> {
+  const json = decodeJson(stored, key);
+  let result: SchemaResult<Output>;
+  try {
+    result = await schema["~standard"].validate(json);
+  } catch (cause) {
+    const details = { field: `value of ${key}`, got: "a value for which the schema throws", allowed: "a valid value" };
+    throw new DisterError("DISTER_ERR_INVALID", details, { cause });
+  }
+  if (result.issues === undefined) return { text: String(stored), value: result.value };
+  const [{ message, path = [] } = { message: "a valid value" }] = result.issues;
+  const names = path.map((step) =>
+    String(typeof step === "object" && step !== null && "key" in step ? step.key : step),
+  );
+  throw invalid([`value of ${key}`, ...names].join("."), "an invalid value", message);
+}

@@ -1,0 +1,97 @@
+import type { LockView } from "@dister/types";
+import { CALL_OPTIONS, type CallOptions, type WriteOptions } from "./caller.ts";
+import { type Config, type ConfigOptions, openConfig } from "./config.ts";
+import type { StandardSchema } from "./config-schema.ts";
+import {
+  type Campaign,
+  type CampaignOptions,
+  campaign,
+  type LockedWork,
+  type OnceOptions,
+  type OnceResult,
+  once,
+  withLock,
+} from "./coordination.ts";
+import type { Core } from "./core.ts";
+import { absolutePrefix, Kv, type KvClient } from "./kv.ts";
+import { type Lock, type LockOptions, lock } from "./lock.ts";
+import { checkedName } from "./settings.ts";
+import { runTransaction, type Transaction, type TransactionResult } from "./txn.ts";
+import { type WatchOptions, watch } from "./watch.ts";
+import type { WatchEvent, WatchedName } from "./watch-events.ts";
+
+/**
+ * The keys and locks with a prefix. Names in arguments and results are relative to it; errors have the full names. A `fence` and the
+ * id of a lease are valid in every namespace.
+ */
+export interface Namespace {
+  readonly kv: KvClient;
+  /** Compares keys, and then runs one of two lists of operations atomically. */
+  txn(transaction: Transaction, options?: WriteOptions): Promise<TransactionResult>;
+  /**
+   * Acquires a lock with a lease of its own; requests are served in order. It waits through outages.
+   * @throws DisterError `DISTER_ERR_LOCK_HELD` after `waitMs`.
+   */
+  lock(name: string, options?: LockOptions): Promise<Lock>;
+  /**
+   * Runs a function under a lock, and releases it when the function has ended.
+   * @throws DisterError as {@link lock}; `DISTER_ERR_LEASE_NOT_FOUND` if the lock was lost while the function ran.
+   */
+  withLock<T>(name: string, work: LockedWork<T>, options?: LockOptions): Promise<T>;
+  /**
+   * Takes part in an election, which is a lock, and calls `lead` each time that this process wins it. The process leads until
+   * the signal aborts, also after `lead` has returned. It then campaigns again, as it does after an error of `lead`.
+   */
+  campaign(name: string, lead: LockedWork<unknown>, options?: CampaignOptions): Campaign;
+  /**
+   * Runs a job unless a call with the same name has done it, in any process. The others wait, and one of them takes over if the job
+   * throws or its process dies. The key `<name>.done` marks a job that has returned.
+   * @throws the error of the job, and as {@link lock}.
+   */
+  once<T>(name: string, job: LockedWork<T>, options?: OnceOptions): Promise<OnceResult<T>>;
+  /** Returns the holder of a lock, which is the leader of an election; null for none. */
+  holder(name: string, options?: CallOptions): Promise<LockView["holder"]>;
+  /** Returns the locks that are in use: all, or those with a prefix. */
+  locks(options?: CallOptions & { readonly prefix?: string }): Promise<LockView[]>;
+  /**
+   * Opens typed configuration: a key with JSON that is validated by a schema and followed until `close`. A bad value is reported to
+   * `onError` and skipped. Without the cluster, it starts within about two seconds from a node's local state, from the file in
+   * `cacheDir`, or from `initial`.
+   * @throws DisterError if there is no valid value at all, or the token cannot read the key.
+   */
+  config<Output, Input = Output>(
+    key: string,
+    schema: StandardSchema<Output, Input>,
+    options?: ConfigOptions<NoInfer<Input>>,
+  ): Promise<Config<Output, Input>>;
+  /** Follows keys or a lock. */
+  watch<Target extends WatchedName>(watched: Target, options?: WatchOptions): AsyncGenerator<WatchEvent<Target>, void>;
+  /** Returns the view of a prefix within this one, such as `shop/`. It uses the same connection, and ends with the client. */
+  namespace(prefix: string): Namespace;
+}
+
+/** The client itself has the namespace with an empty prefix. */
+export function namespaceMethods(core: Core, namespace: string): Namespace {
+  const { caller } = core;
+  const absolute = (name: string, field?: string): string => namespace + checkedName(name, field);
+  return {
+    kv: new Kv(caller, namespace),
+    txn: (transaction, options) => runTransaction({ caller, namespace }, transaction, options),
+    lock: async (name, options) => Object.assign(await lock(core, absolute(name), options), { name }),
+    withLock: async (name, work, options) => withLock(core, absolute(name), work, options),
+    campaign: (name, lead, options) => campaign(core, absolute(name), lead, options),
+    once: async (name, job, options) => once(core, absolute(name), job, options),
+    async holder(name, options) {
+      const { holder } = await caller.call("lock.get", { query: { name: absolute(name) } }, options);
+      return holder;
+    },
+    async locks(options = {}) {
+      const query = { prefix: absolutePrefix(options.prefix ?? "", namespace) || undefined };
+      const locks = await caller.call("lock.list", { query }, options, ["prefix", ...CALL_OPTIONS]);
+      return locks.map((view) => ({ ...view, name: view.name.slice(namespace.length) }));
+    },
+    config: async (key, schema, options) => openConfig(core, absolute(key, "key"), schema, options),
+    watch: (watched, options) => watch(core, watched, options, namespace),
+    namespace: (prefix) => namespaceMethods(core, absolutePrefix(prefix, namespace)),
+  };
+}

@@ -1,0 +1,60 @@
+import type * as api from "@dister/types";
+import { fromApi, type ServiceEvent } from "./instances.ts";
+import { type Decoded, decodeRecord, type KvRecord } from "./values.ts";
+
+/** The targets that a namespace has. */
+export type WatchedName =
+  | { readonly key: string }
+  /** All keys with this prefix; empty: all keys. */
+  | { readonly prefix: string }
+  | { readonly lock: string };
+
+/** What a watch follows: exactly one field. */
+export type Watched =
+  | WatchedName
+  | { readonly service: string }
+  | { readonly services: true }
+  | { readonly members: true };
+
+/** An event of a watch of a target; default: of any. `logid` is that of the change. */
+export type WatchEvent<Target extends Watched = Watched> = ApiEvent<"progress" | "compacted"> | Change<Target>;
+
+type Change<Target extends Watched> = Target extends { readonly lock: string }
+  ? ApiEvent<"lock">
+  : Target extends { readonly members: true }
+    ? ApiEvent<"members">
+    : Target extends WatchedName
+      ? KeyEvent
+      : ServiceEvent;
+
+type KeyEvent = WithPrevious<Decoded<ApiEvent<"put">>> | WithPrevious<ApiEvent<"delete" | "expire">>;
+type WithPrevious<Event> = Omit<Event, "previous"> & { readonly previous?: KvRecord | null };
+type ApiEvent<Type> = Extract<api.WatchEvent, { readonly type: Type }>;
+
+/** Returns an event as applications have it. The original is shared by all watches of its target, and remains unchanged. */
+export function decodeEvent(event: api.WatchEvent, namespace: string): WatchEvent {
+  switch (event.type) {
+    case "put":
+      return withPrevious(decodeRecord(event, namespace), namespace);
+    case "delete":
+    case "expire":
+      return withPrevious({ ...event, key: event.key.slice(namespace.length) }, namespace);
+    case "lock": {
+      const name = event.name.slice(namespace.length);
+      return { ...event, name, lock: event.lock && { ...event.lock, name } };
+    }
+    case "members":
+    case "progress":
+    case "compacted":
+      return event;
+    default:
+      return fromApi(event);
+  }
+}
+
+function withPrevious<Event extends { readonly previous?: api.KvRecord | null }>(
+  event: Event,
+  namespace: string,
+): WithPrevious<Event> {
+  return event.previous ? { ...event, previous: decodeRecord(event.previous, namespace) } : event;
+}

@@ -1,0 +1,109 @@
+import { expect, test, vi } from "vitest";
+import { connect } from "../src/index.ts";
+
+const ANY = { "~standard": { version: 1, vendor: "test", validate: (value: unknown) => ({ value }) } };
+const work = (): void => undefined;
+
+/** The arguments of every method before its options; null for a method without options. */
+const ARGUMENTS: Record<string, readonly unknown[] | null> = {
+  "kv.get": ["k"],
+  "kv.getBytes": ["k"],
+  "kv.getJson": ["k"],
+  "kv.record": ["k"],
+  "kv.history": ["k"],
+  "kv.list": [""],
+  "kv.page": [""],
+  "kv.set": ["k", "v"],
+  "kv.setJson": ["k", 1],
+  "kv.increment": ["k", 1],
+  "kv.delete": ["k"],
+  txn: [{}],
+  lock: ["l"],
+  withLock: ["l", work],
+  campaign: ["l", work],
+  once: ["l", work],
+  holder: ["l"],
+  locks: [],
+  config: ["k", ANY],
+  watch: [{ key: "k" }],
+  namespace: null,
+  "services.list": [],
+  "services.get": ["s"],
+  "services.register": [[]],
+  "services.registerInstances": [[]],
+  "services.removeInstances": [[]],
+  "services.setMode": [[]],
+  "services.checks": ["s"],
+  "services.report": [[]],
+  "services.remove": ["s"],
+  "nodes.list": [],
+  "nodes.add": ["n"],
+  "nodes.remove": ["n"],
+  "tokens.bootstrap": [],
+  "tokens.create": [{ name: "t" }],
+  "tokens.list": [],
+  "tokens.self": [],
+  "tokens.revoke": [[]],
+  "owners.list": [],
+  "owners.end": [{ name: "t" }],
+  "roles.list": [],
+  "roles.set": [{ name: "r", rules: [] }],
+  "roles.remove": [[]],
+  register: ["s", { port: 80 }],
+  lease: [],
+  leases: [],
+  audit: [],
+  followers: [{ key: "k" }],
+  // Its options are those of the platform.
+  fetch: null,
+  createFetch: [],
+  balancer: ["s"],
+  balance: ["s"],
+  balanceMany: ["s", 1],
+  explainBalance: ["s"],
+  health: [],
+  status: [],
+  snapshot: [],
+  transferLeadership: [undefined],
+  close: null,
+};
+
+type Method = (...args: unknown[]) => unknown;
+
+/** Returns the methods of an object, of its class, and of its fields, by their paths. */
+function methodsOf(object: object, path = ""): [string, Method][] {
+  const prototype = Object.getPrototypeOf(object) as object;
+  const inherited = prototype === Object.prototype ? [] : Object.getOwnPropertyNames(prototype);
+  return [...Object.keys(object), ...inherited].flatMap((name): [string, Method][] => {
+    const field: unknown = Reflect.get(object, name);
+    if (typeof field === "function") return name === "constructor" ? [] : [[path + name, field.bind(object)]];
+    return typeof field === "object" && field !== null ? methodsOf(field, `${path}${name}.`) : [];
+  });
+}
+
+const fetch = vi.fn<typeof globalThis.fetch>(() => Promise.reject(new Error("a request was sent")));
+const client = connect({ urls: "http://dister.invalid", token: "", fetch, retries: 0, timeoutMs: 1_000 });
+
+test("the table of this test has every method of a client", () => {
+  expect(new Set(methodsOf(client).map(([name]) => name))).toEqual(new Set(Object.keys(ARGUMENTS)));
+});
+
+test.each(methodsOf(client).filter(([name]) => ARGUMENTS[name]))(
+  "%s refuses an unknown option, and sends nothing",
+  async (name, method) => {
+    const call = async (): Promise<unknown> => {
+      const result = method(...ARGUMENTS[name]!, { cas: 0 }) as Partial<AsyncGenerator>;
+      return await (result.next?.() ?? result);
+    };
+    await expect(call()).rejects.toThrow(/^invalid option: got cas, expected one of \w+, \w+/);
+    expect(fetch).not.toHaveBeenCalled();
+  },
+);
+
+test("the options of other methods are refused, and so is a second key in place of the options", async () => {
+  const { kv } = client;
+  await expect(kv.set("k", "v", JSON.parse('{"ttl":1000}'))).rejects.toThrow(/got ttl, expected one of .*ttlMs/);
+  await expect(kv.get("k", JSON.parse('{"requestId":"r"}'))).rejects.toThrow("got requestId");
+  await expect(kv.delete("k", JSON.parse('{"ifAbsent":true}'))).rejects.toThrow("got ifAbsent");
+  await expect(kv.delete("a", JSON.parse('"b"'))).rejects.toThrow("invalid options: got string, expected an object");
+});

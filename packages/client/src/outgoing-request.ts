@@ -64,7 +64,7 @@ export function isHttp({ protocol }: URL): boolean {
   return protocol === "http:" || protocol === "https:";
 }
 
-/** Frees the connection of a response that nobody reads. */
+/** Frees the connection of a response that is not read. */
 export function discard(response: Response): void {
   response.body?.cancel().catch(() => undefined);
 }

@@ -86,7 +86,7 @@ export class FakeService {
   }
 
   readonly #fetch: typeof fetch = async (input, init) => {
-    const { pathname, searchParams } = new URL(String(input));
+    const { pathname, searchParams } = new URL(new Request(input).url);
     const from = Number(searchParams.get("from") ?? 0);
     const waits = Number(searchParams.get("wait")) > 0 && (pathname !== "/watch" || from === this.#logid);
     if (waits) await this.#wait(init!.signal!, pathname === "/watch");

@@ -207,7 +207,7 @@ describe("the signal of the caller", () => {
 test("fetch reaches an instance at an IPv6 address", async () => {
   const server = createServer((request, response) => response.end(request.headers.host));
   await once(server.listen(0, "::1"), "listening");
-  onTestFinished(() => void server.close().closeAllConnections());
+  onTestFinished(() => server.close().closeAllConnections());
   const { port } = server.address() as AddressInfo;
   const service = new FakeService();
   await service.set("a", { host: "::1", port });
@@ -219,7 +219,7 @@ test("fetch applies its filters and its key, and keeps scheme and path", async (
   for (const id of "abcd") await service.set(id, { port: 8443, tags: id === "a" ? [] : ["v2"] });
   const client = service.connect();
   const options = { policy: "hash", tags: ["v2"] } as const;
-  const echo: typeof fetch = async (url) => new Response(String(url));
+  const echo: typeof fetch = async (url) => new Response(new Request(url).url);
   const fetch = client.createFetch({ ...options, key: (_url, headers) => headers.get("user")!, fetch: echo });
   const balancer = await client.balancer("orders", options);
   for (const user of "0123456789") {

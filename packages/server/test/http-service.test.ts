@@ -354,6 +354,7 @@ describe("health checks and /balance", () => {
         {
           result: 0,
           message: "service 'live' has no eligible instance: 1 critical",
+          details: { name: "live", reason: "1 critical" },
           data: null,
           code: "DISTER_ERR_NO_HEALTHY_NODE",
         },

@@ -116,12 +116,12 @@ export class ServiceBalancer<T extends BalancedInstance> {
 
   /** The error for a balancer without an eligible instance. It counts the instances by the reason of their exclusion. */
   noneEligible(): DisterError {
-    const counts = new Map<string | null, number>();
+    const counts = new Map<string, number>();
     for (const choice of this.#choices.values()) {
-      const reason = exclusionOf(choice);
+      const reason = exclusionOf(choice) ?? "eligible";
       counts.set(reason, (counts.get(reason) ?? 0) + 1);
     }
-    const reasons = [...counts.keys()].sort().map((reason) => `${counts.get(reason)} ${REASONS[reason!] ?? reason}`);
+    const reasons = [...counts.keys()].sort().map((reason) => `${counts.get(reason)} ${REASONS[reason] ?? reason}`);
     const reason = reasons.join(", ") || "none is registered";
     return new DisterError("DISTER_ERR_NO_HEALTHY_NODE", { name: this.service.name, reason });
   }

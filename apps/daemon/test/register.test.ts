@@ -173,6 +173,21 @@ describe("a registration", { timeout: 30_000 }, () => {
     expect(await instanceOf("deploy")).toMatchObject({ port: 2, state: "passing" });
   });
 
+  test("that arrives after the drain of its process does not take the id", async () => {
+    await application().client.register("delayed", ADDRESS, { id: "a" });
+    const [drained, arrived] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+    const delayingFirst: typeof fetch = async (input, init) => {
+      if (!(input as string).endsWith("/service/instance")) return fetch(input, init);
+      await drained.promise;
+      return fetch(input, init).finally(arrived.resolve);
+    };
+    const { client } = application({ transport: "http", fetch: delayingFirst });
+    await (await client.register("delayed", { ...ADDRESS, port: 2 }, { id: "a" })).drain(AT_ONCE);
+    drained.resolve();
+    await arrived.promise;
+    expect(await instanceOf("delayed")).toMatchObject({ port: 1, state: "passing" });
+  });
+
   test("whose id was taken reports that, and returns only when the id is free", async () => {
     const { client, errors } = application();
     const earlier = await client.register("same-id", ADDRESS, { id: "a", ttlMs: 2_000 });

@@ -14,10 +14,9 @@ const server = createServer((request, response) => {
 const busy = setInterval(() => undefined, 1_000);
 if (flags.includes("own-listener")) {
   process.once("SIGTERM", () => {
-    server.once("close", async () => {
-      await client.kv.set(`${name}/stopped`, "by the application");
-      clearInterval(busy);
-    });
+    void once(server, "close")
+      .then(() => client.kv.set(`${name}/stopped`, "by the application"))
+      .then(() => clearInterval(busy));
   });
 }
 await client.register(name!, server, { id: "a", check: "/up", drainOnSignal: { minWaitMs: 0 } });

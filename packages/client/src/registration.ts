@@ -64,7 +64,7 @@ const DRAIN_WAIT_MS = 15_000;
 const SIGNAL_TIMEOUT_MS = 3_000;
 /** Milliseconds between two searches for connections whose last request has ended. */
 const IDLE_SWEEP_MS = 50;
-const NOBODY: Propagation = Object.freeze({ acknowledged: 0, pending: [] });
+const NO_PROPAGATION: Propagation = Object.freeze({ acknowledged: 0, pending: [] });
 
 export async function register(
   core: Core,
@@ -147,19 +147,23 @@ class LeasedRegistration implements Registration {
     const limits = checkedLimits(options);
     const call = { signal: options.signal, timeoutMs: options.timeoutMs };
     this.#isDraining = true;
-    const lease = this.#lease?.id;
-    if (lease === undefined || this.#hasLeft) return NOBODY;
-    // A registration, and not only a mode, because the one of the background may not have arrived yet.
-    await this.#write(lease, call).catch((error: unknown) => {
+    const lease = this.#lease;
+    if (lease === undefined || this.#hasLeft) return NO_PROPAGATION;
+    const { caller } = this.#core;
+    try {
+      // A registration, and not only a mode, because the one of the background may not have arrived yet.
+      await this.#write(lease.id, call);
+    } catch (error) {
       this.#isWritten = false;
       this.#pause?.end();
-      // Then this process has no instance, but callers can still have requests at it.
-      if (!isDisterError(error, "DISTER_ERR_CONFLICT") && !isDisterError(error, "DISTER_ERR_LEASE_NOT_FOUND"))
-        throw error;
-    });
-    const change = { name: this.#name, id: this.#instance!.id, mode: "draining", lease } as const;
-    const { propagation } = await servicesClient(this.#core.caller).setMode(change, { ...limits, ...call });
-    return propagation ?? NOBODY;
+      if (!isTaken(error) && !isDisterError(error, "DISTER_ERR_LEASE_NOT_FOUND")) throw error;
+      // Without the lease, a late registration has no effect. Callers can still have requests at this process.
+      await caller.call("lease.end", { body: [lease.id] }, call);
+      lease.lost();
+    }
+    const change = { name: this.#name, id: this.#instance!.id, mode: "draining", lease: lease.id } as const;
+    const { propagation } = await servicesClient(caller).setMode(change, { ...limits, ...call });
+    return propagation ?? NO_PROPAGATION;
   }
 
   async leave(): Promise<void> {
@@ -189,7 +193,8 @@ class LeasedRegistration implements Registration {
           if (isLost) this.#lease?.lost();
           const isPassing = isLost || isRetryable(error);
           if (!isPassing && this.#endStart) return this.#endStart(error);
-          tasks.report(error);
+          // A successor that takes the id of a draining process is the usual deployment.
+          if (!this.#isDraining || !(isLost || isTaken(error))) tasks.report(error);
           if (isDisterError(error, "DISTER_ERR_PEER_UNREACHABLE")) this.#endStart?.();
           pauseMs = isPassing ? tasks.pauseMs(failures++) : this.#ttlMs / 3;
         }
@@ -277,6 +282,10 @@ async function closeServer({ platform, tasks }: Core, server: ListeningServer, l
   }
   server.closeAllConnections?.();
   release();
+}
+
+function isTaken(error: unknown): boolean {
+  return isDisterError(error, "DISTER_ERR_CONFLICT");
 }
 
 function httpCheck(url: string): CheckDefinition {

@@ -57,6 +57,13 @@ export function registered(
   return derived(at, inModes(next, old.operatorMode ?? mode, isDrained));
 }
 
+export function assertInstances(services: ReadonlyMap<string, Service>, changes: readonly ModeChange[]): void {
+  for (const { service: name, id, lease } of changes) {
+    const isKnown = services.get(name)?.node.some((instance) => instance.id === id);
+    if (!isKnown && lease === undefined) throw new DisterError("DISTER_ERR_INSTANCE_NOT_FOUND", { name, id });
+  }
+}
+
 export function afterModeChange(old: ServiceInstance, { mode, lease }: ModeChange): ServiceInstance {
   let next = old;
   if (lease === undefined) next = inModes(old, mode, "operatorMode" in old);

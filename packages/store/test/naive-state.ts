@@ -29,7 +29,7 @@ import {
   type TxnOperation,
 } from "@dister/types";
 import { decodeCommand } from "../src/index.ts";
-import { afterModeChange, derived, type Moment, refusal, registered } from "./naive-instances.ts";
+import { afterModeChange, assertInstances, derived, type Moment, refusal, registered } from "./naive-instances.ts";
 import { reviewed } from "./naive-protection.ts";
 import { compareBytes, find, isUsed, NO_RESULT, recordOf, unchecked } from "./naive-records.ts";
 
@@ -357,10 +357,7 @@ export class NaiveState {
       case "instanceDelete":
         return this.#instanceDelete(command.instances);
       case "instanceMode":
-        for (const { service: name, id, lease } of command.changes) {
-          const isKnown = this.#services.get(name)?.node.some((instance) => instance.id === id);
-          if (!isKnown && lease === undefined) throw new DisterError("DISTER_ERR_INSTANCE_NOT_FOUND", { name, id });
-        }
+        assertInstances(this.#services, command.changes);
         return this.#change(command.changes, afterModeChange);
       default:
         throw new Error(`the model has no ${command.type}`);

@@ -1,7 +1,7 @@
-import { logIdOf, NEW_LEASE } from "@dister/types";
+import { type Command, logIdOf, NEW_LEASE } from "@dister/types";
 import { expect, test } from "vitest";
 import { stateHash } from "../src/index.ts";
-import { EntryMaker, filling } from "./check.ts";
+import { EntryMaker, filling, someNode } from "./check.ts";
 import { open, setEntry, transfer } from "./harness.ts";
 import { temporaryFolder } from "./temporary-folder.ts";
 
@@ -37,6 +37,23 @@ test("every record of a renumbered state has the index of the start, and its con
   expect(store.lock("l")!.claims.map(({ token }) => token)).toEqual([START_LOG_ID, 0]);
   expect([...store.leases()].map(({ isInherited }) => isInherited)).toEqual([true, true]);
   expect([...store.leases()].filter((lease) => "endsAtMs" in lease)).toEqual([]);
+});
+
+test("a registration with ifLease replaces an instance whose lease is inherited, and only then", async () => {
+  const [make, store] = [new EntryMaker(), await open()];
+  const register = (lease: number | undefined, ifLease?: number) =>
+    ({
+      type: "instanceSet",
+      services: [{ name: "own", type: "tcp", node: [{ ...someNode(1), ...(lease && { lease: String(lease) }) }] }],
+      ifLease,
+    }) satisfies Command;
+  await store.apply([make.command({ type: "leaseAdd", lease: { ttlMs: 5_000 } })]);
+  await store.apply([make.command(register(store.appliedLogId()))]);
+  const [refused] = await store.apply([make.command(register(undefined, 1))]);
+  expect(refused).toMatchObject({ error: { code: "DISTER_ERR_CONFLICT" } });
+  store.renumber(START);
+  const [replaced] = await store.apply([{ ...make.command(register(undefined, 1)), index: START + 1 }]);
+  expect(replaced).toMatchObject({ changed: 1 });
 });
 
 test("the history of a renumbered state starts at the new index", async () => {

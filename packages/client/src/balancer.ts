@@ -1,6 +1,7 @@
 import type { Selection } from "@dister/balance";
+import type { ChosenInstance } from "./followed-instance.ts";
 import type { BalancePolicy } from "./instances.ts";
-import type { ChosenInstance, ServiceTables } from "./service-table.ts";
+import type { ServiceTables } from "./service-table.ts";
 import { assertOptions, checkedName, invalid } from "./settings.ts";
 import { closedError } from "./tasks.ts";
 

@@ -1,9 +1,19 @@
 import { type Selection, ServiceBalancer } from "@dister/balance";
 import { DisterError, type InstanceChange } from "@dister/types";
 import type { Core } from "./core.ts";
-import type { FollowedInstance, ServiceTable } from "./service-table.ts";
+import type { ExpiredInstances } from "./expired-instances.ts";
+import type { FollowedInstance } from "./followed-instance.ts";
 
 type Balancer = ServiceBalancer<FollowedInstance>;
+
+/** The current state of a followed service. */
+interface Table {
+  readonly name: string;
+  readonly instances: ReadonlyMap<string, FollowedInstance>;
+  readonly expired: ExpiredInstances;
+  readonly slowStartMs: number;
+  readonly backSinceMs: ReadonlyMap<string, number> | undefined;
+}
 
 /** Consecutive failures after which an instance is ejected. */
 const FAILURES_MAX = 5;
@@ -17,7 +27,7 @@ const EJECTION_MS_MAX = 60_000;
  */
 export class Chooser {
   readonly #core: Core;
-  readonly #table: ServiceTable;
+  readonly #table: Table;
   readonly #selection: Selection;
   /** Consecutive failures by the id of the instance. */
   readonly #failures = new Map<string, number>();
@@ -28,7 +38,7 @@ export class Chooser {
   #isStale = true;
   #ofExpired: { readonly instances: readonly FollowedInstance[]; readonly balancer: Balancer } | undefined;
 
-  constructor(core: Core, table: ServiceTable, selection: Selection) {
+  constructor(core: Core, table: Table, selection: Selection) {
     this.#core = core;
     this.#table = table;
     this.#selection = selection;

@@ -1,6 +1,6 @@
 import { isAvailable } from "@dister/model";
 import type { Clock, InstanceChange } from "@dister/types";
-import type { FollowedInstance } from "./service-table.ts";
+import type { FollowedInstance } from "./followed-instance.ts";
 
 /** Long enough for the restart of a node, and short enough that an address rarely has another use by then. */
 const KEPT_MS = 120_000;

@@ -21,6 +21,7 @@ export {
 export type { Config, ConfigOptions } from "./config.ts";
 export type { StandardSchema } from "./config-schema.ts";
 export type { Campaign, CampaignOptions, LockedWork, OnceOptions, OnceResult } from "./coordination.ts";
+export type { ChosenInstance } from "./followed-instance.ts";
 export type { Followed } from "./followers.ts";
 export {
   type BalanceExplanation,
@@ -53,7 +54,6 @@ export type { BoundAddress, ListeningServer } from "./own-address.ts";
 export type { Platform, Socket, SocketListener } from "./platform.ts";
 export type { DrainLimits, OwnInstance, RegisterOptions, Registration } from "./registration.ts";
 export type { FetchOptions } from "./service-fetch.ts";
-export type { ChosenInstance } from "./service-table.ts";
 export type {
   InstanceModeChange,
   InstanceName,

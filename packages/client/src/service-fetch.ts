@@ -2,6 +2,7 @@ import type { Selection } from "@dister/balance";
 import { instanceAddress, writtenAddress } from "@dister/types";
 import { CHOICE_OPTIONS, type ChoiceOptions, selectionOf } from "./balancer.ts";
 import type { Core } from "./core.ts";
+import type { FollowedInstance } from "./followed-instance.ts";
 import {
   discard,
   type Fetch,
@@ -12,7 +13,7 @@ import {
   type OutgoingRequest,
   outgoingRequest,
 } from "./outgoing-request.ts";
-import type { FollowedInstance, ServiceTable, ServiceTables } from "./service-table.ts";
+import type { ServiceTable, ServiceTables } from "./service-table.ts";
 import { assertOptions, invalid } from "./settings.ts";
 
 export interface FetchOptions extends ChoiceOptions {

@@ -1,26 +1,15 @@
-import { type BalancedInstance, RecoveryTimes, type Selection, selectionKey } from "@dister/balance";
+import { RecoveryTimes, type Selection, selectionKey } from "@dister/balance";
 import { isAvailable, sleep } from "@dister/model";
 import { DisterError, LIMITS, type LogId, type WatchEvent } from "@dister/types";
 import { Acknowledgments, type CallerPosition } from "./acknowledgments.ts";
 import { Chooser } from "./chooser.ts";
 import type { Core } from "./core.ts";
 import { ExpiredInstances } from "./expired-instances.ts";
-import { fromApi, type Instance } from "./instances.ts";
+import { type FollowedInstance, followed, type InstanceEvent } from "./followed-instance.ts";
 import { RetryBudget } from "./retry-budget.ts";
 import { checkedName, invalid } from "./settings.ts";
 import { closedError, isRetryable } from "./tasks.ts";
 import { followInBackground } from "./watch.ts";
-
-export interface ChosenInstance extends Instance {
-  /** Present if it is no longer registered: the leases of all eligible instances have expired a short time ago. */
-  readonly expired?: true;
-}
-
-export interface FollowedInstance extends BalancedInstance {
-  readonly shown: ChosenInstance;
-}
-
-type InstanceEvent = Extract<WatchEvent, { type: "instance" }>;
 
 /** A table is dropped after this long without use, and one without instances at the first check. */
 const IDLE_MS = 600_000;
@@ -265,10 +254,6 @@ export class ServiceTable {
     const details = { name: this.name, reason: `its instances are not known yet: ${text}` };
     return new DisterError("DISTER_ERR_NO_HEALTHY_NODE", details, { cause });
   }
-}
-
-function followed({ instance, balancing }: InstanceEvent): FollowedInstance | null {
-  return instance && { ...instance, ...balancing!, shown: fromApi(instance) };
 }
 
 function whenAborted(signal: AbortSignal): Promise<unknown> {

@@ -15,12 +15,16 @@ async function start() {
   };
   console.log("installing dependencies");
   const isComplete = existsSync(INSTALLED);
-  const nodesOnly = isComplete ? [] : ["--prod", "--filter=dister..."];
+  const nodesOnly = isComplete ? [] : ["--prod", "--filter=dister...", "--filter=@dister/examples"];
   const code = await run("pnpm", ["install", "--frozen-lockfile", "--reporter=silent", ...nodesOnly], env);
   if (code !== 0) return code;
   if (!isComplete) rmSync(INSTALLED, { force: true });
-  console.log("bundling the programs and the console");
-  for (const script of ["tools/ci/src/bundle-programs.ts", "apps/console/src/build-page.ts"]) {
+  console.log("bundling the programs, the client, and the console");
+  for (const script of [
+    "tools/ci/src/bundle-programs.ts",
+    "tools/ci/src/bundle-libraries.ts",
+    "apps/console/src/build-page.ts",
+  ]) {
     const code = await run("node", [script], env);
     if (code !== 0) return code;
   }

@@ -3,7 +3,7 @@ import { defineConfig, library } from "../../tsup.base.ts";
 const testing = { testing: "src/testing/index.ts" };
 
 export default defineConfig([
-  { ...library(), entry: { index: "src/index.ts", main: "src/main.ts", ...testing } },
+  { ...library(), entry: { index: "src/index.ts", main: "src/main.ts", ...testing }, clean: ["!testing.cjs*"] },
   // Jest loads only CommonJS by default.
   { ...library(), entry: testing, format: ["cjs"], clean: false, define: { "import.meta.filename": "__filename" } },
 ]);

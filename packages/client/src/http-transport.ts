@@ -97,11 +97,13 @@ function foreignReplyError(url: string, status: number): DisterError {
 
 /** fetch wraps the cause, and several addresses of one name wrap it again. */
 function rootCause(thrown: unknown): Readonly<Record<string, unknown>> {
-  let error: unknown = thrown;
+  let error: Readonly<Record<string, unknown>> = Object(thrown);
   for (let depth = 0; depth < 5; depth++) {
-    if (error instanceof AggregateError && error.errors.length > 0) error = error.errors[0];
-    else if (error instanceof Error && error.cause !== undefined) error = error.cause;
-    else break;
+    // No `instanceof`: in Jest, the errors of Node.js have other classes than those of this module.
+    const { errors, cause } = error;
+    const inner: unknown = (Array.isArray(errors) ? errors[0] : undefined) ?? cause;
+    if (inner === undefined) break;
+    error = Object(inner);
   }
-  return typeof error === "object" && error !== null ? (error as Record<string, unknown>) : {};
+  return error;
 }

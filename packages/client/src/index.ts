@@ -1,13 +1,29 @@
 /** Client for the API of a cluster. Runs in Node.js and in browsers. */
 export type {
+  AccessRole,
+  Amounts,
   AuditView,
+  CheckStatus,
+  Comparison,
+  ErrorCode,
+  ErrorDetails,
+  ErrorEffect,
   FollowerList,
   FollowerView,
+  InstanceMode,
+  InstanceState,
+  LeaseId,
   LockView,
+  LogId,
   NodeView,
+  OwnerUsage,
   Propagation,
   ReplyMetadata,
+  Right,
+  Rule,
+  TokenView,
 } from "@dister/types";
+export { DisterError, ERRORS, isDisterError } from "@dister/types";
 export type { NewToken, OwnerHoldings, OwnersClient, RolesClient, TokenRequest, TokensClient } from "./access.ts";
 export type { Balancer, BalancerOptions, ChoiceOptions, InstanceFilters } from "./balancer.ts";
 export type { CallOptions, ConnectionState, MetadataOptions, WriteOptions } from "./caller.ts";

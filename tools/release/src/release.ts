@@ -4,7 +4,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { run } from "./run.ts";
-import { publish, ROOT, stage } from "./staged.ts";
+import { addTypes, publish, ROOT, stage } from "./staged.ts";
 
 const { repository } = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8"));
 
@@ -29,7 +29,7 @@ async function release(isDryRun: boolean): Promise<number> {
   }
   if (isDryRun) return 0;
   const folder = mkdtempSync(join(tmpdir(), "dister-release-"));
-  await stage(folder, repository);
+  await addTypes(await stage(folder, repository));
   // `pnpm --recursive` does not pass the flag --provenance on.
   console.log(await publish(folder, { npm_config_provenance: "true" }));
   rmSync(folder, { recursive: true });

@@ -1,7 +1,8 @@
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { basename, join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import { run } from "./run.ts";
+import { standaloneTypes } from "./standalone-types.ts";
 
 /** Root of the repository. */
 export const ROOT: string = fileURLToPath(new URL("../../..", import.meta.url));
@@ -12,15 +13,30 @@ export interface Staged {
   readonly folder: string;
   /** Versions of Node.js that it runs on. */
   readonly node: string;
+  /** Its folder in this repository. */
+  readonly source: string;
+  readonly entries: readonly Entry[];
 }
 
+interface Entry {
+  /** Its file in `dist`, without the extension. */
+  readonly name: string;
+  readonly source: string;
+  /** Applications use it with any module system and any version of TypeScript; only such entries have CommonJS. */
+  readonly isStandalone: boolean;
+}
+
+type Exports = Record<string, string | { "@dister/source": string; default: string; require?: unknown }>;
+
+/** It has our other packages inside its bundle. */
+const CLIENT = "@dister/client";
+
 /**
- * Adds types to what is built, and puts all public packages side by side into an empty folder, as a workspace to publish.
+ * Puts all public packages, as they are built, side by side into an empty folder, as a workspace to publish. They have no types yet.
  * @param repository - the web address of the repository, for manifests and for the links of the READMEs.
  */
 export async function stage(into: string, repository: string): Promise<Staged[]> {
   const recursive = ["--recursive", "--filter=./packages/*", "--filter=./apps/*"];
-  await run("pnpm", [...recursive, "exec", "tsup", "--dts-only"], ROOT);
   await run("pnpm", [...recursive, "pack", "--pack-destination", into], ROOT);
   // Linked, so that pnpm sees which package needs which and publishes them in that order.
   writeFileSync(join(into, "pnpm-workspace.yaml"), "packages: [packages/*]\nlinkWorkspacePackages: true\n");
@@ -32,6 +48,7 @@ export async function stage(into: string, repository: string): Promise<Staged[]>
     mkdirSync(folder, { recursive: true });
     const tarball = `${name.replace("@", "").replace("/", "-")}-${version}.tgz`;
     await run("tar", ["-xzf", join(into, tarball), "--strip-components=1"], folder);
+    rmSync(join(into, tarball));
     const source = relative(ROOT, path);
     const manifest = JSON.parse(readFileSync(join(folder, "package.json"), "utf8"));
     const common = {
@@ -40,14 +57,63 @@ export async function stage(into: string, repository: string): Promise<Staged[]>
       homepage: `${repository}/tree/main/${source}#readme`,
       bugs: `${repository}/issues`,
       exports: published(manifest.exports),
-      ...{ scripts: undefined, devDependencies: undefined },
+      ...{ scripts: undefined, devDependencies: undefined, imports: undefined },
+      ...(name === CLIENT ? { dependencies: withoutOurs(manifest.dependencies) } : {}),
     };
     writeFileSync(join(folder, "package.json"), JSON.stringify({ ...manifest, ...common }, undefined, 2));
     const readme = readFileSync(join(folder, "README.md"), "utf8");
     writeFileSync(join(folder, "README.md"), withAbsoluteLinks(readme, `${repository}/blob/main/${source}/`));
-    return { name, folder, node: manifest.engines.node };
+    return { name, folder, node: manifest.engines.node, source: path, entries: entriesOf(manifest.exports) };
   });
   return Promise.all(staged);
+}
+
+function entriesOf(exports: Exports): Entry[] {
+  return Object.values(exports)
+    .filter((target) => typeof target !== "string")
+    .map((target) => ({
+      name: target.default.replace(/^\.\/dist\/|\.js$/g, ""),
+      source: target["@dister/source"],
+      isStandalone: "require" in target,
+    }));
+}
+
+function withoutOurs(dependencies: Record<string, string>): Record<string, string> {
+  return Object.fromEntries(Object.entries(dependencies).filter(([name]) => !name.startsWith("@dister/")));
+}
+
+/** Adds the types of the entries that applications use. */
+export async function addStandaloneTypes(packages: readonly Staged[]): Promise<void> {
+  const added = packages.flatMap(({ folder, source, entries }) =>
+    entries
+      .filter(({ isStandalone }) => isStandalone)
+      .map(async (entry) => {
+        const text = await standaloneTypes(join(source, entry.source));
+        for (const ending of ["d.ts", "d.cts"]) writeFileSync(join(folder, "dist", `${entry.name}.${ending}`), text);
+      }),
+  );
+  await Promise.all(added);
+}
+
+/** Adds the types of all entries. */
+export async function addTypes(packages: readonly Staged[]): Promise<void> {
+  await addStandaloneTypes(packages);
+  for (const { folder, source, entries } of packages) {
+    const flags = entries
+      .filter(({ isStandalone }) => !isStandalone)
+      .map((entry) => `--entry.${entry.name}=${entry.source}`);
+    const output = ["--no-config", "--format=esm", "--dts-only", `--out-dir=${join(folder, "dist")}`];
+    if (flags.length > 0) await run("pnpm", ["exec", "tsup", ...flags, ...output], source);
+  }
+}
+
+/** Writes a tarball of each package into a folder, and returns their paths. */
+export async function pack(packages: readonly Staged[], into: string): Promise<string[]> {
+  const names = await run("npm", ["pack", "--silent", ...packages.map(({ folder }) => folder)], into);
+  return names
+    .trim()
+    .split("\n")
+    .map((name) => join(into, name));
 }
 
 /** Without the condition with which the packages of this repository read each other's sources. */

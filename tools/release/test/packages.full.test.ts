@@ -9,12 +9,13 @@ import { freeBase } from "../../../apps/cli/test/free-base.ts";
 import { startRegistry } from "../src/local-registry.ts";
 import { readmeExample } from "../src/readme-example.ts";
 import { environment, pathWith, run } from "../src/run.ts";
-import { deadLinks, publish, ROOT, stage } from "../src/staged.ts";
+import { addTypes, deadLinks, publish, ROOT, stage } from "../src/staged.ts";
 
 vi.setConfig({ testTimeout: 300_000 });
 const REPOSITORY = "https://example.invalid/dister";
 const work = mkdtempSync(join(tmpdir(), "dister-packages-"));
 const packages = await stage(work, REPOSITORY);
+await addTypes(packages);
 const registry = await startRegistry(work);
 afterAll(() => {
   registry.close();

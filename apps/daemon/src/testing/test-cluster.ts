@@ -62,8 +62,8 @@ export async function startTestCluster(
   const group = new DaemonGroup();
   await group.found(count, configOf);
   const urls = (): string[] => group.slots.map((_, i) => group.url(i));
-  const client = connect({ urls: urls() });
-  const stop = (): Promise<void> => group.close();
+  const client = connect({ urls: urls(), token: "" });
+  const stop = (): Promise<void> => client.close().finally(() => group.close());
   return {
     get urls() {
       return urls();

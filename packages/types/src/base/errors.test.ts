@@ -109,3 +109,11 @@ describe("invariant", () => {
     }
   });
 });
+
+it("instanceof recognizes a DisterError of another copy of this package, but not as a subclass", () => {
+  class Special extends DisterError {}
+  const copy = Object.assign(new Error("late"), { name: "DisterError", code: "DISTER_ERR_TIMEOUT" });
+  const errors = [new Special("DISTER_ERR_INTERNAL"), copy, new Error("other"), null];
+  expect(errors.map((error) => error instanceof DisterError)).toEqual([true, true, false, false]);
+  expect(errors.map((error) => error instanceof Special)).toEqual([true, false, false, false]);
+});

@@ -139,6 +139,12 @@ export class DisterError extends Error {
     this.details = details;
   }
 
+  /** A program can have several copies of this class: the client has its own, once as ESM and once as CommonJS. */
+  static override [Symbol.hasInstance](value: unknown): boolean {
+    // biome-ignore lint/complexity/noThisInStatic: subclasses inherit this method, and must not accept every DisterError.
+    return Function.prototype[Symbol.hasInstance].call(this, value) || (this === DisterError && isDisterError(value));
+  }
+
   /** HTTP status of a reply that carries this error. */
   get status(): number {
     return ERRORS[this.code].status;

@@ -1,0 +1,15 @@
+// Bundles the client and the test nodes for the examples, after `npm start` has installed too little for `pnpm build`.
+import { join } from "node:path";
+import { build } from "esbuild";
+
+await build({
+  absWorkingDir: join(import.meta.dirname, "../../.."),
+  entryPoints: {
+    "packages/client/dist/index": "packages/client/src/index.ts",
+    "apps/daemon/dist/testing": "apps/daemon/src/testing/index.ts",
+  },
+  outdir: ".",
+  ...{ bundle: true, platform: "node", format: "esm", target: "node20", conditions: ["@dister/source"] },
+  external: ["ws", "@dister/client"],
+  logLevel: "warning",
+});

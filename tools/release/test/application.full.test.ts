@@ -1,0 +1,113 @@
+import { copyFileSync, cpSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { gzipSync } from "node:zlib";
+import { build } from "esbuild";
+import { afterAll, describe, expect, it } from "vitest";
+import { reservePorts, startTestNode } from "../../../apps/daemon/src/testing/index.ts";
+import { pathWith, run } from "../src/run.ts";
+import { addStandaloneTypes, pack, stage } from "../src/staged.ts";
+
+const TOOLS = [
+  ...["jest@30.5.2", "jest-environment-jsdom@30.5.2", "vitest@5.1.2"],
+  ...["typescript@7.1.2", "typescript-oldest@npm:typescript@5.0.4", "@types/node@24"],
+];
+const INSTALL = ["install", "--no-audit", "--no-fund", "--prefer-offline", "--engine-strict"];
+/** Otherwise Jest loads the stub that `ws` has for browsers. */
+const JSDOM_OPTIONS = '{"customExportConditions":["node"]}';
+const PAGE_GZIP_BYTES_MAX = 50_000;
+
+const work = mkdtempSync(join(tmpdir(), "dister-application-"));
+afterAll(() => rmSync(work, { recursive: true, force: true, maxRetries: 5 }));
+const packages = await stage(work, "https://example.invalid/dister");
+await addStandaloneTypes(packages);
+const tarballs = await pack(packages, work);
+const [alone, project] = await Promise.all([
+  install(
+    "alone",
+    tarballs.filter((path) => path.includes("dister-client-")),
+  ),
+  install("project", [...tarballs, ...TOOLS]),
+]);
+const DEAD_URL = `http://127.0.0.1:${(await reservePorts(1))[0]}`;
+
+/** An empty project with these packages, and the files of the application. */
+async function install(name: string, installed: readonly string[]): Promise<string> {
+  const folder = join(work, name);
+  mkdirSync(folder);
+  writeFileSync(join(folder, "package.json"), '{ "private": true }\n');
+  await run("npm", [...INSTALL, ...installed], folder);
+  cpSync(join(import.meta.dirname, "application"), folder, { recursive: true });
+  return folder;
+}
+
+describe("the client from its tarball", () => {
+  it("installs only ws", () => {
+    const listed = (path: string) => readdirSync(join(alone, path)).filter((name) => !name.startsWith("."));
+    expect([listed("node_modules"), listed("node_modules/@dister")]).toEqual([["@dister", "ws"], ["client"]]);
+  });
+
+  it.runIf(process.platform === "linux").each(["20.20.2", "22.24.0", "24.21.0"])(
+    "runs as ESM and as CommonJS on Node.js %s",
+    async (version) => {
+      await using node = await startTestNode();
+      const PATH = await pathWith(`node-linux-${process.arch}@${version}`);
+      const args = ["--no-experimental-require-module", "program.mjs"];
+      expect(await run("node", args, alone, { PATH, DEAD_URL, DISTER_URL: node.url })).toBe(`${version.slice(0, 2)}\n`);
+    },
+  );
+
+  it("makes a small bundle for browsers, which works without modules of Node.js", async () => {
+    const stdin = { contents: 'export * from "@dister/client"', resolveDir: alone };
+    const outfile = join(alone, "page.mjs");
+    const { outputFiles } = await build({ stdin, outfile, bundle: true, minify: true, format: "esm", write: false });
+    const { contents } = outputFiles[0]!;
+    console.log(`browser bundle: ${contents.length} bytes minified, ${gzipSync(contents).length} gzipped`);
+    expect(gzipSync(contents).length).toBeLessThan(PAGE_GZIP_BYTES_MAX);
+    writeFileSync(outfile, contents);
+    await using node = await startTestNode();
+    const script = `
+      import { connect } from "./page.mjs";
+      const client = connect({ urls: "${node.url}" });
+      await client.kv.set("from", "page");
+      await client.close();`;
+    await run(process.execPath, ["--input-type=module", "--eval", script], alone);
+    expect(await node.client.kv.get("from")).toBe("page");
+  });
+});
+
+describe("the client and the test nodes from their tarballs", () => {
+  // Under their final names, the test runner of this repository would find these files.
+  copyFileSync(join(project, "in-jest.js"), join(project, "jest.test.js"));
+  copyFileSync(join(project, "in-vitest.ts"), join(project, "vitest.test.mts"));
+  for (const ending of ["cts", "mts"]) copyFileSync(join(project, "typed.ts"), join(project, `typed.${ending}`));
+
+  it.each([
+    ["Jest with its defaults", "jest", ["jest.test.js"]],
+    [
+      "Jest with jsdom",
+      "jest",
+      ["jest.test.js", "--env=jsdom", `--testEnvironmentOptions=${JSDOM_OPTIONS}`, "--testNamePattern=a node"],
+    ],
+    ["Vitest with its defaults", "vitest", ["run", "vitest.test.mts"]],
+  ])("work in %s", async (_, program, args) => {
+    await run(join(project, "node_modules/.bin", program), args, project, { DEAD_URL });
+  });
+
+  // Neither `skipLibCheck` nor `esnext.disposable` is set. TypeScript 7 has no resolution `node10`.
+  it.each([
+    ["typescript-oldest", "--module commonjs --moduleResolution node10 typed.ts"],
+    ["typescript-oldest", "--module node16 typed.cts typed.mts"],
+    ["typescript-oldest", "--module esnext --moduleResolution bundler typed.ts"],
+    ["typescript-oldest", "--module nodenext typed.cts typed.mts"],
+    ["typescript", "--module commonjs typed.ts"],
+    ["typescript", "--module node16 --lib es2020 --types node typed.cts typed.mts"],
+    ["typescript", "--module nodenext --lib esnext,dom --exactOptionalPropertyTypes typed.cts typed.mts"],
+    ["typescript", "--module preserve --customConditions browser typed.ts typed.cts typed.mts"],
+  ])("compile with %s %s", async (compiler, flags) => {
+    const strict = ["--strict", "--skipDefaultLibCheck", "--declaration", "--outDir", "out", "--target", "es2020"];
+    // It would load all packages of `@types`, which have come with Jest.
+    if (compiler === "typescript-oldest") strict.push("--typeRoots", "none");
+    await run(process.execPath, [`node_modules/${compiler}/bin/tsc`, ...strict, ...flags.split(" ")], project);
+  });
+});

@@ -1,5 +1,5 @@
 import { connect } from "@dister/client";
-import type { FollowerList, Propagation } from "@dister/types";
+import { type FollowerList, LIMITS, type Propagation } from "@dister/types";
 import { afterAll, describe, expect, it } from "vitest";
 import { request, until } from "./memory-cluster.ts";
 import { bearer, securedCluster } from "./secured-cluster.ts";
@@ -133,4 +133,14 @@ it.each(["websocket", "http"] as const)("a drain waits for the request of a fetc
   expect((await repeated).propagation).toEqual({ acknowledged: 5, pending: [] });
   await library.close();
   expect(await list(`service=${name}`)).not.toContainEqual(expect.objectContaining({ acknowledges: true }));
+});
+
+it("a drain waits for the former followers of a member that has restarted", async () => {
+  await asRoot("POST", "/service", [{ name: "late", node: [{ id: "a", host: "a.invalid", port: 1, checks: [] }] }]);
+  const member = nodes.find((one) => one !== cluster.leader)!;
+  await member.kill();
+  const startMs = performance.now();
+  await cluster.start(member.number, { minNode: 3, peers: [1, 2, 3] });
+  expect((await setMode("late", "draining", 60_000)).propagation.pending).toEqual([]);
+  expect(performance.now() - startMs).toBeGreaterThanOrEqual(LIMITS.followerAbsenceMsMax);
 });

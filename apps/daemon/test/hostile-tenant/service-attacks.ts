@@ -104,7 +104,7 @@ export const SERVICE_ATTACKS = {
     "more followers than a list has, which never acknowledge": on(instances(1), async ({ reader, writer }) => {
       const follow = (at: number) =>
         get(`/follower/acknowledge?service=shop&name=a&logid=0&wait=600000&follower=${at}`);
-      times(LIMITS.followersListedMax + 1, (at) => reader.send(follow(at), "WebSocket"));
+      void times(LIMITS.followersListedMax + 1, (at) => reader.send(follow(at), "WebSocket"));
       await until(
         async () => (await reader.must<{ omitted: number }>(get("/follower?service=shop"))).omitted === 1,
         () => "the followers are not listed",

@@ -43,7 +43,7 @@ export interface FollowerView {
   readonly connected: boolean;
   /** True if drains wait for it. */
   readonly acknowledges: boolean;
-  /** Log entries from the changes that it has been sent to the last change of the key or service. */
+  /** Log entries to the last change: from what it has been sent, or from its last acknowledgment if another is due. */
   readonly behind: number;
 }
 

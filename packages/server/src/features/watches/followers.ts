@@ -142,9 +142,12 @@ export class Followers {
     const changedIndex = logIdIndex(this.#changedAt(target) ?? 0);
     for (const watched of targetsWith(target)) {
       for (const follower of this.#of(watched)) {
-        const { key, name, token, address, openCount, sentLogId } = follower;
+        const { key, name, token, address, openCount, sentLogId, wake } = follower;
         const position = this.#acknowledgment(follower);
-        const behind = Math.max(0, changedIndex - logIdIndex(Math.max(sentLogId, position?.logid ?? 0)));
+        // A caller that owes an acknowledgment can be stalled, whatever it has been sent.
+        const isDue = position !== undefined && wake === undefined;
+        const logId = Math.max(isDue ? 0 : sentLogId, position?.logid ?? 0);
+        const behind = Math.max(0, changedIndex - logIdIndex(logId));
         yield [key, { name, token, address, connected: openCount > 0, acknowledges: position !== undefined, behind }];
       }
     }

@@ -185,9 +185,11 @@ describe("a drain", () => {
 
   it("waits longer for a stalled caller whose watch is open, but not for ever", async () => {
     const bench = new Bench();
-    bench.nodes.get("B")!.followers.open({ target: WEB, name: "shop", follower: "1" }, callOf().call);
+    bench.nodes.get("B")!.followers.open({ target: WEB, name: "shop", follower: "1" }, callOf().call).sent(DRAINED);
     bench.acknowledge("B", BEFORE);
     const first = bench.drain({ waitMs: 50_000 });
+    await bench.pass(LATE_MS);
+    expect((await bench.nodes.get("A")!.tracker.list(WEB)).followers).toMatchObject([{ behind: 1 }]);
     await bench.clock.pass(61_000, 250);
     const second = bench.drain();
     await bench.pass(LATE_MS);

@@ -194,7 +194,7 @@ export const SERVICE_ATTACKS = {
       await largest(LIMITS.balanceCountMax, (count) => get(`/balance?name=shop&count=${count}`))(target);
     }),
     "the most choices from the largest service, each with a new filter and order of tags": on(
-      instances(LIMITS.serviceNodesMax, (at) => ({ tags: [`t${at % 100}`] })),
+      instances(LIMITS.serviceNodesMax, (at) => ({ port: at + 1, tags: [`t${at % 100}`] })),
       ({ reader }) => {
         const path = `/balance?name=shop&count=${LIMITS.balanceCountMax}&policy=first`;
         return sendAll((at) => reader.send(get(`${path}&prefer=t${at}&tag=t${at % 100}`)), { count: 200 });

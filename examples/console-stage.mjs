@@ -62,7 +62,7 @@ export async function startShop() {
     await client.kv.set("shop/checkout", JSON.stringify({ provider: "acme-pay", timeoutMs, retries: 3 }));
   }
   await client.roles.set({ name: "monitoring", rules: ["observe", "service:read"] });
-  await client.tokens.create({ name: "prometheus", roles: ["monitoring"], ttl: 90 * 86_400_000 });
+  await client.tokens.create({ name: "prometheus", roles: ["monitoring"], ttlMs: 90 * 86_400_000 });
   const locks = [
     await client.lock("shop/scheduler", { value: "worker-2", ttlMs: 120_000 }),
     await client.lock("billing/export", { value: "batch-1", ttlMs: 300_000 }),

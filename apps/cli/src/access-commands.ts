@@ -42,7 +42,7 @@ export function addToken(program: Command, session: Session): void {
         { roles = [], days, ...share }: ShareOption & { roles?: string[]; days?: number },
       ) =>
         session.write(async ({ client }) =>
-          created(await client.tokens.create({ name, rules, roles, ...share, ...(days && { ttl: days * DAY_MS }) })),
+          created(await client.tokens.create({ name, rules, roles, ...share, ...(days && { ttlMs: days * DAY_MS }) })),
         ),
     );
   token

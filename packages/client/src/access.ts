@@ -1,6 +1,7 @@
 import type { AccessRole, Amounts, OperationReply, OwnerUsage, Rule, TokenView } from "@dister/types";
 import type { Caller, CallOptions, WriteOptions } from "./caller.ts";
 import type { WriteResult } from "./kv.ts";
+import { assertOptions } from "./settings.ts";
 
 export interface TokenRequest {
   /** Its user. Tokens with the same name are one owner, so that one can replace the other. */
@@ -8,7 +9,7 @@ export interface TokenRequest {
   readonly rules?: readonly Rule[];
   readonly roles?: readonly string[];
   /** Milliseconds until it expires; default: never. */
-  readonly ttl?: number;
+  readonly ttlMs?: number;
   /** Replaces parts of the default share of its name. */
   readonly share?: Partial<Amounts>;
 }
@@ -53,7 +54,11 @@ export function accessClients(caller: Caller): { tokens: TokensClient; roles: Ro
   return {
     tokens: {
       bootstrap: (options) => caller.call("token.bootstrap", {}, options),
-      create: (body, options) => caller.call("token.create", { body }, options),
+      async create(token, options) {
+        assertOptions(token, ["name", "rules", "roles", "ttlMs", "share"]);
+        const { ttlMs: ttl, ...fields } = token;
+        return await caller.call("token.create", { body: { ...fields, ttl } }, options);
+      },
       list: (options) => caller.call("token.list", {}, options),
       self: (options) => caller.call("token.self", {}, options),
       revoke: (body, options) => caller.call("token.revoke", { body }, options),

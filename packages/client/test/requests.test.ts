@@ -84,6 +84,13 @@ describe("kv", () => {
     expect(node.requests[1]!.headers["x-request-id"]).toBe("mine");
   });
 
+  test("tokens.create sends its ttlMs, and refuses ttl", async () => {
+    const { node, client } = await scene({ data: {} });
+    await client.tokens.create({ name: "t", ttlMs: 5_000 });
+    await expect(client.tokens.create(JSON.parse('{"name":"t","ttl":5000}'))).rejects.toThrow("got ttl");
+    expect(node.requests.map(({ body }) => body)).toEqual(['{"name":"t","ttl":5000}']);
+  });
+
   test("invalid keys and values are rejected before a request is sent", async () => {
     const { node, client } = await scene({ data: write });
     const wrong = [

@@ -19,7 +19,9 @@ test("the documented inputs have the fields of their operations", () => {
   expectTypeOf<keyof client.ServiceReport>().toEqualTypeOf<keyof Item<OperationBody<"check.report">>>();
   expectTypeOf<keyof client.InstanceName>().toEqualTypeOf<keyof Item<OperationBody<"instance.delete">>>();
   expectTypeOf<keyof client.InstanceModeChange>().toEqualTypeOf<keyof Item<OperationBody<"instance.setMode">>>();
-  expectTypeOf<keyof client.TokenRequest>().toEqualTypeOf<keyof OperationBody<"token.create">>();
+  expectTypeOf<keyof client.TokenRequest>().toEqualTypeOf<
+    Exclude<keyof OperationBody<"token.create">, "ttl"> | "ttlMs"
+  >();
   expectTypeOf<keyof client.Transaction>().toEqualTypeOf<Exclude<keyof Transaction, "ttl"> | "ttlMs">();
   expectTypeOf<Fields<client.Condition> | "encoding">().toEqualTypeOf<Fields<Item<Transaction["compare"]>>>();
   expectTypeOf<Fields<client.Operation> | "encoding">().toEqualTypeOf<Fields<Item<Transaction["then"]>>>();

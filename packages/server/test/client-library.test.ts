@@ -12,7 +12,7 @@ beforeAll(async () => {
 afterAll(() => cluster.close());
 
 const textOf = (event: WatchEvent): string => {
-  if (event.type === "put") return `${event.key}=${event.value}`;
+  if (event.type === "put") return `${event.key}=${String(event.value)}`;
   return "key" in event ? `${event.type} ${event.key}` : event.type;
 };
 

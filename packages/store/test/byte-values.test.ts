@@ -30,3 +30,17 @@ test.each<[string, Pick<PutOperation, "value" | "encoding">]>([
 ])("a value of %s that is one byte too long is rejected", (_kind, given) => {
   expect(() => commandEntry(1, put(given))).toThrow("then[0].value: got 1048577 bytes, expected 0 to 1048576 bytes");
 });
+
+test("a comparison takes bytes as equal to the same bytes, not to their base64 text", async () => {
+  const store = await open();
+  await store.apply([commandEntry(1, put({ value: "YWJj", encoding: "base64" }))]);
+  const isEqual = (to: string, more = {}): boolean =>
+    store.readTxn({ type: "txn", compare: [{ field: "value", name: "k", is: "=", to, ...more }], then: [], else: [] })
+      .failed === undefined;
+  expect([isEqual("YWJj"), isEqual("YWJj", { encoding: "base64" }), isEqual("abc"), isEqual("ab")]).toEqual([
+    false,
+    true,
+    true,
+    false,
+  ]);
+});

@@ -25,7 +25,7 @@ export function createToken(): Action {
     command: ([name = "", rules, days]) =>
       commandLine(`token create${days ? ` --days ${quoted(days)}` : ""}`, name, ...rulesOf(rules)),
     run: ([name = "", rules, days]) =>
-      client.tokens.create({ name, rules: rulesOf(rules), ...(days && { ttl: Number(days) * DAY_MS }) }),
+      client.tokens.create({ name, rules: rulesOf(rules), ...(days && { ttlMs: Number(days) * DAY_MS }) }),
   };
 }
 

@@ -128,7 +128,7 @@ function drawWrite(
   };
 }
 
-/** This workload writes only text, so bytes appear in the history as a value that nobody has written. */
+/** This workload writes only text, so bytes appear in the history as a value that no client has written. */
 function textOf(record: Known | null | undefined): string | null {
   return record ? String(record.value) : null;
 }

@@ -395,7 +395,7 @@ export class RaftNode<R = unknown> {
     this.#options.onApplied?.(entries, results);
     this.#appliedWaiters.applied(last);
     this.#compactor.applied(entries, (error) => this.#fail(error));
-    this.#schedule();
+    if (this.#core.hasReady) this.#schedule();
   }
 
   /** Defers the tick once, so that a late timer handles received messages before it detects a timeout. */

@@ -91,6 +91,8 @@ async function main(): Promise<void> {
     for (const name of values.systems.split(",")) systems.push(await lookUp(SYSTEMS, name).start());
     for (const system of systems) await fill(system, KEYS);
     contenders = systems.map(contenderOf);
+    // Code that runs once per round of replication needs thousands of them until it is compiled.
+    for (const cell of ["put:64", "put:1"]) for (const one of contenders) await run(one, cell, 2 * seconds);
     console.log(tableRow("", ["ops/s", "p50 ms", "p99 ms", "server us", "client us", "entries", "to etcd"]));
     for (const cell of values.cells.split(",")) await compare(contenders, cell);
   } finally {

@@ -9,7 +9,7 @@ import {
   ROUTES,
   type Scheduler,
 } from "@dister/types";
-import { type BodyLimits, operationNamed, RequestIdSchema, SMALL_BODY } from "@dister/types/api";
+import { type BodyLimits, compiled, operationNamed, RequestIdSchema, SMALL_BODY } from "@dister/types/api";
 import { parseOrThrow, ValueSchema } from "@dister/types/schemas";
 import type { Metrics } from "../metrics/metrics.ts";
 import { Call, type Handlers, type Writes } from "./call.ts";
@@ -131,7 +131,7 @@ export class Dispatcher {
 
     let sent = effect === "read" ? undefined : request.body(operation.body?.limits ?? SMALL_BODY);
     if (sent instanceof Promise) sent = await sent;
-    const query = parseOrThrow(operation.query, request.query, "query");
+    const query = parseOrThrow(compiled(operation.query), request.query, "query");
     if (effect === "command") call.requestId = parseRequestId(request);
     call.waitMs = Math.min(operation.waitMs?.(query) ?? 0, request.waitMsMax ?? Number.POSITIVE_INFINITY);
     if (call.waitMs > 0 || operation.stream !== undefined) request.account.wait();
@@ -248,7 +248,7 @@ function abortError({ reason }: AbortSignal): DisterError {
 
 function parseRequestId({ requestId, attemptId }: ApiRequest): string | undefined {
   const id = requestId ?? attemptId;
-  return id === undefined ? undefined : parseOrThrow(RequestIdSchema, id, "x-request-id");
+  return id === undefined ? undefined : parseOrThrow(compiled(RequestIdSchema), id, "x-request-id");
 }
 
 /** Returns the JSON value of a body, or its bytes if the limits are those of any content. */

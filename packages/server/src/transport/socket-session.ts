@@ -9,7 +9,7 @@ import {
   type Scheduler,
   SOCKET_PROTOCOL,
 } from "@dister/types";
-import { KEYS_BODY, type SocketMessage, SocketMessageSchema } from "@dister/types/api";
+import { compiled, KEYS_BODY, type SocketMessage, SocketMessageSchema } from "@dister/types/api";
 import { parseOrThrow } from "@dister/types/schemas";
 import type { WebSocket } from "ws";
 import { type AccountKey, type Accounts, Holding, UNKNOWN_CALLER } from "../dispatch/accounts.ts";
@@ -162,7 +162,7 @@ export class SocketSession {
 
   #start(json: unknown, text: string): void {
     try {
-      const message = parseOrThrow(SocketMessageSchema, json, "message");
+      const message = parseOrThrow(compiled(SocketMessageSchema), json, "message");
       const { id } = message;
       if (message.method === "CANCEL") {
         this.#open.get(id)?.cancel();

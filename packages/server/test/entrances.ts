@@ -57,10 +57,12 @@ async function overHttp(url: string, sent: Sent): Promise<Started> {
     const { status } = response;
     const hasLogId = response.headers.has("x-dister-logid") && response.headers.has("x-dister-cluster");
     const mark = response.headers.has("x-dister-stale") && { isStale: true as const };
-    if (status === 200 && stream !== undefined) {
+    // To its end: leaving earlier adds a line to the audit trail if the node is still sending.
+    if (status === 200 && stream === "bytes") return { status, data: Buffer.from(await response.arrayBuffer()) };
+    if (status === 200 && stream === "events") {
       const first = Buffer.from((await response.body!.getReader().read()).value);
       const events = [...first.toString().matchAll(/^data: (.*)$/gm)].map(([, event]) => JSON.parse(event!));
-      return { status, data: stream === "bytes" ? first : { events: events.slice(0, 1) } };
+      return { status, data: { events: events.slice(0, 1) } };
     }
     const text = await response.text();
     if (status === 200 && bare !== undefined)

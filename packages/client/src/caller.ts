@@ -11,10 +11,10 @@ import {
   type ReplyMetadata,
   ROUTES,
 } from "@dister/types";
-import type { Core } from "./core.ts";
 import type { Download } from "./http-transport.ts";
-import { assertOptions, checkedTimeout, invalid } from "./settings.ts";
-import { closedError } from "./tasks.ts";
+import type { Platform } from "./platform.ts";
+import { assertOptions, checkedTimeout, invalid, type Settings } from "./settings.ts";
+import { closedError, type Tasks } from "./tasks.ts";
 import type { EncodedCall, Outcome, Transport } from "./transport.ts";
 import { invalidValue } from "./values.ts";
 
@@ -129,7 +129,16 @@ const LAST_SHARE = 0.02;
 /** Delays of a stream after which its errors are reported: about two seconds, more than an election. */
 const UNREPORTED_ROUNDS = 6;
 
-type Parts = Pick<Core, "settings" | "platform" | "tasks">;
+interface Parts {
+  readonly settings: Settings;
+  readonly platform: Platform;
+  readonly tasks: Tasks;
+}
+
+/** What is needed to make calls, also in the background. */
+export interface CallParts extends Parts {
+  readonly caller: Caller;
+}
 
 /** Executes calls, with retries, failover, backoff, and time limits. */
 export class Caller {

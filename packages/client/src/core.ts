@@ -1,18 +1,14 @@
-import { Caller } from "./caller.ts";
+import { Caller, type CallParts } from "./caller.ts";
 import { HttpTransport } from "./http-transport.ts";
 import { Leases } from "./lease.ts";
 import type { Platform } from "./platform.ts";
-import { type ClientOptions, resolveSettings, type Settings } from "./settings.ts";
+import { type ClientOptions, resolveSettings } from "./settings.ts";
 import { SocketTransport } from "./socket-transport.ts";
 import { Subscriptions } from "./subscriptions.ts";
 import { Tasks } from "./tasks.ts";
 
 /** What all features of a client share. */
-export interface Core {
-  readonly settings: Settings;
-  readonly platform: Platform;
-  readonly tasks: Tasks;
-  readonly caller: Caller;
+export interface Core extends CallParts {
   readonly subscriptions: Subscriptions;
   readonly leases: Leases;
 }

@@ -1,6 +1,5 @@
 import { DisterError, isDisterError, LIMITS, type LogId, type OperationReply, type Timer } from "@dister/types";
-import type { CallOptions } from "./caller.ts";
-import type { Core } from "./core.ts";
+import type { CallOptions, CallParts } from "./caller.ts";
 import { assertOptions, checkedInteger } from "./settings.ts";
 import { closedError } from "./tasks.ts";
 
@@ -35,8 +34,6 @@ export interface Grant {
   readonly sentMs: number;
 }
 
-type Parts = Pick<Core, "settings" | "platform" | "tasks" | "caller">;
-
 const DEFAULT_TTL_MS = 15_000;
 /** Renewals per TTL. */
 const RENEWALS = 3;
@@ -44,7 +41,10 @@ const RENEWALS = 3;
 const RETRY_MS = 1_000;
 const RELEASED = new DisterError("DISTER_ERR_STOPPED", { what: "the lease" });
 
-export async function createLease(core: Core, options: LeaseOptions = {}): Promise<HeldLease> {
+export async function createLease(
+  core: CallParts & { readonly leases: Leases },
+  options: LeaseOptions = {},
+): Promise<HeldLease> {
   assertOptions(options, ["ttlMs", "signal", "timeoutMs"]);
   const { ttlMs: given, ...call } = options;
   const [ttlMs, sentMs] = [checkedTtl(given), core.platform.clock.nowMs()];
@@ -59,12 +59,12 @@ export function checkedTtl(ttlMs = DEFAULT_TTL_MS, field = "ttlMs"): number {
 
 /** The leases of a client, which are renewed together. */
 export class Leases {
-  readonly #parts: Parts;
+  readonly #parts: CallParts;
   readonly #held = new Map<LogId, HeldLease>();
   #renewal: { readonly dueMs: number; readonly timer: Timer } | undefined;
   #isClosed = false;
 
-  constructor(parts: Parts) {
+  constructor(parts: CallParts) {
     this.#parts = parts;
   }
 
@@ -158,14 +158,14 @@ export class Leases {
 export class HeldLease implements Lease {
   readonly id: LogId;
   readonly ttlMs: number;
-  readonly #parts: Parts;
+  readonly #parts: CallParts;
   readonly #ended = new AbortController();
   readonly #onEnd: () => void;
   readonly #endHold: () => void;
   #expiresMs: number;
   #expiry: Timer;
 
-  constructor(parts: Parts, { id, ttlMs, sentMs }: Grant, onEnd: () => void) {
+  constructor(parts: CallParts, { id, ttlMs, sentMs }: Grant, onEnd: () => void) {
     this.id = id;
     this.ttlMs = ttlMs;
     this.#parts = parts;

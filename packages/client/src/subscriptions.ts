@@ -8,10 +8,8 @@ import {
   type WatchQuery,
   watchParameters,
 } from "@dister/types";
-import type { Core } from "./core.ts";
+import type { CallParts } from "./caller.ts";
 import type { Task } from "./tasks.ts";
-
-type Parts = Pick<Core, "caller" | "tasks">;
 
 /** Receives the next changes of a subscription; undefined if it has ended. */
 type Waiter = (changes: WatchChanges | undefined) => void;
@@ -31,10 +29,10 @@ const SILENCE_MS = PROGRESS_MS + 5_000;
 
 /** The subscriptions of a client: one for all watches of a target. */
 export class Subscriptions {
-  readonly #parts: Parts;
+  readonly #parts: CallParts;
   readonly #open = new Map<string, Subscription>();
 
-  constructor(parts: Parts) {
+  constructor(parts: CallParts) {
     this.#parts = parts;
   }
 
@@ -53,7 +51,7 @@ export class Subscriptions {
  * consumer costs the others nothing: it catches up with requests of its own.
  */
 class Subscription {
-  readonly #parts: Parts;
+  readonly #parts: CallParts;
   readonly #query: WatchQuery & { readonly cluster: ClusterId };
   readonly #onEnd: () => void;
   readonly #task: Task;
@@ -67,7 +65,7 @@ class Subscription {
   #received: readonly WatchEvent[] | undefined;
   #isEnded = false;
 
-  constructor(parts: Parts, query: WatchQuery & { readonly cluster: ClusterId }, from: LogId, onEnd: () => void) {
+  constructor(parts: CallParts, query: WatchQuery & { readonly cluster: ClusterId }, from: LogId, onEnd: () => void) {
     this.#parts = parts;
     this.#query = query;
     this.#onEnd = onEnd;

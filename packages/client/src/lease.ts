@@ -127,8 +127,10 @@ export class Leases {
     const shortestMs = leases.reduce((least, { ttlMs }) => Math.min(least, ttlMs), LIMITS.leaseTtlMsMax as number);
     this.#renewal = undefined;
     this.#renewAt(platform.clock.nowMs() + shortestMs / RENEWALS);
+    // Half of the TTL for each node: a slow one can reply, and after a stuck one there is time for the next.
+    const timeoutMs = Math.min(settings.timeoutMs, Math.max(1, settings.urls.length / 2) * shortestMs);
     for (const batch of batches(leases)) {
-      this.#renew(batch, Math.min(settings.timeoutMs, shortestMs)).catch((error: unknown) => {
+      this.#renew(batch, timeoutMs).catch((error: unknown) => {
         if (this.#isClosed) return;
         tasks.report(error);
         this.#renewAt(platform.clock.nowMs() + RETRY_MS);

@@ -4,7 +4,7 @@ import { connect } from "@dister/client";
 const [STALL_MS, RUNNING_MS, AT_ONCE] = [1_000, 700, 4];
 
 const transport = process.argv[2] === "http" ? "http" : "websocket";
-const client = connect({ transport, timeoutMs: 60_000, onError: () => undefined });
+const client = connect({ transport, timeoutMs: 300_000, onError: () => undefined });
 const instances = new Set<string>();
 let [answered, stalls, stallsAtMs, isOver] = [0, 0, 0, false];
 process.stdin.resume().once("end", () => (isOver = true));

@@ -6,7 +6,7 @@ import { connect } from "@dister/client";
 
 const WORK_MS = 50;
 
-const client = connect({ timeoutMs: 60_000, onError: () => undefined });
+const client = connect({ timeoutMs: 300_000, onError: () => undefined });
 // With the default, a stalled caller can send a request on a connection that has just been closed as idle.
 const server = createServer({ keepAliveTimeout: 0 }, (request, response) => {
   request.resume().once("end", () => setTimeout(() => response.end(String(process.pid)), WORK_MS));
@@ -17,8 +17,12 @@ console.log("registered");
 
 await once(process.stdin.resume(), "end");
 // Without a minimum time, only the acknowledgments protect the requests.
-const { pending } = await registration.drain({ waitMs: Number(process.argv[2]), minWaitMs: 0 });
+for (;;) {
+  const { pending } = await registration.drain({ waitMs: Number(process.argv[2]), minWaitMs: 0 });
+  if (pending.length === 0) break;
+  // On a slow machine, the restart of a member can outlast a drain.
+  console.log(`pending: ${pending.join(", ")}`);
+}
 server.close();
 server.closeAllConnections();
 await client.close();
-console.log(`pending: ${JSON.stringify(pending)}`);

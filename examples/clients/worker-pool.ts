@@ -1,11 +1,11 @@
-// Any number of these workers can run: each job is done by one of them, also if a worker crashes.
+// Any number of these workers can run: one at a time does the jobs, and the next one continues if it crashes.
 import { connect } from "@dister/client";
 
-const client = connect();
-const lock = await client.lock("jobs");
-for await (const { key, value } of client.kv.list("jobs/")) {
-  lock.signal.throwIfAborted();
-  console.log(`worker ${process.pid}: ${String(value)}`);
-  await client.kv.delete(key, { fence: lock.fence });
-}
-await lock.release();
+const dister = connect();
+await dister.withLock("jobs", async ({ signal, fence }) => {
+  for await (const { key, value } of dister.kv.list("jobs/")) {
+    signal.throwIfAborted();
+    console.log(`worker ${process.pid}: ${String(value)}`);
+    await dister.kv.delete(key, { fence });
+  }
+});

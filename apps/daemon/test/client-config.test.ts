@@ -47,7 +47,7 @@ describe("update", () => {
   test("starts from the initial value, loses no concurrent change, and writes nothing invalid", async () => {
     const config = await start().client.config("count", TEXT, { initial: "" });
     await Promise.all(Array.from({ length: 5 }, () => config.update((text) => `${text}x`)));
-    await expect(config.update(() => "bad")).rejects.toThrow("invalid value of count: got an invalid value");
+    await expect(config.update(() => "bad")).rejects.toThrow("invalid value of count: a good value");
     expect([config.value, await kv.getJson("count")]).toEqual(["xxxxx", "xxxxx"]);
   });
 });

@@ -1,5 +1,4 @@
 import { DisterError } from "@dister/types";
-import { invalid } from "./settings.ts";
 import { decodeJson, type Value } from "./values.ts";
 
 /** A schema of Zod, Valibot, ArkType, or any other library with the Standard Schema interface (standardschema.dev). */
@@ -40,9 +39,12 @@ export async function parseVersion<Output>(
     throw new DisterError("DISTER_ERR_INVALID", details, { cause });
   }
   if (result.issues === undefined) return { text: String(stored), value: result.value };
-  const [{ message, path = [] } = { message: "a valid value" }] = result.issues;
+  const [{ message, path = [] } = { message: "refused by the schema" }] = result.issues;
   const names = path.map((step) =>
     String(typeof step === "object" && step !== null && "key" in step ? step.key : step),
   );
-  throw invalid([`value of ${key}`, ...names].join("."), "an invalid value", message);
+  const field = [`value of ${key}`, ...names].join(".");
+  // The message of a schema is a sentence, which does not fit behind "expected".
+  const details = { field, got: "an invalid value", allowed: message };
+  throw new DisterError("DISTER_ERR_INVALID", details, { message: `invalid ${field}: ${message}` });
 }

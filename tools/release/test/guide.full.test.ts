@@ -68,7 +68,10 @@ it("each report of the guide appears in one of three replicas", async () => {
   expect(reports()).toEqual([...new Set(reports())]);
 });
 
-it.each([["jest"], ["vitest", "run", "failover"]])("the test of the guide passes in %s", async (...command) => {
+it.each([
+  ["jest", "shop"],
+  ["vitest", "run", "failover"],
+])("the test of the guide passes in %s", async (...command) => {
   await run("npx", command, project);
 });
 

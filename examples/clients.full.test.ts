@@ -108,7 +108,10 @@ test("node-cron.ts runs each tick in one of three replicas, whose clocks differ"
   const ticks = (verb: string): string[] =>
     replicas.flatMap(({ output }) => output().match(new RegExp(`(?<=^${verb} )\\S+Z$`, "gm")) ?? []);
   const skippedTwice = () => ticks("skipped").filter((tick, i, all) => all.indexOf(tick) < i);
-  await vi.waitUntil(() => skippedTwice().length >= 3, 60_000);
+  const unscheduled = () => ticks("sent").filter((tick) => !tick.endsWith(".000Z"));
+  await vi.waitUntil(() => skippedTwice().length >= 3 || unscheduled().length > 0, 60_000);
+  // Times of firing can be equal by chance.
+  expect(unscheduled()).toEqual([]);
   for (const { child } of replicas) child.kill("SIGTERM");
   expect(await Promise.all(replicas.map(({ exit }) => exit))).toEqual([0, 0, 0]);
   expect(ticks("sent")).toEqual([...new Set(ticks("sent"))]);

@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Socket } from "node:net";
 
 /**
- * A port of 127.0.0.1 that the system assigns to nobody else, although nothing listens on it: an accepted connection
+ * A port of 127.0.0.1 that the system assigns to no other socket, although nothing listens on it: an accepted connection
  * keeps it in use. A server can still listen on it by its number, also after a restart.
  */
 export interface ReservedPort {

@@ -479,6 +479,9 @@ importers:
 
   tools/simulator:
     dependencies:
+      '@dister/client':
+        specifier: workspace:*
+        version: link:../../packages/client
       '@dister/linearizability':
         specifier: workspace:*
         version: link:../linearizability

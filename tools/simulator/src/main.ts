@@ -1,3 +1,4 @@
+import { runManyClients } from "./cli/clients.ts";
 import { runFoundings } from "./cli/founding.ts";
 import { runMany } from "./cli/many-seeds.ts";
 import { runMutations } from "./cli/mutations.ts";
@@ -15,6 +16,7 @@ async function main(): Promise<boolean> {
   if (options.command === "mutations") return runMutations(options.names);
   if (options.command === "founding") return runFoundings(options);
   if (options.command === "restores") return runManyRestores(options);
+  if (options.command === "clients") return runManyClients(options);
   return runMany(options);
 }
 

@@ -1,4 +1,6 @@
 import { parseArgs } from "node:util";
+import { runClients } from "./applications/client-run.ts";
+import { parseWorkload } from "./cli/options.ts";
 import { runRestores } from "./restores/restore-run.ts";
 import { runSeed } from "./run.ts";
 import { Coverage } from "./simulation/coverage.ts";
@@ -30,9 +32,15 @@ async function main(): Promise<void> {
       violationsMax: { type: "string", default: "1" },
       services: { type: "boolean", default: false },
       restores: { type: "boolean", default: false },
+      workload: { type: "string" },
     },
   });
   const { services } = values;
+  const workload = parseWorkload(values.workload);
+  const run = (seed: number) => {
+    if (workload !== undefined) return runClients(seed, { workload });
+    return values.restores ? runRestores(seed) : runSeed(seed, { services });
+  };
   const [from, count, step, violationsMax] = [
     Number(values.from),
     Number(values.count),
@@ -51,7 +59,7 @@ async function main(): Promise<void> {
       offset++
     ) {
       const seed = from + offset * step;
-      const result = await (values.restores ? runRestores(seed) : runSeed(seed, { services }));
+      const result = await run(seed);
       if ("coverage" in result) {
         coverage.add(result.coverage);
         simulatedMs += result.simulatedMs;

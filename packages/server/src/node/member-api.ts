@@ -125,7 +125,8 @@ export function memberApi(components: NodeComponents, cluster: ClusterParts, opt
     clock,
     logger,
   });
-  const http = new HttpApi({ dispatcher, accounts, scheduler, clock, logger }, options.api);
+  const httpParts = { dispatcher, accounts, scheduler, clock, logger };
+  const http = components.createApi?.(httpParts) ?? new HttpApi(httpParts, options.api);
   const forwarded = new ForwardedRequests({
     dispatcher,
     accounts,

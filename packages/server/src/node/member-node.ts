@@ -236,11 +236,11 @@ export class MemberNode {
   }
 
   async #startRaft(): Promise<void> {
-    const { identity, self, state, transport, clock, scheduler, rng, logger } = this.components;
+    const { identity, self, state, transport, clock, scheduler, rng, logger, defer = setImmediate } = this.components;
     const peers = this.#peers;
     const members = new MemberCheck({ peers, isUp: (id) => transport.isUp(id), clock, logger });
     const raft = await RaftNode.start<CommandOutcome>(
-      { log: this.#log, stateMachine: state, transport, clock, rng, logger },
+      { log: this.#log, stateMachine: state, transport, clock, rng, logger, defer },
       {
         id: self.id,
         foundingMembership: identity.foundingMembership,
@@ -258,7 +258,10 @@ export class MemberNode {
     await raft.whenApplied(raft.status().commitIndex).catch(() => undefined);
     const session = hexIdOf(rng.bytes(8));
     const isUp = (peer: string): boolean => transport.isUp(peer);
-    const gateway = new Gateway({ raft, state, peers, clock, isUp, self: self.id, session }, this.#options.gateway);
+    const gateway = new Gateway(
+      { raft, state, peers, clock, isUp, self: self.id, session, defer },
+      this.#options.gateway,
+    );
     const membership = new MembershipManager(
       { raft, self, directory: this.#directory, transport, peers, duplicates: this.#duplicates, clock, logger },
       { cleanup: this.#options.cleanup ?? NO_CLEANUP },

@@ -14,6 +14,7 @@ import type { HostNetwork } from "../cluster/discovery/host-network.ts";
 import type { IdentityFile } from "../cluster/identity/identity.ts";
 import type { Self } from "../cluster/identity/self.ts";
 import type { HostStats } from "../metrics/host-stats.ts";
+import type { HttpApi, HttpApiParts } from "../transport/http-api.ts";
 
 /** The parts of a node, created and closed by its owner. */
 export interface NodeComponents {
@@ -30,4 +31,8 @@ export interface NodeComponents {
   readonly logger: Logger;
   /** Disk and connection figures for the status and the metrics, which omit them otherwise. */
   readonly host?: HostStats | undefined;
+  /** For simulations: replaces `setImmediate`. */
+  readonly defer?: (run: () => void) => void;
+  /** For simulations: replaces the port of the API. */
+  readonly createApi?: (parts: HttpApiParts) => Pick<HttpApi, "listen" | "close">;
 }

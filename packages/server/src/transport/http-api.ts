@@ -28,7 +28,7 @@ export interface ApiOptions
   readonly idleMs?: number | undefined;
 }
 
-interface HttpApiParts extends ListenerParts {
+export interface HttpApiParts extends ListenerParts {
   readonly dispatcher: Dispatcher;
   readonly logger: Logger;
 }

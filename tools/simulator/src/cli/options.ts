@@ -1,7 +1,8 @@
 import { parseArgs } from "node:util";
+import { WORKLOADS, type WorkloadName } from "../applications/client-run.ts";
 
 export interface SimOptions {
-  readonly command: "seeds" | "one" | "mutations" | "founding" | "restores" | "help";
+  readonly command: "seeds" | "one" | "mutations" | "founding" | "restores" | "clients" | "help";
   readonly from: number;
   readonly seeds: number;
   readonly jobs: number;
@@ -9,6 +10,8 @@ export interface SimOptions {
   readonly faults: readonly number[] | undefined;
   readonly trace: boolean;
   readonly services: boolean;
+  readonly workload: WorkloadName | undefined;
+  readonly without: string | undefined;
   readonly names: readonly string[];
 }
 
@@ -18,6 +21,9 @@ pnpm sim --seed N [--faults 1,4] [--trace]      run one seed, with all faults or
 pnpm sim --mutations [NAME ...]                 check that each planted bug is detected
 pnpm sim --founding [--seeds 1000] [--from 1]   simulate the founding of clusters, with power losses at any step
 pnpm sim --restores [--seeds 1000] [--from 1]   simulate restores and recoveries under running programs
+pnpm sim --clients [--seeds 1000] [--from 1]    simulate applications with the real client and real nodes
+         … --seed N [--faults 1,4] [--trace]    one seed of those
+         … --workload NAME --without RULE       only one workload; without one rule
 `;
 
 /** @throws Error with the usage if an argument is invalid. */
@@ -36,6 +42,9 @@ export function readOptions(args: readonly string[]): SimOptions {
       mutations: { type: "boolean", default: false },
       founding: { type: "boolean", default: false },
       restores: { type: "boolean", default: false },
+      clients: { type: "boolean", default: false },
+      workload: { type: "string" },
+      without: { type: "string" },
       help: { type: "boolean", default: false },
     },
   });
@@ -45,13 +54,15 @@ export function readOptions(args: readonly string[]): SimOptions {
   const faults = values.faults?.split(",").filter((text) => text !== "");
   return {
     command,
-    from: parseInteger("from", values.from),
-    seeds: parseInteger("seeds", values.seeds),
+    from: parseInteger("from", values.seed ?? values.from),
+    seeds: values.seed === undefined ? parseInteger("seeds", values.seeds) : 1,
     jobs: parseInteger("jobs", values.jobs),
     seed: parseInteger("seed", values.seed ?? "1"),
     faults: faults?.map((text) => parseInteger("faults", text)),
     trace: values.trace,
     services: values.services,
+    workload: parseWorkload(values.workload),
+    without: values.without,
     names: positionals,
   };
 }
@@ -61,13 +72,21 @@ function commandOf(flags: {
   readonly mutations: boolean;
   readonly founding: boolean;
   readonly restores: boolean;
+  readonly clients: boolean;
   readonly seed?: string | undefined;
 }): SimOptions["command"] {
   if (flags.help) return "help";
   if (flags.mutations) return "mutations";
   if (flags.founding) return "founding";
   if (flags.restores) return "restores";
+  if (flags.clients) return "clients";
   return flags.seed === undefined ? "seeds" : "one";
+}
+
+export function parseWorkload(text: string | undefined): WorkloadName | undefined {
+  const name = WORKLOADS.find((one) => one === text);
+  if (name !== text) throw new Error(`invalid --workload: got "${text}", expected ${WORKLOADS.join(", ")}\n${USAGE}`);
+  return name;
 }
 
 function parseInteger(name: string, text: string): number {

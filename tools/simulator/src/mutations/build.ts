@@ -25,6 +25,8 @@ export async function buildMutant(mutation: Mutation): Promise<string> {
     format: "esm",
     target: "node22",
     conditions: ["@dister/source"],
+    // For the dependencies that are CommonJS.
+    banner: { js: 'const require = process.getBuiltinModule("node:module").createRequire(import.meta.url);' },
     logLevel: "silent",
     plugins: [externalDatabase(), applyMutation(mutation)],
   });

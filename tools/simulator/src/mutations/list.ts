@@ -1,3 +1,4 @@
+import { CLIENT_MUTATIONS } from "./client-mutations.ts";
 import { CORE_MUTATIONS } from "./core-mutations.ts";
 import { LOG_MUTATIONS } from "./log-mutations.ts";
 import type { Mutation } from "./mutation.ts";
@@ -15,4 +16,5 @@ export const MUTATIONS: readonly Mutation[] = [
   ...LEASE_MUTATIONS,
   ...TOKEN_MUTATIONS,
   ...RESTORE_MUTATIONS,
+  ...CLIENT_MUTATIONS,
 ];

@@ -1,3 +1,5 @@
+import type { WorkloadName } from "../applications/client-run.ts";
+
 /** A planted bug, which exists only in a build of the simulator and must be detected. */
 export interface Mutation {
   readonly name: string;
@@ -16,4 +18,6 @@ export interface Mutation {
   readonly hasServices?: boolean;
   /** Whether the runs are those of `--restores`. */
   readonly hasRestores?: boolean;
+  /** The runs are those of `--clients`, with this workload. */
+  readonly workload?: WorkloadName;
 }

@@ -1,0 +1,162 @@
+import type { Backup } from "../restores/replica.ts";
+import type { Random } from "../simulation/random.ts";
+import type { Application } from "./application.ts";
+import type { Route } from "./connection.ts";
+import type { Server } from "./server.ts";
+import type { World } from "./world.ts";
+
+/** The machine of an application, which starts the next one when that has ended. */
+export interface Machine {
+  readonly routes: readonly Route[];
+  application: Application;
+  restart(): void;
+}
+
+interface Scene {
+  readonly world: World;
+  readonly machines: readonly Machine[];
+  readonly backups: Backup[];
+  readonly random: Random;
+  readonly durationMs: number;
+}
+
+/** Resolves when the fault is over. */
+type Fault = (scene: Scene) => unknown;
+
+const FAULTS = {
+  "silent route": (scene) => routeFault(scene, "silent"),
+  "refused connections": (scene) => routeFault(scene, "refused"),
+  "slow route": (scene) => routeFault(scene, "slow"),
+  "proxy without a node": (scene) => routeFault(scene, "proxy"),
+  "proxy without WebSockets": (scene) => routeFault(scene, "noSockets"),
+  "reset connections": (scene) => resetConnections(someRoutes(scene)),
+  "half-open connections": async (scene) => {
+    const direction = scene.random.pick(["both", "up", "down"] as const);
+    const connections = someRoutes(scene).flatMap((route) => [...route.connections]);
+    for (const connection of connections) connection.lose(direction);
+    // Without acknowledgments, TCP soon stops in the other direction too.
+    await scene.world.simulation.sleep(scene.random.next() * 500, "the windows are full");
+    for (const connection of connections) connection.lose("both");
+  },
+  "lost replies": async (scene) => {
+    const routes = someRoutes(scene);
+    for (const route of routes) route.nextReply = scene.random.pick(["reset", "lost"] as const);
+    await lasting(scene);
+    for (const route of routes) route.nextReply = undefined;
+  },
+  "stop of a node": (scene) => restart(scene, (server) => server.stop()),
+  "crash of a node": (scene) => restart(scene, (server) => server.kill()),
+  "power loss of a node": (scene) => restart(scene, (server) => server.kill(false)),
+  "isolated node": (scene) => disturb(scene, undefined),
+  "lagging node": (scene) => disturb(scene, scene.random.between(50, 900)),
+  "backup and restore": restore,
+  "pause of an application": ({ machines, random, durationMs, world }) => {
+    random.pick(machines).application.host.pause(durationMs, random.pick(["timers", "input"] as const));
+    return world.simulation.sleep(durationMs + 1, "pause ends");
+  },
+  "crash of an application": ({ machines, random }) => {
+    const machine = random.pick(machines);
+    machine.application.crash(random.chance(0.5));
+    machine.restart();
+  },
+  "close of a client": ({ machines, random }) => {
+    const machine = random.pick(machines);
+    const { application } = machine;
+    application.spawn(() => application.close());
+    machine.restart();
+  },
+} satisfies Record<string, Fault>;
+
+/**
+ * Runs faults during a time, and resolves when all are over. Each has random numbers of its own, so that others can be left out.
+ * @param only - numbers of the faults that happen; default: all.
+ */
+export async function runFaults(
+  world: World,
+  machines: readonly Machine[],
+  forMs: number,
+  only?: readonly number[],
+): Promise<void> {
+  const { simulation } = world;
+  const plan = simulation.random("faults");
+  const names = (Object.keys(FAULTS) as (keyof typeof FAULTS)[]).filter(() => plan.chance(0.5));
+  const backups: Backup[] = [];
+  const faults = Array.from({ length: names.length === 0 ? 0 : plan.pick([3, 8, 16]) }, async (_, number) => {
+    const [name, atMs] = [plan.pick(names), plan.next() * forMs];
+    const durationMs = Math.min(plan.next() * plan.pick([500, 5_000, 20_000]), forMs - atMs);
+    if (only?.includes(number) === false) return;
+    await simulation.sleep(atMs, `fault ${number}: ${name} for ${durationMs.toFixed(0)} ms`);
+    world.count(name);
+    await FAULTS[name]({ world, machines, backups, durationMs, random: simulation.random(`fault ${number}`) });
+  });
+  await Promise.all([...faults, simulation.sleep(forMs, "faults end")]);
+}
+
+function lasting({ world, durationMs }: Scene): Promise<void> {
+  return world.simulation.sleep(durationMs, "a fault ends");
+}
+
+/** Those of one machine, those to one node, or all. */
+function someRoutes({ world, machines, random }: Scene): Route[] {
+  const [machine, position] = [random.pick(machines), random.below(world.cluster.size)];
+  const routes = random.pick([
+    [...machine.routes],
+    machines.map(({ routes }) => routes[position]!),
+    machines.flatMap(({ routes }) => routes),
+  ]);
+  world.log(`at ${routes.map(({ name }) => name).join(", ")}`);
+  for (const route of routes) route.disturbedMs = world.nowMs;
+  return routes;
+}
+
+async function routeFault(scene: Scene, fault: keyof Route["faults"]): Promise<void> {
+  const routes = someRoutes(scene);
+  for (const route of routes) route.faults[fault]++;
+  if (fault !== "silent" && fault !== "slow") resetConnections(routes);
+  await lasting(scene);
+  for (const route of routes) {
+    route.faults[fault]--;
+    route.retransmit();
+  }
+}
+
+function resetConnections(routes: readonly Route[]): void {
+  for (const { connections } of routes) for (const connection of connections) connection.reset();
+}
+
+/** The leader, any server, or all. */
+function someServers({ world, random, machines }: Scene): readonly Server[] {
+  const { leader, servers } = world.cluster;
+  const any = random.pick(servers);
+  const chosen = random.pick([[leader ?? any], [leader ?? any], [any], [any], servers]);
+  world.log(`at ${chosen.map(({ member }) => member.name).join(", ")}`);
+  for (const { routes } of machines) {
+    for (const [at, route] of routes.entries())
+      if (chosen.includes(leader!) || chosen.includes(servers[at]!)) route.disturbedMs = world.nowMs;
+  }
+  return chosen;
+}
+
+async function restart(scene: Scene, end: (server: Server) => unknown): Promise<void> {
+  const servers = someServers(scene).filter(({ entrance }) => entrance?.isListening);
+  await Promise.all(servers.map(end));
+  await lasting(scene);
+  for (const server of servers) await server.start();
+}
+
+async function disturb(scene: Scene, delayMs: number | undefined): Promise<void> {
+  const end = scene.world.cluster.disturb(someServers(scene)[0]!, delayMs);
+  await lasting(scene);
+  end();
+}
+
+async function restore(scene: Scene): Promise<void> {
+  const { world, backups, random } = scene;
+  const { cluster, simulation } = world;
+  backups.push(await cluster.backup());
+  await lasting(scene);
+  await cluster.create(random.pick(backups));
+  const { servers } = cluster;
+  await simulation.sleep(random.next() * 3_000, "the restored cluster starts");
+  for (const server of servers) await server.start();
+}

@@ -1,0 +1,123 @@
+import { IdentityFile, MemberNode, Self } from "@dister/server";
+import { STATE_VERSION, type Store } from "@dister/store";
+import { MemoryFileSystem, type MemoryLogStore, type MemoryNetwork, type MemoryPeer } from "@dister/testing";
+import { type ClusterId, type Member, type Membership, NO_LOGGER } from "@dister/types";
+import { openReplica } from "../restores/replica.ts";
+import type { Random } from "../simulation/random.ts";
+import type { Simulation } from "../simulation/simulation.ts";
+import { Entrance } from "./entrance.ts";
+import type { History } from "./history.ts";
+import { Host } from "./host.ts";
+
+const [FOLDER, GROUP] = ["/dister.db", "sim"];
+/** Fewer heartbeats make a run faster. */
+const RAFT = { heartbeatMs: 250 };
+const NO_NETWORK = { lookup: () => Promise.reject(new Error("no names")), interfaces: () => [] };
+
+interface ServerParts {
+  readonly simulation: Simulation;
+  readonly network: MemoryNetwork;
+  readonly history: History;
+  readonly random: Random;
+}
+
+export interface ServerData {
+  readonly member: Member;
+  readonly cluster: { readonly clusterId: ClusterId; readonly membership: Membership };
+  readonly log: MemoryLogStore;
+  readonly state: Store;
+}
+
+/** A member with its data, across restarts. All but its port, its disk, and its network is the real node. */
+export class Server {
+  readonly member: Member;
+  /** Undefined while it is down. */
+  running: { readonly node: MemberNode; readonly host: Host; readonly peer: MemoryPeer } | undefined;
+  entrance: Entrance | undefined;
+  hasPower = true;
+  readonly #parts: ServerParts;
+  readonly #log: MemoryLogStore;
+  readonly #fileSystem = new MemoryFileSystem();
+  readonly #stores: Store[];
+  #isRetired = false;
+
+  constructor(parts: ServerParts, { member, cluster, log, state }: ServerData) {
+    this.member = member;
+    this.#parts = parts;
+    this.#log = log;
+    this.#stores = [state];
+    const identity = { nodeId: member.id, group: GROUP, clusterId: cluster.clusterId, accepted: cluster };
+    this.#fileSystem.makeDirectory(FOLDER);
+    IdentityFile.make({ fileSystem: this.#fileSystem, folder: FOLDER, identity: { ...identity, logMade: true } });
+  }
+
+  async start(): Promise<void> {
+    const { simulation, network, history, random: rng } = this.#parts;
+    const state = await openReplica(this.#stores.at(-1)!.image());
+    this.#stores.push(state);
+    if (this.running !== undefined || this.#isRetired) return;
+    history.observe(state);
+    const { name, role, address } = this.member;
+    const fail = (error: unknown): void => simulation.fail(error as Error);
+    const host = new Host(simulation, name, fail);
+    const { clock, defer } = host;
+    const identity = IdentityFile.open({ fileSystem: this.#fileSystem, rng, folder: FOLDER, group: GROUP });
+    const software = { version: "0.0.0", stateVersion: STATE_VERSION };
+    const self = new Self({ identity, name, role, ip: address.host, ports: address.ports, rng, ...software });
+    const peer = network.join(() => self.info());
+    const scheduler = {
+      get isBusy() {
+        return rng.chance(0.02);
+      },
+      next: () => new Promise<void>(defer),
+    };
+    const node = new MemberNode(
+      {
+        ...{ identity, self, state, clock, scheduler, rng, defer },
+        ...{ log: this.#log, transport: peer, rpc: peer, network: NO_NETWORK, logger: NO_LOGGER },
+        createApi: (parts) => (this.entrance = new Entrance(parts, host, address.ports.api)),
+      },
+      {
+        minNode: 1,
+        peers: [],
+        raft: RAFT,
+        api: { host: address.host, port: 0, hosts: [], origins: [] },
+        onFatal: fail,
+      },
+    );
+    this.running = { node, host, peer };
+    this.hasPower = true;
+    await node.start();
+  }
+
+  /** As after SIGTERM. */
+  async stop(): Promise<void> {
+    const { running } = this;
+    await running?.node.stop();
+    if (running === this.running) this.kill();
+  }
+
+  /** @param hasPower - false: no connection is closed, and new ones get no reply. */
+  kill(hasPower = true): void {
+    if (this.running === undefined) return;
+    const { host, peer } = this.running;
+    host.isAlive = false;
+    if (hasPower) void peer.close();
+    else peer.vanish();
+    this.entrance!.destroy(hasPower);
+    this.running = undefined;
+    this.entrance = undefined;
+    this.hasPower = hasPower;
+  }
+
+  /** Stops it for ever. */
+  retire(): void {
+    this.#isRetired = true;
+    this.kill();
+  }
+
+  async close(): Promise<void> {
+    this.retire();
+    await Promise.all(this.#stores.map((store) => store.close()));
+  }
+}

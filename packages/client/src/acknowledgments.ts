@@ -58,6 +58,7 @@ export class Acknowledgments {
           () => true,
         )
         .catch(() => undefined);
+    this.#confirmation?.abort();
     if (caller.state.status !== "connected") return;
     const input = { query: { ...this.#position(), leave: "1" }, retries: 0 } as const;
     await caller.call("follower.acknowledge", input, { timeoutMs: CATCH_UP_MS }).catch(() => undefined);

@@ -84,6 +84,8 @@ async function sendWithRetries(table: ServiceTable, request: OutgoingRequest, se
     table.report(selection, instance.id, isSuccess);
     tried.add(instance.id);
     if (isSuccess || tried.size > retries || (outcome.isSent && !isIdempotent(request))) return outcome;
+    // The process can have stalled meanwhile. An abort shows in the next attempt.
+    await table.started(signal).catch(() => undefined);
     const other = table.pickOther(selection, tried, key);
     // A request that was not sent has caused no load.
     if (other === undefined || (outcome.isSent && !table.retryBudget.take())) return outcome;

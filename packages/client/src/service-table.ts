@@ -151,7 +151,7 @@ export class ServiceTable {
 
   #pending(): Promise<unknown> | undefined {
     if (!this.#waited.signal.aborted) return this.#whenWaited;
-    return this.#logid === undefined ? undefined : this.#acknowledgments.confirmed();
+    return this.#logid === undefined || this.#isClosed ? undefined : this.#acknowledgments.confirmed();
   }
 
   #chooser(selection: Selection): Chooser {

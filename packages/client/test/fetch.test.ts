@@ -249,3 +249,46 @@ test.each([
 ])("createFetch refuses the options %j", (options: object, message) => {
   expect(() => new FakeService().connect().createFetch(options)).toThrow(message);
 });
+
+/** A request is open at the instance `a`. Its process stalls, and misses the drain of `b`. */
+async function stalledDuringRequest() {
+  const service = new FakeService();
+  const { clock } = service;
+  for (const id of ["a", "b", "c"]) await service.set(id);
+  let stalledMs = 0;
+  const client = service.connect(
+    {},
+    { clock: { wallMs: () => 0, nowMs: () => clock.nowMs() + stalledMs, setTimer: clock.setTimer.bind(clock) } },
+  );
+  const [first, hosts] = [Promise.withResolvers<Response>(), [] as string[]];
+  const send: typeof globalThis.fetch = async (url) =>
+    hosts.push(new URL(new Request(url).url).hostname) === 1 ? first.promise : new Response("ok");
+  const fetch = client.createFetch({ policy: "first", fetch: send });
+  const response = fetch(URL_OF_ITEM);
+  await service.wake();
+  service.failure = "silent";
+  await service.set("b", { mode: "draining" });
+  stalledMs = 6_000;
+  return { service, client, fetch, first, hosts, response };
+}
+
+test("after a stall, a retry also waits for the changes that it has missed", async () => {
+  const { service, first, hosts, response } = await stalledDuringRequest();
+  first.resolve(new Response(null, { status: 503 }));
+  await service.wake();
+  service.failure = undefined;
+  await service.wake();
+  expect([(await response).status, hosts]).toEqual([200, ["a.invalid", "c.invalid"]]);
+});
+
+test("close ends the wait for missed changes with its timer, and no later retry starts another", async () => {
+  const { service, client, fetch, first, response } = await stalledDuringRequest();
+  const waiting = expect(fetch(URL_OF_ITEM)).rejects.toMatchObject({ code: "DISTER_ERR_CLOSED" });
+  await service.wake();
+  await client.close();
+  await waiting;
+  expect(service.clock.pending).toBe(0);
+  await service.pass(5_000);
+  first.resolve(new Response(null, { status: 503 }));
+  expect([(await response).status, service.clock.pending]).toEqual([503, 0]);
+});

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { Child } from "../src/testing/child.ts";
-import { reservePorts, startTestCluster, startTestNode } from "../src/testing/index.ts";
+import { reservePorts, startTestCluster, startTestNode, type TestNode } from "../src/testing/index.ts";
 import { api, until } from "./daemons.ts";
 
 function isRunning(pid: number): boolean {
@@ -18,15 +18,16 @@ function isRunning(pid: number): boolean {
 
 describe("startTestNode", () => {
   it("starts a node that serves at once, and stops it at the end of its scope", async () => {
-    let url: string;
+    let started: TestNode;
     {
       await using node = await startTestNode({ Name: "mine" });
-      ({ url } = node);
-      expect(await api(url, "GET", "/node")).toMatchObject({ data: [{ name: "mine" }] });
+      started = node;
+      expect(await api(node.url, "GET", "/node")).toMatchObject({ data: [{ name: "mine" }] });
       await node.client.kv.set("a", "1");
       expect(await node.client.kv.get("a")).toBe("1");
     }
-    expect(await api(url, "GET", "/health")).toMatchObject({ status: 0 });
+    expect(await api(started.url, "GET", "/health")).toMatchObject({ status: 0 });
+    await expect(started.client.kv.get("a")).rejects.toMatchObject({ code: "DISTER_ERR_CLOSED" });
   });
 
   it("rejects with the message of a node that refuses its configuration", async () => {

@@ -72,9 +72,9 @@ class Declarations {
     return [...this.reachableFrom(this.statements.filter(ts.isExportDeclaration), isInferred)].filter(isInferred);
   }
 
-  reachableFrom(roots: readonly ts.Statement[], isEnd = (_: ts.Statement): boolean => false): Set<ts.Statement> {
+  reachableFrom(roots: readonly ts.Statement[], isEnd?: (statement: ts.Statement) => boolean): Set<ts.Statement> {
     const found = new Set(roots);
-    for (const statement of found) if (!isEnd(statement)) for (const used of this.#usedBy(statement)) found.add(used);
+    for (const statement of found) if (!isEnd?.(statement)) for (const used of this.#usedBy(statement)) found.add(used);
     return found;
   }
 

@@ -63,7 +63,13 @@ export async function startTestCluster(
   await group.found(count, configOf);
   const urls = (): string[] => group.slots.map((_, i) => group.url(i));
   const client = connect({ urls: urls(), token: "" });
-  const stop = (): Promise<void> => client.close().finally(() => group.close());
+  const stop = async (): Promise<void> => {
+    try {
+      await client.close();
+    } finally {
+      await group.close();
+    }
+  };
   return {
     get urls() {
       return urls();

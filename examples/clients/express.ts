@@ -12,7 +12,7 @@ app.get("/cart/:id", async (request, response) => {
   response.status(reply.status).json(await reply.json());
 });
 
-// Express would answer with the `status` of the error, which is 404 for a service without instances.
+// A service without a usable instance.
 app.use((error: unknown, _request: Request, response: Response, next: NextFunction) => {
   if (isDisterError(error)) response.status(503).json({ error: error.code });
   else next(error);

@@ -12,7 +12,7 @@ app.get<{ Params: { id: string } }>("/orders/:id", async ({ params: { id } }) =>
   return { id, isInStock: reply.ok };
 });
 
-// Fastify would answer with the `status` of the error, which is 404 for a service without instances.
+// A service without a usable instance.
 app.setErrorHandler((error, _request, reply) => {
   if (!isDisterError(error)) throw error;
   return reply.code(503).send({ error: error.code });

@@ -26,7 +26,7 @@ const NO_LEADER: ReadonlySet<ErrorCode> = new Set([
 export function errorReply(error: unknown): AdapterReply {
   if (error instanceof ConsulError) return text(error.consulStatus, error.message);
   if (!isDisterError(error)) return text(500, "internal error");
-  const { code, status, message, details } = error;
+  const { code, httpStatus: status, message, details } = error;
   if (status === 401 || status === 403)
     return text(403, `Permission denied: ${message.replace(/^permission denied: /, "")}`);
   if (status === 405) return text(status, message, { Allow: String(details["allowed"]) });

@@ -109,8 +109,8 @@ export class Dispatcher {
   refuse(caller: Caller, route: string, error: unknown): Reply {
     const known = this.#known(error, route);
     new RequestAuth(this.#parts.control, caller, route).end(known.code);
-    this.#parts.metrics.request(route, known.status, 0);
-    return { status: known.status, logId: undefined, body: errorBody(known) };
+    this.#parts.metrics.request(route, known.httpStatus, 0);
+    return { status: known.httpStatus, logId: undefined, body: errorBody(known) };
   }
 
   /** Rejects all further requests. */
@@ -214,7 +214,7 @@ export class Dispatcher {
     const isGone = (!isDisterError(error) || error.code === "DISTER_ERR_STOPPED") && request.signal.aborted;
     let known = isGone ? abortError(request.signal) : this.#known(error, request.route);
     // An error has no mark for a stale state, and what is missing there can have been created since.
-    if (metadata?.stale && known.status === 404) {
+    if (metadata?.stale && known.httpStatus === 404) {
       known = new DisterError("DISTER_ERR_BEHIND", { reason: `${known.message} in its stale state` });
     }
     try {
@@ -222,11 +222,11 @@ export class Dispatcher {
       if (auth.isReading) auth.confirm();
     } catch (revoked) {
       const denial = this.#known(revoked, request.route);
-      return { status: denial.status, logId: undefined, body: errorBody(denial) };
+      return { status: denial.httpStatus, logId: undefined, body: errorBody(denial) };
     }
     // Without a log id, the caller can be unknown.
     const source = logId === undefined ? {} : { cluster: this.#parts.cluster() };
-    return { status: known.status, logId, ...source, body: errorBody(known, errorData) };
+    return { status: known.httpStatus, logId, ...source, body: errorBody(known, errorData) };
   }
 
   /** Other errors become internal errors, without their message. */

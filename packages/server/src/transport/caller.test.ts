@@ -37,5 +37,5 @@ test.each([
   const socket = Object.defineProperties(new Socket(), Object.getOwnPropertyDescriptors(connection));
   const control = { authorizer: authorizerOf(false), clock: { wallMs: () => 0 }, ...options };
   const auth = new RequestAuth(control, identifyCaller({ socket, headers }), "GET /kv");
-  expect(await auth.require([])?.catch((error: DisterError) => error.status)).toBe(status);
+  expect(await auth.require([])?.catch((error: DisterError) => error.httpStatus)).toBe(status);
 });

@@ -47,7 +47,7 @@ describe("a DisterError", () => {
     expect(error).toMatchObject({
       name: "DisterError",
       code: "DISTER_ERR_TIMEOUT",
-      status: 504,
+      httpStatus: 504,
       retryable: true,
       cause,
     });

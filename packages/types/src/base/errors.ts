@@ -145,8 +145,8 @@ export class DisterError extends Error {
     return Function.prototype[Symbol.hasInstance].call(this, value) || (this === DisterError && isDisterError(value));
   }
 
-  /** HTTP status of a reply that carries this error. */
-  get status(): number {
+  /** HTTP status of a reply that carries this error. Not `status`, which Express and Fastify would send to their own callers. */
+  get httpStatus(): number {
     return ERRORS[this.code].status;
   }
 

@@ -50,6 +50,15 @@ test("of three replicas, one runs the job of each tick", async () => {
   expect(runs).toHaveLength(10);
 });
 
+test("the marks of frequent jobs share their leases", async () => {
+  const client = clientAt(0);
+  const marks = [1, 2, 3].map((tick) => `frequent/${tick}`);
+  for (const name of marks) await client.once(name, () => undefined);
+  const records = await Promise.all(marks.map((name) => client.kv.record(`${name}.done`)));
+  expect(records.map((record) => record?.lease)).toEqual(marks.map(() => records[0]!.lease));
+  expect(records[0]!.lease).toBeGreaterThan(0);
+});
+
 test("a job that throws is run by a replica that has waited, and not by one that does not wait", async () => {
   const [started, failure] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
   const failing = clientAt(0).once("report", () => {

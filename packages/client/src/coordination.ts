@@ -1,4 +1,4 @@
-import { isDisterError, LIMITS } from "@dister/types";
+import { isDisterError, LIMITS, type LogId } from "@dister/types";
 import type { Core } from "./core.ts";
 import { checkedTtl } from "./lease.ts";
 import {
@@ -26,7 +26,7 @@ export interface Campaign extends AsyncDisposable {
 }
 
 export interface OnceOptions extends Omit<LockOptions, "value"> {
-  /** Milliseconds for which the cluster retains that the job is done: 1,000 to 86,400,000, default: a day. */
+  /** Milliseconds for which the cluster retains that the job is done, less up to 1 %: 1,000 to 86,400,000, default: a day. */
   readonly retainMs?: number | undefined;
 }
 
@@ -93,7 +93,7 @@ export async function once<T>(
 ): Promise<OnceResult<T>> {
   assertOptions(options, ["retainMs", ...LOCK_OPTIONS.filter((option) => option !== "value")]);
   assertFunction(job, "job");
-  const { caller, platform, settings, tasks } = core;
+  const { caller, leases, platform, settings, tasks } = core;
   const request = lockRequest(name, options);
   const { timeoutMs } = request;
   const [key, ttl] = [name + DONE_SUFFIX, checkedTtl(options.retainMs ?? LIMITS.leaseTtlMsMax, "retainMs")];
@@ -104,16 +104,27 @@ export async function once<T>(
     return (await tasks.persist(read, signal, isRepeated)).succeeded;
   };
   // Also after an abort or the loss of the lock, because the job has been done.
-  const markDone = () => caller.call("kv.set", { query: { ttl }, body: { [key]: settings.name } }, { timeoutMs });
+  const markDone = async (reserved: LogId): Promise<unknown> => {
+    const write = (query: { lease: LogId } | { ttl: number }) =>
+      caller.call("kv.set", { query, body: { [key]: settings.name } }, { timeoutMs });
+    const lease = await leases.shared(ttl, { timeoutMs }).catch(() => reserved);
+    return await write({ lease }).catch((error: unknown) => {
+      if (!isDisterError(error, "DISTER_ERR_LEASE_NOT_FOUND")) throw error;
+      return write({ ttl });
+    });
+  };
   let hasStarted = false;
 
   return await tasks.runFor(options.signal, async (signal): Promise<OnceResult<T>> => {
     const run = async (holding: LockHolding, lock: HeldLock): Promise<OnceResult<T>> => {
       if (await isDone(holding.signal)) return { ran: false };
+      // Before the job, which would run again and again if the owner had no room for its mark.
+      const reserve = () => leases.shared(ttl, { signal: holding.signal, timeoutMs });
+      const reserved = await tasks.persist(reserve, holding.signal, isRepeated);
       lock.assertHeld();
       hasStarted = true;
       const value = await job(holding);
-      await tasks.persist(markDone, signal);
+      await tasks.persist(() => markDone(reserved), signal);
       return { ran: true, value };
     };
     for (;;) {

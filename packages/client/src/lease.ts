@@ -1,7 +1,7 @@
 import { DisterError, isDisterError, LIMITS, type LogId, type OperationReply, type Timer } from "@dister/types";
 import type { CallOptions, CallParts } from "./caller.ts";
 import { assertOptions, checkedInteger } from "./settings.ts";
-import { closedError } from "./tasks.ts";
+import { closedError, isRetryable } from "./tasks.ts";
 
 export interface LeaseOptions extends CallOptions {
   /**
@@ -39,6 +39,8 @@ const DEFAULT_TTL_MS = 15_000;
 const RENEWALS = 3;
 /** Longest delay after a failed renewal, in milliseconds. */
 const RETRY_MS = 1_000;
+/** A shared lease is used for this part of its TTL, and at most this often. */
+const [SHARED_PART, SHARED_USES_MAX] = [0.01, LIMITS.leaseKeysMax];
 const RELEASED = new DisterError("DISTER_ERR_STOPPED", { what: "the lease" });
 
 export async function createLease(
@@ -62,6 +64,8 @@ export class Leases {
   readonly #parts: CallParts;
   readonly #held = new Map<LogId, HeldLease>();
   #renewal: { readonly dueMs: number; readonly timer: Timer } | undefined;
+  /** The newest shared lease of each TTL. */
+  readonly #shared = new Map<number, { readonly id: LogId; readonly untilMs: number; useCount: number }>();
   #isClosed = false;
 
   constructor(parts: CallParts) {
@@ -84,6 +88,18 @@ export class Leases {
     return lease;
   }
 
+  /** Returns a lease for a key that is to expire. It is not renewed, and recent keys share it, because an owner has few leases. */
+  async shared(ttlMs: number, options: CallOptions): Promise<LogId> {
+    const { platform, caller } = this.#parts;
+    const nowMs = platform.clock.nowMs();
+    for (const [ttl, { untilMs }] of this.#shared) if (nowMs >= untilMs) this.#shared.delete(ttl);
+    const known = this.#shared.get(ttlMs);
+    if (known !== undefined && ++known.useCount <= SHARED_USES_MAX) return known.id;
+    const { id } = await caller.call("lease.create", { body: { ttl: ttlMs } }, options);
+    this.#shared.set(ttlMs, { id, untilMs: nowMs + ttlMs * SHARED_PART, useCount: 1 });
+    return id;
+  }
+
   /** Releases a lease whose owner has no use for an error. Never rejects. */
   release({ id }: Lease): Promise<void> {
     const lease = this.#held.get(id);
@@ -96,14 +112,14 @@ export class Leases {
     return this.#releaseAll([...this.#held.values()], closedError());
   }
 
-  /** Does not wait for a cluster that is down, because leases end by themselves. */
+  /** Neither waits for a cluster that is down nor reports it, because leases end by themselves. */
   async #releaseAll(leases: readonly HeldLease[], reason: DisterError): Promise<void> {
     const { caller, settings, tasks } = this.#parts;
     for (const lease of leases) lease.end(reason);
     const ends = batches(leases).map((batch) => {
       return caller.call("lease.end", { body: batch.map(({ id }) => id), retries: settings.urls.length });
     });
-    await Promise.all(ends).catch((error: unknown) => tasks.report(error));
+    await Promise.all(ends).catch((error: unknown) => isRetryable(error) || tasks.report(error));
   }
 
   #remove(lease: HeldLease): void {

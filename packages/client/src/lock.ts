@@ -8,7 +8,7 @@ import { followInBackground } from "./watch.ts";
 export interface LockOptions extends LeaseOptions {
   /** Text that others see, for example the address of an elected leader. */
   readonly value?: string | undefined;
-  /** Milliseconds to wait for the lock, and for a cluster that is down; default: without a limit. */
+  /** Milliseconds to wait for the lock; default: without a limit. A call that has begun by then still has its `timeoutMs`. */
   readonly waitMs?: number | undefined;
   /** Milliseconds for which the lock remains free after its holder has crashed, default 0. */
   readonly delayMs?: number | undefined;

@@ -88,7 +88,8 @@ async function initOf(input: Request, given: RequestInit | undefined): Promise<R
   const signal = given?.signal === undefined ? input.signal : given.signal;
   const body = request.body && (await bodyOf(request));
   // `given` can have options that a Request does not show, such as the `dispatcher` of Node.js.
-  return { ...given, ...fields, signal, body, duplex: "half" };
+  const init = { ...given, ...fields, signal, body, duplex: "half" as const };
+  return init;
 }
 
 /** A `Request` shows every body as a stream. The standard refuses only real streams in the mode `no-cors`, before it reads them. */

@@ -153,6 +153,23 @@ describe("locks", () => {
   });
 });
 
+describe("once", () => {
+  const undone = (call: Received): void => (call.op === "txn.run" ? call.reply({ succeeded: false }) : grant(call));
+
+  test("a job does not start if its owner has no room for the lease of its mark", async () => {
+    const { client } = scriptedClient((call) =>
+      call.op === "lease.create" ? call.fail("DISTER_ERR_SHARE") : undone(call),
+    );
+    await expect(client.once("a", () => expect.unreachable())).rejects.toMatchObject({ code: "DISTER_ERR_SHARE" });
+  });
+
+  test("the mark of a job is retained from the end of the job", async () => {
+    const { client, calls, pass } = scriptedClient(undone);
+    await client.once("a", () => pass(2_000), { retainMs: 1_000 });
+    expect(calls("kv.set")).toMatchObject([{ query: { lease: calls("lease.create")[1]!.id } }]);
+  });
+});
+
 describe("close", () => {
   test("close ends locks, waits, and campaigns, each lock only after its work, and leaves nothing", async () => {
     const { client, calls, clock, sockets, isKeptAlive, warnings, pass } = scriptedClient((call) => {

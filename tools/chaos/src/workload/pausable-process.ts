@@ -11,6 +11,7 @@ export class PausableProcess {
 
   readonly clock: Platform["clock"] = {
     nowMs: () => performance.now(),
+    wallMs: () => Date.now(),
     setTimer: (delayMs, fire) => {
       let isCanceled = false;
       const run = (): void => {

@@ -58,7 +58,8 @@ export async function runClients(seed: number, options: ClientRunOptions = {}): 
         (error: unknown) => simulation.fail(error as Error),
       );
     });
-    await simulation.run(Number.POSITIVE_INFINITY, () => isOver);
+    await simulation.run(2 * (FAULTS_MS + 2 * RECOVERY_MS), () => isOver);
+    if (!isOver) throw new Error("the run does not end");
     return { violation: null, counts: world.counts, trace };
   } catch (error) {
     const isViolation = error instanceof Violation;
@@ -83,7 +84,6 @@ class ClientRun {
   readonly #requests: Requests;
   readonly #machines: readonly Machine[];
   readonly #applications: Application[] = [];
-  #isBusy = true;
 
   constructor(world: World, only: WorkloadName | undefined) {
     const random = world.simulation.random("workloads");
@@ -109,7 +109,7 @@ class ClientRun {
     this.#check();
     for (const server of cluster.servers) await server.start();
     await runFaults(world, this.#machines, FAULTS_MS, faults);
-    this.#isBusy = false;
+    world.isRecovering = true;
     await this.#until(() => this.#workloads.map((workload) => workload.pending?.()).find(Boolean));
 
     world.log("the applications end their activities");
@@ -153,7 +153,7 @@ class ClientRun {
     const intervalMs = random.pick([400, 1_000, 4_000]);
     this.#applications.push(application);
     application.spawn(async () => {
-      while (this.#isBusy && !application.isClosing) {
+      while (!this.#world.isRecovering && !application.isClosing) {
         random.pick(this.#workloads).start(application);
         await host.sleep(random.next() * (random.chance(0.3) ? 5 : intervalMs));
       }

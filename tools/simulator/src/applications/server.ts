@@ -39,6 +39,8 @@ export class Server {
   readonly #log: MemoryLogStore;
   readonly #fileSystem = new MemoryFileSystem();
   readonly #stores: Store[];
+  /** A process that has ended completes nothing. */
+  #killed = Promise.withResolvers<void>();
   #isRetired = false;
 
   constructor(parts: ServerParts, { member, cluster, log, state }: ServerData) {
@@ -87,13 +89,14 @@ export class Server {
     );
     this.running = { node, host, peer };
     this.hasPower = true;
-    await node.start();
+    this.#killed = Promise.withResolvers();
+    await Promise.race([node.start(), this.#killed.promise]);
   }
 
   /** As after SIGTERM. */
   async stop(): Promise<void> {
     const { running } = this;
-    await running?.node.stop();
+    await Promise.race([running?.node.stop(), this.#killed.promise]);
     if (running === this.running) this.kill();
   }
 
@@ -102,6 +105,7 @@ export class Server {
     if (this.running === undefined) return;
     const { host, peer } = this.running;
     host.isAlive = false;
+    this.#killed.resolve();
     if (hasPower) void peer.close();
     else peer.vanish();
     this.entrance!.destroy(hasPower);

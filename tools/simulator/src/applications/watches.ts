@@ -8,7 +8,9 @@ import type { Workload } from "./workload.ts";
 import { textOf, type World } from "./world.ts";
 
 const PREFIX = "watched/";
-const KEYS = ["a", "b", "c", "d"].map((name) => PREFIX + name);
+const KEYS = ["a", "b", "y", "z"].map((name) => PREFIX + name);
+/** Keys between those, with which the state has two parts. */
+const FILLERS = Array.from({ length: 500 }, (_, at) => `${PREFIX}m${at}`);
 /** Few targets, so that watches share their subscriptions. */
 const TARGETS = [{ prefix: PREFIX }, { prefix: PREFIX }, { key: KEYS[0]! }];
 
@@ -16,18 +18,25 @@ const TARGETS = [{ prefix: PREFIX }, { prefix: PREFIX }, { key: KEYS[0]! }];
 export class Watches implements Workload {
   readonly #world: World;
   readonly #watchers = new Set<Watcher>();
+  #needsFillers: boolean;
   #count = 0;
 
   constructor(world: World) {
     this.#world = world;
+    this.#needsFillers = world.simulation.random("watches").chance(0.25);
   }
 
   start(application: Application): void {
     const { client, random } = application;
-    const [keys, value] = [[...new Set([random.pick(KEYS), random.pick(KEYS)])], String(++this.#count)];
+    const isFilling = this.#needsFillers;
+    const keys = isFilling ? FILLERS : [...new Set([random.pick(KEYS), random.pick(KEYS)])];
+    const value = String(++this.#count);
+    this.#needsFillers = false;
     const change = (): Promise<unknown> =>
-      random.chance(0.25) ? client.kv.delete(keys) : client.kv.set(Object.fromEntries(keys.map((key) => [key, value])));
-    if (random.chance(0.25)) application.spawn(() => this.#watch(application, `watch ${value}`));
+      !isFilling && random.chance(0.25)
+        ? client.kv.delete(keys)
+        : client.kv.set(Object.fromEntries(keys.map((key) => [key, value])));
+    if (!isFilling && random.chance(0.25)) application.spawn(() => this.#watch(application, `watch ${value}`));
     else application.spawn(async () => void (await application.await("a change", "time-limits", change())));
   }
 
@@ -49,8 +58,10 @@ export class Watches implements Workload {
       const result = await application.await(what, "watch-order", events.next());
       if ("error" in result) world.fail("watch-order", `${watcher.name} has thrown ${textOf(result.error)}`);
       if ("error" in result || result.value.done) break;
-      watcher.receive(result.value.value);
-      if (slowMs > 0) await host.sleep(random.next() * (random.chance(0.02) ? 15_000 : slowMs));
+      const event = result.value.value;
+      watcher.receive(event);
+      if ("key" in event && event.key.startsWith(`${PREFIX}m`)) continue;
+      if (slowMs > 0 && !world.isRecovering) await host.sleep(random.next() * (random.chance(0.02) ? 15_000 : slowMs));
       if (random.chance(0.01)) return void (this.#watchers.delete(watcher) && (await events.return()));
     }
     this.#watchers.delete(watcher);

@@ -9,6 +9,8 @@ export class World {
   readonly cluster: Cluster;
   /** How often each thing has happened. */
   readonly counts: Record<string, number> = {};
+  /** True after the faults. Applications then start nothing new, and are not slow. */
+  isRecovering = false;
   readonly #ignored: string | undefined;
 
   /** @param ignored - a rule that is not checked. */

@@ -33,11 +33,12 @@ function start() {
     });
   const caller = { call: call as Caller["call"], state: { status: "connected", url: "", error: undefined } } as const;
   const position = { logid: 10, busy: [] as string[] };
-  const acknowledgments = new Acknowledgments({ settings, platform, tasks, caller }, "web", { position });
+  const instances = new Set(["a"]);
+  const acknowledgments = new Acknowledgments({ settings, platform, tasks, caller }, "web", { position, instances });
   const task = tasks.run((signal) => acknowledgments.run(signal));
   const pass = (ms = 10): Promise<void> => clock.pass(ms, 10);
   return {
-    ...{ sent, task, pass },
+    ...{ sent, task, pass, instances },
     stall: (ms: number) => (stalledMs += ms),
     change: async (fields: Partial<typeof position>): Promise<void> => {
       Object.assign(position, fields);
@@ -101,6 +102,18 @@ test.each(["start", "stall"])("after a %s, a choice waits until the table has th
   expect(isChosen()).toBe(false);
   await change({ logid: 20 });
   expect([isChosen(), choose()()]).toEqual([true, true]);
+});
+
+test("after a stall in which the service was removed, a choice waits until the table has no instance", async () => {
+  const { instances, choose, stall, reply, change, pass } = await confirmed();
+  stall(3_000);
+  const isChosen = choose();
+  await pass();
+  await reply(0);
+  expect(isChosen()).toBe(false);
+  instances.clear();
+  await change({ logid: 20 });
+  expect(isChosen()).toBe(true);
 });
 
 test("an idle time delays no choice", async () => {

@@ -11,6 +11,11 @@ export interface CallerPosition {
   readonly busy: readonly string[];
 }
 
+interface Table {
+  readonly position: CallerPosition;
+  readonly instances: { readonly size: number };
+}
+
 type Parts = Pick<Core, "settings" | "platform" | "tasks"> & {
   readonly caller: Pick<Core["caller"], "call" | "state">;
 };
@@ -30,7 +35,7 @@ const STALL_MS = LIMITS.followerAbsenceMsMax / 2;
 export class Acknowledgments {
   readonly #parts: Parts;
   readonly #service: string;
-  readonly #table: { readonly position: CallerPosition };
+  readonly #table: Table;
   /** The open call, or the wait for the table; it ends when its condition is true. */
   #step: { readonly scope: Scope; readonly isOver: () => boolean } | undefined;
   /** Present from the start, and after a stall, until a node lists this process and the table has caught up. Choices wait until it aborts. */
@@ -39,7 +44,7 @@ export class Acknowledgments {
   #confirming: Promise<void> | undefined;
   #tickedMs: number;
 
-  constructor(parts: Parts, service: string, table: { readonly position: CallerPosition }) {
+  constructor(parts: Parts, service: string, table: Table) {
     this.#parts = parts;
     this.#service = service;
     this.#table = table;
@@ -95,7 +100,9 @@ export class Acknowledgments {
       caller.call("follower.acknowledge", input, { signal: ended }),
     );
     if (reply === undefined) return;
-    const isCurrent = (): boolean => table.position.logid >= reply.logid;
+    // A service that does not exist has no log id.
+    const isCurrent = (): boolean =>
+      reply.logid === 0 ? table.instances.size === 0 : table.position.logid >= reply.logid;
     if (!isCurrent()) await this.#until(isCurrent, signal, (ended) => sleep(platform.clock, CATCH_UP_MS, ended));
     if (!isCurrent() || confirmation !== this.#confirmation) return;
     confirmation?.abort();

@@ -166,6 +166,15 @@ const BUGS: readonly ClientMutation[] = [
     replace: "return;",
   },
   {
+    name: "removed-service-unnoticed",
+    bug: "after a stall, `fetch` uses the instances of a service that was removed",
+    rule: "stalls",
+    workload: "services",
+    file: "acknowledgments.ts",
+    find: "table.instances.size === 0",
+    replace: "true",
+  },
+  {
     name: "name-resolved",
     bug: "`fetch` passes on the name of the service",
     rule: "fetch-secrets",
@@ -256,13 +265,13 @@ const BUGS: readonly ClientMutation[] = [
     replace: "",
   },
   {
-    name: "lease-holds-for-ever",
-    bug: "a lease keeps the process alive after its end",
+    name: "lease-holds-nothing",
+    bug: "a lease does not keep the process alive",
     rule: "keep-alive",
     workload: "locks",
     file: "lease.ts",
-    find: "    this.#endHold();\n",
-    replace: "",
+    find: "this.#endHold = parts.tasks.hold();",
+    replace: "this.#endHold = () => undefined;",
   },
   {
     name: "socket-left-open",

@@ -234,11 +234,11 @@ export class ServiceTable {
   }
 
   async #untilUnused(signal: AbortSignal): Promise<void> {
-    for (;;) {
+    while (!signal.aborted) {
       await sleep(this.#core.platform.clock, IDLE_CHECK_MS, signal);
       // Any host name in a URL opens a table.
       const isEmpty = this.#logid !== undefined && this.#instances.size + this.expired.list().length === 0;
-      if (signal.aborted || (this.#userCount === 0 && this.#idleMs >= (isEmpty ? IDLE_CHECK_MS : IDLE_MS))) return;
+      if (this.#userCount === 0 && this.#idleMs >= (isEmpty ? IDLE_CHECK_MS : IDLE_MS)) return;
       this.#idleMs += IDLE_CHECK_MS;
     }
   }

@@ -292,3 +292,11 @@ test("close ends the wait for missed changes with its timer, and no later retry 
   first.resolve(new Response(null, { status: 503 }));
   expect([(await response).status, service.clock.pending]).toEqual([503, 0]);
 });
+
+test("fetch of a closed client leaves no timer", async () => {
+  const service = new FakeService();
+  const client = service.connect();
+  await client.close();
+  await expect(client.fetch(URL_OF_ITEM)).rejects.toMatchObject({ code: "DISTER_ERR_CLOSED" });
+  expect(service.clock.pending).toBe(0);
+});

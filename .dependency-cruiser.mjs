@@ -88,10 +88,11 @@ export default {
         "another package is reached through its exports only, which the resolver checks; never by a relative path",
       severity: "error",
       from: { path: "^(packages|apps)/([^/]+)/" },
-      // The tests of health reserve ports, and a dependency on the daemon would be a cycle.
+      // The tests of health reserve ports, and a dependency on the daemon would be a cycle. One test of the server compares
+      // its choice with that of the client.
       to: {
         path: "^(packages|apps)/",
-        pathNot: ["^$1/$2/", "^apps/daemon/src/testing/ports\\.ts$"],
+        pathNot: ["^$1/$2/", "^apps/daemon/src/testing/ports\\.ts$", "^packages/client/test/fake-service\\.ts$"],
         dependencyTypes: ["local"],
       },
     },

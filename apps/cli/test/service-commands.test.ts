@@ -281,7 +281,7 @@ describe("service drain", () => {
 
   test("passes on --min-wait, and counts the callers that are not listed", async () => {
     const propagation = { acknowledged: 3, pending: ["shop at 127.0.0.7"], omitted: 2 };
-    api.on("POST /service/mode?wait=100&minWait=50", { logid: 1, changed: 1, propagation });
+    api.on("POST /service/mode?minWait=50&wait=100", { logid: 1, changed: 1, propagation });
     expect(await dister("service", "drain", "web", "a", "--wait", "100", "--min-wait", "50")).toBe(7);
     expect(io.out).toContain("3 of 6 nodes and callers; pending after 100 ms: shop at 127.0.0.7, 2 more)");
   });

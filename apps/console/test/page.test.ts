@@ -39,7 +39,7 @@ describe("the built page", () => {
 
   test("has a script without imports and without the schema library", () => {
     const script = read("main.js");
-    expect(script).not.toMatch(/\bimport\b\s*[("'{*]|\bfrom\s*["']/);
+    expect(script).not.toMatch(/\bimport\b\s*[("'{*]|\bfrom\s*["'][\w.@]/);
     expect(script).not.toMatch(/zod/i);
   });
 

@@ -101,7 +101,10 @@ describe("an old copy of a data folder", () => {
     cpSync(folder, `${folder}.copy`, { recursive: true });
     three.run(old);
     await three.ready([old]);
-    for (let key = 0; key < 10; key++) await api(three.url(leader), "POST", "/kv", { [`k${key}`]: `${key}` });
+    // At this node, so that it has acknowledged entries that its copy lacks.
+    for (let key = 0; key < 10; key++) await api(three.url(old), "POST", "/kv", { [`k${key}`]: `${key}` });
+    const members = async () => (await api(three.url(leader), "GET", "/node")).data as NodeView[];
+    const formerIds = (await members()).map(({ id }) => id);
     await three.kill(old, "SIGTERM");
     rmSync(folder, { recursive: true });
     renameSync(`${folder}.copy`, folder);
@@ -109,8 +112,9 @@ describe("an old copy of a data folder", () => {
     three.run(old);
     const isReset = (): boolean => readdirSync(three.slots[old]!.folder).some((name) => /\.reset-/.test(name));
     await until(async () => {
-      const { data } = await api(three.url(leader), "GET", "/node");
-      return isReset() && (data as NodeView[]).every(({ voter, status, lag }) => voter && status === 1 && lag === 0);
+      const all = await members();
+      const isReplaced = isReset() && all.length === 3 && all.some(({ id }) => !formerIds.includes(id));
+      return isReplaced && all.every(({ voter, status, lag }) => voter && status === 1 && lag === 0);
     });
     // The new member is one of the remaining two, so the majority requires its vote and its log.
     await three.kill((leader + 2) % 3);

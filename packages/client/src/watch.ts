@@ -1,6 +1,5 @@
 import { follow, PROGRESS_MS, queueRoom, type Watches } from "@dister/model";
 import {
-  type DisterError,
   LIMITS,
   type LogId,
   type WatchBatch,
@@ -25,8 +24,6 @@ export interface WatchOptions {
   readonly previous?: boolean;
   /** For `service` and `services`: an `instance` event for each changed instance, in place of whole services. */
   readonly instances?: boolean;
-  /** Receives errors that would end the watch, such as an expired token. Unless it throws, the watch tries again. */
-  readonly onRefused?: (error: DisterError) => void;
 }
 
 /** Options of a watch that a feature of the client owns. */
@@ -46,14 +43,10 @@ export async function* watch<Target extends Watched>(
   options: WatchOptions = {},
   namespace = "",
 ): AsyncGenerator<WatchEvent<Target>, void> {
-  assertOptions(options, ["signal", "from", "previous", "instances", "onRefused"]);
+  assertOptions(options, ["signal", "from", "previous", "instances"]);
   const { signal, end } = core.tasks.scope(options.signal);
-  const isRepeated = (error: unknown): boolean => {
-    if (!isRetryable(error)) options.onRefused?.(error as DisterError);
-    return isRetryable(error) || options.onRefused !== undefined;
-  };
   try {
-    const batches = openWatch(core, watchTarget(watched, namespace), { ...options, signal, isRepeated });
+    const batches = openWatch(core, watchTarget(watched, namespace), { ...options, signal, isRepeated: isRetryable });
     for (;;) {
       // Only a consumer that waits keeps the process alive.
       const { value } = await batches.next().finally(core.tasks.hold());

@@ -189,7 +189,8 @@ function canBeChosen(instance: BalancedInstance): boolean {
   return isAvailable(instance) && Number(instance.priority) > 0;
 }
 
-/** Host and port, or the URL as replies have it, because one server can have several; empty for an instance without an address. */
+/** With the URL as client nodes have it, because one server can have several; empty for an instance without an address. */
 function addressKey({ host, port, url }: BalancedInstance): string {
-  return host !== undefined && port !== undefined ? writtenAddress(host, port) : redactField("url", url ?? "");
+  const address = host !== undefined && port !== undefined ? writtenAddress(host, port) : "";
+  return address + redactField("url", url ?? "");
 }

@@ -132,7 +132,8 @@ async function commandOf(name: OperationName, { query = {}, body }: Input): Prom
 }
 
 // Before its write, a handler uses only these parts.
-const parts = { clock: systemClock, rng: systemRng, reads: { onServiceChanged: () => undefined } } as never;
+const state = { lock: () => undefined };
+const parts = { clock: systemClock, rng: systemRng, state, reads: { onServiceChanged: () => undefined } } as never;
 const HANDLERS: Partial<Handlers> = {
   ...keyHandlers(parts),
   ...leaseHandlers({ ...(parts as object), claims: new LockClaims(parts) } as never),

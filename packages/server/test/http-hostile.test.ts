@@ -415,7 +415,11 @@ describe("values at the limits of a command", () => {
     const replies = [
       await send("PUT", "/kv/b", value),
       await send("POST", "/kv?encoding=base64", JSON.stringify({ b: put.value })),
-      await send("POST", "/txn", JSON.stringify({ compare: [{ key: "b", value: put.value }], then: [put] })),
+      await send(
+        "POST",
+        "/txn",
+        JSON.stringify({ compare: [{ key: "b", value: put.value, encoding: "base64" }], then: [put] }),
+      ),
     ];
     expect(replies.map(({ status }) => status)).toEqual(statuses);
     expect((await (await fetch(`${node.url}/kv/b?raw=1`)).arrayBuffer()).byteLength).toBe(LIMITS.valueBytesMax);

@@ -38,7 +38,7 @@ describe("GET /node", () => {
         version: "0.0.0",
         stateVersion: 1,
         boot: node.node.components.self.info().boot,
-        ports: { raft: 10_000 + node.number, repl: 20_000 + node.number, api: 0 },
+        ports: { raft: 10_000 + node.number, repl: 20_000 + node.number, api: Number(new URL(node.url).port) },
         cluster: leader.node.components.identity.current.clusterId,
         lag: expect.any(Number),
         silentMs: expect.any(Number),

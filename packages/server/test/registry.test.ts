@@ -285,13 +285,13 @@ describe("modes", () => {
       "an invalid wait",
       "/service/mode?wait=soon",
       [{ name: "web", id: "a", mode: "active" }],
-      'invalid wait: got "soon", expected milliseconds from 0 to 60000',
+      'invalid wait: got "soon", expected an integer from 0 to 60000',
     ],
     [
       "a wait of minutes",
       "/service/mode?wait=60001",
       [{ name: "web", id: "a", mode: "active" }],
-      'invalid wait: got "60001", expected milliseconds from 0 to 60000',
+      'invalid wait: got "60001", expected an integer from 0 to 60000',
     ],
   ])("are rejected with %s", async (_what, path, body, message) => {
     const reply = await request(follower, "POST", path, body);

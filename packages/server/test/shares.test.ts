@@ -18,7 +18,7 @@ it("a write beyond a share is refused once with its owner, use, and limit, which
   const { index } = follower.state.applied();
   await expect(small.kv.set("small/b", "")).rejects.toMatchObject({
     code: "DISTER_ERR_SHARE",
-    status: 429,
+    httpStatus: 429,
     details: { owner: "small", resource: "bytes", used: 757, amount: 257, limit: 1_000 },
   });
   expect(follower.state.applied().index).toBe(index + 1);

@@ -38,7 +38,11 @@ export async function run(argv: readonly string[], io: Io, options: RunOptions =
         request.urls = apiUrls(globals(), io);
         const defaults = timeout === undefined ? {} : { timeout };
         const connection = connect({ ...defaults, ...globals(), env: io.env }, request.urls, client);
-        exitCode = await work(connection).finally(() => connection.client.close());
+        try {
+          exitCode = await work(connection);
+        } finally {
+          await connection.client.close();
+        }
       },
       read(work) {
         return this.run(async (connection) => {

@@ -45,6 +45,13 @@ async function endLease(name: string): Promise<void> {
   expect((await fetch(`${cluster.urls[0]}/lease`, { method: "DELETE", headers, body })).status).toBe(200);
 }
 
+test("a registration is ready when its own check has passed, not that of its predecessor", async () => {
+  await application().client.register("ready", ADDRESS, { id: "one" });
+  const server = webServer().listen(0, "127.0.0.1");
+  await (await application().client.register("ready", server, { id: "one", check: "/up" })).ready();
+  expect(await instanceOf("ready")).toMatchObject({ state: "passing", port: (server.address() as AddressInfo).port });
+});
+
 describe("the address of a registration", () => {
   test("is that of a server that is about to listen, whose path is checked, until it closes", async () => {
     const server = webServer();

@@ -32,21 +32,27 @@ const FALLBACK_MS = 2_000;
  */
 export class ConfigSource<Output> {
   readonly #core: Core;
-  readonly #definition: ConfigDefinition<Output>;
+  readonly definition: ConfigDefinition<Output>;
   readonly #file: ConfigFile | undefined;
   /** For a start without a value from the cluster: that of the file, or else the initial one. */
   readonly #ownVersion: Promise<Version<Output> | undefined>;
   /** The value in use; undefined during the start. */
   #version: Version<Output> | undefined;
+  #isFailing = false;
 
   constructor(core: Core, definition: ConfigDefinition<Output>) {
     const { cacheDir } = core.settings;
     this.#core = core;
-    this.#definition = definition;
+    this.definition = definition;
     this.#file = cacheDir === undefined ? undefined : new ConfigFile(core, cacheDir, definition.key);
     this.#ownVersion = this.#parse(this.#file?.read()).then((saved) =>
       saved instanceof DisterError ? definition.initial : saved,
     );
+  }
+
+  /** True from an error of the watch, such as a refused token, until its next state. */
+  get isFailing(): boolean {
+    return this.#isFailing;
   }
 
   /**
@@ -54,8 +60,11 @@ export class ConfigSource<Output> {
    * @throws the reason of the signal. During the start also if there is no valid value, or the token cannot read the key.
    */
   async *follow(signal: AbortSignal): AsyncGenerator<ConfigState<Output>, never> {
-    const { key } = this.#definition;
-    const isRepeated = (error: unknown): boolean => this.#version !== undefined || isRetryable(error);
+    const { key } = this.definition;
+    const isRepeated = (error: unknown): boolean => {
+      this.#isFailing = true;
+      return this.#version !== undefined || isRetryable(error);
+    };
     const readHistory = () => this.#core.tasks.persist(() => this.#history({ signal }), signal, isRepeated);
     /** Set while the state is read, at first and after `compacted`. It has no event for a missing key. */
     let loading: { readonly stored?: Value | undefined } | undefined = {};
@@ -74,7 +83,8 @@ export class ConfigSource<Output> {
         loading = undefined;
       }
       const version = this.#version!;
-      this.#file?.save(version === this.#definition.initial ? null : version.text);
+      this.#isFailing = false;
+      this.#file?.save(version === this.definition.initial ? null : version.text);
       yield { version, logid };
     }
     throw signal.reason;
@@ -128,7 +138,7 @@ export class ConfigSource<Output> {
 
   /** Returns the value of a process that has followed the key up to a log index, if the history reaches back to it. */
   async #newestValid({ current, versions }: History, index: number): Promise<Version<Output> | undefined> {
-    const { initial } = this.#definition;
+    const { initial } = this.definition;
     for (const record of [current, ...versions]) {
       if (record === null || record.modifyIndex > index) continue;
       const parsed = await this.#parse(decodeRecord(record, "").value);
@@ -141,7 +151,7 @@ export class ConfigSource<Output> {
 
   /** @param stored - undefined for a missing key. */
   async #parse(stored: Value | undefined): Promise<Version<Output> | DisterError> {
-    const { key, schema, initial } = this.#definition;
+    const { key, schema, initial } = this.definition;
     if (stored !== undefined) return await parseVersion(schema, key, stored).catch((error: DisterError) => error);
     return initial ?? new DisterError("DISTER_ERR_KEY_NOT_FOUND", { key }, { message: `key '${key}' does not exist` });
   }
@@ -149,14 +159,14 @@ export class ConfigSource<Output> {
   /** @param isBrief - ends after two attempts at each node. */
   async #read(options: CallOptions, isBrief: boolean): Promise<Value | undefined> {
     const { caller, settings } = this.#core;
-    const query = { k: this.#definition.key, meta: "1", consistency: "local" } as const;
+    const query = { k: this.definition.key, meta: "1", consistency: "local" } as const;
     const retries = isBrief ? 2 * settings.urls.length - 1 : settings.retries;
     const record = await caller.call("kv.record", { query, retries }, options).catch(ignoreMissingKey);
     return record && decodeRecord(record, "").value;
   }
 
   #history(options: CallOptions, consistency?: "local"): Promise<History> {
-    const query = { k: this.#definition.key, history: LIMITS.keyVersionsMax, consistency };
+    const query = { k: this.definition.key, history: LIMITS.keyVersionsMax, consistency };
     return this.#core.caller.call("kv.history", { query, isBackground: true }, options);
   }
 }

@@ -2,7 +2,7 @@ import { sleep } from "@dister/model";
 import { isDisterError, type LogId } from "@dister/types";
 import { CALL_OPTIONS, type CallOptions } from "./caller.ts";
 import { parseVersion, type StandardSchema } from "./config-schema.ts";
-import { type ConfigDefinition, ConfigSource, type ConfigState } from "./config-source.ts";
+import { ConfigSource, type ConfigState } from "./config-source.ts";
 import type { Core } from "./core.ts";
 import { Kv } from "./kv.ts";
 import { assertFunction, assertOptions, checkedTimeout } from "./settings.ts";
@@ -19,7 +19,7 @@ export interface ConfigOptions<Input> extends CallOptions {
 export interface Config<Output, Input = Output> extends Disposable {
   /** The output of the schema for the newest valid value. */
   readonly value: Output;
-  /** True if changes can be missing: the value is from a fallback, or the client has lost the cluster. */
+  /** True if changes can be missing: the value is from a fallback, the client has lost the cluster, or its token is refused. */
   readonly stale: boolean;
   /** Calls a listener with each new value, until the returned function is called. Its errors go to `onError` of the client. */
   onChange(listener: (value: Output) => unknown): () => void;
@@ -51,7 +51,7 @@ export async function openConfig<Output, Input>(
     const state = await core.tasks.runFor(options.signal, (signal) =>
       Promise.race([first.then(({ value }) => value), source.fallBack(signal, timeoutMs)]),
     );
-    const config = new FollowedConfig<Output, Input>(core, definition, state, scope);
+    const config = new FollowedConfig<Output, Input>(core, source, state, scope);
     core.tasks.run(async () => {
       try {
         for (let next = first; ; next = states.next()) config.receive((await next).value);
@@ -68,16 +68,16 @@ export async function openConfig<Output, Input>(
 
 class FollowedConfig<Output, Input> implements Config<Output, Input> {
   readonly #core: Core;
-  readonly #definition: ConfigDefinition<Output>;
+  readonly #source: ConfigSource<Output>;
   readonly #scope: Scope;
   readonly #listeners = new Set<(value: Output) => unknown>();
   /** Updates that wait for the log id of their write. */
   readonly #updates = new Map<Scope, LogId>();
   #state: ConfigState<Output>;
 
-  constructor(core: Core, definition: ConfigDefinition<Output>, state: ConfigState<Output>, scope: Scope) {
+  constructor(core: Core, source: ConfigSource<Output>, state: ConfigState<Output>, scope: Scope) {
     this.#core = core;
-    this.#definition = definition;
+    this.#source = source;
     this.#state = state;
     this.#scope = scope;
   }
@@ -87,7 +87,7 @@ class FollowedConfig<Output, Input> implements Config<Output, Input> {
   }
 
   get stale(): boolean {
-    const isFollowing = this.#state.logid !== undefined && !this.#scope.signal.aborted;
+    const isFollowing = this.#state.logid !== undefined && !this.#source.isFailing && !this.#scope.signal.aborted;
     return !isFollowing || this.#core.caller.state.status !== "connected";
   }
 
@@ -130,7 +130,7 @@ class FollowedConfig<Output, Input> implements Config<Output, Input> {
   }
 
   async #write(change: (stored: Input) => Input, options: CallOptions): Promise<LogId> {
-    const { key, schema, initial } = this.#definition;
+    const { key, schema, initial } = this.#source.definition;
     const kv = new Kv(this.#core.caller, "");
     for (;;) {
       const record = await kv.record(key, options);

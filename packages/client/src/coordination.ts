@@ -123,7 +123,7 @@ export async function once<T>(
       const reserved = await tasks.persist(reserve, holding.signal, isRepeated);
       lock.assertHeld();
       hasStarted = true;
-      const value = await job(holding);
+      const value = await completed(job, holding);
       await tasks.persist(() => markDone(reserved), signal);
       return { ran: true, value };
     };
@@ -137,6 +137,24 @@ export async function once<T>(
       }
     }
   });
+}
+
+/**
+ * A job that has taken its signal can return early after an abort, so it then counts as interrupted. One that has not taken it
+ * has run to its end, and must not be repeated.
+ */
+async function completed<T>(job: LockedWork<T>, { signal, token, fence }: LockHolding): Promise<T> {
+  let hasSignal = false;
+  const value = await job({
+    token,
+    fence,
+    get signal() {
+      hasSignal = true;
+      return signal;
+    },
+  });
+  if (hasSignal) signal.throwIfAborted();
+  return value;
 }
 
 /** Releases the lock only when the work has ended, also after an abort. */

@@ -112,14 +112,22 @@ export class Leases {
     return this.#releaseAll([...this.#held.values()], closedError());
   }
 
-  /** Neither waits for a cluster that is down nor reports it, because leases end by themselves. */
+  /** Does not wait for a cluster that is down, but continues in the background, until the leases have expired anyway. */
   async #releaseAll(leases: readonly HeldLease[], reason: DisterError): Promise<void> {
-    const { caller, settings, tasks } = this.#parts;
+    const { caller, platform, settings, tasks } = this.#parts;
     for (const lease of leases) lease.end(reason);
-    const ends = batches(leases).map((batch) => {
-      return caller.call("lease.end", { body: batch.map(({ id }) => id), retries: settings.urls.length });
+    const ends = batches(leases).map(async (batch) => {
+      const input = { body: batch.map(({ id }) => id), retries: settings.urls.length };
+      const expiredMs = platform.clock.nowMs() + Math.max(...batch.map(({ ttlMs }) => ttlMs));
+      const repeat = async (signal: AbortSignal): Promise<void> => {
+        const end = () => caller.call("lease.end", { body: input.body, isBackground: true }, { signal });
+        await tasks.persist(end, signal, (error) => isRetryable(error) && platform.clock.nowMs() < expiredMs);
+      };
+      await caller
+        .call("lease.end", input)
+        .catch((error) => (isRetryable(error) ? tasks.run(repeat) : tasks.report(error)));
     });
-    await Promise.all(ends).catch((error: unknown) => isRetryable(error) || tasks.report(error));
+    await Promise.all(ends);
   }
 
   #remove(lease: HeldLease): void {

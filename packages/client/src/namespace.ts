@@ -45,7 +45,8 @@ export interface Namespace {
   campaign(name: string, lead: LockedWork<unknown>, options?: CampaignOptions): Campaign;
   /**
    * Runs a job unless a call with the same name has done it, in any process. The others wait, and one of them takes over if the job
-   * throws or its process dies. The key `<name>.done` marks a job that has returned.
+   * throws or its process dies. The key `<name>.done` marks a job that has returned, unless it has taken its `signal`
+   * and that has aborted.
    * @throws the error of the job, and as {@link lock}.
    */
   once<T>(name: string, job: LockedWork<T>, options?: OnceOptions): Promise<OnceResult<T>>;

@@ -30,6 +30,7 @@ export function isWildcard(host: string): boolean {
 
 /** Waits until a server listens. Its errors remain those of the application. */
 export async function boundAddress(target: ListeningServer | BoundAddress, signal: AbortSignal): Promise<BoundAddress> {
+  if (typeof target === "function") throw invalid("server", "a function", "the server that its listen() returns");
   if (!isServer(target)) return { host: target?.host, port: checkedInteger("server.port", target?.port, 1, 65_535) };
   if (target.address() === null) {
     await new Promise<void>((resolve) => {

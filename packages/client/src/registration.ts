@@ -1,5 +1,5 @@
 import { sleep } from "@dister/model";
-import { isDisterError, LIMITS, type LogId, type Propagation, writtenAddress } from "@dister/types";
+import { isDisterError, isInUse, LIMITS, type LogId, type Propagation, writtenAddress } from "@dister/types";
 import type { CallOptions } from "./caller.ts";
 import { type Core, closeCore } from "./core.ts";
 import type { CheckDefinition, InstanceDefinition } from "./instances.ts";
@@ -8,6 +8,7 @@ import { type BoundAddress, boundAddress, isServer, isWildcard, type ListeningSe
 import { apiDefinitions, servicesClient } from "./services.ts";
 import { assertOptions, checkedInteger, checkedName, invalid } from "./settings.ts";
 import { isRetryable, type Scope, type Task } from "./tasks.ts";
+import { watch } from "./watch.ts";
 
 export interface RegisterOptions extends Pick<InstanceDefinition, "tags" | "meta" | "weight"> {
   /**
@@ -41,6 +42,11 @@ export interface Registration extends AsyncDisposable {
   readonly instance: OwnInstance | undefined;
   /** Whether the cluster has confirmed the instance, and its lease is valid. */
   readonly isRegistered: boolean;
+  /**
+   * Resolves when callers can choose the instance: it is registered, and its checks have passed. Needs the right to read the service.
+   * @throws the reason of the signal; DisterError `DISTER_ERR_CLOSED`.
+   */
+  ready(options?: Pick<CallOptions, "signal">): Promise<void>;
   /**
    * Takes the instance out of use for good, and waits until the callers have ended their requests to it. After an error, the
    * drain is repeated in the background.
@@ -137,9 +143,23 @@ class LeasedRegistration implements Registration {
     waiting.end();
     this.#endStart = undefined;
     signal.throwIfAborted();
+    if (isServer(this.#server) && this.#server.address() === null) {
+      tasks.report(invalid(`server of ${this.#name}`, "one that does not listen yet", "a call of its listen()"));
+    }
     if (refusal === undefined) return;
     await this.leave();
     throw refusal;
+  }
+
+  async ready(options: Pick<CallOptions, "signal"> = {}): Promise<void> {
+    assertOptions(options, ["signal"]);
+    await this.#core.tasks.runFor(options.signal, async (signal) => {
+      for await (const event of watch(this.#core, { service: this.#name }, { signal, instances: true })) {
+        const instance = event.type === "instance" ? event.instance : null;
+        if (instance !== null && instance.lease === this.#lease?.id && isInUse(instance)) return;
+      }
+      signal.throwIfAborted();
+    });
   }
 
   async drain(options: DrainLimits & CallOptions = {}): Promise<Propagation> {

@@ -137,7 +137,8 @@ export function checkedTimeout(timeoutMs: number): number {
 /** @throws DisterError `DISTER_ERR_INVALID`. */
 export function checkedInteger(field: string, value: number, min: number, max: number): number {
   if (Number.isSafeInteger(value) && value >= min && value <= max) return value;
-  throw invalid(field, String(value), `an integer from ${min}${max < Number.MAX_SAFE_INTEGER ? ` to ${max}` : ""}`);
+  const got = typeof value === "string" ? `the text ${JSON.stringify(value)}` : String(value);
+  throw invalid(field, got, `an integer from ${min}${max < Number.MAX_SAFE_INTEGER ? ` to ${max}` : ""}`);
 }
 
 /** Without this, a misspelled option in JavaScript would have no effect. @throws DisterError `DISTER_ERR_INVALID`. */

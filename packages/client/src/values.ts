@@ -56,6 +56,7 @@ export function decodeJson(value: Value, key: string): unknown {
 /** @throws DisterError `DISTER_ERR_INVALID` for what JSON cannot express, such as undefined, a bigint, or a cycle. */
 export function encodeJson(value: unknown, key: string): string {
   let got: string = typeof value;
+  if (value instanceof Promise) throw invalidValue(key, "a promise", "its awaited value");
   try {
     const text: string | undefined = JSON.stringify(value);
     if (text !== undefined) return text;

@@ -151,6 +151,7 @@ class WatchSource implements Watches {
 }
 
 function watchTarget(watched: Watched, namespace: string): WatchTarget {
+  if (typeof watched !== "object") throw invalid("watched", typeof watched, "an object such as { key }");
   const [[type, value] = [], ...others] = Object.entries(watched);
   if (others.length > 0) throw invalid("watched", `${others.length + 1} fields`, "one field");
   if (namespace !== "" && type !== "key" && type !== "prefix" && type !== "lock") {

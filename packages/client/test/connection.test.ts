@@ -211,3 +211,23 @@ describe("watches", () => {
     expect([await next, isKeptAlive()]).toEqual([{ done: true, value: undefined }, false]);
   });
 });
+
+test("a configuration is stale while its token is refused", async () => {
+  let isRefused = false;
+  const { client, calls, pass } = scriptedClient((call) => {
+    if (isRefused) call.fail("DISTER_ERR_TOKEN");
+    else if (call.op === "watch.state") call.reply({ events: [], logid: 10, next: null, cluster: "A" });
+    else if (call.op === "watch.changes") call.reply({ compacted: false, events: [], logid: 10, cluster: "A" });
+  });
+  const schema = { "~standard": { version: 1, vendor: "test", validate: (value: unknown) => ({ value }) } } as const;
+  const config = await client.config("k", schema, { initial: 1 });
+  await pass();
+  const seen = [config.stale];
+  isRefused = true;
+  calls("watch.follow")[0]!.fail("DISTER_ERR_TOKEN");
+  await pass(100);
+  seen.push(config.stale);
+  isRefused = false;
+  await pass(1_000);
+  expect([...seen, config.stale]).toEqual([false, true, false]);
+});

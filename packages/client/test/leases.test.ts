@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import type { LockHolding } from "../src/index.ts";
 import { type Received, scriptedClient, URLS } from "./scripted-platform.ts";
 
 /** Grants everything. The id of a call is also that of its lease, and its fencing token. */
@@ -120,6 +121,20 @@ describe("locks", () => {
     expect(calls("lease.end")).toMatchObject([{ body: [7] }]);
   });
 
+  test("withLock returns while the cluster is down, and its lock is released when that is back", async () => {
+    const { client, calls, refusing, sockets, isKeptAlive, pass } = scriptedClient(grant);
+    const working = client.withLock("a", () => {
+      for (const url of URLS) refusing.add(url);
+      sockets[0]!.listener.closed("connection closed", false);
+    });
+    await pass(3_000);
+    await working;
+    expect(isKeptAlive()).toBe(false);
+    refusing.clear();
+    await pass(1_000);
+    expect(calls("lease.end")).toMatchObject([{ body: [1] }]);
+  });
+
   test("withLock rejects if the lock was lost while its function ran", async () => {
     const { client, silent, pass } = scriptedClient(grant);
     const working = client.withLock("a", async ({ signal }) => {
@@ -161,6 +176,20 @@ describe("once", () => {
       call.op === "lease.create" ? call.fail("DISTER_ERR_SHARE") : undone(call),
     );
     await expect(client.once("a", () => expect.unreachable())).rejects.toMatchObject({ code: "DISTER_ERR_SHARE" });
+  });
+
+  test.each([
+    ["has taken its signal is interrupted by", true],
+    ["has not taken its signal is done in spite of", false],
+  ])("a job that %s an abort", async (_what, takesSignal) => {
+    const { client, calls } = scriptedClient(undone);
+    const stopping = new AbortController();
+    const job = (holding: LockHolding) => {
+      stopping.abort("stop");
+      return takesSignal && holding.signal.aborted;
+    };
+    const result = await client.once("a", job, { signal: stopping.signal }).catch((reason: unknown) => reason);
+    expect([result, calls("kv.set").length]).toEqual(takesSignal ? ["stop", 0] : [{ ran: true, value: false }, 1]);
   });
 
   test("the mark of a job is retained from the end of the job", async () => {

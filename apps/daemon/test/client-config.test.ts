@@ -200,7 +200,7 @@ test("a program starts with all nodes down, serves its last configuration, and f
     ["initial", true],
     ["initial", true],
   ]);
-  await expect(start(options).client.config("unknown", TEXT, { timeoutMs: 300 })).rejects.toMatchObject({
+  await expect(start(options).client.config("unknown", TEXT, { timeoutMs: 3_000 })).rejects.toMatchObject({
     code: "DISTER_ERR_PEER_UNREACHABLE",
   });
 

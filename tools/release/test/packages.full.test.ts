@@ -64,10 +64,11 @@ describe.each(packages)("$name from a registry", ({ name, folder, node }) => {
   });
 
   it("runs its README's example in an empty project, also on Node.js 20 if it allows that", async () => {
-    const oldest = node.startsWith(">=20") ? node20 : registry.env;
     const forExample = /^npm install (\S+) +# only for this example$/m.exec(
       readFileSync(join(folder, "README.md"), "utf8"),
     );
+    // A test node needs a newer version; application.full.test.ts runs the client on the oldest.
+    const oldest = node.startsWith(">=20") && forExample?.[1] !== "@dister/daemon" ? node20 : registry.env;
     const project = await install(name, oldest, forExample?.slice(1));
     writeFileSync(join(project, "example.js"), readmeExample(folder));
     for (const env of new Set([oldest, registry.env])) {

@@ -1,6 +1,7 @@
-// Loaded into each daemon: while a file exists, asynchronous syncs do not start. Writes and reads still work.
+// Loaded into each daemon: while a file exists, syncs outside of the main thread do not start. Writes and reads still work.
 import fs from "node:fs";
 import { syncBuiltinESMExports } from "node:module";
+import threads from "node:worker_threads";
 
 const RETRY_MS = 20;
 
@@ -18,7 +19,25 @@ function isHanging(file: string): boolean {
   }
 }
 
+/** The thread that writes the log gets its program as text, and loads no modules of the process. */
+function withHangingSyncs(program: string, file: string): string {
+  return `{
+    const fs = process.getBuiltinModule("node:fs");
+    const sync = fs.fdatasyncSync;
+    ${isHanging.toString()}
+    fs.fdatasyncSync = (descriptor) => {
+      while (isHanging(${JSON.stringify(file)})) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ${RETRY_MS});
+      sync(descriptor);
+    };
+  }${program}`;
+}
+
 if (path !== undefined) {
+  threads.Worker = class extends threads.Worker {
+    constructor(program: string | URL, options?: threads.WorkerOptions) {
+      super(options?.eval ? withHangingSyncs(String(program), path!) : program, options);
+    }
+  };
   for (const name of ["fsync", "fdatasync"] as const) {
     const sync = fs[name];
     const delayed = (descriptor: number, done: fs.NoParamCallback): void => {

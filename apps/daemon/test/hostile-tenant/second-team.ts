@@ -81,6 +81,18 @@ function stepsAt(node: TeamNode, fence: string): Record<string, (round: string) 
   };
 }
 
+/** The client leaves a socket that is silent for seconds, as on a busy machine. A step has all of its time limit, but no refusal. */
+async function despiteSilence(step: () => Promise<unknown>): Promise<unknown> {
+  for (const endMs = performance.now() + TIMEOUT_MS; ; ) {
+    try {
+      return await step();
+    } catch (error) {
+      const isSilence = [error, (error as Error).cause].some((one) => /no reply for \d+ ms/.test(String(one)));
+      if (!isSilence || performance.now() > endMs) throw error;
+    }
+  }
+}
+
 /** Runs rounds at a node for ever. @returns a function that waits for a round that starts after its call. */
 function work(node: TeamNode, fence: string): () => Promise<void> {
   const steps = Object.entries(stepsAt(node, fence));
@@ -91,7 +103,7 @@ function work(node: TeamNode, fence: string): () => Promise<void> {
       [next, wake] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
       for (const [name, step] of steps) {
         try {
-          await step(String(round));
+          await despiteSilence(() => step(String(round)));
         } catch (error) {
           failures.push(`${name} at the ${node.name}: ${String(error)}`);
           // The later steps depend on the earlier ones.

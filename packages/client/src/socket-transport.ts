@@ -1,5 +1,6 @@
 import { DisterError, isDisterError, LIMITS, SOCKET_PROTOCOL, type Timer } from "@dister/types";
 import type { Platform, Socket } from "./platform.ts";
+import type { Settings } from "./settings.ts";
 import { type Attempt, type Cancel, decodeReply, type EncodedCall, parseJson, type Transport } from "./transport.ts";
 
 /** A UTF-16 code unit has at most three bytes in UTF-8. */
@@ -18,6 +19,7 @@ const REFUSED_MS = 30_000;
 export class SocketTransport implements Transport {
   readonly #platform: Platform;
   readonly #http: Transport;
+  readonly #openingTicks: number;
   /** That of the last call, and those with calls from before a move to another node. */
   readonly #connections = new Map<string, Connection>();
   readonly #refusedUntilMs = new Map<string, number>();
@@ -25,7 +27,9 @@ export class SocketTransport implements Transport {
   #lastId = 0;
 
   /** @param http - for calls that exceed a frame or return a file, and where WebSockets are refused. */
-  constructor(platform: Platform, http: Transport) {
+  constructor(platform: Platform, http: Transport, { urls, timeoutMs }: Settings) {
+    // A new connection to the only node would wait in the same queue again, and never open while that node is busy.
+    this.#openingTicks = Math.max(PING_TICKS + PONG_TICKS, urls.length === 1 ? Math.ceil(timeoutMs / TICK_MS) : 0);
     this.#platform = platform;
     this.#http = http;
   }
@@ -38,7 +42,7 @@ export class SocketTransport implements Transport {
     if (!this.canPush(url)) return this.#sendWithoutSocket(attempt);
     let connection = this.#connections.get(url);
     if (connection === undefined || connection.isClosed) {
-      connection = new Connection(this.#platform, url, (unsent) => this.#refused(url, unsent));
+      connection = new Connection(this.#platform, url, this.#openingTicks, (unsent) => this.#refused(url, unsent));
       this.#connections.set(url, connection);
     }
     if (connection !== this.#current) this.#current?.retire();
@@ -101,10 +105,16 @@ class Connection {
   #tick: Timer | undefined;
   #silentTicks = 0;
   /** The silent tick at which the connection has failed, once a reply to a ping or to the handshake is due. */
-  #failsAtTick: number | undefined = PING_TICKS + PONG_TICKS;
+  #failsAtTick: number | undefined;
 
   /** @param onRefused - takes over the calls if the address has no WebSockets. */
-  constructor(platform: Platform, url: string, onRefused: (unsent: readonly SocketCall[]) => void) {
+  constructor(
+    platform: Platform,
+    url: string,
+    openingTicks: number,
+    onRefused: (unsent: readonly SocketCall[]) => void,
+  ) {
+    this.#failsAtTick = openingTicks;
     this.#platform = platform;
     this.#url = url;
     this.#socket = platform.openSocket(`${url.replace(/^http/, "ws")}/ws`, SOCKET_PROTOCOL, {

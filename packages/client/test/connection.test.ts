@@ -34,6 +34,16 @@ describe("silence", () => {
     expect(await reading).toBe(B);
   });
 
+  test("a connection to the only node has the time limit of a call to open", async () => {
+    const { client, silent, sockets, pass } = scriptedClient(replyWithUrl, { urls: A });
+    silent.add(A);
+    const reading = client.kv.get("k");
+    await pass(8_000);
+    silent.clear();
+    sockets[0]!.listener.opened();
+    expect([await reading, sockets.length]).toEqual([A, 1]);
+  });
+
   test("a slow call stays at a node that answers pings, and an idle client sends none", async () => {
     const { client, calls, sockets, pass } = scriptedClient(undefined, { timeoutMs: 600_000 });
     const reading = client.kv.get("k");

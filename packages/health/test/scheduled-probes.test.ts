@@ -38,7 +38,8 @@ describe("probeFor", () => {
   });
 
   test("probeFor refuses an instance without a required field and names the field", () => {
-    const node = nodeOf("web", { url: "http://127.0.0.1/" });
+    // Without the address that an instance takes from its URL.
+    const { host: _host, port: _port, ...node } = nodeOf("web", { url: "http://127.0.0.1/" });
     expect(() => probeFor("tcp", node)).toThrow("invalid host: got nothing");
     expect(() => probeFor("tcp", { ...node, host: "a" })).toThrow("invalid port: got nothing");
     expect(() => probeFor("mysql", { ...node, host: "a", port: "1" })).toThrow("invalid user: got nothing");

@@ -55,7 +55,7 @@ export type Input<Name extends OperationName> = Schedule &
 type WithQuery<Name extends OperationName> = { readonly query: OperationQuery<Name> };
 type WithBody<Name extends OperationName> = { readonly body: OperationBody<Name> };
 
-interface Schedule {
+export interface Schedule {
   /** Milliseconds for which the node may delay its reply, in addition to the time limit. Each attempt sends the rest as `wait`. */
   readonly waitMs?: number | undefined;
   /** Overrides the number of the client. */
@@ -116,7 +116,7 @@ const SCALAR_REPLIES: Partial<Record<OperationName, string>> = {
 } satisfies { [Name in OperationName as OperationReply<Name> extends object ? never : Name]: string };
 
 /** Retryable errors that last until someone acts, so that a caller gets them at once. */
-const LASTING: ReadonlySet<ErrorCode> = new Set(["DISTER_ERR_NO_HEALTHY_NODE", "DISTER_ERR_STATE_FULL"]);
+const LASTING: ReadonlySet<ErrorCode> = new Set(["DISTER_ERR_STATE_FULL"]);
 /** Retryable errors of a node that works. All others move the client to the next node. */
 const TEMPORARY: ReadonlySet<ErrorCode> = new Set([
   "DISTER_ERR_BUSY",
@@ -277,7 +277,7 @@ export class Caller {
     const { settings, platform } = this.#parts;
     return new Promise((resolve, reject) => {
       signal?.throwIfAborted();
-      if (this.#status === "closed") return resolve(closedError(false));
+      if (this.#status === "closed") return resolve(closedError());
       const position = this.#position;
       const end = (): void => {
         timer.cancel();

@@ -172,7 +172,7 @@ function clientMethods(core: Core): Omit<Client, "state" | "close" | typeof Symb
     watch: (watched, options) => watch(core, watched, options),
     followers: (followed, options) => listFollowers(caller, followed, options),
     register: (name, server, options) => register(core, name, server, options),
-    lease: (options) => createLease(core, options),
+    lease: (options) => createLease(core.leases, options),
     leases: (options) => caller.call("lease.list", {}, options),
     audit: (options) => caller.call("audit.list", {}, options),
     fetch: createFetch(core, tables),

@@ -36,7 +36,7 @@ export class ConfigFile {
   /** Works in the background, so that a slow disk does not delay changes. */
   save(value: string | null): void {
     this.#wanted = JSON.stringify({ key: this.#key, value });
-    if (!this.#isSaving) this.#core.tasks.run(() => this.#write());
+    if (!this.#isSaving && this.#wanted !== this.#saved) this.#core.tasks.run(() => this.#write());
   }
 
   async #write(): Promise<void> {

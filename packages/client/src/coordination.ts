@@ -11,7 +11,7 @@ import {
   lockRequest,
 } from "./lock.ts";
 import { assertFunction, assertOptions } from "./settings.ts";
-import { isRetryable } from "./tasks.ts";
+import { isRetryable, whenAborted } from "./tasks.ts";
 
 /** A function that runs under a lock. */
 export type LockedWork<T> = (holding: LockHolding) => T | Promise<T>;
@@ -62,9 +62,8 @@ export function campaign(core: Core, name: string, lead: LockedWork<unknown>, op
   let term: AbortSignal | undefined;
   const leadUntilLost = async (holding: LockHolding): Promise<never> => {
     term = holding.signal;
-    const lost = new Promise((resolve) => holding.signal.addEventListener("abort", resolve));
     await lead(holding);
-    await lost;
+    await whenAborted(holding.signal);
     throw holding.signal.reason;
   };
   const task = tasks.run((signal) =>

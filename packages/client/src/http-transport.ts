@@ -69,13 +69,14 @@ export function networkError(url: string, thrown: unknown): DisterError {
   const isBadPort = root["message"] === "bad port";
   const reason = code ?? (isBadPort ? "fetch blocks this port: use another API port" : "connection failed");
   // Without a connection, nothing was sent. Browsers do not report this, so there the write may have been applied.
-  const sent =
-    !isBadPort &&
-    !/CERT|^UNABLE_TO_VERIFY/.test(code ?? "") &&
-    root["syscall"] !== "connect" &&
-    root["syscall"] !== "getaddrinfo" &&
-    code !== "UND_ERR_CONNECT_TIMEOUT";
+  const sent = !isBadPort && !/CERT|^UNABLE_TO_VERIFY/.test(code ?? "") && !isConnectFailure(root);
   return new DisterError("DISTER_ERR_PEER_UNREACHABLE", { peer: url, reason, sent }, { cause: thrown });
+}
+
+/** True for a cause of an error of `fetch` which shows that no connection was made. */
+export function isConnectFailure(cause: unknown): boolean {
+  const { syscall, code } = (cause ?? {}) as { syscall?: unknown; code?: unknown };
+  return syscall === "connect" || syscall === "getaddrinfo" || code === "UND_ERR_CONNECT_TIMEOUT";
 }
 
 function queryText(query: NonNullable<Attempt["call"]["query"]>): string {

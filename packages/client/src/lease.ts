@@ -1,5 +1,5 @@
 import { DisterError, isDisterError, LIMITS, type LogId, type OperationReply, type Timer } from "@dister/types";
-import type { CallOptions, CallParts } from "./caller.ts";
+import type { CallOptions, CallParts, Schedule } from "./caller.ts";
 import { assertOptions, checkedInteger } from "./settings.ts";
 import { closedError, isRetryable } from "./tasks.ts";
 
@@ -43,15 +43,10 @@ const RETRY_MS = 1_000;
 const [SHARED_PART, SHARED_USES_MAX] = [0.01, LIMITS.leaseKeysMax];
 const RELEASED = new DisterError("DISTER_ERR_STOPPED", { what: "the lease" });
 
-export async function createLease(
-  core: CallParts & { readonly leases: Leases },
-  options: LeaseOptions = {},
-): Promise<HeldLease> {
+export async function createLease(leases: Leases, options: LeaseOptions = {}): Promise<HeldLease> {
   assertOptions(options, ["ttlMs", "signal", "timeoutMs"]);
-  const { ttlMs: given, ...call } = options;
-  const [ttlMs, sentMs] = [checkedTtl(given), core.platform.clock.nowMs()];
-  const { id } = await core.caller.call("lease.create", { body: { ttl: ttlMs } }, call);
-  return await core.leases.add({ id, ttlMs, sentMs }, call);
+  const { ttlMs, ...call } = options;
+  return await leases.create(checkedTtl(ttlMs), call);
 }
 
 /** @throws DisterError `DISTER_ERR_INVALID`. */
@@ -70,6 +65,14 @@ export class Leases {
 
   constructor(parts: CallParts) {
     this.#parts = parts;
+  }
+
+  /** Creates a lease that renews itself. */
+  async create(ttlMs: number, options: CallOptions, schedule: Schedule = {}): Promise<HeldLease> {
+    const { platform, caller } = this.#parts;
+    const sentMs = platform.clock.nowMs();
+    const { id } = await caller.call("lease.create", { body: { ttl: ttlMs }, ...schedule }, options);
+    return await this.add({ id, ttlMs, sentMs }, options);
   }
 
   /** Renews a lease from now on. If its request has taken most of the TTL, as during an election, first before it is used. */

@@ -84,7 +84,7 @@ class Claim {
   readonly #request: LockRequest;
   readonly #signal: AbortSignal;
   readonly #deadlineMs: number;
-  /** A claim with an unknown outcome. A new one would wait behind it until its lease has expired. */
+  /** A claim with an unknown outcome. A new one would be next in the queue, and wait until this one has expired. */
   #unknown: { readonly requestId: string; readonly sentMs: number } | undefined;
 
   constructor(core: Core, request: LockRequest, signal: AbortSignal) {

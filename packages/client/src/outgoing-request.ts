@@ -1,3 +1,5 @@
+import { isConnectFailure } from "./http-transport.ts";
+
 export type Fetch = typeof globalThis.fetch;
 
 /** The arguments of `fetch` in a form that can be sent to any URL. */
@@ -40,10 +42,7 @@ export function isValid({ url, init, isReplayable }: OutgoingRequest): boolean {
 export function isUnconnected(error: unknown): boolean {
   const { cause } = (error ?? {}) as { cause?: { errors?: unknown[] } };
   // A name with several addresses has an error for each.
-  return (cause?.errors ?? [cause]).every((one) => {
-    const { syscall, code } = (one ?? {}) as { syscall?: string; code?: string };
-    return syscall === "connect" || syscall === "getaddrinfo" || code === "UND_ERR_CONNECT_TIMEOUT";
-  });
+  return (cause?.errors ?? [cause]).every(isConnectFailure);
 }
 
 /** Continues a request that was sent with `redirect: "manual"` as the Fetch standard does (§4.4). */

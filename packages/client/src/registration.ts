@@ -232,7 +232,7 @@ class LeasedRegistration implements Registration {
 
   /** Brings the cluster to the present state of this registration. */
   async #reconcile(signal: AbortSignal): Promise<void> {
-    const { caller, leases, platform } = this.#core;
+    const { caller, leases } = this.#core;
     const instance = this.#instance ?? (await this.#findAddress(signal));
     this.#instance = instance;
     if (this.isRegistered) {
@@ -242,10 +242,8 @@ class LeasedRegistration implements Registration {
     }
     while (!this.isRegistered) {
       if (this.#lease?.signal.aborted !== false) {
-        const [ttlMs, sentMs] = [this.#ttlMs, platform.clock.nowMs()];
-        const { id } = await caller.call("lease.create", { body: { ttl: ttlMs }, ...this.#oneRound() }, { signal });
+        this.#lease = await leases.create(this.#ttlMs, { signal }, this.#oneRound());
         this.#isWritten = false;
-        this.#lease = await leases.add({ id, ttlMs, sentMs }, { signal });
         this.#lease.signal.addEventListener("abort", () => this.#pause?.end());
       }
       await this.#write(this.#lease.id, { signal });

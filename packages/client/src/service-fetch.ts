@@ -14,7 +14,7 @@ import {
   outgoingRequest,
 } from "./outgoing-request.ts";
 import type { ServiceTable, ServiceTables } from "./service-table.ts";
-import { assertOptions, invalid } from "./settings.ts";
+import { assertOptions, checkedInteger, invalid } from "./settings.ts";
 
 export interface FetchOptions extends ChoiceOptions {
   /** Further instances that one request can try, default 2; 0 turns retries off. */
@@ -45,7 +45,7 @@ export function createFetch(core: Core, tables: ServiceTables, options: FetchOpt
   assertOptions(options, [...CHOICE_OPTIONS, "retries", "key", "fetch"]);
   const { retries = 2, key: keyOf, fetch = core.platform.fetch } = options;
   const selection = selectionOf(options);
-  if (!Number.isSafeInteger(retries) || retries < 0) throw invalid("retries", String(retries), "an integer from 0");
+  checkedInteger("retries", retries, 0, Number.MAX_SAFE_INTEGER);
   if (typeof keyOf !== (selection.policy === "hash" ? "function" : "undefined")) {
     throw invalid("key", typeof keyOf, "a function with policy hash, and nothing with others");
   }

@@ -8,7 +8,7 @@ import { ExpiredInstances } from "./expired-instances.ts";
 import { type FollowedInstance, followed, type InstanceEvent } from "./followed-instance.ts";
 import { RetryBudget } from "./retry-budget.ts";
 import { checkedName, invalid } from "./settings.ts";
-import { closedError, isRetryable } from "./tasks.ts";
+import { closedError, isRetryable, whenAborted } from "./tasks.ts";
 import { followInBackground } from "./watch.ts";
 
 /** A table is dropped after this long without use, and one without instances at the first check. */
@@ -254,8 +254,4 @@ export class ServiceTable {
     const details = { name: this.name, reason: `its instances are not known yet: ${text}` };
     return new DisterError("DISTER_ERR_NO_HEALTHY_NODE", details, { cause });
   }
-}
-
-function whenAborted(signal: AbortSignal): Promise<unknown> {
-  return new Promise((resolve) => (signal.aborted ? resolve(undefined) : signal.addEventListener("abort", resolve)));
 }

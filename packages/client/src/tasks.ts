@@ -164,6 +164,10 @@ export function isRetryable(error: unknown): boolean {
   return isDisterError(error) && error.retryable;
 }
 
+export function whenAborted(signal: AbortSignal): Promise<unknown> {
+  return new Promise((resolve) => (signal.aborted ? resolve(undefined) : signal.addEventListener("abort", resolve)));
+}
+
 /** An application can throw anything, even an object without `toString`. */
 function textOf(thrown: unknown): string {
   const text = (thrown as { message?: unknown } | null | undefined)?.message ?? thrown;

@@ -138,7 +138,7 @@ export class NaiveState {
     }
   }
 
-  #publishServices(): void {
+  #publishServices(isExpiry = false): void {
     for (const name of this.#changed) {
       this.#serviceLogId = this.#appliedLogId;
       const service = this.#services.get(name) ?? null;
@@ -146,7 +146,7 @@ export class NaiveState {
       this.#published.set(name, service);
       const ids = new Set([...(service?.node ?? []), ...(previous?.node ?? [])].map(({ id }) => id));
       const instances = [...ids].map((id) => ({ id, instance: find(service, id), previous: find(previous, id) }));
-      const records = { service: recordOf(service), previous: recordOf(previous) };
+      const records = { service: recordOf(service), previous: recordOf(previous), ...(isExpiry && { isExpiry }) };
       this.events.push({ type: "service", logId: this.#appliedLogId, name, ...records, instances });
     }
     this.#changed = new Set();
@@ -309,7 +309,7 @@ export class NaiveState {
       const leased = node.filter(({ lease }) => ended.includes(Number(lease)));
       this.#instanceDelete(leased.map(({ id }) => ({ service, id })));
     }
-    this.#publishServices();
+    this.#publishServices(isExpiry);
     for (const id of ended) this.events.push({ type: "lease", logId: this.#appliedLogId, id, lease: null });
     let changed = ended.length;
     for (const { name, claims, delayedUntilMs } of this.locks()) {

@@ -15,7 +15,7 @@ import type { Nemesis, NemesisContext } from "./nemesis.ts";
  * other nodes without voting before that, or `either`.
  */
 const DAMAGED_MAY = "either" as "refuse" | "start" | "either";
-/** Error of a daemon with a damaged log. It exits with 78 at its start, with 1 later. */
+/** Error of a daemon with a damaged log. It exits with 65 at its start, with 1 later. */
 const REPORTS_DAMAGE = /the log is damaged/;
 /** A start may take long on a busy machine. */
 const START_MS = 30_000;
@@ -70,7 +70,7 @@ export const damage: Nemesis = {
 };
 
 function isDamaged({ code, stderr }: Ended): boolean {
-  return (code === 1 || code === 78) && REPORTS_DAMAGE.test(stderr);
+  return (code === 1 || code === 65) && REPORTS_DAMAGE.test(stderr);
 }
 
 /** Damages the log in one of three ways. */

@@ -22,6 +22,25 @@ export { afterFolder, folderOf, type KvPage, type KvPageQuery, readPage } from "
 export { isLoopback } from "./loopback.ts";
 export { type OpenRequest, parseRequestId, type RequestIdParts, RequestNumbers } from "./request-id.ts";
 export {
+  type ConfigReport,
+  configReports,
+  isReportMeta,
+  isRolloutKey,
+  parseRollout,
+  parseTrial,
+  type Refusal,
+  type Rollout,
+  type RolloutFailure,
+  type RolloutStage,
+  type RolloutStatus,
+  reportsMeta,
+  restartKey,
+  rolloutKey,
+  type Trial,
+  trialKey,
+  trialStage,
+} from "./rollout.ts";
+export {
   forgets,
   instanceKey,
   isAvailable,

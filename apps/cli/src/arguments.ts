@@ -24,6 +24,37 @@ export function readMilliseconds(text: string): number {
   return readInteger(text, 1, 2_147_483_647);
 }
 
+const UNIT_MS = { d: 86_400_000, h: 3_600_000, m: 60_000, s: 1_000, ms: 1 } as const;
+const DURATION_PART = /(\d+(?:\.\d+)?)(ms|s|m|h|d)/g;
+
+/**
+ * Parses a duration such as `500ms`, `1.5h`, or `1m30s` into milliseconds.
+ * Only 0 needs no unit: the API counts in milliseconds, and most other tools in seconds.
+ */
+export function readDuration(text: string, minMs: number, maxMs: number): number {
+  if (text !== "0" && (text === "" || text.replace(DURATION_PART, "") !== "")) {
+    const examples = /^\d+$/.test(text) ? `${text}s or ${text}ms` : "500ms, 10s, 1m30s, 2h, or 7d";
+    throw new InvalidArgumentError(`Expected a duration with a unit, such as ${examples}.`);
+  }
+  let ms = 0;
+  for (const [, count, unit] of text.matchAll(DURATION_PART)) {
+    ms += Math.round(Number(count) * UNIT_MS[unit as keyof typeof UNIT_MS]);
+  }
+  if (ms >= minMs && ms <= maxMs) return ms;
+  throw new InvalidArgumentError(`Expected a duration from ${formatDuration(minMs)} to ${formatDuration(maxMs)}.`);
+}
+
+/** The text that {@link readDuration} parses into `ms`. */
+export function formatDuration(ms: number): string {
+  let text = "";
+  let rest = ms;
+  for (const [unit, unitMs] of Object.entries(UNIT_MS)) {
+    if (rest >= unitMs) text += `${Math.floor(rest / unitMs)}${unit}`;
+    rest %= unitMs;
+  }
+  return text === "" ? "0" : text;
+}
+
 /** Parses an integer from `min` to `max`. */
 export function readInteger(text: string, min: number, max: number): number {
   const value = Number(text);

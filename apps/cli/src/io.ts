@@ -1,3 +1,6 @@
+/** The signals that request the end of a command. */
+export const ENDING_SIGNALS: readonly NodeJS.Signals[] = ["SIGINT", "SIGTERM", "SIGHUP"];
+
 /** The environment of one run. */
 export interface Io {
   /** Receives the result only. */
@@ -10,10 +13,11 @@ export interface Io {
   /** How this program was called, for hints: `dister`, `npx dister`. */
   readonly command: string;
   /**
-   * Handles SIGINT, SIGTERM, and SIGHUP. Without a listener, these end the process at once.
+   * Handles signals. Without a listener, they end the process at once.
+   * @param signals - default: {@link ENDING_SIGNALS}.
    * @returns a function that removes the listener.
    */
-  onSignal(listener: (signal: NodeJS.Signals) => void): () => void;
+  onSignal(listener: (signal: NodeJS.Signals) => void, signals?: readonly NodeJS.Signals[]): () => void;
 }
 
 export interface Input extends AsyncIterable<Uint8Array> {

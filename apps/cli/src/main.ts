@@ -1,8 +1,6 @@
 import { basename, relative } from "node:path";
-import type { Io } from "./io.ts";
+import { ENDING_SIGNALS, type Io } from "./io.ts";
 import { run } from "./run.ts";
-
-const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 
 /** The command that runs this program, for hints. */
 function commandOf(script: string): string {
@@ -21,10 +19,10 @@ const io: Io = {
   },
   env: process.env,
   command: commandOf(process.argv[1] ?? "dister"),
-  onSignal(listener) {
-    for (const signal of SIGNALS) process.on(signal, listener);
+  onSignal(listener, signals = ENDING_SIGNALS) {
+    for (const signal of signals) process.on(signal, listener);
     return () => {
-      for (const signal of SIGNALS) process.off(signal, listener);
+      for (const signal of signals) process.off(signal, listener);
     };
   },
 };

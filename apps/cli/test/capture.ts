@@ -1,5 +1,6 @@
 import { Readable } from "node:stream";
 import type { Io } from "../src/index.ts";
+import { ENDING_SIGNALS } from "../src/io.ts";
 
 /** The environment of one run: records the output and sends signals. */
 export class Capture implements Io {
@@ -8,7 +9,7 @@ export class Capture implements Io {
   readonly env: Record<string, string | undefined>;
   readonly command = "dister";
   stdin: Io["stdin"] = Readable.from([]);
-  readonly #listeners = new Set<(signal: NodeJS.Signals) => void>();
+  readonly #listeners = new Map<(signal: NodeJS.Signals) => void, readonly NodeJS.Signals[]>();
   readonly #waiting = new Set<() => void>();
 
   constructor(env: Record<string, string | undefined> = {}) {
@@ -18,8 +19,8 @@ export class Capture implements Io {
   readonly stdout: Io["stdout"] = { write: (text) => this.#note(() => (this.out += text)) };
   readonly stderr: Io["stderr"] = { write: (text: string) => this.#note(() => (this.err += text)) };
 
-  onSignal(listener: (signal: NodeJS.Signals) => void): () => void {
-    this.#listeners.add(listener);
+  onSignal(listener: (signal: NodeJS.Signals) => void, signals = ENDING_SIGNALS): () => void {
+    this.#listeners.set(listener, signals);
     return () => void this.#listeners.delete(listener);
   }
 
@@ -29,7 +30,7 @@ export class Capture implements Io {
   }
 
   signal(signal: NodeJS.Signals = "SIGINT"): void {
-    for (const listener of this.#listeners) listener(signal);
+    for (const [listener, signals] of this.#listeners) if (signals.includes(signal)) listener(signal);
   }
 
   /** Resolves with the first match in standard output, as soon as there is one. */

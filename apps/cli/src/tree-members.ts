@@ -1,0 +1,126 @@
+import { readdirSync, readFileSync } from "node:fs";
+
+/** Environment variable that marks the processes of a tree: `/ID`, or `/OUTER/INNER` for a tree within a tree. */
+export const TREE_VARIABLE = "DISTER_TREE";
+
+/** Fields of `/proc/PID/stat`. */
+interface ProcessStat {
+  readonly pid: number;
+  readonly parent: number;
+  readonly group: number;
+  /** In the foreground group of its terminal. */
+  readonly isForeground: boolean;
+  readonly isZombie: boolean;
+  /** Distinguishes processes that had the same id. */
+  readonly startTicks: number;
+}
+
+/**
+ * Finds and signals the processes of a tree. On Linux, these are the members of its process group, processes with its
+ * mark in their environment, and the descendants of both. Elsewhere, only {@link TreeMembers.target} is found.
+ */
+export class TreeMembers {
+  /** The first process, or its group as a negative id. */
+  readonly target: number;
+  readonly #id: string;
+  /** Undefined without `/proc`. */
+  readonly #first: ProcessStat | undefined;
+  /** The result of the last scan. A process remains a member when its parent ends. */
+  #known: readonly ProcessStat[];
+
+  constructor(id: string, pid: number, ownsGroup: boolean) {
+    this.target = ownsGroup ? -pid : pid;
+    this.#id = id;
+    this.#first = readStat(pid);
+    this.#known = this.#first === undefined ? [] : [this.#first];
+  }
+
+  anyAlive(): boolean {
+    if (this.#first === undefined) return send(this.target, 0);
+    const isAlive = ({ pid, startTicks }: ProcessStat): boolean => {
+      const stat = readStat(pid);
+      return stat?.startTicks === startTicks && !stat.isZombie;
+    };
+    // Two scans, because one misses the child of a process that forks and ends meanwhile.
+    return this.#known.some(isAlive) || this.#scan().length > 0 || this.#scan().length > 0;
+  }
+
+  /** Sends a signal once to each process. */
+  signal(signal: NodeJS.Signals): void {
+    // The terminal has sent these to its foreground group, and many programs skip their cleanup after a second one.
+    const isFromKeyboard = signal === "SIGINT" || signal === "SIGQUIT";
+    if (this.#first === undefined) {
+      if (this.target < 0 || !isFromKeyboard) send(this.target, signal);
+      return;
+    }
+    const others = this.#scan().filter(({ group }) => -group !== this.target);
+    if (this.target < 0) send(this.target, signal);
+    for (const { pid, isForeground } of others) {
+      if (isFromKeyboard && isForeground) continue;
+      // An inner `dister` passes signals on itself, for example after it has drained its instance.
+      if (signal === "SIGKILL" || !readMark(pid).includes(`${this.#id}/`)) send(pid, signal);
+    }
+  }
+
+  #scan(): readonly ProcessStat[] {
+    const candidates = readdirSync("/proc")
+      .filter((name) => /^\d+$/.test(name))
+      .flatMap((name) => readStat(Number(name)) ?? [])
+      .filter(({ startTicks, isZombie }) => startTicks >= this.#first!.startTicks && !isZombie);
+    const known = new Map(this.#known.map(({ pid, startTicks }) => [pid, startTicks]));
+    const members = new Set(
+      candidates.filter(
+        ({ pid, group, startTicks }) =>
+          known.get(pid) === startTicks || -group === this.target || readMark(pid).includes(this.#id),
+      ),
+    );
+    // The loop also visits the members that it adds.
+    for (const { pid } of members) {
+      for (const candidate of candidates) if (candidate.parent === pid) members.add(candidate);
+    }
+    this.#known = [...members];
+    return this.#known;
+  }
+}
+
+/** Returns false if the target does not exist. */
+function send(target: number, signal: NodeJS.Signals | 0): boolean {
+  try {
+    return process.kill(target, signal);
+  } catch {
+    return false;
+  }
+}
+
+/** @see proc_pid_stat(5) */
+function readStat(pid: number): ProcessStat | undefined {
+  const text = readProcessFile(pid, "stat");
+  if (text === "") return undefined;
+  // The name of the program, in parentheses, can contain any character.
+  const fields = text.slice(text.lastIndexOf(")") + 2).split(" ");
+  const [state, parent, group, , , foregroundGroup] = fields;
+  const [threads, , startTicks] = fields.slice(17);
+  return {
+    pid,
+    parent: Number(parent),
+    group: Number(group),
+    isForeground: group === foregroundGroup,
+    // The state is that of the main thread, which can end before the others.
+    isZombie: state === "Z" && Number(threads) <= 1,
+    startTicks: Number(startTicks),
+  };
+}
+
+function readMark(pid: number): string {
+  const variables = readProcessFile(pid, "environ").split("\0");
+  return variables.find((variable) => variable.startsWith(`${TREE_VARIABLE}=`)) ?? "";
+}
+
+/** Empty if the process has ended or the file is not readable. */
+function readProcessFile(pid: number, name: string): string {
+  try {
+    return readFileSync(`/proc/${pid}/${name}`, "latin1");
+  } catch {
+    return "";
+  }
+}

@@ -25,6 +25,7 @@ import { type NodesClient, nodesClient } from "./nodes.ts";
 import type { BoundAddress, ListeningServer } from "./own-address.ts";
 import type { Platform } from "./platform.ts";
 import { type RegisterOptions, type Registration, register } from "./registration.ts";
+import { type RolloutsClient, rolloutsClient } from "./rollouts.ts";
 import { createFetch, type FetchOptions } from "./service-fetch.ts";
 import { ServiceTables } from "./service-table.ts";
 import { type ServicesClient, servicesClient } from "./services.ts";
@@ -64,6 +65,7 @@ export interface Client extends Namespace, AsyncDisposable {
   readonly state: ConnectionState;
   readonly nodes: NodesClient;
   readonly services: ServicesClient;
+  readonly rollouts: RolloutsClient;
   readonly tokens: TokensClient;
   readonly roles: RolesClient;
   readonly owners: OwnersClient;
@@ -167,6 +169,7 @@ function clientMethods(core: Core): Omit<Client, "state" | "close" | typeof Symb
   return {
     ...namespaceMethods(core, ""),
     services,
+    rollouts: rolloutsClient(core),
     nodes: nodesClient(caller),
     ...accessClients(caller),
     watch: (watched, options) => watch(core, watched, options),

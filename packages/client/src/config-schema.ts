@@ -48,3 +48,8 @@ export async function parseVersion<Output>(
   const details = { field, got: "an invalid value", allowed: message };
   throw new DisterError("DISTER_ERR_INVALID", details, { message: `invalid ${field}: ${message}` });
 }
+
+/** For all who can read the service, and so without the message of a schema, which can quote the value. */
+export function refusalReason({ details, message }: DisterError): string {
+  return "field" in details ? `invalid ${String(details["field"])}; the log of the instance has details` : message;
+}

@@ -1,8 +1,8 @@
-import { sleep } from "@dister/model";
+import { type Refusal, sleep } from "@dister/model";
 import { DisterError, isDisterError, LIMITS, type LogId, logIdIndex, type OperationReply } from "@dister/types";
 import type { CallOptions } from "./caller.ts";
 import { ConfigFile } from "./config-file.ts";
-import { parseVersion, type StandardSchema, type Version } from "./config-schema.ts";
+import { parseVersion, refusalReason, type StandardSchema, type Version } from "./config-schema.ts";
 import type { Core } from "./core.ts";
 import { ignoreMissingKey } from "./kv.ts";
 import { isRetryable } from "./tasks.ts";
@@ -19,6 +19,10 @@ export interface ConfigDefinition<Output> {
 export interface ConfigState<Output> {
   readonly version: Version<Output>;
   readonly logid?: LogId;
+  /** The `version` of the key, if its value is in use. */
+  readonly number?: number | undefined;
+  /** The stored value, if it is bad. */
+  readonly refused?: Refusal | undefined;
 }
 
 type History = OperationReply<"kv.history">;
@@ -38,6 +42,8 @@ export class ConfigSource<Output> {
   readonly #ownVersion: Promise<Version<Output> | undefined>;
   /** The value in use; undefined during the start. */
   #version: Version<Output> | undefined;
+  /** Why the last value that was resolved is not in use. */
+  #refusal: DisterError | undefined;
   #isFailing = false;
 
   constructor(core: Core, definition: ConfigDefinition<Output>) {
@@ -68,10 +74,12 @@ export class ConfigSource<Output> {
     const readHistory = () => this.#core.tasks.persist(() => this.#history({ signal }), signal, isRepeated);
     /** Set while the state is read, at first and after `compacted`. It has no event for a missing key. */
     let loading: { readonly stored?: Value | undefined } | undefined = {};
+    let number: number | undefined;
     for await (const { events, logid } of followInBackground(this.#core, { key }, { signal, isRepeated })) {
       for (const event of events) {
         const stored = event.type === "put" ? decodeRecord(event, "").value : undefined;
         if (event.type === "progress") continue;
+        number = event.type === "put" ? event.version : undefined;
         if (event.type === "compacted" || loading !== undefined) loading = { stored };
         else this.#version = await this.#resolve(stored);
       }
@@ -85,7 +93,8 @@ export class ConfigSource<Output> {
       const version = this.#version!;
       this.#isFailing = false;
       this.#file?.save(version === this.definition.initial ? null : version.text);
-      yield { version, logid };
+      const refused = this.#refusal && { version: number, reason: refusalReason(this.#refusal) };
+      yield { version, logid, ...(refused ? { refused } : { number }) };
     }
     throw signal.reason;
   }
@@ -129,6 +138,7 @@ export class ConfigSource<Output> {
     findEarlier?: () => Promise<Version<Output> | undefined>,
   ): Promise<Version<Output>> {
     const parsed = await this.#parse(stored);
+    this.#refusal = parsed instanceof DisterError ? parsed : undefined;
     if (!(parsed instanceof DisterError)) return parsed;
     const valid = (await findEarlier?.()) ?? this.#version ?? (await this.#ownVersion);
     if (valid === undefined) throw parsed;

@@ -1,11 +1,13 @@
-import { sleep } from "@dister/model";
-import { isDisterError, type LogId } from "@dister/types";
+import { assertReportable, sleep } from "@dister/model";
+import { isDisterError, type LogId, logIdIndex } from "@dister/types";
 import { CALL_OPTIONS, type CallOptions } from "./caller.ts";
-import { parseVersion, type StandardSchema } from "./config-schema.ts";
+import { parseVersion, type StandardSchema, type Version } from "./config-schema.ts";
 import { ConfigSource, type ConfigState } from "./config-source.ts";
+import { followTrial, type TrialState } from "./config-trial.ts";
 import type { Core } from "./core.ts";
 import { Kv } from "./kv.ts";
-import { assertFunction, assertOptions, checkedTimeout } from "./settings.ts";
+import { LeasedRegistration, type Registration } from "./registration.ts";
+import { assertFunction, assertOptions, checkedTimeout, invalid } from "./settings.ts";
 import type { Scope } from "./tasks.ts";
 import { decodeJson, encodeJson } from "./values.ts";
 
@@ -13,6 +15,8 @@ import { decodeJson, encodeJson } from "./values.ts";
 export interface ConfigOptions<Input> extends CallOptions {
   /** The JSON of the key while it does not exist, as input of the schema. */
   readonly initial?: Input | undefined;
+  /** Makes this instance take part in rollouts of the key: it uses a value on trial, and reports which version it has. */
+  readonly registration?: Registration | undefined;
 }
 
 /** The typed value of a key with JSON. It follows the key until `close`, and does not keep the process alive. */
@@ -38,7 +42,8 @@ export async function openConfig<Output, Input>(
   schema: StandardSchema<Output, Input>,
   options: ConfigOptions<Input> = {},
 ): Promise<Config<Output, Input>> {
-  assertOptions(options, ["initial", ...CALL_OPTIONS]);
+  assertOptions(options, ["initial", "registration", ...CALL_OPTIONS]);
+  const registration = checkedRegistration(options.registration, key);
   assertFunction(schema?.["~standard"]?.validate, "schema.~standard.validate");
   const timeoutMs = checkedTimeout(options.timeoutMs ?? core.settings.timeoutMs);
   const text = options.initial === undefined ? undefined : encodeJson(options.initial, key);
@@ -59,11 +64,21 @@ export async function openConfig<Output, Input>(
         if (!scope.signal.aborted) throw error;
       }
     });
+    if (registration !== undefined) core.tasks.run(() => config.followTrials(registration));
     return config;
   } catch (error) {
     scope.end();
     throw error;
   }
+}
+
+function checkedRegistration(registration: unknown, key: string): LeasedRegistration | undefined {
+  if (registration === undefined) return undefined;
+  if (!(registration instanceof LeasedRegistration)) {
+    throw invalid("registration", typeof registration, "the awaited result of register()");
+  }
+  assertReportable(key);
+  return registration;
 }
 
 class FollowedConfig<Output, Input> implements Config<Output, Input> {
@@ -74,16 +89,21 @@ class FollowedConfig<Output, Input> implements Config<Output, Input> {
   /** Updates that wait for the log id of their write. */
   readonly #updates = new Map<Scope, LogId>();
   #state: ConfigState<Output>;
+  #trial: TrialState<Output> = {};
+  #registration: LeasedRegistration | undefined;
+  /** That of the trial, or else that of the state. */
+  #version: Version<Output>;
 
   constructor(core: Core, source: ConfigSource<Output>, state: ConfigState<Output>, scope: Scope) {
     this.#core = core;
     this.#source = source;
     this.#state = state;
+    this.#version = state.version;
     this.#scope = scope;
   }
 
   get value(): Output {
-    return this.#state.version.value;
+    return this.#version.value;
   }
 
   get stale(): boolean {
@@ -119,11 +139,31 @@ class FollowedConfig<Output, Input> implements Config<Output, Input> {
 
   receive(state: ConfigState<Output>): void {
     this.#scope.signal.throwIfAborted();
-    // Outputs cannot be compared: a Set or a class has no JSON of its own.
-    const isChanged = state.version.text !== this.#state.version.text;
-    this.#state = isChanged ? state : { ...state, version: this.#state.version };
+    this.#state = state;
     for (const [waiting, logid] of this.#updates) if (logid <= (state.logid ?? 0)) waiting.end();
-    if (!isChanged) return;
+    this.#apply();
+  }
+
+  async followTrials(registration: LeasedRegistration): Promise<void> {
+    this.#registration = registration;
+    this.#apply();
+    for await (const trial of followTrial(this.#core, this.#source.definition, registration.slot, this.#scope.signal)) {
+      this.#trial = trial;
+      this.#apply();
+    }
+    registration.report(this, undefined);
+  }
+
+  #apply(): void {
+    const state = this.#state;
+    if (logIdIndex(state.logid ?? 0) >= (this.#trial.untilIndex ?? Number.POSITIVE_INFINITY)) this.#trial = {};
+    const { accepted, refused = state.refused } = this.#trial;
+    const used = accepted ? { trial: accepted.id } : { version: state.number };
+    this.#registration?.report(this, { key: this.#source.definition.key, ...used, refused });
+    const { version } = accepted ?? state;
+    // Outputs cannot be compared: a Set or a class has no JSON of its own.
+    if (version.text === this.#version.text) return;
+    this.#version = version;
     for (const listener of [...this.#listeners]) {
       new Promise((resolve) => resolve(listener(this.value))).catch((error) => this.#core.tasks.report(error));
     }

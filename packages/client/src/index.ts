@@ -1,4 +1,5 @@
 /** Client for the API of a cluster. Runs in Node.js and in browsers. */
+export type { ConfigReport, Rollout, RolloutFailure, RolloutStage, RolloutStatus } from "@dister/model";
 export type {
   AccessRole,
   Amounts,
@@ -69,6 +70,9 @@ export type { NodesClient } from "./nodes.ts";
 export type { BoundAddress, ListeningServer } from "./own-address.ts";
 export type { Platform, Socket, SocketListener } from "./platform.ts";
 export type { DrainLimits, OwnInstance, RegisterOptions, Registration } from "./registration.ts";
+export type { RolloutOptions, RolloutProgress, VerifiedStage } from "./rollout-run.ts";
+export type { RolloutInstance, RolloutPlan } from "./rollout-stages.ts";
+export type { RolloutChange, RolloutsClient } from "./rollouts.ts";
 export type { FetchOptions } from "./service-fetch.ts";
 export type {
   InstanceModeChange,

@@ -1,4 +1,4 @@
-import { sleep } from "@dister/model";
+import { type ConfigReport, reportsMeta, sleep } from "@dister/model";
 import { isDisterError, isInUse, LIMITS, type LogId, type Propagation, writtenAddress } from "@dister/types";
 import type { CallOptions } from "./caller.ts";
 import { type Core, closeCore } from "./core.ts";
@@ -53,6 +53,8 @@ export interface Registration extends AsyncDisposable {
    * @returns the nodes and callers that have acknowledged it, and those that have not.
    */
   drain(options?: DrainLimits & CallOptions): Promise<Propagation>;
+  /** Replaces the `meta` of the instance, in the background. */
+  setMeta(meta: Readonly<Record<string, string>>): void;
   /** Removes the instance. Never rejects: without a cluster, the instance ends with its lease. */
   leave(): Promise<void>;
 }
@@ -88,7 +90,7 @@ export async function register(
   return registration;
 }
 
-class LeasedRegistration implements Registration {
+export class LeasedRegistration implements Registration {
   readonly #core: Core;
   readonly #name: string;
   readonly #server: ListeningServer | BoundAddress;
@@ -96,6 +98,13 @@ class LeasedRegistration implements Registration {
   readonly #checks: readonly CheckDefinition[];
   readonly #ttlMs: number;
   readonly #signalLimits: ReturnType<typeof checkedLimits> | undefined;
+  /** Of the configurations that follow rollouts. */
+  readonly #reports = new Map<object, ConfigReport>();
+  #slot: string | undefined;
+  #ownMeta: RegisterOptions["meta"];
+  /** With the reports; a new object after each change. */
+  #meta: RegisterOptions["meta"];
+  #writtenMeta: RegisterOptions["meta"];
   #task: Task | undefined;
   /** Ends the wait of `start`, with an error if the registration is refused; undefined afterwards. */
   #endStart: ((refusal?: unknown) => void) | undefined;
@@ -116,6 +125,8 @@ class LeasedRegistration implements Registration {
     this.#name = name;
     this.#server = server;
     this.#options = options;
+    this.#ownMeta = options.meta;
+    this.#meta = options.meta;
     this.#checks = typeof check === "string" ? [httpCheck(check)] : [check].flat();
     this.#ttlMs = checkedTtl(ttlMs);
     this.#signalLimits = drainOnSignal ? checkedLimits(drainOnSignal === true ? {} : drainOnSignal) : undefined;
@@ -127,6 +138,11 @@ class LeasedRegistration implements Registration {
 
   get isRegistered(): boolean {
     return this.#isWritten && this.#lease?.signal.aborted === false;
+  }
+
+  get slot(): string {
+    this.#slot ??= this.#core.platform.uniqueId();
+    return this.#slot;
   }
 
   async start(signal: AbortSignal): Promise<void> {
@@ -186,6 +202,21 @@ class LeasedRegistration implements Registration {
     return propagation ?? NO_PROPAGATION;
   }
 
+  setMeta(meta: RegisterOptions["meta"]): void {
+    this.#ownMeta = meta;
+    const next = { ...meta, ...reportsMeta([...this.#reports.values()]) };
+    if (JSON.stringify(next) === JSON.stringify(this.#meta)) return;
+    this.#meta = next;
+    this.#pause?.end();
+  }
+
+  /** Sets or removes the report of a configuration. */
+  report(config: object, report: Omit<ConfigReport, "slot"> | undefined): void {
+    if (report === undefined) this.#reports.delete(config);
+    else this.#reports.set(config, { ...report, slot: this.slot });
+    this.setMeta(this.#ownMeta);
+  }
+
   async leave(): Promise<void> {
     await this.#task?.stop();
   }
@@ -207,6 +238,7 @@ class LeasedRegistration implements Registration {
           await this.#reconcile(signal);
           this.#endStart?.();
           failures = 0;
+          if (this.#writtenMeta !== this.#meta) continue;
         } catch (error) {
           signal.throwIfAborted();
           const isLost = isDisterError(error, "DISTER_ERR_LEASE_NOT_FOUND");
@@ -240,7 +272,7 @@ class LeasedRegistration implements Registration {
       const lease = await caller.call("lease.get", { query: { id: this.#lease!.id }, ...this.#oneRound() }, { signal });
       if (lease.instanceCount === 0) this.#isWritten = false;
     }
-    while (!this.isRegistered) {
+    while (!this.isRegistered || this.#writtenMeta !== this.#meta) {
       if (this.#lease?.signal.aborted !== false) {
         this.#lease = await leases.create(this.#ttlMs, { signal }, this.#oneRound());
         this.#isWritten = false;
@@ -260,7 +292,7 @@ class LeasedRegistration implements Registration {
 
   /** Only the first write takes the id from another process, so that two processes with one id do not take turns. */
   async #write(lease: LogId, options: CallOptions): Promise<void> {
-    const { tags, meta, weight } = this.#options;
+    const [{ tags, weight }, meta] = [this.#options, this.#meta];
     const draining = this.#isDraining || undefined;
     const instance = { ...this.#instance, tags, meta, weight, checks: this.#checks, lease, draining };
     const body = apiDefinitions({ name: this.#name, instances: [instance] });
@@ -268,6 +300,7 @@ class LeasedRegistration implements Registration {
     await this.#core.caller.call("instance.set", { query: { ifLease }, body }, options);
     if (lease !== this.#lease?.id) return;
     this.#writtenLease = lease;
+    this.#writtenMeta = meta;
     if (draining || !this.#isDraining) this.#isWritten = true;
   }
 

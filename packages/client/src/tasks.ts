@@ -169,7 +169,7 @@ export function whenAborted(signal: AbortSignal): Promise<unknown> {
 }
 
 /** An application can throw anything, even an object without `toString`. */
-function textOf(thrown: unknown): string {
+export function textOf(thrown: unknown): string {
   const text = (thrown as { message?: unknown } | null | undefined)?.message ?? thrown;
   return typeof text === "string" ? text : `a value of type ${typeof thrown} was thrown`;
 }

@@ -22,6 +22,7 @@ export { afterFolder, folderOf, type KvPage, type KvPageQuery, readPage } from "
 export { isLoopback } from "./loopback.ts";
 export { type OpenRequest, parseRequestId, type RequestIdParts, RequestNumbers } from "./request-id.ts";
 export {
+  assertReportable,
   type ConfigReport,
   configReports,
   isReportMeta,

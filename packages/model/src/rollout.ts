@@ -1,7 +1,7 @@
 // What a rollout, its instances, and its observers exchange, through ordinary keys and the metadata of instances.
 // The servers have no part in it. See docs/internals/rollouts.md.
 
-import type { LogId } from "@dister/types";
+import { DisterError, type LogId } from "@dister/types";
 
 /** A value on trial, in the key {@link trialKey}. It ends with the lease of its rollout. */
 export interface Trial {
@@ -139,6 +139,14 @@ export function configReports(meta: Readonly<Record<string, string>> = {}): Conf
       const hasReason = refused === undefined || typeof refused?.reason === "string";
       return typeof key === "string" && typeof slot === "string" && hasReason;
     });
+}
+
+/** @throws DisterError `DISTER_ERR_INVALID` for a key that leaves no room in a report. */
+export function assertReportable(key: string): void {
+  const [got, charsMax] = [JSON.stringify(key).length - 2, REPORT_CHARS_MAX / 2];
+  if (got <= charsMax) return;
+  const allowed = `at most ${charsMax} characters for a key with rollouts`;
+  throw new DisterError("DISTER_ERR_INVALID", { field: "key", got: `${got} characters`, allowed });
 }
 
 export function isReportMeta(name: string): boolean {

@@ -53,6 +53,7 @@ export const ERRORS = Object.freeze({
   DISTER_ERR_TOO_MANY_KEYS: rejected(400, "too large data size, need a key, a prefix or a page to search"),
   DISTER_ERR_CONFLICT: decided(409, "condition not met: {reason}"),
   DISTER_ERR_LEASE_NOT_FOUND: decided(404, "no lease {id}: it has ended, or never existed"),
+  DISTER_ERR_ROLLOUT: decided(409, "the rollout for {service} has ended as {status}: {reason}"),
   DISTER_ERR_LOCK_HELD: decided(409, "lock '{name}' is held by another lease"),
   DISTER_ERR_SERVICE_NOT_FOUND: decided(404, "no service named '{name}'"),
   DISTER_ERR_INSTANCE_NOT_FOUND: decided(404, "service '{name}' has no instance '{id}'"),

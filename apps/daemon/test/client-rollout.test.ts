@@ -1,0 +1,160 @@
+import { once } from "node:events";
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { createServer } from "node:http";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { type ClientOptions, connect, type RolloutOptions, type StandardSchema } from "@dister/client";
+import { configReports, rolloutKey, trialKey } from "@dister/model";
+import { afterAll, expect, onTestFinished, test, vi } from "vitest";
+import { startTestNode } from "../src/testing/index.ts";
+
+const node = await startTestNode();
+const { kv, rollouts, services } = node.client;
+afterAll(() => node.stop());
+
+const until = (isMet: () => boolean | Promise<boolean>) => vi.waitUntil(isMet, { timeout: 60_000 });
+const validate = (value: unknown) =>
+  value === "invalid" ? { issues: [{ message: "not the secret" }] } : { value: String(value) };
+const TEXT: StandardSchema<string> = { "~standard": { version: 1, vendor: "test", validate } };
+
+let serviceCount = 0;
+
+/** A service whose instances fail their check with the value "harmful". */
+async function startService(count: number) {
+  const service = `shop${++serviceCount}`;
+  const key = `${service}/flags`;
+  await kv.setJson(key, "old");
+  async function startInstance(options: ClientOptions = {}) {
+    const client = connect({ urls: node.url, onError: () => undefined, ...options });
+    const server = createServer((_request, response) =>
+      response.writeHead(values.at(-1) === "harmful" ? 500 : 200).end(),
+    );
+    const values: string[] = [];
+    onTestFinished(() => client.close().then(() => void server.close()));
+    await once(server.listen(0, "127.0.0.1"), "listening");
+    const check = { type: "http", url: "/", intervalMs: 100, timeoutMs: 800, fall: 2 } as const;
+    const registration = await client.register(service, server, { check });
+    const config = await client.config(key, TEXT, { registration });
+    values.push(config.value);
+    config.onChange((value) => values.push(value));
+    const { id } = registration.instance!;
+    const report = async () =>
+      configReports((await services.get(service))!.instances.find((one) => one.id === id)?.meta)[0];
+    await registration.ready();
+    await until(async () => (await report()) !== undefined);
+    return { id, client, values, report };
+  }
+  const instances = await Promise.all(Array.from({ length: count }, () => startInstance()));
+  const roll = (value: string, options: RolloutOptions = {}) =>
+    rollouts.run({ service, key, value: JSON.stringify(value) }, { soakMs: 1_000, ...options });
+  const histories = () => instances.map(({ values }) => values.join()).sort();
+  return { service, key, instances, startInstance, roll, histories };
+}
+
+test("a good value reaches the instances stage by stage, and is stored last, without a second change", async () => {
+  const { service, key, instances, roll, histories } = await startService(4);
+  const seen: unknown[] = [];
+  const verify = async () =>
+    seen.push([instances.filter(({ values }) => values.includes("new")).length, await kv.getJson(key)]);
+  const rollout = await roll("new", { verify });
+  expect(seen).toEqual([1, 2, 4].map((count) => [count, "old"]));
+  expect([await kv.getJson(key), await kv.get(trialKey(key))]).toEqual(["new", undefined]);
+  expect(await rollouts.get(service)).toEqual({ ...rollout, status: "done" });
+  for (const { report } of instances) await until(async () => (await report())?.version === 2);
+  expect(histories()).toEqual(Array(4).fill("old,new"));
+});
+
+test.each([
+  ["fails a check", "harmful", {}, "its check fails: status 500", "old,harmful,old"],
+  ["fails the schema", "invalid", {}, "/flags; the log of the instance has details", "old"],
+  [
+    "fails the verification",
+    "new",
+    { verify: () => Promise.reject(new Error("no orders")) },
+    "no orders",
+    "old,new,old",
+  ],
+])("a value that %s does not pass the first stage, and is undone", async (_name, value, options, reason, history) => {
+  const { service, key, roll, histories } = await startService(3);
+  await expect(roll(value, options)).rejects.toMatchObject({
+    code: "DISTER_ERR_ROLLOUT",
+    details: { status: "failed", reason: expect.stringContaining(reason) },
+  });
+  expect(histories()).toEqual(["old", "old", history]);
+  expect(await kv.record(key)).toMatchObject({ version: 1 });
+  expect(JSON.stringify([await rollouts.get(service), await services.get(service)])).not.toContain("secret");
+});
+
+type Started = Awaited<ReturnType<typeof startService>>;
+
+test.each<[string, string, (started: Started) => Promise<unknown>]>([
+  ["a plain write", "conflict", ({ key }) => kv.setJson(key, "other")],
+  ["an abort", "aborted", ({ service }) => rollouts.abort(service)],
+  ["the deletion of its trial", "aborted", ({ key }) => kv.delete(trialKey(key))],
+  ["the end of its lease", "interrupted", ({ service }) => endLease(service)],
+  ["the end of a changed instance", "failed", ({ instances }) => changed(instances).client.close()],
+])("%s in its last step ends a rollout as %s, and its value is not stored", async (_name, status, interfere) => {
+  const started = await startService(2);
+  const { service, key, roll } = started;
+  const rolled = roll("new", { stages: ["100%"], verify: () => interfere(started) });
+  await expect(rolled).rejects.toMatchObject({ code: "DISTER_ERR_ROLLOUT", details: { status } });
+  const stored = await kv.getJson(key);
+  expect([stored === "new", (await rollouts.get(service))?.status]).toEqual([false, status]);
+  await until(() => started.instances.at(-1)!.values.at(-1) === stored);
+});
+
+function changed(instances: Started["instances"]) {
+  return instances.find(({ values }) => values.includes("new"))!;
+}
+
+async function endLease(service: string): Promise<void> {
+  const { lease } = (await node.client.holder(rolloutKey(service)))!;
+  const headers = { "content-type": "application/json" };
+  await fetch(`${node.url}/lease`, { method: "DELETE", headers, body: JSON.stringify([lease]) });
+}
+
+test("a newcomer has the stored value until the end, and a trial is never saved as the last good value", async () => {
+  const { key, startInstance, roll } = await startService(0);
+  const cacheDir = mkdtempSync(join(tmpdir(), "dister-rollout-"));
+  onTestFinished(() => rmSync(cacheDir, { recursive: true }));
+  const saved = () => readdirSync(cacheDir).map((name) => readFileSync(join(cacheDir, name), "utf8"));
+  await startInstance({ cacheDir });
+  let newcomer: Awaited<ReturnType<typeof startInstance>> | undefined;
+  await roll("new", {
+    stages: ["100%"],
+    async verify() {
+      newcomer = await startInstance();
+      expect([newcomer.values, saved()]).toEqual([["old"], [JSON.stringify({ key, value: '"old"' })]]);
+    },
+  });
+  await until(() => newcomer!.values.at(-1) === "new");
+});
+
+test("a second rollout of a service is refused, and an aborted signal undoes the first", async () => {
+  const { service, roll, histories } = await startService(1);
+  const controller = new AbortController();
+  async function verify(): Promise<void> {
+    await expect(roll("other")).rejects.toThrow(`another rollout for ${service} is running`);
+    controller.abort(new Error("stop"));
+  }
+  await expect(roll("new", { verify, signal: controller.signal })).rejects.toThrow("stop");
+  expect(await rollouts.get(service)).toMatchObject({ status: "aborted" });
+  await until(() => histories()[0] === "old,new,old");
+  await expect(rollouts.abort(service)).rejects.toThrow(`no rollout for ${service} is running`);
+});
+
+test("an instance that is out of use is skipped; one that follows no trial blocks, and so does a short soak", async () => {
+  const { service, key, instances, roll } = await startService(2);
+  const [skipped, serving] = instances;
+  await services.setMode({ name: service, id: skipped!.id, mode: "maintenance" });
+  expect(await rollouts.plan({ service, key, value: "1" })).toMatchObject({
+    stages: [{ instances: [{ id: serving!.id }] }, { instances: [] }, { instances: [] }],
+    skipped: [{ id: skipped!.id }],
+  });
+  await expect(roll("new", { soakMs: 999 })).rejects.toThrow("invalid soak: got 999 ms, expected at least 1000 ms");
+  await expect(roll("new", { ifModifyIndex: 1 })).rejects.toThrow(`${key} was changed in the meantime`);
+  await expect(rollouts.run({ service })).rejects.toThrow("1 of 1 instances of shop");
+  await using _plain = await node.client.register(service, { host: "127.0.0.1", port: 1 });
+  await expect(roll("new")).rejects.toThrow(/1 of 2 instances of .* do not follow .*: 127.0.0.1:1$/);
+  expect(await rollouts.get(service)).toBeUndefined();
+});

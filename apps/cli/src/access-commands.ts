@@ -1,8 +1,9 @@
 import type { NewToken } from "@dister/client";
 import { type Amounts, DisterError, RESOURCE_NAMES, type Rule } from "@dister/types";
 import { type Command, InvalidArgumentError } from "commander";
-import { readInteger, readList } from "./arguments.ts";
+import { durationOption, readList } from "./arguments.ts";
 import { DAEMON_FLAGS, forDaemon } from "./backup-commands.ts";
+import { listAudit } from "./commands/lists.ts";
 import { sinceText } from "./commands/units.ts";
 import { ownersTable } from "./commands/usage-table.ts";
 import { examples } from "./help.ts";
@@ -32,17 +33,13 @@ export function addToken(program: Command, session: Session): void {
     .argument("<name>", "Its user; tokens with the same name are one owner")
     .argument("[rule...]", RULES)
     .option("--roles <names>", "Roles, comma-separated", readList)
-    .option("--days <count>", "Days until it expires (default: never)", (text) => readInteger(text, 1, 3_650))
+    .addOption(durationOption("--ttl", "Time until it expires, such as 90d (default: never)", 1_000, 3_650 * DAY_MS))
     .option("--share <amounts>", SHARE, readShare)
     .addHelpText("after", examples("dister token create shop 'kv:read shop/' 'kv:write shop/' > shop.token"))
     .action(
-      (
-        name: string,
-        rules: Rule[],
-        { roles = [], days, ...share }: ShareOption & { roles?: string[]; days?: number },
-      ) =>
+      (name: string, rules: Rule[], { roles = [], ttl, ...share }: ShareOption & { roles?: string[]; ttl?: number }) =>
         session.write(async ({ client }) =>
-          created(await client.tokens.create({ name, rules, roles, ...share, ...(days && { ttlMs: days * DAY_MS }) })),
+          created(await client.tokens.create({ name, rules, roles, ...share, ...(ttl && { ttlMs: ttl }) })),
         ),
     );
   token
@@ -124,6 +121,14 @@ export function addRole(program: Command, session: Session): void {
     .action((name: string) =>
       session.write(async ({ client, write }) => removed("role", name, await client.roles.remove([name], write))),
     );
+}
+
+export function addAudit(program: Command, session: Session): void {
+  program
+    .command("audit")
+    .description("List the newest audit records of one server")
+    .addHelpText("after", examples("dister audit --api http://10.0.0.2:4168"))
+    .action(() => session.read(({ client }) => listAudit(client)));
 }
 
 /** Adds to the amounts of earlier flags. The node validates the ranges. */

@@ -1,4 +1,4 @@
-import { Argument, InvalidArgumentError } from "commander";
+import { Argument, InvalidArgumentError, Option } from "commander";
 
 /** An argument that must not be empty: the API reads an empty key or name as a missing one. */
 export function filled(name: string, description?: string): Argument {
@@ -19,9 +19,9 @@ export function splitList(text: string): string[] {
     .filter((part) => part !== "");
 }
 
-/** Parses a duration in milliseconds. */
-export function readMilliseconds(text: string): number {
-  return readInteger(text, 1, 2_147_483_647);
+/** An option such as `--ttl 10s`, whose value is in milliseconds. */
+export function durationOption(flag: string, description: string, minMs: number, maxMs: number): Option {
+  return new Option(`${flag} <duration>`, description).argParser((text) => readDuration(text, minMs, maxMs));
 }
 
 const UNIT_MS = { d: 86_400_000, h: 3_600_000, m: 60_000, s: 1_000, ms: 1 } as const;

@@ -28,11 +28,14 @@ export interface RequestContext {
   readonly urls: readonly string[];
   /** True for a write. */
   readonly change: boolean;
+  /** The command as far as it is valid: `["kv", "put"]`. */
+  readonly command?: readonly string[];
 }
 
 /** Maps an error to its message and exit code. */
 export function describeError(error: unknown, request: RequestContext): Failure {
-  if (error instanceof CommanderError) return usageFailure(error.message.replace(/^error: /, "").replaceAll("\n", " "));
+  if (error instanceof CommanderError)
+    return usageFailure(error.message.replace(/^error: /, "").replaceAll("\n", " "), request);
   if (error instanceof CommandError) {
     return { message: error.message, code: error.code, exitCode: error.exitCode, text: error.message };
   }
@@ -54,8 +57,9 @@ function hintText({ code, details }: DisterError): string {
   return isRepeatable ? "\nTo find out, repeat the command with this id as --request-id." : "";
 }
 
-function usageFailure(message: string): Failure {
-  const text = `ERROR: ${message}\nRun "dister help" for the commands and their arguments.`;
+function usageFailure(message: string, { command = [] }: RequestContext): Failure {
+  const content = command.length === 0 ? "the commands and their arguments" : "its usage and examples";
+  const text = `ERROR: ${message}\nRun "${["dister help", ...command].join(" ")}" for ${content}.`;
   return { message, code: "DISTER_ERR_INVALID", exitCode: EXIT.usage, text };
 }
 

@@ -1,7 +1,7 @@
 import type { WriteOptions } from "@dister/client";
 import { LIMITS } from "@dister/types";
 import { Argument, type Command, InvalidArgumentError, Option } from "commander";
-import { filled, readInteger, readNonEmpty } from "./arguments.ts";
+import { durationOption, filled, readInteger, readNonEmpty } from "./arguments.ts";
 import { type DeletePrefixOptions, deletePrefix } from "./commands/delete-prefix.ts";
 import { exportToFile, printExport } from "./commands/export.ts";
 import { listFollowers } from "./commands/followers.ts";
@@ -66,11 +66,7 @@ function addPut(kv: Command, session: Session): void {
     .addArgument(filled("<key>"))
     .argument("[value]", "Value, or - for standard input; use -- before a value with a leading dash")
     .option("--file <path>", "Read the value from a file")
-    .addOption(
-      new Option("--ttl <ms>", "Delete the key after this time, in milliseconds").argParser((text) =>
-        readInteger(text, leaseTtlMsMin, leaseTtlMsMax),
-      ),
-    )
+    .addOption(durationOption("--ttl", "Delete the key after this time", leaseTtlMsMin, leaseTtlMsMax))
     .addOption(
       new Option("--if-version <n>", "Only if the key has this version, as shown by kv get --meta").argParser((text) =>
         readInteger(text, 0, Number.MAX_SAFE_INTEGER),

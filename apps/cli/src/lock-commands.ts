@@ -1,40 +1,43 @@
 import { hostname } from "node:os";
 import { LIMITS } from "@dister/types";
-import { type Command, Option } from "commander";
-import { filled, readInteger } from "./arguments.ts";
+import type { Command } from "commander";
+import { durationOption, filled } from "./arguments.ts";
+import { listLeases, listLocks } from "./commands/lists.ts";
 import { type LockRequest, runWithLock, showLeader } from "./commands/lock.ts";
 import { examples } from "./help.ts";
 import type { Session } from "./session.ts";
 
 type LockOptions = Omit<LockRequest, "name" | "command">;
 
-/** Adds `lock` and `elect`. */
+/** Adds `lock`, `elect`, and `lease`. */
 export function addLock(program: Command, session: Session): void {
   const { leaseTtlMsMin, leaseTtlMsMax, watchWaitMsMax } = LIMITS;
-  const ttl = new Option(
-    "--ttl <ms>",
-    "Time until others can get the lock after a crash, in milliseconds (default: 15000)",
-  ).argParser((text) => readInteger(text, leaseTtlMsMin, leaseTtlMsMax));
+  const ttl = durationOption(
+    "--ttl",
+    "Time until others can get the lock after a crash (default: 15s)",
+    leaseTtlMsMin,
+    leaseTtlMsMax,
+  );
   // A wait can be long, and survives restarts of nodes.
   const run = (request: LockRequest): Promise<void> =>
     session.run(({ client }) => runWithLock(client, request, session.io), {
       client: { transport: "websocket", retries: undefined },
     });
-  program
+  const lock = program
     .command("lock")
+    .usage("[options] <name> -- <command...>\n       dister lock <subcommand>")
     .description("Run a command while holding a lock; the command is ended if the lock is lost")
     .addArgument(filled("<name>", "Name of the lock"))
     .argument("<command...>", "Command and its arguments, after --")
     .addOption(ttl)
     .addOption(
-      new Option(
-        "--wait <ms>",
-        "Time to wait for the lock, in milliseconds; 0 does not wait (default: no limit)",
-      ).argParser((text) => readInteger(text, 0, watchWaitMsMax)),
+      durationOption("--wait", "Time to wait for the lock; 0 does not wait (default: no limit)", 0, watchWaitMsMax),
     )
     .option("--value <text>", "Text that others see")
     .addHelpText("after", examples("dister lock backup --wait 0 -- ./backup.sh --full"))
     .action((name: string, command: string[], options: LockOptions) => run({ name, command, ...options }));
+  // In `lock ls -- ./job`, ls is the name of a lock.
+  if (!session.argv.includes("--")) addLockSubcommands(lock, session);
   program
     .command("elect")
     .description("Run a command as the leader of an election; without a command, print the leader")
@@ -48,4 +51,24 @@ export function addLock(program: Command, session: Session): void {
         ? session.read(({ client }) => showLeader(client, name))
         : run({ name, command, value: hostname(), ...options }),
     );
+  addLease(program, session);
+}
+
+function addLockSubcommands(lock: Command, session: Session): void {
+  lock
+    .command("ls")
+    .description("List the locks that are in use")
+    .argument("[prefix]", "Only locks with this prefix", "")
+    .addHelpText("after", examples("dister lock ls"))
+    .action((prefix: string) => session.read(({ client }) => listLocks(client, prefix)));
+}
+
+function addLease(program: Command, session: Session): void {
+  program
+    .command("lease")
+    .description("Inspect leases, which keep locks, temporary keys, and instances alive")
+    .command("ls")
+    .description("List the leases")
+    .addHelpText("after", examples("dister lease ls"))
+    .action(() => session.read(({ client }) => listLeases(client)));
 }

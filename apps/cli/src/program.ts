@@ -1,7 +1,7 @@
 import { LIMITS } from "@dister/types";
 import { Argument, Command, CommanderError } from "commander";
-import { addRole, addToken } from "./access-commands.ts";
-import { filled, readInteger, readList, readMilliseconds } from "./arguments.ts";
+import { addAudit, addRole, addToken } from "./access-commands.ts";
+import { durationOption, filled, readInteger, readList } from "./arguments.ts";
 import { addBackups } from "./backup-commands.ts";
 import { addCert } from "./cert/program.ts";
 import { showStatus, transferLeadership } from "./commands/cluster.ts";
@@ -20,6 +20,12 @@ import type { UpOptions } from "./up/up.ts";
 import { VERSION } from "./version.ts";
 import { addWatch } from "./watch-commands.ts";
 
+/** 24 days: a timer holds 31 bits. */
+const TIMEOUT_MS_MAX = 2_073_600_000;
+
+/** Other names of subcommands, in every group. */
+const SYNONYMS: Readonly<Record<string, readonly string[]>> = { ls: ["list"], rm: ["delete", "remove"] };
+
 /** Builds the command line. `prepare` runs before the commands are added, because they inherit its settings. */
 export function buildProgram(session: Session, prepare: (program: Command) => void): Command {
   const program = new Command("dister");
@@ -37,11 +43,7 @@ export function buildProgram(session: Session, prepare: (program: Command) => vo
       "API address of a node, repeatable or comma-separated (default: $DISTER_URL or the local node)",
       readApi,
     )
-    .option(
-      "--timeout <ms>",
-      "Time limit of a call, including retries, in milliseconds (default: 10000)",
-      readMilliseconds,
-    )
+    .addOption(durationOption("--timeout", "Time limit of a call, including retries (default: 10s)", 1, TIMEOUT_MS_MAX))
     .option("--request-id <id>", "Id of a write; repeating the write with this id applies it once");
   program.commandsGroup("Keys and services:");
   addKv(program, session);
@@ -55,14 +57,21 @@ export function buildProgram(session: Session, prepare: (program: Command) => vo
   addToken(program, session);
   addRole(program, session);
   addOwner(program, session);
+  addAudit(program, session);
   program.commandsGroup("Backup and recovery:");
   addBackups(program, node, session);
   program.commandsGroup("Other commands:");
   addCert(program, (reply) => session.show(reply));
   addCompletion(program, session);
+  program
+    .command("version")
+    .description("Show the version of this program; node ls shows those of the nodes")
+    .addHelpText("after", examples("dister version"))
+    .action(() => session.show({ data: VERSION, text: VERSION }));
   addHelp(program);
   for (const group of program.commands.filter(({ commands }) => commands.length > 0)) {
-    group.helpCommand("help [command]", "Show help for a command");
+    if (group.registeredArguments.length === 0) group.helpCommand("help [command]", "Show help for a command");
+    for (const command of group.commands) command.aliases(SYNONYMS[command.name()] ?? []);
   }
   program.commandsGroup("Legacy aliases:");
   addOriginal(program, session);
@@ -104,6 +113,11 @@ function addHelp(program: Command): void {
 }
 
 function addNode(program: Command, session: Session): Command {
+  program
+    .command("members")
+    .description("Same as node ls")
+    .addHelpText("after", examples("dister members"))
+    .action(() => session.read(({ client }) => listMembers(client)));
   const node = program.command("node").description("Manage the members of the cluster");
   node
     .command("ls")

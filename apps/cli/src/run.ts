@@ -31,6 +31,7 @@ export async function run(argv: readonly string[], io: Io, options: RunOptions =
   const program: Command = buildProgram(
     {
       io,
+      argv,
       get json() {
         return globals().json === true;
       },
@@ -107,10 +108,16 @@ export async function run(argv: readonly string[], io: Io, options: RunOptions =
       io.stderr.write(written);
       return EXIT.usage;
     }
-    const failure = describeError(asUsageError(error), request);
+    const failure = describeError(asUsageError(error), { ...request, command: commandPath(program) });
     showFailure(io, json, failure);
     return failure.exitCode;
   }
+}
+
+/** The names of the commands that parsing has reached: `["kv", "put"]`. */
+function commandPath({ args: [first = ""], commands }: Command): string[] {
+  const next = commands.find((command) => command.name() === first || command.aliases().includes(first));
+  return next === undefined || next.name() === "help" ? [] : [next.name(), ...commandPath(next)];
 }
 
 function endOfOptions(argv: readonly string[]): number {

@@ -1,6 +1,6 @@
 import { type InstanceMode, joinMeta, LIMITS, splitMeta, splitTags } from "@dister/types";
 import { type Command, InvalidArgumentError, Option } from "commander";
-import { filled, readInteger, readList, readNonEmpty } from "./arguments.ts";
+import { durationOption, filled, formatDuration, readInteger, readList, readNonEmpty } from "./arguments.ts";
 import { type BalanceRequest, balance, explainBalance } from "./commands/balance.ts";
 import { ChecksTable } from "./commands/checks-table.ts";
 import { type ImportOptions, importConsulServices } from "./commands/consul-import.ts";
@@ -135,21 +135,25 @@ interface DrainOptions {
 }
 
 function addDrain(service: Command, session: Session): void {
+  const waitMsMax = LIMITS.propagationWaitMsMax;
   service
     .command("drain")
     .description("Take an instance out of use, and wait for its callers")
     .addArgument(filled("<name>"))
     .addArgument(filled("<id>"))
     .addOption(
-      new Option("--wait <ms>", "Time to wait for all nodes and callers, in milliseconds; 0 does not wait")
-        .default(WAIT_MS)
-        .argParser((text) => readInteger(text, 0, LIMITS.propagationWaitMsMax)),
+      durationOption("--wait", "Time to wait for all nodes and callers; 0 does not wait", 0, waitMsMax).default(
+        WAIT_MS,
+        formatDuration(WAIT_MS),
+      ),
     )
     .addOption(
-      new Option(
-        "--min-wait <ms>",
-        "Part of --wait that always passes, for callers that use DNS; default 1000",
-      ).argParser((text) => readInteger(text, 0, LIMITS.propagationWaitMsMax)),
+      durationOption(
+        "--min-wait",
+        "Part of --wait that always passes, for callers that use DNS (default: 1s)",
+        0,
+        waitMsMax,
+      ),
     )
     .addOption(new Option("--maintenance", "Set maintenance instead of draining").conflicts("off"))
     .option("--off", "Put the instance back into service")

@@ -15,6 +15,8 @@ export interface CallDefaults {
 /** The functions of a run that commands use. */
 export interface Session {
   readonly io: Io;
+  /** The arguments, without the name of the program. */
+  readonly argv: readonly string[];
   /** True with `--json`. */
   readonly json: boolean;
   /** Runs a read and prints the result. */

@@ -368,7 +368,7 @@ describe("wrong usage exits with 2 and sends no request", () => {
     [["kv", "pot"], "ERROR: unknown command 'pot'"],
     [["kvs", "--jsn"], "ERROR: unknown option '--jsn' (Did you mean --json?)"],
     [["kvs", "more"], "ERROR: too many arguments"],
-    [["kvs", "--timeout", "soon"], "ERROR: option '--timeout <ms>' argument 'soon' is invalid."],
+    [["kvs", "--timeout", "soon"], "ERROR: option '--timeout <duration>' argument 'soon' is invalid."],
     [["kvs", "--api", "ftp://x"], "ERROR: option '--api <url>' argument 'ftp://x' is invalid."],
     [["up", "--nodes", "0"], "ERROR: option '--nodes <count>' argument '0' is invalid."],
     [[], "Usage: dister [options] [command]"],
@@ -417,7 +417,7 @@ describe("an unreachable node", () => {
 
   test("is also one that does not answer in time", async () => {
     api.answers.set("GET /kv", "silence");
-    expect(await dister("kvs", "--timeout", "50")).toBe(3);
+    expect(await dister("kvs", "--timeout", "50ms")).toBe(3);
     expect(io.err).toBe("ERROR: GET /kv took longer than 50 ms\n");
   });
 

@@ -31,7 +31,7 @@ const typed = (text: string): Readable => Object.assign(input(text), { isTTY: tr
 
 describe("kv put", () => {
   test("sends its conditions and the time to live", async () => {
-    expect(await dister("kv", "put", "a", "1", "--ttl", "5000", "--if-version", "0", "--fence", "l:7")).toBe(0);
+    expect(await dister("kv", "put", "a", "1", "--ttl", "5s", "--if-version", "0", "--fence", "l:7")).toBe(0);
     expect(await dister("kv", "put", "a", "@home", "--if-absent")).toBe(0);
     expect(sent()).toEqual([
       ["POST", "/kv?ifVersion=0&fence=l%3A7&ttl=5000", { a: "1" }],
@@ -63,7 +63,7 @@ describe("kv put", () => {
   test.each([
     [["a"], "expected either a value or --file, got none"],
     [["a", "1", "--file", "x"], "expected either a value or --file, got both"],
-    [["a", "1", "--ttl", "999"], "Expected an integer from 1000 to 86400000."],
+    [["a", "1", "--ttl", "999ms"], "Expected a duration from 1s to 1d."],
     [["a", "1", "--if-absent", "--if-version", "1"], "cannot be used with option '--if-version <n>'"],
   ])("%j is wrong usage", async (argv, text) => {
     expect(await dister("kv", "put", ...argv)).toBe(2);
@@ -97,7 +97,7 @@ describe("kv ls", () => {
   test("prints each page when it arrives, in one table", async () => {
     api.on("GET /kv?meta=1", { items: [{ key: "longer", value: "1" }], next: "longer" });
     api.answers.set("GET /kv?after=longer&meta=1", "silence");
-    const ended = dister("kv", "ls", "--timeout", "3000");
+    const ended = dister("kv", "ls", "--timeout", "3s");
     await io.seen(/longer : 1\n/);
     api.on("GET /kv?after=longer&meta=1", { items: [{ key: "z", value: "2" }], next: null });
     expect(await ended).toBe(0);

@@ -85,7 +85,7 @@ describe("lock", () => {
   test("exits with 8 if another owner holds the lock for longer than --wait, and runs nothing", async () => {
     const holder = start("lock", "held", "--value", "first", "--", "sh", "-c", "echo on; exec sleep 60");
     await holder.output.seen(/on\n/);
-    const other = start("lock", "held", "--wait", "100", "--", "echo", "ran");
+    const other = start("lock", "held", "--wait", "100ms", "--", "echo", "ran");
     expect(await other.ended).toBe(8);
     expect([other.output.out, other.output.err]).toEqual(["", "ERROR: lock 'held' is held by another lease\n"]);
     holder.child.kill("SIGTERM");
@@ -104,7 +104,7 @@ describe("lock", () => {
 
   test("ends a command that ignores SIGTERM when the lock is lost, and exits with 125", async () => {
     const script = 'trap "echo asked" TERM; echo "on $$"; while :; do sleep 0.1; done';
-    const { output, ended } = start("lock", "lost", "--ttl", "1000", "--", "sh", "-c", script);
+    const { output, ended } = start("lock", "lost", "--ttl", "1s", "--", "sh", "-c", script);
     const [, pid] = await output.seen(/on (\d+)\n/);
     await endLeaseOf("lost");
     await output.seen(/asked\n/);
@@ -119,7 +119,7 @@ describe("lock", () => {
       "lock",
       "group",
       "--ttl",
-      "1000",
+      "1s",
       "--",
       "sh",
       "-c",
@@ -134,7 +134,7 @@ describe("lock", () => {
 
   test("kill -9 of the holder ends its command, and the next one gets the lock with a higher token", async () => {
     const script = 'echo "$DISTER_LOCK_TOKEN $$"; exec sleep 60';
-    const first = start("lock", "killed", "--ttl", "1000", "--", "sh", "-c", script);
+    const first = start("lock", "killed", "--ttl", "1s", "--", "sh", "-c", script);
     const [, token, pid] = await first.output.seen(/(\d+) (\d+)\n/);
     const second = start(
       "lock",

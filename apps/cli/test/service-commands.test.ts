@@ -234,8 +234,8 @@ describe("service add, rm, and drain", () => {
     [["rm", "web", "--instance", ""], "Expected a non-empty value."],
     [["drain", "web"], "missing required argument 'id'"],
     [["drain", "web", ""], "Expected a non-empty value."],
-    [["drain", "web", "a", "--wait", "60001"], "Expected an integer from 0 to 60000."],
-    [["drain", "web", "a", "--wait", "soon"], "Expected an integer from 0 to 60000."],
+    [["drain", "web", "a", "--wait", "60001ms"], "Expected a duration from 0 to 1m."],
+    [["drain", "web", "a", "--wait", "soon"], "Expected a duration with a unit"],
     [["drain", "web", "a", "--off", "--maintenance"], "cannot be used with option '--off'"],
     [["get", ""], "Expected a non-empty value."],
     [["checks"], "missing required argument 'name'"],
@@ -270,20 +270,20 @@ describe("service drain", () => {
 
   test("lists nodes that have not acknowledged in time, and exits with 7", async () => {
     api.on("POST /service/mode?wait=100", result(["two", "th\u001bree"], 1));
-    expect(await dister("service", "drain", "web", "a", "--wait", "100")).toBe(7);
+    expect(await dister("service", "drain", "web", "a", "--wait", "100ms")).toBe(7);
     expect(io.out).toBe(
-      "a of web is draining (acknowledged by 1 of 3 nodes and callers; pending after 100 ms: two, th\\u001bree)\n",
+      "a of web is draining (acknowledged by 1 of 3 nodes and callers; pending after 100ms: two, th\\u001bree)\n",
     );
     io.out = "";
-    expect(await dister("service", "drain", "web", "a", "--wait", "100", "--json")).toBe(7);
+    expect(await dister("service", "drain", "web", "a", "--wait", "100ms", "--json")).toBe(7);
     expect(document()).toEqual({ result: 1, message: "ok", data: result(["two", "th\u001bree"], 1) });
   });
 
   test("passes on --min-wait, and counts the callers that are not listed", async () => {
     const propagation = { acknowledged: 3, pending: ["shop at 127.0.0.7"], omitted: 2 };
     api.on("POST /service/mode?minWait=50&wait=100", { logid: 1, changed: 1, propagation });
-    expect(await dister("service", "drain", "web", "a", "--wait", "100", "--min-wait", "50")).toBe(7);
-    expect(io.out).toContain("3 of 6 nodes and callers; pending after 100 ms: shop at 127.0.0.7, 2 more)");
+    expect(await dister("service", "drain", "web", "a", "--wait", "100ms", "--min-wait", "50ms")).toBe(7);
+    expect(io.out).toContain("3 of 6 nodes and callers; pending after 100ms: shop at 127.0.0.7, 2 more)");
   });
 
   test("with --wait 0 does not wait, and reports an unchanged mode", async () => {
@@ -301,7 +301,7 @@ describe("service drain", () => {
 
   test("exits with 5 without a reply, because the outcome is unknown", async () => {
     api.answers.set("POST /service/mode", "hang up");
-    expect(await dister("service", "drain", "web", "a", "--timeout", "100")).toBe(5);
+    expect(await dister("service", "drain", "web", "a", "--timeout", "100ms")).toBe(5);
     expect(io.err).toContain("--request-id");
   });
 });

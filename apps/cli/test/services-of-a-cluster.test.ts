@@ -75,7 +75,7 @@ describe("service commands on a running cluster", () => {
     const explained = watching(["balance", "web", "--policy", "first", "--prefer", "blue", "--explain"]);
     await Promise.all([...watches, explained].map(({ io }) => io.seen(/web|chosen/)));
 
-    const drained = await dister(["service", "drain", "web", "b", "--wait", "20000"]);
+    const drained = await dister(["service", "drain", "web", "b", "--wait", "20s"]);
     expect(drained).toMatchObject({
       code: 0,
       out: "b of web is draining (acknowledged by 3 of 3 nodes and callers)\n",
@@ -106,22 +106,22 @@ describe("service commands on a running cluster", () => {
     expect(await counts()).toBe("web tcp 3 2 0 0 0 1 0 -");
     expect(await dister(["service", "drain", "web", "b", "--maintenance", "--wait", "0"])).toMatchObject({ code: 0 });
     expect(await counts()).toBe("web tcp 3 2 0 0 0 0 1 -");
-    const back = await dister(["service", "drain", "web", "b", "--off", "--wait", "20000"]);
+    const back = await dister(["service", "drain", "web", "b", "--off", "--wait", "20s"]);
     expect(back).toMatchObject({ code: 0, out: expect.stringContaining("b of web is back in service") });
     expect(await counts()).toBe("web tcp 3 3 0 0 0 0 0 -");
   });
 
   test("drain lists a suspended node as pending, and a watch reports its timeout", async () => {
     const { pid, name, node } = await follower();
-    const watched = watching(["service", "get", "web", "--timeout", "500"], node);
+    const watched = watching(["service", "get", "web", "--timeout", "500ms"], node);
     await watched.io.seen(/Id +Address/);
     const other = (node + 1) % 3;
     process.kill(pid, "SIGSTOP");
     try {
-      const late = await dister(["service", "drain", "web", "c", "--wait", "300", "--timeout", "20000"], other);
+      const late = await dister(["service", "drain", "web", "c", "--wait", "300ms", "--timeout", "20s"], other);
       expect(late).toMatchObject({ code: 7, err: "" });
       expect(late.out).toBe(
-        `c of web is draining (acknowledged by 2 of 3 nodes and callers; pending after 300 ms: ${name})\n`,
+        `c of web is draining (acknowledged by 2 of 3 nodes and callers; pending after 300ms: ${name})\n`,
       );
       await vi.waitFor(() => expect(watched.io.err).toMatch(/GET \/service took longer than \d+ ms\n/), 20_000);
     } finally {

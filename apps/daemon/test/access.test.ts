@@ -49,7 +49,7 @@ afterAll(async () => {
 
 it("a team writes only its own keys, and the audit files have both attempts", async () => {
   dister(root, "role", "set", "shop", "kv:write shop/");
-  const shop = dister(root, "token", "create", "shop", "--roles", "shop", "--days", "1").out;
+  const shop = dister(root, "token", "create", "shop", "--roles", "shop", "--ttl", "1d").out;
   expect(["shop/a", "bank/a"].map((name) => dister(shop, "kv", "put", name, "value").status)).toEqual([0, 9]);
   const text = (name: string): string => readFileSync(join(folder, `${name}.1.log`), "utf8");
   await until(async () => text("refused").includes('"names":["bank/a"],"outcome":"DISTER_ERR_DENIED"'));

@@ -1,5 +1,6 @@
 import type { Client, ModeResult, WriteOptions } from "@dister/client";
 import type { InstanceMode } from "@dister/types";
+import { formatDuration } from "../arguments.ts";
 import { EXIT } from "../exit-code.ts";
 import { done, type Reply } from "../output.ts";
 import { printable } from "../table.ts";
@@ -55,5 +56,5 @@ function modeText({ name, id, mode, waitMs }: SetModeRequest, { changed, propaga
   const { acknowledged, pending, omitted = 0 } = propagation;
   const count = `acknowledged by ${acknowledged} of ${acknowledged + pending.length + omitted} nodes and callers`;
   const names = [...pending, ...(omitted > 0 ? [`${omitted} more`] : [])].join(", ");
-  return `${fact} (${count}${names === "" ? "" : `; pending after ${waitMs} ms: ${names}`})`;
+  return `${fact} (${count}${names === "" ? "" : `; pending after ${formatDuration(waitMs)}: ${names}`})`;
 }

@@ -23,7 +23,7 @@ export function createToken(): Action {
       { label: "Days until it expires (optional)", isOptional: true },
     ],
     command: ([name = "", rules, days]) =>
-      commandLine(`token create${days ? ` --days ${quoted(days)}` : ""}`, name, ...rulesOf(rules)),
+      commandLine(`token create${days ? ` --ttl ${quoted(`${days}d`)}` : ""}`, name, ...rulesOf(rules)),
     run: ([name = "", rules, days]) =>
       client.tokens.create({ name, rules: rulesOf(rules), ...(days && { ttlMs: Number(days) * DAY_MS }) }),
   };

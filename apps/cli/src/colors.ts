@@ -16,8 +16,18 @@ const COLORS = {
 /** At the start of a line or of a cell. */
 const WORDS = new RegExp(`(?<=^| {2})(?:${Object.keys(COLORS).join("|")})(?![\\w.:-])`, "gm");
 
-/** Colors states and errors for a terminal, unless `NO_COLOR` is set. */
-export function colored(text: string, { isTTY }: TextOutput, env: Io["env"]): string {
+/** Colors states and errors. */
+export function colored(text: string, output: TextOutput, env: Io["env"]): string {
+  return text.replace(WORDS, (word) => painted(COLORS[word as keyof typeof COLORS], word, output, env));
+}
+
+/** Colors a text for a terminal, unless `NO_COLOR` is set. */
+export function painted(
+  color: Parameters<typeof styleText>[0],
+  text: string,
+  { isTTY }: TextOutput,
+  env: Io["env"],
+): string {
   if (!isTTY || env["NO_COLOR"] || (env["TERM"] ?? "dumb") === "dumb") return text;
-  return text.replace(WORDS, (word) => styleText(COLORS[word as keyof typeof COLORS], word, { validateStream: false }));
+  return styleText(color, text, { validateStream: false });
 }

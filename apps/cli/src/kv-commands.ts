@@ -51,7 +51,19 @@ function addGet(kv: Command, session: Session): void {
     });
 }
 
-interface PutFlags {
+export interface MessageFlag {
+  readonly message?: string;
+}
+
+/** Returns `-m, --message` of the commands that write values. */
+export function messageOption(): Option {
+  return new Option("-m, --message <text>", "Why the value is written, as shown by kv history").argParser((text) => {
+    if (Buffer.byteLength(text) <= LIMITS.keyMessageBytesMax) return text;
+    throw new InvalidArgumentError(`Expected at most ${LIMITS.keyMessageBytesMax} bytes.`);
+  });
+}
+
+interface PutFlags extends MessageFlag {
   readonly file?: string;
   readonly ttl?: number;
   readonly ifVersion?: number;
@@ -74,6 +86,7 @@ function addPut(kv: Command, session: Session): void {
     )
     .addOption(new Option("--if-absent", "Only if the key does not exist").conflicts("ifVersion"))
     .option("--fence <lock:token>", "Only while this lock is held with this token")
+    .addOption(messageOption())
     .addHelpText(
       "after",
       examples(
@@ -100,12 +113,13 @@ function addPut(kv: Command, session: Session): void {
     .description("Set a key; as kv put, but with @FILE instead of --file, and without conditions")
     .addArgument(filled("<key>"))
     .argument("<value>", "Value, @FILE to read a file, or - for standard input")
-    .addHelpText("after", examples("dister kv set color blue", "dister kv set logo @logo.png"))
-    .action((key: string, argument: string) =>
+    .addOption(messageOption())
+    .addHelpText("after", examples("dister kv set color blue", "dister kv set logo @logo.png -m 'new logo'"))
+    .action((key: string, argument: string, { message }: MessageFlag) =>
       session.write(async ({ client, write }) => {
         const path = argument === "-" ? "-" : argument.startsWith("@") ? argument.slice(1) : undefined;
         const value = path === undefined ? argument : await readValue(path, session.io);
-        return setValue(client, { key, value }, write);
+        return setValue(client, { key, value }, { ...write, message });
       }),
     );
 }
@@ -172,7 +186,7 @@ function addHistory(kv: Command, session: Session): void {
       readInteger(text, 1, Number.MAX_SAFE_INTEGER),
     );
   kv.command("history")
-    .description("List the earlier values of a key, also of a deleted one")
+    .description("List the versions of a key with time, author, and message, also of a deleted key")
     .addArgument(filled("<key>"))
     .addHelpText("after", examples("dister kv history app/config"))
     .action((key: string) => session.read(({ client }) => showHistory(client, key)));
@@ -181,14 +195,17 @@ function addHistory(kv: Command, session: Session): void {
     .addArgument(filled("<key>"))
     .addArgument(index())
     .addHelpText("after", examples("dister kv diff app/config", "dister kv diff app/config 4821"))
-    .action((key: string, at?: number) => session.read(({ client }) => showDifference(client, key, at)));
+    .action((key: string, at?: number) =>
+      session.read(({ client }) => showDifference(client, { key, index: at }, session.io)),
+    );
   kv.command("rollback")
     .description("Set a key to an earlier value, unless it has changed in the meantime")
     .addArgument(filled("<key>"))
     .addArgument(index())
+    .addOption(messageOption())
     .addHelpText("after", examples("dister kv rollback app/config", "dister kv rollback app/config 4821"))
-    .action((key: string, at?: number) =>
-      session.write(({ client, write }) => rollBack(client, { key, index: at }, write)),
+    .action((key: string, at: number | undefined, { message }: MessageFlag) =>
+      session.write(({ client, write }) => rollBack(client, { key, index: at }, { ...write, message })),
     );
 }
 

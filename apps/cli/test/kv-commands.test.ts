@@ -236,25 +236,30 @@ describe("earlier values", () => {
   const record = (value: string, modifyIndex: number) => ({ key: "a", value, createIndex: 1, modifyIndex, version: 1 });
   const until = "2026-01-02T03:04:05.000Z";
   const versions = [
-    { ...record("one\ntwo\n", 7), until },
-    { ...record("one\n", 5), until },
+    { ...record("one\ntwo\n", 7), until, untilIndex: 9 },
+    { ...record("one\n", 5), until, untilIndex: 6, author: "ann", message: "a\nb" },
   ];
 
   test("are listed, compared, and written again", async () => {
     api.on("GET /kv", { current: record("one\n2\n", 9), versions });
     expect(await dister("kv", "history", "a")).toBe(0);
-    expect(io.out).toMatch(/^INDEX +UNTIL +VALUE\n9 +now +one.*\n7 +2026-01-02T03:04:05.000Z +one.*\n5 /);
+    expect(io.out).toBe(String.raw`INDEX  WRITTEN               AUTHOR  MESSAGE  VALUE
+9      2026-01-02T03:04:05Z  -       -        one\n2\n
+7      -                     -       -        one\ntwo\n
+6      2026-01-02T03:04:05Z  -       -        (deleted)
+5      -                     ann     a\nb     one\n
+`);
     io.out = "";
     expect(await dister("kv", "diff", "a")).toBe(0);
-    expect(io.out).toContain("--- a (index 7)\n+++ a (now)\n@@ -1,2 +1,2 @@\n one\n-two\n+2\n");
+    expect(io.out).toContain("--- a\n+++ a\n@@ -1,2 +1,2 @@\n one\n-two\n+2\n");
     expect(await dister("kv", "rollback", "a", "5")).toBe(0);
-    expect(sent().at(-1)).toEqual(["POST", "/kv?ifModifyIndex=9", { a: "one\n" }]);
+    expect(sent().at(-1)).toEqual(["POST", "/kv?ifModifyIndex=9&message=rollback%20to%20index%205", { a: "one\n" }]);
   });
 
   test("of a deleted key are written only if it is still missing", async () => {
     api.on("GET /kv", { current: null, versions });
-    expect(await dister("kv", "rollback", "a")).toBe(0);
-    expect(sent().at(-1)).toEqual(["POST", "/kv?ifAbsent=1", { a: "one\ntwo\n" }]);
+    expect(await dister("kv", "rollback", "a", "-m", "why")).toBe(0);
+    expect(sent().at(-1)).toEqual(["POST", "/kv?ifAbsent=1&message=why", { a: "one\ntwo\n" }]);
     expect(await dister("kv", "rollback", "a", "6")).toBe(2);
     expect(io.err).toContain("invalid index: got 6, expected an index of dister kv history");
   });

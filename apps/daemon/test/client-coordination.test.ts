@@ -39,6 +39,41 @@ test("a lock takes one log entry to acquire and one to release, also if it must 
   expect(Math.min(...counts)).toBe(4);
 });
 
+test("releaseLock aborts the signal of the holder, and the next one gets the lock after its delay", async () => {
+  const operator = clientAt(2).namespace("stuck/");
+  const held = await clientAt(0).lock("stuck/job", { ttlMs: 3_600_000, delayMs: 3_600_000 });
+  const conflict = { code: "DISTER_ERR_CONFLICT" };
+  await expect(operator.releaseLock("job", { token: held.token + 1 })).rejects.toMatchObject(conflict);
+  const body = JSON.stringify([{ name: held.name, lease: held.id, token: held.token + 1 }]);
+  const headers = { "content-type": "application/json" };
+  expect(await (await fetch(`${cluster.urls[0]}/lock`, { method: "DELETE", headers, body })).json()).toMatchObject(
+    conflict,
+  );
+
+  const aborted = once(held.signal, "abort");
+  expect(await operator.releaseLock("job", { token: held.token })).toMatchObject({ token: held.token });
+  await aborted;
+  await expect(operator.lock("job", { waitMs: 0 })).rejects.toMatchObject({ code: "DISTER_ERR_LOCK_HELD" });
+  expect(await operator.releaseLock("job")).toBeNull();
+
+  await clientAt(0).lock("stuck/short", { ttlMs: 3_600_000, delayMs: 200 });
+  const next = operator.lock("short");
+  await operator.releaseLock("short");
+  await (await next).release();
+});
+
+test("the message of a write reaches reads, the history, and watches", async () => {
+  const client = clientAt(1);
+  const events = client.watch({ key: "noted" });
+  await client.kv.setJson("noted", 1, { message: "first & é" });
+  expect((await events.next()).value).toMatchObject({ message: "first & é" });
+  await client.txn({ then: [{ op: "put", key: "noted", value: "2", message: "second" }] });
+  for await (const event of events) if ("message" in event && event.message === "second") break;
+  await client.kv.set("noted", "3", { message: undefined });
+  const { current, versions } = await client.kv.history("noted");
+  expect([current, ...versions].map((record) => record?.message)).toEqual([undefined, "second", "first & é"]);
+});
+
 test("of three replicas, one runs the job of each tick", async () => {
   const replicas = [0, 1, 2].map((node) => clientAt(node));
   const runs: number[] = [];

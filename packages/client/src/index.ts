@@ -64,7 +64,7 @@ export type {
   WriteResult,
 } from "./kv.ts";
 export type { Lease, LeaseOptions, LeaseView } from "./lease.ts";
-export type { Lock, LockHolding, LockOptions } from "./lock.ts";
+export type { Lock, LockHolding, LockOptions, ReleaseLockOptions } from "./lock.ts";
 export type { Namespace } from "./namespace.ts";
 export type { NodesClient } from "./nodes.ts";
 export type { BoundAddress, ListeningServer } from "./own-address.ts";

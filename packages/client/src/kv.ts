@@ -61,6 +61,8 @@ export interface SetOptions extends Conditions {
   readonly ttlMs?: number;
   /** A number from 0 to 2^64 - 1 in decimal, which is stored with the values. */
   readonly flags?: string | undefined;
+  /** Why the values are written, at most `LIMITS.keyMessageBytesMax` bytes. It is stored with this version only. */
+  readonly message?: string | undefined;
 }
 
 /** Pairs in any form; for an object, its own enumerable fields. */
@@ -117,7 +119,7 @@ export const READ_OPTIONS = ["consistency", ...METADATA_OPTIONS] as const;
 const HISTORY_OPTIONS = ["limit", ...READ_OPTIONS];
 const PAGE_OPTIONS = ["limit", "after", "separator", ...READ_OPTIONS];
 const DELETE_OPTIONS = ["ifVersion", "ifModifyIndex", "fence", ...WRITE_OPTIONS];
-const SET_OPTIONS = ["ifAbsent", "lease", "ttlMs", "flags", ...DELETE_OPTIONS];
+const SET_OPTIONS = ["ifAbsent", "lease", "ttlMs", "flags", "message", ...DELETE_OPTIONS];
 
 export class Kv implements KvClient {
   readonly #caller: Caller;
@@ -194,8 +196,8 @@ export class Kv implements KvClient {
     const isOne = typeof first === "string";
     const options = (isOne ? third : (second as SetOptions | undefined)) ?? {};
     const { body, encoding } = this.#encodePairs(isOne ? [[first, second as Value]] : entries(first));
-    const { ifVersion, ifModifyIndex, fence, ifAbsent, lease, ttlMs: ttl, flags } = options;
-    const query = { ifVersion, ifModifyIndex, fence, ifAbsent: flag(ifAbsent), lease, ttl, encoding, flags };
+    const { ifVersion, ifModifyIndex, fence, ifAbsent, lease, ttlMs: ttl, flags, message } = options;
+    const query = { ifVersion, ifModifyIndex, fence, ifAbsent: flag(ifAbsent), lease, ttl, encoding, flags, message };
     return await this.#caller.call("kv.set", { query, body }, options, SET_OPTIONS);
   }
 

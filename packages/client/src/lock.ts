@@ -1,4 +1,5 @@
-import { isDisterError, LIMITS, type LogId, type Timer } from "@dister/types";
+import { DisterError, isDisterError, LIMITS, type LockView, type LogId, type Timer } from "@dister/types";
+import { CALL_OPTIONS, type CallOptions } from "./caller.ts";
 import type { Core } from "./core.ts";
 import { checkedTtl, type HeldLease, type Lease, type LeaseOptions } from "./lease.ts";
 import { assertOptions, checkedInteger, checkedName } from "./settings.ts";
@@ -12,6 +13,11 @@ export interface LockOptions extends LeaseOptions {
   readonly waitMs?: number | undefined;
   /** Milliseconds for which the lock remains free after its holder has crashed, default 0. */
   readonly delayMs?: number | undefined;
+}
+
+export interface ReleaseLockOptions extends CallOptions {
+  /** Only if the lock is still held with this fencing token. */
+  readonly token?: LogId | undefined;
 }
 
 /** What work under a lock needs. */
@@ -52,6 +58,22 @@ export async function lock(core: Core, name: string, options: LockOptions = {}):
   assertOptions(options, LOCK_OPTIONS);
   const request = lockRequest(name, options);
   return await core.tasks.runFor(options.signal, (signal) => acquireLock(core, request, signal));
+}
+
+export async function releaseLock(
+  { caller }: Core,
+  name: string,
+  options: ReleaseLockOptions = {},
+): Promise<LockView["holder"]> {
+  const allowed = ["token", ...CALL_OPTIONS];
+  const { holder } = await caller.call("lock.get", { query: { name } }, options, allowed);
+  const { token = holder?.token } = options;
+  if (token !== holder?.token) {
+    throw new DisterError("DISTER_ERR_CONFLICT", { reason: `lock '${name}' is not held with token ${token}` });
+  }
+  if (holder !== null)
+    await caller.call("lock.release", { body: [{ name, lease: holder.lease, token }] }, options, allowed);
+  return holder;
 }
 
 /** @throws DisterError `DISTER_ERR_INVALID`. */

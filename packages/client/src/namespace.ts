@@ -14,7 +14,7 @@ import {
 } from "./coordination.ts";
 import type { Core } from "./core.ts";
 import { absolutePrefix, Kv, type KvClient } from "./kv.ts";
-import { type Lock, type LockOptions, lock } from "./lock.ts";
+import { type Lock, type LockOptions, lock, type ReleaseLockOptions, releaseLock } from "./lock.ts";
 import { checkedName } from "./settings.ts";
 import { runTransaction, type Transaction, type TransactionResult } from "./txn.ts";
 import { type WatchOptions, watch } from "./watch.ts";
@@ -52,6 +52,13 @@ export interface Namespace {
   once<T>(name: string, job: LockedWork<T>, options?: OnceOptions): Promise<OnceResult<T>>;
   /** Returns the holder of a lock, which is the leader of an election; null for none. */
   holder(name: string, options?: CallOptions): Promise<LockView["holder"]>;
+  /**
+   * Takes a stuck lock from its holder, whose signal aborts. The next one gets it after the `delayMs` of the holder. Besides the
+   * rights to read and write the name, it needs `admin`, or a token with the same name as that of the holder.
+   * @returns the former holder; null for a free lock.
+   * @throws DisterError `DISTER_ERR_CONFLICT` if the lock is not held with `token`, or has changed its holder during the call.
+   */
+  releaseLock(name: string, options?: ReleaseLockOptions): Promise<LockView["holder"]>;
   /** Returns the locks that are in use: all, or those with a prefix. */
   locks(options?: CallOptions & { readonly prefix?: string }): Promise<LockView[]>;
   /**
@@ -86,6 +93,7 @@ export function namespaceMethods(core: Core, namespace: string): Namespace {
       const { holder } = await caller.call("lock.get", { query: { name: absolute(name) } }, options);
       return holder;
     },
+    releaseLock: async (name, options) => releaseLock(core, absolute(name), options),
     async locks(options = {}) {
       const query = { prefix: absolutePrefix(options.prefix ?? "", namespace) || undefined };
       const locks = await caller.call("lock.list", { query }, options, ["prefix", ...CALL_OPTIONS]);

@@ -28,6 +28,8 @@ export type Operation =
       readonly value: Value;
       readonly flags?: string;
       readonly lease?: LogId;
+      /** Why the value is written. It is stored with this version only. */
+      readonly message?: string | undefined;
     }
   | { readonly op: "delete"; readonly key: string }
   /** At most `LIMITS.keysPerWriteMax` keys. */

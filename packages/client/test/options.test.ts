@@ -24,6 +24,7 @@ const ARGUMENTS: Record<string, readonly unknown[] | null> = {
   once: ["l", work],
   holder: ["l"],
   locks: [],
+  releaseLock: ["l"],
   config: ["k", ANY],
   watch: [{ key: "k" }],
   namespace: null,

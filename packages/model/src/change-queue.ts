@@ -1,4 +1,4 @@
-import type { ClusterId, LogId, WatchChanges, WatchEvent } from "@dister/types";
+import type { ClusterId, KvRecord, LogId, WatchChanges, WatchEvent } from "@dister/types";
 
 /** Where a watch continues. */
 export interface Cursor {
@@ -129,10 +129,15 @@ export function changesAfter(changes: WatchChanges, from: LogId): WatchChanges {
   return { ...changes, events, logid: Math.max(from, changes.logid) };
 }
 
+/** Length of the value and the message of a record. */
+export function contentChars(record: Pick<KvRecord, "value" | "message"> | null | undefined): number {
+  return record ? record.value.length + (record.message?.length ?? 0) : 0;
+}
+
 function eventBytes(event: WatchEvent): number {
   if (!("key" in event)) return valueBytes(event);
   // One write can have thousands of these, for hundreds of watches.
-  const valueChars = (event.type === "put" ? event.value.length : 0) + (event.previous?.value.length ?? 0);
+  const valueChars = (event.type === "put" ? contentChars(event) : 0) + contentChars(event.previous);
   return KEY_EVENT_BYTES + event.key.length + valueChars;
 }
 

@@ -8,7 +8,7 @@ export {
   publicMeta,
   weightsOf,
 } from "./catalog.ts";
-export { changesAfter, type QueueRoom, queueRoom } from "./change-queue.ts";
+export { changesAfter, contentChars, type QueueRoom, queueRoom } from "./change-queue.ts";
 export {
   isRedacted,
   redactField,

@@ -17,7 +17,7 @@ const TIME_MS = 1_790_000_000_000;
 /** Log time of one day, and the wall clock. */
 const TIME = "000005265c00 01a0c4506c00";
 /** Version 3, no authorization, the times, and the request id `r1`. */
-const HEAD = `06 00 ${TIME} 02 7231`;
+const HEAD = `07 00 ${TIME} 02 7231`;
 
 /** A minimal definition: required fields are validated before a command exists. */
 const definition = (fields: object) =>
@@ -117,6 +117,19 @@ const GOLDEN: readonly [name: string, hex: string, command: Command][] = [
       else: [],
     },
   ],
+  [
+    "a txn with a message and a forced release",
+    `${HEAD} 09  00  00  02 00 10 01 6b 01 76 01 6d  05 01 01 6c 07  00`,
+    {
+      type: "txn",
+      compare: [],
+      then: [
+        { type: "put", key: "k", value: "v", message: "m" },
+        { type: "unlock", name: "l", lease: 7, isForced: true },
+      ],
+      else: [],
+    },
+  ],
   ["leaseRenew", `${HEAD} 11  02 07 08`, { type: "leaseRenew", leases: [7, 8] }],
   ["timersStart", `${HEAD} 12  01`, { type: "timersStart", kind: "checks" }],
   ["leaseAdd", `${HEAD} 0f  01  e807  01 6e`, { type: "leaseAdd", lease: { ttlMs: 1_000, name: "n" } }],
@@ -177,8 +190,8 @@ describe("decodeCommand", () => {
   });
 
   test("decodeCommand rejects an empty or too long request id, and an empty key", () => {
-    expect(refused(`06 00 ${TIME} 00 02 00`)).toThrow(refusal("requestId: got 0 bytes"));
-    expect(refused(`06 00 ${TIME} 8101 ${"61".repeat(129)} 02 00`)).toThrow(refusal("requestId: got 129 char"));
+    expect(refused(`07 00 ${TIME} 00 02 00`)).toThrow(refusal("requestId: got 0 bytes"));
+    expect(refused(`07 00 ${TIME} 8101 ${"61".repeat(129)} 02 00`)).toThrow(refusal("requestId: got 129 char"));
     expect(refused(`${HEAD} 02 01 00`)).toThrow(refusal("got 0 bytes"));
     expect(refused(`${HEAD} 01 01 00 00`)).toThrow(refusal("got 0 bytes"));
     expect(refused(`${HEAD} 04 01 00`)).toThrow(refusal("got 0 bytes"));

@@ -35,7 +35,7 @@ export const STATE_VERSION = 2;
 // +---------+---------+----------+------------+------------+-----------------+-----+--------------------+
 // | VERSION | PRESENT | LOG TIME | WALL CLOCK | REQUEST ID | (AUTHORIZATION) | TAG | fields of the type |
 // +---------+---------+----------+------------+------------+-----------------+-----+--------------------+
-const VERSION = 6;
+const VERSION = 7;
 const LOG_TIME_AT = 2;
 
 const STAMPED_COMMAND = struct<StampedCommand>({

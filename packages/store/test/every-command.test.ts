@@ -41,6 +41,7 @@ const putOptions = {
   encoding: fc.constant("base64"),
   flags: mostly(["0", "18446744073709551615"], ["", "01", "-1", "1".repeat(21)]),
   lockIndex: number,
+  message: text,
   lease: number,
 };
 const operations = few(
@@ -60,6 +61,7 @@ const operations = few(
       waits: fc.boolean(),
     }),
     fc.record({ type: fc.constant("unlock"), name: text, lease: number }),
+    fc.record({ type: fc.constant("unlock"), name: text, lease: number, isForced: fc.constant(true) }),
   ),
 );
 const leaseOptions = {

@@ -111,7 +111,7 @@ type Described = Exclude<Command, { type: "serviceStatus" }> | { type: "serviceS
 const lease = fc.nat(3);
 const lockName = fc.constantFrom("l1", "l2");
 const operation: fc.Arbitrary<TxnOperation> = fc.oneof(
-  fc.record({ type: fc.constant("put" as const), key, value }),
+  fc.record({ type: fc.constant("put" as const), key, value, message: fc.constantFrom("", "why") }),
   fc.record({ type: fc.constant("put" as const), key, value, encoding: fc.constant("base64" as const), lease }),
   fc.record({ type: fc.constant("put" as const), key, value, flags: fc.constantFrom("0", "18446744073709551615") }),
   fc.record({
@@ -119,6 +119,7 @@ const operation: fc.Arbitrary<TxnOperation> = fc.oneof(
     key: lockName,
     value,
     lease,
+    message: fc.constantFrom("", "why"),
     lockIndex: fc.integer({ min: 1, max: 2 }),
   }),
   fc.record({ type: fc.constant("delete" as const), key }),
@@ -128,7 +129,10 @@ const operation: fc.Arbitrary<TxnOperation> = fc.oneof(
     type: fc.constant("lock" as const),
     ...{ name: lockName, lease, value, delayMs: fc.constantFrom(0, 5_000), waits: fc.boolean() },
   }),
-  fc.record({ type: fc.constant("unlock" as const), name: lockName, lease }),
+  fc.record(
+    { type: fc.constant("unlock" as const), name: lockName, lease, isForced: fc.constant(true as const) },
+    { requiredKeys: ["type", "name", "lease"] },
+  ),
 );
 const is = fc.constantFrom("=" as const, "!=" as const, "<" as const, ">" as const);
 const comparison: fc.Arbitrary<Comparison> = fc.oneof(

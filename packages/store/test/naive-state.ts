@@ -235,9 +235,10 @@ export class NaiveState {
   #operate(operation: Exclude<TxnOperation, { type: "get" }>): number {
     switch (operation.type) {
       case "put": {
-        const { key, value, encoding, lease, flags, lockIndex } = operation;
+        const { key, value, encoding, lease, flags, lockIndex, message } = operation;
         const attributes = {
           ...(encoding && { encoding }),
+          ...(message && { message }),
           ...(lockIndex && { lockIndex }),
           ...(flags && flags !== "0" && { flags }),
           ...(lease !== undefined && { lease: lease || this.#appliedLogId }),
@@ -263,7 +264,7 @@ export class NaiveState {
         return 1;
       }
       case "unlock":
-        return this.#unlock(operation.name, operation.lease, false) ? 1 : 0;
+        return this.#unlock(operation.name, operation.lease, operation.isForced === true) ? 1 : 0;
     }
   }
 
@@ -296,7 +297,16 @@ export class NaiveState {
       if (!this.#leases.delete(id)) continue;
       ended.push(id);
       for (const record of this.kvPage({ prefix: "", after: "", limit: 1_000 })) {
-        const { key, value, lease, createIndex: _c, modifyIndex: _m, version: _v, ...attributes } = record;
+        const {
+          key,
+          value,
+          lease,
+          createIndex: _c,
+          modifyIndex: _m,
+          version: _v,
+          message: _why,
+          ...attributes
+        } = record;
         if (lease !== id) continue;
         if (keepsKeys) this.#kvSet(key, value, attributes);
         else this.#kvDelete(key, isExpiry);

@@ -136,9 +136,9 @@ describe("P5: opening refuses", () => {
   }
 
   test("P5: opening rejects a newer format and does not modify the database", async () => {
-    const path = await changed((db) => db.pragma("user_version = 9"));
+    const path = await changed((db) => db.pragma("user_version = 10"));
     const before = readFileSync(path);
-    await refused(path, /unsupported format 9, expected 8/, "DISTER_ERR_STORE");
+    await refused(path, /unsupported format 10, expected 9/, "DISTER_ERR_STORE");
     expect(readFileSync(path).equals(before)).toBe(true);
   });
 

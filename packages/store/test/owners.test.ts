@@ -46,6 +46,33 @@ test("the owner of a key is its first writer with a token, and each version has 
   for (const other of [copy, await open(path)]) expect(namesOf(other, "k")).toEqual(expected);
 });
 
+test("a message stays with its version, and counts towards the share of the owner", async () => {
+  const path = temporaryFolder().file("state.db");
+  const [store, copy] = [await withTokens(path), await open()];
+  const put = (key: string, more: { message?: string; lease?: number }) =>
+    run(store, { type: "txn", compare: [], then: [{ type: "put", key, value: "1", ...more }], else: [] }, "ann");
+  const lease = await run(store, { type: "leaseAdd", lease: { ttlMs: 0, keepsKeys: true } }, "ann");
+  const laterWrites: Command[] = [
+    set("k"),
+    { type: "kvAdd", key: "k", by: 1 },
+    { type: "leaseEnd", leases: [lease], isExpiry: false },
+  ];
+  for (const command of laterWrites) {
+    await put("k", { message: command.type, lease });
+    await run(store, command, "ann");
+  }
+  const { bytes } = store.usage("ann").used;
+  await put("k", { message: "last" });
+  const usage = store.usage("ann");
+  expect(usage.used.bytes).toBe(bytes + 4);
+  await transfer(store, copy);
+  await store.close();
+  for (const other of [copy, await open(path)]) {
+    const messages = [...other.kvVersions("k"), other.kv("k")!].map(({ message = "-" }) => message);
+    expect([messages.join(" "), other.usage("ann")]).toEqual(["kvSet - kvAdd - leaseEnd - last", usage]);
+  }
+});
+
 test("a key that outlives its lease keeps its owner, and a restart finds the keys of a lease", async () => {
   const path = temporaryFolder().file("state.db");
   const first = await withTokens(path);

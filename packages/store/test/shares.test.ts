@@ -337,11 +337,17 @@ describe("after any commands", () => {
   /** The position of an existing lease, or beyond them the new one. */
   const lease = fc.nat(4);
   const operation = fc.oneof(
-    fc.record({ type: fc.constant("put"), key: name, value, lease }, { requiredKeys: ["type", "key", "value"] }),
+    fc.record(
+      { type: fc.constant("put"), key: name, value, lease, message: name },
+      { requiredKeys: ["type", "key", "value"] },
+    ),
     fc.record({ type: fc.constantFrom("delete", "get"), key: name }),
     fc.record({ type: fc.constant("deletePrefix"), prefix: name }),
     fc.record({ type: fc.constant("lock"), name, lease, value: name, delayMs: fc.nat(900), waits: fc.boolean() }),
-    fc.record({ type: fc.constant("unlock"), name, lease }),
+    fc.record(
+      { type: fc.constant("unlock"), name, lease, isForced: fc.constant(true) },
+      { requiredKeys: ["type", "name", "lease"] },
+    ),
   );
   const node = fc.uniqueArray(fc.record({ id: name, meta: fc.record({ m: value }), lease }, { requiredKeys: ["id"] }), {
     selector: ({ id }) => id,

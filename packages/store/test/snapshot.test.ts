@@ -7,11 +7,11 @@ import { temporaryFolder } from "./temporary-folder.ts";
 
 // Written by hand according to docs/formats/snapshot.md, which has the same bytes: one key, one request, no service.
 const GOLDEN = [
-  "00000071 00000000 79b9c965",
-  "01 00000025  06  01 01  954e 00 8094ebdc03  14 7b2276223a312c226d656d62657273223a5b5d7d  02 02 01 04 01",
+  "00000071 00000000 5549c41e",
+  "01 00000025  07  01 01  954e 00 8094ebdc03  14 7b2276223a312c226d656d62657273223a5b5d7d  02 02 01 04 01",
   "02 00000008  00  01 61  01 31  01 01 01",
   "04 00000010  00  02 7231  8094ebdc03  01  01 00 00 954e 01",
-  "ff 00000020  eb4e6938c2d726df83f424a19569594e366d080af917232bb477b9995621aa67",
+  "ff 00000020  70c8e89596006d395932f2d7d00ca58151043bb79edc4a2e3b317fc9c746eb98",
 ]
   .join("")
   .replaceAll(" ", "");

@@ -1,21 +1,40 @@
-import type { Client, KeyHistory, KvRecord, WriteOptions } from "@dister/client";
+import type { Client, KeyHistory, KvRecord, SetOptions } from "@dister/client";
 import { DisterError } from "@dister/types";
-import { createTwoFilesPatch } from "diff";
+import type { Io } from "../io.ts";
 import { done, type Reply } from "../output.ts";
 import { firstCharacters, formatTable } from "../table.ts";
+import { coloredDifference, differenceText } from "./difference.ts";
 import { keyNotFound } from "./kv.ts";
+import { sinceText } from "./units.ts";
 import { encoded } from "./value.ts";
 
 const SHOWN_CHARACTERS = 60;
 
-/** The current value and the earlier ones, newest first. */
+interface Version {
+  readonly key: string;
+  /** Its `modifyIndex`; default: the last earlier value. */
+  readonly index: number | undefined;
+}
+
+type Row = Pick<KvRecord, "modifyIndex" | "value" | "author" | "message">;
+
+/** The current value, the earlier ones, and the deletions between them, newest first. */
 export async function showHistory(client: Client, key: string): Promise<Reply> {
   const { current, versions } = await readHistory(client, key);
-  const rows = [
-    ...(current === null ? [] : [[String(current.modifyIndex), "now", shortened(current)]]),
-    ...versions.map((version) => [String(version.modifyIndex), version.until, shortened(version)]),
-  ];
-  const columns = [{ title: "INDEX" }, { title: "UNTIL" }, { title: "VALUE" }];
+  const records = current === null ? versions : [current, ...versions];
+  // A version has the time of its end, which is the start of the next one.
+  const times = new Map(versions.map(({ untilIndex, until }) => [untilIndex, until]));
+  const deletions = [...times.keys()].filter((index) => !records.some(({ modifyIndex }) => modifyIndex === index));
+  const fields = (["author", "message"] as const).filter((field) => records.some((record) => field in record));
+  const rows = [...records, ...deletions.map((modifyIndex): Row => ({ modifyIndex, value: "(deleted)" }))]
+    .sort((a, b) => b.modifyIndex - a.modifyIndex)
+    .map((row) => [
+      String(row.modifyIndex),
+      sinceText(times.get(row.modifyIndex)),
+      ...fields.map((field) => shortened(row[field] ?? "-")),
+      shortened(encoded(row).value),
+    ]);
+  const columns = ["index", "written", ...fields, "value"].map((title) => ({ title: title.toUpperCase() }));
   return {
     data: { current: current && encoded(current), versions: versions.map(encoded) },
     text: formatTable(columns, rows),
@@ -23,26 +42,20 @@ export async function showHistory(client: Client, key: string): Promise<Reply> {
 }
 
 /** The changes from an earlier value to the current one, as a patch. */
-export async function showDifference(client: Client, key: string, index: number | undefined): Promise<Reply> {
+export async function showDifference(client: Client, { key, index }: Version, io: Io): Promise<Reply> {
   const { current, versions } = await readHistory(client, key);
-  const [old, now] = [encoded(versionAt(versions, key, index)), current && encoded(current)];
-  const [from, to] = [`${key} (index ${old.modifyIndex})`, current === null ? "deleted" : `${key} (now)`];
-  const text = createTwoFilesPatch(from, to, old.value, now?.value ?? "")
-    .replace(/^=+\n/, "")
-    .trimEnd();
-  return { data: { from: old, to: now }, text };
+  const old = versionAt(versions, key, index);
+  const text = coloredDifference(differenceText(key, old.value, current?.value), io.stdout, io.env);
+  return { data: { from: encoded(old), to: current && encoded(current) }, text: text || "no difference" };
 }
 
 /** Writes an earlier value again, unless the key has changed in the meantime. */
-export async function rollBack(
-  client: Client,
-  { key, index }: { readonly key: string; readonly index: number | undefined },
-  write: WriteOptions,
-): Promise<Reply> {
+export async function rollBack(client: Client, { key, index }: Version, write: SetOptions): Promise<Reply> {
   const { current, versions } = await readHistory(client, key);
-  const { value, flags } = versionAt(versions, key, index);
+  const { value, flags, modifyIndex } = versionAt(versions, key, index);
+  const { message = `rollback to index ${modifyIndex}` } = write;
   const condition = current === null ? { ifAbsent: true } : { ifModifyIndex: current.modifyIndex };
-  return done(await client.kv.set(key, value, { ...write, ...condition, ...(flags && { flags }) }));
+  return done(await client.kv.set(key, value, { ...write, ...condition, flags, message }));
 }
 
 async function readHistory(client: Client, key: string): Promise<KeyHistory> {
@@ -59,6 +72,6 @@ function versionAt(versions: KeyHistory["versions"], key: string, index: number 
   throw new DisterError("DISTER_ERR_INVALID", { field: "index", got: index ?? `none for ${key}`, allowed });
 }
 
-function shortened(record: KvRecord): string {
-  return firstCharacters(encoded(record).value, SHOWN_CHARACTERS);
+function shortened(text: string): string {
+  return firstCharacters(text, SHOWN_CHARACTERS);
 }

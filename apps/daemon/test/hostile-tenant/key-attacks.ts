@@ -29,6 +29,11 @@ export const KEY_ATTACKS = {
       code: "DISTER_ERR_TOO_LARGE",
     }),
   },
+  keyMessageBytesMax: {
+    "the longest message, for the most keys": largest(LIMITS.keyMessageBytesMax, (size) =>
+      post(`/kv?message=${"x".repeat(size)}`, pairs(LIMITS.txnOperationsMax)),
+    ),
+  },
   keysPerWriteMax: {
     "the most keys in a write": largest(LIMITS.keysPerWriteMax, (count) => post("/kv", pairs(count))),
     "the most keys in a deletion": largest(LIMITS.keysPerWriteMax, (count) => remove("/kv", Object.keys(pairs(count)))),

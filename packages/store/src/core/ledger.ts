@@ -3,6 +3,7 @@ import {
   type Access,
   type Amounts,
   byResource,
+  type KvRecord,
   type OwnerUsage,
   RESOURCE_NAMES,
   RESOURCES,
@@ -129,6 +130,15 @@ export class Demand {
 /** Memory of a text: one character that is not ASCII can double it. */
 export function textBytes(text: string): number {
   return text.length * (Buffer.byteLength(text) === text.length ? 1 : 2);
+}
+
+/** Memory of the value and the message of a record. */
+export function contentBytes(record: KvRecord | null): number {
+  return record === null ? 0 : textBytes(record.value) + messageBytes(record.message);
+}
+
+export function messageBytes(message: string | undefined): number {
+  return message === undefined ? 0 : textBytes(message);
 }
 
 function isNothing(used: Amounts): boolean {

@@ -1,5 +1,5 @@
 import { type ChangeEvent, type Changes, LIMITS, type LogId } from "@dister/types";
-import { textBytes } from "../core/ledger.ts";
+import { contentBytes, textBytes } from "../core/ledger.ts";
 
 /** Size of a part of the history. A row for each event would double the cost of a checkpoint. */
 const PART_BYTES = 128 * 1024;
@@ -131,7 +131,7 @@ function eventBytes(event: ChangeEvent): number {
   }
   if (event.type !== "kv") return bytesIn(event);
   const { key, record, previous } = event;
-  return EVENT_BYTES + 3 * textBytes(key) + textBytes(record?.value ?? "") + textBytes(previous?.value ?? "");
+  return EVENT_BYTES + 3 * textBytes(key) + contentBytes(record) + contentBytes(previous);
 }
 
 /** Memory of plain data. */

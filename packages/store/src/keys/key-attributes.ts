@@ -4,14 +4,16 @@ import { type Codec, constant, refine, text, uint } from "../codec/codec.ts";
 import { type Fields, optional, struct } from "../codec/composite.ts";
 import { KEY, NAME } from "../core/fields.ts";
 
-/** The optional fields of a key that its writer determines. */
-export type GivenAttributes = Omit<PutOperation, "type" | "key" | "value">;
+/** The optional fields of a key that its writer determines, and that a rewrite of the key can keep. */
+export type GivenAttributes = Omit<PutOperation, "type" | "key" | "value" | "message">;
 
 /** All optional fields of a key. */
-export type KeyAttributes = Pick<KvRecord, keyof GivenAttributes | "owner" | "author">;
+export type KeyAttributes = Pick<KvRecord, keyof GivenAttributes | "owner" | "author" | "message">;
 
 /** A value as text or as bytes in base64, which is longer by a third; see {@link checkValueSize}. */
 export const VALUE: Codec<string> = text(0, 4 * Math.ceil(LIMITS.valueBytesMax / 3));
+
+export const MESSAGE: Codec<string> = text(0, LIMITS.keyMessageBytesMax);
 
 const FLAGS = refine(text(1, 20), (flags) => {
   if (!/^(?:0|[1-9]\d*)$/.test(flags)) throw new InvalidValue(flags, "decimal digits without leading zeros");
@@ -24,7 +26,12 @@ export const GIVEN_ATTRIBUTES: Fields<GivenAttributes> = {
   lockIndex: optional(uint()),
 };
 
-const ATTRIBUTE_FIELDS: Fields<KeyAttributes> = { ...GIVEN_ATTRIBUTES, owner: optional(NAME), author: optional(NAME) };
+const ATTRIBUTE_FIELDS: Fields<KeyAttributes> = {
+  ...GIVEN_ATTRIBUTES,
+  owner: optional(NAME),
+  author: optional(NAME),
+  message: optional(MESSAGE),
+};
 
 export const ATTRIBUTES: Codec<KeyAttributes> = struct<KeyAttributes>(ATTRIBUTE_FIELDS);
 
@@ -40,8 +47,8 @@ export const KV_RECORD: Codec<KvRecord> = refine(
   checkValueSize,
 );
 
-export function hasAttributes({ lease, encoding, flags, lockIndex, owner, author }: KeyAttributes): boolean {
-  return (lease ?? encoding ?? flags ?? lockIndex ?? owner ?? author) !== undefined;
+export function hasAttributes({ lease, encoding, flags, lockIndex, owner, author, message }: KeyAttributes): boolean {
+  return (lease ?? encoding ?? flags ?? lockIndex ?? owner ?? author ?? message) !== undefined;
 }
 
 /** Limits a value by its own bytes, not by those of its base64 text. @throws InvalidValue */

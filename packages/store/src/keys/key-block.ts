@@ -2,7 +2,7 @@ import { compareText } from "@dister/model";
 import type { KvRecord } from "@dister/types";
 import { BytesError } from "../codec/bytes.ts";
 import { decode, encode } from "../codec/codec.ts";
-import { textBytes } from "../core/ledger.ts";
+import { messageBytes, textBytes } from "../core/ledger.ts";
 import { ATTRIBUTES, hasAttributes, type KeyAttributes } from "./key-attributes.ts";
 
 //  byte 0       2              4                   6              12             18        24
@@ -28,10 +28,11 @@ const CAPACITY_STEP = 512;
 const KEY_BYTES = 250;
 const NO_ATTRIBUTES = new Uint8Array(0);
 
-/** What a key counts towards the share of its owner. Attributes do not change it, so that every writer can replace a value. */
-export function keyBytes({ key, value }: Pick<KvRecord, "key" | "value">): number {
+/** What a key counts towards the share of its owner. Other attributes do not change it, so that every writer can replace a value. */
+export function keyBytes({ key, value, message }: Pick<KvRecord, "key" | "value" | "message">): number {
   const valueBytes = Buffer.byteLength(value);
-  return KEY_BYTES + Buffer.byteLength(key) + (valueBytes > SMALL_VALUE_BYTES_MAX ? textBytes(value) : valueBytes);
+  const bytes = valueBytes > SMALL_VALUE_BYTES_MAX ? textBytes(value) : valueBytes;
+  return KEY_BYTES + Buffer.byteLength(key) + bytes + messageBytes(message);
 }
 
 /** Sorted records in one buffer, which has the same bytes in memory and in the database. */
@@ -106,7 +107,7 @@ export class KeyBlock {
     return this.#bytes.readUIntBE(this.#offsets[position]! + MODIFY_INDEX_AT, NUMBER_BYTES);
   }
 
-  /** As {@link keyBytes}, without decoding the record. */
+  /** As {@link keyBytes}, without the message, and without decoding the record. */
   keyBytes(position: number): number {
     const at = this.#offsets[position]!;
     const large = this.largeValue(position);
@@ -176,7 +177,11 @@ export class KeyBlock {
 
   /** The position that divides the bytes of a full block most evenly. */
   get middle(): number {
-    return this.#offsets.findLastIndex((offset) => offset <= this.byteLength / 2);
+    // The first record can be more than half of the block.
+    return Math.max(
+      1,
+      this.#offsets.findLastIndex((offset) => offset <= this.byteLength / 2),
+    );
   }
 
   /**

@@ -19,8 +19,13 @@ type Context = ApplyContext<KeysState>;
 /**
  * Writes a key with exactly the given attributes. Its author is the caller. Its owner is the first caller that wrote it since
  * it was created, so that a key from the time without tokens gets one too.
+ * @param message - apart from the attributes, so that a record that is written again does not keep its own.
  */
-export function putKey(context: Context, given: GivenAttributes & Pick<KvRecord, "key" | "value">): void {
+export function putKey(
+  context: Context,
+  given: GivenAttributes & Pick<KvRecord, "key" | "value">,
+  message?: string,
+): void {
   const { key, value, lease, encoding, flags = "0", lockIndex } = given;
   const { state, caller } = context;
   const { index: modifyIndex } = state.applied;
@@ -33,6 +38,7 @@ export function putKey(context: Context, given: GivenAttributes & Pick<KvRecord,
   if (lockIndex) record.lockIndex = lockIndex;
   if (owner) record.owner = owner;
   if (caller) record.author = caller;
+  if (message) record.message = message;
   state.ledger.add(owner, "bytes", keyBytes(record));
   if (previous !== undefined) retire(context, previous);
   if (lease) state.leasedKeys.add(lease, key);
@@ -41,7 +47,7 @@ export function putKey(context: Context, given: GivenAttributes & Pick<KvRecord,
 }
 
 /** The fields of a key on which shares and leases depend. */
-export type PlannedKey = Pick<KvRecord, "key" | "value" | "lease" | "owner">;
+export type PlannedKey = Pick<KvRecord, "key" | "value" | "lease" | "owner" | "message">;
 
 /** Adds the replacement of a key to a demand; undefined stands for a missing key. */
 export function demandKey(demand: Demand, previous: PlannedKey | undefined, next: PlannedKey | undefined): void {

@@ -33,6 +33,7 @@ const changes = fc.array(
     attributes: fc.constantFrom(
       {},
       { lease: 7, flags: "18446744073709551615" },
+      { message: "m".repeat(1_024) },
       { owner: "o".repeat(128), author: "é".repeat(128) },
     ),
     deletesPrefix: fc.option(name, { freq: 2 }).map((prefix) => (prefix?.length === 2 ? prefix : null)),

@@ -1,5 +1,5 @@
 import { type KeyVersion, type KvRecord, LIMITS } from "@dister/types";
-import { type Ledger, type Owner, textBytes } from "../core/ledger.ts";
+import { contentBytes, type Ledger, type Owner, textBytes } from "../core/ledger.ts";
 import { RowMap, type Rows } from "../core/row-map.ts";
 
 /** A record that an entry has replaced or deleted. */
@@ -128,6 +128,6 @@ export class KeyVersions {
 }
 
 function newVersion({ record, untilIndex, untilMs }: SavedVersion): Version {
-  const bytes = textBytes(record.key) + textBytes(record.value);
+  const bytes = textBytes(record.key) + contentBytes(record);
   return { record, untilIndex, untilMs, bytes, older: undefined, newer: undefined };
 }

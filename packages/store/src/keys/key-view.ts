@@ -1,5 +1,6 @@
 import { compareText } from "@dister/model";
 import { invariant, type KvRecord, type StateReader } from "@dister/types";
+import { messageBytes } from "../core/ledger.ts";
 import type { KeyBlock } from "./key-block.ts";
 import { type KeyRange, rangeOf } from "./key-range.ts";
 
@@ -56,7 +57,9 @@ export class KeyView implements Pick<StateReader, "kvPage"> {
     if (limit === 0) return page;
     for (const record of this.range(rangeOf(prefix, after))) {
       page.push(record);
-      if (query.bytesMax !== undefined) bytes += Buffer.byteLength(record.key) + Buffer.byteLength(record.value);
+      if (query.bytesMax !== undefined) {
+        bytes += Buffer.byteLength(record.key) + Buffer.byteLength(record.value) + messageBytes(record.message);
+      }
       if (page.length === limit || bytes >= bytesMax) break;
     }
     return page;

@@ -3,6 +3,7 @@ import { InvalidValue } from "../codec/bytes.ts";
 import { encode, refine, uint } from "../codec/codec.ts";
 import { list, struct } from "../codec/composite.ts";
 import { assertLeaseRestored, type LeaseIds } from "../core/fields.ts";
+import { messageBytes } from "../core/ledger.ts";
 import { mapLazily } from "../core/row-map.ts";
 import { defineTable, type Table } from "../core/table.ts";
 import { KV_RECORD } from "./key-attributes.ts";
@@ -26,7 +27,7 @@ export const KEY_TABLE: Table<KeysState & LeaseIds, KvRecord> = {
     for (const block of state.keys.blocks) {
       for (let position = 0; position < block.count; position++) {
         const attributes = block.attributes(position);
-        state.ledger.add(attributes?.owner, "bytes", block.keyBytes(position));
+        state.ledger.add(attributes?.owner, "bytes", block.keyBytes(position) + messageBytes(attributes?.message));
         if (attributes?.lease !== undefined) attach(state, block.record(position));
       }
     }

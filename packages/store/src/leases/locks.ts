@@ -105,16 +105,16 @@ export class Locks {
 
   /**
    * Removes the claim of a lease, and grants the lock to the next one unless it is delayed.
-   * @param isExpiry - starts the delay if the lease held the lock.
+   * @param isForced - by an expiry or an operator: starts the delay if the lease held the lock.
    * @returns the lock, null if nothing is left of it; undefined without such a claim.
    */
-  release(name: string, lease: LeaseId, now: Timestamp, isExpiry = false): Lock | null | undefined {
+  release(name: string, lease: LeaseId, now: Timestamp, isForced = false): Lock | null | undefined {
     const lock = this.get(name);
     const claim = lock?.claims.find((one) => one.lease === lease);
     if (lock === undefined || claim === undefined) return undefined;
     this.#count(name, claim, -1);
     const rest = { ...lock, claims: lock.claims.filter((one) => one !== claim) };
-    const isDelayed = isExpiry && claim.token > 0 && claim.delayMs > 0;
+    const isDelayed = isForced && claim.token > 0 && claim.delayMs > 0;
     const { owner } = this.#leases.get(lease)!;
     return this.#put(granted(isDelayed ? delayed(rest, now.logTimeMs + claim.delayMs, owner) : rest, now));
   }

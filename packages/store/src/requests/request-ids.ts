@@ -1,7 +1,7 @@
 import type { RequestIdParts } from "@dister/model";
 import { type CommandOutcome, LIMITS } from "@dister/types";
 import { busy, Rejection } from "../core/command.ts";
-import { type Ledger, type Owner, textBytes } from "../core/ledger.ts";
+import { contentBytes, type Ledger, type Owner, textBytes } from "../core/ledger.ts";
 import { RowMap, type Rows } from "../core/row-map.ts";
 
 /** The retained outcomes of a session. A request id without a number has the number 0 in a session of its own. */
@@ -247,6 +247,6 @@ function outcomeBytes({ error, records = [] }: CommandOutcome): number {
   // The details repeat a part of the message.
   let bytes = OUTCOME_BYTES + (error === undefined ? 0 : RECORD_BYTES + 2 * textBytes(error.message));
   for (const record of records)
-    bytes += record === null ? 8 : RECORD_BYTES + textBytes(record.key) + textBytes(record.value);
+    bytes += record === null ? 8 : RECORD_BYTES + textBytes(record.key) + contentBytes(record);
   return bytes;
 }

@@ -17,7 +17,7 @@ export const HEADER_TAG = 1;
 /** The last record: SHA-256 of the stream before it. */
 export const END_TAG = 255;
 
-export const SNAPSHOT_VERSION = 6;
+export const SNAPSHOT_VERSION = 7;
 
 /** Number of rows by the tag of their table; empty tables are absent. */
 export type RowCounts = ReadonlyMap<number, number>;

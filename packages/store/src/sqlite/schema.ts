@@ -4,7 +4,7 @@ import type { Database } from "./database.ts";
 import { DIGEST_TABLE } from "./row-reader.ts";
 
 /** Version of the database; increases with every change that older versions cannot read. */
-const FORMAT_VERSION = 8;
+const FORMAT_VERSION = 9;
 
 /** "dist" in ASCII: identifies databases of dister, also for file(1). */
 const APPLICATION_ID = 0x64697374;

@@ -66,7 +66,7 @@ function change(context: Context, operation: Exclude<TxnOperation, { type: "get"
   const { state } = context;
   switch (operation.type) {
     case "put":
-      putKey(context, withLeaseId(state, operation));
+      putKey(context, withLeaseId(state, operation), operation.message);
       return 1;
     case "delete":
       return deleteKeys(context, [operation.key]);
@@ -75,7 +75,7 @@ function change(context: Context, operation: Exclude<TxnOperation, { type: "get"
     case "lock":
       return claim(context, withLeaseId(state, operation));
     case "unlock": {
-      const lock = state.locks.release(operation.name, operation.lease, state);
+      const lock = state.locks.release(operation.name, operation.lease, state, operation.isForced);
       if (lock !== undefined) lockChanged(context, operation.name, lock);
       return lock === undefined ? 0 : 1;
     }

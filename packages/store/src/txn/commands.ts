@@ -1,10 +1,10 @@
 import { type Comparison, LIMITS, type TxnCommand, type TxnOperation } from "@dister/types";
 import { InvalidValue } from "../codec/bytes.ts";
-import { choice, convert, flag, refine, text, uint } from "../codec/codec.ts";
+import { choice, constant, convert, flag, refine, text, uint } from "../codec/codec.ts";
 import { list, optional, struct, union, type Variant } from "../codec/composite.ts";
 import type { CommandDefinitions } from "../core/command.ts";
 import { KEY } from "../core/fields.ts";
-import { checkValueSize, GIVEN_ATTRIBUTES, VALUE } from "../keys/key-attributes.ts";
+import { checkValueSize, GIVEN_ATTRIBUTES, MESSAGE, VALUE } from "../keys/key-attributes.ts";
 import type { LeasesState } from "../leases/lease-changes.ts";
 import { CLAIM_OPTIONS } from "../leases/table.ts";
 import { applyTxn } from "./apply-txn.ts";
@@ -38,7 +38,12 @@ const COMPARISON = convert<Comparison, PackedComparison>(PACKED_COMPARISON, {
   unpack: ({ text, number, ...rest }) => ({ ...rest, to: text ?? number! }),
 });
 
-const PUT = struct<Variant<TxnOperation, "put">>({ key: KEY, value: VALUE, ...GIVEN_ATTRIBUTES });
+const PUT = struct<Variant<TxnOperation, "put">>({
+  key: KEY,
+  value: VALUE,
+  ...GIVEN_ATTRIBUTES,
+  message: optional(MESSAGE),
+});
 
 const OPERATIONS = list(
   union<TxnOperation>({
@@ -47,7 +52,7 @@ const OPERATIONS = list(
     deletePrefix: { tag: 2, codec: struct({ prefix: PREFIX }) },
     get: { tag: 3, codec: struct({ key: KEY }) },
     lock: { tag: 4, codec: struct({ name: KEY, ...CLAIM_OPTIONS, waits: flag }) },
-    unlock: { tag: 5, codec: struct({ name: KEY, lease: uint() }) },
+    unlock: { tag: 5, codec: struct({ name: KEY, lease: uint(), isForced: optional(constant(true)) }) },
   }),
   LIMITS.keysPerWriteMax,
 );

@@ -10,6 +10,8 @@ export const LIMITS = Object.freeze({
   keyBytesMax: 1 * KIB,
   /** Value, in UTF-8: for configuration, not files; well below an entry. */
   valueBytesMax: 1 * MIB,
+  /** Message of a version of a key, in UTF-8. */
+  keyMessageBytesMax: 1 * KIB,
   /** Keys in one `POST /kv` or `DELETE /kv`: one log entry, applied at once. */
   keysPerWriteMax: 10_000,
   /** Earlier versions of one key, and their keys and values. */

@@ -57,6 +57,7 @@ export interface PutOperation {
   readonly encoding?: KvRecord["encoding"];
   readonly flags?: KvRecord["flags"];
   readonly lockIndex?: KvRecord["lockIndex"];
+  readonly message?: string;
   /** Lease that deletes the key when it ends; without one, the key is permanent, even if it had a lease before. */
   readonly lease?: LeaseId;
 }
@@ -81,8 +82,8 @@ export type TxnOperation =
   /** Returns the record, which includes the effect of earlier operations. */
   | { readonly type: "get"; readonly key: string }
   | LockOperation
-  /** Releases a lock, or gives up waiting for it. */
-  | { readonly type: "unlock"; readonly name: string; readonly lease: LeaseId };
+  /** Releases a lock, or gives up waiting for it. `isForced`: the delay of a holder starts, as when its lease expires. */
+  | { readonly type: "unlock"; readonly name: string; readonly lease: LeaseId; readonly isForced?: true };
 
 /** Runs one of two lists of operations atomically, and can create a lease for them. */
 export interface TxnCommand {

@@ -16,6 +16,8 @@ export interface KvRecord {
   readonly owner?: string;
   /** Name of the token that wrote this version; absent without one. */
   readonly author?: string;
+  /** Why this version was written, if its writer gave a reason. */
+  readonly message?: string;
   /** Entry that created the key; a deleted key starts again. */
   readonly createIndex: number;
   /** Entry that last wrote the key. */

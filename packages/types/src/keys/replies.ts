@@ -11,6 +11,7 @@ export const KeyRecordSchema = z
     lockIndex: count.exactOptional().describe("How often sessions of the Consul API have acquired the key."),
     owner: z.string().exactOptional().describe("Name of the first token that wrote the key."),
     author: z.string().exactOptional().describe("Name of the token that wrote this version."),
+    message: z.string().exactOptional().describe("Why this version was written."),
     createIndex: count,
     modifyIndex: count,
     version: count.describe("Number of writes since the key was created."),

@@ -45,6 +45,14 @@ export const ValueSchema = z.string().refine(isValue, {
   error: TEXT_VALUE,
 });
 
+/** The message of a version of a key; an empty one is none. */
+export const MessageSchema = z
+  .string()
+  .refine((text) => text.isWellFormed() && fits(text, LIMITS.keyMessageBytesMax), {
+    error: `well-formed text of at most ${LIMITS.keyMessageBytesMax} bytes`,
+  })
+  .describe("Why the value is written. It is stored with this version only.");
+
 /** A value of bytes. */
 export const Base64ValueSchema = z.string().refine(isBase64Value, { error: BASE64_VALUE });
 

@@ -3,7 +3,16 @@ import { NEW_LEASE } from "../base/ids.ts";
 import { LIMITS } from "../base/limits.ts";
 import { integerText } from "../schema/query.ts";
 import type { Comparison, TxnCommand, TxnOperation } from "./commands.ts";
-import { BASE64_VALUE, isBase64Value, isKey, isValue, KeySchema, PrefixSchema, TEXT_VALUE } from "./schemas.ts";
+import {
+  BASE64_VALUE,
+  isBase64Value,
+  isKey,
+  isValue,
+  KeySchema,
+  MessageSchema,
+  PrefixSchema,
+  TEXT_VALUE,
+} from "./schemas.ts";
 
 /** Id of a lease, from 1. */
 export const LeaseIdSchema = z.int().min(1).describe("Id of a lease.");
@@ -86,6 +95,7 @@ const OperationSchema = z.discriminatedUnion(
         encoding,
         lease: LeaseIdSchema.optional(),
         flags: FlagsSchema.optional(),
+        message: MessageSchema.optional(),
       })
       .check(assertValue),
     z.strictObject({ op: z.literal("delete"), key: KeySchema }),
@@ -149,5 +159,6 @@ export const KvWriteQuerySchema = KvConditionsSchema.extend({
   lease: integerText(1).optional().describe("Lease that deletes the keys when it ends."),
   encoding: z.literal("base64").optional().describe("The values are bytes in base64."),
   flags: FlagsSchema.optional(),
+  message: MessageSchema.optional(),
 });
 export type KvWriteQuery = z.output<typeof KvWriteQuerySchema>;

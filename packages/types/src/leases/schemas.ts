@@ -52,6 +52,16 @@ export const LockWaitSchema = z.strictObject({
 
 /** Body of `DELETE /lock`. */
 export const UnlockSchema = z
-  .array(z.strictObject({ name: KeySchema, lease: LeaseIdSchema }))
+  .array(
+    z.strictObject({
+      name: KeySchema,
+      lease: LeaseIdSchema,
+      token: z
+        .int()
+        .min(1)
+        .optional()
+        .describe("Takes the lock from its holder: only if it has this fencing token, and its delay starts."),
+    }),
+  )
   .min(1)
   .max(1_000);

@@ -4,11 +4,19 @@ import type { KvConditions, KvWriteQuery } from "@dister/types/schemas";
 /** Command that sets pairs, under conditions and with a lease if the query has them. */
 export function setCommand(pairs: readonly (readonly [string, string])[], query: KvWriteQuery): Command {
   if (Object.keys(query).length === 0) return { type: "kvSet", pairs };
-  const { ttl: ttlMs, lease = ttlMs === undefined ? undefined : NEW_LEASE, encoding, flags, ...conditions } = query;
+  const {
+    ttl: ttlMs,
+    lease = ttlMs === undefined ? undefined : NEW_LEASE,
+    encoding,
+    flags,
+    message,
+    ...conditions
+  } = query;
   const attributes = {
     ...(lease === undefined ? {} : { lease }),
     ...(encoding && { encoding }),
     ...(flags && { flags }),
+    ...(message && { message }),
   };
   const then = [...new Map(pairs)].map(([key, value]) => ({ type: "put", key, value, ...attributes }) as const);
   const compare = comparisons(then, conditions);

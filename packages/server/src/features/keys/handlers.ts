@@ -164,7 +164,7 @@ function pageVersion({ records, more }: KvPage): unknown[] {
 }
 
 /** Error for a false condition, with the current state of its key. */
-function conflict({ field, name, to }: Comparison, state: Pick<StateReader, "kv">): DisterError {
+export function conflict({ field, name, to }: Comparison, state: Pick<StateReader, "kv">): DisterError {
   const reason =
     field === "token"
       ? `lock '${name}' is not held with token ${to}`

@@ -5,6 +5,7 @@ import type { Policy } from "../../dispatch/policy.ts";
 import type { Reads } from "../../gateway/reads.ts";
 import { atAnyLeader, type LeaderCaller } from "../../gateway/retry.ts";
 import type { PeerReply } from "../../peers/peer-calls.ts";
+import { conflict } from "../keys/handlers.ts";
 import { viewLock } from "../watches/watch-events.ts";
 import type { LeaseKeeper } from "./lease-keeper.ts";
 import type { LockClaims } from "./lock-claims.ts";
@@ -12,7 +13,7 @@ import type { LockClaims } from "./lock-claims.ts";
 interface LeaseParts extends LeaderCaller {
   readonly state: Pick<
     StateReader,
-    "lease" | "leaseKeys" | "leaseInstanceCount" | "leaseHoldings" | "appliedLogId" | "locks" | "lock"
+    "lease" | "leaseKeys" | "leaseInstanceCount" | "leaseHoldings" | "appliedLogId" | "locks" | "lock" | "kv"
   >;
   readonly reads: Reads;
   readonly claims: LockClaims;
@@ -64,9 +65,16 @@ export function leaseHandlers({ state, reads, claims, member, peers, clock }: Le
       call.logId = acquired.logid;
       return { name: body.name, ...acquired };
     },
-    "lock.release": ({ body }, call) => {
-      const then = body.map((lock) => ({ type: "unlock", ...lock }) as const);
-      return call.writeAndReply({ type: "txn", compare: [], then, else: [] });
+    "lock.release": async ({ body }, call) => {
+      const compare = body.flatMap(({ name, token: to }) =>
+        to ? [{ field: "token", name, is: "=", to } as const] : [],
+      );
+      const then = body.map(
+        ({ token, ...lock }) => ({ type: "unlock", ...lock, ...(token && { isForced: true as const }) }) as const,
+      );
+      const { logId: logid, changed, failed } = await call.write({ type: "txn", compare, then, else: [] });
+      if (failed !== undefined) throw conflict(compare[failed]!, state);
+      return { logid, changed };
     },
   };
 }

@@ -1,4 +1,4 @@
-import { compareText, readPage, WaitingWatches, type Watches } from "@dister/model";
+import { compareText, contentChars, readPage, WaitingWatches, type Watches } from "@dister/model";
 import type {
   Clock,
   LogId,
@@ -227,7 +227,7 @@ export class MemberWatches {
       return Math.max(event.instances.length, whole?.length ?? 0) * INSTANCE_CHARS;
     }
     if (event.type !== "kv") return 0;
-    return (event.record?.value.length ?? 0) + (previous ? (event.previous?.value.length ?? 0) : 0);
+    return contentChars(event.record) + (previous ? contentChars(event.previous) : 0);
   }
 
   /** The watches of a target get the same list for the same changes. */

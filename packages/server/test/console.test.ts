@@ -51,6 +51,9 @@ beforeAll(async () => {
   writeFileSync(join(outside, "secret.html"), SECRET);
   writeFileSync(join(root, "index.html"), PAGE);
   writeFileSync(join(root, "main.js"), "export {};");
+  writeFileSync(join(root, "main.js.br"), "as br");
+  writeFileSync(join(root, "main.js.gz"), "as gzip");
+  symlinkSync(join(outside, "secret.html"), join(root, "page.css.gz"));
   writeFileSync(join(root, "page.css"), "body{}");
   writeFileSync(join(root, "icon.svg"), "<svg/>");
   writeFileSync(join(root, "main.js.map"), SECRET);
@@ -116,6 +119,26 @@ describe("the console", () => {
     expect((await raw(node.url, "/ui/page.css")).headers["etag"]).not.toBe(etag);
   });
 
+  test.each([
+    ["main.js", "gzip, deflate, br, zstd", "br", "as br"],
+    ["main.js", "GZIP;q=0.5, deflate", "gzip", "as gzip"],
+    ["main.js", "br; q=0.0, gzip", "gzip", "as gzip"],
+    ["main.js", "identity", undefined, "export {};"],
+    ["page.css", "gzip, br", undefined, "body{}"],
+  ])("serves %s for the encodings %s as %s", async (name, accepted, encoding, body) => {
+    const reply = await raw(node.url, `/ui/${name}`, [`Accept-Encoding: ${accepted}`]);
+    expect([reply.headers["content-encoding"], reply.body]).toEqual([encoding, body]);
+    expect(reply.headers["vary"]).toContain("accept-encoding");
+  });
+
+  test("has a tag for each encoding of a file", async () => {
+    const { etag } = (await raw(node.url, "/ui/main.js", ["Accept-Encoding: br"])).headers;
+    const again = (accepted: string) =>
+      raw(node.url, "/ui/main.js", [`Accept-Encoding: ${accepted}`, `If-None-Match: ${etag}`]);
+    expect(await again("br")).toMatchObject({ status: 304, headers: { vary: "accept-encoding" } });
+    expect([(await again("gzip")).status, (await again("identity")).status]).toEqual([200, 200]);
+  });
+
   test("responds to HEAD with the same headers and no body", async () => {
     const reply = await raw(node.url, "/ui/", [], "HEAD");
     expect([reply.status, reply.headers["content-length"], reply.body]).toEqual([200, String(PAGE.length), ""]);
@@ -165,6 +188,7 @@ describe("X8: only the files of the console are served", () => {
     ["a folder with the extension of a page", "/ui/folder.html"],
     ["a file in a folder", "/ui/inner/deep.html"],
     ["a file with another extension", "/ui/notes.txt"],
+    ["a compressed copy", "/ui/main.js.gz"],
     ["a source map", "/ui/main.js.map"],
     ["a file without an extension", "/ui/plain"],
     ["a hidden file", "/ui/.hidden.html"],

@@ -16,6 +16,12 @@ const CONTENT_TYPES: ReadonlyMap<string, string> = new Map([
   ["svg", "image/svg+xml"],
 ]);
 
+/** Compressed copies that the build puts next to a file, the smallest first. */
+const ENCODINGS = [
+  { encoding: "br", suffix: ".br" },
+  { encoding: "gzip", suffix: ".gz" },
+] as const;
+
 /** The console has a few small files. The limits protect against a wrong folder. */
 const FILES_MAX = 64;
 const FILE_BYTES_MAX = 1024 * 1024;
@@ -37,6 +43,12 @@ const HEADERS = {
 
 interface PageFile {
   readonly contentType: string;
+  readonly plain: Content;
+  readonly compressed: readonly Content[];
+}
+
+interface Content {
+  readonly encoding?: string;
   readonly etag: string;
   readonly bytes: Buffer;
 }
@@ -74,10 +86,17 @@ export class ConsoleFiles {
     }
     const file = this.#files.get(path.slice(PREFIX.length) || INDEX);
     if (file === undefined) throw new DisterError("DISTER_ERR_ROUTE", details);
-    const { etag, contentType, bytes } = file;
+    const accepted = acceptedEncodings(headers["accept-encoding"]);
+    const { encoding, etag, bytes } = file.compressed.find((one) => accepted.includes(one.encoding)) ?? file.plain;
+    const content = {
+      "content-type": file.contentType,
+      "content-length": bytes.length,
+      ...(encoding && { "content-encoding": encoding }),
+    };
+    response.appendHeader("vary", "accept-encoding");
     if (`${path}/` === PREFIX) response.writeHead(302, { location: PREFIX, "content-length": 0 }).end();
     else if (isKnown(headers["if-none-match"], etag)) response.writeHead(304, { etag }).end();
-    else response.writeHead(200, { etag, "content-type": contentType, "content-length": bytes.length }).end(bytes);
+    else response.writeHead(200, { etag, ...content }).end(bytes);
     return true;
   }
 }
@@ -102,11 +121,27 @@ function readFiles(folder: string, logger: Logger): ReadonlyMap<string, PageFile
 function readPageFile(root: string, name: string): PageFile | undefined {
   const contentType = CONTENT_TYPES.get(/^[\w-]+\.([a-z]+)$/.exec(name)?.[1] ?? "");
   const path = join(root, name);
-  const stat = lstatSync(path);
-  if (contentType === undefined || !stat.isFile() || stat.size > FILE_BYTES_MAX) return undefined;
+  const plain = contentType && readContent(path);
+  if (!plain) return undefined;
+  const compressed = ENCODINGS.flatMap(({ encoding, suffix }) => {
+    const content = readContent(path + suffix);
+    return content ? { ...content, encoding } : [];
+  });
+  return { contentType, plain, compressed };
+}
+
+function readContent(path: string): Content | undefined {
+  const stat = lstatSync(path, { throwIfNoEntry: false });
+  if (!stat?.isFile() || stat.size > FILE_BYTES_MAX) return undefined;
   const bytes = readFileSync(path);
   const digest = createHash("sha256").update(bytes).digest("base64url");
-  return { contentType, etag: `"${digest.slice(0, 22)}"`, bytes };
+  return { etag: `"${digest.slice(0, 22)}"`, bytes };
+}
+
+/** RFC 9110 §12.5.3: the names in the list, without those of weight 0. */
+function acceptedEncodings(header = ""): (string | undefined)[] {
+  const entries = header.split(",").map((entry) => entry.split(";").map((part) => part.trim().toLowerCase()));
+  return entries.filter(([, weight = ""]) => !/^q=0(\.0*)?$/.test(weight)).map(([name]) => name);
 }
 
 /** RFC 9110 §13.1.2: a list of tags with weak comparison, or `*`. */

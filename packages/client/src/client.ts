@@ -81,7 +81,7 @@ export interface Client extends Namespace, AsyncDisposable {
    * @throws DisterError `DISTER_ERR_INVALID`, `DISTER_ERR_DENIED`. After the start, these go to `onError`.
    */
   register(name: string, server: ListeningServer | BoundAddress, options?: RegisterOptions): Promise<Registration>;
-  /** Follows keys, services, a lock, or the members: `for await (const event of client.watch({ prefix: "app/" }))`. */
+  /** Follows keys, services, locks, or the members: `for await (const event of client.watch({ prefix: "app/" }))`. */
   watch<Target extends Watched>(watched: Target, options?: WatchOptions): AsyncGenerator<WatchEvent<Target>, void>;
   /** Returns who follows a key or a service, at all members. */
   followers(followed: Followed, options?: CallOptions): Promise<FollowerList>;

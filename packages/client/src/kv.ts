@@ -18,6 +18,8 @@ export interface PageOptions extends ReadOptions {
   readonly after?: string;
   /** Groups the keys that have this text after the prefix into `folders`. */
   readonly separator?: string;
+  /** Only keys whose whole name has this text, in any case. A page can be empty and still have a `next`. Not with `separator`. */
+  readonly contains?: string;
 }
 
 /** A page of keys, sorted by their UTF-8 bytes. */
@@ -117,7 +119,7 @@ export interface KvClient {
 
 export const READ_OPTIONS = ["consistency", ...METADATA_OPTIONS] as const;
 const HISTORY_OPTIONS = ["limit", ...READ_OPTIONS];
-const PAGE_OPTIONS = ["limit", "after", "separator", ...READ_OPTIONS];
+const PAGE_OPTIONS = ["limit", "after", "separator", "contains", ...READ_OPTIONS];
 const DELETE_OPTIONS = ["ifVersion", "ifModifyIndex", "fence", ...WRITE_OPTIONS];
 const SET_OPTIONS = ["ifAbsent", "lease", "ttlMs", "flags", "message", ...DELETE_OPTIONS];
 
@@ -178,6 +180,7 @@ export class Kv implements KvClient {
       limit: options.limit,
       after: options.after ? this.#absolute(options.after, "after") : undefined,
       separator: options.separator ? checkedName(options.separator, "separator") : undefined,
+      contains: options.contains ? checkedName(options.contains, "contains") : undefined,
       meta: "1",
       consistency: options.consistency,
     } as const;

@@ -7,7 +7,9 @@ export type WatchedName =
   | { readonly key: string }
   /** All keys with this prefix; empty: all keys. */
   | { readonly prefix: string }
-  | { readonly lock: string };
+  | { readonly lock: string }
+  /** All locks with this prefix; empty: all locks. */
+  | { readonly locks: string };
 
 /** What a watch follows: exactly one field. */
 export type Watched =
@@ -19,7 +21,7 @@ export type Watched =
 /** An event of a watch of a target; default: of any. `logid` is that of the change. */
 export type WatchEvent<Target extends Watched = Watched> = ApiEvent<"progress" | "compacted"> | Change<Target>;
 
-type Change<Target extends Watched> = Target extends { readonly lock: string }
+type Change<Target extends Watched> = Target extends { readonly lock: string } | { readonly locks: string }
   ? ApiEvent<"lock">
   : Target extends { readonly members: true }
     ? ApiEvent<"members">

@@ -154,14 +154,15 @@ function watchTarget(watched: Watched, namespace: string): WatchTarget {
   if (typeof watched !== "object") throw invalid("watched", typeof watched, "an object such as { key }");
   const [[type, value] = [], ...others] = Object.entries(watched);
   if (others.length > 0) throw invalid("watched", `${others.length + 1} fields`, "one field");
-  if (namespace !== "" && type !== "key" && type !== "prefix" && type !== "lock") {
-    throw invalid("watched", type ?? "nothing", "key, prefix, or lock in a namespace");
+  const isPrefix = type === "prefix" || type === "locks";
+  if (namespace !== "" && !isPrefix && type !== "key" && type !== "lock") {
+    throw invalid("watched", type ?? "nothing", "key, prefix, lock, or locks in a namespace");
   }
   if (type === "members" || type === "services") return { type };
-  if (type === "prefix" && value === "") return { type, name: namespace };
-  if (type === "key" || type === "prefix" || type === "service" || type === "lock") {
+  if (isPrefix && value === "") return { type, name: namespace };
+  if (isPrefix || type === "key" || type === "service" || type === "lock") {
     const name = namespace + checkedName(value as string, type);
     if (name.length <= LIMITS.keyBytesMax) return { type, name };
   }
-  throw invalid("watched", type ?? "nothing", "key, prefix, service, services, lock, or members");
+  throw invalid("watched", type ?? "nothing", "key, prefix, service, services, lock, locks, or members");
 }

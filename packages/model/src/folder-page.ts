@@ -8,6 +8,8 @@ export interface KvPageQuery {
   readonly limit: number;
   /** Of the keys with this text after the prefix, the page has only the first of each folder. */
   readonly separator?: string | undefined;
+  /** Only keys with this text, in any case, among the next `LIMITS.searchedKeysMax`. Not with `separator`. */
+  readonly contains?: string | undefined;
 }
 
 /** Keys, sorted by their UTF-8 bytes. */
@@ -15,6 +17,8 @@ export interface KvPage {
   readonly records: readonly KvRecord[];
   /** True if more keys follow. */
   readonly more: boolean;
+  /** The last key that a search has examined. The next page starts after it. */
+  readonly examined?: string | undefined;
 }
 
 const UTF8 = new TextEncoder();
@@ -24,6 +28,7 @@ const AFTER_ALL = "\u{10FFFF}".repeat(LIMITS.keyBytesMax / 4);
 /** Returns a page of keys, limited by their number and size. */
 export function readPage(state: Pick<StateReader, "kvPage" | "kvHasMore">, query: KvPageQuery): KvPage {
   if (query.separator !== undefined) return folderPage(state, query);
+  if (query.contains !== undefined) return searchPage(state, query, query.contains.toLowerCase());
   const records = state.kvPage({ ...query, bytesMax: LIMITS.pageBytesMax });
   const last = records.at(-1);
   return { records, more: last !== undefined && state.kvHasMore({ prefix: query.prefix, after: last.key }) };
@@ -40,6 +45,20 @@ function folderPage(state: Pick<StateReader, "kvPage">, query: KvPageQuery): KvP
     records.push(record);
     bytes += UTF8.encode(folderOf(record.key, query) ?? record.key + record.value).length;
   }
+}
+
+function searchPage(state: Pick<StateReader, "kvPage" | "kvHasMore">, query: KvPageQuery, text: string): KvPage {
+  const { prefix, after, limit } = query;
+  const records: KvRecord[] = [];
+  let [examined, bytes] = [after, 0];
+  for (const record of state.kvPage({ prefix, after, limit: LIMITS.searchedKeysMax })) {
+    examined = record.key;
+    if (!record.key.toLowerCase().includes(text)) continue;
+    records.push(record);
+    bytes += UTF8.encode(record.key + record.value).length;
+    if (records.length === limit || bytes >= LIMITS.pageBytesMax) break;
+  }
+  return { records, more: state.kvHasMore({ prefix, after: examined }), examined };
 }
 
 /** Returns the `after` of the page that follows a key and its folder. */

@@ -20,10 +20,11 @@ export class WaitingWatches {
   /** By type and name of the target. */
   readonly #byTarget: Readonly<Record<WaitTarget["type"], Map<string, Set<Wake>>>> = {
     ...{ key: new Map(), prefix: new Map(), service: new Map(), services: new Map(), lock: new Map() },
+    locks: new Map(),
     members: new Map(),
     leases: new Map(),
   };
-  /** Number of watched prefixes of each length. */
+  /** Number of watched prefixes of each length, of keys and of locks. */
   readonly #prefixLengths = new Map<number, number>();
   /** The watches whose waits end at each millisecond. They continue in one turn, so those of a WebSocket share a frame. */
   readonly #byEnd = new Map<number, Due>();
@@ -68,16 +69,13 @@ export class WaitingWatches {
     const { logId } = event;
     if (event.type === "lease") return this.#wake("leases", "", logId);
     if (event.type === "members") return this.#wake("members", "", logId);
-    if (event.type !== "kv") {
-      this.#wake(event.type, event.name, logId);
-      if (event.type === "service") this.#wake("services", "", logId);
-      return;
+    if (event.type === "kv") {
+      this.#wake("key", event.key, logId);
+      return this.#wakePrefixes("prefix", event.key, logId);
     }
-    const { key } = event;
-    this.#wake("key", key, logId);
-    for (const length of this.#prefixLengths.keys()) {
-      if (length <= key.length) this.#wake("prefix", key.slice(0, length), logId);
-    }
+    this.#wake(event.type, event.name, logId);
+    if (event.type === "service") this.#wake("services", "", logId);
+    else this.#wakePrefixes("locks", event.name, logId);
   }
 
   /** Wakes all watches, because the state was replaced. */
@@ -112,6 +110,12 @@ export class WaitingWatches {
     wakeEach(this.#byTarget[type].get(name), logId);
   }
 
+  #wakePrefixes(type: "prefix" | "locks", name: string, logId: LogId): void {
+    for (const length of this.#prefixLengths.keys()) {
+      if (length <= name.length) this.#wake(type, name.slice(0, length), logId);
+    }
+  }
+
   #add(type: WaitTarget["type"], name: string, wake: Wake): void {
     const watches = this.#byTarget[type].get(name);
     if (watches !== undefined) {
@@ -119,7 +123,7 @@ export class WaitingWatches {
       return;
     }
     this.#byTarget[type].set(name, new Set([wake]));
-    if (type === "prefix") this.#prefixLengths.set(name.length, (this.#prefixLengths.get(name.length) ?? 0) + 1);
+    if (isPrefix(type)) this.#prefixLengths.set(name.length, (this.#prefixLengths.get(name.length) ?? 0) + 1);
   }
 
   #remove(type: WaitTarget["type"], name: string, wake: Wake): void {
@@ -127,11 +131,15 @@ export class WaitingWatches {
     watches.delete(wake);
     if (watches.size > 0) return;
     this.#byTarget[type].delete(name);
-    if (type !== "prefix") return;
+    if (!isPrefix(type)) return;
     const left = this.#prefixLengths.get(name.length)! - 1;
     if (left === 0) this.#prefixLengths.delete(name.length);
     else this.#prefixLengths.set(name.length, left);
   }
+}
+
+function isPrefix(type: WaitTarget["type"]): boolean {
+  return type === "prefix" || type === "locks";
 }
 
 function nameOf(target: WaitTarget): string {

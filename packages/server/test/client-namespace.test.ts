@@ -58,7 +58,7 @@ test("events have relative names, also beside a watch of the same target outside
   }
   expect((await view.watch({ key: "a" }, { from }).next()).value).toMatchObject({ key: "a", value: "2" });
   await expect(view.watch(JSON.parse('{"service":"web"}')).next()).rejects.toThrow(
-    "key, prefix, or lock in a namespace",
+    "key, prefix, lock, or locks in a namespace",
   );
 });
 

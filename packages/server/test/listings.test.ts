@@ -20,6 +20,40 @@ test.each([1, 2, 100])("pages of %i with a separator have each key and folder of
   expect(found).toEqual({ keys: ["t/", "t/a", "t/a0"], folders: ["t//", "t/a/", "t/b/"] });
 });
 
+test("a search finds parts of names in any case, within its prefix", async () => {
+  await client.kv.set({ "s/a/Mail": "", "s/b": "mail", "s/email/x": "", "s/z": "", "s0/mail": "" });
+  const first = await client.kv.page("s/", { contains: "mAil", limit: 1 });
+  expect(first).toMatchObject({ items: [{ key: "s/a/Mail" }], next: "s/a/Mail" });
+  const rest = await client.kv.page("s/", { contains: "mAil", after: first.next! });
+  expect(rest).toMatchObject({ items: [{ key: "s/email/x" }], next: null });
+  await expect(client.kv.page("s/", { contains: "a", separator: "/" })).rejects.toThrow("no value with separator");
+});
+
+test("a watch of locks has the state and the changes of those with its prefix", async () => {
+  const locks = [await client.lock("w/1", { value: "one" }), await client.lock("x/1")];
+  const events = client.watch({ locks: "w/" });
+  const next = async () => (await events.next()).value;
+  expect(await next()).toMatchObject({ type: "lock", name: "w/1", lock: { holder: { value: "one" } } });
+  expect(await next()).toMatchObject({ type: "progress" });
+  const change = next();
+  locks.push(await client.lock("x/2"), await client.lock("w/2"));
+  expect(await change).toMatchObject({ type: "lock", name: "w/2" });
+  await Promise.all(locks.map((lock) => lock.release()));
+  await events.return();
+});
+
+test("the state of a watch of locks has several parts", async () => {
+  const names = Array.from({ length: 501 }, (_, n) => `many/${n}`).sort();
+  const locks = await Promise.all(names.map((name) => client.lock(name)));
+  const found: string[] = [];
+  for await (const event of client.watch({ locks: "many/" })) {
+    if (event.type !== "lock") break;
+    found.push(event.name);
+  }
+  expect(found).toEqual(names);
+  await Promise.all(locks.map((lock) => lock.release()));
+});
+
 test("the list of locks has only those with the prefix", async () => {
   const locks = [await client.lock("a/1"), await client.lock("b/1")];
   expect(await client.locks({ prefix: "a/" })).toMatchObject([{ name: "a/1" }]);

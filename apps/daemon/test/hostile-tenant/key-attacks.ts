@@ -74,6 +74,16 @@ export const KEY_ATTACKS = {
       expect((await target.reader.must<Page>(get("/kv?prefix=shop"))).items).toHaveLength(LIMITS.pageKeysMax);
     },
   },
+  searchedKeysMax: {
+    "a search that matches nothing": async ({ writer, reader }) => {
+      await writer.must(post("/kv", pairs(LIMITS.searchedKeysMax)));
+      await writer.must(put("/kv/shop/~last", ""));
+      for (const entrance of API_ENTRANCES) {
+        const page = await reader.must<Page>(get("/kv?prefix=shop&contains=last"), entrance);
+        expect(page, entrance).toEqual({ items: [], next: expect.any(String) });
+      }
+    },
+  },
   pageBytesMax: {
     "pages of values that are six times larger in JSON": async ({ writer, reader }) => {
       const value = "\u0001".repeat(LIMITS.pageBytesMax / 2);

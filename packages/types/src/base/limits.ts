@@ -69,6 +69,8 @@ export const LIMITS = Object.freeze({
    * Keys and values of one page, which ends with the record that reaches this size. Reading this much takes about 5 ms.
    */
   pageBytesMax: 1 * MIB,
+  /** Keys that one page of a search examines. */
+  searchedKeysMax: 10_000,
   /** Instances in one page of services, which ends with the service that reaches this number. */
   pageInstancesMax: 1_000,
   /** Body of an HTTP request that writes keys or services. */

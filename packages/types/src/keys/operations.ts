@@ -56,16 +56,19 @@ export const KEY_OPERATIONS = {
   "kv.get": operation({ ...readsKey, summary: "Reads a key", when: ({ k }) => k !== undefined, reply: z.string() }),
   "kv.list": operation({
     summary: "Reads a page of keys",
-    when: ({ prefix, limit, after, separator, meta }) =>
-      (prefix ?? limit ?? after ?? separator) !== undefined || meta === "1",
-    query: KvQuerySchema.omit({ k: true }),
+    when: ({ prefix, limit, after, separator, contains, meta }) =>
+      (prefix ?? limit ?? after ?? separator ?? contains) !== undefined || meta === "1",
+    query: KvQuerySchema.omit({ k: true }).refine(({ separator, contains }) => !(separator && contains), {
+      path: ["contains"],
+      error: "no value with separator",
+    }),
     reply: z.object({ items: listOf(KeyItemSchema), folders: listOf(z.string()).exactOptional(), next }),
     needs: ({ query }) => each("kv:read", [query.prefix ?? ""]),
     waitMs: pollMs,
   }),
   "kv.all": operation({
     summary: "Reads all keys",
-    query: KvQuerySchema.omit({ k: true, prefix: true, limit: true, after: true, separator: true }),
+    query: KvQuerySchema.omit({ k: true, prefix: true, limit: true, after: true, separator: true, contains: true }),
     reply: z.record(z.string(), z.string()),
     needs: () => each("kv:read", [""]),
     waitMs: pollMs,

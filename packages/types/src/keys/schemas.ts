@@ -105,6 +105,12 @@ export const KvQuerySchema = z.strictObject({
     .max(16)
     .optional()
     .describe("Groups keys with this text after the prefix into `folders`."),
+  contains: z
+    .string()
+    .min(1)
+    .max(LIMITS.keyBytesMax)
+    .optional()
+    .describe("Only keys whose name has this text, in any case. A page can be empty and still have a `next`."),
   history: integerText(1, LIMITS.keyVersionsMax).optional().describe("With `k`: number of earlier versions to return."),
   meta: z.enum(["0", "1"]).optional().describe("1: include createIndex, modifyIndex, and version."),
   consistency: ConsistencySchema.default("linearizable"),
@@ -119,6 +125,7 @@ export const KeyQuerySchema = KvQuerySchema.omit({
   after: true,
   history: true,
   separator: true,
+  contains: true,
 }).extend({
   key: z.string(),
   raw: z.literal("1").optional().describe("1: returns only the value."),

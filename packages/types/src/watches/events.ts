@@ -12,6 +12,8 @@ export type WatchTarget =
   | { readonly type: "service"; readonly name: string }
   | { readonly type: "services" }
   | { readonly type: "lock"; readonly name: string }
+  /** All locks with this prefix. */
+  | { readonly type: "locks"; readonly name: string }
   | { readonly type: "members" };
 
 export interface WatchQuery {

@@ -58,7 +58,7 @@ const watches = {
   },
 };
 
-/** Watches of keys, services, a lock, or the members. */
+/** Watches of keys, services, locks, or the members. */
 export const WATCH_OPERATIONS = {
   "watch.changes": operation({
     ...watches,
@@ -78,7 +78,7 @@ export const WATCH_OPERATIONS = {
   }),
   "watch.follow": operation({
     ...watches,
-    summary: "Follows keys, services, a lock, or the members",
+    summary: "Follows keys, services, locks, or the members",
     reply: z.object({ events, logid: logid.exactOptional(), cluster: cluster.exactOptional() }),
     stream: "events",
   }),

@@ -15,6 +15,7 @@ export const WatchQuerySchema = z
     prefix: z.string().optional().describe("Follows all keys with this prefix."),
     service: z.string().min(1).optional().describe("Follows a service; `*`: all services."),
     lock: z.string().min(1).optional().describe("Follows a lock."),
+    locks: z.string().optional().describe("Follows all locks with this prefix."),
     members: z.literal("1").optional().describe("1: follows the members of the cluster."),
     from: integerText(0).optional().describe("Only changes after this log id; default: first the current state."),
     cluster: z
@@ -34,16 +35,17 @@ export const WatchQuerySchema = z
     name: followerName.optional(),
     follower: followerId.optional(),
   })
-  .transform(({ k, prefix, service, lock, members, previous, instances, ...rest }, context) => {
+  .transform(({ k, prefix, service, lock, locks, members, previous, instances, ...rest }, context) => {
     const targets: WatchTarget[] = [
       ...(k === undefined ? [] : [{ type: "key", name: k } as const]),
       ...(prefix === undefined ? [] : [{ type: "prefix", name: prefix } as const]),
       ...(service === undefined ? [] : [service === "*" ? SERVICES : ({ type: "service", name: service } as const)]),
       ...(lock === undefined ? [] : [{ type: "lock", name: lock } as const]),
+      ...(locks === undefined ? [] : [{ type: "locks", name: locks } as const]),
       ...(members === undefined ? [] : [{ type: "members" } as const]),
     ];
     if (targets.length !== 1) {
-      context.addIssue("exactly one of k, prefix, service, lock, members");
+      context.addIssue("exactly one of k, prefix, service, lock, locks, members");
       return z.NEVER;
     }
     if (instances !== undefined && service === undefined) {

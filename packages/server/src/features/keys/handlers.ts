@@ -89,8 +89,8 @@ export function keyHandlers({ state, reads, watches }: KeyParts): Handlers<"kv" 
           .map(viewVersion),
       })),
     "kv.list": async ({ query }, call) => {
-      const { prefix = "", after = "", limit = LIMITS.pageKeysMax, separator, meta } = query;
-      const page = { prefix, after, limit, separator };
+      const { prefix = "", after = "", limit = LIMITS.pageKeysMax, separator, contains, meta } = query;
+      const page = { prefix, after, limit, separator, contains };
       const result = await readKeys(page, query, call);
       return shared(viewPage(result, page, meta === "1"), query, () => [page, meta, ...pageVersion(result)]);
     },
@@ -147,8 +147,8 @@ function viewVersion({ untilMs, ...version }: KeyVersion) {
   return { ...version, until: new Date(untilMs).toISOString() };
 }
 
-function viewPage({ records, more }: KvPage, query: KvPageQuery, withMetadata: boolean) {
-  const next = more ? records.at(-1)!.key : null;
+function viewPage({ records, more, examined }: KvPage, query: KvPageQuery, withMetadata: boolean) {
+  const next = more ? (examined ?? records.at(-1)!.key) : null;
   const own = records.filter(({ key }) => folderOf(key, query) === undefined);
   const items = withMetadata
     ? own
@@ -158,9 +158,9 @@ function viewPage({ records, more }: KvPage, query: KvPageQuery, withMetadata: b
 }
 
 /** A new or changed key raises the highest index. A deletion changes the number of keys, or the last one. */
-function pageVersion({ records, more }: KvPage): unknown[] {
+function pageVersion({ records, more, examined }: KvPage): unknown[] {
   const newest = records.reduce((index, { modifyIndex }) => Math.max(index, modifyIndex), 0);
-  return [newest, records.length, records.at(-1)?.key, more];
+  return [newest, records.length, records.at(-1)?.key, more, examined];
 }
 
 /** Error for a false condition, with the current state of its key. */

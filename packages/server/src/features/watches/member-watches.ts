@@ -141,6 +141,7 @@ export class MemberWatches {
       };
     }
     if (target.type === "services") return this.#services(query, after ?? "");
+    if (target.type === "locks") return this.#locks(target.name, after ?? "");
     return { events: this.#current(target, query), logid: state.appliedLogId(), next: null };
   }
 
@@ -165,7 +166,20 @@ export class MemberWatches {
     return { events, logid: logId, next: null };
   }
 
-  #current(target: Exclude<WatchTarget, { type: "prefix" | "services" }>, query: WatchQuery): WatchEvent[] {
+  /** A part of the locks with a prefix, after a name. */
+  #locks(prefix: string, after: string): StatePart {
+    const { state } = this.#parts;
+    const logId = state.appliedLogId();
+    const rest = state.locks().filter(({ name }) => name.startsWith(prefix) && compareText(name, after) > 0);
+    const part = rest.slice(0, PAGE_KEYS);
+    return {
+      events: part.map((lock) => watchEventOf({ type: "lock", logId, name: lock.name, lock })),
+      logid: logId,
+      next: rest.length > part.length ? part.at(-1)!.name : null,
+    };
+  }
+
+  #current(target: Exclude<WatchTarget, { type: "prefix" | "services" | "locks" }>, query: WatchQuery): WatchEvent[] {
     const { state, member } = this.#parts;
     const logId = state.appliedLogId();
     switch (target.type) {
@@ -226,6 +240,7 @@ export class MemberWatches {
       const whole = instances ? undefined : this.#parts.state.service(event.name)?.node;
       return Math.max(event.instances.length, whole?.length ?? 0) * INSTANCE_CHARS;
     }
+    if (event.type === "lock") return event.name.length + (event.lock?.claims[0]?.value.length ?? 0);
     if (event.type !== "kv") return 0;
     return contentChars(event.record) + (previous ? contentChars(event.previous) : 0);
   }

@@ -29,6 +29,8 @@ export function isWatched(target: WatchTarget, event: ChangeEvent): event is Wat
     case "service":
     case "lock":
       return event.type === target.type && event.name === target.name;
+    case "locks":
+      return event.type === "lock" && event.name.startsWith(target.name);
     case "members":
       return event.type === "members";
   }

@@ -15,6 +15,7 @@ export interface GlobalOptions {
 /** The client of a command, with the options of its writes. */
 export interface Connection {
   readonly client: Client;
+  readonly urls: readonly string[];
   readonly write: WriteOptions;
 }
 
@@ -37,15 +38,15 @@ export function apiUrls(options: GlobalOptions, io: Io): readonly string[] {
 }
 
 export function connect(
-  options: GlobalOptions & Pick<Io, "env">,
+  options: GlobalOptions & Pick<Io, "env"> & { readonly warn?: ((message: string) => void) | undefined },
   urls: readonly string[],
   overrides: ClientOptions = {},
 ): Connection {
-  const { timeout: timeoutMs, requestId, env } = options;
+  const { timeout: timeoutMs, requestId, env, warn } = options;
   // Most commands have one call, for which a WebSocket takes longer. They report outages themselves.
   const defaults = { transport: "http", retries: ROUNDS * urls.length - 1, onError: () => undefined } as const;
-  const client = connectClient({ urls, timeoutMs, ...defaults, ...overrides }, { env });
-  return { client, write: requestId === undefined ? {} : { requestId } };
+  const client = connectClient({ urls, timeoutMs, ...defaults, ...overrides }, { env, ...(warn && { warn }) });
+  return { client, urls, write: requestId === undefined ? {} : { requestId } };
 }
 
 /** Parses one `--api`, which is repeatable and accepts a list. */

@@ -20,6 +20,10 @@ export const EXIT = Object.freeze({
   conflict: 8,
   /** The token is missing or invalid, or lacks a right. */
   denied: 9,
+  /** `rollout`, `service restart`: an instance or the verification has failed; the key is unchanged. */
+  rolloutFailed: 10,
+  /** `rollout`, `service restart`: aborted, or interrupted by the loss of the cluster; the key is unchanged. */
+  rolloutAborted: 11,
   /** `lock`: the lock was lost, and the command was ended. High, because `lock` also returns the codes of commands. */
   lockLost: 125,
 } as const);

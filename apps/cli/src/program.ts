@@ -14,6 +14,7 @@ import { examples } from "./help.ts";
 import { addKv } from "./kv-commands.ts";
 import { addLock } from "./lock-commands.ts";
 import { addOwner } from "./owner-commands.ts";
+import { addRollout, addRun } from "./rollout-commands.ts";
 import { addService } from "./service-commands.ts";
 import type { Session } from "./session.ts";
 import type { UpOptions } from "./up/up.ts";
@@ -48,6 +49,8 @@ export function buildProgram(session: Session, prepare: (program: Command) => vo
   program.commandsGroup("Keys and services:");
   addKv(program, session);
   addService(program, session);
+  addRun(program, session);
+  addRollout(program, session);
   addLock(program, session);
   addWatch(program, session);
   program.commandsGroup("Cluster:");

@@ -35,10 +35,10 @@ export async function run(argv: readonly string[], io: Io, options: RunOptions =
       get json() {
         return globals().json === true;
       },
-      async run(work, { timeout, client } = {}) {
+      async run(work, { timeout, client, warn } = {}) {
         request.urls = apiUrls(globals(), io);
         const defaults = timeout === undefined ? {} : { timeout };
-        const connection = connect({ ...defaults, ...globals(), env: io.env }, request.urls, client);
+        const connection = connect({ ...defaults, ...globals(), env: io.env, warn }, request.urls, client);
         try {
           exitCode = await work(connection);
         } finally {

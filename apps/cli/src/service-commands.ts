@@ -10,6 +10,7 @@ import { addInstances, removeInstances, setMode } from "./commands/instances.ts"
 import { serviceTable } from "./commands/service-table.ts";
 import { getService, removeServices, replaceServices } from "./commands/services.ts";
 import { examples } from "./help.ts";
+import { addRestart } from "./rollout-commands.ts";
 import type { Session } from "./session.ts";
 import { viewReply } from "./view.ts";
 
@@ -28,6 +29,7 @@ export function addService(program: Command, session: Session): void {
   addReadCommands(service, session);
   addRegistration(service, session);
   addDrain(service, session);
+  addRestart(service, session);
   addBalance(program, session);
 }
 

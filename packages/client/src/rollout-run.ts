@@ -153,7 +153,7 @@ export class RolloutRun {
     this.#instances = await readInstances(this.#core, this.#request, signal);
     await this.#settle();
     planRollout(this.#request, this.#instances);
-    // An empty trial, which also fails if the value is too large or the token lacks a right.
+    // An empty trial, which also fails if the value or the message is too large, or the token lacks a right.
     await this.#write({}, [this.#putTrial(this.#rollout)]).catch((error: unknown) => {
       throw error instanceof Ended ? conflict(error.message) : error;
     });
@@ -227,8 +227,8 @@ export class RolloutRun {
   }
 
   async #commit(flags: string | undefined): Promise<void> {
-    const { key, value } = this.#request;
-    const put: Operation[] = value === undefined ? [] : [{ op: "put", key, value, ...(flags && { flags }) }];
+    const { key, value, message } = this.#request;
+    const put: Operation[] = value === undefined ? [] : [{ op: "put", key, value, message, ...(flags && { flags }) }];
     this.#isCommitting = true;
     await this.#write({ status: "done" }, [...put, { op: "delete", key: trialKey(key) }]);
   }
@@ -293,9 +293,9 @@ export class RolloutRun {
   }
 
   #putTrial({ stages }: Pick<Rollout, "stages">): Operation {
-    const { key, value } = this.#request;
+    const { key, value, message } = this.#request;
     const trial: Trial = { id: this.#lock.token, value, stages: stages.flatMap(({ slots }) => (slots ? [slots] : [])) };
-    return { op: "put", key: trialKey(key), value: JSON.stringify(trial), lease: this.#lock.id };
+    return { op: "put", key: trialKey(key), value: JSON.stringify(trial), message, lease: this.#lock.id };
   }
 
   async #write(change: Partial<Rollout>, operations: readonly Operation[] = []): Promise<void> {

@@ -1,0 +1,111 @@
+import type { ConfigReport, Instance, Rollout, RolloutPlan, RolloutProgress } from "@dister/client";
+import { configReports, restartKey } from "@dister/model";
+import { writtenAddress } from "@dister/types";
+import { formatDuration } from "../arguments.ts";
+import { countText, durationText, timeText } from "../commands/units.ts";
+import { formatTable, printable } from "../table.ts";
+
+/** A stage for people. */
+export interface StageRow {
+  readonly title: string;
+  /** One word. */
+  readonly state: string;
+  /** Progress within the state; changes several times a second. */
+  readonly detail: string;
+}
+
+const IDS_SHOWN = 3;
+const BAR_CELLS = 20;
+
+/** Returns a row for each stage, and one for instances that are returning after the end. */
+export function stageRows({ rollout, instances, soakedMs }: RolloutProgress): StageRow[] {
+  const { id, status, phase, soakMs, stages } = rollout;
+  const present = stages.findLastIndex(({ slots }) => slots !== undefined);
+  const onTrial = instances.filter(({ report }) => report?.trial === id);
+  const rows = stages.map(({ size, slots }, at): StageRow => {
+    const title = `stage ${at + 1} of ${stages.length} (${size})`;
+    if (slots === undefined) return { title, state: "", detail: "" };
+    if (slots.length === 0) return { title, state: "skipped", detail: "it adds no instance" };
+    const added = countText(slots.length, "instance");
+    if (at < present || status === "done") return { title, state: "passed", detail: added };
+    if (status !== "running") return { title, state: status, detail: `${added}, while ${phase}` };
+    const ready = onTrial.filter(({ report, state }) => slots.includes(report!.slot) && state === "passing").length;
+    const cells = Math.round((BAR_CELLS * soakedMs) / Math.max(1, soakMs));
+    const details = {
+      changing: `${ready} of ${added}`,
+      soaking: `${"█".repeat(cells).padEnd(BAR_CELLS, "░")} ${Math.floor(soakedMs / 1_000)}s of ${formatDuration(soakMs)}`,
+      verifying: added,
+    };
+    return { title, state: phase, detail: details[phase] };
+  });
+  if (status === "running" || status === "done" || rollout.key === undefined) return rows;
+  const detail = `${countText(onTrial.length, "instance")} left`;
+  return [
+    ...rows,
+    onTrial.length > 0 ? { title: "undo", state: "returning", detail } : { title: "undo", state: "done", detail: "" },
+  ];
+}
+
+/** The last lines of a rollout. */
+export function outcomeText({ service, key, status, failure, stages, startedAt, updatedAt }: Rollout): string {
+  const instances = countText(stages.flatMap(({ slots = [] }) => slots).length, "instance");
+  const took = durationText(Date.parse(updatedAt) - Date.parse(startedAt));
+  if (status === "running") return `running: ${instances} of ${service} so far`;
+  if (status === "done") {
+    return printable(
+      `done: ${key === undefined ? "restarted" : `${key} is stored, and has passed at`} ${instances} in ${took}`,
+    );
+  }
+  const cause = [failure?.instance, failure?.reason].filter(Boolean).join(": ");
+  const effect = key === undefined ? "No further instance is restarted." : `The value was not stored in ${key}.`;
+  return `${printable(`${status}: ${cause}`)}\n${printable(effect)}`;
+}
+
+export function planText({ stages, skipped }: RolloutPlan, soakMs: number): string {
+  const ids = (instances: RolloutPlan["skipped"]): string => {
+    const shown = instances.slice(0, IDS_SHOWN).map(({ id }) => id);
+    return [...shown, ...(instances.length > IDS_SHOWN ? [`${instances.length - IDS_SHOWN} more`] : [])].join(", ");
+  };
+  const rows = stages.map(({ size, instances }, at) => [String(at + 1), size, ids(instances) || "-"]);
+  const soakCount = stages.filter(({ instances }) => instances.length > 0).length;
+  return [
+    formatTable([{ title: "STAGE" }, { title: "SIZE" }, { title: "ADDS" }], rows),
+    ...(skipped.length > 0 ? [printable(`Skipped, because they are not in use: ${ids(skipped)}`)] : []),
+    `Dry run: nothing was changed. The soaks take ${formatDuration(soakCount * soakMs)}.`,
+  ].join("\n");
+}
+
+export function statusText(rollout: Rollout, instances: readonly Instance[]): string {
+  const { service, key, message, startedBy, startedAt, status, phase, stages } = rollout;
+  const what = key === undefined ? `restart of ${service}` : `rollout of ${key} to ${service}`;
+  const present = stages.findLastIndex(({ slots }) => slots !== undefined);
+  const rows = instances.map(({ id, host, port, state, meta }) => {
+    const reports = configReports(meta);
+    const report = reports.find((one) => one.key === (key ?? restartKey(service)));
+    const stage = stages.findIndex(({ slots }) => slots?.includes(report?.slot ?? ""));
+    return [
+      id,
+      writtenAddress(host ?? "", port ?? null),
+      state,
+      stage < 0 ? "-" : String(stage + 1),
+      reports.flatMap((one) => runsText(one, service)).join("; ") || "-",
+    ];
+  });
+  const columns = ["INSTANCE", "ADDRESS", "STATE", "STAGE", "RUNS"].map((title) => ({ title }));
+  return [
+    printable(`${what}, started ${timeText(startedAt)} by ${startedBy}${message === undefined ? "" : `: ${message}`}`),
+    status === "running"
+      ? `running: stage ${Math.max(1, present + 1)} of ${stages.length}, ${phase}`
+      : outcomeText(rollout),
+    "",
+    formatTable(columns, rows),
+  ].join("\n");
+}
+
+function runsText({ key, version, trial, refused }: ConfigReport, service: string): string[] {
+  const what = refused?.trial === undefined ? `version ${refused?.version}` : "the change";
+  const refusal = refused === undefined ? [] : [`has refused ${what}: ${refused.reason}`];
+  if (key === restartKey(service)) return trial === undefined ? refusal : ["restarted"];
+  const stored = version === undefined ? "the last good value" : `version ${version}`;
+  return [`${trial === undefined ? stored : "a trial"} of ${key}`, ...refusal];
+}

@@ -3,10 +3,11 @@ import { LIMITS } from "@dister/types";
 import { Argument, type Command, InvalidArgumentError, Option } from "commander";
 import { durationOption, filled, readInteger, readNonEmpty } from "./arguments.ts";
 import { type DeletePrefixOptions, deletePrefix } from "./commands/delete-prefix.ts";
-import { exportToFile, printExport } from "./commands/export.ts";
+import { type EditOptions, editKey } from "./commands/edit.ts";
+import { exportToFile, exportToFolder, printExport } from "./commands/export.ts";
 import { listFollowers } from "./commands/followers.ts";
 import { rollBack, showDifference, showHistory } from "./commands/history.ts";
-import { importPairs } from "./commands/import.ts";
+import { type ImportOptions, importKeys } from "./commands/import.ts";
 import {
   deleteKeys,
   getRecord,
@@ -27,6 +28,7 @@ export function addKv(program: Command, session: Session): void {
   const kv = program.command("kv").description("Read and write keys");
   addGet(kv, session);
   addPut(kv, session);
+  addEdit(kv, session);
   addIncrement(kv, session);
   addRemove(kv, session);
   addList(kv, session);
@@ -211,25 +213,52 @@ function addHistory(kv: Command, session: Session): void {
 
 function addTransfer(kv: Command, session: Session): void {
   kv.command("export")
-    .description("Write keys as JSON lines")
-    .argument("[file]", "New file (default: standard output)")
+    .description("Write keys as JSON lines, or as a folder with a file for each")
+    .argument("[file]", "New file, or new folder if it ends with a slash (default: standard output)")
     .option("--prefix <prefix>", "Only keys with this prefix")
     .option("--force", "Overwrite an existing file")
     .addHelpText("after", examples("dister kv export keys.jsonl", "dister kv export --prefix app/ | gzip > app.gz"))
     .action((file: string | undefined, options: { prefix?: string; force?: boolean }) => {
+      if (file?.endsWith("/")) return session.read(({ client }) => exportToFolder(client, file, options));
       if (file !== undefined)
         return session.read(({ client }) => exportToFile(client, { file, ...options }, session.io));
       assertNoJson(session, "kv export without a file");
       return session.run(({ client }) => printExport(client, options, session.io));
     });
   kv.command("import")
-    .description("Set the keys of an export; nothing is written if a line is invalid, and repeating it is safe")
-    .argument("[file]", "File, or - for standard input", "-")
-    .addHelpText("after", examples("dister kv import keys.jsonl", "gunzip < app.gz | dister kv import"))
-    .action((file: string) =>
+    .description("Show how the keys differ from a folder or an export, and write the difference; repeating it is safe")
+    .argument("[path]", "Folder with a file for each key, file of kv export, or - for standard input", "-")
+    .option("--prefix <prefix>", "Start of the keys: added to the paths in a folder, and a filter for an export")
+    .option("--prune", "Remove the other keys with the prefix, except those with a lease and those of rollouts")
+    .option("--dry-run", "Only show the difference")
+    .option("--check", "Only show the difference, and exit with 8 if there is one")
+    .option("--force", "Allow --prune to remove more than half of the keys")
+    .option("--yes", "Skip the confirmation, which only a terminal asks for")
+    .addOption(messageOption())
+    .addHelpText(
+      "after",
+      examples("dister kv import config/shop --prefix shop/ --prune --dry-run", "gunzip < app.gz | dister kv import"),
+    )
+    .action((path: string, options: Omit<ImportOptions, "path">) =>
       session.write(({ client, write }) => {
         assertNoRequestId(write);
-        return importPairs(client, file, session.io);
+        return importKeys(client, { path, ...options }, session);
+      }),
+    );
+}
+
+function addEdit(kv: Command, session: Session): void {
+  kv.command("edit")
+    .description("Change a value in $VISUAL or $EDITOR, unless the key changes in the meantime")
+    .addArgument(filled("<key>"))
+    .option("--file <path>", "Continue the edit in this file")
+    .option("--yes", "Skip the confirmation, also for a value that is no longer JSON")
+    .addOption(messageOption())
+    .addHelpText("after", examples("dister kv edit shop/env -m 'larger pool'"))
+    .action((key: string, options: Omit<EditOptions, "key">) =>
+      session.write(({ client, write }) => {
+        assertNoRequestId(write);
+        return editKey(client, { key, ...options }, session.io);
       }),
     );
 }
@@ -260,6 +289,6 @@ function assertNoJson({ json }: Session, what: string): void {
 function assertNoRequestId({ requestId }: WriteOptions): void {
   if (requestId === undefined) return;
   throw new InvalidArgumentError(
-    "--request-id is for a single write, but this command sends several; repeating it is safe",
+    "--request-id is for a single write, but this command can send several; repeating it is safe",
   );
 }

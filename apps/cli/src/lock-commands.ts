@@ -1,7 +1,7 @@
 import { hostname } from "node:os";
 import { LIMITS } from "@dister/types";
-import type { Command } from "commander";
-import { durationOption, filled } from "./arguments.ts";
+import { type Command, Option } from "commander";
+import { durationOption, filled, readInteger } from "./arguments.ts";
 import { listLeases, listLocks } from "./commands/lists.ts";
 import { type LockRequest, runWithLock, showLeader } from "./commands/lock.ts";
 import { examples } from "./help.ts";
@@ -61,6 +61,22 @@ function addLockSubcommands(lock: Command, session: Session): void {
     .argument("[prefix]", "Only locks with this prefix", "")
     .addHelpText("after", examples("dister lock ls"))
     .action((prefix: string) => session.read(({ client }) => listLocks(client, prefix)));
+  lock
+    .command("release")
+    .description("Take a stuck lock from its holder; the next one gets it when the holder has had time to stop")
+    .addArgument(filled("<name>", "Name of the lock"))
+    .addOption(
+      new Option("--if-token <n>", "Only if it is held with this fencing token, as shown by lock ls").argParser(
+        (text) => readInteger(text, 1, Number.MAX_SAFE_INTEGER),
+      ),
+    )
+    .addHelpText("after", examples("dister lock release backup --if-token 50123"))
+    .action((name: string, { ifToken: token }: { ifToken?: number }) =>
+      session.write(async ({ client }) => {
+        const holder = await client.releaseLock(name, { token });
+        return { data: holder, text: holder === null ? "the lock is not held" : `released, token ${holder.token}` };
+      }),
+    );
 }
 
 function addLease(program: Command, session: Session): void {

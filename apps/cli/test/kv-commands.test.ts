@@ -172,19 +172,22 @@ describe("kv export", () => {
 
 describe("kv import", () => {
   const valid = '{"key":"a","value":"line\u2028separator"}\r\n';
+  const transactions = () => api.requests.slice(1).map(({ body }) => body as { then: unknown[] });
+  beforeEach(() => void api.on("GET /kv", { items: [], next: null }));
 
   test("writes a portion of at most 1,000 keys per transaction", async () => {
     const lines = Array.from({ length: 1_001 }, (_, i) => `{"key":"k${i}","value":"v"}`);
     io.stdin = input(lines.join("\n"));
     expect(await dister("kv", "import")).toBe(0);
-    expect(api.requests.map(({ body }) => (body as { then: unknown[] }).then.length)).toEqual([1_000, 1]);
-    expect(io.out).toBe("imported 1001 keys\n");
+    expect(transactions().map(({ then }) => then.length)).toEqual([1_000, 1]);
+    expect(api.requests[0]!.url).toBe("/kv?prefix=k&meta=1");
+    expect(io.out).toContain("1001 added, 0 changed, 0 removed, 0 unchanged; not atomic: 2 transactions\n");
   });
 
   test("splits lines only at newlines", async () => {
     io.stdin = input(valid);
     expect(await dister("kv", "import", "-")).toBe(0);
-    expect(api.requests[0]!.body).toEqual({ then: [{ op: "put", key: "a", value: "line\u2028separator" }] });
+    expect(transactions()[0]!.then).toEqual([{ op: "put", key: "a", value: "line\u2028separator" }]);
   });
 
   test.each([
@@ -205,11 +208,11 @@ describe("kv import", () => {
   });
 
   test("reports how much was written before an error", async () => {
-    const value = "x".repeat(600_000);
+    const value = "\\n".repeat(900_000);
     io.stdin = input(`{"key":"a","value":"${value}"}\n{"key":"b","value":"${value}"}`);
-    api.onRequest = () => api.fail("POST /txn", 400, "DISTER_ERR_INVALID", "invalid");
+    api.onRequest = () => transactions().length > 0 && api.fail("POST /txn", 400, "DISTER_ERR_INVALID", "invalid");
     expect(await dister("kv", "import", "--json")).toBe(1);
-    expect(io.err).toBe("imported 1 of 2 keys; repeat the import to continue\n");
+    expect(io.err).toBe("wrote 1 of 2 changes; repeat the import to continue\n");
   });
 });
 

@@ -255,7 +255,7 @@ describe("export and import", () => {
     expect(await dister("kv", "export", saved, "--prefix", "e/")).toMatchObject({ code: 0 });
     expect(await dister("kv", "rm", "--prefix", "e/")).toMatchObject({ code: 0, out: "deleted 2 keys\n" });
     for (let times = 0; times < 2; times++) {
-      expect(await dister("kv", "import", saved)).toMatchObject({ code: 0, out: "imported 2 keys\n" });
+      expect(await dister("kv", "import", saved)).toMatchObject({ code: 0, out: expect.stringContaining("2 added") });
       expect((await dister("kv", "export", "--prefix", "e/")).out).toBe(readFileSync(saved, "utf8"));
     }
     const env = { ...process.env, DISTER_URL: url, NODE_OPTIONS };

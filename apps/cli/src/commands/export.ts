@@ -1,9 +1,12 @@
-import type { Client } from "@dister/client";
+import { mkdir, rm } from "node:fs/promises";
+import type { Client, KvRecord } from "@dister/client";
+import { isRolloutKey } from "@dister/model";
 import { EXIT, type ExitCode } from "../exit-code.ts";
 import type { Io } from "../io.ts";
 import type { Reply } from "../output.ts";
 import { Progress } from "../progress.ts";
 import { NewFile } from "../snapshot/new-file.ts";
+import { assertFolderPrefix, fileError, writeKeyFile } from "./key-folder.ts";
 import { pagesOf } from "./kv.ts";
 import { countText } from "./units.ts";
 import { encoded } from "./value.ts";
@@ -18,9 +21,9 @@ export async function printExport(
   { prefix = "" }: ExportOptions,
   { stdout, stderr }: Pick<Io, "stdout" | "stderr">,
 ): Promise<ExitCode> {
-  const lines = new ExportLines(client, prefix);
-  for await (const text of lines.pages()) stdout.write(text);
-  if (lines.omitted > 0) stderr.write(`${omittedText(lines.omitted)}\n`);
+  const exported = new ExportedKeys(client, prefix);
+  for await (const page of exported.pages()) stdout.write(linesText(page));
+  if (exported.omitted > 0) stderr.write(`${omittedText(exported.omitted)}\n`);
   return EXIT.done;
 }
 
@@ -35,11 +38,11 @@ export async function exportToFile(
 ): Promise<Reply> {
   const target = await NewFile.create(file, { force });
   const progress = new Progress(io);
-  const lines = new ExportLines(client, prefix);
+  const exported = new ExportedKeys(client, prefix);
   try {
-    for await (const text of lines.pages()) {
-      await target.write(Buffer.from(text));
-      progress.show(`exported ${countText(lines.keys, "key")}`);
+    for await (const page of exported.pages()) {
+      await target.write(Buffer.from(linesText(page)));
+      progress.show(`exported ${countText(exported.keys, "key")}`);
     }
     await target.finish();
   } catch (error) {
@@ -48,14 +51,31 @@ export async function exportToFile(
   } finally {
     progress.end();
   }
-  const { keys, omitted } = lines;
-  const text = `exported ${countText(keys, "key")} to ${file}`;
-  const note = omitted === 0 ? {} : { note: omittedText(omitted) };
-  return { data: { file, keys, omitted, bytes: target.bytes }, text, ...note };
+  return exported.reply({ file, bytes: target.bytes });
 }
 
-/** Keys with a lease belong to a running process, and would become permanent by an import. */
-class ExportLines {
+/**
+ * Writes keys to a new folder, a file for each.
+ * @throws DisterError `DISTER_ERR_INVALID` for an existing folder, and for keys that cannot be files.
+ */
+export async function exportToFolder(client: Client, file: string, { prefix = "" }: ExportOptions): Promise<Reply> {
+  if (prefix !== "") assertFolderPrefix(prefix);
+  await mkdir(file, { mode: 0o700 }).catch(fileError(file));
+  const exported = new ExportedKeys(client, prefix);
+  try {
+    for await (const page of exported.pages()) {
+      for (const { key, value } of page) await writeKeyFile(file, key.slice(prefix.length), value);
+    }
+  } catch (error) {
+    // An import would prune the keys that an incomplete folder lacks.
+    await rm(file, { recursive: true });
+    throw error;
+  }
+  return exported.reply({ file });
+}
+
+/** Keys with a lease and those of rollouts belong to a running process, and would become permanent by an import. */
+class ExportedKeys {
   readonly #client: Client;
   readonly #prefix: string;
   keys = 0;
@@ -66,17 +86,28 @@ class ExportLines {
     this.#prefix = prefix;
   }
 
-  /** Text of one page of keys, with complete lines. */
-  async *pages(): AsyncGenerator<string> {
+  async *pages(): AsyncGenerator<readonly KvRecord[]> {
     for await (const page of pagesOf(this.#client, this.#prefix)) {
-      const records = page.filter(({ lease }) => lease === undefined).map(encoded);
-      this.keys += records.length;
-      this.omitted += page.length - records.length;
-      yield records
-        .map(({ key, value, encoding, flags }) => `${JSON.stringify({ key, value, encoding, flags })}\n`)
-        .join("");
+      const records = page.filter(({ key }) => !isRolloutKey(key));
+      const permanent = records.filter(({ lease }) => lease === undefined);
+      this.keys += permanent.length;
+      this.omitted += records.length - permanent.length;
+      yield permanent;
     }
   }
+
+  reply(target: { readonly file: string; readonly bytes?: number }): Reply {
+    const { keys, omitted } = this;
+    const text = `exported ${countText(keys, "key")} to ${target.file}`;
+    return { data: { ...target, keys, omitted }, text, ...(omitted > 0 && { note: omittedText(omitted) }) };
+  }
+}
+
+function linesText(records: readonly KvRecord[]): string {
+  return records
+    .map(encoded)
+    .map(({ key, value, encoding, flags }) => `${JSON.stringify({ key, value, encoding, flags })}\n`)
+    .join("");
 }
 
 function omittedText(count: number): string {

@@ -1,130 +1,181 @@
-import { isUtf8 } from "node:buffer";
 import { stat } from "node:fs/promises";
-import type { Client, Operation } from "@dister/client";
+import type { Client, Condition, KvRecord, Operation } from "@dister/client";
+import { isRolloutKey } from "@dister/model";
 import { DisterError, LIMITS } from "@dister/types";
-import { FlagsSchema, KeySchema, parseOrThrow } from "@dister/types/schemas";
+import { confirm } from "../confirm.ts";
+import { EXIT } from "../exit-code.ts";
+import { CommandError } from "../failure.ts";
 import type { Io } from "../io.ts";
-import { readJson } from "../json-text.ts";
 import type { Reply } from "../output.ts";
 import { Progress } from "../progress.ts";
+import type { Session } from "../session.ts";
+import { printable } from "../table.ts";
+import { coloredDifference, differenceText, isSameValue } from "./difference.ts";
+import { assertFolderPrefix, readFolder } from "./key-folder.ts";
+import { readLines } from "./key-lines.ts";
 import { repeatable } from "./repeatable.ts";
 import { countText } from "./units.ts";
-import { decodedValue, inputAt } from "./value.ts";
+import { encoded, type ImportedKey, invalidInput } from "./value.ts";
 
-/** Size of a portion. A larger line is written alone. */
-const PORTION_BYTES = 1024 * 1024;
+export interface ImportOptions {
+  /** A folder, a file of JSON lines, or `-` for standard input. */
+  readonly path: string;
+  readonly prefix?: string;
+  readonly prune?: boolean;
+  readonly dryRun?: boolean;
+  readonly check?: boolean;
+  readonly force?: boolean;
+  readonly yes?: boolean;
+  readonly message?: string;
+}
+
+interface Change {
+  readonly type: "added" | "changed" | "removed";
+  readonly key: string;
+  readonly before?: KvRecord;
+  readonly after?: ImportedKey;
+}
+
+interface Plan {
+  /** Removals are last, so that an incomplete import does not lose a renamed key. */
+  readonly changes: readonly Change[];
+  readonly unchanged: readonly Condition[];
+}
+
+interface Batch {
+  readonly compare: Condition[];
+  readonly then: Operation[];
+}
+
+/** Leaves room for the comparisons of unchanged keys. A larger change is written alone. */
+const BATCH_BYTES = LIMITS.httpBodyBytesMax - LIMITS.txnOperationsMax * (LIMITS.keyBytesMax + 100);
 /** Leaves room for the rest of the request. */
-const LINE_BYTES_MAX = LIMITS.httpBodyBytesMax - 1024;
-const NEWLINE = 10;
-const FIELDS = new Set(["key", "value", "encoding", "flags"]);
-
-type Put = Extract<Operation, { op: "put" }>;
+const CHANGE_BYTES_MAX = LIMITS.httpBodyBytesMax - 1024;
 
 /**
- * Sets the keys of an export, in batches. Nothing is written if any line is invalid, and repeating an import is safe.
- * @param path - file, or `-` for standard input.
- * @throws DisterError `DISTER_ERR_INVALID` with the number of the line.
+ * Shows how the cluster differs from a folder or an export, and writes that difference. Repeating an import is safe.
+ * @throws DisterError `DISTER_ERR_INVALID` before the first write; `DISTER_ERR_CONFLICT` for a concurrent one.
  */
-export async function importPairs(client: Client, path: string, io: Pick<Io, "stdin" | "stderr">): Promise<Reply> {
-  const input = await repeatableInput(path, io.stdin);
-  let total = 0;
-  for await (const _put of putsIn(input())) total++;
+export async function importKeys(client: Client, options: ImportOptions, { io, json }: Session): Promise<Reply> {
+  const { changes, unchanged } = await plan(client, await readSource(options, io), options);
+  const batches = batchesOf({ changes, unchanged }, options);
+  if (!json) for (const change of changes) io.stdout.write(changeText(change, io));
+
+  const keys = (type: Change["type"]) => changes.filter((change) => change.type === type).map(({ key }) => key);
+  const [added, changed, removed] = [keys("added"), keys("changed"), keys("removed")];
+  const data = { added, changed, removed, unchanged: unchanged.length, transactions: batches.length };
+  const counts = `${added.length} added, ${changed.length} changed, ${removed.length} removed, ${unchanged.length} unchanged`;
+  const summary = batches.length > 1 ? `${counts}; not atomic: ${batches.length} transactions` : counts;
+  const dryRun = { data, text: `dry run: ${summary}` };
+  if (options.check) return { ...dryRun, exitCode: changes.length > 0 ? EXIT.conflict : EXIT.done };
+
+  const existing = removed.length + changed.length + unchanged.length;
+  if (removed.length > existing / 2 && !options.force) {
+    const problem = `--prune would remove ${removed.length} of ${countText(existing, "key")}, no changes made`;
+    throw new CommandError(
+      "DISTER_ERR_INVALID",
+      `${problem}; check the path and the prefix, or add --force`,
+      EXIT.failed,
+    );
+  }
+  if (options.dryRun) return dryRun;
+  if (!options.yes && changes.length > added.length) await confirm(`${summary}. Write this?`, io);
+  await write(client, batches, io);
+  return { data, text: summary };
+}
+
+async function readSource({ path, prefix = "", prune }: ImportOptions, io: Io): Promise<Map<string, ImportedKey>> {
+  const isFolder = path !== "-" && (await stat(path).catch(() => undefined))?.isDirectory() === true;
+  if (prune || (isFolder && prefix !== "")) assertFolderPrefix(prefix);
+  const source = new Map<string, ImportedKey>();
+  for await (const item of isFolder ? readFolder(path, prefix) : readLines(path, io.stdin)) {
+    if (!item.key.startsWith(prefix)) continue;
+    if (isRolloutKey(item.key)) throw invalidInput("key", item.key, "a name that rollouts do not use");
+    source.set(item.key, item);
+  }
+  if (prune && source.size === 0) throw invalidInput("source", `no keys in ${path}`, "at least one for --prune");
+  return source;
+}
+
+async function plan(
+  client: Client,
+  source: Map<string, ImportedKey>,
+  { prefix = "", prune }: ImportOptions,
+): Promise<Plan> {
+  const missing = new Map(source);
+  const [changed, removed, unchanged]: [Change[], Change[], Condition[]] = [[], [], []];
+  // Reads no more than necessary, because the token may have no right to the other keys.
+  const records = source.size === 0 ? [] : client.kv.list(prune ? prefix : [...source.keys()].reduce(commonPrefix));
+  for await (const before of records) {
+    const { key, value, flags = "0", modifyIndex, lease } = before;
+    const after = source.get(key);
+    missing.delete(key);
+    if (after === undefined) {
+      if (prune && lease === undefined && !isRolloutKey(key)) removed.push({ type: "removed", key, before });
+    } else if (isSameValue(value, after.value) && (after.flags ?? flags) === flags)
+      unchanged.push({ key, modifyIndex });
+    else changed.push({ type: "changed", key, before, after });
+  }
+  const added = Array.from(missing, ([key, after]): Change => ({ type: "added", key, after }));
+  return { changes: [...added, ...changed, ...removed], unchanged };
+}
+
+function commonPrefix(prefix: string, key: string): string {
+  let common = prefix;
+  while (!key.startsWith(common) || !common.isWellFormed()) common = common.slice(0, -1);
+  return common;
+}
+
+function changeText({ type, key, before, after }: Change, { stdout, env }: Io): string {
+  const difference = before && after && differenceText(key, before.value, after.value);
+  return `${type} ${printable(key)}\n${difference ? `${coloredDifference(difference, stdout, env)}\n` : ""}`;
+}
+
+function batchesOf({ changes, unchanged }: Plan, { message }: ImportOptions): Batch[] {
+  const batches: Batch[] = [];
+  let batchBytes = Number.POSITIVE_INFINITY;
+  for (const { key, before, after } of changes) {
+    const condition = { key, modifyIndex: before?.modifyIndex ?? 0 };
+    const flags = after?.flags ?? before?.flags ?? "0";
+    const operation: Operation = after
+      ? { op: "put", key, value: after.value, message, ...(flags !== "0" && { flags }) }
+      : { op: "delete", key };
+    const bytes = Buffer.byteLength(JSON.stringify([condition, "value" in operation ? encoded(operation) : operation]));
+    if (bytes > CHANGE_BYTES_MAX)
+      throw invalidInput(`value of ${key}`, `${bytes} bytes of JSON`, `at most ${CHANGE_BYTES_MAX}`);
+    batchBytes += bytes;
+    if (batchBytes > BATCH_BYTES || batches.at(-1)!.then.length === LIMITS.txnOperationsMax) {
+      batches.push({ compare: [], then: [] });
+      batchBytes = bytes;
+    }
+    batches.at(-1)!.compare.push(condition);
+    batches.at(-1)!.then.push(operation);
+  }
+  if (batches.length === 1 && batchBytes <= BATCH_BYTES) {
+    batches[0]!.compare.push(...unchanged.slice(0, LIMITS.txnOperationsMax - changes.length));
+  }
+  return batches;
+}
+
+async function write(client: Client, batches: readonly Batch[], io: Io): Promise<void> {
   const progress = new Progress(io);
-  let keys = 0;
+  const total = countText(
+    batches.reduce((sum, { then }) => sum + then.length, 0),
+    "change",
+  );
+  let written = 0;
   try {
-    for await (const then of portionsOf(putsIn(input()))) {
-      await repeatable(client.txn({ then }));
-      keys += then.length;
-      progress.show(`imported ${keys} of ${countText(total, "key")}`);
+    for (const batch of batches) {
+      const { succeeded } = await repeatable(client.txn(batch));
+      const reason = "a key was written after the import had read it; repeat the import to see the new difference";
+      if (!succeeded) throw new DisterError("DISTER_ERR_CONFLICT", { reason });
+      written += batch.then.length;
+      progress.show(`wrote ${written} of ${total}`);
     }
   } catch (error) {
     progress.end();
-    if (keys > 0) io.stderr.write(`imported ${keys} of ${countText(total, "key")}; repeat the import to continue\n`);
+    if (written > 0) io.stderr.write(`wrote ${written} of ${total}; repeat the import to continue\n`);
     throw error;
-  } finally {
-    progress.end();
   }
-  return { data: { keys }, text: `imported ${countText(keys, "key")}` };
-}
-
-/** Only regular files can be read twice; other input is kept in memory. */
-async function repeatableInput(path: string, stdin: Io["stdin"]): Promise<() => AsyncIterable<Uint8Array>> {
-  const isFile = path !== "-" && (await stat(path).catch(() => undefined))?.isFile() === true;
-  if (isFile) return () => inputAt(path, stdin);
-  const chunks: Uint8Array[] = [];
-  for await (const chunk of inputAt(path, stdin)) chunks.push(chunk);
-  return async function* () {
-    yield* chunks;
-  };
-}
-
-async function* portionsOf(puts: AsyncIterable<SizedPut>): AsyncGenerator<readonly Put[]> {
-  let portion: Put[] = [];
-  let bytes = 0;
-  for await (const { put, lineBytes } of puts) {
-    if (portion.length === LIMITS.txnOperationsMax || (bytes + lineBytes > PORTION_BYTES && portion.length > 0)) {
-      yield portion;
-      [portion, bytes] = [[], 0];
-    }
-    portion.push(put);
-    bytes += lineBytes;
-  }
-  if (portion.length > 0) yield portion;
-}
-
-interface SizedPut {
-  readonly put: Put;
-  readonly lineBytes: number;
-}
-
-async function* putsIn(input: AsyncIterable<Uint8Array>): AsyncGenerator<SizedPut> {
-  let number = 0;
-  for await (const line of linesOf(input)) {
-    number++;
-    if (line.length > 0) yield { put: parsePut(line, `line ${number}`), lineBytes: line.length };
-  }
-}
-
-function parsePut(line: Buffer, where: string): Put {
-  const read = isUtf8(line) ? readJson(line.toString("utf8")) : { error: "other bytes than UTF-8" };
-  if ("error" in read) throw invalid(where, `invalid JSON (${read.error.replace("line 1, ", "")})`);
-  if (typeof read.value !== "object" || read.value === null || Array.isArray(read.value)) {
-    throw invalid(where, "another JSON value");
-  }
-  const fields = read.value as Readonly<Record<string, unknown>>;
-  const { key, flags } = fields;
-  const unknown = Object.keys(read.value).find((field) => !FIELDS.has(field));
-  if (unknown !== undefined) throw invalid(where, `the field ${JSON.stringify(unknown.slice(0, 80))}`);
-  return {
-    op: "put",
-    key: parseOrThrow(KeySchema, key, `key (${where})`),
-    value: decodedValue(fields, where),
-    ...(flags === undefined ? {} : { flags: parseOrThrow(FlagsSchema, flags, `flags (${where})`) }),
-  };
-}
-
-function invalid(field: string, got: string): DisterError {
-  const allowed = '{"key":"…","value":"…"}, optionally with "encoding":"base64"';
-  return new DisterError("DISTER_ERR_INVALID", { field, got, allowed });
-}
-
-/** Splits at newlines only: other line separators are valid within JSON. */
-async function* linesOf(input: AsyncIterable<Uint8Array>): AsyncGenerator<Buffer> {
-  let parts: Uint8Array[] = [];
-  let bytes = 0;
-  const add = (part: Uint8Array): void => {
-    parts.push(part);
-    bytes += part.length;
-    if (bytes > LINE_BYTES_MAX) throw invalid("line", `more than ${LINE_BYTES_MAX} bytes`);
-  };
-  for await (const chunk of input) {
-    let start = 0;
-    for (let end = chunk.indexOf(NEWLINE); end !== -1; end = chunk.indexOf(NEWLINE, start)) {
-      add(chunk.subarray(start, end));
-      yield Buffer.concat(parts);
-      [parts, bytes, start] = [[], 0, end + 1];
-    }
-    add(chunk.subarray(start));
-  }
-  yield Buffer.concat(parts);
+  progress.end();
 }

@@ -4,11 +4,20 @@ import type { Value } from "@dister/client";
 import { DisterError, LIMITS } from "@dister/types";
 import { Base64ValueSchema, parseOrThrow, ValueSchema } from "@dister/types/schemas";
 import type { Io } from "../io.ts";
+import { printable } from "../table.ts";
 
 /** A value in JSON, as the API has it: text, or bytes in base64. */
 interface EncodedValue {
   readonly value: string;
   readonly encoding?: "base64";
+}
+
+/** A key of a folder or an export. */
+export interface ImportedKey {
+  readonly key: string;
+  readonly value: Value;
+  /** Undefined keeps those of the key. */
+  readonly flags?: string;
 }
 
 /** Prepares a record or an event for printing. */
@@ -37,8 +46,11 @@ export function decodedValue({ value, encoding }: Readonly<Record<string, unknow
  * @throws DisterError `DISTER_ERR_INVALID` for an unreadable file, and for too many bytes.
  */
 export async function readValue(path: string, { stdin }: Pick<Io, "stdin">): Promise<Value> {
-  const bytes = await readInput(path, { stdin, field: "value", bytesMax: LIMITS.valueBytesMax });
-  // The same rule as that of `PUT /kv/<key>`.
+  return textOrBytes(await readInput(path, { stdin, field: "value", bytesMax: LIMITS.valueBytesMax }));
+}
+
+/** The same rule as that of `PUT /kv/<key>`. */
+export function textOrBytes(bytes: Buffer): Value {
   return isUtf8(bytes) && !bytes.includes(0) ? bytes.toString("utf8") : bytes;
 }
 
@@ -59,7 +71,8 @@ export async function readInput(path: string, { stdin, field, bytesMax }: InputL
     chunks.push(chunk);
     length += chunk.length;
     const source = path === "-" ? "standard input" : path;
-    if (length > bytesMax) throw tooLarge(field, `more than ${bytesMax} bytes from ${source}`, bytesMax);
+    if (length > bytesMax)
+      throw invalidInput(field, `more than ${bytesMax} bytes from ${source}`, `at most ${bytesMax} bytes`);
   }
   return Buffer.concat(chunks);
 }
@@ -74,14 +87,11 @@ export async function* inputAt(path: string, stdin: Io["stdin"]): AsyncGenerator
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
     if (error instanceof DisterError || code === undefined) throw error;
-    throw new DisterError("DISTER_ERR_INVALID", {
-      field: "file",
-      got: `${path} (${code})`,
-      allowed: "a readable file",
-    });
+    throw invalidInput("file", `${path} (${code})`, "a readable file");
   }
 }
 
-function tooLarge(field: string, got: string, bytesMax: number): DisterError {
-  return new DisterError("DISTER_ERR_INVALID", { field, got, allowed: `at most ${bytesMax} bytes` });
+/** Returns `DISTER_ERR_INVALID`. */
+export function invalidInput(field: string, got: string, allowed: string): DisterError {
+  return new DisterError("DISTER_ERR_INVALID", { field, got: printable(got), allowed });
 }

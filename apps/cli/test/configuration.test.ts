@@ -1,0 +1,208 @@
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
+import { Readable } from "node:stream";
+import type { Value } from "@dister/client";
+import { startTestNode } from "@dister/daemon/testing";
+import { afterAll, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
+import { run } from "../src/index.ts";
+import { Capture } from "./capture.ts";
+
+vi.setConfig({ testTimeout: 60_000 });
+
+const { client, url, stop } = await startTestNode();
+afterAll(stop);
+
+let root: string;
+let io: Capture;
+beforeEach(async () => {
+  root = mkdtempSync(join(tmpdir(), "dister-configuration-"));
+  io = new Capture({ DISTER_URL: url, PATH: process.env["PATH"] });
+  await client.txn({ then: [{ op: "deletePrefix", prefix: "" }] });
+  return () => rmSync(root, { recursive: true });
+});
+
+const kv = (...argv: string[]): Promise<number> => run(["kv", ...argv], io);
+
+function folderWith(files: Record<string, Value>): string {
+  const folder = mkdtempSync(join(root, "folder-"));
+  for (const [name, value] of Object.entries(files)) {
+    mkdirSync(dirname(join(folder, name)), { recursive: true });
+    writeFileSync(join(folder, name), value);
+  }
+  return folder;
+}
+
+async function stored(): Promise<Record<string, Value>> {
+  return Object.fromEntries((await client.kv.page()).items.map(({ key, value }) => [key, value]));
+}
+
+/** Types an answer on a terminal, after something else has happened. */
+function answer(text: string, meanwhile?: () => Promise<unknown>): void {
+  async function* typed() {
+    await meanwhile?.();
+    yield Buffer.from(`${text}\n`);
+  }
+  io.stdin = Object.assign(typed(), { isTTY: true });
+}
+
+describe("kv import of a folder", () => {
+  const prune = (folder: string, ...more: string[]) => kv("import", folder, "--prefix", "shop/", "--prune", ...more);
+  const KEYS = { "shop/same": "1", "shop/env": "A=1\n", "shop/old": "", shopping: "" };
+  const FILES = { same: "1", env: "A=2\n" };
+  beforeEach(() => client.kv.set(KEYS, { flags: "7" }).then(() => undefined));
+
+  test("shows the difference, and writes only that, in one entry", async () => {
+    const folder = folderWith({ ...FILES, "a/logo": Uint8Array.of(0, 255), ".git/HEAD": "", "a/.gitkeep": "" });
+    symlinkSync("same", join(folder, "link"));
+    const others = { "shop/env@trial": "", "shop/@rollout": "" };
+    await client.kv.set(others);
+    await client.kv.set("shop/leased", "", { ttlMs: 3_600_000 });
+    const before = await stored();
+    expect(await prune(folder, "--dry-run")).toBe(0);
+    expect(io.out).toBe(
+      "added shop/a/logo\nadded shop/link\nchanged shop/env\n--- shop/env\n+++ shop/env\n@@ -1,1 +1,1 @@\n-A=1\n+A=2\n" +
+        "removed shop/old\ndry run: 2 added, 1 changed, 1 removed, 1 unchanged\n",
+    );
+    expect([await prune(folder, "--check"), await stored()]).toEqual([8, before]);
+
+    expect([await prune(folder, "-m", "why"), await prune(folder, "--check")]).toEqual([0, 0]);
+    const written = { "shop/env": "A=2\n", "shop/link": "1", "shop/a/logo": Uint8Array.of(0, 255) };
+    expect(await stored()).toEqual({ ...before, ...written, "shop/old": undefined });
+    const { modifyIndex } = (await client.kv.record("shop/link"))!;
+    expect(await client.kv.record("shop/env")).toMatchObject({ modifyIndex, flags: "7", message: "why" });
+    expect(await client.kv.record("shop/same")).toMatchObject({ version: 1 });
+  });
+
+  test("removes nothing without --prune", async () => {
+    expect(await kv("import", folderWith({ ...FILES, zone: "" }), "--prefix", "shop/")).toBe(0);
+    expect(await stored()).toHaveProperty(["shop/old"]);
+  });
+
+  test.each(["new", "env", "old", "same"])("writes nothing if the key %s changes meanwhile", async (name) => {
+    answer("y", () => client.kv.set(`shop/${name}`, "other"));
+    expect(await prune(folderWith({ ...FILES, new: "" }))).toBe(8);
+    expect(await stored()).toEqual({ ...KEYS, [`shop/${name}`]: "other" });
+  });
+
+  const withLink = (target: string) => () => {
+    const folder = folderWith({ ...FILES, ".git/config": "", "sub/a": "", "../secret": "" });
+    symlinkSync(target, join(folder, "link"));
+    return prune(folder);
+  };
+  test.each([
+    ["an empty folder", () => prune(folderWith({ ".gitkeep": "" }), "--force"), "no keys in"],
+    ["empty input", () => prune("-", "--force"), "no keys in"],
+    ["a missing folder", () => prune(join(root, "missing")), "ENOENT"],
+    ["the parent folder", () => prune(folderWith({ "shop/same": "1" })), "would remove 3 of 3 keys"],
+    ["no prefix", () => kv("import", folderWith(FILES), "--prune", "--force"), "ends with a slash"],
+    ["an empty prefix", () => prune(folderWith(FILES), "--prefix", "", "--force"), "ends with a slash"],
+    ["a prefix without a slash", () => prune(folderWith(FILES), "--prefix", "shop"), "ends with a slash"],
+    ["the key of a rollout", () => prune(folderWith({ ...FILES, "env@trial": "" })), "rollouts do not use"],
+    ["a large file", () => prune(folderWith({ ...FILES, z: "x".repeat(2 ** 20 + 1) })), "at most 1048576"],
+    ["a value too large for JSON", () => prune(folderWith({ ...FILES, z: "\u0001".repeat(2 ** 20) })), "bytes of JSON"],
+    ["a link to the outside", withLink("../secret"), "in the same folder"],
+    ["a link into .git", withLink(".git/config"), "in the same folder"],
+    ["a link to a folder", withLink("sub"), "a regular file"],
+    ["a broken link", withLink("missing"), "ENOENT"],
+  ])("refuses %s", async (_name, command, text) => {
+    expect(await command()).not.toBe(0);
+    expect([io.err, await stored()]).toEqual([expect.stringContaining(text), KEYS]);
+  });
+
+  test("removes most keys with --force", async () => {
+    expect(await prune(folderWith({ a: "" }), "--force")).toBe(0);
+    expect(await stored()).toEqual({ "shop/a": "", shopping: "" });
+  });
+
+  test("finds no difference from its export, which omits the keys of rollouts", async () => {
+    await client.kv.set({ "shop/a/b": Uint8Array.of(0), "shop/@rollout": Uint8Array.of(0) });
+    for (const path of [join(root, "new/"), join(root, "lines")]) {
+      expect([await kv("export", path, "--prefix", "shop/"), await prune(path, "--check")]).toEqual([0, 0]);
+      expect(await kv("export", path, "--prefix", "shop/")).toBe(2);
+      expect(existsSync(path)).toBe(true);
+    }
+  });
+
+  test.each(["../outside", "env/below", "a//b", ".git/config"])("has no export with the key %s", async (name) => {
+    await client.kv.set(`shop/${name}`, "");
+    expect(await kv("export", join(root, "new/"), "--prefix", "shop/")).toBe(2);
+    expect(["new", "outside"].filter((file) => existsSync(join(root, file)))).toEqual([]);
+  });
+});
+
+describe("kv edit", () => {
+  /** The script has the file in `$1`. */
+  function edit(script: string, ...more: string[]): Promise<number> {
+    writeFileSync(join(root, "editor"), script);
+    Object.assign(io.env, { VISUAL: `sh -e '${join(root, "editor")}'`, EDITOR: "false" });
+    return kv("edit", "k", ...more);
+  }
+  const editedPath = (): string => /^editing (.*)/.exec(io.err)![1]!;
+
+  function keptEdit(): string {
+    const path = editedPath();
+    onTestFinished(() => rmSync(dirname(path), { recursive: true }));
+    expect(io.err).toContain(`dister kv edit k --file ${path}\n`);
+    return readFileSync(path, "utf8");
+  }
+
+  test("writes the value from a private file, and keeps flags and lease", async () => {
+    const { lease } = await client.kv.set("k", "blue", { flags: "7", ttlMs: 3_600_000 });
+    expect(await edit('ls -ld "$(dirname "$1")" | grep -q ^drwx------; echo red > "$1"', "-m", "why")).toBe(0);
+    expect(await client.kv.record("k")).toMatchObject({ value: "red", flags: "7", lease, message: "why" });
+    expect(io.err).toContain("-blue\n+red\n");
+    expect(existsSync(dirname(editedPath()))).toBe(false);
+  });
+
+  test("writes no version without a change, and creates a missing key", async () => {
+    expect([await edit("true"), await stored()]).toEqual([0, {}]);
+    expect([await edit('echo a > "$1"'), await edit('echo >> "$1"')]).toEqual([0, 0]);
+    expect(await client.kv.record("k")).toMatchObject({ value: "a", version: 1 });
+  });
+
+  test("shows the other change after a conflict, and continues with the kept edit", async () => {
+    await client.kv.set("k", "1");
+    answer("y", () => client.kv.set("k", "2", { message: "theirs" }));
+    expect(await edit('echo mine > "$1"')).toBe(8);
+    expect(io.err).toContain("someone has changed the key (theirs):\n--- k\n+++ k\n@@ -1,1 +1,1 @@\n-1\n+2\n");
+    expect([keptEdit(), await stored()]).toEqual(["mine\n", { k: "2" }]);
+    io.stdin = Readable.from([]);
+    expect([await edit('echo 3 > "$1"', "--file", editedPath()), await stored()]).toEqual([0, { k: "3" }]);
+  });
+
+  test.each([
+    ["broken JSON in a script", 'echo { > "$1"', undefined, "Add --yes"],
+    ["broken JSON that is not confirmed", 'echo { > "$1"', "n", "no longer is"],
+    ["a failure of the editor", 'echo {} > "$1"; exit 3', undefined, "ended with 3"],
+    ["a value that is too large", '{ echo {; head -c 1048576 /dev/zero; } > "$1"', undefined, "at most 1048576"],
+  ])("keeps the edit after %s", async (_name, script, typed, text) => {
+    await client.kv.set("k", "[]");
+    if (typed !== undefined) answer(typed);
+    expect(await edit(script)).not.toBe(0);
+    expect([io.err, keptEdit()[0], await stored()]).toEqual([expect.stringContaining(text), "{", { k: "[]" }]);
+  });
+
+  test("writes broken JSON with --yes, and refuses bytes", async () => {
+    await client.kv.set("k", "[]");
+    expect([await edit('echo { > "$1"', "--yes"), await stored()]).toEqual([0, { k: "{" }]);
+    await client.kv.set("k", Uint8Array.of(0));
+    expect(await edit("true")).toBe(1);
+  });
+});
+
+test.each(["put", "set"])("kv %s stores its message, and refuses a long one", async (command) => {
+  expect([await kv(command, "k", "1", "-m", "why"), await kv(command, "k", "2", "-m", "é".repeat(513))]).toEqual([
+    0, 2,
+  ]);
+  expect(await client.kv.record("k")).toMatchObject({ value: "1", message: "why" });
+});
+
+test("lock release takes a lock only from the holder with the given token", async () => {
+  const { token } = await client.lock("job");
+  const release = (...more: string[]) => run(["lock", "release", "job", ...more], io);
+  expect([await release("--if-token", "1"), await release("--if-token", `${token}`), await release()]).toEqual([
+    8, 0, 0,
+  ]);
+  expect(io.out).toBe(`released, token ${token}\nthe lock is not held\n`);
+});

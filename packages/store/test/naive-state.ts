@@ -297,16 +297,7 @@ export class NaiveState {
       if (!this.#leases.delete(id)) continue;
       ended.push(id);
       for (const record of this.kvPage({ prefix: "", after: "", limit: 1_000 })) {
-        const {
-          key,
-          value,
-          lease,
-          createIndex: _c,
-          modifyIndex: _m,
-          version: _v,
-          message: _why,
-          ...attributes
-        } = record;
+        const { key, value, lease, createIndex: _c, modifyIndex: _m, version: _v, message: _w, ...attributes } = record;
         if (lease !== id) continue;
         if (keepsKeys) this.#kvSet(key, value, attributes);
         else this.#kvDelete(key, isExpiry);

@@ -1,3 +1,4 @@
+import { parseDuration, UNITS_MS } from "@dister/model";
 import { Argument, InvalidArgumentError, Option } from "commander";
 
 /** An argument that must not be empty: the API reads an empty key or name as a missing one. */
@@ -24,22 +25,17 @@ export function durationOption(flag: string, description: string, minMs: number,
   return new Option(`${flag} <duration>`, description).argParser((text) => readDuration(text, minMs, maxMs));
 }
 
-const UNIT_MS = { d: 86_400_000, h: 3_600_000, m: 60_000, s: 1_000, ms: 1 } as const;
-const DURATION_PART = /(\d+(?:\.\d+)?)(ms|s|m|h|d)/g;
-
 /**
  * Parses a duration such as `500ms`, `1.5h`, or `1m30s` into milliseconds.
  * Only 0 needs no unit: the API counts in milliseconds, and most other tools in seconds.
  */
 export function readDuration(text: string, minMs: number, maxMs: number): number {
-  if (text !== "0" && (text === "" || text.replace(DURATION_PART, "") !== "")) {
+  const parsed = parseDuration(text);
+  if (parsed === undefined) {
     const examples = /^\d+$/.test(text) ? `${text}s or ${text}ms` : "500ms, 10s, 1m30s, 2h, or 7d";
     throw new InvalidArgumentError(`Expected a duration with a unit, such as ${examples}.`);
   }
-  let ms = 0;
-  for (const [, count, unit] of text.matchAll(DURATION_PART)) {
-    ms += Math.round(Number(count) * UNIT_MS[unit as keyof typeof UNIT_MS]);
-  }
+  const ms = Math.round(parsed);
   if (ms >= minMs && ms <= maxMs) return ms;
   throw new InvalidArgumentError(`Expected a duration from ${formatDuration(minMs)} to ${formatDuration(maxMs)}.`);
 }
@@ -48,7 +44,7 @@ export function readDuration(text: string, minMs: number, maxMs: number): number
 export function formatDuration(ms: number): string {
   let text = "";
   let rest = ms;
-  for (const [unit, unitMs] of Object.entries(UNIT_MS)) {
+  for (const [unit, unitMs] of Object.entries(UNITS_MS)) {
     if (rest >= unitMs) text += `${Math.floor(rest / unitMs)}${unit}`;
     rest %= unitMs;
   }

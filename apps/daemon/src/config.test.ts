@@ -52,6 +52,15 @@ describe("the configuration", () => {
     expect(config).toMatchObject({ Group: "g", MinNode: 3, Ports: { raft: 5000, repl: 4167, api: 4168 } });
   });
 
+  it("accepts durations with units in keys for milliseconds, and in no others", () => {
+    const config = load('{ "Cleanup": { "deadAfterMs": "3d" } }', ["--TimeoutMs=1.5s", "--HeartbeatMs=50"]);
+    expect(config).toMatchObject({
+      Cleanup: { deadAfterMs: 259_200_000 },
+      Election: { timeoutMs: 1_500, heartbeatMs: 50 },
+    });
+    expect(refusal(() => load('{ "MinNode": "3ms" }'))).toContain("MinNode");
+  });
+
   it("gives precedence to the environment over the file, and to flags over both", () => {
     const env = {
       DISTER_GROUP: "env",

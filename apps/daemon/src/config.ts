@@ -1,4 +1,5 @@
 import { readFileSync } from "node:fs";
+import { parseDuration } from "@dister/model";
 import { DisterError, ROLE } from "@dister/types";
 import { CONFIG_DEFAULTS, type Config, ConfigSchema, firstProblem } from "@dister/types/schemas";
 import { type ParseError, parse, printParseErrorCode } from "jsonc-parser";
@@ -18,10 +19,11 @@ export interface ConfigSources {
 type Tree = { [key: string]: unknown };
 
 /**
- * Environment variables that are not configuration keys: `DISTER_URL`, `DISTER_CFG`, and those that Kubernetes sets for a
- * service named `dister`.
+ * Environment variables that are not configuration keys: `DISTER_URL`, `DISTER_CFG`, those that `dister` sets for a command,
+ * and those that Kubernetes sets for a service named `dister`.
  */
-const OTHER_VARIABLES = /^DISTER_(URL|TOKEN|TOKEN_FILE|CFG|PORT|PORT_.*|SERVICE_HOST|SERVICE_PORT.*)$/;
+const OTHER_VARIABLES =
+  /^DISTER_(URL|TOKEN|TOKEN_FILE|CFG|TREE|LOCK_TOKEN|LOCK_FENCE|PORT|PORT_.*|SERVICE_HOST|SERVICE_PORT.*)$/;
 
 const PREFIX = "DISTER_";
 
@@ -193,7 +195,9 @@ function setByPath(into: Tree, path: readonly string[], text: string): void {
 
 /** Sets a key from text; an empty text selects the default, as in the original system. */
 function setText(tree: Tree, key: string, text: string, fallback: unknown): void {
+  const ms = key.endsWith("Ms") ? parseDuration(text) : undefined;
   if (text === "") delete tree[key];
+  else if (ms !== undefined) tree[key] = Math.round(ms);
   else tree[key] = fromText(text, fallback);
 }
 

@@ -18,6 +18,7 @@ export {
   splitSecret,
 } from "./check-secrets.ts";
 export { compareText } from "./compare-text.ts";
+export { parseDuration, UNITS_MS } from "./duration.ts";
 export { afterFolder, folderOf, type KvPage, type KvPageQuery, readPage } from "./folder-page.ts";
 export { isLoopback } from "./loopback.ts";
 export { type OpenRequest, parseRequestId, type RequestIdParts, RequestNumbers } from "./request-id.ts";

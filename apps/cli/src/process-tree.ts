@@ -6,6 +6,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { isatty } from "node:tty";
 import { CommandError } from "./failure.ts";
 import type { Io } from "./io.ts";
+import { startGuard } from "./tree-guard.ts";
 import { TREE_VARIABLE, TreeMembers } from "./tree-members.ts";
 
 export interface TreeOptions {
@@ -29,6 +30,8 @@ export interface ProcessTree {
   signal(signal: NodeJS.Signals): void;
   /** Sends SIGTERM, and SIGKILL after `graceMs`. Resolves as `ended`; a second call sends nothing. */
   stop(): Promise<number>;
+  /** Kills all processes after this time, even if this process is paused. Replaces the time of an earlier call. */
+  killAfter(ms: number): void;
 }
 
 /** Exit codes of a shell for a command that does not exist, and for one that cannot be executed. */
@@ -57,7 +60,7 @@ export async function startTree(command: readonly string[], options: TreeOptions
     const exited = once(child, "exit").then(([code, signal]) => (code as number | null) ?? codeOfSignal(signal));
     const tree = superviseTree(members, exited, graceMs);
     void tree.ended.then(() => guard.dismiss());
-    return { pid: child.pid, exited, ...tree };
+    return { pid: child.pid, exited, ...tree, killAfter: guard.killAfter };
   } catch (error) {
     guard.dismiss();
     const { code } = error as NodeJS.ErrnoException;
@@ -75,7 +78,7 @@ function superviseTree(
   members: TreeMembers,
   exited: Promise<number>,
   graceMs: number,
-): Omit<ProcessTree, "pid" | "exited"> {
+): Pick<ProcessTree, "ended" | "signal" | "stop"> {
   let hasEnded = false;
   let killTimer: NodeJS.Timeout | undefined;
   const ended = exited.then(async (code) => {
@@ -101,35 +104,4 @@ function superviseTree(
     return ended;
   };
   return { ended, signal, stop };
-}
-
-/** Reads the target, then waits for a second line. If its input ends first, it ends the target and all marked processes. */
-const GUARD_SCRIPT = `
-trap '' HUP INT QUIT TERM USR1 USR2
-id=$1 grace=$2
-send() {
-  signal=$1 found=false
-  for file in $(grep -ls "$id" /proc/[0-9]*/environ); do
-    read -r stat < "\${file%/*}/stat" || continue
-    set -- "\${stat%% *}" \${stat##*) }
-    [ "$1" = "$target" ] || [ "-$4" = "$target" ] || { kill -s "$signal" "$1" && found=true; }
-  done
-  kill -s "$signal" -- "$target" || $found
-}
-read -r target && read -r line && exit
-send TERM && sleep "$grace" && send KILL && send KILL`;
-
-/** Starts a shell that ends the tree if this process is killed. */
-function startGuard(id: string, graceMs: number): { watch(target: number): void; dismiss(): void } {
-  if (process.platform === "win32") return { watch() {}, dismiss() {} };
-  const args = ["-c", GUARD_SCRIPT, "dister-guard", id, String(graceMs / 1_000)];
-  // Detached, so that signals for the group of this process do not end it.
-  const guard = spawn("/bin/sh", args, { detached: true, stdio: ["pipe", "ignore", "ignore"] });
-  guard.on("error", () => {});
-  guard.stdin.on("error", () => {});
-  guard.unref();
-  return {
-    watch: (target) => void guard.stdin.write(`${target}\n`),
-    dismiss: () => void guard.stdin.end("\n\n"),
-  };
 }

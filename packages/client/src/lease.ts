@@ -208,6 +208,10 @@ export class HeldLease implements Lease {
     return this.#ended.signal;
   }
 
+  get leftMs(): number {
+    return this.signal.aborted ? 0 : Math.max(0, this.#expiresMs - this.#parts.platform.clock.nowMs());
+  }
+
   async release(options: CallOptions = {}): Promise<void> {
     if (this.signal.aborted) return;
     this.end(RELEASED);

@@ -33,6 +33,8 @@ export interface LockHolding {
 /** A held lock. Its signal also aborts as soon as another program releases it. */
 export interface Lock extends Lease, LockHolding {
   readonly name: string;
+  /** Milliseconds for which it is held without another renewal; 0 after its end. */
+  readonly leftMs: number;
 }
 
 /** The validated options of a lock. */
@@ -196,8 +198,10 @@ export class HeldLock implements Lock {
   readonly signal: AbortSignal;
   readonly release: Lease["release"];
   readonly assertHeld: () => void;
+  readonly #lease: HeldLease;
 
   constructor(core: Core, lease: HeldLease, name: string, token: LogId) {
+    this.#lease = lease;
     this.id = lease.id;
     this.name = name;
     this.token = token;
@@ -209,6 +213,10 @@ export class HeldLock implements Lock {
     const watch = (): void => void this.#endWhenLost(core, lease, name).catch(() => undefined);
     const timer = core.platform.clock.setTimer(UNWATCHED_MS, watch);
     lease.signal.addEventListener("abort", () => timer.cancel());
+  }
+
+  get leftMs(): number {
+    return this.#lease.leftMs;
   }
 
   [Symbol.asyncDispose](): Promise<void> {

@@ -16,12 +16,18 @@ export interface LockRequest {
   readonly value?: string;
 }
 
-/** Time between SIGTERM and SIGKILL. The lock remains free for as long, so that two commands never overlap. */
+/** Time between SIGTERM and SIGKILL. */
 const GRACE_MS = 5_000;
+/** Time for which a lost lock remains free, so that two commands never overlap: the grace, and time for SIGKILL to act. */
+const DELAY_MS = GRACE_MS + 1_000;
+/** Interval in which the time limit of the command follows the lease. */
+const EXTEND_MS = 1_000;
+/** Time after the end of the first process until a note explains the wait. */
+const NOTE_MS = 1_000;
 const PASSED_SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP", "SIGQUIT", "SIGUSR1", "SIGUSR2"] as const;
 
 /**
- * Runs a command while it holds a lock.
+ * Runs a command, and holds a lock until its last process has ended.
  * @returns the exit code of the command, or 128 and the number of the signal that ended it, as a shell does.
  * @throws CommandError with `EXIT.lockLost`. The command has ended.
  * @throws DisterError `DISTER_ERR_LOCK_HELD` after `wait`.
@@ -34,7 +40,7 @@ export async function runWithLock(client: Client, request: LockRequest, io: Io):
   try {
     const lock = await acquire(client, request, ending.signal);
     try {
-      return await runCommand(request.command, lock, { env: io.env, receiver });
+      return await runCommand(request.command, lock, { io, receiver });
     } finally {
       // Otherwise the lock ends with its lease.
       await lock.release().catch(() => undefined);
@@ -58,20 +64,31 @@ async function acquire(client: Client, request: LockRequest, signal: AbortSignal
   const { name, ttl: ttlMs, wait: waitMs, value } = request;
   // The wait for the lock outlasts any outage, but a wrong address must not look like a held lock.
   await client.tokens.self({ signal });
-  return await client.lock(name, { signal, ttlMs, waitMs, value, delayMs: GRACE_MS });
+  return await client.lock(name, { signal, ttlMs, waitMs, value, delayMs: DELAY_MS });
 }
 
 async function runCommand(
   command: readonly string[],
   lock: Lock,
-  { env: given, receiver }: Pick<Io, "env"> & { readonly receiver: { receive(signal: NodeJS.Signals): void } },
+  { io, receiver }: { readonly io: Io; readonly receiver: { receive(signal: NodeJS.Signals): void } },
 ): Promise<number> {
-  const env = { ...given, DISTER_LOCK_TOKEN: String(lock.token), DISTER_LOCK_FENCE: lock.fence };
+  const env = { ...io.env, DISTER_LOCK_TOKEN: String(lock.token), DISTER_LOCK_FENCE: lock.fence };
   const tree = await startTree(command, { env, stdin: "inherit", graceMs: GRACE_MS });
   receiver.receive = (signal) => tree.signal(signal);
+  // While this process is paused, nothing renews the lease.
+  const extend = (): void => (lock.signal.aborted ? undefined : tree.killAfter(lock.leftMs + GRACE_MS));
+  const extending = setInterval(extend, EXTEND_MS);
+  extend();
   lock.signal.addEventListener("abort", () => void tree.stop());
   if (lock.signal.aborted) void tree.stop();
+
+  await tree.exited;
+  // Background processes of a shell ignore SIGINT.
+  receiver.receive = (signal) => (signal === "SIGINT" ? void tree.stop() : tree.signal(signal));
+  const note = setTimeout(() => io.stderr.write("waiting for processes that the command has started\n"), NOTE_MS);
   const code = await tree.ended;
+  clearTimeout(note);
+  clearInterval(extending);
   if (lock.signal.aborted) throw lost(lock);
   return code;
 }

@@ -2,7 +2,7 @@
 export const EXIT = Object.freeze({
   /** Success. */
   done: 0,
-  /** Rejected or failed; a write is not applied. */
+  /** Rejected or failed; a write is not applied, but earlier batches of the command remain. */
   failed: 1,
   /** Wrong usage; no request was sent. */
   usage: 2,
@@ -24,6 +24,8 @@ export const EXIT = Object.freeze({
   rolloutFailed: 10,
   /** `rollout`, `service restart`: aborted, or interrupted by the loss of the cluster; the key is unchanged. */
   rolloutAborted: 11,
+  /** Done, and a write is applied, but standard output could not be written. `EX_IOERR` of sysexits.h. */
+  outputLost: 74,
   /** `lock`: the lock was lost, and the command was ended. High, because `lock` also returns the codes of commands. */
   lockLost: 125,
 } as const);

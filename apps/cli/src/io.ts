@@ -5,6 +5,8 @@ export const ENDING_SIGNALS: readonly NodeJS.Signals[] = ["SIGINT", "SIGTERM", "
 export interface Io {
   /** Receives the result only. */
   readonly stdout: Output;
+  /** Aborts when standard output fails, so that a command that only prints can end. */
+  readonly outputLost?: AbortSignal;
   /** Receives errors and notes. */
   readonly stderr: TextOutput;
   /** Read only if a command needs it. */
@@ -18,6 +20,19 @@ export interface Io {
    * @returns a function that removes the listener.
    */
   onSignal(listener: (signal: NodeJS.Signals) => void, signals?: readonly NodeJS.Signals[]): () => void;
+}
+
+/**
+ * Calls `end` for an ending signal, and when standard output fails.
+ * @returns a function that removes the listener.
+ */
+export function onEnding(io: Io, end: () => void): () => void {
+  const endListening = io.onSignal(end);
+  io.outputLost?.addEventListener("abort", end);
+  return () => {
+    endListening();
+    io.outputLost?.removeEventListener("abort", end);
+  };
 }
 
 export interface Input extends AsyncIterable<Uint8Array> {

@@ -1,4 +1,6 @@
+import { fstatSync, writeFileSync } from "node:fs";
 import { basename, relative } from "node:path";
+import { EXIT } from "./exit-code.ts";
 import { ENDING_SIGNALS, type Io } from "./io.ts";
 import { run } from "./run.ts";
 
@@ -10,8 +12,20 @@ function commandOf(script: string): string {
   return `node ${path.startsWith("..") ? script : path}`;
 }
 
+const outputLost = new AbortController();
+
+/** `process.stdout` does not report that only a part of a text has fit into a file. */
+function writeToFile(text: string | Uint8Array): void {
+  try {
+    if (!outputLost.signal.aborted) writeFileSync(1, text);
+  } catch (error) {
+    outputLost.abort(error);
+  }
+}
+
 const io: Io = {
-  stdout: process.stdout,
+  stdout: fstatSync(1).isFile() ? { write: writeToFile } : process.stdout,
+  outputLost: outputLost.signal,
   stderr: process.stderr,
   // A getter, because opening standard input has side effects, such as draining a pipe.
   get stdin() {
@@ -27,7 +41,18 @@ const io: Io = {
   },
 };
 
-// EPIPE: the reader, for example `head`, has closed the pipe. This is not an error.
-process.stdout.on("error", (error: NodeJS.ErrnoException) => process.exit(error.code === "EPIPE" ? 0 : 1));
+// A failed output never ends a command halfway, and never hides its outcome.
+process.stdout.on("error", (error) => outputLost.abort(error));
+process.stderr.on("error", () => {});
+process.once("beforeExit", () => {
+  const error = outputLost.signal.reason as NodeJS.ErrnoException | undefined;
+  // EPIPE: the reader, for example `head`, has closed the pipe. This is not an error.
+  if (error === undefined || error.code === "EPIPE") return;
+  const isDone = process.exitCode === EXIT.done;
+  process.stderr.write(`ERROR: ${isDone ? "the command is done, but " : ""}the output is lost: ${error.message}\n`);
+  if (isDone) process.exitCode = EXIT.outputLost;
+});
+// Without a listener, Node.js opens its debugger to every user of the machine.
+process.on("SIGUSR1", () => {});
 
 process.exitCode = await run(process.argv.slice(2), io);

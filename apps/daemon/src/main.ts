@@ -23,6 +23,7 @@ async function main(): Promise<void> {
   if (options.has("help")) return void process.stdout.write(helpText());
   if (options.has("version")) return void process.stdout.write(`disterd ${VERSION}\n`);
   if (command !== undefined) {
+    reportLostOutput();
     process.exitCode = await runOffline(command, line);
     return;
   }
@@ -53,6 +54,16 @@ async function main(): Promise<void> {
     await running.stop();
     running = await joinAgain(config, log, error);
   }
+}
+
+/** A failed output must not end a command halfway, or make it look as if it had changed nothing. */
+function reportLostOutput(): void {
+  process.stderr.on("error", () => {});
+  process.stdout.on("error", ({ code, message }: NodeJS.ErrnoException) => {
+    if (code === "EPIPE") return;
+    process.stderr.write(`disterd: the output is lost: ${message}\n`);
+    process.once("beforeExit", () => (process.exitCode ||= EXIT.outputLost));
+  });
 }
 
 /** Moves the data aside and starts a new member. */

@@ -36,6 +36,10 @@ export async function deletePrefix(
       progress.show(`deleted ${countText(changed, "key")}`);
       page = await client.kv.page(prefix);
     }
+  } catch (error) {
+    progress.end();
+    if (changed > 0) io.stderr.write(`deleted ${countText(changed, "key")}; repeat the command to continue\n`);
+    throw error;
   } finally {
     progress.end();
   }

@@ -19,10 +19,13 @@ export interface ExportOptions {
 export async function printExport(
   client: Client,
   { prefix = "" }: ExportOptions,
-  { stdout, stderr }: Pick<Io, "stdout" | "stderr">,
+  { stdout, stderr, outputLost }: Pick<Io, "stdout" | "stderr" | "outputLost">,
 ): Promise<ExitCode> {
   const exported = new ExportedKeys(client, prefix);
-  for await (const page of exported.pages()) stdout.write(linesText(page));
+  for await (const page of exported.pages()) {
+    if (outputLost?.aborted) break;
+    stdout.write(linesText(page));
+  }
   if (exported.omitted > 0) stderr.write(`${omittedText(exported.omitted)}\n`);
   return EXIT.done;
 }

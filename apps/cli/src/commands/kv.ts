@@ -69,11 +69,12 @@ async function readPairs(client: Client, prefix: string) {
 export async function printPairs(
   client: Client,
   { prefix, keys }: ListOptions,
-  { stdout }: Pick<Io, "stdout">,
+  { stdout, outputLost }: Pick<Io, "stdout" | "outputLost">,
 ): Promise<ExitCode> {
   const table = new PairTable();
   let count = 0;
   for await (const pairs of pagesOf(client, prefix)) {
+    if (outputLost?.aborted) break;
     if (pairs.length === 0) continue;
     count += pairs.length;
     const text = keys === true ? pairs.map(({ key }) => printable(key)).join("\n") : table.add(pairs);

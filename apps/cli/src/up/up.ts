@@ -6,7 +6,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { connect } from "@dister/client";
 import { DEFAULT_PORTS, DisterError } from "@dister/types";
 import { EXIT, type ExitCode } from "../exit-code.ts";
-import type { Io } from "../io.ts";
+import { type Io, onEnding } from "../io.ts";
 import { type Reply, showReply } from "../output.ts";
 import { formatTable } from "../table.ts";
 import { daemonScript } from "./daemon-script.ts";
@@ -55,7 +55,7 @@ export async function up(options: UpOptions, io: Io, daemon?: string): Promise<E
   const { signal } = ending;
   const nodes = nodesOf(options);
   const script = daemon ?? (await daemonScript(io));
-  const endListening = io.onSignal(() => ending.abort());
+  const endListening = onEnding(io, () => ending.abort());
   let isReady = false;
   const runs = nodes.map(async (node) => {
     while (!signal.aborted) {

@@ -4,7 +4,7 @@ import type { Clock, Timer } from "@dister/types";
 import { timeText } from "../commands/units.ts";
 import { encoded } from "../commands/value.ts";
 import { EXIT, type ExitCode } from "../exit-code.ts";
-import type { Io } from "../io.ts";
+import { type Io, onEnding } from "../io.ts";
 import { showReply } from "../output.ts";
 import { eventText } from "./event-text.ts";
 
@@ -25,7 +25,7 @@ export async function followEvents(
   { io, clock }: { readonly io: Io; readonly clock: Clock },
 ): Promise<ExitCode> {
   const ending = new AbortController();
-  const endListening = io.onSignal(() => ending.abort());
+  const endListening = onEnding(io, () => ending.abort());
   const now = (): string => timeText(new Date(clock.wallMs()).toISOString());
   const silence = new SilenceReport((text) => io.stderr.write(`${now()} ${text}\n`), clock);
   /** The current state is complete, so each further event is a change. */

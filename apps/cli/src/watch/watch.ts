@@ -3,7 +3,7 @@ import { type Clock, isDisterError } from "@dister/types";
 import { timeText } from "../commands/units.ts";
 import { EXIT, type ExitCode } from "../exit-code.ts";
 import { describeError, type RequestContext } from "../failure.ts";
-import type { Io } from "../io.ts";
+import { type Io, onEnding } from "../io.ts";
 import type { View } from "../view.ts";
 import { ChangeLines } from "./change-lines.ts";
 import { JsonLines } from "./json-lines.ts";
@@ -37,7 +37,7 @@ export async function watch(
   { io, clock }: WatchComponents,
 ): Promise<ExitCode> {
   const ending = new AbortController();
-  const endListening = io.onSignal(() => ending.abort());
+  const endListening = onEnding(io, () => ending.abort());
   const presenter = presenterFor({ json, urls }, { io, clock });
   const request: RequestContext = { urls, change: false };
   try {

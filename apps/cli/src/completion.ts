@@ -1,105 +1,132 @@
-import type { Command, Help, Option } from "commander";
+import type { Client } from "@dister/client";
+import type { Command, Option } from "commander";
 
 export const SHELLS = ["bash", "zsh", "fish"] as const;
 export type Shell = (typeof SHELLS)[number];
 
-/** A word that can follow a command. */
-interface Word {
+/** Each script passes the line up to the cursor to `dister completion`. Without a match, it completes the names of files. */
+export const SCRIPTS: Readonly<Record<Shell, string>> = {
+  bash: `_dister() {
+  local word
+  COMPREPLY=()
+  while IFS= read -r word; do COMPREPLY+=("$word"); done < <(dister completion bash --line "\${COMP_LINE:0:COMP_POINT}" 2>/dev/null)
+  [[ \${COMPREPLY[0]} != */ ]] || compopt -o nospace 2>/dev/null
+}
+complete -o default -F _dister dister`,
+  zsh: `_dister() {
+  local -a found=(\${(f)"$(dister completion zsh --line "\${words[1,CURRENT-1]} $QIPREFIX$PREFIX" 2>/dev/null)"})
+  (( $#found )) || { _files; return }
+  compadd -- \${found:#*/}
+  compadd -S '' -- \${(M)found:#*/}
+}
+compdef _dister dister`,
+  fish: `function __dister_complete
+  set -l found (dister completion fish --line (commandline -cp | string collect) 2>/dev/null)
+  set -q found[1]; and printf '%s\\n' $found; or __fish_complete_path (commandline -ct)
+end
+complete -c dister -f -a '(__dister_complete)'`,
+};
+
+/** A word that can follow. */
+export interface Word {
   readonly text: string;
-  readonly description: string;
+  readonly description?: string;
 }
 
-/** A command with the words that can follow it. */
-interface Entry {
-  /** `kv rm`, and the same with its aliases; empty for the program. */
-  readonly paths: readonly string[];
+/** Names that a node has. */
+type NameKind = "key" | "service" | "lock";
+
+/** What can stand at the end of a line. */
+export interface Completion {
+  /** The incomplete last word. */
+  readonly start: string;
   readonly words: readonly Word[];
-  readonly options: readonly Option[];
+  readonly names?: NameKind | undefined;
+  /** Values of `--api` in the line. */
+  readonly api: readonly string[];
 }
 
-/** Returns a script that completes commands, options, and their fixed values, as the help lists them. */
-export function completionScript(program: Command, shell: Shell): string {
+/** The kind of an argument or option by its name, or by the first command and its name. */
+const KINDS: Readonly<Record<string, NameKind>> = {
+  key: "key",
+  prefix: "key",
+  env: "key",
+  service: "service",
+  lock: "lock",
+  "service name": "service",
+  "service prefix": "service",
+  "balance name": "service",
+  "lock name": "lock",
+  "lock prefix": "lock",
+  "elect name": "lock",
+};
+
+/** Finds the commands, options, fixed values, and the kind of names that fit at the end of a command line. */
+export function completeLine(program: Command, line: string): Completion {
+  const [, ...before] = splitLine(line);
+  const start = before.pop() ?? "";
+  const api = before.filter((_word, at) => before[at - 1] === "--api");
+  if (before.includes("--")) return { start, api, words: [] };
   const help = Object.assign(program.createHelp(), { showGlobalOptions: true });
-  const entries = entriesOf(program, help, [""]);
-  if (shell === "fish") return fishScript(entries);
-  const script = bashScript(entries);
-  return shell === "bash" ? script : `autoload -Uz bashcompinit && bashcompinit\n${script}`;
-}
-
-function entriesOf(command: Command, help: Help, paths: readonly string[]): readonly Entry[] {
-  const commands = help.visibleCommands(command);
-  const values = command.registeredArguments.flatMap(({ argChoices = [] }) => argChoices);
+  const optionsOf = (one: Command): Option[] => [...help.visibleOptions(one), ...help.visibleGlobalOptions(one)];
+  let group: string | undefined;
+  let [command, position] = [program, 0];
+  /** The option whose value is the next word. */
+  let option: Option | undefined;
+  for (const word of before) {
+    if (word.startsWith("-")) {
+      option = optionsOf(command).find((one) => !one.isBoolean() && [one.long, one.short].includes(word));
+    } else if (option !== undefined) option = undefined;
+    else {
+      const next = command.commands.find((one) => one.name() === word || one.aliases().includes(word));
+      if (next === undefined || position > 0) position++;
+      else if (next.name() !== "help") command = next;
+      group ??= command === program ? undefined : command.name();
+    }
+  }
+  if (start.startsWith("-")) {
+    return { start, api, words: optionsOf(command).map(({ long, description }) => ({ text: long!, description })) };
+  }
+  const { registeredArguments: all } = command;
+  const target = option ?? all[position] ?? all.find(({ variadic }) => variadic);
+  const commands = option === undefined && position === 0 ? help.visibleCommands(command) : [];
   const words = [
     ...commands.map((one) => ({ text: one.name(), description: help.subcommandDescription(one) })),
-    ...values.map((text) => ({ text, description: "" })),
+    ...(target?.argChoices ?? []).map((text) => ({ text })),
   ];
-  const options = [...help.visibleOptions(command), ...help.visibleGlobalOptions(command)];
-  const below = commands.flatMap((one) => {
-    const names = [one.name(), ...one.aliases()];
-    return entriesOf(
-      one,
-      help,
-      names.map((name) => `${paths[0]} ${name}`.trim()),
-    );
-  });
-  return [{ paths, words, options }, ...below];
+  return { start, api, words, names: target && (KINDS[`${group} ${target.name()}`] ?? KINDS[target.name()]) };
 }
 
-/** Without a match, the shell completes the names of files. In zsh, `path`, `words`, and `options` have a meaning. */
-function bashScript(entries: readonly Entry[]): string {
-  const all = entries.flatMap(({ paths }) => paths).map(quoted);
-  const cases = entries.map(({ paths, words, options }) => {
-    const values = options
-      .filter(({ required }) => required)
-      .map(({ long, argChoices = [] }) => `${long}) found=${quoted(argChoices.join(" "))} ;;`);
-    return `    ${paths.map(quoted).join("|")})
-      found=${quoted(words.map(({ text }) => text).join(" "))}
-      flags=${quoted(options.map(({ long }) => long).join(" "))}
-      case $previous in ${values.join(" ")} esac ;;`;
-  });
-  return `_dister() {
-  local current=\${COMP_WORDS[COMP_CWORD]} previous=\${COMP_WORDS[COMP_CWORD - 1]} command= found= flags= word
-  for word in "\${COMP_WORDS[@]:1:$((COMP_CWORD - 1))}"; do
-    [[ $word == -- ]] && return
-    case "\${command:+$command }$word" in ${all.join("|")}) command="\${command:+$command }$word" ;; esac
-  done
-  case $command in
-${cases.join("\n")}
-  esac
-  [[ $current == -* ]] && found=$flags
-  COMPREPLY=($(compgen -W "$found" -- "$current"))
-}
-complete -o default -F _dister dister`;
+/** Returns the names with a prefix; keys only up to the next `/`. */
+export async function namesOf(client: Client, kind: NameKind, prefix: string): Promise<Word[]> {
+  if (kind === "key") {
+    const { items, folders = [] } = await client.kv.page(prefix, { separator: "/", consistency: "local" });
+    return [...folders, ...items.map(({ key }) => key)].map((text) => ({ text }));
+  }
+  const named = await (kind === "lock" ? client.locks({ prefix }) : client.services.list({ prefix }));
+  return named.map(({ name }) => ({ text: name }));
 }
 
-function fishScript(entries: readonly Entry[]): string {
-  const all = entries.flatMap(({ paths }) => paths).map(quoted);
-  const lines = entries.flatMap(({ paths, words, options }) => {
-    const start = `complete -c dister -n ${quoted(`__dister_at ${paths.map(quoted).join(" ")}`)}`;
-    return [
-      ...words.map(({ text, description }) => `${start} -f -a ${quoted(text)} -d ${quoted(description)}`),
-      ...options.map((option) => `${start} ${fishOption(option)}`),
-    ];
-  });
-  return `function __dister_at
-  set -l path
-  for word in (commandline -opc)[2..]
-    test "$word" = -- && return 1
-    set -l next (string join -- ' ' $path $word)
-    contains -- "$next" ${all.join(" ")} && set path $next
-  end
-  contains -- "$path" $argv
-end
-${lines.join("\n")}`;
+/** One line for each word that fits, as the script of the shell expects it. */
+export function completionText(shell: Shell, start: string, words: readonly Word[]): string {
+  // Bash replaces only the part after these characters, and inserts a word as it is.
+  const kept = Math.max(start.lastIndexOf(":"), start.lastIndexOf("=")) + 1;
+  const lineOf = ({ text, description }: Word): string => {
+    if (shell === "bash") return text.slice(kept).replace(/[^\p{L}\p{N}_/.,:=+%-]/gu, "\\$&");
+    return shell === "fish" && description !== undefined ? `${text}\t${description}` : text;
+  };
+  return words
+    .filter(({ text }) => text.startsWith(start) && !/\p{Cc}/u.test(text))
+    .map((word) => `${lineOf(word)}\n`)
+    .join("");
 }
 
-function fishOption(option: Option): string {
-  const { long, description, argChoices } = option;
-  const value = argChoices !== undefined ? ` -x -a ${quoted(argChoices.join(" "))}` : option.required ? " -r" : "";
-  return `-l ${long!.slice(2)}${value} -d ${quoted(description)}`;
-}
-
-/** A word of a shell. */
-function quoted(text: string): string {
-  return `'${text.replaceAll("'", `'\\''`)}'`;
+/** The words of a line without their quotes; the last one is empty after a space. */
+function splitLine(line: string): string[] {
+  const words = [""];
+  for (const [part, single, double, escaped] of line.trimStart().matchAll(/'([^']*)'?|"([^"]*)"?|\\(.)|\s+|./gsu)) {
+    if (part.trim() === "") words.push("");
+    else words[words.length - 1] += single ?? double ?? escaped ?? part;
+  }
+  return words;
 }

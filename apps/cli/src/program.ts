@@ -8,8 +8,9 @@ import { showStatus, transferLeadership } from "./commands/cluster.ts";
 import { allPairs, deleteKeys, getValue, setValue } from "./commands/kv.ts";
 import { addNodes, listMembers, listNodes, removeNodes } from "./commands/nodes.ts";
 import { getService, listServices, removeServices, replaceServices } from "./commands/services.ts";
-import { completionScript, SHELLS, type Shell } from "./completion.ts";
-import { readApi } from "./connection.ts";
+import { completeLine, completionText, namesOf, SCRIPTS, SHELLS, type Shell, type Word } from "./completion.ts";
+import { type Connection, readApi } from "./connection.ts";
+import { EXIT } from "./exit-code.ts";
 import { examples } from "./help.ts";
 import { addKv } from "./kv-commands.ts";
 import { addLock } from "./lock-commands.ts";
@@ -23,6 +24,9 @@ import { addWatch } from "./watch-commands.ts";
 
 /** 24 days: a timer holds 31 bits. */
 const TIMEOUT_MS_MAX = 2_073_600_000;
+
+/** A shell blocks while it waits for names. */
+const COMPLETION_MS = 1_000;
 
 /** Other names of subcommands, in every group. */
 const SYNONYMS: Readonly<Record<string, readonly string[]>> = { ls: ["list"], rm: ["delete", "remove"] };
@@ -84,15 +88,25 @@ export function buildProgram(session: Session, prepare: (program: Command) => vo
 function addCompletion(program: Command, session: Session): void {
   program
     .command("completion")
-    .description("Print a script that completes commands and options in a shell")
+    .description("Print a script that completes commands, options, and names in a shell")
     .addArgument(new Argument("<shell>").choices(SHELLS))
+    .option("--line <text>", "For the script: print the words that complete this command line")
     .addHelpText(
       "after",
       examples("source <(dister completion bash)", "dister completion fish > ~/.config/fish/completions/dister.fish"),
     )
-    .action((shell: Shell) => {
-      const text = completionScript(program, shell);
-      session.show({ data: text, text });
+    .action(async (shell: Shell, { line }: { line?: string }) => {
+      if (line === undefined) return session.show({ data: SCRIPTS[shell], text: SCRIPTS[shell] });
+      const { start, words, names, api } = completeLine(program, line);
+      const print = (found: readonly Word[]): void => void session.io.stdout.write(completionText(shell, start, found));
+      print(words);
+      if (names === undefined) return;
+      if (api.length > 0) program.setOptionValue("api", readApi(api.join(",")));
+      const printNames = async ({ client }: Connection): Promise<number> => {
+        print(await namesOf(client, names, start));
+        return EXIT.done;
+      };
+      await session.run(printNames, { timeout: COMPLETION_MS });
     });
 }
 

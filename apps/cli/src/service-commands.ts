@@ -1,3 +1,4 @@
+import type { CheckDefinition, InstanceDefinition } from "@dister/client";
 import { type InstanceMode, joinMeta, LIMITS, splitMeta, splitTags } from "@dister/types";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { durationOption, filled, formatDuration, readInteger, readList, readNonEmpty } from "./arguments.ts";
@@ -10,6 +11,7 @@ import { addInstances, removeInstances, setMode } from "./commands/instances.ts"
 import { serviceTable } from "./commands/service-table.ts";
 import { getService, removeServices, replaceServices } from "./commands/services.ts";
 import { examples } from "./help.ts";
+import { done } from "./output.ts";
 import { addRestart } from "./rollout-commands.ts";
 import type { Session } from "./session.ts";
 import { viewReply } from "./view.ts";
@@ -27,6 +29,7 @@ interface Watched {
 export function addService(program: Command, session: Session): void {
   const service = program.command("service").description("Manage services and their instances");
   addReadCommands(service, session);
+  addAdd(service, session);
   addRegistration(service, session);
   addDrain(service, session);
   addRestart(service, session);
@@ -78,18 +81,68 @@ function addReadCommands(service: Command, session: Session): void {
     });
 }
 
-function addRegistration(service: Command, session: Session): void {
+function addAdd(service: Command, session: Session): void {
+  const { checkIntervalMsMin, checkIntervalMsMax } = LIMITS;
   service
     .command("add")
-    .description("Register the instances of a JSON file; other instances remain")
-    .argument("[file]", "A service or a list of services")
-    .option("--replace", "Remove instances that are not in the file")
-    .addHelpText("after", examples("dister service add web.json"))
-    .action((file: string | undefined, { replace }: { replace?: boolean }) =>
-      session.write(({ client, write }) =>
-        replace === true ? replaceServices(client, file, write) : addInstances(client, file, write),
-      ),
-    );
+    .alias("register")
+    .description("Register one instance, or those of a JSON file; other instances remain")
+    .argument("[name]", "Name of the service; without an address, a file with a service or a list of services")
+    .argument("[address]", "host:port or [IPv6]:port of the instance", readAddress)
+    .option("--id <id>", "Id of the instance (default: its address)", readNonEmpty)
+    .option("--check <check>", "tcp (default), grpc, redis, none, or a path or URL for HTTP", readCheck)
+    .addOption(
+      durationOption("--interval", "Time between checks (default: 2s)", checkIntervalMsMin, checkIntervalMsMax),
+    )
+    .option("--weight <n>", "Weight for balancing (default: 100)", (text) => readInteger(text, 0, 1_000_000))
+    .option("--tag <tags>", "Comma-separated tags", readTags)
+    .option("--meta <name=value>", "Comma-separated metadata", readMeta)
+    .option("--replace", "With a file: remove instances that are not in it")
+    .addHelpText(
+      "after",
+      examples("dister service add web 10.0.0.5:8080 --check /health --tag v2", "dister service add web.json"),
+    )
+    .action((name: string | undefined, address: Address | undefined, { replace, ...flags }: AddFlags) => {
+      if (address === undefined) {
+        const [flag] = Object.keys(flags);
+        if (flag !== undefined) throw new InvalidArgumentError(`--${flag} requires a name and an address`);
+        return session.write(({ client, write }) => (replace ? replaceServices : addInstances)(client, name, write));
+      }
+      if (replace) throw new InvalidArgumentError("--replace requires a file");
+      const { check: checks = readCheck("tcp"), tag: tags, interval: intervalMs, ...fields } = flags;
+      const instances = [{ ...address, ...fields, checks, tags, intervalMs }];
+      return session.write(async ({ client, write }) =>
+        done(await client.services.registerInstances({ name: name!, instances }, write)),
+      );
+    });
+}
+
+interface Address {
+  readonly host: string;
+  readonly port: number;
+}
+
+interface AddFlags extends Pick<InstanceDefinition, "id" | "weight" | "meta"> {
+  readonly check?: readonly CheckDefinition[];
+  readonly interval?: number;
+  readonly tag?: readonly string[];
+  readonly replace?: boolean;
+}
+
+function readAddress(text: string): Address {
+  const [, ipv6, host = ipv6, port = ""] = /^(?:\[(.+)\]|([^:]+)):(\d+)$/.exec(text) ?? [];
+  if (host === undefined) throw new InvalidArgumentError("Expected host:port or [IPv6]:port.");
+  return { host, port: readInteger(port, 1, 65_535) };
+}
+
+function readCheck(text: string): readonly CheckDefinition[] {
+  if (text === "none") return [];
+  if (text === "tcp" || text === "grpc" || text === "redis") return [{ type: text }];
+  if (/^(\/|https?:\/\/)/.test(text)) return [{ type: "http", url: text }];
+  throw new InvalidArgumentError("Expected tcp, grpc, redis, none, a path, or a URL.");
+}
+
+function addRegistration(service: Command, session: Session): void {
   service
     .command("import")
     .description("Register the services of a Consul file; print their definition and what was not taken over")

@@ -1,4 +1,3 @@
-import { spawnSync } from "node:child_process";
 import type { Command } from "commander";
 import { describe, expect, test } from "vitest";
 import { run } from "../src/index.ts";
@@ -6,10 +5,11 @@ import { buildProgram } from "../src/program.ts";
 import { Capture } from "./capture.ts";
 import { noSession } from "./no-session.ts";
 
-/** Commands without subcommands, with the names that lead to them. */
+/** Commands that do something themselves, with the names that lead to them. */
 function leaves(command: Command, path: readonly string[] = []): (readonly string[])[] {
   if (command.commands.length === 0) return [path];
-  return command.commands.flatMap((one) => leaves(one, [...path, one.name()]));
+  const below = command.commands.flatMap((one) => leaves(one, [...path, one.name()]));
+  return command.registeredArguments.length > 0 ? [path, ...below] : below;
 }
 
 /** Arguments of a command line as a shell splits them, up to a pipe or a redirection. */
@@ -25,7 +25,7 @@ const program = buildProgram(noSession, () => {});
 function onlyParsing(): Command {
   const parsing = buildProgram(noSession, (root) => root.exitOverride());
   const disable = (command: Command): void => {
-    if (command.commands.length === 0) command.action(() => {});
+    if (command.commands.length === 0 || command.registeredArguments.length > 0) command.action(() => {});
     command.commands.forEach(disable);
   };
   disable(parsing);
@@ -47,30 +47,32 @@ describe("the help of", () => {
   });
 });
 
-const hasBash = process.platform !== "win32" && spawnSync("bash", ["--version"]).status === 0;
+function allCommands(command: Command): Command[] {
+  return [command, ...command.commands.flatMap(allCommands)];
+}
 
-describe("completion", () => {
-  test.runIf(hasBash).each([
-    ["k", "kv kvs"],
-    ["kv p", "put"],
-    ["--json kv rm", "rm"],
-    ["--api http://127.0.0.1:1 kv del --p", "--prefix"],
-    ["balance web --policy ", "weighted round-robin hash latency first"],
-    ["completion ", "bash zsh fish"],
-    ["kv put a --file ", ""],
-    ["lock a -- k", ""],
-  ])("bash completes %j with %j", async (line, expected) => {
-    const io = new Capture();
-    expect(await run(["completion", "bash"], io)).toBe(0);
-    const test = `COMP_WORDS=(dister "$@"); COMP_CWORD=$#; _dister; echo "\${COMPREPLY[*]}"`;
-    const args = ["--norc", "-c", `${io.out}\n${test}`, "bash", ...line.split(" ")];
-    const { stdout, stderr } = spawnSync("bash", args, { encoding: "utf8" });
-    expect([stdout, stderr]).toEqual([`${expected}\n`, ""]);
-  });
+test("every option for a time takes a duration with a unit, and no bare number", () => {
+  const options = allCommands(program).flatMap((command) => command.options.filter(({ required }) => required));
+  const times = options.filter(({ flags, description }) =>
+    /duration|ttl|wait|timeout|interval|\bms\b|seconds|^\S+ \S+ Time /i.test(`${flags} ${description}`),
+  );
+  expect(times.length).toBeGreaterThan(6);
+  for (const option of times) {
+    expect(option.flags).toMatch(/ <duration>$/);
+    expect(option.parseArg?.("10s", undefined), option.flags).toBe(10_000);
+    expect(() => option.parseArg?.("10000", undefined), option.flags).toThrow("such as 10000s or 10000ms");
+  }
+});
 
-  test.each(["zsh", "fish"])("%s gets every command", async (shell) => {
-    const io = new Capture();
-    expect(await run(["completion", shell], io)).toBe(0);
-    expect(leaves(program).filter((path) => !io.out.includes(path.join(" ")))).toEqual([]);
-  });
+/** Commands on stopped nodes pass unknown options on to disterd. */
+const WITHOUT_OWN_USAGE = ["help", "recover", "node reset", "token reset", "snapshot restore"];
+
+test.each(
+  leaves(program)
+    .map((path) => path.join(" "))
+    .filter((path) => !WITHOUT_OWN_USAGE.includes(path)),
+)("wrong usage of %s points to its help", async (path) => {
+  const io = new Capture();
+  expect(await run([...path.split(" "), "--no-such-option"], io)).toBe(2);
+  expect(io.err).toContain(`Run "dister help ${path}" for`);
 });

@@ -1,4 +1,4 @@
-// Runs a cluster of three nodes on this machine: `npm start`.
+// Runs a cluster of three nodes on this machine: `npm start`. With `--demo`: `npm run demo`.
 import { copyFileSync, existsSync, rmSync } from "node:fs";
 import { resolve } from "node:path";
 import { run, toolEnvironment } from "./toolchain.mjs";
@@ -30,6 +30,7 @@ async function start() {
   }
   // There the commands of the packages look for what `pnpm build` makes.
   for (const app of ["apps/cli", "apps/daemon"]) copyFileSync(`${app}/dist/bundled.js`, `${app}/dist/main.js`);
+  if (process.argv[2] === "--demo") return run("node", ["examples/demo/demo.mjs"], env);
   // Nothing stands between the terminal and the cluster, so that Ctrl-C is its own to answer.
   return run("node", ["apps/cli/bin/dister.js", "up", ...process.argv.slice(2)], env);
 }

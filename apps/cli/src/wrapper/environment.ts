@@ -27,7 +27,8 @@ export function parseEnvironment(value: Value): Environment {
   if (entries.some(([name]) => !NAME.test(name))) {
     return { problem: "invalid environment: got a malformed name, expected NAME=value, or a JSON object" };
   }
-  const [nested] = entries.find(([, one]) => typeof one === "object" || String(one).includes("\0")) ?? [];
+  const isInvalid = (one: unknown) => typeof one === "object" || (typeof one === "string" && one.includes("\0"));
+  const [nested] = entries.find(([, one]) => isInvalid(one)) ?? [];
   if (nested !== undefined) return { problem: `invalid ${nested}: expected text without NUL, a number, or a boolean` };
   const sorted = entries.sort(([a], [b]) => compareText(a, b));
   return { variables: Object.fromEntries(sorted.map(([name, one]) => [name, String(one)])) };

@@ -44,7 +44,10 @@ export async function freePort(): Promise<number> {
  * @returns the last failure, or undefined if it has passed.
  */
 export async function probe(target: ProbeTarget, signal: AbortSignal): Promise<string | undefined> {
-  if (target.check === "none") return void (await sleep(systemClock, UNCHECKED_MS, signal));
+  if (target.check === "none") {
+    await sleep(systemClock, UNCHECKED_MS, signal);
+    return undefined;
+  }
   let failure = "no answer";
   while (!signal.aborted) {
     try {

@@ -1,0 +1,23 @@
+import { expect, test } from "vitest";
+import { parseEnvironment } from "./environment.ts";
+
+test.each([
+  ["", {}],
+  ['# note\nB="two words"\nexport A=1\n', { A: "1", B: "two words" }],
+  ['{"B":true,"A":1,"C":"x\\ny"}', { A: "1", B: "true", C: "x\ny" }],
+])("the value %j is an environment with sorted variables", (value, variables) => {
+  expect(JSON.stringify(parseEnvironment(value))).toBe(JSON.stringify({ variables }));
+});
+
+test.each([
+  ['{"A":"secret"', "malformed JSON"],
+  ['["secret"]', "malformed name"],
+  ['{"secret A":1}', "malformed name"],
+  ['{"A":{"secret":1}}', "invalid A"],
+  ['{"A":null}', "invalid A"],
+  ['{"A":"secret\\u0000"}', "invalid A"],
+  [Buffer.from("A=secret"), "got bytes"],
+])("the value %j is refused without a quotation", (value, problem) => {
+  expect(parseEnvironment(value).problem).toContain(problem);
+  expect(parseEnvironment(value).problem).not.toContain("secret");
+});

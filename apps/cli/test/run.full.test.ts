@@ -79,7 +79,9 @@ const rollOut = (service: string, value: string, ...options: string[]) =>
   dister(["rollout", `${service}/env`, "--file", "-", "--service", service, "--soak", "2s", ...options], value);
 
 describe.concurrent("run", () => {
-  test("starts a new process before it ends the old one, one at a time, and only if a variable changes", async ({ expect }) => {
+  test("starts a new process before it ends the old one, one at a time, and only if a variable changes", async ({
+    expect,
+  }) => {
     const { child, ended, lines } = await startService("replaced", 2);
     await kv.set("replaced/env", '{"NAME":"b"}');
     await settled("replaced", 2, 2);
@@ -142,7 +144,9 @@ describe.concurrent("rollout", () => {
     expect([await dryRun.ended, lines()]).toEqual([0, ["start a", "start a"]]);
     const io = rollOut("good", "NAME=b", "-m", "why");
     expect(await io.ended).toBe(0);
-    expect(io.out).toMatch(/-NAME=a\n\+NAME=b\n\nstage 1 of 3 \(1\): changing 1 instance\n.*\ndone: good\/env is stored/s);
+    expect(io.out).toMatch(
+      /-NAME=a\n\+NAME=b\n\nstage 1 of 3 \(1\): changing 1 instance\n.*\ndone: good\/env is stored/s,
+    );
     await settled("good", 2, 2);
     expect(lines().filter((line) => line === "start b")).toHaveLength(2);
     expect(await kv.record("good/env")).toMatchObject({ value: "NAME=b", message: "why" });

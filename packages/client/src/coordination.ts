@@ -21,7 +21,7 @@ export type CampaignOptions = Pick<LockOptions, "value" | "ttlMs" | "delayMs">;
 /** The part of this process in an election. It keeps the process running. */
 export interface Campaign extends AsyncDisposable {
   readonly isLeader: boolean;
-  /** Aborts the signal of the leader's function, waits until that has returned, and leaves the election. */
+  /** Aborts the signal of the leader's function, waits until that has returned, and leaves the election. That function must not await it. */
   stop(): Promise<void>;
 }
 

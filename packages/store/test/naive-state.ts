@@ -147,7 +147,14 @@ export class NaiveState {
       const ids = new Set([...(service?.node ?? []), ...(previous?.node ?? [])].map(({ id }) => id));
       const instances = [...ids].map((id) => ({ id, instance: find(service, id), previous: find(previous, id) }));
       const records = { service: recordOf(service), previous: recordOf(previous), ...(isExpiry && { isExpiry }) };
-      this.events.push({ type: "service", logId: this.#appliedLogId, name, ...records, instances });
+      this.events.push({
+        type: "service",
+        logId: this.#appliedLogId,
+        name,
+        ...records,
+        instances,
+        wallMs: this.#wallMs,
+      });
     }
     this.#changed = new Set();
   }

@@ -64,11 +64,12 @@ export class ServiceEdit {
   }
 
   #emit(service: ServiceRecord | null): void {
-    const { state, events } = this.#context;
+    const { state, events, wallMs } = this.#context;
     const logId = state.appliedLogId;
     const instances = [...this.#changes.values()].sort(compareChanges);
     state.serviceLogId = logId;
-    const event = { type: "service", logId, name: this.#name, service, previous: this.#previous, instances } as const;
+    const previous = this.#previous;
+    const event = { type: "service", logId, name: this.#name, service, previous, instances, wallMs } as const;
     events.push(this.#isExpiry ? { ...event, isExpiry: true } : event);
   }
 }

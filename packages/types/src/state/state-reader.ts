@@ -34,6 +34,8 @@ export interface ServiceChange {
   readonly previous: ServiceRecord | null;
   /** Each id once: the remaining instances by position, then the removed ones by position. */
   readonly instances: readonly InstanceChange[];
+  /** Time of the command, milliseconds since 1970; absent in the copy of a client node. */
+  readonly wallMs?: number;
   /** Present if instances were removed because their leases have expired. */
   readonly isExpiry?: true;
 }

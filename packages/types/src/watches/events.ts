@@ -22,6 +22,8 @@ export interface WatchQuery {
   readonly previous: boolean;
   /** Whether services are sent as `instance` events. */
   readonly instances?: boolean;
+  /** Whether older changes are skipped if they are compacted or more than one reply, and instances have `time` and `output`. */
+  readonly recent?: boolean;
   /** The cluster that gave the log id to continue from; any other answers `compacted`. */
   readonly cluster?: ClusterId | undefined;
   /** Lists the caller as a follower of the target. */
@@ -86,6 +88,10 @@ export type WatchEvent =
       readonly balancing?: BalancingState;
       /** Present if the instance was removed because its lease has expired. */
       readonly expired?: true;
+      /** With `recent`: the time of the change, ISO 8601 in UTC. */
+      readonly time?: string;
+      /** With `recent`: the output with which a check has given the instance a state of `critical` or `warning`. */
+      readonly output?: string;
     }
   /** In a watch of the instances of one service, before those of the same log id: a new `slowstart`, which begins as 0. */
   | { readonly type: "settings"; readonly logid: LogId; readonly name: string; readonly slowstart: number }
@@ -98,11 +104,12 @@ export type WatchEvent =
 
 /** Parameters of `GET /watch`. */
 export function watchParameters(query: WatchQuery): Record<string, string> {
-  const { target, previous, instances, cluster, name, follower } = query;
+  const { target, previous, instances, recent, cluster, name, follower } = query;
   return {
     ...targetParameters(target),
     ...(previous && { previous: "1" }),
     ...(instances && { instances: "1" }),
+    ...(recent && { recent: "1" }),
     ...(cluster && { cluster }),
     ...(name && { name }),
     ...(follower && { follower }),

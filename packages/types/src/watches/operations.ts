@@ -40,6 +40,8 @@ const EventSchema: z.ZodType<WatchEvent> = z
       previous: instance.exactOptional(),
       balancing: balancing.exactOptional().describe("In a watch of one service: what a choice depends on."),
       expired: z.literal(true).exactOptional().describe("The lease of the removed instance has expired."),
+      time: z.string().exactOptional().describe("With `recent=1`: the time of the change."),
+      output: z.string().exactOptional().describe("With `recent=1`: the output of a failing check."),
     }),
     z.object({ type: z.literal("settings"), logid, name, slowstart: count }),
     z.object({ type: z.literal("lock"), logid, name, lock: LockViewSchema.nullable() }),

@@ -28,6 +28,10 @@ export const WatchQuerySchema = z
       .optional()
       .describe("1: includes the value before each change of a key, service, or instance."),
     instances: z.literal("1").optional().describe("1, with `service`: only the changed instances."),
+    recent: z
+      .literal("1")
+      .optional()
+      .describe("1, with `from`: skips all but the newest changes; never `compacted` for age."),
     wait: waitText
       .optional()
       .describe("Returns the next changes as JSON instead of a stream, after at most this many milliseconds."),
@@ -35,7 +39,7 @@ export const WatchQuerySchema = z
     name: followerName.optional(),
     follower: followerId.optional(),
   })
-  .transform(({ k, prefix, service, lock, locks, members, previous, instances, ...rest }, context) => {
+  .transform(({ k, prefix, service, lock, locks, members, previous, instances, recent, ...rest }, context) => {
     const targets: WatchTarget[] = [
       ...(k === undefined ? [] : [{ type: "key", name: k } as const]),
       ...(prefix === undefined ? [] : [{ type: "prefix", name: prefix } as const]),
@@ -51,7 +55,12 @@ export const WatchQuerySchema = z
     if (instances !== undefined && service === undefined) {
       context.addIssue({ code: "custom", path: ["instances"], message: "no value without service" });
     }
-    return { target: targets[0]!, previous: previous !== undefined, instances: instances !== undefined, ...rest };
+    const flags = {
+      previous: previous !== undefined,
+      instances: instances !== undefined,
+      recent: recent !== undefined,
+    };
+    return { target: targets[0]!, ...flags, ...rest };
   });
 
 const SERVICES: WatchTarget = { type: "services" };

@@ -33,7 +33,7 @@ async function open() {
   };
   const apply = async (command: Command): Promise<void> => {
     const index = state.applied().index + 1;
-    const payload = encodeCommand({ requestId: `r${index}`, timeMs: 0, wallMs: 0, command });
+    const payload = encodeCommand({ requestId: `r${index}`, timeMs: 0, wallMs: index * 1_000, command });
     await state.apply([{ index, term: 1, r: 0, kind: ENTRY_KIND.command, payload }]);
   };
   const write = (keys: readonly string[]) => apply({ type: "kvSet", pairs: keys.map((key) => [key, ""]) });
@@ -81,6 +81,44 @@ test("a watch finds a change that follows thousands of changes of other keys", a
   const { state, write, watches } = await open();
   for (const keys of [busyKeys(2_000), busyKeys(2_000), ["quiet"]]) await write(keys);
   expect(await watches.changes(QUIET, 0, 0)).toMatchObject({ events: [{ key: "quiet" }], logid: state.appliedLogId() });
+});
+
+test("a watch of recent changes skips those that are compacted, or older than one reply", async () => {
+  const { apply, write, watches } = await open();
+  const recent = { ...QUIET, recent: true };
+  for (const keys of [["quiet"], busyKeys(LIMITS.changesRetainedMax), ["quiet"]]) await write(keys);
+  expect(await watches.changes(QUIET, 0, 0)).toMatchObject({ compacted: true });
+  expect(await watches.changes(recent, 0, 0)).toMatchObject({ events: [{ version: 2 }] });
+  for (const letter of "abc") await apply({ type: "kvSet", pairs: [["quiet", letter.repeat(300_000)]] });
+  expect(await watches.changes(recent, 0, 0)).toMatchObject({ events: [{ version: 4 }, { version: 5 }] });
+});
+
+test("recent changes of instances have their time, and the output of a failing check", async () => {
+  const { state, apply, watches } = await open();
+  const services = [ServiceConfigSchema.parse({ name: "a", type: "tcp", node: [{ id: "1", host: "h", port: 1 }] })];
+  const instance = { service: "a", id: "1" };
+  await apply({ type: "serviceSet", services });
+  const { definedIndex } = state.instance(instance)!;
+  for (const status of ["passing", "critical"] as const) {
+    await apply({
+      type: "serviceStatus",
+      changes: [{ ...instance, check: "1", definedIndex, status, output: status }],
+    });
+  }
+  await apply({ type: "instanceDelete", instances: [instance] });
+  const query = { target: { type: "services" }, previous: false, instances: true } as const;
+  const read = async (recent: boolean) => {
+    const changes = await watches.changes({ ...query, recent }, 0, 0);
+    const events = changes.compacted ? [] : changes.events.filter((event) => event.type === "instance");
+    return events.map(({ time, output }) => [time && Date.parse(time), output]);
+  };
+  expect((await read(false)).flat().filter(Boolean)).toEqual([]);
+  expect(await read(true)).toEqual([
+    [1_000, undefined],
+    [2_000, undefined],
+    [3_000, "critical"],
+    [4_000, undefined],
+  ]);
 });
 
 test("a watch gets each earlier version of a service as it was, from any position", async () => {

@@ -216,7 +216,7 @@ export class MemberWatches {
   #since(query: WatchQuery, from: LogId): Found | undefined {
     const { state } = this.#parts;
     const changes: WatchedEvent[] = [];
-    let logid = from;
+    let logid = query.recent ? this.#recentStart(query, from) : from;
     let chars = 0;
     for (;;) {
       const start = logid;
@@ -232,6 +232,20 @@ export class MemberWatches {
       logid = searched.throughLogId;
       if (changes.length > 0 || logid === start) return { changes, logid };
     }
+  }
+
+  /** Returns the log id after which the changes of a target are in the history, and about as many as fit into a reply. */
+  #recentStart(query: WatchQuery, from: LogId): LogId {
+    const all = this.#parts.state.changesSince(from, Number.POSITIVE_INFINITY, (key) =>
+      isWatchedKey(query.target, key),
+    );
+    if (all.compacted) return this.#recentStart(query, all.oldestLogId);
+    let chars = 0;
+    for (const event of all.events.toReversed()) {
+      if (isWatched(query.target, event)) chars += this.#charsOf(event, query);
+      if (chars > CHARS_MAX) return event.logId - 1;
+    }
+    return from;
   }
 
   /** Approximate size of the events for a change. */
@@ -250,7 +264,15 @@ export class MemberWatches {
     if (changes.length === 0) return [];
     const { state, self } = this.#parts;
     const [first, last] = [changes[0]!.logId, changes.at(-1)!.logId];
-    const name = JSON.stringify([self.cluster, first, last, query.target, query.previous, query.instances]);
+    const name = JSON.stringify([
+      self.cluster,
+      first,
+      last,
+      query.target,
+      query.previous,
+      query.instances,
+      query.recent,
+    ]);
     const known = this.#built.get(name);
     if (known !== undefined) return known;
     const replay = new ServiceReplay(state, first - 1);

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import { viewInstance, viewService } from "@dister/model";
+import { stateOf, viewInstance, viewService } from "@dister/model";
 import type {
   ChangeEvent,
   KvRecord,
@@ -66,12 +66,20 @@ function instanceEvents(change: ServiceChange, query: WatchQuery): WatchEvent[] 
     const [after, before] = [shown(instance, query), shown(previous, query)];
     if (isDeepStrictEqual(before, after)) return [];
     const more = { ...(query.previous && { previous: before.instance }), ...(!instance && isExpiry && EXPIRED) };
-    return [{ type: "instance", name, id, ...after, ...more, logid }];
+    return [
+      { type: "instance", name, id, ...after, ...more, ...(query.recent && circumstances(change, instance)), logid },
+    ];
   });
   return [...settingsEvents(change, query), ...events];
 }
 
 const EXPIRED = { expired: true } as const;
+
+function circumstances({ wallMs }: ServiceChange, instance: ServiceInstance | null) {
+  const state = instance && stateOf(instance);
+  const output = state === "passing" ? undefined : instance?.checkStates.find(({ status }) => status === state)?.output;
+  return { ...(wallMs !== undefined && { time: new Date(wallMs).toISOString() }), ...(output && { output }) };
+}
 
 function shown(instance: ServiceInstance | null, { target }: WatchQuery) {
   if (instance === null || target.type !== "service") return { instance: instance && viewInstance(instance) };

@@ -104,6 +104,9 @@ importers:
       '@dister/client':
         specifier: workspace:*
         version: link:../../packages/client
+      '@dister/model':
+        specifier: workspace:*
+        version: link:../../packages/model
       '@dister/types':
         specifier: workspace:*
         version: link:../../packages/types

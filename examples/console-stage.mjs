@@ -5,6 +5,7 @@ import { createServer } from "node:http";
 import { connect } from "@dister/client";
 import { startTestCluster } from "@dister/daemon/testing";
 import { chromium } from "playwright-core";
+import { z } from "zod";
 import { until } from "./until.mjs";
 
 /** Every page with its address, and a text that it has when the shop is loaded. */
@@ -74,6 +75,47 @@ export async function startShop() {
     backend.close();
   };
   return { ...cluster, client, secret, releaseLocks, end };
+}
+
+/**
+ * Starts six instances of `cart` that follow `cart/settings`, and a caller. With 500 connections in all pools, the check of cart-3 fails.
+ * `roll` resolves with the status of a rollout.
+ */
+export async function startCart({ url, secret }) {
+  const clients = [];
+  const open = (name) => {
+    clients.push(connect({ urls: url(0), token: secret, name, timeoutMs: 60_000, onError: () => undefined }));
+    return clients.at(-1);
+  };
+  const key = "cart/settings";
+  const deployer = open("ada@ci");
+  await deployer.kv.setJson(key, { poolSize: 10 });
+  const [servers, configs] = [[], []];
+  const isOverloaded = () => configs.reduce((sum, { value }) => sum + value.poolSize, 0) >= 500;
+  for (let n = 1; n <= 6; n++) {
+    const client = open("cart");
+    const server = createServer((_, response) => response.writeHead(n === 3 && isOverloaded() ? 503 : 200).end());
+    servers.push(server);
+    await once(server.listen(0, "127.0.0.1"), "listening");
+    const check = { id: "ready", type: "http", url: "/up", intervalMs: 500, timeoutMs: 1_500, fall: 2 };
+    const registration = await client.register("cart", server, { id: `cart-${n}`, check, tags: [n % 2 ? "eu" : "us"] });
+    configs.push(await client.config(key, z.object({ poolSize: z.number() }), { registration }));
+    await registration.ready();
+  }
+  await open("storefront").balancer("cart");
+  await until("the reports", async () => (await deployer.services.get("cart")).instances.every(({ meta }) => meta));
+  const roll = (poolSize, options) =>
+    deployer.rollouts
+      .run({ service: "cart", key, value: JSON.stringify({ poolSize }) }, { soakMs: 2_500, ...options })
+      .then(
+        ({ status }) => status,
+        (error) => error.details?.status ?? Promise.reject(error),
+      );
+  const end = async () => {
+    await Promise.all(clients.map((client) => client.close()));
+    for (const server of servers) server.close();
+  };
+  return { roll, end };
 }
 
 async function registerServices(client, port) {

@@ -4,7 +4,7 @@ import { connect } from "@dister/client";
 import axe from "axe-core";
 import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
-import { launchBrowser, PAGES, startCluster, startShop } from "./console-stage.mjs";
+import { launchBrowser, PAGES, startCart, startCluster, startShop } from "./console-stage.mjs";
 import { isInstalled } from "./needs.mjs";
 
 const WAIT = { timeout: 60_000 };
@@ -281,6 +281,100 @@ describe.runIf(hasBrowser)("the console of a cluster with tokens", () => {
   });
 });
 
+describe.runIf(hasBrowser)("a rollout in the console", () => {
+  const HOUR_MS = 3_600_000;
+  let cluster: Awaited<ReturnType<typeof startCluster>>;
+  let cart: Awaited<ReturnType<typeof startCart>>;
+  let admin: ReturnType<typeof connect>;
+  let secret: string;
+  beforeAll(async () => {
+    cluster = await startCluster(1);
+    ({ secret } = await connect({ urls: cluster.url(0) }).tokens.bootstrap());
+    admin = connect({ urls: cluster.url(0), token: secret, timeoutMs: WAIT.timeout });
+    cart = await startCart({ ...cluster, secret });
+    return () => cart.end().then(cluster.end);
+  });
+  const stage = (number: number, hasText: string | RegExp) =>
+    page.locator(`.stages > li:nth-child(${number})`, { hasText }).waitFor();
+
+  test("appears on the overview, shows its stages and its soak, and can be aborted", async () => {
+    await open(cluster.url(0), "", secret);
+    await see("No problems");
+    const ended = cart.roll(11, { message: "One more", soakMs: HOUR_MS });
+    await see("Stage 1 of 3: soaking");
+    await follow("Services");
+    await follow("cart: One more");
+    await see("Started by ada@ci");
+    await stage(1, /soaking, [1-9]\d* s of 1 h.*cart-1on trial/);
+    await stage(2, "waiting");
+    await see("It has a new value of cart/settings on trial");
+    expect(await page.locator(".others").getByText("version 1").count()).toBe(5);
+    expect(await page.locator("main").textContent()).not.toContain("dister.config");
+    await page
+      .getByLabel("Callers")
+      .getByRole("row", { name: /storefront.*calls/ })
+      .waitFor();
+    expect(await page.getByLabel("Callers").textContent()).not.toContain("console");
+    await expectAccessible();
+    expect(await act("Abort")).toBe("dister rollout abort cart");
+    expect(await ended).toBe("aborted");
+    await see("Aborted in stage 1 of 3");
+    await stage(1, "cart-1version 1");
+  });
+
+  test("shows why it was undone, also in a tab that is opened later", async () => {
+    expect(await cart.roll(200)).toBe("failed");
+    await open(cluster.url(0), "", secret);
+    await see("cart-3: critical");
+    await follow("cart: Rollout of cart/settings");
+    await see("Undone in stage 2 of 3");
+    await see("cart-3: its check fails: status 503");
+    await Promise.all([stage(1, "passed"), stage(2, "failed"), stage(3, "not reached")]);
+    await follow("cart-3");
+    await page.locator(".detail .event", { hasText: /critical · status 503/ }).waitFor();
+    await expectAccessible();
+    await page.setViewportSize({ width: 360, height: 720 });
+    expect(await page.evaluate("document.documentElement.scrollWidth")).toBe(360);
+  });
+
+  test("shows a refusal with its reason", async () => {
+    await open(cluster.url(0), "#/services/cart", secret);
+    expect(await cart.roll("many")).toBe("failed");
+    await see("Undone in stage 1 of 3");
+    await see(/has refused a new value of cart\/settings: ./);
+  });
+
+  test("is interrupted when its lock ends, and shows the instances that are still returning", async () => {
+    await open(cluster.url(0), "#/services/stuck", secret);
+    const lock = await admin.lock("stuck/@rollout");
+    const report = JSON.stringify({ key: "stuck/env", slot: "a", trial: lock.token });
+    await admin.services.register({
+      name: "stuck",
+      instances: [{ id: "s1", checks: [], meta: { "dister.config.1": report } }],
+    });
+    const time = new Date().toISOString();
+    await admin.kv.setJson("stuck/@rollout", {
+      ...{ id: lock.token, service: "stuck", key: "stuck/env", startedBy: "ci", startedAt: time, updatedAt: time },
+      ...{ status: "running", phase: "verifying", soakMs: 1, stages: [{ size: "100%", slots: ["a"] }] },
+    });
+    await stage(1, "verifying");
+    await lock.release();
+    await see("Interrupted in stage 1 of 1");
+    await see("still returning: 1 instance");
+  });
+
+  test("is hidden from a token that cannot read it, which gets the rest without a refused call", async () => {
+    const token = await admin.tokens.create({ name: "viewer", rules: ["service:read cart"] });
+    await open(cluster.url(0), "", token.secret);
+    await follow("cart");
+    await see("It runs version 1 of cart/settings");
+    await see("Last changes");
+    await see("storefront");
+    expect(await page.getByText("Rollout of").count()).toBe(0);
+    expect((await admin.audit()).filter((record) => record.token === token.id)).toEqual([]);
+  });
+});
+
 describe.runIf(hasBrowser)("the console of a cluster without tokens", () => {
   let cluster: Awaited<ReturnType<typeof startCluster>>;
   let client: ReturnType<typeof connect>;
@@ -306,6 +400,36 @@ describe.runIf(hasBrowser)("the console of a cluster without tokens", () => {
     await page.keyboard.type("i-5678");
     await page.getByRole("heading", { name: "i-5678" }).waitFor();
     await client.services.remove("big");
+  });
+
+  test("shows a service that is down first, and the whole reason, without a timer", async () => {
+    const instance = (id: string) => ({ id, host: "127.0.0.1", port: 81, weight: 7, tags: ["eu"] });
+    const checks = [{ id: "alive", type: "ttl", ttlMs: 3_600_000 }] as const;
+    const names = [...numbers.slice(0, 20).map((n) => `a${n}`), "zulu"];
+    const report = (name: string, status: 0 | 1, output = "") =>
+      client.services.report({ name, id: "one", check: "alive", status, output });
+    for (const name of names) {
+      const spare = name === "zulu" ? [] : [{ ...instance("two"), checks: [] }];
+      await client.services.register({ name, protect: "off", instances: [{ ...instance("one"), checks }, ...spare] });
+      await report(name, 0);
+    }
+    await open(cluster.url(0), "#/");
+    await see("9 more problems");
+    expect(await page.locator(".problems li").first().textContent()).toContain("zulu is down");
+    // From here on, only timers of less than two seconds run.
+    await page.addInitScript("const every = setInterval; setInterval = (run, ms) => (ms < 2000 ? every(run, ms) : 0)");
+    await page.reload();
+    await follow("zulu is down");
+    await see("Down: callers can choose no instance");
+    await report("zulu", 1);
+    await see("1 of 1 instance in use");
+    await report("zulu", 0, `${"the database refuses connections ".repeat(5)}END`);
+    const row = page.getByLabel("Instances").getByRole("row", { name: /one critical 127.0.0.1:81 7 eu .*END/ });
+    const cell = row.getByRole("cell").last();
+    expect(
+      await cell.evaluate((one) => [one.scrollWidth - one.clientWidth, one.scrollHeight - one.clientHeight]),
+    ).toEqual([0, 0]);
+    for (const name of names) await client.services.remove(name);
   });
 
   test("renders and downloads a bounded part of 100,000 keys", async () => {

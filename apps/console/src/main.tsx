@@ -1,6 +1,7 @@
 import { render } from "preact";
-import { caller, refreshSession, tokenPrompt } from "./live/session.ts";
-import { REFRESH_MS, useRead } from "./live/use-read.ts";
+import { useEffect, useState } from "preact/hooks";
+import { caller, health, refreshSession, tokenPrompt, watchErrorCount } from "./live/session.ts";
+import { RARE_REFRESH_MS, REFRESH_MS, useRead } from "./live/use-read.ts";
 import { SignInPage } from "./pages/sign-in.tsx";
 import { Notice } from "./parts/layout.tsx";
 import { Shell } from "./shell.tsx";
@@ -10,7 +11,11 @@ function App() {
 }
 
 function Session() {
-  const { error } = useRead(refreshSession, [], REFRESH_MS);
+  const [isWell, setIsWell] = useState(false);
+  const { error, refresh } = useRead(refreshSession, [], isWell ? RARE_REFRESH_MS : REFRESH_MS);
+  useEffect(() => setIsWell(error === undefined && health.value?.ready === true));
+  // During an outage, all watches fail again and again.
+  useEffect(() => void (isWell && refresh()), [watchErrorCount.value]);
   // Other rules discard all data, and start all reads and watches again.
   if (caller.value) return <Shell key={JSON.stringify(caller.value)} isOffline={error !== undefined} />;
   return (

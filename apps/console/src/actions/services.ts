@@ -1,4 +1,5 @@
 import type { Instance, Service } from "@dister/client";
+import { type Rollout, restartKey, rolloutKey, trialKey } from "@dister/model";
 import { isInUse } from "@dister/types";
 import { client, denied, prefixes } from "../live/session.ts";
 import { commandLine, quoted } from "../model/command-line.ts";
@@ -64,5 +65,25 @@ export function removeService({ name, instances }: Service): Action {
     isDestructive: true,
     command: () => commandLine("service rm", name),
     run: () => client.services.remove(name).then(() => `Removed ${name}`),
+  };
+}
+
+export function abortRollout({ id, service, key }: Rollout): Action {
+  return {
+    verb: "Abort",
+    title: `Abort the ${key === undefined ? "restart" : "rollout"} of ${service}?`,
+    effect:
+      key === undefined
+        ? "No further instance restarts."
+        : "The new value is not stored, and all instances that have it return to the stored one.",
+    disabledReason: denied("kv:write", rolloutKey(service)) ?? denied("kv:write", trialKey(key ?? restartKey(service))),
+    isDestructive: true,
+    command: () => commandLine("rollout abort", service),
+    async run() {
+      // The confirmation can remain open until another rollout has begun.
+      if ((await client.rollouts.get(service))?.id !== id) throw new Error("This rollout has ended.");
+      await client.rollouts.abort(service);
+      return `Aborted the rollout of ${service}`;
+    },
   };
 }

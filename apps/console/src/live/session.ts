@@ -6,14 +6,19 @@ import { grantedPrefixes, missingRight } from "../model/rights.ts";
 const TOKEN_ITEM = "dister-token";
 let token = sessionStorage.getItem(TOKEN_ITEM) ?? "";
 
+export const CLIENT_NAME = "console";
+
+/** Counts the errors of watches. Each can mean an outage or a revoked token, and has the session read again. */
+export const watchErrorCount = signal(0);
+
 /** `insecure`: over plain HTTP from another machine, only a node with `Insecure` gets as far as the token prompt. Pages show outages themselves. */
 export const client = connect({
   urls: location.origin,
   token: () => token,
   retries: 2,
   insecure: true,
-  name: "console",
-  onError: () => undefined,
+  name: CLIENT_NAME,
+  onError: () => watchErrorCount.value++,
 });
 
 export const caller = signal<{ id: string | null; name: string; rules: readonly Rule[] }>();

@@ -1,29 +1,27 @@
-import { useEffect, useState } from "preact/hooks";
 import { findProblems } from "../model/problems.ts";
-import { type Sample, withSample } from "../model/samples.ts";
 import type { Status } from "../model/status.ts";
+import { route } from "./route.ts";
 import { client, denied, health } from "./session.ts";
-import { REFRESH_MS, useRead } from "./use-read.ts";
+import { RARE_REFRESH_MS, REFRESH_MS, useRead } from "./use-read.ts";
+import { useRollouts } from "./use-rollouts.ts";
 import { useServices } from "./use-services.ts";
 import { useChanges } from "./use-watches.ts";
 
 export type Cluster = ReturnType<typeof useCluster>;
 
+/** Pages with figures of the node that change all the time, and have no watch. */
+const MEASURING_PAGES = ["members", "usage"];
+
 /** Follows what all pages share. */
 export function useCluster() {
   const canObserve = !denied("observe");
   const services = useServices();
+  const rollouts = useRollouts(services.data);
   const status = useRead(
     async (): Promise<Status | undefined> => (canObserve ? client.status() : undefined),
     [],
-    REFRESH_MS,
+    MEASURING_PAGES.includes(route.value.page) || !health.value?.ready ? REFRESH_MS : RARE_REFRESH_MS,
   );
   useChanges(canObserve ? [{ members: true }] : [], status.refresh);
-  const [samples, setSamples] = useState<Sample[]>([]);
-  useEffect(() => {
-    setSamples((earlier) =>
-      withSample(earlier, Date.now(), status.data, denied("service:read") ? undefined : services.data),
-    );
-  }, [status.data ?? health.value]);
-  return { services, status, samples, problems: findProblems(health.value, status.data, services.data ?? []) };
+  return { services, rollouts, status, problems: findProblems(health.value, status.data, services.data ?? []) };
 }

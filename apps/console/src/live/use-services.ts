@@ -2,11 +2,9 @@ import type { Service, Watched } from "@dister/client";
 import { signal } from "@preact/signals";
 import { useMemo } from "preact/hooks";
 import { ALL, InstanceMirror, mergeServices } from "../model/instance-mirror.ts";
-import { client, health, prefixes } from "./session.ts";
+import { client, denied, health, prefixes } from "./session.ts";
 import { type Reading, useRead } from "./use-read.ts";
-import { useWatches } from "./use-watches.ts";
-
-const BATCH_MS = 100;
+import { batched, useWatches } from "./use-watches.ts";
 
 /** Follows the readable services. Watches deliver instances; a list adds settings, and the new services of a prefix. */
 export function useServices(): Reading<Service[]> {
@@ -15,7 +13,7 @@ export function useServices(): Reading<Service[]> {
   const list = async () => (await Promise.all(readable.map((prefix) => client.services.list({ prefix })))).flat();
   const { data: listed, error } = useRead(list, [], hasAll && health.value?.ready ? 60_000 : 10_000);
   const { mirrors, version, follow } = useMemo(mirrorSet, []);
-  useWatches(hasAll ? [{ services: true }] : (listed ?? []).map(({ name }) => ({ service: name })), follow);
+  useWatches(serviceTargets(listed), follow);
   const isWatched = mirrors.get(ALL)?.complete !== undefined;
   const data = useMemo(
     () => (listed || isWatched ? mergeServices(listed ?? [], mirrors) : undefined),
@@ -24,14 +22,15 @@ export function useServices(): Reading<Service[]> {
   return { data, error: isWatched ? undefined : error };
 }
 
+/** Returns the watches that cover the readable services. */
+export function serviceTargets(known: readonly Service[] = []): Watched[] {
+  return denied("service:read", "") ? known.map(({ name }) => ({ service: name })) : [{ services: true }];
+}
+
 function mirrorSet() {
   const mirrors = new Map<string, InstanceMirror>();
   const version = signal(0);
-  let isScheduled = false;
-  const publish = (): void => {
-    isScheduled = false;
-    version.value++;
-  };
+  const publish = batched(() => version.value++);
   const follow = async (target: Watched, signal: AbortSignal): Promise<void> => {
     const name = "service" in target ? target.service : ALL;
     const mirror = new InstanceMirror();
@@ -39,8 +38,7 @@ function mirrorSet() {
     try {
       for await (const event of client.watch(target, { signal, instances: true })) {
         mirror.apply(event);
-        if (!isScheduled) setTimeout(publish, BATCH_MS);
-        isScheduled = true;
+        publish();
       }
     } finally {
       mirrors.delete(name);

@@ -1,7 +1,8 @@
 import type { Watched } from "@dister/client";
 import { useEffect, useMemo } from "preact/hooks";
-import { client } from "./session.ts";
+import { client, watchErrorCount } from "./session.ts";
 
+const BATCH_MS = 100;
 const PAUSE_MS = 500;
 const RETRY_MS = 5_000;
 
@@ -45,12 +46,28 @@ export function useChanges(targets: readonly Watched[], onChange: () => void): v
   );
 }
 
+/** Returns a function that calls `publish` soon, once for all calls until then. */
+export function batched(publish: () => void): () => void {
+  let isScheduled = false;
+  const run = (): void => {
+    isScheduled = false;
+    publish();
+  };
+  return () => {
+    if (!isScheduled) setTimeout(run, BATCH_MS);
+    isScheduled = true;
+  };
+}
+
 /** The client library bridges outages. Other errors are denials, which the session reports. */
 async function repeat(task: () => Promise<void>, signal: AbortSignal): Promise<void> {
   while (!signal.aborted) {
     const pauseMs = await task().then(
       () => PAUSE_MS,
-      () => RETRY_MS,
+      () => {
+        watchErrorCount.value++;
+        return RETRY_MS;
+      },
     );
     await new Promise((resolve) => setTimeout(resolve, pauseMs));
   }

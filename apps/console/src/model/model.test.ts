@@ -1,14 +1,17 @@
 import { execFileSync } from "node:child_process";
 import type { Instance } from "@dister/client";
+import { byResource } from "@dister/types";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { hrefOf, parseAddress } from "./address.ts";
 import { commandLine } from "./command-line.ts";
 import { diffLines } from "./diff.ts";
+import { clusterTimeline, instanceEvents } from "./events.ts";
 import { visible } from "./format.ts";
 import { ALL, InstanceMirror, mergeServices } from "./instance-mirror.ts";
 import { findProblems } from "./problems.ts";
 import { grantedPrefixes, missingRight } from "./rights.ts";
+import { filterServices } from "./services.ts";
 import type { Status } from "./status.ts";
 import { displayOf } from "./value.ts";
 
@@ -73,11 +76,16 @@ test("the state of a watch replaces earlier services only when it is complete", 
   }
 });
 
-test("problems include protection, disk, and lag, with critical ones first", () => {
+test("problems include protection, disk, lag, and shares, with critical ones first", () => {
   const status = {
     node: { name: "a" },
     disk: { freeBytes: 1, totalBytes: 20 },
     members: [{ name: "b", status: 1, lag: 5_000 }],
+    owners: [10, 8, 7].map((used) => ({
+      owner: `o${used}`,
+      used: byResource(() => used),
+      share: byResource(() => 10),
+    })),
   };
   const problems = findProblems(undefined, status as unknown as Status, [
     { name: "web", instances: [{ ...instance("1", "critical"), status: 0, retained: true }] },
@@ -86,5 +94,38 @@ test("problems include protection, disk, and lag, with critical ones first", () 
     "web is protected after a mass failure",
     "The disk of a is almost full",
     "b lags",
+    "The share of o10 is full",
+    "The share of o8 is almost full",
+  ]);
+});
+
+test.each([{ state: "critical" }, { state: "unknown" }, { state: "draining" }, { status: 1, weight: 0 }] as const)(
+  "a service whose only instance has %j is down, and comes first",
+  (fields) => {
+    const services = [
+      { name: "a", instances: [instance("1"), { ...instance("2", "critical"), status: 0 as const }] },
+      { name: "z", instances: [{ ...instance("1"), status: 0 as const, ...fields }] },
+    ];
+    expect(findProblems(undefined, undefined, services).map(({ level }) => level)).toEqual(["down", "critical"]);
+    expect(filterServices(services, {}).map(({ name }) => name)).toEqual(["z", "a"]);
+  },
+);
+
+test("the timeline has the newest event first, joins equal ones, and omits changes of other fields", () => {
+  const changes: [Instance | null, Instance | null][] = [
+    [null, instance("1")],
+    [null, instance("2")],
+    [instance("1"), { ...instance("1"), tags: ["new"] }],
+    [instance("1"), instance("1", "critical")],
+    [instance("2"), null],
+  ];
+  const events = changes.flatMap(([previous, instance], logid) => {
+    const [id, time] = [(instance ?? previous)!.id, new Date(0).toISOString()];
+    return instanceEvents({ type: "instance", name: "web", id, instance, previous, time, logid });
+  });
+  expect(clusterTimeline(events, [], []).map(({ text }) => text)).toEqual([
+    "2: removed",
+    "1: critical",
+    "2 instances: registered",
   ]);
 });

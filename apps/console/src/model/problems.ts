@@ -1,12 +1,15 @@
 import type { HealthReport, NodeView, Service } from "@dister/client";
-import { isInUse } from "@dister/types";
+import { fullness, isInUse, type OwnerUsage } from "@dister/types";
 import { hrefOf } from "./address.ts";
 import { bytesText, countText, durationText, numberText } from "./format.ts";
-import { isProtected, stateCounts } from "./services.ts";
+import { isDown, isProtected, stateCounts } from "./services.ts";
 import type { Status } from "./status.ts";
 
+/** Most urgent first. */
+const LEVELS = ["down", "critical", "warning"] as const;
+
 export interface Problem {
-  readonly level: "critical" | "warning";
+  readonly level: (typeof LEVELS)[number];
   readonly title: string;
   readonly detail: string;
   readonly href: string;
@@ -14,8 +17,10 @@ export interface Problem {
 
 const LAG_ENTRIES_MAX = 1_000;
 const DISK_FREE_SHARE_MIN = 0.1;
+/** Part of a limit from which its use is marked. */
+export const WARNING_PART = 0.8;
 
-/** Returns what needs attention, critical problems first. */
+/** Returns what needs attention, most urgent first. */
 export function findProblems(
   health: HealthReport | undefined,
   status: Status | undefined,
@@ -24,15 +29,16 @@ export function findProblems(
   return [
     ...nodeProblems(health, status),
     ...(status?.members ?? []).flatMap(memberProblems),
+    ...(status?.owners ?? []).flatMap(shareProblems),
     ...services.flatMap(serviceProblems),
-  ].sort((a, b) => a.level.localeCompare(b.level));
+  ].sort((a, b) => LEVELS.indexOf(a.level) - LEVELS.indexOf(b.level));
 }
 
 function* nodeProblems(health: HealthReport | undefined, status: Status | undefined): Generator<Problem> {
   const href = hrefOf("members");
   if (health?.ready === false) {
     const title = health.leader === null ? "No leader" : "This node is not ready";
-    yield { level: "critical", title, detail: status?.waitingFor ?? health.reason ?? "", href };
+    yield { level: "down", title, detail: status?.waitingFor ?? health.reason ?? "", href };
   }
   if (status?.disk && status.disk.freeBytes < status.disk.totalBytes * DISK_FREE_SHARE_MIN) {
     const detail = `${bytesText(status.disk.freeBytes)} of ${bytesText(status.disk.totalBytes)} free`;
@@ -49,13 +55,23 @@ function memberProblems({ name, status, silentMs, mark, lag }: NodeView): Proble
   return [{ level: "warning", title: `${name} lags`, detail: `${numberText(lag)} entries behind the leader`, href }];
 }
 
+function shareProblems(usage: OwnerUsage): Problem[] {
+  const part = fullness(usage);
+  if (part < WARNING_PART) return [];
+  const title = `The share of ${usage.owner ?? "records without an owner"} is ${part < 1 ? "almost full" : "full"}`;
+  const detail = `${Math.floor(100 * part)} % used; writes beyond it are refused`;
+  return [{ level: "warning", title, detail, href: hrefOf("usage") }];
+}
+
 function serviceProblems(service: Service): Problem[] {
   const { name, instances } = service;
+  const detail = `${numberText(instances.filter(isInUse).length)} of ${countText(instances.length, "instance")} in use`;
+  const href = hrefOf(`services/${name}`);
+  if (isDown(service)) return [{ level: "down", title: `${name} is down`, detail, href }];
   const [worst] = stateCounts(instances);
   if (worst?.state !== "critical" && worst?.state !== "warning") return [];
   const title = isProtected(service)
     ? `${name} is protected after a mass failure`
     : `${name} has ${countText(worst.count, worst.state === "critical" ? "critical instance" : "warning")}`;
-  const detail = `${numberText(instances.filter(isInUse).length)} of ${countText(instances.length, "instance")} in use`;
-  return [{ level: worst.state, title, detail, href: hrefOf(`services/${name}`) }];
+  return [{ level: worst.state, title, detail, href }];
 }

@@ -1,5 +1,5 @@
 import type { Instance, Service } from "@dister/client";
-import { instanceAddress, writtenAddress } from "@dister/types";
+import { instanceAddress, isInUse, writtenAddress } from "@dister/types";
 
 /** Most urgent first. */
 export const STATES = ["critical", "warning", "unknown", "draining", "maintenance", "passing"] as const;
@@ -14,6 +14,11 @@ export interface Filter {
 export function stateCounts(instances: readonly Instance[]) {
   const counts = STATES.map((state) => ({ state, count: instances.filter((one) => one.state === state).length }));
   return counts.filter(({ count }) => count > 0);
+}
+
+/** True if it has instances, and a caller can choose none. */
+export function isDown({ instances }: Service): boolean {
+  return instances.length > 0 && !instances.some((one) => isInUse(one) && one.weight !== 0);
 }
 
 /** True while critical instances remain in use after a mass failure. */
@@ -41,11 +46,16 @@ export function filterInstances({ name, instances }: Service, { search, state, t
 /** Returns the matching services, most urgent first. */
 export function filterServices(services: readonly Service[], filter: Filter): Service[] {
   return services
-    .map((service) => ({ service, name: service.name, instances: filterInstances(service, filter) }))
+    .map((service) => ({
+      service,
+      name: service.name,
+      down: Number(isDown(service)),
+      instances: filterInstances(service, filter),
+    }))
     .filter(
       ({ name, instances }) => instances.length > 0 || (!filter.state && !filter.tag && contains(name, filter.search)),
     )
-    .sort((a, b) => rankOf(a.instances[0]) - rankOf(b.instances[0]) || a.name.localeCompare(b.name))
+    .sort((a, b) => b.down - a.down || rankOf(a.instances[0]) - rankOf(b.instances[0]) || a.name.localeCompare(b.name))
     .map(({ service }) => service);
 }
 

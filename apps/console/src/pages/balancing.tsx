@@ -45,18 +45,18 @@ export function Balancing({ service: { name, instances } }: { service: Service }
               columns={[
                 ["Instance", ({ id }) => visible(id)],
                 [
-                  "Weight",
+                  "Share",
                   ({ effectiveWeight }) => `${numberText((100 * effectiveWeight) / (totalWeight || 1))} %`,
-                  "narrow optional",
+                  "number optional",
                 ],
                 [
                   "Reason",
                   ({ summary, chosen }) => (
-                    <span class="muted" title={summary}>
-                      {chosen && <Badge state="leader" text="chosen" />} {summary.replace("; chosen", "")}
+                    <span class="muted">
+                      {chosen && <Badge state="leader" text="chosen" />} {visible(summary.replace("; chosen", ""))}
                     </span>
                   ),
-                  "broad",
+                  "broad wrapped",
                 ],
               ]}
             />

@@ -1,22 +1,35 @@
 import type { Instance, InstanceChecks, Service } from "@dister/client";
+import { isReportMeta } from "@dister/model";
 import { isInUse } from "@dister/types";
 import { removeInstance, toggleDrain } from "../actions/services.ts";
+import type { InstanceEvent } from "../model/events.ts";
 import { countText, numberText, visible } from "../model/format.ts";
+import { refusalText, shownReports, usageText } from "../model/reports.ts";
 import { addressOf } from "../model/services.ts";
 import type { Status } from "../model/status.ts";
 import { ActionButton } from "../parts/action-dialog.tsx";
 import { Ago, Badge, Tags } from "../parts/labels.tsx";
 import { Card, Facts } from "../parts/layout.tsx";
+import { Timeline } from "../parts/timeline.tsx";
+
+const CHANGES_MAX = 8;
 
 interface InstanceProps {
   service: Service;
   instance: Instance;
   results: InstanceChecks | undefined;
   status: Status | undefined;
+  /** Of its service. */
+  events: readonly InstanceEvent[];
 }
 
-export function InstanceCard({ service, instance, results, status }: InstanceProps) {
-  const { id, state, since, tags, meta } = instance;
+export function InstanceCard({ service, instance, results, status, events }: InstanceProps) {
+  const { id, state, since, tags } = instance;
+  const meta = Object.entries(instance.meta ?? {}).filter(([name]) => !isReportMeta(name));
+  const changes = events
+    .filter((event) => event.id === id)
+    .slice(-CHANGES_MAX)
+    .reverse();
   const checks = results?.checks ?? (results ? [{ id: "", type: service.type, observers: results.observers }] : []);
   const nameOf = (member: string) => status?.members.find((one) => one.id === member)?.name ?? member;
   const tools = (
@@ -27,6 +40,12 @@ export function InstanceCard({ service, instance, results, status }: InstancePro
   );
   return (
     <Card title={id} note={<Badge state={state} />} tools={tools}>
+      {shownReports(service.name, instance).map((report) => (
+        <div key={report.key} class="part stack">
+          <p>It {visible(usageText(service.name, report))}.</p>
+          {report.refused && <p class="notice critical">It {visible(refusalText(service.name, report)!)}</p>}
+        </div>
+      ))}
       {checks.map((check) => (
         <div key={check.id} class="part stack">
           <h3>
@@ -49,15 +68,21 @@ export function InstanceCard({ service, instance, results, status }: InstancePro
           of={{
             Address: visible(instance.url ?? addressOf(instance)),
             "In use": isInUse(instance) ? "yes" : "no",
-            "Last change": since && <Ago time={since} />,
+            "Last change": changes.length === 0 && since && <Ago time={since} />,
             Checks: instance.checks?.length === 0 && "none",
             Weight: instance.weight,
             Lease: instance.lease,
             Tags: tags && <Tags tags={tags} />,
-            Meta: meta && <Tags tags={Object.entries(meta).map((pair) => pair.join(": "))} />,
+            Meta: meta.length > 0 && <Tags tags={meta.map((pair) => pair.join(": "))} />,
           }}
         />
       </div>
+      {changes.length > 0 && (
+        <div>
+          <h3 class="part caption">Last changes</h3>
+          <Timeline entries={changes} />
+        </div>
+      )}
     </Card>
   );
 }

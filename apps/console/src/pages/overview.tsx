@@ -1,15 +1,22 @@
 import { denied, health } from "../live/session.ts";
 import type { Cluster } from "../live/use-cluster.ts";
+import { useEvents } from "../live/use-events.ts";
+import { serviceTargets } from "../live/use-services.ts";
 import { hrefOf } from "../model/address.ts";
-import { bytesText, countText, visible } from "../model/format.ts";
+import { clusterTimeline } from "../model/events.ts";
+import { countText, visible } from "../model/format.ts";
 import { roleOf } from "../model/status.ts";
-import { Chart } from "../parts/chart.tsx";
 import { Badge, MemberState } from "../parts/labels.tsx";
 import { Card, Loaded, Page } from "../parts/layout.tsx";
+import { Timeline } from "../parts/timeline.tsx";
+import { RolloutLines } from "./rollout.tsx";
 
 const PROBLEMS_MAX = 12;
+const EVENTS_MAX = 20;
 
-export function OverviewPage({ problems, samples, services, status }: Cluster) {
+export function OverviewPage({ problems, rollouts, services, status }: Cluster) {
+  const events = useEvents(serviceTargets(services.data));
+  const timeline = clusterTimeline(events, rollouts, status.data?.leaders ?? []).slice(0, EVENTS_MAX);
   const members = status.data?.members;
   const leader = members?.find(({ id }) => id === health.value?.leader);
   const summary = [
@@ -52,14 +59,7 @@ export function OverviewPage({ problems, samples, services, status }: Cluster) {
           )}
         </Loaded>
       </Card>
-      <div class="charts">
-        <Chart title="Instances in use" samples={samples} figure="inUse" tone="passing" />
-        <Chart title="Critical instances" samples={samples} figure="critical" tone="critical" />
-        <Chart title="Log entries / s" samples={samples} figure="entriesPerSecond" />
-        <Chart title="Lag in entries" samples={samples} figure="lag" />
-        <Chart title="Keys" samples={samples} figure="keys" />
-        <Chart title="Data on disk" samples={samples} figure="diskBytes" format={bytesText} />
-      </div>
+      <RolloutLines rollouts={rollouts} />
       <div class="members">
         {members
           ?.toSorted((a, b) => a.name.localeCompare(b.name))
@@ -73,6 +73,9 @@ export function OverviewPage({ problems, samples, services, status }: Cluster) {
             </a>
           ))}
       </div>
+      <Card title="Recent events">
+        {timeline.length > 0 ? <Timeline entries={timeline} /> : <p class="empty">No recent events.</p>}
+      </Card>
     </Page>
   );
 }

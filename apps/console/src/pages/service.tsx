@@ -1,26 +1,36 @@
-import type { InstanceChecks, Service } from "@dister/client";
+import type { Instance, InstanceChecks, Service } from "@dister/client";
 import { isInUse } from "@dister/types";
-import { useRef } from "preact/hooks";
+import { useEffect, useRef } from "preact/hooks";
 import { register, removeService } from "../actions/services.ts";
 import { hrefWith, route } from "../live/route.ts";
 import { client, denied } from "../live/session.ts";
 import type { Cluster } from "../live/use-cluster.ts";
-import { REFRESH_MS, useRead } from "../live/use-read.ts";
+import { useEvents } from "../live/use-events.ts";
+import { useRead } from "../live/use-read.ts";
 import { countText, durationText, numberText, visible } from "../model/format.ts";
-import { filterInstances, isProtected, STATES } from "../model/services.ts";
+import { refusalText, shownReports, versionText } from "../model/reports.ts";
+import { addressOf, filterInstances, isDown, isProtected, STATES } from "../model/services.ts";
 import type { Status } from "../model/status.ts";
 import { ActionButton } from "../parts/action-dialog.tsx";
 import { Detail } from "../parts/detail.tsx";
 import { InstanceFilters } from "../parts/filters.tsx";
-import { Badge } from "../parts/labels.tsx";
+import { Badge, Tags } from "../parts/labels.tsx";
 import { Loaded, Notice, Page } from "../parts/layout.tsx";
 import { Table } from "../parts/table.tsx";
 import { Balancing } from "./balancing.tsx";
+import { Callers } from "./callers.tsx";
 import { InstanceCard } from "./instance-card.tsx";
+import { RolloutCard } from "./rollout.tsx";
 
-export function ServicePage({ services, status }: Cluster) {
+/** Outputs, latencies, and counts of checks change without an event. */
+const CHECKS_REFRESH_MS = 30_000;
+/** Least time from a change of a state until the checks are read again, for each 1,000 instances: the reply has all of them. */
+const CHECKS_DELAY_MS = 500;
+
+export function ServicePage({ services, rollouts, status }: Cluster) {
   const { name } = route.value;
   const service = services.data?.find((one) => one.name === name);
+  const rollout = rollouts.find((one) => one.service === name);
   const tools = service && (
     <>
       <ActionButton action={register(service)} />
@@ -29,6 +39,8 @@ export function ServicePage({ services, status }: Cluster) {
   );
   return (
     <Page title={name} note={service && summaryOf(service)} tools={tools}>
+      <Notice text={service && isDown(service) && "Down: callers can choose no instance."} />
+      {rollout && <RolloutCard rollout={rollout} instances={service?.instances ?? []} />}
       <Loaded from={services} denial={denied("service:read", name)}>
         {() =>
           service ? (
@@ -45,12 +57,8 @@ export function ServicePage({ services, status }: Cluster) {
 function Instances({ service, status }: { service: Service; status: Status | undefined }) {
   const { name, instances } = service;
   const { query } = route.value;
-  // The reply has all instances, so large services refresh less often.
-  const checks = useRead(
-    () => client.services.checks(name),
-    [name],
-    REFRESH_MS * Math.ceil((instances.length || 1) / 1_000),
-  );
+  const checks = useChecks(service);
+  const events = useEvents([{ service: name }]);
   const results = new Map(checks.data?.instances.map((one) => [one.id, one]));
   const rows = filterInstances(service, query);
   // The selection starts at the most urgent instance, and remains when the order changes.
@@ -64,48 +72,105 @@ function Instances({ service, status }: { service: Service; status: Status | und
         text={isProtected(service) && "Protected: many instances failed together, so critical ones remain in use."}
       />
       <Notice level="warning" text={checks.error && `Check results cannot be refreshed: ${checks.error.message}`} />
-      <div class="split">
-        <div class="stack">
-          <InstanceFilters instances={instances} />
-          <div class="card">
-            <Table
-              label="Instances"
-              rows={rows}
-              idOf={({ id }) => id}
-              empty="No instances."
-              columns={[
-                [
-                  "Instance",
-                  ({ id }) => (
-                    <a href={hrefWith({ instance: id })} aria-current={id === selected?.id}>
-                      {visible(id)}
-                    </a>
-                  ),
-                ],
-                ["State", ({ state }) => <Badge state={state} />, "narrow"],
-                [
-                  "Last output",
-                  ({ id }) => <code class="muted">{worstOutput(results.get(id))}</code>,
-                  "broad optional",
-                ],
-              ]}
-            />
-          </div>
-          {instances.length > 0 && <Balancing service={service} />}
-        </div>
+      <InstanceFilters instances={instances} />
+      <div class="card">
+        <InstanceTable name={name} rows={rows} results={results} selectedId={selected?.id} />
+      </div>
+      <div class="halves">
         {selected && (
           <Detail id={query["instance"]}>
-            <InstanceCard service={service} instance={selected} results={results.get(selected.id)} status={status} />
+            <InstanceCard
+              service={service}
+              instance={selected}
+              results={results.get(selected.id)}
+              status={status}
+              events={events}
+            />
           </Detail>
         )}
+        <div class="stack">
+          <Callers name={name} />
+          {instances.length > 0 && <Balancing service={service} />}
+        </div>
       </div>
     </>
   );
 }
 
-function worstOutput(results: InstanceChecks | undefined): string {
+/** Reads the results of the checks, again after each change of a state. */
+function useChecks({ name, instances }: Service) {
+  const checks = useRead(() => client.services.checks(name), [name], CHECKS_REFRESH_MS);
+  const states = instances.map(({ id, state }) => `${id} ${state}`).join();
+  const read = useRef({ states, isScheduled: false }).current;
+  useEffect(() => {
+    if (read.states === states) return;
+    read.states = states;
+    if (read.isScheduled) return;
+    read.isScheduled = true;
+    const refresh = (): void => {
+      read.isScheduled = false;
+      checks.refresh();
+    };
+    setTimeout(refresh, (CHECKS_DELAY_MS * instances.length) / 1_000);
+  }, [states]);
+  return checks;
+}
+
+interface InstanceTableProps {
+  name: string;
+  rows: readonly Instance[];
+  results: ReadonlyMap<string, InstanceChecks>;
+  selectedId: string | undefined;
+}
+
+function InstanceTable({ name, rows, results, selectedId }: InstanceTableProps) {
+  const link = ({ id }: Instance) => (
+    <a href={hrefWith({ instance: id })} aria-current={id === selectedId}>
+      {visible(id)}
+    </a>
+  );
+  const versions = (instance: Instance) =>
+    shownReports(name, instance).map((report) => (
+      <small key={report.key} class={`version ${report.trial === undefined ? "unknown" : "trial"}`} title={report.key}>
+        {visible(versionText(name, report))}
+      </small>
+    ));
+  const reason = (instance: Instance): string => {
+    const refusals = shownReports(name, instance).map((report) => refusalText(name, report));
+    return [failingOutput(results.get(instance.id)), ...refusals].filter(Boolean).join(" · ");
+  };
+  const hasReports = rows.some((one) => shownReports(name, one).length > 0);
+  return (
+    <Table
+      label="Instances"
+      rows={rows}
+      idOf={({ id }) => id}
+      empty="No instances."
+      columns={[
+        ["Instance", link],
+        ["State", ({ state }) => <Badge state={state} />, "state"],
+        ["Address", (one) => visible(addressOf(one)), "optional"],
+        ["Weight", ({ weight }) => weight, "number optional"],
+        ["Tags", ({ tags }) => <Tags tags={tags} />, "optional"],
+        ...(hasReports ? [["Runs", versions, "versions"] as const] : []),
+        ...(rows.some(reason)
+          ? [
+              [
+                "Reason",
+                (one: Instance) => <span class="muted">{visible(reason(one))}</span>,
+                "reasons wrapped optional",
+              ] as const,
+            ]
+          : []),
+      ]}
+    />
+  );
+}
+
+function failingOutput(results: InstanceChecks | undefined): string {
   const reports = results?.checks?.flatMap(({ observers }) => observers) ?? results?.observers ?? [];
-  return visible(reports.toSorted((a, b) => STATES.indexOf(a.state) - STATES.indexOf(b.state))[0]?.output ?? "");
+  const [worst] = reports.toSorted((a, b) => STATES.indexOf(a.state) - STATES.indexOf(b.state));
+  return worst?.state === "passing" ? "" : (worst?.output ?? "");
 }
 
 function summaryOf({ instances, slowStartMs, forgetMs, protect }: Service): string {

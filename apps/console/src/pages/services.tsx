@@ -5,14 +5,15 @@ import { denied } from "../live/session.ts";
 import type { Cluster } from "../live/use-cluster.ts";
 import { hrefOf } from "../model/address.ts";
 import { countText, numberText } from "../model/format.ts";
-import { filterServices, isProtected, stateCounts, tagsOf } from "../model/services.ts";
+import { filterServices, isDown, isProtected, stateCounts, tagsOf } from "../model/services.ts";
 import { ActionButton } from "../parts/action-dialog.tsx";
 import { InstanceFilters } from "../parts/filters.tsx";
 import { Badge, Tags } from "../parts/labels.tsx";
 import { Loaded, Page } from "../parts/layout.tsx";
 import { Table } from "../parts/table.tsx";
+import { RolloutLines } from "./rollout.tsx";
 
-export function ServicesPage({ services }: Cluster) {
+export function ServicesPage({ services, rollouts }: Cluster) {
   const { query } = route.value;
   const all = services.data ?? [];
   const instances = all.flatMap(({ instances }) => instances);
@@ -22,6 +23,7 @@ export function ServicesPage({ services }: Cluster) {
       note={`${countText(all.length, "service")} · ${countText(instances.length, "instance")}`}
       tools={<ActionButton action={register()} />}
     >
+      <RolloutLines rollouts={rollouts} />
       <InstanceFilters instances={instances} />
       <div class="card">
         <Loaded from={services} denial={denied("service:read")}>
@@ -49,6 +51,7 @@ function Counts(service: Service) {
   if (service.instances.length === 0) return <span class="muted">No instances</span>;
   return (
     <>
+      {isDown(service) && <Badge state="down" />}
       {isProtected(service) && <Badge state="warning" text="protected" />}
       {stateCounts(service.instances).map(({ state, count }) => (
         <Badge key={state} state={state} text={`${numberText(count)} ${state}`} />

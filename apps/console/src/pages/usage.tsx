@@ -3,6 +3,7 @@ import { client, denied } from "../live/session.ts";
 import type { Cluster } from "../live/use-cluster.ts";
 import { REFRESH_MS, useRead } from "../live/use-read.ts";
 import { bytesText, numberText, visible } from "../model/format.ts";
+import { WARNING_PART } from "../model/problems.ts";
 import { Badge } from "../parts/labels.tsx";
 import { Card, Loaded, Page } from "../parts/layout.tsx";
 import { Table } from "../parts/table.tsx";
@@ -25,9 +26,6 @@ const TITLES: Readonly<Record<Resource | NodeResource, string>> = {
 };
 
 type Use = Omit<AccountUse, "resource"> & { readonly resource: Resource | NodeResource };
-
-/** Part of a limit from which its use is marked. */
-const WARNING_PART = 0.8;
 
 export function UsagePage({ status }: Cluster) {
   // Every caller can read its own use.

@@ -4,7 +4,7 @@ import { durationText, visible } from "../model/format.ts";
 
 const TAGS_MAX = 50;
 
-const nowMs = signal(Date.now());
+export const nowMs = signal(Date.now());
 setInterval(() => {
   nowMs.value = Date.now();
 }, 1_000);

@@ -7,7 +7,7 @@ const ROW_PX = 44;
 const WINDOW_ROWS = 40;
 const ROWS_ABOVE = 12;
 
-/** Classes: `narrow` and `broad` set the width; `optional` hides the column in a narrow table; `actions` aligns buttons. */
+/** Classes: `narrow` and `broad` set the width; `wrapped` has several lines; `optional` hides the column in a narrow table; `actions` aligns buttons. */
 type Column<Row> = readonly [title: string, cell: (row: Row) => ComponentChildren, classes?: string];
 
 interface TableProps<Row> {

@@ -1,0 +1,49 @@
+import type { Service, Watched } from "@dister/client";
+import { type Rollout, rolloutKey } from "@dister/model";
+import { signal } from "@preact/signals";
+import { useMemo } from "preact/hooks";
+import { rolloutCandidates } from "../model/rollouts.ts";
+import { route } from "./route.ts";
+import { client, denied } from "./session.ts";
+import { useWatches } from "./use-watches.ts";
+
+/** Each has a watch of its own. */
+const SERVICES_MAX = 100;
+
+/** Follows the latest rollouts of the open service, and of those whose instances follow a key. */
+export function useRollouts(services: readonly Service[] | undefined): Rollout[] {
+  const { rollouts, follow } = useMemo(rolloutSet, []);
+  const { page, name } = route.value;
+  const candidates = useMemo(() => rolloutCandidates(services ?? []), [services]);
+  const keys = [...new Set(page === "services" && name ? [name, ...candidates] : candidates)]
+    .map(rolloutKey)
+    .filter((key) => !denied("kv:read", key))
+    .slice(0, SERVICES_MAX);
+  // Only the lock shows that the process of a rollout has died.
+  const running = keys.filter((key) => rollouts.value.get(key)?.status === "running");
+  useWatches([...keys.map((key) => ({ key })), ...running.map((lock) => ({ lock }))], follow);
+  return keys.flatMap((key) => rollouts.value.get(key) ?? []);
+}
+
+function rolloutSet() {
+  const rollouts = signal<ReadonlyMap<string, Rollout | undefined>>(new Map());
+  const lastReads = new Map<string, unknown>();
+  const read = async (key: string): Promise<void> => {
+    const service = key.slice(0, -rolloutKey("").length);
+    const reading = client.rollouts.get(service);
+    lastReads.set(key, reading);
+    const rollout = await reading;
+    // Whoever can write the key could otherwise direct the abort at another service.
+    if (lastReads.get(key) === reading)
+      rollouts.value = new Map(rollouts.value).set(key, rollout && { ...rollout, service });
+  };
+  const follow = async (target: Watched, signal: AbortSignal): Promise<void> => {
+    const key = Object.values(target)[0] as string;
+    let isOutdated = true;
+    for await (const { type } of client.watch(target, { signal })) {
+      if (isOutdated || type !== "progress") await read(key);
+      isOutdated = type === "compacted";
+    }
+  };
+  return { rollouts, follow };
+}

@@ -1,0 +1,87 @@
+import type { Instance, WatchEvent } from "@dister/client";
+import type { Rollout } from "@dister/model";
+import { hrefOf } from "./address.ts";
+import { countText } from "./format.ts";
+import { refusalText, shownReports, usageText } from "./reports.ts";
+import { progressText, ROLLOUT_TONES, rolloutTitle, statusText } from "./rollouts.ts";
+import type { Leadership } from "./status.ts";
+
+/** An entry of a timeline. */
+export interface Happening {
+  /** ISO 8601. */
+  readonly time: string;
+  readonly tone: string;
+  readonly subject?: string | undefined;
+  readonly href?: string | undefined;
+  readonly text: string;
+  readonly detail?: string | undefined;
+}
+
+export interface InstanceEvent extends Happening {
+  readonly service: string;
+  readonly id: string;
+}
+
+type Description = Pick<Happening, "tone" | "text" | "detail">;
+
+/** Returns what matters to an operator in an event of a watch with `recent` and `previous`. */
+export function instanceEvents(event: WatchEvent): InstanceEvent[] {
+  if (event.type !== "instance" || event.time === undefined) return [];
+  const { name: service, id, time, instance, previous, output, expired } = event;
+  const found: Description[] = [];
+  if (instance === null) {
+    found.push(expired ? { tone: "warning", text: "expired with its lease" } : { tone: "unknown", text: "removed" });
+  } else if (previous) {
+    if (instance.state !== previous.state) found.push({ tone: instance.state, text: instance.state, detail: output });
+    const known = new Set(reportDescriptions(service, previous).map(({ text }) => text));
+    found.push(...reportDescriptions(service, instance).filter(({ text }) => !known.has(text)));
+  } else found.push({ tone: "unknown", text: "registered" });
+  return found.map((description) => ({ service, id, time, ...description }));
+}
+
+function reportDescriptions(service: string, instance: Instance): Description[] {
+  return shownReports(service, instance).flatMap((report) => {
+    const usage = { tone: report.trial === undefined ? "unknown" : "trial", text: usageText(service, report) };
+    const refusal = refusalText(service, report);
+    return refusal === undefined ? [usage] : [usage, { tone: "critical", text: refusal }];
+  });
+}
+
+/** Returns the newest entries first. Equal events of a service that follow each other are one entry. */
+export function clusterTimeline(
+  events: readonly InstanceEvent[],
+  rollouts: readonly Rollout[],
+  leaders: readonly Leadership[],
+): Happening[] {
+  const runs: InstanceEvent[][] = [];
+  for (const event of events) {
+    const first = runs.at(-1)?.[0];
+    if (first?.service === event.service && first.text === event.text) runs.at(-1)!.push(event);
+    else runs.push([event]);
+  }
+  const all = [...leaders.map(election), ...rollouts.flatMap(rolloutHappenings), ...runs.map(runHappening)];
+  return all.reverse().sort((a, b) => Date.parse(b.time) - Date.parse(a.time));
+}
+
+function runHappening(run: readonly InstanceEvent[]): Happening {
+  const last = run.at(-1)!;
+  const count = new Set(run.map(({ id }) => id)).size;
+  const href = hrefOf(`services/${last.service}`, count === 1 ? { instance: last.id } : {});
+  const text = `${count === 1 ? last.id : countText(count, "instance")}: ${last.text}`;
+  return { ...last, subject: last.service, href, text };
+}
+
+function rolloutHappenings(rollout: Rollout): Happening[] {
+  const { service, status, startedAt, startedBy, updatedAt, message } = rollout;
+  const about = { subject: service, href: hrefOf(`services/${service}`) };
+  const title = rolloutTitle(rollout);
+  const start = { ...about, time: startedAt, tone: "trial", text: `${title} started by ${startedBy}`, detail: message };
+  if (status === "running") return [start];
+  const end = { tone: ROLLOUT_TONES[status], text: `${title}: ${statusText(rollout)}`, detail: progressText(rollout) };
+  return [start, { ...about, time: updatedAt, ...end }];
+}
+
+function election({ name, leader, since, reason }: Leadership): Happening {
+  const subject = name ?? leader;
+  return { time: since, tone: "leader", subject, href: hrefOf("members"), text: "elected as leader", detail: reason };
+}

@@ -1,0 +1,27 @@
+import type { Instance } from "@dister/client";
+import { type ConfigReport, configReports, restartKey } from "@dister/model";
+
+/** Returns the reports of an instance, without that of restarts while it has none. */
+export function shownReports(service: string, { meta }: Pick<Instance, "meta">): ConfigReport[] {
+  return configReports(meta).filter(({ key, trial, refused }) => key !== restartKey(service) || (trial ?? refused));
+}
+
+/** What an instance uses, as a label. */
+export function versionText(service: string, { key, version, trial }: ConfigReport): string {
+  if (key === restartKey(service)) return trial === undefined ? "running" : "restarted";
+  if (trial !== undefined) return "on trial";
+  return version === undefined ? "no version" : `version ${version}`;
+}
+
+/** What an instance uses, as a sentence without its subject. */
+export function usageText(service: string, { key, version, trial }: ConfigReport): string {
+  if (key === restartKey(service)) return trial === undefined ? "runs as before" : "has restarted";
+  if (trial !== undefined) return `has a new value of ${key} on trial`;
+  return version === undefined ? `runs no stored version of ${key}` : `runs version ${version} of ${key}`;
+}
+
+export function refusalText(service: string, { key, refused }: ConfigReport): string | undefined {
+  if (refused === undefined) return undefined;
+  const value = refused.version === undefined ? "a new value" : `version ${refused.version}`;
+  return `has refused ${key === restartKey(service) ? "the restart" : `${value} of ${key}`}: ${refused.reason}`;
+}

@@ -1,0 +1,45 @@
+import { CLIENT_NAME, client } from "../live/session.ts";
+import { RARE_REFRESH_MS, useRead } from "../live/use-read.ts";
+import { countText, visible } from "../model/format.ts";
+import { Badge } from "../parts/labels.tsx";
+import { Card, Loaded, Notice } from "../parts/layout.tsx";
+import { Table } from "../parts/table.tsx";
+
+/** The programs that follow a service. */
+export function Callers({ name }: { name: string }) {
+  const list = useRead(() => client.followers({ service: name }), [name], RARE_REFRESH_MS);
+  return (
+    <Card title="Callers" note={list.data?.omitted ? `without ${countText(list.data.omitted, "other")}` : ""}>
+      <Loaded from={list}>
+        {({ followers, unreachable }) => (
+          <>
+            <Notice
+              level="warning"
+              text={unreachable.length > 0 && `Missing: the callers at ${unreachable.join(", ")}.`}
+            />
+            <Table
+              label="Callers"
+              rows={followers.filter((one) => one.acknowledges || one.name !== CLIENT_NAME)}
+              empty="No program follows this service. Callers that use DNS are not listed."
+              columns={[
+                ["Program", ({ name }) => <strong>{visible(name)}</strong>],
+                ["Address", ({ address }) => address],
+                ["Token", ({ token }) => visible(token ?? ""), "optional"],
+                [
+                  "State",
+                  ({ connected, acknowledges }) =>
+                    connected ? (
+                      <Badge state={acknowledges ? "passing" : "unknown"} text={acknowledges ? "calls" : "watches"} />
+                    ) : (
+                      <Badge state="warning" text="disconnected" />
+                    ),
+                  "narrow",
+                ],
+              ]}
+            />
+          </>
+        )}
+      </Loaded>
+    </Card>
+  );
+}

@@ -1,0 +1,177 @@
+import type { Instance } from "@dister/client";
+import type { Rollout, RolloutStatus } from "@dister/model";
+import { abortRollout } from "../actions/services.ts";
+import { hrefWith } from "../live/route.ts";
+import { hrefOf } from "../model/address.ts";
+import { countText, durationText, numberText, visible } from "../model/format.ts";
+import { versionText } from "../model/reports.ts";
+import {
+  currentStage,
+  isRecent,
+  isReturning,
+  type Participant,
+  participants,
+  progressText,
+  ROLLOUT_TONES,
+  rolloutTitle,
+  statusText,
+} from "../model/rollouts.ts";
+import { ActionButton } from "../parts/action-dialog.tsx";
+import { Ago, Badge, nowMs } from "../parts/labels.tsx";
+import { Card } from "../parts/layout.tsx";
+
+/** Of one stage. */
+const INSTANCES_SHOWN_MAX = 8;
+const OTHERS_TITLES: Partial<Record<RolloutStatus, string>> = { running: "Not chosen yet", done: "In no stage" };
+
+/** A line for each rollout that runs, or has just ended without its change. */
+export function RolloutLines({ rollouts }: { rollouts: readonly Rollout[] }) {
+  const shown = rollouts.filter((one) => one.status !== "done" && isRecent(one, nowMs.value));
+  if (shown.length === 0) return null;
+  return (
+    <Card title="Rollouts">
+      <ul class="problems">
+        {shown.map((rollout) => (
+          <li key={rollout.service}>
+            <a href={hrefOf(`services/${rollout.service}`)}>
+              <Status rollout={rollout} />
+              <strong>{visible(`${rollout.service}: ${rollout.message ?? rolloutTitle(rollout)}`)}</strong>
+              <span class="muted">{visible(progressText(rollout))}</span>
+            </a>
+          </li>
+        ))}
+      </ul>
+    </Card>
+  );
+}
+
+function Status({ rollout }: { rollout: Rollout }) {
+  return <Badge state={ROLLOUT_TONES[rollout.status]} text={visible(statusText(rollout))} />;
+}
+
+export function RolloutCard({ rollout, instances }: { rollout: Rollout; instances: readonly Instance[] }) {
+  const { status, message, startedBy, startedAt } = rollout;
+  const { stages, others } = participants(rollout, instances);
+  const returningCount = stages.flat().filter(({ report }) => isReturning(rollout, report)).length;
+  const hasStages = returningCount > 0 || isRecent(rollout, Date.now());
+  const tools = status === "running" && <ActionButton action={abortRollout(rollout)} />;
+  return (
+    <Card title={rolloutTitle(rollout)} note={<Status rollout={rollout} />} tools={tools}>
+      <div class="part stack rollout">
+        <p class="row between">
+          {message && <q>{visible(message)}</q>}
+          <span class="muted">
+            Started by {visible(startedBy)}, <Ago time={startedAt} />
+          </span>
+        </p>
+        {status !== "running" && <Outcome rollout={rollout} returningCount={returningCount} />}
+        {hasStages && (
+          <ol class="stages" aria-label="Stages">
+            {stages.map((members, at) => (
+              <Stage key={at} rollout={rollout} at={at} members={members} />
+            ))}
+          </ol>
+        )}
+        {hasStages && others.length > 0 && (
+          <div class="row others">
+            <span class="muted">{OTHERS_TITLES[status] ?? "Not affected"}</span>
+            <Members rollout={rollout} members={others} />
+          </div>
+        )}
+      </div>
+    </Card>
+  );
+}
+
+function Outcome({ rollout, returningCount }: { rollout: Rollout; returningCount: number }) {
+  const { status, key, stages } = rollout;
+  const [word, stage] = [statusText(rollout), currentStage(rollout) + 1];
+  const place = status === "done" || stage === 0 ? "" : ` in stage ${stage} of ${stages.length}`;
+  const instances =
+    returningCount === 0 ? "no instance has it any more" : `still returning: ${countText(returningCount, "instance")}`;
+  const effect =
+    status === "done"
+      ? `All stages have passed${key === undefined ? "" : `, and ${key} has the new value`}.`
+      : key === undefined
+        ? "No further instance restarts."
+        : `The new value was not stored; ${instances}.`;
+  return (
+    <div role="status" class={`notice ${ROLLOUT_TONES[status]}`}>
+      <strong>{visible(word.charAt(0).toUpperCase() + word.slice(1) + place)}.</strong> {visible(effect)}
+      {rollout.failure && <p class="reason">{visible(progressText(rollout))}</p>}
+    </div>
+  );
+}
+
+interface StageProps {
+  rollout: Rollout;
+  at: number;
+  members: readonly Participant[];
+}
+
+function Stage({ rollout, at, members }: StageProps) {
+  const { size, slots } = rollout.stages[at]!;
+  const { tone, text, part } = stageProgress({ rollout, at, members });
+  const endedCount = (slots?.length ?? 0) - new Set(members.map(({ report }) => report.slot)).size;
+  return (
+    <li class={tone} aria-current={rollout.status === "running" && at === currentStage(rollout) && "step"}>
+      <div class="row between">
+        <h3>
+          Stage {at + 1}{" "}
+          <span class="muted">· {size.endsWith("%") ? visible(size) : countText(Number(size), "instance")}</span>
+        </h3>
+        <small>{text}</small>
+      </div>
+      <div class="track">
+        <span style={{ width: `${100 * part}%` }} />
+      </div>
+      <Members rollout={rollout} members={members} />
+      {endedCount > 0 && <small class="muted">{countText(endedCount, "instance")} ended</small>}
+      {slots?.length === 0 && <small class="muted">No further instance</small>}
+    </li>
+  );
+}
+
+/** `part` is from 0 to 1, and advances with the soak. */
+function stageProgress({ rollout, at, members }: StageProps): { tone: string; text: string; part: number } {
+  const { id, status, phase, soakMs, updatedAt, stages } = rollout;
+  const current = currentStage(rollout);
+  if (at > current) return { tone: "unknown", text: status === "running" ? "waiting" : "not reached", part: 0 };
+  if (at < current || status === "done") return { tone: "passing", text: "passed", part: 1 };
+  if (status !== "running") return { tone: ROLLOUT_TONES[status], text: visible(`${status} while ${phase}`), part: 1 };
+  if (phase === "verifying") return { tone: "trial", text: phase, part: 1 };
+  if (phase === "changing") {
+    const count = members.filter(({ report }) => report.trial === id).length;
+    return { tone: "trial", text: `changing, ${count} of ${stages[at]!.slots!.length}`, part: 0 };
+  }
+  // An estimate: the rollout has another clock, and counts only the time in which all its instances pass.
+  const soakedMs = Math.max(0, Math.min(soakMs, nowMs.value - Date.parse(updatedAt)));
+  const text = `soaking, ${durationText(soakedMs)} of ${durationText(soakMs)}`;
+  return { tone: "trial", text, part: soakedMs / (soakMs || 1) };
+}
+
+function Members({ rollout, members }: Omit<StageProps, "at">) {
+  const isCause = ({ instance }: Participant) => Number(instance.id === rollout.failure?.instance);
+  const shown = members.toSorted((a, b) => isCause(b) - isCause(a)).slice(0, INSTANCES_SHOWN_MAX);
+  return (
+    <ul class="participants">
+      {shown.map(({ instance: { id, state }, report }) => (
+        <li key={id}>
+          <a href={hrefWith({ instance: id })}>
+            <span class={`dot ${state}`} role="img" aria-label={state} title={state} />
+            <strong>{visible(id)}</strong>
+            {report.refused?.trial === rollout.id && <small class="version critical">refused</small>}
+            {isReturning(rollout, report) ? (
+              <small class="version warning">returning</small>
+            ) : (
+              <small class={`version ${report.trial === undefined ? "unknown" : "trial"}`}>
+                {visible(versionText(rollout.service, report))}
+              </small>
+            )}
+          </a>
+        </li>
+      ))}
+      {members.length > shown.length && <li class="muted">and {numberText(members.length - shown.length)} more</li>}
+    </ul>
+  );
+}

@@ -142,8 +142,8 @@ describe("kv edit", () => {
 
   function keptEdit(): string {
     const path = editedPath();
-    onTestFinished(() => rmSync(dirname(path), { recursive: true }));
-    expect(io.err).toContain(`dister kv edit k --file ${path}\n`);
+    onTestFinished(() => rmSync(dirname(path), { recursive: true, force: true }));
+    expect(io.err).toContain(`dister kv edit k --file ${path}`);
     return readFileSync(path, "utf8");
   }
 
@@ -164,11 +164,18 @@ describe("kv edit", () => {
   test("shows the other change after a conflict, and continues with the kept edit", async () => {
     await client.kv.set("k", "1");
     answer("y", () => client.kv.set("k", "2", { message: "theirs" }));
-    expect(await edit('echo mine > "$1"')).toBe(8);
+    expect(await edit('echo mine > "$1"', "-m", "it's mine")).toBe(8);
+    expect(io.err).toContain(" -m 'it'\\''s mine'\n");
     expect(io.err).toContain("someone has changed the key (theirs):\n--- k\n+++ k\n@@ -1,1 +1,1 @@\n-1\n+2\n");
     expect([keptEdit(), await stored()]).toEqual(["mine\n", { k: "2" }]);
     io.stdin = Readable.from([]);
     expect([await edit('echo 3 > "$1"', "--file", editedPath()), await stored()]).toEqual([0, { k: "3" }]);
+    expect(existsSync(editedPath())).toBe(false);
+  });
+
+  test("does not remove a file of the user", async () => {
+    const file = join(folderWith({ draft: "1" }), "draft");
+    expect([await edit("true", "--file", file), await stored(), existsSync(file)]).toEqual([0, { k: "1" }, true]);
   });
 
   test.each([

@@ -243,14 +243,13 @@ export class NaiveState {
     switch (operation.type) {
       case "put": {
         const { key, value, encoding, lease, flags, lockIndex, message } = operation;
-        const attributes = {
+        this.#kvSet(key, value, {
           ...(encoding && { encoding }),
           ...(message && { message }),
           ...(lockIndex && { lockIndex }),
           ...(flags && flags !== "0" && { flags }),
           ...(lease !== undefined && { lease: lease || this.#appliedLogId }),
-        };
-        this.#kvSet(key, value, attributes);
+        });
         return 1;
       }
       case "delete":

@@ -2,7 +2,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
-import { basename, join, resolve } from "node:path";
+import { basename, dirname, join, resolve } from "node:path";
 import type { Client, KvRecord, Value } from "@dister/client";
 import { isDisterError } from "@dister/types";
 import { confirm } from "../confirm.ts";
@@ -26,13 +26,13 @@ export interface EditOptions {
 
 /** Opens a value in the editor of the user, and writes it unless the key has changed. After a failure, the edit remains in its file. */
 export async function editKey(client: Client, options: EditOptions, io: Io): Promise<Reply> {
-  const { key, file } = options;
+  const { key, file, message } = options;
   const before = await client.kv.record(key);
   const old = before?.value ?? "";
   if (typeof old !== "string") throw failed("the key holds bytes; use kv get --raw and kv put --file");
   // Only its owner can enter this folder, which also protects the backup files of the editor.
-  const folder = await mkdtemp(join(tmpdir(), "dister-edit-"));
-  const path = resolve(file ?? join(folder, fileName(key, old)));
+  const start = resolve(tmpdir(), "dister-edit-");
+  const path = resolve(file ?? join(await mkdtemp(start), fileName(key, old)));
   let isKept = false;
   try {
     if (file === undefined) await writeFile(path, old, { mode: 0o600 });
@@ -47,13 +47,13 @@ export async function editKey(client: Client, options: EditOptions, io: Io): Pro
     return await save(client, { before, value }, options, io);
   } catch (error) {
     isKept = !isSameValue(old, await readFile(path).catch(() => old));
-    if (isKept)
-      io.stderr.write(
-        `Your edit is kept. Continue with:\n  ${io.command} kv edit ${quoted(key)} --file ${quoted(path)}\n`,
-      );
+    const words = ["kv", "edit", key, "--file", path, ...(message === undefined ? [] : ["-m", message])].map(quoted);
+    if (isKept) io.stderr.write(`Your edit is kept. Continue with:\n  ${io.command} ${words.join(" ")}\n`);
     throw error;
   } finally {
-    if (!isKept || file !== undefined) await rm(folder, { recursive: true, force: true });
+    const folder = dirname(path);
+    const isTemporary = folder.startsWith(start) && dirname(folder) === dirname(start);
+    if (isTemporary && !isKept) await rm(folder, { recursive: true, force: true });
   }
 }
 

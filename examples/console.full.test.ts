@@ -1,73 +1,22 @@
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { connect } from "@dister/client";
-import axe from "axe-core";
-import type { Browser, Page } from "playwright-core";
-import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
-import { launchBrowser, PAGES, startCart, startCluster, startShop } from "./console-stage.mjs";
-import { isInstalled } from "./needs.mjs";
-
-const WAIT = { timeout: 60_000 };
-const hasBrowser = isInstalled("chromium");
-let browser: Browser;
-let page: Page;
-
-beforeAll(async () => {
-  if (hasBrowser) browser = await launchBrowser();
-});
-afterAll(() => browser?.close());
-
-/** Opens a tab. Its test fails on an exception, a violation of the content security policy, or a request to another host. */
-async function open(url: string, hash: string, token?: string): Promise<void> {
-  page = await browser.newPage();
-  page.setDefaultTimeout(WAIT.timeout);
-  const faults: string[] = [];
-  page.on("pageerror", (error) => faults.push(error.message));
-  page.on("console", (line) => /Content.Security.Policy/.test(line.text()) && faults.push(line.text()));
-  page.on("request", (request) => new URL(request.url()).origin === url || faults.push(request.url()));
-  onTestFinished(async () => {
-    await page.close();
-    expect(faults).toEqual([]);
-  });
-  await page.goto(`${url}/ui/${hash}`);
-  if (token !== undefined) await signIn(token);
-}
-
-async function signIn(token: string): Promise<void> {
-  await page.getByLabel("Token", { exact: true }).fill(token);
-  await page.keyboard.press("Enter");
-}
-
-const see = (text: string | RegExp) => page.getByText(text).filter({ visible: true }).first().waitFor();
-const gone = (text: string) => page.getByText(text, { exact: true }).waitFor({ state: "detached" });
-const follow = (name: string) => page.getByRole("link", { name }).first().press("Enter");
-const button = (name: string) => page.getByRole("button", { name, exact: true }).first();
-const confirm = () => page.locator("dialog [type=submit]").press("Enter");
-
-/** Runs an action with the keyboard, and returns its command line. */
-async function act(name: string, trigger = button(name)): Promise<string | null> {
-  await trigger.press("Enter");
-  const command = await page.locator(".copyable pre").textContent();
-  await confirm();
-  await page.locator("dialog").waitFor({ state: "detached" });
-  return command;
-}
-
-async function expectAccessible(): Promise<void> {
-  if (await page.evaluate("!window.axe")) await page.evaluate(axe.source);
-  for (const colorScheme of ["light", "dark"] as const) {
-    await page.emulateMedia({ colorScheme });
-    const found = await page.evaluate<axe.Result[]>(
-      "axe.run({ preload: false, resultTypes: ['violations'] }).then((all) => all.violations)",
-    );
-    expect
-      .soft(
-        found.flatMap(({ id, nodes }) => nodes.map(({ html }) => `${id}: ${html}`)),
-        `${page.url()} ${colorScheme}`,
-      )
-      .toEqual([]);
-  }
-}
+import { beforeAll, describe, expect, test } from "vitest";
+import { PAGES, startCart, startCluster, startShop } from "./console-stage.mjs";
+import {
+  act,
+  button,
+  confirm,
+  expectAccessible,
+  follow,
+  gone,
+  hasBrowser,
+  open,
+  page,
+  see,
+  signIn,
+  WAIT,
+} from "./console-tab.ts";
 
 describe.runIf(hasBrowser)("the console of a cluster with tokens", () => {
   let shop: Awaited<ReturnType<typeof startShop>>;
@@ -134,49 +83,6 @@ describe.runIf(hasBrowser)("the console of a cluster with tokens", () => {
     await see("1 of 1 instance in use");
     await act("Remove service");
     await see("This service does not exist");
-  });
-
-  test("shows a bad change of a key, and undoes it", async () => {
-    const hostile = "<img src=x onerror=alert(1)>";
-    await openAsAdmin("#/keys");
-    await follow("shop/");
-    await follow("currency");
-    await see("No earlier versions");
-    await shop.client.kv.set("shop/currency", hostile);
-    await see(`+ ${hostile}`);
-    await act("Roll back");
-    expect(await shop.client.kv.get("shop/currency")).toBe("EUR");
-  });
-
-  test("shows bytes, creates a key, and copies its command", async () => {
-    await openAsAdmin("#/keys?prefix=shop/&key=shop/logo");
-    await page.context().grantPermissions(["clipboard-read", "clipboard-write"]);
-    await see("89 50 4e 47");
-    await button("Create key").click();
-    await page.getByLabel("Key", { exact: true }).fill("shop/new key");
-    await page.locator("textarea").fill("1");
-    await button("Copy").click();
-    await see("Copied");
-    expect(await page.evaluate("navigator.clipboard.readText()")).toBe("dister kv put --if-absent 'shop/new key' 1");
-    await confirm();
-    await page.getByRole("heading", { name: "shop/new key" }).waitFor();
-  });
-
-  test("does not overwrite a key that has changed during an edit", async () => {
-    await openAsAdmin("#/keys?key=shop/banner");
-    await button("Edit").click();
-    await page.locator("textarea").fill("mine");
-    await shop.client.kv.set("shop/banner", "theirs");
-    await see("+ theirs");
-    await confirm();
-    await page.locator("dialog [role=alert]").waitFor();
-    expect(await page.locator("textarea").inputValue()).toBe("mine");
-    expect(await shop.client.kv.get("shop/banner")).toBe("theirs");
-    await page.keyboard.press("Escape");
-    await page.locator("dialog").waitFor({ state: "detached" });
-    expect(await act("Edit")).toBe("dister kv put --if-version 2 shop/banner theirs");
-    await act("Delete");
-    await see("This key does not exist");
   });
 
   test("asks for a token, and keeps it for the tab until sign-out", async () => {
@@ -443,8 +349,10 @@ describe.runIf(hasBrowser)("the console of a cluster without tokens", () => {
     await scrollTo("k00999");
     await follow("Next page");
     await see("k01000");
-    await page.getByRole("searchbox").fill("many/k9999");
+    await page.getByRole("searchbox").fill("K9999");
     await see("k99999");
+    await page.getByRole("searchbox").fill("k");
+    await see("Incomplete: the search has stopped at many/k00199");
     expect(bytes).toBeLessThan(1_000_000);
   });
 

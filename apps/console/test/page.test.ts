@@ -1,12 +1,13 @@
 import { globSync, readdirSync, readFileSync } from "node:fs";
 import { isAbsolute, join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { gzipSync } from "node:zlib";
+import { brotliDecompressSync, gunzipSync } from "node:zlib";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { consoleFolder } from "../src/index.ts";
 import { buildPage } from "./built-page.ts";
 
 const KB = 1_000;
+const AT_START = ["icon.svg", "index.html", "main.js", "page.css"];
 let page: ReturnType<typeof buildPage>;
 
 beforeAll(async () => {
@@ -14,7 +15,8 @@ beforeAll(async () => {
 });
 afterAll(() => page.remove());
 
-const read = (name: string): string => readFileSync(join(page.folder, name), "utf8");
+const bytesOf = (name: string): Buffer => readFileSync(join(page.folder, name));
+const read = (name: string): string => bytesOf(name).toString();
 
 test("consoleFolder returns the absolute path of the built page", () => {
   expect(isAbsolute(consoleFolder())).toBe(true);
@@ -22,10 +24,24 @@ test("consoleFolder returns the absolute path of the built page", () => {
 });
 
 describe("the built page", () => {
-  test("has four files, together below 100 kB compressed", () => {
-    expect(readdirSync(page.folder).toSorted()).toEqual(["icon.svg", "index.html", "main.js", "page.css"]);
-    const compressed = readdirSync(page.folder).map((name) => gzipSync(read(name)));
-    expect(Buffer.concat(compressed).length).toBeLessThan(100 * KB);
+  test("has five files, each with two compressed copies", () => {
+    const names = [...AT_START, "editor.js"];
+    const copies = names.flatMap((name) => [name, `${name}.br`, `${name}.gz`]);
+    expect(readdirSync(page.folder).toSorted()).toEqual([...copies, "LICENSES.txt"].toSorted());
+    for (const name of names) {
+      expect(gunzipSync(bytesOf(`${name}.gz`)).toString(), name).toBe(read(name));
+      expect(brotliDecompressSync(bytesOf(`${name}.br`)).toString(), name).toBe(read(name));
+    }
+  });
+
+  test("is below 100 kB compressed, and its editor below 200 kB", () => {
+    expect(Buffer.concat(AT_START.map((name) => bytesOf(`${name}.gz`))).length).toBeLessThan(100 * KB);
+    expect(bytesOf("editor.js.gz").length).toBeLessThan(200 * KB);
+  });
+
+  test("has the licenses of its libraries", () => {
+    for (const name of ["preact", "@codemirror/view", "yaml"])
+      expect(read("LICENSES.txt")).toContain(`${name}/LICENSE`);
   });
 
   test("loads only its own files and complies with its content security policy", () => {
@@ -37,9 +53,9 @@ describe("the built page", () => {
     expect(read("icon.svg")).not.toMatch(/<script|href|style=/);
   });
 
-  test("has a script without imports and without the schema library", () => {
+  test("has a script that imports only the editor, and has no schema library", () => {
     const script = read("main.js");
-    expect(script).not.toMatch(/\bimport\b\s*[("'{*]|\bfrom\s*["'][\w.@]/);
+    expect(script.replace('import("./editor.js")', "")).not.toMatch(/\bimport\b\s*[("'{*]|\bfrom\s*["'][\w.@]/);
     expect(script).not.toMatch(/zod/i);
   });
 

@@ -1,4 +1,5 @@
 /** Values as applications have them, and as the API has them: bytes in base64, marked by `encoding`. */
+import { fromBase64, toBase64 } from "@dister/model";
 import type { KvRecord as EncodedRecord } from "@dister/types";
 import { invalid } from "./settings.ts";
 
@@ -12,34 +13,20 @@ export type Decoded<Encoded> = Omit<Encoded, "value" | "encoding"> & { readonly 
 
 type EncodedValue = Pick<EncodedRecord, "value" | "encoding">;
 
-/** Bytes per call of a function, which takes a limited number of arguments. */
-const CHUNK_BYTES = 8_192;
-
 /** @throws DisterError `DISTER_ERR_INVALID` for anything but text and bytes. */
 export function encodeValue(value: Value, key: string): EncodedValue {
   if (typeof value === "string") return { value };
   // `instanceof` fails for a Buffer in a test runner that has globals of its own.
   if (!ArrayBuffer.isView(value)) throw invalidValue(key, typeof value, "a string or a Uint8Array");
   const bytes = new Uint8Array(value.buffer, value.byteOffset, value.byteLength);
-  let binary = "";
-  for (let start = 0; start < bytes.length; start += CHUNK_BYTES) {
-    binary += Reflect.apply(String.fromCharCode, undefined, bytes.subarray(start, start + CHUNK_BYTES));
-  }
-  return { value: btoa(binary), encoding: "base64" };
+  return { value: toBase64(bytes), encoding: "base64" };
 }
 
 /** Decodes the value, and removes the namespace from the key. Other fields remain. */
 export function decodeRecord<Encoded extends EncodedRecord>(record: Encoded, namespace: string): Decoded<Encoded> {
   if (record.encoding === undefined && namespace === "") return record;
   const { encoding, value, ...fields } = record;
-  return { ...fields, key: record.key.slice(namespace.length), value: encoding ? decodeBytes(value) : value };
-}
-
-function decodeBytes(base64: string): Uint8Array {
-  const binary = atob(base64);
-  const bytes = new Uint8Array(binary.length);
-  for (let position = 0; position < bytes.length; position++) bytes[position] = binary.charCodeAt(position);
-  return bytes;
+  return { ...fields, key: record.key.slice(namespace.length), value: encoding ? fromBase64(value) : value };
 }
 
 /** @throws DisterError `DISTER_ERR_INVALID` for bytes, and for text that is not JSON. */

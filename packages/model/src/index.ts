@@ -1,4 +1,5 @@
 export { isExpired, rulesOf, storedRequestId } from "./access.ts";
+export { fromBase64, toBase64 } from "./base64.ts";
 export {
   CATALOG_META,
   type CatalogNode,

@@ -1,4 +1,4 @@
-import type { DiffLine } from "../model/diff.ts";
+import type { Change } from "../model/value.ts";
 
 export interface Field {
   readonly label: string;
@@ -17,7 +17,7 @@ export interface Action {
   readonly disabledReason: string | undefined;
   readonly isDestructive?: boolean;
   readonly fields?: readonly Field[];
-  diff?(): DiffLine[];
+  readonly change?: Change;
   warning?(values: readonly string[]): string | undefined;
   command(values: readonly string[]): string;
   /** Resolves to a message, or to a secret that is shown once. */

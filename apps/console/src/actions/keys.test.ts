@@ -8,7 +8,7 @@ vi.stubGlobal("history", { replaceState: () => undefined });
 vi.stubGlobal("addEventListener", () => undefined);
 afterAll(() => void vi.unstubAllGlobals());
 const { client } = await import("../live/session.ts");
-const { createKey, deleteKey, editKey, rollBack } = await import("./keys.ts");
+const { deleteKey, rollBack, save, saveCommand } = await import("./keys.ts");
 
 const set = vi.spyOn(client.kv, "set");
 const remove = vi.spyOn(client.kv, "delete");
@@ -33,14 +33,14 @@ test("a key is deleted only if it is still the one that is shown", async () => {
 });
 
 test("an edit compares the key, and keeps its lease and flags", async () => {
-  await editKey(shown).run(["edited"]);
-  expect(set.mock.calls).toEqual([["k", "edited", { ifModifyIndex: 8, lease: 70_000, flags: "5" }]]);
+  await save({ key: "k", text: "edited", message: "why", initial: "new", base: shown });
+  expect(set.mock.calls).toEqual([["k", "edited", { ifModifyIndex: 8, lease: 70_000, flags: "5", message: "why" }]]);
 });
 
-test("an edit of bytes shows base64, and writes bytes", async () => {
-  const action = editKey({ ...shown, value: Uint8Array.of(0, 255) });
-  expect(action.fields?.[0]?.initial).toBe("AP8=");
-  await action.run(["/wA="]);
+test("an edit of bytes has base64, and writes bytes", async () => {
+  const draft = { key: "k", text: "/wA=", message: "-a b", initial: Uint8Array.of(0, 255), base: shown };
+  expect(saveCommand(draft)).toBe("printf %s '/wA=' | base64 -d | dister kv put --if-version 2 --message='-a b' k -");
+  await save(draft);
   expect(set.mock.calls).toEqual([["k", Uint8Array.of(255, 0), expect.anything()]]);
 });
 
@@ -50,7 +50,7 @@ test("a rollback compares the key, and keeps its current lease, not the earlier 
 });
 
 test("a new key and the rollback of a deleted key overwrite nothing", async () => {
-  await createKey("").run(["k", "old"]);
+  await save({ key: "k", text: "old", message: "", base: null });
   await rollBack(earlier, null).run([]);
   expect(set.mock.calls).toEqual(Array(2).fill(["k", "old", { ifAbsent: true }]));
 });

@@ -29,11 +29,16 @@ export function useWatches(
   useEffect(() => () => update(new Map()), [running]);
 }
 
+/** The state of a prefix can be huge. That of one name has the same log id. */
+function smallestPart(target: Watched): Watched {
+  if ("locks" in target) return { lock: target.locks || "/" };
+  return "prefix" in target ? { key: target.prefix || "/" } : target;
+}
+
 /** Calls `onChange` after changes, at most twice per second and target. Skips the changes in between, however many. */
 export function useChanges(targets: readonly Watched[], onChange: () => void): void {
   const follow = async (target: Watched, signal: AbortSignal): Promise<void> => {
-    // The state of a prefix can be huge. That of one key has the same log id.
-    const start = await client.watch("prefix" in target ? { key: target.prefix || "/" } : target, { signal }).next();
+    const start = await client.watch(smallestPart(target), { signal }).next();
     if (start.done) return;
     onChange();
     for await (const { type } of client.watch(target, { signal, from: start.value.logid })) {

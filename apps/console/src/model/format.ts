@@ -1,5 +1,5 @@
 /** Invisible characters, and those that change the order of surrounding text; without tab and line feed. */
-const HIDDEN = /(?![\t\n])[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\p{Cs}\p{Default_Ignorable_Code_Point}]/gu;
+export const HIDDEN = /(?![\t\n])[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\p{Cs}\p{Default_Ignorable_Code_Point}]/gu;
 
 /** Replaces the hidden characters of untrusted text by their code points. */
 export function visible(text: string): string {
@@ -15,8 +15,8 @@ export function countText(count: number, noun: string): string {
 }
 
 export function bytesText(bytes: number): string {
-  const power = Math.min(4, Math.floor(Math.log10(Math.max(1, bytes)) / 3));
-  return `${numberText(bytes / 1_000 ** power)} ${["B", "kB", "MB", "GB", "TB"][power]}`;
+  const power = Math.min(4, Math.floor(Math.log2(Math.max(1, bytes)) / 10));
+  return `${numberText(bytes / 1_024 ** power)} ${["B", "KiB", "MiB", "GiB", "TiB"][power]}`;
 }
 
 export function durationText(durationMs: number): string {

@@ -5,7 +5,6 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { hrefOf, parseAddress } from "./address.ts";
 import { commandLine } from "./command-line.ts";
-import { diffLines } from "./diff.ts";
 import { clusterTimeline, instanceEvents } from "./events.ts";
 import { visible } from "./format.ts";
 import { ALL, InstanceMirror, mergeServices } from "./instance-mirror.ts";
@@ -13,7 +12,7 @@ import { findProblems } from "./problems.ts";
 import { grantedPrefixes, missingRight } from "./rights.ts";
 import { filterServices } from "./services.ts";
 import type { Status } from "./status.ts";
-import { displayOf } from "./value.ts";
+import { displayText } from "./value.ts";
 
 const instance = (id: string, state = "passing") => ({ id, state, status: 1 }) as Instance;
 
@@ -32,16 +31,11 @@ test("a shell passes on the arguments of a command line unchanged", () => {
   expect(execFileSync("sh", ["-c", script], { encoding: "utf8" })).toBe(`kv|--|${args.join("|")}|`);
 });
 
-test("a difference has the changed lines with their context", () => {
-  const lines = diffLines("abcdefghij".split(""), "abcXefgYhij".split(""));
-  expect(lines.map(({ sign, text }) => sign + text).join("")).toBe(" ⋯ b c-d+X e f g+Y h i ⋯");
-});
-
 test("JSON is indented without a change of its numbers or texts, and bytes are a hex dump", () => {
-  expect(displayOf({ value: '{"a, \\"":12345678901234567890, "1":[]}' }).text).toBe(
+  expect(displayText('{"a, \\"":12345678901234567890, "1":[]}')).toBe(
     '{\n  "a, \\"": 12345678901234567890,\n  "1": []\n}',
   );
-  expect(displayOf({ value: Uint8Array.of(0x41, 0x0a, 0xff) }).text).toMatch(/^00000 {2}41 0a ff +A\.\.$/);
+  expect(displayText(Uint8Array.of(0x41, 0x0a, 0xff))).toMatch(/^00000 {2}41 0a ff +A\.\.$/);
 });
 
 test("characters that hide or reorder text are shown as code points", () => {

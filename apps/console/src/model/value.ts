@@ -1,37 +1,33 @@
 import type { KvRecord, Value } from "@dister/client";
-import { type DiffLine, diffLines } from "./diff.ts";
+import { fromBase64, toBase64 } from "@dister/model";
 
 /** A value for display: bytes as a hex dump, JSON with indentation. */
-export function displayOf({ value }: Pick<KvRecord, "value">) {
-  if (typeof value !== "string") return { kind: "bytes", text: hexDump(binaryText(value)) };
-  return isJson(value) ? { kind: "JSON", text: indented(value) } : { kind: "text", text: value };
+export function displayText(value: Value): string {
+  if (typeof value !== "string") return hexDump(value);
+  return isJson(value) ? indented(value) : value;
 }
 
-/** Compares values as they are displayed; null is a missing key. */
-export function diffValues(before: KvRecord | null, after: KvRecord | null): DiffLine[] {
-  const linesOf = (record: KvRecord | null) => (record ? displayOf(record).text.split("\n") : []);
-  return diffLines(linesOf(before), linesOf(after));
+/** Two values of a key; undefined where it does not exist. */
+export interface Change {
+  readonly name: string;
+  readonly before: Value | undefined;
+  readonly after: Value | undefined;
 }
 
-export function sizeOf({ value }: KvRecord): number {
+export function sizeOf({ value }: Pick<KvRecord, "value">): number {
   return (typeof value === "string" ? new TextEncoder().encode(value) : value).length;
 }
 
 /** A value for a text field: bytes in base64. */
 export function editableText(value: Value): string {
-  return typeof value === "string" ? value : btoa(binaryText(value));
+  return typeof value === "string" ? value : toBase64(value);
 }
 
 /** The opposite of {@link editableText}, for a value of the same kind as `before`. */
 export function editedValue(text: string, before: Value): Value {
-  if (typeof before !== "string") return Uint8Array.from(atob(text), (byte) => byte.charCodeAt(0));
-  // A text area converts all line ends to line feeds.
+  if (typeof before !== "string") return fromBase64(text);
+  // The editor converts all line ends to line feeds.
   return before.includes("\r\n") ? text.replace(/\r?\n/g, "\r\n") : text;
-}
-
-/** One character for each byte. */
-function binaryText(bytes: Uint8Array): string {
-  return Array.from(bytes, (byte) => String.fromCharCode(byte)).join("");
 }
 
 /** True for an object or a list. */
@@ -58,7 +54,8 @@ function indented(json: string): string {
   });
 }
 
-function hexDump(bytes: string): string {
+function hexDump(value: Uint8Array): string {
+  const bytes = Array.from(value, (byte) => String.fromCharCode(byte)).join("");
   const hex = (value: number, digits: number): string => value.toString(16).padStart(digits, "0");
   const lines = (bytes.match(/.{1,8}/gs) ?? []).map((line, n) => {
     const pairs = line.replace(/./gs, (byte) => `${hex(byte.charCodeAt(0), 2)} `);

@@ -1,41 +1,49 @@
-import type { KeyHistory, KvRecord } from "@dister/client";
+import type { FollowerView, KeyHistory, KvRecord } from "@dister/client";
 import { useMemo, useState } from "preact/hooks";
-import { deleteKey, editKey, rollBack } from "../actions/keys.ts";
-import { client, denied } from "../live/session.ts";
-import { useRead } from "../live/use-read.ts";
+import { deleteKey, rollBack } from "../actions/keys.ts";
+import { editKey } from "../live/drafts.ts";
+import { CLIENT_NAME, client, denied } from "../live/session.ts";
+import { RARE_REFRESH_MS, useRead } from "../live/use-read.ts";
+import { useTrialWarning } from "../live/use-trial.ts";
 import { useChanges } from "../live/use-watches.ts";
-import { bytesText } from "../model/format.ts";
-import { diffValues, displayOf, sizeOf } from "../model/value.ts";
-import { ActionButton } from "../parts/action-dialog.tsx";
-import { Code, Diff } from "../parts/code.tsx";
-import { Ago, Tags } from "../parts/labels.tsx";
-import { Card, Loaded } from "../parts/layout.tsx";
+import { bytesText, countText, visible } from "../model/format.ts";
+import { detectFormat } from "../model/formats.ts";
+import { displayText, sizeOf } from "../model/value.ts";
+import { ActionButton, GuardedButton } from "../parts/action-dialog.tsx";
+import { Code } from "../parts/code.tsx";
+import { Diff } from "../parts/editor.tsx";
+import { Ago, Badge, Tags } from "../parts/labels.tsx";
+import { Card, Loaded, Notice } from "../parts/layout.tsx";
+import { Table } from "../parts/table.tsx";
 
 export function KeyCards({ name }: { name: string }) {
   const denial = denied("kv:read", name);
   const history = useRead(() => (denial ? undefined : client.kv.history(name, { consistency: "local" })), [name]);
   useChanges(denial ? [] : [{ key: name }], history.refresh);
+  const warning = useTrialWarning(name);
   return (
     <Loaded from={history} denial={denial}>
       {({ current, versions }) => (
         <>
+          <Notice level="warning" text={warning} />
           {current ? (
-            <Value record={current} />
+            <Value record={current} warning={warning} />
           ) : (
             <Card title={name}>
               <p class="empty">This key does not exist.</p>
             </Card>
           )}
+          <Followers name={name} />
           <Card title="History">
-            {versions.length === 0 && <p class="empty">No earlier versions.</p>}
-            {versions.map((version, at) => (
+            {(current ? [current, ...versions] : versions).map((version, at) => (
               <Version
                 key={version.modifyIndex}
-                version={version}
-                next={versions[at - 1] ?? current}
-                current={current}
+                {...{ version, current, warning }}
+                earlier={versions[current ? at : at + 1]}
+                isNewest={at === 0}
               />
             ))}
+            {versions.length === 0 && <p class="empty">No earlier versions.</p>}
           </Card>
         </>
       )}
@@ -43,8 +51,8 @@ export function KeyCards({ name }: { name: string }) {
   );
 }
 
-function Value({ record }: { record: KvRecord }) {
-  const { kind, text } = useMemo(() => displayOf(record), [record]);
+function Value({ record, warning }: { record: KvRecord; warning: string | undefined }) {
+  const text = useMemo(() => displayText(record.value), [record]);
   const { key, version, modifyIndex, lease, flags } = record;
   const facts = [
     `Version ${version}`,
@@ -55,12 +63,16 @@ function Value({ record }: { record: KvRecord }) {
   ];
   const tools = (
     <>
-      <ActionButton action={editKey(record)} label="Edit" />
-      <ActionButton action={deleteKey(record)} />
+      <GuardedButton label="Edit" disabledReason={denied("kv:write", key)} onClick={() => editKey(record)} />
+      <ActionButton action={deleteKey(record, warning)} />
     </>
   );
   return (
-    <Card title={key} note={<Tags tags={[kind]} />} tools={tools}>
+    <Card
+      title={key}
+      note={<Tags tags={[typeof record.value === "string" ? detectFormat(key, text) : "bytes"]} />}
+      tools={tools}
+    >
       <div class="part stack">
         <Code text={text} />
         <small class="muted">{facts.filter(Boolean).join(" · ")}</small>
@@ -69,34 +81,82 @@ function Value({ record }: { record: KvRecord }) {
   );
 }
 
-interface VersionProps {
-  version: KeyHistory["versions"][number];
-  next: KvRecord | null;
-  current: KvRecord | null;
+/** The named watches of a key, and of the prefixes that include it. */
+function Followers({ name }: { name: string }) {
+  const list = useRead(() => client.followers({ key: name }), [name], RARE_REFRESH_MS);
+  const { followers = [], omitted = 0, unreachable = [] } = list.data ?? {};
+  const rows = followers.filter((one) => one.name !== CLIENT_NAME);
+  const isEmpty = list.data && rows.length === 0;
+  return (
+    <Card title="Followers" note={omitted > 0 ? `without ${countText(omitted, "other")}` : isEmpty && "none"}>
+      <Notice level="warning" text={unreachable.length > 0 && `Missing: the followers at ${unreachable.join(", ")}.`} />
+      {!isEmpty && (
+        <Loaded from={list}>
+          {() => (
+            <Table
+              label="Followers"
+              rows={rows}
+              empty=""
+              columns={[
+                ["Program", ({ name }) => <strong>{visible(name)}</strong>],
+                ["Address", ({ address }) => address, "optional"],
+                ["Token", ({ token }) => visible(token ?? ""), "optional"],
+                ["State", FollowerState, "narrow"],
+              ]}
+            />
+          )}
+        </Loaded>
+      )}
+    </Card>
+  );
 }
 
-/** An earlier version with the change that ended it. */
-function Version({ version, next, current }: VersionProps) {
-  const [isOpen, setOpen] = useState(next === current);
-  const replacement = next?.createIndex === version.createIndex ? next : null;
-  const lines = useMemo(() => isOpen && diffValues(version, replacement), [isOpen]);
+function FollowerState({ connected, behind }: FollowerView) {
+  if (!connected) return <Badge state="warning" text="disconnected" />;
+  return behind > 0 ? <Badge state="warning" text="behind" /> : <Badge state="passing" text="current" />;
+}
+
+type EarlierVersion = KeyHistory["versions"][number];
+
+interface VersionProps {
+  version: KvRecord | EarlierVersion;
+  /** The next one in the history. It can be from before a deletion. */
+  earlier: EarlierVersion | undefined;
+  current: KvRecord | null;
+  isNewest: boolean;
+  warning: string | undefined;
+}
+
+/** A version with its author, its message, and the change that made it. */
+function Version({ version, earlier, current, isNewest, warning }: VersionProps) {
+  const { key, value, author, message, modifyIndex } = version;
+  const replaced = earlier?.untilIndex === modifyIndex ? earlier : undefined;
+  const [isChosen, setChosen] = useState<boolean>();
+  const isOpen = isChosen ?? (isNewest && replaced !== undefined);
+  const noun = replaced ? "change" : "value";
   return (
     <div class="part stack">
       <div class="row between">
         <div>
-          <h3>Version {version.version}</h3>
+          <h3>
+            Version {version.version} {isNewest && <Tags tags={[current ? "current" : "deleted"]} />}
+          </h3>
           <small class="muted">
-            {replacement ? "replaced" : "deleted"} <Ago time={version.until} />
+            {author && `by ${visible(author)} `}
+            {author && replaced && "· "}
+            <Ago time={replaced?.until} />
           </small>
         </div>
         <div class="row">
-          <button type="button" aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
-            {isOpen ? "Hide change" : "Show change"}
+          <button type="button" aria-expanded={isOpen} onClick={() => setChosen(!isOpen)}>
+            {isOpen ? "Hide" : "Show"} {noun}
           </button>
-          <ActionButton action={rollBack(version, current)} />
+          {version !== current && <ActionButton action={rollBack(version, current, warning)} />}
         </div>
       </div>
-      {lines && <Diff lines={lines} />}
+      {message && <p>{visible(message)}</p>}
+      {isOpen &&
+        (replaced ? <Diff name={key} before={replaced.value} after={value} /> : <Code text={displayText(value)} />)}
     </div>
   );
 }

@@ -1,5 +1,6 @@
-import type { KvRecord } from "@dister/client";
-import { createKey } from "../actions/keys.ts";
+import type { Page as KeyPage, KvRecord } from "@dister/client";
+import { useEffect, useMemo } from "preact/hooks";
+import { createKey } from "../live/drafts.ts";
 import { hrefWith, route } from "../live/route.ts";
 import { client, denied, prefixes } from "../live/session.ts";
 import type { Cluster } from "../live/use-cluster.ts";
@@ -7,30 +8,33 @@ import { useRead } from "../live/use-read.ts";
 import { useChanges } from "../live/use-watches.ts";
 import { hrefOf } from "../model/address.ts";
 import { countText, visible } from "../model/format.ts";
+import { searchKeys } from "../model/key-search.ts";
 import { sizeOf } from "../model/value.ts";
-import { ActionButton } from "../parts/action-dialog.tsx";
+import { GuardedButton } from "../parts/action-dialog.tsx";
 import { Detail } from "../parts/detail.tsx";
 import { Search } from "../parts/filters.tsx";
 import { Icon } from "../parts/icon.tsx";
-import { Loaded, Page } from "../parts/layout.tsx";
+import { Loaded, Notice, Page } from "../parts/layout.tsx";
 import { Table } from "../parts/table.tsx";
 import { KeyCards } from "./key-cards.tsx";
+import { Drafts } from "./key-editor.tsx";
 
 export function KeysPage({ status }: Cluster) {
-  const { prefix = "", after = "", key } = route.value.query;
+  const { prefix = "", after = "", search = "", key } = route.value.query;
   const count = status.data?.keys;
   return (
     <Page
       title="Keys"
       note={count !== undefined && countText(count, "key")}
-      tools={<ActionButton action={createKey(prefix)} />}
+      tools={<GuardedButton label="Create key" disabledReason={denied("kv:write")} onClick={() => createKey(prefix)} />}
     >
+      <Drafts />
       <div class={key ? "split keys" : ""}>
         <div class="stack">
           <div class="row">
-            <Search name="prefix" label="Search by prefix" />
+            <Search label={prefix ? `Search names in ${visible(prefix)}` : "Search names"} />
           </div>
-          <Folder prefix={prefix} after={after} />
+          <Folder {...{ prefix, after, search }} />
         </div>
         {key && (
           <Detail id={key}>
@@ -42,18 +46,37 @@ export function KeysPage({ status }: Cluster) {
   );
 }
 
-/** One page of one level of the tree. Above the prefixes of a token, these are the folders. */
-function Folder({ prefix, after }: { prefix: string; after: string }) {
+/** A search starts after a pause in the typing. */
+const TYPING_MS = 250;
+
+interface Place {
+  prefix: string;
+  after: string;
+  search: string;
+}
+
+/** One page of one level of the tree, or of a search in all levels. Above the prefixes of a token, these are the folders. */
+function usePage({ prefix, after, search }: Place, roots: readonly string[]) {
   const isReadable = !denied("kv:read", prefix);
+  const ended = useMemo(() => new AbortController(), [prefix, after, search]);
+  useEffect(() => () => ended.abort(), [ended]);
+  const page = useRead<KeyPage>(async () => {
+    if (search) {
+      await new Promise((resolve) => setTimeout(resolve, TYPING_MS));
+      return searchKeys(client.kv, { prefixes: isReadable ? [prefix] : roots, contains: search, after }, ended.signal);
+    }
+    if (!isReadable) return { items: [], folders: roots, next: null };
+    return client.kv.page(prefix, { after, separator: "/", consistency: "local" });
+  }, [ended]);
+  // A search is too much work to repeat after every change.
+  useChanges(isReadable && !search ? [{ prefix }] : [], page.refresh);
+  return page;
+}
+
+function Folder(place: Place) {
+  const { prefix, after, search } = place;
   const roots = prefixes("kv:read").filter((one) => one.startsWith(prefix));
-  const page = useRead(
-    async () =>
-      isReadable
-        ? client.kv.page(prefix, { after, separator: "/", consistency: "local" })
-        : { items: [], folders: roots, next: null },
-    [prefix, after],
-  );
-  useChanges(isReadable ? [{ prefix }] : [], page.refresh);
+  const page = usePage(place, roots);
   const path = prefix.match(/[^/]*\//g) ?? [];
   const short = (name: string) => visible(name.slice(path.join("").length) || name);
   const linkTo = (row: string | KvRecord) =>
@@ -63,7 +86,7 @@ function Folder({ prefix, after }: { prefix: string; after: string }) {
         {short(row)}
       </a>
     ) : (
-      <a href={hrefWith({ key: row.key })} aria-current={row.key === route.value.query["key"]}>
+      <a href={hrefWith({ key: row.key })} title={visible(row.key)} aria-current={row.key === route.value.query["key"]}>
         <Icon name="key" />
         {short(row.key)}
       </a>
@@ -81,11 +104,19 @@ function Folder({ prefix, after }: { prefix: string; after: string }) {
       <Loaded from={page} denial={roots.length > 0 ? undefined : denied("kv:read", prefix)}>
         {({ folders = [], items, next }) => (
           <>
+            <Notice
+              level="warning"
+              text={
+                !!search &&
+                next !== null &&
+                `Incomplete: the search has stopped at ${next}. Type more, open a folder, or go to the next page.`
+              }
+            />
             <Table
               label="Keys"
               rows={[...folders, ...items]}
               idOf={(row) => (typeof row === "string" ? row : row.key)}
-              empty="No keys here."
+              empty={search ? "No name matches." : "No keys here."}
               columns={[
                 ["Name", linkTo],
                 [
@@ -98,6 +129,7 @@ function Folder({ prefix, after }: { prefix: string; after: string }) {
                           : countText(sizeOf(row), "byte")}
                       </code>
                     ),
+                  search && "optional",
                 ],
               ]}
             />

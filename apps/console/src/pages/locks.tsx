@@ -1,40 +1,54 @@
+import { holderName, releaseLock } from "../actions/locks.ts";
+import { route } from "../live/route.ts";
 import { client, denied, prefixes } from "../live/session.ts";
 import { REFRESH_MS, useRead } from "../live/use-read.ts";
 import { useChanges } from "../live/use-watches.ts";
 import { durationText, visible } from "../model/format.ts";
+import { ActionButton } from "../parts/action-dialog.tsx";
+import { Search } from "../parts/filters.tsx";
 import { Tags } from "../parts/labels.tsx";
 import { Card, Loaded, Page } from "../parts/layout.tsx";
 import { Table } from "../parts/table.tsx";
-
-/** A watch follows one lock. The timer finds new locks, and refreshes those beyond this number. */
-const WATCHES_MAX = 20;
 
 /** Keys that are shown for a lease. */
 const KEYS_MAX = 5;
 
 export function LocksPage() {
   const list = async () => (await Promise.all(prefixes("kv:read").map((prefix) => client.locks({ prefix })))).flat();
-  const locks = useRead(list, [], REFRESH_MS);
+  const locks = useRead(list, []);
+  // Renewals change the time left without an event.
   const leases = useRead(() => (denied("observe") ? undefined : client.leases()), [], REFRESH_MS);
-  const all = locks.data ?? [];
+  const search = route.value.query["search"]?.toLowerCase() ?? "";
+  const matches = (...texts: readonly unknown[]) => texts.join(" ").toLowerCase().includes(search);
+  const held = Map.groupBy(locks.data ?? [], ({ holder }) => holder?.lease);
+  const locksOf = (lease: number) => (held.get(lease) ?? []).map(({ name }) => name);
   useChanges(
-    all.slice(0, WATCHES_MAX).map(({ name }) => ({ lock: name })),
+    prefixes("kv:read").map((prefix) => ({ locks: prefix })),
     locks.refresh,
   );
   return (
     <Page title="Locks and leases" note="A lease that is not renewed ends with its locks, keys, and instances.">
+      <div class="row">
+        <Search label="Search by name, holder, or owner" />
+      </div>
       <Card title="Locks" note={locks.data?.length}>
         <Loaded from={locks} denial={denied("kv:read")}>
           {(rows) => (
             <Table
               label="Locks"
-              rows={rows}
-              empty="No lock is in use."
+              rows={rows.filter(({ name, holder }) => matches(name, holder?.value))}
+              idOf={({ name }) => name}
+              empty={search ? "No lock matches." : "No lock is in use."}
               columns={[
-                ["Name", ({ name }) => <strong>{visible(name)}</strong>],
-                ["Holder", ({ holder }) => (holder ? visible(holder.value) || `lease ${holder.lease}` : "none")],
+                ["Name", ({ name }) => <strong title={visible(name)}>{visible(name)}</strong>],
+                ["Holder", ({ holder }) => (holder ? visible(holderName(holder)) : "none")],
                 ["Fencing token", ({ holder }) => <code>{holder?.token}</code>, "optional"],
-                ["Waiting", ({ waiting }) => waiting, "number"],
+                ["Waiting", ({ waiting }) => waiting, "number optional"],
+                [
+                  "Actions",
+                  ({ name, holder }) => holder && <ActionButton action={releaseLock(name, holder)} />,
+                  "actions",
+                ],
               ]}
             />
           )}
@@ -45,16 +59,12 @@ export function LocksPage() {
           {(rows) => (
             <Table
               label="Leases"
-              rows={rows}
-              empty="No leases."
+              rows={rows.filter(({ id, owner, keys }) => matches(id, owner, ...locksOf(id), ...keys))}
+              empty={search ? "No lease matches." : "No leases."}
               columns={[
                 ["Id", ({ id }) => <code>{id}</code>],
                 ["Owner", ({ owner = "" }) => visible(owner)],
-                [
-                  "Locks",
-                  ({ id }) => <Tags tags={all.filter(({ holder }) => holder?.lease === id).map(({ name }) => name)} />,
-                  "optional",
-                ],
+                ["Locks", ({ id }) => <Tags tags={locksOf(id)} />, "optional"],
                 ["Keys", ({ keys, keyCount }) => <Tags tags={keyTags(keys, keyCount)} />, "optional"],
                 ["Time left", ({ left }) => (left === null ? "" : durationText(left)), "number"],
                 ["TTL", ({ ttl }) => (ttl === 0 ? "none" : durationText(ttl)), "number"],

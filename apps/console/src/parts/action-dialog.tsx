@@ -3,7 +3,8 @@ import { useEffect, useId, useLayoutEffect, useRef, useState } from "preact/hook
 import type { Action, Field } from "../actions/action.ts";
 import { actionCount } from "../live/use-read.ts";
 import { visible } from "../model/format.ts";
-import { Copyable, Diff } from "./code.tsx";
+import { Copyable } from "./code.tsx";
+import { Diff } from "./editor.tsx";
 import { Notice } from "./layout.tsx";
 
 const TOAST_MS = 8_000;
@@ -12,12 +13,23 @@ const TOAST_MS = 8_000;
 const pending = signal<Action>();
 const toast = signal("");
 
-/** A disabled action remains focusable, so that its reason is available by keyboard and touch. */
 export function ActionButton({ action, label = action.verb }: { action: Action; label?: string }) {
-  const { disabledReason, isDestructive } = action;
+  const confirm = (): void => {
+    pending.value = action;
+  };
+  return <GuardedButton {...action} label={label} onClick={confirm} />;
+}
+
+interface GuardedProps extends Pick<Action, "disabledReason" | "isDestructive"> {
+  label: string;
+  onClick: () => void;
+}
+
+/** A disabled button remains focusable, so that its reason is available by keyboard and touch. */
+export function GuardedButton({ label, disabledReason, isDestructive, onClick }: GuardedProps) {
   const open = (): void => {
     if (disabledReason) toast.value = disabledReason;
-    else pending.value = action;
+    else onClick();
   };
   return (
     <button
@@ -49,6 +61,12 @@ export function ActionOutlet() {
   );
 }
 
+/** Shows the outcome of an action, and repeats all reads. */
+export function reportDone(outcome: string): void {
+  actionCount.value++;
+  toast.value = outcome;
+}
+
 function close(): void {
   pending.value = undefined;
 }
@@ -67,9 +85,8 @@ function Confirmation({ action }: { action: Action }) {
     setProgress({ isRunning: true });
     try {
       const outcome = await action.run(values);
-      actionCount.value++;
+      reportDone(typeof outcome === "string" ? outcome : "");
       if (typeof outcome !== "string") return setProgress({ secret: outcome.secret });
-      toast.value = outcome;
       dialog.current?.close();
     } catch (thrown) {
       const { message } = thrown as Error;
@@ -94,7 +111,7 @@ function Confirmation({ action }: { action: Action }) {
                 onChange={(value) => setValues(values.with(at, value))}
               />
             ))}
-            {action.diff && <Diff lines={action.diff()} />}
+            {action.change && <Diff {...action.change} />}
             <Notice level="warning" text={action.warning?.(values)} />
             <Copyable label="On the command line" text={action.command(values)} />
           </>

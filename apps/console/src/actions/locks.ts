@@ -1,0 +1,24 @@
+import type { LockView } from "@dister/client";
+import { client, denied } from "../live/session.ts";
+import { commandLine } from "../model/command-line.ts";
+import type { Action } from "./action.ts";
+
+type Holder = NonNullable<LockView["holder"]>;
+
+export function holderName({ value, lease }: Holder): string {
+  return value || `lease ${lease}`;
+}
+
+export function releaseLock(name: string, holder: Holder): Action {
+  const { token } = holder;
+  return {
+    verb: "Release",
+    title: `Take the lock ${name} from ${holderName(holder)}?`,
+    effect: `The next in line gets it. Nothing happens if it is no longer held with the fencing token ${token}.`,
+    disabledReason: denied("kv:write", name),
+    isDestructive: true,
+    warning: () => "A holder that is only slow can still be at work. Only its writes with a fence are rejected.",
+    command: () => commandLine(`lock release --if-token ${token}`, name),
+    run: () => client.releaseLock(name, { token }).then(() => `Released ${name}`),
+  };
+}

@@ -1,0 +1,243 @@
+import { isDisterError, LIMITS } from "@dister/types";
+import { useEffect, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
+import { save, saveCommand } from "../actions/keys.ts";
+import { changeDraft, type Draft, discardDraft, drafts, isChanged, openDraft } from "../live/drafts.ts";
+import { setQuery } from "../live/route.ts";
+import { client } from "../live/session.ts";
+import { useTrialWarning } from "../live/use-trial.ts";
+import { visible } from "../model/format.ts";
+import { detectFormat, FORMATS, type Format } from "../model/formats.ts";
+import { displayText, editableText, editedValue, isJson } from "../model/value.ts";
+import { reportDone } from "../parts/action-dialog.tsx";
+import { Copyable } from "../parts/code.tsx";
+import { Diff, Editor, type EditorLibrary, useEditorLibrary } from "../parts/editor.tsx";
+import { Loaded, Notice } from "../parts/layout.tsx";
+
+/** The dialog of the open draft, and a way back to each other one. */
+export function Drafts() {
+  useEffect(() => close, []);
+  return [...drafts.value].map(([name, draft]) => {
+    if (name === openDraft.value) return <DraftDialog key={name} name={name} draft={draft} />;
+    const resume = (): void => {
+      openDraft.value = name;
+    };
+    return (
+      isChanged(draft) && (
+        <div key={name} class="notice warning">
+          <div class="row between">
+            Your edit of {visible(name) || "a new key"} is not saved.
+            <div class="row">
+              <button type="button" onClick={() => discardDraft(name)}>
+                Discard
+              </button>
+              <button type="button" onClick={resume}>
+                Continue
+              </button>
+            </div>
+          </div>
+        </div>
+      )
+    );
+  });
+}
+
+function close(): void {
+  openDraft.value = undefined;
+}
+
+function DraftDialog({ name, draft }: { name: string; draft: Draft }) {
+  const dialog = useRef<HTMLDialogElement>(null);
+  const library = useEditorLibrary();
+  const [isReview, setReview] = useState(false);
+  const trialWarning = useTrialWarning(isReview ? draft.key : name);
+  const step = { name, draft, setReview, onClose: () => dialog.current?.close() };
+  useLayoutEffect(() => dialog.current?.showModal(), []);
+  return (
+    <dialog ref={dialog} class="large stack" aria-labelledby="draft-title" onClose={close}>
+      <h2 id="draft-title">{visible(isReview ? `Save ${draft.key}?` : name ? `Edit ${name}` : "Create a key")}</h2>
+      <Notice level="warning" text={trialWarning} />
+      <Loaded from={library}>
+        {(loaded) => (
+          <>
+            {/* It remains, with its cursor and its steps to undo. */}
+            <EditStep {...step} library={loaded} isHidden={isReview} />
+            {isReview && <ReviewStep {...step} library={loaded} />}
+          </>
+        )}
+      </Loaded>
+      {!library.data && (
+        <div class="row end">
+          <button type="button" onClick={step.onClose}>
+            Close
+          </button>
+        </div>
+      )}
+    </dialog>
+  );
+}
+
+interface StepProps {
+  name: string;
+  draft: Draft;
+  library: EditorLibrary;
+  setReview: (isReview: boolean) => void;
+  onClose: () => void;
+}
+
+function EditStep({ name, draft, library, setReview, onClose, isHidden }: StepProps & { isHidden: boolean }) {
+  const { key, text, initial, base, hasConflict } = draft;
+  const form = useRef<HTMLFormElement>(null);
+  const [fault, setFault] = useState<string>();
+  const isBytes = initial instanceof Uint8Array;
+  const format = formatOf(draft);
+  const review = (event: Event): void => {
+    event.preventDefault();
+    try {
+      editedValue(text, initial ?? "");
+      setReview(true);
+    } catch {
+      setFault("Invalid base64");
+    }
+  };
+  const rename = (key: string): void => changeDraft(name, { key, base: null, hasConflict: false });
+  const indent = (): void => changeDraft(name, { text: displayText(text) });
+  return (
+    <form ref={form} class="stack" hidden={isHidden} onSubmit={review}>
+      {name === "" && (
+        <label>
+          Key
+          <input
+            ref={focusAtStart}
+            required
+            spellcheck={false}
+            autocapitalize="off"
+            value={key}
+            onInput={({ currentTarget }) => rename(currentTarget.value)}
+          />
+        </label>
+      )}
+      {hasConflict && <Conflict draft={draft} />}
+      <div class="row between">
+        <h3>{isBytes ? "Value in base64" : hasConflict && base ? "Your value (+) and theirs (−)" : "Value"}</h3>
+        <div class="row" hidden={isBytes}>
+          {format === "JSON" && (
+            <button type="button" disabled={!isJson(text)} onClick={indent}>
+              Indent
+            </button>
+          )}
+          <select
+            aria-label="Format"
+            value={format}
+            onChange={({ currentTarget }) => changeDraft(name, { format: currentTarget.value as Format })}
+          >
+            {FORMATS.map((one) => (
+              <option key={one}>{one}</option>
+            ))}
+          </select>
+        </div>
+      </div>
+      <Editor
+        {...{ library, text, format }}
+        label="Value"
+        theirs={hasConflict && base ? editableText(base.value) : undefined}
+        hasFocus={!isHidden && name !== ""}
+        onChange={(text) => changeDraft(name, { text })}
+        onFault={setFault}
+        onSubmit={() => form.current?.requestSubmit()}
+      />
+      <div class="row end">
+        <span class="fault" role="status">
+          {visible(fault ?? "")}
+        </span>
+        <button type="button" onClick={onClose}>
+          Close
+        </button>
+        <button type="submit">Review</button>
+      </div>
+    </form>
+  );
+}
+
+function Conflict({ draft: { key, initial, base } }: { draft: Draft }) {
+  const kept = "Nothing was written, and your edit is below.";
+  if (base === null) return <Notice text={`This key was deleted meanwhile. ${kept} Saving creates the key again.`} />;
+  const { author = "Another writer", version, message, value } = base;
+  return (
+    <>
+      <Notice text={`${author} has saved version ${version}${message ? ` (“${message}”)` : ""}. ${kept}`} />
+      <h3>Their change</h3>
+      <Diff name={key} before={initial} after={value} />
+    </>
+  );
+}
+
+function ReviewStep({ name, draft, library, setReview, onClose }: StepProps) {
+  const { key, text, message, initial = "", base, hasConflict } = draft;
+  const [{ isRunning, error }, setProgress] = useState<{ isRunning?: true; error?: string }>({});
+  const fault = useMemo(() => library.findFault(text, formatOf(draft)), [text]);
+  const value = useMemo(() => editedValue(text, initial), [text]);
+  const write = async (): Promise<void> => {
+    try {
+      await save(draft);
+    } catch (thrown) {
+      if (!isDisterError(thrown, "DISTER_ERR_CONFLICT")) throw thrown;
+      changeDraft(name, { base: (await client.kv.history(key)).current, hasConflict: true });
+      return setReview(false);
+    }
+    onClose();
+    discardDraft(name);
+    reportDone(`Saved ${key}`);
+    if (name === "") setQuery({ key });
+  };
+  const submit = (event: Event): void => {
+    event.preventDefault();
+    if (isRunning) return;
+    setProgress({ isRunning: true });
+    write().catch((thrown: Error) => setProgress({ error: thrown.message }));
+  };
+  return (
+    <form class="stack" onSubmit={submit}>
+      <p class="muted">
+        Nothing is written if the key {base ? `has changed since version ${base.version}` : "exists"}.
+      </p>
+      <Diff name={key} before={base?.value} after={value} />
+      <Notice text={fault?.message} />
+      {fault && (
+        <label class="row">
+          <input type="checkbox" required /> Save it anyway
+        </label>
+      )}
+      <label>
+        Message (optional)
+        <input
+          ref={focusAtStart}
+          maxLength={LIMITS.keyMessageBytesMax}
+          placeholder="Why you change it"
+          value={message}
+          onInput={({ currentTarget }) => changeDraft(name, { message: currentTarget.value })}
+        />
+      </label>
+      <Copyable label="On the command line" text={saveCommand(draft)} />
+      <Notice text={error} />
+      <div class="row end">
+        <button type="button" onClick={() => setReview(false)}>
+          Back
+        </button>
+        <button type="submit" aria-disabled={!!isRunning}>
+          {hasConflict && base ? `Replace version ${base.version}` : "Save"}
+        </button>
+      </div>
+    </form>
+  );
+}
+
+/** The stored value decides, so that a text does not lose its format by a mistake. */
+function formatOf({ key, text, format, initial = "" }: Draft): Format {
+  if (typeof initial !== "string") return "text";
+  const stored = detectFormat(key, initial);
+  return format ?? (initial === "" || stored === "text" ? detectFormat(key, text) : stored);
+}
+
+function focusAtStart(input: HTMLInputElement | null): void {
+  input?.focus();
+}

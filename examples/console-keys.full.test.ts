@@ -1,0 +1,219 @@
+import { connect } from "@dister/client";
+import { beforeAll, describe, expect, onTestFinished, test } from "vitest";
+import { startCluster } from "./console-stage.mjs";
+import { act, button, expectAccessible, follow, gone, hasBrowser, open, page, see, WAIT } from "./console-tab.ts";
+
+let url: string;
+let secret: string;
+let client: ReturnType<typeof connect>;
+
+beforeAll(async () => {
+  if (!hasBrowser) return undefined;
+  const cluster = await startCluster(1);
+  url = cluster.url(0);
+  ({ secret } = await connect({ urls: url }).tokens.bootstrap());
+  client = connect({ urls: url, token: secret, name: "worker", timeoutMs: WAIT.timeout });
+  return async () => {
+    await client.close();
+    await cluster.end();
+  };
+});
+
+const editor = () => page.getByRole("textbox", { name: "Value", exact: true });
+const click = (name: string) => page.locator("dialog").getByRole("button", { name, exact: true }).click();
+const closed = () => page.locator("dialog").waitFor({ state: "detached" });
+const line = (kind: "inserted" | "deleted", hasText: string) =>
+  page.locator(`.cm-${kind}Line`, { hasText }).filter({ visible: true }).first().waitFor();
+
+async function type(text: string): Promise<void> {
+  await editor().press("ControlOrMeta+a");
+  await page.keyboard.insertText(text);
+}
+
+async function edit(key: string, value: string | Uint8Array, text: string): Promise<void> {
+  await client.kv.set(key, value);
+  await open(url, `#/keys?key=${key}`, secret);
+  await button("Edit").press("Enter");
+  await type(text);
+}
+
+describe.runIf(hasBrowser)("the editor of the console", () => {
+  test("is loaded compressed and on demand, and saves with a message after the difference, by keyboard", async () => {
+    await client.kv.set("app/limits", '{"cart": 5}');
+    await open(url, "#/keys?key=app/limits", secret);
+    await see("No earlier versions");
+    expect(await page.evaluate("performance.getEntries().some(({ name }) => /editor/.test(name))")).toBe(false);
+    const [script] = await Promise.all([page.waitForResponse(/editor\.js/), button("Edit").press("Enter")]);
+    expect(await script.headerValue("content-encoding")).toMatch(/^(br|gzip)$/);
+    await type('{"cart": 50}');
+    await expectAccessible();
+    await page.keyboard.press("Tab");
+    await page.keyboard.press("Tab");
+    await page.keyboard.press("Enter");
+    await line("deleted", '"cart": 5');
+    await line("inserted", '"cart": 50');
+    await expectAccessible();
+    await page.keyboard.type("larger carts");
+    await page.keyboard.press("Enter");
+    await closed();
+    const { current } = await client.kv.history("app/limits");
+    expect(current).toMatchObject({ value: '{"cart": 50}', message: "larger carts" });
+    await see("larger carts");
+    await see(`by ${current!.author}`);
+  });
+
+  test.each([
+    ["JSON", '{"a": 1}', '{\n"a": 1\n"b": 2}', 3],
+    ["YAML", "a: 1", "a: 1\na: 2", 2],
+    ["dotenv", "A=1", "A=1\nB 2", 2],
+  ])("marks invalid %s, and saves it only after a further consent", async (format, valid, invalid, at) => {
+    await edit(`broken/${format}`, valid, invalid);
+    expect(await page.getByLabel("Format").inputValue()).toBe(format);
+    await see(`Invalid ${format} in line ${at}`);
+    await page.locator(".cm-lintRange-error").first().waitFor();
+    await editor().press("ControlOrMeta+Enter");
+    await click("Save");
+    expect(await page.locator("input:invalid:focus").count()).toBe(1);
+    expect(await client.kv.get(`broken/${format}`)).toBe(valid);
+    await page.getByLabel("Save it anyway").check();
+    await click("Save");
+    await closed();
+    expect(await client.kv.get(`broken/${format}`)).toBe(invalid);
+  });
+
+  test("checks the format that is chosen, and fits a phone", async () => {
+    await edit("note", "Note: a", `Note: a: ${"b".repeat(200)}`);
+    await page.setViewportSize({ width: 360, height: 640 });
+    await see("Invalid YAML");
+    await page.getByLabel("Format").selectOption("text");
+    await page.locator(".cm-lintRange-error").first().waitFor({ state: "detached" });
+    expect(await page.locator("dialog").evaluate((one) => one.scrollWidth - one.clientWidth)).toBe(0);
+    await click("Review");
+    await click("Save");
+    await closed();
+  });
+
+  test("shows the other value after a conflict, and merges it", async () => {
+    await edit("both", "A=1\nB=1\nC=1\nD=1\nE=1", "A=1\nB=1\nC=1\nD=1\nE=mine");
+    await client.kv.set("both", "A=theirs\nB=1\nC=1\nD=1\nE=1", { message: "faster" });
+    await click("Review");
+    await click("Save");
+    await see("has saved version 2 (“faster”)");
+    await line("inserted", "A=theirs");
+    await expectAccessible();
+    await button("Use theirs").click();
+    await click("Review");
+    await click("Replace version 2");
+    await closed();
+    expect(await client.kv.get("both")).toBe("A=theirs\nB=1\nC=1\nD=1\nE=mine");
+  });
+
+  test("keeps an edit through Escape, another page, and the deletion of its key", async () => {
+    await edit("kept", "old", "mine");
+    await button("Review").press("Escape");
+    await follow("Locks");
+    await client.kv.delete("kept");
+    await follow("Keys");
+    await button("Continue").click();
+    await click("Review");
+    await click("Save");
+    await see("This key was deleted meanwhile");
+    await click("Review");
+    await click("Save");
+    await closed();
+    expect(await client.kv.get("kept")).toBe("mine");
+  });
+
+  test.each([
+    ["bytes", Uint8Array.of(0, 255), "/wA=", Uint8Array.of(255, 0)],
+    ["line-ends", "a\r\nb", "a\nc", "a\r\nc"],
+  ])("preserves %s", async (key, before, text, after) => {
+    await edit(key, before, text);
+    await click("Review");
+    await click("Save");
+    await closed();
+    expect((await client.kv.history(key)).current?.value).toEqual(after);
+  });
+
+  test("creates a key, copies its command, and deletes it", async () => {
+    await open(url, "#/keys?prefix=app/", secret);
+    await page.context().grantPermissions(["clipboard-read", "clipboard-write"]);
+    await button("Create key").click();
+    await page.getByLabel("Key", { exact: true }).fill("app/new key");
+    await type("1");
+    await click("Review");
+    await click("Copy");
+    await see("Copied");
+    expect(await page.evaluate("navigator.clipboard.readText()")).toBe("dister kv put --if-absent 'app/new key' 1");
+    await click("Save");
+    await page.getByRole("heading", { name: "app/new key", exact: true }).waitFor();
+    await act("Delete");
+    await see("This key does not exist");
+  });
+});
+
+describe.runIf(hasBrowser)("the keys and locks of the console", () => {
+  test("show a bad change of a key as text, and undo it", async () => {
+    await client.kv.set("currency", "EUR");
+    await open(url, "#/keys?key=currency", secret);
+    await see("No earlier versions");
+    await client.kv.set("currency", "<img src=x onerror=alert(1)>\u202E");
+    await line("inserted", "<img src=x onerror=alert(1)>‹U+202E›");
+    await act("Roll back");
+    expect(await client.kv.get("currency")).toBe("EUR");
+  });
+
+  test("show the followers of a key, and warn of its rollout before every write", async () => {
+    for (const value of ["A=1", "A=2"]) await client.kv.set("web/env", value);
+    const events = client.watch({ prefix: "web/" });
+    onTestFinished(async () => void (await events.return()));
+    await events.next();
+    await open(url, "#/keys?key=web/env", secret);
+    await page.getByRole("cell", { name: "worker" }).waitFor();
+    await client.kv.setJson("web/env@trial", { id: 1, value: "A=3", stages: [] });
+    await see("A rollout of this key is running");
+    for (const name of ["Edit", "Delete", "Roll back"]) {
+      await button(name).click();
+      await page.locator("dialog").getByText("the rollout ends with a conflict").waitFor();
+      await page.keyboard.press("Escape");
+      await closed();
+    }
+    await client.kv.delete("web/env@trial");
+    await page.getByText("A rollout of this key").waitFor({ state: "detached" });
+  });
+
+  test("are found by parts of their names, and are live, for a token with prefixes", async () => {
+    await client.kv.set({ "a/x/Mailer": "", "b/mail": "", "c/email": "", "c/other": "" });
+    const team = await client.tokens.create({ name: "team", rules: ["kv:read a/", "kv:read c/"] });
+    await open(url, "#/keys", team.secret);
+    await page.getByRole("searchbox").fill("mail");
+    await see("c/email");
+    expect(await page.locator("td a").allTextContents()).toEqual(["a/x/Mailer", "c/email"]);
+    await follow("Locks");
+    await see("No lock is in use");
+    const locks = [await client.lock("a/nightly-job"), await client.lock("c/export")];
+    await see("a/nightly-job");
+    await see("c/export");
+    await page.getByRole("searchbox").fill("NIGHT");
+    await gone("c/export");
+    await Promise.all(locks.map((lock) => lock.release()));
+    await see("No lock matches");
+    expect((await client.audit()).filter(({ token }) => token === team.id)).toEqual([]);
+  });
+
+  test("release a stuck lock, but only from the holder that was confirmed", async () => {
+    const first = await client.lock("stuck", { value: "batch-1", delayMs: 0 });
+    await open(url, "#/locks", secret);
+    await button("Release").click();
+    await see("Take the lock stuck from batch-1?");
+    await first.release();
+    await client.lock("stuck", { value: "batch-2", delayMs: 0 });
+    await click("Release");
+    await see("is not held with token");
+    await click("Cancel");
+    await page.getByRole("cell", { name: "batch-2" }).waitFor();
+    await act("Release");
+    await see("No lock is in use");
+    expect(await client.holder("stuck")).toBeNull();
+  });
+});

@@ -49,7 +49,10 @@ export function* serviceItems(
   for (const endpoint of endpoints) {
     const { host, port } = endpoint;
     const { type, data, hex } = host;
-    const target = type === "CNAME" ? data : `${hex}.addr.${datacenter}.${domain}`;
+    // HAProxy gives an additional record to one SRV record only, and uses others with that target a second later. So each has its
+    // own target, except where programs expect that of Consul.
+    const label = domain === "consul" ? hex : `${hex}-${port}`;
+    const target = type === "CNAME" ? data : `${label}.addr.${datacenter}.${domain}`;
     if (sent.has(`${target}:${port}`)) continue;
     sent.add(`${target}:${port}`);
     const address = type === "CNAME" ? undefined : { name: target, ttl, type, data };

@@ -104,7 +104,7 @@ export class Zone {
       case "node":
         return this.#node(subject, asked);
       case "addr":
-        return this.#host(hostOfHex(subject), asked);
+        return this.#host(hostOfHex(subject.replace(/-\d+$/, "")), asked);
       default:
         return MISSING;
     }

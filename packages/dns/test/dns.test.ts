@@ -127,6 +127,7 @@ test.each<[string, string, unknown[]]>([
   ["A n1.node.consul", "NOERROR", ["127.0.0.1"]],
   ["TXT off.node.consul", "NOERROR", [[Buffer.from("rack=".padEnd(255, "r")), Buffer.from("r".repeat(50))]]],
   ["A 7f000009.addr.dc1.consul", "NOERROR", ["127.0.0.9"]],
+  ["A 7f000009-8080.addr.dc1.dister", "NOERROR", ["127.0.0.9"]],
   ["PTR 1.0.0.127.in-addr.arpa", "NOERROR", ["N1.node.dc1.consul"]],
   [`PTR 1.${"0.".repeat(31)}ip6.arpa`, "NOERROR", ["web.service.consul"]],
   ["SOA consul", "NOERROR", [{ minimum: 0 }]],
@@ -153,6 +154,13 @@ test.each([
     data: weights.map((weight) => ({ weight })),
     additionals: [{ name: "7f000002.addr.dc1.consul", data: "127.0.0.2" }, { data: "::1" }, {}, { type: "OPT" }],
   });
+});
+
+test("instances at one address have a target and an additional record each, as HAProxy needs it", async () => {
+  const targets = ["7f000002-80.addr.dc1.dister", "7f000002-81.addr.dc1.dister"];
+  const { data, additionals } = await ask(open(), "SRV _web._tcp.service.dister", {});
+  expect(data.slice(0, 2)).toMatchObject(targets.map((target) => ({ target })));
+  expect(additionals!.slice(0, 2)).toMatchObject(targets.map((name) => ({ name, data: "127.0.0.2" })));
 });
 
 test("a truncated reply has the same SRV records each time, each with its address, but other A records", async () => {

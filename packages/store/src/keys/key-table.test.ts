@@ -190,3 +190,10 @@ test.each([
   expect(() => new KeyTable().restore(savedBlocks(rowReader(db.exec(damage), digest)))).toThrow(reason);
   db.close();
 });
+
+test("a block whose first record is more than half of it is divided into two that are not empty", () => {
+  const table = new KeyTable();
+  const value = "v".repeat(SMALL_VALUE_BYTES_MAX);
+  for (const char of "ba") table.set({ ...recordOf(char.repeat(1_024), value), message: "m".repeat(1_024) });
+  expect(table.blocks.map(({ count }) => count)).toEqual([1, 1]);
+});

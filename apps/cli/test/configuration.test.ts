@@ -205,6 +205,11 @@ test.each(["put", "set"])("kv %s stores its message, and refuses a long one", as
   expect(await client.kv.record("k")).toMatchObject({ value: "1", message: "why" });
 });
 
+test("a rollout refuses a long message before its first stage", async () => {
+  const argv = ["rollout", "k", "--file", "-", "--service", "shop", "-m", "é".repeat(513)];
+  expect([await run(argv, io), io.err]).toEqual([2, expect.stringContaining("invalid message: got 1026 bytes")]);
+});
+
 test("lock release takes a lock only from the holder with the given token", async () => {
   const { token } = await client.lock("job");
   const release = (...more: string[]) => run(["lock", "release", "job", ...more], io);

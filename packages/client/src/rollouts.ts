@@ -1,5 +1,5 @@
 import { type Rollout, restartKey, rolloutKey } from "@dister/model";
-import { DisterError, isDisterError } from "@dister/types";
+import { DisterError, isDisterError, LIMITS } from "@dister/types";
 import { CALL_OPTIONS, type CallOptions } from "./caller.ts";
 import type { Core } from "./core.ts";
 import { checkedTtl } from "./lease.ts";
@@ -85,6 +85,11 @@ function rolloutRequest(change: RolloutChange, options: RolloutOptions): Rollout
   const { key, value } = change;
   const isRestart = key === undefined && value === undefined;
   if (!isRestart && typeof value !== "string") throw invalid("value", typeof value, "a string");
+  // Otherwise only the last step would fail.
+  const messageBytes = new TextEncoder().encode(options.message).length;
+  if (messageBytes > LIMITS.keyMessageBytesMax) {
+    throw invalid("message", `${messageBytes} bytes`, `at most ${LIMITS.keyMessageBytesMax}`);
+  }
   if (verify !== undefined) assertFunction(verify, "verify");
   if (onProgress !== undefined) assertFunction(onProgress, "onProgress");
   return {

@@ -12,7 +12,7 @@ export interface Guard {
  * The first line of the input is the target. Each further one is the time until SIGKILL in seconds, or empty to end the guard.
  * The input ends when this process does. `send` signals the target, and once each marked process outside of it.
  */
-const SCRIPT = `
+const SCRIPT = `# guard of dister
 trap '' HUP INT QUIT TERM USR1 USR2
 id=$1 grace=$2 timer=
 send() {

@@ -119,7 +119,7 @@ function readMark(pid: number): string {
 /** Empty if the process has ended or the file is not readable. */
 function readProcessFile(pid: number, name: string): string {
   try {
-    return readFileSync(`/proc/${pid}/${name}`, "latin1");
+    return readFileSync(`/proc/${pid}/${name}`, "utf8");
   } catch {
     return "";
   }

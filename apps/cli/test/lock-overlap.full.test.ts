@@ -57,6 +57,9 @@ describe.runIf(process.platform === "linux")("lock", () => {
     await until(async () => (await client.locks({ prefix: name }))[0]?.waiting === 1);
     await ENDINGS[one.ending]!(first, name);
     expect(await second).toEqual([0, null]);
+    if (one.ending !== "SIGSTOP") return;
+    first.kill("SIGCONT");
+    expect(await once(first, "exit")).toEqual([125, null]);
   });
 
   test.for(["HUP", "QUIT", "USR1", "USR2"] as const)("passes on SIG%s", async (name) => {

@@ -89,11 +89,12 @@ async function runCommand(
   const code = await tree.ended;
   clearTimeout(note);
   clearInterval(extending);
-  if (lock.signal.aborted) throw lost(lock);
+  // After a pause, the signal of the lock may not have aborted yet.
+  if (lock.leftMs === 0) throw lost(lock);
   return code;
 }
 
 function lost({ name, signal }: Lock): CommandError {
-  const reason = (signal.reason as Error).message;
+  const reason = (signal.reason as Error | undefined)?.message ?? "its lease has expired";
   return new CommandError("DISTER_ERR_LEASE_NOT_FOUND", `lock '${name}' lost, command ended: ${reason}`, EXIT.lockLost);
 }

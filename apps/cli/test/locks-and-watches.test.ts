@@ -254,8 +254,8 @@ describe("export and import", () => {
     const saved = join(folder, "saved");
     expect(await dister("kv", "export", saved, "--prefix", "e/")).toMatchObject({ code: 0 });
     expect(await dister("kv", "rm", "--prefix", "e/")).toMatchObject({ code: 0, out: "deleted 2 keys\n" });
-    for (let times = 0; times < 2; times++) {
-      expect(await dister("kv", "import", saved)).toMatchObject({ code: 0, out: expect.stringContaining("2 added") });
+    for (const summary of ["2 added", "2 unchanged"]) {
+      expect(await dister("kv", "import", saved)).toMatchObject({ code: 0, out: expect.stringContaining(summary) });
       expect((await dister("kv", "export", "--prefix", "e/")).out).toBe(readFileSync(saved, "utf8"));
     }
     const env = { ...process.env, DISTER_URL: url, NODE_OPTIONS };

@@ -59,6 +59,7 @@ try {
   for (const { name, hash, text } of PAGES) {
     await page.goto(`${shop.url(0)}/ui/${hash}`);
     await page.getByText(text).first().waitFor();
+    if (name === "service") await page.getByText("Last changes").waitFor();
     if (name === "overview") await page.getByText("cart-3: critical").waitFor();
     await save(name);
     if (name !== "keys") continue;

@@ -131,6 +131,7 @@ describe.runIf(hasBrowser)("the console of a cluster with tokens", () => {
     await shop.start(3);
     await openAsAdmin("", 3);
     await see("checkout has 1 critical instance");
+    await see("checkout-3: critical");
     await follow("Members");
     await see("Only servers record elections");
     await follow("Access");

@@ -22,7 +22,15 @@ export interface InstanceEvent extends Happening {
   readonly id: string;
 }
 
+/** Most time between two events of one entry. */
+const JOINED_MS = 10_000;
+
 type Description = Pick<Happening, "tone" | "text" | "detail">;
+
+interface Run {
+  readonly ids: Set<string>;
+  last: InstanceEvent;
+}
 
 /** Returns what matters to an operator in an event of a watch with `recent` and `previous`. */
 export function instanceEvents(event: WatchEvent): InstanceEvent[] {
@@ -35,7 +43,10 @@ export function instanceEvents(event: WatchEvent): InstanceEvent[] {
     if (instance.state !== previous.state) found.push({ tone: instance.state, text: instance.state, detail: output });
     const known = new Set(reportDescriptions(service, previous).map(({ text }) => text));
     found.push(...reportDescriptions(service, instance).filter(({ text }) => !known.has(text)));
-  } else found.push({ tone: "unknown", text: "registered" });
+  } else {
+    const uses = reportDescriptions(service, instance).map(({ text }) => text);
+    found.push({ tone: "unknown", text: "registered", detail: uses.join(", ") });
+  }
   return found.map((description) => ({ service, id, time, ...description }));
 }
 
@@ -47,28 +58,34 @@ function reportDescriptions(service: string, instance: Instance): Description[] 
   });
 }
 
-/** Returns the newest entries first. Equal events of a service that follow each other are one entry. */
+/** Returns the newest entries first. Equal events of several instances at about one time are one entry. */
 export function clusterTimeline(
   events: readonly InstanceEvent[],
   rollouts: readonly Rollout[],
   leaders: readonly Leadership[],
 ): Happening[] {
-  const runs: InstanceEvent[][] = [];
+  const runs: Run[] = [];
+  const open = new Map<string, Run>();
   for (const event of events) {
-    const first = runs.at(-1)?.[0];
-    if (first?.service === event.service && first.text === event.text) runs.at(-1)!.push(event);
-    else runs.push([event]);
+    const kind = JSON.stringify([event.service, event.text, event.detail]);
+    let run = open.get(kind);
+    if (!run || run.ids.has(event.id) || Date.parse(event.time) - Date.parse(run.last.time) > JOINED_MS) {
+      run = { ids: new Set(), last: event };
+      open.set(kind, run);
+      runs.push(run);
+    }
+    run.ids.add(event.id);
+    run.last = event;
   }
   const all = [...leaders.map(election), ...rollouts.flatMap(rolloutHappenings), ...runs.map(runHappening)];
   return all.reverse().sort((a, b) => Date.parse(b.time) - Date.parse(a.time));
 }
 
-function runHappening(run: readonly InstanceEvent[]): Happening {
-  const last = run.at(-1)!;
-  const count = new Set(run.map(({ id }) => id)).size;
-  const href = hrefOf(`services/${last.service}`, count === 1 ? { instance: last.id } : {});
-  const text = `${count === 1 ? last.id : countText(count, "instance")}: ${last.text}`;
-  return { ...last, subject: last.service, href, text };
+function runHappening({ ids, last }: Run): Happening {
+  const { service, id, text } = last;
+  const href = hrefOf(`services/${service}`, ids.size === 1 ? { instance: id } : {});
+  const plural = `${countText(ids.size, "instance")}: ${text.replace(/^runs /, "run ").replace(/^has /, "have ")}`;
+  return { ...last, subject: service, href, text: ids.size === 1 ? `${id}: ${text}` : plural };
 }
 
 function rolloutHappenings(rollout: Rollout): Happening[] {

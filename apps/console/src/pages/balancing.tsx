@@ -47,7 +47,7 @@ export function Balancing({ service: { name, instances } }: { service: Service }
                 [
                   "Share",
                   ({ effectiveWeight }) => `${numberText((100 * effectiveWeight) / (totalWeight || 1))} %`,
-                  "number optional",
+                  "number",
                 ],
                 [
                   "Reason",

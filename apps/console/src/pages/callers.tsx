@@ -20,7 +20,7 @@ export function Callers({ name }: { name: string }) {
             <Table
               label="Callers"
               rows={followers.filter((one) => one.acknowledges || one.name !== CLIENT_NAME)}
-              empty="No program follows this service. Callers that use DNS are not listed."
+              empty="None. Callers that use DNS are not listed."
               columns={[
                 ["Program", ({ name }) => <strong>{visible(name)}</strong>],
                 ["Address", ({ address }) => address],

@@ -1,5 +1,5 @@
 import type { Instance } from "@dister/client";
-import type { Rollout, RolloutStatus } from "@dister/model";
+import type { ConfigReport, Rollout, RolloutStatus } from "@dister/model";
 import { abortRollout } from "../actions/services.ts";
 import { hrefWith } from "../live/route.ts";
 import { hrefOf } from "../model/address.ts";
@@ -88,7 +88,9 @@ function Outcome({ rollout, returningCount }: { rollout: Rollout; returningCount
   const [word, stage] = [statusText(rollout), currentStage(rollout) + 1];
   const place = status === "done" || stage === 0 ? "" : ` in stage ${stage} of ${stages.length}`;
   const instances =
-    returningCount === 0 ? "no instance has it any more" : `still returning: ${countText(returningCount, "instance")}`;
+    returningCount === 0
+      ? "all instances are back on the stored one"
+      : `still returning: ${countText(returningCount, "instance")}`;
   const effect =
     status === "done"
       ? `All stages have passed${key === undefined ? "" : `, and ${key} has the new value`}.`
@@ -138,7 +140,7 @@ function stageProgress({ rollout, at, members }: StageProps): { tone: string; te
   const current = currentStage(rollout);
   if (at > current) return { tone: "unknown", text: status === "running" ? "waiting" : "not reached", part: 0 };
   if (at < current || status === "done") return { tone: "passing", text: "passed", part: 1 };
-  if (status !== "running") return { tone: ROLLOUT_TONES[status], text: visible(`${status} while ${phase}`), part: 1 };
+  if (status !== "running") return { tone: ROLLOUT_TONES[status], text: visible(status), part: 1 };
   if (phase === "verifying") return { tone: "trial", text: phase, part: 1 };
   if (phase === "changing") {
     const count = members.filter(({ report }) => report.trial === id).length;
@@ -160,18 +162,25 @@ function Members({ rollout, members }: Omit<StageProps, "at">) {
           <a href={hrefWith({ instance: id })}>
             <span class={`dot ${state}`} role="img" aria-label={state} title={state} />
             <strong>{visible(id)}</strong>
-            {report.refused?.trial === rollout.id && <small class="version critical">refused</small>}
+            {id === rollout.failure?.instance && <small class="version critical">cause</small>}
             {isReturning(rollout, report) ? (
               <small class="version warning">returning</small>
             ) : (
-              <small class={`version ${report.trial === undefined ? "unknown" : "trial"}`}>
-                {visible(versionText(rollout.service, report))}
-              </small>
+              <Version service={rollout.service} report={report} />
             )}
           </a>
         </li>
       ))}
       {members.length > shown.length && <li class="muted">and {numberText(members.length - shown.length)} more</li>}
     </ul>
+  );
+}
+
+/** What an instance uses of a key. */
+export function Version({ service, report }: { service: string; report: ConfigReport }) {
+  return (
+    <small class={`version ${report.trial === undefined ? "unknown" : "trial"}`} title={visible(report.key)}>
+      {visible(versionText(service, report))}
+    </small>
   );
 }

@@ -8,7 +8,7 @@ import type { Cluster } from "../live/use-cluster.ts";
 import { useEvents } from "../live/use-events.ts";
 import { useRead } from "../live/use-read.ts";
 import { countText, durationText, numberText, visible } from "../model/format.ts";
-import { refusalText, shownReports, versionText } from "../model/reports.ts";
+import { refusalText, shownReports } from "../model/reports.ts";
 import { addressOf, filterInstances, isDown, isProtected, STATES } from "../model/services.ts";
 import type { Status } from "../model/status.ts";
 import { ActionButton } from "../parts/action-dialog.tsx";
@@ -20,7 +20,7 @@ import { Table } from "../parts/table.tsx";
 import { Balancing } from "./balancing.tsx";
 import { Callers } from "./callers.tsx";
 import { InstanceCard } from "./instance-card.tsx";
-import { RolloutCard } from "./rollout.tsx";
+import { RolloutCard, Version } from "./rollout.tsx";
 
 /** Outputs, latencies, and counts of checks change without an event. */
 const CHECKS_REFRESH_MS = 30_000;
@@ -130,16 +130,12 @@ function InstanceTable({ name, rows, results, selectedId }: InstanceTableProps) 
     </a>
   );
   const versions = (instance: Instance) =>
-    shownReports(name, instance).map((report) => (
-      <small key={report.key} class={`version ${report.trial === undefined ? "unknown" : "trial"}`} title={report.key}>
-        {visible(versionText(name, report))}
-      </small>
-    ));
+    shownReports(name, instance).map((report) => <Version key={report.key} service={name} report={report} />);
   const reason = (instance: Instance): string => {
     const refusals = shownReports(name, instance).map((report) => refusalText(name, report));
     return [failingOutput(results.get(instance.id)), ...refusals].filter(Boolean).join(" · ");
   };
-  const hasReports = rows.some((one) => shownReports(name, one).length > 0);
+  const reportCount = rows.reduce((most, one) => Math.max(most, shownReports(name, one).length), 0);
   return (
     <Table
       label="Instances"
@@ -152,7 +148,7 @@ function InstanceTable({ name, rows, results, selectedId }: InstanceTableProps) 
         ["Address", (one) => visible(addressOf(one)), "optional"],
         ["Weight", ({ weight }) => weight, "number optional"],
         ["Tags", ({ tags }) => <Tags tags={tags} />, "optional"],
-        ...(hasReports ? [["Runs", versions, "versions"] as const] : []),
+        ...(reportCount > 0 ? [["Runs", versions, reportCount === 1 ? "versions" : "reasons optional"] as const] : []),
         ...(rows.some(reason)
           ? [
               [

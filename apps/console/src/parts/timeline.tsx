@@ -12,7 +12,7 @@ export function Timeline({ entries }: { entries: readonly Happening[] }) {
               <a href={href}>
                 <strong>{visible(subject)}</strong>
               </a>
-            )}
+            )}{" "}
             {visible(text)}
             {detail && <span class="muted"> · {visible(detail)}</span>}
           </p>

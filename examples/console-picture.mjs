@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { launchBrowser, PAGES, startCart, startShop } from "./console-stage.mjs";
 
 const DOCUMENTED = { overview: "console.png", service: "console-service.png", "rollout-undone": "console-rollout.png" };
-const SCREENS = { desktop: { width: 1280, height: 760 }, phone: { width: 390, height: 800 } };
+const SCREENS = { desktop: { width: 1280, height: 740 }, phone: { width: 390, height: 800 } };
 const [folder] = process.argv.slice(2);
 
 const shop = await startShop();

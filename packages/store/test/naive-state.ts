@@ -139,22 +139,15 @@ export class NaiveState {
   }
 
   #publishServices(isExpiry = false): void {
+    const event = { type: "service", logId: this.#appliedLogId, wallMs: this.#wallMs } as const;
+    if (this.#changed.size > 0) this.#serviceLogId = this.#appliedLogId;
     for (const name of this.#changed) {
-      this.#serviceLogId = this.#appliedLogId;
-      const service = this.#services.get(name) ?? null;
-      const previous = this.#published.get(name) ?? null;
+      const [service, previous] = [this.#services.get(name) ?? null, this.#published.get(name) ?? null];
       this.#published.set(name, service);
       const ids = new Set([...(service?.node ?? []), ...(previous?.node ?? [])].map(({ id }) => id));
       const instances = [...ids].map((id) => ({ id, instance: find(service, id), previous: find(previous, id) }));
       const records = { service: recordOf(service), previous: recordOf(previous), ...(isExpiry && { isExpiry }) };
-      this.events.push({
-        type: "service",
-        logId: this.#appliedLogId,
-        name,
-        ...records,
-        instances,
-        wallMs: this.#wallMs,
-      });
+      this.events.push({ ...event, name, ...records, instances });
     }
     this.#changed = new Set();
   }

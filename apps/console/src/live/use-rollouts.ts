@@ -33,7 +33,7 @@ function rolloutSet() {
     const reading = client.rollouts.get(service);
     lastReads.set(key, reading);
     const rollout = await reading;
-    // Whoever can write the key could otherwise direct the abort at another service.
+    // A writer of the key could otherwise direct the abort at another service.
     if (lastReads.get(key) === reading)
       rollouts.value = new Map(rollouts.value).set(key, rollout && { ...rollout, service });
   };

@@ -30,7 +30,8 @@ const CHECKS_DELAY_MS = 500;
 export function ServicePage({ services, rollouts, status }: Cluster) {
   const { name } = route.value;
   const service = services.data?.find((one) => one.name === name);
-  const rollout = rollouts.find((one) => one.service === name);
+  // Without the instances, it would show all of them as ended.
+  const rollout = services.data && !denied("service:read", name) && rollouts.find((one) => one.service === name);
   const tools = service && (
     <>
       <ActionButton action={register(service)} />

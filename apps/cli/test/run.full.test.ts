@@ -168,7 +168,7 @@ describe.concurrent("rollout", () => {
 
   test("exits with 11 after Ctrl-C or an abort, and with 10 if its verification fails", async ({ expect }) => {
     await startService("ended", 1);
-    for (const abort of [(io: Capture) => io.signal(), () => dister(["rollout", "abort", "ended"]).ended]) {
+    for (const abort of [async (io: Capture) => io.signal(), () => dister(["rollout", "abort", "ended"]).ended]) {
       const io = rollOut("ended", "NAME=b", "--soak", "1h");
       await io.seen(/soaking/);
       await abort(io);

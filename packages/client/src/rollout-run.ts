@@ -307,7 +307,7 @@ export class RolloutRun {
   }
 
   /**
-   * Runs operations if nobody else has written the keys of the rollout, and returns the log index.
+   * Runs operations if no other client has written the keys of the rollout, and returns the log index.
    * @throws Ended otherwise.
    */
   async #transact(then: readonly Operation[]): Promise<number> {

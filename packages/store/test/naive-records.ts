@@ -1,6 +1,9 @@
 import type {
+  Comparison,
   InstanceConfig,
+  KvRecord,
   LeaseId,
+  PutOperation,
   Service,
   ServiceConfig,
   ServiceInstance,
@@ -47,4 +50,27 @@ export function isUsed(state: Pick<StateReader, "kvPage" | "locks" | "services">
   const claims = state.locks().flatMap((lock) => lock.claims);
   const instances = state.services().flatMap(({ node }) => node);
   return [...keys, ...claims, ...instances].some(({ lease }) => Number(lease) === id);
+}
+
+/** @param actualEncoding - of the value of the key. */
+export function holds(
+  { field, is, to, encoding }: Comparison,
+  actual: string | number,
+  actualEncoding: KvRecord["encoding"],
+): boolean {
+  const order =
+    field === "value"
+      ? Buffer.from(String(actual), actualEncoding).compare(Buffer.from(String(to), encoding))
+      : Number(actual) - Number(to);
+  return { "=": order === 0, "!=": order !== 0, "<": order < 0, ">": order > 0 }[is];
+}
+
+export function givenAttributes({ encoding, lease, flags, lockIndex, message }: PutOperation, newLease: LeaseId) {
+  return {
+    ...(encoding && { encoding }),
+    ...(message && { message }),
+    ...(lockIndex && { lockIndex }),
+    ...(flags && flags !== "0" && { flags }),
+    ...(lease !== undefined && { lease: lease || newLease }),
+  };
 }

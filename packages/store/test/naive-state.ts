@@ -31,7 +31,7 @@ import {
 import { decodeCommand } from "../src/index.ts";
 import { afterModeChange, assertInstances, derived, type Moment, refusal, registered } from "./naive-instances.ts";
 import { reviewed } from "./naive-protection.ts";
-import { compareBytes, find, isUsed, NO_RESULT, recordOf, unchecked } from "./naive-records.ts";
+import { compareBytes, find, givenAttributes, holds, isUsed, NO_RESULT, recordOf, unchecked } from "./naive-records.ts";
 
 /**
  * The state in plain maps, a literal implementation of the documented rules for comparison with the store. Supports
@@ -153,18 +153,15 @@ export class NaiveState {
   }
 
   #txn({ compare, then, else: otherwise, ttlMs }: TxnCommand): Omit<CommandOutcome, "logId"> {
-    const failed = compare.findIndex(({ field, name, is, to, encoding }) => {
+    const failed = compare.findIndex((comparison) => {
+      const { field, name, is } = comparison;
       const record = this.#kv.get(name);
       if (field === "value" && record === undefined) return is !== "!=";
       const token = this.#locks.get(name)?.claims[0]?.token;
       const delay = Math.max(0, (this.#locks.get(name)?.delayedUntilMs ?? 0) - this.#nowMs);
       const count = [...this.#kv.keys()].filter((key) => key.startsWith(name)).length;
       const actual = { ...record, token, delay, count }[field] ?? 0;
-      const order =
-        field === "value"
-          ? Buffer.from(String(actual), record?.encoding).compare(Buffer.from(String(to), encoding))
-          : Number(actual) - Number(to);
-      return !{ "=": order === 0, "!=": order !== 0, "<": order < 0, ">": order > 0 }[is];
+      return !holds(comparison, actual, record?.encoding);
     });
     const id = this.#appliedLogId;
     const isNew = failed < 0 && ttlMs !== undefined;
@@ -235,14 +232,7 @@ export class NaiveState {
   #operate(operation: Exclude<TxnOperation, { type: "get" }>): number {
     switch (operation.type) {
       case "put": {
-        const { key, value, encoding, lease, flags, lockIndex, message } = operation;
-        this.#kvSet(key, value, {
-          ...(encoding && { encoding }),
-          ...(message && { message }),
-          ...(lockIndex && { lockIndex }),
-          ...(flags && flags !== "0" && { flags }),
-          ...(lease !== undefined && { lease: lease || this.#appliedLogId }),
-        });
+        this.#kvSet(operation.key, operation.value, givenAttributes(operation, this.#appliedLogId));
         return 1;
       }
       case "delete":

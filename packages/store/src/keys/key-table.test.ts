@@ -194,6 +194,8 @@ test.each([
 test("a block whose first record is more than half of it is divided into two that are not empty", () => {
   const table = new KeyTable();
   const value = "v".repeat(SMALL_VALUE_BYTES_MAX);
-  for (const char of "ba") table.set({ ...recordOf(char.repeat(1_024), value), message: "m".repeat(1_024) });
+  for (const key of ["b".repeat(1_000), "a".repeat(1_024)]) {
+    table.set({ ...recordOf(key, value), message: "m".repeat(1_024) });
+  }
   expect(table.blocks.map(({ count }) => count)).toEqual([1, 1]);
 });

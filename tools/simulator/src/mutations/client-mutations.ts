@@ -225,7 +225,7 @@ const BUGS: readonly ClientMutation[] = [
     rule: "bytes",
     workload: "calls",
     file: "values.ts",
-    find: "encoding ? decodeBytes(value) : value",
+    find: "encoding ? fromBase64(value) : value",
     replace: "value",
   },
   {

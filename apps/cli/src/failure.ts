@@ -91,6 +91,9 @@ function exitCodeFor(error: DisterError): ExitCode {
       return EXIT.denied;
     case "DISTER_ERR_UNKNOWN_OUTCOME":
       return EXIT.unknown;
+    case "DISTER_ERR_ROLLOUT":
+      // One that has begun has its own output and exit code.
+      return EXIT.rolloutAborted;
     case "DISTER_ERR_INVALID":
       // Without a field, the error is in a file and not in an argument.
       return isLocal(error) && "field" in error.details ? EXIT.usage : EXIT.failed;

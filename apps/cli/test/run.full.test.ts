@@ -181,6 +181,25 @@ describe.concurrent("rollout", () => {
     expect(readFileSync(join(folder, "ended", readdirSync(join(folder, "ended"))[0]!), "utf8")).toBe('{"NAME":"a"}');
   });
 
+  test("with fixed ports, an earlier stage returns only after one that has stopped for the trial", async ({
+    expect,
+  }) => {
+    await kv.set("staged/env", "NAME=a");
+    for (const port of await reservePorts(2)) startRun("staged", ["--port", String(port), "--min-wait", "3s"]);
+    await settled("staged", 2, 1);
+    const io = rollOut("staged", "NAME=b", "--stages", "1");
+    await io.seen(/stage 2 of 2 .*changing/);
+    await until(async () => (await instancesOf("staged")).some(({ state }) => state === "draining"));
+    await node.client.rollouts.abort("staged");
+    let servingCountMin = 2;
+    await until(async () => {
+      const serving = (await instancesOf("staged")).filter(({ state }) => state === "passing");
+      servingCountMin = Math.min(servingCountMin, serving.length);
+      return serving.filter(({ report }) => report?.version === 1).length === 2;
+    });
+    expect([await io.ended, servingCountMin]).toEqual([11, 1]);
+  });
+
   test("service restart replaces each process once", async ({ expect }) => {
     const { lines } = await startService("restarted", 2);
     expect(await dister(["service", "restart", "restarted", "--soak", "2s"]).ended).toBe(0);

@@ -4,7 +4,7 @@ import { createServer } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type ClientOptions, connect, type RolloutOptions, type StandardSchema } from "@dister/client";
-import { configReports, rolloutKey, trialKey } from "@dister/model";
+import { configReports, reportsMeta, rolloutKey, trialKey } from "@dister/model";
 import { afterAll, expect, onTestFinished, test, vi } from "vitest";
 import { startTestNode } from "../src/testing/index.ts";
 
@@ -130,6 +130,20 @@ test("a newcomer has the stored value until the end, and a trial is never saved 
   await until(() => newcomer!.values.at(-1) === "new");
 });
 
+test.each([
+  ["uses the trial of another key", { key: "other", trial: 1 }],
+  ["is being replaced", { key: "other", isStopping: true }],
+] as const)("a rollout does not begin while an instance %s", async (_name, other) => {
+  const { service, key, roll } = await startService(0);
+  const meta = reportsMeta([{ key }, other].map((report) => ({ ...report, slot: "slot" })));
+  await using _changing = await node.client.register(service, { host: "127.0.0.1", port: 1 }, { meta });
+  const controller = new AbortController();
+  let readCount = 0;
+  const onProgress = () => void (++readCount > 2 && controller.abort(new Error("still waiting")));
+  await expect(roll("new", { onProgress, signal: controller.signal })).rejects.toThrow("still waiting");
+  expect(await rollouts.get(service)).toBeUndefined();
+});
+
 test("a second rollout of a service is refused, and an aborted signal undoes the first", async () => {
   const { service, roll, histories } = await startService(1);
   const controller = new AbortController();
@@ -157,4 +171,39 @@ test("an instance that is out of use is skipped; one that follows no trial block
   await using _plain = await node.client.register(service, { host: "127.0.0.1", port: 1 });
   await expect(roll("new")).rejects.toThrow(/1 of 2 instances of .* do not follow .*: 127.0.0.1:1$/);
   expect(await rollouts.get(service)).toBeUndefined();
+});
+
+/** Returns the rollouts of a client that passes some of its requests to a function. */
+function intercepted(marker: string, send: (url: string, init: RequestInit) => Promise<Response>) {
+  const client = connect({
+    urls: node.url,
+    retries: 0,
+    onError: () => undefined,
+    fetch: (input, init) => {
+      const text = `${init?.method} ${input} ${init?.body}`;
+      return text.includes(marker) ? send(String(input), init!) : fetch(input, init);
+    },
+  });
+  onTestFinished(() => client.close());
+  return client.rollouts;
+}
+
+test("a rollout whose last step is repeated after the cluster has forgotten it does not claim that the key is unchanged", async () => {
+  const { service, key } = await startService(1);
+  const sleeping = intercepted("done", async (url, init) => {
+    const headers = new Headers(init.headers);
+    headers.set("x-request-id", "forgotten");
+    await fetch(url, { ...init, headers });
+    // As by a later rollout.
+    await kv.delete(rolloutKey(service));
+    return await fetch(url, init);
+  });
+  const rolled = sleeping.run({ service, key, value: '"new"' }, { soakMs: 1_000 });
+  await expect(rolled).rejects.toMatchObject({ code: "DISTER_ERR_UNKNOWN_OUTCOME" });
+  expect(await kv.getJson(key)).toBe("new");
+});
+
+test("a rollout that loses the cluster while it takes its lock is interrupted, and has no unknown outcome", async () => {
+  const cut = intercepted("/lock", (url, init) => fetch(url, init).then(() => Promise.reject(new Error("reset"))));
+  await expect(cut.run({ service: "cut" })).rejects.toMatchObject({ details: { status: "interrupted" } });
 });

@@ -239,7 +239,8 @@ export class RolloutRun {
       // The trial also ends with the lease.
       this.#core.tasks.report(failed);
     });
-    if (ended === undefined && this.#isCommitting && !(error instanceof Ended)) {
+    // Even after a failed comparison: it can be that of a repetition, if the cluster has forgotten the id of the request.
+    if (ended === undefined && this.#isCommitting) {
       const message = `the last step of the rollout for ${this.#rollout.service} has an unknown outcome`;
       throw new DisterError("DISTER_ERR_UNKNOWN_OUTCOME", {}, { message, cause: error });
     }

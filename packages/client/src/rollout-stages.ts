@@ -19,6 +19,8 @@ export interface RolloutInstance {
   readonly detectionMs: number;
   /** Absent if it does not follow the key of the rollout. */
   readonly report?: ConfigReport | undefined;
+  /** Whether it uses a trial of any key, or `dister run` is ending it. */
+  readonly isChanging: boolean;
 }
 
 export interface PlannedChange {
@@ -73,6 +75,7 @@ export function rolloutInstances(
     ...health(instance, resultsById.get(instance.id)),
     detectionMs: detectionMs(instance),
     report: configReports(instance.meta).find((report) => report.key === key),
+    isChanging: configReports(instance.meta).some(({ trial, isStopping }) => trial !== undefined || isStopping),
   }));
 }
 
@@ -114,7 +117,7 @@ function isServing({ state, health }: RolloutInstance): boolean {
 /** Returns the instances that still have a trial, or that are being replaced. */
 export function unsettled(instances: readonly RolloutInstance[]): RolloutInstance[] {
   return [...bySlot(instances).values()]
-    .filter((own) => own.length > 1 || (own[0]!.report!.trial !== undefined && own[0]!.state !== "maintenance"))
+    .filter((own) => own.length > 1 || (own[0]!.isChanging && own[0]!.state !== "maintenance"))
     .flat();
 }
 

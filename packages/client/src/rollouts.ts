@@ -4,7 +4,7 @@ import { CALL_OPTIONS, type CallOptions } from "./caller.ts";
 import type { Core } from "./core.ts";
 import { checkedTtl } from "./lease.ts";
 import { lock } from "./lock.ts";
-import { endRollout, readRollout } from "./rollout-record.ts";
+import { endRollout, INTERRUPTED, readRollout } from "./rollout-record.ts";
 import { type RolloutOptions, type RolloutRequest, RolloutRun, readInstances } from "./rollout-run.ts";
 import { checkedStages, planRollout, type RolloutPlan } from "./rollout-stages.ts";
 import { assertFunction, assertOptions, checkedInteger, checkedName, invalid } from "./settings.ts";
@@ -108,6 +108,11 @@ async function run(core: Core, request: RolloutRequest, signal: AbortSignal): Pr
   const { service, ttlMs } = request;
   const options = { signal, ttlMs, waitMs: 0, value: core.settings.name };
   const held = await lock(core, rolloutKey(service), options).catch((error: unknown) => {
+    // The key is certainly unchanged, and the latest rollout is an earlier one.
+    if (isDisterError(error, "DISTER_ERR_UNKNOWN_OUTCOME")) {
+      const details = { service, status: INTERRUPTED.status, reason: "it has lost the cluster at its start" };
+      throw new DisterError("DISTER_ERR_ROLLOUT", details, { cause: error });
+    }
     if (!isDisterError(error, "DISTER_ERR_LOCK_HELD")) throw error;
     throw new DisterError(error.code, error.details, { message: `another rollout for ${service} is running` });
   });

@@ -24,6 +24,8 @@ export interface ConfigReport {
   readonly trial?: LogId | undefined;
   /** A trial or a stored version that it cannot use. */
   readonly refused?: Refusal | undefined;
+  /** `dister run` is ending the process, or has done so; unlike the drain of an operator, this is soon over. */
+  readonly isStopping?: true | undefined;
 }
 
 export interface Refusal extends Pick<ConfigReport, "version" | "trial"> {

@@ -150,7 +150,7 @@ export class InstanceProcess {
     const { client, request, metaOf } = this.#parts;
     const { service, check, host, tag: tags, weight, ttl: ttlMs, startTimeout } = request;
     const { id, port } = this;
-    const failure = await within(startTimeout, [this.#ending.signal], (signal) => probe({ check, host, port }, signal));
+    const failure = await probe({ check, host, port }, startTimeout, this.#ending.signal);
     if (this.#ending.signal.aborted) return failure;
     const options = { id, host, tags, weight, ttlMs, check: clusterChecks(request), meta: metaOf(this) };
     this.#registration = await client.register(service, { port }, options);
@@ -164,6 +164,7 @@ export class InstanceProcess {
     await this.started.catch(() => undefined);
     const waitMs = Math.min(request.minWait + DRAIN_WAIT_MS, LIMITS.propagationWaitMsMax);
     const limits = this.exitCode === undefined ? { waitMs, minWaitMs: request.minWait } : { waitMs: 0 };
+    this.report();
     while (this.#registration !== undefined) {
       try {
         const { pending } = await this.#registration.drain({ ...limits, timeoutMs: DRAIN_TIMEOUT_MS });

@@ -39,17 +39,18 @@ export async function freePort(): Promise<number> {
 }
 
 /**
- * Repeats a check from this machine until it passes, or the signal aborts. The checks of the cluster begin only then: a failure of
- * theirs during the start would be published, and damping would delay the recovery.
+ * Repeats a check from this machine until it passes, the time is over, or the signal aborts. The checks of the cluster begin only
+ * then: a failure of theirs during the start would be published, and damping would delay the recovery.
  * @returns the last failure, or undefined if it has passed.
  */
-export async function probe(target: ProbeTarget, signal: AbortSignal): Promise<string | undefined> {
+export async function probe(target: ProbeTarget, limitMs: number, signal: AbortSignal): Promise<string | undefined> {
   if (target.check === "none") {
     await sleep(systemClock, UNCHECKED_MS, signal);
     return undefined;
   }
   let failure = "no answer";
-  while (!signal.aborted) {
+  for (let spentMs = 0; spentMs < limitMs && !signal.aborted; ) {
+    const startMs = systemClock.nowMs();
     try {
       await within(TIMEOUT_MS, [signal], (limited) => attempt(target, limited));
       return undefined;
@@ -58,6 +59,8 @@ export async function probe(target: ProbeTarget, signal: AbortSignal): Promise<s
       if (!signal.aborted) failure = name === "AbortError" ? "no answer" : (code ?? message);
     }
     await sleep(systemClock, PAUSE_MS, signal);
+    // A pause of this process is no failure of the program, whose value would be refused for good.
+    spentMs += Math.min(systemClock.nowMs() - startMs, TIMEOUT_MS + PAUSE_MS);
   }
   return failure;
 }

@@ -50,7 +50,7 @@ export function satisfies(running: Target, wanted: Target): boolean {
 export function reportsOf(
   { key, restartKey }: Followed,
   inputs: Inputs,
-  { slot, target }: { readonly slot: string; readonly target: Target },
+  { slot, target, isStopping }: { readonly slot: string; readonly target: Target; readonly isStopping: boolean },
   refusals: ReadonlyMap<string, string>,
 ): ConfigReport[] {
   const refusal = (wanted: Target | undefined, trial: LogId | undefined): Refusal | undefined => {
@@ -68,7 +68,16 @@ export function reportsOf(
   if (restartKey !== undefined) {
     reports.push({ key: restartKey, slot, trial: target.restart, refused: refusal(restart, restart?.restart) });
   }
-  return reports;
+  return isStopping ? reports.map((report) => ({ ...report, isStopping })) : reports;
+}
+
+/**
+ * Whether a slot of a later stage has yet to return from a trial. One that has stopped for the trial does not report it, and one
+ * that the trial does not list can be in a stage that has begun just before the end.
+ */
+export function isLaterStageBusy(trial: Trial, slot: string, reports: readonly ConfigReport[]): boolean {
+  const notLater = new Set(trial.stages.slice(0, trialStage(trial, slot) + 1).flat());
+  return reports.some((report) => !notLater.has(report.slot) && (report.trial === trial.id || report.isStopping));
 }
 
 /** For the log. */

@@ -10,7 +10,7 @@ import { printable } from "../table.ts";
 import { defaultCacheDir, SavedEnvironment } from "./environment.ts";
 import { InputFollower } from "./inputs.ts";
 import { InstanceProcess, type ProcessParts, type RunRequest } from "./instance-process.ts";
-import { reportsOf, satisfies, type Target, targetText, wantedTargets } from "./targets.ts";
+import { isLaterStageBusy, reportsOf, satisfies, type Target, targetText, wantedTargets } from "./targets.ts";
 
 /** A process and its replacements. */
 interface Slot {
@@ -163,7 +163,9 @@ class Wrapper {
     const { client, request } = this.#parts;
     const { signal } = this.#change;
     if (due.length === 0) return undefined;
-    const service = await client.services.get(request.service, { signal }).catch(() => null);
+    const service = await client.services
+      .get(request.service, { signal, consistency: "linearizable" })
+      .catch(() => null);
     return service === null ? undefined : due.find((slot) => this.#isReplaceable(slot, service?.instances ?? []));
   }
 
@@ -176,12 +178,12 @@ class Wrapper {
     if (port === undefined || target.trial === undefined || state === "critical") return true;
     // A replacement leaves a gap here, so the instances return from a trial stage by stage.
     const { trial } = target;
-    const stage = trialStage(trial, slot.name);
-    const isBehind = instances
-      .flatMap(({ meta }) => configReports(meta))
-      .some((report) => report.trial === trial.id && trialStage(trial, report.slot) > stage);
     slot.waitingSinceMs ??= systemClock.nowMs();
-    return !isBehind || systemClock.nowMs() - slot.waitingSinceMs > startTimeout * (trial.stages.length - 1 - stage);
+    const waitedMs = systemClock.nowMs() - slot.waitingSinceMs;
+    if (waitedMs > startTimeout * (trial.stages.length - trialStage(trial, slot.name))) return true;
+    const reports = instances.flatMap(({ meta }) => configReports(meta));
+    // The first read can lack the drain of a stage that has just begun.
+    return waitedMs >= WAIT_MS && !isLaterStageBusy(trial, slot.name, reports);
   }
 
   async #replace(slot: Slot, target: Target, signal: AbortSignal): Promise<void> {

@@ -174,14 +174,14 @@ test("an instance that is out of use is skipped; one that follows no trial block
 });
 
 /** Returns the rollouts of a client that passes some of its requests to a function. */
-function intercepted(marker: string, send: (url: string, init: RequestInit) => Promise<Response>) {
+function intercepted(marker: string, send: (url: Parameters<typeof fetch>[0], init: RequestInit) => Promise<Response>) {
   const client = connect({
     urls: node.url,
     retries: 0,
     onError: () => undefined,
     fetch: (input, init) => {
-      const text = `${init?.method} ${input} ${init?.body}`;
-      return text.includes(marker) ? send(String(input), init!) : fetch(input, init);
+      const isMarked = JSON.stringify([input, init?.body]).includes(marker);
+      return isMarked ? send(input, init!) : fetch(input, init);
     },
   });
   onTestFinished(() => client.close());

@@ -5,6 +5,7 @@ import { runCluster } from "./cluster-run.ts";
 import { type Options, optionsOf, USAGE } from "./options.ts";
 import { clusterReport, phaseLine, type Report, reportText } from "./report.ts";
 import { runRestores } from "./restores/restore-run.ts";
+import { runRollouts } from "./rollouts/rollout-run.ts";
 import { runInSandbox } from "./sandbox.ts";
 import { bestDiskKind, type DiskKind } from "./small-disk.ts";
 
@@ -32,8 +33,8 @@ async function run(options: Options): Promise<number> {
     });
   }
   const diskKind = bestDiskKind(join(folder, "try"));
-  if (options.restores !== undefined)
-    return restore(options, { folder, diskKind, count: options.restores, signal: ending.signal });
+  if (options.restores !== undefined || options.rollouts)
+    return runWithoutPhases(options, { folder, diskKind, signal: ending.signal });
   console.log(
     `seed ${options.seed}, ${options.minutes} minutes, disks: ${diskKind}, network: ${options.network}, folder ${folder}`,
   );
@@ -66,17 +67,23 @@ async function run(options: Options): Promise<number> {
   return passed ? 0 : 1;
 }
 
-async function restore(
-  { nodes, seed, network: networkKind, keep }: Options,
-  run: { folder: string; diskKind: DiskKind; count: number; signal: AbortSignal },
+/** Runs restores or rollouts, which have no phases. */
+async function runWithoutPhases(
+  options: Options,
+  run: { folder: string; diskKind: DiskKind; signal: AbortSignal },
 ): Promise<number> {
-  console.log(`seed ${seed}, ${run.count} restores and recoveries, folder ${run.folder}`);
+  const { nodes, seed, minutes, nemeses, network: networkKind, restores: count, keep } = options;
+  const what = count === undefined ? `${minutes} minutes of rollouts` : `${count} restores and recoveries`;
+  console.log(`seed ${seed}, ${what}, folder ${run.folder}`);
   for (const size of nodes) {
-    const folder = join(run.folder, `${size}-nodes`);
-    const onRound = (line: string): void => console.log(`${size} nodes, ${line}`);
-    const violations = await runRestores({ ...run, folder, size, networkKind, seed: seed + size, onRound });
+    const cluster = { ...run, folder: join(run.folder, `${size}-nodes`), size, networkKind, seed: seed + size };
+    const onLine = (line: string): void => console.log(`${size} nodes, ${line}`);
+    const violations = await (count === undefined
+      ? runRollouts({ ...cluster, totalMs: (minutes * 60_000) / nodes.length, nemeses, onLine })
+      : runRestores({ ...cluster, count, onRound: onLine }));
     if (violations.length === 0) continue;
     console.log(`${violations.length} violations:\n${violations.slice(0, 20).join("\n")}`);
+    console.log(`all data is in ${run.folder}; to repeat: ${commandOf(options)}`);
     return 1;
   }
   if (!keep) rmSync(run.folder, { recursive: true, force: true });
@@ -84,13 +91,15 @@ async function restore(
   return 0;
 }
 
-function commandOf({ minutes, nodes, seed, nemeses, network, rates }: Options): string {
+function commandOf({ minutes, nodes, seed, nemeses, network, rates, restores, rollouts }: Options): string {
   const what = `--minutes ${minutes} --nodes ${nodes.join(",")} --nemesis ${nemeses.join(",")}`;
-  const faster = [
+  const others = [
+    restores && `--restores ${restores}`,
+    rollouts && "--rollouts",
     rates.compareAndSet && `--cas-rate ${rates.compareAndSet}`,
     rates.watch && `--watch-rate ${rates.watch}`,
   ];
-  return [`pnpm chaos --seed ${seed} --network ${network} ${what}`, ...faster.filter(Boolean)].join(" ");
+  return [`pnpm chaos --seed ${seed} --network ${network} ${what}`, ...others.filter(Boolean)].join(" ");
 }
 
 const code = await main().catch((error: unknown) => {

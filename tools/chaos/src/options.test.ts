@@ -22,6 +22,11 @@ describe("optionsOf", () => {
     expect(given).toMatchObject({ minutes: 0.5, nodes: [1, 3], seed: 0, nemeses: ["kill", "pause"], keep: true });
   });
 
+  it("rollouts have fewer nemeses, and need programs that the nodes can reach", () => {
+    expect(of("--rollouts")).toMatchObject({ rollouts: true, nemeses: ["kill", "pause"] });
+    expect(() => of("--rollouts", "--network=namespaces")).toThrow("--network proxy");
+  });
+
   it.each([
     ["--minutes", "soon"],
     ["--minutes", ""],

@@ -13,6 +13,8 @@ export interface Options {
   readonly nemeses: readonly string[];
   /** Number of restores and recoveries that run in place of the nemeses. */
   readonly restores: number | undefined;
+  /** Runs rollouts of services in place of the workloads. */
+  readonly rollouts: boolean;
   readonly rates: Rates;
   readonly network: NetworkKind;
   /** Parent folder for the data of the run; the system's temporary folder by default. */
@@ -21,7 +23,7 @@ export interface Options {
   readonly keep: boolean;
 }
 
-export const USAGE = `pnpm chaos [--minutes 10] [--nodes 3,5] [--seed N] [--nemesis ${[...NEMESES.keys()].join(",")}] [--restores N] [--cas-rate N] [--watch-rate N] [--network proxy|namespaces] [--folder PATH] [--keep]`;
+export const USAGE = `pnpm chaos [--minutes 10] [--nodes 3,5] [--seed N] [--nemesis ${[...NEMESES.keys()].join(",")}] [--restores N] [--rollouts] [--cas-rate N] [--watch-rate N] [--network proxy|namespaces] [--folder PATH] [--keep]`;
 
 /** @throws Error with a message of one line. */
 export function optionsOf(argv: readonly string[], randomSeed: () => number): Options {
@@ -34,6 +36,7 @@ export function optionsOf(argv: readonly string[], randomSeed: () => number): Op
       seed: { type: "string" },
       nemesis: { type: "string" },
       restores: { type: "string" },
+      rollouts: { type: "boolean", default: false },
       "cas-rate": { type: "string" },
       "watch-rate": { type: "string" },
       network: { type: "string", default: "proxy" },
@@ -41,12 +44,13 @@ export function optionsOf(argv: readonly string[], randomSeed: () => number): Op
       keep: { type: "boolean", default: false },
     },
   });
-  const nemeses = values.nemesis === undefined ? [...NEMESES.keys()] : values.nemesis.split(",");
+  const nemeses = values.nemesis?.split(",") ?? (values.rollouts ? ["kill", "pause"] : [...NEMESES.keys()]);
   const unknown = nemeses.find((name) => !NEMESES.has(name));
   if (unknown !== undefined)
     throw new Error(`unknown nemesis ${unknown}, expected one of ${[...NEMESES.keys()].join(", ")}`);
   const rateOf = (name: "cas-rate" | "watch-rate"): number | undefined =>
     values[name] === undefined ? undefined : integerOf(name, values[name], { low: 1, high: 100_000 });
+  if (values.rollouts && values.network !== "proxy") throw new Error("--rollouts requires --network proxy");
   return {
     minutes: numberOf("minutes", values.minutes, { low: 0.1, high: 10_000 }),
     nodes: values.nodes.split(",").map((text) => integerOf("nodes", text, { low: 1, high: 9 })),
@@ -54,6 +58,7 @@ export function optionsOf(argv: readonly string[], randomSeed: () => number): Op
     nemeses,
     restores:
       values.restores === undefined ? undefined : integerOf("restores", values.restores, { low: 1, high: 1_000 }),
+    rollouts: values.rollouts,
     rates: { compareAndSet: rateOf("cas-rate"), watch: rateOf("watch-rate") },
     network: networkOf(values.network),
     folder: values.folder,

@@ -1,0 +1,46 @@
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { appendFileSync, closeSync, openSync } from "node:fs";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+
+export const CLI = fileURLToPath(new URL("../../../../apps/cli/src/main.ts", import.meta.url));
+export const PROGRAM = fileURLToPath(new URL("program.ts", import.meta.url));
+
+/** A process of `dister`, or a program. */
+export interface Child {
+  /** Resolves with its exit code, or with null after a signal. */
+  readonly ended: Promise<number | null>;
+  signal(signal: NodeJS.Signals): void;
+}
+
+/** Starts processes with the addresses of a cluster. Each has a file for its output, and `journal.log` has the order of all acts. */
+export class Children {
+  readonly folder: string;
+  readonly #urls: readonly string[];
+
+  constructor(folder: string, urls: readonly string[]) {
+    this.folder = folder;
+    this.#urls = urls;
+  }
+
+  start(name: string, args: readonly string[], variables: Readonly<Record<string, string>> = {}): Child {
+    const inherited = Object.entries(process.env).filter(([variable]) => !variable.startsWith("DISTER_"));
+    const own = { DISTER_URL: this.#urls.join(","), NODE_COMPILE_CACHE: join(this.folder, "compiled") };
+    const output = openSync(join(this.folder, `${name}.log`), "a");
+    const flags = ["--conditions=@dister/source", "--disable-warning=ExperimentalWarning"];
+    const env = { ...Object.fromEntries(inherited), ...own, ...variables };
+    const child = spawn(process.execPath, [...flags, ...args], { env, stdio: ["ignore", output, output] });
+    closeSync(output);
+    this.note(`${name} starts`);
+    const ended = once(child, "exit").then(([code, signal]) => {
+      this.note(`${name} has ended with ${code ?? signal}`);
+      return code as number | null;
+    });
+    return { ended, signal: (signal) => void (child.kill(signal) && this.note(`${name} gets ${signal}`)) };
+  }
+
+  note(line: string): void {
+    appendFileSync(join(this.folder, "journal.log"), `${Date.now()} ${line}\n`);
+  }
+}

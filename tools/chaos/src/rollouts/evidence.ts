@@ -1,0 +1,72 @@
+import { existsSync, readFileSync } from "node:fs";
+
+/** What a value does to a program: `later` is after {@link FAILS_AFTER_MS}. */
+export const HARMS = ["crash", "crash-later", "error-later"] as const;
+export const FAILS_AFTER_MS = 2_000;
+
+/** The value of a key, which is JSON and also an environment. The name is unique. */
+export interface Setting {
+  readonly NAME: string;
+  readonly HARM?: (typeof HARMS)[number] | undefined;
+}
+
+/** A line that a program writes about itself. All times are from the wall clock of this machine. */
+export interface ProgramEvent {
+  readonly atMs: number;
+  /** The `dister run` that has started it, or the program itself. */
+  readonly member: string;
+  readonly service: string;
+  /** Id of its instance: its slot, a dot, and a number. */
+  readonly id: string;
+  readonly type: "value" | "serving" | "ending";
+  /** For `value`. */
+  readonly key?: string;
+  readonly setting?: Setting;
+}
+
+/** A change of an instance, from a watch of the services. */
+export interface InstanceEvent {
+  readonly atMs: number;
+  readonly id: string;
+  readonly type: "serving" | "ending";
+}
+
+export interface StoredValue {
+  readonly atMs: number;
+  readonly key: string;
+  readonly name: string;
+}
+
+/** A time in which a nemesis has taken a member out. */
+export interface Outage {
+  readonly member: string;
+  readonly fromMs: number;
+  toMs: number;
+}
+
+export interface FinishedRollout {
+  readonly service: string;
+  /** Of its value; absent for a restart. */
+  readonly name: string | undefined;
+  readonly isHarmful: boolean;
+  /** Null if a signal has ended it. */
+  readonly code: number | null;
+}
+
+/** All that the checks use. None of it comes from the reports of instances, or from the status of a rollout. */
+export interface Evidence {
+  readonly programs: readonly ProgramEvent[];
+  readonly instances: readonly InstanceEvent[];
+  readonly stored: readonly StoredValue[];
+  readonly outages: readonly Outage[];
+  readonly rollouts: readonly FinishedRollout[];
+}
+
+export function readProgramEvents(path: string): ProgramEvent[] {
+  const lines = existsSync(path) ? readFileSync(path, "utf8").split("\n").slice(0, -1) : [];
+  return lines.map((line) => JSON.parse(line) as ProgramEvent);
+}
+
+export function slotName(id: string): string {
+  return id.replace(/\.\d+$/, "");
+}

@@ -1,0 +1,137 @@
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { type Client, connect } from "@dister/client";
+import { sleep } from "@dister/model";
+import { systemClock } from "@dister/types/system";
+import { Chance } from "../chance.ts";
+import { logViolations, readNodeLogs } from "../check/node-logs.ts";
+import { Cluster, type ClusterOptions } from "../cluster.ts";
+import { NEMESES } from "../nemesis/nemeses.ts";
+import { waitFor } from "../wait-for.ts";
+import { rolloutViolations } from "./checks.ts";
+import { Children } from "./child.ts";
+import type { Evidence } from "./evidence.ts";
+import { Fleet, SERVICE_KEYS, type Service } from "./fleet.ts";
+import { Observer } from "./observer.ts";
+import { Operator } from "./operator.ts";
+
+/** Time limit until all instances use the stored values. It normally takes seconds, but more on a busy machine. */
+const SETTLE_MS = 60_000;
+
+interface RolloutRunOptions extends Omit<ClusterOptions, "chance"> {
+  readonly seed: number;
+  /** Duration of the faults. */
+  readonly totalMs: number;
+  /** Those for the nodes. */
+  readonly nemeses: readonly string[];
+  readonly signal: AbortSignal;
+  readonly onLine: (line: string) => void;
+}
+
+interface Parts {
+  readonly cluster: Cluster;
+  readonly client: Client;
+  readonly children: Children;
+  readonly fleet: Fleet;
+  readonly observer: Observer;
+}
+
+/** Changes three services again and again, while nodes, instances, and the rollouts have faults. Returns the violations. */
+export async function runRollouts(options: RolloutRunOptions): Promise<string[]> {
+  const cluster = await Cluster.start({ ...options, chance: new Chance(options.seed) });
+  const urls = cluster.api.urlsFrom(0);
+  const client = connect({ urls, onError: () => undefined });
+  const ending = new AbortController();
+  let fleet: Fleet | undefined;
+  try {
+    for (const key of new Set(Object.values(SERVICE_KEYS).flat())) await client.kv.setJson(key, { NAME: key });
+    const [children, observer] = [new Children(options.folder, urls), new Observer(client)];
+    fleet = new Fleet(children, cluster.network.real(0));
+    const testing = test({ cluster, client, children, fleet, observer }, options);
+    return await Promise.race([testing, observer.run(ending.signal).then(() => testing)]);
+  } finally {
+    ending.abort();
+    await fleet?.stop();
+    await client.close();
+    await cluster.close();
+  }
+}
+
+async function test(parts: Parts, options: RolloutRunOptions): Promise<string[]> {
+  const { cluster, fleet, observer } = parts;
+  const before = await settle(parts);
+  if (before.length > 0) throw new Error(`the services did not start: ${before.join("; ")}`);
+  const { rollouts, violations } = await runFaults(parts, options);
+  violations.push(...(await settle(parts)).map((difference) => `after the faults, ${difference}`));
+  await fleet.stop();
+  const { instances, stored } = observer;
+  const evidence: Evidence = { programs: fleet.events(), instances, stored, outages: fleet.outages, rollouts };
+  writeFileSync(join(options.folder, "evidence.json"), JSON.stringify(evidence));
+  const outcomes = rollouts.map(({ service, name, isHarmful, code }) => {
+    const change = name === undefined ? "restart" : `${isHarmful ? "harmful" : "good"} value`;
+    return `${change} for ${service}, ${code === null ? "killed" : `code ${code}`}`;
+  });
+  options.onLine(`rollouts:${countsText(outcomes)}`);
+  return [
+    ...rolloutViolations(evidence),
+    ...violations,
+    ...fleet.violations,
+    ...cluster.unexpectedExits.map((exit) => `unexpected exit: ${JSON.stringify(exit)}`),
+    ...logViolations(readNodeLogs(cluster.nodes)),
+  ];
+}
+
+/** Resolves when all faults and all rollouts have ended. */
+async function runFaults({ cluster, client, children, fleet }: Parts, options: RolloutRunOptions) {
+  const chance = new Chance(options.seed);
+  const ending = new AbortController();
+  const { signal } = ending;
+  const [acts, violations]: [string[], string[]] = [[], []];
+  const repeat = async (purpose: string, act: (own: Chance) => Promise<string | undefined>): Promise<void> => {
+    for (let turn = 0; ; turn++) {
+      const own = chance.fork(`${purpose} ${turn}`);
+      await sleep(systemClock, own.integer(5_000, 20_000), signal);
+      if (signal.aborted) return;
+      const done = await act(own);
+      if (done !== undefined) acts.push(`${purpose}: ${done}`);
+    }
+  };
+  const nemeses = options.nemeses.map((name) => NEMESES.get(name)!).filter((one) => !one.unavailable(cluster));
+  const disturbNodes = async (own: Chance): Promise<string | undefined> => {
+    const nemesis = own.one(nemeses);
+    const report = (violation: string): void => void violations.push(violation);
+    children.note(`${nemesis.name} of nodes begins`);
+    const done = await nemesis.act({ cluster, chance: own, progress: { isUndecided: false }, signal, report });
+    children.note(`${nemesis.name} of nodes ends: ${done}`);
+    // Without a majority for most of the time, few rollouts would begin.
+    if (!signal.aborted) await cluster.waitForRecovery();
+    return done && `${nemesis.name} ${done}`;
+  };
+  const count = (act: string): void => void acts.push(`rollouts: ${act}`);
+  const operators = (Object.keys(SERVICE_KEYS) as Service[]).map(
+    (service) => new Operator(service, chance.fork(service), { children, client, signal, count }),
+  );
+  await Promise.all([
+    sleep(systemClock, options.totalMs, options.signal).then(() => ending.abort()),
+    nemeses.length > 0 && repeat("nodes", disturbNodes).then(() => cluster.heal()),
+    repeat("instances", (own) => fleet.disturb(own, signal)),
+    ...operators.map((operator) => operator.run()),
+  ]);
+  options.onLine(`faults:${countsText(acts)}`);
+  return { rollouts: operators.flatMap(({ finished }) => finished), violations };
+}
+
+/** Waits until all programs use the stored values, and returns the differences that remain. */
+async function settle({ observer, fleet }: Parts): Promise<string[]> {
+  let differences: string[] = [];
+  await waitFor(async () => {
+    await sleep(systemClock, 500);
+    differences = await observer.differences(fleet).catch((error: Error) => [`a read fails: ${error.message}`]);
+    return differences.length === 0;
+  }, SETTLE_MS);
+  return differences;
+}
+
+function countsText(items: readonly string[]): string {
+  return [...Map.groupBy(items.toSorted(), String)].map(([item, all]) => `\n  ${all.length} x ${item}`).join("");
+}

@@ -22,6 +22,7 @@ test.each([
   ["JSON", '{"a": [1, null]}', undefined],
   ["JSON", '{\n"a": 1,\n}', 3],
   ["JSON", "", 1],
+  ["YAML", "a: {b: 1}\nb:\n  c: 1\n  c: 2", 4],
   ["YAML", "a: 1\n---\na: !custom 2", undefined],
   ["YAML", "a:\n\tb: 1", 2],
   ["dotenv", '# c\r\n\nexport A = "x\ny" # c\nB=\nC=it\'s\n', undefined],

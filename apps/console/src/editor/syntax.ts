@@ -1,7 +1,7 @@
 import { jsonLanguage } from "@codemirror/lang-json";
 import { yamlLanguage } from "@codemirror/lang-yaml";
 import { StreamLanguage } from "@codemirror/language";
-import { parseAllDocuments } from "yaml";
+import { type Document, isScalar, parseAllDocuments, visit } from "yaml";
 import type { Format } from "../model/formats.ts";
 
 interface Fault {
@@ -45,8 +45,27 @@ function jsonFault(text: string): Fault | undefined {
 }
 
 function yamlFault(text: string): Fault | undefined {
-  const [error] = parseAllDocuments(text, { prettyErrors: false }).flatMap(({ errors }) => errors);
-  return error && { at: error.pos[0], message: error.message };
+  for (const document of parseAllDocuments(text, { prettyErrors: false, uniqueKeys: false })) {
+    const [error] = document.errors;
+    const fault = error ? { at: error.pos[0], message: error.message } : repeatedKey(document);
+    if (fault) return fault;
+  }
+  return undefined;
+}
+
+/** The library compares each key with all earlier ones, which freezes the tab for a large value. */
+function repeatedKey(document: Document): Fault | undefined {
+  let fault: Fault | undefined;
+  visit(document, {
+    Map(_place, { items }) {
+      const seen = new Set<unknown>();
+      for (const key of items.map((pair) => pair.key).filter(isScalar)) {
+        if (seen.has(key.value)) fault ??= { at: key.range![0], message: "repeated key" };
+        seen.add(key.value);
+      }
+    },
+  });
+  return fault;
 }
 
 /** An empty line, a comment, or an assignment. A value in quotes can have several lines. */

@@ -31,6 +31,8 @@ export const prefixes = (right: Right) => grantedPrefixes(caller.value?.rules ??
 
 /** Reads the readiness of the node and the rules of the token. Rejects if the node is unreachable or rejects this page. */
 export async function refreshSession(): Promise<void> {
+  // Each failed watch asks for a read. One without the token would replace the reason for its rejection.
+  if (tokenPrompt.value !== undefined) return;
   health.value = await client.health({ timeoutMs: 5_000 });
   try {
     const self = await readCaller({ timeoutMs: 5_000 });

@@ -2,6 +2,7 @@ import { randomBytes } from "node:crypto";
 import { constants, hostname } from "node:os";
 import type { Client, Instance } from "@dister/client";
 import { assertReportable, configReports, reportsMeta, sleep, trialStage } from "@dister/model";
+import { isDisterError } from "@dister/types";
 import { systemClock } from "@dister/types/system";
 import { EXIT } from "../exit-code.ts";
 import { CommandError } from "../failure.ts";
@@ -70,6 +71,8 @@ class Wrapper {
   #outcome: { readonly exitCode?: number; readonly error?: unknown } | undefined;
   /** Aborts at the next change of anything. */
   #change = new AbortController();
+  /** Whether the last read of the service has failed, so that this is one line of the log. */
+  #isBlocked = false;
   #replacement: { readonly slot: Slot; readonly target: Target; readonly cancel: AbortController } | undefined;
 
   constructor(client: Client, request: RunRequest, io: Io, saved: SavedEnvironment) {
@@ -112,7 +115,11 @@ class Wrapper {
   }
 
   async #startSlots(): Promise<void> {
-    const { request, log } = this.#parts;
+    const { client, request, signal, log } = this.#parts;
+    // Only a replacement needs this right, which can be weeks later. In the background, because the cluster can be down.
+    client.services.get(request.service, { signal }).catch((error: unknown) => {
+      if (isDisterError(error, "DISTER_ERR_DENIED")) this.end({ error });
+    });
     await this.#follower.start(request.env === undefined ? undefined : await this.#saved.read());
     const target = this.#follower.inputs.stored;
     const { problem } = target.environment;
@@ -160,12 +167,16 @@ class Wrapper {
   }
 
   async #firstReplaceable(due: readonly Slot[]): Promise<Slot | undefined> {
-    const { client, request } = this.#parts;
+    const { client, request, log } = this.#parts;
     const { signal } = this.#change;
     if (due.length === 0) return undefined;
     const service = await client.services
       .get(request.service, { signal, consistency: "linearizable" })
-      .catch(() => null);
+      .catch((error: Error) => {
+        if (!signal.aborted && !this.#isBlocked) log(`cannot replace a process yet: ${error.message}`);
+        return null;
+      });
+    if (!signal.aborted) this.#isBlocked = service === null;
     return service === null ? undefined : due.find((slot) => this.#isReplaceable(slot, service?.instances ?? []));
   }
 

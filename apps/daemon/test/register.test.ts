@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { type Client, type ClientOptions, connect, type Instance } from "@dister/client";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
-import { startTestCluster, type TestCluster } from "../src/testing/index.ts";
+import { startTestCluster, startTestNode, type TestCluster } from "../src/testing/index.ts";
 
 const AT_ONCE = { waitMs: 0 };
 const ADDRESS = { host: "127.29.2.1", port: 1 };
@@ -73,6 +73,11 @@ describe("the address of a registration", () => {
       expect(await operator.balance("any")).toMatchObject({ id: "127.0.0.1:1", host: "127.0.0.1", state: "passing" });
     },
   );
+
+  test("does not depend on the key Ip of the nodes", async () => {
+    await using node = await startTestNode({ Ip: "" });
+    expect(await node.client.tokens.self()).toMatchObject({ memberHost: "127.0.0.1" });
+  });
 
   test("is the one on the route to a node with a name", async () => {
     const localAddress = async (host: string) => (host === "node.invalid" ? "route.invalid" : undefined);

@@ -53,7 +53,7 @@ export const ACCESS_OPERATIONS = {
       name,
       rules: rules.describe("Including those of its roles."),
       usage: OwnerUsageSchema,
-      memberHost: z.string().describe("Address of the member that answers, as other members reach it."),
+      memberHost: z.string().describe("Address of a member, as the others reach it; 127.0.0.1 if all use loopback."),
     }),
     needs: () => [],
   }),

@@ -3,12 +3,13 @@ import {
   ANONYMOUS,
   type Clock,
   DisterError,
+  isOwnMachine,
+  type Member,
   type Rng,
   type StateReader,
   type Token,
   type TokenView,
 } from "@dister/types";
-import type { Self } from "../../cluster/identity/self.ts";
 import type { Handlers, Writes } from "../../dispatch/call.ts";
 import type { RecentAudit } from "../../dispatch/recent-audit.ts";
 import type { RequestAuth } from "../../dispatch/request-auth.ts";
@@ -16,7 +17,7 @@ import { newToken } from "../../dispatch/token-secret.ts";
 import type { Reads } from "../../gateway/reads.ts";
 
 interface TokenParts {
-  readonly self: Pick<Self, "info">;
+  readonly members: () => readonly Member[];
   readonly state: Pick<StateReader, "access" | "usage">;
   readonly reads: Reads;
   readonly writes: Writes;
@@ -26,7 +27,7 @@ interface TokenParts {
 }
 
 export function tokenHandlers({
-  self,
+  members,
   state,
   reads,
   writes,
@@ -65,7 +66,7 @@ export function tokenHandlers({
       const name = token?.name ?? ANONYMOUS;
       const usage = state.usage(state.access().tokens.size === 0 ? null : name);
       return call.accept(
-        reads.answer({ id: token?.id ?? null, name, rules, usage, memberHost: self.info().ip }, "local"),
+        reads.answer({ id: token?.id ?? null, name, rules, usage, memberHost: memberHost(members()) }, "local"),
       );
     },
     "token.revoke": ({ body }, call) => call.writeAndReply({ type: "tokenDelete", ids: body }),
@@ -93,4 +94,10 @@ function viewToken({ hash: _hash, expiresMs, ...token }: Token): TokenView {
 
 function forbidden(reason: string): DisterError {
   return new DisterError("DISTER_ERR_FORBIDDEN", { reason });
+}
+
+/** From the membership, because a node without `Ip` has no address of its own. */
+function memberHost(members: readonly Member[]): string {
+  const hosts = members.map(({ address }) => address.host);
+  return hosts.find((host) => host !== "" && !isOwnMachine(host)) ?? "127.0.0.1";
 }

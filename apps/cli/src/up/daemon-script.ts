@@ -17,8 +17,10 @@ const DAEMON = `@dister/daemon@${VERSION}`;
  */
 export async function daemonScript(io: Pick<Io, "env" | "stderr">): Promise<string> {
   assertNodeVersion();
-  const require = createRequire(import.meta.url);
-  const manifest = manifestSeenBy(require) ?? (await fetchManifest(io));
+  // After `npm start`, a clone has the daemon only as the neighbor of this package.
+  const places = [import.meta.url, new URL("../../daemon/", import.meta.url)];
+  const installed = places.map((place) => manifestSeenBy(createRequire(place))).find(Boolean);
+  const manifest = installed ?? (await fetchManifest(io));
   const { bin } = JSON.parse(readFileSync(manifest, "utf8")) as { bin: { disterd: string } };
   const script = join(manifest, "..", bin.disterd);
   if (existsSync(script)) return script;

@@ -53,6 +53,7 @@ async function startService(count: number) {
 
 test("a good value reaches the instances stage by stage, and is stored last, without a second change", async () => {
   const { service, key, instances, roll, histories } = await startService(4);
+  await kv.set(trialKey(key), "left by a mistake");
   const seen: unknown[] = [];
   const verify = async () =>
     seen.push([instances.filter(({ values }) => values.includes("new")).length, await kv.getJson(key)]);

@@ -148,8 +148,10 @@ export class RolloutRun {
     const conflict = (reason: string) => new DisterError("DISTER_ERR_CONFLICT", { reason });
     const stored = value === undefined ? undefined : await kv.record(key, { signal });
     if (value !== undefined) this.#expected.set(key, ifModifyIndex ?? stored?.modifyIndex ?? 0);
-    if (await kv.record(trialKey(key), { signal })) throw conflict(`another rollout of ${key} is running`);
-    this.#expected.set(trialKey(key), 0);
+    const trial = await kv.record(trialKey(key), { signal });
+    // One without a lease is from no rollout, and is replaced.
+    if (trial?.lease !== undefined) throw conflict(`another rollout is running, which has written ${trialKey(key)}`);
+    this.#expected.set(trialKey(key), trial?.modifyIndex ?? 0);
     this.#instances = await readInstances(this.#core, this.#request, signal);
     await this.#settle();
     planRollout(this.#request, this.#instances);

@@ -153,7 +153,7 @@ export function evaluate(
   for (const [slot, lastId] of chosen) {
     const own = slots.get(slot);
     // Also if it was stopped on purpose: a harmful value can look the same, and must not reach one instance after another.
-    if (own === undefined) return { failure: { instance: lastId, reason: "it has ended" } };
+    if (own === undefined) return { failure: { instance: lastId, reason: "it has ended, or lost the cluster" } };
     const refusing = own.find(({ report }) => report!.refused?.trial === trial);
     if (refusing) return { failure: { instance: refusing.id, reason: refusing.report!.refused!.reason } };
     const changed = own.find(({ report }) => report!.trial === trial);

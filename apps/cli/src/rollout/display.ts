@@ -50,11 +50,11 @@ export class RolloutDisplay {
   }
 
   #print(rows: readonly StageRow[], { rollout }: RolloutProgress): void {
-    for (const [at, { title, state }] of rows.entries()) {
+    for (const [at, { title, state, detail }] of rows.entries()) {
       if (state === "" || this.#printed.get(title) === state) continue;
       this.#printed.set(title, state);
       const added = state === "changing" ? ` ${countText(rollout.stages[at]!.slots!.length, "instance")}` : "";
-      this.#output.write(`${title}: ${state}${added}\n`);
+      this.#output.write(`${title}: ${state}${state === "partial" ? `, ${detail}` : added}\n`);
     }
   }
 }

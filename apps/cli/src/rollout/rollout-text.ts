@@ -15,7 +15,7 @@ export interface StageRow {
 }
 
 const IDS_SHOWN = 3;
-const BAR_CELLS = 20;
+const BAR_CELLS = 12;
 
 /** Returns a row for each stage, and one for instances that are returning after the end. */
 export function stageRows({ rollout, instances, soakedMs }: RolloutProgress): StageRow[] {
@@ -39,11 +39,17 @@ export function stageRows({ rollout, instances, soakedMs }: RolloutProgress): St
     return { title, state: phase, detail: details[phase] };
   });
   if (status === "running" || status === "done" || rollout.key === undefined) return rows;
-  const detail = `${countText(onTrial.length, "instance")} left`;
-  return [
-    ...rows,
-    onTrial.length > 0 ? { title: "undo", state: "returning", detail } : { title: "undo", state: "done", detail: "" },
-  ];
+  return [...rows, undoRow({ rollout, instances })];
+}
+
+function undoRow({ rollout, instances }: Omit<RolloutProgress, "soakedMs">): StageRow {
+  const title = "undo";
+  const returning = instances.filter(({ report }) => report?.trial === rollout.id).length;
+  if (returning > 0) return { title, state: "returning", detail: `${countText(returning, "instance")} left` };
+  const registered = new Set(instances.map(({ report }) => report?.slot));
+  const missing = rollout.stages.flatMap(({ slots = [] }) => slots).filter((slot) => !registered.has(slot)).length;
+  if (missing === 0) return { title, state: "done", detail: "" };
+  return { title, state: "partial", detail: `${countText(missing, "instance")} missing` };
 }
 
 /** The last lines of a rollout. */

@@ -1,4 +1,5 @@
 import type { Client, Rollout, RolloutChange, RolloutOptions, VerifiedStage } from "@dister/client";
+import { configReports } from "@dister/model";
 import { isDisterError } from "@dister/types";
 import { coloredDifference, differenceText } from "../commands/difference.ts";
 import { readValue } from "../commands/value.ts";
@@ -43,7 +44,7 @@ export async function rollOut(client: Client, request: RolloutRequest, session: 
   const { io, json } = session;
   const change: RolloutChange = key === undefined ? { service } : { service, key, value: await readText(request, io) };
   const stored = key === undefined ? undefined : await client.kv.record(key);
-  if (key !== undefined && stored?.value === change.value) {
+  if (key !== undefined && stored?.value === change.value && !(await isRefused(client, service, key))) {
     session.show({ data: { service, key, status: "unchanged" }, text: `unchanged: ${key} already has this value` });
     return EXIT.done;
   }
@@ -125,8 +126,17 @@ async function verify(command: string, { stage, instances, signal }: VerifiedSta
 
 async function readText({ file }: RolloutRequest, io: Io): Promise<string> {
   const value = await readValue(file!, io);
-  if (typeof value === "string") return value;
-  throw new CommandError("DISTER_ERR_INVALID", `invalid --file: got bytes in ${file}, expected text`, EXIT.usage);
+  if (typeof value === "string" && value !== "") return value;
+  // An empty file is usually from a step of a pipeline that has failed.
+  const got = value === "" ? "nothing" : "bytes";
+  throw new CommandError("DISTER_ERR_INVALID", `invalid --file: got ${got} in ${file}, expected text`, EXIT.usage);
+}
+
+/** A stored value that instances have refused is tried again, so that a pipeline does not pass with it. */
+async function isRefused(client: Client, service: string, key: string): Promise<boolean> {
+  const { instances = [] } = (await client.services.get(service, { consistency: "linearizable" })) ?? {};
+  const reports = instances.flatMap(({ meta }) => configReports(meta));
+  return reports.some((report) => report.key === key && report.refused !== undefined);
 }
 
 function unknownOutcome(service: string, { message }: Error): CommandError {

@@ -1,5 +1,5 @@
 import { hostname } from "node:os";
-import { LIMITS } from "@dister/types";
+import { LIMITS, SERVICE_NAME } from "@dister/types";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { filled, formatDuration, readDuration, readInteger, readList, readNonEmpty } from "./arguments.ts";
 import { examples } from "./help.ts";
@@ -17,7 +17,7 @@ export function addRun(program: Command, session: Session): void {
   program
     .command("run")
     .description("Run a program as an instance of a service, and replace it without a gap when its environment changes")
-    .addArgument(filled("<service>", "Name of the service"))
+    .argument("<service>", "Name of the service", readService)
     .argument("<command...>", "Command and its arguments, after --; it must listen at $PORT")
     .option("--env <key>", "Key with its environment, as dotenv text or JSON", readNonEmpty)
     .option("--check <path>", "Path that must answer with a status of 2xx; or tcp, or none", readCheck, "tcp")
@@ -130,6 +130,12 @@ function duration(flag: string, description: string, [defaultMs, minMs, maxMs]: 
   return new Option(`${flag} <duration>`, description)
     .default(defaultMs, formatDuration(defaultMs))
     .argParser((text) => readDuration(text, minMs, maxMs));
+}
+
+/** Before the program starts, and without the cluster. */
+function readService(text: string): string {
+  if (SERVICE_NAME.test(text) && text.length <= LIMITS.nameCharsMax) return text;
+  throw new InvalidArgumentError(`Expected up to ${LIMITS.nameCharsMax} letters, digits and _ . : -.`);
 }
 
 function readCheck(text: string): string {

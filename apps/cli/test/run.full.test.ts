@@ -110,6 +110,28 @@ describe.concurrent("run", () => {
     if (process.platform !== "win32") expect(statSync(file!).mode & 0o777).toBe(0o600);
   });
 
+  test("starts with the last environment that has passed if the stored one fails, and a rollout of that fails", async ({
+    expect,
+  }) => {
+    const first = await startService("rebooted", 1);
+    first.child.kill("SIGTERM");
+    await first.ended;
+    await kv.set("rebooted/env", "NAME=b\nFAILS=start");
+    const { lines } = startRun("rebooted");
+    await until(async () => (await instancesOf("rebooted"))[0]?.state === "passing");
+    expect(lines()).toEqual(["start b", "start a"]);
+    expect(await instancesOf("rebooted")).toMatchObject([{ report: { refused: { version: 2 } } }]);
+    expect([await rollOut("rebooted", "NAME=b\nFAILS=start").ended, await rollOut("rebooted", "").ended]).toEqual([
+      10, 2,
+    ]);
+  });
+
+  test("starts nothing with a port that is in use, or with an invalid name", async ({ expect }) => {
+    await kv.set("taken/env", "NAME=a");
+    const [taken, invalid] = [startRun("taken", ["--port", new URL(node.url).port]), startRun("a/b")];
+    expect([await taken.ended, await invalid.ended, taken.output.out + invalid.output.out]).toEqual([1, 2, ""]);
+  });
+
   test("ends with the code of a process that ends by itself, and with 4 for a missing key", async ({ expect }) => {
     const { ended, lines, instances } = await startService("ending", 2);
     await fetch(`http://127.0.0.1:${instances[0]!.port}/exit`).catch(() => undefined);

@@ -169,7 +169,7 @@ export type {
   StatusChange,
 } from "./services/commands.ts";
 export { type Check, checksOf, INSTANCE_STATE_FIELDS } from "./services/instance-checks.ts";
-export { instanceAddress, instanceIds, writtenAddress } from "./services/instance-id.ts";
+export { instanceAddress, instanceIds, SERVICE_NAME, writtenAddress } from "./services/instance-id.ts";
 export type { CheckConfig, ServiceNode, ServiceType } from "./services/instance-schema.ts";
 export { isOwnMachine } from "./services/own-machine.ts";
 export {

@@ -13,14 +13,20 @@ export type Environment =
   | { readonly variables: Readonly<Record<string, string>>; readonly problem?: undefined }
   | { readonly variables?: undefined; readonly problem: string };
 
+/** An empty line, a comment, or an assignment, whose quotes can enclose several lines. */
+const DOTENV_ENTRY =
+  /[ \t]*(?:(?:export +)?[\w.-]+[ \t]*=[ \t]*(?:(["'`])[\s\S]*?\1|(?![ \t"'`])).*|#.*)?\r?(?:\n|$)/gy;
 const NAME = /^[A-Za-z_][\w.-]*$/;
 
 /** Reads dotenv text, or a JSON object of strings, numbers, and booleans. */
 export function parseEnvironment(value: Value): Environment {
   if (typeof value !== "string") return { problem: "invalid environment: got bytes, expected text" };
+  const isJson = /^\s*[{[]/.test(value);
+  const line = isJson ? undefined : malformedLine(value);
+  if (line !== undefined) return { problem: `invalid environment: got a malformed line ${line}, expected NAME=value` };
   let entries: [string, unknown][];
   try {
-    entries = Object.entries(/^\s*[{[]/.test(value) ? JSON.parse(value) : parseEnv(value));
+    entries = Object.entries(isJson ? JSON.parse(value) : parseEnv(value));
   } catch {
     return { problem: "invalid environment: got malformed JSON" };
   }
@@ -32,6 +38,12 @@ export function parseEnvironment(value: Value): Environment {
   if (nested !== undefined) return { problem: `invalid ${nested}: expected text without NUL, a number, or a boolean` };
   const sorted = entries.sort(([a], [b]) => compareText(a, b));
   return { variables: Object.fromEntries(sorted.map(([name, one]) => [name, String(one)])) };
+}
+
+/** `parseEnv` skips such a line, or joins it with the next one. */
+function malformedLine(text: string): number | undefined {
+  const valid = Array.from(text.matchAll(DOTENV_ENTRY), ([entry]) => entry).join("");
+  return valid === text ? undefined : valid.split("\n").length;
 }
 
 /** The last environment with which a program has passed, for a start without the cluster. Only its owner can read the file. */

@@ -3,8 +3,8 @@ import { parseTrial, restartKey, sleep, trialKey } from "@dister/model";
 import { isDisterError } from "@dister/types";
 import { systemClock } from "@dister/types/system";
 import { keyNotFound } from "../commands/kv.ts";
-import { type Environment, parseEnvironment } from "./environment.ts";
-import type { Followed, Inputs } from "./targets.ts";
+import { parseEnvironment } from "./environment.ts";
+import type { Followed, Inputs, Target } from "./targets.ts";
 
 export interface InputParts {
   readonly client: Client;
@@ -39,7 +39,7 @@ export class InputFollower implements Followed {
    * Resolves when there is an environment, and goes on until the signal aborts.
    * @throws DisterError if the key is missing, or the token cannot read it.
    */
-  async start(saved: Environment | undefined): Promise<void> {
+  async start(saved: Target | undefined): Promise<void> {
     const { key } = this;
     if (key !== undefined) {
       await this.#readFirst(key, saved);
@@ -48,7 +48,7 @@ export class InputFollower implements Followed {
     void this.#follow([trialKey(restartKey(this.#service))], () => this.#readRestart());
   }
 
-  async #readFirst(key: string, saved: Environment | undefined): Promise<void> {
+  async #readFirst(key: string, saved: Target | undefined): Promise<void> {
     const { signal } = this.#parts;
     for (;;) {
       try {
@@ -60,7 +60,7 @@ export class InputFollower implements Followed {
       if (saved !== undefined) break;
       await sleep(systemClock, RETRY_MS, signal);
     }
-    this.inputs = { stored: { id: "saved", environment: saved } };
+    this.inputs = { stored: saved };
   }
 
   /** Reads the value and its trial from one state, so that the end of a rollout restarts nothing. */

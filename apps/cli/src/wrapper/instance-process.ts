@@ -3,9 +3,11 @@ import { sleep } from "@dister/model";
 import { isDisterError, LIMITS } from "@dister/types";
 import { systemClock } from "@dister/types/system";
 import { durationText } from "../commands/units.ts";
+import { EXIT } from "../exit-code.ts";
+import { CommandError } from "../failure.ts";
 import type { Io } from "../io.ts";
 import { type ProcessTree, startTree } from "../process-tree.ts";
-import { type CheckOption, freePort, probe, within } from "./probe.ts";
+import { type CheckOption, freePort, isInUse, probe, within } from "./probe.ts";
 import type { Target } from "./targets.ts";
 
 /** The arguments and options of `dister run`. Durations are in milliseconds. */
@@ -71,7 +73,9 @@ export class InstanceProcess {
 
   /** @throws CommandError if the command cannot be run. */
   static async start(parts: ProcessParts, names: { id: string; slot: string }, target: Target) {
-    const { command, port = await freePort(), stopTimeout } = parts.request;
+    const { command, host, port = await freePort(), stopTimeout } = parts.request;
+    if (await isInUse({ host, port }))
+      throw new CommandError("DISTER_ERR_INVALID", `port ${port} is in use`, EXIT.failed);
     const env = { ...parts.env, ...target.environment.variables, PORT: String(port), DISTER_INSTANCE: names.id };
     const tree = await startTree(command, { env, stdin: "ignore", graceMs: stopTimeout });
     return new InstanceProcess(parts, { ...names, port, tree }, target);
@@ -168,7 +172,7 @@ export class InstanceProcess {
     while (this.#registration !== undefined) {
       try {
         const { pending } = await this.#registration.drain({ ...limits, timeoutMs: DRAIN_TIMEOUT_MS });
-        if (pending.length > 0) log(`${this.id} is drained, but not for ${pending.join(", ")}`);
+        if (pending.length > 0) log(`the drain of ${this.id} was not acknowledged in time by ${pending.join(", ")}`);
         return;
       } catch (error) {
         const isRepeated = isDisterError(error) && error.retryable && !signal.aborted && this.exitCode === undefined;

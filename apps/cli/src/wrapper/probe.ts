@@ -38,6 +38,14 @@ export async function freePort(): Promise<number> {
   return port;
 }
 
+/** Whether a program listens at a port, and would pass the checks of another one. */
+export function isInUse(target: Omit<ProbeTarget, "check">): Promise<boolean> {
+  return within(TIMEOUT_MS, [], (signal) => attempt({ ...target, check: "tcp" }, signal)).then(
+    () => true,
+    () => false,
+  );
+}
+
 /**
  * Repeats a check from this machine until it passes, the time is over, or the signal aborts. The checks of the cluster begin only
  * then: a failure of theirs during the start would be published, and damping would delay the recovery.

@@ -1,5 +1,5 @@
 import { randomBytes } from "node:crypto";
-import { constants, hostname } from "node:os";
+import { hostname } from "node:os";
 import type { Client, Instance } from "@dister/client";
 import { assertReportable, configReports, reportsMeta, sleep, trialStage } from "@dister/model";
 import { isDisterError } from "@dister/types";
@@ -7,6 +7,7 @@ import { systemClock } from "@dister/types/system";
 import { EXIT } from "../exit-code.ts";
 import { CommandError } from "../failure.ts";
 import type { Io } from "../io.ts";
+import { codeOfSignal } from "../process-tree.ts";
 import { printable } from "../table.ts";
 import { defaultCacheDir, SavedEnvironment } from "./environment.ts";
 import { InputFollower } from "./inputs.ts";
@@ -18,7 +19,7 @@ interface Slot {
   readonly name: string;
   startCount: number;
   current: InstanceProcess;
-  /** The last target that it has run outside of a trial. */
+  /** The last target that has passed outside of a trial; without one, the first. */
   fallback: Target;
   /** Since when its replacement waits for other instances. */
   waitingSinceMs?: number | undefined;
@@ -26,7 +27,7 @@ interface Slot {
 
 const STOP_SIGNALS = ["SIGTERM", "SIGINT"] as const;
 const PASSED_SIGNALS = ["SIGHUP", "SIGQUIT", "SIGUSR1", "SIGUSR2"] as const;
-const TERMINATED = 128 + constants.signals.SIGTERM;
+const [TERMINATED, KILLED] = [codeOfSignal("SIGTERM"), codeOfSignal("SIGKILL")];
 /** Milliseconds between two reads of the service while a replacement waits. */
 const WAIT_MS = 500;
 /** Milliseconds until another attempt to return from a trial. */
@@ -115,29 +116,40 @@ class Wrapper {
   }
 
   async #startSlots(): Promise<void> {
-    const { client, request, signal, log } = this.#parts;
+    const { client, request, signal } = this.#parts;
     // Only a replacement needs this right, which can be weeks later. In the background, because the cluster can be down.
     client.services.get(request.service, { signal }).catch((error: unknown) => {
       if (isDisterError(error, "DISTER_ERR_DENIED")) this.end({ error });
     });
-    await this.#follower.start(request.env === undefined ? undefined : await this.#saved.read());
-    const target = this.#follower.inputs.stored;
-    const { problem } = target.environment;
-    if (problem !== undefined) throw new CommandError("DISTER_ERR_INVALID", `${request.env}: ${problem}`, EXIT.failed);
-    while (this.#slots.length < request.count && this.#outcome === undefined) {
-      const name = `${hostname().replace(/\..*/, "")}-${randomBytes(3).toString("hex")}`;
-      const current = await this.#start({ name, startCount: 0 }, target);
-      this.#slots.push({ name, startCount: 1, current, fallback: target });
-      // In the background, because another value can be what a program that does not pass is waiting for.
-      current.started.then(
-        (failure) => {
-          if (current.isStopping || current.exitCode !== undefined) return;
-          if (failure === undefined) this.#passed(current);
-          else log(`${current.id} does not pass its check: ${failure}`);
-        },
-        (error: unknown) => this.end({ error }),
-      );
+    const environment = request.env === undefined ? undefined : await this.#saved.read();
+    const saved = environment && { id: "saved", environment };
+    await this.#follower.start(saved);
+    const { stored } = this.#follower.inputs;
+    const { problem } = stored.environment;
+    if (problem !== undefined) {
+      if (saved === undefined) throw new CommandError("DISTER_ERR_INVALID", `${request.env}: ${problem}`, EXIT.failed);
+      this.#parts.log(`${request.env}: ${problem}`);
+      this.#refuse(stored, problem);
     }
+    while (this.#slots.length < request.count && this.#outcome === undefined) {
+      await this.#startSlot(problem === undefined ? stored : saved!, saved ?? stored);
+    }
+  }
+
+  async #startSlot(target: Target, fallback: Target): Promise<void> {
+    const { request, log } = this.#parts;
+    const name = `${hostname().replace(/\..*/, "")}-${randomBytes(3).toString("hex")}`;
+    const current = await this.#start({ name, startCount: 0 }, target);
+    this.#slots.push({ name, startCount: 1, current, fallback });
+    const onStarted = (failure: string | undefined): void => {
+      if (current.isStopping || current.exitCode !== undefined) return;
+      if (failure === undefined) return this.#passed(current);
+      log(`${current.id} does not pass its check at ${request.host ?? "127.0.0.1"}:${current.port}: ${failure}`);
+      if (!satisfies(current.target, fallback))
+        this.#refuse(current.target, `the new process fails its check: ${failure}`);
+    };
+    // In the background, because another value can be what a program that does not pass is waiting for.
+    current.started.then(onStarted, (error: unknown) => this.end({ error }));
   }
 
   /** Replaces one process, or else waits for a change. */
@@ -261,9 +273,12 @@ class Wrapper {
 
   #ended(process: InstanceProcess): void {
     const { log } = this.#parts;
-    if (process.isStopping || !this.#slots.some(({ current }) => current === process)) return;
+    const slot = this.#slots.find(({ current }) => current === process);
+    if (process.isStopping || slot === undefined) return;
     log(`${process.id} has ended by itself with code ${process.exitCode}`);
-    if (process.target.trial === undefined) return this.end({ exitCode: process.exitCode! });
+    // Otherwise its environment is on trial, or has never passed.
+    const isProven = process.target.trial === undefined && satisfies(process.target, slot.fallback);
+    if (isProven) return this.end({ exitCode: process.exitCode! });
     void process.stop();
     this.#refuse(process.target, process.endText);
   }
@@ -277,7 +292,7 @@ class Wrapper {
     await process.stop();
     await process.leave();
     this.#processes.delete(process);
-    this.#parts.log(`${process.id} has stopped`);
+    this.#parts.log(`${process.id} has stopped${process.exitCode === KILLED ? " by SIGKILL" : ""}`);
   }
 
   /** Brings all that needs no waiting up to date. */

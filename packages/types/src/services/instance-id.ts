@@ -1,3 +1,6 @@
+/** The characters in the name of a service. */
+export const SERVICE_NAME = /^[\w.:-]+$/;
+
 /** Fields with the address of an instance. */
 interface Addressed {
   readonly id?: string | undefined;

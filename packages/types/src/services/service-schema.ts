@@ -1,7 +1,7 @@
 import * as z from "zod";
 import { LIMITS } from "../base/limits.ts";
 import { type Check, checksOf } from "./instance-checks.ts";
-import { instanceIds } from "./instance-id.ts";
+import { instanceIds, SERVICE_NAME } from "./instance-id.ts";
 import {
   forgetTime,
   numeric,
@@ -76,7 +76,7 @@ const ProtectSchema = z.union(
 /** A registered service: `{name, type, node: [{…}]}`, the format of the original. Every instance has an id. */
 export const ServiceConfigSchema = z
   .strictObject({
-    name: text(LIMITS.nameCharsMax).regex(/^[\w.:-]+$/, { error: "letters, digits and _ . : -" }),
+    name: text(LIMITS.nameCharsMax).regex(SERVICE_NAME, { error: "letters, digits and _ . : -" }),
     type: typeName.optional(),
     protect: ProtectSchema.optional().describe(
       "Mass-failure protection: off, or its settings. It starts if more than `percent` (50) fail within `window` ms (60000) and " +

@@ -14,7 +14,7 @@ import {
   ROLE,
 } from "@dister/types";
 import { CONFIG_DEFAULTS, type Config } from "@dister/types/schemas";
-import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { createNode } from "../src/index.ts";
 import { assertFinished, dataFolders, hasData } from "../src/offline/data-folders.ts";
 import { type OfflineParts, offlineParts } from "../src/offline/offline-parts.ts";
@@ -23,6 +23,9 @@ import { reset } from "../src/offline/reset.ts";
 import { restore } from "../src/offline/restore.ts";
 import { reservePorts } from "../src/testing/ports.ts";
 import { DyingFileSystem, Killed } from "./dying-file-system.ts";
+
+// One test repeats a restore for each of its steps, which takes more than a minute.
+vi.setConfig({ testTimeout: 600_000 });
 
 const CLUSTER = "00000000000000CC";
 const NODE: InstanceConfig = {

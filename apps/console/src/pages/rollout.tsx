@@ -89,7 +89,7 @@ function Outcome({ rollout, returningCount }: { rollout: Rollout; returningCount
   const place = status === "done" || stage === 0 ? "" : ` in stage ${stage} of ${stages.length}`;
   const instances =
     returningCount === 0
-      ? "all instances are back on the stored one"
+      ? "all listed instances are back on the stored one"
       : `still returning: ${countText(returningCount, "instance")}`;
   const effect =
     status === "done"

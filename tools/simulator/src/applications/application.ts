@@ -11,6 +11,8 @@ import { textOf, type World } from "./world.ts";
 export const TIMEOUT_MS = 10_000;
 /** The promised times after which a silent socket is closed: while a reply is due, and otherwise. */
 const [DUE_MS, SILENT_MS] = [3_500, 5_500];
+/** The same for the handshake with the only node, at the next tick of the client. */
+const OPENING_MS = TIMEOUT_MS + 500;
 
 /** The first election is over before this time. */
 const FOUNDED_MS = 2_500;
@@ -138,7 +140,11 @@ export class Application {
     const [world, platform, elapsedMs] = [this.#world, this.#platform, this.host.runningMs - this.#checkedMs];
     this.#checkedMs = this.host.runningMs;
     for (const socket of platform.sockets) {
-      if (socket.silentMs > SILENT_MS || socket.dueMs > DUE_MS)
+      const isOpeningOnlyNode = this.routes.length === 1 && socket.calls.has(0);
+      const isLate = isOpeningOnlyNode
+        ? socket.silentMs > OPENING_MS
+        : socket.silentMs > SILENT_MS || socket.dueMs > DUE_MS;
+      if (isLate)
         world.fail("silent-connections", `${this.name} has waited for ${socket.silentMs.toFixed(0)} ms on a socket`);
       if (socket.calls.size > 0) socket.silentMs += elapsedMs;
       if ([...socket.calls.values()].includes(false)) socket.dueMs += elapsedMs;

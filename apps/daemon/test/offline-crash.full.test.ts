@@ -14,7 +14,7 @@ import {
   ROLE,
 } from "@dister/types";
 import { CONFIG_DEFAULTS, type Config } from "@dister/types/schemas";
-import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
+import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { createNode } from "../src/index.ts";
 import { assertFinished, dataFolders, hasData } from "../src/offline/data-folders.ts";
 import { type OfflineParts, offlineParts } from "../src/offline/offline-parts.ts";
@@ -23,9 +23,6 @@ import { reset } from "../src/offline/reset.ts";
 import { restore } from "../src/offline/restore.ts";
 import { reservePorts } from "../src/testing/ports.ts";
 import { DyingFileSystem, Killed } from "./dying-file-system.ts";
-
-// One test repeats a restore for each of its steps, which takes more than a minute.
-vi.setConfig({ testTimeout: 600_000 });
 
 const CLUSTER = "00000000000000CC";
 const NODE: InstanceConfig = {
@@ -152,7 +149,8 @@ async function atEachChange(
   }
 }
 
-describe("a restore", { timeout: 120_000 }, () => {
+// One test repeats a restore for each of its steps, which takes more than a minute.
+describe("a restore", { timeout: 600_000 }, () => {
   it("that crashes at any step leaves no node or a complete one, and can be repeated", async () => {
     const from = await backup();
     const run = (parts: OfflineParts) => restore(parts, { from, config, otherGroup: false });

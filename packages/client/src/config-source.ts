@@ -105,6 +105,7 @@ export class ConfigSource<Output> {
    * @param signal - must abort when the start has ended.
    */
   async fallBack(signal: AbortSignal, timeoutMs: number): Promise<ConfigState<Output>> {
+    signal.throwIfAborted();
     const { platform, tasks } = this.#core;
     const waitMs = Math.min(FALLBACK_MS, timeoutMs);
     const [waited, expired] = [sleep(platform.clock, waitMs, signal), sleep(platform.clock, timeoutMs, signal)];

@@ -122,7 +122,9 @@ describe("a server whose next entry is compacted", { timeout: 60_000 }, () => {
     expect(back.store.restoredFrom().index).toBeGreaterThan(before);
     expect(back.log.firstIndex()).toBeGreaterThan(before + 1);
     await write(60);
-    await until(async () => back.store.applied().index === lead.raft.status().lastIndex);
+    // The third node can be the one that is behind.
+    const isCurrent = ({ store }: Part): boolean => store.applied().index === lead.raft.status().lastIndex;
+    await until(async () => [...running.values()].every(isCurrent));
     const hashes = await Promise.all([...running.values()].map(({ store }) => stateHash(store)));
     expect(new Set(hashes).size).toBe(1);
 

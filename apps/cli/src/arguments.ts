@@ -54,7 +54,7 @@ export function formatDuration(ms: number): string {
 /** Parses an integer from `min` to `max`. */
 export function readInteger(text: string, min: number, max: number): number {
   const value = Number(text);
-  if (/^\d{1,10}$/.test(text) && value >= min && value <= max) return value;
+  if (/^\d{1,16}$/.test(text) && value >= min && value <= max) return value;
   throw new InvalidArgumentError(`Expected an integer from ${min} to ${max}.`);
 }
 

@@ -206,6 +206,7 @@ test.each(["put", "set"])("kv %s stores its message, and refuses a long one", as
 });
 
 test("a rollout refuses a long message before its first stage", async () => {
+  io.stdin = Readable.from([Buffer.from("A=1")]);
   const argv = ["rollout", "k", "--file", "-", "--service", "shop", "-m", "é".repeat(513)];
   expect([await run(argv, io), io.err]).toEqual([2, expect.stringContaining("invalid message: got 1026 bytes")]);
 });
@@ -217,4 +218,6 @@ test("lock release takes a lock only from the holder with the given token", asyn
     8, 0, 0,
   ]);
   expect(io.out).toBe(`released, token ${token}\nthe lock is not held\n`);
+  // Log ids are this long after a restore.
+  expect(await release("--if-token", "630720240510000")).toBe(8);
 });

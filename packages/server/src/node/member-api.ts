@@ -102,6 +102,7 @@ export function memberApi(components: NodeComponents, cluster: ClusterParts, opt
   const latencies = new MemberLatencies({ state, peers, clock });
   const claims = new LockClaims({ state, reads, writes, watches, member, clock });
   const backups = new Backups({ state, reads, member, self, clock, rng, logger }, options.secret);
+  const members = () => member.current?.raft.membership.members ?? [];
   const handlers: Handlers = {
     ...keyHandlers({ state, reads, watches }),
     ...watchHandlers((call, signal) => watches.of(call, signal), followers),
@@ -109,15 +110,7 @@ export function memberApi(components: NodeComponents, cluster: ClusterParts, opt
     ...leaseHandlers({ state, reads, claims, member, peers, clock }),
     ...serviceHandlers({ reads: memberServiceReads(state, reads), watches, latencies, propagation, rng, clock }),
     ...healthHandlers({ peers, reads, clock }),
-    ...tokenHandlers({
-      members: () => member.current?.raft.membership.members ?? [],
-      state,
-      reads,
-      writes,
-      recentAudit,
-      rng,
-      clock,
-    }),
+    ...tokenHandlers({ members, state, reads, writes, recentAudit, rng, clock }),
     ...ownerHandlers({ state, reads }),
     ...adminHandlers({ ...cluster, self, identity, state, transport, host, clock, changes, watches, reads, backups }),
     ...nodeHandlers({ health: () => memberHealth(member), metrics, self }),

@@ -72,8 +72,9 @@ export class Cluster {
     return ended;
   }
 
-  /** Deletes the data of a node. */
-  wipe(name) {
+  /** Deletes the data of a node, and with it the addresses of all members. `knows` replaces its Peers. */
+  wipe(name, { knows }) {
+    this.#nodes.get(name).knows = knows;
     rmSync(this.path(name), { recursive: true });
   }
 

@@ -2,7 +2,7 @@ import { signal } from "@preact/signals";
 import { useEffect, useMemo } from "preact/hooks";
 
 export const REFRESH_MS = 2_000;
-/** For what has no watch, and seldom changes without an event of another one. */
+/** For what has no watch, and rarely changes without an event of another one. */
 export const RARE_REFRESH_MS = 10_000;
 
 export interface Reading<T> {

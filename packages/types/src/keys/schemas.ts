@@ -45,7 +45,7 @@ export const ValueSchema = z.string().refine(isValue, {
   error: TEXT_VALUE,
 });
 
-/** The message of a version of a key; an empty one is none. */
+/** The message of a version of a key; an empty text counts as no message. */
 export const MessageSchema = z
   .string()
   .refine((text) => text.isWellFormed() && fits(text, LIMITS.keyMessageBytesMax), {

@@ -1,7 +1,7 @@
 import { hostname } from "node:os";
 import { LIMITS, SERVICE_NAME } from "@dister/types";
-import { type Command, InvalidArgumentError, Option } from "commander";
-import { filled, formatDuration, readDuration, readInteger, readList, readNonEmpty } from "./arguments.ts";
+import { type Command, InvalidArgumentError, type Option } from "commander";
+import { durationOption, filled, formatDuration, readInteger, readList, readNonEmpty } from "./arguments.ts";
 import { examples } from "./help.ts";
 import { abortRollout, type RolloutRequest, rollOut, showRollout } from "./rollout/rollout.ts";
 import type { CallDefaults, Session } from "./session.ts";
@@ -127,9 +127,7 @@ function clientName(who: string): string {
 }
 
 function duration(flag: string, description: string, [defaultMs, minMs, maxMs]: [number, number, number]): Option {
-  return new Option(`${flag} <duration>`, description)
-    .default(defaultMs, formatDuration(defaultMs))
-    .argParser((text) => readDuration(text, minMs, maxMs));
+  return durationOption(flag, description, minMs, maxMs).default(defaultMs, formatDuration(defaultMs));
 }
 
 /** Before the program starts, and without the cluster. */

@@ -27,6 +27,7 @@ export {
   assertReportable,
   type ConfigReport,
   configReports,
+  currentStage,
   isReportMeta,
   isRolloutKey,
   parseRollout,

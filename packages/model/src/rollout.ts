@@ -121,6 +121,11 @@ export function parseRollout(text: unknown): Rollout | undefined {
   return isValid ? (rollout as Rollout) : undefined;
 }
 
+/** Returns the last stage that has begun, from 0; -1 before the first. */
+export function currentStage({ stages }: Rollout): number {
+  return stages.findLastIndex(({ slots }) => slots !== undefined);
+}
+
 /** Returns the stage of a slot, from 0; -1 if it is not chosen. */
 export function trialStage(trial: Trial | undefined, slot: string): number {
   return trial?.stages.findIndex((slots) => slots.includes(slot)) ?? -1;

@@ -2,11 +2,8 @@ import type { RolloutProgress } from "@dister/client";
 import { colored } from "../colors.ts";
 import { countText } from "../commands/units.ts";
 import type { Io, TextOutput } from "../io.ts";
+import { CUT, TO_SCREEN_END, WRAP } from "../watch/screen.ts";
 import { type StageRow, stageRows } from "./rollout-text.ts";
-
-/** Disable and enable the wrapping of long lines, which would change the height of the block. */
-const [CUT, WRAP] = ["\u001b[?7l", "\u001b[?7h"];
-const TO_SCREEN_END = "\u001b[J";
 
 /** The progress of a rollout: on a terminal a block that is redrawn, elsewhere a line for each step. */
 export class RolloutDisplay {
@@ -45,6 +42,7 @@ export class RolloutDisplay {
     if (this.#isPaused || block.join() === this.#block.join()) return;
     const up = this.#block.length === 0 ? "" : `\r\u001b[${this.#block.length}A`;
     const text = colored(block.map((line) => `${line}\n`).join(""), this.#output, this.#env);
+    // Wrapped lines would change the height of the block.
     this.#output.write(`${up}${TO_SCREEN_END}${CUT}${text}${WRAP}`);
     this.#block = block;
   }

@@ -1,5 +1,5 @@
 import type { ConfigReport, Instance, Rollout, RolloutPlan, RolloutProgress } from "@dister/client";
-import { configReports, restartKey } from "@dister/model";
+import { configReports, currentStage, restartKey } from "@dister/model";
 import { writtenAddress } from "@dister/types";
 import { formatDuration } from "../arguments.ts";
 import { countText, durationText, timeText } from "../commands/units.ts";
@@ -20,7 +20,7 @@ const BAR_CELLS = 12;
 /** Returns a row for each stage, and one for instances that are returning after the end. */
 export function stageRows({ rollout, instances, soakedMs }: RolloutProgress): StageRow[] {
   const { id, status, phase, soakMs, stages } = rollout;
-  const present = stages.findLastIndex(({ slots }) => slots !== undefined);
+  const present = currentStage(rollout);
   const onTrial = instances.filter(({ report }) => report?.trial === id);
   const rows = stages.map(({ size, slots }, at): StageRow => {
     const title = `stage ${at + 1} of ${stages.length} (${size})`;
@@ -84,7 +84,7 @@ export function planText({ stages, skipped }: RolloutPlan, soakMs: number): stri
 export function statusText(rollout: Rollout, instances: readonly Instance[]): string {
   const { service, key, message, startedBy, startedAt, status, phase, stages } = rollout;
   const what = key === undefined ? `restart of ${service}` : `rollout of ${key} to ${service}`;
-  const present = stages.findLastIndex(({ slots }) => slots !== undefined);
+  const present = currentStage(rollout);
   const rows = instances.map(({ id, host, port, state, meta }) => {
     const reports = configReports(meta);
     const report = reports.find((one) => one.key === (key ?? restartKey(service)));

@@ -11,9 +11,9 @@ const ROWS_DEFAULT = 24;
 const CLEAR = "\u001b[2J";
 const HOME = "\u001b[H";
 const TO_LINE_END = "\u001b[K";
-const TO_SCREEN_END = "\u001b[J";
+export const TO_SCREEN_END = "\u001b[J";
 /** Disable and enable the wrapping of long lines. */
-const [CUT, WRAP] = ["\u001b[?7l", "\u001b[?7h"];
+export const [CUT, WRAP] = ["\u001b[?7l", "\u001b[?7h"];
 
 /** Output to a terminal: the latest table, redrawn on every change. */
 export class Screen implements Presenter {

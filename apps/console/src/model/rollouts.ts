@@ -1,5 +1,12 @@
 import type { Instance, Service } from "@dister/client";
-import { type ConfigReport, configReports, type Rollout, type RolloutStatus, restartKey } from "@dister/model";
+import {
+  type ConfigReport,
+  configReports,
+  currentStage,
+  type Rollout,
+  type RolloutStatus,
+  restartKey,
+} from "@dister/model";
 
 /** Time after its end for which a rollout is shown in full. */
 const RECENT_MS = 3_600_000;
@@ -29,11 +36,6 @@ export function statusText({ status, key }: Rollout): string {
 
 export function isRecent({ status, updatedAt }: Rollout, nowMs: number): boolean {
   return status === "running" || nowMs - Date.parse(updatedAt) < RECENT_MS;
-}
-
-/** Returns the last stage that has begun, from 0; -1 before the first. */
-export function currentStage({ stages }: Rollout): number {
-  return stages.findLastIndex(({ slots }) => slots !== undefined);
 }
 
 /** Where a rollout is, or why it has ended, in one line. */

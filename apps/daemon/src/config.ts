@@ -50,6 +50,8 @@ const SHORT_FLAGS: ReadonlyMap<string, readonly string[]> = new Map([
   ["cachebytes", ["Cache", "bytes"]],
   ["deadafterms", ["Cleanup", "deadAfterMs"]],
   ["minvoters", ["Cleanup", "minVoters"]],
+  ["agenttokenfile", ["Agent", "tokenFile"]],
+  ["agentfolder", ["Agent", "folder"]],
   ["consulport", ["Consul", "port"]],
   ["consulhost", ["Consul", "host"]],
   ["dnsport", ["Dns", "port"]],

@@ -25,8 +25,7 @@ export function withSecretFiles(config: Config, logger: Logger): Config {
   const secrets = SECRET_KEYS.filter((key) => config[`${key}File`] !== "").map((key) => {
     const name = `${key}File` as const;
     const path = config[name];
-    const refuse = (got: string, allowed: string, cause?: unknown): DisterError =>
-      new DisterError("DISTER_ERR_CONFIG", { key: name, got, allowed }, { cause });
+    const refuse = refusal(name);
     if (config[key] !== "") throw refuse(`${path} in addition to ${key}`, "only one of them");
     const text = textOf(path, refuse);
     const lines = text
@@ -39,9 +38,25 @@ export function withSecretFiles(config: Config, logger: Logger): Config {
     warnIfReadable(path, name, logger);
     return [key, lines] as const;
   });
-  const read = { ...config, ...Object.fromEntries(secrets) };
+  const read = { ...config, ...Object.fromEntries(secrets), Agent: withTokenFile(config.Agent, logger) };
   assertSeparate(read);
   return read;
+}
+
+function withTokenFile(agent: Config["Agent"], logger: Logger): Config["Agent"] {
+  const [key, path] = ["Agent.tokenFile", agent.tokenFile];
+  if (path === "") return agent;
+  const refuse = refusal(key);
+  if (agent.token !== "") throw refuse(`${path} in addition to Agent.token`, "only one of them");
+  const token = textOf(path, refuse);
+  if (!/^\S{1,200}$/.test(token)) throw refuse(`${path} with ${token.length} characters`, "a file with one token");
+  warnIfReadable(path, key, logger);
+  return { ...agent, token };
+}
+
+function refusal(key: string) {
+  return (got: string, allowed: string, cause?: unknown): DisterError =>
+    new DisterError("DISTER_ERR_CONFIG", { key, got, allowed }, { cause });
 }
 
 /** The secret of client nodes must not give access to the connections between servers. */

@@ -132,6 +132,25 @@ const TlsSchema = z
 const optionalPort = port.default(0);
 const listenHost = z.string().min(1).max(255).default("127.0.0.1");
 
+/** The node as the agent of its machine. */
+const AgentSchema = z.strictObject({
+  token: z
+    .string()
+    .max(200)
+    .default("")
+    .describe("Token for what the agent does on its own behalf: its lease, DNS, and its folder; empty: none."),
+  tokenFile: file.describe("File with the `Agent.token`."),
+  leaseMs: z
+    .int()
+    .min(1_000)
+    .max(3_600_000)
+    .default(15_000)
+    .describe(
+      "Milliseconds without contact after which the instances of the agent are critical, and its sessions end.",
+    ),
+  folder: file.describe("Directory of service files, read at the start and on SIGHUP; empty: none."),
+});
+
 /** The HTTP API of Consul. `Api.hosts`, `Api.insecure`, and `Tls` apply to it too. */
 const ConsulSchema = z.strictObject({
   port: optionalPort.describe("TCP port of the Consul API, usually 8500; 0: off."),
@@ -273,6 +292,7 @@ export const ConfigSchema = z.strictObject({
   Election: ElectionSchema.prefault({}),
   Cleanup: CleanupSchema.prefault({}),
   Checks: ChecksSchema.prefault({}),
+  Agent: AgentSchema.prefault({}),
   Datacenter: z
     .string()
     .regex(/^[a-z\d_-]{1,63}$/, { error: "lower-case letters, digits, _ and -" })

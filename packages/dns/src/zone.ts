@@ -146,10 +146,10 @@ export class Zone {
     const { domains, datacenter } = this.#options;
     const nodes = this.#isPublic(NODES_SERVICE) ? this.#currentNodes().all() : [];
     const names = [
-      ...nodes.filter(({ address }) => hostOf(address)?.hex === hex).map((node) => `${node.name}.node.${datacenter}`),
+      ...nodes.filter(({ address }) => hostOf(address)?.hex === hex).map((node) => `${node.name}.node`),
       ...this.#index.get(`address ${hex}`).flatMap((one) => (this.#isPublic(one.name) ? [`${one.name}.service`] : [])),
     ];
-    const data = names.map((one) => `${one}.${domains[0]}`).find(isDnsName);
+    const data = names.map((one) => `${one}.${datacenter}.${domains[0]}`).find(isDnsName);
     if (data === undefined) return REFUSED;
     return found(type === "PTR" || type === "ANY" ? [[{ name, type: "PTR", data }]] : []);
   }

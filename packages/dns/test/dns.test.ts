@@ -129,7 +129,7 @@ test.each<[string, string, unknown[]]>([
   ["A 7f000009.addr.dc1.consul", "NOERROR", ["127.0.0.9"]],
   ["A 7f000009-8080.addr.dc1.dister", "NOERROR", ["127.0.0.9"]],
   ["PTR 1.0.0.127.in-addr.arpa", "NOERROR", ["N1.node.dc1.consul"]],
-  [`PTR 1.${"0.".repeat(31)}ip6.arpa`, "NOERROR", ["web.service.consul"]],
+  [`PTR 1.${"0.".repeat(31)}ip6.arpa`, "NOERROR", ["web.service.dc1.consul"]],
   ["SOA consul", "NOERROR", [{ minimum: 0 }]],
   ["NS consul", "NOERROR", ["ns.consul"]],
   ["MX web.service.consul", "NOERROR", []],

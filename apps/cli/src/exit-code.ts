@@ -24,6 +24,8 @@ export const EXIT = Object.freeze({
   rolloutFailed: 10,
   /** `rollout`, `service restart`: aborted, or interrupted by the loss of the cluster; the key is unchanged. */
   rolloutAborted: 11,
+  /** `migrate`: the report has refusals; all else is copied, except with `--dry-run`. */
+  incomplete: 12,
   /** Done, and a write is applied, but standard output could not be written. `EX_IOERR` of sysexits.h. */
   outputLost: 74,
   /** `lock`: the lock was lost, and the command was ended. High, because `lock` also returns the codes of commands. */

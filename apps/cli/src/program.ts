@@ -14,6 +14,7 @@ import { EXIT } from "./exit-code.ts";
 import { examples } from "./help.ts";
 import { addKv } from "./kv-commands.ts";
 import { addLock } from "./lock-commands.ts";
+import { addMigrate } from "./migrate/migrate.ts";
 import { addOwner } from "./owner-commands.ts";
 import { addRollout, addRun } from "./rollout-commands.ts";
 import { addService } from "./service-commands.ts";
@@ -68,6 +69,7 @@ export function buildProgram(session: Session, prepare: (program: Command) => vo
   program.commandsGroup("Backup and recovery:");
   addBackups(program, node, session);
   program.commandsGroup("Other commands:");
+  addMigrate(program, session);
   addCert(program, (reply) => session.show(reply));
   addCompletion(program, session);
   program

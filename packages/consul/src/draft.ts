@@ -1,4 +1,4 @@
-import { CATALOG_META, type CatalogNode, NODES_SERVICE, redactNode } from "@dister/model";
+import { CATALOG_META, type CatalogNode, isCopy, NODES_SERVICE, redactNode } from "@dister/model";
 import {
   DisterError,
   INSTANCE_STATE_FIELDS,
@@ -25,6 +25,7 @@ export class Draft {
   readonly #fields: object;
   readonly #checks = new Map<string, CheckInput>();
   readonly #fixed = new Map<string, CheckState>();
+  #wasCopy = false;
   #startsCritical = false;
   #forgetMs: number | undefined;
 
@@ -92,6 +93,7 @@ export class Draft {
     for (const [at, id] of checkIdsOf({ instance }).map(escapedId).entries())
       this.#checks.set(id, { ...checks[at]!, id });
     for (const check of fixedChecksOf(instance)) this.#fixed.set(check.id, check);
+    this.#wasCopy = isCopy(instance);
     this.#startsCritical = checks.length > 0 && start !== "passing";
     this.#forgetMs = forget === undefined ? undefined : Number(forget);
   }
@@ -100,6 +102,9 @@ export class Draft {
   setChecks(definitions: readonly CheckDefinition[]): void {
     const ids = new Set(definitions.map(({ check }) => check.id));
     if (ids.size < definitions.length) throw new ConsulError(400, "Invalid check: two checks have the same CheckID");
+    // The agent takes a copy over, and nothing would update the copied statuses.
+    if (this.#wasCopy) this.#fixed.clear();
+    this.meta.delete(CATALOG_META.copy);
     if ([...this.#checks.keys()].every((id) => ids.has(id)))
       [this.#startsCritical, this.#forgetMs] = [false, undefined];
     for (const definition of definitions) {

@@ -1,2 +1,3 @@
+export { type CatalogCopy, type CatalogReplies, copyOfCatalog } from "./catalog-copy.ts";
 export { ConsulApi, type ConsulComponents, type ConsulOptions } from "./consul-api.ts";
 export { type ImportedServices, servicesOfFile } from "./service-file.ts";

@@ -25,6 +25,8 @@ export const CATALOG_META = Object.freeze({
   tagOverride: "consul.tag-override",
   taggedAddresses: "consul.tagged-addresses",
   reason: "consul.maintenance-reason",
+  /** Present in what `dister migrate` has copied: the datacenter, and a digest of the definition. */
+  copy: "consul.copy",
   /** Followed by a number: a check that only has a registered status. */
   fixedCheck: "consul.check.",
 } as const);
@@ -41,6 +43,11 @@ export interface CatalogNode {
 /** The node at which an instance was registered; its host if it was not registered through the Consul API. */
 export function nodeNameOf(instance: ServiceNode): string {
   return instance.meta?.[CATALOG_META.node] ?? instanceAddress(instance).host ?? "";
+}
+
+/** True for an instance that stands in for one of Consul until it is registered here. */
+export function isCopy({ meta }: Pick<ServiceNode, "meta">): boolean {
+  return meta?.[CATALOG_META.copy] !== undefined;
 }
 
 /** The metadata of the application. */

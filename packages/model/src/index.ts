@@ -4,6 +4,7 @@ export {
   CATALOG_META,
   type CatalogNode,
   CatalogNodes,
+  isCopy,
   NODES_SERVICE,
   nodeNameOf,
   publicMeta,

@@ -42,7 +42,7 @@ interface Plan {
   readonly unchanged: readonly Condition[];
 }
 
-interface Batch {
+export interface Batch {
   readonly compare: Condition[];
   readonly then: Operation[];
 }
@@ -57,7 +57,7 @@ const CHANGE_BYTES_MAX = LIMITS.httpBodyBytesMax - 1024;
  * @throws DisterError `DISTER_ERR_INVALID` before the first write; `DISTER_ERR_CONFLICT` for a concurrent one.
  */
 export async function importKeys(client: Client, options: ImportOptions, { io, json }: Session): Promise<Reply> {
-  const { changes, unchanged } = await plan(client, await readSource(options, io), options);
+  const { changes, unchanged } = await planImport(client, await readSource(options, io), options);
   const batches = batchesOf({ changes, unchanged }, options);
   if (!json) for (const change of changes) io.stdout.write(changeText(change, io));
 
@@ -80,7 +80,7 @@ export async function importKeys(client: Client, options: ImportOptions, { io, j
   }
   if (options.dryRun) return dryRun;
   if (!options.yes && changes.length > added.length) await confirm(`${summary}. Write this?`, io);
-  await write(client, batches, io);
+  await writeBatches(client, batches, io);
   return { data, text: summary };
 }
 
@@ -97,10 +97,10 @@ async function readSource({ path, prefix = "", prune }: ImportOptions, io: Io): 
   return source;
 }
 
-async function plan(
+export async function planImport(
   client: Client,
   source: Map<string, ImportedKey>,
-  { prefix = "", prune }: ImportOptions,
+  { prefix = "", prune }: Pick<ImportOptions, "prefix" | "prune">,
 ): Promise<Plan> {
   const missing = new Map(source);
   const [changed, removed, unchanged]: [Change[], Change[], Condition[]] = [[], [], []];
@@ -131,7 +131,7 @@ function changeText({ type, key, before, after }: Change, { stdout, env }: Io): 
   return `${type} ${printable(key)}\n${difference ? `${coloredDifference(difference, stdout, env)}\n` : ""}`;
 }
 
-function batchesOf({ changes, unchanged }: Plan, { message }: ImportOptions): Batch[] {
+export function batchesOf({ changes, unchanged }: Plan, { message }: Pick<ImportOptions, "message">): Batch[] {
   const batches: Batch[] = [];
   let batchBytes = Number.POSITIVE_INFINITY;
   for (const { key, before, after } of changes) {
@@ -157,7 +157,7 @@ function batchesOf({ changes, unchanged }: Plan, { message }: ImportOptions): Ba
   return batches;
 }
 
-async function write(client: Client, batches: readonly Batch[], io: Io): Promise<void> {
+export async function writeBatches(client: Client, batches: readonly Batch[], io: Io): Promise<void> {
   const progress = new Progress(io);
   const total = countText(
     batches.reduce((sum, { then }) => sum + then.length, 0),

@@ -1,0 +1,116 @@
+import type { CatalogReplies } from "@dister/consul";
+import { EXIT } from "../exit-code.ts";
+import { CommandError } from "../failure.ts";
+import type { Progress } from "../progress.ts";
+import { firstCharacters, printable } from "../table.ts";
+
+export interface ConsulKey {
+  readonly Key: string;
+  /** Base64. */
+  readonly Value: string | null;
+  /** Decimal. */
+  readonly Flags: string;
+  /** The holder of its lock. */
+  readonly Session?: string;
+}
+
+/** What a token can see of a running Consul. */
+export interface ConsulContent {
+  readonly keys: readonly ConsulKey[];
+  readonly catalog: CatalogReplies;
+  readonly sessions: number;
+  readonly preparedQueries: number;
+  /** Null if the token cannot list them. */
+  readonly tokens: number | null;
+}
+
+/** All keys come in one reply. */
+const REPLY_MS_MAX = 300_000;
+const TOKEN_HINT = "The token for Consul comes from --consul-token-file, CONSUL_HTTP_TOKEN_FILE, or CONSUL_HTTP_TOKEN.";
+
+/** Reads the HTTP API of Consul, and never writes. */
+export class ConsulSource {
+  readonly #url: string;
+  readonly #token: string;
+
+  /** @param token - empty for none. */
+  constructor(url: string, token: string) {
+    this.#url = url.replace(/\/$/, "");
+    this.#token = token;
+  }
+
+  /** @throws CommandError if any part is missing, because the copy would be incomplete. */
+  async read(progress: Progress): Promise<ConsulContent> {
+    const nodes = await this.#list("catalog/nodes");
+    // Consul omits what a token cannot read, and has at least its own node.
+    if (nodes.length === 0) throw denied("it shows no node");
+    const names = Object.keys(await this.#json("catalog/services"));
+    const instances: unknown[][] = [];
+    for (const name of names) {
+      progress.show(`reading service ${instances.length + 1} of ${names.length}`);
+      instances.push(await this.#list(`health/service/${encodeURIComponent(name)}`));
+    }
+    progress.show("reading the keys");
+    return {
+      catalog: { nodes, instances: instances.flat(), checks: await this.#list("health/state/any") },
+      keys: (await this.#list("kv/", { query: "&recurse", emptyStatus: 404 })) as ConsulKey[],
+      sessions: (await this.#list("session/list")).length,
+      preparedQueries: (await this.#list("query")).length,
+      tokens: await this.#tokenCount(),
+    };
+  }
+
+  async #tokenCount(): Promise<number | null> {
+    try {
+      // 401 means that access control is off.
+      return (await this.#list("acl/tokens", { emptyStatus: 401 })).length;
+    } catch (error) {
+      if (error instanceof CommandError && error.exitCode !== EXIT.unreachable) return null;
+      throw error;
+    }
+  }
+
+  async #list(path: string, options?: { query?: string; emptyStatus: number }): Promise<unknown[]> {
+    const list = await this.#json(path, options);
+    if (Array.isArray(list)) return list;
+    throw this.#unexpected(path, "no list");
+  }
+
+  async #json(path: string, { query = "", emptyStatus = 0 } = {}): Promise<object> {
+    const { status, text } = await this.#get(`${path}?consistent${query}`);
+    if (status === emptyStatus) return [];
+    const excerpt = printable(firstCharacters(text.trim(), 200));
+    if (status === 403) throw denied(`${path}: ${excerpt}`);
+    if (status !== 200) throw this.#unexpected(path, `status ${status}: ${excerpt}`);
+    try {
+      // Flags have 64 bits, more than a number holds.
+      return JSON.parse(text.replaceAll(/("Flags": ?)(\d+)/g, '$1"$2"')) ?? [];
+    } catch {
+      throw this.#unexpected(path, "invalid JSON");
+    }
+  }
+
+  async #get(target: string): Promise<{ status: number; text: string }> {
+    try {
+      const response = await fetch(`${this.#url}/v1/${target}`, {
+        headers: this.#token === "" ? {} : { "X-Consul-Token": this.#token },
+        // Another server would receive the token.
+        redirect: "manual",
+        signal: AbortSignal.timeout(REPLY_MS_MAX),
+      });
+      return { status: response.status, text: await response.text() };
+    } catch (error) {
+      const { message } = ((error as Error).cause ?? error) as Error;
+      const problem = `no answer from Consul at ${this.#url}: ${message}`;
+      throw new CommandError("DISTER_ERR_PEER_UNREACHABLE", problem, EXIT.unreachable);
+    }
+  }
+
+  #unexpected(path: string, got: string): CommandError {
+    return new CommandError("DISTER_ERR_INVALID", `cannot read ${this.#url}/v1/${path}: got ${got}`, EXIT.failed);
+  }
+}
+
+function denied(reason: string): CommandError {
+  return new CommandError("DISTER_ERR_DENIED", `Consul denies access: ${reason}\n${TOKEN_HINT}`, EXIT.denied);
+}

@@ -1,0 +1,50 @@
+import type { Client } from "@dister/client";
+import { isRolloutKey } from "@dister/model";
+import { LIMITS } from "@dister/types";
+import { KeySchema } from "@dister/types/schemas";
+import { type Batch, batchesOf, planImport } from "../commands/import.ts";
+import { type ImportedKey, textOrBytes } from "../commands/value.ts";
+import type { ConsulKey } from "./consul-source.ts";
+import type { Difference, Refusal } from "./report.ts";
+
+export interface KeyPlan {
+  readonly difference: Difference;
+  readonly refused: readonly Refusal[];
+  /** Keys that a session holds in Consul. A copy would have the value of a holder, but no lock. */
+  readonly locked: readonly string[];
+  /** Each fails if one of its keys has been written or locked since it was read. */
+  readonly batches: readonly Batch[];
+}
+
+/** Compares the keys of Consul with those of the cluster. A key with a lease there belongs to its holder, and is kept. */
+export async function planKeys(client: Client, keys: readonly ConsulKey[]): Promise<KeyPlan> {
+  const source = new Map<string, ImportedKey>();
+  const [refused, locked]: [Refusal[], string[]] = [[], []];
+  for (const { Key: key, Value, Flags: flags, Session } of keys) {
+    const bytes = Buffer.from(Value ?? "", "base64");
+    const reason = refusalReason(key, bytes);
+    if (Session) locked.push(key);
+    else if (reason === undefined) source.set(key, { key, value: textOrBytes(bytes), flags });
+    else refused.push({ kind: "key", name: key, reason });
+  }
+  const plan = await planImport(client, source, {});
+  const changes = plan.changes.filter(({ before }) => before?.lease === undefined);
+  const added = changes.filter(({ type }) => type === "added").length;
+  const kept = plan.changes.filter(({ before }) => before?.lease !== undefined).map(({ key }) => key);
+  return {
+    difference: { added, changed: changes.length - added, removed: 0, unchanged: plan.unchanged.length, kept },
+    refused,
+    locked,
+    batches: batchesOf({ changes, unchanged: [] }, { message: "copied from Consul" }),
+  };
+}
+
+function refusalReason(key: string, value: Buffer): string | undefined {
+  const [problem] = KeySchema.safeParse(key).error?.issues ?? [];
+  if (problem !== undefined) return `its name has ${Buffer.byteLength(key)} bytes, expected ${problem.message}`;
+  // Consul shows this character in place of other bytes.
+  if (key.includes("\uFFFD")) return "its name is not UTF-8";
+  if (isRolloutKey(key)) return "rollouts use this name";
+  if (value.length <= LIMITS.valueBytesMax) return undefined;
+  return `its value has ${value.length} bytes, expected at most ${LIMITS.valueBytesMax}`;
+}

@@ -1,0 +1,78 @@
+import { readFile } from "node:fs/promises";
+import type { Client } from "@dister/client";
+import { type Command, InvalidArgumentError } from "commander";
+import { writeBatches } from "../commands/import.ts";
+import { readApi } from "../connection.ts";
+import { EXIT } from "../exit-code.ts";
+import { examples } from "../help.ts";
+import type { Io } from "../io.ts";
+import type { Reply } from "../output.ts";
+import { Progress } from "../progress.ts";
+import type { Session } from "../session.ts";
+import { ConsulSource } from "./consul-source.ts";
+import { planInstances, writeInstances } from "./instance-copies.ts";
+import { planKeys } from "./key-copies.ts";
+import { type Report, refusalText, reportText } from "./report.ts";
+
+interface MigrateOptions {
+  readonly fromConsul: string;
+  readonly consulTokenFile?: string;
+  readonly dryRun?: boolean;
+}
+
+export function addMigrate(program: Command, session: Session): void {
+  program
+    .command("migrate")
+    .description("Copy the keys and the catalog of a running Consul; can be repeated")
+    .requiredOption("--from-consul <address>", "Address of its HTTP API", (text) => readApi(text)[0]!)
+    .option("--consul-token-file <file>", "Its token (default: $CONSUL_HTTP_TOKEN_FILE or $CONSUL_HTTP_TOKEN)")
+    .option("--dry-run", "Only print the report")
+    .addHelpText("after", examples("dister migrate --from-consul 127.0.0.1:8500 --dry-run"))
+    .action((options: MigrateOptions) => session.write(({ client }) => migrate(client, options, session)));
+}
+
+/** Prints the report before the first write, and then writes the difference. */
+async function migrate(client: Client, options: MigrateOptions, { io, json }: Session): Promise<Reply> {
+  const progress = new Progress(io);
+  const source = new ConsulSource(options.fromConsul, await consulToken(options, io));
+  const content = await source.read(progress).finally(() => progress.end());
+  const { copyOfCatalog } = await import("@dister/consul");
+  const catalog = copyOfCatalog(content.catalog);
+  const [keys, instances] = [await planKeys(client, content.keys), await planInstances(client, catalog)];
+  const { sessions, tokens, preparedQueries } = content;
+  const report: Report = {
+    keys: keys.difference,
+    nodes: instances.nodes,
+    instances: instances.instances,
+    refused: [...keys.refused, ...catalog.refused],
+    notCopied: {
+      sessions,
+      lockedKeys: keys.locked,
+      checks: catalog.checks,
+      tokens,
+      preparedQueries,
+      mesh: catalog.mesh,
+    },
+  };
+  if (!json) io.stdout.write(`${reportText(report)}\n\n`);
+  if (!options.dryRun) {
+    await writeBatches(client, keys.batches, io);
+    const refused = await writeInstances(client, instances, progress).finally(() => progress.end());
+    if (!json) for (const refusal of refused) io.stdout.write(`refused: ${refusalText(refusal)}\n`);
+    report.refused.push(...refused);
+  }
+  const text = options.dryRun ? "dry run: nothing was written" : "copied";
+  if (report.refused.length === 0) return { data: report, text };
+  return { data: report, text: `${text}; ${report.refused.length} refused`, exitCode: EXIT.incomplete };
+}
+
+async function consulToken({ consulTokenFile }: MigrateOptions, { env }: Io): Promise<string> {
+  const file = consulTokenFile ?? env["CONSUL_HTTP_TOKEN_FILE"];
+  const unreadable = ({ message }: Error): never => {
+    throw new InvalidArgumentError(`cannot read the token for Consul: ${message}`);
+  };
+  const token = (file ? await readFile(file, "utf8").catch(unreadable) : (env["CONSUL_HTTP_TOKEN"] ?? "")).trim();
+  // The error for an invalid header would print it.
+  if (!/^[!-~]*$/.test(token)) throw new InvalidArgumentError("invalid token for Consul: expected one word");
+  return token;
+}

@@ -89,10 +89,15 @@ export default {
       severity: "error",
       from: { path: "^(packages|apps)/([^/]+)/" },
       // The tests of health reserve ports, and a dependency on the daemon would be a cycle. One test of the server compares
-      // its choice with that of the client.
+      // its choice with that of the client, and one of the command line starts Consul.
       to: {
         path: "^(packages|apps)/",
-        pathNot: ["^$1/$2/", "^apps/daemon/src/testing/ports\\.ts$", "^packages/client/test/fake-service\\.ts$"],
+        pathNot: [
+          "^$1/$2/",
+          "^apps/daemon/src/testing/ports\\.ts$",
+          "^apps/daemon/test/real-consul\\.ts$",
+          "^packages/client/test/fake-service\\.ts$",
+        ],
         dependencyTypes: ["local"],
       },
     },

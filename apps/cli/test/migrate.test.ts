@@ -106,7 +106,7 @@ test("migrate reports what is refused or not copied, and copies all else unless 
     notCopied: { sessions: 1, lockedKeys: ["a/leader"], checks: 2, tokens: 3, preparedQueries: 2, mesh: 1 },
   });
   const [bytes, ...others] = await records("a/");
-  expect([[...bytes!.value], bytes!.flags]).toEqual([[255, 0], "18446744073709551615"]);
+  expect([[...Buffer.from(bytes!.value)], bytes!.flags]).toEqual([[255, 0], "18446744073709551615"]);
   expect(others).toMatchObject([{ key: "a/empty", value: "" }]);
   expect(await states()).toEqual({ "up@old1": "passing", "down@old1": "critical" });
 });

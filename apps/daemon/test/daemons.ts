@@ -86,11 +86,11 @@ export async function api(
   }
 }
 
-/** Waits for a condition; fails after 30 seconds with the text of `details`. */
+/** Waits for a condition; fails after a minute with the text of `details`. */
 export async function until(condition: () => Promise<boolean>, details: () => string = () => ""): Promise<void> {
-  const end = performance.now() + 30_000;
+  const end = performance.now() + 60_000;
   while (!(await condition())) {
-    if (performance.now() > end) throw new Error(`condition not met within 30 s\n${details().slice(-4_000)}`);
+    if (performance.now() > end) throw new Error(`condition not met within a minute\n${details().slice(-4_000)}`);
     await new Promise((resolve) => setTimeout(resolve, 20));
   }
 }

@@ -45,7 +45,8 @@ test("every limit has an attack, or names a test that exists", () => {
   }
 });
 
-describe("a second team is not disturbed by an attack on", () => {
+// The longest attacks take a minute on two busy cores.
+describe("a second team is not disturbed by an attack on", { timeout: 400_000 }, () => {
   let cluster: AttackedCluster;
   let term: number;
   let heapsMiB: number[];

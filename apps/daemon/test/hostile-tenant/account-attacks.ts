@@ -58,7 +58,8 @@ const BY_RESOURCE = {
       }),
     ),
     "WebSockets without a valid token": on("connections", async ({ impostor }, total) => {
-      await openMany(0.7 * total, () => impostor.connect("HTTP"));
+      // Nodes close such WebSockets within seconds, so the first ones must reach the total.
+      await openMany(0.9 * total, () => impostor.connect("HTTP"));
       await openMany(0.4 * total, () => impostor.socket("WebSocket"));
     }),
   },

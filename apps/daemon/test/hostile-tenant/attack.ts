@@ -161,15 +161,20 @@ export async function keepUp(
   await Promise.all([...times(atOnce, work), teamRound().finally(() => (isOver = true))]);
 }
 
-/** Runs an attack, and waits until a counter of the nodes shows that it has reached its limit. */
+/**
+ * Runs an attack, and waits until a counter of the nodes shows that it has reached its limit. {@link keepUp} goes on until
+ * then, because the speed of the machine decides how many steps that takes.
+ */
 export function counted(selector: string, attack: Attack): Attack {
   return async (target) => {
     const before = await target.metric(selector);
-    await attack(target);
-    await until(
-      async () => (await target.metric(selector)) > before,
-      () => `${selector} has not increased`,
-    );
+    const reached = () =>
+      until(
+        async () => (await target.metric(selector)) > before,
+        () => `${selector} has not increased`,
+      );
+    await attack({ ...target, teamRound: () => target.teamRound().then(reached) });
+    await reached();
   };
 }
 

@@ -1,4 +1,4 @@
-import { createSocket } from "node:dgram";
+import { createSocket, type Socket } from "node:dgram";
 import { once } from "node:events";
 import { LIMITS } from "@dister/types";
 import { expect, onTestFinished } from "vitest";
@@ -28,11 +28,16 @@ const TCP_QUERY = Buffer.concat([Buffer.of(0, QUERY.length), QUERY]);
 /** Registers a service that fills any reply. @returns a function that asks for it over UDP. */
 async function largeQuery({ writer }: Target): Promise<() => Promise<Buffer>> {
   await writer.must(register(instances(2_000, (at) => ({ port: at + 1 }))));
-  const socket = createSocket("udp4");
-  onTestFinished(() => void socket.close());
+  const idle: Socket[] = [];
+  onTestFinished(() => {
+    for (const socket of idle) socket.close();
+  });
   return async () => {
+    const socket = idle.pop() ?? createSocket("udp4");
     socket.send(QUERY, writer.ports.DNS, "127.0.0.1");
-    return ((await once(socket, "message")) as [Buffer])[0];
+    const [reply] = (await once(socket, "message")) as [Buffer];
+    idle.push(socket);
+    return reply;
   };
 }
 
@@ -49,7 +54,8 @@ export const DNS_ATTACKS = {
   },
   dnsBytesPerSecondMax: {
     "the same, as fast as it is answered": at("dnsBytesPerSecondMax", async (target) => {
-      await keepUp(target, await largeQuery(target), { count: 2_000 });
+      // One query at a time would stay below the rate on a busy machine.
+      await keepUp(target, await largeQuery(target), { count: 2_000, atOnce: 16 });
     }),
   },
   dnsConnectionsMax: {

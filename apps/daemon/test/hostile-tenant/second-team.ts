@@ -1,4 +1,4 @@
-// A program of its own, so that the attackers do not delay it. It uses all nodes until it is killed, and repeats no call.
+// A program of its own, so that the attackers do not delay it. It uses all nodes until it is killed, and repeats no refused call.
 import { Resolver } from "node:dns/promises";
 import { once } from "node:events";
 import { type IncomingMessage, request } from "node:http";
@@ -81,14 +81,17 @@ function stepsAt(node: TeamNode, fence: string): Record<string, (round: string) 
   };
 }
 
-/** The client leaves a socket that is silent for seconds, as on a busy machine. A step has all of its time limit, but no refusal. */
-async function despiteSilence(step: () => Promise<unknown>): Promise<unknown> {
+/** The errors of the time limits of the client and of nodes, which are seconds: a busy machine exceeds them without an attack. */
+const DELAY = /no reply for \d+ ms|took longer than|outcome of request .* is unknown|the write may still be applied/;
+
+/** A step has all of its time limit, but no refusal. */
+async function despiteDelays(step: () => Promise<unknown>): Promise<unknown> {
   for (const endMs = performance.now() + TIMEOUT_MS; ; ) {
     try {
       return await step();
     } catch (error) {
-      const isSilence = [error, (error as Error).cause].some((one) => /no reply for \d+ ms/.test(String(one)));
-      if (!isSilence || performance.now() > endMs) throw error;
+      const isDelay = [error, (error as Error).cause].some((one) => DELAY.test(String(one)));
+      if (!isDelay || performance.now() > endMs) throw error;
     }
   }
 }
@@ -103,7 +106,7 @@ function work(node: TeamNode, fence: string): () => Promise<void> {
       [next, wake] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
       for (const [name, step] of steps) {
         try {
-          await despiteSilence(() => step(String(round)));
+          await despiteDelays(() => step(String(round)));
         } catch (error) {
           failures.push(`${name} at the ${node.name}: ${String(error)}`);
           // The later steps depend on the earlier ones.

@@ -129,12 +129,15 @@ const BY_RESOURCE = {
           { op: "delete", key: "shop/none" },
         ],
       };
-      const write = (at: number) => ({ ...post("/txn", body), requestId: `session${at}~1~1` });
-      const count = (2 * LIMITS.ownerRequestBytesMax) / (8 * KIB);
-      await keepUp(target, (at) => target.writer.send(write(at), "WebSocket"), { count, atOnce: 32 });
-      const shares = (await usedBy(target, "shop", "requestBytes")) / LIMITS.ownerRequestBytesMax;
-      expect(shares).toBeGreaterThan(0.9);
-      expect(shares).toBeLessThan(1.5);
+      let sessions = 0;
+      const write = () => target.writer.send({ ...post("/txn", body), requestId: `s${sessions++}~1~1` }, "WebSocket");
+      const shares = async () => (await usedBy(target, "shop", "requestBytes")) / LIMITS.ownerRequestBytesMax;
+      const share = { count: LIMITS.ownerRequestBytesMax / (8 * KIB), atOnce: 32 };
+      await sendAll(write, share);
+      expect(await shares()).toBeGreaterThan(1);
+      // From here on, all sessions of a second are evicted together, so the speed of the machine decides how few remain.
+      await keepUp(target, async () => expect(await write()).toMatchObject({ status: 200 }), share);
+      expect(await shares()).toBeLessThan(1.5);
     },
   },
   probes: {

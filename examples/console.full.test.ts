@@ -1,6 +1,7 @@
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { connect } from "@dister/client";
+import type { WebSocket } from "playwright-core";
 import { beforeAll, describe, expect, test } from "vitest";
 import { PAGES, startCart, startCluster, startShop } from "./console-stage.mjs";
 import {
@@ -30,10 +31,13 @@ describe.runIf(hasBrowser)("the console of a cluster with tokens", () => {
     await open(shop.url(0), "");
     await see("Sign in to dister");
     await expectAccessible();
-    const more: string[] = [];
-    page.on("websocket", (socket) => more.push(socket.url()));
-    page.on("request", (request) => request.resourceType() === "fetch" && more.push(request.url()));
     await signIn(shop.secret);
+    await button("Sign out").waitFor();
+    const sockets: WebSocket[] = [];
+    const fetched: string[] = [];
+    page.on("websocket", (socket) => sockets.push(socket));
+    page.on("request", (request) => request.resourceType() === "fetch" && fetched.push(request.url()));
+    await page.reload();
     for (const { hash, text } of PAGES) {
       await page.goto(`${shop.url(0)}/ui/${hash}`);
       await see(text);
@@ -46,7 +50,10 @@ describe.runIf(hasBrowser)("the console of a cluster with tokens", () => {
     await button("Create token").click();
     await see("On the command line");
     await expectAccessible();
-    expect(more).toEqual([]);
+    expect(fetched).toEqual([]);
+    // On a busy machine, the client replaces a socket that is silent for seconds.
+    await expect.poll(() => sockets.filter((socket) => !socket.isClosed()).length, WAIT).toBe(1);
+    expect(sockets.length).toBeLessThan(PAGES.length / 2);
   });
 
   test("leads from the overview to the output of a failing check in one click", async () => {

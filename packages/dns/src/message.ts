@@ -23,8 +23,8 @@ export interface Query {
   readonly rcode?: number;
 }
 
-/** An answer, and the address of its target for the additional section. A reply has both or neither. */
-export type Item = readonly [answer: Answer, additional?: Answer | undefined];
+/** An answer, and the records of its target for the additional section, one for each name. A reply has all or none. */
+export type Item = readonly [answer: Answer, ...additionals: Answer[]];
 
 export interface Resolution {
   readonly rcode: number;
@@ -87,11 +87,11 @@ export function encodeReply(
   const answers: Answer[] = [];
   const additionals = new Map<string, Answer>();
   let left = bytesMax - packet.encodingLength({ questions, additionals: opt });
-  for (const [answer, additional] of items) {
-    left -= bytesOf(additional === undefined || additionals.has(additional.name) ? [answer] : [answer, additional]);
+  for (const [answer, ...others] of items) {
+    left -= bytesOf([answer, ...others.filter(({ name }) => !additionals.has(name))]);
     if (left < 0) break;
     answers.push(answer);
-    if (additional !== undefined) additionals.set(additional.name, additional);
+    for (const other of others) additionals.set(other.name, other);
   }
   const isAuthoritative = rcode === RCODE.ok || rcode === RCODE.nxDomain;
   return packet.encode({

@@ -55,8 +55,8 @@ export function* serviceItems(
     const target = type === "CNAME" ? data : `${label}.addr.${datacenter}.${domain}`;
     if (sent.has(`${target}:${port}`)) continue;
     sent.add(`${target}:${port}`);
-    const address = type === "CNAME" ? undefined : { name: target, ttl, type, data };
-    yield [{ name, ttl, type: "SRV", data: { priority: 1, weight: weightOf(endpoint), port, target } }, address];
+    const address = type === "CNAME" ? [] : [{ name: target, ttl, type, data }];
+    yield [{ name, ttl, type: "SRV", data: { priority: 1, weight: weightOf(endpoint), port, target } }, ...address];
   }
 }
 

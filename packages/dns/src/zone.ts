@@ -1,5 +1,6 @@
-import { CatalogNodes, NODES_SERVICE, publicMeta, ServiceCache, ServiceIndex } from "@dister/model";
+import { CatalogNodes, NODES_SERVICE, publicMeta, SERVERS_SERVICE, ServiceCache, ServiceIndex } from "@dister/model";
 import { type Backend, type BackendState, instanceAddress, logIdIndex, type Rng, type Service } from "@dister/types";
+import type { Answer } from "dns-packet";
 import { Endpoints } from "./endpoints.ts";
 import { type Host, HostSet, hostOf, hostOfHex, isDnsName, reverseHex } from "./host.ts";
 import { type Item, RCODE, type Resolution } from "./message.ts";
@@ -28,6 +29,8 @@ export interface ZoneOptions {
 
 const MISSING: Resolution = { rcode: RCODE.nxDomain };
 const REFUSED: Resolution = { rcode: RCODE.refused };
+/** Aliases that are followed for one question, in all of its answers. */
+const ALIASES_MAX = 8;
 /** Names without records but with names below them. NXDOMAIN would deny those too (RFC 8020). */
 const BRANCH = /^(?:|service|node|addr|_[^.]+(?:\.service)?)$/;
 
@@ -67,6 +70,40 @@ export class Zone {
   }
 
   resolve({ name, type }: { name: string; type: string }): Resolution {
+    const resolution = this.#lookUp(name, type);
+    if (resolution.items === undefined || type === "CNAME") return resolution;
+    return { ...resolution, items: this.#withTargets(resolution.items, type, new Set([name.toLowerCase()])) };
+  }
+
+  stop(): void {
+    this.#index.stop();
+    for (const stop of this.#stopListening) stop();
+  }
+
+  /** Adds the records of aliases within the zone: a resolver that only forwards does not ask for them. */
+  *#withTargets(items: Iterable<Item>, type: string, seen: Set<string>): Generator<Item> {
+    for (const item of items) {
+      const [answer, address] = item;
+      if (answer.type === "SRV" && address === undefined) {
+        const additionals: Answer[] = [];
+        for (const [one] of this.#follow(answer.data.target, "ANY", seen)) {
+          if (one.type === "CNAME" || one.type === "A" || one.type === "AAAA") additionals.push(one);
+          if (one.type !== "CNAME") break;
+        }
+        yield [answer, ...additionals];
+      } else yield item;
+      if (answer.type === "CNAME") yield* this.#follow(answer.data, type, seen);
+    }
+  }
+
+  #follow(name: string, type: string, seen: Set<string>): Iterable<Item> {
+    if (seen.size > ALIASES_MAX || seen.has(name.toLowerCase())) return [];
+    const { items } = this.#lookUp(name, type);
+    seen.add(name.toLowerCase());
+    return this.#withTargets(items ?? [], type, seen);
+  }
+
+  #lookUp(name: string, type: string): Resolution {
     const { domains, datacenter } = this.#options;
     const lower = name.toLowerCase();
     const [domain] = domains.filter((one) => `.${lower}`.endsWith(`.${one}`)).sort((a, b) => b.length - a.length);
@@ -80,11 +117,6 @@ export class Zone {
     if (labels.at(-1) === datacenter) labels.pop();
     const resolution = this.#below(labels, { name, type, domain, datacenter, ttl: 0 });
     return resolution === REFUSED ? resolution : { ...resolution, soa };
-  }
-
-  stop(): void {
-    this.#index.stop();
-    for (const stop of this.#stopListening) stop();
   }
 
   #below(labels: readonly string[], asked: Asked): Resolution {
@@ -115,8 +147,8 @@ export class Zone {
     const all = this.#index.get(`name ${name}`);
     const service = all.find((one) => one.name === name) ?? all[0];
     if (!this.#isPublic(service?.name ?? name)) return REFUSED;
-    if (service === undefined) return MISSING;
-    const ofService = this.#endpointsOf(service);
+    if (service === undefined && name !== SERVERS_SERVICE) return MISSING;
+    const ofService = service === undefined ? this.#servers() : this.#endpointsOf(service);
     const { endpoints, hosts } = ofService.select(tag);
     if (endpoints.first === undefined) return MISSING;
     const asked = { ...question, ttl: this.#ttlOf(name) };
@@ -161,6 +193,13 @@ export class Zone {
       endpoints.update(service, changes);
       return endpoints;
     });
+  }
+
+  #servers(): Endpoints {
+    const nodes = this.#currentNodes();
+    const endpoints = new Endpoints(nodes);
+    endpoints.update(nodes.servers(), undefined);
+    return endpoints;
   }
 
   #currentNodes(): CatalogNodes {

@@ -50,6 +50,10 @@ const SERVICES = [
   service("WEB", [{ host: "127.0.0.66" }]),
   service("v1.2.web", [{ host: "127.0.0.66" }]),
   service("db.eu", [{ host: "db.invalid" }]),
+  ...Object.entries({ alias: "WEB", far: "alias", ping: "pong", pong: "ping", lost: "none", spy: "secret" }).map(
+    ([name, target]) => service(name, [{ host: `${target}.service.consul` }]),
+  ),
+  ...Array.from({ length: 12 }, (_, n) => service(`c${n}`, [{ host: `c${n + 1}.service.consul` }])),
   service("down", [{ host: "127.0.0.3", status: 0 }]),
   service("retained", [{ host: "127.0.0.3", status: 0, retained: true }]),
   { ...service("protected", [{ host: "127.0.0.7", status: 0, retained: true }]), protect: {} },
@@ -125,6 +129,15 @@ test.each<[string, string, unknown[]]>([
   ["A retained.service.consul", "NXDOMAIN", []],
   ["A protected.service.consul", "NOERROR", ["127.0.0.7"]],
   ["A n1.node.consul", "NOERROR", ["127.0.0.1"]],
+  ["A consul.service.consul", "NOERROR", ["127.0.0.1"]],
+  ["SRV consul.service.consul", "NOERROR", [{ port: DEFAULT_PORTS.raft }]],
+  ["A far.service.consul", "NOERROR", ["alias.service.consul", "WEB.service.consul", "127.0.0.2"]],
+  ["AAAA alias.service.consul", "NOERROR", ["WEB.service.consul", "::1"]],
+  ["CNAME alias.service.consul", "NOERROR", ["WEB.service.consul"]],
+  ["A ping.service.consul", "NOERROR", ["pong.service.consul", "ping.service.consul"]],
+  ["A lost.service.consul", "NOERROR", ["none.service.consul"]],
+  ["A spy.service.consul", "NOERROR", ["secret.service.consul"]],
+  ["A c0.service.consul", "NOERROR", Array.from({ length: 9 }, (_, n) => `c${n + 1}.service.consul`)],
   ["TXT off.node.consul", "NOERROR", [[Buffer.from("rack=".padEnd(255, "r")), Buffer.from("r".repeat(50))]]],
   ["A 7f000009.addr.dc1.consul", "NOERROR", ["127.0.0.9"]],
   ["A 7f000009-8080.addr.dc1.dister", "NOERROR", ["127.0.0.9"]],
@@ -161,6 +174,13 @@ test("instances at one address have a target and an additional record each, as H
   const { data, additionals } = await ask(open(), "SRV _web._tcp.service.dister", {});
   expect(data.slice(0, 2)).toMatchObject(targets.map((target) => ({ target })));
   expect(additionals!.slice(0, 2)).toMatchObject(targets.map((name) => ({ name, data: "127.0.0.2" })));
+});
+
+test("an SRV record whose target is an alias in the zone has the records up to an address", async () => {
+  expect((await ask(open(), "SRV far.service.consul")).additionals).toMatchObject([
+    { name: "alias.service.consul", type: "CNAME" },
+    { name: "WEB.service.consul", type: expect.stringMatching(/^A+$/) },
+  ]);
 });
 
 test("a truncated reply has the same SRV records each time, each with its address, but other A records", async () => {

@@ -4,6 +4,7 @@ import {
   type Backend,
   instanceAddress,
   type Member,
+  ROLE,
   type Service,
   type ServiceInstance,
   type ServiceNode,
@@ -11,6 +12,9 @@ import {
 
 /** The service with an instance for each node that is not a member, or has metadata, checks, or maintenance of its own. */
 export const NODES_SERVICE = "consul.nodes";
+
+/** The service that lists the servers. It is not stored, and a registered one of this name replaces it. */
+export const SERVERS_SERVICE = "consul";
 
 /** Names in `meta` for the fields that only Consul has. Its own names have no dots. */
 export const CATALOG_META = Object.freeze({
@@ -101,9 +105,26 @@ export class CatalogNodes {
     return this.get(nodeNameOf(instance)) ?? impliedBy(instance);
   }
 
+  /** {@link SERVERS_SERVICE}, with the port of Raft as in Consul. */
+  servers(): Service {
+    const node = this.#members.filter(({ role }) => role === ROLE.server).map(serverInstance);
+    const indexes = { definedIndex: 1, modifyIndex: 1, nextPosition: node.length };
+    return { name: SERVERS_SERVICE, node, ...indexes, protectedMs: 0, protectedSinceMs: 0 };
+  }
+
   #add(node: CatalogNode): void {
     this.#byName.set(node.name.toLowerCase(), node);
   }
+}
+
+function serverInstance({ name, address }: Member, position: number): ServiceInstance {
+  return {
+    ...{ id: `${SERVERS_SERVICE}@${name}`, host: address.host, port: String(address.ports.raft), priority: "1" },
+    meta: { [CATALOG_META.node]: name, [CATALOG_META.nodeAddress]: "true" },
+    ...{ checks: [], checkStates: [], interval: "0", timeout: "0", rise: "0", fall: "0" },
+    ...{ status: 1, checked: false, mode: "active", retained: false },
+    ...{ position, definedIndex: 1, statusChangedAtMs: 0, sinceMs: 0, failedAtMs: 0 },
+  };
 }
 
 function impliedBy(instance: ServiceNode): CatalogNode {

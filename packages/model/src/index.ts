@@ -8,6 +8,7 @@ export {
   NODES_SERVICE,
   nodeNameOf,
   publicMeta,
+  SERVERS_SERVICE,
   weightsOf,
 } from "./catalog.ts";
 export { changesAfter, contentChars, type QueueRoom, queueRoom } from "./change-queue.ts";

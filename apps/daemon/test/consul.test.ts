@@ -165,13 +165,10 @@ test("a start with an adapter that cannot work ends with one line", async () => 
 
 /** Calls on the data of the team `a`, each of which succeeds with all rights. */
 function callsOfTeam(session: string): [string, unknown?][] {
-  const reads =
-    "kv/a kv/?keys status/peers session/list session/node/node1 agent/services agent/checks agent/service/a";
-  const ofServices =
-    "catalog/services catalog/service/a catalog/nodes catalog/node/node1 health/service/a health/checks/a";
+  const reads = "kv/a agent/service/a agent/health/service/id/a agent/health/service/name/a";
   return [
     ["PUT kv/a"],
-    ...`${reads} ${ofServices} health/node/node1 health/state/any session/info/${session}`
+    ...`${reads} operator/raft/configuration session/info/${session}`
       .split(" ")
       .map((path): [string] => [`GET ${path}`]),
     ["PUT txn", [{ KV: { Verb: "get", Key: "a" } }]],
@@ -213,6 +210,10 @@ test("the Consul API and DNS need the same rights as the API of dister", async (
 
   expect(await resolve(0, "a.service.consul")).toBe("EREFUSED");
   expect((await consul(0)("GET agent/self")).status).toBe(403);
+  for (const call of [consul(0), ignored]) expect((await call("GET status/peers")).json).toHaveLength(1);
+  expect((await ignored("GET catalog/services")).status).toBe(403);
+  for (const call of [consul(0), team]) expect((await call("GET catalog/services")).json).toEqual({});
+  expect((await admin("GET catalog/services")).json).toEqual({ a: [], consul: [] });
   await api(cluster.url(0), "POST", "/role", { name: "anonymous", rules: ["service:read a"] }, header);
   expect(await resolve(0, "a.service.consul")).toEqual(["127.0.0.1"]);
 
@@ -237,7 +238,6 @@ test("the Consul API and DNS need the same rights as the API of dister", async (
   const waiting = team(`GET kv/b?index=${(await team("GET kv/b")).index}`);
   await team("GET kv/b");
   await api(cluster.url(0), "DELETE", "/token", [token.id], header);
-  await admin("PUT kv/b", "for others");
   expect((await waiting).status).toBe(403);
   const { stdout } = await cluster.kill(0, "SIGTERM");
   expect(stdout).toContain("PUT /v1/kv/");

@@ -2,18 +2,23 @@ import { CATALOG_META, NODES_SERVICE } from "@dister/model";
 import { type AdapterReply, checksOf } from "@dister/types";
 import type { Catalog, Lookup } from "./catalog.ts";
 import { checkDefinitionOf, checksIn, statusIn } from "./check-definition.ts";
-import { type CheckStatus, checkIdsOf, type Entry, SERF_CHECK } from "./checks.ts";
+import { type CheckStatus, checkIdsOf, checksOfEntry, type Entry, SERF_CHECK, STATUSES } from "./checks.ts";
 import { assertPlainService, Draft } from "./draft.ts";
 import { ConsulError } from "./errors.ts";
 import type { Fields } from "./fields.ts";
-import { serviceIdOf } from "./ids.ts";
+import { Filter } from "./filter.ts";
 import { nameOf, type Registrar, reportOf, writeNeeds } from "./registrar.ts";
-import { booleanOf, type Call, EMPTY, json, jsonFields, type RouteParts, type Routes } from "./route.ts";
+import { booleanOf, type Call, EMPTY, json, jsonFields, jsonList, type RouteParts, type Routes } from "./route.ts";
+import { SELECTORS } from "./selectors.ts";
 import { CheckViews, viewService } from "./views.ts";
+import { VisibleNames } from "./visible-names.ts";
+
+/** For load balancers, which only read the status of a reply. */
+const HTTP_STATUS = { passing: 200, warning: 429, critical: 503 } as const;
 
 /** `/v1/agent`: the instances and checks that were registered at this node. */
 export function agentRoutes(parts: RouteParts, registrar: Registrar): Routes {
-  return { ...changeRoutes(parts, registrar), ...reportRoutes(parts), ...readRoutes(parts) };
+  return { ...changeRoutes(parts, registrar), ...reportRoutes(parts), ...readRoutes(parts), ...healthRoutes(parts) };
 }
 
 function changeRoutes({ catalog }: RouteParts, registrar: Registrar): Routes {
@@ -88,32 +93,77 @@ function reportRoutes({ backend, catalog }: RouteParts): Routes {
   };
 }
 
-function readRoutes({ backend, catalog }: RouteParts): Routes {
+function readRoutes(parts: RouteParts): Routes {
+  const { catalog } = parts;
   const view = (entry: Entry) => ({ ...viewService(entry), Datacenter: catalog.datacenter });
-  // These replies have no header for their age.
-  const sync = () => backend.sync(backend.freshness().isBehind ? "linearizable" : "local");
-  const own = async ({ access }: Call): Promise<Iterable<Entry>> => {
-    await sync();
-    await access.require([{ right: "service:read" }]);
-    return catalog.ofNode(catalog.ownNode.name);
+  const own = async ({ access }: Call) => {
+    await sync(parts);
+    const [node, visible] = [catalog.ownNode, new VisibleNames(access, "service:read")];
+    return [catalog.ofNode(node.name, visible), visible.has(NODES_SERVICE) ? [node] : []] as const;
   };
   return {
-    "GET agent/services": async (call) =>
-      jsonFields(await own(call), (entry) => [[serviceIdOf(entry.instance), view(entry)]]),
+    "GET agent/services": async (call) => {
+      const filter = new Filter(call, SELECTORS.service);
+      const [entries] = await own(call);
+      const services = filter.select(entries, (entry) => [view(entry)]);
+      return jsonFields(services, (some) => some.map((one) => [one.ID, one]));
+    },
     // After the other routes with this prefix.
     "GET agent/service/": async (call) => {
-      await sync();
+      await sync(parts);
       const entry = found(catalog, "service", call);
       await call.access.require([{ right: "service:read", name: entry.service.name }]);
       return json(view(entry));
     },
     "GET agent/checks": async (call) => {
-      const [entries, node, views] = [await own(call), catalog.ownNode, new CheckViews(catalog)];
-      return jsonFields(views.ofAll(entries, [node]), (checks) =>
-        checks.filter((one) => one.CheckID !== SERF_CHECK.id).map((one) => [one.CheckID, one]),
+      const filter = new Filter(call, SELECTORS.check);
+      const owners = await own(call);
+      const checks = filter.select(new CheckViews(catalog).ofAll(...owners), (all) =>
+        all.filter((one) => one.CheckID !== SERF_CHECK.id),
       );
+      return jsonFields(checks, (some) => some.map((one) => [one.CheckID, one]));
     },
   };
+}
+
+function healthRoutes(parts: RouteParts): Routes {
+  const { catalog } = parts;
+  const route =
+    (by: "id" | "name") =>
+    async ({ name, query, access }: Call): Promise<AdapterReply> => {
+      if (name === "") throw new ConsulError(400, `Missing service ${by}`);
+      await sync(parts);
+      const node = catalog.ownNode.name;
+      const entries =
+        by === "id"
+          ? [catalog.find({ kind: "service", id: name, node }, access) ?? []].flat()
+          : catalog.atNode(name, node);
+      const service = entries[0]?.service.name ?? (by === "name" ? name : undefined);
+      if (service !== undefined) await access.require([{ right: "service:read", name: service }]);
+      if (entries.length === 0) throw new ConsulError(404, `Service${by === "id" ? "Id" : "Name"} ${name} not found`);
+      const views = new CheckViews(catalog);
+      const view = (entry: Entry) => ({
+        AggregatedStatus: worstOf([entry]),
+        Service: { ...viewService(entry), Datacenter: catalog.datacenter },
+        Checks: views.ofEntry(entry),
+      });
+      const worst = worstOf(entries);
+      const data = by === "id" ? json(view(entries[0]!)) : jsonList(entries, (entry) => [view(entry)]);
+      const { headers, body } =
+        query.get("format") === "text" ? { headers: { "Content-Type": "text/plain" }, body: [worst] } : data;
+      return { status: HTTP_STATUS[worst], headers: { ...headers, "X-Consul-Reason": worst }, body };
+    };
+  return { "GET agent/health/service/id/": route("id"), "GET agent/health/service/name/": route("name") };
+}
+
+function worstOf(entries: readonly Entry[]): CheckStatus {
+  const statuses = new Set(entries.flatMap((entry) => checksOfEntry(entry).map(({ status }) => status)));
+  return STATUSES.findLast((status) => statuses.has(status)) ?? "passing";
+}
+
+/** The replies of an agent have no header for their age. */
+function sync({ backend }: RouteParts): Promise<void> {
+  return backend.sync(backend.freshness().isBehind ? "linearizable" : "local");
 }
 
 function found(catalog: Catalog, kind: Lookup["kind"], { name: id, address, access }: Call): Entry {

@@ -4,6 +4,7 @@ import { ChangeIndexes } from "./change-indexes.ts";
 import { durationMs } from "./duration.ts";
 import { ConsulError } from "./errors.ts";
 import type { Call, Query } from "./route.ts";
+import { VisibleNames } from "./visible-names.ts";
 
 const WAIT_MS = 5 * 60_000;
 const WAIT_MS_MAX = 10 * 60_000;
@@ -28,7 +29,13 @@ export class BlockingQueries {
     this.#components = components;
     this.indexes = new ChangeIndexes(state);
     this.#waiting = new WaitingWatches(components.clock, () => state.appliedLogId());
+    let access = state.access();
     this.#stopListening = [
+      // Each query verifies its token again.
+      state.onCommands(() => {
+        if (access !== state.access()) this.#waiting.wakeAll(state.appliedLogId());
+        access = state.access();
+      }),
       state.onChange((event) => {
         this.indexes.changed(event);
         this.#waiting.changed(event);
@@ -48,7 +55,7 @@ export class BlockingQueries {
     const { backend, clock, rng } = this.#components;
     const { known, waitMs, isStale, maxStaleMs } = optionsOf(parameters);
     const endMs = clock.nowMs() + waitMs * (1 + rng.next() * JITTER);
-    await access.require(query.needs);
+    await (query.needs && access.require(query.needs));
     const sync = () => backend.sync(isStale && backend.freshness().ageMs <= maxStaleMs ? "local" : "linearizable");
     await sync();
     if (isStale && known > this.indexes.applied) await backend.sync("linearizable").catch(() => undefined);
@@ -56,18 +63,25 @@ export class BlockingQueries {
     const waits = known > 0 && known <= this.indexes.applied;
     if (waits) request.hold();
     let index: number;
+    let visible: VisibleNames;
     for (;;) {
       if (!query.isSmall?.()) await request.turn();
+      // Fails for a revoked token.
+      visible = new VisibleNames(access, query.right);
+      // A list changes with the roles too.
+      const rulesIndex = query.needs === undefined ? backend.state.access().rulesIndex : 0;
       // Clients take any other index than their own for a change.
-      index = Math.max(query.index(), waits ? known : 1);
+      index = Math.max(query.index(visible), rulesIndex, waits ? known : 1);
       if (!waits || index > known || clock.nowMs() >= endMs) break;
       await this.#waiting.next(query.targets, endMs - clock.nowMs(), request.signal);
+      await (query.needs && access.require(query.needs));
       // A stale node may have missed changes.
       if (backend.freshness().isStale || backend.freshness().ageMs > maxStaleMs) await sync();
     }
     const isShared = waits && index > known && !query.isSmall?.();
-    const reply = { ...query.reply(), ...(isShared && { bodyName: this.#bodyName(query, request.url, index) }) };
-    await access.require(query.needs);
+    const bodyName = isShared && this.#bodyName(query, request.url, index, visible);
+    const reply = { ...query.reply(visible), ...(bodyName && { bodyName }) };
+    await (query.needs && access.require(query.needs));
     const freshness = backend.freshness();
     // As in Consul, the age is 0 for the answers of a leader.
     const isExact = !freshness.isStale && (!isStale || backend.leader() === backend.self);
@@ -80,9 +94,10 @@ export class BlockingQueries {
   }
 
   /** Equal for queries with the same body. The index of keys covers all of it; that of the catalog omits some fields. */
-  #bodyName({ targets }: Query, url: string, index: number): string {
+  #bodyName({ targets }: Query, url: string, index: number, { prefixes }: VisibleNames): string {
     const isExact = targets.every(({ type }) => type === "key" || type === "prefix");
-    return `${isExact ? index : this.indexes.applied} ${url.replaceAll(/(?<=[?&])(?:index|wait|token)=[^&]*&?/g, "")}`;
+    const common = url.replaceAll(/(?<=[?&])(?:index|wait|token)=[^&]*&?/g, "");
+    return JSON.stringify([isExact ? index : this.indexes.applied, common, prefixes]);
   }
 
   stop(): void {

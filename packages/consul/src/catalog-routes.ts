@@ -1,18 +1,16 @@
 import { CATALOG_META, type CatalogNode, NODES_SERVICE } from "@dister/model";
-import type { AdapterReply, BackendCall } from "@dister/types";
-import { type Catalog, entriesOf } from "./catalog.ts";
+import type { BackendCall } from "@dister/types";
+import type { Catalog } from "./catalog.ts";
 import { checksIn, fixedCheckOf } from "./check-definition.ts";
-import { type Entry, SERF_CHECK } from "./checks.ts";
+import { SERF_CHECK } from "./checks.ts";
 import { assertPlainService, Draft } from "./draft.ts";
 import { ConsulError } from "./errors.ts";
 import type { Fields } from "./fields.ts";
 import { serviceIdOf } from "./ids.ts";
 import type { Registrar } from "./registrar.ts";
-import { type Call, json, jsonFields, jsonList, type RouteParts, type Routes } from "./route.ts";
-import { allServices, hasMeta, oneService, selected, selector } from "./selection.ts";
-import { viewNode, viewService } from "./views.ts";
+import { type Call, json, type RouteParts, type Routes } from "./route.ts";
 
-/** `/v1/catalog`. */
+/** The changes under `/v1/catalog`. */
 export function catalogRoutes(parts: RouteParts, registrar: Registrar): Routes {
   const { catalog } = parts;
   const change = (run: (call: Call, fields: Fields, node: string) => Promise<void>) => async (call: Call) => {
@@ -24,7 +22,6 @@ export function catalogRoutes(parts: RouteParts, registrar: Registrar): Routes {
     return json(true);
   };
   return {
-    ...readRoutes(parts),
     "PUT catalog/register": change(({ access }, fields, node) =>
       registrar.save(access, draftsOf(fields, node, { catalog, registrar, access })),
     ),
@@ -40,57 +37,6 @@ export function catalogRoutes(parts: RouteParts, registrar: Registrar): Routes {
       await (kind === "service" ? registrar.remove(access, [entry]) : registrar.removeCheck(access, entry, id));
     }),
   };
-}
-
-function readRoutes(parts: RouteParts): Routes {
-  const { catalog, indexes } = parts;
-  const { datacenter } = catalog;
-  return {
-    // Every instance counts as a change, although the reply has only names and tags: APISIX follows nothing else.
-    "GET catalog/services": (call) => ({
-      ...allServices(() => indexes.last.definitions),
-      reply: () => tagsByService(call, catalog),
-    }),
-    "GET catalog/service/": (call) => ({
-      ...oneService(parts, call.name, "definedIndex"),
-      reply: () => {
-        const { nodes } = catalog;
-        const entries = selected(call, catalog);
-        return jsonList(entries, (entry) => [viewFlat(entry, viewNode(nodes.nodeOf(entry.instance), datacenter))]);
-      },
-    }),
-    "GET catalog/nodes": ({ query }) => ({
-      ...oneService(parts, NODES_SERVICE, "definedIndex"),
-      index: () => indexes.last.nodes,
-      reply: () => jsonList(catalog.nodes.all(), (node) => (hasMeta(node, query) ? [viewNode(node, datacenter)] : [])),
-    }),
-    "GET catalog/node/": ({ name }) => ({
-      ...allServices(() => Math.max(indexes.last.definitions, indexes.last.nodes)),
-      reply: () => {
-        const entries = catalog.ofNode(name);
-        const [first] = entries;
-        const node = first ? catalog.nodes.nodeOf(first.instance) : catalog.nodes.get(name);
-        if (node === undefined) return json(null);
-        const start = `{"Node":${JSON.stringify(viewNode(node, datacenter))},"Services":{`;
-        return jsonFields(entries, (entry) => [[serviceIdOf(entry.instance), viewService(entry)]], [start, "}}"]);
-      },
-    }),
-  };
-}
-
-function tagsByService(call: Call, catalog: Catalog): AdapterReply {
-  const isSelected = selector(call, catalog);
-  return jsonFields(catalog.services(), (service) => {
-    const entries = entriesOf(service).filter(isSelected);
-    const tags = new Set(entries.flatMap(({ instance }) => instance.tags ?? []));
-    return entries.length === 0 ? [] : [[service.name, [...tags]]];
-  });
-}
-
-function viewFlat(entry: Entry, { Meta: NodeMeta, ...node }: ReturnType<typeof viewNode>) {
-  const { Service: ServiceName, CreateIndex, ModifyIndex, ...fields } = viewService(entry);
-  const prefixed = Object.fromEntries(Object.entries(fields).map(([name, value]) => [`Service${name}`, value]));
-  return { ...node, NodeMeta, ServiceName, ...prefixed, CreateIndex, ModifyIndex };
 }
 
 /** The instances that `catalog/register` changes: those of the node, of its service, and of its checks. */

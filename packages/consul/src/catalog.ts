@@ -1,4 +1,12 @@
-import { type CatalogNode, CatalogNodes, isLoopback, NODES_SERVICE, nodeNameOf, ServiceIndex } from "@dister/model";
+import {
+  type CatalogNode,
+  CatalogNodes,
+  isLoopback,
+  NODES_SERVICE,
+  nodeNameOf,
+  SERVERS_SERVICE,
+  ServiceIndex,
+} from "@dister/model";
 import {
   type Backend,
   type BackendCall,
@@ -11,6 +19,7 @@ import {
 import { checkIdsOf, type Entry, fixedChecksOf } from "./checks.ts";
 import { ConsulError } from "./errors.ts";
 import { serviceIdOf } from "./ids.ts";
+import type { VisibleNames } from "./visible-names.ts";
 
 /** Identifies an instance by its own id or that of a check. */
 export interface Lookup {
@@ -50,23 +59,39 @@ export class Catalog {
     if (name && name !== this.datacenter) throw new ConsulError(500, "No path to datacenter");
   }
 
-  /** Sorted by name. */
-  services(): Service[] {
-    return this.#backend.state.services().filter(({ name }) => name !== NODES_SERVICE);
+  /** That of the servers, and the registered ones by name. */
+  services(visible: VisibleNames): Service[] {
+    const all = [...this.#servers(), ...this.#backend.state.services()];
+    return all.filter(({ name }) => name !== NODES_SERVICE && visible.has(name));
   }
 
   /** In the order of their registration. */
   ofService(name: string): Entry[] {
     const service = name === NODES_SERVICE ? undefined : this.#backend.state.service(name);
-    return service === undefined ? [] : entriesOf(service);
+    if (service !== undefined) return entriesOf(service);
+    return name === SERVERS_SERVICE ? this.#servers().flatMap(entriesOf) : [];
   }
 
-  ofNode(name: string): Iterable<Entry> {
+  /** The instances of a service at one node. */
+  atNode(service: string, node: string): Entry[] {
+    return this.ofService(service).filter(({ instance }) => nodeKey(nodeNameOf(instance)) === nodeKey(node));
+  }
+
+  /** The instance that a server has without a registration. */
+  ofServer(node: string, visible: VisibleNames): Entry[] {
+    return visible.has(SERVERS_SERVICE) && this.#servers().length > 0 ? this.atNode(SERVERS_SERVICE, node) : [];
+  }
+
+  /** The registered instances of a node. @param visible - default: all. */
+  ofNode(name: string, visible?: VisibleNames): Iterable<Entry> {
     const key = nodeKey(name);
     // The index has found the only instance of a service already.
     const has = ({ service, instance }: Entry): boolean =>
       service.node.length === 1 || this.#keysOf(service.name, instance).includes(key);
-    return entriesIn(this.#index.get(key), (entry) => entry.service.name !== NODES_SERVICE && has(entry));
+    const services = this.#index
+      .get(key)
+      .filter((one) => one.name !== NODES_SERVICE && (visible?.has(one.name) ?? true));
+    return entriesIn(services, has);
   }
 
   findAll({ kind, id, node }: Lookup): Entry[] {
@@ -105,6 +130,10 @@ export class Catalog {
 
   stop(): void {
     this.#index.stop();
+  }
+
+  #servers(): Service[] {
+    return this.#backend.state.service(SERVERS_SERVICE) === undefined ? [this.nodes.servers()] : [];
   }
 
   #keysOf(service: string, instance: ServiceInstance): readonly string[] {

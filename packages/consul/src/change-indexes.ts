@@ -1,10 +1,14 @@
-import { NODES_SERVICE, nodeNameOf } from "@dister/model";
+import { isDeepStrictEqual } from "node:util";
+import { NODES_SERVICE, nodeNameOf, SERVERS_SERVICE } from "@dister/model";
 import { type BackendState, type ChangeEvent, logIdIndex, type ServiceChange } from "@dister/types";
+import { checksOfEntry } from "./checks.ts";
 
 /** Deletions of each kind that are remembered. */
 const MARKS_MAX = 10_000;
 /** A prefix with more keys has the index of the last change of any key, which limits the time of a scan. */
 const SCANNED_KEYS_MAX = 20_000;
+/** A change of more instances counts without a comparison of their checks. */
+const COMPARED_INSTANCES_MAX = 100;
 
 /**
  * The log index of the last change of each result. Records have their own; this adds the changes that leave none. What happened
@@ -46,14 +50,12 @@ export class ChangeIndexes {
 
   /** Includes the nodes of its instances. */
   service(name: string, field: "definedIndex" | "modifyIndex"): number {
-    const { services, nodes } = this.#known;
+    const { services, nodes, shown } = this.#known;
     const service = this.#state.service(name);
-    if (service === undefined) return services.of(name);
-    if (service[field] >= this.last.nodes) return service[field];
-    return service.node.reduce(
-      (index, one) => Math.max(index, nodes.of(nodeNameOf(one).toLowerCase())),
-      service[field],
-    );
+    if (service === undefined) return Math.max(services.of(name), name === SERVERS_SERVICE ? this.last.nodes : 0);
+    const own = Math.min(service[field], shown.get(service.name) ?? service[field]);
+    if (own >= this.last.nodes) return own;
+    return service.node.reduce((index, one) => Math.max(index, nodes.of(nodeNameOf(one).toLowerCase())), own);
   }
 
   /** Call this after the state was replaced. */
@@ -77,8 +79,14 @@ export class ChangeIndexes {
     }
   }
 
-  #serviceChanged({ name, service, previous, instances }: ServiceChange, index: number): void {
-    const { last, services, nodes } = this.#known;
+  #serviceChanged(change: ServiceChange, index: number): void {
+    const { name, service, previous, instances } = change;
+    const { last, services, nodes, shown } = this.#known;
+    if (this.#isHidden(change)) {
+      if (!shown.has(name)) shown.set(name, previous!.modifyIndex);
+      return;
+    }
+    shown.delete(name);
     last.health = index;
     if (service === null) services.add(name, index);
     if (service?.definedIndex !== previous?.definedIndex) last.definitions = index;
@@ -88,11 +96,28 @@ export class ChangeIndexes {
       if (one !== null) nodes.add(nodeNameOf(one).toLowerCase(), index);
     }
   }
+
+  /** True for a change that no reply shows, such as a first result that confirms the registered status of a check. */
+  #isHidden({ name, service: record, previous: old, instances }: ServiceChange): boolean {
+    const service = this.#state.service(name);
+    if (service === undefined || record?.definedIndex !== old?.definedIndex) return false;
+    return (
+      instances.length <= COMPARED_INSTANCES_MAX &&
+      instances.every(
+        ({ instance, previous }) =>
+          instance !== null &&
+          previous !== null &&
+          isDeepStrictEqual(checksOfEntry({ service, instance }), checksOfEntry({ service, instance: previous })),
+      )
+    );
+  }
 }
 
 function nothingAfter(index: number) {
   const last = { keys: index, leases: index, definitions: index, nodes: index, health: index };
-  return { last, keys: new Tombstones(index), services: new Tombstones(index), nodes: new Tombstones(index) };
+  /** The index of the last change that is not hidden, for the services with a later one that is. */
+  const shown = new Map<string, number>();
+  return { last, shown, keys: new Tombstones(index), services: new Tombstones(index), nodes: new Tombstones(index) };
 }
 
 /** Indexes of the most recently added names; all other names have a floor. */

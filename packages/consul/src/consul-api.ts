@@ -1,6 +1,9 @@
+import { posix } from "node:path";
 import {
+  type AccountName,
   type AdapterReply,
   type AdapterRequest,
+  ANONYMOUS,
   type Backend,
   type BackendCall,
   type Clock,
@@ -15,6 +18,7 @@ import {
 import { agentRoutes } from "./agent-routes.ts";
 import { BlockingQueries } from "./blocking-queries.ts";
 import { Catalog } from "./catalog.ts";
+import { catalogReads } from "./catalog-reads.ts";
 import { catalogRoutes } from "./catalog-routes.ts";
 import { ConsulError, errorReply, unsupported } from "./errors.ts";
 import { Fields, parseJson } from "./fields.ts";
@@ -41,8 +45,12 @@ export interface ConsulOptions {
 
 const LEGACY_GET = /^agent\/(?:service|check)\/(?:deregister|pass|warn|fail)\/$/;
 const RENEWAL = /\/(?:session\/renew|check\/(?:pass|warn|fail|update))\/$/;
+/** Routes for every caller, whatever its token. */
+const OPEN = /^GET \/v1\/(?:status\/|catalog\/datacenters)/;
+/** Routes with lists, which are empty for a caller without a token. */
+const LISTS = /^GET \/v1\/(?:kv\/|catalog\/|health\/|session\/|agent\/(?:services|checks|members)$)/;
 /** Parameters that would change the result. */
-const UNSUPPORTED = ["filter", "hash", "peer", "sameness-group"];
+const UNSUPPORTED = ["hash", "peer", "sameness-group"];
 
 /** The HTTP API of Consul as a translation to a backend (docs/reference/consul.md). */
 export class ConsulApi implements HttpAdapter {
@@ -59,7 +67,15 @@ export class ConsulApi implements HttpAdapter {
     this.#catalog = new Catalog(components.backend, datacenter);
     const parts = { backend, catalog: this.#catalog, indexes: this.#queries.indexes };
     const registrar = new Registrar(parts);
-    for (const routesOf of [statusRoutes, kvRoutes, sessionRoutes, agentRoutes, catalogRoutes, healthRoutes]) {
+    for (const routesOf of [
+      statusRoutes,
+      kvRoutes,
+      sessionRoutes,
+      agentRoutes,
+      catalogRoutes,
+      catalogReads,
+      healthRoutes,
+    ]) {
       for (const [route, handler] of Object.entries(routesOf(parts, registrar))) {
         const [method, path] = route.split(" ") as [string, string];
         const methods = this.#handlers.get(path) ?? new Map<string, typeof handler>();
@@ -72,11 +88,16 @@ export class ConsulApi implements HttpAdapter {
   async handle(request: AdapterRequest): Promise<AdapterReply> {
     const { backend, logger } = this.#components;
     let access: BackendCall | undefined;
+    const location = cleanedUrl(request.url);
+    if (location !== undefined) return { status: 301, headers: { Location: location }, body: [] };
     try {
       const { route, handler, name, query } = this.#match(request);
       const secret = query.get("token") || request.headers["x-consul-token"]?.toString() || request.caller.secret;
       access = backend.open({ ...request.caller, secret }, route);
-      await request.admit(access.identify(), effectOf(route));
+      // Another machine always needs a token for a list.
+      const isOpen =
+        OPEN.test(route) || (LISTS.test(route) && secret === undefined && request.caller.channel !== "tls");
+      await request.admit(isOpen ? accountOrAnonymous(access) : access.identify(), effectOf(route));
       this.#assertSupported(query);
       const body = async (bytesMax: number) => Buffer.from(await request.body(bytesMax));
       const fields = async () => new Fields(parseJson((await body(LIMITS.consulBodyBytesMax)).toString()));
@@ -131,6 +152,22 @@ export class ConsulApi implements HttpAdapter {
     const max = LIMITS.consulParametersMax;
     if (query.size > max) throw unsupported(`A query with more than ${max} parameters`);
   }
+}
+
+async function accountOrAnonymous(access: BackendCall): Promise<AccountName> {
+  try {
+    return await access.identify();
+  } catch (error) {
+    if (isDisterError(error, "DISTER_ERR_TOKEN")) return ANONYMOUS;
+    throw error;
+  }
+}
+
+/** Where Consul redirects a path with `//`, `/./`, or `/../`; undefined for any other. */
+function cleanedUrl(url: string): string | undefined {
+  const [path = ""] = url.split("?", 1);
+  const cleaned = posix.normalize(path);
+  return cleaned !== path && cleaned.startsWith("/v1/") ? cleaned + url.slice(path.length) : undefined;
 }
 
 function effectOf(route: string): Effect {

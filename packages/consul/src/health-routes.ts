@@ -1,38 +1,51 @@
-import type { CatalogNode } from "@dister/model";
+import { type CatalogNode, NODES_SERVICE } from "@dister/model";
 import { entriesIn } from "./catalog.ts";
 import { type Entry, STATUSES } from "./checks.ts";
 import { ConsulError } from "./errors.ts";
-import { booleanOf, type Call, jsonList, type Query, type RouteParts, type Routes } from "./route.ts";
-import { allServices, hasMeta, oneService, selected, selector } from "./selection.ts";
+import { Filter } from "./filter.ts";
+import { booleanOf, type Call, jsonJoined, type Query, type RouteParts, type Routes } from "./route.ts";
+import { allServices, oneService, selected, selectedNodes, selector } from "./selection.ts";
+import { SELECTORS } from "./selectors.ts";
 import { CheckViews, viewNode, viewService } from "./views.ts";
+import type { VisibleNames } from "./visible-names.ts";
+
+type CheckOwners = (visible: VisibleNames) => [entries: Iterable<Entry>, nodes: readonly CatalogNode[]];
 
 /** `/v1/health`. */
 export function healthRoutes(parts: RouteParts): Routes {
   const { catalog, indexes } = parts;
   const anyCheck = allServices(() => indexes.last.health);
-  const checks = (entries: Iterable<Entry>, nodes: readonly CatalogNode[], state = "any") =>
-    jsonList(new CheckViews(catalog).ofAll(entries, nodes), (all) =>
-      all.filter(({ Status }) => state === "any" || Status === state),
-    );
+  const checks = (call: Call, owners: CheckOwners, state = "any"): Query["reply"] => {
+    const filter = new Filter(call, SELECTORS.check);
+    return (visible) =>
+      jsonJoined(
+        filter.select(new CheckViews(catalog).ofAll(...owners(visible)), (all) =>
+          all.filter(({ Status }) => state === "any" || Status === state),
+        ),
+      );
+  };
   return {
     "GET health/service/": (call) => serviceHealth(call, parts),
     "GET health/checks/": (call) => ({
       ...oneService(parts, call.name, "modifyIndex"),
-      reply: () => checks(selected(call, catalog), []),
+      reply: checks(call, (visible) => [selected(call, catalog, visible), []]),
     }),
-    "GET health/node/": ({ name }) => ({
+    "GET health/node/": (call) => ({
       ...anyCheck,
-      reply: () => checks(catalog.ofNode(name), [catalog.nodes.get(name) ?? []].flat()),
+      reply: checks(call, (visible) => {
+        const node = catalog.nodes.get(call.name);
+        return [catalog.ofNode(call.name, visible), node && visible.has(NODES_SERVICE) ? [node] : []];
+      }),
     }),
     "GET health/state/": (call) => {
       const states: string[] = ["any", "unknown", ...STATUSES];
       if (!states.includes(call.name))
         throw new ConsulError(400, `Invalid check state: expected any, ${STATUSES.join(", ")}`);
-      const reply = () => {
-        const nodes = catalog.nodes.all().filter((node) => hasMeta(node, call.query));
-        return checks(entriesIn(catalog.services(), selector(call, catalog)), nodes, call.name);
-      };
-      return { ...anyCheck, reply };
+      const owners: CheckOwners = (visible) => [
+        entriesIn(catalog.services(visible), selector(call, catalog)),
+        selectedNodes(call, catalog, visible),
+      ];
+      return { ...anyCheck, reply: checks(call, owners, call.name) };
     },
   };
 }
@@ -41,14 +54,16 @@ function serviceHealth(call: Call, parts: RouteParts): Query {
   const { catalog } = parts;
   const onlyPassing = call.query.has("passing") && booleanOf(call.query.get("passing") || "true");
   if (onlyPassing === undefined) throw new ConsulError(400, "Invalid value for ?passing");
-  const reply = () => {
+  const filter = new Filter(call, SELECTORS.health);
+  const reply = (visible: VisibleNames) => {
     const views = new CheckViews(catalog);
-    return jsonList(selected(call, catalog), (entry) => {
+    const elementsOf = (entry: Entry) => {
       const node = views.nodes.nodeOf(entry.instance);
       const Checks = [...views.ofNode(node), ...views.ofEntry(entry)];
       if (onlyPassing && Checks.some(({ Status }) => Status !== "passing")) return [];
       return [{ Node: viewNode(node, catalog.datacenter), Service: viewService(entry), Checks }];
-    });
+    };
+    return jsonJoined(filter.select(selected(call, catalog, visible), elementsOf));
   };
   return { ...oneService(parts, call.name, "modifyIndex"), reply };
 }

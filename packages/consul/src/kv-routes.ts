@@ -55,6 +55,7 @@ function keyQuery({ name, query }: Call, { backend, indexes }: RouteParts): Quer
   if (name === "") throw new ConsulError(400, "Missing key name");
   return {
     needs: [{ right: "kv:read", name }],
+    right: "kv:read",
     targets: [{ type: "key", name }],
     index: () => indexes.key(name),
     isSmall: () => (backend.state.kv(name)?.value.length ?? 0) < SMALL_CHARS,
@@ -74,31 +75,43 @@ function keyQuery({ name, query }: Call, { backend, indexes }: RouteParts): Quer
 
 function prefixQuery({ name: prefix, query }: Call, { backend: { state }, indexes }: RouteParts): Query {
   return {
-    needs: [{ right: "kv:read", name: prefix }],
+    right: "kv:read",
     targets: [{ type: "prefix", name: prefix }],
-    index: () => indexes.prefix(prefix),
-    reply: () => {
+    index: (visible) => {
+      const [first, second] = visible.below(prefix);
+      // One scan, however many rules the caller has.
+      return first === undefined ? 1 : indexes.prefix(second === undefined ? first : prefix);
+    },
+    reply: (visible) => {
       const keys = state.kvFrozen(prefix);
-      const isEmpty = keys.kvPage({ prefix, after: "", limit: 1 }).length === 0;
+      const parts = visible.below(prefix);
+      const isEmpty = parts.every((part) => keys.kvPage({ prefix: part, after: "", limit: 1 }).length === 0);
       const page = { prefix, after: "", limit: PAGE_KEYS };
-      if (!query.has("keys")) return isEmpty ? NOT_FOUND : entries(recordsOf(keys, page));
+      if (!query.has("keys")) return isEmpty ? NOT_FOUND : entries(recordsOf(keys, parts, page));
       if (isEmpty && prefix !== "") return NOT_FOUND;
       const folders = { ...page, separator: query.get("separator") || query.get("seperator") || undefined };
-      return jsonList(recordsOf(keys, folders), ({ key }) => [folderOf(key, folders) ?? key]);
+      return jsonList(recordsOf(keys, parts, folders), ({ key }) => [folderOf(key, folders) ?? key]);
     },
   };
 }
 
-/** With a separator, only the first key of each folder. */
-function* recordsOf(keys: Pick<BackendState, "kvPage">, first: KvPageQuery): Generator<KvRecord> {
-  for (let { after, limit } = first; ; ) {
-    const records = keys.kvPage({ prefix: first.prefix, after, limit });
-    if (records.length === 0) return;
-    const folder = records.findIndex(({ key }) => folderOf(key, first) !== undefined);
-    yield* folder < 0 ? records : records.slice(0, folder + 1);
-    after = afterFolder(records.at(folder)!.key, first);
-    // The rest of a page is wasted if another folder follows.
-    limit = folder < 0 ? Math.min(2 * limit, first.limit) : 1;
+/** The keys with one of some sorted prefixes. With a separator, only the first key of each folder. */
+function* recordsOf(
+  keys: Pick<BackendState, "kvPage">,
+  prefixes: readonly string[],
+  first: KvPageQuery,
+): Generator<KvRecord> {
+  let { after, limit } = first;
+  for (const prefix of prefixes) {
+    for (;;) {
+      const records = keys.kvPage({ prefix, after, limit });
+      if (records.length === 0) break;
+      const folder = records.findIndex(({ key }) => folderOf(key, first) !== undefined);
+      yield* folder < 0 ? records : records.slice(0, folder + 1);
+      after = afterFolder(records.at(folder)!.key, first);
+      // The rest of a page is wasted if another folder follows.
+      limit = folder < 0 ? Math.min(2 * limit, first.limit) : 1;
+    }
   }
 }
 

@@ -1,8 +1,9 @@
 import type { WaitTarget } from "@dister/model";
-import type { AdapterReply, Backend, BackendCall, Permission } from "@dister/types";
+import type { AdapterReply, Backend, BackendCall, Permission, Right } from "@dister/types";
 import type { Catalog } from "./catalog.ts";
 import type { ChangeIndexes } from "./change-indexes.ts";
 import type { Fields } from "./fields.ts";
+import type { VisibleNames } from "./visible-names.ts";
 
 /** A request of a known caller. */
 export interface Call {
@@ -20,15 +21,18 @@ export interface Call {
 
 /** A read that can wait for a change of its result. */
 export interface Query {
-  readonly needs: readonly Permission[];
+  /** Without these, the read is refused. Absent for a list, which is shortened instead. */
+  readonly needs?: readonly Permission[];
+  /** The right that makes a name visible. */
+  readonly right: Right;
   /** Everything that can raise the index. */
   readonly targets: readonly WaitTarget[];
   /** A log index from the last change of the result up to the current one. */
-  index(): number;
+  index(visible: VisibleNames): number;
   /** True if index and reply take so little time that they need not wait for those of other queries. */
   isSmall?(): boolean;
-  /** It must not depend on the caller: queries with the same URL share its bytes, whatever their tokens. */
-  reply(): AdapterReply;
+  /** It must not depend on anything else of the caller: queries with the same URL and visible names share its bytes. */
+  reply(visible: VisibleNames): AdapterReply;
 }
 
 /**
@@ -57,6 +61,11 @@ export function jsonText(body: Iterable<string>, status = 200): AdapterReply {
 /** A list that is encoded while it is sent, with any number of elements for each item. */
 export function jsonList<T>(items: Iterable<T>, elementsOf: (item: T) => readonly unknown[]): AdapterReply {
   return jsonText(enclosed(["[", "]"], items, (item) => elementsOf(item).map((one) => JSON.stringify(one))));
+}
+
+/** One list with the elements of all lists. */
+export function jsonJoined(lists: Iterable<readonly unknown[]>): AdapterReply {
+  return jsonList(lists, (list) => list);
 }
 
 /** As {@link jsonList}, for the text of an object. Only the first field with a name counts. */

@@ -3,10 +3,11 @@ import type { Catalog } from "./catalog.ts";
 import type { Entry } from "./checks.ts";
 import { ConsulError } from "./errors.ts";
 import type { Call, Query, RouteParts } from "./route.ts";
+import type { VisibleNames } from "./visible-names.ts";
 
 /** The scope of a query for all services. */
 export function allServices(index: () => number): Omit<Query, "reply"> {
-  return { needs: [{ right: "service:read" }], targets: [{ type: "services" }, { type: "members" }], index };
+  return { right: "service:read", targets: [{ type: "services" }, { type: "members" }], index };
 }
 
 /** The scope of a query for one service and the nodes of its instances. */
@@ -18,9 +19,9 @@ export function oneService(
   if (name === "") throw new ConsulError(400, "Missing service name");
   const services = [...new Set([name, NODES_SERVICE])].map((one) => ({ type: "service", name: one }) as const);
   return {
-    needs: [{ right: "service:read", name }],
+    right: "service:read",
     targets: [...services, { type: "members" }],
-    index: () => indexes.service(name, field),
+    index: (visible) => (visible.has(name) ? indexes.service(name, field) : 1),
   };
 }
 
@@ -34,11 +35,17 @@ export function selector({ query }: Call, { nodes }: Catalog): (entry: Entry) =>
 }
 
 /** The selected instances of the service that a call names. */
-export function selected(call: Call, catalog: Catalog): Entry[] {
-  return catalog.ofService(call.name).filter(selector(call, catalog));
+export function selected(call: Call, catalog: Catalog, visible: VisibleNames): Entry[] {
+  const entries = catalog.ofService(call.name);
+  return entries[0] && visible.has(entries[0].service.name) ? entries.filter(selector(call, catalog)) : [];
 }
 
-export function hasMeta({ entry }: CatalogNode, query: URLSearchParams): boolean {
+/** The nodes that a caller may list, with the metadata of the parameter `node-meta`. */
+export function selectedNodes({ query }: Call, { nodes }: Catalog, visible: VisibleNames): CatalogNode[] {
+  return visible.has(NODES_SERVICE) ? nodes.all().filter((node) => hasMeta(node, query)) : [];
+}
+
+function hasMeta({ entry }: CatalogNode, query: URLSearchParams): boolean {
   return query.getAll("node-meta").every((pair) => {
     const [name = ""] = pair.split(":", 1);
     return entry?.instance.meta?.[name] === pair.slice(name.length + 1);

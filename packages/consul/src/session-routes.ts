@@ -28,11 +28,12 @@ const NAME_CHARS_MAX = 512;
 export function sessionRoutes(parts: RouteParts): Routes {
   const { backend, catalog, indexes } = parts;
   const { state } = backend;
-  const query = (needs: Permission[], leases: () => Lease[]): Query => ({
-    needs,
+  const query = (leases: () => Lease[], needs?: Permission[]): Query => ({
+    ...(needs && { needs }),
+    right: "observe",
     targets: [{ type: "leases" }],
     index: () => indexes.last.leases,
-    reply: () => jsonList(leases(), (lease) => [viewSession(lease, parts)]),
+    reply: (visible) => jsonList(needs || visible.has("") ? leases() : [], (lease) => [viewSession(lease, parts)]),
   });
   return {
     "PUT session/create": async (call) => {
@@ -62,10 +63,10 @@ export function sessionRoutes(parts: RouteParts): Routes {
       return json(true);
     },
     "GET session/info/": ({ name }) =>
-      query(leaseNeeds(leaseIdOf(name)), () => [state.lease(leaseIdOf(name) ?? 0) ?? []].flat()),
-    "GET session/list": () => query([{ right: "observe" }], () => [...state.leases()]),
+      query(() => [state.lease(leaseIdOf(name) ?? 0) ?? []].flat(), leaseNeeds(leaseIdOf(name))),
+    "GET session/list": () => query(() => [...state.leases()]),
     "GET session/node/": ({ name }) =>
-      query([{ right: "observe" }], () => [...state.leases()].filter((lease) => nodeOf(lease, parts) === name)),
+      query(() => [...state.leases()].filter((lease) => nodeOf(lease, parts) === name)),
   };
 }
 

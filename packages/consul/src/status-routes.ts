@@ -1,49 +1,109 @@
-import { type Member, writtenAddress } from "@dister/types";
+import { type CatalogNode, NODES_SERVICE } from "@dister/model";
+import { type Member, ROLE, writtenAddress } from "@dister/types";
+import { checksOfEntry, SERF_CHECK } from "./checks.ts";
 import { NS_PER_MS } from "./duration.ts";
-import { unsupported } from "./errors.ts";
-import { json, type RouteParts, type Routes } from "./route.ts";
+import { json, jsonList, type RouteParts, type Routes } from "./route.ts";
 import { SESSION_TTL_MS } from "./session-routes.ts";
 import { nodeIdOf } from "./views.ts";
+import { VisibleNames } from "./visible-names.ts";
 
 /** The version of Consul whose API this is; clients select features by it. */
 const VERSION = "1.15.0";
-const ALIVE = 1;
+const REVISION = "dister";
+const MEMBER_STATUS = { alive: 1, failed: 4 } as const;
 
 /** What clients ask about the cluster. Any token can read what they need in order to start. */
-export function statusRoutes({ backend, catalog }: RouteParts): Routes {
-  const raftAddress = ({ address }: Member): string => writtenAddress(address.host, address.ports.raft);
+export function statusRoutes(parts: RouteParts): Routes {
+  const { backend, catalog } = parts;
   return {
-    "GET status/leader": async () => {
-      const id = backend.leader();
-      const leader = backend.members().find((member) => member.id === id);
-      return json(leader === undefined ? "" : raftAddress(leader));
-    },
-    "GET status/peers": async ({ access }) => {
-      await access.require([{ right: "observe" }]);
-      return json(
+    "GET status/leader": async () => json(leaderAddress(parts)),
+    "GET status/peers": async () =>
+      json(
         backend
           .members()
           .filter(({ voter }) => voter)
           .map(raftAddress),
-      );
-    },
-    "GET agent/members": () =>
-      Promise.reject(unsupported("/v1/agent/members", "use `dister node ls`, or catalog/nodes")),
+      ),
     "GET catalog/datacenters": async () => json([catalog.datacenter]),
-    "GET agent/self": async () => {
-      const { name, address, member } = catalog.ownNode;
-      return json({
-        Config: {
-          Datacenter: catalog.datacenter,
-          NodeName: name,
-          NodeID: nodeIdOf(catalog.ownNode),
-          Server: member.voter,
-          Version: VERSION,
-          SessionTTLMin: SESSION_TTL_MS.min * NS_PER_MS,
-        },
-        Member: { Name: name, Addr: address, Port: member.address.ports.raft, Tags: {}, Status: ALIVE },
-        Meta: {},
-      });
+    "GET agent/members": async ({ access, query }) => {
+      const nodes = new VisibleNames(access, "service:read").has(NODES_SERVICE) ? catalog.nodes.all() : [];
+      const isListed = query.has("wan") ? isServer : hasAgent;
+      return jsonList(nodes, (node) => (isListed(node) ? [viewMember(node, parts)] : []));
     },
+    "GET operator/raft/configuration": async ({ access }) => {
+      await access.require([{ right: "observe" }]);
+      const Servers = backend.members().map((member) => ({
+        ID: nodeIdOf({ member }),
+        Node: member.name,
+        Address: raftAddress(member),
+        Leader: member.id === backend.leader(),
+        ProtocolVersion: "3",
+        Voter: member.voter,
+      }));
+      return json({ Servers, Index: 0 });
+    },
+    "GET agent/self": async () => json(viewSelf(catalog.ownNode, parts)),
   };
+}
+
+function viewSelf(node: CatalogNode, parts: RouteParts) {
+  const { backend, catalog, indexes } = parts;
+  const isLeader = node.member?.id === backend.leader();
+  return {
+    Config: {
+      Datacenter: catalog.datacenter,
+      NodeName: node.name,
+      NodeID: nodeIdOf(node),
+      Revision: REVISION,
+      Server: isServer(node),
+      Version: VERSION,
+      SessionTTLMin: SESSION_TTL_MS.min * NS_PER_MS,
+    },
+    Member: viewMember(node, parts),
+    Stats: {
+      build: { prerelease: "", revision: REVISION, version: VERSION },
+      consul: { leader: String(isLeader), leader_addr: leaderAddress(parts), server: String(isServer(node)) },
+      ...(node.member && { raft: { applied_index: String(indexes.applied), state: isLeader ? "Leader" : "Follower" } }),
+    },
+    Meta: {},
+  };
+}
+
+function viewMember(node: CatalogNode, { catalog }: RouteParts) {
+  const { name, address, member, entry } = node;
+  const port = member?.address.ports.raft ?? 0;
+  const hasFailed =
+    entry && checksOfEntry(entry).some(({ id, status }) => id === SERF_CHECK.id && status === "critical");
+  return {
+    Name: name,
+    Addr: address,
+    Port: port,
+    Tags: {
+      build: `${VERSION}:${REVISION}`,
+      dc: catalog.datacenter,
+      id: nodeIdOf(node),
+      ...(isServer(node) ? { role: "consul", port: String(port) } : { role: "node" }),
+      segment: "",
+      vsn: "2",
+    },
+    Status: hasFailed ? MEMBER_STATUS.failed : MEMBER_STATUS.alive,
+  };
+}
+
+function hasAgent({ member }: CatalogNode): boolean {
+  return member !== undefined;
+}
+
+function isServer({ member }: CatalogNode): boolean {
+  return member?.role === ROLE.server;
+}
+
+/** Empty without a leader. */
+function leaderAddress({ backend }: RouteParts): string {
+  const leader = backend.members().find(({ id }) => id === backend.leader());
+  return leader === undefined ? "" : raftAddress(leader);
+}
+
+function raftAddress({ address }: Member): string {
+  return writtenAddress(address.host, address.ports.raft);
 }

@@ -4,7 +4,7 @@ import type { Catalog } from "./catalog.ts";
 import { type CheckState, checksOfEntry, type Entry, metaJson, SERF_CHECK } from "./checks.ts";
 import { serviceIdOf } from "./ids.ts";
 
-export function nodeIdOf({ member, entry }: CatalogNode): string {
+export function nodeIdOf({ member, entry }: Pick<CatalogNode, "member" | "entry">): string {
   const id = member?.id.toLowerCase();
   return id
     ? `00000000-0000-4000-${id.slice(0, 4)}-${id.slice(4)}`

@@ -13,6 +13,7 @@ import {
 } from "@dister/types";
 import { onTestFinished, vi } from "vitest";
 import { ConsulApi, type ConsulOptions } from "../src/index.ts";
+import { rightsOf } from "./rights.ts";
 
 const MEMBERS = [1, 2].map(
   (n): Member => ({
@@ -51,10 +52,8 @@ export class Agent {
       freshness: () => ({ ageMs: 0, isStale: false, isBehind: false }),
       sync: async () => undefined,
       isPublic: () => true,
-      open: () => ({
-        identify: () => undefined,
-        require: () => undefined,
-        allows: () => true,
+      open: ({ secret }) => ({
+        ...rightsOf(store, secret),
         write: (command) => this.write(command),
         end: () => undefined,
       }),

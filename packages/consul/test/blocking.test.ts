@@ -57,6 +57,21 @@ test("a query without a change returns the index of its caller, even a later one
   expect((await reply).index).toBe(3);
 });
 
+test.each(["health/service/web", "health/checks/web", "health/state/any", "health/node/n1"])(
+  "the first result of a check wakes a query for %s only if it differs from the registered status",
+  async (path) => {
+    const agent = await Agent.open();
+    await agent.json(REGISTER, { Name: "web", Check: { TTL: "1h", Status: "passing" } });
+    const { index } = await agent.call(`GET ${path}`);
+    const { id, definedIndex, checkStates } = agent.store.service("web")!.node[0]!;
+    const change = { service: "web", id, definedIndex, check: checkStates[0]!.id };
+    await agent.write({ type: "serviceStatus", changes: [{ ...change, status: "passing", output: "reported alive" }] });
+    expect((await agent.call(`GET ${path}`)).index).toBe(index);
+    await agent.write({ type: "serviceStatus", changes: [{ ...change, status: "critical" }] });
+    expect((await agent.call(`GET ${path}`)).index).toBe(index + 2);
+  },
+);
+
 test("an index beyond the log gets the real one at once", async () => {
   const agent = await Agent.open();
   expect(await agent.call("GET kv/a?index=18446744073709551615")).toMatchObject({ status: 404, index: 1 });

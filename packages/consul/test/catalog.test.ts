@@ -45,7 +45,7 @@ test("lists of more than 1,000 services are complete and sorted", async () => {
   for (const Name of names.toReversed()) await agent.json(REGISTER, { Name, Check: { TTL: "5s", Status: "passing" } });
   await new Agent(agent.store, 1).json(REGISTER, { Name: "other" });
   expect(Object.keys(await agent.json("GET agent/services"))).toEqual(names);
-  expect(Object.keys((await agent.json("GET catalog/node/n1")).Services)).toEqual(names);
+  expect(Object.keys((await agent.json("GET catalog/node/n1")).Services)).toEqual(["consul", ...names]);
   expect(Object.keys(await agent.json("GET agent/checks"))).toEqual(names.map((name) => `service:${name}`));
   expect(await agent.json("GET health/state/critical")).toEqual([]);
 });
@@ -60,7 +60,7 @@ test("an application deregisters its instance at any node", async () => {
 test("an id that is registered under another name moves", async () => {
   const agent = await Agent.open();
   for (const Name of ["replica", "primary"]) await agent.json(REGISTER, { Name, ID: "pg" });
-  expect(await agent.json("GET catalog/services")).toEqual({ primary: [] });
+  expect(await agent.json("GET catalog/services")).toEqual({ consul: [], primary: [] });
 });
 
 test("checks remain until they are replaced or removed, also if they are added at the same time", async () => {

@@ -20,7 +20,7 @@ test.each<[string, unknown, number, string]>([
   ["PUT session/create", { TTL: "5s" }, 500, "Invalid Session TTL '5000000000', must be between [10s=24h0m0s]"],
   ["PUT session/create", { Checks: ["x"] }, 500, "Missing check 'x' registration"],
   ["GET health/service/a?passing=maybe", "", 400, "Invalid value for ?passing"],
-  ["GET health/service/a?filter=x", "", 400, "?filter is not supported"],
+  ["GET agent/service/a?hash=x", "", 400, "?hash is not supported"],
   ["GET agent/check/pass/a", "", 405, "expected PUT"],
   ["PUT agent/check/pass/a", "", 404, 'Unknown check ID "a"'],
   ["PUT agent/maintenance", "", 400, "Missing value for enable"],
@@ -63,5 +63,5 @@ test("with legacyGet, a GET deregisters", async () => {
   const agent = await Agent.open({ legacyGet: true });
   await agent.json(REGISTER, { Name: "pg", ID: "scope/member" });
   await agent.json("GET agent/service/deregister/scope/member");
-  expect(await agent.json("GET catalog/services")).toEqual({});
+  expect(await agent.json("GET catalog/services")).toEqual({ consul: [] });
 });

@@ -17,6 +17,8 @@ import { get, post, put } from "./attacker.ts";
 
 const TOO_LARGE = { entrances: ["Consul"], status: 413 } as const;
 
+const filtered = (filter: string) => get(`/v1/health/service/shop?filter=${encodeURIComponent(filter)}`);
+
 export const CONSUL_ATTACKS = {
   consulValueBytesMax: {
     "the largest value": largest(LIMITS.consulValueBytesMax, (size) => put("/v1/kv/shop", "x".repeat(size)), TOO_LARGE),
@@ -73,5 +75,18 @@ export const CONSUL_ATTACKS = {
       (count) => get(`/v1/health/service/shop?${times(count, (at) => `tag=t${at}`).join("&")}`),
       { entrances: ["Consul"], status: 400 },
     ),
+  },
+  consulFilterCharsMax: {
+    "the deepest filter": largest(
+      LIMITS.consulFilterCharsMax,
+      (size) => filtered(`${"(".repeat(1_000)}Service.Port == 1${")".repeat(1_000)}`.padEnd(size)),
+      { entrances: ["Consul"], status: 400 },
+    ),
+    "the most comparisons for a large service": async ({ writer, reader }) => {
+      const tags = times(20, (at) => `t${at}`);
+      const node = times(2_000, (at) => ({ id: `i${at}`, host: "shop.invalid", tags, checks: [] }));
+      await writer.must(post("/service", [{ name: "shop", node }]));
+      await reader.must(filtered(times(90, () => "x in Service.Tags").join(" or ")), "Consul");
+    },
   },
 } satisfies Partial<AttacksByLimit>;

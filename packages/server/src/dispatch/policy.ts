@@ -67,7 +67,11 @@ export class Policy {
     );
   }
 
+  prefixes(right: Right): readonly string[] {
+    return this.#prefixes.get(right) ?? [];
+  }
+
   #has(right: Right, name = ""): boolean {
-    return this.#prefixes.get(right)?.some((prefix) => name.startsWith(prefix)) === true;
+    return this.prefixes(right).some((prefix) => name.startsWith(prefix));
   }
 }

@@ -96,6 +96,14 @@ export class MemberBackend implements Backend {
       identify: () => auth.identify(),
       require: (needs) => auth.require(needs),
       allows: (need) => auth.confirm().allows(need, this.#parts.state),
+      prefixes: (right) => {
+        try {
+          return auth.confirm().prefixes(right);
+        } catch (error) {
+          if (secret === undefined && isDisterError(error, "DISTER_ERR_TOKEN")) return [];
+          throw error;
+        }
+      },
       write: async (command) => {
         auth.isAudited = true;
         const outcome = await writes.write(command, { address, auth });

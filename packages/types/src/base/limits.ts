@@ -225,6 +225,8 @@ export const LIMITS = Object.freeze({
   listingReplacedBytesMax: 32 * MIB,
   /** Parameters of a query in the Consul API: each `tag` and `node-meta` is compared with every instance. */
   consulParametersMax: 24,
+  /** The parameter `filter` in the Consul API, which is evaluated for every element of a list. */
+  consulFilterCharsMax: 2_048,
   /** Default of `Dns.udpBytesMax`: such a reply is not fragmented, and it limits what a forged sender can cause. */
   dnsUdpBytesMax: 1_232,
   /** DNS replies over UDP to one address; further ones in that second are empty and truncated, so that resolvers use TCP. */

@@ -1,6 +1,6 @@
 import type { ErrorCode } from "../base/errors.ts";
 import type { LeaseId, NodeId } from "../base/ids.ts";
-import type { Permission } from "../base/permission.ts";
+import type { Permission, Right } from "../base/permission.ts";
 import type { Freshness } from "../cluster/freshness.ts";
 import type { Member } from "../cluster/membership.ts";
 import type { Lease } from "../leases/records.ts";
@@ -35,6 +35,8 @@ export type BackendState = Pick<
   | "instance"
   | "lease"
   | "leases"
+  | "access"
+  | "onCommands"
   | "onChange"
   | "onReset"
 >;
@@ -50,6 +52,11 @@ export interface BackendCall {
   require(needs: readonly Permission[]): Promise<void> | undefined;
   /** Whether the caller has a right, by the local state. */
   allows(need: Permission): boolean;
+  /**
+   * The prefixes of the names for which the caller has a right, by the local state; an empty one covers all.
+   * @throws DisterError as {@link require}, but not for the lack of a token.
+   */
+  prefixes(right: Right): readonly string[];
   /** Writes if the caller still has the last needs. Every error except `DISTER_ERR_UNKNOWN_OUTCOME` means no effect. */
   write(command: Command): Promise<CommandOutcome>;
   /** For the audit trail. */

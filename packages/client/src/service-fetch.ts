@@ -53,9 +53,8 @@ export function createFetch(core: Core, tables: ServiceTables, options: FetchOpt
   return async (input, init) => {
     const request = await outgoingRequest(input, init);
     const key = keyOf?.(new URL(request.url), new Headers(request.init.headers));
-    const table = tables.acquire(serviceName(request.url));
+    const table = await acquireTable(tables, request);
     try {
-      await table.started(request.init.signal);
       const settings = { selection, retries: request.isReplayable ? retries : 0, key, fetch, showsRedirects };
       const outcome = await sendWithRetries(table, request, settings);
       if ("error" in outcome) throw outcome.error;
@@ -64,6 +63,22 @@ export function createFetch(core: Core, tables: ServiceTables, options: FetchOpt
       table.release();
     }
   };
+}
+
+/** Returns the started table of the service as it is written, or else in lower case. The caller releases it. */
+async function acquireTable(
+  tables: ServiceTables,
+  request: OutgoingRequest,
+  name = serviceName(request),
+): Promise<ServiceTable> {
+  const table = tables.acquire(name);
+  await table.started(request.init.signal).catch((error: unknown) => {
+    table.release();
+    throw error;
+  });
+  if (name === name.toLowerCase() || table.instances.size + table.expired.list().length > 0) return table;
+  table.release();
+  return acquireTable(tables, request, name.toLowerCase());
 }
 
 async function sendWithRetries(table: ServiceTable, request: OutgoingRequest, settings: FetchSettings) {
@@ -117,8 +132,11 @@ function isIdempotent({ method }: OutgoingRequest): boolean {
   return IDEMPOTENT_METHODS.includes(method);
 }
 
-function serviceName(url: URL): string {
-  if (isHttp(url) && url.port === "" && url.username + url.password === "") return url.hostname;
+function serviceName({ input, url }: OutgoingRequest): string {
+  // A parsed URL has its host in lower case and in ASCII.
+  const written =
+    typeof input === "string" ? /^https?:\/\/([\p{L}\p{M}\p{N}_.-]+)(?:[/?#]|$)/iu.exec(input)?.[1] : undefined;
+  if (isHttp(url) && url.port === "" && url.username + url.password === "") return written ?? url.hostname;
   throw invalid(
     "url",
     `${url.protocol}//${url.host}`,

@@ -11,6 +11,7 @@ const CLUSTER = "0123456789abcdef";
 /** A node that serves the watch of the service `orders` from events that a test provides, and a client on a manual clock. */
 export class FakeService {
   readonly clock = new ManualClock();
+  name = "orders";
   readonly errors: Error[] = [];
   /** Number of requests for the state, and of those for changes that are waiting. */
   stateCount = 0;
@@ -42,11 +43,11 @@ export class FakeService {
     const timing = { interval: 2_000, timeout: 2_000, rise: 1, fall: 2 };
     const state = balancing.status === 1 ? "passing" : "critical";
     const instance = { id, host, port, priority, tags, meta, ...timing, status: balancing.status, state } as const;
-    return this.publish({ type: "instance", name: "orders", id, instance, balancing, logid: 0 });
+    return this.publish({ type: "instance", name: this.name, id, instance, balancing, logid: 0 });
   }
 
   remove(id: string, more: { expired?: true } = {}) {
-    return this.publish({ type: "instance", name: "orders", id, instance: null, ...more, logid: 0 });
+    return this.publish({ type: "instance", name: this.name, id, instance: null, ...more, logid: 0 });
   }
 
   /** Adds a log entry, and resolves when the clients have applied it. */
@@ -95,7 +96,7 @@ export class FakeService {
       const { status, code } = this.failure;
       return Response.json({ result: 0, message: `error ${code}`, data: null, code }, { status });
     }
-    const isOwn = searchParams.get("service") === "orders";
+    const isOwn = searchParams.get("service") === this.name;
     const data = pathname !== "/watch" ? {} : from === 0 ? this.#current(isOwn) : this.#changes(from, isOwn);
     return Response.json({ result: 1, message: "ok", data: { ...data, logid: this.#logid, cluster: CLUSTER } });
   };

@@ -300,3 +300,13 @@ test("fetch of a closed client leaves no timer", async () => {
   await expect(client.fetch(URL_OF_ITEM)).rejects.toMatchObject({ code: "DISTER_ERR_CLOSED" });
   expect(service.clock.pending).toBe(0);
 });
+
+test.each([
+  ["Orders", "http://Orders/items"],
+  ["orders", "http://Orders/items"],
+  ["заказы", "http://Заказы"],
+])("fetch reaches the service %s at %s", async (name, url) => {
+  const { service, fetch } = await scene(OK);
+  service.name = name;
+  expect(await (await fetch(url)).text()).toBe("ok");
+});

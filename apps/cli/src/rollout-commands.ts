@@ -133,7 +133,7 @@ function duration(flag: string, description: string, [defaultMs, minMs, maxMs]: 
 /** Before the program starts, and without the cluster. */
 function readService(text: string): string {
   if (SERVICE_NAME.test(text) && text.length <= LIMITS.nameCharsMax) return text;
-  throw new InvalidArgumentError(`Expected up to ${LIMITS.nameCharsMax} letters, digits and _ . : -.`);
+  throw new InvalidArgumentError(`Expected up to ${LIMITS.nameCharsMax} letters, digits and _ . : @ % -.`);
 }
 
 function readCheck(text: string): string {

@@ -91,6 +91,10 @@ function addAdd(service: Command, session: Session): void {
     .argument("[address]", "host:port or [IPv6]:port of the instance", readAddress)
     .option("--id <id>", "Id of the instance (default: its address)", readNonEmpty)
     .option("--check <check>", "tcp (default), grpc, redis, none, or a path or URL for HTTP", readCheck)
+    .option("--method <method>", "Method of an HTTP check (default: GET)", readNonEmpty)
+    .option("--body <text>", "Request body of an HTTP check")
+    .option("--redirects <n>", "Redirects that an HTTP check follows (default: 0)", (text) => readInteger(text, 0, 10))
+    .option("--tls-skip-verify", "An HTTP check accepts every certificate")
     .addOption(
       durationOption("--interval", "Time between checks (default: 2s)", checkIntervalMsMin, checkIntervalMsMax),
     )
@@ -105,12 +109,15 @@ function addAdd(service: Command, session: Session): void {
     .action((name: string | undefined, address: Address | undefined, { replace, ...flags }: AddFlags) => {
       if (address === undefined) {
         const [flag] = Object.keys(flags);
-        if (flag !== undefined) throw new InvalidArgumentError(`--${flag} requires a name and an address`);
+        if (flag !== undefined)
+          throw new InvalidArgumentError(
+            `--${flag.replaceAll(/[A-Z]/g, "-$&").toLowerCase()} requires a name and an address`,
+          );
         return session.write(({ client, write }) => (replace ? replaceServices : addInstances)(client, name, write));
       }
       if (replace) throw new InvalidArgumentError("--replace requires a file");
-      const { check: checks = readCheck("tcp"), tag: tags, interval: intervalMs, ...fields } = flags;
-      const instances = [{ ...address, ...fields, checks, tags, intervalMs }];
+      const { id, weight, meta, tag: tags, interval: intervalMs } = flags;
+      const instances = [{ ...address, id, weight, meta, checks: checksOfFlags(flags), tags, intervalMs }];
       return session.write(async ({ client, write }) =>
         done(await client.services.registerInstances({ name: name!, instances }, write)),
       );
@@ -122,11 +129,27 @@ interface Address {
   readonly port: number;
 }
 
-interface AddFlags extends Pick<InstanceDefinition, "id" | "weight" | "meta"> {
+interface AddFlags extends Pick<InstanceDefinition, "id" | "weight" | "meta" | "method" | "body" | "redirects"> {
   readonly check?: readonly CheckDefinition[];
+  readonly tlsSkipVerify?: boolean;
   readonly interval?: number;
   readonly tag?: readonly string[];
   readonly replace?: boolean;
+}
+
+function checksOfFlags({
+  check = readCheck("tcp"),
+  method,
+  body,
+  redirects,
+  tlsSkipVerify,
+}: AddFlags): readonly CheckDefinition[] {
+  if ((method ?? body ?? redirects ?? tlsSkipVerify) === undefined) return check;
+  if (check[0]?.type === "http")
+    return [{ ...check[0], method, body, redirects, verify: tlsSkipVerify ? "off" : undefined }];
+  throw new InvalidArgumentError(
+    "--method, --body, --redirects, and --tls-skip-verify require --check with a path or URL",
+  );
 }
 
 function readAddress(text: string): Address {

@@ -88,7 +88,7 @@ export function guardEvents(socket: Duplex, finish: Finish): void {
 }
 
 /**
- * Starts TLS on a connection. The certificate is always verified, regardless of environment variables.
+ * Starts TLS on a connection. Only `verify` turns the verification of the certificate off, no environment variable.
  * @param alpn - protocol to request in the handshake; none unless set.
  */
 export function startTls(socket: Socket, options: HostOptions, finish: Finish, alpn?: string): TLSSocket {
@@ -100,7 +100,7 @@ export function startTls(socket: Socket, options: HostOptions, finish: Finish, a
     ...(isIP(host) === 0 ? { servername: host } : {}),
     ...(secureContext === undefined ? {} : { secureContext }),
     ...(alpn === undefined ? {} : { ALPNProtocols: [alpn] }),
-    rejectUnauthorized: true,
+    rejectUnauthorized: options.verify !== "off",
   });
   encrypted.on("error", (error) => finish(false, reasonOf(error)));
   guardEvents(encrypted, finish);

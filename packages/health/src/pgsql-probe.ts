@@ -26,7 +26,7 @@ async function start(options: DatabaseProbeOptions, socket: DriverSocket, finish
     database: options.database ?? user,
     ssl: usesTls(options) && {
       host,
-      rejectUnauthorized: true,
+      rejectUnauthorized: options.verify !== "off",
       ...(secureContext === undefined ? {} : { secureContext }),
     },
     sslnegotiation: "postgres",

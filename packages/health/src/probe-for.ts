@@ -26,7 +26,7 @@ export function probeFor(type: ProbedType, node: Omit<Check, "id" | "type">, set
   const { allow, secureContext, custom = "off", ...components } = settings;
   const timeoutMs = Number(node.timeout);
   const required = (field: TextField): string => requiredField(type, field, node[field]);
-  const common = { timeoutMs, allow, secureContext };
+  const common = { timeoutMs, allow, secureContext, verify: node.verify };
   const tls = node.tls === "true" || node.tls;
   const address = () => ({ host: required("host"), port: Number(required("port")), tls, ...common });
   const login = () => ({ ...address(), user: required("user"), pass: node.pass, database: nonEmpty(node.database) });
@@ -34,8 +34,9 @@ export function probeFor(type: ProbedType, node: Omit<Check, "id" | "type">, set
     case "tcp":
       return run(address(), tcpProbe, components);
     case "web": {
-      const { method, headers, expect, contains, equals } = node;
-      const options = { url: required("url"), method, headers, expect, contains, equals, ...common };
+      const { method, headers, body, expect, contains, equals } = node;
+      const request = { url: required("url"), method, headers, body, redirects: Number(node.redirects ?? 0) };
+      const options = { ...request, expect, contains, equals, ...common };
       return run(options, webProbe, components);
     }
     case "mysql":

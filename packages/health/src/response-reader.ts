@@ -1,7 +1,7 @@
 /** Receives the parts of a response, in this order. */
 export interface ResponseHandler {
-  /** The status of the final response, after its headers. */
-  onStatus(status: number): void;
+  /** The status of the final response, after its headers, and the header `Location`. */
+  onStatus(status: number, location: string | undefined): void;
   onBody(bytes: Buffer): void;
   onEnd(): void;
   /** Nothing follows. The reason has no data of the target. */
@@ -25,6 +25,7 @@ export class ResponseReader {
   /** The incomplete line. */
   #line = "";
   #status = 0;
+  #location: string | undefined;
   #isChunked = false;
   /** Remaining bytes of the body or the chunk; infinite for a body that ends with the connection. */
   #leftBytes = Number.POSITIVE_INFINITY;
@@ -85,6 +86,7 @@ export class ResponseReader {
     const [, status] = /^HTTP\/\d(?:\.\d)?\s+([1-9]\d\d)(?!\d)/i.exec(line) ?? [];
     if (status === undefined) return this.#fail(INVALID);
     this.#status = Number(status);
+    this.#location = undefined;
     this.#isChunked = false;
     this.#leftBytes = Number.POSITIVE_INFINITY;
     this.#part = "header";
@@ -92,8 +94,12 @@ export class ResponseReader {
 
   #readHeader(line: string): void {
     if (line === "") return this.#endHeaders();
-    const [, name, value = ""] = /^(content-length|transfer-encoding)\s*:(.*)/is.exec(line) ?? [];
+    const [, name, value = ""] = /^(content-length|transfer-encoding|location)\s*:(.*)/is.exec(line) ?? [];
     if (name === undefined) return;
+    if (name.toLowerCase() === "location") {
+      this.#location = Buffer.from(value, "latin1").toString().trim();
+      return;
+    }
     if (name.toLowerCase() === "transfer-encoding") {
       this.#isChunked ||= /\bchunked\b/i.test(value);
       return;
@@ -111,7 +117,7 @@ export class ResponseReader {
       return;
     }
     this.#part = this.#isChunked ? "chunkSize" : "body";
-    this.#handler.onStatus(status);
+    this.#handler.onStatus(status, this.#location);
     const hasNoBody = this.#isHead || [101, 204, 304].includes(status);
     if (hasNoBody || (!this.#isChunked && this.#leftBytes === 0)) this.#end();
   }

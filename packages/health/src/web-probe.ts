@@ -2,17 +2,29 @@ import { connect, isIP, type Socket } from "node:net";
 import { connect as connectTls } from "node:tls";
 import { type Clock, DisterError, parseCheckHeaders, parseExpectedStatus } from "@dister/types";
 import { systemClock } from "@dister/types/system";
-import { guardedLookup } from "./address-guard.ts";
+import { allowAddress, guardedLookup } from "./address-guard.ts";
 import { type Finish, type ProbeComponents, type ProbeOptions, type ProbeResult, reasonOf, runProbe } from "./probe.ts";
 import { type ResponseHandler, ResponseReader } from "./response-reader.ts";
+import {
+  hostHeaderOf,
+  isHttp,
+  REDIRECT_STATUSES,
+  redirected,
+  requestText,
+  type WebRequest,
+  withoutBrackets,
+} from "./web-request.ts";
 
 export interface WebProbeOptions extends ProbeOptions {
   /** An http or https URL without user and password. */
   readonly url: string;
   /** Default: `GET`. */
-  readonly method?: "GET" | "HEAD" | "OPTIONS" | undefined;
+  readonly method?: string | undefined;
   /** One `name: value` per line. */
   readonly headers?: string | undefined;
+  readonly body?: string | undefined;
+  /** Redirects to follow, unless their status is accepted; default: 0. Another server gets neither `headers` nor `body`. */
+  readonly redirects?: number | undefined;
   /** Accepted statuses and inclusive ranges: `200-299,401`; default: 200. With the default and with `2xx`, 429 is a warning. */
   readonly expect?: string | undefined;
   /** Text that the first {@link BODY_BYTES_MAX} bytes of the body must contain. */
@@ -37,68 +49,105 @@ const REST_IDLE_MS = 1_000;
 
 /**
  * Sends a request: ok if the status is accepted, and the body, or its first {@link BODY_BYTES_MAX} bytes, arrives in
- * time and matches. Redirects are not followed. Certificates are always verified. Each probe has its own connection.
+ * time and matches. Each request has its own connection.
  * @throws DisterError `DISTER_ERR_INVALID` for malformed `headers` or `expect`.
  */
 export async function webProbe(options: WebProbeOptions, components: ProbeComponents = {}): Promise<ProbeResult> {
   const expectation = expectationOf(options);
-  const headers = headersOf(options.headers ?? "");
+  const headers = read("headers", options.headers ?? "", parseCheckHeaders);
+  const { method = "GET", body, redirects = 0, allow = allowAddress } = options;
   return runProbe(options, components, (finish) => {
-    const url = URL.parse(options.url);
-    const invalid = invalidUrlReason(url);
-    if (url === null || invalid !== undefined) {
-      finish(false, invalid ?? "");
-      return () => {};
-    }
-    const { method = "GET" } = options;
-    const hostHeader = headers.get("host") ?? ["Host", url.host];
-    const socket = open(url, hostHeader[1], options, components);
-    let isDecided = false;
-    const decide: Finish = (ok, output) => {
-      isDecided = true;
-      finish(ok, output);
+    const closers: (() => void)[] = [];
+    let isEnded = false;
+    const send = (request: WebRequest): void => {
+      const follow = (status: number, location: string): void => {
+        const next = redirected(request, status, location);
+        if (next === undefined) finish(false, `status ${status}, invalid location`);
+        else if (closers.length > redirects) finish(false, `status ${status}, more than ${redirects} redirects`);
+        else if (!isEnded) send(next);
+      };
+      try {
+        closers.push(exchange(request, { options, components, expectation, finish, follow }));
+      } catch (error) {
+        finish(false, reasonOf(error));
+      }
     };
-    const reader = new ResponseReader(method, evaluator(expectation, decide));
-    let bytes = 0;
-    socket.on("data", (chunk: Buffer) => {
-      bytes += chunk.length;
-      if (bytes > ANSWER_BYTES_MAX) finish(false, `more than ${ANSWER_BYTES_MAX} bytes`);
-      else reader.read(chunk);
-    });
-    socket.on("end", () => reader.close());
-    socket.on("error", (error) => finish(false, reasonOf(error)));
-    const fields = [hostHeader, ...[...headers.values()].filter((one) => one !== hostHeader), ["Connection", "close"]];
-    const lines = [`${method} ${url.pathname}${url.search} HTTP/1.1`, ...fields.map((field) => field.join(": "))];
-    socket.write(`${lines.join("\r\n")}\r\n\r\n`);
+    const url = URL.parse(options.url);
+    if (url === null || !isHttp(url)) finish(false, "not an http or https address");
+    else if (url.username + url.password !== "") finish(false, "an address with user or password");
+    else send({ url, method, headers, body, allow });
     return () => {
-      if (isDecided && !reader.isOver) readRest(socket, options, components.clock);
-      else socket.destroy();
+      isEnded = true;
+      for (const close of closers) close();
     };
   });
 }
 
-/** @param hostHeader - its name is the one that the certificate must be valid for. */
-function open(
-  url: URL,
-  hostHeader: string,
-  { allow, secureContext }: WebProbeOptions,
-  components: ProbeComponents,
-): Socket {
+interface ExchangeParts {
+  readonly options: WebProbeOptions;
+  readonly components: ProbeComponents;
+  readonly expectation: Expectation;
+  readonly finish: Finish;
+  readonly follow: (status: number, location: string) => void;
+}
+
+/**
+ * Sends one request, and calls either `finish` or `follow`, once.
+ * @returns a function that closes the connection.
+ */
+function exchange(
+  request: WebRequest,
+  { options, components, expectation, finish, follow }: ExchangeParts,
+): () => void {
+  const socket = open(request, options, components);
+  let state: "open" | "failed" | "answered" | "redirected" = "open";
+  const end = (next: typeof state, act: () => void): void => {
+    if (state !== "open") return;
+    state = next;
+    act();
+  };
+  const fail = (output: string): void => end("failed", () => finish(false, output));
+  const handler = evaluator(expectation, (ok, output) => end("answered", () => finish(ok, output)));
+  const reader = new ResponseReader(request.method, {
+    ...handler,
+    onStatus(status, location) {
+      const isFollowed = options.redirects && REDIRECT_STATUSES.includes(status) && !accepts(expectation, status);
+      if (isFollowed && location !== undefined) end("redirected", () => follow(status, location));
+      else handler.onStatus(status, location);
+    },
+  });
+  let bytes = 0;
+  socket.on("data", (chunk: Buffer) => {
+    bytes += chunk.length;
+    if (bytes <= ANSWER_BYTES_MAX) reader.read(chunk);
+    else if (state === "redirected") socket.destroy();
+    else fail(`more than ${ANSWER_BYTES_MAX} bytes`);
+    // A server that serves one connection at a time could wait for this one to close.
+    if (state === "redirected" && reader.isOver) socket.destroy();
+  });
+  socket.on("end", () => reader.close());
+  socket.on("error", (error) => fail(reasonOf(error)));
+  socket.write(requestText(request));
+  return () => {
+    if (state === "answered" && !reader.isOver) readRest(socket, options, components.clock);
+    else socket.destroy();
+  };
+}
+
+/** The certificate must be valid for the name in the header `Host`. */
+function open(request: WebRequest, { secureContext, verify }: WebProbeOptions, components: ProbeComponents): Socket {
+  const { url, allow } = request;
   const host = withoutBrackets(url.hostname);
   const lookup = guardedLookup(host, allow, components.lookup);
   if (url.protocol === "http:") return connect({ host, port: Number(url.port || 80), lookup });
-  const name = withoutBrackets(hostHeader.replace(/:\d*$/, ""));
+  const name = withoutBrackets(hostHeaderOf(request)[1].replace(/:\d*$/, ""));
   return connectTls({
     ...{ host, port: Number(url.port || 443), lookup },
     ...(isIP(name) === 0 && { servername: name }),
     ...(secureContext && { secureContext }),
     // Explicit, so that no environment variable can disable it.
-    rejectUnauthorized: true,
+    rejectUnauthorized: verify !== "off",
   });
-}
-
-function withoutBrackets(host: string): string {
-  return host.replace(/^\[|\]$/g, "");
 }
 
 /**
@@ -127,18 +176,6 @@ function readRest(socket: Socket, { timeoutMs }: ProbeOptions, clock: Clock = sy
   });
 }
 
-/** Default and configured headers by their names in lower case. */
-function headersOf(text: string): Map<string, readonly [name: string, value: string]> {
-  const given = read("headers", text, parseCheckHeaders);
-  const all = [["accept", "*/*"], ["user-agent", "dister-health"], ...given] as const;
-  return new Map(all.map((header) => [header[0].toLowerCase(), header]));
-}
-
-function invalidUrlReason(url: URL | null): string | undefined {
-  if (url === null || (url.protocol !== "http:" && url.protocol !== "https:")) return "not an http or https address";
-  return url.username !== "" || url.password !== "" ? "an address with user or password" : undefined;
-}
-
 /** Conditions for a response. */
 interface Expectation {
   /** Status that is a warning, with any body. */
@@ -159,6 +196,10 @@ function expectationOf({ expect, contains, equals }: WebProbeOptions): Expectati
   return { statuses, mismatch, warningStatus: expect === undefined || expect === "2xx" ? 429 : null };
 }
 
+function accepts({ statuses }: Expectation, status: number): boolean {
+  return statuses.some(([first, last]) => status >= first && status <= last);
+}
+
 function read<T>(field: "headers" | "expect", text: string, parse: (text: string) => T | undefined): T {
   const value = parse(text);
   if (value !== undefined) return value;
@@ -167,7 +208,8 @@ function read<T>(field: "headers" | "expect", text: string, parse: (text: string
 }
 
 /** Finishes as soon as the result is certain. */
-function evaluator({ statuses, mismatch, warningStatus }: Expectation, finish: Finish): ResponseHandler {
+function evaluator(expectation: Expectation, finish: Finish): ResponseHandler {
+  const { mismatch, warningStatus } = expectation;
   const chunks: Buffer[] = [];
   let bytes = 0;
   let output = "";
@@ -178,7 +220,7 @@ function evaluator({ statuses, mismatch, warningStatus }: Expectation, finish: F
   return {
     onStatus(status) {
       output = `status ${status}`;
-      if (statuses.some(([first, last]) => status >= first && status <= last)) return;
+      if (accepts(expectation, status)) return;
       finish(status === warningStatus ? "warning" : false, output);
     },
     onBody(chunk) {

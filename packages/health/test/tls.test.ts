@@ -93,6 +93,13 @@ test("a tcp check with TLS succeeds if the certificate is valid", async () => {
   expect(await probe("tcp", { port }, {})).toMatchObject({ ok: false, output: NOT_TRUSTED });
 });
 
+test("a web check accepts an unknown certificate only with verify off", async () => {
+  const { port } = await target("web", (socket) => socket.end("HTTP/1.1 200 OK\r\n\r\n"));
+  const check = { url: `https://${host}:${port}/`, tls: false, user: undefined };
+  expect(await probe("web", check, {})).toMatchObject({ ok: false, output: NOT_TRUSTED });
+  expect(await probe("web", { ...check, verify: "off" }, {})).toMatchObject({ ok: true });
+});
+
 test("a grpc check with TLS succeeds with a server of the grpc-js package", async () => {
   const server = new Server();
   new HealthImplementation({ "": "SERVING" }).addToServer(server);
@@ -119,6 +126,12 @@ describe.each(["redis", "grpc", "mysql", "pgsql"] as const)("a %s check with TLS
     const server = await target(type, () => {});
     const output = "ERR_TLS_CERT_ALTNAME_INVALID";
     expect(await probe(type, { port: server.port, tls: "other.example" })).toMatchObject({ ok: false, output });
+  });
+
+  test("verify off accepts a certificate that is neither trusted nor for this name", async () => {
+    const server = await target(type, (socket) => socket.end());
+    await probe(type, { port: server.port, tls: "other.invalid", verify: "off" }, {});
+    expect(server.decrypted()).not.toBe("");
   });
 
   test("the login is sent only over TLS", async () => {

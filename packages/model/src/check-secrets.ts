@@ -1,7 +1,7 @@
 import { REDACTED, type ServiceNode, type ServiceType } from "@dister/types";
 
 /** Fields of an instance or a check that can have a secret, which replies, events, backups, and log lines never include. */
-export const SECRET_NODE_FIELDS = Object.freeze(["pass", "headers", "url"] as const);
+export const SECRET_NODE_FIELDS = Object.freeze(["pass", "headers", "body", "url"] as const);
 
 /**
  * Splits the value of a field into its public start and its secret rest; undefined if it has no secret. Of a URL, the query
@@ -30,8 +30,8 @@ export function isRedacted(field: string, value: unknown): boolean {
  * Loopback addresses are different targets on each member.
  */
 export function secretAudience(type: ServiceType, node: Partial<ServiceNode>): string {
-  const { host, port, url, user, script, tls, member } = node;
-  return JSON.stringify([type, host, port, redactField("url", url), user, script, tls, member]);
+  const { host, port, url, user, script, tls, verify, method, member } = node;
+  return JSON.stringify([type, host, port, redactField("url", url), user, script, tls, verify, method, member]);
 }
 
 /** Copies the definition of an instance without its secrets. */

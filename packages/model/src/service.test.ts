@@ -178,11 +178,11 @@ describe("the identity of an instance", () => {
   });
 });
 
-it("the audience of a secret depends exactly on type, host, port, url, user, script, and member (X11)", () => {
+it("the audience of a secret depends exactly on type, host, port, url, user, script, tls, verify, method, and member (X11)", () => {
   const [instance] = FULL.node as [ServiceInstance];
   const audience = secretAudience("web", instance);
   expect(secretAudience("tcp", instance)).not.toBe(audience);
-  for (const field of ["host", "port", "url", "user", "script", "member"]) {
+  for (const field of ["host", "port", "url", "user", "script", "tls", "verify", "method", "member"]) {
     for (const value of ["another", undefined, ""]) {
       const { [field as "host"]: before, ...other } = instance;
       if (before === value) continue;

@@ -183,7 +183,7 @@ describe("an invalid service prevents the complete write", () => {
     [
       "a name with a slash",
       [{ ...good, name: "a/b" }],
-      /^invalid 0\.name: got "a\/b", expected letters, digits and _ \. : -$/,
+      /^invalid 0\.name: got "a\/b", expected letters, digits and _ \. : @ % -$/,
     ],
     ["a name that is too long", [{ ...good, name: "n".repeat(129) }], /^invalid 0\.name: /],
     ["an unknown type", [good, { ...good, type: "ftp" }], /^invalid 1\.type: got "ftp"/],
@@ -290,7 +290,7 @@ describe("an invalid service prevents the complete write", () => {
       [{ ...good, node: { ...dead, pass: "hunter2" } }],
       [{ ...good, node: [{ ...dead, pass: ["hunter2"] }] }],
       [{ ...good, node: [{ ...dead, password: "hunter2" }] }],
-      [{ name: "w", type: "web", node: [{ url: "http://me:hunter2@host/" }] }],
+      [{ name: "w", type: "web", node: [{ url: "ftp://me:hunter2@host/" }] }],
       '[{"name":"x","pass":"hunter2"',
     ]) {
       const reply = await register(body);

@@ -197,7 +197,7 @@ export type { BalancePolicy, ServiceReport } from "./services/schemas.ts";
 export type { InstanceConfig, ServiceConfig } from "./services/service-schema.ts";
 export { hasSettings } from "./services/service-settings.ts";
 export { joinMeta, joinTags, splitMeta, splitTags } from "./services/tags.ts";
-export { CHECK_HEADERS_MAX, parseCheckHeaders, parseExpectedStatus } from "./services/web-check.ts";
+export { CHECK_HEADERS_MAX, isSafeMethod, parseCheckHeaders, parseExpectedStatus } from "./services/web-check.ts";
 export type { AccountName, Backend, BackendCall, BackendState, Caller } from "./state/backend.ts";
 export type { Command, CommandOutcome, StampedCommand } from "./state/command.ts";
 export type { AdapterReply, AdapterRequest, HttpAdapter } from "./state/http-adapter.ts";

@@ -59,6 +59,11 @@ export const SERVICE_ATTACKS = {
       CONSUL,
     ),
   },
+  checkBodyCharsMax: {
+    "the longest body": largest(LIMITS.checkBodyCharsMax, (size) =>
+      withFields({ checks: [{ ...TTL_CHECK, body: "x".repeat(size) }] }),
+    ),
+  },
   instanceTagsMax: {
     "the most tags": largest(LIMITS.instanceTagsMax, (count) => withFields({ tags: tags(count) })),
     "the same at Consul": largest(LIMITS.instanceTagsMax, (count) => atConsul({ Tags: tags(count) }), CONSUL),

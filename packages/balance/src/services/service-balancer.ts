@@ -150,8 +150,7 @@ export class ServiceBalancer<T extends BalancedInstance> {
 
   #matches({ tags = [], meta }: T): boolean {
     const wanted = this.#tags;
-    // The tags of an instance are distinct.
-    const hasTags = wanted.size === 0 || tags.filter((tag) => wanted.has(tag)).length === wanted.size;
+    const hasTags = wanted.size === 0 || new Set(tags.filter((tag) => wanted.has(tag))).size === wanted.size;
     return hasTags && this.#meta.every(([name, value]) => meta?.[name] === value);
   }
 

@@ -153,7 +153,7 @@ export function withSecrets(given: InstanceConfig, { settings, old, oldType }: I
   const findStored = (check: Check): Check | undefined =>
     old &&
     checksOf({ type: oldType }, old).find(
-      (one) => one.id === check.id && audience(one, old) === audience(check, given),
+      (one) => one.id === check.id && audience(one, old) === audience(check, given) && hasNoOtherBody(check, one),
     );
   const secrets = checksOf(settings, given).map((check) => {
     const entries = SECRET_NODE_FIELDS.filter((field) => isRedacted(field, check[field])).map((field) => {
@@ -170,6 +170,11 @@ export function withSecrets(given: InstanceConfig, { settings, old, oldType }: I
   });
   if (given.checks === undefined) return { ...given, ...secrets[0] };
   return { ...given, checks: given.checks.map((check, at) => ({ ...check, ...secrets[at] })) };
+}
+
+/** A stored login must not authorize a request that its author has not written. */
+function hasNoOtherBody({ body }: Check, stored: Check): boolean {
+  return body === undefined || body === REDACTED || body === stored.body;
 }
 
 /** The state of a check without its deadline. */

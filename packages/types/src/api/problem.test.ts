@@ -124,11 +124,12 @@ describe("the first problem of an input", () => {
       [{ name: "a", type: "tcp", node: [{ host: "h", port: 1, password: "hunter2" }] }],
     ],
     ["one level too high", ServicesSchema, [{ name: "a", type: "tcp", node: { pass: "hunter2" } }]],
-    ["in an address", ServicesSchema, [{ name: "a", type: "web", node: [{ url: "http://me:hunter2@host/" }] }]],
+    ["in an address", ServicesSchema, [{ name: "a", type: "web", node: [{ url: "ftp://me:hunter2@host/" }] }]],
+    ["in the body of a check", ServicesSchema, [{ name: "a", type: "web", node: [{ body: "hunter2\0" }] }]],
     [
       "in a URL after a password with special characters",
       ServicesSchema,
-      [{ name: "a", type: "web", node: [{ url: "http://me:hunter2@x?#@host/" }] }],
+      [{ name: "a", type: "web", node: [{ url: "ftp://me:hunter2@x?#@host/" }] }],
     ],
     [
       "in a URL after a password with a slash",
@@ -139,7 +140,7 @@ describe("the first problem of an input", () => {
     [
       "in a URL after a password longer than the printed part",
       ServicesSchema,
-      [{ name: "a", type: "web", node: [{ url: `http://me:hunter2${"x".repeat(500)}@host/` }] }],
+      [{ name: "a", type: "web", node: [{ url: `ftp://me:hunter2${"x".repeat(500)}@host/` }] }],
     ],
     [
       "before a host",

@@ -162,9 +162,11 @@ export const LIMITS = Object.freeze({
   /** Id of an instance, in characters: enough for host, port, and a suffix. */
   instanceIdCharsMax: 300,
   instanceChecksMax: 8,
-  instanceTagsMax: 100,
-  /** Traefik has its routing rules in tags. */
-  tagCharsMax: 1_024,
+  /** Request body of a check. */
+  checkBodyCharsMax: 16_384,
+  /** Traefik and fabio have their routing rules in tags. */
+  instanceTagsMax: 1_000,
+  tagCharsMax: 16_384,
   /** Text in a report of an application. */
   reportOutputCharsMax: 256,
   /** Replicated output of a check: room for the text of a report. */

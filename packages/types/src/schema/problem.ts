@@ -10,7 +10,7 @@ export interface Problem {
 }
 
 /** Fields with secrets, including common misspellings. */
-const SECRET = /pass|pwd|secret|token|headers|\bauth|cred|api.?key/i;
+const SECRET = /pass|pwd|secret|token|headers|(?<=\.)body$|\bauth|cred|api.?key/i;
 /** Text in place of checks can be their JSON, with secrets. */
 const WHOLE_CHECK = /\.checks(?:\.\d+)?$/;
 const SHOWN_CHARS_MAX = 80;

@@ -1,5 +1,5 @@
 /** The characters in the name of a service. */
-export const SERVICE_NAME = /^[\w.:-]+$/;
+export const SERVICE_NAME = /^[\p{L}\p{M}\p{N}_.:@%-]+$/u;
 
 /** Fields with the address of an instance. */
 interface Addressed {

@@ -3,6 +3,7 @@ import { isHexId } from "../base/ids.ts";
 import { LIMITS } from "../base/limits.ts";
 import { chars } from "../schema/chars.ts";
 import { instanceAddress, writtenAddress } from "./instance-id.ts";
+import { URL_CHARS_MAX, withLoginAsHeader } from "./web-check.ts";
 import { WEB_CHECK_FIELDS } from "./web-check-schema.ts";
 
 /** A number or numeric text. Stored as text, as in the original; replies have numbers. */
@@ -35,8 +36,6 @@ const hostName = text(255)
 export const ServiceTypeSchema = z.enum(["tcp", "web", "mysql", "pgsql", "redis", "grpc", "custom", "ttl"]);
 export type ServiceType = z.infer<typeof ServiceTypeSchema>;
 
-const URL_CHARS_MAX = 2_048;
-
 /** Whether a check can request a URL. */
 function isCheckUrl(value: string): boolean {
   const url = value.length <= URL_CHARS_MAX ? URL.parse(value) : null;
@@ -49,7 +48,7 @@ const webUrl = z
   .max(URL_CHARS_MAX)
   .regex(/^\P{Cc}*$/u, { error: "a URL without control characters" })
   .refine((value) => /^\/(?!\/)/.test(value) || isCheckUrl(value), {
-    error: "a path, or an http or https URL without user and password, with a host of at most 255 characters",
+    error: "a path, or an http or https URL with a host of at most 255 characters",
   });
 
 type Target = Readonly<Partial<Record<"host" | "port" | "url", string | undefined>>>;
@@ -74,7 +73,7 @@ function withAddress<T extends Target & { readonly checks?: Target[] | undefined
 }
 
 /** Error for invalid names in `meta`. */
-const META_NAME = { error: "a name of letters, digits, and _ . : / -, starting with a letter or digit" };
+const META_NAME = { error: "a name of letters, digits, and _ . : / -, not starting with . : /" };
 
 /** Fields with an empty text in the original if they have no value. */
 const MAY_BE_EMPTY = ["host", "port", "url", "script"] as const;
@@ -99,7 +98,7 @@ function withoutEmpty(node: unknown, context: z.RefinementCtx): unknown {
     ([field, value]) =>
       !(value === "" && MAY_BE_EMPTY.some((one) => one === field)) && !(field === "tls" && value === false),
   );
-  return Object.fromEntries(entries);
+  return withLoginAsHeader(Object.fromEntries(entries));
 }
 
 /** Keeps the input type of the schema, against which clients are compiled. */
@@ -137,12 +136,20 @@ export const TARGET_FIELDS = {
     .transform(String)
     .optional()
     .describe("true: the check uses TLS. A name: also expects this name in the certificate instead of `host`."),
+  verify: z
+    .literal("off")
+    .optional()
+    .describe("off: a check with TLS accepts every certificate, so that anyone on the way can read its secrets."),
   url: webUrl
     .optional()
     .describe(
-      "URL of a `web` check, or a path at `host` and `port`. Its query is never returned; `?******` keeps the stored one.",
+      "URL of a `web` check, or a path at `host` and `port`. Its query is never returned; `?******` keeps the stored one. User and password become one of the `headers`.",
     ),
   ...WEB_CHECK_FIELDS,
+  body: text(LIMITS.checkBodyCharsMax)
+    .optional()
+    .describe("Request body of a `web` check; never returned. `******` keeps the stored one."),
+  redirects: numeric("a count", 0, 10).optional().describe("Redirects that a `web` check follows; default: 0."),
   service: sentText(255).optional().describe("Service name in a `grpc` check; default: the server as a whole."),
   script: text(1_024).optional().describe("Command of a `custom` check."),
   result: z
@@ -184,13 +191,12 @@ const InstanceFieldsSchema = z
   .strictObject({
     id: idText.optional().describe("Identifies the instance within its service; default: its address."),
     tags: z
-      .array(sentText(LIMITS.tagCharsMax).min(1))
+      .array(text(LIMITS.tagCharsMax))
       .max(LIMITS.instanceTagsMax)
-      .transform((tags) => [...new Set(tags)])
       .optional()
       .describe("Tags for filters, for the policy `first`, and for Prometheus."),
     meta: z
-      .record(z.string().regex(/^[A-Za-z0-9][\w.:/-]{0,127}$/, META_NAME), text(1_024))
+      .record(z.string().regex(/^[\w-][\w.:/-]{0,127}$/, META_NAME), text(1_024))
       .optional()
       .describe("Custom metadata by name."),
     ...ADDRESS_FIELDS,

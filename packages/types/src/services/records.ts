@@ -105,7 +105,7 @@ export type BalancingState = Pick<
 /** Fields that are stored as text, as in the original, and are numbers in replies. */
 export const NUMBER_FIELDS = Object.freeze([
   ...(["port", "priority", "interval", "timeout", "rise", "fall", "jitter", "ttl", "lease"] as const),
-  ...(["slowstart", "forget", "percent", "window", "limit"] as const),
+  ...(["redirects", "slowstart", "forget", "percent", "window", "limit"] as const),
 ]);
 
 /** A definition with numbers instead of text. */

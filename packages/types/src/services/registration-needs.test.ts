@@ -41,3 +41,8 @@ test.each(["192.0.2.1", "2001:db8::1", "web.invalid", "localhost.invalid"])(
 test("a loopback address without a probe does not need it", () => {
   expect(needsChecks({ type: "ttl", node: [{ host: "127.0.0.1", ttl: 1_000 }] })).toBe(false);
 });
+
+test("a check with a method that writes needs it", () => {
+  const needs = (method: string) => needsChecks({ type: "web", node: [{ url: "http://web.invalid/", method }] });
+  expect(["get", "HEAD", "OPTIONS", "post", "DELETE"].map(needs)).toEqual([false, false, false, true, true]);
+});

@@ -46,11 +46,11 @@ describe("the definition of a service", () => {
     expect(ServiceConfigSchema.safeParse({ name, type: "tcp", node: [node()] }).success).toBe(true);
   });
 
-  it.each(["", " ", "a/b", "a b", "é", "a\n", "n".repeat(129)])("the service name %j is rejected", (name) => {
+  it.each(["", " ", "a/b", "a b", "*", "a\n", "n".repeat(129)])("the service name %j is rejected", (name) => {
     expect(ServiceConfigSchema.safeParse({ name, type: "tcp", node: [node()] }).success).toBe(false);
   });
 
-  it.each(["a b", "_a", "", "é", "__proto__"])("the meta name %j is rejected with its path", (name) => {
+  it.each(["a b", ".a", "", "é", "__proto__"])("the meta name %j is rejected with its path", (name) => {
     const read = ServiceNodeSchema.safeParse(node({ meta: JSON.parse(`{${JSON.stringify(name)}:"x"}`) }));
     expect(read.error?.issues[0]?.path).toEqual(["meta", name]);
   });
@@ -95,17 +95,19 @@ describe("the definition of a service", () => {
     expect(ServiceNodeSchema.safeParse({ url }).success).toBe(true);
   });
 
-  it.each([
-    "h",
-    "//h/",
-    "ftp://h/",
-    "file:///etc/passwd",
-    "gopher://h/",
-    "javascript:alert(1)",
-    "http://u@h/",
-    "http://u:p@h/",
-  ])("the url %j is rejected (X9)", (url) => {
-    expect(ServiceNodeSchema.safeParse({ url }).success).toBe(false);
+  it.each(["h", "//h/", "ftp://h/", "file:///etc/passwd", "gopher://h/", "javascript:alert(1)", "ftp://u:p@h/"])(
+    "the url %j is rejected (X9)",
+    (url) => {
+      expect(ServiceNodeSchema.safeParse({ url }).success).toBe(false);
+    },
+  );
+
+  it("the login in a url becomes a header, also in a list of checks", () => {
+    const given = { url: "http://u:p%40%C3%A4@h/up", headers: "x: 1" };
+    const stored = { url: "http://h/up", headers: "Authorization: Basic dTpwQMOk\nx: 1" };
+    expect(ServiceNodeSchema.parse(given)).toMatchObject(stored);
+    expect(ServiceNodeSchema.parse({ checks: [{ type: "web", ...given }] }).checks).toMatchObject([stored]);
+    expect(ServiceNodeSchema.safeParse({ ...given, headers: "******" }).success).toBe(false);
   });
 });
 
@@ -137,7 +139,7 @@ describe("the type of a service", () => {
     ["web", { url: "" }, "node.0.url"],
     ["ttl", { host: "h", ttl: 99 }, "node.0.ttl"],
     ["ftp", { host: "h", port: 1 }, "type"],
-    ["web", { url: "http://h/", method: "POST" }, "node.0.method"],
+    ["web", { url: "http://h/", method: "CONNECT" }, "node.0.method"],
     ["web", { url: "http://h/", headers: "transfer-encoding: chunked" }, "node.0.headers"],
     ["web", { url: "http://h/", headers: "a: b\u0000" }, "node.0.headers"],
     ["web", { url: "http://h/", headers: "a: 1\n".repeat(21) }, "node.0.headers"],

@@ -76,7 +76,7 @@ const ProtectSchema = z.union(
 /** A registered service: `{name, type, node: [{…}]}`, the format of the original. Every instance has an id. */
 export const ServiceConfigSchema = z
   .strictObject({
-    name: text(LIMITS.nameCharsMax).regex(SERVICE_NAME, { error: "letters, digits and _ . : -" }),
+    name: text(LIMITS.nameCharsMax).regex(SERVICE_NAME, { error: "letters, digits and _ . : @ % -" }),
     type: typeName.optional(),
     protect: ProtectSchema.optional().describe(
       "Mass-failure protection: off, or its settings. It starts if more than `percent` (50) fail within `window` ms (60000) and " +

@@ -6,8 +6,9 @@ import { CHECK_HEADERS_MAX, parseCheckHeaders, parseExpectedStatus } from "./web
 export const WEB_CHECK_FIELDS = {
   method: z
     .string()
+    .regex(/^[A-Za-z-]{1,20}$/, { error: "a method such as GET or POST" })
     .transform((value) => value.toUpperCase())
-    .pipe(z.enum(["GET", "HEAD", "OPTIONS"], { error: "GET, HEAD, or OPTIONS" }))
+    .refine((value) => value !== "CONNECT", { error: "a method other than CONNECT" })
     .optional()
     .describe("Method of a `web` check; default: GET."),
   headers: z

@@ -4,6 +4,23 @@ const REFUSED_HEADERS = new Set(
 );
 /** Maximum number of headers of one check. */
 export const CHECK_HEADERS_MAX = 20;
+export const URL_CHARS_MAX = 2_048;
+
+/** True for the methods that change nothing at their target; the default is one of them. */
+export function isSafeMethod(method = "GET"): boolean {
+  return ["GET", "HEAD", "OPTIONS"].includes(method);
+}
+
+/** Moves the user and the password of `url` into `headers`, which are secret. A header of its own comes later, and wins. */
+export function withLoginAsHeader(check: Record<string, unknown>): Record<string, unknown> {
+  const { url: text, headers = "" } = check;
+  const url = typeof text === "string" && text.length <= URL_CHARS_MAX && text.includes("@") ? URL.parse(text) : null;
+  if (url === null || url.username + url.password === "" || typeof headers !== "string") return check;
+  const login = `${url.username}:${url.password}`;
+  const bytes = login.replaceAll(/%([\da-f]{2})/gi, (_, hex: string) => String.fromCodePoint(Number.parseInt(hex, 16)));
+  [url.username, url.password] = ["", ""];
+  return { ...check, url: url.href, headers: `Authorization: Basic ${btoa(bytes)}\n${headers}`.trimEnd() };
+}
 
 /**
  * Parses the headers of a `web` check, one `name: value` per line; returns undefined if the text is invalid or has a

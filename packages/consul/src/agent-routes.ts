@@ -2,11 +2,20 @@ import { CATALOG_META, NODES_SERVICE } from "@dister/model";
 import { type AdapterReply, checksOf } from "@dister/types";
 import type { Catalog, Lookup } from "./catalog.ts";
 import { checkDefinitionOf, checksIn, statusIn } from "./check-definition.ts";
-import { type CheckStatus, checkIdsOf, checksOfEntry, type Entry, SERF_CHECK, STATUSES } from "./checks.ts";
+import {
+  type CheckStatus,
+  checkIdsOf,
+  checksOfEntry,
+  type Entry,
+  MAINTENANCE_ID,
+  SERF_CHECK,
+  STATUSES,
+} from "./checks.ts";
 import { assertPlainService, Draft } from "./draft.ts";
 import { ConsulError } from "./errors.ts";
 import type { Fields } from "./fields.ts";
 import { Filter } from "./filter.ts";
+import { assertKnownFields } from "./known-fields.ts";
 import { nameOf, type Registrar, reportOf, writeNeeds } from "./registrar.ts";
 import { booleanOf, type Call, EMPTY, json, jsonFields, jsonList, type RouteParts, type Routes } from "./route.ts";
 import { SELECTORS } from "./selectors.ts";
@@ -30,7 +39,7 @@ function changeRoutes({ catalog }: RouteParts, registrar: Registrar): Routes {
   return {
     "PUT agent/service/register": change(({ access, query }, fields) => {
       assertPlainService(fields);
-      const draft = Draft.ofService(fields, catalog.ownNode, "Name");
+      const draft = Draft.ofService(fields, catalog.ownNode, "Name", (name) => catalog.registeredName(name, access));
       const old = registrar.stored(draft);
       const replaces =
         query.has("replace-existing-checks") && booleanOf(query.get("replace-existing-checks") || "true");
@@ -53,6 +62,7 @@ function changeRoutes({ catalog }: RouteParts, registrar: Registrar): Routes {
       if (entry !== undefined) await registrar.setMaintenance(call.access, entry, reason);
     }),
     "PUT agent/check/register": change((call, fields) => {
+      assertKnownFields(fields, "check");
       const [name, serviceId] = [fields.text("Name"), fields.text("ServiceID")];
       if (name === undefined) throw new ConsulError(400, "Missing check name");
       const entry =
@@ -61,9 +71,11 @@ function changeRoutes({ catalog }: RouteParts, registrar: Registrar): Routes {
       draft.setChecks([checkDefinitionOf(fields, name)]);
       return registrar.save(call.access, [draft]);
     }),
-    "PUT agent/check/deregister/": change((call) =>
-      registrar.removeCheck(call.access, found(catalog, "check", call), call.name),
-    ),
+    "PUT agent/check/deregister/": change((call) => {
+      const entry = inMaintenance(catalog, call);
+      if (entry !== undefined) return registrar.setMaintenance(call.access, entry, undefined);
+      return registrar.removeCheck(call.access, found(catalog, "check", call), call.name);
+    }),
   };
 }
 
@@ -170,6 +182,14 @@ function found(catalog: Catalog, kind: Lookup["kind"], { name: id, address, acce
   const entry = catalog.findForAgent({ kind, id }, address, access);
   if (entry !== undefined) return entry;
   throw new ConsulError(404, `Unknown ${kind} ID "${id}". Ensure that the ${kind} ID is passed, not the ${kind} name.`);
+}
+
+/** The instance whose maintenance has the check that a call names. */
+function inMaintenance(catalog: Catalog, call: Call): Entry | undefined {
+  const { node, service } = MAINTENANCE_ID;
+  if (call.name === node) return catalog.ownNode.entry;
+  if (!call.name.startsWith(service)) return undefined;
+  return found(catalog, "service", { ...call, name: call.name.slice(service.length) });
 }
 
 /** Undefined for the end of a maintenance. */

@@ -3,6 +3,7 @@ import type { AdapterReply, AdapterRequest, Backend, Clock, Rng } from "@dister/
 import { ChangeIndexes } from "./change-indexes.ts";
 import { durationMs } from "./duration.ts";
 import { ConsulError } from "./errors.ts";
+import { foldedName } from "./ids.ts";
 import type { Call, Query } from "./route.ts";
 import { VisibleNames } from "./visible-names.ts";
 
@@ -38,7 +39,7 @@ export class BlockingQueries {
       }),
       state.onChange((event) => {
         this.indexes.changed(event);
-        this.#waiting.changed(event);
+        this.#waiting.changed(event.type === "service" ? { ...event, name: foldedName(event.name) } : event);
       }),
       state.onReset((logId) => {
         this.indexes.reset();

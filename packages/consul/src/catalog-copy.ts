@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { CATALOG_META, type CatalogNode, NODES_SERVICE } from "@dister/model";
 import { isDisterError, type ServiceConfig } from "@dister/types";
 import { SERF_CHECK, STATUSES } from "./checks.ts";
-import { assertPlainService, Draft } from "./draft.ts";
+import { assertPlainService, Draft, meshFieldOf } from "./draft.ts";
 import { Fields } from "./fields.ts";
 
 /** Replies of a running Consul, as parsed JSON. */
@@ -64,8 +64,8 @@ export function copyOfCatalog(replies: CatalogReplies): CatalogCopy {
     if (name === SERVERS_SERVICE || name === NODES_SERVICE) continue;
     const checks = entry.objects("Checks").filter((check) => check.text("ServiceID") !== undefined);
     const label = `${service.text("ID")} of ${name} on ${node.name}`;
-    if (isMesh(service)) copy.mesh++;
-    else add("instance", label, () => Draft.ofService(service, node, "Service"), checks);
+    if (meshFieldOf(service) !== undefined) copy.mesh++;
+    else add("instance", label, () => draftOf(service, node), checks);
   }
   return copy;
 }
@@ -85,13 +85,9 @@ function checksByNode(checks: readonly Fields[]): Map<string | undefined, Fields
   return byNode;
 }
 
-function isMesh(service: Fields): boolean {
-  try {
-    assertPlainService(service);
-    return false;
-  } catch {
-    return true;
-  }
+function draftOf(service: Fields, node: CatalogNode): Draft {
+  assertPlainService(service);
+  return Draft.ofService(service, node, "Service");
 }
 
 /** Without their outputs, which change with every run of a check. */

@@ -2,7 +2,7 @@ import { NODES_SERVICE } from "@dister/model";
 import { entriesOf } from "./catalog.ts";
 import type { Entry } from "./checks.ts";
 import { Filter } from "./filter.ts";
-import { serviceIdOf } from "./ids.ts";
+import { serviceIdOf, serviceNameOf } from "./ids.ts";
 import { type Call, json, jsonFields, jsonJoined, type Query, type RouteParts, type Routes } from "./route.ts";
 import { allServices, oneService, selected, selectedNodes, selector } from "./selection.ts";
 import { SELECTORS } from "./selectors.ts";
@@ -53,13 +53,24 @@ function tagsByService(call: Call, parts: RouteParts): Query {
             if (entries.length > 0) found.push(entries);
             yield [];
           }
-          const tags = new Set(found.flat().flatMap(({ instance }) => instance.tags ?? []));
-          if (found.length > 0) yield [[service.name, [...tags]]];
+          yield tagsByName(found.flat());
         }
       }
       return jsonFields(fields(), (some) => some);
     },
   };
+}
+
+/** The instances of one service can have several spellings of its name. */
+function tagsByName(entries: readonly Entry[]): [string, string[]][] {
+  const byName = new Map<string, Set<string>>();
+  for (const entry of entries) {
+    const name = serviceNameOf(entry);
+    const tags = byName.get(name) ?? new Set();
+    for (const tag of entry.instance.tags ?? []) tags.add(tag);
+    byName.set(name, tags);
+  }
+  return [...byName].map(([name, tags]) => [name, [...tags]]);
 }
 
 function nodeServices(call: Call, { catalog, indexes }: RouteParts): Query {

@@ -7,6 +7,7 @@ import { assertPlainService, Draft } from "./draft.ts";
 import { ConsulError } from "./errors.ts";
 import type { Fields } from "./fields.ts";
 import { serviceIdOf } from "./ids.ts";
+import { assertKnownFields } from "./known-fields.ts";
 import type { Registrar } from "./registrar.ts";
 import { type Call, json, type RouteParts, type Routes } from "./route.ts";
 
@@ -45,6 +46,7 @@ function draftsOf(
   name: string,
   { catalog, registrar, access }: { catalog: Catalog; registrar: Registrar; access: BackendCall },
 ): Draft[] {
+  assertKnownFields(fields, "node");
   const known = catalog.nodes.get(name);
   // A member has its address from the cluster.
   const isKept =
@@ -55,8 +57,8 @@ function draftsOf(
   const drafts = new Map(isKept ? [] : [["", Draft.ofNode(node, fields)]]);
   for (const service of fields.objects("Service").slice(0, 1)) {
     assertPlainService(service);
-    const draft = Draft.ofService(service, node, "Service");
-    drafts.set(service.text("ID") ?? draft.service, draft);
+    const draft = Draft.ofService(service, node, "Service", (one) => catalog.registeredName(one, access));
+    drafts.set(service.text("ID") ?? service.text("Service")!, draft);
   }
   for (const draft of drafts.values()) {
     const old = registrar.stored(draft);

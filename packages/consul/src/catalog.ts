@@ -16,9 +16,9 @@ import {
   type Service,
   type ServiceInstance,
 } from "@dister/types";
-import { checkIdsOf, type Entry, fixedChecksOf } from "./checks.ts";
+import { allCheckIdsOf, type Entry } from "./checks.ts";
 import { ConsulError } from "./errors.ts";
-import { serviceIdOf } from "./ids.ts";
+import { foldedName, serviceIdOf } from "./ids.ts";
 import type { VisibleNames } from "./visible-names.ts";
 
 /** Identifies an instance by its own id or that of a check. */
@@ -65,11 +65,29 @@ export class Catalog {
     return all.filter(({ name }) => name !== NODES_SERVICE && visible.has(name));
   }
 
+  /** The name in dister of the service that a query means, whatever its case. Rights apply to this name. */
+  storedName(name: string): string {
+    const { state } = this.#backend;
+    if (state.service(name) !== undefined) return name;
+    const folded = foldedName(name);
+    return (state.service(folded) ?? this.#index.get(`name ${folded}`)[0])?.name ?? name;
+  }
+
+  /** The name in dister for a registration. It keeps its case for a service that has it, or if the rights of the caller do. */
+  registeredName(name: string, access: BackendCall): string {
+    const folded = foldedName(name);
+    const mayWrite = (one: string): boolean => access.allows({ right: "service:write", name: one });
+    const stored = this.storedName(name);
+    if (this.#backend.state.service(stored) !== undefined && mayWrite(stored)) return stored;
+    return mayWrite(folded) || !mayWrite(name) ? folded : name;
+  }
+
   /** In the order of their registration. */
   ofService(name: string): Entry[] {
-    const service = name === NODES_SERVICE ? undefined : this.#backend.state.service(name);
+    const stored = this.storedName(name);
+    const service = stored === NODES_SERVICE ? undefined : this.#backend.state.service(stored);
     if (service !== undefined) return entriesOf(service);
-    return name === SERVERS_SERVICE ? this.#servers().flatMap(entriesOf) : [];
+    return foldedName(name) === SERVERS_SERVICE ? this.#servers().flatMap(entriesOf) : [];
   }
 
   /** The instances of a service at one node. */
@@ -139,9 +157,8 @@ export class Catalog {
   #keysOf(service: string, instance: ServiceInstance): readonly string[] {
     const known = this.#keys.get(instance);
     if (known !== undefined) return known;
-    const checks = [...checkIdsOf({ instance }), ...fixedChecksOf(instance).map(({ id }) => id)];
-    const keys = [nodeKey(nodeNameOf(instance)), ...checks.map((id) => `check ${id}`)];
-    if (service !== NODES_SERVICE) keys.push(`service ${serviceIdOf(instance)}`);
+    const keys = [nodeKey(nodeNameOf(instance)), ...allCheckIdsOf(instance).map((id) => `check ${id}`)];
+    if (service !== NODES_SERVICE) keys.push(`service ${serviceIdOf(instance)}`, `name ${foldedName(service)}`);
     this.#keys.set(instance, keys);
     return keys;
   }

@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from "node:util";
 import { NODES_SERVICE, nodeNameOf, SERVERS_SERVICE } from "@dister/model";
 import { type BackendState, type ChangeEvent, logIdIndex, type ServiceChange } from "@dister/types";
 import { checksOfEntry } from "./checks.ts";
+import { foldedName } from "./ids.ts";
 
 /** Deletions of each kind that are remembered. */
 const MARKS_MAX = 10_000;
@@ -52,7 +53,8 @@ export class ChangeIndexes {
   service(name: string, field: "definedIndex" | "modifyIndex"): number {
     const { services, nodes, shown } = this.#known;
     const service = this.#state.service(name);
-    if (service === undefined) return Math.max(services.of(name), name === SERVERS_SERVICE ? this.last.nodes : 0);
+    if (service === undefined)
+      return Math.max(services.of(foldedName(name)), name === SERVERS_SERVICE ? this.last.nodes : 0);
     const own = Math.min(service[field], shown.get(service.name) ?? service[field]);
     if (own >= this.last.nodes) return own;
     return service.node.reduce((index, one) => Math.max(index, nodes.of(nodeNameOf(one).toLowerCase())), own);
@@ -88,7 +90,7 @@ export class ChangeIndexes {
     }
     shown.delete(name);
     last.health = index;
-    if (service === null) services.add(name, index);
+    if (service === null) services.add(foldedName(name), index);
     if (service?.definedIndex !== previous?.definedIndex) last.definitions = index;
     if (name !== NODES_SERVICE) return;
     last.nodes = index;

@@ -22,11 +22,12 @@ export interface CheckDefinition {
 /** In one request or file; an instance can have fewer. */
 const CHECKS_MAX = 64;
 const TIMEOUT_MS = 10_000;
+const REDIRECTS = 10;
 /** Consul raises shorter times to these. */
 const INTERVAL_MS_MIN = 1_000;
 const FORGET_MS_MIN = 60_000;
 
-const UNSUPPORTED = ["UDP", "H2PING", "DockerContainerID", "AliasService", "AliasNode", "OSService", "Body"];
+const UNSUPPORTED = ["UDP", "H2PING", "DockerContainerID", "AliasService", "AliasNode", "OSService"];
 
 const TARGETS: Readonly<Record<string, (fields: Fields) => CheckInput>> = {
   HTTP: webTarget,
@@ -109,15 +110,26 @@ function timingOf(fields: Fields) {
 
 function webTarget(fields: Fields): CheckInput {
   const url = fields.text("HTTP")!;
-  const lines = fields.entries("Header").map(([name, given]) => {
+  const lines = fields.entries("Header").flatMap(([name, given]) => {
+    // Each request has a connection of its own.
+    if (name.toLowerCase() === "connection") return [];
     const values: unknown[] = [given].flat();
     if (values.every((value) => typeof value === "string")) return `${name}: ${values.join(", ")}`;
     throw fields.invalid("Header", "lists of texts");
   });
-  const serverName = url.startsWith("https:") ? serverNameOf(fields) : undefined;
+  const serverName = url.startsWith("https:") ? fields.text("TLSServerName") : undefined;
   // The name in the certificate is that of the header.
   if (serverName !== undefined) lines.unshift(`Host: ${serverName}`);
-  return { type: "web", url, expect: "2xx", method: fields.text("Method"), headers: lines.join("\n") || undefined };
+  return {
+    type: "web",
+    url,
+    expect: "2xx",
+    method: fields.text("Method"),
+    headers: lines.join("\n") || undefined,
+    body: fields.text("Body"),
+    redirects: fields.flag("DisableRedirects") ? undefined : REDIRECTS,
+    verify: verifyOf(fields),
+  };
 }
 
 function scriptTarget(argv: readonly string[]): CheckInput {
@@ -131,11 +143,9 @@ function addressOf(fields: Fields, name: string) {
 }
 
 function tlsOf(fields: Fields, flag: string) {
-  return fields.flag(flag) ? { tls: serverNameOf(fields) ?? true } : {};
+  return fields.flag(flag) ? { tls: fields.text("TLSServerName") ?? true, verify: verifyOf(fields) } : {};
 }
 
-function serverNameOf(fields: Fields): string | undefined {
-  if (fields.flag("TLSSkipVerify"))
-    throw unsupported(fields.pathOf("TLSSkipVerify"), "add the certificate to Checks.ca");
-  return fields.text("TLSServerName");
+function verifyOf(fields: Fields): "off" | undefined {
+  return fields.flag("TLSSkipVerify") ? "off" : undefined;
 }

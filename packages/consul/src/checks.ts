@@ -1,6 +1,6 @@
 import { CATALOG_META, NODES_SERVICE } from "@dister/model";
-import type { Service, ServiceInstance, ServiceNode } from "@dister/types";
-import { defaultCheckId, serviceIdOf, unescapedId } from "./ids.ts";
+import type { InstanceConfig, Service, ServiceInstance, ServiceNode } from "@dister/types";
+import { defaultCheckId, serviceIdOf, serviceNameOf, unescapedId } from "./ids.ts";
 
 /** From best to worst. */
 export const STATUSES = ["passing", "warning", "critical"] as const;
@@ -32,6 +32,9 @@ export const SERF_CHECK: CheckState = Object.freeze({
   output: "Agent alive and reachable",
 });
 
+/** The id of the check for the maintenance of a node, and the start of that of a service. */
+export const MAINTENANCE_ID = Object.freeze({ node: "_node_maintenance", service: "_service_maintenance:" });
+
 const TYPES: Readonly<Record<string, string>> = { web: "http", custom: "script" };
 /** What dister puts before the note of an application. */
 const REPORTED = /^reported [a-z ]+(?:: |$)/;
@@ -43,11 +46,16 @@ export function statusOf({ status, warning }: ServiceInstance): CheckStatus {
 }
 
 /** Ids of the checks that dister runs, in the order of their definitions. */
-export function checkIdsOf({ instance }: Pick<Entry, "instance">): string[] {
+export function checkIdsOf({ instance }: { readonly instance: InstanceConfig }): string[] {
   const ids = instance.checks?.map(({ id }) => id) ?? [undefined];
   return ids.map((id, at) =>
     id === undefined ? defaultCheckId(serviceIdOf(instance), at, ids.length) : unescapedId(id),
   );
+}
+
+/** With those from `catalog/register`. */
+export function allCheckIdsOf(instance: InstanceConfig): string[] {
+  return [...checkIdsOf({ instance }), ...fixedChecksOf(instance).map(({ id }) => id)];
 }
 
 /** The status of one check. Without a result, it has that of its instance. */
@@ -61,7 +69,7 @@ export function checksOfEntry(entry: Entry): CheckState[] {
   const checks = checkIdsOf(entry).map((id, at): CheckState => {
     const {
       type = service.type ?? "",
-      name = `Service '${service.name}' check`,
+      name = `Service '${serviceNameOf(entry)}' check`,
       notes = "",
     } = instance.checks?.[at] ?? {};
     return {
@@ -81,8 +89,8 @@ export function checksOfEntry(entry: Entry): CheckState[] {
 function maintenanceCheck({ service, instance }: Entry): CheckState {
   const names =
     service.name === NODES_SERVICE
-      ? { id: "_node_maintenance", name: "Node Maintenance Mode" }
-      : { id: `_service_maintenance:${serviceIdOf(instance)}`, name: "Service Maintenance Mode" };
+      ? { id: MAINTENANCE_ID.node, name: "Node Maintenance Mode" }
+      : { id: MAINTENANCE_ID.service + serviceIdOf(instance), name: "Service Maintenance Mode" };
   return {
     ...names,
     type: "maintenance",

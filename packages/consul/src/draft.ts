@@ -3,6 +3,7 @@ import {
   DisterError,
   INSTANCE_STATE_FIELDS,
   type InstanceConfig,
+  LIMITS,
   type ServiceConfig,
   type ServiceInstance,
 } from "@dister/types";
@@ -11,9 +12,8 @@ import type { CheckDefinition, CheckInput } from "./check-definition.ts";
 import { type CheckState, checkIdsOf, type Entry, fixedChecksMeta, fixedChecksOf } from "./checks.ts";
 import { ConsulError, unsupported } from "./errors.ts";
 import { Fields } from "./fields.ts";
-import { escapedId, instanceIdOf } from "./ids.ts";
-
-const UNSUPPORTED = ["Kind", "Proxy", "Connect", "SocketPath"];
+import { escapedId, foldedName, instanceIdOf } from "./ids.ts";
+import { assertKnownFields } from "./known-fields.ts";
 
 /** An instance while a request defines or changes it. */
 export class Draft {
@@ -32,31 +32,26 @@ export class Draft {
   /**
    * Translates a service of Consul, without its checks.
    * @param nameField - differs between the agent and the catalog.
+   * @param storedName - returns the name of the service in dister.
    */
-  static ofService(fields: Fields, node: CatalogNode, nameField: "Name" | "Service"): Draft {
+  static ofService(fields: Fields, node: CatalogNode, nameField: "Name" | "Service", storedName = foldedName): Draft {
     const name = fields.text(nameField);
     if (name === undefined) throw new ConsulError(400, "Missing service name");
-    if (name === NODES_SERVICE) throw fields.invalid(nameField, "a name that is not reserved");
+    if (name.length > LIMITS.nameCharsMax) throw fields.invalid(nameField, `at most ${LIMITS.nameCharsMax} characters`);
+    if (foldedName(name) === NODES_SERVICE) throw fields.invalid(nameField, "a name that is not reserved");
     const host = fields.text("Address")?.replace(/^\[(.*)\]$/, "$1") ?? node.address;
     if (host === "0.0.0.0" || host === "::") throw new ConsulError(400, "Invalid service address");
-    const [weights] = fields.objects("Weights");
     const id = instanceIdOf(fields.text("ID") ?? name, node.name);
     const port = fields.number("Port") || undefined;
-    // Go's client sends zeros to the catalog for "not set".
-    const hasWeights = nameField === "Name" || weights?.number("Passing") !== 0;
-    const draft = new Draft(name, {
-      id,
-      host,
-      port,
-      tags: fields.texts("Tags").filter(Boolean),
-      priority: hasWeights ? weights?.number("Passing") : undefined,
-    });
+    const { passing, warning } = weightsIn(fields);
+    const draft = new Draft(storedName(name), { id, host, port, tags: fields.texts("Tags"), priority: passing });
     const tagged = fields.entries("TaggedAddresses").map(([tag, value]) => {
       const address = new Fields(value, fields.pathOf("TaggedAddresses"));
       return [tag, { Address: address.text("Address") ?? "", Port: address.number("Port") ?? 0 }] as const;
     });
     draft.#describe(node, fields.entries("Meta"), tagged);
-    draft.meta.set(CATALOG_META.warningWeight, hasWeights ? weights?.number("Warning")?.toString() : undefined);
+    if (name !== draft.service) draft.meta.set(CATALOG_META.name, name);
+    if (warning !== passing) draft.meta.set(CATALOG_META.warningWeight, String(warning));
     if (fields.text("Address") === undefined) draft.meta.set(CATALOG_META.nodeAddress, "true");
     if (fields.flag("EnableTagOverride")) draft.meta.set(CATALOG_META.tagOverride, "true");
     return draft;
@@ -164,12 +159,26 @@ export class Draft {
   }
 }
 
-/** @throws ConsulError for the service mesh of Consul. */
+/** @throws ConsulError for the service mesh of Consul, and for other fields that dister would not store. */
 export function assertPlainService(fields: Fields): void {
-  const isSet = (name: string): boolean =>
-    typeof fields.value(name) === "object" ? hasMeshSettings(fields, name) : fields.value(name) !== undefined;
-  const other = UNSUPPORTED.find(isSet);
-  if (other !== undefined) throw unsupported(fields.pathOf(other));
+  assertKnownFields(fields, "service");
+  const mesh = meshFieldOf(fields);
+  if (mesh !== undefined) throw unsupported(fields.pathOf(mesh));
+}
+
+/** The field by which a service belongs to the service mesh. */
+export function meshFieldOf(fields: Fields): string | undefined {
+  return fields.value("Kind") === undefined
+    ? ["Proxy", "Connect"].find((name) => hasMeshSettings(fields, name))
+    : "Kind";
+}
+
+function weightsIn(fields: Fields): { passing: number; warning: number } {
+  const [weights] = fields.objects("Weights");
+  const [passing, warning] = [weights?.number("Passing") ?? 0, weights?.number("Warning") ?? 0];
+  // Go's client sends zeros for "not set".
+  if (passing + warning === 0) return { passing: 1, warning: 1 };
+  return { passing, warning };
 }
 
 /** Clients send these objects with zero values, but an empty sidecar requests one. */

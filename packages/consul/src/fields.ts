@@ -92,6 +92,12 @@ export class Fields {
     return [...own, ...this.#children.flatMap((child) => child.unread())];
   }
 
+  /** The first field with a value whose name is not in the list. */
+  otherThan(names: readonly string[]): string | undefined {
+    const known = new Set(names.map(normalized));
+    return [...this.#values].find(([name, { value }]) => !known.has(name) && value !== 0)?.[1].name;
+  }
+
   pathOf(name: string): string {
     const given = this.#values.get(normalized(name))?.name ?? name;
     return this.path === "" ? given : `${this.path}.${given}`;

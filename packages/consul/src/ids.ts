@@ -1,5 +1,18 @@
-import { nodeNameOf } from "@dister/model";
-import type { InstanceConfig } from "@dister/types";
+import { CATALOG_META, nodeNameOf } from "@dister/model";
+import { type InstanceConfig, SERVICE_NAME } from "@dister/types";
+
+/** The name of a service in dister: in lower case, because Consul ignores it, and with other characters encoded as in a URL. */
+export function foldedName(name: string): string {
+  const encoded = (character: string): string =>
+    SERVICE_NAME.test(character) ? character : Buffer.from(character).toString("hex").replaceAll(/../g, "%$&");
+  return name.toLowerCase().replaceAll(/[^\w.:-]/gu, encoded);
+}
+
+/** The name with which an instance was registered. Its metadata cannot name another service. */
+export function serviceNameOf({ service, instance }: { service: { name: string }; instance: InstanceConfig }): string {
+  const name = instance.meta?.[CATALOG_META.name];
+  return name !== undefined && foldedName(name) === foldedName(service.name) ? name : service.name;
+}
 
 /** Ids of Consul can have spaces, those of dister cannot. */
 export function escapedId(id: string): string {

@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from "node:util";
 import { CATALOG_META, nodeNameOf, redactNode } from "@dister/model";
 import {
   type BackendCall,
+  DisterError,
   type InstanceName,
   LIMITS,
   type Permission,
@@ -10,7 +11,8 @@ import {
   type ServiceInstance,
 } from "@dister/types";
 import type { ServiceReport } from "@dister/types/schemas";
-import type { CheckStatus, Entry } from "./checks.ts";
+import type { Lookup } from "./catalog.ts";
+import { allCheckIdsOf, type CheckStatus, type Entry } from "./checks.ts";
 import { Draft, definitionOf } from "./draft.ts";
 import { serviceIdOf } from "./ids.ts";
 import type { Call, RouteParts } from "./route.ts";
@@ -49,12 +51,25 @@ export class Registrar {
     return this.#parts.backend.state.instance(name);
   }
 
-  /** Registers instances; unchanged ones wake no query. An id that has moved from another service of the caller is removed there. */
-  async save(access: BackendCall, drafts: readonly Draft[]): Promise<void> {
+  /**
+   * Registers instances; unchanged ones wake no query. The id of an instance or a check is unique on its node, so that it is
+   * removed where it was before.
+   * @throws DisterError `DISTER_ERR_DENIED` if a new id is that of a service which the caller cannot write.
+   */
+  async save(access: BackendCall, given: readonly Draft[]): Promise<void> {
+    const drafts = [...given];
+    const moved: Entry[] = [];
+    for (const draft of given) {
+      const { instances, checks } = this.#displacedBy(access, draft);
+      moved.push(...instances);
+      for (const [id, entry] of checks) {
+        const known = drafts.find((one) => isSame(one, nameOf(entry)));
+        const other = known ?? Draft.ofEntry(entry);
+        other.deleteCheck(id);
+        if (known === undefined) drafts.push(other);
+      }
+    }
     const all = drafts.map((draft) => draft.validated());
-    const moved = all
-      .flatMap((service) => this.#sameIdElsewhere(service))
-      .filter(({ service }) => access.allows({ right: "service:write", name: service.name }));
     const reports = drafts.flatMap((draft) => this.#firstReports(draft));
     const services = all.filter((service) => !this.#isStored(service));
     await access.require([...registrationNeeds(all), ...writeNeeds(moved)]);
@@ -95,11 +110,29 @@ export class Registrar {
     return stored.some((one) => isDeepStrictEqual(one, { ...given, ...(member && { member }) }));
   }
 
-  #sameIdElsewhere({ name, node: [given] }: ServiceConfig): Entry[] {
-    const found = given!.id.includes("@")
-      ? this.#parts.catalog.findAll({ kind: "service", id: serviceIdOf(given!), node: nodeNameOf(given!) })
-      : [];
-    return found.filter(({ service, instance }) => service.name !== name && instance.id === given!.id);
+  /** The other instances of its node that have the id of a draft, or that of one of its new checks. */
+  #displacedBy(access: BackendCall, draft: Draft) {
+    const { catalog } = this.#parts;
+    const instance = draft.validated().node[0]!;
+    const [old, node] = [this.stored(draft), nodeNameOf(instance)];
+    const isWritable = ({ service }: Entry): boolean => access.allows({ right: "service:write", name: service.name });
+    const others = (kind: Lookup["kind"], id: string): Entry[] =>
+      catalog.findAll({ kind, id, node }).filter((entry) => !isSame(nameOf(entry), draft));
+    const isOfAgent = draft.id.includes("@");
+    const instances = others("service", serviceIdOf(instance)).filter(
+      (one) => isOfAgent && one.instance.id === draft.id,
+    );
+    const known = old === undefined ? [] : allCheckIdsOf(old);
+    const checks = allCheckIdsOf(instance)
+      .filter((id) => !known.includes(id))
+      .flatMap((id) => others("check", id).map((entry) => [id, entry] as const))
+      .filter(([, entry]) => entry.instance.checks !== undefined && entry.instance.id !== draft.id);
+    // An instance that has its id already keeps it, whatever others register through the API of dister.
+    if (![...(old === undefined ? instances : []), ...checks.map(([, entry]) => entry)].every(isWritable)) {
+      const need = "the rights for the service that has this ID on the node";
+      throw new DisterError("DISTER_ERR_DENIED", { caller: "the caller", need });
+    }
+    return { instances: instances.filter(isWritable), checks };
   }
 
   /** A new TTL check has its status at once, while dister would wait for a report. */
@@ -123,6 +156,10 @@ export function writeNeeds(entries: readonly Entry[]): Permission[] {
 
 export function nameOf({ service, instance }: Entry): InstanceName {
   return { service: service.name, id: instance.id };
+}
+
+function isSame(a: InstanceName, b: InstanceName): boolean {
+  return a.service === b.service && a.id === b.id;
 }
 
 function oneLine(text: string): string {

@@ -2,6 +2,7 @@ import { type CatalogNode, NODES_SERVICE } from "@dister/model";
 import type { Catalog } from "./catalog.ts";
 import type { Entry } from "./checks.ts";
 import { ConsulError } from "./errors.ts";
+import { foldedName } from "./ids.ts";
 import type { Call, Query, RouteParts } from "./route.ts";
 import type { VisibleNames } from "./visible-names.ts";
 
@@ -12,16 +13,22 @@ export function allServices(index: () => number): Omit<Query, "reply"> {
 
 /** The scope of a query for one service and the nodes of its instances. */
 export function oneService(
-  { indexes }: RouteParts,
+  { indexes, catalog }: RouteParts,
   name: string,
   field: "definedIndex" | "modifyIndex",
 ): Omit<Query, "reply"> {
   if (name === "") throw new ConsulError(400, "Missing service name");
-  const services = [...new Set([name, NODES_SERVICE])].map((one) => ({ type: "service", name: one }) as const);
+  const services = [...new Set([foldedName(name), NODES_SERVICE])].map(
+    (one) => ({ type: "service", name: one }) as const,
+  );
   return {
     right: "service:read",
     targets: [...services, { type: "members" }],
-    index: (visible) => (visible.has(name) ? indexes.service(name, field) : 1),
+    index: (visible) => {
+      const stored = catalog.storedName(name);
+      // A service that is gone has no stored name.
+      return visible.has(stored) || visible.has(foldedName(name)) ? indexes.service(stored, field) : 1;
+    },
   };
 }
 

@@ -35,7 +35,7 @@ export function servicesOfFile(file: unknown, address?: string): ImportedService
       });
     }
     const draft = Draft.ofService(fields, { name: machine, address: machine }, "Name");
-    const own = separate.filter((check) => check.text("service_id") === (fields.text("id") ?? draft.service));
+    const own = separate.filter((check) => check.text("service_id") === (fields.text("id") ?? fields.text("name")));
     const checks = [...checksIn(fields), ...own.map((check) => [check, check.text("name") ?? check.path] as const)];
     draft.setChecks(
       checks.flatMap(([check, id]): CheckDefinition[] => {

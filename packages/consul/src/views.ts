@@ -2,7 +2,7 @@ import { CATALOG_META, type CatalogNode, NODES_SERVICE, publicMeta, weightsOf } 
 import { instanceAddress, type ServiceInstance } from "@dister/types";
 import type { Catalog } from "./catalog.ts";
 import { type CheckState, checksOfEntry, type Entry, metaJson, SERF_CHECK } from "./checks.ts";
-import { serviceIdOf } from "./ids.ts";
+import { serviceIdOf, serviceNameOf } from "./ids.ts";
 
 export function nodeIdOf({ member, entry }: Pick<CatalogNode, "member" | "entry">): string {
   const id = member?.id.toLowerCase();
@@ -31,9 +31,9 @@ export function viewService({ service, instance }: Entry) {
   const { passing, warning } = weightsOf(instance);
   return {
     ID: serviceIdOf(instance),
-    Service: service.name,
+    Service: serviceNameOf({ service, instance }),
     Tags: instance.tags ?? [],
-    Address: host ?? "",
+    Address: instance.meta?.[CATALOG_META.nodeAddress] === undefined ? (host ?? "") : "",
     TaggedAddresses: taggedAddresses(instance, isServiceAddress),
     Meta: publicMeta(instance),
     Port: Number(port),
@@ -90,7 +90,7 @@ function viewCheck({ id, name, status, notes, output, type }: CheckState, node: 
     Notes: notes,
     Output: output,
     ServiceID: ofService === undefined ? "" : serviceIdOf(ofService.instance),
-    ServiceName: ofService?.service.name ?? "",
+    ServiceName: ofService === undefined ? "" : serviceNameOf(ofService),
     ServiceTags: ofService?.instance.tags ?? [],
     Type: type,
     CreateIndex: entry?.instance.definedIndex ?? 1,

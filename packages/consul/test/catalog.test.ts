@@ -36,7 +36,7 @@ test("the same id at two nodes is two instances, and neither node removes that o
   for (const one of [agent, new Agent(agent.store, 1)]) await one.json(REGISTER, { Name: "web" });
   await agent.json("PUT agent/service/deregister/web");
   expect((await agent.call("PUT agent/service/deregister/web")).status).toBe(404);
-  expect(await agent.json("GET catalog/service/web")).toMatchObject([{ Node: "n2", ServiceAddress: "127.0.1.2" }]);
+  expect(await agent.json("GET catalog/service/web")).toMatchObject([{ Node: "n2", Address: "127.0.1.2" }]);
 });
 
 test("lists of more than 1,000 services are complete and sorted", async () => {
@@ -152,8 +152,11 @@ test.each([
   await agent.json(`PUT ${path}?enable=true&reason=disk`);
   expect(await agent.json("GET health/state/critical")).toMatchObject([{ CheckID, Notes: "disk" }]);
   expect(await agent.json("GET health/service/web?passing")).toEqual([]);
-  await agent.json(`PUT ${path}?enable=false`);
-  expect(await agent.json("GET health/service/web?passing")).toHaveLength(1);
+  for (const end of [`${path}?enable=false`, `agent/check/deregister/${CheckID}`]) {
+    await agent.json(`PUT ${path}?enable=true`);
+    await agent.json(`PUT ${end}`);
+    expect(await agent.json("GET health/service/web?passing")).toHaveLength(1);
+  }
 });
 
 test("an external node has its services, its metadata, and the registered status of its checks", async () => {
@@ -165,7 +168,7 @@ test("an external node has its services, its metadata, and the registered status
     Service: { Service: "db", Weights: { Passing: 0, Warning: 0 } },
     Check,
   });
-  expect(agent.store.service("db")!.node).toMatchObject([{ status: 0, priority: "100" }]);
+  expect(agent.store.service("db")!.node).toMatchObject([{ status: 0, priority: "1" }]);
   await agent.json("PUT catalog/register", { ...node, Check: { ...Check, Status: "passing" } });
   expect(await agent.json("GET health/service/db?passing&node-meta=zone:a:1")).toMatchObject([
     { Node: { Address: "db.invalid" } },
@@ -186,8 +189,9 @@ test("the services of an external node follow its address and its health", async
     Check: { ...Check, Status: "passing" },
   });
   expect(await agent.json("GET health/service/db?passing")).toMatchObject([
-    { Service: { Address: "b.invalid" }, Checks: [Check] },
+    { Node: { Address: "b.invalid" }, Service: { Address: "" }, Checks: [Check] },
   ]);
+  expect(agent.store.service("db")!.node).toMatchObject([{ host: "b.invalid" }]);
 });
 
 test("an instance of dister's own API has its host as its node, whatever its metadata is", async () => {

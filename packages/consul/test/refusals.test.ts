@@ -44,7 +44,13 @@ test.each<[string, unknown, number, string]>([
     400,
     "Checks.0.docker_container_id is not supported",
   ],
-  [REGISTER, { Name: "a", Check: { HTTP: "https://a.invalid", TLSSkipVerify: true } }, 400, "Checks.ca"],
+  [REGISTER, { Name: "a", Ports: [{ Name: "http", Port: 80, Default: true }] }, 400, "Ports is not supported"],
+  [REGISTER, { Name: "a", Check: { TTL: "1s", Intervall: "1s" } }, 400, "Check.Intervall is not supported"],
+  [REGISTER, { Name: "Consul.Nodes" }, 400, "not reserved"],
+  ["PUT agent/check/register", { Name: "a", TTL: "1s", Other: 1 }, 400, "Other is not supported"],
+  ["PUT catalog/register", { Node: "a", Address: "a.invalid", Locality: { Zone: "z" } }, 400, "Locality is not"],
+  ["PUT catalog/register", { Node: "n1", Service: { Service: "a", Ports: [{}] } }, 400, "Service.Ports is not"],
+  ["PUT catalog/register", { Node: "n1", Check: { Name: "a", Other: 1 } }, 400, "Check.Other is not supported"],
 ])("%s with %j is refused with %d and writes nothing", async (line, body, status, text) => {
   const agent = await Agent.open();
   expect(await agent.call(line, body)).toMatchObject({ status, text: expect.stringContaining(text) });

@@ -1,3 +1,5 @@
+import { viewService } from "@dister/model";
+import { REDACTED } from "@dister/types";
 import { ServiceConfigSchema } from "@dister/types/schemas";
 import { expect, test } from "vitest";
 import { Agent } from "./agent.ts";
@@ -19,15 +21,34 @@ test("a registration keeps the password of a check, but cannot send it to anothe
   expect(stored()).toMatchObject({ host: "db.invalid", tags: ["new"], checks: [{ pass: SECRET }] });
 });
 
-test("no view has the query or the headers of a check, and an unchanged registration writes nothing", async () => {
+test("no view has the login, the query, the headers, or the body of a check, and an unchanged registration writes nothing", async () => {
   const agent = await Agent.open();
-  const Check = { HTTP: `http://web.invalid/up?key=${SECRET}`, Header: { "X-Key": [SECRET] }, Interval: "1s" };
+  const HTTP = `http://u:${SECRET}@web.invalid/up?key=${SECRET}`;
+  const Check = { HTTP, Header: { "X-Key": [SECRET] }, Body: SECRET, Interval: "1s" };
   await agent.json(REGISTER, { Name: "web", Check });
   const { index } = agent.store.applied();
   for (const again of [{ Name: "web", Check }, { Name: "web" }]) await agent.json(REGISTER, again);
   expect(agent.store.applied().index).toBe(index);
+  expect(JSON.stringify(viewService(agent.store.service("web")!))).not.toMatch(/hunter2|Basic/);
   const views = ["agent/checks", "agent/services", "agent/service/web", "catalog/service/web", "health/state/any"];
   for (const view of [...views, "health/checks/web", "health/service/web"]) {
     expect(JSON.stringify(await agent.json(`GET ${view}`))).not.toContain(SECRET);
   }
 });
+
+test.each([{ method: "DELETE" }, { body: "other" }, { verify: "off" }])(
+  "the stored login of a check cannot be used with %j",
+  async (change) => {
+    const agent = await Agent.open();
+    const set = (fields: object) => {
+      const node = [{ url: "https://web.invalid/", method: "POST", headers: REDACTED, body: REDACTED, ...fields }];
+      return agent.write({
+        type: "instanceSet",
+        services: [ServiceConfigSchema.parse({ name: "web", type: "web", node })],
+      });
+    };
+    await set({ headers: `X-Key: ${SECRET}`, body: "ping" });
+    await set({ tags: ["new"] });
+    await expect(set(change)).rejects.toThrow("the actual value");
+  },
+);

@@ -48,6 +48,7 @@ const SERVICES = [
     { host: "x".repeat(64) },
   ]),
   service("WEB", [{ host: "127.0.0.66" }]),
+  service("Redis", [{ host: "127.0.0.67" }]),
   service("v1.2.web", [{ host: "127.0.0.66" }]),
   service("db.eu", [{ host: "db.invalid" }]),
   ...Object.entries({ alias: "WEB", far: "alias", ping: "pong", pong: "ping", lost: "none", spy: "secret" }).map(
@@ -121,6 +122,7 @@ async function ask(server: DnsServer, line: string, edns?: object) {
 
 test.each<[string, string, unknown[]]>([
   ["A web.service.consul", "NOERROR", ["127.0.0.2"]],
+  ["A rEDIS.service.consul", "NOERROR", ["127.0.0.67"]],
   ["A WEB.Service.DC1.Dister", "NOERROR", ["127.0.0.2"]],
   ["AAAA web.service.consul", "NOERROR", ["::1"]],
   ["ANY v1.2.web.service.consul", "NOERROR", ["127.0.0.2"]],

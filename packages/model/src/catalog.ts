@@ -19,6 +19,8 @@ export const SERVERS_SERVICE = "consul";
 /** Names in `meta` for the fields that only Consul has. Its own names have no dots. */
 export const CATALOG_META = Object.freeze({
   prefix: "consul.",
+  /** The name of the service as it was registered, if dister has another one. */
+  name: "consul.name",
   node: "consul.node",
   nodeId: "consul.node-id",
   warningWeight: "consul.warning-weight",

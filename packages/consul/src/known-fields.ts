@@ -1,0 +1,32 @@
+// A registration with any other field is refused, so that none is dropped in silence.
+
+import { unsupported } from "./errors.ts";
+import type { Fields } from "./fields.ts";
+
+/** Without an effect: programs send back what they have read. */
+const OF_REPLIES = ["CreateIndex", "ModifyIndex", "ContentHash", "Datacenter", "Namespace", "Partition", "Token"];
+
+const KNOWN = {
+  node: [
+    ...["ID", "Node", "Address", "TaggedAddresses", "NodeMeta", "SkipNodeUpdate", "WriteRequest"],
+    ...["Service", "Check", "Checks"],
+  ],
+  service: [
+    ...["ID", "Name", "Service", "Tags", "Address", "TaggedAddresses", "Port", "Meta", "Weights", "EnableTagOverride"],
+    ...["Check", "Checks", "Proxy", "Connect"],
+  ],
+  check: [
+    ...["ID", "CheckID", "Name", "Notes", "Status", "Output", "OutputMaxSize", "Type", "Definition"],
+    ...["Node", "ServiceID", "ServiceName", "ServiceTags"],
+    ...["HTTP", "Method", "Header", "Body", "DisableRedirects", "TCP", "TCPUseTLS", "GRPC", "GRPCUseTLS"],
+    ...["TLSServerName", "TLSSkipVerify", "TTL", "Args", "ScriptArgs", "Script", "Shell", "Interval", "Timeout"],
+    ...["SuccessBeforePassing", "FailuresBeforeWarning", "FailuresBeforeCritical", "DeregisterCriticalServiceAfter"],
+  ],
+};
+
+/** @throws ConsulError for a field that dister would not store, also in the checks. */
+export function assertKnownFields(fields: Fields, kind: keyof typeof KNOWN): void {
+  const other = fields.otherThan([...KNOWN[kind], ...OF_REPLIES]);
+  if (other !== undefined) throw unsupported(fields.pathOf(other));
+  for (const check of [...fields.objects("Check"), ...fields.objects("Checks")]) assertKnownFields(check, "check");
+}

@@ -46,8 +46,7 @@ try {
   const wiped = left.find((name) => name !== next);
   const old = (await cluster.members(next)).get(wiped).id;
   await cluster.stop(wiped, "SIGKILL");
-  // Its Peers must have a node that still runs.
-  cluster.wipe(wiped, { knows: [next] });
+  cluster.wipe(wiped);
   cluster.start(wiped);
   await until("a new id of the wiped server", async () => (await cluster.members(next)).get(wiped).id !== old);
   await cluster.settled(next, left, ["monitor"]);

@@ -72,9 +72,8 @@ export class Cluster {
     return ended;
   }
 
-  /** Deletes the data of a node, and with it the addresses of all members. `knows` replaces its Peers. */
-  wipe(name, { knows }) {
-    this.#nodes.get(name).knows = knows;
+  /** Deletes the data of a node. */
+  wipe(name) {
     rmSync(this.path(name), { recursive: true });
   }
 

@@ -40,13 +40,19 @@ describe("two clusters of one group that meet", () => {
 });
 
 describe("a member that lost its disk (M9, R13)", () => {
-  it("rejoins automatically and replaces its old identity", async () => {
+  it.each([
+    ["all servers have each other as peers", { others: [1, 2, 3], own: [1, 2, 3] }],
+    ["it has no peers, and is the peer of no other server", { others: [1, 2], own: [] }],
+  ])("rejoins automatically and replaces its old identity if %s", async (_, { others, own }) => {
     cluster = new MemoryCluster();
-    const [first] = await cluster.found(3);
+    const peersOf = (number: number) => (number === 3 ? [1, 2] : others);
+    const nodes = await Promise.all([1, 2, 3].map((at) => cluster.start(at, { minNode: 3, peers: peersOf(at) })));
+    await ready(...nodes);
+    const [first] = nodes;
     const lost = cluster.nodes.get(3)!;
     await lost.kill();
     cluster.wipe(3);
-    const back = await cluster.start(3, { minNode: 3, peers: [1, 2, 3] });
+    const back = await cluster.start(3, { minNode: 3, peers: own });
     await until(() => {
       const { members } = first!.node.status!.membership;
       return members.length === 3 && voterCount(first!) === 3 && members.some(({ id }) => id === back.id);

@@ -89,8 +89,9 @@ export class MemberNode {
     });
     const otherClusters = new OtherClusters({ self, clock, logger });
     const directory = new PeerDirectory({ self: self.id, transport, others: otherClusters, clock });
+    const members = () => (member.isRemoved ? [] : (member.current?.raft.membership.members ?? []));
     const discovery = new Discovery(
-      { self, directory, peers, network, clock, logger },
+      { self, directory, peers, network, clock, logger, members },
       { peers: options.peers, scan: options.scan ?? false },
     );
     this.components = components;

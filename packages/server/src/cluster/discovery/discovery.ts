@@ -1,4 +1,4 @@
-import { type Clock, type Logger, type NodeInfo, type Timer, untilTick } from "@dister/types";
+import { type Clock, type Logger, type Member, type NodeInfo, type Timer, untilTick } from "@dister/types";
 import { NodeInfosSchema, parseOrThrow } from "@dister/types/schemas";
 import type { Peers } from "../../peers/peers.ts";
 import type { Self } from "../identity/self.ts";
@@ -20,12 +20,14 @@ export interface DiscoveryParts {
   readonly network: HostNetwork;
   readonly clock: Clock;
   readonly logger: Logger;
+  /** The current membership; absent on a client node. */
+  readonly members?: () => readonly Member[];
 }
 
 /**
  * Finds the other nodes of the group. Sends hellos to the configured addresses, scans the local network if enabled, and
- * asks known nodes for their peers. In a cluster, it contacts only configured addresses that are not connected and
- * further addresses of members.
+ * asks known nodes for their peers. In a cluster, it contacts only configured addresses that are not connected, and the
+ * addresses of unreachable members: a wiped server answers there with another id, and may have no running peer.
  */
 export class Discovery {
   readonly #parts: DiscoveryParts;
@@ -107,11 +109,18 @@ export class Discovery {
     if (isFormed) this.#scan?.stop();
     else this.#scan?.start();
     this.#names.refresh((address) => isFormed && this.#hellos.isSettled(address));
-    this.#hellos.setAddresses(this.#names.addresses());
+    this.#hellos.setAddresses([...this.#names.addresses(), ...this.#unreachableMembers()]);
     this.#hellos.run();
     this.#parts.directory.refresh();
     const { clock } = this.#parts;
     this.#timer = clock.setTimer(isFormed ? untilTick(clock, SEARCH_MS_FORMED) : SEARCH_MS, () => this.#search());
+  }
+
+  #unreachableMembers(): HelloAddress[] {
+    const { directory, self, members } = this.#parts;
+    return (members?.() ?? [])
+      .filter(({ id }) => id !== self.id && !directory.isUp(id))
+      .map(({ address }) => ({ host: address.host, raftPort: address.ports.raft }));
   }
 
   #makeScan(): LanScan {

@@ -168,7 +168,11 @@ test("no request passes without a token, or with a wrong secret for a known id",
   const { id, secret } = await tokenWith(RIGHTS);
   const rows = rowsOf("a", "b", 1);
   for (const token of [{ id, secret: `${secret.slice(0, -8)}AAAAAAAA` }, undefined]) {
-    for (const way of ways) expect(await send(rows, ...way, token)).toEqual(rows.map(() => 401));
+    // A socket without a valid token has one call at a time, and is closed after `LIMITS.socketAuthMsMax`.
+    for (let from = 0; from < rows.length; from += 8) {
+      const some = rows.slice(from, from + 8);
+      for (const way of ways) expect(await send(some, ...way, token)).toEqual(some.map(() => 401));
+    }
   }
 });
 

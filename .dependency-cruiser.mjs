@@ -52,7 +52,7 @@ const TYPES_FOLDERS = [
 const SERVER_FOLDERS = [
   ...["metrics", "peers", "cluster/identity", "cluster/discovery", "cluster/founding", "cluster/membership"],
   ...["cluster/member-state\\.ts", "gateway", "dispatch", "transport"],
-  ...["watches", "client-nodes", "keys", "leases", "services", "health", "owners", "tokens", "admin"].map(
+  ...["watches", "client-nodes", "keys", "leases", "services", "health", "agents", "owners", "tokens", "admin"].map(
     (name) => `features/${name}`,
   ),
   ...["client-node", "node"],

@@ -12,7 +12,7 @@ import type { Session } from "./session.ts";
 import { formatTable } from "./table.ts";
 
 const RULES =
-  "kv:read, kv:write, service:read, service:write, each optionally with a prefix; checks, observe, operate, admin";
+  "kv:read, kv:write, service:read, service:write, agent, each optionally with a prefix; checks, observe, operate, admin";
 const SHARE = `Replaces defaults of the share, such as bytes=200MiB,leases=20000; of ${RESOURCE_NAMES.join(", ")}`;
 const DAY_MS = 86_400_000;
 

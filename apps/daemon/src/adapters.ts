@@ -1,9 +1,10 @@
 import { sleep } from "@dister/model";
-import { type Accounts, AdapterServer, type ApiOptions } from "@dister/server";
+import { AdapterServer, type ApiOptions, type ClientNode, type MemberNode } from "@dister/server";
 import {
   type Backend,
   type Clock,
   DisterError,
+  type HttpAdapter,
   type Logger,
   type Rng,
   type Scheduler,
@@ -11,14 +12,14 @@ import {
 } from "@dister/types";
 import type { Config } from "@dister/types/schemas";
 
-interface AdapterComponents {
-  readonly backend: Backend;
-  readonly accounts: Accounts;
+interface AdapterParts {
   readonly clock: Clock;
   readonly scheduler: Scheduler;
   readonly rng: Rng;
   readonly logger: Logger;
-  readonly metrics: { dnsLimited(limit: string): void };
+  readonly config: Config;
+  readonly api: ApiOptions;
+  readonly closers: (() => unknown)[];
 }
 
 interface Listener {
@@ -29,45 +30,80 @@ interface Listener {
 const SYNC_AGAIN_MS = 200;
 
 /**
- * Opens the ports of the Consul API and of DNS. Their packages are only loaded if they are configured.
+ * Opens the ports of the Consul API and of DNS on a member. Their packages are only loaded if they are configured, or when a client
+ * node relays a request.
  * @throws DisterError `DISTER_ERR_CONFIG` for a port in use.
  */
-export async function openAdapters(
-  components: AdapterComponents,
-  { config, api }: { config: Config; api: ApiOptions },
-  closers: (() => unknown)[],
-): Promise<void> {
+export async function openMemberAdapters(node: MemberNode, parts: AdapterParts): Promise<void> {
+  const { backend, accounts, agents } = node;
+  const { config, api, closers } = parts;
   const { Consul, Dns, Datacenter: datacenter } = config;
-  if (Consul.port === 0 && Dns.port === 0) return;
-  const open = async (key: "Consul" | "Dns", listener: Listener): Promise<void> => {
-    const { host, port } = config[key];
-    closers.push(() => listener.close());
-    await listener.listen().catch((cause: Error) => {
-      throw new DisterError(
-        "DISTER_ERR_CONFIG",
-        { key: `${key}.port`, got: port, allowed: `a free port: ${cause.message}` },
-        { cause },
-      );
-    });
-    components.logger.info("adapter listening", { adapter: key, address: writtenAddress(host, port) });
-  };
-  if (Consul.port > 0) {
+  let loaded: Promise<HttpAdapter> | undefined;
+  const load = async (): Promise<HttpAdapter> => {
     const { ConsulApi } = await import("@dister/consul");
-    const adapter = new ConsulApi(components, { datacenter, legacyGet: Consul.legacyGet });
-    await open("Consul", new AdapterServer({ ...components, adapter }, { ...api, ...Consul }));
+    return new ConsulApi({ ...parts, backend }, { datacenter, legacyGet: Consul.legacyGet });
+  };
+  agents.adapter = () => (loaded ??= load());
+  if (Consul.port > 0) {
+    const server = new AdapterServer(
+      {
+        ...{ ...parts, accounts, adapter: await agents.adapter() },
+        refused: (caller, name, code) => backend.open(caller, name).end(code),
+        agentOf: (caller) => agents.joinFor(caller),
+      },
+      { ...api, ...Consul },
+    );
+    await open("Consul", server, parts);
   }
+  closers.push(async () => {
+    agents.adapter = undefined;
+    (await loaded)?.stop();
+  });
   if (Dns.port > 0) {
     const { DnsServer } = await import("@dister/dns");
-    const onLimit = (limit: string): void => components.metrics.dnsLimited(limit);
-    await open("Dns", new DnsServer({ ...components, onLimit }, { ...Dns, datacenter }));
+    const onLimit = (limit: string): void => node.metrics.dnsLimited(limit);
+    await open("Dns", new DnsServer({ ...parts, backend, onLimit }, { ...Dns, datacenter }), parts);
   }
+  if (Consul.port === 0 && Dns.port === 0) return;
   const running = new AbortController();
   closers.push(() => running.abort());
-  void syncOnce(components, running.signal);
+  void syncOnce(backend, parts.clock, running.signal);
+}
+
+/** As {@link openMemberAdapters}. With the Consul API, a client node is a node of the catalog from its start. */
+export async function openClientAdapters(node: ClientNode, parts: AdapterParts): Promise<void> {
+  const { Consul } = parts.config;
+  if (Consul.port > 0) {
+    const { ConsulRelay } = await import("@dister/consul");
+    const adapter = new ConsulRelay(node.relay, Consul);
+    await open(
+      "Consul",
+      new AdapterServer({ ...parts, accounts: node.accounts, adapter }, { ...parts.api, ...Consul }),
+      parts,
+    );
+    node.agent.start(true);
+  }
+}
+
+async function open(
+  key: "Consul" | "Dns",
+  listener: Listener,
+  { config, closers, logger }: AdapterParts,
+): Promise<void> {
+  const { host, port } = config[key];
+  closers.push(() => listener.close());
+  await listener.listen().catch((cause: Error) => {
+    throw new DisterError(
+      "DISTER_ERR_CONFIG",
+      { key: `${key}.port`, got: port, allowed: `a free port: ${cause.message}` },
+      { cause },
+    );
+  });
+  logger.info("adapter listening", { adapter: key, address: writtenAddress(host, port) });
 }
 
 /** Without this, a node whose first request comes after the loss of the leader could not answer from its own state. */
-async function syncOnce({ backend, clock }: AdapterComponents, signal: AbortSignal): Promise<void> {
+async function syncOnce(backend: Backend, clock: Clock, signal: AbortSignal): Promise<void> {
   while (!signal.aborted) {
     try {
       return await backend.sync("local");

@@ -221,7 +221,7 @@ export function assertPossible(config: Config): void {
   assertReachable(config);
   assertSecured(config);
   assertApiSecured(config);
-  for (const key of ["Consul", "Dns"] as const) {
+  for (const key of ["Dns"] as const) {
     if (config.Role !== ROLE.client || config[key].port === 0) continue;
     const got = `${config[key].port} with Role client`;
     throw new DisterError("DISTER_ERR_CONFIG", { key: `${key}.port`, got, allowed: "Role server or monitor" });

@@ -5,6 +5,7 @@ import { consoleFolder } from "@dister/console";
 import { NodeFileSystem, openLog } from "@dister/log";
 import { sleep, TurnScheduler } from "@dister/model";
 import {
+  type AgentOptions,
   type ApiOptions,
   type ClientComponents,
   ClientNode,
@@ -29,7 +30,7 @@ import {
 import { type Config, type ConfigInput, ConfigSchema, parseOrThrow } from "@dister/types/schemas";
 import { assertNodeVersion, systemClock as clock, systemRng as rng } from "@dister/types/system";
 import { TcpPeers } from "@dister/wire";
-import { openAdapters } from "./adapters.ts";
+import { openClientAdapters, openMemberAdapters } from "./adapters.ts";
 import { checkOptions } from "./check-options.ts";
 import { assertPossible } from "./config.ts";
 import { DamagedStart, isDamage } from "./damaged-start.ts";
@@ -139,6 +140,7 @@ function memberOptions(config: Config): Omit<NodeOptions, "api" | "onFatal"> {
     raft: { heartbeatMs: config.Election.heartbeatMs, electionTimeoutMs: config.Election.timeoutMs },
     cleanup: config.Cleanup,
     checks: checkOptions(config),
+    agent: agentOptions(config),
     secret: secretList(config.Secret)[0] ?? "",
     gateway: { stateBytesMax: config.State.bytesMax || HEAP_BYTES / 2 },
   };
@@ -188,6 +190,7 @@ async function compose(config: Config, { logger, audit }: Outputs, closers: (() 
   const network = machineNetwork;
   const parts = { identity, self, transport: peers, rpc: peers, network, clock, scheduler, rng, logger, host };
   const api = { ...apiOptions(config), audit, tls: tls && (() => tls.current.context) };
+  const adapters = { scheduler, clock, rng, logger, config, api, closers };
   const started = (node: RunningNode["node"], url: string, failed: Promise<never>): RunningNode => {
     const { ports } = self.info();
     return { url, ports, id: nodeId, node, failed, reload: () => void tls?.reload(), stop: () => closeAll(closers) };
@@ -198,6 +201,7 @@ async function compose(config: Config, { logger, audit }: Outputs, closers: (() 
     observers.add(node);
     closers.push(() => node.stop());
     const url = await node.start();
+    await openClientAdapters(node, adapters);
     logger.info("client node started", { node: nodeId, name, group: config.Group, api: url });
     return started(node, url, new Promise<never>(() => {}));
   }
@@ -224,11 +228,7 @@ async function compose(config: Config, { logger, audit }: Outputs, closers: (() 
     setImmediate(() => void closeAll(closers).catch(() => undefined));
   });
   closers.push(() => watch.close());
-  await openAdapters(
-    { backend: node.backend, accounts: node.accounts, metrics: node.metrics, scheduler, clock, rng, logger },
-    { config, api },
-    closers,
-  );
+  await openMemberAdapters(node, adapters);
   const running = new AbortController();
   closers.push(() => running.abort());
   void addPendingToken({ fileSystem, node, clock, logger, audit }, folder, running.signal);
@@ -288,7 +288,19 @@ function clientNode(config: Config, components: ClientComponents, api: ApiOption
   const cacheBytes = config.Cache.bytes;
   const peers = helloAddresses(config);
   const isUnencrypted = dialsUnencrypted(config) && !config.Insecure;
-  return new ClientNode(components, { peers, scan: config.Scan, api, cacheBytes, isUnencrypted });
+  return new ClientNode(components, {
+    peers,
+    scan: config.Scan,
+    api,
+    cacheBytes,
+    isUnencrypted,
+    checks: checkOptions(config),
+    agent: agentOptions(config),
+  });
+}
+
+function agentOptions({ Agent }: Config): AgentOptions {
+  return { token: Agent.token || undefined, leaseMs: Agent.leaseMs };
 }
 
 function helloAddresses({ Peers }: Config): HelloAddress[] {

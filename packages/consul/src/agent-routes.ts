@@ -37,9 +37,11 @@ function changeRoutes({ catalog }: RouteParts, registrar: Registrar): Routes {
     return EMPTY;
   };
   return {
-    "PUT agent/service/register": change(({ access, query }, fields) => {
+    "PUT agent/service/register": change(async ({ access, query, node, joinAgent }, fields) => {
       assertPlainService(fields);
-      const draft = Draft.ofService(fields, catalog.ownNode, "Name", (name) => catalog.registeredName(name, access));
+      const draft = Draft.ofService(fields, node(), "Name", (name) => catalog.registeredName(name, access));
+      await access.require([{ right: "service:write", name: draft.service }]);
+      draft.agent = await joinAgent();
       const old = registrar.stored(draft);
       const replaces =
         query.has("replace-existing-checks") && booleanOf(query.get("replace-existing-checks") || "true");
@@ -56,18 +58,22 @@ function changeRoutes({ catalog }: RouteParts, registrar: Registrar): Routes {
     "PUT agent/maintenance": change(async (call) => {
       const reason = reasonOf(call);
       await call.access.require([{ right: "service:write", name: NODES_SERVICE }]);
-      if (reason !== undefined && !catalog.ownNode.entry)
-        await registrar.save(call.access, [Draft.ofNode(catalog.ownNode)]);
-      const { entry } = catalog.ownNode;
+      if (reason !== undefined) await call.joinAgent();
+      if (reason !== undefined && !call.node().entry) await registrar.save(call.access, [Draft.ofNode(call.node())]);
+      const { entry } = call.node();
       if (entry !== undefined) await registrar.setMaintenance(call.access, entry, reason);
     }),
-    "PUT agent/check/register": change((call, fields) => {
+    "PUT agent/check/register": change(async (call, fields) => {
       assertKnownFields(fields, "check");
       const [name, serviceId] = [fields.text("Name"), fields.text("ServiceID")];
       if (name === undefined) throw new ConsulError(400, "Missing check name");
+      if (serviceId === undefined) {
+        await call.access.require([{ right: "service:write", name: NODES_SERVICE }]);
+        await call.joinAgent();
+      }
       const entry =
-        serviceId === undefined ? catalog.ownNode.entry : found(catalog, "service", { ...call, name: serviceId });
-      const draft = entry === undefined ? Draft.ofNode(catalog.ownNode) : Draft.ofEntry(entry);
+        serviceId === undefined ? call.node().entry : found(catalog, "service", { ...call, name: serviceId });
+      const draft = entry === undefined ? Draft.ofNode(call.node()) : Draft.ofEntry(entry);
       draft.setChecks([checkDefinitionOf(fields, name)]);
       return registrar.save(call.access, [draft]);
     }),
@@ -108,9 +114,9 @@ function reportRoutes({ backend, catalog }: RouteParts): Routes {
 function readRoutes(parts: RouteParts): Routes {
   const { catalog } = parts;
   const view = (entry: Entry) => ({ ...viewService(entry), Datacenter: catalog.datacenter });
-  const own = async ({ access }: Call) => {
+  const own = async (call: Call) => {
     await sync(parts);
-    const [node, visible] = [catalog.ownNode, new VisibleNames(access, "service:read")];
+    const [node, visible] = [call.node(), new VisibleNames(call.access, "service:read")];
     return [catalog.ofNode(node.name, visible), visible.has(NODES_SERVICE) ? [node] : []] as const;
   };
   return {
@@ -142,10 +148,10 @@ function healthRoutes(parts: RouteParts): Routes {
   const { catalog } = parts;
   const route =
     (by: "id" | "name") =>
-    async ({ name, query, access }: Call): Promise<AdapterReply> => {
+    async ({ name, query, access, node: ownNode }: Call): Promise<AdapterReply> => {
       if (name === "") throw new ConsulError(400, `Missing service ${by}`);
       await sync(parts);
-      const node = catalog.ownNode.name;
+      const node = ownNode().name;
       const entries =
         by === "id"
           ? [catalog.find({ kind: "service", id: name, node }, access) ?? []].flat()
@@ -178,8 +184,9 @@ function sync({ backend }: RouteParts): Promise<void> {
   return backend.sync(backend.freshness().isBehind ? "linearizable" : "local");
 }
 
-function found(catalog: Catalog, kind: Lookup["kind"], { name: id, address, access }: Call): Entry {
-  const entry = catalog.findForAgent({ kind, id }, address, access);
+function found(catalog: Catalog, kind: Lookup["kind"], call: Call): Entry {
+  const id = call.name;
+  const entry = catalog.findForAgent({ kind, id }, call);
   if (entry !== undefined) return entry;
   throw new ConsulError(404, `Unknown ${kind} ID "${id}". Ensure that the ${kind} ID is passed, not the ${kind} name.`);
 }
@@ -187,7 +194,7 @@ function found(catalog: Catalog, kind: Lookup["kind"], { name: id, address, acce
 /** The instance whose maintenance has the check that a call names. */
 function inMaintenance(catalog: Catalog, call: Call): Entry | undefined {
   const { node, service } = MAINTENANCE_ID;
-  if (call.name === node) return catalog.ownNode.entry;
+  if (call.name === node) return call.node().entry;
   if (!call.name.startsWith(service)) return undefined;
   return found(catalog, "service", { ...call, name: call.name.slice(service.length) });
 }

@@ -8,7 +8,7 @@ import type { Call, Query } from "./route.ts";
 import { VisibleNames } from "./visible-names.ts";
 
 const WAIT_MS = 5 * 60_000;
-const WAIT_MS_MAX = 10 * 60_000;
+export const WAIT_MS_MAX = 10 * 60_000;
 /** Random extension of a wait. Clients hang up after a fifteenth. */
 const JITTER = 1 / 20;
 

@@ -48,10 +48,11 @@ function draftsOf(
 ): Draft[] {
   assertKnownFields(fields, "node");
   const known = catalog.nodes.get(name);
-  // A member has its address from the cluster.
-  const isKept =
-    known !== undefined && (fields.flag("SkipNodeUpdate") || (known.member !== undefined && !fields.value("NodeMeta")));
-  const node: CatalogNode = isKept ? known : { name: known?.name ?? name, address: fields.text("Address") ?? "" };
+  // A member or an agent has its address and its health from the cluster.
+  const isLive = (known?.member ?? known?.entry?.instance.agent) !== undefined;
+  const isKept = known !== undefined && (fields.flag("SkipNodeUpdate") || (isLive && !fields.value("NodeMeta")));
+  const node: CatalogNode =
+    known && (isKept || isLive) ? known : { name: known?.name ?? name, address: fields.text("Address") ?? "" };
   if (node.address === "") throw new ConsulError(400, "Must provide address if SkipNodeUpdate is not set");
   /** By the id of the service; empty for the node. */
   const drafts = new Map(isKept ? [] : [["", Draft.ofNode(node, fields)]]);
@@ -62,16 +63,18 @@ function draftsOf(
   }
   for (const draft of drafts.values()) {
     const old = registrar.stored(draft);
-    if (old !== undefined) draft.keepChecks(old);
+    if (old === undefined) continue;
+    draft.agent = old.agent;
+    draft.keepChecks(old);
   }
-  for (const entry of known?.member || known?.address === node.address ? [] : catalog.ofNode(name)) {
+  for (const entry of isLive || known?.address === node.address ? [] : catalog.ofNode(name)) {
     const id = serviceIdOf(entry.instance);
     if (entry.instance.meta?.[CATALOG_META.nodeAddress] && !drafts.has(id))
       drafts.set(id, Draft.ofEntry(entry, node.address));
   }
   for (const [check] of checksIn(fields)) {
     const [id, fixed] = [check.text("ServiceID") ?? "", fixedCheckOf(check)];
-    if (fixed.id === SERF_CHECK.id && known?.member !== undefined) continue;
+    if (fixed.id === SERF_CHECK.id && isLive) continue;
     const entry =
       id === "" ? node.entry : drafts.has(id) ? undefined : catalog.find({ kind: "service", id, node: name }, access);
     if (id !== "" && entry === undefined && !drafts.has(id)) throw new ConsulError(500, "Missing service registration");

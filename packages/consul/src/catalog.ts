@@ -8,17 +8,18 @@ import {
   ServiceIndex,
 } from "@dister/model";
 import {
+  type AdapterRequest,
   type Backend,
   type BackendCall,
   DisterError,
   instanceAddress,
-  type Member,
   type Service,
   type ServiceInstance,
 } from "@dister/types";
 import { allCheckIdsOf, type Entry } from "./checks.ts";
 import { ConsulError } from "./errors.ts";
 import { foldedName, serviceIdOf } from "./ids.ts";
+import type { Call } from "./route.ts";
 import type { VisibleNames } from "./visible-names.ts";
 
 /** Identifies an instance by its own id or that of a check. */
@@ -48,8 +49,9 @@ export class Catalog {
     return this.#nodes;
   }
 
-  /** This member, the agent of its callers. */
-  get ownNode(): CatalogNode & { readonly member: Member } {
+  /** The node at which a request has arrived: a client node that has relayed it, or else this member. */
+  ownNode(client: AdapterRequest["node"]): CatalogNode {
+    if (client !== undefined) return { entry: this.nodes.get(client.name)?.entry, ...client };
     const member = this.#backend.members().find(({ id }) => id === this.#backend.self);
     if (member === undefined) throw new DisterError("DISTER_ERR_NOT_FORMED", { reason: "it has not joined yet" });
     return { ...this.nodes.get(member.name), name: member.name, address: member.address.host, member };
@@ -135,8 +137,11 @@ export class Catalog {
    * Finds an instance of this node, or else the only one on the machine of the caller, whichever node has registered it. Others
    * do not count: the same id on another machine is usually another instance.
    */
-  findForAgent(lookup: Omit<Lookup, "node">, address: string, access: BackendCall): Entry | undefined {
-    const { ownNode, nodes } = this;
+  findForAgent(
+    lookup: Omit<Lookup, "node">,
+    { address, access, node }: Pick<Call, "address" | "access" | "node">,
+  ): Entry | undefined {
+    const [ownNode, { nodes }] = [node(), this];
     const own = this.find({ ...lookup, node: ownNode.name }, access);
     if (own !== undefined) return own;
     const machine = isLoopback(address) ? ownNode.address : address.replace(/^::ffff:/, "");

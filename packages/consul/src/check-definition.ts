@@ -1,8 +1,9 @@
+import { escapedId } from "@dister/model";
 import { LIMITS } from "@dister/types";
 import { type CheckState, type CheckStatus, STATUSES } from "./checks.ts";
 import { ConsulError, unsupported } from "./errors.ts";
 import type { Fields } from "./fields.ts";
-import { defaultCheckId, escapedId } from "./ids.ts";
+import { defaultCheckId } from "./ids.ts";
 
 /** A check of dister before its validation. */
 export interface CheckInput {

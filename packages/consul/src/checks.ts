@@ -1,4 +1,4 @@
-import { CATALOG_META, NODES_SERVICE } from "@dister/model";
+import { CATALOG_META, isAgentDown, NODES_SERVICE } from "@dister/model";
 import type { InstanceConfig, Service, ServiceInstance, ServiceNode } from "@dister/types";
 import { defaultCheckId, serviceIdOf, serviceNameOf, unescapedId } from "./ids.ts";
 
@@ -22,7 +22,7 @@ export interface CheckState {
   readonly output: string;
 }
 
-/** Always passing: a member is not the machine of its instances, and its restart must not empty their pools. */
+/** Of a node whose agent has a lease, or that has no agent. */
 export const SERF_CHECK: CheckState = Object.freeze({
   id: "serfHealth",
   name: "Serf Health Status",
@@ -30,6 +30,12 @@ export const SERF_CHECK: CheckState = Object.freeze({
   notes: "",
   status: "passing",
   output: "Agent alive and reachable",
+});
+
+export const FAILED_SERF_CHECK: CheckState = Object.freeze({
+  ...SERF_CHECK,
+  status: "critical",
+  output: "Agent not live or unreachable",
 });
 
 /** The id of the check for the maintenance of a node, and the start of that of a service. */
@@ -82,7 +88,8 @@ export function checksOfEntry(entry: Entry): CheckState[] {
     };
   });
   checks.push(...fixedChecksOf(instance));
-  const isOff = instance.mode !== "active" || (statusOf(instance) === "critical" && checks.length === 0);
+  const isOff =
+    instance.mode !== "active" || (statusOf(instance) === "critical" && checks.length === 0 && !isAgentDown(instance));
   return isOff ? [...checks, maintenanceCheck(entry)] : checks;
 }
 

@@ -43,7 +43,7 @@ export interface ConsulOptions {
   readonly legacyGet?: boolean;
 }
 
-const LEGACY_GET = /^agent\/(?:service|check)\/(?:deregister|pass|warn|fail)\/$/;
+export const LEGACY_GET = /^agent\/(?:service|check)\/(?:deregister|pass|warn|fail)\/$/;
 const RENEWAL = /\/(?:session\/renew|check\/(?:pass|warn|fail|update))\/$/;
 /** Routes for every caller, whatever its token. */
 const OPEN = /^GET \/v1\/(?:status\/|catalog\/datacenters)/;
@@ -92,7 +92,7 @@ export class ConsulApi implements HttpAdapter {
     if (location !== undefined) return { status: 301, headers: { Location: location }, body: [] };
     try {
       const { route, handler, name, query } = this.#match(request);
-      const secret = query.get("token") || request.headers["x-consul-token"]?.toString() || request.caller.secret;
+      const secret = secretOf(request, query);
       access = backend.open({ ...request.caller, secret }, route);
       // Another machine always needs a token for a list.
       const isOpen =
@@ -101,7 +101,19 @@ export class ConsulApi implements HttpAdapter {
       this.#assertSupported(query);
       const body = async (bytesMax: number) => Buffer.from(await request.body(bytesMax));
       const fields = async () => new Fields(parseJson((await body(LIMITS.consulBodyBytesMax)).toString()));
-      const call: Call = { name, query, access, address: request.caller.address, secret, body, fields };
+      const node = () => this.#catalog.ownNode(request.node);
+      const joinAgent = async () => request.joinAgent?.();
+      const call: Call = {
+        name,
+        query,
+        access,
+        address: request.caller.address,
+        secret,
+        body,
+        fields,
+        node,
+        joinAgent,
+      };
       const result = await handler(call);
       const reply = "targets" in result ? await this.#queries.answer(result, call, request) : result;
       access.end("ok");
@@ -170,7 +182,12 @@ function cleanedUrl(url: string): string | undefined {
   return cleaned !== path && cleaned.startsWith("/v1/") ? cleaned + url.slice(path.length) : undefined;
 }
 
-function effectOf(route: string): Effect {
+/** The token of a request, from any of its three places. */
+export function secretOf({ headers, caller }: AdapterRequest, query: URLSearchParams): string | undefined {
+  return query.get("token") || headers["x-consul-token"]?.toString() || caller.secret;
+}
+
+export function effectOf(route: string): Effect {
   if (RENEWAL.test(route)) return "renewal";
   return route.startsWith("GET ") ? "read" : "command";
 }

@@ -1,4 +1,13 @@
-import { CATALOG_META, type CatalogNode, isCopy, NODES_SERVICE, redactNode } from "@dister/model";
+import {
+  CATALOG_META,
+  type CatalogNode,
+  escapedId,
+  isCopy,
+  NODES_SERVICE,
+  nodeInstanceId,
+  redactNode,
+} from "@dister/model";
+
 import {
   DisterError,
   INSTANCE_STATE_FIELDS,
@@ -12,7 +21,7 @@ import type { CheckDefinition, CheckInput } from "./check-definition.ts";
 import { type CheckState, checkIdsOf, type Entry, fixedChecksMeta, fixedChecksOf } from "./checks.ts";
 import { ConsulError, unsupported } from "./errors.ts";
 import { Fields } from "./fields.ts";
-import { escapedId, foldedName, instanceIdOf } from "./ids.ts";
+import { foldedName, instanceIdOf } from "./ids.ts";
 import { assertKnownFields } from "./known-fields.ts";
 
 /** An instance while a request defines or changes it. */
@@ -22,6 +31,8 @@ export class Draft {
   readonly meta = new Map<string, unknown>();
   /** The checks of the request. */
   readonly given: CheckDefinition[] = [];
+  /** Id of the agent that runs its checks; without one, the servers do. */
+  agent: string | undefined;
   readonly #fields: object;
   readonly #checks = new Map<string, CheckInput>();
   readonly #fixed = new Map<string, CheckState>();
@@ -59,7 +70,9 @@ export class Draft {
 
   /** The instance for a node itself, with the fields of `catalog/register`. */
   static ofNode(node: CatalogNode, fields = new Fields({})): Draft {
-    const draft = new Draft(NODES_SERVICE, { id: escapedId(node.name.toLowerCase()), host: node.address });
+    const draft = new Draft(NODES_SERVICE, { id: nodeInstanceId(node.name), host: node.address });
+    draft.agent = node.entry?.instance.agent;
+    draft.meta.set(CATALOG_META.lease, node.entry?.instance.meta?.[CATALOG_META.lease]);
     draft.#describe(node, fields.entries("NodeMeta"), fields.entries("TaggedAddresses"));
     draft.meta.set(CATALOG_META.nodeId, fields.text("ID"));
     return draft;
@@ -70,6 +83,7 @@ export class Draft {
     for (const [name, value] of Object.entries(instance.meta ?? {})) {
       if (!name.startsWith(CATALOG_META.fixedCheck)) draft.meta.set(name, value);
     }
+    draft.agent = instance.agent;
     draft.keepChecks(instance);
     return draft;
   }
@@ -132,6 +146,7 @@ export class Draft {
     const isNode = this.service === NODES_SERVICE;
     const instance = defined({
       ...this.#fields,
+      agent: this.agent,
       meta: defined(Object.fromEntries([...this.meta, ...fixedChecksMeta(fixed)])),
       checks: checks.map(defined),
       start: isCritical ? "critical" : "passing",

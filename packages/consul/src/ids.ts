@@ -1,4 +1,4 @@
-import { CATALOG_META, nodeNameOf } from "@dister/model";
+import { CATALOG_META, escapedId, nodeNameOf } from "@dister/model";
 import { type InstanceConfig, SERVICE_NAME } from "@dister/types";
 
 /** The name of a service in dister: in lower case, because Consul ignores it, and with other characters encoded as in a URL. */
@@ -12,11 +12,6 @@ export function foldedName(name: string): string {
 export function serviceNameOf({ service, instance }: { service: { name: string }; instance: InstanceConfig }): string {
   const name = instance.meta?.[CATALOG_META.name];
   return name !== undefined && foldedName(name) === foldedName(service.name) ? name : service.name;
-}
-
-/** Ids of Consul can have spaces, those of dister cannot. */
-export function escapedId(id: string): string {
-  return id.replaceAll(/[ %@]/g, encodeURIComponent);
 }
 
 export function unescapedId(id: string): string {

@@ -1,4 +1,4 @@
-import type { WaitTarget } from "@dister/model";
+import type { CatalogNode, WaitTarget } from "@dister/model";
 import type { AdapterReply, Backend, BackendCall, Permission, Right } from "@dister/types";
 import type { Catalog } from "./catalog.ts";
 import type { ChangeIndexes } from "./change-indexes.ts";
@@ -14,6 +14,10 @@ export interface Call {
   /** The token as it was sent. */
   readonly secret: string | undefined;
   readonly access: BackendCall;
+  /** The node at which the request has arrived, as it is now. */
+  node(): CatalogNode;
+  /** The id of the agent of that node, after it has joined; undefined for a caller on another machine than a member. */
+  joinAgent(): Promise<string | undefined>;
   body(bytesMax: number): Promise<Buffer>;
   /** The body as a JSON object. */
   fields(): Promise<Fields>;

@@ -1,5 +1,6 @@
+import { CATALOG_META, isAgentDown, NODES_SERVICE, nodeNameOf } from "@dister/model";
 import {
-  type BackendCall,
+  AGENT_CHECK,
   isDisterError,
   type Lease,
   type LeaseDependency,
@@ -7,6 +8,7 @@ import {
   LIMITS,
   leaseNeeds,
   logIdIndex,
+  NO_CHECK,
   type Permission,
 } from "@dister/types";
 import type { Catalog } from "./catalog.ts";
@@ -14,7 +16,7 @@ import { checkIdsOf, checkStatus, type Entry, SERF_CHECK } from "./checks.ts";
 import { NS_PER_MS } from "./duration.ts";
 import { ConsulError, unsupported } from "./errors.ts";
 import type { Fields } from "./fields.ts";
-import { json, jsonList, type Query, type RouteParts, type Routes } from "./route.ts";
+import { type Call, json, jsonList, type Query, type RouteParts, type Routes } from "./route.ts";
 import { leaseIdOf, sessionIdOf } from "./session-id.ts";
 
 export const SESSION_TTL_MS = Object.freeze({ min: 10_000, max: 86_400_000 });
@@ -35,12 +37,18 @@ export function sessionRoutes(parts: RouteParts): Routes {
     index: () => indexes.last.leases,
     reply: (visible) => jsonList(needs || visible.has("") ? leases() : [], (lease) => [viewSession(lease, parts)]),
   });
+  // The lease of an agent is its `serfHealth`, and programs that remove old sessions must not find it.
+  const sessions = (): Lease[] => {
+    const ofAgents = new Set(catalog.nodes.all().map(({ entry }) => entry?.instance.meta?.[CATALOG_META.lease]));
+    return [...state.leases()].filter(({ id }) => !ofAgents.has(String(id)));
+  };
   return {
     "PUT session/create": async (call) => {
       await call.access.require([{ right: "lease" }]);
       const fields = await call.fields();
+      const agent = await call.joinAgent();
       await backend.sync("linearizable");
-      const lease = leaseOf(fields, catalog, call.access);
+      const lease = leaseOf(fields, catalog, { ...call, hasAgent: agent !== undefined });
       const { logId } = await call.access.write({ type: "leaseAdd", lease });
       return json({ ID: sessionIdOf(logId) });
     },
@@ -64,13 +72,12 @@ export function sessionRoutes(parts: RouteParts): Routes {
     },
     "GET session/info/": ({ name }) =>
       query(() => [state.lease(leaseIdOf(name) ?? 0) ?? []].flat(), leaseNeeds(leaseIdOf(name))),
-    "GET session/list": () => query(() => [...state.leases()]),
-    "GET session/node/": ({ name }) =>
-      query(() => [...state.leases()].filter((lease) => nodeOf(lease, parts) === name)),
+    "GET session/list": () => query(sessions),
+    "GET session/node/": ({ name }) => query(() => sessions().filter((lease) => nodeOf(lease, parts) === name)),
   };
 }
 
-function leaseOf(fields: Fields, catalog: Catalog, access: BackendCall): LeaseOptions {
+function leaseOf(fields: Fields, catalog: Catalog, call: Call & { readonly hasAgent: boolean }): LeaseOptions {
   const ttlMs = fields.durationMs("TTL") ?? 0;
   if (ttlMs !== 0 && (ttlMs < SESSION_TTL_MS.min || ttlMs > SESSION_TTL_MS.max)) {
     throw new ConsulError(500, `Invalid Session TTL '${ttlMs * NS_PER_MS}', must be between [10s=24h0m0s]`);
@@ -80,18 +87,30 @@ function leaseOf(fields: Fields, catalog: Catalog, access: BackendCall): LeaseOp
   const name = fields.text("Name") ?? "";
   if (name.length > NAME_CHARS_MAX) throw fields.invalid("Name", `at most ${NAME_CHARS_MAX} characters`);
   const nodeName = fields.text("Node");
-  const node = nodeName === undefined ? catalog.ownNode : catalog.nodes.get(nodeName);
+  const node = nodeName === undefined ? call.node() : catalog.nodes.get(nodeName);
   if (node === undefined) throw new ConsulError(500, "Missing node registration");
-  if (node.member === undefined) throw unsupported("A session of a node that is not a member");
-  const instances = dependencies(fields, (id) => catalog.find({ kind: "check", id, node: node.name }, access));
+  const own = call.hasAgent || nodeName !== undefined ? node.entry?.instance : undefined;
+  if (node.member === undefined && own?.agent === undefined) throw unsupported("A session of a node without an agent");
+  const instances = dependencies(fields, (id) => catalog.find({ kind: "check", id, node: node.name }, call.access));
+  if (own?.agent !== undefined) {
+    const isLinked = needsSerf(fields);
+    if (isLinked && isAgentDown(own)) throw new ConsulError(500, `Check '${SERF_CHECK.id}' is in critical state`);
+    instances.unshift({ service: NODES_SERVICE, id: own.id, check: isLinked ? AGENT_CHECK : NO_CHECK });
+  }
   return {
     ttlMs: ttlMs * TTL_FACTOR,
     name,
-    member: node.member.id,
+    ...(node.member && { member: node.member.id }),
     lockDelayMs: Math.min(lockDelayOf(fields), LOCK_DELAY_MS_MAX),
     ...(behavior === "release" && { keepsKeys: true }),
     ...(instances.length > 0 && { instances }),
   };
+}
+
+/** Whether a session ends with the lease of its agent: by default, or if one of its lists of node checks says so. */
+function needsSerf(fields: Fields): boolean {
+  const lists = ["Checks", "NodeChecks"].filter((name) => Array.isArray(fields.value(name)));
+  return lists.length === 0 || lists.some((name) => fields.texts(name).includes(SERF_CHECK.id));
 }
 
 function lockDelayOf(fields: Fields): number {
@@ -117,8 +136,9 @@ function dependencies(fields: Fields, find: (id: string) => Entry | undefined): 
   });
 }
 
-function nodeOf({ member }: Lease, { backend }: RouteParts): string {
-  return backend.members().find(({ id }) => id === member)?.name ?? "";
+function nodeOf({ member, instances = [] }: Lease, { backend }: RouteParts): string {
+  const node = instances[0]?.service === NODES_SERVICE ? backend.state.instance(instances[0]) : undefined;
+  return backend.members().find(({ id }) => id === member)?.name ?? (node === undefined ? "" : nodeNameOf(node));
 }
 
 function viewSession(lease: Lease, parts: RouteParts) {
@@ -126,6 +146,7 @@ function viewSession(lease: Lease, parts: RouteParts) {
   const checks = instances.flatMap((one) => {
     const instance = parts.backend.state.instance(one);
     if (instance === undefined) return [];
+    if (one.check === AGENT_CHECK) return [SERF_CHECK.id];
     return checkIdsOf({ instance }).filter((_id, at) => instance.checkStates[at]!.id === one.check);
   });
   return {

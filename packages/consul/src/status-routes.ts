@@ -1,6 +1,5 @@
-import { type CatalogNode, NODES_SERVICE } from "@dister/model";
+import { type CatalogNode, isAgentDown, NODES_SERVICE } from "@dister/model";
 import { type Member, ROLE, writtenAddress } from "@dister/types";
-import { checksOfEntry, SERF_CHECK } from "./checks.ts";
 import { NS_PER_MS } from "./duration.ts";
 import { json, jsonList, type RouteParts, type Routes } from "./route.ts";
 import { SESSION_TTL_MS } from "./session-routes.ts";
@@ -42,7 +41,7 @@ export function statusRoutes(parts: RouteParts): Routes {
       }));
       return json({ Servers, Index: 0 });
     },
-    "GET agent/self": async () => json(viewSelf(catalog.ownNode, parts)),
+    "GET agent/self": async ({ node }) => json(viewSelf(node(), parts)),
   };
 }
 
@@ -72,8 +71,7 @@ function viewSelf(node: CatalogNode, parts: RouteParts) {
 function viewMember(node: CatalogNode, { catalog }: RouteParts) {
   const { name, address, member, entry } = node;
   const port = member?.address.ports.raft ?? 0;
-  const hasFailed =
-    entry && checksOfEntry(entry).some(({ id, status }) => id === SERF_CHECK.id && status === "critical");
+  const hasFailed = entry !== undefined && isAgentDown(entry.instance);
   return {
     Name: name,
     Addr: address,
@@ -90,8 +88,8 @@ function viewMember(node: CatalogNode, { catalog }: RouteParts) {
   };
 }
 
-function hasAgent({ member }: CatalogNode): boolean {
-  return member !== undefined;
+function hasAgent({ member, entry }: CatalogNode): boolean {
+  return (member ?? entry?.instance.agent) !== undefined;
 }
 
 function isServer({ member }: CatalogNode): boolean {

@@ -1,11 +1,11 @@
-import { CATALOG_META, type CatalogNode, NODES_SERVICE, publicMeta, weightsOf } from "@dister/model";
+import { CATALOG_META, type CatalogNode, isAgentDown, NODES_SERVICE, publicMeta, weightsOf } from "@dister/model";
 import { instanceAddress, type ServiceInstance } from "@dister/types";
 import type { Catalog } from "./catalog.ts";
-import { type CheckState, checksOfEntry, type Entry, metaJson, SERF_CHECK } from "./checks.ts";
+import { type CheckState, checksOfEntry, type Entry, FAILED_SERF_CHECK, metaJson, SERF_CHECK } from "./checks.ts";
 import { serviceIdOf, serviceNameOf } from "./ids.ts";
 
 export function nodeIdOf({ member, entry }: Pick<CatalogNode, "member" | "entry">): string {
-  const id = member?.id.toLowerCase();
+  const id = (member?.id ?? entry?.instance.agent)?.toLowerCase();
   return id
     ? `00000000-0000-4000-${id.slice(0, 4)}-${id.slice(4)}`
     : (entry?.instance.meta?.[CATALOG_META.nodeId] ?? "");
@@ -71,7 +71,8 @@ export class CheckViews {
 
   ofNode(node: CatalogNode) {
     const checks = node.entry === undefined ? [] : this.ofEntry(node.entry);
-    return checks.some(({ CheckID }) => CheckID === SERF_CHECK.id) ? checks : [viewCheck(SERF_CHECK, node), ...checks];
+    const serf = node.entry !== undefined && isAgentDown(node.entry.instance) ? FAILED_SERF_CHECK : SERF_CHECK;
+    return checks.some(({ CheckID }) => CheckID === SERF_CHECK.id) ? checks : [viewCheck(serf, node), ...checks];
   }
 
   ofEntry(entry: Entry) {

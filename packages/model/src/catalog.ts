@@ -10,7 +10,7 @@ import {
   type ServiceNode,
 } from "@dister/types";
 
-/** The service with an instance for each node that is not a member, or has metadata, checks, or maintenance of its own. */
+/** The service with an instance for each node that is an agent or no member, or has metadata, checks, or maintenance of its own. */
 export const NODES_SERVICE = "consul.nodes";
 
 /** The service that lists the servers. It is not stored, and a registered one of this name replaces it. */
@@ -23,6 +23,8 @@ export const CATALOG_META = Object.freeze({
   name: "consul.name",
   node: "consul.node",
   nodeId: "consul.node-id",
+  /** Of the node of an agent: the id of its lease. */
+  lease: "consul.lease",
   warningWeight: "consul.warning-weight",
   /** Present if a fixed check has a warning. */
   warning: "consul.warning",
@@ -44,6 +46,16 @@ export interface CatalogNode {
   readonly member?: Member | undefined;
   /** Its instance of {@link NODES_SERVICE}. */
   readonly entry?: { readonly service: Service; readonly instance: ServiceInstance } | undefined;
+}
+
+/** Ids of Consul can have spaces, those of dister cannot. */
+export function escapedId(id: string): string {
+  return id.replaceAll(/[ %@]/g, encodeURIComponent);
+}
+
+/** The id of a node in {@link NODES_SERVICE}. */
+export function nodeInstanceId(name: string): string {
+  return escapedId(name.toLowerCase());
 }
 
 /** The node at which an instance was registered; its host if it was not registered through the Consul API. */

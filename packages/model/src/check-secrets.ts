@@ -27,11 +27,11 @@ export function isRedacted(field: string, value: unknown): boolean {
 
 /**
  * The target that receives the secrets of a check. A stored secret can only replace a redacted one for the same target.
- * Loopback addresses are different targets on each member.
+ * Loopback addresses are different targets on each member and agent.
  */
 export function secretAudience(type: ServiceType, node: Partial<ServiceNode>): string {
-  const { host, port, url, user, script, tls, verify, method, member } = node;
-  return JSON.stringify([type, host, port, redactField("url", url), user, script, tls, verify, method, member]);
+  const { host, port, url, user, script, tls, verify, method, member, agent } = node;
+  return JSON.stringify([type, host, port, redactField("url", url), user, script, tls, verify, method, member, agent]);
 }
 
 /** Copies the definition of an instance without its secrets. */

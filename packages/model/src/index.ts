@@ -4,8 +4,10 @@ export {
   CATALOG_META,
   type CatalogNode,
   CatalogNodes,
+  escapedId,
   isCopy,
   NODES_SERVICE,
+  nodeInstanceId,
   nodeNameOf,
   publicMeta,
   SERVERS_SERVICE,
@@ -49,6 +51,7 @@ export {
 export {
   forgets,
   instanceKey,
+  isAgentDown,
   isAvailable,
   isDependencyMet,
   isForgotten,

@@ -1,4 +1,5 @@
 import {
+  AGENT_CHECK,
   CHECK_STATUSES,
   type CheckStatus,
   checksOf,
@@ -6,6 +7,7 @@ import {
   type InstanceState,
   type InstanceView,
   type LeaseDependency,
+  NO_CHECK,
   NUMBER_FIELDS,
   type Service,
   type ServiceConfig,
@@ -42,15 +44,25 @@ export function isAvailable(instance: Pick<ServiceInstance, "mode" | "status" | 
   return isHealthy(instance) || (instance.mode === "active" && instance.retained);
 }
 
+/** Time after which the instances of an agent that is down are removed: three days, as in Consul. */
+const AGENT_FORGET_MS = 72 * 3_600_000;
+
 /** The status of an instance with these checks; unknown without any. */
 export function worstStatus(checks: readonly { readonly status: CheckStatus }[]): CheckStatus {
   return CHECK_STATUSES.findLast((one) => checks.some(({ status }) => status === one)) ?? "unknown";
+}
+
+/** True from the end of the lease of its agent until that has a new one. */
+export function isAgentDown({ checkStates }: Pick<ServiceInstance, "checkStates">): boolean {
+  return checkStates.at(-1)?.id === AGENT_CHECK;
 }
 
 /** Whether a lease can continue. A check without a result does not end it. */
 export function isDependencyMet({ check }: LeaseDependency, instance: ServiceInstance | undefined): boolean {
   if (instance === undefined) return false;
   if (check === undefined) return instance.status === 1;
+  if (check === NO_CHECK) return true;
+  if (check === AGENT_CHECK) return !isAgentDown(instance);
   return instance.checkStates.some(({ id, status }) => id === check && status !== "critical");
 }
 
@@ -96,11 +108,12 @@ export function isProtectionOver(service: Service, settings: Protection, nowMs: 
  * @param nowMs - log time.
  */
 export function isForgotten(
-  { checked, status, mode, statusChangedAtMs, forget: own }: ServiceInstance,
+  { checked, status, mode, statusChangedAtMs, checkStates, forget: own }: ServiceInstance,
   { forget: ofService }: Pick<Service, "forget">,
   nowMs: number,
 ): boolean {
-  const forget = own ?? ofService;
+  // Its program can be well, and would not know that it has to register again.
+  const forget = isAgentDown({ checkStates }) ? AGENT_FORGET_MS : (own ?? ofService);
   if (forget === undefined || !checked || status === 1 || mode === "maintenance") return false;
   return nowMs - statusChangedAtMs >= Number(forget);
 }

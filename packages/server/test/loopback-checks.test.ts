@@ -55,15 +55,13 @@ describe("a loopback address in a cluster of several machines", () => {
     await until(async () => (await observerOf(leader)) === leader.id, "a check by the leader");
   });
 
-  it("is rejected from a client node, unless a member runs on its machine", async () => {
+  it("is checked by the agent of a client node, unless it names a member", async () => {
     const { leader, other } = await machines();
     const client = await cluster.startClient(9, { peers: [1, 2, 3] });
     await until(() => client.node.notReady === undefined);
-    const refused = await register(client, { host: "localhost", port: 1 });
-    expect([refused.status, refused.body.code]).toEqual([400, "DISTER_ERR_INVALID"]);
-    expect(refused.body.message).toMatch(
-      /^invalid service web, instance a: got localhost, expected an address that servers/,
-    );
+    await register(client, { host: "localhost", port: (await Backend.open()).port });
+    await until(() => statusOf(leader) === STATUS.alive, "passing");
+    expect(await observerOf(leader)).toBe(await client.node.agent.join());
     expect((await register(client, { host: "localhost", port: 1, member: other.id })).status).toBe(200);
     expect((await register(client, { host: "db-1.invalid", port: 1 })).status).toBe(200);
     expect(leader.state.service("web")!.node[0]).not.toHaveProperty("member");

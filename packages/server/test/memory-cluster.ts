@@ -14,6 +14,7 @@ import {
 } from "@dister/types";
 import { systemRng } from "@dister/types/system";
 import {
+  type AgentOptions,
   type AuditRecord,
   type CleanupPolicy,
   ClientNode,
@@ -224,13 +225,21 @@ export class MemoryCluster {
   /** Starts a client node with the addresses of some servers. */
   async startClient(
     number: number,
-    options: { peers: readonly number[]; group?: string; cacheBytes?: number; holdMs?: number; idleMs?: number },
+    options: {
+      peers: readonly number[];
+      name?: string;
+      agent?: AgentOptions;
+      group?: string;
+      cacheBytes?: number;
+      holdMs?: number;
+      idleMs?: number;
+    },
   ): Promise<TestClient> {
     const { fileSystem } = await this.#disk(number);
     const group = options.group ?? "test";
     const identity = IdentityFile.open({ fileSystem, rng: this.#idsOf(number), folder: "/dister.db", group });
     const ports = { raft: 10_000 + number, repl: 20_000 + number, api: 0 };
-    const name = `client${number}`;
+    const { name = `client${number}`, agent = {} } = options;
     const address = { name, ip: this.#ipOf(number), ports };
     const software = { version: "0.0.0", stateVersion: 1, rng: systemRng };
     const self = new Self({ identity, ...address, ...software, role: ROLE.client });
@@ -260,6 +269,7 @@ export class MemoryCluster {
           idleMs: options.idleMs,
           heapBytes: this.#heapBytes,
         },
+        agent,
         cacheBytes: options.cacheBytes ?? 1024 * 1024,
         holdMs: options.holdMs ?? 2_000,
       },

@@ -153,6 +153,7 @@ export type {
   TimersStartCommand,
 } from "./leases/commands.ts";
 export type { Lease, LeaseDependency, LeaseOptions, Lock, LockClaim, LockView } from "./leases/records.ts";
+export { NO_CHECK } from "./leases/records.ts";
 export type { Consistency } from "./schema/query.ts";
 export type { BalanceCandidate, BalanceExplanation } from "./services/balance.ts";
 export type { CheckResults, InstanceChecks, ObserverChecks, ServiceChecks } from "./services/checks.ts";
@@ -173,6 +174,7 @@ export { instanceAddress, instanceIds, SERVICE_NAME, writtenAddress } from "./se
 export type { CheckConfig, ServiceNode, ServiceType } from "./services/instance-schema.ts";
 export { isOwnMachine } from "./services/own-machine.ts";
 export {
+  AGENT_CHECK,
   type BalancingState,
   CHECK_STATUSES,
   type CheckState,
@@ -200,7 +202,7 @@ export { joinMeta, joinTags, splitMeta, splitTags } from "./services/tags.ts";
 export { CHECK_HEADERS_MAX, isSafeMethod, parseCheckHeaders, parseExpectedStatus } from "./services/web-check.ts";
 export type { AccountName, Backend, BackendCall, BackendState, Caller } from "./state/backend.ts";
 export type { Command, CommandOutcome, StampedCommand } from "./state/command.ts";
-export type { AdapterReply, AdapterRequest, HttpAdapter } from "./state/http-adapter.ts";
+export type { AdapterRelay, AdapterReply, AdapterRequest, HttpAdapter, RelayedRequest } from "./state/http-adapter.ts";
 export type { ChangeEvent, Changes, ServiceChange, StateDigest, StateReader } from "./state/state-reader.ts";
 export { untilTick } from "./system/until-tick.ts";
 export {

@@ -11,6 +11,8 @@ const BODY_COPIES = 4;
 const VALUE_BYTES = 64;
 /** Memory of the buffers for a reply that is generated while it is sent. */
 export const GENERATED_BYTES = 256 * 1024;
+/** A shorter reply is part of the memory of its connection. Every error is. */
+export const SMALL_REPLY_BYTES = 32 * 1024;
 /** A reply without progress for this time gives way to a new one. */
 export const STALLED_MS = 1_000;
 

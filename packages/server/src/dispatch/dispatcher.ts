@@ -252,7 +252,8 @@ function parseRequestId({ requestId, attemptId }: ApiRequest): string | undefine
 }
 
 /** Returns the JSON value of a body, or its bytes if the limits are those of any content. */
-function decodeBody(sent: unknown, limits: BodyLimits): unknown {
+/** Returns the JSON value of a body, or the bytes of a raw one. */
+export function decodeBody(sent: unknown, limits: BodyLimits): unknown {
   if (limits.valuesMax === undefined) return bodyBytes(sent, limits);
   return sent instanceof Uint8Array ? parseJson(decodeUtf8(sent), limits) : sent;
 }

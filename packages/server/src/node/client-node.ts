@@ -1,4 +1,13 @@
-import { type Clock, hexIdOf, LIMITS, type NodeInfo, type ObservedAddress, type Timer } from "@dister/types";
+import {
+  type AdapterRelay,
+  ANONYMOUS,
+  type Clock,
+  hexIdOf,
+  LIMITS,
+  type NodeInfo,
+  type ObservedAddress,
+  type Timer,
+} from "@dister/types";
 import { ChangeFollower } from "../client-node/change-follower.ts";
 import { ClientMetrics } from "../client-node/client-metrics.ts";
 import { ClientOperations } from "../client-node/client-operations.ts";
@@ -6,7 +15,9 @@ import { ClientReads } from "../client-node/client-reads.ts";
 import { Forwarder, replyData } from "../client-node/forwarder.ts";
 import { clientHandlers } from "../client-node/handlers.ts";
 import { KeyCache } from "../client-node/key-cache.ts";
+import { withOwnAgent } from "../client-node/own-instances.ts";
 import { Registry } from "../client-node/registry.ts";
+import { Relay } from "../client-node/relay.ts";
 import { Servers } from "../client-node/servers.ts";
 import { Discovery } from "../cluster/discovery/discovery.ts";
 import type { HelloAddress } from "../cluster/discovery/peer-address.ts";
@@ -16,6 +27,9 @@ import { Accounts } from "../dispatch/accounts.ts";
 import { clientAuthorizer } from "../dispatch/authorizer.ts";
 import { CALL_BYTES } from "../dispatch/call-account.ts";
 import { Dispatcher } from "../dispatch/dispatcher.ts";
+import { type AccessControl, RequestAuth } from "../dispatch/request-auth.ts";
+import { Agent, type AgentOptions } from "../features/agents/agent.ts";
+import { CHECKER_DEFAULTS, type CheckerOptions } from "../features/health/checker.ts";
 import { LatencyCache } from "../features/services/latency-cache.ts";
 import { Metrics } from "../metrics/metrics.ts";
 import { SlownessMonitor } from "../metrics/slowness-monitor.ts";
@@ -33,6 +47,8 @@ export interface ClientNodeOptions {
   /** Scan the local network for servers; default: false. */
   readonly scan?: boolean;
   readonly api: ApiOptions;
+  readonly agent?: AgentOptions;
+  readonly checks?: Partial<CheckerOptions>;
   /** Approximate memory of the key cache in bytes; 0: no cache. */
   readonly cacheBytes: number;
   /** Time for which a request waits for an available server; default: 4,000 ms. */
@@ -55,6 +71,9 @@ export class ClientNode {
   readonly operations: ClientOperations;
   readonly metrics: Metrics;
   readonly accounts: Accounts;
+  readonly agent: Agent;
+  /** For `@dister/consul`. */
+  readonly relay: AdapterRelay;
   readonly #clock: Clock;
   readonly #servers: Servers;
   readonly #follower: ChangeFollower;
@@ -85,7 +104,7 @@ export class ClientNode {
         accounts,
         host: components.host,
         services: () => registry.all(),
-        checks: () => null,
+        checks: () => this.agent.stats(),
         latenciesMs: () => new Map(),
       },
       scheduler,
@@ -145,11 +164,30 @@ export class ClientNode {
       hasTokens: () => follower.hasTokens,
       nameOf: async (secret) => replyData(await forwarder.read("token.self", {}, { secret })).name,
     });
+    const control = { authorizer, clock, audit, insecure };
+    const { agent, relay } = clientAgent(
+      components,
+      { servers, control, hasTokens: () => follower.hasTokens },
+      options,
+    );
+    [this.agent, this.relay] = [agent, relay];
+    const { handlers, forward } = clientHandlers({
+      reads,
+      forwarder,
+      follower,
+      operations,
+      latencies,
+      metrics,
+      self,
+      rng,
+      clock,
+    });
     this.#dispatcher = new Dispatcher({
-      control: { authorizer, clock, audit, insecure },
+      control,
       cluster: () => servers.cluster,
       ...{ metrics, scheduler, clock, logger },
-      ...clientHandlers({ reads, forwarder, follower, operations, latencies, metrics, self, rng, clock }),
+      handlers,
+      forward: async (call, sent) => forward(call, await withOwnAgent({ agent, self, network }, call, sent)),
     });
     this.#self = self;
     this.#api = new HttpApi({ dispatcher: this.#dispatcher, accounts, scheduler, clock, logger }, options.api);
@@ -165,6 +203,7 @@ export class ClientNode {
     this.discovery.start();
     this.#refresh();
     this.#follower.start();
+    this.agent.start();
     this.#slowness.start();
     return url;
   }
@@ -184,6 +223,7 @@ export class ClientNode {
     if (this.#stopping) return;
     this.#stopping = true;
     await this.#api.close();
+    this.agent.stop();
     this.#servers.stop();
     this.#timer?.cancel();
     this.discovery.stop();
@@ -201,4 +241,26 @@ export class ClientNode {
       this.#timer = this.#clock.setTimer(restMs, () => this.#refresh());
     });
   }
+}
+
+/** The agent of a client node, and the way of its Consul API to the servers. */
+function clientAgent(
+  { self, identity, clock, rng, logger }: ClientComponents,
+  { servers, control, hasTokens }: { servers: Servers; control: AccessControl; hasTokens: () => boolean },
+  options: ClientNodeOptions,
+): { agent: Agent; relay: AdapterRelay } {
+  const isUnencrypted = options.isUnencrypted === true;
+  const link = new Relay({ self: self.id, servers, credentials: () => agent.credentials(), isUnencrypted, clock });
+  const agent: Agent = new Agent(
+    { link, name: self.info().name, identity, clock, rng, logger },
+    { ...options.agent, checks: { ...CHECKER_DEFAULTS, ...options.checks } },
+  );
+  const identify: AdapterRelay["identify"] = (caller) => {
+    // Programs made for Consul send their old tokens, also to a cluster that has none.
+    const secret = isUnencrypted && !hasTokens() ? undefined : caller.secret;
+    const auth = new RequestAuth(control, { ...caller, secret }, "relayed");
+    auth.confirm();
+    return { secret, account: hasTokens() ? Promise.resolve(auth.identify()).catch(() => ANONYMOUS) : undefined };
+  };
+  return { agent, relay: { identify, send: (request) => link.send(request) } };
 }

@@ -40,6 +40,7 @@ import type { PeerHandlers } from "../peers/peer-calls.ts";
 import type { Peers } from "../peers/peers.ts";
 import { ForwardedRequests } from "../transport/forwarded.ts";
 import { HttpApi } from "../transport/http-api.ts";
+import { MemberAgents } from "./member-agents.ts";
 import { MemberBackend } from "./member-backend.ts";
 import type { NodeComponents } from "./node-components.ts";
 import type { NodeOptions } from "./node-options.ts";
@@ -74,21 +75,7 @@ export function memberApi(components: NodeComponents, cluster: ClusterParts, opt
   const reads = new Reads({ state, member });
   const writes = memberWrites(self.id, member);
   const recentAudit = new RecentAudit();
-  const unappliedRules = new UnappliedRules({ log, state });
-  const hasUnapplied = (): boolean => log.lastIndex() > state.applied().index;
-  const control: AccessControl = {
-    authorizer: new MemberAuthorizer({
-      ...{ state, clock, readBarrier: async () => reads.ready("linearizable") },
-      hasOldRules: () =>
-        hasUnapplied() && (member.current === null || (member.freshness.isStale && unappliedRules.exist())),
-    }),
-    clock,
-    insecure: options.api.insecure,
-    audit: (record) => {
-      recentAudit.add(record);
-      options.api.audit?.(record);
-    },
-  };
+  const control = memberControl(components, { member, reads, recentAudit }, options);
 
   const watches = new MemberWatches({ state, reads, self, member, clock, scheduler });
   const changes = new ChangeStream({ state, clock });
@@ -128,14 +115,19 @@ export function memberApi(components: NodeComponents, cluster: ClusterParts, opt
   });
   const httpParts = { dispatcher, accounts, scheduler, clock, logger };
   const http = components.createApi?.(httpParts) ?? new HttpApi(httpParts, options.api);
+  const agents = new MemberAgents(components, { member, peers, reads, writes, control }, options);
   const forwarded = new ForwardedRequests({
     dispatcher,
     accounts,
     scheduler,
     applied: (logId) => member.services.gateway.applied(logIdIndex(logId), CLIENT_HOLD_MS),
+    adapter: (needsLeader) => agents.relayedTo(needsLeader),
+    joinAgent: agents.handlers["agent.join"],
   });
   const peerHandlers = {
     "client.request": (bytes, from, closed) => forwarded.answer(bytes, from, closed),
+    "client.relay": (bytes, from, closed) => forwarded.relay(bytes, from, closed),
+    ...agents.handlers,
     "client.cancel": ({ id }, _from, closed) => forwarded.cancel(id, closed),
     "client.service": (call) => clients.service(call),
     "client.services": (call) => clients.services(call),
@@ -152,9 +144,32 @@ export function memberApi(components: NodeComponents, cluster: ClusterParts, opt
     watches.stop();
     followers.stop();
     await http.close();
+    agents.stop();
     changes.wake();
   };
-  return { dispatcher, http, peerHandlers, backend, writes, close };
+  return { dispatcher, http, peerHandlers, backend, agents, writes, close };
+}
+
+function memberControl(
+  { log, state, clock }: NodeComponents,
+  { member, reads, recentAudit }: { member: MemberState; reads: Reads; recentAudit: RecentAudit },
+  { api }: NodeOptions,
+): AccessControl {
+  const unappliedRules = new UnappliedRules({ log, state });
+  const hasUnapplied = (): boolean => log.lastIndex() > state.applied().index;
+  return {
+    authorizer: new MemberAuthorizer({
+      ...{ state, clock, readBarrier: async () => reads.ready("linearizable") },
+      hasOldRules: () =>
+        hasUnapplied() && (member.current === null || (member.freshness.isStale && unappliedRules.exist())),
+    }),
+    clock,
+    insecure: api.insecure,
+    audit: (record) => {
+      recentAudit.add(record);
+      api.audit?.(record);
+    },
+  };
 }
 
 function memberWrites(self: NodeId, member: ClusterParts["member"]): Writes {

@@ -27,6 +27,7 @@ import { TransferTarget } from "../cluster/membership/transfer-target.ts";
 import { Accounts } from "../dispatch/accounts.ts";
 import { ClusterEventReporter } from "../features/admin/cluster-event-reporter.ts";
 import { leaderView } from "../features/admin/members-report.ts";
+import { AgentWatch } from "../features/agents/agent-watch.ts";
 import { HealthMonitor } from "../features/health/health-monitor.ts";
 import { LeaseKeeper } from "../features/leases/lease-keeper.ts";
 import { Gateway } from "../gateway/gateway.ts";
@@ -35,6 +36,7 @@ import { Metrics } from "../metrics/metrics.ts";
 import { SlownessMonitor } from "../metrics/slowness-monitor.ts";
 import type { PeerHandlers } from "../peers/peer-calls.ts";
 import { Peers } from "../peers/peers.ts";
+import type { MemberAgents } from "./member-agents.ts";
 import { type MemberApi, memberApi } from "./member-api.ts";
 import type { NodeComponents } from "./node-components.ts";
 import type { NodeOptions } from "./node-options.ts";
@@ -126,6 +128,11 @@ export class MemberNode {
     return this.#api.backend;
   }
 
+  /** Its own agent, and its part in those of client nodes. */
+  get agents(): Pick<MemberAgents, "own" | "joinFor" | "adapter"> {
+    return this.#api.agents;
+  }
+
   /** Writes a command of the node itself, without access control. @throws DisterError as {@link Gateway.write}. */
   write(command: Command): Promise<CommandOutcome> {
     return this.#api.writes.write(command);
@@ -159,7 +166,7 @@ export class MemberNode {
       "lease.renew": (ids) => member.services.leases.renewAsLeader(ids),
       "lease.left": (id) => member.services.leases.leftAsLeader(id),
 
-      "health.votes": ({ votes }, from) => member.services.health.receiveVotes(from.id, votes),
+      "health.votes": (request, from) => member.services.health.receiveVotes(from.id, request),
       "health.report": async (reports) => {
         await member.services.health.report(reports);
         return state.serviceLogId();
@@ -277,10 +284,12 @@ export class MemberNode {
     );
     const leases = new LeaseKeeper({ raft, state, gateway, peers, clock, logger });
     self.setRaftRole(() => this.#member.status?.raftRole ?? RAFT_ROLE.follower);
-    const tasks = [membership, health, comparison, leases];
+    const agents = new AgentWatch({ raft, state, agents: this.#api.agents.registry, gateway, clock, logger });
+    const tasks = [membership, health, comparison, leases, agents];
     const settled = gateway.readBarrier(raft.staleMs).catch(() => undefined);
     this.#member.enter({ raft, membership, isUp, gateway, health, leases, settled, tasks });
     for (const task of tasks) task.start();
+    if (!this.#stopping) this.#api.agents.own.start();
     // This node can have been elected meanwhile.
     this.#onStatus(raft.status());
   }

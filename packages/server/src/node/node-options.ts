@@ -1,6 +1,7 @@
 import type { RaftOptions } from "@dister/raft";
 import type { HelloAddress } from "../cluster/discovery/peer-address.ts";
 import type { CleanupPolicy } from "../cluster/membership/membership-update.ts";
+import type { AgentOptions } from "../features/agents/agent.ts";
 import type { HealthOptions } from "../features/health/health-monitor.ts";
 import type { GatewayOptions } from "../gateway/gateway.ts";
 import type { ApiOptions } from "../transport/http-api.ts";
@@ -18,6 +19,7 @@ export interface NodeOptions {
   /** Automatic removal of dead members. Default: never. */
   readonly cleanup?: CleanupPolicy;
   readonly checks?: Partial<HealthOptions>;
+  readonly agent?: AgentOptions;
   readonly gateway?: Partial<GatewayOptions>;
   /** Key of the group. It encrypts the passwords of checks in backups, which omit them without it. */
   readonly secret?: string;

@@ -12,6 +12,7 @@ import {
 } from "@dister/types";
 import { FoundingProposalSchema, NamesSchema, NodeInfoSchema, ServiceReportsSchema } from "@dister/types/schemas";
 import * as z from "zod";
+import { type AgentChecks, AgentJoinSchema, AgentSyncSchema, AgentVotesSchema } from "./agent-messages.ts";
 import {
   CLIENT_ATTEMPT_MS,
   type Confirmed,
@@ -75,6 +76,19 @@ export const PEER_CALLS = Object.freeze({
   },
   /** A request of the API, with the rights of the token in it. */
   "client.request": { from: "node", request: "bytes", reply: reply<Uint8Array>(), timeoutMs: CLIENT_ATTEMPT_MS },
+  /** A request of the Consul API, likewise. */
+  "client.relay": { from: "node", request: "bytes", reply: reply<Uint8Array>(), timeoutMs: 8_000 },
+  /** Gives an agent a lease and a node in the catalog, unless it has them. Replies with its id. */
+  "agent.join": { from: "node", request: AgentJoinSchema, reply: reply<string>(), timeoutMs: 3_000 },
+  /** Renews the lease of an agent, and replies when its checks have another version or the wait is over. */
+  "agent.sync": { from: "node", request: AgentSyncSchema, reply: reply<AgentChecks>(), timeoutMs: 2_000 },
+  /** As `health.votes`, at any member. */
+  "agent.votes": {
+    from: "node",
+    request: AgentVotesSchema,
+    reply: reply<{ readonly wantsAll: boolean }>(),
+    timeoutMs: 2_000,
+  },
   /** The caller of a forwarded request is gone. */
   "client.cancel": {
     from: "node",
@@ -186,11 +200,11 @@ export const PEER_CALLS = Object.freeze({
     reply: reply<readonly (readonly [id: LeaseId, leftMs: number | null])[]>(),
     timeoutMs: 3_000,
   },
-  /** The check results of an observer. `wantsAll`: the leader has none of this observer and requests all. */
+  /** The check results of the caller, or of an agent. `wantsAll`: the leader has none of this observer and requests all. */
   "health.votes": {
     from: "member",
     at: "leader",
-    request: z.object({ votes: z.array(ObserverReportSchema) }),
+    request: z.object({ votes: z.array(ObserverReportSchema), agent: z.string().optional() }),
     reply: reply<{ readonly wantsAll: boolean }>(),
     timeoutMs: 1_500,
   },
@@ -225,6 +239,8 @@ type Calls = typeof PEER_CALLS;
 export type PeerCall = keyof Calls;
 /** The calls that only the leader handles. */
 export type LeaderCall = { [N in PeerCall]: Calls[N] extends { at: "leader" } ? N : never }[PeerCall];
+/** The calls of an agent. */
+export type AgentCall = Extract<PeerCall, `agent.${string}`>;
 /** The calls that a client node handles. */
 export type ClientNodeCall = "peers";
 

@@ -19,6 +19,8 @@ it("a client node cannot cancel the request of another one with the same ids", a
     scheduler,
     accounts: new Accounts(new ManualClock()),
     applied: async () => {},
+    adapter: () => Promise.reject(new Error("no adapter")),
+    joinAgent: async () => "",
   });
   const head = { id: 1, operation: "kv.get", route: "GET /kv", query: {}, minLogId: 0 };
   const [own, other] = [new AbortController().signal, new AbortController().signal];

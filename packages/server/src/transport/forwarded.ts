@@ -1,12 +1,24 @@
-import { DisterError, isOperationName, type LogId, type NodeInfo, ROUTES, type Scheduler } from "@dister/types";
+import {
+  type AdapterReply,
+  type AdapterRequest,
+  DisterError,
+  type HttpAdapter,
+  isOperationName,
+  LIMITS,
+  type LogId,
+  type NodeInfo,
+  ROUTES,
+  type Scheduler,
+} from "@dister/types";
 import { parseOrThrow } from "@dister/types/schemas";
 import { z } from "zod";
 import type { Accounts } from "../dispatch/accounts.ts";
-import { CallAccount } from "../dispatch/call-account.ts";
+import { CallAccount, SMALL_REPLY_BYTES } from "../dispatch/call-account.ts";
 import type { Dispatcher } from "../dispatch/dispatcher.ts";
 import { encodeInSlices, isSmall } from "../dispatch/json-chunks.ts";
 import { countValues } from "../dispatch/json-text.ts";
 import type { Reply } from "../dispatch/request.ts";
+import { type AgentJoin, AgentJoinSchema } from "../peers/agent-messages.ts";
 
 const ForwardedSchema = z.object({
   /** Unique among the attempts of its client node. */
@@ -24,10 +36,28 @@ const ForwardedSchema = z.object({
 /** A request that a client node forwards to a server, without its body. */
 export type Forwarded = z.output<typeof ForwardedSchema>;
 
-const HEAD_LENGTH_BYTES = 4;
+/** A request of the Consul API that a client node relays, without its body. */
+const RelayedSchema = z.object({
+  id: z.int(),
+  method: z.string(),
+  url: z.string(),
+  secret: z.string().optional(),
+  agent: AgentJoinSchema,
+  /** A server without a leader refuses it at once, so that another one can be tried. */
+  needsLeader: z.boolean(),
+});
 
-/** Format: length of the head (4 bytes), head as JSON, body. The reply is a {@link Reply} as JSON. */
-export function encodeForwarded(head: Forwarded, body: Uint8Array): Uint8Array {
+const RelayedReplySchema = z.object({ status: z.int(), headers: z.record(z.string(), z.string()) });
+
+const HEAD_LENGTH_BYTES = 4;
+/** Largest relayed body; the rest of its frame is for the heads. */
+const RELAYED_BYTES_MAX = LIMITS.frameBytesMax - 64 * 1024;
+
+/** Format: length of the head (4 bytes), head as JSON, body. The reply is a {@link Reply} as JSON; that of a relayed request has this format, too. */
+export function encodeForwarded(
+  head: Forwarded | z.output<typeof RelayedSchema | typeof RelayedReplySchema>,
+  body: Uint8Array,
+): Uint8Array {
   const json = Buffer.from(JSON.stringify(head));
   const length = Buffer.allocUnsafe(HEAD_LENGTH_BYTES);
   length.writeUInt32BE(json.length);
@@ -40,6 +70,9 @@ interface ForwardedRequestsParts {
   readonly accounts: Accounts;
   /** Resolves when the state of this node includes a log id. */
   readonly applied: (logId: LogId) => Promise<void>;
+  /** @throws DisterError while this node has no adapter, or no leader although one is needed. */
+  readonly adapter: (needsLeader: boolean) => Promise<HttpAdapter>;
+  readonly joinAgent: (agent: AgentJoin, from: NodeInfo) => Promise<string>;
 }
 
 interface Client {
@@ -65,17 +98,9 @@ export class ForwardedRequests {
     const { operation, query, secret, requestId, attemptId, waitMsMax } = head;
     const route = isOperationName(operation) && ROUTES[operation].routes.find((one) => one === head.route);
     if (!route) throw new DisterError("DISTER_ERR_ROUTE", { method: "operation", path: operation.slice(0, 200) });
-    const { dispatcher, applied, accounts } = this.#parts;
-    const client = this.#clients.get(closed) ?? { name: `client node at ${from.ip}`, open: new Map() };
-    const [{ open }, gone] = [client, new AbortController()];
-    const close = (): void =>
-      gone.abort(new DisterError("DISTER_ERR_BUSY", { what: "the server", limit: "its accounts" }));
-    const account = new CallAccount(accounts, { key: client, close }, bytes.length - body.length);
+    const { dispatcher, applied } = this.#parts;
+    const { account, gone, end } = this.#open({ id: head.id, bytes: bytes.length - body.length }, from, closed);
     let encoded!: Uint8Array;
-    const abort = (): void => gone.abort();
-    this.#clients.set(closed, client);
-    open.set(head.id, gone);
-    closed.addEventListener("abort", abort);
     try {
       await applied(head.minLogId);
       await dispatcher.dispatch({
@@ -86,10 +111,7 @@ export class ForwardedRequests {
           return gone.signal;
         },
         body: (limits) => {
-          const { bytesMax: allowed } = limits;
-          if (body.length > allowed)
-            throw new DisterError("DISTER_ERR_TOO_LARGE", { field: "body", bytes: body.length, allowed });
-          account.setBody(body.length, { valuesMax: countValues(body, limits) });
+          acceptBody(body, { bytesMax: limits.bytesMax, valuesMax: () => countValues(body, limits) }, account);
           return body.length === 0 ? undefined : body;
         },
         send: async (reply) => {
@@ -98,9 +120,73 @@ export class ForwardedRequests {
       });
       return encoded;
     } finally {
-      closed.removeEventListener("abort", abort);
-      if (open.get(head.id) === gone) open.delete(head.id);
+      end();
     }
+  }
+
+  /** Answers a request of the Consul API for the node that has relayed it. @throws DisterError if it was not executed. */
+  async relay(bytes: Uint8Array, from: NodeInfo, closed: AbortSignal): Promise<Uint8Array> {
+    const { head, body } = decodeHead(bytes, RelayedSchema);
+    const { method, url, secret, agent } = head;
+    const { scheduler, joinAgent } = this.#parts;
+    const { account, gone, end } = this.#open({ id: head.id, bytes: bytes.length - body.length }, from, closed);
+    const request: AdapterRequest = {
+      ...{ method, url, headers: {}, signal: gone.signal },
+      caller: { secret, address: from.ip, channel: "peer" },
+      node: { name: agent.name, address: from.ip },
+      joinAgent: () => joinAgent(agent, from),
+      admit: (caller, effect) => account.open(caller, effect),
+      hold: () => account.wait(),
+      body: async (bytesMax) => acceptBody(body, { bytesMax, valuesMax: () => body.length }, account),
+      turn: async () => scheduler.next(account.caller),
+    };
+    try {
+      const adapter = await this.#parts.adapter(head.needsLeader);
+      const reply = await adapter.handle(request);
+      return await this.#encodeRelayed(reply, account).catch((error: unknown) => {
+        account.sent();
+        return this.#encodeRelayed(adapter.errorReply(error), account);
+      });
+    } finally {
+      account.end();
+      end();
+    }
+  }
+
+  /** Registers a request until `end`, so that its client node can cancel it. */
+  #open({ id, bytes }: { id: number; bytes: number }, from: NodeInfo, closed: AbortSignal) {
+    const client = this.#clients.get(closed) ?? { name: `client node at ${from.ip}`, open: new Map() };
+    const [{ open }, gone] = [client, new AbortController()];
+    const close = (): void =>
+      gone.abort(new DisterError("DISTER_ERR_BUSY", { what: "the server", limit: "its accounts" }));
+    const abort = (): void => gone.abort();
+    this.#clients.set(closed, client);
+    open.set(id, gone);
+    closed.addEventListener("abort", abort);
+    const end = (): void => {
+      closed.removeEventListener("abort", abort);
+      if (open.get(id) === gone) open.delete(id);
+    };
+    return { account: new CallAccount(this.#parts.accounts, { key: client, close }, bytes), gone, end };
+  }
+
+  async #encodeRelayed({ status, headers, body }: AdapterReply, account: CallAccount): Promise<Uint8Array> {
+    if (body instanceof Uint8Array) return encodeForwarded({ status, headers }, body);
+    const { scheduler } = this.#parts;
+    const parts: string[] = [];
+    let bytes = 0;
+    for (const part of body) {
+      const added = Buffer.byteLength(part);
+      parts.push(part);
+      bytes += added;
+      if (bytes > RELAYED_BYTES_MAX) {
+        const field = "reply through a client node (ask for less, or a server)";
+        throw new DisterError("DISTER_ERR_TOO_LARGE", { field, bytes, allowed: RELAYED_BYTES_MAX });
+      }
+      if (bytes > SMALL_REPLY_BYTES) account.sending(added);
+      if (scheduler.isBusy) await scheduler.next(account.caller);
+    }
+    return encodeForwarded({ status, headers }, Buffer.from(parts.join("")));
   }
 
   /** Ends a request whose caller has left its client node. */
@@ -117,7 +203,28 @@ export class ForwardedRequests {
   }
 }
 
+function acceptBody(
+  body: Uint8Array,
+  limits: { bytesMax: number; valuesMax: () => number },
+  account: CallAccount,
+): Uint8Array {
+  const { bytesMax: allowed } = limits;
+  if (body.length > allowed)
+    throw new DisterError("DISTER_ERR_TOO_LARGE", { field: "body", bytes: body.length, allowed });
+  account.setBody(body.length, { valuesMax: limits.valuesMax() });
+  return body;
+}
+
 export function decodeForwarded(bytes: Uint8Array): { head: Forwarded; body: Uint8Array } {
+  return decodeHead(bytes, ForwardedSchema);
+}
+
+export function decodeRelayedReply(bytes: Uint8Array): AdapterReply {
+  const { head, body } = decodeHead(bytes, RelayedReplySchema);
+  return { ...head, body };
+}
+
+function decodeHead<Head>(bytes: Uint8Array, schema: z.ZodType<Head>): { head: Head; body: Uint8Array } {
   const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   let json: unknown;
   let end: number;
@@ -127,5 +234,5 @@ export function decodeForwarded(bytes: Uint8Array): { head: Forwarded; body: Uin
   } catch (cause) {
     throw new DisterError("DISTER_ERR_MESSAGE", { reason: "not a forwarded request" }, { cause });
   }
-  return { head: parseOrThrow(ForwardedSchema, json, "request"), body: buffer.subarray(end) };
+  return { head: parseOrThrow(schema, json, "request"), body: buffer.subarray(end) };
 }

@@ -13,7 +13,7 @@ export function startCheckTimers({ state: { services, logTimeMs } }: Context): n
       if (record.type !== "ttl" && !instance.checks?.some(({ type }) => type === "ttl")) continue;
       const definitions = checksOf(record, instance);
       const checkStates = instance.checkStates.map((check, at) => {
-        const { type, ttl } = definitions[at]!;
+        const { type, ttl } = definitions[at] ?? {};
         if (type !== "ttl" || check.status === "critical" || check.endsAtMs !== undefined) return check;
         started++;
         // Definitions are not validated while they are applied, but the row must be encodable.

@@ -1,5 +1,6 @@
-import { isRedacted, nodeIdentity, SECRET_NODE_FIELDS, secretAudience, worstStatus } from "@dister/model";
+import { isAgentDown, isRedacted, nodeIdentity, SECRET_NODE_FIELDS, secretAudience, worstStatus } from "@dister/model";
 import {
+  AGENT_CHECK,
   type Check,
   type CheckState,
   checksOf,
@@ -47,6 +48,7 @@ export function registered(
   const checkStates = checksOf(settings, config).map(
     ({ id }) => old?.checkStates.find((check) => check.id === id) ?? unknownCheck(id),
   );
+  if (old !== undefined && isAgentDown(old) && old.agent === config.agent) checkStates.push(old.checkStates.at(-1)!);
   const isSame = old !== undefined && nodeIdentity(settings, config) === nodeIdentity({ type: oldType }, old);
   const keepsStatus = old?.checked && checkStates.length > 0;
   const isDrained = draining === true || (old?.operatorMode !== undefined && old.lease === config.lease);
@@ -66,14 +68,32 @@ export function registered(
 
 /** Returns an instance after a result of one of its checks; the same object if nothing changes. */
 export function withResult(old: ServiceInstance, change: StatusChange, cause: Cause): ServiceInstance {
+  if (change.check === AGENT_CHECK) return withAgentResult(old, change, cause);
   const check = old.checkStates.find(({ id }) => id === change.check);
   if (check === undefined || old.definedIndex !== change.definedIndex) return old;
   const next = withDerivedStatus(withCheck(old, check, checkAfter(check, change, cause)), cause);
-  if (change.status === "unknown" && next.checked && next.checkStates.every(({ status }) => status === "unknown")) {
-    const { warning: _warning, ...rest } = next;
-    return { ...rest, ...unchecked(rest) };
-  }
+  if (change.status === "unknown" && next.checked && next.checkStates.every(({ status }) => status === "unknown"))
+    return asUnchecked(next);
   return change.reachable && next.failedAtMs > 0 ? { ...next, failedAtMs: 0, retained: false } : next;
+}
+
+/** Adds the check of an agent that is down, or removes it. */
+function withAgentResult(old: ServiceInstance, change: StatusChange, cause: Cause): ServiceInstance {
+  const isDown = change.status === "critical";
+  if (old.agent === undefined || old.definedIndex !== change.definedIndex || isDown === isAgentDown(old)) return old;
+  if (isDown) {
+    const checkStates = [...old.checkStates, checkAfter(unknownCheck(AGENT_CHECK), change, cause)];
+    return withDerivedStatus({ ...old, checkStates }, cause);
+  }
+  // Its checks get the whole time of `forget` to pass again.
+  const next = { ...old, checkStates: old.checkStates.slice(0, -1), statusChangedAtMs: cause.timeMs };
+  return next.checkStates.every(({ status }) => status === "unknown")
+    ? asUnchecked(next)
+    : withDerivedStatus(next, cause);
+}
+
+function asUnchecked({ warning: _warning, ...instance }: ServiceInstance): ServiceInstance {
+  return { ...instance, ...unchecked(instance) };
 }
 
 /** Returns an instance in a new mode; the same object if nothing changes. */
@@ -149,7 +169,8 @@ function unknownCheck(id: string): CheckState {
 export function withSecrets(given: InstanceConfig, { settings, old, oldType }: InstanceContext): InstanceConfig {
   const parts = [given, ...(given.checks ?? [])];
   if (!parts.some((part) => SECRET_NODE_FIELDS.some((field) => isRedacted(field, part[field])))) return given;
-  const audience = (check: Check, { member }: InstanceConfig) => secretAudience(check.type, { ...check, member });
+  const audience = (check: Check, { member, agent }: InstanceConfig) =>
+    secretAudience(check.type, { ...check, member, agent });
   const findStored = (check: Check): Check | undefined =>
     old &&
     checksOf({ type: oldType }, old).find(

@@ -1,4 +1,4 @@
-import { instanceKey } from "@dister/model";
+import { instanceKey, isAgentDown } from "@dister/model";
 import {
   CHECK_STATUSES,
   type CheckState,
@@ -52,7 +52,7 @@ const INSTANCE_STATUS = struct<InstanceStatus>({
   statusChangedAtMs: uint(),
   sinceMs: uint(),
   failedAtMs: uint(),
-  checkStates: list(CHECK_STATE, LIMITS.instanceChecksMax),
+  checkStates: list(CHECK_STATE, LIMITS.instanceChecksMax + 1),
   ...WRITERS,
   operatorMode: optional(choice(INSTANCE_MODES)),
 });
@@ -98,7 +98,8 @@ function restoreInstance(state: ServicesState, row: InstanceRow): void {
   const instance: ServiceInstance = { ...parseDefinition(row.definition), ...row.state };
   if (instance.id !== row.id) throw new BytesError("instance has a different id");
   const checkCount = instance.checks?.length ?? (record.type === undefined ? 0 : 1);
-  if (instance.checkStates.length !== checkCount) throw new BytesError("instance has a different number of checks");
+  if (instance.checkStates.length !== checkCount + Number(isAgentDown(instance)))
+    throw new BytesError("instance has a different number of checks");
   if (instance.lease !== undefined) assertLeaseRestored(state, Number(instance.lease));
   state.services.setInstance({ service: row.service, instance, bytes: Buffer.byteLength(row.definition) });
 }

@@ -10,7 +10,7 @@ const RULE = new RegExp(`^(?:${RIGHTS.join("|")}|(?:${PREFIX_RIGHTS.join("|")}) 
 const TEN_YEARS_MS = 3_650 * 86_400_000;
 
 export const RuleSchema = chars(LIMITS.keyBytesMax)
-  .regex(RULE, { error: `one of ${RIGHTS.join(", ")}; the first four optionally with a space and a prefix` })
+  .regex(RULE, { error: `one of ${RIGHTS.join(", ")}; the first five optionally with a space and a prefix` })
   .refine((rule) => rule.isWellFormed() && !rule.endsWith("*"), { error: "a prefix of well-formed text, without *" })
   .transform((rule) => rule as Rule);
 

@@ -1,7 +1,7 @@
 import { type LeaseId, type LogId, NEW_LEASE } from "./ids.ts";
 
-/** Rights that a rule can limit to names with a prefix. Locks count as keys of the same name. */
-export const PREFIX_RIGHTS = Object.freeze(["kv:read", "kv:write", "service:read", "service:write"] as const);
+/** Rights that a rule can limit to names with a prefix. Locks count as keys of the same name; `agent` has names of nodes. */
+export const PREFIX_RIGHTS = Object.freeze(["kv:read", "kv:write", "service:read", "service:write", "agent"] as const);
 /** All rights. None includes another one. */
 export const RIGHTS = Object.freeze([...PREFIX_RIGHTS, "checks", "observe", "operate", "admin"] as const);
 export type Right = (typeof RIGHTS)[number];

@@ -1,6 +1,9 @@
 import type { LeaseId, LogId, NodeId } from "../base/ids.ts";
 import type { InstanceName } from "../services/commands.ts";
 
+/** In place of the id of a check: a lease depends only on the existence of the instance. */
+export const NO_CHECK = "no check";
+
 /** An instance on which a lease depends. */
 export interface LeaseDependency extends InstanceName {
   /** Id of the only check that counts; default: the status of the instance. */

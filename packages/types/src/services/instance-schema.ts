@@ -206,6 +206,11 @@ const InstanceFieldsSchema = z
       .refine(isHexId, { error: "the id of a member, 16 hexadecimal digits" })
       .optional()
       .describe("Member that checks a loopback address; default: the node that receives the registration."),
+    agent: z
+      .string()
+      .refine(isHexId, { error: "the id of an agent, 16 hexadecimal digits" })
+      .optional()
+      .describe("Agent that runs the checks; the instance is critical while it is down. Set by that agent."),
     lease: z
       .union([z.string(), z.number()], { error: "the id of a lease" })
       .transform((id) => String(Number(id)))

@@ -13,6 +13,9 @@ export type CheckStatus = (typeof CHECK_STATUSES)[number];
 /** State of an instance for its users: the mode if it is not `active`, otherwise the status of its checks. */
 export type InstanceState = CheckStatus | "draining" | "maintenance";
 
+/** Id of the critical check that an instance has while its agent is down. Ids of other checks have no spaces. */
+export const AGENT_CHECK = "agent lease";
+
 /** The replicated result of one check. */
 export interface CheckState {
   /** As in `checksOf`: "1" for the check of the type of a service. */
@@ -38,7 +41,7 @@ export interface Writers {
 
 /** An instance in the state machine: its definition and its state. */
 export interface ServiceInstance extends Omit<InstanceConfig, "draining">, Writers {
-  /** One for each check, in the order of their definitions. */
+  /** One for each check, in the order of their definitions; while its agent is down, followed by {@link AGENT_CHECK}. */
   readonly checkStates: readonly CheckState[];
   /** The worst status of its checks. It does not change while that is unknown, and starts as configured in `start`. */
   readonly status: Status;

@@ -9,6 +9,14 @@ export interface AdapterRequest {
   readonly headers: Readonly<Record<string, string | string[] | undefined>>;
   /** With the token of the header `Authorization`. */
   readonly caller: Caller;
+  /** The client node that has relayed the request; default: this member has received it. */
+  readonly node?: { readonly name: string; readonly address: string } | undefined;
+  /**
+   * Returns the id of the agent of the caller's machine, after it has a lease and is a node of the catalog. Absent if the caller
+   * is on another machine than a member.
+   * @throws DisterError `DISTER_ERR_FORBIDDEN`, `DISTER_ERR_CONFLICT`, and as a write.
+   */
+  readonly joinAgent?: (() => Promise<string>) | undefined;
   /** Aborts when the client has disconnected. */
   readonly signal: AbortSignal;
   /**
@@ -50,4 +58,29 @@ export interface HttpAdapter {
   errorReply(error: unknown): AdapterReply;
   /** Fails all waiting requests. */
   stop(): void;
+}
+
+/** A request that a client node sends to the adapter of a server. */
+export interface RelayedRequest extends Pick<AdapterRequest, "method" | "url" | "signal"> {
+  readonly secret: string | undefined;
+  readonly body: Uint8Array;
+  /** Milliseconds for which the server can hold it on purpose. */
+  readonly waitMs: number;
+  /** The URL for further attempts; absent if the request must not be executed twice. */
+  readonly repeatUrl?: string | undefined;
+}
+
+/** A client node as an adapter uses it. */
+export interface AdapterRelay {
+  /**
+   * Verifies the channel of a caller; the server verifies its token.
+   * @returns its account, and the token to send.
+   * @throws DisterError `DISTER_ERR_FORBIDDEN`, `DISTER_ERR_TOKEN`.
+   */
+  identify(caller: Caller): { account: AccountName | Promise<AccountName>; secret: string | undefined };
+  /**
+   * Returns the reply of a server, of another one if the first has failed.
+   * @throws DisterError `DISTER_ERR_NO_SERVER`, `DISTER_ERR_UNKNOWN_OUTCOME`, `DISTER_ERR_CANCELED`.
+   */
+  send(request: RelayedRequest): Promise<AdapterReply>;
 }

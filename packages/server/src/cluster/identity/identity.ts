@@ -28,6 +28,8 @@ export interface Identity {
   readonly accepted: FoundingProposal | null;
   /** The log was created. From now on, an empty log folder means lost votes and entries. */
   readonly logMade: boolean;
+  /** The secret with which the node proves to be one agent; absent until it first needs to. */
+  readonly agentKey?: string;
 }
 
 const FORMAT = 1;
@@ -114,6 +116,11 @@ export class IdentityFile {
     });
   }
 
+  /** Keeps an existing key. */
+  setAgentKey(agentKey: string): Promise<void> {
+    return this.#update((identity) => (identity.agentKey === undefined ? { ...identity, agentKey } : identity));
+  }
+
   /** Blocks until it is durable; for the start. */
   setLogMade(): void {
     if (!this.#identity.logMade) this.#save({ ...this.#identity, logMade: true });
@@ -165,8 +172,10 @@ function encodeIdentity(identity: Identity): Uint8Array {
 }
 
 /** CRC-32 of the fields in a fixed order, eight hexadecimal digits. */
-function checkOf({ nodeId, group, clusterId, accepted, logMade }: Identity): string {
-  return crc32(JSON.stringify([nodeId, group, clusterId, accepted, logMade]))
+function checkOf({ nodeId, group, clusterId, accepted, logMade, agentKey }: Identity): string {
+  return crc32(
+    JSON.stringify([nodeId, group, clusterId, accepted, logMade, ...(agentKey === undefined ? [] : [agentKey])]),
+  )
     .toString(16)
     .padStart(8, "0");
 }
@@ -182,12 +191,19 @@ function readIdentity(fileSystem: FileSystem, path: string): Identity {
   try {
     const text = new TextDecoder("utf-8", { fatal: true }).decode(bytes);
     const read = JSON.parse(text) as Identity & { format: number; check: string };
-    const { nodeId, group, clusterId, accepted, logMade } = read;
+    const { nodeId, group, clusterId, accepted, logMade, agentKey } = read;
     if (read.format !== FORMAT) throw new Error(`format ${read.format}, this version reads ${FORMAT}`);
     if (!isHexId(nodeId) || typeof group !== "string" || typeof logMade !== "boolean")
       throw new Error("missing or invalid field");
     if (clusterId !== "" && !isHexId(clusterId)) throw new Error("invalid cluster id");
-    const identity = { nodeId, group, clusterId, accepted: accepted ?? null, logMade };
+    const identity = {
+      nodeId,
+      group,
+      clusterId,
+      accepted: accepted ?? null,
+      logMade,
+      ...(agentKey !== undefined && { agentKey }),
+    };
     // An id with a wrong digit is still valid, so only the checksum detects it.
     if (read.check !== checkOf(identity)) throw new Error("damaged file: wrong checksum");
     return identity;

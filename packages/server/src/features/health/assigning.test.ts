@@ -74,7 +74,7 @@ class Bench extends OneService {
   /** Another observer sends its result to this node, the leader. */
   async sendReport(observer: NodeId, id: string, status: 0 | 1): Promise<void> {
     const vote = { key: `${this.service.name}/${id}`, definedIndex: 1, status, output: "", latencyMs: null, checks: 1 };
-    this.monitor.receiveVotes(observer, [vote]);
+    this.monitor.receiveVotes(observer, { votes: [vote] });
   }
 
   pass(ms: number): Promise<void> {

@@ -9,8 +9,8 @@ import {
   probeFor,
   sharedLookup,
 } from "@dister/health";
-import { type Clock, invariant, type Logger, type Rng, type Status } from "@dister/types";
-import type { KnownCheck } from "./instances.ts";
+import { type Clock, invariant, LIMITS, type Logger, type Rng, type Status } from "@dister/types";
+import type { AssignedCheck } from "../../peers/agent-messages.ts";
 import type { ObserverReport } from "./observer-reports.ts";
 
 /** Settings for the checks of this node. */
@@ -27,8 +27,16 @@ export interface CheckerOptions {
   readonly jitter: number;
 }
 
+export const CHECKER_DEFAULTS: CheckerOptions = Object.freeze({
+  custom: "off",
+  targets: [],
+  secureContext: null,
+  jitter: 0.1,
+  openMax: LIMITS.checksOpenMax,
+});
+
 interface Target extends CheckTarget {
-  readonly known: KnownCheck;
+  readonly known: AssignedCheck;
 }
 
 /** Runs the checks that are assigned to this node and keeps their results. */
@@ -64,7 +72,7 @@ export class Checker {
   }
 
   /** Starts or updates a check. With an unchanged definition it keeps its counters. */
-  set(known: KnownCheck): void {
+  set(known: AssignedCheck): void {
     const target = targetOf(known);
     this.#targets.set(known.key, target);
     this.#scheduler.update([target], []);
@@ -107,7 +115,7 @@ export class Checker {
   }
 }
 
-function targetOf(known: KnownCheck): Target {
+function targetOf(known: AssignedCheck): Target {
   const { key, instance, definition } = known;
   return {
     key,
@@ -123,7 +131,7 @@ function targetOf(known: KnownCheck): Target {
   };
 }
 
-function publishedStatus({ published: { status } }: KnownCheck): Status | null {
+function publishedStatus({ published: { status } }: AssignedCheck): Status | null {
   if (status === "unknown") return null;
   return status === "critical" ? 0 : 1;
 }

@@ -1,4 +1,5 @@
 import { isReachable } from "@dister/health";
+import { isAgentDown } from "@dister/model";
 import type { PeerProgress } from "@dister/raft";
 import {
   type Clock,
@@ -86,15 +87,18 @@ export class HealthAggregator {
     this.schedule(key);
   }
 
-  /** @returns true if the observer should send all its reports, because the previous ones are not known here. */
-  record(observer: NodeId, votes: readonly ObserverReport[]): boolean {
+  /**
+   * @param isAgent - it is not trusted: its reports of unknown checks are dropped.
+   * @returns true if the observer should send all its reports, because the previous ones are not known here.
+   */
+  record(observer: NodeId, votes: readonly ObserverReport[], isAgent = false): boolean {
     const isNew = !this.#reportedMs.has(observer);
     this.#reportedMs.set(observer, this.#parts.clock.nowMs());
     const { instances, observersOf } = this.#parts;
     for (const vote of votes) {
       // A former observer continues a check until it has assigned all of them again.
       const known = instances.check(vote.key);
-      if (known !== undefined && !observersOf(known).includes(observer)) continue;
+      if (known === undefined ? isAgent : !observersOf(known).includes(observer)) continue;
       this.#reports.record(observer, vote);
       this.schedule(vote.key);
     }
@@ -125,6 +129,8 @@ export class HealthAggregator {
     const observers = this.#parts.observersOf(known);
     const votes = this.#votesOf(known, observers);
     const status = majorityStatus(votes, observers.length);
+    // So that an instance needs new results when its machine returns.
+    if (status === null && isAgentDown(known.instance)) return { status: "critical", output: "the agent is down" };
     if (status === null) return this.#uncheckedOf(observers);
     const notPassing = votes.filter(([, vote]) => vote.warning || vote.status === STATUS.dead);
     const warning = status === STATUS.alive && 2 * notPassing.length > observers.length;

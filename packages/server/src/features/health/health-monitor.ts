@@ -5,7 +5,6 @@ import {
   type Clock,
   DisterError,
   type InstanceChecks,
-  LIMITS,
   type Logger,
   NO_MEMBERSHIP,
   type NodeId,
@@ -21,9 +20,10 @@ import {
 } from "@dister/types";
 import type { ServiceReport } from "@dister/types/schemas";
 import type { LeaderGateway } from "../../gateway/leader-timers.ts";
+import type { PeerRequest } from "../../peers/peer-calls.ts";
 import type { Peers } from "../../peers/peers.ts";
 import type { LatenciesMs } from "../services/latency-cache.ts";
-import { Checker, type CheckerOptions } from "./checker.ts";
+import { CHECKER_DEFAULTS, Checker, type CheckerOptions } from "./checker.ts";
 import { HealthAggregator, REACHABLE_STATE_VERSION } from "./health-aggregator.ts";
 import { Instances, instanceKey, type KnownCheck } from "./instances.ts";
 import { meanLatencyMs, type ObserverReport } from "./observer-reports.ts";
@@ -46,15 +46,7 @@ export interface HealthOptions extends CheckerOptions {
   readonly dampingMs: number;
 }
 
-export const HEALTH_DEFAULTS: HealthOptions = Object.freeze({
-  custom: "off",
-  targets: [],
-  secureContext: null,
-  observers: 1,
-  dampingMs: 5_000,
-  jitter: 0.1,
-  openMax: LIMITS.checksOpenMax,
-});
+export const HEALTH_DEFAULTS: HealthOptions = Object.freeze({ ...CHECKER_DEFAULTS, observers: 1, dampingMs: 5_000 });
 
 export interface HealthParts {
   readonly self: NodeId;
@@ -145,8 +137,8 @@ export class HealthMonitor {
   }
 
   /** Handles `health.votes`. */
-  receiveVotes(from: NodeId, votes: readonly ObserverReport[]): { wantsAll: boolean } {
-    return { wantsAll: this.#leader().record(from, votes) };
+  receiveVotes(from: NodeId, { votes, agent }: PeerRequest<"health.votes">): { wantsAll: boolean } {
+    return { wantsAll: this.#leader().record(agent ?? from, votes, agent !== undefined) };
   }
 
   /**
@@ -301,10 +293,12 @@ export class HealthMonitor {
   #makeSender(): ReportSender {
     const { peers, clock, logger, self } = this.#parts;
     return new ReportSender({
-      peers,
       clock,
       logger,
-      leader: () => (this.#pool.leader === self ? null : this.#pool.leader),
+      send: async (votes) => {
+        const { leader } = this.#pool;
+        return leader === null || leader === self ? undefined : peers.call(leader, "health.votes", { votes });
+      },
       keys: () => this.#checker.keys(),
       vote: (key) => this.#checker.vote(key),
     });

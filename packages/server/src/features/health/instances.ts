@@ -120,7 +120,8 @@ export class Instances {
   }
 }
 
-function knownChecks(key: string, service: ServiceSettings, instance: ServiceInstance): KnownCheck[] {
+/** @param key - of the instance. */
+export function knownChecks(key: string, service: ServiceSettings, instance: ServiceInstance): KnownCheck[] {
   return checksOf(service, instance).map((definition, at) => ({
     key: instance.checks === undefined ? key : `${key} ${definition.id}`,
     service: service.name,

@@ -7,11 +7,12 @@ import {
   instanceAddress,
   isOwnMachine,
   type NodeId,
+  type ServiceSettings,
 } from "@dister/types";
 
 /**
  * Adds the checking member to each instance in a command that is checked at a loopback address, because the address
- * means a different machine on every other member. An instance keeps a given member; one with another address has none.
+ * means a different machine on every other member. An instance keeps a given member; one with another address or an agent has none.
  * @param member - the member on the machine that received the command; undefined for none.
  * @throws DisterError `DISTER_ERR_INVALID` for a loopback address without a member.
  */
@@ -19,10 +20,8 @@ export function withCheckingMember(command: Command, member: NodeId | undefined)
   if (command.type !== "serviceSet" && command.type !== "instanceSet") return command;
   const services = command.services.map((service) => {
     const node = service.node.map(({ member: given, ...instance }): InstanceConfig => {
-      const host = checksOf(service, instance)
-        .map(checkedHost)
-        .find((one) => one !== undefined && isOwnMachine(one));
-      if (host === undefined) return instance;
+      const host = checkedLoopback(service, instance);
+      if (host === undefined || instance.agent !== undefined) return instance;
       const checking = given ?? member;
       if (checking === undefined) throw invalidAddress(`service ${service.name}, instance ${instance.id}`, host);
       return { ...instance, member: checking };
@@ -32,6 +31,13 @@ export function withCheckingMember(command: Command, member: NodeId | undefined)
   return { ...command, services };
 }
 
+/** The first loopback address at which an instance is checked. */
+export function checkedLoopback(service: ServiceSettings, instance: InstanceConfig): string | undefined {
+  return checksOf(service, instance)
+    .map(checkedHost)
+    .find((one) => one !== undefined && isOwnMachine(one));
+}
+
 /** Host of the check; for a script, that of its instance. */
 function checkedHost({ type, host, url }: Check): string | undefined {
   if (type === "ttl") return undefined;
@@ -39,6 +45,7 @@ function checkedHost({ type, host, url }: Check): string | undefined {
 }
 
 function invalidAddress(field: string, got: string): DisterError {
-  const allowed = "an address that servers can reach, because no member on this machine can check a loopback address";
+  const allowed =
+    "an address that servers can reach, because no member or agent on this machine can check a loopback address";
   return new DisterError("DISTER_ERR_INVALID", { field, got, allowed });
 }

@@ -17,7 +17,7 @@ export interface ObserverPool {
 }
 
 type CheckedInstance = Pick<KnownCheck, "key" | "type"> & {
-  readonly instance: Pick<KnownCheck["instance"], "member">;
+  readonly instance: Pick<KnownCheck["instance"], "member" | "agent">;
 };
 
 /** Members with the same address are assumed to be on one machine. */
@@ -38,18 +38,20 @@ export function isRanked(
   { instance }: Pick<CheckedInstance, "instance">,
   { observers, machines }: ObserverPool,
 ): boolean {
-  return observers > 1 && (machines === null || instance.member === undefined);
+  return observers > 1 && instance.agent === undefined && (machines === null || instance.member === undefined);
 }
 
 /**
  * Selects the observers of a check: the leader, or the configured number of members by rendezvous hashing, which
  * has the same result on all members with the same list, whichever node is the leader. A loopback address is checked by
- * the member at which it was registered, which is on the same machine, or by none if that member was removed. A `ttl` check has none.
+ * the member at which it was registered, which is on the same machine, or by none if that member was removed. An agent checks
+ * its own instances. A `ttl` check has none.
  */
 export function observersOf(checked: CheckedInstance, pool: ObserverPool): NodeId[] {
   const { members, leader, observers, machines } = pool;
-  const { member } = checked.instance;
+  const { member, agent } = checked.instance;
   if (checked.type === "ttl") return [];
+  if (agent !== undefined) return [agent];
   if (machines !== null && member !== undefined) return machines.has(member) ? [member] : [];
   if (!isRanked(checked, pool)) return leader === null ? [] : [leader];
   return rankByKey(checked.key, members, (id) => id).slice(0, observers);

@@ -32,10 +32,9 @@ class Bench {
       },
     });
     this.sender = new ReportSender({
-      peers,
       clock: this.clock,
       logger: this.lines.logger,
-      leader: () => this.leader,
+      send: async (votes) => (this.leader === null ? undefined : peers.call(this.leader, "health.votes", { votes })),
       keys: () => this.votes.keys(),
       vote: (key) => this.votes.get(key),
     });

@@ -1,5 +1,4 @@
-import type { Clock, Logger, NodeId, Timer } from "@dister/types";
-import type { Peers } from "../../peers/peers.ts";
+import type { Clock, Logger, Timer } from "@dister/types";
 import { VOTES_EVERY_MS } from "./health-aggregator.ts";
 import type { ObserverReport } from "./observer-reports.ts";
 
@@ -14,11 +13,10 @@ const VOTES_MAX = 1_000;
 const ALL_EVERY_MS = 5 * VOTES_EVERY_MS;
 
 interface SenderParts {
-  readonly peers: Peers;
   readonly clock: Clock;
   readonly logger: Logger;
-  /** The leader; null for none or if it is this node. Then nothing is sent. */
-  readonly leader: () => NodeId | null;
+  /** Sends reports to the leader; resolves with undefined if there is none, or if it is this node. */
+  readonly send: (votes: ObserverReport[]) => Promise<{ readonly wantsAll: boolean } | undefined>;
   readonly keys: () => Iterable<string>;
   readonly vote: (key: string) => ObserverReport | undefined;
 }
@@ -70,8 +68,7 @@ export class ReportSender {
   }
 
   async #send(): Promise<void> {
-    const { peers, clock, leader, vote, logger } = this.#parts;
-    const to = leader();
+    const { send, clock, vote, logger } = this.#parts;
     if (clock.nowMs() - this.#allMs >= ALL_EVERY_MS) this.#addAll();
     const sent = this.#takeKeys();
     this.#sending = true;
@@ -80,16 +77,16 @@ export class ReportSender {
     // A node without checks sends nothing, not even empty reports.
     const [anyKey] = this.#parts.keys();
     try {
-      if (to !== null && anyKey !== undefined) {
-        const votes = sent.map(vote).filter((one) => one !== undefined);
-        const reply = await peers.call(to, "health.votes", { votes });
+      const votes = sent.map(vote).filter((one) => one !== undefined);
+      const reply = anyKey === undefined ? undefined : await send(votes);
+      if (reply !== undefined) {
         if (reply.wantsAll) this.#addAll();
         if (this.#changed.size > 0 || this.#rest !== undefined) nextMs = MORE_MS;
       }
     } catch (error) {
       for (const key of sent) this.#changed.add(key);
       nextMs = RETRY_MS;
-      logger.debug("cannot send reports to the leader, retrying", { leader: to, error });
+      logger.debug("cannot send reports to the leader, retrying", { error });
     }
     this.#sending = false;
     this.#plan(nextMs);

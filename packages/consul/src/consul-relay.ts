@@ -1,0 +1,72 @@
+import {
+  type AdapterRelay,
+  type AdapterReply,
+  type AdapterRequest,
+  DisterError,
+  type HttpAdapter,
+  LIMITS,
+} from "@dister/types";
+import { WAIT_MS_MAX } from "./blocking-queries.ts";
+import { type ConsulOptions, effectOf, LEGACY_GET, secretOf } from "./consul-api.ts";
+import { errorReply } from "./errors.ts";
+
+/** Writes that have the same result if they are executed twice in a row. A second removal would be answered with 404. */
+const REPEATABLE = /^\/v1\/(?:agent\/(?!\w+\/deregister)|catalog\/|session\/(?:renew|destroy)\/)/;
+const TOKEN = /(?<=[?&])token=[^&]*&?/g;
+const INDEX = /(?<=[?&])index=[^&]*&?/g;
+
+/** The HTTP API of Consul on a client node: a server answers each request, for the node that has relayed it. */
+export class ConsulRelay implements HttpAdapter {
+  readonly #relay: AdapterRelay;
+  readonly #legacyGet: boolean;
+  readonly #stopped = new AbortController();
+
+  constructor(relay: AdapterRelay, { legacyGet = false }: Pick<ConsulOptions, "legacyGet"> = {}) {
+    this.#relay = relay;
+    this.#legacyGet = legacyGet;
+  }
+
+  async handle(request: AdapterRequest): Promise<AdapterReply> {
+    // The token travels separately, and only where it cannot be read.
+    const url = request.url.replaceAll(TOKEN, "");
+    const [path = ""] = url.split("?", 1);
+    // The routes that matter here have a name after their third slash.
+    const route = path.match(/^(?:\/[^/]*){0,4}\/?/)![0];
+    const method =
+      this.#legacyGet && request.method === "GET" && LEGACY_GET.test(route.slice("/v1/".length))
+        ? "PUT"
+        : request.method;
+    const query = new URLSearchParams(request.url.slice(path.length));
+    const waits = method === "GET" && Number(query.get("index")) > 0;
+    try {
+      const { account, secret } = this.#relay.identify({ ...request.caller, secret: secretOf(request, query) });
+      await request.admit(account, effectOf(`${method} ${route}`));
+      if (waits) request.hold();
+      const body = method === "GET" ? new Uint8Array(0) : await request.body(LIMITS.consulValueBytesMax);
+      // A second wait would be longer than the caller expects, while an unchanged index only makes it ask again.
+      const repeatUrl = method === "GET" || REPEATABLE.test(path) ? url.replaceAll(INDEX, "") : undefined;
+      const signal = waits ? AbortSignal.any([request.signal, this.#stopped.signal]) : request.signal;
+      return await this.#relay.send({
+        method,
+        url,
+        repeatUrl,
+        secret,
+        body,
+        signal,
+        waitMs: waits ? 1.1 * WAIT_MS_MAX : 0,
+      });
+    } catch (error) {
+      return errorReply(
+        this.#stopped.signal.aborted && waits ? new DisterError("DISTER_ERR_STOPPED", { what: "the node" }) : error,
+      );
+    }
+  }
+
+  errorReply(error: unknown): AdapterReply {
+    return errorReply(error);
+  }
+
+  stop(): void {
+    this.#stopped.abort();
+  }
+}

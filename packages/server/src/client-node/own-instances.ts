@@ -1,0 +1,50 @@
+import { type InstanceConfig, instanceAddress, isDisterError, isOwnMachine, type ServiceConfig } from "@dister/types";
+import { operationNamed } from "@dister/types/api";
+import type { HostNetwork } from "../cluster/discovery/host-network.ts";
+import type { Self } from "../cluster/identity/self.ts";
+import type { Call } from "../dispatch/call.ts";
+import { decodeBody } from "../dispatch/dispatcher.ts";
+import type { Agent } from "../features/agents/agent.ts";
+import { checkedLoopback } from "../features/health/loopback-checks.ts";
+
+interface OwnInstancesParts {
+  readonly agent: Pick<Agent, "join">;
+  readonly self: Pick<Self, "info">;
+  readonly network: Pick<HostNetwork, "interfaces">;
+}
+
+/**
+ * Returns the body of a request for a server. In a registration, each instance on this machine gets the agent, unless it names an
+ * agent or a member. If the cluster refuses the agent, the servers check them.
+ * @throws DisterError `DISTER_ERR_INVALID`, and as {@link Agent.join} while no server answers.
+ */
+export async function withOwnAgent(
+  { agent, self, network }: OwnInstancesParts,
+  call: Call,
+  sent: unknown,
+): Promise<unknown> {
+  const { operation } = call.request;
+  if (operation !== "instance.set" && operation !== "service.set") return sent;
+  const { limits, parse } = operationNamed(operation).body!;
+  await call.turn();
+  const services = parse(decodeBody(sent, limits), {}) as readonly ServiceConfig[];
+  const addresses = new Set([self.info().ip, ...network.interfaces().map(({ address }) => address)]);
+  const isOwn = (service: ServiceConfig, instance: InstanceConfig): boolean => {
+    if ((instance.agent ?? instance.member) !== undefined) return false;
+    const { host } = instanceAddress(instance);
+    return (
+      (host !== null && (addresses.has(host) || isOwnMachine(host))) || checkedLoopback(service, instance) !== undefined
+    );
+  };
+  if (!services.some((service) => service.node.some((instance) => isOwn(service, instance)))) return sent;
+  try {
+    const id = await agent.join();
+    return services.map((service) => ({
+      ...service,
+      node: service.node.map((instance) => (isOwn(service, instance) ? { ...instance, agent: id } : instance)),
+    }));
+  } catch (error) {
+    if (isDisterError(error, "DISTER_ERR_FORBIDDEN") || isDisterError(error, "DISTER_ERR_CONFLICT")) return sent;
+    throw error;
+  }
+}

@@ -1,0 +1,170 @@
+import { sleep } from "@dister/model";
+import { type Clock, isDisterError, type Logger, type Rng } from "@dister/types";
+import type { IdentityFile } from "../../cluster/identity/identity.ts";
+import { classifyError, retryUntilKnown } from "../../gateway/retry.ts";
+import type { AgentJoin, AssignedCheck } from "../../peers/agent-messages.ts";
+import { type AgentCall, PEER_CALLS, type PeerReply, type PeerRequest } from "../../peers/peer-calls.ts";
+import { Checker, type CheckerOptions } from "../health/checker.ts";
+import { ReportSender } from "../health/report-sender.ts";
+
+/** Renewals in the time of one lease: two can fail. */
+const RENEWALS = 4;
+const WAIT_MS_MAX = 30_000;
+/** Time until the next attempt after a failure of a server, in milliseconds. */
+const RETRY_MS = 200;
+/** Time for which a registration waits for a server, in milliseconds. */
+const JOIN_HOLD_MS = 4_000;
+
+export interface AgentOptions {
+  /** For a client node in a cluster with tokens. */
+  readonly token?: string | undefined;
+  /** Time without contact after which its instances are critical and its sessions end; default: 15,000 ms. */
+  readonly leaseMs?: number;
+}
+
+/** The way of an agent to the cluster. */
+export interface AgentLink {
+  /** One attempt at one member. */
+  call<N extends AgentCall>(name: N, request: PeerRequest<N>, timeoutMs?: number): Promise<PeerReply<N>>;
+}
+
+export interface AgentParts {
+  readonly link: AgentLink;
+  readonly name: string;
+  readonly identity: Pick<IdentityFile, "current" | "setAgentKey">;
+  readonly clock: Clock;
+  readonly rng: Rng;
+  readonly logger: Logger;
+}
+
+/**
+ * A node of any role as the agent of its machine: it keeps a lease, runs the checks of the instances that belong to it, and reports
+ * their results. It stores nothing but its key: the cluster has its instances. It does nothing until it first joins.
+ */
+export class Agent {
+  readonly #parts: AgentParts;
+  readonly #options: AgentOptions;
+  readonly #checker: Checker;
+  readonly #stopped = new AbortController();
+  #sender: ReportSender | undefined;
+  /** The last attempt to join, while it runs or its lease is believed to last. */
+  #joined: Promise<string> | undefined;
+  #isRunning = false;
+  #problem: string | undefined;
+
+  constructor(parts: AgentParts, options: AgentOptions & { readonly checks: CheckerOptions }) {
+    const { clock, rng, logger } = parts;
+    this.#parts = parts;
+    this.#options = options;
+    this.#checker = new Checker({ clock, rng, logger, onState: (key) => this.#sender?.changed(key) }, options.checks);
+  }
+
+  /**
+   * Continues as the agent that this node was before its restart.
+   * @param isNeeded - joins also if it never was one.
+   */
+  start(isNeeded = false): void {
+    if (isNeeded || this.#parts.identity.current.agentKey !== undefined) void this.#run();
+  }
+
+  stop(): void {
+    this.#stopped.abort();
+    this.#sender?.stop();
+    this.#checker.stop();
+  }
+
+  /**
+   * Returns the id of this agent, after it has a lease and is a node of the catalog.
+   * @throws DisterError `DISTER_ERR_FORBIDDEN` without the right, `DISTER_ERR_CONFLICT` if another agent has its name, and as a write.
+   */
+  async join(): Promise<string> {
+    const { clock } = this.#parts;
+    const attempt = () => this.#joinOnce();
+    const id = await retryUntilKnown({ clock, holdMs: JOIN_HOLD_MS, requestId: "", isRead: true, attempt });
+    void this.#run();
+    return id;
+  }
+
+  /** What a member needs to let this agent join. The key is durable on return. */
+  async credentials(): Promise<AgentJoin> {
+    const { identity, name, rng } = this.#parts;
+    if (identity.current.agentKey === undefined) await identity.setAgentKey(Buffer.from(rng.bytes(32)).toString("hex"));
+    return { key: identity.current.agentKey!, name, secret: this.#options.token, leaseMs: this.#leaseMs };
+  }
+
+  /** Statistics of its checks. */
+  stats(): ReturnType<Checker["stats"]> {
+    return this.#checker.stats();
+  }
+
+  get #leaseMs(): number {
+    return this.#options.leaseMs ?? 15_000;
+  }
+
+  #joinOnce(): Promise<string> {
+    if (this.#joined !== undefined) return this.#joined;
+    const joined = this.credentials().then((credentials) => this.#parts.link.call("agent.join", credentials));
+    this.#joined = joined;
+    joined.catch(() => {
+      if (this.#joined === joined) this.#joined = undefined;
+    });
+    return joined;
+  }
+
+  async #run(): Promise<void> {
+    const { link, clock, logger } = this.#parts;
+    const { signal } = this.#stopped;
+    if (this.#isRunning || signal.aborted) return;
+    this.#isRunning = true;
+    this.#sender = new ReportSender({
+      ...{ clock, logger },
+      send: async (votes) => link.call("agent.votes", { ...(await this.credentials()), votes }),
+      keys: () => this.#checker.keys(),
+      vote: (key) => this.#checker.vote(key),
+    });
+    const periodMs = Math.min(this.#leaseMs / RENEWALS, WAIT_MS_MAX);
+    const received = { version: "", checks: [] as AssignedCheck[] };
+    while (!signal.aborted) {
+      try {
+        await this.#joinOnce();
+        await this.#sync(received, periodMs);
+        this.#report(undefined);
+      } catch (error) {
+        const isRefused = classifyError(error) === "final";
+        const hasLostLease = isDisterError(error, "DISTER_ERR_LEASE_NOT_FOUND");
+        if (isRefused) this.#joined = undefined;
+        if (isRefused && !signal.aborted) this.#report(error);
+        await sleep(clock, isRefused && !hasLostLease ? periodMs : RETRY_MS, signal);
+      }
+    }
+  }
+
+  /** Renews the lease, and receives the next part of the checks, or waits for a change. */
+  async #sync(received: { version: string; checks: AssignedCheck[] }, waitMs: number): Promise<void> {
+    const request = {
+      ...(await this.credentials()),
+      version: received.version,
+      offset: received.checks.length,
+      waitMs,
+    };
+    const timeoutMs = waitMs + PEER_CALLS["agent.sync"].timeoutMs;
+    const { version, total, checks } = await this.#parts.link.call("agent.sync", request, timeoutMs);
+    if (this.#stopped.signal.aborted || (version === received.version && checks.length === 0)) return;
+    if (version !== received.version) Object.assign(received, { version, checks: [] });
+    received.checks.push(...checks);
+    for (const check of checks) this.#checker.set(check);
+    if (received.checks.length < total) return;
+    const keys = new Set(received.checks.map(({ key }) => key));
+    for (const key of [...this.#checker.keys()]) if (!keys.has(key)) this.#checker.delete(key);
+  }
+
+  /** Logs a refusal and its end once. */
+  #report(error: unknown): void {
+    const { logger } = this.#parts;
+    const problem = error === undefined ? undefined : (error as Error).message;
+    if (problem === this.#problem) return;
+    this.#problem = problem;
+    if (problem === undefined) logger.info("the agent has a lease again");
+    else logger.warn("the agent has no lease", { reason: problem });
+  }
+}

@@ -1,0 +1,87 @@
+import { type Caller, DisterError, type HttpAdapter, isOwnMachine, type NodeInfo } from "@dister/types";
+import type { MemberState } from "../cluster/member-state.ts";
+import type { Writes } from "../dispatch/call.ts";
+import type { AccessControl } from "../dispatch/request-auth.ts";
+import { Agent, type AgentLink } from "../features/agents/agent.ts";
+import { AgentRegistry } from "../features/agents/agent-registry.ts";
+import { AgentServer } from "../features/agents/agent-server.ts";
+import { CHECKER_DEFAULTS } from "../features/health/checker.ts";
+import type { Reads } from "../gateway/reads.ts";
+import type { AgentCall, PeerReply, PeerRequest } from "../peers/peer-calls.ts";
+import type { Peers } from "../peers/peers.ts";
+import type { NodeComponents } from "./node-components.ts";
+import type { NodeOptions } from "./node-options.ts";
+
+interface MemberParts {
+  readonly member: Pick<MemberState, "current" | "services" | "freshness">;
+  readonly peers: Peers;
+  readonly reads: Reads;
+  readonly writes: Writes;
+  readonly control: AccessControl;
+}
+
+type AgentHandlers = {
+  readonly [N in AgentCall]: (request: PeerRequest<N>, from: Pick<NodeInfo, "ip" | "role">) => Promise<PeerReply<N>>;
+};
+
+/** A member serves the agents of all nodes, and is the agent of its own machine. */
+export class MemberAgents {
+  readonly registry: AgentRegistry;
+  readonly own: Agent;
+  readonly handlers: AgentHandlers;
+  /** Returns the adapter for the requests that client nodes relay; the owner of the node sets it. */
+  adapter: (() => Promise<HttpAdapter>) | undefined;
+  readonly #member: MemberParts["member"];
+  readonly #self: NodeComponents["self"];
+  readonly #server: AgentServer;
+
+  constructor(components: NodeComponents, parts: MemberParts, options: NodeOptions) {
+    const { self, state, identity, clock, rng, logger } = components;
+    this.#member = parts.member;
+    this.#self = self;
+    this.registry = new AgentRegistry(state);
+    const server = new AgentServer({ ...parts, agents: this.registry, state, clock, logger });
+    this.#server = server;
+    this.handlers = {
+      "agent.join": (request, from) => server.join(request, from),
+      "agent.sync": (request, from) => server.sync(request, from),
+      "agent.votes": (request, from) => server.votes(request, from),
+    };
+    const link: AgentLink = {
+      call: async (name, request) => {
+        const ip = this.#address();
+        if (ip === undefined) throw new DisterError("DISTER_ERR_NOT_FORMED", { reason: "it has not joined yet" });
+        return this.handlers[name](request, { ip, role: self.role });
+      },
+    };
+    this.own = new Agent(
+      { link, name: self.info().name, identity, clock, rng, logger },
+      { ...options.agent, checks: { ...CHECKER_DEFAULTS, ...options.checks } },
+    );
+  }
+
+  /** Lets the agent join for a caller on its machine; undefined for other callers, whose instances the servers check. */
+  joinFor({ address, channel }: Caller): (() => Promise<string>) | undefined {
+    const host = address.replace(/^::ffff:/, "");
+    const isOwn = channel !== "proxy" && (isOwnMachine(host) || host === this.#address());
+    return isOwn ? () => this.own.join() : undefined;
+  }
+
+  /** See `ForwardedRequestsParts.adapter`. */
+  relayedTo(needsLeader: boolean): Promise<HttpAdapter> {
+    const hasLeader = this.#member.services.raft.leader !== null && !this.#member.freshness.isStale;
+    if (needsLeader && !hasLeader) throw new DisterError("DISTER_ERR_NO_LEADER");
+    if (this.adapter === undefined) throw new DisterError("DISTER_ERR_STOPPED", { what: "the Consul API" });
+    return this.adapter();
+  }
+
+  stop(): void {
+    this.own.stop();
+    this.#server.stop();
+    this.registry.stop();
+  }
+
+  #address(): string | undefined {
+    return this.#member.current?.raft.membership.members.find(({ id }) => id === this.#self.id)?.address.host;
+  }
+}

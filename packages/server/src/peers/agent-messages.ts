@@ -1,0 +1,43 @@
+/** Requests and replies of the calls from agents to members. */
+
+import { type Check, type CheckStatus, LIMITS } from "@dister/types";
+import * as z from "zod";
+import { ObserverReportSchema } from "./member-messages.ts";
+
+/** Who an agent is. Its id is a hash of its key, so no other node can speak for it, even with the same token. */
+const AgentSchema = z.object({
+  key: z.string().max(64),
+  name: z.string().min(1).max(LIMITS.nameCharsMax),
+  /** The token of a client node. */
+  secret: z.string().max(200).optional(),
+});
+export type AgentCredentials = z.output<typeof AgentSchema>;
+
+export const AgentJoinSchema = AgentSchema.extend({ leaseMs: z.int().min(1_000).max(3_600_000) });
+export type AgentJoin = z.output<typeof AgentJoinSchema>;
+
+export const AgentSyncSchema = AgentSchema.extend({
+  /** Of the checks that the agent has, or of which it has the first `offset`. */
+  version: z.string().max(64),
+  offset: z.int().min(0),
+  waitMs: z.number().min(0).max(60_000),
+});
+
+export const AgentVotesSchema = AgentSchema.extend({ votes: z.array(ObserverReportSchema).max(1_000) });
+
+/** What an observer needs of a check, with its secrets. */
+export interface AssignedCheck {
+  readonly key: string;
+  readonly type: Check["type"];
+  readonly definition: Check;
+  readonly instance: { readonly definedIndex: number };
+  readonly published: { readonly status: CheckStatus };
+}
+
+/** A part of the checks of an agent. */
+export interface AgentChecks {
+  readonly version: string;
+  readonly total: number;
+  /** From the offset of the call on; from the first one if the version is another. */
+  readonly checks: readonly AssignedCheck[];
+}

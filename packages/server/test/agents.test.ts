@@ -1,0 +1,151 @@
+import { isAgentDown, NODES_SERVICE } from "@dister/model";
+import { ROLE, type ServiceInstance } from "@dister/types";
+import { afterEach, expect, it } from "vitest";
+import { agentIdOf } from "../src/features/agents/agent-registry.ts";
+import { Backend } from "./backend.ts";
+import { MemoryCluster, ready, request, type TestClient, until } from "./memory-cluster.ts";
+import { bearer, securedCluster } from "./secured-cluster.ts";
+
+let cluster: MemoryCluster;
+afterEach(async () => {
+  await cluster.close();
+  await Backend.closeAll();
+});
+
+async function startAgent(number: number, options: { name?: string; leaseMs?: number; token?: string } = {}) {
+  const { name = `client${number}`, ...agent } = options;
+  const client = await cluster.startClient(number, { peers: [1, 2, 3], name, agent });
+  await ready(client);
+  return client;
+}
+
+const instances = (): readonly ServiceInstance[] => [...cluster.nodes.values()][0]!.state.service("web")?.node ?? [];
+const statuses = (): string =>
+  instances()
+    .map(({ status }) => status)
+    .join();
+const register = (node: { url: string }, definitions: object[], headers = {}) => {
+  const list = definitions.map((one, at) => ({ id: `i${at}`, host: "127.0.0.1", port: 1, ...one }));
+  return request(node, "POST", "/service/instance", [{ name: "web", node: list }], headers);
+};
+const checked = ({ port }: Backend) => ({ port, checks: [{ type: "web", url: "/", interval: 100, fall: 1 }] });
+
+async function found(): Promise<TestClient> {
+  cluster = new MemoryCluster();
+  await cluster.found(3);
+  return startAgent(9, { leaseMs: 1_000 });
+}
+
+it("a machine that is gone loses all its instances, whatever their checks, and they return with its agent", async () => {
+  const agent = await found();
+  const backend = await Backend.open();
+  const reported = { checks: [{ type: "ttl", ttl: 3_600_000 }], start: "passing" };
+  await register(agent, [checked(backend), { checks: [] }, reported, { host: "db.invalid", checks: [] }]);
+  await until(() => statuses() === "1,1,1,1");
+  await agent.stop();
+  await cluster.leader!.kill();
+  await until(() => statuses() === "0,0,0,1");
+  await until(() => instances()[0]!.checkStates[0]!.status === "critical", "the end of the old result");
+
+  backend.status = 500;
+  await startAgent(9);
+  await until(() => !instances().some(isAgentDown));
+  expect(statuses()).toBe("0,1,1,1");
+  backend.status = 200;
+  await until(() => statuses() === "1,1,1,1");
+});
+
+it("an agent receives any number of checks, and stops those that were removed", async () => {
+  cluster = new MemoryCluster();
+  await cluster.found(3);
+  const agent = await startAgent(9);
+  const { port } = await Backend.open();
+  await register(
+    agent,
+    Array.from({ length: 250 }, () => ({ port, checks: [{ type: "tcp", interval: 1_000 }] })),
+  );
+  await until(() => instances().length === 250 && instances().every(({ status }) => status === 1));
+  expect(cluster.leader!.node.agents.own.stats().targets).toBe(0);
+  await request(agent, "DELETE", "/service", ["web"]);
+  await until(() => agent.node.agent.stats().targets === 0);
+});
+
+it("the name of an agent is taken during its lease, and then goes to a new one without the old instances", async () => {
+  cluster = new MemoryCluster();
+  const [server] = await cluster.found(3);
+  const first = await startAgent(8, { name: "Web", leaseMs: 3_600_000 });
+  await register(first, [{ checks: [] }]);
+  const second = await startAgent(9, { name: "web" });
+  await expect(second.node.agent.join()).rejects.toThrow("has the name web: set another Name");
+  await first.stop();
+  await request(
+    server!,
+    "DELETE",
+    "/lease",
+    [...server!.state.leases()].map(({ id }) => id),
+  );
+  const id = await second.node.agent.join();
+  await until(() => server!.state.service(NODES_SERVICE)?.node[0]?.agent === id);
+  expect(server!.state.service("web")).toBeUndefined();
+});
+
+it("a client node can neither read the checks of another agent, nor report on them, nor renew its lease", async () => {
+  cluster = new MemoryCluster();
+  const [server] = await cluster.found(3);
+  const agent = await startAgent(9);
+  const backend = await Backend.open();
+  await register(agent, [{ ...checked(backend), headers: "x-password: open" }]);
+  await until(() => statuses() === "1");
+  const info = {
+    ...server!.node.components.self.info(),
+    id: agent.id,
+    role: ROLE.client,
+    ports: { raft: 1, repl: 2, api: 0 },
+  };
+  await agent.stop();
+  const peer = cluster.network.join(() => info);
+  peer.setPeer(server!.id, { host: "127.0.0.1", ports: server!.node.components.self.info().ports });
+  await until(() => peer.isUp(server!.id));
+  const send = async (method: string, fields: object) => {
+    const body = Buffer.from(
+      JSON.stringify({ key: "other", version: "", offset: 0, waitMs: 0, leaseMs: 60_000, ...fields }),
+    );
+    return Buffer.from(await peer.call(server!.id, method, body, { timeoutMs: 30_000 })).toString();
+  };
+  await expect(send("agent.sync", { name: "client9" })).rejects.toMatchObject({ code: "DISTER_ERR_LEASE_NOT_FOUND" });
+  expect(await send("agent.join", { name: "evil" })).toContain(agentIdOf("other"));
+  expect(JSON.parse(await send("agent.sync", { name: "evil" })).checks).toEqual([]);
+  const vote = {
+    key: "web/i0 1",
+    definedIndex: instances()[0]!.definedIndex,
+    status: 0,
+    output: "forged",
+    latencyMs: null,
+    checks: 1,
+  };
+  await send("agent.votes", { name: "evil", votes: [vote] });
+  expect(JSON.stringify((await request(server!, "GET", "/service/checks?name=web")).body)).not.toContain("forged");
+
+  // Nor can a registration move a stored password to it.
+  const [stored] = (await request<{ node: object[] }>(server!, "GET", "/service?name=web")).body.data.node;
+  expect((await register(server!, [{ ...stored, agent: agentIdOf("other") }])).body.message).toContain(
+    "the actual value",
+  );
+});
+
+it("with tokens, an agent needs the right for its name, and loses its lease with its token", async () => {
+  const secured = await securedCluster();
+  const { root, client, tokenWith, asRoot } = secured;
+  cluster = secured.cluster;
+  await expect(client.node.agent.join()).rejects.toMatchObject({ code: "DISTER_ERR_FORBIDDEN" });
+  expect((await register(client, [{ checks: [] }], bearer(root))).status).toBe(200);
+  await until(() => instances().length === 1);
+  expect(instances()[0]).not.toHaveProperty("agent");
+
+  const { id, secret: token } = await tokenWith(["agent web"]);
+  await expect((await startAgent(7, { name: "db1", token })).node.agent.join()).rejects.toThrow("'agent db1'");
+  await register(await startAgent(8, { name: "web1", token, leaseMs: 1_000 }), [{ checks: [] }], bearer(root));
+  await until(() => instances()[0]!.agent !== undefined && statuses() === "1");
+  expect((await asRoot("DELETE", "/token", [id])).status).toBe(200);
+  await until(() => statuses() === "0");
+});

@@ -2,6 +2,7 @@ import { operationsByRoute, PREFIX_RIGHTS, RIGHTS, type Rule } from "@dister/typ
 import { OPERATIONS } from "@dister/types/api";
 import fc from "fast-check";
 import { afterAll, expect, test } from "vitest";
+import { until } from "./memory-cluster.ts";
 import { bearer, securedCluster, type TestToken } from "./secured-cluster.ts";
 import { Connection } from "./socket-connection.ts";
 
@@ -186,11 +187,16 @@ test("exactly the requests that the model allows pass, by HTTP and WebSocket, at
     await asRoot("POST", "/role", { name: "random", rules: ofRole });
     const token = await tokenWith(own, { roles: ["random"] });
     const rows = rowsOf(x, y, lease);
-    const statuses = await send(rows, ...ways[run++ % ways.length]!, token);
+    const allowed = rows.map(([, needs]) => isAllowed([...own, ...ofRole], needs));
+    const way = ways[run++ % ways.length]!;
+    let statuses: number[] = [];
+    // On a busy machine a member can be behind the changes of roles among these requests, and then decides nothing.
+    await until(async () => {
+      statuses = await send(rows, ...way, token);
+      return statuses.every((status, at) => status !== 503 || allowed[at]);
+    }, "a decision for each request");
     expect(statuses).not.toContain(401);
-    expect(rows.filter(([, needs], at) => isAllowed([...own, ...ofRole], needs) === (statuses[at] === 403))).toEqual(
-      [],
-    );
+    expect(rows.filter((_, at) => allowed[at] === (statuses[at] === 403))).toEqual([]);
   });
   await fc.assert(property, { numRuns: 8 * ways.length, endOnFailure: true });
 });

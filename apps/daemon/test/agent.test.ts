@@ -69,8 +69,8 @@ test("each machine has its own instances and sessions, which outlast a restart o
 
   // In place of two minutes without a renewal.
   await cluster.kill(one.slot);
-  const leases = (await api(cluster.url(0), "GET", "/lease")).data as { id: number; name?: string }[];
-  await api(cluster.url(0), "DELETE", "/lease", [leases.find(({ name }) => name === "agent web1")!.id]);
+  const leases = (await api(cluster.url(0), "GET", "/lease")).data as { id: number; ttl: number }[];
+  await api(cluster.url(0), "DELETE", "/lease", [leases.find(({ ttl }) => ttl === 120_000)!.id]);
   await until(async () => (await two.call("GET kv/leader")).json[0].Session === undefined);
   expect([await passing("web"), await passing("plain")]).toEqual([["127.0.2.2"], []]);
   expect((await two.call("GET health/service/plain")).json[0].Checks).toMatchObject([

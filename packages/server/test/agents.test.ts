@@ -94,7 +94,7 @@ it("a client node can neither read the checks of another agent, nor report on th
   const [server] = await cluster.found(3);
   const agent = await startAgent(9);
   const backend = await Backend.open();
-  await register(agent, [{ ...checked(backend), headers: "x-password: open" }]);
+  await register(agent, [{ port: backend.port, checks: [{ type: "web", url: "/", headers: "x-password: open" }] }]);
   await until(() => statuses() === "1");
   const info = {
     ...server!.node.components.self.info(),
@@ -108,7 +108,7 @@ it("a client node can neither read the checks of another agent, nor report on th
   await until(() => peer.isUp(server!.id));
   const send = async (method: string, fields: object) => {
     const body = Buffer.from(
-      JSON.stringify({ key: "other", version: "", offset: 0, waitMs: 0, leaseMs: 60_000, ...fields }),
+      JSON.stringify({ key: "other", ip: "", version: "", offset: 0, waitMs: 0, leaseMs: 60_000, ...fields }),
     );
     return Buffer.from(await peer.call(server!.id, method, body, { timeoutMs: 30_000 })).toString();
   };

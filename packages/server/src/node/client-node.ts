@@ -252,7 +252,7 @@ function clientAgent(
   const isUnencrypted = options.isUnencrypted === true;
   const link = new Relay({ self: self.id, servers, credentials: () => agent.credentials(), isUnencrypted, clock });
   const agent: Agent = new Agent(
-    { link, name: self.info().name, identity, clock, rng, logger },
+    { link, self, identity, clock, rng, logger },
     { ...options.agent, checks: { ...CHECKER_DEFAULTS, ...options.checks } },
   );
   const identify: AdapterRelay["identify"] = (caller) => {

@@ -27,21 +27,28 @@ type AgentHandlers = {
 /** A member serves the agents of all nodes, and is the agent of its own machine. */
 export class MemberAgents {
   readonly registry: AgentRegistry;
+  readonly server: AgentServer;
   readonly own: Agent;
   readonly handlers: AgentHandlers;
   /** Returns the adapter for the requests that client nodes relay; the owner of the node sets it. */
   adapter: (() => Promise<HttpAdapter>) | undefined;
   readonly #member: MemberParts["member"];
   readonly #self: NodeComponents["self"];
-  readonly #server: AgentServer;
 
   constructor(components: NodeComponents, parts: MemberParts, options: NodeOptions) {
     const { self, state, identity, clock, rng, logger } = components;
     this.#member = parts.member;
     this.#self = self;
     this.registry = new AgentRegistry(state);
-    const server = new AgentServer({ ...parts, agents: this.registry, state, clock, logger });
-    this.#server = server;
+    const server = new AgentServer({
+      ...parts,
+      agents: this.registry,
+      address: () => this.#address(),
+      state,
+      clock,
+      logger,
+    });
+    this.server = server;
     this.handlers = {
       "agent.join": (request, from) => server.join(request, from),
       "agent.sync": (request, from) => server.sync(request, from),
@@ -55,7 +62,7 @@ export class MemberAgents {
       },
     };
     this.own = new Agent(
-      { link, name: self.info().name, identity, clock, rng, logger },
+      { link, self, identity, clock, rng, logger },
       { ...options.agent, checks: { ...CHECKER_DEFAULTS, ...options.checks } },
     );
   }
@@ -67,7 +74,7 @@ export class MemberAgents {
     return isOwn ? () => this.own.join() : undefined;
   }
 
-  /** See `ForwardedRequestsParts.adapter`. */
+  /** @throws DisterError while this node has no adapter, or no leader although one is needed. */
   relayedTo(needsLeader: boolean): Promise<HttpAdapter> {
     const hasLeader = this.#member.services.raft.leader !== null && !this.#member.freshness.isStale;
     if (needsLeader && !hasLeader) throw new DisterError("DISTER_ERR_NO_LEADER");
@@ -77,7 +84,7 @@ export class MemberAgents {
 
   stop(): void {
     this.own.stop();
-    this.#server.stop();
+    this.server.stop();
     this.registry.stop();
   }
 

@@ -122,7 +122,7 @@ export function memberApi(components: NodeComponents, cluster: ClusterParts, opt
     scheduler,
     applied: (logId) => member.services.gateway.applied(logIdIndex(logId), CLIENT_HOLD_MS),
     adapter: (needsLeader) => agents.relayedTo(needsLeader),
-    joinAgent: agents.handlers["agent.join"],
+    agents: agents.server,
   });
   const peerHandlers = {
     "client.request": (bytes, from, closed) => forwarded.answer(bytes, from, closed),

@@ -13,7 +13,11 @@ const AgentSchema = z.object({
 });
 export type AgentCredentials = z.output<typeof AgentSchema>;
 
-export const AgentJoinSchema = AgentSchema.extend({ leaseMs: z.int().min(1_000).max(3_600_000) });
+export const AgentJoinSchema = AgentSchema.extend({
+  /** As configured; empty: that of its connection. */
+  ip: z.string().max(255),
+  leaseMs: z.int().min(1_000).max(3_600_000),
+});
 export type AgentJoin = z.output<typeof AgentJoinSchema>;
 
 export const AgentSyncSchema = AgentSchema.extend({

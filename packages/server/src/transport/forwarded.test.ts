@@ -20,7 +20,7 @@ it("a client node cannot cancel the request of another one with the same ids", a
     accounts: new Accounts(new ManualClock()),
     applied: async () => {},
     adapter: () => Promise.reject(new Error("no adapter")),
-    joinAgent: async () => "",
+    agents: { addressOf: () => "", join: async () => "" },
   });
   const head = { id: 1, operation: "kv.get", route: "GET /kv", query: {}, minLogId: 0 };
   const [own, other] = [new AbortController().signal, new AbortController().signal];

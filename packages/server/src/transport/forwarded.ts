@@ -72,7 +72,10 @@ interface ForwardedRequestsParts {
   readonly applied: (logId: LogId) => Promise<void>;
   /** @throws DisterError while this node has no adapter, or no leader although one is needed. */
   readonly adapter: (needsLeader: boolean) => Promise<HttpAdapter>;
-  readonly joinAgent: (agent: AgentJoin, from: NodeInfo) => Promise<string>;
+  readonly agents: {
+    addressOf(agent: AgentJoin, from: NodeInfo): string;
+    join(agent: AgentJoin, from: NodeInfo): Promise<string>;
+  };
 }
 
 interface Client {
@@ -128,13 +131,13 @@ export class ForwardedRequests {
   async relay(bytes: Uint8Array, from: NodeInfo, closed: AbortSignal): Promise<Uint8Array> {
     const { head, body } = decodeHead(bytes, RelayedSchema);
     const { method, url, secret, agent } = head;
-    const { scheduler, joinAgent } = this.#parts;
+    const { scheduler, agents } = this.#parts;
     const { account, gone, end } = this.#open({ id: head.id, bytes: bytes.length - body.length }, from, closed);
     const request: AdapterRequest = {
       ...{ method, url, headers: {}, signal: gone.signal },
       caller: { secret, address: from.ip, channel: "peer" },
-      node: { name: agent.name, address: from.ip },
-      joinAgent: () => joinAgent(agent, from),
+      node: { name: agent.name, address: agents.addressOf(agent, from) },
+      joinAgent: () => agents.join(agent, from),
       admit: (caller, effect) => account.open(caller, effect),
       hold: () => account.wait(),
       body: async (bytesMax) => acceptBody(body, { bytesMax, valuesMax: () => body.length }, account),

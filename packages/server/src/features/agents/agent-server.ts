@@ -6,6 +6,7 @@ import {
   DisterError,
   INSTANCE_STATE_FIELDS,
   isDisterError,
+  isOwnMachine,
   LIMITS,
   type Logger,
   type NodeInfo,
@@ -32,6 +33,8 @@ type From = Pick<NodeInfo, "ip" | "role">;
 interface AgentServerParts extends LeaderCaller {
   readonly state: Pick<AgentState, "onChange" | "onReset">;
   readonly agents: AgentRegistry;
+  /** Of this member. */
+  readonly address: () => string | undefined;
   readonly reads: Pick<Reads, "ready">;
   readonly writes: Writes;
   readonly control: AccessControl;
@@ -57,6 +60,11 @@ export class AgentServer {
     ];
   }
 
+  /** The address of an agent in the catalog. One that connects over loopback is on the machine of this member. */
+  addressOf({ ip }: Pick<AgentJoin, "ip">, from: From): string {
+    return ip || ((isOwnMachine(from.ip) ? this.#parts.address() : undefined) ?? from.ip);
+  }
+
   /** Handles `agent.join`. The name of an agent that is down is free, and its instances are removed with it. */
   async join(request: AgentJoin, from: From): Promise<string> {
     const { agents, reads, writes, logger } = this.#parts;
@@ -64,7 +72,7 @@ export class AgentServer {
     await reads.ready("linearizable");
     const auth = await this.#authorize(request, from);
     const write = (command: Command): Promise<CommandOutcome> => writes.write(command, { address: from.ip, auth });
-    const old = agents.node(name);
+    const [old, address] = [agents.node(name), this.addressOf(request, from)];
     const lease = agents.leaseOf(old);
     const isOwn = old?.agent === id;
     const hasLease = lease !== undefined && !lease.isInherited;
@@ -72,8 +80,8 @@ export class AgentServer {
       const reason = `the agent at ${old!.host} has the name ${name}: set another Name, or wait for the end of its lease`;
       throw new DisterError("DISTER_ERR_CONFLICT", { reason });
     }
-    if (hasLease && lease.ttlMs === leaseMs && old!.host === from.ip) return id;
-    const node = nodeOf({ id, name, address: from.ip }, isOwn ? old : undefined);
+    if (hasLease && lease.ttlMs === leaseMs && old!.host === address) return id;
+    const node = nodeOf({ id, name, address }, isOwn ? old : undefined);
     const former = old?.agent === undefined || isOwn ? [] : agents.instancesOf(old.agent);
     // Its node last, so that a repetition finds the rest.
     former.sort((a, b) => Number(a.service === NODES_SERVICE) - Number(b.service === NODES_SERVICE));
@@ -84,7 +92,7 @@ export class AgentServer {
     const { logId } = await write({ type: "leaseAdd", lease: { ttlMs: leaseMs, name: `agent ${name}` } });
     const meta = { ...node.meta, [CATALOG_META.lease]: String(logId) };
     await write({ type: "instanceSet", services: [{ name: NODES_SERVICE, node: [{ ...node, meta }] }] });
-    logger.info("agent joined", { name, address: from.ip, agent: id });
+    logger.info("agent joined", { name, address, agent: id });
     return id;
   }
 

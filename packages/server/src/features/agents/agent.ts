@@ -1,5 +1,5 @@
 import { sleep } from "@dister/model";
-import { type Clock, isDisterError, type Logger, type Rng } from "@dister/types";
+import { type Clock, isDisterError, type Logger, type NodeInfo, type Rng } from "@dister/types";
 import type { IdentityFile } from "../../cluster/identity/identity.ts";
 import { classifyError, retryUntilKnown } from "../../gateway/retry.ts";
 import type { AgentJoin, AssignedCheck } from "../../peers/agent-messages.ts";
@@ -30,7 +30,7 @@ export interface AgentLink {
 
 export interface AgentParts {
   readonly link: AgentLink;
-  readonly name: string;
+  readonly self: { info(): Pick<NodeInfo, "name" | "ip"> };
   readonly identity: Pick<IdentityFile, "current" | "setAgentKey">;
   readonly clock: Clock;
   readonly rng: Rng;
@@ -87,9 +87,10 @@ export class Agent {
 
   /** What a member needs to let this agent join. The key is durable on return. */
   async credentials(): Promise<AgentJoin> {
-    const { identity, name, rng } = this.#parts;
+    const { identity, self, rng } = this.#parts;
+    const { name, ip } = self.info();
     if (identity.current.agentKey === undefined) await identity.setAgentKey(Buffer.from(rng.bytes(32)).toString("hex"));
-    return { key: identity.current.agentKey!, name, secret: this.#options.token, leaseMs: this.#leaseMs };
+    return { key: identity.current.agentKey!, name, ip, secret: this.#options.token, leaseMs: this.#leaseMs };
   }
 
   /** Statistics of its checks. */

@@ -3,19 +3,23 @@ export type Query = Readonly<Record<string, string | undefined>>;
 /** A place in the console: `#/page/name?query`. */
 export interface Address {
   readonly page: string;
-  /** Name of a service, which needs no escapes. */
+  /** Name of a service. */
   readonly name: string;
   readonly query: Query;
 }
 
 export function parseAddress(hash: string): Address {
   const [, page = "", name = "", search] = /^#\/([^/?]*)\/?([^?]*)(.*)$/.exec(hash) ?? [];
-  return { page, name, query: Object.fromEntries(new URLSearchParams(search)) };
+  return {
+    page,
+    name: new URLSearchParams(`name=${name}`).get("name")!,
+    query: Object.fromEntries(new URLSearchParams(search)),
+  };
 }
 
 /** Omits empty parameters. */
 export function hrefOf(path: string, query: Query = {}): string {
   const pairs = Object.entries(query).flatMap(([name, value]) => (value ? [[name, value]] : []));
   const search = new URLSearchParams(pairs).toString().replaceAll("%2F", "/");
-  return `#/${path}${search && `?${search}`}`;
+  return `#/${encodeURI(path)}${search && `?${search}`}`;
 }

@@ -123,3 +123,8 @@ test("the timeline has the newest event first, joins equal ones, and omits chang
     "2 instances: registered",
   ]);
 });
+
+test.each(["my%20app", "сервис", "a@b"])("the address of the service %s survives a browser", (name) => {
+  const { hash } = new URL(hrefOf(`services/${name}`), "http://console.invalid");
+  expect(parseAddress(hash).name).toBe(name);
+});

@@ -36,9 +36,12 @@ export function oneService(
 export function selector({ query }: Call, { nodes }: Catalog): (entry: Entry) => boolean {
   const tags = [...new Set(query.getAll("tag").map((tag) => tag.toLowerCase()))];
   if (tags.length === 0 && !query.has("node-meta")) return () => true;
-  return ({ instance }) =>
-    tags.every((tag) => instance.tags?.some((one) => one.toLowerCase() === tag)) &&
-    hasMeta(nodes.nodeOf(instance), query);
+  return ({ instance }) => {
+    // One pass, because an instance can have a thousand tags.
+    const missing = new Set(tags);
+    for (const tag of instance.tags ?? []) missing.delete(tag.toLowerCase());
+    return missing.size === 0 && hasMeta(nodes.nodeOf(instance), query);
+  };
 }
 
 /** The selected instances of the service that a call names. */

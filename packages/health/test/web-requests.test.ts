@@ -1,5 +1,5 @@
 import { once } from "node:events";
-import { createServer } from "node:http";
+import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { text } from "node:stream/consumers";
 import { ServiceConfigSchema } from "@dister/types/schemas";
@@ -12,14 +12,15 @@ const REQUEST = { method: "POST", headers: "x-key: s3cret", body: "ä" };
 /** Redirects `/STATUS?LOCATION`, and accepts all other requests. */
 async function target() {
   const requests: string[] = [];
-  const server = createServer(async (request, response) => {
+  const server = createServer((request, response) => void answer(request, response));
+  const answer = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
     const { method, url = "", headers } = request;
     requests.push([method, headers["x-key"], headers.authorization, await text(request)].filter(Boolean).join(" "));
     const [, status = "200", location = url] = /^\/(\d+)(?:\?(.+))?/.exec(url) ?? [];
     response.writeHead(Number(status), { location }).end("page");
-  });
+  };
   await once(server.listen(0, "127.0.0.1"), "listening");
-  onTestFinished(() => void server.close().closeAllConnections());
+  onTestFinished(() => server.close().closeAllConnections());
   const { port } = server.address() as AddressInfo;
   return { port, url: `http://127.0.0.1:${port}/`, requests };
 }

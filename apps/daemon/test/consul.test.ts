@@ -226,11 +226,11 @@ test("the Consul API and DNS need the same rights as the API of dister", async (
     expect([line, (await team(line, body)).status, (await admin(line, body)).status]).toEqual([line, 403, 200]);
   }
 
-  // The ids of another team do not displace those of this one.
+  // A team cannot take the id of another.
   const same = { ID: "same", Check: { TTL: "1h" } };
   await admin(REGISTER, { Name: "a", ...same });
   for (const line of [REGISTER, "PUT agent/check/pass/service:same", "PUT agent/service/deregister/same"]) {
-    expect((await team(line, { Name: "b", ...same })).status).toBe(200);
+    expect((await team(line, { Name: "b", ...same })).status).toBe(403);
   }
   expect((await admin("GET health/checks/a")).json).toMatchObject([{ Status: "critical" }]);
 

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import { NODES_SERVICE, nodeNameOf, SERVERS_SERVICE } from "@dister/model";
+import { isAgentDown, NODES_SERVICE, nodeNameOf, SERVERS_SERVICE } from "@dister/model";
 import { type BackendState, type ChangeEvent, logIdIndex, type ServiceChange } from "@dister/types";
 import { checksOfEntry } from "./checks.ts";
 import { foldedName } from "./ids.ts";
@@ -109,6 +109,7 @@ export class ChangeIndexes {
         ({ instance, previous }) =>
           instance !== null &&
           previous !== null &&
+          isAgentDown(instance) === isAgentDown(previous) &&
           isDeepStrictEqual(checksOfEntry({ service, instance }), checksOfEntry({ service, instance: previous })),
       )
     );

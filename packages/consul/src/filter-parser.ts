@@ -38,14 +38,15 @@ export class FilterParser {
     return expression;
   }
 
+  /** One method for both operators, so that a parenthesis takes little of the stack. */
   #or(): Expression {
-    return this.#joined("or", () => this.#joined("and", () => this.#operand()));
-  }
-
-  #joined(type: "and" | "or", next: () => Expression): Expression {
-    const operands = [next()];
-    while (this.#takes(type)) operands.push(next());
-    return operands.length === 1 ? operands[0]! : { type, operands };
+    const alternatives: Expression[] = [];
+    do {
+      const operands = [this.#operand()];
+      while (this.#takes("and")) operands.push(this.#operand());
+      alternatives.push(joined("and", operands));
+    } while (this.#takes("or"));
+    return joined("or", alternatives);
   }
 
   #operand(): Expression {
@@ -131,4 +132,8 @@ export class FilterParser {
   #expected(what: string): ConsulError {
     return invalidFilter(`at character ${this.#at + 1}: expected ${what}`);
   }
+}
+
+function joined(type: "and" | "or", operands: readonly Expression[]): Expression {
+  return operands.length === 1 ? operands[0]! : { type, operands };
 }

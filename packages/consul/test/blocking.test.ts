@@ -1,3 +1,6 @@
+import { NODES_SERVICE } from "@dister/model";
+import { AGENT_CHECK } from "@dister/types";
+import { ServiceConfigSchema } from "@dister/types/schemas";
 import { expect, test } from "vitest";
 import { Agent } from "./agent.ts";
 
@@ -69,6 +72,25 @@ test.each(["health/service/web", "health/checks/web", "health/state/any", "healt
     expect((await agent.call(`GET ${path}`)).index).toBe(index);
     await agent.write({ type: "serviceStatus", changes: [{ ...change, status: "critical" }] });
     expect((await agent.call(`GET ${path}`)).index).toBe(index + 2);
+  },
+);
+
+test.each(["health/service/web", "health/service/consul", "health/state/any", "health/node/n1"])(
+  "the failure and the return of an agent wake a query for %s",
+  async (path) => {
+    const agent = await Agent.open();
+    await agent.json(REGISTER, { Name: "web" });
+    const node = [
+      { id: "n1", host: "127.0.1.1", checks: [], agent: agent.backend.self, meta: { "consul.node": "n1" } },
+    ];
+    await agent.write({ type: "instanceSet", services: [ServiceConfigSchema.parse({ name: NODES_SERVICE, node })] });
+    const { definedIndex } = agent.store.service(NODES_SERVICE)!.node[0]!;
+    for (const status of ["critical", "passing"] as const) {
+      const changes = [{ service: NODES_SERVICE, id: "n1", definedIndex, check: AGENT_CHECK, status }];
+      await agent.write({ type: "serviceStatus", changes });
+      const { index, text } = await agent.call(`GET ${path}`);
+      expect([index, text.includes("critical")]).toEqual([agent.store.applied().index, status === "critical"]);
+    }
   },
 );
 

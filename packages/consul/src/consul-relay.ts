@@ -12,6 +12,8 @@ import { errorReply } from "./errors.ts";
 
 /** Writes that have the same result if they are executed twice in a row. A second removal would be answered with 404. */
 const REPEATABLE = /^\/v1\/(?:agent\/(?!\w+\/deregister)|catalog\/|session\/(?:renew|destroy)\/)/;
+/** The start of a path that continues with the id of a session, a service, or a check. */
+const NAMED_ROUTE = /^\/v1\/(?:session|agent\/\w+)\/\w+\//;
 const TOKEN = /(?<=[?&])token=[^&]*&?/g;
 const INDEX = /(?<=[?&])index=[^&]*&?/g;
 
@@ -30,8 +32,7 @@ export class ConsulRelay implements HttpAdapter {
     // The token travels separately, and only where it cannot be read.
     const url = request.url.replaceAll(TOKEN, "");
     const [path = ""] = url.split("?", 1);
-    // The routes that matter here have a name after their third slash.
-    const route = path.match(/^(?:\/[^/]*){0,4}\/?/)![0];
+    const route = NAMED_ROUTE.exec(path)?.[0] ?? path;
     const method =
       this.#legacyGet && request.method === "GET" && LEGACY_GET.test(route.slice("/v1/".length))
         ? "PUT"

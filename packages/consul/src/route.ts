@@ -15,9 +15,9 @@ export interface Call {
   readonly secret: string | undefined;
   readonly access: BackendCall;
   /** The node at which the request has arrived, as it is now. */
-  node(): CatalogNode;
+  readonly node: () => CatalogNode;
   /** The id of the agent of that node, after it has joined; undefined for a caller on another machine than a member. */
-  joinAgent(): Promise<string | undefined>;
+  readonly joinAgent: () => Promise<string | undefined>;
   body(bytesMax: number): Promise<Buffer>;
   /** The body as a JSON object. */
   fields(): Promise<Fields>;

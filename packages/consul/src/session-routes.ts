@@ -107,7 +107,7 @@ function leaseOf(fields: Fields, catalog: Catalog, call: Call & { readonly hasAg
   };
 }
 
-/** Whether a session ends with the lease of its agent: by default, or if one of its lists of node checks says so. */
+/** Whether a session ends with the lease of its agent: by default, or if one of its lists of node checks has `serfHealth`. */
 function needsSerf(fields: Fields): boolean {
   const lists = ["Checks", "NodeChecks"].filter((name) => Array.isArray(fields.value(name)));
   return lists.length === 0 || lists.some((name) => fields.texts(name).includes(SERF_CHECK.id));

@@ -61,7 +61,7 @@ describe("a loopback address in a cluster of several machines", () => {
     await until(() => client.node.notReady === undefined);
     await register(client, { host: "localhost", port: (await Backend.open()).port });
     await until(() => statusOf(leader) === STATUS.alive, "passing");
-    expect(await observerOf(leader)).toBe(await client.node.agent.join());
+    expect(await observerOf(leader)).toBe("client9");
     expect((await register(client, { host: "localhost", port: 1, member: other.id })).status).toBe(200);
     expect((await register(client, { host: "db-1.invalid", port: 1 })).status).toBe(200);
     expect(leader.state.service("web")!.node[0]).not.toHaveProperty("member");

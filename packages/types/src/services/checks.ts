@@ -1,12 +1,11 @@
-import type { NodeId } from "../base/ids.ts";
 import type { Status } from "../cluster/node-info.ts";
 import type { ServiceType } from "./instance-schema.ts";
 import type { CheckStatus, InstanceState } from "./records.ts";
 
 /** Result of the checks that one observer runs for an instance. */
 export interface ObserverChecks {
-  /** The observer. */
-  readonly node: NodeId;
+  /** The id of a member, or the name of an agent. */
+  readonly node: string;
   readonly state: CheckStatus;
   /** Reason for the result of the last check: one line; of the target's reply it contains at most the status code. */
   readonly output: string;

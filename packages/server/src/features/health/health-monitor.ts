@@ -1,4 +1,4 @@
-import { viewInstance } from "@dister/model";
+import { isAgentDown, NODES_SERVICE, nodeNameOf, viewInstance } from "@dister/model";
 import type { CoreStatus } from "@dister/raft";
 import {
   type CheckResults,
@@ -183,13 +183,17 @@ export class HealthMonitor {
    */
   checksOf({ name, type, node, protectedMs }: Service): ServiceChecks {
     const aggregator = this.#leader();
+    const agentNames = new Map(
+      this.#parts.state.service(NODES_SERVICE)?.node.map((one) => [one.agent, nodeNameOf(one)]),
+    );
     const checks = node.map((instance): InstanceChecks => {
       const known = this.#instances.get(instanceKey(name, instance.id));
       const { id, state, status, since } = viewInstance(instance);
       const results =
         known?.checks.map((check) =>
-          check.type === "ttl" ? this.#reportedResults(check) : resultsOf(check, aggregator),
+          check.type === "ttl" ? this.#reportedResults(check) : resultsOf(check, aggregator, agentNames),
         ) ?? [];
+      if (isAgentDown(instance)) results.push(this.#agentResults(instance));
       const details =
         instance.checks === undefined ? { observers: results[0]?.observers ?? [] } : { observers: [], checks: results };
       return { id, state, status, ...(since === undefined ? {} : { since }), retained: instance.retained, ...details };
@@ -241,6 +245,12 @@ export class HealthMonitor {
     const checks = this.#ttlChecks!.reportCount(key);
     const observers = state === "unknown" ? [] : [{ node: this.#parts.self, state, output, latencyMs: null, checks }];
     return { id, type, state, observers };
+  }
+
+  #agentResults({ checkStates }: ServiceInstance): CheckResults {
+    const { id, output } = checkStates.at(-1)!;
+    const observers = [{ node: this.#parts.self, state: "critical", output, latencyMs: null, checks: 1 } as const];
+    return { id, type: "ttl", state: "critical", observers };
   }
 
   #serviceChanged(change: ServiceChange): void {
@@ -326,8 +336,13 @@ export class HealthMonitor {
   }
 }
 
-function resultsOf(check: KnownCheck, aggregator: HealthAggregator): CheckResults {
-  const observers = aggregator.votesOf(check).map(([node, vote]) => {
+function resultsOf(
+  check: KnownCheck,
+  aggregator: HealthAggregator,
+  agentNames: ReadonlyMap<string | undefined, string>,
+): CheckResults {
+  const observers = aggregator.votesOf(check).map(([id, vote]) => {
+    const node = agentNames.get(id) ?? id;
     const latencyMs = vote.latencyMs === null ? null : Math.round(vote.latencyMs * 1_000) / 1_000;
     return { node, state: resultState(vote), output: vote.output, latencyMs, checks: vote.checks };
   });

@@ -1,0 +1,48 @@
+import type { RelayedRequest } from "@dister/types";
+import { expect, test } from "vitest";
+import { type ConsulOptions, ConsulRelay } from "../src/index.ts";
+
+/** What a client node sends to a server for a request, and how it accounts for it. */
+async function relayed(line: string, options?: ConsulOptions) {
+  const [method, path] = line.split(" ") as [string, string];
+  const seen: Partial<RelayedRequest> & { effect?: string; isHeld?: true } = {};
+  const send = async (request: RelayedRequest) => {
+    Object.assign(seen, request);
+    return { status: 200, headers: {}, body: [] };
+  };
+  await new ConsulRelay({ identify: ({ secret }) => ({ account: undefined, secret }), send }, options).handle({
+    ...{ method, url: `/v1/${path}`, headers: {}, signal: new AbortController().signal },
+    caller: { secret: undefined, address: "127.0.0.1", channel: "loopback" },
+    admit: (_account, effect) => void Object.assign(seen, { effect }),
+    hold: () => Object.assign(seen, { isHeld: true }),
+    body: async () => new Uint8Array(0),
+    turn: async () => undefined,
+  });
+  return seen;
+}
+
+test.each(["PUT kv/a?cas=0", "DELETE kv/a", "PUT txn", "PUT session/create", "PUT agent/service/deregister/a"])(
+  "%s is never sent twice",
+  async (line) => expect((await relayed(line)).repeatUrl).toBeUndefined(),
+);
+
+test.each(["GET kv/a", "PUT agent/service/register", "PUT agent/check/pass/a", "PUT session/renew/a"])(
+  "%s can be repeated at another server",
+  async (line) => expect((await relayed(line)).repeatUrl).toBe(`/v1/${line.split(" ")[1]}`),
+);
+
+test("a query does not wait a second time, and its token is not part of its URL", async () => {
+  expect(await relayed("GET kv/a?token=secret&index=7&wait=1s")).toMatchObject({
+    ...{ url: "/v1/kv/a?index=7&wait=1s", repeatUrl: "/v1/kv/a?wait=1s" },
+    ...{ secret: "secret", isHeld: true },
+  });
+});
+
+test.each(["PUT session/renew/a", "PUT agent/check/pass/a/b"])("%s has the room of renewals", async (line) => {
+  expect((await relayed(line)).effect).toBe("renewal");
+});
+
+test("only a client node with legacyGet takes GET for a report", async () => {
+  expect((await relayed("GET agent/check/pass/a")).method).toBe("GET");
+  expect((await relayed("GET agent/check/pass/a", { legacyGet: true })).method).toBe("PUT");
+});

@@ -1,3 +1,4 @@
+import type { DnsBackend } from "@dister/dns";
 import { sleep } from "@dister/model";
 import { AdapterServer, type ApiOptions, type ClientNode, type MemberNode } from "@dister/server";
 import {
@@ -59,11 +60,7 @@ export async function openMemberAdapters(node: MemberNode, parts: AdapterParts):
     agents.adapter = undefined;
     (await loaded)?.stop();
   });
-  if (Dns.port > 0) {
-    const { DnsServer } = await import("@dister/dns");
-    const onLimit = (limit: string): void => node.metrics.dnsLimited(limit);
-    await open("Dns", new DnsServer({ ...parts, backend, onLimit }, { ...Dns, datacenter }), parts);
-  }
+  if (Dns.port > 0) await openDns(node, backend, parts);
   if (Consul.port === 0 && Dns.port === 0) return;
   const running = new AbortController();
   closers.push(() => running.abort());
@@ -72,7 +69,8 @@ export async function openMemberAdapters(node: MemberNode, parts: AdapterParts):
 
 /** As {@link openMemberAdapters}. With the Consul API, a client node is a node of the catalog from its start. */
 export async function openClientAdapters(node: ClientNode, parts: AdapterParts): Promise<void> {
-  const { Consul } = parts.config;
+  const { Consul, Dns, Agent } = parts.config;
+  if (Dns.port > 0) await openDns(node, node.catalog(Agent.token || undefined), parts);
   if (Consul.port > 0) {
     const { ConsulRelay } = await import("@dister/consul");
     const adapter = new ConsulRelay(node.relay, Consul);
@@ -83,6 +81,13 @@ export async function openClientAdapters(node: ClientNode, parts: AdapterParts):
     );
     node.agent.start(true);
   }
+}
+
+async function openDns({ metrics }: MemberNode | ClientNode, backend: DnsBackend, parts: AdapterParts): Promise<void> {
+  const { Dns, Datacenter: datacenter } = parts.config;
+  const { DnsServer } = await import("@dister/dns");
+  const onLimit = (limit: string): void => metrics.dnsLimited(limit);
+  await open("Dns", new DnsServer({ ...parts, backend, onLimit }, { ...Dns, datacenter }), parts);
 }
 
 async function open(

@@ -221,11 +221,6 @@ export function assertPossible(config: Config): void {
   assertReachable(config);
   assertSecured(config);
   assertApiSecured(config);
-  for (const key of ["Dns"] as const) {
-    if (config.Role !== ROLE.client || config[key].port === 0) continue;
-    const got = `${config[key].port} with Role client`;
-    throw new DisterError("DISTER_ERR_CONFIG", { key: `${key}.port`, got, allowed: "Role server or monitor" });
-  }
   if (config.Role !== ROLE.client || config.Peers.length > 0 || config.Scan) return;
   const allowed = "at least one server address, or Scan";
   throw new DisterError("DISTER_ERR_CONFIG", { key: "Peers", got: "nothing with Role client", allowed });

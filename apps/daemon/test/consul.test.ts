@@ -153,7 +153,6 @@ test("a start with an adapter that cannot work ends with one line", async () => 
     [[`--ConsulPort=${ports[0]}`], "invalid Consul.port", 1],
     [[`--DnsPort=${ports[1]}`], "invalid Dns.port", 1],
     [["--ConsulPort=1", "--ConsulHost=0.0.0.0"], "invalid Consul.host: got 0.0.0.0 without Tls", 78],
-    [["--DnsPort=1", "--Role=client"], "expected Role server or monitor", 78],
   ] as const) {
     const { ended } = startDaemon(
       [`--RaftPort=${raft}`, `--ReplPort=${repl}`, `--ApiPort=${own}`, ...flags],

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { ClientNode, MemberNode } from "@dister/server";
+import { MemberNode } from "@dister/server";
 import type { StateReader } from "@dister/types";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { createNode, type RunningNode } from "../src/node.ts";
@@ -105,10 +105,10 @@ const CHANGES: Record<string, (name: string) => Promise<unknown>> = {
   },
 };
 
-/** Every kind of choice. The client node has received all changes before. */
+/** Every kind of choice.  */
 async function choose(name: string): Promise<void> {
-  const { node } = client;
-  await until(async () => node instanceof ClientNode && node.operations.view.appliedLogId >= state.serviceLogId());
+  // A reply of a server, which every later read includes.
+  await call("GET", "/kv?k=a", undefined, client.url);
   for (const url of [member.url, client.url]) {
     for (const policy of POLICIES) await call("GET", `/balance?name=${name}&policy=${policy}`, undefined, url);
   }

@@ -1,4 +1,5 @@
 import type * as api from "@dister/types";
+import { DisterError } from "@dister/types";
 import { fromApi, type ServiceEvent } from "./instances.ts";
 import { type Decoded, decodeRecord, type KvRecord } from "./values.ts";
 
@@ -45,6 +46,8 @@ export function decodeEvent(event: api.WatchEvent, namespace: string): WatchEven
       const name = event.name.slice(namespace.length);
       return { ...event, name, lock: event.lock && { ...event.lock, name } };
     }
+    case "record":
+      throw new DisterError("DISTER_ERR_MESSAGE", { reason: "an event that only client nodes request" });
     case "members":
     case "progress":
     case "compacted":

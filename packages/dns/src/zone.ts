@@ -6,8 +6,9 @@ import { type Host, HostSet, hostOf, hostOfHex, isDnsName, reverseHex } from "./
 import { type Item, RCODE, type Resolution } from "./message.ts";
 import { type Asked, addressItems, serviceItems, soaOf, textItems } from "./records.ts";
 
-/** The part of a backend that DNS reads. */
-export interface DnsBackend extends Pick<Backend, "self" | "members" | "sync" | "freshness" | "isPublic"> {
+/** The part of a backend that DNS reads. A client node has no `self` among its `members`. */
+export interface DnsBackend extends Pick<Backend, "members" | "sync" | "freshness" | "isPublic"> {
+  readonly self?: Backend["self"];
   readonly state: Pick<BackendState, "appliedLogId" | "service" | "services" | "onChange" | "onReset">;
 }
 

@@ -13,7 +13,7 @@ export {
   SERVERS_SERVICE,
   weightsOf,
 } from "./catalog.ts";
-export { changesAfter, contentChars, type QueueRoom, queueRoom } from "./change-queue.ts";
+export { changesAfter, contentChars, type QueueRoom, queueRoom, valueBytes } from "./change-queue.ts";
 export {
   isRedacted,
   redactField,

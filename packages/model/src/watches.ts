@@ -1,4 +1,4 @@
-import type { LogId, WatchBatch, WatchChanges, WatchEvent, WatchQuery, WatchState } from "@dister/types";
+import type { LogId, RecordEvent, WatchBatch, WatchChanges, WatchEvent, WatchQuery, WatchState } from "@dister/types";
 import { ChangeQueue, type Cursor, type QueueRoom } from "./change-queue.ts";
 import { compareText } from "./compare-text.ts";
 
@@ -138,7 +138,7 @@ function sortName(event: WatchEvent): string {
 }
 
 function identity(event: WatchEvent): string {
-  return event.type === "instance" ? JSON.stringify([event.name, event.id]) : sortName(event);
+  return "id" in event ? JSON.stringify([event.name, event.id]) : sortName(event);
 }
 
 /** The event that the state had for the subject of a change; null if that did not exist. */
@@ -146,6 +146,10 @@ function stateBefore(change: WatchEvent): WatchEvent | null {
   if (!("previous" in change) || !change.previous) return null;
   const { logid } = change;
   if (change.type === "service") return { type: "service", name: change.name, service: change.previous, logid };
+  if (change.type === "record") {
+    const { previous, ...event } = change;
+    return { ...event, record: previous } as RecordEvent;
+  }
   if (change.type !== "instance") return { type: "put", ...change.previous, logid };
   return { type: "instance", name: change.name, id: change.id, instance: change.previous, logid };
 }

@@ -37,7 +37,7 @@ it("the first token is created once, at a server, and ends the cache of a client
   const cache = await open.startClient(9, { peers: [1] });
   await ready(cache);
   await request(cache, "POST", "/kv", { k: "v" });
-  await request(cache, "GET", "/kv?k=k");
+  expect((await request(cache, "GET", "/kv?k=k&consistency=local")).body.cached).toBe(true);
   expect((await request(cache, "POST", "/token/bootstrap", {}, { "x-dister-forwarded": "loopback" })).status).toBe(403);
   for (const name of ["x-forwarded-for", "forwarded", "x-real-ip", "via"]) {
     expect((await request(server!, "POST", "/token/bootstrap", {}, { [name]: "127.0.0.1" })).status).toBe(403);

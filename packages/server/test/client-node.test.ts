@@ -27,9 +27,9 @@ function viewOf(client: TestClient): TestClient["node"]["operations"]["view"] {
 
 const local = (key: string): string => `/kv?k=${key}&consistency=local`;
 
-/** Waits until the client has received all changes that a server has applied. */
-async function caughtUp(client: TestClient, server: TestNode): Promise<void> {
-  await until(() => viewOf(client).appliedLogId >= server.state.appliedLogId());
+/** Waits until a local read has a value; null for a missing key. */
+async function hasValue(client: TestClient, key: string, value: string | null): Promise<void> {
+  await until(async () => (await request(client, "GET", local(key))).body.data === value);
 }
 
 describe("a client node", () => {
@@ -63,7 +63,7 @@ describe("a client node", () => {
     expect((await request(client, "GET", "/balance?name=db")).body.code).toBe("DISTER_ERR_NO_HEALTHY_NODE");
     expect((await request(client, "DELETE", "/service", ["db"])).body.data).toMatchObject({ changed: 1 });
     expect((await request(client, "GET", "/service?name=db")).status).toBe(404);
-    expect((await request(client, "GET", "/service")).body.data).toEqual({});
+    expect((await request(client, "GET", "/service")).body.data).not.toHaveProperty("db");
   });
 
   it("returns the same errors as a server", async () => {
@@ -108,9 +108,7 @@ describe("a client node", () => {
     const { servers, client } = await withClient();
     const followed = servers.find(({ id }) => id === viewOf(client).client.following)!;
     const { body } = await request<{ clients: object[] }>(followed, "GET", "/cluster/status");
-    expect(body.data.clients).toEqual([
-      { id: client.id, name: "client9", ip: "127.0.0.1", version: "0.0.0", logId: expect.any(Number) },
-    ]);
+    expect(body.data.clients).toEqual([{ id: client.id, name: "client9", ip: "127.0.0.1", version: "0.0.0" }]);
     await client.stop();
     await until(async () => {
       const status = await request<{ clients: object[] }>(followed, "GET", "/cluster/status");
@@ -133,8 +131,10 @@ describe("GET /metrics of a client node", () => {
   it("has every documented metric and counts cache hits", async () => {
     const { client } = await withClient();
     await request(client, "POST", "/kv", { a: "1" });
-    await request(client, "GET", "/kv?k=a");
-    await until(async () => (await request(client, "GET", local("a"))).body.cached === true);
+    await until(async () => {
+      await request(client, "GET", local("a"));
+      return /^dister_client_cache_hits_total 1$/m.test(await client.node.metrics.text());
+    });
     const text = await (await fetch(`${client.url}/metrics`)).text();
     const docs = await readFile(new URL("../../../docs/reference/metrics.md", import.meta.url), "utf8");
     const rows = [...docs.matchAll(/^\| `(dister_\w+)` +\| (\w+) +\|/gm)].map(([, name, type]) => `${name} ${type}`);
@@ -152,7 +152,7 @@ describe("the cache of a client node", () => {
     await request(servers[0]!, "POST", "/kv", { a: "1" });
     const first = await request(client, "GET", "/kv?k=a");
     expect(first.body).toEqual({ result: 1, message: "ok", data: "1" });
-    await caughtUp(client, servers[0]!);
+    await until(async () => (await request(client, "GET", local("a"))).body.cached === true);
     const cached = await request(client, "GET", local("a"));
     expect(cached.body).toMatchObject({ data: "1", cached: true });
     expect(cached.body.ageMs).toBeGreaterThanOrEqual(0);
@@ -160,17 +160,16 @@ describe("the cache of a client node", () => {
     expect((await request(client, "GET", "/kv?k=a")).body.cached).toBeUndefined();
   });
 
-  it("removes changed keys and stores missing ones", async () => {
+  it("follows changed keys and stores missing ones", async () => {
     const { servers, client } = await withClient();
-    expect((await request(client, "GET", "/kv?k=a")).status).toBe(404);
-    await until(async () => (await request(client, "GET", local("a"))).headers.get("x-dister-logid") !== null);
+    expect((await request(client, "GET", local("a"))).status).toBe(404);
+    await until(() => viewOf(client).client.cache.keys === 1);
     for (const [i, server] of servers.entries()) {
       await request(server, "POST", "/kv", { a: String(i) });
-      await caughtUp(client, server);
-      expect((await request(client, "GET", local("a"))).body.data).toBe(String(i));
+      await hasValue(client, "a", String(i));
     }
     await request(servers[1]!, "DELETE", "/kv", ["a"]);
-    await caughtUp(client, servers[1]!);
+    await hasValue(client, "a", null);
     expect((await request(client, "GET", local("a"))).status).toBe(404);
   });
 
@@ -232,14 +231,13 @@ describe("a client node whose servers fail", () => {
   it("follows another server from the same log id when its server fails", async () => {
     const { servers, client } = await withClient();
     await request(client, "POST", "/kv", { a: "1" });
-    await request(client, "GET", "/kv?k=a");
+    await hasValue(client, "a", "1");
     const followed = servers.find(({ id }) => id === viewOf(client).client.following)!;
     await followed.kill();
     await until(() => viewOf(client).client.following !== null && viewOf(client).client.following !== followed.id);
     const left = servers.find((server) => server !== followed)!;
     expect((await request(left, "POST", "/kv", { a: "2" })).status).toBe(200);
-    await caughtUp(client, left);
-    expect((await request(client, "GET", local("a"))).body.data).toBe("2");
+    await hasValue(client, "a", "2");
   });
 
   it("returns the last known services as stale and rejects writes if no server is reachable", async () => {
@@ -247,6 +245,7 @@ describe("a client node whose servers fail", () => {
     const db = { name: "db", type: "tcp", node: [{ host: "127.0.0.1", port: String(new URL(client.url).port) }] };
     await request(client, "POST", "/service", [db]);
     await until(async () => (await request(client, "GET", "/balance?name=db")).status === 200);
+    await request(client, "GET", "/service");
     for (const server of servers) await server.kill();
     await until(() => client.node.notReady !== undefined);
 
@@ -262,7 +261,7 @@ describe("a client node whose servers fail", () => {
     }
     const health = await request(client, "GET", "/health");
     expect(health).toMatchObject({ status: 503, body: { code: "DISTER_ERR_NO_SERVER" } });
-    expect(health.body.message).toMatch(/^connected to no server .* services are as of \d+ ms ago$/);
+    expect(health.body.message).toMatch(/^connected to no server .* the cache is as of \d+ ms ago$/);
     const refusal = { status: 503, body: { code: "DISTER_ERR_NO_SERVER" } };
     expect(await request(client, "POST", "/kv", { a: "1" })).toMatchObject(refusal);
     expect(await request(client, "GET", "/kv?k=a")).toMatchObject(refusal);
@@ -283,7 +282,6 @@ describe("a client node whose cluster was replaced by another in the same place"
     const service = (name: string) => ({ name, type: "tcp", node: [{ host: "127.0.0.1", port: 9 }] });
     for (const value of ["1", "2", "3"]) await request(client, "POST", "/kv", { a: value });
     await request(client, "POST", "/service", [service("old")]);
-    await caughtUp(client, servers[0]!);
     expect((await request(client, "GET", local("a"))).body.data).toBe("3");
     expect((await request(client, "GET", "/service?name=old")).status).toBe(200);
 

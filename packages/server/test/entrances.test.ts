@@ -146,6 +146,8 @@ const VARYING: readonly OperationName[] = [
 ];
 /** A client node answers these itself, after a server has verified the right with another read. */
 const VERIFIED_BY_READ: readonly OperationName[] = ["cluster.status", "node.metrics"];
+/** It answers these from its cache, whose watch a server refuses. */
+const CACHED = /^(?:service\.get|balance\.)/;
 
 const ENTRANCES = Object.entries(TRANSPORTS).flatMap(([transport, start]) => [
   { name: `${transport}, at a member`, start, at: member },
@@ -162,11 +164,14 @@ async function metric({ node }: TestNode | TestClient, series: string): Promise<
   return Number(line?.slice(series.length) ?? 0);
 }
 
-async function openRequests(): Promise<number> {
-  const counts = await Promise.all(
-    [client, ...cluster.nodes.values()].map((one) => metric(one, "dister_requests_open")),
-  );
+async function openAt(nodes: readonly (TestNode | TestClient)[]): Promise<number> {
+  const counts = await Promise.all(nodes.map((one) => metric(one, "dister_requests_open")));
   return counts.reduce((sum, count) => sum + count);
+}
+
+/** Without the two calls of each service in the cache. */
+async function openRequests(): Promise<number> {
+  return (await openAt([client, ...cluster.nodes.values()])) - 2 * client.node.operations.view.client.cache.watches;
 }
 
 /** Sends one call, and returns its reply and everything that it has left. */
@@ -232,7 +237,9 @@ describe.each(Object.keys(ROUTES) as OperationName[])("%s", (operation) => {
       ];
       for (const { secret, token, status, code } of operation === "token.self" ? callers.slice(0, 1) : callers) {
         for (const entrance of ENTRANCES) {
-          const call = entrance.at === client && VERIFIED_BY_READ.includes(operation) ? "GET /node" : routes[0];
+          const cached = CACHED.test(operation) ? "GET /watch" : routes[0];
+          const atClient = VERIFIED_BY_READ.includes(operation) ? "GET /node" : cached;
+          const call = entrance.at === client ? atClient : routes[0];
           expect(await observe(entrance, sent(secret)), entrance.name).toMatchObject({
             received: { status, code, data: null, hasLogId: false },
             statuses: [status],
@@ -291,7 +298,6 @@ it("the waits of a client node end when it is cut off", async () => {
     cluster.network.cut(client.id, id);
     cluster.network.reset(client.id, id);
   }
-  const atMembers = async () => (await openRequests()) - (await metric(client, "dister_requests_open"));
-  await until(async () => (await atMembers()) === 0);
+  await until(async () => (await openAt([...cluster.nodes.values()])) === 0);
   call.leave();
 });

@@ -64,7 +64,7 @@ describe.each(ENTRANCES)("over $entrance", ({ entrance: name, open }) => {
     await acknowledge(`logid=${logid}&busy=a`);
     expect((await setMode(name, "draining", 300)).propagation.pending).toEqual(expect.arrayContaining(pending));
     void acknowledge(`logid=${logid}&wait=60000`);
-    expect((await setMode(name, "draining", 30_000)).propagation).toEqual({ acknowledged: 5, pending: [] });
+    expect((await setMode(name, "draining", 30_000)).propagation).toEqual({ acknowledged: 4, pending: [] });
     close();
   });
 
@@ -130,7 +130,7 @@ it.each(["websocket", "http"] as const)("a drain waits for the request of a fetc
   const repeated = setMode(name, "draining", 30_000);
   response.resolve(new Response());
   await fetching;
-  expect((await repeated).propagation).toEqual({ acknowledged: 5, pending: [] });
+  expect((await repeated).propagation).toEqual({ acknowledged: 4, pending: [] });
   await library.close();
   expect(await list(`service=${name}`)).not.toContainEqual(expect.objectContaining({ acknowledges: true }));
 });

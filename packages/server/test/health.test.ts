@@ -359,7 +359,8 @@ describe("draining", () => {
     await until(
       async () =>
         client.node.notReady === undefined &&
-        (await shown(client, "web")).data.node.every(({ status }) => status === 1),
+        (await shown(client, "web")).data.node.every(({ status }) => status === 1) &&
+        JSON.stringify((await request(client, "GET", "/follower?service=web")).body).includes('"acknowledges":true'),
     );
     return { nodes, client, ids: backends.map(({ port }) => `p${port}`) };
   }
@@ -380,7 +381,7 @@ describe("draining", () => {
     const { nodes, client, ids } = await served();
     for (const { id } of nodes) cluster.network.cut(client.id, id);
     const { status, body } = await drain(nodes[0]!, ids[0]!, 300);
-    expect([status, body.data.propagation]).toEqual([200, { acknowledged: 3, pending: ["client9"] }]);
+    expect([status, body.data.propagation]).toEqual([200, { acknowledged: 3, pending: ["client9 at 127.0.0.1"] }]);
     for (const node of nodes) expect((await shown(node, "web")).data.node[0]).toMatchObject({ state: "draining" });
   });
 

@@ -118,7 +118,10 @@ describe("GET /service?format=prometheus-sd fails instead of returning an incomp
     const [server] = (await cluster.found(1)) as [TestNode];
     await request(server, "POST", "/service", [tcp("a", 1)]);
     const client = await cluster.startClient(9, { peers: [1], holdMs: 200 });
-    await until(() => client.node.notReady === undefined);
+    await until(async () => {
+      await request(client, "GET", "/service");
+      return client.node.operations.view.services === 1;
+    });
     await server.kill();
     await until(async () => (await request(client, "GET", "/service")).body.stale === true);
     expect(await get(client)).toMatchObject(refused(503, "DISTER_ERR_NO_SERVER"));

@@ -23,10 +23,7 @@ async function stranger(role: Role, server: TestNode): Promise<MemoryPeer> {
 
 const METHODS = Object.keys(PEER_CALLS) as PeerCall[];
 const argumentOf: Partial<Record<PeerCall, unknown>> = {
-  "client.service": { name: "db", consistency: "local", minLogId: 0 },
-  "client.services": { after: "", consistency: "local", minLogId: 0 },
-  "client.follow": { after: 0 },
-  "balance.latencies": { name: "db" },
+  "client.heartbeat": { waits: false },
 };
 
 const jsonOf = (method: PeerCall): Uint8Array => Buffer.from(JSON.stringify(argumentOf[method] ?? null));
@@ -76,11 +73,19 @@ it("B15: replies to client nodes never include passwords of checks", async () =>
   const [server] = await cluster.found(1);
   const node = { id: "db1", host: "127.0.0.1", port: "9", user: "u", pass: "hunter2", database: "d", interval: 100 };
   await request(server!, "POST", "/service", [{ name: "db", type: "pgsql", node: [node] }]);
-  await request(server!, "POST", "/kv", { a: "1" });
+  await request(server!, "DELETE", "/service", ["db"]);
+  await request(server!, "POST", "/service", [{ name: "db", type: "pgsql", node: [node] }]);
   const client = await stranger(ROLE.client, server!);
   const answers = await Promise.all(METHODS.map((method) => outcomeOf(client, server!, method)));
-  for (const operation of ["service.all", "service.get", "check.list", "cluster.status", "cluster.snapshot"] as const) {
-    const query = operation === "service.get" || operation === "check.list" ? { name: "db" } : {};
+  for (const [operation, query] of [
+    ["service.all", {}],
+    ["service.get", { name: "db" }],
+    ["check.list", { name: "db" }],
+    ["watch.state", { service: "*", records: "1" }],
+    ["watch.changes", { service: "db", records: "1", previous: "1", from: "0", wait: "0" }],
+    ["cluster.status", {}],
+    ["cluster.snapshot", {}],
+  ] as const) {
     const head = { id: 1, operation, route: ROUTES[operation].routes[0], query, minLogId: 0 };
     const request = encodeForwarded(head, new Uint8Array(0));
     answers.push(await outcomeOf(client, server!, "client.request", request));

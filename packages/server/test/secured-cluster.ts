@@ -16,8 +16,8 @@ export async function securedCluster(parts: Partial<MemoryClusterParts> = {}) {
   const client = await cluster.startClient(9, { peers: [1, 2, 3] });
   await ready(client);
   const root = (await request<TestToken>(nodes[0]!, "POST", "/token/bootstrap")).body.data;
-  // The client node serves its copy until it has received the first token.
-  await vi.waitUntil(async () => (await request(client, "GET", "/service")).status === 401, { timeout: 10_000 });
+  // The client node serves its metrics until a heartbeat has reported the first token.
+  await vi.waitUntil(async () => (await request(client, "GET", "/cluster/status")).status === 401, { timeout: 10_000 });
   const asRoot = <T>(method: string, path: string, body?: unknown): Promise<Reply<T>> =>
     request<T>(cluster.leader ?? nodes[0]!, method, path, body, bearer(root));
   const tokenWith = async (rules: readonly Rule[], more: object = {}): Promise<TestToken> =>

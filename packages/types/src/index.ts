@@ -209,6 +209,8 @@ export {
   FOLLOWER_NAME,
   type FollowerList,
   type FollowerView,
+  type RecordEvent,
+  serviceTarget,
   type WatchBatch,
   type WatchChanges,
   type WatchEvent,

@@ -4,6 +4,7 @@ const testsIn = (file: string) => (test: string) => new TestedElsewhere(`package
 const ledger = testsIn("store/src/core/ledger");
 const requestIds = testsIn("store/src/requests/request-ids");
 const versions = testsIn("store/src/keys/key-versions");
+const cache = testsIn("server/src/client-node/watch-cache");
 const replication = testsIn("raft/test/paper-replication-leader");
 const codec = testsIn("wire/src/raft-codec");
 const admission = testsIn("wire/src/admission");
@@ -31,6 +32,9 @@ export const UNREACHABLE_LIMITS = {
   // Sizes and times by which a node divides its own work.
   requestIdRetentionMs: testsIn("store/test/snapshot")("expired and retained requests are equal on a restored node"),
   followerAbsenceMsMax: testsIn("server/src/features/watches/propagation")("a caller that has lost its connection"),
+  cacheWatchesMax: cache("a token that reads many keys displaces only its own watches"),
+  cacheIdleMs: cache("an idle watch is closed"),
+  cacheStaleMsMax: cache("without a server, a watch answers until it is too old"),
   checkSlotMs: testsIn("health/src/hanging-targets")("new targets that hang do not delay the checks of others"),
   appendEntriesMax: testsIn("raft/test/write-limits")("are sent to a follower in several messages"),
   appendBytesMax: replication("an append is limited by bytes but has at least one entry"),

@@ -6,20 +6,20 @@ export class ClientMetrics {
   readonly #hits: Counter;
   readonly #misses: Counter;
 
-  constructor(registry: Registry, source: { cacheBytes(): number; cacheKeys(): number; servers(): number }) {
+  constructor(registry: Registry, source: { cacheBytes(): number; cacheWatches(): number; servers(): number }) {
     const registers = [registry];
     this.#hits = new Counter({
       name: "dister_client_cache_hits_total",
-      help: "Local reads of a key from the cache.",
+      help: "Local reads from the cache alone.",
       registers,
     });
     this.#misses = new Counter({
       name: "dister_client_cache_misses_total",
-      help: "Local reads of a key from a server.",
+      help: "Local reads that needed a server.",
       registers,
     });
-    gauge(registry, "dister_client_cache_bytes", "Approximate memory of the cached keys.", () => source.cacheBytes());
-    gauge(registry, "dister_client_cache_keys", "Cached keys.", () => source.cacheKeys());
+    gauge(registry, "dister_client_cache_bytes", "Approximate memory of the cache.", () => source.cacheBytes());
+    gauge(registry, "dister_client_cache_watches", "Watches of the cache.", () => source.cacheWatches());
     gauge(registry, "dister_client_servers", "Connected servers.", () => source.servers());
   }
 

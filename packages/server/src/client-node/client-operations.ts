@@ -2,17 +2,15 @@ import type { ClientStatus } from "@dister/types";
 import type { Self } from "../cluster/identity/self.ts";
 import type { Accounts } from "../dispatch/accounts.ts";
 import type { Health } from "../features/admin/node-handlers.ts";
-import type { ChangeFollower } from "./change-follower.ts";
-import type { KeyCache } from "./key-cache.ts";
-import type { Registry } from "./registry.ts";
+import type { Heartbeat } from "./heartbeat.ts";
 import type { Servers } from "./servers.ts";
+import type { WatchCache } from "./watch-cache.ts";
 
 interface ClientParts {
   readonly self: Pick<Self, "info">;
   readonly servers: Pick<Servers, "connected" | "unavailableReason" | "cluster">;
-  readonly follower: Pick<ChangeFollower, "following" | "leader" | "ageMs" | "throughLogId">;
-  readonly cache: Pick<KeyCache, "size" | "bytes" | "bytesMax">;
-  readonly registry: Pick<Registry, "size" | "isLoaded">;
+  readonly heartbeat: Pick<Heartbeat, "following" | "leader" | "ageMs" | "logId">;
+  readonly cache: Pick<WatchCache, "keyCount" | "serviceCount" | "watchCount" | "bytes" | "bytesMax">;
   readonly accounts: Pick<Accounts, "report">;
   readonly isStopping: () => boolean;
 }
@@ -26,24 +24,22 @@ export class ClientOperations {
   }
 
   health(): Health {
-    const { follower, isStopping } = this.#parts;
+    const { heartbeat, isStopping } = this.#parts;
     if (isStopping()) return { leader: null, reason: "stopping", code: "DISTER_ERR_STOPPED" };
-    return { leader: follower.leader, reason: this.#missing() ?? null, code: "DISTER_ERR_NO_SERVER" };
+    return { leader: heartbeat.leader, reason: this.#missing() ?? null, code: "DISTER_ERR_NO_SERVER" };
   }
 
   /** Reason why the node is not ready, undefined if it is. */
   #missing(): string | undefined {
-    const { follower, servers, registry } = this.#parts;
-    if (follower.following !== null) return undefined;
-    const services = registry.isLoaded
-      ? `services are as of ${follower.ageMs ?? 0} ms ago`
-      : "services are not loaded yet";
-    return `connected to no server that can answer: ${servers.unavailableReason}; ${services}`;
+    const { heartbeat, servers } = this.#parts;
+    if (heartbeat.following !== null) return undefined;
+    const cache = heartbeat.ageMs === null ? "the cache is empty" : `the cache is as of ${heartbeat.ageMs} ms ago`;
+    return `connected to no server that can answer: ${servers.unavailableReason}; ${cache}`;
   }
 
   /** The status without the members. */
   get view(): Omit<ClientStatus, "members"> {
-    const { self, servers, follower, cache, registry, accounts } = this.#parts;
+    const { self, servers, heartbeat, cache, accounts } = this.#parts;
     const { connected } = servers;
     return {
       node: self.info(),
@@ -51,15 +47,15 @@ export class ClientOperations {
       waitingFor: this.health().reason,
       raft: null,
       up: connected.map(({ id }) => id),
-      appliedLogId: follower.throughLogId,
-      services: registry.size,
+      appliedLogId: heartbeat.logId,
+      services: cache.serviceCount,
       callers: accounts.report(),
       client: {
-        following: follower.following,
-        leader: follower.leader,
-        ageMs: follower.ageMs,
+        following: heartbeat.following,
+        leader: heartbeat.leader,
+        ageMs: heartbeat.ageMs,
         servers: connected.map(({ id, name, ip, ports }) => ({ id, name, ip, ports })),
-        cache: { keys: cache.size, bytes: cache.bytes, bytesMax: cache.bytesMax },
+        cache: { watches: cache.watchCount, keys: cache.keyCount, bytes: cache.bytes, bytesMax: cache.bytesMax },
       },
     };
   }

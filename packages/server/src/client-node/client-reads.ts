@@ -1,200 +1,103 @@
-import type { Consistency, KvRecord, LogId, ReplyMetadata, Service } from "@dister/types";
+import {
+  type Caller,
+  type Consistency,
+  DisterError,
+  type KvRecord,
+  LIMITS,
+  type LogId,
+  type Service,
+} from "@dister/types";
 import type { ServiceListener, ServiceReads } from "../features/services/service-reads.ts";
 import type { Answer } from "../gateway/reads.ts";
-import type { PeerRequest } from "../peers/peer-calls.ts";
-import type { ChangeFollower } from "./change-follower.ts";
-import { type Forwarder, replyData } from "./forwarder.ts";
-import type { KeyCache } from "./key-cache.ts";
-import type { Registry } from "./registry.ts";
-import type { Servers } from "./servers.ts";
+import type { CachedWatch, Copy } from "./cached-watch.ts";
+import type { ServicesCopy } from "./copies.ts";
+import type { WatchCache } from "./watch-cache.ts";
+
+/** Time for which a local read waits for its watch before it returns the last known state, in milliseconds. */
+const HOLD_MS = 1_000;
+
+/** Thrown for a read that a server must answer. */
+export const NOT_CACHED = new DisterError("DISTER_ERR_BEHIND", { reason: "its cache has no recent state" });
+
+type Call = { readonly auth: { readonly caller: Pick<Caller, "secret"> } };
+type Subject = "keys" | "services";
 
 /**
- * Time for which a local read of services waits for a server before it returns the last known state, in milliseconds.
- */
-const SERVICES_HOLD_MS = 1_000;
-/** For a service with more instances, it is cheaper to wait for the next changes than to read it from a server. */
-const FETCHED_INSTANCES_MAX = 100;
-/** Limit of that wait, in milliseconds. */
-const CHANGES_HOLD_MS = 100;
-/** Maximum number of attempts to read a consistent list of services that has several parts. */
-const LIST_ATTEMPTS = 5;
-
-/**
- * Reads of a client node. Servers answer all linearizable reads. The local state can answer a local read if it is at
- * least as new as everything that this node has returned or written. Thus, its readers never see older keys or
- * services, and they see their own writes.
+ * Local reads of a client node. A watch can answer if it includes everything that this node has returned or written. Thus, its
+ * readers never see older keys or services, and they see their own writes. Only services that are marked as stale can be older.
  */
 export class ClientReads implements ServiceReads {
-  readonly #forwarder: Pick<Forwarder, "read">;
-  readonly #servers: Pick<Servers, "ask" | "holdMs">;
-  readonly #follower: Pick<ChangeFollower, "throughLogId" | "following" | "ageMs" | "isFresh" | "reach">;
-  readonly #cache: KeyCache;
-  readonly #registry: Registry;
+  readonly #cache: WatchCache;
   readonly #tally: { hit(): void; miss(): void };
   /** Newest log ids that this node has returned or written. */
-  #returnedKeys: LogId = 0;
-  #returnedServices: LogId = 0;
+  #returned: Record<Subject, LogId> = { keys: 0, services: 0 };
 
-  constructor(parts: {
-    forwarder: Pick<Forwarder, "read">;
-    servers: Pick<Servers, "ask" | "holdMs">;
-    follower: Pick<ChangeFollower, "throughLogId" | "following" | "ageMs" | "isFresh" | "reach">;
-    cache: KeyCache;
-    registry: Registry;
-    tally: { hit(): void; miss(): void };
-  }) {
-    this.#forwarder = parts.forwarder;
-    this.#servers = parts.servers;
-    this.#follower = parts.follower;
+  constructor(parts: { cache: WatchCache; tally: { hit(): void; miss(): void } }) {
     this.#cache = parts.cache;
-    this.#registry = parts.registry;
     this.#tally = parts.tally;
   }
 
-  /** Resets the log ids, for a change to another cluster. */
+  /** For a change to another cluster. */
   reset(): void {
-    this.#returnedKeys = 0;
-    this.#returnedServices = 0;
+    this.#returned = { keys: 0, services: 0 };
+    this.#cache.reset();
   }
 
-  /** Log id that a server must have applied before it answers. Another server can be behind the followed one. */
+  /** Log id that a server must have applied before it answers. */
   get minLogId(): LogId {
-    return Math.max(this.#returnedKeys, this.#returnedServices, this.#follower.throughLogId);
+    return Math.max(this.#returned.keys, this.#returned.services);
   }
 
   /** Records the log id of a server's answer: later reads return this state or a newer one. */
-  answered(logId: LogId): void {
-    this.#returnedKeys = Math.max(this.#returnedKeys, logId);
-    this.#returnedServices = Math.max(this.#returnedServices, logId);
+  answered(logId: LogId, subjects: readonly Subject[] = ["keys", "services"]): void {
+    for (const subject of subjects) this.#returned[subject] = Math.max(this.#returned[subject], logId);
   }
 
-  async kv(key: string, consistency: Consistency): Promise<Answer<KvRecord | undefined>> {
-    if (consistency === "local") {
-      const cached = this.#readCache(key);
-      if (cached !== undefined) return cached;
-    }
-    const reply = await this.#forwarder.read("kv.record", { k: key, consistency }, { secret: undefined });
-    const { code, stale, ageMs } = reply.body;
-    const [record, logId] = [code === "DISTER_ERR_KEY_NOT_FOUND" ? null : replyData(reply), reply.logId!];
-    this.#cache.put(key, { record, logId });
-    const metadata = stale && { stale, ...(ageMs !== undefined && { ageMs }), logid: logId };
-    return this.#returnKeys({ value: record ?? undefined, logId, metadata });
+  /** @throws DisterError {@link NOT_CACHED}, `DISTER_ERR_TOKEN`, `DISTER_ERR_DENIED`, as do the other reads. */
+  async kv(key: string, { auth }: Call): Promise<Answer<KvRecord | undefined>> {
+    const watch = this.#cache.key(auth.caller.secret, key);
+    const answer = await this.#read(watch, "keys", ({ record }) => record);
+    return { ...answer, metadata: { cached: true, ageMs: watch!.ageMs, logid: answer.logId, ...answer.metadata } };
   }
 
-  async services(consistency: Consistency): Promise<Answer<readonly Service[]>> {
-    return this.#fromRegistry(
-      consistency,
-      () => this.#registry.all(),
-      (holdMs) => this.#askServices(consistency, holdMs),
-    );
+  services(_consistency: Consistency, { auth }: Call): Promise<Answer<readonly Service[]>> {
+    return this.#read(this.#cache.services(auth.caller.secret), "services", (copy) => copy.services());
   }
 
-  async service(name: string, consistency: Consistency): Promise<Answer<Service | undefined>> {
-    const isLarge = this.#registry.instanceCount(name) > FETCHED_INSTANCES_MAX;
-    if (consistency === "local" && isLarge && this.#follower.isFresh && !this.#isFresh) {
-      // What this node returns during the wait is concurrent with this read.
-      const logId = this.#returnedServices;
-      await this.#follower.reach(logId, CHANGES_HOLD_MS);
-      const isReached = this.#follower.isFresh && this.#follower.throughLogId >= logId;
-      if (isReached) return this.#returnServices(this.#fromState(this.#registry.get(name)));
-    }
-    return this.#fromRegistry(
-      consistency,
-      () => this.#registry.get(name),
-      async (holdMs) => {
-        const call: PeerRequest<"client.service"> = { name, consistency, minLogId: this.#returnedServices };
-        const asked = this.#servers.ask(name, "client.service", call, holdMs);
-        const { service, logId, metadata } = await asked;
-        return { value: service ?? undefined, logId, metadata };
-      },
-    );
+  service(name: string, _consistency: Consistency, { auth }: Call): Promise<Answer<Service | undefined>> {
+    // For a watch, this name means all services.
+    const watch = name === "*" ? undefined : this.#cache.services(auth.caller.secret, name);
+    return this.#read(watch, "services", (copy) => copy.service(name));
+  }
+
+  /** Resolves when the copy of a kept watch can be read. */
+  ready(watch: CachedWatch<ServicesCopy>): Promise<Answer<null>> {
+    return this.#read(watch, "services", () => null);
   }
 
   onServiceChanged(listener: ServiceListener): void {
-    this.#registry.onChanged(listener);
+    this.#cache.onServiceChanged(listener);
   }
 
-  #readCache(key: string): Answer<KvRecord | undefined> | undefined {
-    const cached = this.#cache.get(key);
-    const logId = Math.max(cached?.logId ?? 0, this.#follower.throughLogId);
-    if (cached === undefined || logId < this.#returnedKeys) {
-      this.#tally.miss();
-      return undefined;
-    }
-    this.#tally.hit();
-    const { ageMs, isFresh } = this.#follower;
-    const metadata: ReplyMetadata = { cached: true, ...(!isFresh && { stale: true }), ageMs: ageMs ?? 0, logid: logId };
-    return this.#returnKeys({ value: cached.record ?? undefined, logId, metadata });
-  }
-
-  #returnKeys<T>(answer: Answer<T>): Answer<T> {
-    this.#returnedKeys = Math.max(this.#returnedKeys, answer.logId);
-    return answer;
-  }
-
-  /**
-   * Reads from the registry if it is recent enough, otherwise from a server, and from the registry if no server
-   * answers.
-   */
-  async #fromRegistry<T>(
-    consistency: Consistency,
-    cached: () => T,
-    ask: (holdMs: number) => Promise<Answer<T>>,
+  async #read<C extends Copy, T>(
+    watch: CachedWatch<C> | undefined,
+    subject: Subject,
+    read: (copy: C) => T,
   ): Promise<Answer<T>> {
-    const isUsable = consistency === "local" && this.#registry.isLoaded;
-    const { following } = this.#follower;
-    if (isUsable && (following === null || this.#isFresh)) return this.#returnServices(this.#fromState(cached()));
-    try {
-      const answer = await ask(isUsable ? SERVICES_HOLD_MS : this.#servers.holdMs);
-      // Changes that arrived during the call are newer. A server may already count on this node to have them.
-      const isOld = consistency === "local" && this.#registry.isLoaded && this.#follower.throughLogId > answer.logId;
-      return this.#returnServices(isOld ? this.#fromState(cached()) : answer);
-    } catch (error) {
-      if (!isUsable) throw error;
-      return this.#stale(cached());
+    // What this node returns during the wait is concurrent with this read.
+    const needed = this.#returned[subject];
+    const isHit = watch?.includes(needed) === true;
+    if (isHit) this.#tally.hit();
+    else {
+      this.#tally.miss();
+      await watch?.reach(needed, HOLD_MS);
     }
-  }
-
-  /** True if the registry contains everything that this node has returned or confirmed. */
-  get #isFresh(): boolean {
-    return this.#follower.isFresh && this.#follower.throughLogId >= this.#returnedServices;
-  }
-
-  /** The value from the registry, marked as stale if no server is followed. */
-  #fromState<T>(value: T): Answer<T> {
-    const { throughLogId: logId, following } = this.#follower;
-    return following === null ? this.#stale(value) : { value, logId };
-  }
-
-  #stale<T>(value: T): Answer<T> {
-    const { throughLogId: logId, ageMs } = this.#follower;
-    return { value, logId, metadata: { stale: true, ageMs: ageMs ?? 0, logid: logId } };
-  }
-
-  #returnServices<T>(answer: Answer<T>): Answer<T> {
-    this.#returnedServices = Math.max(this.#returnedServices, answer.logId);
-    return answer;
-  }
-
-  async #askServices(consistency: Consistency, holdMs: number): Promise<Answer<readonly Service[]>> {
-    for (let attempt = 1; ; attempt++) {
-      const services: Service[] = [];
-      const logIds = new Set<LogId>();
-      let after = "";
-      let metadata: ReplyMetadata | undefined;
-      for (;;) {
-        const call: PeerRequest<"client.services"> = { after, consistency, minLogId: this.#returnedServices };
-        const asked = this.#servers.ask("services", "client.services", call, holdMs);
-        const part = await asked;
-        services.push(...part.services);
-        logIds.add(part.logId);
-        metadata ??= part.metadata;
-        const last = part.services.at(-1);
-        if (!part.more || last === undefined) break;
-        after = last.name;
-      }
-      const logId = Math.min(...logIds);
-      if (logIds.size === 1 || attempt === LIST_ATTEMPTS) return { value: services, logId, metadata };
-    }
+    if (watch?.logId === undefined) throw watch?.denial ?? NOT_CACHED;
+    const { logId, ageMs } = watch;
+    const isStale = !isHit && !watch.includes(needed);
+    if (ageMs > LIMITS.cacheStaleMsMax || (subject === "keys" && logId < needed)) throw NOT_CACHED;
+    // Not `logId`: each read would make the other watches catch up, although it has shown no change.
+    this.answered(watch.changedLogId, [subject]);
+    return { value: read(watch.copy), logId, ...(isStale && { metadata: { stale: true, ageMs, logid: logId } }) };
   }
 }

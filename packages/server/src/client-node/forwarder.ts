@@ -32,6 +32,8 @@ interface Outgoing extends Pick<ApiRequest, "operation" | "route" | "query"> {
   readonly wait?: { readonly ms: number; readonly signal: AbortSignal } | undefined;
   /** Time limit for all attempts; default: as configured. */
   readonly holdMs?: number;
+  /** Makes one attempt, at this server. */
+  readonly server?: NodeId;
 }
 
 interface ForwarderParts {
@@ -70,7 +72,7 @@ export class Forwarder {
   read<Name extends OperationName>(
     operation: Name,
     query: { readonly [Field in keyof OperationQuery<Name>]: string },
-    more: Pick<Outgoing, "secret" | "wait" | "holdMs">,
+    more: Pick<Outgoing, "secret" | "wait" | "holdMs" | "server">,
   ): Promise<Reply<OperationReply<Name>>> {
     return this.send({ operation, route: ROUTES[operation].routes[0], query, ...more }) as Promise<
       Reply<OperationReply<Name>>
@@ -79,7 +81,7 @@ export class Forwarder {
 
   #send(request: Outgoing, attemptId?: string): Promise<Reply> {
     const { servers, clock, leader, minLogId } = this.#parts;
-    const { body = NO_BODY, wait, holdMs = servers.holdMs, ...head } = request;
+    const { body = NO_BODY, wait, holdMs = servers.holdMs, server: only, ...head } = request;
     const { effect } = ROUTES[request.operation];
     const isOnce = effect === "once";
     const waitMs = wait?.ms ?? 0;
@@ -98,8 +100,9 @@ export class Forwarder {
       const timeoutMs = isOnce
         ? SINGLE_ATTEMPT_MS
         : Math.min((waitMsMax ?? 0) + CLIENT_ATTEMPT_MS, deadlineMs - clock.nowMs());
-      return this.#attempt(server, { id, bytes, timeoutMs: Math.max(1, timeoutMs), isOnce }, wait?.signal);
+      return this.#attempt(only ?? server, { id, bytes, timeoutMs: Math.max(1, timeoutMs), isOnce }, wait?.signal);
     };
+    if (only !== undefined) return attempt(Number.POSITIVE_INFINITY);
     const isRead = effect === "read" || effect === "renewal";
     return retryUntilKnown({
       clock,

@@ -1,4 +1,4 @@
-import { type OperationInput, type OperationName, ROUTES } from "@dister/types";
+import { type Consistency, type OperationInput, type OperationName, ROUTES } from "@dister/types";
 import { operationNamed, SMALL_BODY, type WaitingRead } from "@dister/types/api";
 import type { Self } from "../cluster/identity/self.ts";
 import type { Call, Handler, Handlers } from "../dispatch/call.ts";
@@ -12,53 +12,60 @@ import { type BalanceParts, balanceHandlers } from "../features/services/balance
 import { serviceReadHandlers } from "../features/services/read-handlers.ts";
 import { watchHandlers } from "../features/watches/handlers.ts";
 import type { Metrics } from "../metrics/metrics.ts";
-import type { ChangeFollower } from "./change-follower.ts";
 import type { ClientOperations } from "./client-operations.ts";
-import type { ClientReads } from "./client-reads.ts";
+import { type ClientReads, NOT_CACHED } from "./client-reads.ts";
 import { ForwardedWatches } from "./forwarded-watches.ts";
 import { type Forwarder, replyData } from "./forwarder.ts";
+import type { Heartbeat } from "./heartbeat.ts";
 import { SharedReads } from "./shared-requests.ts";
 
 /** Time after which the status is returned without the members, in milliseconds. */
 const MEMBERS_HOLD_MS = 500;
+/** Operations that neither return nor change keys. */
+const OF_SERVICES = /^(?:service|balance|follower)\./;
 
-interface ClientParts extends BalanceParts {
+type CachedQuery = WaitingRead & { consistency?: Consistency; maxStale?: number; prefix?: string };
+
+interface ClientParts extends Omit<BalanceParts, "latencies"> {
   readonly reads: ClientReads;
   readonly forwarder: Forwarder;
-  readonly follower: Pick<ChangeFollower, "hasTokens" | "following" | "ageMs">;
+  readonly heartbeat: Pick<Heartbeat, "hasTokens" | "following" | "isFresh" | "ageMs">;
   readonly operations: ClientOperations;
   readonly metrics: Pick<Metrics, "text">;
   readonly self: Pick<Self, "info">;
 }
 
-/** A client node answers for itself and from its copy of keys and services. It forwards everything else to a server. */
+/** A client node answers for itself and from its cache. It forwards everything else to a server. */
 export function clientHandlers(parts: ClientParts) {
-  const { reads, forwarder, follower, operations } = parts;
+  const { reads, forwarder, heartbeat, operations } = parts;
 
   const forward = forwarding(parts);
 
-  /** This node has no rights of its own. */
-  const needsServer = (call: Call): boolean => call.auth.caller.secret !== undefined || follower.hasTokens;
-
-  /** The copy has only keys that this node has read, and services without their log ids, so it cannot wait for a state. */
+  /** A token that may read a prefix cannot always watch all services, and a watch cannot wait for a state. */
+  const isCacheable = ({ consistency = "local", index, minIndex, maxStale, prefix }: CachedQuery): boolean => {
+    if (consistency !== "local" || (index ?? minIndex) !== undefined) return false;
+    return heartbeat.following === null || (!prefix && (maxStale === undefined || heartbeat.ageMs! <= maxStale));
+  };
   const cached =
     <Name extends OperationName>(handler: Handler<Name>): Handler<Name> =>
     (input, call) => {
-      const { index, minIndex, maxStale } = input.query as WaitingRead & { maxStale?: number };
-      // A server can confirm its state for a read.
-      const isTooOld = maxStale !== undefined && follower.following !== null && (follower.ageMs ?? 0) > maxStale;
-      if (!needsServer(call) && (index ?? minIndex) === undefined && !isTooOld) return handler(input, call);
-      return forward(call) as ReturnType<Handler<Name>>;
+      const read = async (): Promise<unknown> => handler(input, call);
+      const orForward = (error: unknown) => (error === NOT_CACHED ? forward(call) : Promise.reject(error));
+      const answer = isCacheable(input.query as CachedQuery) ? read().catch(orForward) : forward(call);
+      return answer as ReturnType<Handler<Name>>;
     };
 
   /** A server verifies the right `observe`, by a read that needs it. */
   const assertObserver = async (call: Call): Promise<void> => {
-    if (needsServer(call)) replyData(await forwarder.read("member.list", {}, { secret: call.auth.caller.secret }));
+    const { secret } = call.auth.caller;
+    if (secret !== undefined || heartbeat.hasTokens) replyData(await forwarder.read("member.list", {}, { secret }));
   };
 
-  const readKey = async ({ k, consistency, maxStale }: OperationInput<"kv.get">["query"], call: Call) =>
-    found(call.accept(await reads.kv(k, consistency), maxStale), k);
-  const services = { ...serviceReadHandlers(reads), ...balanceHandlers(parts) };
+  const readKey = async ({ k, maxStale }: OperationInput<"kv.get">["query"], call: Call) =>
+    found(call.accept(await reads.kv(k, call), maxStale), k);
+  // Only members have latencies. Without one, the weights decide.
+  const latencies = { of: async () => (heartbeat.isFresh ? Promise.reject(NOT_CACHED) : new Map()) };
+  const services = { ...serviceReadHandlers(reads), ...balanceHandlers({ ...parts, latencies }) };
   const watches = new ForwardedWatches(parts);
   const node = nodeHandlers({ ...parts, health: () => operations.health() });
 
@@ -79,7 +86,6 @@ export function clientHandlers(parts: ClientParts) {
     "service.get": cached<"service.get">(services["service.get"]),
     "service.list": cached<"service.list">(services["service.list"]),
     "service.all": cached<"service.all">(services["service.all"]),
-    "service.targets": cached<"service.targets">(services["service.targets"]),
     "balance.pick": cached<"balance.pick">(services["balance.pick"]),
     "balance.pickMany": cached<"balance.pickMany">(services["balance.pickMany"]),
     "balance.explain": cached<"balance.explain">(services["balance.explain"]),
@@ -109,7 +115,7 @@ function forwarding({ reads, forwarder, clock }: ClientParts) {
       data.addReply();
       await call.turn();
     }
-    if (reply.logId !== undefined) reads.answered(reply.logId);
+    if (reply.logId !== undefined) reads.answered(reply.logId, OF_SERVICES.test(operation) ? ["services"] : undefined);
     call.logId = reply.logId;
     call.metadata = metadata;
     return replyData(reply);

@@ -8,17 +8,17 @@ import {
   type ObservedAddress,
   type Timer,
 } from "@dister/types";
-import { ChangeFollower } from "../client-node/change-follower.ts";
+import { ClientCatalog } from "../client-node/client-catalog.ts";
 import { ClientMetrics } from "../client-node/client-metrics.ts";
 import { ClientOperations } from "../client-node/client-operations.ts";
 import { ClientReads } from "../client-node/client-reads.ts";
 import { Forwarder, replyData } from "../client-node/forwarder.ts";
 import { clientHandlers } from "../client-node/handlers.ts";
-import { KeyCache } from "../client-node/key-cache.ts";
+import { Heartbeat } from "../client-node/heartbeat.ts";
 import { withOwnAgent } from "../client-node/own-instances.ts";
-import { Registry } from "../client-node/registry.ts";
 import { Relay } from "../client-node/relay.ts";
 import { Servers } from "../client-node/servers.ts";
+import { WatchCache } from "../client-node/watch-cache.ts";
 import { Discovery } from "../cluster/discovery/discovery.ts";
 import type { HelloAddress } from "../cluster/discovery/peer-address.ts";
 import { PeerDirectory } from "../cluster/discovery/peer-directory.ts";
@@ -30,7 +30,6 @@ import { Dispatcher } from "../dispatch/dispatcher.ts";
 import { type AccessControl, RequestAuth } from "../dispatch/request-auth.ts";
 import { Agent, type AgentOptions } from "../features/agents/agent.ts";
 import { CHECKER_DEFAULTS, type CheckerOptions } from "../features/health/checker.ts";
-import { LatencyCache } from "../features/services/latency-cache.ts";
 import { Metrics } from "../metrics/metrics.ts";
 import { SlownessMonitor } from "../metrics/slowness-monitor.ts";
 import type { ClientNodeCall } from "../peers/peer-calls.ts";
@@ -49,7 +48,7 @@ export interface ClientNodeOptions {
   readonly api: ApiOptions;
   readonly agent?: AgentOptions;
   readonly checks?: Partial<CheckerOptions>;
-  /** Approximate memory of the key cache in bytes; 0: no cache. */
+  /** Approximate memory of the cache in bytes; 0: no cache. */
   readonly cacheBytes: number;
   /** Time for which a request waits for an available server; default: 4,000 ms. */
   readonly holdMs?: number;
@@ -63,7 +62,7 @@ const SEARCH_MS = 100;
 
 /**
  * A node without data and membership: it finds the servers of the cluster and serves the same API on its own machine by
- * forwarding requests. Its in-memory keys and services follow the changes in the cluster.
+ * forwarding requests. It answers local reads from watches of what its callers have read.
  */
 export class ClientNode {
   readonly directory: PeerDirectory;
@@ -74,9 +73,12 @@ export class ClientNode {
   readonly agent: Agent;
   /** For `@dister/consul`. */
   readonly relay: AdapterRelay;
+  /** Follows all services for DNS, with a token unless the network would expose it. */
+  readonly catalog: (secret: string | undefined) => ClientCatalog;
   readonly #clock: Clock;
   readonly #servers: Servers;
-  readonly #follower: ChangeFollower;
+  readonly #heartbeat: Heartbeat;
+  readonly #cache: WatchCache;
   readonly #dispatcher: Dispatcher;
   readonly #self: Self;
   readonly #api: HttpApi;
@@ -87,8 +89,6 @@ export class ClientNode {
   constructor(components: ClientComponents, options: ClientNodeOptions) {
     const { self, clock, scheduler, network, rng, logger, transport } = components;
     this.#clock = clock;
-    const cache = new KeyCache(options.cacheBytes);
-    const registry = new Registry();
     // Each wait is a call to a server, and those must leave room for the other requests.
     const accounts = new Accounts(clock, { ...options.api, waitBytesMax: (LIMITS.peerCallsMax / 2) * CALL_BYTES });
     this.accounts = accounts;
@@ -96,14 +96,14 @@ export class ClientNode {
       {
         status: () => null,
         notReady: () => this.notReady,
-        ageMs: () => follower.ageMs ?? Number.POSITIVE_INFINITY,
-        keyCount: () => cache.size,
+        ageMs: () => heartbeat.ageMs ?? Number.POSITIVE_INFINITY,
+        keyCount: () => cache.keyCount,
         stateBytes: () => cache.bytes,
         peersUp: () => this.#servers.connected.length,
         openRequests: () => this.#dispatcher.openCount,
         accounts,
         host: components.host,
-        services: () => registry.all(),
+        services: () => [],
         checks: () => this.agent.stats(),
         latenciesMs: () => new Map(),
       },
@@ -128,60 +128,34 @@ export class ClientNode {
       {
         holdMs: options.holdMs ?? 4_000,
         replaced: () => {
-          follower.reset();
+          heartbeat.reset();
           reads.reset();
         },
       },
     );
     const servers = this.#servers;
-    this.#follower = new ChangeFollower({ servers, cache, registry, clock, logger });
-    const follower = this.#follower;
-    this.operations = new ClientOperations({
-      ...{ self, servers, follower, cache, registry, accounts },
-      isStopping: () => this.#stopping,
-    });
-    const tally = new ClientMetrics(this.metrics.registry, {
-      cacheBytes: () => cache.bytes,
-      cacheKeys: () => cache.size,
-      servers: () => servers.connected.length,
-    });
-    const session = hexIdOf(rng.bytes(8));
-    const forwarder = new Forwarder({
-      ...{ servers, clock, session },
-      leader: () => follower.leader,
-      minLogId: () => reads.minLogId,
-    });
-    const reads = new ClientReads({ forwarder, servers, follower, cache, registry, tally });
-    const latencies = new LatencyCache(clock, async (call) => {
-      const [server] = servers.ranked(call.name);
-      if (server === undefined) throw servers.unavailable();
-      return servers.call(server, "balance.latencies", call);
-    });
+    const { heartbeat, forwarder, cache, reads } = clientCache(components, { servers, metrics: this.metrics }, options);
+    [this.#heartbeat, this.#cache] = [heartbeat, cache];
+    const isStopping = (): boolean => this.#stopping;
+    this.operations = new ClientOperations({ self, servers, heartbeat, cache, accounts, isStopping });
     const { operations, metrics } = this;
     const { audit, insecure } = options.api;
     const authorizer = clientAuthorizer({
       isUnencrypted: options.isUnencrypted === true,
-      hasTokens: () => follower.hasTokens,
+      hasTokens: () => heartbeat.hasTokens,
       nameOf: async (secret) => replyData(await forwarder.read("token.self", {}, { secret })).name,
     });
     const control = { authorizer, clock, audit, insecure };
     const { agent, relay } = clientAgent(
       components,
-      { servers, control, hasTokens: () => follower.hasTokens },
+      { servers, control, hasTokens: () => heartbeat.hasTokens },
       options,
     );
     [this.agent, this.relay] = [agent, relay];
-    const { handlers, forward } = clientHandlers({
-      reads,
-      forwarder,
-      follower,
-      operations,
-      latencies,
-      metrics,
-      self,
-      rng,
-      clock,
-    });
+    const parts = { reads, forwarder, heartbeat, operations, metrics, self, rng, clock };
+    const { handlers, forward } = clientHandlers(parts);
+    this.catalog = (secret) =>
+      new ClientCatalog({ cache, reads, servers, logger }, options.isUnencrypted ? undefined : secret);
     this.#dispatcher = new Dispatcher({
       control,
       cluster: () => servers.cluster,
@@ -202,7 +176,8 @@ export class ClientNode {
     this.#self.setPorts({ api: port });
     this.discovery.start();
     this.#refresh();
-    this.#follower.start();
+    this.#heartbeat.start();
+    this.#cache.start();
     this.agent.start();
     this.#slowness.start();
     return url;
@@ -225,6 +200,7 @@ export class ClientNode {
     await this.#api.close();
     this.agent.stop();
     this.#servers.stop();
+    await this.#cache.stop();
     this.#timer?.cancel();
     this.discovery.stop();
     this.#slowness.stop();
@@ -241,6 +217,33 @@ export class ClientNode {
       this.#timer = this.#clock.setTimer(restMs, () => this.#refresh());
     });
   }
+}
+
+/** The way of requests to the servers, and the cache in front of it. */
+function clientCache(
+  { self, clock, rng, logger }: ClientComponents,
+  { servers, metrics }: { servers: Servers; metrics: Metrics },
+  { cacheBytes: bytesMax }: ClientNodeOptions,
+) {
+  const heartbeat: Heartbeat = new Heartbeat({
+    ...{ servers, self: self.id, clock, logger },
+    onFollowing: () => cache.connect(),
+    onRules: () => cache.verify(),
+  });
+  const session = hexIdOf(rng.bytes(8));
+  const forwarder = new Forwarder({
+    ...{ servers, clock, session },
+    leader: () => heartbeat.leader,
+    minLogId: () => reads.minLogId,
+  });
+  const cache = new WatchCache({ forwarder, heartbeat, clock }, { bytesMax, name: self.info().name, id: session });
+  const tally = new ClientMetrics(metrics.registry, {
+    cacheBytes: () => cache.bytes,
+    cacheWatches: () => cache.watchCount,
+    servers: () => servers.connected.length,
+  });
+  const reads: ClientReads = new ClientReads({ cache, tally });
+  return { heartbeat, forwarder, cache, reads };
 }
 
 /** The agent of a client node, and the way of its Consul API to the servers. */

@@ -14,8 +14,7 @@ import { Backups } from "../features/admin/backups.ts";
 import { adminHandlers } from "../features/admin/handlers.ts";
 import type { LeaderHistory } from "../features/admin/leader-history.ts";
 import { type Health, nodeHandlers } from "../features/admin/node-handlers.ts";
-import { ChangeStream } from "../features/client-nodes/change-stream.ts";
-import { ClientCallServer } from "../features/client-nodes/client-call-server.ts";
+import { ClientNodes } from "../features/client-nodes/client-nodes.ts";
 import { healthHandlers } from "../features/health/handlers.ts";
 import type { HealthMonitor } from "../features/health/health-monitor.ts";
 import { withCheckingMember } from "../features/health/loopback-checks.ts";
@@ -78,12 +77,10 @@ export function memberApi(components: NodeComponents, cluster: ClusterParts, opt
   const control = memberControl(components, { member, reads, recentAudit }, options);
 
   const watches = new MemberWatches({ state, reads, self, member, clock, scheduler });
-  const changes = new ChangeStream({ state, clock });
-  const clients = new ClientCallServer({ state, reads, member, changes, clock, scheduler });
+  const clients = new ClientNodes({ state, member, clock });
   const followers = new Followers({ state, accounts, clock });
   const propagation = new PropagationTracker({
     ...{ self: self.id, member, peers, followers, scheduler, clock },
-    clientNodes: changes,
     isRestarted: log.lastIndex() > 0,
   });
   const latencies = new MemberLatencies({ state, peers, clock });
@@ -99,7 +96,7 @@ export function memberApi(components: NodeComponents, cluster: ClusterParts, opt
     ...healthHandlers({ peers, reads, clock }),
     ...tokenHandlers({ members, state, reads, writes, recentAudit, rng, clock }),
     ...ownerHandlers({ state, reads }),
-    ...adminHandlers({ ...cluster, self, identity, state, transport, host, clock, changes, watches, reads, backups }),
+    ...adminHandlers({ ...cluster, self, identity, state, transport, host, clock, clients, watches, reads, backups }),
     ...nodeHandlers({ health: () => memberHealth(member), metrics, self }),
   };
 
@@ -129,23 +126,20 @@ export function memberApi(components: NodeComponents, cluster: ClusterParts, opt
     "client.relay": (bytes, from, closed) => forwarded.relay(bytes, from, closed),
     ...agents.handlers,
     "client.cancel": ({ id }, _from, closed) => forwarded.cancel(id, closed),
-    "client.service": (call) => clients.service(call),
-    "client.services": (call) => clients.services(call),
-    "client.follow": (call, from, closed) => clients.follow(call, from, closed),
+    "client.heartbeat": (call, from, closed) => clients.heartbeat(call, from, closed),
     "followers.acknowledged": (request) => propagation.acknowledgedHere(request),
     "followers.list": (target) => propagation.listHere(target),
     "health.latencies": (call) => latencies.reply(call, (service) => member.services.health.latenciesOf(service)),
-    "balance.latencies": (call) => latencies.reply(call, (service) => latencies.of(service)),
   } satisfies Partial<PeerHandlers>;
   const backend = new MemberBackend({ self, state, member, reads, control, writes, peers, clock });
 
   /** Ends all waits, and completes the other requests. */
   const close = async (): Promise<void> => {
+    clients.stop();
     watches.stop();
     followers.stop();
     await http.close();
     agents.stop();
-    changes.wake();
   };
   return { dispatcher, http, peerHandlers, backend, agents, writes, close };
 }

@@ -86,7 +86,6 @@ export class MemberNode {
       rpc: components.rpc,
       self: self.id,
       member: () => member.services,
-      hasTokens: () => state.access().tokens.size > 0,
       onEnded: (method, outcome) => metrics.call(method, outcome),
     });
     const otherClusters = new OtherClusters({ self, clock, logger });

@@ -13,15 +13,7 @@ import {
 import { FoundingProposalSchema, NamesSchema, NodeInfoSchema, ServiceReportsSchema } from "@dister/types/schemas";
 import * as z from "zod";
 import { type AgentChecks, AgentJoinSchema, AgentSyncSchema, AgentVotesSchema } from "./agent-messages.ts";
-import {
-  CLIENT_ATTEMPT_MS,
-  type Confirmed,
-  FOLLOW_WAIT_MS,
-  type FollowReply,
-  ReadCallSchema,
-  type ServiceReply,
-  type ServicesReply,
-} from "./client-messages.ts";
+import { CLIENT_ATTEMPT_MS, HEARTBEAT_MS, type HeartbeatReply } from "./client-messages.ts";
 import {
   type Acknowledgments,
   type FounderState,
@@ -51,8 +43,6 @@ export interface PeerCallKind {
   readonly at?: "leader";
   /** The leader first confirms with a majority that it still leads, within the time limit. */
   readonly readBarrier?: true;
-  /** The reply has data that needs a token, so a client node only gets it while the cluster has no tokens. */
-  readonly hasData?: true;
 }
 
 /** Carries the type of a reply; there is no value. */
@@ -66,14 +56,6 @@ const reply = <T>(): Reply<T> => ({});
 export const PEER_CALLS = Object.freeze({
   /** The called node and all nodes known to it. */
   peers: { from: "node", request: z.null(), reply: reply<readonly NodeInfo[]>(), timeoutMs: 1_000 },
-  /** Latencies of the instances of a service, from the cache of any member. */
-  "balance.latencies": {
-    from: "node",
-    hasData: true,
-    request: LatenciesCallSchema,
-    reply: reply<LatenciesReply>(),
-    timeoutMs: 300,
-  },
   /** A request of the API, with the rights of the token in it. */
   "client.request": { from: "node", request: "bytes", reply: reply<Uint8Array>(), timeoutMs: CLIENT_ATTEMPT_MS },
   /** A request of the Consul API, likewise. */
@@ -96,27 +78,12 @@ export const PEER_CALLS = Object.freeze({
     reply: reply<void>(),
     timeoutMs: CLIENT_ATTEMPT_MS,
   },
-  "client.service": {
+  /** With `waits`, the server replies after `HEARTBEAT_MS`, so that the client node detects a closed connection at once. */
+  "client.heartbeat": {
     from: "node",
-    hasData: true,
-    request: ReadCallSchema.extend({ name: z.string() }),
-    reply: reply<ServiceReply>(),
-    timeoutMs: CLIENT_ATTEMPT_MS,
-  },
-  /** The services after a name. */
-  "client.services": {
-    from: "node",
-    hasData: true,
-    request: ReadCallSchema.extend({ after: z.string() }),
-    reply: reply<ServicesReply>(),
-    timeoutMs: CLIENT_ATTEMPT_MS,
-  },
-  /** Polls for changes after a log id. The server replies at the next change, or when its wait ends. */
-  "client.follow": {
-    from: "node",
-    request: z.object({ after: z.int().min(0) }),
-    reply: reply<FollowReply & Confirmed>(),
-    timeoutMs: FOLLOW_WAIT_MS + CLIENT_ATTEMPT_MS,
+    request: z.object({ waits: z.boolean() }),
+    reply: reply<HeartbeatReply>(),
+    timeoutMs: HEARTBEAT_MS + CLIENT_ATTEMPT_MS,
   },
 
   "node.info": { from: "server", request: z.null(), reply: reply<NodeInfo>(), timeoutMs: 1_000 },

@@ -36,8 +36,6 @@ export interface PeersParts {
    * @throws DisterError `DISTER_ERR_NOT_FORMED` while this node belongs to no cluster.
    */
   readonly member?: () => PeerMember;
-  /** Absent on a node that serves no data. */
-  readonly hasTokens?: () => boolean;
   /** Called when an outgoing call has ended. */
   readonly onEnded?: (method: string, outcome: CallOutcome) => void;
 }
@@ -106,17 +104,7 @@ export class Peers {
       throw new DisterError("DISTER_ERR_PEER_FORBIDDEN", { method: name, caller, allowed: kind.from });
     }
     const request = kind.request === "bytes" ? body : parseOrThrow(kind.request, parseJson(body), name);
-    this.#assertPublic(kind, from);
-    const reply = await this.#run(name, request, from, closed);
-    // The state of the read can be newer than the one before it.
-    this.#assertPublic(kind, from);
-    return encode(kind, reply);
-  }
-
-  #assertPublic({ hasData }: PeerCallKind, { role }: NodeInfo): void {
-    if (hasData && role === ROLE.client && this.#parts.hasTokens?.()) {
-      throw new DisterError("DISTER_ERR_TOKEN", { got: "none" });
-    }
+    return encode(kind, await this.#run(name, request, from, closed));
   }
 
   /** The handshake has verified that the credentials allow this role. */

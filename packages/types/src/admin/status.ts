@@ -104,7 +104,7 @@ const MemberStatusSchema = z.object({
   durableIndex: count,
   keys: count,
   owners: listOf(OwnerUsageSchema).describe("The five owners with the fullest shares."),
-  clients: listOf(z.object({ id, name: z.string(), ip: z.string(), version: z.string(), logId: count })).describe(
+  clients: listOf(z.object({ id, name: z.string(), ip: z.string(), version: z.string() })).describe(
     "Client nodes that follow this member.",
   ),
   disk: z
@@ -122,7 +122,7 @@ const ClientStatusSchema = z.object({
     leader: id.nullable(),
     ageMs: ms.nullable(),
     servers: listOf(NodeInfoSchema.pick({ id: true, name: true, ip: true, ports: true })),
-    cache: z.object({ keys: count, bytes: count, bytesMax: count }),
+    cache: z.object({ watches: count, keys: count, bytes: count, bytesMax: count }),
   }),
 });
 /** Status of a client node. */

@@ -186,6 +186,12 @@ export const LIMITS = Object.freeze({
   socketAuthBytesMax: 2 * KIB,
   /** Message on a WebSocket: parsing it takes about 2 ms. Larger requests use HTTP. */
   socketMessageBytesMax: 256 * KIB,
+  /** Watches in the cache of a client node. Each is a waiting call at a server, and one of services is two. */
+  cacheWatchesMax: 1_000,
+  /** Time after which a client node closes a watch of its cache that has had no read. */
+  cacheIdleMs: 600_000,
+  /** Age up to which a client node without a server answers from its cache: an outage over a long weekend. */
+  cacheStaleMsMax: 72 * 3_600_000,
   /** Longest wait for the propagation of a mode change. */
   propagationWaitMsMax: 60_000,
   /** Time for which drains wait for a follower without an open call, and for those of a member that has restarted. */

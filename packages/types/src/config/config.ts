@@ -319,7 +319,9 @@ export const ConfigSchema = z.strictObject({
         .min(0)
         .max(64 * 1024 * 1024 * 1024)
         .default(64 * 1024 * 1024)
-        .describe("Approximate memory for cached keys on a client node; 0: no cache. Other roles have no cache."),
+        .describe(
+          "Approximate memory for cached keys and services on a client node; 0: no cache. Other roles have no cache.",
+        ),
     })
     .prefault({}),
 });

@@ -2,7 +2,7 @@ import type { ClusterId, LogId } from "../base/ids.ts";
 import type { Member } from "../cluster/membership.ts";
 import type { KvRecord } from "../keys/records.ts";
 import type { LockView } from "../leases/records.ts";
-import type { BalancingState, InstanceView, ServiceView } from "../services/records.ts";
+import type { BalancingState, InstanceView, ServiceInstance, ServiceRecord, ServiceView } from "../services/records.ts";
 
 /** What a watch follows. */
 export type WatchTarget =
@@ -22,6 +22,8 @@ export interface WatchQuery {
   readonly previous: boolean;
   /** Whether services are sent as `instance` events. */
   readonly instances?: boolean;
+  /** Whether services are sent as `record` events. */
+  readonly records?: boolean;
   /** Whether older changes are skipped if they are compacted or more than one reply, and instances have `time` and `output`. */
   readonly recent?: boolean;
   /** The cluster that gave the log id to continue from; any other answers `compacted`. */
@@ -95,6 +97,7 @@ export type WatchEvent =
     }
   /** In a watch of the instances of one service, before those of the same log id: a new `slowstart`, which begins as 0. */
   | { readonly type: "settings"; readonly logid: LogId; readonly name: string; readonly slowstart: number }
+  | RecordEvent
   | { readonly type: "lock"; readonly logid: LogId; readonly name: string; readonly lock: LockView | null }
   | { readonly type: "members"; readonly logid: LogId; readonly members: readonly Member[] }
   /** All changes up to this log id have been sent. A watch can be resumed from here at any node. */
@@ -102,13 +105,32 @@ export type WatchEvent =
   /** Changes may be missing: discard everything. The current state follows, and then a `progress`. */
   | { readonly type: "compacted"; readonly logid: LogId };
 
+/** A service without its instances, or an instance, as a member stores it. Each change has the former. Secrets and writers are omitted. */
+export type RecordEvent = RecordChange<null, ServiceRecord> | RecordChange<string, ServiceInstance>;
+
+interface RecordChange<Id, Stored> {
+  readonly type: "record";
+  readonly logid: LogId;
+  /** Of the service. */
+  readonly name: string;
+  readonly id: Id;
+  readonly record: Stored | null;
+  readonly previous?: Stored | null;
+}
+
+/** @param name - of a service, or `*` for all. */
+export function serviceTarget(name: string): WatchTarget {
+  return name === "*" ? { type: "services" } : { type: "service", name };
+}
+
 /** Parameters of `GET /watch`. */
 export function watchParameters(query: WatchQuery): Record<string, string> {
-  const { target, previous, instances, recent, cluster, name, follower } = query;
+  const { target, previous, instances, records, recent, cluster, name, follower } = query;
   return {
     ...targetParameters(target),
     ...(previous && { previous: "1" }),
     ...(instances && { instances: "1" }),
+    ...(records && { records: "1" }),
     ...(recent && { recent: "1" }),
     ...(cluster && { cluster }),
     ...(name && { name }),

@@ -46,7 +46,7 @@ export const FOLLOWER_OPERATIONS = {
   "follower.acknowledge": operation({
     summary: "Reports the position of a caller of a service, and waits until a drain needs a later one",
     query: z.strictObject({
-      service,
+      service: service.describe("Name of the service; `*`: all services."),
       name: followerName,
       follower: followerId,
       logid: integerText(0).describe("The caller chooses by the state at this log id."),
@@ -59,7 +59,7 @@ export const FOLLOWER_OPERATIONS = {
       leave: z.literal("1").optional().describe("1: drains no longer wait for this caller."),
     }),
     reply: z.object({ logid: logid.describe("The caller has every change of the service from this log id on.") }),
-    needs: ({ query }) => each("service:read", [query.service]),
+    needs: ({ query }) => each("service:read", [query.service === "*" ? "" : query.service]),
     waitMs: ({ wait }) => wait,
   }),
 };

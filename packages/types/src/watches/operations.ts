@@ -17,6 +17,7 @@ const previous = KeyRecordSchema.nullable()
 const cluster = z.string().describe("Id of the cluster that the log id belongs to.");
 const service = ServiceViewSchema.nullable();
 const instance = InstanceViewSchema.nullable();
+const record = z.any().describe("With `records=1`. Its fields can change in any version.");
 const balancing = z.object({
   position: count,
   definedIndex: count,
@@ -44,6 +45,7 @@ const EventSchema: z.ZodType<WatchEvent> = z
       output: z.string().exactOptional().describe("With `recent=1`: the output of a failing check."),
     }),
     z.object({ type: z.literal("settings"), logid, name, slowstart: count }),
+    z.object({ type: z.literal("record"), logid, name, id: name.nullable(), record, previous: record.exactOptional() }),
     z.object({ type: z.literal("lock"), logid, name, lock: LockViewSchema.nullable() }),
     z.object({ type: z.literal("members"), logid, members: listOf(MemberSchema) }),
     z.object({ type: z.enum(["progress", "compacted"]), logid }),

@@ -2,7 +2,7 @@ import * as z from "zod";
 import { isHexId } from "../base/ids.ts";
 import { LIMITS } from "../base/limits.ts";
 import { integerText, waitText } from "../schema/query.ts";
-import { FOLLOWER_NAME, type WatchTarget } from "./events.ts";
+import { FOLLOWER_NAME, serviceTarget, type WatchTarget } from "./events.ts";
 
 const label = z.string().max(LIMITS.nameCharsMax).regex(FOLLOWER_NAME, { error: "printable ASCII without spaces" });
 export const followerName = label.describe("Lists the caller as a follower with this name.");
@@ -28,6 +28,7 @@ export const WatchQuerySchema = z
       .optional()
       .describe("1: includes the value before each change of a key, service, or instance."),
     instances: z.literal("1").optional().describe("1, with `service`: only the changed instances."),
+    records: z.literal("1").optional().describe("1, with `service`: the stored records, for client nodes."),
     recent: z
       .literal("1")
       .optional()
@@ -39,11 +40,11 @@ export const WatchQuerySchema = z
     name: followerName.optional(),
     follower: followerId.optional(),
   })
-  .transform(({ k, prefix, service, lock, locks, members, previous, instances, recent, ...rest }, context) => {
+  .transform(({ k, prefix, service, lock, locks, members, previous, instances, records, recent, ...rest }, context) => {
     const targets: WatchTarget[] = [
       ...(k === undefined ? [] : [{ type: "key", name: k } as const]),
       ...(prefix === undefined ? [] : [{ type: "prefix", name: prefix } as const]),
-      ...(service === undefined ? [] : [service === "*" ? SERVICES : ({ type: "service", name: service } as const)]),
+      ...(service === undefined ? [] : [serviceTarget(service)]),
       ...(lock === undefined ? [] : [{ type: "lock", name: lock } as const]),
       ...(locks === undefined ? [] : [{ type: "locks", name: locks } as const]),
       ...(members === undefined ? [] : [{ type: "members" } as const]),
@@ -58,9 +59,8 @@ export const WatchQuerySchema = z
     const flags = {
       previous: previous !== undefined,
       instances: instances !== undefined,
+      ...(records && { records: true }),
       recent: recent !== undefined,
     };
     return { target: targets[0]!, ...flags, ...rest };
   });
-
-const SERVICES: WatchTarget = { type: "services" };

@@ -6,7 +6,7 @@ import type { MemberState } from "../../cluster/member-state.ts";
 import type { Accounts } from "../../dispatch/accounts.ts";
 import { knownAge } from "../../gateway/reads.ts";
 import type { HostStats } from "../../metrics/host-stats.ts";
-import type { ChangeStream } from "../client-nodes/change-stream.ts";
+import type { ClientNodes } from "../client-nodes/client-nodes.ts";
 import type { LeaderHistory, Leadership, Timestamp } from "./leader-history.ts";
 import { leaderlessReason } from "./leaderless.ts";
 import { type MembersReportParts, membersReport } from "./members-report.ts";
@@ -19,7 +19,7 @@ export interface StatusReportParts extends MembersReportParts {
   readonly clock: Clock;
   readonly otherClusters: OtherClusters;
   readonly history: LeaderHistory;
-  readonly changes: ChangeStream;
+  readonly clients: Pick<ClientNodes, "connected">;
   readonly accounts: Pick<Accounts, "report">;
 }
 
@@ -48,7 +48,7 @@ export async function statusReport(parts: StatusReportParts): Promise<MemberStat
     keys: state.kvCount(),
     services: state.services().length,
     owners: fullestOwners(state).slice(0, OWNERS_MAX),
-    clients: parts.changes.following,
+    clients: parts.clients.connected,
     callers: parts.accounts.report(),
     disk,
   };

@@ -30,19 +30,21 @@ export function balanceHandlers({ reads, rng, clock, latencies }: BalanceParts):
   const balancers = new ServiceBalancers(rng, clock);
   reads.onServiceChanged((name, service, change) => balancers.changed(name, service, change));
 
-  const read = async (name: string): Promise<Measured> => ({ answer: await reads.service(name, "local") });
-  const measured = async (name: string): Promise<Measured> => {
-    const { value: before } = await reads.service(name, "local");
+  const read = async (name: string, call: Call): Promise<Measured> => ({
+    answer: await reads.service(name, "local", call),
+  });
+  const measured = async (name: string, call: Call): Promise<Measured> => {
+    const { value: before } = await reads.service(name, "local", call);
     const latenciesMs = before === undefined ? undefined : await latencies.of(before);
     // Read again: the call to the leader can take a while, and instances removed in the meantime must not be selected.
-    return { answer: await reads.service(name, "local"), latenciesMs };
+    return { answer: await reads.service(name, "local", call), latenciesMs };
   };
   const choose = async <T>(
     { name, policy, tag: tags, meta, prefer }: BalanceQuery,
     call: Call,
     use: (balancer: ServiceBalancer<ServiceInstance>) => T,
   ): Promise<T> => {
-    const { answer, latenciesMs } = await (policy === "latency" ? measured(name) : read(name));
+    const { answer, latenciesMs } = await (policy === "latency" ? measured(name, call) : read(name, call));
     call.accept(answer);
     const service = foundService(name, answer);
     markProtection(call, [service]);

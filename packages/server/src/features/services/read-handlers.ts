@@ -20,14 +20,14 @@ export function serviceReadHandlers(
 ): Pick<Handlers, ServiceRead> {
   const readOne = async (name: string, query: ServiceQuery, call: Call): Promise<Answer<Service | undefined>> => {
     await watches?.beforeRead({ type: "service", name }, query, call);
-    const answer = await reads.service(name, query.consistency, query.maxStale);
+    const answer = await reads.service(name, query.consistency, call, query.maxStale);
     const service = call.accept(answer, query.maxStale);
     if (query.index !== undefined) await call.turn();
     return { ...answer, value: service && filtered(service, query) };
   };
   const readAll = async (query: ServiceQuery, call: Call): Promise<readonly Service[]> => {
     await watches?.beforeRead({ type: "services" }, query, call);
-    const services = call.accept(await reads.services(query.consistency, query.maxStale), query.maxStale);
+    const services = call.accept(await reads.services(query.consistency, call, query.maxStale), query.maxStale);
     if (query.index !== undefined) await call.turn();
     return services
       .filter(({ name }) => name.startsWith(query.prefix ?? ""))

@@ -11,18 +11,18 @@ export type ServiceListener = (name: string, service: Service | null, change?: S
 /** Reads of services, on a member or a client node. */
 export interface ServiceReads {
   /** Sorted by name. */
-  services(consistency: Consistency, maxStale?: number): Promise<Answer<readonly Service[]>>;
-  service(name: string, consistency: Consistency, maxStale?: number): Promise<Answer<Service | undefined>>;
+  services(consistency: Consistency, call: Call, maxStale?: number): Promise<Answer<readonly Service[]>>;
+  service(name: string, consistency: Consistency, call: Call, maxStale?: number): Promise<Answer<Service | undefined>>;
   onServiceChanged(listener: ServiceListener): void;
 }
 
 export function memberServiceReads(state: StateReader, reads: Reads): ServiceReads {
   return {
-    async services(consistency, maxStale) {
+    async services(consistency, _call, maxStale) {
       await reads.ready(consistency, maxStale);
       return reads.answer(state.services(), consistency);
     },
-    async service(name, consistency, maxStale) {
+    async service(name, consistency, _call, maxStale) {
       await reads.ready(consistency, maxStale);
       return reads.answer(state.service(name), consistency);
     },

@@ -6,6 +6,7 @@ import {
   type LogId,
   logIdIndex,
   logIdOf,
+  serviceTarget,
   type Timer,
   type WatchTarget,
 } from "@dister/types";
@@ -61,7 +62,9 @@ export interface FollowerCall {
 }
 
 interface FollowersParts {
-  readonly state: Record<"service" | "kv", (name: string) => { readonly modifyIndex: number } | undefined>;
+  readonly state: Record<"service" | "kv", (name: string) => { readonly modifyIndex: number } | undefined> & {
+    serviceLogId(): LogId;
+  };
   readonly accounts: Accounts;
   readonly clock: Clock;
 }
@@ -94,11 +97,7 @@ export class Followers {
    * @returns the log id that it needs for every change of the service.
    * @throws DisterError as {@link open}.
    */
-  async acknowledge(
-    query: FollowerQuery & { readonly target: ListedTarget },
-    acknowledged: Acknowledgment | undefined,
-    call: Call,
-  ): Promise<LogId> {
+  async acknowledge(query: FollowerQuery, acknowledged: Acknowledgment | undefined, call: Call): Promise<LogId> {
     const follower = this.#open(query, call);
     // If this call was overtaken by the one that waits, the caller then sends its position again.
     follower.wake?.(0);
@@ -116,9 +115,13 @@ export class Followers {
   request(services: readonly string[], logId: LogId, absent: ReadonlySet<string>): Acknowledgments {
     const [pending, moved]: [PendingFollower[], string[]] = [[], []];
     let [acknowledged, omitted] = [0, 0];
-    for (const service of services) {
-      const target = { type: "service", name: service } as const;
-      const needed = Math.min(logId, this.#changedAt(target) ?? logId);
+    const ofEach = services.map((service) => {
+      const target: WatchTarget = { type: "service", name: service };
+      return { service, target, needed: Math.min(logId, this.#changedAt(target) ?? logId) };
+    });
+    const last = ofEach.reduce((newest, { needed }) => Math.max(newest, needed), 0);
+    const ofAll = { service: "*", target: serviceTarget("*"), needed: last };
+    for (const { service, target, needed } of [...ofEach, ofAll]) {
       for (const follower of this.#of(target)) {
         const position = this.#acknowledgment(follower);
         if (position === undefined) continue;
@@ -173,9 +176,10 @@ export class Followers {
   }
 
   /** The lowest log id of the entry with the last change. */
-  #changedAt({ type, name }: ListedTarget): LogId | undefined {
+  #changedAt(target: WatchTarget): LogId | undefined {
     const { state } = this.#parts;
-    const record = type === "key" ? state.kv(name) : state.service(name);
+    if (!("name" in target)) return state.serviceLogId();
+    const record = target.type === "key" ? state.kv(target.name) : state.service(target.name);
     return record && logIdOf(record.modifyIndex, 0);
   }
 

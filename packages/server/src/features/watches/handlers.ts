@@ -1,5 +1,5 @@
 import { follow, type Watches } from "@dister/model";
-import type { WatchEvent, WatchQuery } from "@dister/types";
+import { serviceTarget, type WatchEvent, type WatchQuery } from "@dister/types";
 import type { Call, Handlers } from "../../dispatch/call.ts";
 import { share } from "../../dispatch/json-chunks.ts";
 import { Shared } from "../../dispatch/shared.ts";
@@ -65,7 +65,7 @@ export function followerHandlers(parts: {
     "follower.list": ({ query }) => parts.propagation.list(query),
     "follower.acknowledge": async ({ query: { service, name, follower, logid, busy, leave } }, call) => {
       await parts.reads.ready("local");
-      const query = { target: { type: "service", name: service }, name, follower } as const;
+      const query = { target: serviceTarget(service), name, follower };
       return { logid: await parts.followers.acknowledge(query, leave ? undefined : { logid, busy }, call) };
     },
   };

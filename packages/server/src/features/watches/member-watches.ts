@@ -249,9 +249,9 @@ export class MemberWatches {
   }
 
   /** Approximate size of the events for a change. */
-  #charsOf(event: WatchedEvent, { previous, instances }: WatchQuery): number {
+  #charsOf(event: WatchedEvent, { previous, instances, records }: WatchQuery): number {
     if (event.type === "service") {
-      const whole = instances ? undefined : this.#parts.state.service(event.name)?.node;
+      const whole = instances || records ? undefined : this.#parts.state.service(event.name)?.node;
       return Math.max(event.instances.length, whole?.length ?? 0) * INSTANCE_CHARS;
     }
     if (event.type === "lock") return event.name.length + (event.lock?.claims[0]?.value.length ?? 0);
@@ -271,6 +271,7 @@ export class MemberWatches {
       query.target,
       query.previous,
       query.instances,
+      query.records,
       query.recent,
     ]);
     const known = this.#built.get(name);

@@ -1,5 +1,14 @@
 import { ManualClock } from "@dister/testing";
-import { DisterError, type InstanceMode, LIMITS, logIdOf, membershipOf, type PeerRpc, ROLE } from "@dister/types";
+import {
+  DisterError,
+  type InstanceMode,
+  LIMITS,
+  logIdOf,
+  membershipOf,
+  type PeerRpc,
+  ROLE,
+  serviceTarget,
+} from "@dister/types";
 import { describe, expect, it } from "vitest";
 import { peersOver } from "../../../test/peers-over.ts";
 import { Accounts } from "../../dispatch/accounts.ts";
@@ -22,7 +31,6 @@ interface Node {
   readonly followers: Followers;
   readonly tracker: PropagationTracker;
   readonly accounts: Accounts;
-  readonly following: { name: string; logId: number }[];
 }
 
 /** The members A, B, and C. The last change of the service `web` is the drain of its instance `a`, which A coordinates. */
@@ -40,9 +48,8 @@ class Bench {
   start(self: string, isRestarted: boolean): void {
     const { clock } = this;
     const accounts = new Accounts(clock);
-    const state = { service: () => ({ modifyIndex: 5 }), kv: () => ({ modifyIndex: 5 }) };
+    const state = { service: () => ({ modifyIndex: 5 }), kv: () => ({ modifyIndex: 5 }), serviceLogId: () => DRAINED };
     const followers = new Followers({ state, accounts, clock });
-    const following: Node["following"] = [];
     const membership = () => membershipOf(this.members.map(member));
     const applied = async (): Promise<void> => {
       if (clock.nowMs() < this.appliedAtMs) throw new DisterError("DISTER_ERR_NO_LEADER");
@@ -61,10 +68,9 @@ class Bench {
         peers: peersOver(this.#rpc),
         scheduler: { isBusy: false, next: async () => undefined },
       },
-      clientNodes: { following },
       member: { services: { raft, gateway: { applied } } },
     });
-    this.nodes.set(self, { followers, tracker, accounts, following });
+    this.nodes.set(self, { followers, tracker, accounts });
   }
 
   readonly #rpc: PeerRpc = {
@@ -82,12 +88,20 @@ class Bench {
   };
 
   /** Sends an acknowledgment that waits; without a log id, the caller leaves. */
-  acknowledge(at: string, logid: number | undefined, { busy = "", token = "team", follower = "1" } = {}) {
+  acknowledge(
+    at: string,
+    logid: number | undefined,
+    { busy = "", token = "team", follower = "1", service = "web" } = {},
+  ) {
     const { call, connection } = callOf(token);
     const replies: number[] = [];
     void this.nodes
       .get(at)!
-      .followers.acknowledge({ target: WEB, name: "shop", follower }, logid ? { logid, busy } : undefined, call)
+      .followers.acknowledge(
+        { target: serviceTarget(service), name: "shop", follower },
+        logid ? { logid, busy } : undefined,
+        call,
+      )
       .then((needed) => replies.push(needed));
     return { replies, connection };
   }
@@ -135,14 +149,24 @@ describe("a drain", () => {
     expect(ended).toMatchObject([{ acknowledged: 4, pending: [] }]);
   });
 
-  it("lists the members, client nodes, and callers that are pending at its limit", async () => {
+  it("lists the members and callers that are pending at its limit", async () => {
     const bench = new Bench();
     bench.nodes.delete("C");
-    bench.nodes.get("B")!.following.push({ name: "behind", logId: BEFORE }, { name: "current", logId: 2 * DRAINED });
     bench.acknowledge("B", BEFORE);
     const ended = bench.drain({ waitMs: 1_000 });
     await bench.pass(2_000);
-    expect(ended).toEqual([{ acknowledged: 3, pending: ["behind", "shop at 127.0.0.7", "nodeC"], atMs: 1_000 }]);
+    expect(ended).toEqual([{ acknowledged: 2, pending: ["shop at 127.0.0.7", "nodeC"], atMs: 1_000 }]);
+  });
+
+  it("waits for a follower of all services", async () => {
+    const bench = new Bench();
+    const { replies } = bench.acknowledge("B", BEFORE, { service: "*" });
+    const ended = bench.drain();
+    await bench.pass(1_000);
+    expect([replies, ended]).toEqual([[DRAINED], []]);
+    bench.acknowledge("B", DRAINED, { service: "*" });
+    await bench.pass(1_000);
+    expect(ended).toMatchObject([{ acknowledged: 4, pending: [] }]);
   });
 
   it("waits for a member that lacks the change, and not for one that was removed", async () => {

@@ -43,8 +43,6 @@ export interface PropagationParts {
     };
   };
   readonly followers: Pick<Followers, "request" | "list">;
-  /** Client nodes follow all services. */
-  readonly clientNodes: { readonly following: readonly { readonly name: string; readonly logId: LogId }[] };
   /** True if this member has run before: it has lost the followers of that time. */
   readonly isRestarted: boolean;
   readonly scheduler: Scheduler;
@@ -107,19 +105,13 @@ export class PropagationTracker {
 
   /** This member counts as one: its later replies include the change. */
   async acknowledgedHere({ logId, services, absent, waitMs }: RoundCall): Promise<Acknowledgments> {
-    const { followers, clientNodes, member, scheduler, clock, self } = this.#parts;
+    const { followers, member, scheduler, clock, self } = this.#parts;
     await member.services.gateway.applied(logIdIndex(logId), waitMs);
     if (scheduler.isBusy) await scheduler.next(this);
     const callers = followers.request(services, logId, new Set(absent));
-    const { following } = clientNodes;
+    if (clock.nowMs() >= this.#completeAtMs) return { ...callers, acknowledged: callers.acknowledged + 1 };
     const name = member.services.raft.membership.members.find(({ id }) => id === self)?.name ?? self;
-    const nodes = [{ name, logId: clock.nowMs() < this.#completeAtMs ? 0 : logId }, ...following];
-    const behind = nodes.filter((node) => node.logId < logId).map((node) => ({ name: node.name }));
-    return {
-      ...callers,
-      acknowledged: callers.acknowledged + nodes.length - behind.length,
-      pending: [...behind, ...callers.pending],
-    };
+    return { ...callers, pending: [{ name }, ...callers.pending] };
   }
 
   /** Returns the followers at all members, sorted by name. */

@@ -1,11 +1,12 @@
 import { isDeepStrictEqual } from "node:util";
-import { stateOf, viewInstance, viewService } from "@dister/model";
+import { redactNode, stateOf, viewInstance, viewService } from "@dister/model";
 import type {
   ChangeEvent,
   KvRecord,
   Lock,
   LockView,
   LogId,
+  RecordEvent,
   Service,
   ServiceChange,
   ServiceInstance,
@@ -13,6 +14,7 @@ import type {
   WatchEvent,
   WatchQuery,
   WatchTarget,
+  Writers,
 } from "@dister/types";
 import type { ServiceReplay } from "./service-replay.ts";
 
@@ -43,6 +45,7 @@ export function isWatchedKey(target: WatchTarget, key: string): boolean {
 /** The events that a watch receives for a change. */
 export function watchEventsOf(event: WatchedEvent, query: WatchQuery, replay: ServiceReplay): WatchEvent[] {
   if (event.type !== "service") return [watchEventOf(event, query.previous)];
+  if (query.records) return recordEvents(event, query.previous);
   if (query.instances) return instanceEvents(event, query);
   const { service, previous } = replay.next(event);
   const more = query.previous ? { previous: previous && viewService(previous) } : {};
@@ -52,11 +55,37 @@ export function watchEventsOf(event: WatchedEvent, query: WatchQuery, replay: Se
 /** A service as a part of the current state. */
 export function serviceEvents(service: Service, logid: LogId, query: WatchQuery): WatchEvent[] {
   const { name, node } = service;
+  if (query.records) {
+    const { node: _node, ...record } = service;
+    const instances = node.map((instance) => ({ id: instance.id, instance, previous: null }));
+    return recordEvents({ name, logId: logid, service: record, previous: null, instances }, false);
+  }
   if (!query.instances) return [{ type: "service", name, service: viewService(service), logid }];
   return [
     ...settingsEvents({ name, logId: logid, service, previous: null }, query),
     ...node.map((one): WatchEvent => ({ type: "instance", name, id: one.id, ...shown(one, query), logid })),
   ];
+}
+
+/** The record of the service, and those of its changed instances. */
+function recordEvents(change: Omit<ServiceChange, "type">, withPrevious: boolean): RecordEvent[] {
+  const { name, logId: logid } = change;
+  const event = <Id, T extends Writers>(id: Id, record: T | null, previous: T | null) => {
+    const more = withPrevious && { previous: withoutWriters(previous) };
+    return { type: "record", name, id, record: withoutWriters(record), ...more, logid } as const;
+  };
+  return [
+    event(null, change.service, change.previous),
+    ...change.instances.map(({ id, instance, previous }) =>
+      event(id, instance && redactNode(instance), withPrevious ? previous && redactNode(previous) : null),
+    ),
+  ];
+}
+
+function withoutWriters<T extends Writers>(record: T | null) {
+  if (record === null) return null;
+  const { owner: _owner, author: _author, ...rest } = record;
+  return rest;
 }
 
 /** An event for each instance that differs for the watch. */

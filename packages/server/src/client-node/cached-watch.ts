@@ -1,0 +1,302 @@
+import { follow, queueRoom, sleep, type Watches } from "@dister/model";
+import {
+  type Clock,
+  isDisterError,
+  type LogId,
+  type NodeId,
+  type WatchBatch,
+  type WatchEvent,
+  type WatchQuery,
+  watchParameters,
+} from "@dister/types";
+import { classifyError } from "../gateway/retry.ts";
+import { type Forwarder, replyData } from "./forwarder.ts";
+import type { Heartbeat } from "./heartbeat.ts";
+
+/** The value of a target, built from the events of its watch. */
+export interface Copy {
+  /** Approximate memory. */
+  readonly bytes: number;
+  /** Replaces the value with a complete state. */
+  load(events: readonly WatchEvent[]): void;
+  apply(events: readonly WatchEvent[]): void;
+}
+
+export interface CachedWatchParts {
+  readonly forwarder: Pick<Forwarder, "read">;
+  readonly heartbeat: Pick<Heartbeat, "following" | "isFresh" | "minLogId" | "confirmedMs">;
+  readonly clock: Clock;
+}
+
+interface CachedWatchOptions<T> {
+  readonly secret: string | undefined;
+  readonly query: WatchQuery & { readonly name: string; readonly follower: string };
+  readonly copy: T;
+  readonly onChanged: () => void;
+  /** Called if there is no state yet, or if the watch cannot continue. Unless it is then closed, it starts again. */
+  readonly onFailed: (error: unknown) => void;
+}
+
+/** A watch at one server, until it fails. */
+interface Run {
+  readonly server: NodeId;
+  readonly ended: AbortController;
+  /** The events so far, while a state is received. */
+  state: WatchEvent[] | undefined;
+  /** True when drains wait for this watch, or do not concern it. */
+  isListed: boolean;
+  isCatchingUp: boolean;
+}
+
+/** Wait of an acknowledgment, in milliseconds. */
+const ACKNOWLEDGE_MS = 50_000;
+/** Pause after a failure, and after a denial, which is a line in the audit trail. */
+const RETRY_MS = 250;
+const DENIED_RETRY_MS = 10_000;
+/** For the changes that arrive while a state is received in parts. */
+const QUEUE_BYTES = 16 * 1024 * 1024;
+
+/** An entry of the cache: a named watch with the token of its readers, at the followed server. Drains wait for one of services. */
+export class CachedWatch<T extends Copy = Copy> {
+  readonly secret: string | undefined;
+  readonly copy: T;
+  readonly #parts: CachedWatchParts;
+  readonly #options: CachedWatchOptions<T>;
+  /** Callbacks of the waits for its progress. */
+  readonly #waits = new Set<() => void>();
+  #run: Run | undefined;
+  #logId: LogId | undefined;
+  #changedLogId: LogId = 0;
+  #confirmedMs = Number.NEGATIVE_INFINITY;
+  #canResume = false;
+  #isClosed = false;
+  #denial: unknown;
+
+  constructor(parts: CachedWatchParts, options: CachedWatchOptions<T>) {
+    this.#parts = parts;
+    this.#options = options;
+    this.secret = options.secret;
+    this.copy = options.copy;
+  }
+
+  /** The copy has all changes up to this log id; undefined without a state. */
+  get logId(): LogId | undefined {
+    return this.#logId;
+  }
+
+  /** The copy has had its value at least since this log id. */
+  get changedLogId(): LogId {
+    return this.#changedLogId;
+  }
+
+  /** The error with which a server has refused its token, until it has a state again. */
+  get denial(): unknown {
+    return this.#denial;
+  }
+
+  /** How old the copy can be, in milliseconds. */
+  get ageMs(): number {
+    this.#confirm();
+    return Math.max(0, Math.round(this.#parts.clock.nowMs() - this.#confirmedMs));
+  }
+
+  /** True if it follows the changes as they happen, and has those up to a log id. */
+  includes(logId: LogId): boolean {
+    const { isFresh, minLogId } = this.#parts.heartbeat;
+    return isFresh && this.#isLive && this.#logId! >= Math.max(logId, minLogId);
+  }
+
+  /** Resolves when {@link includes} is true, when it cannot become true, or after `holdMs`. */
+  reach(logId: LogId, holdMs: number): Promise<void> {
+    const { heartbeat } = this.#parts;
+    return this.#until(holdMs, () => {
+      if (this.includes(logId) || this.#isClosed || this.#denial || heartbeat.following === null) return true;
+      if (this.#isLive && heartbeat.isFresh) this.#catchUp(this.#run!);
+      return false;
+    });
+  }
+
+  /** Starts or continues at the followed server, if there is one. */
+  connect(): void {
+    this.#end();
+    const server = this.#parts.heartbeat.following;
+    if (server !== null && !this.#isClosed) {
+      const [state, isListed] = [this.#canResume ? undefined : [], this.#service === undefined];
+      const run: Run = { server, ended: new AbortController(), state, isListed, isCatchingUp: false };
+      this.#run = run;
+      this.#guard(run, this.#follow(run));
+      if (!isListed) this.#guard(run, this.#acknowledge(run));
+    }
+    this.#notify();
+  }
+
+  /** Discards the state. */
+  clear(): void {
+    this.#end();
+    this.#logId = undefined;
+    this.#canResume = false;
+    this.copy.load([]);
+  }
+
+  /** Resolves when drains no longer wait for it, or after a failure to report that. */
+  async close(): Promise<void> {
+    const run = this.#run;
+    const isAcknowledged = this.#service !== undefined && this.#logId !== undefined;
+    this.#isClosed = true;
+    this.clear();
+    this.#notify();
+    if (run === undefined || !isAcknowledged) return;
+    const [query, more] = [
+      { ...this.#position(), leave: "1" },
+      { secret: this.secret, server: run.server },
+    ];
+    await this.#parts.forwarder.read("follower.acknowledge", query, more).catch(() => undefined);
+  }
+
+  get #isLive(): boolean {
+    return this.#run?.isListed === true && this.#run.state === undefined && !this.#run.ended.signal.aborted;
+  }
+
+  /** The name of its target in acknowledgments; undefined for a key. */
+  get #service(): string | undefined {
+    return watchParameters(this.#options.query)["service"];
+  }
+
+  async #follow(run: Run): Promise<void> {
+    const from = this.#canResume ? this.#logId : undefined;
+    const options = { from, room: queueRoom(QUEUE_BYTES), signal: run.ended.signal };
+    for await (const batch of follow((signal) => this.#watches(run, signal), this.#options.query, options)) {
+      if (run.ended.signal.aborted) return;
+      this.#receive(run, batch);
+    }
+  }
+
+  #receive(run: Run, { events, logid }: WatchBatch): void {
+    if (events[0]?.type === "compacted") {
+      this.#confirm();
+      run.state = [];
+    } else if (run.state === undefined) this.#apply(events, logid!);
+    else if (logid === undefined) run.state = run.state.concat(events);
+    else {
+      this.copy.load(run.state);
+      run.state = undefined;
+      this.#logId = logid;
+      this.#changedLogId = logid;
+      this.#confirmedMs = this.#parts.heartbeat.confirmedMs;
+      this.#canResume = true;
+      this.#denial = undefined;
+      this.#options.onChanged();
+    }
+    this.#notify();
+  }
+
+  /** The waiting request and one that catches up can return the same changes. */
+  #apply(received: readonly WatchEvent[], logid: LogId): void {
+    const events = received.filter((event) => event.type !== "progress" && event.logid > this.#logId!);
+    this.#logId = Math.max(this.#logId!, logid);
+    if (events.length === 0) return;
+    this.#changedLogId = events.at(-1)!.logid;
+    this.copy.apply(events);
+    this.#options.onChanged();
+  }
+
+  /** The waiting request does not report how far its target is unchanged, so this sends one that does not wait. */
+  #catchUp(run: Run): void {
+    if (run.isCatchingUp) return;
+    run.isCatchingUp = true;
+    const request = async (): Promise<void> => {
+      const changes = await this.#watches(run, run.ended.signal).changes(this.#options.query, this.#logId!, 0);
+      run.isCatchingUp = false;
+      if (run.ended.signal.aborted || run.state !== undefined) return;
+      if (changes.compacted) {
+        this.#canResume = false;
+        return this.connect();
+      }
+      this.#apply(changes.events, changes.logid);
+      this.#notify();
+    };
+    this.#guard(run, request());
+  }
+
+  async #acknowledge(run: Run): Promise<void> {
+    const { signal } = run.ended;
+    const more = { secret: this.secret, server: run.server };
+    for (let needed = 0, ms = 0; !signal.aborted; ms = ACKNOWLEDGE_MS) {
+      const hasNeeded = (): boolean => run.state === undefined && this.#logId! >= needed;
+      while (!signal.aborted && !hasNeeded()) await this.#until(ACKNOWLEDGE_MS, () => signal.aborted || hasNeeded());
+      run.isListed = ms > 0;
+      this.#notify();
+      const query = { ...this.#position(), wait: String(ms) };
+      const reply = await this.#parts.forwarder.read("follower.acknowledge", query, { ...more, wait: { ms, signal } });
+      needed = replyData(reply).logid;
+    }
+  }
+
+  #position() {
+    const { name, follower } = this.#options.query;
+    return { service: this.#service!, name, follower, logid: String(this.#logId ?? 0) };
+  }
+
+  #watches({ server }: Run, signal: AbortSignal): Watches {
+    const { forwarder } = this.#parts;
+    const more = { secret: this.secret, server };
+    return {
+      changes: (query, from, ms) => {
+        const parameters = { ...watchParameters(query), from: String(from), wait: String(ms) };
+        return forwarder.read("watch.changes", parameters, { ...more, wait: { ms, signal } }).then(replyData);
+      },
+      state: (query, after) => {
+        const parameters = { ...watchParameters(query), ...(after !== undefined && { after }) };
+        return forwarder.read("watch.state", parameters, more).then(replyData);
+      },
+    };
+  }
+
+  /** Ends a run when a part of it fails, and starts the next one after a pause. */
+  #guard(run: Run, work: Promise<void>): void {
+    void work.catch(async (error: unknown) => {
+      if (run.ended.signal.aborted) return;
+      const isDenied = isDisterError(error, "DISTER_ERR_TOKEN") || isDisterError(error, "DISTER_ERR_DENIED");
+      const isFinal = classifyError(error) === "final";
+      if (isDenied) this.clear();
+      else this.#end();
+      this.#denial = isDenied ? error : undefined;
+      this.#canResume &&= !isFinal;
+      const pause = { ...run, ended: new AbortController(), isListed: false };
+      this.#run = pause;
+      if (isFinal || this.#logId === undefined) this.#options.onFailed(error);
+      this.#notify();
+      await sleep(this.#parts.clock, isDenied ? DENIED_RETRY_MS : RETRY_MS, pause.ended.signal);
+      if (!pause.ended.signal.aborted) this.connect();
+    });
+  }
+
+  #end(): void {
+    this.#confirm();
+    this.#run?.ended.abort();
+    this.#run = undefined;
+  }
+
+  #confirm(): void {
+    const { minLogId, confirmedMs } = this.#parts.heartbeat;
+    if (this.#isLive && this.#logId! >= minLogId) this.#confirmedMs = confirmedMs;
+  }
+
+  #until(waitMs: number, isOver: () => boolean): Promise<void> {
+    return new Promise((resolve) => {
+      const end = (): void => {
+        timer.cancel();
+        this.#waits.delete(check);
+        resolve();
+      };
+      const check = (): void => void (isOver() && end());
+      const timer = this.#parts.clock.setTimer(waitMs, end);
+      this.#waits.add(check);
+      check();
+    });
+  }
+
+  #notify(): void {
+    for (const check of this.#waits) check();
+  }
+}

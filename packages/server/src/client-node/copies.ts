@@ -1,0 +1,95 @@
+import { compareText, ServiceState, valueBytes } from "@dister/model";
+import type { KvRecord, LogId, RecordEvent, Service, ServiceChange, WatchEvent } from "@dister/types";
+import type { Copy } from "./cached-watch.ts";
+
+/** One key. */
+export class KeyCopy implements Copy {
+  record: KvRecord | undefined;
+  bytes = 0;
+
+  load(events: readonly WatchEvent[]): void {
+    this.record = undefined;
+    this.bytes = 0;
+    this.apply(events);
+  }
+
+  apply(events: readonly WatchEvent[]): void {
+    const last = events.at(-1);
+    if (last === undefined) return;
+    if (last.type === "put") {
+      const { type: _type, logid: _logid, ...record } = last;
+      this.record = record;
+    } else this.record = undefined;
+    this.bytes = valueBytes(this.record);
+  }
+}
+
+/** One service or all of them, without secrets, in the form in which a member has them. */
+export class ServicesCopy implements Copy {
+  bytes = 0;
+  #services = new Map<string, ServiceState>();
+  readonly #changeListeners = new Set<(change: ServiceChange) => void>();
+  readonly #resetListeners = new Set<(logId: LogId) => void>();
+
+  get names(): Iterable<string> {
+    return this.#services.keys();
+  }
+
+  /** Sorted by name. */
+  services(): Service[] {
+    return Array.from(this.#services.values(), ({ whole }) => whole).sort((a, b) => compareText(a.name, b.name));
+  }
+
+  service(name: string): Service | undefined {
+    return this.#services.get(name)?.whole;
+  }
+
+  load(events: readonly WatchEvent[]): void {
+    this.#services = new Map();
+    this.bytes = 0;
+    for (const ofService of byChange(events)) this.#change(ofService);
+    for (const listener of this.#resetListeners) listener(events[0]?.logid ?? 0);
+  }
+
+  apply(events: readonly WatchEvent[]): void {
+    for (const ofService of byChange(events)) {
+      const change = this.#change(ofService);
+      for (const listener of this.#changeListeners) listener(change);
+    }
+  }
+
+  onChange(listener: (change: ServiceChange) => void): () => void {
+    this.#changeListeners.add(listener);
+    return () => this.#changeListeners.delete(listener);
+  }
+
+  onReset(listener: (logId: LogId) => void): () => void {
+    this.#resetListeners.add(listener);
+    return () => this.#resetListeners.delete(listener);
+  }
+
+  #change(events: readonly RecordEvent[]): ServiceChange {
+    const { name, logid: logId } = events[0]!;
+    const old = this.#services.get(name);
+    const previous = old?.record ?? null;
+    const service = events.findLast((event) => event.id === null)!.record;
+    const state = old ?? (service && new ServiceState(service));
+    this.bytes += valueBytes(service) - valueBytes(previous);
+    const instances = events.flatMap(({ id, record: instance }) => {
+      if (id === null) return [];
+      const replaced = state?.instances.get(id) ?? null;
+      state?.replace(id, instance ?? undefined);
+      this.bytes += valueBytes(instance) - valueBytes(replaced);
+      return [{ id, instance, previous: replaced }];
+    });
+    if (service === null) this.#services.delete(name);
+    else this.#services.set(name, Object.assign(state!, { record: service }));
+    return { type: "service", logId, name, service, previous, instances };
+  }
+}
+
+/** Groups the events of each service and log id. */
+function byChange(events: readonly WatchEvent[]): Iterable<RecordEvent[]> {
+  const records = events.filter((event) => event.type === "record");
+  return Map.groupBy(records, ({ logid, name }) => `${logid} ${name}`).values();
+}

@@ -1,0 +1,266 @@
+import { ManualClock } from "@dister/testing";
+import {
+  DisterError,
+  LIMITS,
+  type LogId,
+  type OperationName,
+  type OperationReply,
+  serviceTarget,
+  type WatchEvent,
+} from "@dister/types";
+import { describe, expect, it } from "vitest";
+import { serviceOf } from "../../test/service-of.ts";
+import type { Reply } from "../dispatch/request.ts";
+import { serviceEvents } from "../features/watches/watch-events.ts";
+import { HEARTBEAT_SILENT_MS_MAX } from "../peers/client-messages.ts";
+import { ClientReads, NOT_CACHED } from "./client-reads.ts";
+import type { Forwarder } from "./forwarder.ts";
+import { Heartbeat } from "./heartbeat.ts";
+import { WatchCache } from "./watch-cache.ts";
+
+type Query = Readonly<Record<string, string>>;
+type More = Parameters<Forwarder["read"]>[2];
+
+const NO_SERVER = new DisterError("DISTER_ERR_NO_SERVER", { reason: "cut off" });
+const callOf = (secret: string) => ({ auth: { caller: { secret } } });
+
+/** The cache of a client node, and a server whose waiting calls are answered only by `deliver`. */
+class Bench {
+  readonly clock = new ManualClock();
+  readonly cache: WatchCache;
+  readonly reads: ClientReads;
+  readonly revoked = new Set<string | undefined>();
+  /** The calls that did not wait. */
+  readonly calls: string[] = [];
+  readonly waiting = new Set<{ readonly operation: string; readonly query: Query; answer(): void }>();
+  logId: LogId = 1;
+  rulesLogId: LogId = 0;
+  isCutOff = false;
+  readonly #history: WatchEvent[] = [];
+
+  constructor(bytesMax = 64 * 1024 * 1024) {
+    const { clock } = this;
+    const ignore = (): void => undefined;
+    const logger = { debug: ignore, info: ignore, warn: ignore, error: ignore, child: () => logger };
+    const heartbeat: Heartbeat = new Heartbeat({
+      ...{ self: "C", clock, logger },
+      servers: { stopped: false, ranked: () => (this.isCutOff ? [] : ["S"]), avoid: ignore, call: this.#heartbeat },
+      onFollowing: () => this.cache.connect(),
+      onRules: () => this.cache.verify(),
+    });
+    this.cache = new WatchCache(
+      { forwarder: { read: this.#read }, heartbeat, clock },
+      { bytesMax, name: "c", id: "1" },
+    );
+    this.reads = new ClientReads({ cache: this.cache, tally: { hit: ignore, miss: ignore } });
+    heartbeat.start();
+    this.cache.start();
+  }
+
+  static async start(bytesMax?: number): Promise<Bench> {
+    const bench = new Bench(bytesMax);
+    await bench.pass(1);
+    return bench;
+  }
+
+  put(key: string, value: string): LogId {
+    const logid = ++this.logId;
+    this.#history.push({ type: "put", key, value, version: 1, createIndex: 1, modifyIndex: logid, logid });
+    return logid;
+  }
+
+  register(name: string, mode: "active" | "draining"): LogId {
+    const service = serviceOf({ name, node: [{ id: "a", host: "h", port: 1, checks: [] }] }, { mode });
+    const query = { target: serviceTarget(name), previous: false, records: true };
+    this.#history.push(...serviceEvents(service, ++this.logId, query));
+    return this.logId;
+  }
+
+  deliver(operation = "watch.changes"): Promise<void> {
+    for (const call of [...this.waiting]) if (call.operation === operation) call.answer();
+    return this.pass(1);
+  }
+
+  pass(ms: number): Promise<void> {
+    return this.clock.pass(ms, Math.min(ms, 500));
+  }
+
+  async cutOff(): Promise<void> {
+    this.isCutOff = true;
+    await this.pass(1_500);
+  }
+
+  async value(key: string, secret = "one"): Promise<string | undefined> {
+    return (await this.reads.kv(key, callOf(secret))).value?.value;
+  }
+
+  service(name: string, secret = "one") {
+    return this.reads.service(name, "local", callOf(secret));
+  }
+
+  readonly #heartbeat = async <T>(_to: string, _name: string, request: unknown): Promise<T> => {
+    if ((request as { waits: boolean }).waits) await new Promise<void>((end) => this.clock.setTimer(1_000, end));
+    if (this.isCutOff) throw NO_SERVER;
+    return { leader: "S", logId: this.logId, rulesLogId: this.rulesLogId, hasTokens: true, confirmedMs: 0 } as T;
+  };
+
+  readonly #read = async <Name extends OperationName>(operation: Name, sent: object, { secret, wait }: More) => {
+    const query = sent as Query;
+    if (wait !== undefined && wait.ms > 0) await this.#wait(operation, query, wait.signal);
+    else this.calls.push(`${operation}${query["leave"] ? " leave" : ""}`);
+    if (this.isCutOff) throw NO_SERVER;
+    if (this.revoked.has(secret)) throw new DisterError("DISTER_ERR_TOKEN", { got: "a revoked token" });
+    const name = query["k"] ?? query["service"];
+    const own = this.#history.filter((event) => ("key" in event ? event.key : "name" in event && event.name) === name);
+    const changed = own.at(-1)?.logid ?? 0;
+    const events = own.filter(({ logid }) => logid > Number(query["from"] ?? changed - 1));
+    const logid = operation === "follower.acknowledge" ? changed : this.logId;
+    const data = { compacted: false, events, logid, next: null, cluster: "K" };
+    const reply: Reply = { status: 200, logId: undefined, body: { result: 1, message: "ok", data } };
+    return reply as Reply<OperationReply<Name>>;
+  };
+
+  #wait(operation: string, query: Query, signal: AbortSignal): Promise<void> {
+    return new Promise((resolve, reject) => {
+      const call = { operation, query, answer: () => void (this.waiting.delete(call) && resolve()) };
+      signal.addEventListener(
+        "abort",
+        () => this.waiting.delete(call) && reject(new DisterError("DISTER_ERR_CANCELED")),
+      );
+      this.waiting.add(call);
+    });
+  }
+}
+
+describe("local reads of a client node", () => {
+  it("share one watch for each token, and then need no call", async () => {
+    const bench = await Bench.start();
+    bench.put("a", "1");
+    expect(await Promise.all([bench.value("a"), bench.value("a"), bench.value("a", "two")])).toEqual(["1", "1", "1"]);
+    bench.put("a", "2");
+    await bench.deliver();
+    await bench.pass(60_000);
+    expect(await bench.value("a")).toBe("2");
+    expect([bench.calls, bench.waiting.size]).toEqual([["watch.state", "watch.state"], 2]);
+  });
+
+  it("include a write of the node whose event is late", async () => {
+    const bench = await Bench.start();
+    await Promise.all([bench.value("a"), bench.service("web")]);
+    bench.put("a", "1");
+    bench.reads.answered(bench.register("web", "active"));
+    expect([await bench.value("a"), (await bench.service("web")).value?.name]).toEqual(["1", "web"]);
+  });
+
+  it("are not older than an earlier read of another key or token", async () => {
+    const bench = await Bench.start();
+    await bench.value("a");
+    bench.put("a", "1");
+    bench.put("b", "1");
+    expect([await bench.value("b", "two"), await bench.value("a")]).toEqual(["1", "1"]);
+  });
+
+  it("of unchanged keys do not make each other catch up", async () => {
+    const bench = await Bench.start();
+    await Promise.all([bench.value("a"), bench.value("b")]);
+    bench.reads.answered(bench.put("other", "1"));
+    for (const key of ["a", "b", "a", "b"]) {
+      await bench.value(key);
+      bench.put("other", "2");
+    }
+    expect(bench.calls.filter((call) => call === "watch.changes")).toHaveLength(2);
+  });
+
+  it("wait for the missed changes after a pause of the process", async () => {
+    const bench = await Bench.start();
+    bench.register("web", "active");
+    await bench.service("web");
+    bench.register("web", "draining");
+    bench.clock.advance(HEARTBEAT_SILENT_MS_MAX + 1);
+    const read = bench.service("web");
+    await bench.pass(1);
+    await bench.deliver();
+    expect(await read).toMatchObject({ value: { node: [{ mode: "draining" }] } });
+    expect(HEARTBEAT_SILENT_MS_MAX).toBeLessThan(LIMITS.followerAbsenceMsMax);
+  });
+});
+
+describe("the cache of a client node", () => {
+  it("acknowledges a drain only when it has the change", async () => {
+    const bench = await Bench.start();
+    const positions = () => [...bench.waiting].flatMap(({ query }) => (query["logid"] ? Number(query["logid"]) : []));
+    const registered = bench.register("web", "active");
+    await bench.service("web");
+    expect(positions()).toEqual([registered]);
+    const drained = bench.register("web", "draining");
+    await bench.deliver("follower.acknowledge");
+    expect(positions()).toEqual([]);
+    await bench.deliver();
+    expect(positions()).toEqual([drained]);
+  });
+
+  it("discards the watches of a revoked token at the next heartbeat, without a read", async () => {
+    const bench = await Bench.start();
+    await Promise.all([bench.value("a"), bench.service("web"), bench.value("a", "two")]);
+    bench.revoked.add("one");
+    bench.rulesLogId = ++bench.logId;
+    await bench.pass(1_500);
+    expect([bench.cache.watchCount, bench.waiting.size]).toEqual([1, 1]);
+    await expect(bench.value("a")).rejects.toMatchObject({ code: "DISTER_ERR_TOKEN" });
+  });
+
+  it("a token that reads many keys displaces only its own watches", async () => {
+    const bench = await Bench.start();
+    await bench.value("a", "modest");
+    for (let at = 0; at < LIMITS.cacheWatchesMax + 10; at++) await bench.value(`k${at}`);
+    await bench.pass(1);
+    expect([bench.cache.watchCount, bench.waiting.size]).toEqual([LIMITS.cacheWatchesMax, LIMITS.cacheWatchesMax]);
+    await bench.cutOff();
+    await expect(bench.value("a", "modest")).resolves.toBeUndefined();
+    await expect(bench.value("k0")).rejects.toBe(NOT_CACHED);
+  });
+
+  it("stays within its bytes when values grow, and drops only the value that cannot fit", async () => {
+    const bench = await Bench.start(100_000);
+    for (const key of ["a", "b", "c"]) await bench.value(key);
+    bench.put("c", "x".repeat(100_000));
+    await bench.deliver();
+    expect(bench.cache.watchCount).toBe(2);
+    for (const key of ["a", "b"]) bench.put(key, "x".repeat(60_000));
+    await bench.deliver();
+    expect(bench.cache.watchCount).toBe(1);
+    expect(bench.cache.bytes).toBeLessThan(100_000);
+  });
+
+  it("an idle watch is closed, and drains no longer wait for it", async () => {
+    const bench = await Bench.start();
+    await Promise.all([bench.value("a"), bench.service("web")]);
+    await bench.pass(LIMITS.cacheIdleMs / 2);
+    await bench.value("a");
+    await bench.pass(LIMITS.cacheIdleMs / 2 + 60_000);
+    expect([bench.cache.watchCount, bench.waiting.size]).toEqual([1, 1]);
+    expect(bench.calls.at(-1)).toBe("follower.acknowledge leave");
+  });
+
+  it("without a server, a watch answers until it is too old, and only to its token", async () => {
+    const bench = await Bench.start();
+    bench.register("web", "active");
+    await bench.service("web");
+    await bench.cutOff();
+    bench.clock.advance(LIMITS.cacheStaleMsMax - 10_000);
+    const { value, metadata } = await bench.service("web");
+    expect([value?.name, metadata?.stale]).toEqual(["web", true]);
+    expect(metadata?.ageMs).toBeGreaterThan(LIMITS.cacheStaleMsMax - 10_000);
+    await expect(bench.service("web", "two")).rejects.toBe(NOT_CACHED);
+    bench.clock.advance(10_000);
+    await expect(bench.service("web")).rejects.toBe(NOT_CACHED);
+  });
+
+  it("without a server, it returns no key that can lack a write of the node", async () => {
+    const bench = await Bench.start();
+    await bench.value("a");
+    bench.reads.answered(bench.put("a", "1"));
+    await bench.cutOff();
+    await expect(bench.value("a")).rejects.toBe(NOT_CACHED);
+  });
+});

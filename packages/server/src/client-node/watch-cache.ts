@@ -1,0 +1,220 @@
+import { LIMITS, type ServiceChange, type Timer, type WatchTarget } from "@dister/types";
+import type { ServiceListener } from "../features/services/service-reads.ts";
+import { CachedWatch, type CachedWatchParts, type Copy } from "./cached-watch.ts";
+import { KeyCopy, ServicesCopy } from "./copies.ts";
+
+/** Approximate memory of a watch without its copy. */
+const WATCH_BYTES = 8 * 1024;
+const SWEEP_MS = 60_000;
+
+interface WatchCacheOptions {
+  /** 0: only kept watches. */
+  readonly bytesMax: number;
+  /** The name of this node in lists of followers, and an id that is unique for each start of any node. */
+  readonly name: string;
+  readonly id: string;
+}
+
+interface Entry<T extends Copy = Copy> {
+  readonly name: string;
+  readonly watch: CachedWatch<T>;
+  usedMs: number;
+  bytes: number;
+  /** Present if it is never removed. Receives its failures. */
+  readonly keeper: ((error: unknown) => void) | undefined;
+}
+
+/**
+ * The watches of a client node's cache, one for each token and target. Beyond its limits, the token with the most loses its least
+ * recently used one.
+ */
+export class WatchCache {
+  readonly bytesMax: number;
+  readonly #parts: CachedWatchParts;
+  readonly #options: WatchCacheOptions;
+  readonly #keys = new Map<string, Entry<KeyCopy>>();
+  readonly #services = new Map<string, Entry<ServicesCopy>>();
+  readonly #listeners: ServiceListener[] = [];
+  #bytes = 0;
+  #lastId = 0;
+  #timer: Timer | undefined;
+
+  constructor(parts: CachedWatchParts, options: WatchCacheOptions) {
+    this.#parts = parts;
+    this.#options = options;
+    this.bytesMax = options.bytesMax;
+  }
+
+  get bytes(): number {
+    return this.#bytes;
+  }
+
+  get watchCount(): number {
+    return this.#keys.size + this.#services.size;
+  }
+
+  get keyCount(): number {
+    return this.#keys.size;
+  }
+
+  /** The services that any token has read. */
+  get serviceCount(): number {
+    return new Set([...this.#services.values()].flatMap(({ watch }) => [...watch.copy.names])).size;
+  }
+
+  /** Returns the watch of a key. Without a server, none is opened. */
+  key(secret: string | undefined, name: string): CachedWatch<KeyCopy> | undefined {
+    const target = { type: "key", name } as const;
+    const known = this.#use(this.#keys, secret, target);
+    return known ?? (this.#canOpen ? this.#open(this.#keys, { secret, target, copy: new KeyCopy() }) : undefined);
+  }
+
+  /** As {@link key}, for one service or for all. Without a server, the watch of all also answers for one. */
+  services(secret: string | undefined, name?: string): CachedWatch<ServicesCopy> | undefined {
+    const target: WatchTarget = name === undefined ? ALL : { type: "service", name };
+    const known = this.#use(this.#services, secret, target);
+    if (known !== undefined || !this.#canOpen) return known ?? this.#use(this.#services, secret, ALL);
+    return this.#open(this.#services, { secret, target, copy: this.#servicesCopy() });
+  }
+
+  /** Opens a watch of all services that stays, whatever the limits. */
+  keep(secret: string | undefined, keeper: (error: unknown) => void): CachedWatch<ServicesCopy> {
+    const known = this.#services.get(entryName(secret, ALL));
+    if (known !== undefined) void this.#remove(known);
+    return this.#open(this.#services, { secret, target: ALL, copy: this.#servicesCopy(), keeper });
+  }
+
+  /** Reports the changes of all watches, so the same change can come several times. */
+  onServiceChanged(listener: ServiceListener): void {
+    this.#listeners.push(listener);
+  }
+
+  /** Moves all watches to the followed server. */
+  connect(): void {
+    for (const { watch } of this.#entries()) watch.connect();
+  }
+
+  /** Has a server verify the rights of every watch now, because it may be unreachable at the next read. */
+  verify(): void {
+    for (const { watch } of this.#entries()) {
+      if (watch.denial === undefined) void watch.reach(0, SWEEP_MS);
+      else watch.connect();
+    }
+  }
+
+  /** Discards everything, for a change to another cluster. */
+  reset(): void {
+    for (const entry of this.#entries()) {
+      this.#forgetServices(entry);
+      if (entry.keeper === undefined) void this.#remove(entry);
+      else entry.watch.clear();
+    }
+  }
+
+  start(): void {
+    this.#timer = this.#parts.clock.setTimer(SWEEP_MS, () => {
+      this.#removeIdle();
+      this.start();
+    });
+  }
+
+  async stop(): Promise<void> {
+    this.#timer?.cancel();
+    await Promise.all(this.#entries().map((entry) => this.#remove(entry)));
+  }
+
+  get #canOpen(): boolean {
+    return this.bytesMax > 0 && this.#parts.heartbeat.following !== null;
+  }
+
+  #entries(): Entry[] {
+    return [...this.#keys.values(), ...this.#services.values()];
+  }
+
+  #use<T extends Copy>(entries: Map<string, Entry<T>>, secret: string | undefined, target: WatchTarget) {
+    const entry = entries.get(entryName(secret, target));
+    if (entry !== undefined) entry.usedMs = this.#parts.clock.nowMs();
+    return entry?.watch;
+  }
+
+  #open<T extends Copy>(
+    entries: Map<string, Entry<T>>,
+    {
+      secret,
+      target,
+      copy,
+      keeper,
+    }: { secret: string | undefined; target: WatchTarget; copy: T; keeper?: Entry["keeper"] },
+  ): CachedWatch<T> {
+    const name = this.#options.name.replaceAll(/[^!-~]/g, "_").slice(0, LIMITS.nameCharsMax);
+    const follower = `${this.#options.id}-${++this.#lastId}`;
+    const watch = new CachedWatch(this.#parts, {
+      ...{ secret, copy },
+      query: { target, previous: false, records: target.type !== "key", name, follower },
+      onChanged: () => this.#resize(entry),
+      onFailed: keeper ?? (() => void this.#remove(entry)),
+    });
+    const entry = { name: entryName(secret, target), watch, usedMs: this.#parts.clock.nowMs(), bytes: 0, keeper };
+    entries.set(entry.name, entry);
+    watch.connect();
+    return watch;
+  }
+
+  #servicesCopy(): ServicesCopy {
+    const copy = new ServicesCopy();
+    const report = (name: string, change?: ServiceChange): void => {
+      for (const listener of this.#listeners) listener(name, copy.service(name) ?? null, change);
+    };
+    copy.onChange((change) => report(change.name, change));
+    copy.onReset(() => {
+      for (const name of copy.names) report(name);
+    });
+    return copy;
+  }
+
+  /** Only a watch that a server has accepted displaces others. */
+  #resize(entry: Entry): void {
+    if (entry.keeper !== undefined) return;
+    const bytes = WATCH_BYTES + entry.watch.copy.bytes;
+    this.#bytes += bytes - entry.bytes;
+    entry.bytes = bytes;
+    if (bytes > this.bytesMax) void this.#remove(entry);
+    while (this.#bytes > this.bytesMax) this.#displace((one) => one.bytes);
+    while (this.watchCount > LIMITS.cacheWatchesMax) this.#displace(() => 1);
+  }
+
+  #displace(weight: (entry: Entry) => number): void {
+    const removable = this.#entries().filter(({ keeper }) => keeper === undefined);
+    const tokens = [...Map.groupBy(removable, ({ watch }) => watch.secret).values()];
+    const totals = tokens.map((entries) => entries.reduce((sum, entry) => sum + weight(entry), 0));
+    const largest = tokens[totals.indexOf(Math.max(...totals))]!;
+    void this.#remove(largest.reduce((oldest, entry) => (entry.usedMs < oldest.usedMs ? entry : oldest)));
+  }
+
+  /** Without a server, a watch costs nothing, and cannot be opened again. */
+  #removeIdle(): void {
+    const { heartbeat, clock } = this.#parts;
+    const idleMs = heartbeat.following === null ? LIMITS.cacheStaleMsMax : LIMITS.cacheIdleMs;
+    for (const entry of this.#entries()) {
+      if (entry.keeper === undefined && clock.nowMs() - entry.usedMs > idleMs) void this.#remove(entry);
+    }
+  }
+
+  #remove(entry: Entry): Promise<void> {
+    if (!this.#keys.delete(entry.name)) this.#services.delete(entry.name);
+    this.#bytes -= entry.bytes;
+    this.#forgetServices(entry);
+    return entry.watch.close();
+  }
+
+  #forgetServices({ watch: { copy } }: Entry): void {
+    if (!(copy instanceof ServicesCopy)) return;
+    for (const name of copy.names) for (const listener of this.#listeners) listener(name, null);
+  }
+}
+
+const ALL: WatchTarget = { type: "services" };
+
+function entryName(secret: string | undefined, target: WatchTarget): string {
+  return JSON.stringify([secret, target]);
+}

@@ -1,0 +1,84 @@
+import { sleep } from "@dister/model";
+import {
+  type Access,
+  type Clock,
+  DisterError,
+  type Freshness,
+  type LogId,
+  type NodeId,
+  type NodeInfo,
+  type StateReader,
+} from "@dister/types";
+import { HEARTBEAT_MS, HEARTBEAT_SILENT_MS_MAX, type HeartbeatReply } from "../../peers/client-messages.ts";
+import type { PeerRequest } from "../../peers/peer-calls.ts";
+
+type ConnectedClient = Pick<NodeInfo, "id" | "name" | "ip" | "version">;
+
+interface ClientNodesParts {
+  readonly state: Pick<StateReader, "appliedLogId" | "access">;
+  readonly member: { readonly services: { readonly raft: { readonly leader: NodeId | null; freshness(): Freshness } } };
+  readonly clock: Clock;
+}
+
+/** The client nodes that send their heartbeats to this server. */
+export class ClientNodes {
+  readonly #parts: ClientNodesParts;
+  /** By connection, because a client node can claim the id of another one. */
+  readonly #clients = new Map<AbortSignal, { readonly client: ConnectedClient; readonly seenMs: number }>();
+  readonly #stopped = new AbortController();
+  /** Tokens and roles, and the log id at which a heartbeat has first found them. */
+  #rules: { readonly access: Access; readonly logId: LogId } | undefined;
+
+  constructor(parts: ClientNodesParts) {
+    this.#parts = parts;
+  }
+
+  /** Sorted by id. */
+  get connected(): ConnectedClient[] {
+    this.#removeGone();
+    return [...this.#clients.values()].map(({ client }) => client).sort((a, b) => (a.id < b.id ? -1 : 1));
+  }
+
+  /** @throws DisterError if this server can lack changes: `DISTER_ERR_NO_LEADER`, `DISTER_ERR_BEHIND`, `DISTER_ERR_STOPPED`. */
+  async heartbeat(
+    { waits }: PeerRequest<"client.heartbeat">,
+    { id, name, ip, version }: ConnectedClient,
+    closed: AbortSignal,
+  ): Promise<HeartbeatReply> {
+    const { state, member, clock } = this.#parts;
+    const seenMs = clock.nowMs();
+    this.#leader();
+    if (!this.#clients.has(closed)) this.#removeGone();
+    this.#clients.set(closed, { client: { id, name, ip, version }, seenMs });
+    if (waits) await sleep(clock, HEARTBEAT_MS, this.#stopped.signal);
+    // Not `rulesIndex`, which a revocation does not change.
+    if (this.#rules?.access !== state.access()) this.#rules = { access: state.access(), logId: state.appliedLogId() };
+    return {
+      leader: this.#leader(),
+      logId: state.appliedLogId(),
+      rulesLogId: this.#rules.logId,
+      hasTokens: this.#rules.access.tokens.size > 0,
+      confirmedMs: clock.nowMs() - member.services.raft.freshness().ageMs - seenMs,
+    };
+  }
+
+  /** Makes the client nodes continue at another server. */
+  stop(): void {
+    this.#stopped.abort();
+  }
+
+  #removeGone(): void {
+    const nowMs = this.#parts.clock.nowMs();
+    for (const [closed, { seenMs }] of this.#clients) {
+      if (closed.aborted || nowMs - seenMs > HEARTBEAT_SILENT_MS_MAX) this.#clients.delete(closed);
+    }
+  }
+
+  #leader(): NodeId {
+    if (this.#stopped.signal.aborted) throw new DisterError("DISTER_ERR_STOPPED", { what: "the node" });
+    const { raft } = this.#parts.member.services;
+    if (raft.leader === null) throw new DisterError("DISTER_ERR_NO_LEADER");
+    if (raft.freshness().isStale) throw new DisterError("DISTER_ERR_BEHIND", { reason: "its state is stale" });
+    return raft.leader;
+  }
+}

@@ -17,12 +17,14 @@ export class Fields {
   readonly path: string;
   readonly #values = new Map<string, { name: string; value: unknown; isRead: boolean }>();
   readonly #children: Fields[] = [];
+  readonly #emptyLists = new Set<string>();
 
   constructor(object: unknown, path = "") {
     this.path = path;
     if (typeof (object ?? {}) !== "object" || Array.isArray(object)) throw invalid(path || "body", object, "an object");
     for (const [name, value] of Object.entries(object ?? {})) {
       if (!isZero(value)) this.#values.set(normalized(name), { name, value, isRead: false });
+      else if (Array.isArray(value)) this.#emptyLists.add(normalized(name));
     }
   }
 
@@ -31,6 +33,11 @@ export class Fields {
     const field = this.#values.get(normalized(name));
     if (field !== undefined) field.isRead = true;
     return field?.value;
+  }
+
+  /** For a list whose default is not empty. */
+  isEmptyList(name: string): boolean {
+    return this.#emptyLists.has(normalized(name));
   }
 
   text(name: string): string | undefined {

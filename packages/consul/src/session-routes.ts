@@ -107,10 +107,11 @@ function leaseOf(fields: Fields, catalog: Catalog, call: Call & { readonly hasAg
   };
 }
 
-/** Whether a session ends with the lease of its agent: by default, or if one of its lists of node checks has `serfHealth`. */
+/** Whether a session ends with the lease of its agent. As in Consul, `Checks` adds to the default, and `NodeChecks` replaces it. */
 function needsSerf(fields: Fields): boolean {
-  const lists = ["Checks", "NodeChecks"].filter((name) => Array.isArray(fields.value(name)));
-  return lists.length === 0 || lists.some((name) => fields.texts(name).includes(SERF_CHECK.id));
+  const lists = ["Checks", "NodeChecks"];
+  if (lists.some((name) => fields.texts(name).includes(SERF_CHECK.id))) return true;
+  return fields.value("NodeChecks") === undefined && !lists.some((name) => fields.isEmptyList(name));
 }
 
 function lockDelayOf(fields: Fields): number {

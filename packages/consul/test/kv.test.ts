@@ -1,3 +1,5 @@
+import { CATALOG_META, NODES_SERVICE } from "@dister/model";
+import { ServiceConfigSchema } from "@dister/types/schemas";
 import { expect, test, vi } from "vitest";
 import { Agent } from "./agent.ts";
 
@@ -140,4 +142,27 @@ test.each([
   const { status, text } = await agent.call("PUT txn", [op("set", "b"), failing]);
   expect([status, JSON.parse(text)]).toMatchObject([409, { Results: null, Errors: [{ OpIndex: 1 }] }]);
   expect(await agent.json("GET kv/?keys")).toEqual(["a"]);
+});
+
+test.each([
+  [{}, ["serfHealth"]],
+  [{ Checks: null }, ["serfHealth"]],
+  [{ Checks: [] }, []],
+  [{ NodeChecks: [] }, []],
+  [{ Checks: ["serfHealth"], NodeChecks: [] }, ["serfHealth"]],
+])("a session with %j at an agent depends on %j", async (fields, NodeChecks) => {
+  const agent = await Agent.open();
+  const node = {
+    id: "far",
+    host: "127.0.0.2",
+    agent: "3".repeat(16),
+    checks: [],
+    meta: { [CATALOG_META.node]: "far" },
+  };
+  await agent.write({
+    type: "instanceSet",
+    services: [ServiceConfigSchema.parse({ name: NODES_SERVICE, node: [node] })],
+  });
+  const session = await agent.session({ Node: "far", ...fields });
+  expect(await agent.json(`GET session/info/${session}`)).toMatchObject([{ NodeChecks }]);
 });

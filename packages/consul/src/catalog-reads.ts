@@ -2,8 +2,18 @@ import { NODES_SERVICE } from "@dister/model";
 import { entriesOf } from "./catalog.ts";
 import type { Entry } from "./checks.ts";
 import { Filter } from "./filter.ts";
-import { serviceIdOf, serviceNameOf } from "./ids.ts";
-import { type Call, json, jsonFields, jsonJoined, type Query, type RouteParts, type Routes } from "./route.ts";
+import { serviceNameOf } from "./ids.ts";
+import {
+  type Call,
+  enclosed,
+  json,
+  jsonFields,
+  jsonJoined,
+  jsonText,
+  type Query,
+  type RouteParts,
+  type Routes,
+} from "./route.ts";
 import { allServices, oneService, selected, selectedNodes, selector } from "./selection.ts";
 import { SELECTORS } from "./selectors.ts";
 import { viewNode, viewService } from "./views.ts";
@@ -34,7 +44,8 @@ export function catalogReads(parts: RouteParts): Routes {
           ),
       };
     },
-    "GET catalog/node/": (call) => nodeServices(call, parts),
+    "GET catalog/node/": (call) => nodeServices(call, parts, "object"),
+    "GET catalog/node-services/": (call) => nodeServices(call, parts, "list"),
   };
 }
 
@@ -73,7 +84,7 @@ function tagsByName(entries: readonly Entry[]): [string, string[]][] {
   return [...byName].map(([name, tags]) => [name, [...tags]]);
 }
 
-function nodeServices(call: Call, { catalog, indexes }: RouteParts): Query {
+function nodeServices(call: Call, { catalog, indexes }: RouteParts, form: "object" | "list"): Query {
   const filter = new Filter(call, SELECTORS.service);
   return {
     ...allServices(() => Math.max(indexes.last.definitions, indexes.last.nodes)),
@@ -87,11 +98,11 @@ function nodeServices(call: Call, { catalog, indexes }: RouteParts): Query {
       const listed = visible.has(NODES_SERVICE) ? catalog.nodes.get(call.name) : undefined;
       const node = first ? catalog.nodes.nodeOf(first.instance) : listed;
       if (node === undefined) return json(null);
-      return jsonFields(
-        filter.select(entries(), (entry) => [entry], viewService),
-        (some) => some.map((entry) => [serviceIdOf(entry.instance), viewService(entry)]),
-        [`{"Node":${JSON.stringify(viewNode(node, catalog.datacenter))},"Services":{`, "}}"],
-      );
+      const start = `{"Node":${JSON.stringify(viewNode(node, catalog.datacenter))},"Services":`;
+      const views = filter.select(entries(), (entry) => [viewService(entry)]);
+      return form === "list"
+        ? jsonText(enclosed([`${start}[`, "]}"], views, (some) => some.map((one) => JSON.stringify(one))))
+        : jsonFields(views, (some) => some.map((one) => [one.ID, one]), [`${start}{`, "}}"]);
     },
   };
 }

@@ -14,12 +14,18 @@ export function nodeIdOf({ member, entry }: Pick<CatalogNode, "member" | "entry"
 export function viewNode(node: CatalogNode, datacenter: string) {
   const { name, address, entry } = node;
   const instance = entry?.instance;
+  const family = address.includes(":") ? "ipv6" : "ipv4";
+  // An agent of Consul has these, and templates and relabeling rules read them.
+  const tags = (node.member ?? instance?.agent) ? ["lan", `lan_${family}`, "wan", `wan_${family}`] : [];
   return {
     ID: nodeIdOf(node),
     Node: name,
     Address: address,
     Datacenter: datacenter,
-    TaggedAddresses: taggedAddresses(instance, (value) => typeof value === "string"),
+    TaggedAddresses: {
+      ...Object.fromEntries(tags.map((tag) => [tag, address])),
+      ...taggedAddresses(instance, (value) => typeof value === "string"),
+    },
     Meta: publicMeta(instance),
     CreateIndex: instance?.definedIndex ?? 1,
     ModifyIndex: instance?.definedIndex ?? 1,

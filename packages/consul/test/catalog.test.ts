@@ -26,7 +26,12 @@ test("a registration is returned with its fields", async () => {
     { CheckID: `service:${service.ID}`, Status: "critical", Notes: "n" },
   ]);
   expect(await agent.json("GET catalog/service/web")).toMatchObject([
-    { Node: "n1", ServiceID: service.ID, ServicePort: 80 },
+    {
+      Node: "n1",
+      TaggedAddresses: { lan: "127.0.1.1", wan_ipv4: "127.0.1.1" },
+      ServiceID: service.ID,
+      ServicePort: 80,
+    },
   ]);
   expect(await agent.json("GET catalog/service/web?tag=other")).toEqual([]);
 });
@@ -46,6 +51,8 @@ test("lists of more than 1,000 services are complete and sorted", async () => {
   await new Agent(agent.store, 1).json(REGISTER, { Name: "other" });
   expect(Object.keys(await agent.json("GET agent/services"))).toEqual(names);
   expect(Object.keys((await agent.json("GET catalog/node/n1")).Services)).toEqual(["consul", ...names]);
+  const { Services } = await agent.json("GET catalog/node-services/n1");
+  expect(Services).toMatchObject(["consul", ...names].map((ID) => ({ ID })));
   expect(Object.keys(await agent.json("GET agent/checks"))).toEqual(names.map((name) => `service:${name}`));
   expect(await agent.json("GET health/state/critical")).toEqual([]);
 });

@@ -75,6 +75,7 @@ test.each([
   ["catalog/service/kept", 'ServiceMeta.zone != "out"'],
   ["catalog/nodes", "Node != out"],
   ["catalog/node/n1", "Service != out"],
+  ["catalog/node-services/n1", "Service != out"],
   ["health/service/kept", "Checks.Status == critical"],
   ["health/checks/kept", "Status == critical"],
   ["health/node/n1", "ServiceID != out"],

@@ -28,7 +28,14 @@ async function twoTeams(): Promise<Agent> {
 }
 
 const SHARED_LISTS = [
-  ...["kv/?keys", "kv/?recurse", "kv/a/?keys&separator=/", "catalog/services?", "catalog/node/n1?"],
+  ...[
+    "kv/?keys",
+    "kv/?recurse",
+    "kv/a/?keys&separator=/",
+    "catalog/services?",
+    "catalog/node/n1?",
+    "catalog/node-services/n1?",
+  ],
   ...["health/state/any?", "health/node/n1?", "agent/services?", "agent/checks?"],
 ];
 const OTHER_LISTS = [

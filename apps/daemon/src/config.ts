@@ -132,6 +132,15 @@ export function fileWithSecret(sources: Pick<ConfigSources, "cfg" | "env">): str
   return set ? (path ?? "dister.json") : undefined;
 }
 
+/** Parses JSON with comments. @param refuse - returns the error for a problem, which has its line but none of the text. */
+export function parseJsonc(text: string, refuse: (problem: string) => Error): unknown {
+  const errors: ParseError[] = [];
+  const tree: unknown = parse(text, errors, { allowTrailingComma: true });
+  const [error] = errors;
+  if (error === undefined) return tree;
+  throw refuse(`${printParseErrorCode(error.error)} in line ${text.slice(0, error.offset).split("\n").length}`);
+}
+
 function readConfigFile(path: string | undefined): Tree | undefined {
   const file = path ?? "dister.json";
   let text: string;
@@ -142,14 +151,10 @@ function readConfigFile(path: string | undefined): Tree | undefined {
     const got = (cause as Error).message;
     throw new DisterError("DISTER_ERR_CONFIG", { key: "--cfg", got, allowed: "a readable file" }, { cause });
   }
-  const errors: ParseError[] = [];
-  const tree: unknown = parse(text, errors, { allowTrailingComma: true });
-  const [error] = errors;
-  if (error !== undefined) {
-    const line = text.slice(0, error.offset).split("\n").length;
-    const got = `${printParseErrorCode(error.error)} in line ${line}`;
-    throw new DisterError("DISTER_ERR_CONFIG", { key: file, got, allowed: "JSON with comments" });
-  }
+  const tree = parseJsonc(
+    text,
+    (got) => new DisterError("DISTER_ERR_CONFIG", { key: file, got, allowed: "JSON with comments" }),
+  );
   if (typeof tree !== "object" || tree === null || Array.isArray(tree)) {
     throw new DisterError("DISTER_ERR_CONFIG", { key: file, got: "another type", allowed: "an object" });
   }

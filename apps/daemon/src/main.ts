@@ -37,12 +37,18 @@ async function main(): Promise<void> {
   warnSecretFlags(flags, log.logger);
   const withSecret = fileWithSecret(sources);
   if (withSecret !== undefined) warnIfReadable(withSecret, "Secret", log.logger);
-  let running = await openNode(config, log).catch((error: unknown) => {
+  const opening = openNode(config, log).catch((error: unknown) => {
     if (!isDisterError(error) || !("leader" in error.details)) throw error;
     return joinAgain(config, log, error);
   });
-  // Without certificates, SIGHUP ends the process, as is the default.
-  if (config.Tls.cert !== "") process.on("SIGHUP", () => running.reload());
+  const reload = (): void =>
+    void opening.then(
+      () => running.reload(),
+      () => undefined,
+    );
+  // Without certificates and service files, SIGHUP ends the process, as is the default.
+  if (config.Tls.cert !== "" || config.Agent.folder !== "") process.on("SIGHUP", reload);
+  let running = await opening;
   stopOnSignals(() => running.stop(), log);
   for (;;) {
     const error = await running.failed.catch((reason: unknown) => reason);

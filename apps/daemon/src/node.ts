@@ -44,6 +44,7 @@ import { addPendingToken } from "./offline/token-reset.ts";
 import { rateLimitedLogger } from "./rate-limited-logger.ts";
 import { secretList, withSecretFiles } from "./secrets.ts";
 import { warnInsecureConfig } from "./security-warnings.ts";
+import { readServiceFiles } from "./service-files.ts";
 import { TlsFiles } from "./tls-files.ts";
 import { VERSION } from "./version.ts";
 
@@ -72,7 +73,7 @@ export interface RunningNode {
   readonly node: MemberNode | ClientNode;
   /** Rejects with the reason if the node stops after a fatal error. Never resolves. */
   readonly failed: Promise<never>;
-  /** Reloads the certificate files now instead of within seconds of a change; no effect without `Tls`. */
+  /** Reads the files of `Agent.folder` again, and the certificate files now instead of within seconds of a change. */
   reload(): void;
   /** Transfers leadership, completes pending requests, and closes the node. */
   stop(): Promise<void>;
@@ -132,7 +133,7 @@ async function closeAll(closers: (() => unknown)[]): Promise<void> {
   if (failures.length > 0) throw failures[0];
 }
 
-function memberOptions(config: Config): Omit<NodeOptions, "api" | "onFatal"> {
+function memberOptions(config: Config, logger: Logger): Omit<NodeOptions, "api" | "onFatal"> {
   return {
     minNode: config.MinNode,
     peers: helloAddresses(config),
@@ -140,7 +141,7 @@ function memberOptions(config: Config): Omit<NodeOptions, "api" | "onFatal"> {
     raft: { heartbeatMs: config.Election.heartbeatMs, electionTimeoutMs: config.Election.timeoutMs },
     cleanup: config.Cleanup,
     checks: checkOptions(config),
-    agent: agentOptions(config),
+    agent: agentOptions(config, logger),
     secret: secretList(config.Secret)[0] ?? "",
     gateway: { stateBytesMax: config.State.bytesMax || HEAP_BYTES / 2 },
   };
@@ -193,7 +194,11 @@ async function compose(config: Config, { logger, audit }: Outputs, closers: (() 
   const adapters = { scheduler, clock, rng, logger, config, api, closers };
   const started = (node: RunningNode["node"], url: string, failed: Promise<never>): RunningNode => {
     const { ports } = self.info();
-    return { url, ports, id: nodeId, node, failed, reload: () => void tls?.reload(), stop: () => closeAll(closers) };
+    const reload = (): void => {
+      void tls?.reload();
+      (node instanceof ClientNode ? node.agent : node.agents.own).reload();
+    };
+    return { url, ports, id: nodeId, node, failed, reload, stop: () => closeAll(closers) };
   };
   if (role === ROLE.client) {
     const node = clientNode(config, parts, api);
@@ -215,7 +220,7 @@ async function compose(config: Config, { logger, audit }: Outputs, closers: (() 
   failed.catch(() => undefined);
   const node = new MemberNode(
     { ...parts, log, state: store },
-    { ...memberOptions(config), api, onFatal: (error) => fail(error) },
+    { ...memberOptions(config, logger), api, onFatal: (error) => fail(error) },
   );
   observers.add(node);
   closers.push(() => node.stop());
@@ -295,12 +300,13 @@ function clientNode(config: Config, components: ClientComponents, api: ApiOption
     cacheBytes,
     isUnencrypted,
     checks: checkOptions(config),
-    agent: agentOptions(config),
+    agent: agentOptions(config, components.logger),
   });
 }
 
-function agentOptions({ Agent }: Config): AgentOptions {
-  return { token: Agent.token || undefined, leaseMs: Agent.leaseMs };
+function agentOptions({ Agent }: Config, logger: Logger): AgentOptions {
+  const folder = { isSet: Agent.folder !== "", read: () => readServiceFiles(Agent.folder, logger) };
+  return { token: Agent.token || undefined, leaseMs: Agent.leaseMs, folder };
 }
 
 function helloAddresses({ Peers }: Config): HelloAddress[] {

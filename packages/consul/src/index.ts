@@ -2,3 +2,4 @@ export { type CatalogCopy, type CatalogReplies, copyOfCatalog } from "./catalog-
 export { ConsulApi, type ConsulComponents, type ConsulOptions } from "./consul-api.ts";
 export { ConsulRelay } from "./consul-relay.ts";
 export { type ImportedServices, servicesOfFile } from "./service-file.ts";
+export { instancesOfFolder } from "./service-folder.ts";

@@ -29,3 +29,13 @@ test.each([
   expect(await agent.json("GET health/checks/web")).toMatchObject(ids.map((CheckID) => ({ CheckID })));
   expect(isCopy(agent.store.instance({ service: "web", id: "web@n1" })!)).toBe(false);
 });
+
+test("an instance with a field that dister lacks is refused, and one of the mesh is only counted", () => {
+  const others = [{ SocketPath: "/run/web" }, { Kind: "connect-proxy" }, { Connect: { Native: true } }];
+  const instances = others.map((more) => ({ Node, Service: { ...Service, ...more } }));
+  expect(copyOfCatalog({ nodes: [], checks: [], instances })).toMatchObject({
+    services: [],
+    refused: [{ name: "web of web on n1", reason: "SocketPath is not supported by dister" }],
+    mesh: 2,
+  });
+});

@@ -2,8 +2,8 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { isAbsolute } from "node:path";
 import { type Finish, type ProbeComponents, type ProbeOptions, type ProbeResult, reasonOf, runProbe } from "./probe.ts";
 
-/** Executables that `custom` checks may run: none, or a list of absolute paths that must match exactly. */
-export type CustomChecks = "off" | readonly string[];
+/** Executables that `custom` checks may run: none, any, or a list of absolute paths that must match exactly. */
+export type CustomChecks = "off" | "any" | readonly string[];
 
 export interface CustomProbeOptions extends ProbeOptions {
   /** The executable and its arguments: words separated by blanks, or a JSON list of strings. No shell is used. */
@@ -69,7 +69,7 @@ export function argvOf(script: string): string[] | undefined {
 function notAllowedReason(executable: string | undefined, allowed: CustomChecks): string | undefined {
   if (allowed === "off") return "custom checks are off on the checking node";
   if (executable === undefined) return "script: empty";
-  const listed = isAbsolute(executable) && allowed.includes(executable);
+  const listed = allowed === "any" || (isAbsolute(executable) && allowed.includes(executable));
   return listed ? undefined : "the executable is not in Checks.custom of the checking node";
 }
 

@@ -35,6 +35,8 @@ export const CATALOG_META = Object.freeze({
   reason: "consul.maintenance-reason",
   /** Present in what `dister migrate` has copied: the datacenter, and a digest of the definition. */
   copy: "consul.copy",
+  /** Present in what an agent has from service files: their names, and a digest of the definition. */
+  file: "consul.file",
   /** Followed by a number: a check that only has a registered status. */
   fixedCheck: "consul.check.",
 } as const);

@@ -196,6 +196,7 @@ export {
 } from "./services/records.ts";
 export { registrationNeeds } from "./services/registration-needs.ts";
 export type { BalancePolicy, ServiceReport } from "./services/schemas.ts";
+export type { FileInstance, FolderContent } from "./services/service-folder.ts";
 export type { InstanceConfig, ServiceConfig } from "./services/service-schema.ts";
 export { hasSettings } from "./services/service-settings.ts";
 export { joinMeta, joinTags, splitMeta, splitTags } from "./services/tags.ts";

@@ -29,6 +29,7 @@ import { CALL_BYTES } from "../dispatch/call-account.ts";
 import { Dispatcher } from "../dispatch/dispatcher.ts";
 import { type AccessControl, RequestAuth } from "../dispatch/request-auth.ts";
 import { Agent, type AgentOptions } from "../features/agents/agent.ts";
+import { type AgentWrite, agentWrite } from "../features/agents/agent-write.ts";
 import { CHECKER_DEFAULTS, type CheckerOptions } from "../features/health/checker.ts";
 import { Metrics } from "../metrics/metrics.ts";
 import { SlownessMonitor } from "../metrics/slowness-monitor.ts";
@@ -146,9 +147,10 @@ export class ClientNode {
       nameOf: async (secret) => replyData(await forwarder.read("token.self", {}, { secret })).name,
     });
     const control = { authorizer, clock, audit, insecure };
+    const write = agentWrite(() => this.#dispatcher, accounts, options.agent?.token);
     const { agent, relay } = clientAgent(
       components,
-      { servers, control, hasTokens: () => heartbeat.hasTokens },
+      { servers, control, write, hasTokens: () => heartbeat.hasTokens },
       options,
     );
     [this.agent, this.relay] = [agent, relay];
@@ -249,13 +251,18 @@ function clientCache(
 /** The agent of a client node, and the way of its Consul API to the servers. */
 function clientAgent(
   { self, identity, clock, rng, logger }: ClientComponents,
-  { servers, control, hasTokens }: { servers: Servers; control: AccessControl; hasTokens: () => boolean },
+  {
+    servers,
+    control,
+    write,
+    hasTokens,
+  }: { servers: Servers; control: AccessControl; write: AgentWrite; hasTokens: () => boolean },
   options: ClientNodeOptions,
 ): { agent: Agent; relay: AdapterRelay } {
   const isUnencrypted = options.isUnencrypted === true;
   const link = new Relay({ self: self.id, servers, credentials: () => agent.credentials(), isUnencrypted, clock });
   const agent: Agent = new Agent(
-    { link, self, identity, clock, rng, logger },
+    { link, write, self, identity, clock, rng, logger },
     { ...options.agent, checks: { ...CHECKER_DEFAULTS, ...options.checks } },
   );
   const identify: AdapterRelay["identify"] = (caller) => {

@@ -5,6 +5,7 @@ import type { AccessControl } from "../dispatch/request-auth.ts";
 import { Agent, type AgentLink } from "../features/agents/agent.ts";
 import { AgentRegistry } from "../features/agents/agent-registry.ts";
 import { AgentServer } from "../features/agents/agent-server.ts";
+import type { AgentWrite } from "../features/agents/agent-write.ts";
 import { CHECKER_DEFAULTS } from "../features/health/checker.ts";
 import type { Reads } from "../gateway/reads.ts";
 import type { AgentCall, PeerReply, PeerRequest } from "../peers/peer-calls.ts";
@@ -17,6 +18,7 @@ interface MemberParts {
   readonly peers: Peers;
   readonly reads: Reads;
   readonly writes: Writes;
+  readonly write: AgentWrite;
   readonly control: AccessControl;
 }
 
@@ -43,6 +45,7 @@ export class MemberAgents {
     const server = new AgentServer({
       ...parts,
       agents: this.registry,
+      cluster: () => identity.current.clusterId,
       address: () => this.#address(),
       state,
       clock,
@@ -52,6 +55,7 @@ export class MemberAgents {
     this.handlers = {
       "agent.join": (request, from) => server.join(request, from),
       "agent.sync": (request, from) => server.sync(request, from),
+      "agent.instances": (request, from) => server.instances(request, from),
       "agent.votes": (request, from) => server.votes(request, from),
     };
     const link: AgentLink = {
@@ -62,7 +66,7 @@ export class MemberAgents {
       },
     };
     this.own = new Agent(
-      { link, self, identity, clock, rng, logger },
+      { link, write: parts.write, self, identity, clock, rng, logger },
       { ...options.agent, checks: { ...CHECKER_DEFAULTS, ...options.checks } },
     );
   }

@@ -14,6 +14,7 @@ import { Backups } from "../features/admin/backups.ts";
 import { adminHandlers } from "../features/admin/handlers.ts";
 import type { LeaderHistory } from "../features/admin/leader-history.ts";
 import { type Health, nodeHandlers } from "../features/admin/node-handlers.ts";
+import { agentWrite } from "../features/agents/agent-write.ts";
 import { ClientNodes } from "../features/client-nodes/client-nodes.ts";
 import { healthHandlers } from "../features/health/handlers.ts";
 import type { HealthMonitor } from "../features/health/health-monitor.ts";
@@ -112,7 +113,8 @@ export function memberApi(components: NodeComponents, cluster: ClusterParts, opt
   });
   const httpParts = { dispatcher, accounts, scheduler, clock, logger };
   const http = components.createApi?.(httpParts) ?? new HttpApi(httpParts, options.api);
-  const agents = new MemberAgents(components, { member, peers, reads, writes, control }, options);
+  const write = agentWrite(() => dispatcher, accounts, options.agent?.token);
+  const agents = new MemberAgents(components, { member, peers, reads, writes, write, control }, options);
   const forwarded = new ForwardedRequests({
     dispatcher,
     accounts,

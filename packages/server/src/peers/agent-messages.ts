@@ -1,11 +1,18 @@
 /** Requests and replies of the calls from agents to members. */
 
-import { type Check, type CheckStatus, LIMITS } from "@dister/types";
+import {
+  type Check,
+  type CheckStatus,
+  type ClusterId,
+  type InstanceConfig,
+  type InstanceName,
+  LIMITS,
+} from "@dister/types";
 import * as z from "zod";
 import { ObserverReportSchema } from "./member-messages.ts";
 
 /** Who an agent is. Its id is a hash of its key, so no other node can speak for it, even with the same token. */
-const AgentSchema = z.object({
+export const AgentSchema = z.object({
   key: z.string().max(64),
   name: z.string().min(1).max(LIMITS.nameCharsMax),
   /** The token of a client node. */
@@ -44,4 +51,14 @@ export interface AgentChecks {
   readonly total: number;
   /** From the offset of the call on; from the first one if the version is another. */
   readonly checks: readonly AssignedCheck[];
+}
+
+/** What an agent compares with its service files. */
+export interface AgentInstances {
+  /** Another one after a restore, which can have lost the secrets of checks. */
+  readonly cluster: ClusterId;
+  /** The definition of its node, without secrets. */
+  readonly node: InstanceConfig;
+  /** Its instances with `CATALOG_META.file`. */
+  readonly marks: readonly (InstanceName & { readonly mark: string })[];
 }

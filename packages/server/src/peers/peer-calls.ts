@@ -12,7 +12,14 @@ import {
 } from "@dister/types";
 import { FoundingProposalSchema, NamesSchema, NodeInfoSchema, ServiceReportsSchema } from "@dister/types/schemas";
 import * as z from "zod";
-import { type AgentChecks, AgentJoinSchema, AgentSyncSchema, AgentVotesSchema } from "./agent-messages.ts";
+import {
+  type AgentChecks,
+  type AgentInstances,
+  AgentJoinSchema,
+  AgentSchema,
+  AgentSyncSchema,
+  AgentVotesSchema,
+} from "./agent-messages.ts";
 import { CLIENT_ATTEMPT_MS, HEARTBEAT_MS, type HeartbeatReply } from "./client-messages.ts";
 import {
   type Acknowledgments,
@@ -64,6 +71,8 @@ export const PEER_CALLS = Object.freeze({
   "agent.join": { from: "node", request: AgentJoinSchema, reply: reply<string>(), timeoutMs: 3_000 },
   /** Renews the lease of an agent, and replies when its checks have another version or the wait is over. */
   "agent.sync": { from: "node", request: AgentSyncSchema, reply: reply<AgentChecks>(), timeoutMs: 2_000 },
+  /** The node of an agent, and its instances from service files. */
+  "agent.instances": { from: "node", request: AgentSchema, reply: reply<AgentInstances>(), timeoutMs: 3_000 },
   /** As `health.votes`, at any member. */
   "agent.votes": {
     from: "node",

@@ -1,6 +1,7 @@
 import { CATALOG_META, NODES_SERVICE, nodeInstanceId, redactNode } from "@dister/model";
 import {
   type Clock,
+  type ClusterId,
   type Command,
   type CommandOutcome,
   DisterError,
@@ -18,7 +19,7 @@ import type { Writes } from "../../dispatch/call.ts";
 import { type AccessControl, RequestAuth } from "../../dispatch/request-auth.ts";
 import type { Reads } from "../../gateway/reads.ts";
 import { atAnyLeader, type LeaderCaller } from "../../gateway/retry.ts";
-import type { AgentChecks, AgentCredentials, AgentJoin } from "../../peers/agent-messages.ts";
+import type { AgentChecks, AgentCredentials, AgentInstances, AgentJoin } from "../../peers/agent-messages.ts";
 import type { PeerRequest } from "../../peers/peer-calls.ts";
 import { type AgentRegistry, type AgentState, agentIdOf, agentsIn, leaseIdOf } from "./agent-registry.ts";
 
@@ -37,6 +38,7 @@ interface AgentServerParts extends LeaderCaller {
   readonly address: () => string | undefined;
   readonly reads: Pick<Reads, "ready">;
   readonly writes: Writes;
+  readonly cluster: () => ClusterId;
   readonly control: AccessControl;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -113,6 +115,25 @@ export class AgentServer {
       }
       await this.#nextChange(id, endMs);
     }
+  }
+
+  /** Handles `agent.instances`. */
+  async instances(request: AgentCredentials, from: From): Promise<AgentInstances> {
+    const { agents, reads } = this.#parts;
+    await reads.ready("linearizable");
+    await this.#authorize(request, from);
+    this.#leaseId(request);
+    const [agent, node] = [agentIdOf(request.key), agents.node(request.name)!];
+    const marks = agents.instancesOf(agent).flatMap(({ service, id, instance }) => {
+      const mark = instance.meta?.[CATALOG_META.file];
+      // After a change of its name, an agent also has its former node.
+      return mark === undefined || (service === NODES_SERVICE && id !== node.id) ? [] : [{ service, id, mark }];
+    });
+    return {
+      cluster: this.#parts.cluster(),
+      node: nodeOf({ id: agent, name: request.name, address: node.host! }, node),
+      marks,
+    };
   }
 
   /** Handles `agent.votes`. */

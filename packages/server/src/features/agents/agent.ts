@@ -6,6 +6,8 @@ import type { AgentJoin, AssignedCheck } from "../../peers/agent-messages.ts";
 import { type AgentCall, PEER_CALLS, type PeerReply, type PeerRequest } from "../../peers/peer-calls.ts";
 import { Checker, type CheckerOptions } from "../health/checker.ts";
 import { ReportSender } from "../health/report-sender.ts";
+import type { AgentWrite } from "./agent-write.ts";
+import { type ServiceFiles, ServiceFolder } from "./service-folder.ts";
 
 /** Renewals in the time of one lease: two can fail. */
 const RENEWALS = 4;
@@ -20,6 +22,13 @@ export interface AgentOptions {
   readonly token?: string | undefined;
   /** Time without contact after which its instances are critical and its sessions end; default: 15,000 ms. */
   readonly leaseMs?: number;
+  /** Its service files; default: it leaves the instances of files as they are. */
+  readonly folder?: {
+    /** Lets the agent join at its start. */
+    readonly isSet: boolean;
+    /** @throws Error if the folder cannot be read. */
+    readonly read: () => Promise<ServiceFiles>;
+  };
 }
 
 /** The way of an agent to the cluster. */
@@ -30,6 +39,7 @@ export interface AgentLink {
 
 export interface AgentParts {
   readonly link: AgentLink;
+  readonly write: AgentWrite;
   readonly self: { info(): Pick<NodeInfo, "name" | "ip"> };
   readonly identity: Pick<IdentityFile, "current" | "setAgentKey">;
   readonly clock: Clock;
@@ -45,6 +55,7 @@ export class Agent {
   readonly #parts: AgentParts;
   readonly #options: AgentOptions;
   readonly #checker: Checker;
+  readonly #folder: ServiceFolder | undefined;
   readonly #stopped = new AbortController();
   #sender: ReportSender | undefined;
   /** The last attempt to join, while it runs or its lease is believed to last. */
@@ -53,10 +64,19 @@ export class Agent {
   #problem: string | undefined;
 
   constructor(parts: AgentParts, options: AgentOptions & { readonly checks: CheckerOptions }) {
-    const { clock, rng, logger } = parts;
+    const { link, write, clock, rng, logger } = parts;
     this.#parts = parts;
     this.#options = options;
-    this.#checker = new Checker({ clock, rng, logger, onState: (key) => this.#sender?.changed(key) }, options.checks);
+    this.#folder =
+      options.folder &&
+      new ServiceFolder({
+        ...{ read: options.folder.read, write, signal: this.#stopped.signal, clock, logger },
+        credentials: () => this.credentials(),
+        stored: async () => link.call("agent.instances", await this.credentials()),
+      });
+    const onState = (key: string) => this.#sender?.changed(key);
+    const isOwnScript = (check: AssignedCheck) => this.#folder?.hasScript(check);
+    this.#checker = new Checker({ clock, rng, logger, onState, isOwnScript }, options.checks);
   }
 
   /**
@@ -64,7 +84,13 @@ export class Agent {
    * @param isNeeded - joins also if it never was one.
    */
   start(isNeeded = false): void {
-    if (isNeeded || this.#parts.identity.current.agentKey !== undefined) void this.#run();
+    const wasAgent = this.#parts.identity.current.agentKey !== undefined;
+    if (isNeeded || wasAgent || this.#options.folder?.isSet) void this.#run();
+  }
+
+  /** Reads its service files again. */
+  reload(): void {
+    this.#folder?.reload();
   }
 
   stop(): void {
@@ -125,12 +151,16 @@ export class Agent {
     });
     const periodMs = Math.min(this.#leaseMs / RENEWALS, WAIT_MS_MAX);
     const received = { version: "", checks: [] as AssignedCheck[] };
+    let wasConnected = false;
     while (!signal.aborted) {
       try {
         await this.#joinOnce();
         await this.#sync(received, periodMs);
         this.#report(undefined);
+        if (!wasConnected) this.#folder?.apply();
+        wasConnected = true;
       } catch (error) {
+        wasConnected = false;
         const isRefused = classifyError(error) === "final";
         const hasLostLease = isDisterError(error, "DISTER_ERR_LEASE_NOT_FOUND");
         if (isRefused) this.#joined = undefined;

@@ -35,6 +35,9 @@ export const CHECKER_DEFAULTS: CheckerOptions = Object.freeze({
   openMax: LIMITS.checksOpenMax,
 });
 
+/** Whether this node has the command of a check from its own files, so that it needs no permission. */
+type IsOwnScript = (check: AssignedCheck) => Promise<boolean> | undefined;
+
 interface Target extends CheckTarget {
   readonly known: AssignedCheck;
 }
@@ -43,6 +46,7 @@ interface Target extends CheckTarget {
 export class Checker {
   readonly #settings: ProbeSettings;
   readonly #scheduler: CheckScheduler<Target>;
+  readonly #isOwnScript: IsOwnScript | undefined;
   readonly #targets = new Map<string, Target>();
 
   /**
@@ -54,10 +58,12 @@ export class Checker {
       rng: Rng;
       logger: Logger;
       onState: (key: string) => void;
+      isOwnScript?: IsOwnScript;
     },
     { custom, targets, secureContext, openMax, jitter }: CheckerOptions,
   ) {
     const { clock, rng, logger, onState } = parts;
+    this.#isOwnScript = parts.isOwnScript;
     this.#settings = {
       custom,
       lookup: sharedLookup(),
@@ -109,9 +115,11 @@ export class Checker {
     this.#scheduler.stop();
   }
 
-  async #check({ known: { type, definition } }: Target, signal: AbortSignal): Promise<ProbeResult> {
+  async #check({ known }: Target, signal: AbortSignal): Promise<ProbeResult> {
+    const { type, definition } = known;
     invariant(type !== "ttl", "a ttl check has no observers");
-    return probeFor(type, definition, this.#settings)(signal);
+    const isOwn = type === "custom" && (await this.#isOwnScript?.(known));
+    return probeFor(type, definition, isOwn ? { ...this.#settings, custom: "any" } : this.#settings)(signal);
   }
 }
 

@@ -1,0 +1,37 @@
+import { readdir, readFile, stat } from "node:fs/promises";
+import { join } from "node:path";
+import type { ServiceFiles } from "@dister/server";
+import type { Logger } from "@dister/types";
+import { parseJsonc } from "./config.ts";
+
+/**
+ * Reads the `*.json` files of `Agent.folder`. Without a folder there are none, so that the agent removes what an earlier one defined.
+ * @throws Error if the folder cannot be listed.
+ */
+export async function readServiceFiles(folder: string, logger: Logger): Promise<ServiceFiles> {
+  if (folder === "") return () => ({ instances: [], errors: new Map(), omitted: new Map() });
+  const [files, unreadable] = [new Map<string, unknown>(), new Map<string, string>()];
+  // Editors keep their copies in hidden files.
+  for (const file of (await readdir(folder)).filter((name) => !name.startsWith(".")).sort()) {
+    if (file.endsWith(".hcl"))
+      logger.warn("service file ignored", { file, reason: "HCL is not read: convert it to JSON" });
+    if (!file.endsWith(".json")) continue;
+    try {
+      files.set(file, await jsonAt(join(folder, file)));
+    } catch (error) {
+      unreadable.set(file, (error as Error).message);
+    }
+  }
+  const { instancesOfFolder } = await import("@dister/consul");
+  return (node) => {
+    const content = instancesOfFolder(files, node);
+    return { ...content, errors: new Map([...unreadable, ...content.errors]) };
+  };
+}
+
+async function jsonAt(path: string): Promise<unknown> {
+  // Reading a pipe would never end.
+  if (!(await stat(path)).isFile()) throw new Error("not a regular file");
+  const text = (await readFile(path, "utf8")).replace(/^\uFEFF/, "");
+  return parseJsonc(text, (got) => new Error(`invalid JSON: ${got}`));
+}

@@ -1,0 +1,29 @@
+import { DisterError, ROUTES } from "@dister/types";
+import type { Accounts } from "../../dispatch/accounts.ts";
+import { CallAccount } from "../../dispatch/call-account.ts";
+import type { Dispatcher } from "../../dispatch/dispatcher.ts";
+
+/** Runs an operation of the API with the token of the agent. @throws DisterError of its reply. */
+export type AgentWrite = (operation: "instance.set" | "instance.delete", body: unknown) => Promise<void>;
+
+/** The agent as a caller on loopback, with the same rights, limits, and audit trail as any other. */
+export function agentWrite(
+  dispatcher: () => Pick<Dispatcher, "dispatch">,
+  accounts: Accounts,
+  secret: string | undefined,
+): AgentWrite {
+  const connection = { key: { name: "the agent" }, close: () => undefined };
+  return async (operation, body) => {
+    const result = Promise.withResolvers<void>();
+    void dispatcher().dispatch({
+      ...{ operation, route: ROUTES[operation].routes[0], query: {}, requestId: undefined, withoutStreams: {} },
+      caller: { secret, address: "127.0.0.1", channel: "loopback" },
+      account: new CallAccount(accounts, connection, 0),
+      signal: new AbortController().signal,
+      body: () => Buffer.from(JSON.stringify(body)),
+      send: ({ body: { code, message, details } }) =>
+        code === undefined ? result.resolve() : result.reject(new DisterError(code, details, { message })),
+    });
+    return result.promise;
+  };
+}

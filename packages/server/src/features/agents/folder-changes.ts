@@ -1,0 +1,83 @@
+import { createHmac } from "node:crypto";
+import { CATALOG_META, NODES_SERVICE } from "@dister/model";
+import type { FileInstance, InstanceConfig, ServiceConfig } from "@dister/types";
+import * as z from "zod";
+import type { AgentInstances } from "../../peers/agent-messages.ts";
+import { instanceKey } from "../health/instances.ts";
+
+/** A difference between the service files and the cluster. */
+export type Change = {
+  /** Of the instance. */
+  readonly key: string;
+  /** Those that define it now, and those that have defined it before. */
+  readonly files: readonly string[];
+  isDone?: true;
+} & ({ readonly set: ServiceConfig } | { readonly remove: { readonly name: string; readonly id: string } });
+
+/** `CATALOG_META.file` of an instance, so that an agent needs no record of its own. */
+const MarkSchema = z.object({
+  digest: z.string(),
+  files: z.array(z.string()).min(1),
+  /** Of the node: the ids of its checks from files. */
+  checks: z.array(z.string()).optional(),
+});
+type Mark = z.output<typeof MarkSchema>;
+
+export function keyOf({ name, node }: ServiceConfig): string {
+  return instanceKey(name, node[0]!.id);
+}
+
+/** @param secret - keys the digests, which cover the passwords of checks. */
+export function changesOf(
+  instances: readonly FileInstance[],
+  { cluster, node, marks }: AgentInstances,
+  secret: string,
+): Change[] {
+  const stored = new Map(
+    marks.flatMap(({ service: name, id, mark: text }) => {
+      const mark = parseMark(text);
+      return mark === undefined ? [] : [[instanceKey(name, id), { name, id, mark }] as const];
+    }),
+  );
+  const changes: Change[] = [];
+  for (const { service, files } of instances) {
+    const [key, given] = [keyOf(service), service.node[0]!];
+    const old = stored.get(key)?.mark;
+    stored.delete(key);
+    const digest = createHmac("sha256", secret)
+      .update(JSON.stringify([cluster, service, files]))
+      .digest("hex")
+      .slice(0, 32);
+    if (digest === old?.digest) continue;
+    const isNode = service.name === NODES_SERVICE;
+    const mark = JSON.stringify({ digest, files, checks: isNode ? given.checks?.map(({ id }) => id) : undefined });
+    const instance = isNode ? withChecks(node, old, given) : { ...given, agent: node.agent };
+    const set = { ...service, node: [{ ...instance, meta: { ...instance.meta, [CATALOG_META.file]: mark } }] };
+    changes.push({ key, files: [...files, ...(old?.files ?? [])], set });
+  }
+  for (const [key, { name, id, mark }] of stored) {
+    const change =
+      name === NODES_SERVICE ? { set: { name, node: [withChecks(node, mark)] } } : { remove: { name, id } };
+    changes.push({ key, files: mark.files, ...change });
+  }
+  return changes;
+}
+
+/** The node without its mark, and with other checks from files. Those from the API remain. */
+function withChecks(node: InstanceConfig, old: Mark | undefined, given?: InstanceConfig): InstanceConfig {
+  const { [CATALOG_META.file]: _mark, ...meta } = node.meta ?? {};
+  const added = given?.checks ?? [];
+  const replaced = new Set([...(old?.checks ?? []), ...added.map(({ id }) => id)]);
+  const kept = node.checks?.filter(({ id }) => !replaced.has(id)) ?? [];
+  const isCritical = given?.start === "critical" || (kept.length > 0 && node.start === "critical");
+  return { ...node, meta, checks: [...kept, ...added], start: isCritical ? "critical" : "passing" };
+}
+
+/** Undefined for other text, which the API accepts too. */
+function parseMark(text: string): Mark | undefined {
+  try {
+    return MarkSchema.parse(JSON.parse(text));
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,174 @@
+import { type CatalogNode, sleep } from "@dister/model";
+import {
+  type Clock,
+  checksOf,
+  type FolderContent,
+  isDisterError,
+  type LogFields,
+  type Logger,
+  type ServiceConfig,
+} from "@dister/types";
+import { classifyError } from "../../gateway/retry.ts";
+import type { AgentCredentials, AgentInstances, AssignedCheck } from "../../peers/agent-messages.ts";
+import { instanceKeyOf } from "../health/instances.ts";
+import type { AgentWrite } from "./agent-write.ts";
+import { type Change, changesOf, keyOf } from "./folder-changes.ts";
+
+/** The files as they were read. Their instances depend on the name and the address of the node. */
+export type ServiceFiles = (node: CatalogNode) => FolderContent;
+
+interface ServiceFolderParts {
+  /** @throws Error if the folder cannot be read. */
+  readonly read: () => Promise<ServiceFiles>;
+  readonly credentials: () => Promise<AgentCredentials>;
+  readonly stored: () => Promise<AgentInstances>;
+  readonly write: AgentWrite;
+  readonly signal: AbortSignal;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+/** Time until the next attempt while no server answers, in milliseconds. */
+const RETRY_MS = 1_000;
+
+/** Keeps the instances that an agent has from service files equal to these files. */
+export class ServiceFolder {
+  readonly #parts: ServiceFolderParts;
+  /** Undefined if the folder has never been readable. */
+  #files: Promise<ServiceFiles | undefined>;
+  /** The commands in the files, by the key of their instance. They never come from the cluster, where any caller could write them. */
+  readonly #scripts = new Map<string, Set<string>>();
+  readonly #firstPass = Promise.withResolvers<void>();
+  /** The warnings since the files were read. */
+  readonly #warned = new Set<string>();
+  #isDue = false;
+  #isRunning = false;
+  #hasJoined = false;
+
+  constructor(parts: ServiceFolderParts) {
+    this.#parts = parts;
+    this.#files = this.#read(undefined);
+  }
+
+  /** Reads the files again, and applies them as soon as a server answers. */
+  reload(): void {
+    this.#files = this.#files.then((before) => this.#read(before));
+    if (this.#hasJoined) this.apply();
+  }
+
+  /** Writes the difference between the files and the cluster, which can have lost instances in a restore. */
+  apply(): void {
+    [this.#hasJoined, this.#isDue] = [true, true];
+    if (!this.#isRunning) void this.#run();
+  }
+
+  /** Whether a file has the whole command of a check for its instance. After a start, it waits until the files are applied. */
+  async hasScript({ key, definition: { script = "" } }: AssignedCheck): Promise<boolean> {
+    await this.#firstPass.promise;
+    return this.#scripts.get(instanceKeyOf(key))?.has(script) ?? false;
+  }
+
+  async #read(before: ServiceFiles | undefined): Promise<ServiceFiles | undefined> {
+    try {
+      const files = await this.#parts.read();
+      this.#warned.clear();
+      return files;
+    } catch (error) {
+      this.#parts.logger.error("service folder not read", { reason: (error as Error).message });
+      return before;
+    }
+  }
+
+  async #run(): Promise<void> {
+    const { clock, logger, signal } = this.#parts;
+    this.#isRunning = true;
+    while (this.#isDue && !signal.aborted) {
+      this.#isDue = false;
+      try {
+        await this.#pass();
+      } catch (error) {
+        if (isRefusal(error)) {
+          // The agent is refused too, and applies them when it has joined again.
+          logger.warn("service files not applied", { reason: (error as Error).message });
+        } else {
+          this.#isDue = true;
+          await sleep(clock, RETRY_MS, signal);
+          continue;
+        }
+      }
+      this.#firstPass.resolve();
+    }
+    this.#isRunning = false;
+  }
+
+  async #pass(): Promise<void> {
+    const files = await this.#files;
+    if (files === undefined) return;
+    const [{ name, key: secret }, stored] = [await this.#parts.credentials(), await this.#parts.stored()];
+    const { instances, errors, omitted } = files({ name, address: stored.node.host! });
+    for (const [file, fields] of omitted) this.#warn("fields of a service file ignored", { file, fields });
+    for (const [file, reason] of errors) this.#warn("service file refused", { file, reason });
+    for (const { service } of instances) {
+      this.#scripts.set(keyOf(service), new Set([...(this.#scripts.get(keyOf(service)) ?? []), ...scriptsOf(service)]));
+    }
+    const changes = changesOf(instances, stored, secret);
+    const [set, removed] = await this.#write(changes, new Set(errors.keys()));
+    if (set + removed > 0) this.#parts.logger.info("service files applied", { set, removed });
+    // An instance that could not be changed keeps its old commands.
+    const open = new Set(changes.filter(({ isDone }) => !isDone).map(({ key }) => key));
+    for (const key of this.#scripts.keys()) if (!open.has(key)) this.#scripts.delete(key);
+    for (const { service } of instances) {
+      if (!open.has(keyOf(service))) this.#scripts.set(keyOf(service), new Set(scriptsOf(service)));
+    }
+  }
+
+  /**
+   * Registers the instances of each file atomically, and then removes the others. Nothing changes in which a refused file has a part.
+   * @returns the numbers of registered and of removed instances.
+   */
+  async #write(changes: readonly Change[], refused: Set<string>): Promise<[number, number]> {
+    const { write } = this.#parts;
+    const isDue = ({ isDone, files }: Change): boolean => !isDone && !files.some((file) => refused.has(file));
+    const attempt = async (file: string, due: readonly Change[], written: Promise<void>): Promise<void> => {
+      try {
+        await written;
+        for (const change of due) change.isDone = true;
+      } catch (error) {
+        if (!isRefusal(error)) throw error;
+        refused.add(file);
+        this.#warn("service file refused", { file, reason: (error as Error).message });
+      }
+    };
+    const [sets, removals] = [changes.filter((one) => "set" in one), changes.filter((one) => "remove" in one)];
+    for (const file of new Set(sets.flatMap(({ files }) => files))) {
+      const due = sets.filter((change) => change.files.includes(file) && isDue(change));
+      if (due.length > 0)
+        await attempt(
+          file,
+          due,
+          write(
+            "instance.set",
+            due.map(({ set }) => set),
+          ),
+        );
+    }
+    for (const change of removals) {
+      if (isDue(change)) await attempt(change.files[0]!, [change], write("instance.delete", [change.remove]));
+    }
+    return [sets.filter(({ isDone }) => isDone).length, removals.filter(({ isDone }) => isDone).length];
+  }
+
+  #warn(message: string, fields: LogFields): void {
+    const line = JSON.stringify([message, fields]);
+    if (!this.#warned.has(line)) this.#parts.logger.warn(message, fields);
+    this.#warned.add(line);
+  }
+}
+
+function isRefusal(error: unknown): boolean {
+  return classifyError(error) === "final" && !isDisterError(error, "DISTER_ERR_UNKNOWN_OUTCOME");
+}
+
+function scriptsOf(service: ServiceConfig): string[] {
+  return checksOf(service, service.node[0]!).flatMap(({ script }) => script ?? []);
+}

@@ -113,7 +113,7 @@ test("migrate reports what is refused or not copied, and copies all else unless 
 
 test("a repetition of migrate writes only the difference, and keeps what is in use in dister", async () => {
   const { replies, migrate } = await startConsul({
-    "kv/": ["b/changed", "b/locked", "b/same"].map((name) => key(name, "1")),
+    "kv/": ["b/changed", "b/locked", "b/same", "b/written"].map((name) => key(name, "1")),
     "health/service/web": ["fails", "gone", "moved", "moved-and-gone", "same"].map((id) => entry(id)),
   });
   expect((await migrate()).exitCode).toBe(0);
@@ -122,18 +122,20 @@ test("a repetition of migrate writes only the difference, and keeps what is in u
 
   const lease = await node.client.lease({ ttlMs: 600_000 });
   await node.client.txn({ then: [{ op: "put", key: "b/locked", value: "holder", lease: lease.id }] });
+  await node.client.txn({ then: [{ op: "put", key: "b/written", value: "newer" }] });
   const instances = ["moved@old1", "moved-and-gone@old1"].map((id) => ({ id, host: "new.invalid", checks: [] }));
   await node.client.services.registerInstances({ name: "web", instances });
-  replies["kv/"] = [key("b/changed", "2"), key("b/locked", "2"), key("b/same", "1")];
+  replies["kv/"] = [key("b/changed", "2"), key("b/locked", "2"), key("b/same", "1"), key("b/written", "2")];
   replies["health/service/web"] = [entry("fails", "critical"), entry("moved", "critical"), entry("same")];
   const { exitCode, data } = await migrate(["--json"]);
   expect(exitCode).toBe(0);
-  expect(data.keys).toEqual({ added: 0, changed: 1, removed: 0, unchanged: 1, kept: ["b/locked"] });
+  expect(data.keys).toEqual({ added: 0, changed: 1, removed: 0, unchanged: 1, kept: ["b/locked", "b/written"] });
   expect(data.instances).toEqual({ added: 0, changed: 1, removed: 1, unchanged: 1, kept: ["moved@old1 of web"] });
   expect((await records("b/")).map(({ value, version }) => [value, version])).toEqual([
     ["2", 2],
     ["holder", 2],
     ["1", 1],
+    ["newer", 2],
   ]);
   expect(await states()).toEqual({
     "fails@old1": "critical",

@@ -1,4 +1,4 @@
-import type { Client } from "@dister/client";
+import type { Client, KvRecord } from "@dister/client";
 import { isRolloutKey } from "@dister/model";
 import { LIMITS } from "@dister/types";
 import { KeySchema } from "@dister/types/schemas";
@@ -16,7 +16,10 @@ export interface KeyPlan {
   readonly batches: readonly Batch[];
 }
 
-/** Compares the keys of Consul with those of the cluster. A key with a lease there belongs to its holder, and is kept. */
+/** Marks a version as a copy. */
+const MESSAGE = "copied from Consul";
+
+/** Compares the keys of Consul with those of the cluster. One that has been written or locked there has moved already, and is kept. */
 export async function planKeys(client: Client, keys: readonly ConsulKey[]): Promise<KeyPlan> {
   const source = new Map<string, ImportedKey>();
   const [refused, locked]: [Refusal[], string[]] = [[], []];
@@ -28,15 +31,19 @@ export async function planKeys(client: Client, keys: readonly ConsulKey[]): Prom
     else refused.push({ kind: "key", name: key, reason });
   }
   const plan = await planImport(client, source, {});
-  const changes = plan.changes.filter(({ before }) => before?.lease === undefined);
+  const changes = plan.changes.filter(({ before }) => !isInUse(before));
   const added = changes.filter(({ type }) => type === "added").length;
-  const kept = plan.changes.filter(({ before }) => before?.lease !== undefined).map(({ key }) => key);
+  const kept = plan.changes.filter(({ before }) => isInUse(before)).map(({ key }) => key);
   return {
     difference: { added, changed: changes.length - added, removed: 0, unchanged: plan.unchanged.length, kept },
     refused,
     locked,
-    batches: batchesOf({ changes, unchanged: [] }, { message: "copied from Consul" }),
+    batches: batchesOf({ changes, unchanged: [] }, { message: MESSAGE }),
   };
+}
+
+function isInUse(record: KvRecord | undefined): boolean {
+  return record !== undefined && (record.lease !== undefined || record.message !== MESSAGE);
 }
 
 function refusalReason(key: string, value: Buffer): string | undefined {

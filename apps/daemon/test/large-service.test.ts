@@ -28,10 +28,12 @@ beforeAll(async () => {
   [dns, consul] = (await reservePorts(2)) as [number, number];
   member = await createNode({ SavePath: join(folder, "member"), Ports, Consul: { port: consul }, Dns: { port: dns } });
   const Peers = [`127.0.0.1:${member.ports.raft}`];
-  client = await createNode({ SavePath: join(folder, "client"), Ports, Role: "client", Peers });
+  client = await createNode({ SavePath: join(folder, "client"), Ports, Role: "client", Name: "client", Peers });
   if (!(member.node instanceof MemberNode)) throw new Error("not a member");
   state = member.node.components.state;
   await until(async () => (await api(client.url, "POST", "/kv", { a: "1" })).status === 200);
+  // The first agent of a cluster makes the member read all instances once.
+  await register("first", instance(0), client.url);
 });
 
 afterAll(async () => {

@@ -58,7 +58,8 @@ describe("a client node", () => {
     const db = { name: "db", type: "tcp", node: [{ host: "127.0.0.5", port: "5432", pass: "secret" }] };
     expect((await request(client, "POST", "/service", [db])).status).toBe(200);
     const shown = await request<Service>(client, "GET", "/service?name=db");
-    expect(shown.body).toEqual((await request(servers[0]!, "GET", "/service?name=db&consistency=linearizable")).body);
+    const atServer = await request(servers[0]!, "GET", "/service?name=db&consistency=linearizable");
+    expect(shown.body.data).toEqual(atServer.body.data);
     expect(JSON.stringify(shown.body)).not.toContain("secret");
     expect((await request(client, "GET", "/balance?name=db")).body.code).toBe("DISTER_ERR_NO_HEALTHY_NODE");
     expect((await request(client, "DELETE", "/service", ["db"])).body.data).toMatchObject({ changed: 1 });

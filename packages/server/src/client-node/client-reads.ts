@@ -9,12 +9,10 @@ import {
 } from "@dister/types";
 import type { ServiceListener, ServiceReads } from "../features/services/service-reads.ts";
 import type { Answer } from "../gateway/reads.ts";
+import { HEARTBEAT_SILENT_MS_MAX } from "../peers/client-messages.ts";
 import type { CachedWatch, Copy } from "./cached-watch.ts";
 import type { ServicesCopy } from "./copies.ts";
 import type { WatchCache } from "./watch-cache.ts";
-
-/** Time for which a local read waits for its watch before it returns the last known state, in milliseconds. */
-const HOLD_MS = 1_000;
 
 /** Thrown for a read that a server must answer. */
 export const NOT_CACHED = new DisterError("DISTER_ERR_BEHIND", { reason: "its cache has no recent state" });
@@ -90,7 +88,8 @@ export class ClientReads implements ServiceReads {
     if (isHit) this.#tally.hit();
     else {
       this.#tally.miss();
-      await watch?.reach(needed, HOLD_MS);
+      // Within this time, the heartbeat detects a lost server, which ends the wait.
+      await watch?.reach(needed, HEARTBEAT_SILENT_MS_MAX);
     }
     if (watch?.logId === undefined) throw watch?.denial ?? NOT_CACHED;
     const { logId, ageMs } = watch;

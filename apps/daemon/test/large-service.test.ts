@@ -32,8 +32,11 @@ beforeAll(async () => {
   if (!(member.node instanceof MemberNode)) throw new Error("not a member");
   state = member.node.components.state;
   await until(async () => (await api(client.url, "POST", "/kv", { a: "1" })).status === 200);
-  // The first agent of a cluster makes the member read all instances once.
+  // The first use of each agent makes the member read all instances once.
   await register("first", instance(0), client.url);
+  await callConsul("agent/service/register", { Name: "second", Check: { TTL: "1h" } });
+  await callConsul("agent/check/pass/service:second");
+  await callConsul("agent/service/deregister/second");
 });
 
 afterAll(async () => {

@@ -50,6 +50,8 @@ interface Run {
 
 /** Wait of an acknowledgment, in milliseconds. */
 const ACKNOWLEDGE_MS = 50_000;
+/** Time for a reply, which can be a whole large service. The heartbeat detects a lost server earlier. */
+const REPLY_MS = 20_000;
 /** Pause after a failure, and after a denial, which is a line in the audit trail. */
 const RETRY_MS = 250;
 const DENIED_RETRY_MS = 10_000;
@@ -239,7 +241,7 @@ export class CachedWatch<T extends Copy = Copy> {
 
   #watches({ server }: Run, signal: AbortSignal): Watches {
     const { forwarder } = this.#parts;
-    const more = { secret: this.secret, server };
+    const more = { secret: this.secret, server, holdMs: REPLY_MS };
     return {
       changes: (query, from, ms) => {
         const parameters = { ...watchParameters(query), from: String(from), wait: String(ms) };
@@ -247,7 +249,7 @@ export class CachedWatch<T extends Copy = Copy> {
       },
       state: (query, after) => {
         const parameters = { ...watchParameters(query), ...(after !== undefined && { after }) };
-        return forwarder.read("watch.state", parameters, more).then(replyData);
+        return forwarder.read("watch.state", parameters, { ...more, wait: { ms: 0, signal } }).then(replyData);
       },
     };
   }

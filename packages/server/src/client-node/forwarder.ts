@@ -32,7 +32,7 @@ interface Outgoing extends Pick<ApiRequest, "operation" | "route" | "query"> {
   readonly wait?: { readonly ms: number; readonly signal: AbortSignal } | undefined;
   /** Time limit for all attempts; default: as configured. */
   readonly holdMs?: number;
-  /** Makes one attempt, at this server. */
+  /** Makes one attempt, at this server, with all of the time. */
   readonly server?: NodeId;
 }
 
@@ -97,9 +97,8 @@ export class Forwarder {
         body,
       );
       const [server] = effect === "read" ? servers.ranked(readKey(request)) : servers.ranked(requestId, leader());
-      const timeoutMs = isOnce
-        ? SINGLE_ATTEMPT_MS
-        : Math.min((waitMsMax ?? 0) + CLIENT_ATTEMPT_MS, deadlineMs - clock.nowMs());
+      const attemptMs = (waitMsMax ?? 0) + (only === undefined ? CLIENT_ATTEMPT_MS : holdMs);
+      const timeoutMs = isOnce ? SINGLE_ATTEMPT_MS : Math.min(attemptMs, deadlineMs - clock.nowMs());
       return this.#attempt(only ?? server, { id, bytes, timeoutMs: Math.max(1, timeoutMs), isOnce }, wait?.signal);
     };
     if (only !== undefined) return attempt(Number.POSITIVE_INFINITY);

@@ -1,3 +1,3 @@
 import { defineConfig, library } from "../../tsup.base.ts";
 
-export default defineConfig(library("src/index.ts", "src/logdump.ts"));
+export default defineConfig(library("src/index.ts", "src/logdump.ts", "src/node-file-system.ts"));

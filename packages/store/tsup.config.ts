@@ -1,6 +1,10 @@
 import { defineConfig, library } from "../../tsup.base.ts";
 
 // The bundle looks for the code of its worker thread beside itself.
-const entry = { index: "src/index.ts", "persist-worker": "src/sqlite/persist-worker.ts" };
+const entry = {
+  index: "src/index.ts",
+  "any-role": "src/any-role.ts",
+  "persist-worker": "src/sqlite/persist-worker.ts",
+};
 
 export default defineConfig({ ...library(), entry });

@@ -1,6 +1,7 @@
 import type { DnsBackend } from "@dister/dns";
 import { sleep } from "@dister/model";
-import { AdapterServer, type ApiOptions, type ClientNode, type MemberNode } from "@dister/server";
+import type { ApiOptions, ClientNode, MemberNode } from "@dister/server";
+import { AdapterServer } from "@dister/server/any-role";
 import {
   type Backend,
   type Clock,

@@ -1,6 +1,7 @@
 import { isIP, isIPv4, isIPv6 } from "node:net";
 import { isLoopback } from "@dister/model";
-import { type HostNetwork, parsePeerAddress } from "@dister/server";
+import type { HostNetwork } from "@dister/server";
+import { parsePeerAddress } from "@dister/server/any-role";
 import { DisterError, type Logger, ROLE } from "@dister/types";
 import type { Config } from "@dister/types/schemas";
 import { requiresCredentials } from "./secrets.ts";

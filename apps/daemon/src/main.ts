@@ -1,14 +1,12 @@
-import { type DisterError, isDisterError } from "@dister/types";
+import { type DisterError, isDisterError, ROLE } from "@dister/types";
 import type { Config } from "@dister/types/schemas";
 import { parseCommandLine } from "./command-line.ts";
 import { fileWithSecret, loadConfig, unknownVariables } from "./config.ts";
 import { EXIT, exitCodeOf, stoppedCodeOf } from "./exit-code.ts";
+import { shrinkHeap } from "./heap-size.ts";
 import { helpText } from "./help.ts";
 import { type OpenLogger, openLogger } from "./logger.ts";
 import { openNode, type RunningNode } from "./node.ts";
-import { runOffline } from "./offline/offline.ts";
-import { offlineParts } from "./offline/offline-parts.ts";
-import { reset } from "./offline/reset.ts";
 import { openTerminal } from "./offline/terminal.ts";
 import { warnSecretFlags } from "./secrets.ts";
 import { warnIfReadable } from "./tls-files.ts";
@@ -24,6 +22,7 @@ async function main(): Promise<void> {
   if (options.has("version")) return void process.stdout.write(`disterd ${VERSION}\n`);
   if (command !== undefined) {
     reportLostOutput();
+    const { runOffline } = await import("./offline/offline.ts");
     process.exitCode = await runOffline(command, line);
     return;
   }
@@ -50,6 +49,8 @@ async function main(): Promise<void> {
   if (config.Tls.cert !== "" || config.Agent.folder !== "") process.on("SIGHUP", reload);
   let running = await opening;
   stopOnSignals(() => running.stop(), log);
+  // It runs on every machine, and is idle on most.
+  if (config.Role === ROLE.client) shrinkHeap();
   for (;;) {
     const error = await running.failed.catch((reason: unknown) => reason);
     // Closing the node would write to the disk, which can be the cause of other errors.
@@ -74,7 +75,8 @@ function reportLostOutput(): void {
 
 /** Moves the data aside and starts a new member. */
 async function joinAgain(config: Config, log: OpenLogger, cause: DisterError): Promise<RunningNode> {
-  const { aside } = await reset(offlineParts(), { savePath: config.SavePath, remove: false, confirm: async () => {} });
+  const { moveDataAside } = await import("./member.ts");
+  const { aside } = await moveDataAside(config.SavePath);
   log.logger.error("data directory moved aside, joining as a new member", { reason: cause.message, aside });
   // The first node of a cluster can have no peers and `MinNode` 1, and would found an empty cluster.
   const { leader } = cause.details;

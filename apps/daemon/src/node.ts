@@ -2,45 +2,24 @@ import { hostname } from "node:os";
 import { join } from "node:path";
 import { getHeapStatistics } from "node:v8";
 import { consoleFolder } from "@dister/console";
-import { NodeFileSystem, openLog } from "@dister/log";
+import { NodeFileSystem } from "@dister/log/file-system";
 import { sleep, TurnScheduler } from "@dister/model";
-import {
-  type AgentOptions,
-  type ApiOptions,
-  type ClientComponents,
-  ClientNode,
-  type HelloAddress,
-  IdentityFile,
-  MemberNode,
-  type NodeOptions,
-  parsePeerAddress,
-  Self,
-} from "@dister/server";
-import { moveDatabaseAside, openStore, STATE_VERSION, type Store, takeFileLock } from "@dister/store";
-import {
-  DisterError,
-  type FileSystem,
-  isDisterError,
-  type Logger,
-  NO_LOGGER,
-  type Ports,
-  ROLE,
-  type Scheduler,
-} from "@dister/types";
+import type { AgentOptions, ApiOptions, ClientComponents, HelloAddress, MemberNode, NodeOptions } from "@dister/server";
+import { ClientNode, IdentityFile, parsePeerAddress, Self } from "@dister/server/any-role";
+import { STATE_VERSION, takeFileLock } from "@dister/store/any-role";
+import { DisterError, type FileSystem, type Logger, NO_LOGGER, type Ports, ROLE } from "@dister/types";
 import { type Config, type ConfigInput, ConfigSchema, parseOrThrow } from "@dister/types/schemas";
 import { assertNodeVersion, systemClock as clock, systemRng as rng } from "@dister/types/system";
 import { TcpPeers } from "@dister/wire";
-import { openClientAdapters, openMemberAdapters } from "./adapters.ts";
+import { openClientAdapters } from "./adapters.ts";
 import { checkOptions } from "./check-options.ts";
 import { assertPossible } from "./config.ts";
-import { DamagedStart, isDamage } from "./damaged-start.ts";
-import { FileWatch } from "./file-watch.ts";
+import { DamagedStart } from "./damaged-start.ts";
 import { lastingHeapBytes } from "./heap-size.ts";
 import { hostStats, openFilesMax } from "./host-stats.ts";
 import { dialsUnencrypted, warnIfNoIpv4 } from "./listen-rules.ts";
 import { machineNetwork } from "./machine-network.ts";
 import { assertFinished, dataFolders, LOCK_NAME } from "./offline/data-folders.ts";
-import { addPendingToken } from "./offline/token-reset.ts";
 import { rateLimitedLogger } from "./rate-limited-logger.ts";
 import { secretList, withSecretFiles } from "./secrets.ts";
 import { warnInsecureConfig } from "./security-warnings.ts";
@@ -49,9 +28,6 @@ import { TlsFiles } from "./tls-files.ts";
 import { VERSION } from "./version.ts";
 
 const HEAP_BYTES = lastingHeapBytes(getHeapStatistics().heap_size_limit);
-
-/** Time between two verifications of the database. */
-const SCRUB_MS = 3_600_000;
 
 /** Longest wait of {@link createNode} for a node that founds a cluster alone; a full disk can prevent that. */
 const FOUNDING_MS = 10_000;
@@ -101,14 +77,14 @@ export async function createNode({ logger = NO_LOGGER, audit, ...keys }: CreateN
   const isAlone = config.Role === ROLE.server && config.Peers.length === 0 && !config.Scan && (keys.MinNode ?? 1) === 1;
   const running = await openNode(isAlone ? { ...config, MinNode: 1 } : config, { logger, audit });
   const endMs = clock.nowMs() + FOUNDING_MS;
-  while (isAlone && running.node instanceof MemberNode && running.node.status === null && clock.nowMs() < endMs)
+  while (isAlone && !(running.node instanceof ClientNode) && running.node.status === null && clock.nowMs() < endMs)
     await sleep(clock, 5);
   return running;
 }
 
 /**
- * As {@link createNode}, but with a complete configuration, and without waiting for a cluster. This is the only place that
- * names the concrete classes for disk, sockets, clock, and database.
+ * As {@link createNode}, but with a complete configuration, and without waiting for a cluster. Only this file and `member.ts`
+ * name the concrete classes for disk, sockets, clock, and database.
  */
 export async function openNode(config: Config, { logger: output, audit }: Outputs): Promise<RunningNode> {
   assertNodeVersion();
@@ -131,20 +107,6 @@ async function closeAll(closers: (() => unknown)[]): Promise<void> {
     await (async () => close())().catch((error: unknown) => failures.push(error));
   }
   if (failures.length > 0) throw failures[0];
-}
-
-function memberOptions(config: Config, logger: Logger): Omit<NodeOptions, "api" | "onFatal"> {
-  return {
-    minNode: config.MinNode,
-    peers: helloAddresses(config),
-    scan: config.Scan,
-    raft: { heartbeatMs: config.Election.heartbeatMs, electionTimeoutMs: config.Election.timeoutMs },
-    cleanup: config.Cleanup,
-    checks: checkOptions(config),
-    agent: agentOptions(config, logger),
-    secret: secretList(config.Secret)[0] ?? "",
-    gateway: { stateBytesMax: config.State.bytesMax || HEAP_BYTES / 2 },
-  };
 }
 
 async function compose(config: Config, { logger, audit }: Outputs, closers: (() => unknown)[]): Promise<RunningNode> {
@@ -211,82 +173,27 @@ async function compose(config: Config, { logger, audit }: Outputs, closers: (() 
     return started(node, url, new Promise<never>(() => {}));
   }
 
-  const refuse = async (error: unknown): Promise<never> => {
-    throw isDamage(error) ? await damagedStart.failure(error, { folder, rpc: peers, clock }) : error;
-  };
-  const { log, store } = await openData({ fileSystem, folder, identity, scheduler, logger }, closers).catch(refuse);
-
-  const { promise: failed, reject: fail } = Promise.withResolvers<never>();
-  failed.catch(() => undefined);
-  const node = new MemberNode(
-    { ...parts, log, state: store },
-    { ...memberOptions(config, logger), api, onFatal: (error) => fail(error) },
-  );
-  observers.add(node);
-  closers.push(() => node.stop());
-  const url = await node.start().catch(refuse);
-  observers.delete(damagedStart);
-  const watch = await watchData(folder, store, (error) => {
-    logger.error("the node stops itself", { error });
-    fail(error);
-    // An embedding program continues, but the node must not acknowledge further writes.
-    setImmediate(() => void closeAll(closers).catch(() => undefined));
-  });
-  closers.push(() => watch.close());
-  await openMemberAdapters(node, adapters);
-  const running = new AbortController();
-  closers.push(() => running.abort());
-  void addPendingToken({ fileSystem, node, clock, logger, audit }, folder, running.signal);
+  const { startMember } = await import("./member.ts");
+  const options = { ...memberOptions(config, logger), api };
+  const start = { fileSystem, folder, damagedStart, observers, adapters, close: () => closeAll(closers) };
+  const { node, url, failed } = await startMember(parts, options, start);
   const fields = { node: nodeId, name, group: config.Group, cluster: clusterId || null };
   logger.info("node started", { ...fields, api: url, ports: peers.ports() });
   return started(node, url, failed);
 }
 
-/** Opens the log and the database of a member. */
-async function openData(
-  parts: { fileSystem: FileSystem; folder: string; identity: IdentityFile; scheduler: Scheduler; logger: Logger },
-  closers: (() => unknown)[],
-) {
-  const { fileSystem, folder, identity, logger } = parts;
-  const { nodeId, clusterId, group } = identity.current;
-  const logFolder = join(folder, "log");
-  if (identity.current.logMade && !fileSystem.exists(logFolder)) {
-    const reason = `${logFolder} is missing, including the votes of this node`;
-    throw new DisterError("DISTER_ERR_DAMAGED", { path: folder, reason });
-  }
-  const log = await openLog({
-    components: { fileSystem, logger: logger.child({ part: "log" }) },
-    options: { directory: logFolder, identity: { group, nodeId, clusterId } },
-  });
-  closers.push(() => log.close());
-  identity.setLogMade();
-  const path = join(folder, "state.db");
-  const open = (): Promise<Store> =>
-    openStore({
-      components: { scheduler: parts.scheduler, logger: logger.child({ part: "store" }) },
-      options: { path },
-    });
-  const store = await open().catch(async (error: unknown) => {
-    // A log that was never compacted has the complete state.
-    if (!isDisterError(error, "DISTER_ERR_DAMAGED") || log.base().index > 0) throw error;
-    const aside = await moveDatabaseAside(path);
-    logger.error("damaged database moved aside, applying the log again", { reason: error.message, aside });
-    return open();
-  });
-  const scrubs = setInterval(() => void store.scrub(), SCRUB_MS).unref();
-  closers.push(async () => {
-    clearInterval(scrubs);
-    // The last chance to repair the file from memory.
-    await store.scrub();
-    await store.close();
-  });
-  return { log, store };
-}
-
-/** Watches one file in each part that can be removed separately: data folder, log, and database. */
-function watchData(folder: string, store: Store, onLost: (error: DisterError) => void): Promise<FileWatch> {
-  const paths = [join(folder, LOCK_NAME), join(folder, "log", LOCK_NAME), join(folder, "state.db")];
-  return FileWatch.start(paths, { clock, onLost, version: () => store.fileNumber });
+function memberOptions(config: Config, logger: Logger): Omit<NodeOptions, "api" | "onFatal"> {
+  return {
+    minNode: config.MinNode,
+    peers: helloAddresses(config),
+    scan: config.Scan,
+    raft: { heartbeatMs: config.Election.heartbeatMs, electionTimeoutMs: config.Election.timeoutMs },
+    cleanup: config.Cleanup,
+    checks: checkOptions(config),
+    agent: agentOptions(config, logger),
+    secret: secretList(config.Secret)[0] ?? "",
+    gateway: { stateBytesMax: config.State.bytesMax || HEAP_BYTES / 2 },
+  };
 }
 
 function clientNode(config: Config, components: ClientComponents, api: ApiOptions): ClientNode {

@@ -24,13 +24,6 @@ const COMMANDS: CommandDefinitions<Command["type"], State> = {
   digest: { tag: 19, since: 1, codec: struct({}), grows: "nothing", apply: () => 0 },
 };
 
-/**
- * Newest version of commands and snapshots that this package supports. Increases with each command, or field of one,
- * that older versions cannot decode. The active version of a cluster is `Membership.stateVersion`.
- * @see docs/formats/membership.md
- */
-export const STATE_VERSION = 2;
-
 //  byte 0     1         2          8           14
 // +---------+---------+----------+------------+------------+-----------------+-----+--------------------+
 // | VERSION | PRESENT | LOG TIME | WALL CLOCK | REQUEST ID | (AUTHORIZATION) | TAG | fields of the type |

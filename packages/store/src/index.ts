@@ -9,9 +9,9 @@ export {
   decodeCommand,
   encodeCommand,
   restampCommand,
-  STATE_VERSION,
 } from "./commands.ts";
 export { stateHash } from "./snapshot/state-hash.ts";
 export { moveDatabaseAside } from "./sqlite/database-file.ts";
 export { takeFileLock } from "./sqlite/file-lock.ts";
+export { STATE_VERSION } from "./state-version.ts";
 export { openStore, type Store, type StoreComponents, type StoreOptions } from "./store.ts";

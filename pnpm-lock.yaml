@@ -188,9 +188,15 @@ importers:
       '@dister/testing':
         specifier: workspace:*
         version: link:../../packages/testing
+      '@types/dns-packet':
+        specifier: ^5.6.5
+        version: 5.6.5
       '@types/ws':
         specifier: ^8.18.2
         version: 8.18.2
+      dns-packet:
+        specifier: ^5.6.1
+        version: 5.6.1
       ws:
         specifier: ^8.23.4
         version: 8.23.4

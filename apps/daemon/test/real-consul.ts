@@ -9,7 +9,7 @@ import { until } from "./daemons.ts";
 export const CONSUL_VERSION = "1.7.3";
 const PROGRAM = process.env["CONSUL_PROGRAM"] || "consul";
 /** Without it, the tests that need it are skipped. */
-export const HAS_CONSUL = `${spawnSync(PROGRAM, ["version"]).stdout}`.startsWith(`Consul v${CONSUL_VERSION}\n`);
+export const HAS_CONSUL = String(spawnSync(PROGRAM, ["version"]).stdout).startsWith(`Consul v${CONSUL_VERSION}\n`);
 
 const HOST = "127.0.0.1";
 const [SERVER, AGENT] = ["node1", "node2"];

@@ -22,6 +22,8 @@ export class System {
   readonly connect: (port: number) => Promise<BenchClient>;
   /** Ports of the clients. */
   readonly ports: readonly number[];
+  /** The `Peers` of further nodes of dister. */
+  readonly peers: readonly string[];
   /** Number of keys over which a load is spread. */
   keys = KEYS;
   /** Number of loads so far. */
@@ -34,11 +36,13 @@ export class System {
     name: string;
     connect: (port: number) => Promise<BenchClient>;
     ports: readonly number[];
+    peers?: readonly string[];
     command: Command;
   }) {
     this.name = parts.name;
     this.connect = parts.connect;
     this.ports = parts.ports;
+    this.peers = parts.peers ?? [];
     this.#folder = mkdtempSync(join(tmpdir(), "dister-bench-"));
     this.#command = parts.command;
     for (const node of parts.ports.keys()) this.start(node);
@@ -91,6 +95,7 @@ export class System {
         name,
         connect,
         ports: ports.slice(nodes, 2 * nodes),
+        peers,
         command: (node, folder) => [
           process.execPath,
           ...(options.isProbed ? [PROBE] : []),
@@ -197,18 +202,13 @@ export class System {
   /** CPU time of a node in microseconds, by default of all. */
   cpuUs(node?: number): number {
     const processes = node === undefined ? this.#processes : [this.#processes[node]!];
-    return processes.reduce((sum, { pid }) => {
-      const fields = readFileSync(`/proc/${pid}/stat`, "utf8").split(") ")[1]!.split(" ");
-      // User and system time, in hundredths of a second.
-      return sum + (Number(fields[11]) + Number(fields[12])) * 10_000;
-    }, 0);
+    return processes.reduce((sum, { pid }) => sum + cpuUsOf(pid!), 0);
   }
 
   /** Resident memory of a node in MiB, by default of the one with most. */
   rssMib(node?: number): number {
     const processes = node === undefined ? this.#processes : [this.#processes[node]!];
-    const sizes = processes.map(({ pid }) => /VmRSS:\s+(\d+)/.exec(readFileSync(`/proc/${pid}/status`, "utf8"))![1]);
-    return Math.max(...sizes.map(Number)) / 1024;
+    return Math.max(...processes.map(({ pid }) => rssMibOf(pid!)));
   }
 
   /** Disk space of all nodes in MiB. */
@@ -220,4 +220,16 @@ export class System {
     await Promise.all(this.ports.map((_, node) => this.end(node, "SIGKILL")));
     rmSync(this.#folder, { recursive: true, force: true });
   }
+}
+
+/** CPU time of a process in microseconds. */
+export function cpuUsOf(pid: number): number {
+  const fields = readFileSync(`/proc/${pid}/stat`, "utf8").split(") ")[1]!.split(" ");
+  // User and system time, in hundredths of a second.
+  return (Number(fields[11]) + Number(fields[12])) * 10_000;
+}
+
+/** Resident memory of a process in MiB. */
+export function rssMibOf(pid: number): number {
+  return Number(/VmRSS:\s+(\d+)/.exec(readFileSync(`/proc/${pid}/status`, "utf8"))![1]) / 1024;
 }

@@ -47,3 +47,11 @@ test("a small fleet prints its costs and times, and loses no instance", async ()
   expect(stdout.match(/: p50 \d+ ms, p99 \d+ ms, at most \d+ ms; CPU time/gm)).toHaveLength(3);
   expect(stdout).toMatch(/^live instances lost: 0; watches that started again: 0$/m);
 });
+
+test("a few agents print the costs of an idle one and of the servers", async () => {
+  const agents = new URL("../src/agents.ts", import.meta.url).pathname;
+  const options = ["--agents=2", "--checks=2", "--seconds=0.1"];
+  const { stdout } = await promisify(execFile)(process.execPath, ["--conditions=@dister/source", agents, ...options]);
+  expect(stdout).toMatch(/^an idle agent: [\d.]+ % of a core, \d+ MiB\n2 agents: \d passing checks/);
+  expect(stdout.match(/^\w+ in term \d+: [\d.]+ % of a core, \d+ MiB$/gm)).toHaveLength(3);
+});

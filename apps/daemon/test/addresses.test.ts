@@ -4,7 +4,7 @@ import { api, DaemonCluster } from "./daemons.ts";
 let cluster: DaemonCluster;
 afterEach(() => cluster.close(), 30_000);
 
-describe("nodes whose Ip differs from their configured peer address", { timeout: 60_000 }, () => {
+describe("nodes whose Ip differs from their configured peer address", () => {
   it("keep their connections and their leader", async () => {
     // Every node announces localhost, but Peers has 127.0.0.1.
     cluster = await DaemonCluster.start(3, ["--Ip=localhost"]);

@@ -52,7 +52,7 @@ async function refused(daemon: Daemon): Promise<Ended> {
   return ended;
 }
 
-describe("a start with an invalid configuration exits with 78 and a one-line error", { timeout: 60_000 }, () => {
+describe("a start with an invalid configuration exits with 78 and a one-line error", () => {
   it("for an unknown key, with a suggestion", async () => {
     writeFileSync(join(folder, "dister.json"), '{ "Gruop": "x" }');
     const ended = await refused(start());
@@ -85,7 +85,7 @@ describe("a start with an invalid configuration exits with 78 and a one-line err
   });
 });
 
-describe("a start with a temporary problem exits with 1 and a one-line error", { timeout: 60_000 }, () => {
+describe("a start with a temporary problem exits with 1 and a one-line error", () => {
   it("for each of the three ports if it is in use", async () => {
     for (const [position, name] of ["raft", "repl", "api"].entries()) {
       const taken = createServer();
@@ -178,7 +178,7 @@ describe("a start on an unusable data folder exits with 65 and a one-line error"
   });
 });
 
-describe("a running node", { timeout: 60_000 }, () => {
+describe("a running node", () => {
   it.each<[what: string, change: (data: string) => void]>([
     ["the data folder is removed", (data) => rmSync(data, { recursive: true, force: true })],
     ["the log is removed", (data) => rmSync(join(data, "log"), { recursive: true, force: true })],

@@ -98,7 +98,7 @@ it("the store does not block when it checkpoints, sends and receives snapshots, 
   expect([calls, receiver.fileNumber]).toEqual([[], 2]);
 });
 
-it("a node does not block when it founds a cluster, serves, logs, and audits", { timeout: 60_000 }, async () => {
+it("a node does not block when it founds a cluster, serves, logs, and audits", async () => {
   const output = await openLogger({ folder: join(folder, "logs"), level: "debug", fields: {} });
   const node = await openNode(
     ConfigSchema.parse({ SavePath: folder, MinNode: 1, Ports: { raft: 0, repl: 0, api: 0 } }),

@@ -74,7 +74,7 @@ describe("a log file that is damaged while its node is stopped", () => {
     expect(await api(three.url(down), "POST", "/kv", { after: "x" })).toMatchObject({ result: 1 });
   });
 
-  it("does not stop a single node if the lost entries are applied", { timeout: 60_000 }, async () => {
+  it("does not stop a single node if the lost entries are applied", async () => {
     const alone = await DaemonCluster.start(1);
     cluster = alone;
     for (const key of ["a", "b", "c"]) await api(alone.url(0), "POST", "/kv", { [key]: `precious-${key}` });
@@ -91,7 +91,7 @@ describe("a log file that is damaged while its node is stopped", () => {
 });
 
 describe("an old copy of a data folder", () => {
-  it("is moved aside, and its node joins again as a new member with a vote", { timeout: 60_000 }, async () => {
+  it("is moved aside, and its node joins again as a new member with a vote", async () => {
     const three = await DaemonCluster.start(3);
     cluster = three;
     const leader = await three.leader();
@@ -155,7 +155,7 @@ describe("a state that differs from that of the other members", () => {
   });
 });
 
-describe("a damaged database", { timeout: 60_000 }, () => {
+describe("a damaged database", () => {
   function flipBit(path: string): void {
     const bytes = readFileSync(path);
     bytes.write("q", bytes.indexOf("precious"));
@@ -184,7 +184,7 @@ describe("a damaged database", { timeout: 60_000 }, () => {
   });
 });
 
-describe("a member whose data is too damaged to start", { timeout: 60_000 }, () => {
+describe("a member whose data is too damaged to start", () => {
   it("joins again by itself while the others have a leader, and otherwise names the way out", async () => {
     const three = await DaemonCluster.start(3);
     cluster = three;

@@ -50,7 +50,7 @@ async function addresses(url: string): Promise<string[]> {
   return ((await api(url, "GET", "/node")).data as { ip: string }[]).map(({ ip }) => ip);
 }
 
-describe("two nodes that have each other in Peers", { timeout: 60_000 }, () => {
+describe("two nodes that have each other in Peers", () => {
   it("as DNS names form a cluster and learn their own addresses", async () => {
     const urls = await pair("localhost", "127.0.0.1");
     await formed(urls);

@@ -43,7 +43,7 @@ async function started(): Promise<Daemon> {
   return daemon;
 }
 
-describe("a full disk", { timeout: 90_000 }, () => {
+describe("a full disk", () => {
   it.skipIf(!mounted)("stops the node with an error, and no acknowledged write is lost", async () => {
     const daemon = await started();
     const url = `http://127.0.0.1:${ports[2]}`;

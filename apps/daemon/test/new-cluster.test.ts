@@ -109,7 +109,7 @@ test("no number goes back in a recovery and in restores of several backups, in a
   await expectAbove(setup, new Map([...numbers, ["token", 7e15]]));
 });
 
-test("the leases of a backup cannot be renewed, fence nothing, and end", { timeout: 60_000 }, async () => {
+test("the leases of a backup cannot be renewed, fence nothing, and end", async () => {
   const setup = await start(1);
   const { cluster, call, consul } = setup;
   const held = await call<{ lease: number; token: number }>("POST", "/lock", { name: "held", ttl: 600_000 });

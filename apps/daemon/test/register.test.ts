@@ -151,7 +151,7 @@ describe("the start of a registration", () => {
   }, 90_000);
 });
 
-describe("a registration", { timeout: 30_000 }, () => {
+describe("a registration", () => {
   test("returns as draining after its lease has ended, and never as passing", async () => {
     const registration = await application().client.register("returns", ADDRESS, { ttlMs: 3_000 });
     expect(await registration.drain({ minWaitMs: 0 })).toEqual({ acknowledged: 1, pending: [] });
@@ -211,7 +211,7 @@ describe("a registration", { timeout: 30_000 }, () => {
   });
 });
 
-describe("a process with drainOnSignal", { timeout: 60_000 }, () => {
+describe("a process with drainOnSignal", () => {
   async function start(args: readonly string[], url = cluster.urls[0]) {
     const program = join(import.meta.dirname, "registered-program.ts");
     const child = spawn(process.execPath, ["--conditions=@dister/source", program, ...args], {

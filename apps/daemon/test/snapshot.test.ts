@@ -103,7 +103,7 @@ async function write(count: number): Promise<void> {
   }
 }
 
-describe("a server whose next entry is compacted", { timeout: 60_000 }, () => {
+describe("a server whose next entry is compacted", () => {
   it.each([
     ["was stopped", 30],
     ["is new", 0],

@@ -82,7 +82,7 @@ afterEach(() => {
   rmSync(folder, { recursive: true });
 });
 
-describe("X6: the certificate files of a node", { timeout: 60_000 }, () => {
+describe("X6: the certificate files of a node", () => {
   it("are reloaded after a change, when they are unchanged for one check interval", async () => {
     certificate();
     const watched = await opened();

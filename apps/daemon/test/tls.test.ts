@@ -62,7 +62,7 @@ afterAll(async () => {
   rmSync(folder, { recursive: true });
 });
 
-describe("a cluster with certificates and a secret", { timeout: 90_000 }, () => {
+describe("a cluster with certificates and a secret", () => {
   it("forms and replicates writes", async () => {
     expect(await api(cluster.url(0), "POST", "/kv", { over: "TLS" })).toMatchObject({ status: 200 });
     expect(await api(cluster.url(2), "GET", "/kv?k=over")).toMatchObject({ status: 200, data: "TLS" });
@@ -128,7 +128,7 @@ describe("a cluster with certificates and a secret", { timeout: 90_000 }, () => 
   });
 });
 
-describe("a start with invalid certificates exits with 78 and a one-line error", { timeout: 60_000 }, () => {
+describe("a start with invalid certificates exits with 78 and a one-line error", () => {
   const rows: [string, () => string[], RegExp][] = [
     [
       "a missing file",
@@ -177,7 +177,7 @@ describe("a start with invalid certificates exits with 78 and a one-line error",
   });
 });
 
-describe("a start with an insecure configuration logs a warning", { timeout: 60_000 }, () => {
+describe("a start with an insecure configuration logs a warning", () => {
   async function started(...argv: string[]): Promise<string> {
     const [raft, repl, http] = (await reservePorts(3)) as [number, number, number];
     const ports = [`--RaftPort=${raft}`, `--ReplPort=${repl}`, `--ApiPort=${http}`];

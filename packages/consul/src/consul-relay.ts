@@ -5,6 +5,7 @@ import {
   DisterError,
   type HttpAdapter,
   LIMITS,
+  type RelayedRequest,
 } from "@dister/types";
 import { WAIT_MS_MAX } from "./blocking-queries.ts";
 import { type ConsulOptions, effectOf, LEGACY_GET, secretOf } from "./consul-api.ts";
@@ -51,6 +52,7 @@ export class ConsulRelay implements HttpAdapter {
         method,
         url,
         repeatUrl,
+        changes: method === "GET" ? [] : changesOf(path),
         secret,
         body,
         signal,
@@ -70,4 +72,9 @@ export class ConsulRelay implements HttpAdapter {
   stop(): void {
     this.#stopped.abort();
   }
+}
+
+function changesOf(path: string): RelayedRequest["changes"] {
+  if (/^\/v1\/(?:agent|catalog)\//.test(path)) return ["services"];
+  return path.startsWith("/v1/session/renew/") ? [] : ["keys"];
 }

@@ -31,6 +31,19 @@ test.each(["GET kv/a", "PUT agent/service/register", "PUT agent/check/pass/a", "
   async (line) => expect((await relayed(line)).repeatUrl).toBe(`/v1/${line.split(" ")[1]}`),
 );
 
+test.each([
+  ["PUT agent/service/register", ["services"]],
+  ["PUT agent/maintenance?enable=true", ["services"]],
+  ["PUT catalog/deregister", ["services"]],
+  ["DELETE kv/agent/a", ["keys"]],
+  ["PUT txn", ["keys"]],
+  ["PUT session/destroy/a", ["keys"]],
+  ["PUT session/renew/a", []],
+  ["GET agent/services", []],
+])("after %s, the cache must catch up with %j", async (line, changes) => {
+  expect((await relayed(line)).changes).toEqual(changes);
+});
+
 test("a query does not wait a second time, and its token is not part of its URL", async () => {
   expect(await relayed("GET kv/a?token=secret&index=7&wait=1s")).toMatchObject({
     ...{ url: "/v1/kv/a?index=7&wait=1s", repeatUrl: "/v1/kv/a?wait=1s" },

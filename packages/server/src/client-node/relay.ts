@@ -12,11 +12,13 @@ import { classifyError, RETRY_MS, unknownOutcome } from "../gateway/retry.ts";
 import type { AgentJoin } from "../peers/agent-messages.ts";
 import { type AgentCall, PEER_CALLS, type PeerReply, type PeerRequest } from "../peers/peer-calls.ts";
 import { decodeRelayedReply, encodeForwarded } from "../transport/forwarded.ts";
+import type { ClientReads } from "./client-reads.ts";
 import type { Servers } from "./servers.ts";
 
 interface RelayParts {
   readonly self: NodeId;
   readonly servers: Pick<Servers, "ranked" | "call" | "recordFailure" | "unavailable" | "holdMs">;
+  readonly reads: Pick<ClientReads, "answered">;
   readonly credentials: () => Promise<AgentJoin>;
   /** True if a token could be read on the way to a server. */
   readonly isUnencrypted: boolean;
@@ -74,7 +76,7 @@ export class Relay implements AgentLink {
   }
 
   async #attempt(server: NodeId, request: RelayedRequest, needsLeader: boolean): Promise<AdapterReply> {
-    const { servers, credentials } = this.#parts;
+    const { servers, reads, credentials } = this.#parts;
     const { method, url, secret, body, waitMs, signal } = request;
     const id = --this.#lastId;
     const agent = this.#sendable(await credentials());
@@ -83,7 +85,9 @@ export class Relay implements AgentLink {
     signal.addEventListener("abort", cancel);
     try {
       const timeoutMs = waitMs + PEER_CALLS["client.relay"].timeoutMs;
-      return decodeRelayedReply(await servers.call(server, "client.relay", bytes, timeoutMs));
+      const { logId, ...reply } = decodeRelayedReply(await servers.call(server, "client.relay", bytes, timeoutMs));
+      reads.answered(logId, request.changes);
+      return reply;
     } catch (error) {
       if (isDisterError(error, "DISTER_ERR_TIMEOUT")) cancel();
       throw error;

@@ -150,7 +150,7 @@ export class ClientNode {
     const write = agentWrite(() => this.#dispatcher, accounts, options.agent?.token);
     const { agent, relay } = clientAgent(
       components,
-      { servers, control, write, hasTokens: () => heartbeat.hasTokens },
+      { servers, reads, control, write, hasTokens: () => heartbeat.hasTokens },
       options,
     );
     [this.agent, this.relay] = [agent, relay];
@@ -253,14 +253,16 @@ function clientAgent(
   { self, identity, clock, rng, logger }: ClientComponents,
   {
     servers,
+    reads,
     control,
     write,
     hasTokens,
-  }: { servers: Servers; control: AccessControl; write: AgentWrite; hasTokens: () => boolean },
+  }: { servers: Servers; reads: ClientReads; control: AccessControl; write: AgentWrite; hasTokens: () => boolean },
   options: ClientNodeOptions,
 ): { agent: Agent; relay: AdapterRelay } {
   const isUnencrypted = options.isUnencrypted === true;
-  const link = new Relay({ self: self.id, servers, credentials: () => agent.credentials(), isUnencrypted, clock });
+  const credentials = () => agent.credentials();
+  const link = new Relay({ self: self.id, servers, reads, credentials, isUnencrypted, clock });
   const agent: Agent = new Agent(
     { link, write, self, identity, clock, rng, logger },
     { ...options.agent, checks: { ...CHECKER_DEFAULTS, ...options.checks } },

@@ -119,6 +119,7 @@ export function memberApi(components: NodeComponents, cluster: ClusterParts, opt
     dispatcher,
     accounts,
     scheduler,
+    state,
     applied: (logId) => member.services.gateway.applied(logIdIndex(logId), CLIENT_HOLD_MS),
     adapter: (needsLeader) => agents.relayedTo(needsLeader),
     agents: agents.server,

@@ -19,6 +19,7 @@ it("a client node cannot cancel the request of another one with the same ids", a
     scheduler,
     accounts: new Accounts(new ManualClock()),
     applied: async () => {},
+    state: { appliedLogId: () => 0 },
     adapter: () => Promise.reject(new Error("no adapter")),
     agents: { addressOf: () => "", join: async () => "" },
   });

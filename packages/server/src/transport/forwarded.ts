@@ -47,7 +47,12 @@ const RelayedSchema = z.object({
   needsLeader: z.boolean(),
 });
 
-const RelayedReplySchema = z.object({ status: z.int(), headers: z.record(z.string(), z.string()) });
+const RelayedReplySchema = z.object({
+  status: z.int(),
+  headers: z.record(z.string(), z.string()),
+  /** The state of the server after the request. */
+  logId: z.int().min(0),
+});
 
 const HEAD_LENGTH_BYTES = 4;
 /** Largest relayed body; the rest of its frame is for the heads. */
@@ -70,6 +75,7 @@ interface ForwardedRequestsParts {
   readonly accounts: Accounts;
   /** Resolves when the state of this node includes a log id. */
   readonly applied: (logId: LogId) => Promise<void>;
+  readonly state: { appliedLogId(): LogId };
   /** @throws DisterError while this node has no adapter, or no leader although one is needed. */
   readonly adapter: (needsLeader: boolean) => Promise<HttpAdapter>;
   readonly agents: {
@@ -174,8 +180,9 @@ export class ForwardedRequests {
   }
 
   async #encodeRelayed({ status, headers, body }: AdapterReply, account: CallAccount): Promise<Uint8Array> {
-    if (body instanceof Uint8Array) return encodeForwarded({ status, headers }, body);
-    const { scheduler } = this.#parts;
+    const { scheduler, state } = this.#parts;
+    const head = { status, headers, logId: state.appliedLogId() };
+    if (body instanceof Uint8Array) return encodeForwarded(head, body);
     const parts: string[] = [];
     let bytes = 0;
     for (const part of body) {
@@ -189,7 +196,7 @@ export class ForwardedRequests {
       if (bytes > SMALL_REPLY_BYTES) account.sending(added);
       if (scheduler.isBusy) await scheduler.next(account.caller);
     }
-    return encodeForwarded({ status, headers }, Buffer.from(parts.join("")));
+    return encodeForwarded(head, Buffer.from(parts.join("")));
   }
 
   /** Ends a request whose caller has left its client node. */
@@ -222,7 +229,7 @@ export function decodeForwarded(bytes: Uint8Array): { head: Forwarded; body: Uin
   return decodeHead(bytes, ForwardedSchema);
 }
 
-export function decodeRelayedReply(bytes: Uint8Array): AdapterReply {
+export function decodeRelayedReply(bytes: Uint8Array): AdapterReply & { readonly logId: LogId } {
   const { head, body } = decodeHead(bytes, RelayedReplySchema);
   return { ...head, body };
 }

@@ -68,6 +68,8 @@ export interface RelayedRequest extends Pick<AdapterRequest, "method" | "url" | 
   readonly waitMs: number;
   /** The URL for further attempts; absent if the request must not be executed twice. */
   readonly repeatUrl?: string | undefined;
+  /** What it can change. After its reply, local reads of that include the change. */
+  readonly changes: readonly ("keys" | "services")[];
 }
 
 /** A client node as an adapter uses it. */

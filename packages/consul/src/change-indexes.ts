@@ -1,5 +1,12 @@
 import { isDeepStrictEqual } from "node:util";
-import { isAgentDown, NODES_SERVICE, nodeNameOf, SERVERS_SERVICE } from "@dister/model";
+import {
+  type CatalogNode,
+  type CatalogNodes,
+  isAgentDown,
+  NODES_SERVICE,
+  nodeNameOf,
+  SERVERS_SERVICE,
+} from "@dister/model";
 import { type BackendState, type ChangeEvent, logIdIndex, type ServiceChange } from "@dister/types";
 import { checksOfEntry } from "./checks.ts";
 import { foldedName } from "./ids.ts";
@@ -50,14 +57,26 @@ export class ChangeIndexes {
   }
 
   /** Includes the nodes of its instances. */
-  service(name: string, field: "definedIndex" | "modifyIndex"): number {
-    const { services, nodes, shown } = this.#known;
+  service(name: string, field: "definedIndex" | "modifyIndex", catalog: { readonly nodes: CatalogNodes }): number {
+    const { services, shown } = this.#known;
     const service = this.#state.service(name);
     if (service === undefined)
       return Math.max(services.of(foldedName(name)), name === SERVERS_SERVICE ? this.last.nodes : 0);
     const own = Math.min(service[field], shown.get(service.name) ?? service[field]);
     if (own >= this.last.nodes) return own;
-    return service.node.reduce((index, one) => Math.max(index, nodes.of(nodeNameOf(one).toLowerCase())), own);
+    const { nodes } = catalog;
+    return service.node.reduce((index, one) => Math.max(index, this.#node(nodes.nodeOf(one))), own);
+  }
+
+  /**
+   * The restart of a server is no change of a client node, whose record has an index. The members have none: if the node was
+   * one of them, the end of its lease follows its removal.
+   */
+  #node({ name, member, entry }: CatalogNode): number {
+    const { start, nodes } = this.#known;
+    const index = nodes.of(name.toLowerCase());
+    const isClient = member === undefined && entry?.instance.agent !== undefined && !isAgentDown(entry.instance);
+    return isClient && index === start ? Math.min(index, entry.service.modifyIndex) : index;
   }
 
   /** Call this after the state was replaced. */
@@ -120,7 +139,14 @@ function nothingAfter(index: number) {
   const last = { keys: index, leases: index, definitions: index, nodes: index, health: index };
   /** The index of the last change that is not hidden, for the services with a later one that is. */
   const shown = new Map<string, number>();
-  return { last, shown, keys: new Tombstones(index), services: new Tombstones(index), nodes: new Tombstones(index) };
+  return {
+    start: index,
+    last,
+    shown,
+    keys: new Tombstones(index),
+    services: new Tombstones(index),
+    nodes: new Tombstones(index),
+  };
 }
 
 /** Indexes of the most recently added names; all other names have a floor. */

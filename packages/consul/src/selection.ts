@@ -27,7 +27,7 @@ export function oneService(
     index: (visible) => {
       const stored = catalog.storedName(name);
       // A service that is gone has no stored name.
-      return visible.has(stored) || visible.has(foldedName(name)) ? indexes.service(stored, field) : 1;
+      return visible.has(stored) || visible.has(foldedName(name)) ? indexes.service(stored, field, catalog) : 1;
     },
   };
 }

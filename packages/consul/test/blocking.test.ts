@@ -94,6 +94,25 @@ test.each(["health/service/web", "health/service/consul", "health/state/any", "h
   },
 );
 
+test.each(["catalog/service/web", "health/service/web"])(
+  "the index of %s on a client node outlasts a restart, and includes earlier changes of that node",
+  async (path) => {
+    const agent = await Agent.open();
+    const join = (host: string) => {
+      const node = [{ id: "web1", host, checks: [], agent: "A".repeat(16), meta: { "consul.node": "web1" } }];
+      return agent.write({ type: "instanceSet", services: [ServiceConfigSchema.parse({ name: NODES_SERVICE, node })] });
+    };
+    const node = [{ id: "a", host: "127.0.0.9", port: 80, checks: [], meta: { "consul.node": "web1" } }];
+    await agent.write({ type: "instanceSet", services: [ServiceConfigSchema.parse({ name: "web", node })] });
+    for (const host of ["127.0.2.1", "127.0.2.2"]) {
+      await join(host);
+      const { index } = agent.store.applied();
+      await agent.json("PUT kv/other", host);
+      for (const one of [agent, new Agent(agent.store, 0)]) expect((await one.call(`GET ${path}`)).index).toBe(index);
+    }
+  },
+);
+
 test("an index beyond the log gets the real one at once", async () => {
   const agent = await Agent.open();
   expect(await agent.call("GET kv/a?index=18446744073709551615")).toMatchObject({ status: 404, index: 1 });

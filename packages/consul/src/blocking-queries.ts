@@ -107,10 +107,16 @@ export class BlockingQueries {
   }
 }
 
+/** How long a blocking query waits; undefined if its `wait` is invalid. */
+export function waitMsOf(parameters: URLSearchParams): number | undefined {
+  const waitMs = durationMs(parameters.get("wait") || "0");
+  return waitMs === undefined ? undefined : Math.min(waitMs || WAIT_MS, WAIT_MS_MAX);
+}
+
 function optionsOf(parameters: URLSearchParams) {
   const index = parameters.get("index") ?? "";
   if (!/^\d{0,20}$/.test(index)) throw new ConsulError(400, "Invalid index");
-  const waitMs = durationMs(parameters.get("wait") || "0");
+  const waitMs = waitMsOf(parameters);
   if (waitMs === undefined) throw new ConsulError(400, "Invalid wait time");
   const maxStaleMs = durationMs(parameters.get("max_stale") || "0");
   if (maxStaleMs === undefined) throw new ConsulError(400, `Invalid max_stale value "${parameters.get("max_stale")}"`);
@@ -120,7 +126,7 @@ function optionsOf(parameters: URLSearchParams) {
   }
   return {
     known: Number(index),
-    waitMs: Math.min(waitMs || WAIT_MS, WAIT_MS_MAX),
+    waitMs,
     isStale,
     maxStaleMs: maxStaleMs || Number.POSITIVE_INFINITY,
   };

@@ -7,7 +7,7 @@ import {
   LIMITS,
   type RelayedRequest,
 } from "@dister/types";
-import { WAIT_MS_MAX } from "./blocking-queries.ts";
+import { WAIT_MS_MAX, waitMsOf } from "./blocking-queries.ts";
 import { type ConsulOptions, effectOf, LEGACY_GET, secretOf } from "./consul-api.ts";
 import { errorReply } from "./errors.ts";
 
@@ -16,7 +16,7 @@ const REPEATABLE = /^\/v1\/(?:agent\/(?!\w+\/deregister)|catalog\/|session\/(?:r
 /** The start of a path that continues with the id of a session, a service, or a check. */
 const NAMED_ROUTE = /^\/v1\/(?:session|agent\/\w+)\/\w+\//;
 const TOKEN = /(?<=[?&])token=[^&]*&?/g;
-const INDEX = /(?<=[?&])index=[^&]*&?/g;
+const WAIT = /(?<=[?&])wait=[^&]*&?/g;
 
 /** The HTTP API of Consul on a client node: a server answers each request, for the node that has relayed it. */
 export class ConsulRelay implements HttpAdapter {
@@ -45,8 +45,9 @@ export class ConsulRelay implements HttpAdapter {
       await request.admit(account, effectOf(`${method} ${route}`));
       if (waits) request.hold();
       const body = method === "GET" ? new Uint8Array(0) : await request.body(LIMITS.consulValueBytesMax);
-      // A second wait would be longer than the caller expects, while an unchanged index only makes it ask again.
-      const repeatUrl = method === "GET" || REPEATABLE.test(path) ? url.replaceAll(INDEX, "") : undefined;
+      const waitMs = waits ? waitMsOf(query) : undefined;
+      const later = (elapsedMs: number): string => (waitMs === undefined ? url : withWait(url, waitMs - elapsedMs));
+      const repeatUrl = method === "GET" || REPEATABLE.test(path) ? later : undefined;
       const signal = waits ? AbortSignal.any([request.signal, this.#stopped.signal]) : request.signal;
       return await this.#relay.send({
         method,
@@ -72,6 +73,11 @@ export class ConsulRelay implements HttpAdapter {
   stop(): void {
     this.#stopped.abort();
   }
+}
+
+/** A wait of 0 would mean the default. */
+function withWait(url: string, waitMs: number): string {
+  return url.replaceAll(WAIT, "").replace("?", `?wait=${Math.max(1, Math.round(waitMs))}ms&`);
 }
 
 function changesOf(path: string): RelayedRequest["changes"] {

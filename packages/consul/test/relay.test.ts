@@ -28,7 +28,7 @@ test.each(["PUT kv/a?cas=0", "DELETE kv/a", "PUT txn", "PUT session/create", "PU
 
 test.each(["GET kv/a", "PUT agent/service/register", "PUT agent/check/pass/a", "PUT session/renew/a"])(
   "%s can be repeated at another server",
-  async (line) => expect((await relayed(line)).repeatUrl).toBe(`/v1/${line.split(" ")[1]}`),
+  async (line) => expect((await relayed(line)).repeatUrl!(5)).toBe(`/v1/${line.split(" ")[1]}`),
 );
 
 test.each([
@@ -44,9 +44,18 @@ test.each([
   expect((await relayed(line)).changes).toEqual(changes);
 });
 
-test("a query does not wait a second time, and its token is not part of its URL", async () => {
+test.each([
+  ["index=7&wait=1s", 400, "wait=600ms&index=7&"],
+  ["wait=1s&index=7", 1_050, "wait=1ms&index=7"],
+  ["index=7", 60_000, "wait=240000ms&index=7"],
+  ["index=7&wait=long", 400, "index=7&wait=long"],
+])("a query with %s that is repeated after %d ms has %s", async (first, elapsedMs, repeated) => {
+  expect((await relayed(`GET kv/a?${first}`)).repeatUrl!(elapsedMs)).toBe(`/v1/kv/a?${repeated}`);
+});
+
+test("the token of a query is not part of its URL", async () => {
   expect(await relayed("GET kv/a?token=secret&index=7&wait=1s")).toMatchObject({
-    ...{ url: "/v1/kv/a?index=7&wait=1s", repeatUrl: "/v1/kv/a?wait=1s" },
+    ...{ url: "/v1/kv/a?index=7&wait=1s" },
     ...{ secret: "secret", isHeld: true },
   });
 });

@@ -1,12 +1,14 @@
 import { TurnScheduler } from "@dister/model";
 import { ManualClock } from "@dister/testing";
-import type { HttpAdapter, NodeInfo } from "@dister/types";
+import { DisterError, type HttpAdapter, type NodeInfo } from "@dister/types";
 import { expect, it, vi } from "vitest";
 import { Accounts } from "../dispatch/accounts.ts";
 import type { Dispatcher } from "../dispatch/dispatcher.ts";
-import { ForwardedRequests } from "../transport/forwarded.ts";
+import { encodeForwarded, ForwardedRequests } from "../transport/forwarded.ts";
 import { Relay } from "./relay.ts";
 import type { Servers } from "./servers.ts";
+
+const credentials = async () => ({ name: "web1", key: "a".repeat(64), ip: "", leaseMs: 15_000 });
 
 it("local reads include a write of the Consul API", async () => {
   const [clock, { signal }] = [new ManualClock(), new AbortController()];
@@ -31,11 +33,30 @@ it("local reads include a write of the Consul API", async () => {
     self: "client",
     servers: { ranked: () => ["server"], call, holdMs: 0 } as Partial<Servers> as Servers,
     reads: { answered },
-    credentials: async () => ({ name: "web1", key: "a".repeat(64), ip: "", leaseMs: 15_000 }),
+    credentials,
     isUnencrypted: false,
     clock,
   });
   const request = { method: "PUT", url: "/v1/agent/service/register", secret: undefined, body: new Uint8Array(0) };
   await relay.send({ ...request, signal, waitMs: 0, changes: ["services"] });
   expect(answered.mock.calls).toEqual([[8, ["services"]]]);
+});
+
+it("a blocking query continues with the rest of its wait, also after each server has failed once", async () => {
+  const clock = new ManualClock();
+  let attempts = 0;
+  const call = async () => {
+    clock.advance(20_000);
+    if (++attempts <= 4) throw new DisterError("DISTER_ERR_NO_SERVER", { reason: "it has stopped" });
+    return encodeForwarded({ status: 200, headers: {}, logId: 1 }, new Uint8Array(0));
+  };
+  const servers = { ranked: () => ["a", "b", "c"], call, recordFailure: () => true, holdMs: 4_000 };
+  const relay = new Relay({
+    ...{ self: "client", servers: servers as Partial<Servers> as Servers, reads: { answered: () => undefined } },
+    ...{ credentials, isUnencrypted: false, clock },
+  });
+  const repeatUrl = vi.fn(String);
+  const request = { method: "GET", url: "/v1/kv/a?index=1", secret: undefined, body: new Uint8Array(0), changes: [] };
+  const reply = await relay.send({ ...request, repeatUrl, signal: new AbortController().signal, waitMs: 300_000 });
+  expect([reply.status, repeatUrl.mock.calls.flat()]).toEqual([200, [20_000, 40_000, 60_000, 80_000]]);
 });

@@ -52,18 +52,25 @@ export class Relay implements AgentLink {
   /** See `AdapterRelay.send`. Tries each server that has a leader, and then lets one wait for a leader. */
   async send(request: RelayedRequest): Promise<AdapterReply> {
     const { servers, clock } = this.#parts;
-    const endMs = clock.nowMs() + servers.holdMs;
-    const tried = new Set<NodeId>();
+    const startMs = clock.nowMs();
+    let endMs = startMs + servers.holdMs;
+    let tried = new Set<NodeId>();
     let { url } = request;
     for (;;) {
       if (request.signal.aborted) throw new DisterError("DISTER_ERR_CANCELED");
       const ranked = this.#ranked();
       const server = ranked.find((id) => !tried.has(id)) ?? ranked[0];
       const needsLeader = server !== undefined && !tried.has(server);
+      const sentMs = clock.nowMs();
       try {
         if (server === undefined) throw servers.unavailable();
         tried.add(server);
-        const reply = await this.#attempt(server, { ...request, url }, needsLeader);
+        const reply = await this.#attempt(server, { ...request, url }, needsLeader).finally(() => {
+          // A blocking query that a server has held starts again, because it can outlast several failures.
+          if (request.waitMs === 0 || clock.nowMs() - sentMs < servers.holdMs) return;
+          tried = new Set([server]);
+          endMs = clock.nowMs() + servers.holdMs;
+        });
         if (reply.status < 500 || request.repeatUrl === undefined || !needsLeader) return reply;
       } catch (error) {
         if (server !== undefined && !servers.recordFailure(server, error)) throw error;
@@ -71,7 +78,7 @@ export class Relay implements AgentLink {
         if (!needsLeader && clock.nowMs() >= endMs) throw error;
         if (!needsLeader) await sleep(clock, RETRY_MS);
       }
-      if (server !== undefined) url = request.repeatUrl ?? url;
+      if (server !== undefined) url = request.repeatUrl?.(clock.nowMs() - startMs) ?? url;
     }
   }
 

@@ -66,8 +66,8 @@ export interface RelayedRequest extends Pick<AdapterRequest, "method" | "url" | 
   readonly body: Uint8Array;
   /** Milliseconds for which the server can hold it on purpose. */
   readonly waitMs: number;
-  /** The URL for further attempts; absent if the request must not be executed twice. */
-  readonly repeatUrl?: string | undefined;
+  /** The URL for a further attempt, some time after the first; absent if the request must not be executed twice. */
+  readonly repeatUrl?: ((elapsedMs: number) => string) | undefined;
   /** What it can change. After its reply, local reads of that include the change. */
   readonly changes: readonly ("keys" | "services")[];
 }

@@ -1,4 +1,4 @@
-import { CATALOG_META, isAgentDown, NODES_SERVICE, nodeNameOf } from "@dister/model";
+import { isAgentDown, NODES_SERVICE, nodeNameOf } from "@dister/model";
 import {
   AGENT_CHECK,
   isDisterError,
@@ -38,10 +38,7 @@ export function sessionRoutes(parts: RouteParts): Routes {
     reply: (visible) => jsonList(needs || visible.has("") ? leases() : [], (lease) => [viewSession(lease, parts)]),
   });
   // The lease of an agent is its `serfHealth`, and programs that remove old sessions must not find it.
-  const sessions = (): Lease[] => {
-    const ofAgents = new Set(catalog.nodes.all().map(({ entry }) => entry?.instance.meta?.[CATALOG_META.lease]));
-    return [...state.leases()].filter(({ id }) => !ofAgents.has(String(id)));
-  };
+  const sessions = (): Lease[] => [...state.leases()].filter((lease) => !isOfAgent(lease));
   return {
     "PUT session/create": async (call) => {
       await call.access.require([{ right: "lease" }]);
@@ -135,6 +132,11 @@ function dependencies(fields: Fields, find: (id: string) => Entry | undefined): 
     // A check from `catalog/register` has no state of its own.
     return { service: service.name, id: instance.id, ...(at >= 0 && { check: instance.checkStates[at]!.id }) };
   });
+}
+
+/** Only sessions and the leases of agents have names, and a session has a node. */
+function isOfAgent({ name, member, instances }: Lease): boolean {
+  return name !== undefined && member === undefined && instances === undefined;
 }
 
 function nodeOf({ member, instances = [] }: Lease, { backend }: RouteParts): string {

@@ -27,7 +27,10 @@ export async function withOwnAgent(
   if (operation !== "instance.set" && operation !== "service.set") return sent;
   const { limits, parse } = operationNamed(operation).body!;
   await call.turn();
-  const services = parse(decodeBody(sent, limits), {}) as readonly ServiceConfig[];
+  const decoded = decodeBody(sent, limits);
+  await call.turn();
+  const services = parse(decoded, {}) as readonly ServiceConfig[];
+  await call.turn();
   const addresses = new Set([self.info().ip, ...network.interfaces().map(({ address }) => address)]);
   const isOwn = (service: ServiceConfig, instance: InstanceConfig): boolean => {
     if ((instance.agent ?? instance.member) !== undefined) return false;

@@ -9,9 +9,14 @@ import {
   type StateReader,
 } from "@dister/types";
 import type { AssignedCheck } from "../../peers/agent-messages.ts";
-import { instanceKey, knownChecks } from "../health/instances.ts";
+import { instanceKey, type KnownCheck, knownChecks } from "../health/instances.ts";
 
 export type AgentState = Pick<StateReader, "service" | "services" | "instance" | "lease" | "onChange" | "onReset">;
+
+interface AgentsChecks {
+  readonly version: string;
+  readonly checks: readonly KnownCheck[];
+}
 
 /** The id of the agent that has a key. */
 export function agentIdOf(key: string): string {
@@ -22,10 +27,18 @@ export function agentIdOf(key: string): string {
 export class AgentRegistry {
   readonly #state: AgentState;
   readonly #index: ServiceIndex;
+  readonly #checks = new Map<string, AgentsChecks>();
+  readonly #stopListening: readonly (() => void)[];
 
   constructor(state: AgentState) {
     this.#state = state;
     this.#index = new ServiceIndex(state, (_service, { agent }) => (agent === undefined ? [] : [agent]));
+    this.#stopListening = [
+      state.onChange((event) => {
+        if (event.type === "service") for (const agent of agentsIn(event)) this.#checks.delete(agent);
+      }),
+      state.onReset(() => this.#checks.clear()),
+    ];
   }
 
   /** The node with a name; it belongs to an agent if it has that field. */
@@ -49,24 +62,31 @@ export class AgentRegistry {
   }
 
   /** The checks that an agent runs, and their version: the same on every member, and independent of their results. */
-  checksOf(agent: string): { version: string; checks: AssignedCheck[] } {
+  checksOf(agent: string): AgentsChecks {
+    const known = this.#checks.get(agent);
+    if (known !== undefined) return known;
     const checks = this.instancesOf(agent)
       .sort((a, b) => a.instance.definedIndex - b.instance.definedIndex || (a.id < b.id ? -1 : 1))
       .flatMap(({ service, id, instance }) =>
         knownChecks(instanceKey(service, id), this.#state.service(service)!, instance),
       )
-      .filter(({ type }) => type !== "ttl")
-      .map(({ key, type, definition, instance: { definedIndex }, published: { status } }) => ({
-        ...{ key, type, definition },
-        instance: { definedIndex },
-        published: { status },
-      }));
+      .filter(({ type }) => type !== "ttl");
     const hash = createHash("sha256");
-    for (const { key, instance, definition } of checks) hash.update(JSON.stringify([key, instance, definition]));
-    return { version: hash.digest("hex"), checks };
+    for (const { key, instance, definition } of checks)
+      hash.update(JSON.stringify([key, instance.definedIndex, definition]));
+    const all = { version: hash.digest("hex"), checks };
+    if (checks.length > 0) this.#checks.set(agent, all);
+    return all;
+  }
+
+  /** One of {@link checksOf} with its current status, from which an agent continues after its restart. */
+  assigned({ key, type, definition, service, instance: { id, definedIndex } }: KnownCheck): AssignedCheck {
+    const { status } = this.#state.instance({ service, id })!.checkStates.find((one) => one.id === definition.id)!;
+    return { key, type, definition, instance: { definedIndex }, published: { status } };
   }
 
   stop(): void {
+    for (const stop of this.#stopListening) stop();
     this.#index.stop();
   }
 }
@@ -76,7 +96,8 @@ export function leaseIdOf(node: ServiceInstance): number {
   return Number(node.meta?.[CATALOG_META.lease]);
 }
 
-/** The agents that had or have one of the changed instances. */
-export function agentsIn({ instances }: ServiceChange): string[] {
+/** The agents that had or have one of the instances that were registered or removed. */
+export function agentsIn({ service, previous: before, instances }: ServiceChange): string[] {
+  if (service?.definedIndex === before?.definedIndex) return [];
   return instances.flatMap(({ instance, previous }) => [instance?.agent ?? [], previous?.agent ?? []].flat());
 }

@@ -111,7 +111,11 @@ export class AgentServer {
       const offset = version === request.version ? request.offset : 0;
       if (version !== request.version || offset < checks.length || clock.nowMs() >= endMs) {
         auth?.confirm();
-        return { version, total: checks.length, checks: checks.slice(offset, offset + PART_CHECKS) };
+        return {
+          version,
+          total: checks.length,
+          checks: checks.slice(offset, offset + PART_CHECKS).map((check) => agents.assigned(check)),
+        };
       }
       await this.#nextChange(id, endMs);
     }

@@ -51,6 +51,7 @@ const SHORT_FLAGS: ReadonlyMap<string, readonly string[]> = new Map([
   ["deadafterms", ["Cleanup", "deadAfterMs"]],
   ["minvoters", ["Cleanup", "minVoters"]],
   ["agenttokenfile", ["Agent", "tokenFile"]],
+  ["agentleasems", ["Agent", "leaseMs"]],
   ["agentfolder", ["Agent", "folder"]],
   ["consulport", ["Consul", "port"]],
   ["consulhost", ["Consul", "host"]],

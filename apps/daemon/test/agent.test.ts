@@ -51,6 +51,8 @@ test("each machine has its own instances and sessions, which outlast a restart o
   const Check = { HTTP: `http://localhost:${port}/`, Interval: "1s", Header: { "X-Password": ["open"] } };
   for (const { call } of [one, two]) await call("PUT agent/service/register", { Name: "web", Port: 80, Check });
   await one.call("PUT agent/service/register", { Name: "plain", Port: 81 });
+  const own = [{ name: "own", node: [{ host: "127.0.2.1", port: 82, checks: [] }] }];
+  expect((await api(cluster.url(one.slot), "POST", "/service/instance", own)).status).toBe(200);
   const passing = async (name: string): Promise<string[]> =>
     (await two.call(`GET health/service/${name}?passing`)).json.map(({ Node }: Health) => Node.Address).sort();
   await until(async () => (await passing("web")).length === 2);
@@ -72,14 +74,25 @@ test("each machine has its own instances and sessions, which outlast a restart o
   const leases = (await api(cluster.url(0), "GET", "/lease")).data as { id: number; ttl: number }[];
   await api(cluster.url(0), "DELETE", "/lease", [leases.find(({ ttl }) => ttl === 120_000)!.id]);
   await until(async () => (await two.call("GET kv/leader")).json[0].Session === undefined);
-  expect([await passing("web"), await passing("plain")]).toEqual([["127.0.2.2"], []]);
+  expect([await passing("web"), await passing("plain"), await passing("own")]).toEqual([["127.0.2.2"], [], []]);
   expect((await two.call("GET health/service/plain")).json[0].Checks).toMatchObject([
     { CheckID: "serfHealth", Status: "critical" },
   ]);
   expect((await two.call("GET session/list")).json).toMatchObject([{ ID: unlinked }]);
 
+  // It returns with another address.
+  cluster.slots[one.slot]!.config.Ip = "127.0.2.9";
   cluster.run(one.slot);
   await until(async () => (await passing("web")).length + (await passing("plain")).length === 3);
+  expect((await api(cluster.url(0), "GET", "/service?name=plain")).data).toMatchObject({
+    node: [{ host: "127.0.2.9" }],
+  });
+
+  await cluster.kill(one.slot);
+  cluster.slots[one.slot]!.config.Name = "web2";
+  cluster.run(one.slot);
+  await cluster.ready([one.slot]);
+  expect((await one.call("PUT agent/service/deregister/web")).text).toContain("has the name web2");
 });
 
 test("requests and waiting queries at an agent outlast each server, and its token only serves its lease", async () => {

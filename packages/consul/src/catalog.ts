@@ -1,6 +1,7 @@
 import {
   type CatalogNode,
   CatalogNodes,
+  isAgentDown,
   isLoopback,
   NODES_SERVICE,
   nodeNameOf,
@@ -9,6 +10,7 @@ import {
 } from "@dister/model";
 import {
   type AdapterRequest,
+  type AgentNode,
   type Backend,
   type BackendCall,
   DisterError,
@@ -51,7 +53,7 @@ export class Catalog {
 
   /** The node at which a request has arrived: a client node that has relayed it, or else this member. */
   ownNode(client: AdapterRequest["node"]): CatalogNode {
-    if (client !== undefined) return { entry: this.nodes.get(client.name)?.entry, ...client };
+    if (client !== undefined) return this.#clientNode(client);
     const member = this.#backend.members().find(({ id }) => id === this.#backend.self);
     if (member === undefined) throw new DisterError("DISTER_ERR_NOT_FORMED", { reason: "it has not joined yet" });
     return { ...this.nodes.get(member.name), name: member.name, address: member.address.host, member };
@@ -157,6 +159,15 @@ export class Catalog {
 
   #servers(): Service[] {
     return this.#backend.state.service(SERVERS_SERVICE) === undefined ? [this.nodes.servers()] : [];
+  }
+
+  /** @throws ConsulError if another node has its name: the instances of that one are not its own. */
+  #clientNode({ id, name, address }: AgentNode): CatalogNode {
+    const known = this.nodes.get(name);
+    const own = known?.entry?.instance;
+    if (known?.member !== undefined || (own?.agent !== undefined && own.agent !== id && !isAgentDown(own)))
+      throw new ConsulError(500, `The node at ${known!.address} has the name ${name}: set another Name for this one`);
+    return { name, address, entry: known?.entry };
   }
 
   #keysOf(service: string, instance: ServiceInstance): readonly string[] {

@@ -88,6 +88,9 @@ export function checksOfEntry(entry: Entry): CheckState[] {
     };
   });
   checks.push(...fixedChecksOf(instance));
+  // One from the API of dister is shown on the node of its address, which has no agent.
+  if (isAgentDown(instance) && instance.meta?.[CATALOG_META.node] === undefined)
+    checks.push({ ...FAILED_SERF_CHECK, id: `${SERF_CHECK.id}:${serviceIdOf(instance)}` });
   const isOff =
     instance.mode !== "active" || (statusOf(instance) === "critical" && checks.length === 0 && !isAgentDown(instance));
   return isOff ? [...checks, maintenanceCheck(entry)] : checks;

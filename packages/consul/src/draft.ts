@@ -1,6 +1,7 @@
 import {
   CATALOG_META,
   type CatalogNode,
+  definitionOf,
   escapedId,
   isCopy,
   NODES_SERVICE,
@@ -8,14 +9,7 @@ import {
   redactNode,
 } from "@dister/model";
 
-import {
-  DisterError,
-  INSTANCE_STATE_FIELDS,
-  type InstanceConfig,
-  LIMITS,
-  type ServiceConfig,
-  type ServiceInstance,
-} from "@dister/types";
+import { DisterError, LIMITS, type ServiceConfig, type ServiceInstance } from "@dister/types";
 import { firstProblem, ServiceConfigSchema } from "@dister/types/schemas";
 import type { CheckDefinition, CheckInput } from "./check-definition.ts";
 import { type CheckState, checkIdsOf, type Entry, fixedChecksMeta, fixedChecksOf } from "./checks.ts";
@@ -202,12 +196,6 @@ function hasMeshSettings(fields: Fields, name: string): boolean {
     fields.objects(name).length > 0 ||
     fields.entries(name).some(([field, value]) => /^sidecar/i.test(field) && value !== null)
   );
-}
-
-/** An instance as it was registered. */
-export function definitionOf(instance: ServiceInstance): InstanceConfig {
-  const state = Object.fromEntries(INSTANCE_STATE_FIELDS.map((field) => [field, undefined]));
-  return defined({ ...instance, ...state, status: 0 });
 }
 
 function defined<T extends object>(fields: T): T {

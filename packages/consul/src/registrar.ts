@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import { CATALOG_META, nodeNameOf, redactNode } from "@dister/model";
+import { CATALOG_META, definitionOf, nodeNameOf, redactNode } from "@dister/model";
 import {
   type BackendCall,
   DisterError,
@@ -13,7 +13,7 @@ import {
 import type { ServiceReport } from "@dister/types/schemas";
 import type { Lookup } from "./catalog.ts";
 import { allCheckIdsOf, type CheckStatus, type Entry } from "./checks.ts";
-import { Draft, definitionOf } from "./draft.ts";
+import { Draft } from "./draft.ts";
 import { serviceIdOf } from "./ids.ts";
 import type { Call, RouteParts } from "./route.ts";
 

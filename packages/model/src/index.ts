@@ -49,6 +49,7 @@ export {
   trialStage,
 } from "./rollout.ts";
 export {
+  definitionOf,
   forgets,
   instanceKey,
   isAgentDown,

@@ -3,6 +3,8 @@ import {
   CHECK_STATUSES,
   type CheckStatus,
   checksOf,
+  INSTANCE_STATE_FIELDS,
+  type InstanceConfig,
   type InstanceName,
   type InstanceState,
   type InstanceView,
@@ -121,6 +123,15 @@ export function isForgotten(
 /** Whether {@link isForgotten} can select one of these instances of a service later. */
 export function forgets(service: Service, instances = service.node): boolean {
   return instances.some((instance) => isForgotten(instance, service, Number.POSITIVE_INFINITY));
+}
+
+/** An instance as it was registered. */
+export function definitionOf(instance: ServiceInstance): InstanceConfig {
+  const state: readonly string[] = INSTANCE_STATE_FIELDS;
+  const fields = Object.entries({ ...instance, status: 0 });
+  return Object.fromEntries(
+    fields.filter(([name, value]) => value !== undefined && !state.includes(name)),
+  ) as InstanceConfig;
 }
 
 export function viewInstance(instance: ServiceInstance): InstanceView {

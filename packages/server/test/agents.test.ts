@@ -77,6 +77,7 @@ it("the name of an agent is taken during its lease, and then goes to a new one w
   await register(first, [{ checks: [] }]);
   const second = await startAgent(9, { name: "web" });
   await expect(second.node.agent.join()).rejects.toThrow("has the name web: set another Name");
+  await expect((await startAgent(7, { name: "node1" })).node.agent.join()).rejects.toThrow("a member has the name");
   await first.stop();
   await request(
     server!,
@@ -87,6 +88,15 @@ it("the name of an agent is taken during its lease, and then goes to a new one w
   const id = await second.node.agent.join();
   await until(() => server!.state.service(NODES_SERVICE)?.node[0]?.agent === id);
   expect(server!.state.service("web")).toBeUndefined();
+});
+
+it("a copy of the data folder under another name is another agent", async () => {
+  cluster = new MemoryCluster();
+  await cluster.found(3);
+  const original = await startAgent(9);
+  const id = await original.node.agent.join();
+  await original.stop();
+  expect(await (await startAgent(9, { name: "copy" })).node.agent.join()).not.toBe(id);
 });
 
 it("a client node can neither read the checks of another agent, nor report on them, nor renew its lease", async () => {
@@ -113,7 +123,7 @@ it("a client node can neither read the checks of another agent, nor report on th
     return Buffer.from(await peer.call(server!.id, method, body, { timeoutMs: 30_000 })).toString();
   };
   await expect(send("agent.sync", { name: "client9" })).rejects.toMatchObject({ code: "DISTER_ERR_LEASE_NOT_FOUND" });
-  expect(await send("agent.join", { name: "evil" })).toContain(agentIdOf("other"));
+  expect(await send("agent.join", { name: "evil" })).toContain(agentIdOf({ key: "other", name: "evil" }));
   expect(JSON.parse(await send("agent.sync", { name: "evil" })).checks).toEqual([]);
   const vote = {
     key: "web/i0 1",
@@ -128,9 +138,9 @@ it("a client node can neither read the checks of another agent, nor report on th
 
   // Nor can a registration move a stored password to it.
   const [stored] = (await request<{ node: object[] }>(server!, "GET", "/service?name=web")).body.data.node;
-  expect((await register(server!, [{ ...stored, agent: agentIdOf("other") }])).body.message).toContain(
-    "the actual value",
-  );
+  expect(
+    (await register(server!, [{ ...stored, agent: agentIdOf({ key: "other", name: "evil" }) }])).body.message,
+  ).toContain("the actual value");
 });
 
 it("with tokens, an agent needs the right for its name, and loses its lease with its token", async () => {

@@ -203,7 +203,14 @@ export { joinMeta, joinTags, splitMeta, splitTags } from "./services/tags.ts";
 export { CHECK_HEADERS_MAX, isSafeMethod, parseCheckHeaders, parseExpectedStatus } from "./services/web-check.ts";
 export type { AccountName, Backend, BackendCall, BackendState, Caller } from "./state/backend.ts";
 export type { Command, CommandOutcome, StampedCommand } from "./state/command.ts";
-export type { AdapterRelay, AdapterReply, AdapterRequest, HttpAdapter, RelayedRequest } from "./state/http-adapter.ts";
+export type {
+  AdapterRelay,
+  AdapterReply,
+  AdapterRequest,
+  AgentNode,
+  HttpAdapter,
+  RelayedRequest,
+} from "./state/http-adapter.ts";
 export type { ChangeEvent, Changes, ServiceChange, StateDigest, StateReader } from "./state/state-reader.ts";
 export { untilTick } from "./system/until-tick.ts";
 export {

@@ -47,6 +47,7 @@ export class MemberAgents {
       agents: this.registry,
       cluster: () => identity.current.clusterId,
       address: () => this.#address(),
+      members: () => parts.member.services.raft.membership.members,
       state,
       clock,
       logger,

@@ -21,7 +21,7 @@ it("a client node cannot cancel the request of another one with the same ids", a
     applied: async () => {},
     state: { appliedLogId: () => 0 },
     adapter: () => Promise.reject(new Error("no adapter")),
-    agents: { addressOf: () => "", join: async () => "" },
+    agents: { identify: () => ({ id: "", name: "", address: "" }), join: async () => "" },
   });
   const head = { id: 1, operation: "kv.get", route: "GET /kv", query: {}, minLogId: 0 };
   const [own, other] = [new AbortController().signal, new AbortController().signal];

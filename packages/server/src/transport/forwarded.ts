@@ -1,6 +1,7 @@
 import {
   type AdapterReply,
   type AdapterRequest,
+  type AgentNode,
   DisterError,
   type HttpAdapter,
   isOperationName,
@@ -79,7 +80,7 @@ interface ForwardedRequestsParts {
   /** @throws DisterError while this node has no adapter, or no leader although one is needed. */
   readonly adapter: (needsLeader: boolean) => Promise<HttpAdapter>;
   readonly agents: {
-    addressOf(agent: AgentJoin, from: NodeInfo): string;
+    identify(agent: AgentJoin, from: NodeInfo): AgentNode;
     join(agent: AgentJoin, from: NodeInfo): Promise<string>;
   };
 }
@@ -142,7 +143,7 @@ export class ForwardedRequests {
     const request: AdapterRequest = {
       ...{ method, url, headers: {}, signal: gone.signal },
       caller: { secret, address: from.ip, channel: "peer" },
-      node: { name: agent.name, address: agents.addressOf(agent, from) },
+      node: agents.identify(agent, from),
       joinAgent: () => agents.join(agent, from),
       admit: (caller, effect) => account.open(caller, effect),
       hold: () => account.wait(),

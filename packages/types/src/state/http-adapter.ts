@@ -1,6 +1,13 @@
 import type { Effect } from "../base/routes.ts";
 import type { AccountName, Caller } from "./backend.ts";
 
+/** A node with the id that it has, or would get, as an agent. */
+export interface AgentNode {
+  readonly id: string;
+  readonly name: string;
+  readonly address: string;
+}
+
 export interface AdapterRequest {
   readonly method: string;
   /** Path and query as received. */
@@ -10,7 +17,7 @@ export interface AdapterRequest {
   /** With the token of the header `Authorization`. */
   readonly caller: Caller;
   /** The client node that has relayed the request; default: this member has received it. */
-  readonly node?: { readonly name: string; readonly address: string } | undefined;
+  readonly node?: AgentNode | undefined;
   /**
    * Returns the id of the agent of the caller's machine, after it has a lease and is a node of the catalog. Absent if the caller
    * is on another machine than a member.

@@ -8,7 +8,7 @@ import {
   type ServiceInstance,
   type StateReader,
 } from "@dister/types";
-import type { AssignedCheck } from "../../peers/agent-messages.ts";
+import type { AgentCredentials, AssignedCheck } from "../../peers/agent-messages.ts";
 import { instanceKey, type KnownCheck, knownChecks } from "../health/instances.ts";
 
 export type AgentState = Pick<StateReader, "service" | "services" | "instance" | "lease" | "onChange" | "onReset">;
@@ -18,9 +18,14 @@ interface AgentsChecks {
   readonly checks: readonly KnownCheck[];
 }
 
-/** The id of the agent that has a key. */
-export function agentIdOf(key: string): string {
-  return hexIdOf(createHash("sha256").update(key).digest().subarray(0, 8));
+/** The id of an agent. It includes the name, because machines that are made from one image have the same key. */
+export function agentIdOf({ key, name }: Pick<AgentCredentials, "key" | "name">): string {
+  return hexIdOf(
+    createHash("sha256")
+      .update(JSON.stringify([key, name.toLowerCase()]))
+      .digest()
+      .subarray(0, 8),
+  );
 }
 
 /** The agents in the state of a member: each is an instance of `consul.nodes`, whose `meta` names its lease. */

@@ -1,15 +1,16 @@
-import { CATALOG_META, NODES_SERVICE, nodeInstanceId, redactNode } from "@dister/model";
+import { CATALOG_META, definitionOf, NODES_SERVICE, nodeInstanceId, redactNode } from "@dister/model";
 import {
+  type AgentNode,
   type Clock,
   type ClusterId,
   type Command,
   type CommandOutcome,
   DisterError,
-  INSTANCE_STATE_FIELDS,
   isDisterError,
   isOwnMachine,
   LIMITS,
   type Logger,
+  type Member,
   type NodeInfo,
   ROLE,
   type ServiceInstance,
@@ -36,6 +37,7 @@ interface AgentServerParts extends LeaderCaller {
   readonly agents: AgentRegistry;
   /** Of this member. */
   readonly address: () => string | undefined;
+  readonly members: () => readonly Member[];
   readonly reads: Pick<Reads, "ready">;
   readonly writes: Writes;
   readonly cluster: () => ClusterId;
@@ -62,19 +64,22 @@ export class AgentServer {
     ];
   }
 
-  /** The address of an agent in the catalog. One that connects over loopback is on the machine of this member. */
-  addressOf({ ip }: Pick<AgentJoin, "ip">, from: From): string {
-    return ip || ((isOwnMachine(from.ip) ? this.#parts.address() : undefined) ?? from.ip);
+  /** An agent as a node of the catalog. One that connects over loopback is on the machine of this member. */
+  identify(request: AgentJoin, from: From): AgentNode {
+    const address = request.ip || ((isOwnMachine(from.ip) ? this.#parts.address() : undefined) ?? from.ip);
+    return { id: agentIdOf(request), name: request.name, address };
   }
 
   /** Handles `agent.join`. The name of an agent that is down is free, and its instances are removed with it. */
   async join(request: AgentJoin, from: From): Promise<string> {
-    const { agents, reads, writes, logger } = this.#parts;
-    const [id, { name, leaseMs }] = [agentIdOf(request.key), request];
+    const { agents, members, reads, writes, logger } = this.#parts;
+    const [{ id, name, address }, { leaseMs }] = [this.identify(request, from), request];
     await reads.ready("linearizable");
     const auth = await this.#authorize(request, from);
     const write = (command: Command): Promise<CommandOutcome> => writes.write(command, { address: from.ip, auth });
-    const [old, address] = [agents.node(name), this.addressOf(request, from)];
+    if (from.role === ROLE.client && members().some((member) => member.name.toLowerCase() === name.toLowerCase()))
+      throw new DisterError("DISTER_ERR_CONFLICT", { reason: `a member has the name ${name}: set another Name` });
+    const old = agents.node(name);
     const lease = agents.leaseOf(old);
     const isOwn = old?.agent === id;
     const hasLease = lease !== undefined && !lease.isInherited;
@@ -84,13 +89,8 @@ export class AgentServer {
     }
     if (hasLease && lease.ttlMs === leaseMs && old!.host === address) return id;
     const node = nodeOf({ id, name, address }, isOwn ? old : undefined);
-    const former = old?.agent === undefined || isOwn ? [] : agents.instancesOf(old.agent);
-    // Its node last, so that a repetition finds the rest.
-    former.sort((a, b) => Number(a.service === NODES_SERVICE) - Number(b.service === NODES_SERVICE));
-    while (former.length > 0) {
-      const instances = former.splice(0, DELETED_MAX).map((one) => ({ service: one.service, id: one.id }));
-      await write({ type: "instanceDelete", instances });
-    }
+    if (old?.agent !== undefined && !isOwn) for (const command of this.#removal(old.agent)) await write(command);
+    if (isOwn && old.host !== address) for (const command of this.#move(id, address)) await write(command);
     const { logId } = await write({ type: "leaseAdd", lease: { ttlMs: leaseMs, name: `agent ${name}` } });
     const meta = { ...node.meta, [CATALOG_META.lease]: String(logId) };
     await write({ type: "instanceSet", services: [{ name: NODES_SERVICE, node: [{ ...node, meta }] }] });
@@ -101,7 +101,7 @@ export class AgentServer {
   /** Handles `agent.sync`. @throws DisterError `DISTER_ERR_LEASE_NOT_FOUND` if the agent must join again. */
   async sync(request: PeerRequest<"agent.sync">, from: From): Promise<AgentChecks> {
     const { agents, reads, clock } = this.#parts;
-    const [id, endMs] = [agentIdOf(request.key), clock.nowMs() + request.waitMs];
+    const [id, endMs] = [agentIdOf(request), clock.nowMs() + request.waitMs];
     await reads.ready("linearizable");
     const auth = await this.#authorize(request, from);
     await atAnyLeader(this.#parts, "lease.renew", [this.#leaseId(request)]);
@@ -127,11 +127,10 @@ export class AgentServer {
     await reads.ready("linearizable");
     await this.#authorize(request, from);
     this.#leaseId(request);
-    const [agent, node] = [agentIdOf(request.key), agents.node(request.name)!];
+    const [agent, node] = [agentIdOf(request), agents.node(request.name)!];
     const marks = agents.instancesOf(agent).flatMap(({ service, id, instance }) => {
       const mark = instance.meta?.[CATALOG_META.file];
-      // After a change of its name, an agent also has its former node.
-      return mark === undefined || (service === NODES_SERVICE && id !== node.id) ? [] : [{ service, id, mark }];
+      return mark === undefined ? [] : [{ service, id, mark }];
     });
     return {
       cluster: this.#parts.cluster(),
@@ -145,7 +144,7 @@ export class AgentServer {
     await this.#authorize(request, from);
     this.#leaseId(request);
     const votes = request.votes.map((vote) => ({ ...vote, output: vote.output.slice(0, LIMITS.checkOutputCharsMax) }));
-    return this.#parts.peers.atLeader("health.votes", { votes, agent: agentIdOf(request.key) });
+    return this.#parts.peers.atLeader("health.votes", { votes, agent: agentIdOf(request) });
   }
 
   stop(): void {
@@ -154,9 +153,24 @@ export class AgentServer {
     this.#wakeAll();
   }
 
+  /** Removes the instances of an agent. Its node comes last, so that a repetition finds the rest. */
+  *#removal(agent: string): Generator<Command> {
+    const all = this.#parts.agents.instancesOf(agent).map(({ service, id }) => ({ service, id }));
+    all.sort((a, b) => Number(a.service === NODES_SERVICE) - Number(b.service === NODES_SERVICE));
+    while (all.length > 0) yield { type: "instanceDelete", instances: all.splice(0, DELETED_MAX) };
+  }
+
+  /** Gives the new address of an agent to its instances that were registered without one. */
+  *#move(agent: string, host: string): Generator<Command> {
+    for (const { service: name, instance } of this.#parts.agents.instancesOf(agent)) {
+      if (instance.meta?.[CATALOG_META.nodeAddress] === undefined || instance.host === host) continue;
+      yield { type: "instanceSet", services: [{ name, node: [{ ...definitionOf(instance), host }] }] };
+    }
+  }
+
   #leaseId({ key, name }: AgentCredentials): number {
     const node = this.#parts.agents.node(name);
-    const id = node?.agent === agentIdOf(key) ? leaseIdOf(node) : Number.NaN;
+    const id = node?.agent === agentIdOf({ key, name }) ? leaseIdOf(node) : Number.NaN;
     if (Number.isSafeInteger(id) && id > 0) return id;
     throw new DisterError("DISTER_ERR_LEASE_NOT_FOUND", { id: `of the agent ${name}` });
   }
@@ -173,7 +187,8 @@ export class AgentServer {
       if (!isDisterError(cause, "DISTER_ERR_TOKEN") && !isDisterError(cause, "DISTER_ERR_DENIED")) throw cause;
       // A client node without a token asks again and again, and would displace the other lines of the audit trail.
       if (secret !== undefined) auth.end(cause.code);
-      const reason = `the client node ${name} needs an Agent.token with the rule 'agent ${name.toLowerCase()}' (${cause.message})`;
+      const got = cause.details["got"] ?? "one without it";
+      const reason = `the client node ${name} needs an Agent.token with the rule 'agent ${name.toLowerCase()}', and has ${String(got)}`;
       throw new DisterError("DISTER_ERR_FORBIDDEN", { reason }, { cause });
     }
   }
@@ -199,14 +214,9 @@ export class AgentServer {
  * @param old - its checks and metadata remain.
  * @throws DisterError `DISTER_ERR_INVALID` for a name or address that no instance can have.
  */
-function nodeOf(
-  { id, name, address }: { id: string; name: string; address: string },
-  old: ServiceInstance | undefined,
-) {
-  const state: readonly string[] = INSTANCE_STATE_FIELDS;
-  const kept = Object.entries(old === undefined ? {} : redactNode(old)).filter(([field]) => !state.includes(field));
+function nodeOf({ id, name, address }: AgentNode, old: ServiceInstance | undefined) {
   const node = {
-    ...{ checks: [], start: "passing", ...Object.fromEntries(kept) },
+    ...{ checks: [], start: "passing", ...(old && redactNode(definitionOf(old))) },
     ...{ id: nodeInstanceId(name), host: address, agent: id, meta: { ...old?.meta, [CATALOG_META.node]: name } },
   };
   return parseOrThrow(ServiceConfigSchema, { name: NODES_SERVICE, node: [node] }, "node").node[0]!;

@@ -59,7 +59,7 @@ try {
   const { data: inspected } = await cluster.dister(null, "snapshot", "inspect", file);
   console.log("a backup is saved while the cluster runs:", inspected.keys, "keys");
   await cluster.add("restored", { minNode: 1 });
-  await cluster.dister(null, "snapshot", "restore", file, ...cluster.flags("restored"));
+  await cluster.dister(null, "snapshot", "restore", file, "--force", ...cluster.flags("restored"));
   cluster.start("restored");
   await cluster.settled("restored", ["restored"]);
   const when = (await cluster.dister("restored", "kv", "get", "when")).data;

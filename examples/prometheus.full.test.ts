@@ -73,6 +73,9 @@ const all = 'dister_log_append_seconds_bucket{instance="10.0.0.1:4168",le="+Inf"
 const HEALTHY: Readonly<Record<string, string>> = {
   [`up{${NODE}}`]: "1x120",
   [`dister_ready{${NODE}}`]: "1x120",
+  [`dister_backup_age_seconds{${NODE}}`]: "86000x120",
+  [`dister_backup_interval_seconds{${NODE}}`]: "86400x120",
+  [`dister_certificate_expiry_timestamp_seconds{${NODE}}`]: "0x120",
   [`dister_state_age_seconds{${NODE}}`]: "0.5x120",
   [`dister_raft_has_leader{${NODE}}`]: "1x120",
   [`dister_raft_log_damaged{${NODE}}`]: "0x120",
@@ -107,6 +110,8 @@ const TROUBLES: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   DisterUnsteadyLeader: { [`dister_raft_terms_total{${NODE}}`]: "1+1x120" },
   DisterSlowDisk: { [fast]: "0+12x120" },
   DisterSlowProcess: { [`dister_event_loop_delay_p99_seconds{${NODE}}`]: "0.4x120" },
+  DisterBackupOld: { [`dister_backup_age_seconds{${NODE}}`]: "140000x120" },
+  DisterCertificateExpires: { [`dister_certificate_expiry_timestamp_seconds{${NODE}}`]: "86400x120" },
   DisterDiskFull: { [`dister_disk_free_bytes{${NODE}}`]: "5e8x120" },
   DisterShareFull: { [`dister_owner_used{${NODE},owner="shop",resource="leases"}`]: "9000x120" },
   DisterServiceDown: { [`dister_service_instances{${NODE},service="shop",state="passing"}`]: "0x120" },

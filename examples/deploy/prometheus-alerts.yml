@@ -65,6 +65,19 @@ groups:
         annotations:
           summary: "Owner {{ $labels.owner }} uses more than 80 % of its share of {{ $labels.resource }}"
           description: "At the share, its writes are refused: see `dister owner ls`."
+      - alert: DisterBackupOld
+        expr: dister_backup_age_seconds > 1.5 * dister_backup_interval_seconds
+        for: 15m
+        labels: { severity: ticket }
+        annotations:
+          summary: "{{ $labels.instance }} has missed a backup"
+          description: "Its log has the reason, in `scheduled backup failed`."
+      - alert: DisterCertificateExpires
+        expr: (dister_certificate_expiry_timestamp_seconds > 0) - time() < 14 * 86400
+        labels: { severity: ticket }
+        annotations:
+          summary: "The certificate of {{ $labels.instance }} expires within 14 days"
+          description: "Without a new one, other nodes and clients will refuse this node."
       - alert: DisterDiskFull
         expr: predict_linear(dister_disk_free_bytes[6h], 86400) < 0 or dister_disk_free_bytes < 1e9
         for: 15m

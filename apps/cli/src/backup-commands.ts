@@ -12,6 +12,7 @@ const ABOVE = [
 ] as const;
 
 interface RestoreFlags {
+  readonly force?: boolean;
   readonly otherGroup?: boolean;
   readonly withoutPasswords?: boolean;
   readonly above?: string;
@@ -49,17 +50,28 @@ export function addBackups(program: Command, node: Command, session: Session): v
     .argument("<file>")
     .addHelpText("after", examples("dister snapshot inspect monday.backup"))
     .action((file: string) => session.daemon(["inspect", "--from", file]));
+  snapshot
+    .command("keys")
+    .description("Print the keys of a backup, as kv export does")
+    .argument("<file>")
+    .option("--prefix <prefix>", "Only the keys with this prefix")
+    .addHelpText("after", examples("dister snapshot keys monday.backup --prefix shop/env | dister kv import -"))
+    .action((file: string, { prefix = "" }: { prefix?: string }) =>
+      session.daemon(["keys", "--from", file, `--prefix=${prefix}`]),
+    );
   forDaemon(snapshot.command("restore").description("Create a new cluster from a backup, in an empty data folder"))
     .argument("<file>")
     .argument("[flags...]", DAEMON_FLAGS)
     .option("--other-group", "Allow a group other than that of the backup")
     .option("--without-passwords", "Omit the encrypted passwords of checks")
+    .option("--force", "Restore although the old cluster still answers")
     .option(...ABOVE)
     .addHelpText("after", examples("dister snapshot restore monday.backup --SavePath=/var/lib/dister"))
     .action((file: string, flags: string[], options: RestoreFlags) => {
       const own = [
         ...(options.otherGroup === true ? ["--other-group"] : []),
         ...(options.withoutPasswords === true ? ["--without-passwords"] : []),
+        ...(options.force === true ? ["--force"] : []),
         ...(options.above === undefined ? [] : ["--above", options.above]),
       ];
       return session.daemon(["restore", "--from", file, ...own, ...flags]);

@@ -4,8 +4,9 @@ import { nearest } from "./nearest.ts";
 
 /** Commands for a stopped node or a backup, with their flags; true for flags with a value. */
 const COMMANDS = {
-  restore: { from: true, othergroup: false, withoutpasswords: false, above: true, json: false },
+  restore: { from: true, othergroup: false, withoutpasswords: false, above: true, force: false, json: false },
   inspect: { from: true, json: false },
+  keys: { from: true, prefix: true },
   recover: { yes: false, acceptdamage: false, above: true, json: false },
   reset: { yes: false, delete: false, json: false },
   "token-reset": { json: false },
@@ -31,7 +32,7 @@ export interface CommandLine {
 export function parseCommandLine(argv: readonly string[]): CommandLine {
   const command = (Object.keys(COMMANDS) as OfflineCommand[]).find((name) => name === argv[0]);
   // A backup can be inspected without a configuration, or with a broken one.
-  const configFlags = command === "inspect" ? [] : ["cfg", ...CONFIG_FLAGS];
+  const configFlags = command === "inspect" || command === "keys" ? [] : ["cfg", ...CONFIG_FLAGS];
   const flags = new Map<string, boolean>([
     ...configFlags.map((name) => [name, true] as const),
     ...Object.entries({ help: false, version: false, ...(command === undefined ? {} : COMMANDS[command]) }),

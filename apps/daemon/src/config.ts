@@ -50,6 +50,7 @@ const SHORT_FLAGS: ReadonlyMap<string, readonly string[]> = new Map([
   ["cachebytes", ["Cache", "bytes"]],
   ["deadafterms", ["Cleanup", "deadAfterMs"]],
   ["minvoters", ["Cleanup", "minVoters"]],
+  ["backupsfolder", ["Backups", "folder"]],
   ["agenttokenfile", ["Agent", "tokenFile"]],
   ["agentleasems", ["Agent", "leaseMs"]],
   ["agentfolder", ["Agent", "folder"]],
@@ -227,6 +228,10 @@ export function assertPossible(config: Config): void {
   assertReachable(config);
   assertSecured(config);
   assertApiSecured(config);
+  if (config.Role === ROLE.client && config.Backups.folder !== "") {
+    const got = `${config.Backups.folder} with Role client`;
+    throw new DisterError("DISTER_ERR_CONFIG", { key: "Backups.folder", got, allowed: "Role server or monitor" });
+  }
   if (config.Role !== ROLE.client || config.Peers.length > 0 || config.Scan) return;
   const allowed = "at least one server address, or Scan";
   throw new DisterError("DISTER_ERR_CONFIG", { key: "Peers", got: "nothing with Role client", allowed });

@@ -1,7 +1,7 @@
 import { type LogFields, type Logger, NO_LOGGER } from "@dister/types";
-import { CONFIG_DEFAULTS } from "@dister/types/schemas";
+import { CONFIG_DEFAULTS, ConfigSchema } from "@dister/types/schemas";
 import { expect, it } from "vitest";
-import { assertApiSecured, assertReachable, dialsUnencrypted, warnIfNoIpv4 } from "./listen-rules.ts";
+import { advertisedIp, assertApiSecured, assertReachable, dialsUnencrypted, warnIfNoIpv4 } from "./listen-rules.ts";
 
 it("a Listen address that peers cannot reach is rejected, with a suggestion of the same IP version", () => {
   const refusal = (peer: string) => () => assertReachable({ ...CONFIG_DEFAULTS, Peers: ["localhost", peer] });
@@ -47,4 +47,14 @@ it("connections to other machines are unencrypted until a node dials with TLS", 
     CONFIG_DEFAULTS,
   ];
   expect(configs.map(dialsUnencrypted)).toEqual([true, true, false, false]);
+});
+
+it.each<[object, string]>([
+  [{ Listen: "127.0.0.2" }, "127.0.0.2"],
+  [{ Listen: "127.0.0.2", Ip: "127.0.0.3" }, "127.0.0.3"],
+  [{ Listen: "::" }, ""],
+  [{ Listen: "127.0.0.2", Role: "client" }, ""],
+  [{}, ""],
+])("a node with %j gives its peers the address %j", (config, ip) => {
+  expect(advertisedIp(ConfigSchema.parse(config))).toBe(ip);
 });

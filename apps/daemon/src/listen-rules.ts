@@ -3,7 +3,7 @@ import { isLoopback } from "@dister/model";
 import type { HostNetwork } from "@dister/server";
 import { parsePeerAddress } from "@dister/server/any-role";
 import { DisterError, type Logger, ROLE } from "@dister/types";
-import type { Config } from "@dister/types/schemas";
+import { CONFIG_DEFAULTS, type Config } from "@dister/types/schemas";
 import { requiresCredentials } from "./secrets.ts";
 
 /**
@@ -72,4 +72,10 @@ export function dialsUnencrypted({ Tls, Scan, Peers }: Config): boolean {
 
 function refuse(got: string, allowed: string): DisterError {
   return new DisterError("DISTER_ERR_CONFIG", { key: "Listen", got, allowed });
+}
+
+/** The address that a node gives its peers; empty: they use that of its connections, which can be another one than it listens on. */
+export function advertisedIp({ Ip, Listen, Role }: Config): string {
+  const isChosen = isIP(Listen) !== 0 && !["0.0.0.0", "::", CONFIG_DEFAULTS.Listen].includes(Listen);
+  return Ip || (isChosen && Role !== ROLE.client ? Listen : "");
 }

@@ -6,6 +6,7 @@ import { moveDatabaseAside, openStore, type Store } from "@dister/store";
 import { DisterError, type FileSystem, isDisterError } from "@dister/types";
 import { systemClock as clock } from "@dister/types/system";
 import { openMemberAdapters } from "./adapters.ts";
+import { BackupSchedule } from "./backup-schedule.ts";
 import { type DamagedStart, isDamage } from "./damaged-start.ts";
 import { FileWatch } from "./file-watch.ts";
 import { LOCK_NAME } from "./offline/data-folders.ts";
@@ -46,7 +47,9 @@ export async function startMember(
 
   const { promise: failed, reject: fail } = Promise.withResolvers<never>();
   failed.catch(() => undefined);
-  const node = new MemberNode({ ...parts, log, state: store }, { ...options, onFatal: (error) => fail(error) });
+  let schedule: BackupSchedule | undefined;
+  const host = parts.host && { ...parts.host, backups: () => schedule };
+  const node = new MemberNode({ ...parts, host, log, state: store }, { ...options, onFatal: (error) => fail(error) });
   observers.add(node);
   closers.push(() => node.stop());
   const url = await node.start().catch(refuse);
@@ -59,6 +62,15 @@ export async function startMember(
   });
   closers.push(() => watch.close());
   await openMemberAdapters(node, adapters);
+  const { Backups } = adapters.config;
+  if (Backups.folder !== "") {
+    const { self } = parts;
+    schedule = new BackupSchedule(
+      { node: self.id, cluster: () => self.cluster, backup: () => node.backup(), clock, logger },
+      Backups,
+    );
+    closers.push(() => schedule?.stop());
+  }
   const running = new AbortController();
   closers.push(() => running.abort());
   void addPendingToken({ fileSystem, node, clock, logger, audit: options.api.audit }, folder, running.signal);

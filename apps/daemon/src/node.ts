@@ -17,11 +17,11 @@ import { assertPossible } from "./config.ts";
 import { DamagedStart } from "./damaged-start.ts";
 import { lastingHeapBytes } from "./heap-size.ts";
 import { hostStats, openFilesMax } from "./host-stats.ts";
-import { dialsUnencrypted, warnIfNoIpv4 } from "./listen-rules.ts";
+import { advertisedIp, dialsUnencrypted, warnIfNoIpv4 } from "./listen-rules.ts";
 import { machineNetwork } from "./machine-network.ts";
 import { assertFinished, dataFolders, LOCK_NAME } from "./offline/data-folders.ts";
 import { rateLimitedLogger } from "./rate-limited-logger.ts";
-import { secretList, withSecretFiles } from "./secrets.ts";
+import { peerCredentials, secretList, withSecretFiles } from "./secrets.ts";
 import { warnInsecureConfig } from "./security-warnings.ts";
 import { readServiceFiles } from "./service-files.ts";
 import { TlsFiles } from "./tls-files.ts";
@@ -125,7 +125,7 @@ async function compose(config: Config, { logger, audit }: Outputs, closers: (() 
   warnIfNoIpv4(config, machineNetwork, logger);
 
   const name = config.Name || hostname();
-  const { Ip: ip, Role: role, Ports: ports } = config;
+  const [{ Role: role, Ports: ports }, ip] = [config, advertisedIp(config)];
   const self = new Self({ identity, name, ip, role, version: VERSION, ports, stateVersion: STATE_VERSION, rng });
   const damagedStart = new DamagedStart(clusterId);
   const observers = new Set<Pick<MemberNode, "observe">>([damagedStart]);
@@ -134,12 +134,7 @@ async function compose(config: Config, { logger, audit }: Outputs, closers: (() 
     options: {
       host: config.Listen,
       ports: config.Ports,
-      group: config.Group,
-      secret: config.Secret || undefined,
-      clientSecret: config.ClientSecret || undefined,
-      secretMode: config.SecretMode,
-      tlsMode: config.Tls.mode,
-      tls: tls && { credentials: () => tls.current, strictHosts: config.Tls.strictHosts },
+      ...peerCredentials(config, tls),
       self: () => self.info(),
       onInfo: (info, address) => {
         for (const observer of observers) observer.observe(info, address);
@@ -148,7 +143,7 @@ async function compose(config: Config, { logger, audit }: Outputs, closers: (() 
   });
   closers.push(() => peers.close());
   self.setPorts(peers.ports());
-  const host = hostStats(folder, () => peers.connections());
+  const host = { ...hostStats(folder, () => peers.connections()), certificateEndMs: () => tls?.current.validToMs };
   const scheduler = new TurnScheduler(clock);
   const network = machineNetwork;
   const parts = { identity, self, transport: peers, rpc: peers, network, clock, scheduler, rng, logger, host };

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { DisterError, type Logger, ROLE } from "@dister/types";
 import { type Config, ConfigSchema } from "@dister/types/schemas";
-import { warnIfReadable } from "./tls-files.ts";
+import { type TlsFiles, warnIfReadable } from "./tls-files.ts";
 
 /** Keys with a secret. For each one, there is a key with the suffix `File` for the path of a file with the secret. */
 export const SECRET_KEYS = ["Secret", "ClientSecret"] as const;
@@ -9,6 +9,18 @@ export const SECRET_KEYS = ["Secret", "ClientSecret"] as const;
 /** The keys in a `Secret` or `ClientSecret`. */
 export function secretList(value: Config["Secret"]): readonly string[] {
   return value === "" ? [] : [value].flat();
+}
+
+/** What the connections between nodes need to prove and verify membership of the group. */
+export function peerCredentials(config: Config, tls: TlsFiles | undefined) {
+  return {
+    group: config.Group,
+    secret: config.Secret || undefined,
+    clientSecret: config.ClientSecret || undefined,
+    secretMode: config.SecretMode,
+    tlsMode: config.Tls.mode,
+    tls: tls && { credentials: () => tls.current, strictHosts: config.Tls.strictHosts },
+  };
 }
 
 /** True if the node refuses peers that have neither a secret nor a certificate. */

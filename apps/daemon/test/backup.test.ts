@@ -1,8 +1,9 @@
-import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { type AddressInfo, createServer, type Server } from "node:net";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterEach, describe, expect, it } from "vitest";
-import { api, DaemonCluster, until } from "./daemons.ts";
+import { afterEach, describe, expect, it, onTestFinished } from "vitest";
+import { api, DaemonCluster, startDaemon, until } from "./daemons.ts";
 
 let cluster: DaemonCluster;
 afterEach(() => cluster.close(), 30_000);
@@ -99,6 +100,34 @@ describe("a backup of three nodes", { timeout: 120_000 }, () => {
     // The new cluster survives the loss of one node.
     await cluster.kill(0);
     expect(await api(cluster.url(1), "POST", "/kv", { after: "all" })).toMatchObject({ status: 200 });
+  });
+
+  it("is saved on a schedule, gives its keys back, and is restored beside its cluster only with --force", async () => {
+    const folder = mkdtempSync(join(tmpdir(), "dister-backups-"));
+    onTestFinished(() => rmSync(folder, { recursive: true }));
+    cluster = await DaemonCluster.start(1, ["--Secret=s3cret"]);
+    await api(cluster.url(0), "POST", "/kv", { "shop/a": "1", "shop/b": "2", other: "3" });
+    await api(cluster.url(0), "POST", "/kv?ttl=3600000", { "shop/leased": "4" });
+    await cluster.kill(0, "SIGTERM");
+    cluster.slots[0]!.config = { MinNode: 1, Backups: { folder } };
+    cluster.run(0);
+    await until(async () => readdirSync(folder).some((name) => name.endsWith(".backup")));
+    const from = `--from=${join(folder, readdirSync(folder)[0]!)}`;
+    expect(await (await fetch(`${cluster.url(0)}/metrics`)).text()).toMatch(/^dister_backup_interval_seconds 86400$/m);
+
+    const run = (...args: string[]) => startDaemon(args, cluster.folder).ended;
+    expect((await run("keys", from, "--prefix=shop/")).stdout).toBe(
+      '{"key":"shop/a","value":"1"}\n{"key":"shop/b","value":"2"}\n',
+    );
+
+    const restore = ["restore", from, "--SavePath=copy", "--Secret=s3cret"];
+    expect(await run(...restore)).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining("still answers (node1 at 127.0.0.1:"),
+    });
+    expect(existsSync(join(cluster.folder, "copy"))).toBe(false);
+    expect(await run(...restore, "--force")).toMatchObject({ code: 0 });
+    expect((await api(cluster.url(0), "GET", "/node")).data).toHaveLength(1);
   });
 
   it("is restored to another group only with --other-group", async () => {

@@ -58,7 +58,7 @@ async function expectBackupKey(secret: string): Promise<void> {
   const database = { name: "db", type: "mysql", node: [{ host: "127.0.0.1", port: 1, user: "u", pass: "hunter2" }] };
   expect(await api(cluster.url(0), "POST", "/service", [database])).toMatchObject({ status: 200 });
   dister("snapshot", "save", "backup", "--api", cluster.url(0));
-  const argv = ["restore", "--from=backup", "--SavePath=restored", `--Secret=${secret}`, "--json"];
+  const argv = ["restore", "--from=backup", "--SavePath=restored", "--force", `--Secret=${secret}`, "--json"];
   expect(await startDaemon(argv, cluster.folder).ended).toMatchObject({ code: 0 });
 }
 

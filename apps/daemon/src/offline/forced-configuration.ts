@@ -19,6 +19,7 @@ import {
   withMembers,
 } from "@dister/types";
 import type { Config } from "@dister/types/schemas";
+import { advertisedIp } from "../listen-rules.ts";
 
 /** Entries that make a node the only member of a new cluster, without an election. */
 export interface ForcedConfiguration {
@@ -45,7 +46,7 @@ export function onlyVoter(
     const reason = `unsupported state version: got ${stateVersion}, expected at most ${STATE_VERSION}; install a newer release`;
     throw new DisterError("DISTER_ERR_STORE", { reason });
   }
-  const address = { host: config.Ip || before.host || "127.0.0.1", ports: config.Ports };
+  const address = { host: advertisedIp(config) || before.host || "127.0.0.1", ports: config.Ports };
   const name = config.Name || hostname();
   const member: Member = { id, name, role: ROLE.server, voter: true, address, stateVersion: STATE_VERSION };
   return withMembers(before.membership, [member]);

@@ -1,3 +1,4 @@
+import { pipeline } from "node:stream/promises";
 import { inspectBackup } from "@dister/store";
 import { DisterError, isDisterError, type LogId, NO_LOGGER } from "@dister/types";
 import type { Config } from "@dister/types/schemas";
@@ -5,7 +6,9 @@ import type { CommandLine, OfflineCommand } from "../command-line.ts";
 import { loadConfig } from "../config.ts";
 import { isDamage } from "../damaged-start.ts";
 import { withSecretFiles } from "../secrets.ts";
+import { backupKeys } from "./backup-keys.ts";
 import { offlineParts } from "./offline-parts.ts";
+import { assertNoCluster } from "./old-cluster.ts";
 import { recover } from "./recover.ts";
 import { reset } from "./reset.ts";
 import { restore } from "./restore.ts";
@@ -41,6 +44,13 @@ const RUN: Readonly<Record<OfflineCommand, Run>> = {
     const { head, bytes, sha256 } = await inspectBackup(offlineParts().readFile(file));
     terminal.reply({ file, bytes, sha256, ...head }, backupLines(file, { head, bytes, sha256 }));
   },
+  async keys(line) {
+    const lines = backupKeys(offlineParts(), backupOf(line), line.options.get("prefix") ?? "");
+    await pipeline(lines, process.stdout, { end: false }).catch((error: NodeJS.ErrnoException) => {
+      // A reader such as `head` has enough.
+      if (error.code !== "EPIPE") throw error;
+    });
+  },
   async restore(line, terminal) {
     const from = backupOf(line);
     const config = configOf(line);
@@ -51,6 +61,7 @@ const RUN: Readonly<Record<OfflineCommand, Run>> = {
       otherGroup,
       withoutPasswords,
       above: aboveOf(line),
+      assertAlone: line.options.has("force") ? undefined : (members) => assertNoCluster(config, members),
     });
     const { head, ...cluster } = restored;
     terminal.reply(

@@ -7,6 +7,7 @@ import {
   type LogId,
   logIdIndex,
   logIdOf,
+  type Member,
   type Membership,
   NO_MEMBERSHIP,
   ROLE,
@@ -14,6 +15,7 @@ import {
   type StatusChange,
 } from "@dister/types";
 import type { BackupHead, Config } from "@dister/types/schemas";
+import { machineNetwork } from "../machine-network.ts";
 import { secretList } from "../secrets.ts";
 import { dataFolders, hasData, moveFolder, prepareFolder, unusable } from "./data-folders.ts";
 import { forceConfiguration, onlyVoter } from "./forced-configuration.ts";
@@ -32,6 +34,8 @@ export interface RestoreOptions {
   readonly withoutPasswords?: boolean;
   /** A log id that the new cluster must start above. */
   readonly above?: LogId | undefined;
+  /** Rejects if the cluster of these members, or another one, still runs. */
+  readonly assertAlone?: ((members: readonly Member[]) => Promise<void>) | undefined;
 }
 
 export interface Restored {
@@ -71,6 +75,7 @@ export async function restore(parts: OfflineParts, options: RestoreOptions): Pro
   const { head } = await inspectBackup(parts.readFile(from));
   assertGroup(head, options);
   assertSecret(head, options);
+  await options.assertAlone?.((head.membership as Membership).members);
   const old = { index: head.index, dataMs: head.timeMs, nowMs: parts.wallMs(), above: options.above };
   const start = logIdOf(startIndex(old), 0);
   fileSystem.makeDirectory(place.savePath);
@@ -124,7 +129,7 @@ async function build(parts: OfflineParts, folder: string, restored: Restored, op
   const { node: nodeId, cluster: clusterId, group } = restored;
   const [index, term] = [logIdIndex(restored.start), restored.head.term];
   const { services, inState } = await fillState(parts, { path: join(folder, "state.db"), index }, options);
-  const membership = onlyVoter(nodeId, config, { membership: inState });
+  const membership = onlyVoter(nodeId, config, { membership: inState, host: ownHostIn(inState) });
   const identity = { nodeId, group, clusterId, accepted: { clusterId, membership }, logMade: true };
   IdentityFile.make({ fileSystem, folder, identity });
   const log = await parts.openLog(join(folder, "log"), { group, nodeId, clusterId });
@@ -135,6 +140,12 @@ async function build(parts: OfflineParts, folder: string, restored: Restored, op
   } finally {
     await log.close();
   }
+}
+
+/** The address that this machine had as a member. */
+function ownHostIn({ members }: Membership): string | undefined {
+  const own = new Set(machineNetwork.interfaces().map(({ address }) => address));
+  return members.find(({ address }) => own.has(address.host))?.address.host;
 }
 
 async function fillState(

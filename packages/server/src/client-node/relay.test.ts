@@ -24,7 +24,7 @@ it("local reads include a write of the Consul API", async () => {
     applied: async () => {},
     state: { appliedLogId: () => logId },
     adapter: async () => ({ handle: write }) as HttpAdapter,
-    agents: { addressOf: () => "", join: async () => "" },
+    agents: { identify: () => ({ id: "", name: "", address: "" }), join: async () => "" },
   });
   const call = (_server: string, _name: string, bytes: Uint8Array) =>
     server.relay(bytes, { id: "client", ip: "127.0.0.1" } as NodeInfo, signal);

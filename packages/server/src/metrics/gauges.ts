@@ -183,4 +183,15 @@ export function hostGauges(registry: Registry, source: MetricsSource): void {
   ofDisk("dister_disk_log_bytes", "Disk space of the log.", ({ logBytes }) => logBytes);
   ofDisk("dister_disk_state_bytes", "Disk space of the database.", ({ stateBytes }) => stateBytes);
   ofDisk("dister_disk_free_bytes", "Free space of the data folder's file system.", ({ freeBytes }) => freeBytes);
+  const ofMs = (name: string, help: string, read: () => number | undefined): void =>
+    gauge(registry, name, help, () => (read() ?? 0) / 1_000);
+  ofMs("dister_backup_age_seconds", "Age of the newest backup on a schedule.", () => host.backups?.()?.ageMs);
+  ofMs(
+    "dister_backup_interval_seconds",
+    "Time between two backups; 0 without a schedule.",
+    () => host.backups?.()?.everyMs,
+  );
+  ofMs("dister_certificate_expiry_timestamp_seconds", "When the certificate expires; 0 without one.", () =>
+    host.certificateEndMs?.(),
+  );
 }

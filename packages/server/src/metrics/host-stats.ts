@@ -16,4 +16,8 @@ export interface HostStats {
   disk(): Promise<DiskUsage>;
   /** Number of open connections to and from other nodes. */
   connections(): number;
+  /** Age of the newest backup on a schedule, and the time between two; undefined without a schedule. */
+  readonly backups?: () => { readonly ageMs: number; readonly everyMs: number } | undefined;
+  /** When the certificate of the node expires, in milliseconds since 1970; undefined without one. */
+  readonly certificateEndMs?: () => number | undefined;
 }

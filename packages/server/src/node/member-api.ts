@@ -144,7 +144,7 @@ export function memberApi(components: NodeComponents, cluster: ClusterParts, opt
     await http.close();
     agents.stop();
   };
-  return { dispatcher, http, peerHandlers, backend, agents, writes, close };
+  return { dispatcher, http, peerHandlers, backend, agents, backups, writes, close };
 }
 
 function memberControl(

@@ -132,6 +132,11 @@ export class MemberNode {
     return this.#api.agents;
   }
 
+  /** Generates a backup with every acknowledged write, without access control. @throws DisterError as a linearizable read. */
+  backup(): AsyncIterable<Uint8Array> {
+    return this.#api.backups.stream("linearizable", { logId: undefined });
+  }
+
   /** Writes a command of the node itself, without access control. @throws DisterError as {@link Gateway.write}. */
   write(command: Command): Promise<CommandOutcome> {
     return this.#api.writes.write(command);

@@ -132,6 +132,13 @@ const TlsSchema = z
 const optionalPort = port.default(0);
 const listenHost = z.string().min(1).max(255).default("127.0.0.1");
 
+/** Backups that a server or monitor saves by itself. */
+const BackupsSchema = z.strictObject({
+  folder: file.describe("Directory for backups on a schedule; empty: none."),
+  everyMs: z.int().min(60_000).max(31_536_000_000).default(86_400_000).describe("Milliseconds between two backups."),
+  keep: z.int().min(1).max(10_000).default(30).describe("Number of backups that remain in the directory."),
+});
+
 /** The node as the agent of its machine. */
 const AgentSchema = z.strictObject({
   token: z
@@ -203,7 +210,11 @@ export const ConfigSchema = z.strictObject({
     .transform((v) => v || "default.group.dister")
     .describe("Name of the cluster; nodes of different groups ignore each other."),
   Name: z.string().max(LIMITS.nameCharsMax).default("").describe("Name to show; empty: the host's name."),
-  Ip: z.string().max(255).default("").describe("Address for peers; empty: peers use the address of the connection."),
+  Ip: z
+    .string()
+    .max(255)
+    .default("")
+    .describe("Address for peers; empty: a single address in `Listen`, or else that of the connection."),
   Listen: z
     .string()
     .max(255)
@@ -292,6 +303,7 @@ export const ConfigSchema = z.strictObject({
   Election: ElectionSchema.prefault({}),
   Cleanup: CleanupSchema.prefault({}),
   Checks: ChecksSchema.prefault({}),
+  Backups: BackupsSchema.prefault({}),
   Agent: AgentSchema.prefault({}),
   Datacenter: z
     .string()

@@ -1,0 +1,93 @@
+import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { buffer } from "node:stream/consumers";
+import { backupStream, encodeCommand, openStore } from "@dister/store";
+import { ManualClock } from "@dister/testing";
+import { ENTRY_KIND, NO_LOGGER } from "@dister/types";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { BackupSchedule } from "./backup-schedule.ts";
+
+const [CLUSTER, NODE] = ["00000000000000C1", "00000000000000A1"];
+const HOUR_MS = 3_600_000;
+
+async function someBackup(): Promise<Buffer> {
+  const store = await openStore({ components: { logger: NO_LOGGER }, options: { path: ":memory:" } });
+  onTestFinished(() => store.close());
+  const payload = encodeCommand({
+    requestId: "r",
+    timeMs: 1,
+    wallMs: 1,
+    command: { type: "kvSet", pairs: [["a", "1"]] },
+  });
+  await store.apply([{ index: 1, term: 1, r: 1, kind: ENTRY_KIND.command, payload }]);
+  const facts = { group: "g", cluster: CLUSTER, node: NODE, version: "0", timeMs: 1, secrets: "none" } as const;
+  const source = await store.snapshot();
+  const bytes = await buffer(backupStream(source, { ...facts, logid: store.appliedLogId(), keys: 1, services: 0 }, ""));
+  source.close();
+  return bytes;
+}
+
+async function setUp() {
+  const folder = mkdtempSync(join(tmpdir(), "dister-backups-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const [clock, error, source] = [new ManualClock(), vi.fn(), { bytes: await someBackup() }];
+  const resting = () => vi.waitUntil(() => clock.pending > 0, { interval: 1, timeout: 60_000 });
+  async function* backup(): AsyncGenerator<Uint8Array> {
+    yield source.bytes;
+  }
+  const start = async (): Promise<BackupSchedule> => {
+    const parts = { node: NODE, cluster: () => CLUSTER, backup, clock, logger: { ...NO_LOGGER, error } };
+    const schedule = new BackupSchedule(parts, { folder, everyMs: HOUR_MS, keep: 2 });
+    onTestFinished(() => schedule.stop());
+    await resting();
+    return schedule;
+  };
+  const pass = async (ms: number): Promise<void> => {
+    await clock.pass(ms);
+    await resting();
+  };
+  return { folder, error, source, start, pass, files: () => readdirSync(folder).sort() };
+}
+
+test("a backup is saved at the first start and when it is due, also after a restart, and the newest ones are kept", async () => {
+  const { start, pass, files } = await setUp();
+  await (await start()).stop();
+  const [first] = files();
+  const schedule = await start();
+  await pass(HOUR_MS / 2);
+  expect(files()).toEqual([first]);
+  expect(schedule.ageMs).toBeGreaterThanOrEqual(HOUR_MS / 2);
+  await pass(HOUR_MS);
+  await pass(HOUR_MS);
+  expect(files()).toHaveLength(2);
+  expect(files()).not.toContain(first);
+});
+
+test("files of another cluster, from the future, or with other names are neither counted nor removed", async () => {
+  const { folder, start, pass, files } = await setUp();
+  const others = [
+    "dister-00000000000000C2-1970-01-01T00-00-00Z.backup",
+    `dister-${CLUSTER}-2999-01-01T00-00-00Z.backup`,
+    "mine.backup",
+  ];
+  for (const name of others) writeFileSync(join(folder, name), "");
+  await start();
+  for (let round = 0; round < 3; round++) await pass(HOUR_MS);
+  expect(files()).toEqual(expect.arrayContaining(others));
+  expect(files()).toHaveLength(others.length + 2);
+});
+
+test("a damaged backup gets no name and displaces none, and the next attempt follows after a minute", async () => {
+  const { error, source, start, pass, files } = await setUp();
+  const schedule = await start();
+  await pass(HOUR_MS);
+  const [before, intact] = [files(), source.bytes];
+  source.bytes = intact.subarray(0, -1);
+  await pass(HOUR_MS);
+  expect([files(), error.mock.lastCall?.[0]]).toEqual([before, "scheduled backup failed"]);
+  expect(schedule.ageMs).toBeGreaterThanOrEqual(HOUR_MS);
+  source.bytes = intact;
+  await pass(60_000);
+  expect(schedule.ageMs).toBeLessThanOrEqual(60_000);
+});

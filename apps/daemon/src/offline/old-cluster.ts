@@ -1,0 +1,61 @@
+import { hostname } from "node:os";
+import { parsePeerAddress } from "@dister/server";
+import { STATE_VERSION } from "@dister/store";
+import {
+  DisterError,
+  hexIdOf,
+  type Member,
+  NO_LOGGER,
+  type NodeInfo,
+  RAFT_ROLE,
+  ROLE,
+  STATUS,
+  writtenAddress,
+} from "@dister/types";
+import type { Config } from "@dister/types/schemas";
+import { systemClock as clock, systemRng as rng } from "@dister/types/system";
+import { TcpPeers } from "@dister/wire";
+import { peerCredentials } from "../secrets.ts";
+import { TlsFiles } from "../tls-files.ts";
+import { VERSION } from "../version.ts";
+
+const HELLO_MS = 2_000;
+const ANY_PORTS = { raft: 0, repl: 0, api: 0 };
+
+/**
+ * Verifies that no member of a cluster answers at the `Peers` or at the addresses in a backup: a restore beside it would give its
+ * users two clusters with different answers. A node that refuses the secret or the certificate is not found.
+ * @throws DisterError `DISTER_ERR_CONFLICT`.
+ */
+export async function assertNoCluster(config: Config, members: readonly Member[]): Promise<void> {
+  const addresses = [
+    ...config.Peers.map((peer, position) => parsePeerAddress(peer, `Peers.${position}`)),
+    ...members.map(({ address }) => ({ host: address.host, raftPort: address.ports.raft })),
+  ];
+  const tls = await TlsFiles.open(config, { clock, logger: NO_LOGGER });
+  tls?.close();
+  const info = visitorOf(config);
+  const peers = await TcpPeers.listen({
+    components: { clock, rng, logger: NO_LOGGER },
+    options: { host: "127.0.0.1", ports: ANY_PORTS, ...peerCredentials(config, tls), self: () => info },
+  });
+  const answers = await Promise.all(
+    addresses.map((one) => peers.hello(one, { timeoutMs: HELLO_MS }).catch(() => undefined)),
+  );
+  await peers.close();
+  const running = new Set(
+    answers.flatMap((one) => (one?.cluster ? [`${one.name} at ${writtenAddress(one.ip, one.ports.raft)}`] : [])),
+  );
+  if (running.size === 0) return;
+  const reason = `the old cluster still answers (${[...running].join(", ")}): stop its members, or use --force to create a second one`;
+  throw new DisterError("DISTER_ERR_CONFLICT", { reason }, { message: reason });
+}
+
+/** A client node, because a cluster would make a server its member. */
+function visitorOf({ Group: group }: Config): NodeInfo {
+  return {
+    ...{ group, id: hexIdOf(rng.bytes(8)), boot: hexIdOf(rng.bytes(8)), name: hostname(), ip: "", ports: ANY_PORTS },
+    ...{ role: ROLE.client, raft: RAFT_ROLE.follower, status: STATUS.alive, cluster: "", logid: 0, serviceid: 0 },
+    ...{ version: VERSION, stateVersion: STATE_VERSION },
+  };
+}

@@ -2,7 +2,8 @@ import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { buffer } from "node:stream/consumers";
-import { backupStream, encodeCommand, openStore } from "@dister/store";
+import { NodeFileSystem } from "@dister/log";
+import { backupStream, encodeCommand, openStore, takeFileLock } from "@dister/store";
 import { ManualClock } from "@dister/testing";
 import { ENTRY_KIND, NO_LOGGER } from "@dister/types";
 import { expect, onTestFinished, test, vi } from "vitest";
@@ -37,7 +38,14 @@ async function setUp() {
     yield source.bytes;
   }
   const start = async (): Promise<BackupSchedule> => {
-    const parts = { node: NODE, cluster: () => CLUSTER, backup, clock, logger: { ...NO_LOGGER, error } };
+    const parts = {
+      node: NODE,
+      cluster: () => CLUSTER,
+      backup,
+      fileSystem: new NodeFileSystem(takeFileLock),
+      clock,
+      logger: { ...NO_LOGGER, error },
+    };
     const schedule = new BackupSchedule(parts, { folder, everyMs: HOUR_MS, keep: 2 });
     onTestFinished(() => schedule.stop());
     await resting();

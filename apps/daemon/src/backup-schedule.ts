@@ -1,9 +1,9 @@
 import { createReadStream } from "node:fs";
-import { mkdir, open, readdir, rename, rm, writeFile } from "node:fs/promises";
+import { mkdir, readdir, rename, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { sleep } from "@dister/model";
 import { inspectBackup } from "@dister/store";
-import type { Clock, Logger } from "@dister/types";
+import type { Clock, FileSystem, Logger } from "@dister/types";
 import type { Config } from "@dister/types/schemas";
 
 /** Longest time between two looks at the folder, which is also the time until a failed backup is repeated. */
@@ -18,6 +18,7 @@ export interface BackupScheduleParts {
   readonly cluster: () => string;
   /** Generates a backup with every acknowledged write. */
   readonly backup: () => AsyncIterable<Uint8Array>;
+  readonly fileSystem: Pick<FileSystem, "background">;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -93,7 +94,7 @@ export class BackupSchedule {
 
   /** The file gets its name when it is durable, and has been read back and verified. */
   async #save(): Promise<void> {
-    const { node, cluster, backup, clock, logger } = this.#parts;
+    const { node, cluster, backup, fileSystem, clock, logger } = this.#parts;
     const [{ folder }, { signal }, timeMs] = [this.#options, this.#stopped, clock.wallMs()];
     const time = new Date(timeMs).toISOString().slice(0, 19).replaceAll(":", "-");
     const [draft, file] = [join(folder, `${node}.part`), join(folder, `dister-${cluster()}-${time}Z.backup`)];
@@ -101,8 +102,7 @@ export class BackupSchedule {
       await writeFile(draft, backup(), { mode: 0o600, flush: true, signal });
       const { head, bytes } = await inspectBackup(createReadStream(draft, { signal }));
       await rename(draft, file);
-      const directory = await open(folder);
-      await directory.sync().finally(() => directory.close());
+      await fileSystem.background.syncDirectory(folder);
       this.#newestMs = timeMs;
       logger.info("backup saved", { file, bytes, logId: head.logid, secrets: head.secrets });
     } finally {

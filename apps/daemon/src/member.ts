@@ -66,7 +66,7 @@ export async function startMember(
   if (Backups.folder !== "") {
     const { self } = parts;
     schedule = new BackupSchedule(
-      { node: self.id, cluster: () => self.cluster, backup: () => node.backup(), clock, logger },
+      { node: self.id, cluster: () => self.cluster, backup: () => node.backup(), fileSystem, clock, logger },
       Backups,
     );
     closers.push(() => schedule?.stop());

@@ -107,7 +107,7 @@ describe("the start of a registration", () => {
     [ADDRESS, { check: "up" }, "invalid check"],
     [ADDRESS, { ttl: 1_000 }, "invalid option: got ttl"],
     [ADDRESS, { drainOnSignal: { waitMs: -1 } }, "invalid waitMs"],
-    [ADDRESS, { tags: [""], drainOnSignal: true }, "tags"],
+    [ADDRESS, { tags: ["\0"], drainOnSignal: true }, "tags"],
   ])("rejects %j with %j, and leaves nothing behind", async (server, options: object, message) => {
     const listenerCount = process.listenerCount("SIGTERM");
     await expect(application().client.register("wrong", server, options)).rejects.toThrow(message);

@@ -61,7 +61,7 @@ const RUN: Readonly<Record<OfflineCommand, Run>> = {
       otherGroup,
       withoutPasswords,
       above: aboveOf(line),
-      assertAlone: line.options.has("force") ? undefined : (members) => assertNoCluster(config, members),
+      assertAlone: line.options.has("force") ? undefined : (head) => assertNoCluster(config, head),
     });
     const { head, ...cluster } = restored;
     terminal.reply(

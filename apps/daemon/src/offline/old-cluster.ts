@@ -1,25 +1,15 @@
 import { hostname } from "node:os";
 import { parsePeerAddress } from "@dister/server";
 import { STATE_VERSION } from "@dister/store";
-import {
-  DisterError,
-  hexIdOf,
-  type Member,
-  NO_LOGGER,
-  type NodeInfo,
-  RAFT_ROLE,
-  ROLE,
-  STATUS,
-  writtenAddress,
-} from "@dister/types";
-import type { Config } from "@dister/types/schemas";
+import { DisterError, hexIdOf, NO_LOGGER, type NodeInfo, RAFT_ROLE, ROLE, STATUS, writtenAddress } from "@dister/types";
+import type { BackupHead, Config } from "@dister/types/schemas";
 import { systemClock as clock, systemRng as rng } from "@dister/types/system";
 import { TcpPeers } from "@dister/wire";
 import { peerCredentials } from "../secrets.ts";
 import { TlsFiles } from "../tls-files.ts";
 import { VERSION } from "../version.ts";
 
-const HELLO_MS = 2_000;
+const HELLO_MS = 5_000;
 const ANY_PORTS = { raft: 0, repl: 0, api: 0 };
 
 /**
@@ -27,10 +17,10 @@ const ANY_PORTS = { raft: 0, repl: 0, api: 0 };
  * users two clusters with different answers. A node that refuses the secret or the certificate is not found.
  * @throws DisterError `DISTER_ERR_CONFLICT`.
  */
-export async function assertNoCluster(config: Config, members: readonly Member[]): Promise<void> {
+export async function assertNoCluster(config: Config, head: BackupHead): Promise<void> {
   const addresses = [
     ...config.Peers.map((peer, position) => parsePeerAddress(peer, `Peers.${position}`)),
-    ...members.map(({ address }) => ({ host: address.host, raftPort: address.ports.raft })),
+    ...(head.addresses ?? []),
   ];
   const tls = await TlsFiles.open(config, { clock, logger: NO_LOGGER });
   tls?.close();

@@ -7,7 +7,6 @@ import {
   type LogId,
   logIdIndex,
   logIdOf,
-  type Member,
   type Membership,
   NO_MEMBERSHIP,
   ROLE,
@@ -34,8 +33,8 @@ export interface RestoreOptions {
   readonly withoutPasswords?: boolean;
   /** A log id that the new cluster must start above. */
   readonly above?: LogId | undefined;
-  /** Rejects if the cluster of these members, or another one, still runs. */
-  readonly assertAlone?: ((members: readonly Member[]) => Promise<void>) | undefined;
+  /** Rejects if the cluster of a backup, or another one, still runs. */
+  readonly assertAlone?: ((head: BackupHead) => Promise<void>) | undefined;
 }
 
 export interface Restored {
@@ -75,7 +74,7 @@ export async function restore(parts: OfflineParts, options: RestoreOptions): Pro
   const { head } = await inspectBackup(parts.readFile(from));
   assertGroup(head, options);
   assertSecret(head, options);
-  await options.assertAlone?.((head.membership as Membership).members);
+  await options.assertAlone?.(head);
   const old = { index: head.index, dataMs: head.timeMs, nowMs: parts.wallMs(), above: options.above };
   const start = logIdOf(startIndex(old), 0);
   fileSystem.makeDirectory(place.savePath);
@@ -129,7 +128,7 @@ async function build(parts: OfflineParts, folder: string, restored: Restored, op
   const { node: nodeId, cluster: clusterId, group } = restored;
   const [index, term] = [logIdIndex(restored.start), restored.head.term];
   const { services, inState } = await fillState(parts, { path: join(folder, "state.db"), index }, options);
-  const membership = onlyVoter(nodeId, config, { membership: inState, host: ownHostIn(inState) });
+  const membership = onlyVoter(nodeId, config, { membership: inState, host: ownHostIn(restored.head) });
   const identity = { nodeId, group, clusterId, accepted: { clusterId, membership }, logMade: true };
   IdentityFile.make({ fileSystem, folder, identity });
   const log = await parts.openLog(join(folder, "log"), { group, nodeId, clusterId });
@@ -143,9 +142,9 @@ async function build(parts: OfflineParts, folder: string, restored: Restored, op
 }
 
 /** The address that this machine had as a member. */
-function ownHostIn({ members }: Membership): string | undefined {
+function ownHostIn({ addresses = [] }: BackupHead): string | undefined {
   const own = new Set(machineNetwork.interfaces().map(({ address }) => address));
-  return members.find(({ address }) => own.has(address.host))?.address.host;
+  return addresses.find(({ host }) => own.has(host))?.host;
 }
 
 async function fillState(

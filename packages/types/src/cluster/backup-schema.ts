@@ -23,6 +23,10 @@ export const BackupHeadSchema = z
     keys: count,
     services: count,
     membership: z.looseObject({ members: z.array(z.unknown()) }).describe("Membership as of the index, as in the log."),
+    addresses: z
+      .array(z.object({ host: z.string(), raftPort: z.int().min(0).max(65_535) }))
+      .optional()
+      .describe("Of the members, also of those that have founded the cluster."),
     stale: z
       .object({ ageMs: count.optional(), unappliedEntries: count })
       .optional()

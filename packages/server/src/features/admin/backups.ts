@@ -83,9 +83,11 @@ export class Backups {
   }
 
   #facts(withSecrets: boolean): Omit<BackupFacts, "logid" | "keys" | "services"> {
-    const { self, clock, rng } = this.#parts;
+    const { self, member, clock, rng } = this.#parts;
     const { group, cluster, id: node, version } = self.info();
-    const facts = { group, cluster, node, version, timeMs: clock.wallMs() };
+    const members = member.status?.membership.members ?? [];
+    const addresses = members.map(({ address }) => ({ host: address.host, raftPort: address.ports.raft }));
+    const facts = { group, cluster, node, version, addresses, timeMs: clock.wallMs() };
     if (!withSecrets) return { ...facts, secrets: "none" };
     if (this.#secret === "") return { ...facts, secrets: "omitted" };
     return { ...facts, secrets: "encrypted", salt: Buffer.from(rng.bytes(SALT_BYTES)).toString("hex") };

@@ -57,15 +57,13 @@ export class BackupSchedule {
   }
 
   async #run(): Promise<void> {
-    const { cluster, clock, logger } = this.#parts;
+    const { clock, logger } = this.#parts;
     const { signal } = this.#stopped;
     while (!signal.aborted) {
-      const restMs = await (cluster() === "" ? Promise.resolve(FORMING_MS) : this.#saveIfDue()).catch(
-        (error: unknown) => {
-          if (!signal.aborted) logger.error("scheduled backup failed", { folder: this.#options.folder, error });
-          return this.#options.everyMs;
-        },
-      );
+      const restMs = await this.#saveIfDue().catch((error: unknown) => {
+        if (!signal.aborted) logger.error("scheduled backup failed", { folder: this.#options.folder, error });
+        return LOOK_MS;
+      });
       await sleep(clock, Math.min(restMs, LOOK_MS), signal);
     }
   }
@@ -73,6 +71,7 @@ export class BackupSchedule {
   /** @returns the milliseconds until the next one is due. */
   async #saveIfDue(): Promise<number> {
     const { folder, everyMs, keep } = this.#options;
+    if (this.#parts.cluster() === "") return FORMING_MS;
     await mkdir(folder, { recursive: true, mode: 0o700 });
     const older = await this.#list();
     this.#newestMs = older[0]?.timeMs ?? this.#newestMs;

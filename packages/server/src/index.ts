@@ -16,7 +16,7 @@ export { jsonChunks } from "./dispatch/json-chunks.ts";
 export type { AuditRecord } from "./dispatch/request-auth.ts";
 export { newToken } from "./dispatch/token-secret.ts";
 export type { Health } from "./features/admin/node-handlers.ts";
-export { Agent, type AgentLink, type AgentOptions } from "./features/agents/agent.ts";
+export type { AgentOptions } from "./features/agents/agent.ts";
 export type { ServiceFiles } from "./features/agents/service-folder.ts";
 export { LeaseKeeper } from "./features/leases/lease-keeper.ts";
 export { Gateway, type GatewayOptions } from "./gateway/gateway.ts";

@@ -1,5 +1,4 @@
 import { rankByKey } from "@dister/balance";
-import { sleep } from "@dister/model";
 import {
   type Clock,
   type ClusterId,
@@ -13,8 +12,7 @@ import {
 } from "@dister/types";
 import type { Discovery } from "../cluster/discovery/discovery.ts";
 import type { KnownPeer, PeerDirectory } from "../cluster/discovery/peer-directory.ts";
-import { classifyError, RETRY_MS } from "../gateway/retry.ts";
-import { CLIENT_ATTEMPT_MS } from "../peers/client-messages.ts";
+import { classifyError } from "../gateway/retry.ts";
 import type { PeerCall, PeerReply, PeerRequest } from "../peers/peer-calls.ts";
 import type { Peers } from "../peers/peers.ts";
 
@@ -147,36 +145,6 @@ export class Servers {
   /** Calls one server. */
   call<N extends PeerCall>(to: NodeId, name: N, request: PeerRequest<N>, timeoutMs?: number): Promise<PeerReply<N>> {
     return this.#peers.call(to, name, request, timeoutMs).catch(rethrowAsUnavailable);
-  }
-
-  /**
-   * Calls the servers in the order for the key until one answers. Only for reads.
-   * @param holdMs - time limit for all attempts.
-   * @throws DisterError an error that every server would return; `DISTER_ERR_NO_SERVER`, `DISTER_ERR_NO_LEADER`, or
-   *   `DISTER_ERR_TIMEOUT` after the time limit.
-   */
-  async ask<N extends PeerCall>(
-    key: string,
-    name: N,
-    request: PeerRequest<N>,
-    holdMs: number = this.#holdMs,
-  ): Promise<PeerReply<N>> {
-    const deadlineMs = this.#clock.nowMs() + holdMs;
-    for (;;) {
-      let failure: unknown = this.unavailable();
-      for (const id of this.ranked(key)) {
-        const leftMs = deadlineMs - this.#clock.nowMs();
-        if (leftMs <= 0) break;
-        try {
-          return await this.call(id, name, request, Math.min(CLIENT_ATTEMPT_MS, leftMs));
-        } catch (error) {
-          if (!this.recordFailure(id, error)) throw error;
-          failure = isDisterError(error, "DISTER_ERR_PEER_UNREACHABLE") ? this.unavailable(error) : error;
-        }
-      }
-      if (this.#stopped || this.#clock.nowMs() >= deadlineMs) throw failure;
-      await sleep(this.#clock, RETRY_MS);
-    }
   }
 
   unavailable(cause?: unknown): DisterError {

@@ -46,7 +46,7 @@ export interface HealthOptions extends CheckerOptions {
   readonly dampingMs: number;
 }
 
-export const HEALTH_DEFAULTS: HealthOptions = Object.freeze({ ...CHECKER_DEFAULTS, observers: 1, dampingMs: 5_000 });
+const HEALTH_DEFAULTS: HealthOptions = Object.freeze({ ...CHECKER_DEFAULTS, observers: 1, dampingMs: 5_000 });
 
 export interface HealthParts {
   readonly self: NodeId;

@@ -15,7 +15,7 @@ const ALL_EVERY_MS = 5 * VOTES_EVERY_MS;
 interface SenderParts {
   readonly clock: Clock;
   readonly logger: Logger;
-  /** Sends reports to the leader; resolves with undefined if there is none, or if it is this node. */
+  /** Sends reports to the leader; resolves with undefined without a leader, or on the leader itself. */
   readonly send: (votes: ObserverReport[]) => Promise<{ readonly wantsAll: boolean } | undefined>;
   readonly keys: () => Iterable<string>;
   readonly vote: (key: string) => ObserverReport | undefined;

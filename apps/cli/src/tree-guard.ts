@@ -10,19 +10,21 @@ export interface Guard {
 
 /**
  * The first line of the input is the target. Each further one is the time until SIGKILL in seconds, or empty to end the guard.
- * The input ends when this process does. `send` signals the target, and once each marked process outside of it.
+ * The input ends when this process does. `send` signals the target, and then once each marked process outside of it: a shell
+ * whose child is killed first would go on with its next command.
  */
 const SCRIPT = `# guard of dister
 trap '' HUP INT QUIT TERM USR1 USR2
 id=$1 grace=$2 timer=
 send() {
-  signal=$1 found=false
-  for file in $(grep -ls "$id" /proc/[0-9]*/environ); do
+  signal=$1 found=false files=$(grep -ls "$id" /proc/[0-9]*/environ)
+  kill -s "$signal" -- "$target" && found=true
+  for file in $files; do
     read -r stat < "\${file%/*}/stat" || continue
     set -- "\${stat%% *}" \${stat##*) }
     [ "$1" = "$target" ] || [ "-$4" = "$target" ] || { kill -s "$signal" "$1" && found=true; }
   done
-  kill -s "$signal" -- "$target" || $found
+  $found
 }
 read -r target
 while read -r seconds; do

@@ -1,3 +1,4 @@
+import { NODES_SERVICE } from "@dister/model";
 import type { ServiceView } from "@dister/types";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 import { Backend } from "./backend.ts";
@@ -22,7 +23,9 @@ afterAll(() => cluster.close());
 afterEach(async () => {
   await Backend.closeAll();
   const { body } = await request<object>(follower, "GET", "/service?consistency=linearizable");
-  if (Object.keys(body.data).length > 0) await request(follower, "DELETE", "/service", Object.keys(body.data));
+  // Without its node, the agent of the client node would be down until it has joined again.
+  const names = Object.keys(body.data).filter((name) => name !== NODES_SERVICE);
+  if (names.length > 0) await request(follower, "DELETE", "/service", names);
 });
 
 type Api = { readonly url: string };

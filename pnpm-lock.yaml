@@ -57,9 +57,6 @@ importers:
       '@biomejs/biome':
         specifier: ^2.6.8
         version: 2.6.8
-      '@changesets/changelog-git':
-        specifier: ^1.0.0
-        version: 1.0.0
       '@changesets/cli':
         specifier: ^3.0.3
         version: 3.0.3

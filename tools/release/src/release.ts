@@ -14,7 +14,7 @@ async function problems(): Promise<string[]> {
   if (!repository) found.push('package.json has no "repository", such as "https://github.com/OWNER/dister"');
   if ((await run("git", ["status", "--porcelain"], ROOT)) !== "") found.push("there are uncommitted changes");
   if (readdirSync(join(ROOT, ".changeset")).some((file) => file.endsWith(".md"))) {
-    found.push("changes are missing in the changelogs: run `pnpm changeset version`, then commit");
+    found.push("there are changesets: describe them in CHANGELOG.md, run `pnpm changeset version`, then commit");
   }
   return found;
 }

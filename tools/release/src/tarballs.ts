@@ -1,4 +1,4 @@
-// Writes all packages as they would be published into the folder `tarballs`: `pnpm tarballs`.
+// Writes all packages as they would be published into the folder `tarballs`: `npm run tarballs`.
 import { mkdirSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -13,7 +13,7 @@ try {
   rmSync(into, { recursive: true, force: true });
   mkdirSync(into);
   await pack(packages, into);
-  console.log(`in your project: npm install ${into}/*.tgz`);
+  console.log(`${packages.length} packages are in ${into}; docs/guides/install.md has the next step`);
 } finally {
   rmSync(work, { recursive: true });
 }

@@ -114,3 +114,28 @@ test.each([
   await run(store, add("c"));
   expect(await run(store, { type: "tokenDelete", ids: ["root"] })).toBe(1);
 });
+
+test("an invitation can be used once, for a name and an id that no token has", async () => {
+  const store = await open();
+  const invitation = { rules: [], node: { role: 1, joinedMs: 0 } } as const;
+  for (const command of [add("a"), add("i", invitation), add("j", invitation)]) await run(store, command);
+  const use = (id: string, newId: string, name: string): Command => ({
+    ...{ type: "invitationUse", id },
+    token: { id: newId, hash: "h", name, rules: [], roles: [], expiresMs: 0, node: { role: 1, joinedMs: 5 } },
+  });
+  expect(await run(store, use("i", "n", "node:one"))).toBe(1);
+  for (const id of ["i", "n", "a"]) expect(await run(store, use(id, "m", "node:two"))).toBe("DISTER_ERR_TOKEN");
+  expect(await run(store, use("j", "m", "node:one"))).toBe("DISTER_ERR_CONFLICT");
+  expect(await run(store, use("j", "a", "node:two"))).toBe("DISTER_ERR_CONFLICT");
+  expect([...store.access().tokens.keys()]).toEqual(["a", "j", "n"]);
+});
+
+test("a CA is replaced only by a later one, and its key can be encrypted again", async () => {
+  const store = await open();
+  const set = (generation: number, cert: string, key = "k") =>
+    run(store, { type: "authoritySet", authority: { generation, cert, key, bridge: "" } });
+  expect([await set(1, "one"), await set(2, "two"), await set(2, "two", "again")]).toEqual([1, 1, 1]);
+  expect([await set(2, "other"), await set(1, "one")]).toEqual(["DISTER_ERR_CONFLICT", "DISTER_ERR_CONFLICT"]);
+  await run(store, add("a"));
+  expect(store.access().authority).toEqual({ generation: 2, cert: "two", key: "again", bridge: "" });
+});

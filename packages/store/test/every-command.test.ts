@@ -115,6 +115,14 @@ const FIELDS: { readonly [Type in Command["type"]]: fc.Arbitrary<Variant<Command
   tokenDelete: fc.record({ ids: few(text) }),
   roleSet: fc.record({ role: fc.record({ name: text, rules }) }),
   roleDelete: fc.record({ names: few(text) }),
+  invitationUse: fc.record({
+    id: text,
+    token: fc.record({
+      ...{ id: text, hash: text, name: text, rules, roles: few(text), expiresMs: number },
+      node: fc.record({ role: fc.constantFrom(0, 1, 2), joinedMs: number }),
+    }),
+  }),
+  authoritySet: fc.record({ authority: fc.record({ generation: number, cert: text, key: text, bridge: text }) }),
   ownerEnd: fc.record({ owner: text, keys: few(text) }),
   digest: fc.record({}),
 };

@@ -4,7 +4,7 @@ import { encode, flag } from "../codec/codec.ts";
 import { list, struct } from "../codec/composite.ts";
 import { type ApplyContext, type CommandDefinitions, Rejection } from "../core/command.ts";
 import { NAME } from "../core/fields.ts";
-import { ACCESS_TABLE, type AccessState, getAccess, ROLE, setAccess, TOKEN, TOKEN_ID } from "./table.ts";
+import { ACCESS_TABLE, type AccessState, AUTHORITY, getAccess, ROLE, setAccess, TOKEN, TOKEN_ID } from "./table.ts";
 
 export const ACCESS_COMMANDS: CommandDefinitions<AccessCommand["type"], AccessState> = {
   tokenAdd: {
@@ -52,6 +52,35 @@ export const ACCESS_COMMANDS: CommandDefinitions<AccessCommand["type"], AccessSt
       const deleted = names.filter((name) => roles.delete(name)).length;
       if (deleted > 0) update(context, { roles });
       return deleted;
+    },
+  },
+  invitationUse: {
+    tag: 21,
+    since: 1,
+    codec: struct({ id: TOKEN_ID, token: TOKEN }),
+    grows: "nothing",
+    apply({ id, token }, context) {
+      const tokens = new Map(getAccess(context.state).tokens);
+      if (tokens.get(id)?.node?.joinedMs !== 0) throw new Rejection("DISTER_ERR_TOKEN", { got: "a used invitation" });
+      if (tokens.has(token.id) || [...tokens.values()].some(({ name }) => name === token.name)) {
+        throw conflict(`the token '${token.name}' exists: choose another --name, or first run dister node rm`);
+      }
+      tokens.delete(id);
+      update(context, { tokens: tokens.set(token.id, token) });
+      return 1;
+    },
+  },
+  authoritySet: {
+    tag: 22,
+    since: 1,
+    codec: struct({ authority: AUTHORITY }),
+    grows: "nothing",
+    apply({ authority }, { state }) {
+      const access = getAccess(state);
+      const { generation = 0, cert } = access.authority ?? {};
+      if (authority.generation <= generation && authority.cert !== cert) throw conflict("the CA has been replaced");
+      setAccess(state, { ...access, authority });
+      return 1;
     },
   },
 };

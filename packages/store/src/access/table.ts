@@ -2,20 +2,22 @@ import {
   type Access,
   type AccessRole,
   type Amounts,
+  type Authority,
   byResource,
   LIMITS,
   NO_ACCESS_CONTROL,
+  ROLE as NODE_ROLES,
   type Rule,
   type Token,
 } from "@dister/types";
-import { type Codec, convert, text, uint } from "../codec/codec.ts";
+import { type Codec, choice, convert, text, uint } from "../codec/codec.ts";
 import { list, optional, struct } from "../codec/composite.ts";
 import { NAME } from "../core/fields.ts";
 import type { LedgerState } from "../core/ledger.ts";
 import type { RowMap } from "../core/row-map.ts";
 import { defineTable, type Table } from "../core/table.ts";
 
-/** The part of the state with tokens and roles: one row, from the first change on. */
+/** The part of the state with tokens, roles, and the CA: one row, from the first change on. */
 export interface AccessState extends LedgerState {
   readonly access: RowMap<typeof ONLY_ROW, Access>;
 }
@@ -38,6 +40,21 @@ export const TOKEN: Codec<Token> = struct<Token>({
   roles: list(NAME, LIMITS.rulesMax),
   expiresMs: uint(),
   share: SHARE,
+  node: optional(
+    struct<NonNullable<Token["node"]>>({
+      role: choice([NODE_ROLES.server, NODE_ROLES.client, NODE_ROLES.monitor]),
+      joinedMs: uint(),
+    }),
+  ),
+});
+
+const PEM_BYTES_MAX = 8_192;
+
+export const AUTHORITY: Codec<Authority> = struct<Authority>({
+  generation: uint(),
+  cert: text(1, PEM_BYTES_MAX),
+  key: text(1, PEM_BYTES_MAX),
+  bridge: text(0, PEM_BYTES_MAX),
 });
 
 export const ROLE: Codec<AccessRole> = struct<AccessRole>({ name: NAME, rules: RULES, share: SHARE });
@@ -49,6 +66,7 @@ export const ACCESS_TABLE: Table<AccessState, Access> = defineTable({
     rulesIndex: uint(),
     tokens: valuesBy(TOKEN, ({ id }) => id),
     roles: valuesBy(ROLE, ({ name }) => name),
+    authority: optional(AUTHORITY),
   }),
   keyOf: () => ONLY_ROW,
   rows: ({ access }) => access,

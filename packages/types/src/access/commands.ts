@@ -1,4 +1,4 @@
-import type { AccessRole, Token } from "./records.ts";
+import type { AccessRole, Authority, Token } from "./records.ts";
 
 /** Commands for tokens and roles. Each is rejected unless a token that never expires keeps the right `admin`. */
 export type AccessCommand =
@@ -7,7 +7,11 @@ export type AccessCommand =
   | { readonly type: "tokenDelete"; readonly ids: readonly string[] }
   | { readonly type: "roleSet"; readonly role: AccessRole }
   /** Rejected while a token has one of the roles. */
-  | { readonly type: "roleDelete"; readonly names: readonly string[] };
+  | { readonly type: "roleDelete"; readonly names: readonly string[] }
+  /** Replaces an invitation by the token of a node. Rejected if the invitation is gone, or if a node has that name. */
+  | { readonly type: "invitationUse"; readonly id: string; readonly token: Token }
+  /** Replaces the CA. Rejected for an earlier generation, and for another CA of the same generation. */
+  | { readonly type: "authoritySet"; readonly authority: Authority };
 
 /** Removes a bounded part of what an owner holds. */
 export interface OwnerEndCommand {

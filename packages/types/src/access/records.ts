@@ -1,4 +1,5 @@
 import type { PREFIX_RIGHTS, Right } from "../base/permission.ts";
+import type { Role } from "../cluster/node-info.ts";
 import type { Amounts } from "./shares.ts";
 
 /** A right, optionally with a space and a prefix: `kv:read app/`. */
@@ -6,6 +7,14 @@ export type Rule = Right | `${(typeof PREFIX_RIGHTS)[number]} ${string}`;
 
 /** Name of callers without a token, and of the role with their rules. */
 export const ANONYMOUS = "anonymous";
+
+/** The role of the tokens that nodes get when they join. */
+export const NODE_ROLE = "node";
+
+/** The name of the token of a node. */
+export function nodeTokenName(node: string): string {
+  return `node:${node}`;
+}
 
 /** A token as the cluster stores it. It never changes. */
 export interface Token {
@@ -21,10 +30,27 @@ export interface Token {
   readonly expiresMs: number;
   /** Replaces parts of the default share of its name. The highest number of all its tokens and their roles counts. */
   readonly share?: Partial<Amounts>;
+  /** Only for an invitation, and for the token that a node got for one. */
+  readonly node?: {
+    readonly role: Role;
+    /** When the invitation was used, in milliseconds since 1970; 0: this is the invitation. */
+    readonly joinedMs: number;
+  };
+}
+
+/** The CA with which the servers sign the certificates of nodes. All texts are PEM. */
+export interface Authority {
+  /** 1 for the first CA of a cluster, and one more for each replacement. */
+  readonly generation: number;
+  readonly cert: string;
+  /** Its private key, encrypted with the `Secret` (PKCS #8). */
+  readonly key: string;
+  /** A certificate of this CA by the one before it, with which nodes that trust only that one verify servers; empty: none. */
+  readonly bridge: string;
 }
 
 /** A token in replies. */
-export interface TokenView extends Omit<Token, "hash" | "expiresMs"> {
+export interface TokenView extends Omit<Token, "hash" | "expiresMs" | "node"> {
   /** ISO 8601 in UTC; null: never. */
   readonly expires: string | null;
 }
@@ -44,6 +70,8 @@ export interface Access {
   /** By id, oldest first. */
   readonly tokens: ReadonlyMap<string, Token>;
   readonly roles: ReadonlyMap<string, AccessRole>;
+  /** Only in a cluster that `dister init` has made. */
+  readonly authority?: Authority;
 }
 
 export const NO_ACCESS_CONTROL: Access = Object.freeze({ rulesIndex: 0, tokens: new Map(), roles: new Map() });

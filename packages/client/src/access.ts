@@ -3,6 +3,7 @@ import type { Caller, CallOptions, WriteOptions } from "./caller.ts";
 import type { WriteResult } from "./kv.ts";
 import { assertOptions } from "./settings.ts";
 
+/** A token to create. docs/reference/access.md has the rules. */
 export interface TokenRequest {
   /** Its user. Tokens with the same name are one owner, so that one can replace the other. */
   readonly name: string;
@@ -21,21 +22,29 @@ export type NewToken = OperationReply<"token.create">;
 export interface TokensClient {
   /** Creates the first token, which has all rights, and turns access control on. Needs the loopback address of a server. */
   bootstrap(options?: CallOptions): Promise<NewToken>;
-  /** After `DISTER_ERR_UNKNOWN_OUTCOME`, a token whose secret is lost can exist. */
+  /** Creates a token. After `DISTER_ERR_UNKNOWN_OUTCOME`, a token whose secret is lost can exist. */
   create(token: TokenRequest, options?: CallOptions): Promise<NewToken>;
+  /** Returns all tokens, without their secrets. */
   list(options?: CallOptions): Promise<TokenView[]>;
   /** Returns the token of this client with all its rules, and what it uses of its share; the id is null without a token. */
   self(options?: CallOptions): Promise<OperationReply<"token.self">>;
-  /** @throws DisterError `DISTER_ERR_CONFLICT` for the last token with the right `admin`. */
+  /**
+   * Revokes tokens by their ids.
+   * @throws DisterError `DISTER_ERR_CONFLICT` for the last token with the right `admin`.
+   */
   revoke(ids: readonly string[], options?: WriteOptions): Promise<WriteResult>;
 }
 
 /** Names for lists of rules. All methods need the right `admin`. */
 export interface RolesClient {
+  /** Returns all roles. */
   list(options?: CallOptions): Promise<AccessRole[]>;
   /** Creates or replaces a role, also for the tokens that already have it. */
   set(role: AccessRole, options?: WriteOptions): Promise<WriteResult>;
-  /** @throws DisterError `DISTER_ERR_CONFLICT` while a token has one of the roles. */
+  /**
+   * Removes roles.
+   * @throws DisterError `DISTER_ERR_CONFLICT` while a token has one of the roles.
+   */
   remove(names: readonly string[], options?: WriteOptions): Promise<WriteResult>;
 }
 

@@ -15,11 +15,13 @@ export interface InstanceFilters {
   readonly prefer?: readonly string[] | undefined;
 }
 
+/** Filters, and the policy of a choice in this process. */
 export interface ChoiceOptions extends InstanceFilters {
   /** Default: `weighted`. Only nodes have the measurements for `latency`. */
   readonly policy?: Exclude<BalancePolicy, "latency"> | undefined;
 }
 
+/** Options of `balancer`. */
 export interface BalancerOptions extends ChoiceOptions {
   /** Ends the wait for the instances. */
   readonly signal?: AbortSignal | undefined;
@@ -35,6 +37,7 @@ export interface Balancer extends Disposable {
   pick(key?: string): ChosenInstance;
   /** Reports the result of a request to an instance, so that this process avoids it after failures, before its checks fail. */
   report(instance: Pick<ChosenInstance, "id">, isSuccess: boolean): void;
+  /** Stops following the service. */
   close(): void;
 }
 

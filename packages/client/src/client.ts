@@ -35,6 +35,7 @@ import { ReplyError } from "./transport.ts";
 import { type WatchOptions, watch } from "./watch.ts";
 import type { WatchEvent, Watched } from "./watch-events.ts";
 
+/** Options of a choice by a node. */
 export interface BalanceOptions extends InstanceFilters, MetadataOptions {
   /**
    * `weighted` (default): random, by weight. `round-robin`: weighted, in turns. `hash`: the same instance for the same
@@ -59,7 +60,8 @@ export type NodeStatus = OperationReply<"cluster.status">;
  * Every method retries retryable errors within `timeoutMs`, at the next URL or after a growing delay. Every error is a
  * DisterError: with the code of the reply; without a reply, `DISTER_ERR_PEER_UNREACHABLE` or `DISTER_ERR_TIMEOUT`;
  * `DISTER_ERR_MESSAGE` for a reply that is not from dister; `DISTER_ERR_UNKNOWN_OUTCOME` for a write that may have been
- * applied. Only an abort rejects with the reason of the signal.
+ * applied; `DISTER_ERR_INVALID` for what is refused before sending; `DISTER_ERR_CLOSED`. Only an abort rejects with the reason of
+ * the signal. docs/reference/errors.md has all codes.
  */
 export interface Client extends Namespace, AsyncDisposable {
   readonly state: ConnectionState;
@@ -77,7 +79,8 @@ export interface Client extends Namespace, AsyncDisposable {
   audit(options?: CallOptions): Promise<AuditView[]>;
   /**
    * Registers a server of this process as an instance, and again whenever the cluster has lost it. Resolves when it is registered,
-   * or after at most two seconds without a cluster; it then goes on in the background.
+   * or after at most two seconds without a cluster; it then goes on in the background. Needs `service:write` for the name, and `checks`
+   * for a check at loopback or at another address than that of the instance.
    * @throws DisterError `DISTER_ERR_INVALID`, `DISTER_ERR_DENIED`. After the start, these go to `onError`.
    */
   register(name: string, server: ListeningServer | BoundAddress, options?: RegisterOptions): Promise<Registration>;
@@ -91,7 +94,7 @@ export interface Client extends Namespace, AsyncDisposable {
    * @throws DisterError as {@link Balancer.pick}, and the errors of `fetch`.
    */
   readonly fetch: typeof globalThis.fetch;
-  /** Returns a {@link fetch} with filters, another policy, or other retries. */
+  /** Returns a `fetch` like that of the client, with filters, another policy, or other retries. */
   createFetch(options?: FetchOptions): typeof globalThis.fetch;
   /**
    * Follows a service, to choose its instances without a request. Resolves when they are known, and otherwise after `timeoutMs`
@@ -141,7 +144,7 @@ export interface Client extends Namespace, AsyncDisposable {
 
 /**
  * Creates a client. It connects when it is first used, and keeps the process alive only while a call or a watch waits, or it has
- * a lease.
+ * a lease. One WebSocket has all calls, watches, and renewals; only snapshots and large calls use HTTP.
  * @param components - replaces parts of the platform, for tests and simulations.
  * @throws DisterError `DISTER_ERR_INVALID` with the name of the option.
  */

@@ -6,6 +6,7 @@ export interface StandardSchema<Output, Input = Output> {
   readonly "~standard": {
     readonly version: 1;
     readonly vendor: string;
+    /** Returns the output, or the issues of a value. */
     readonly validate: (value: unknown) => SchemaResult<Output> | Promise<SchemaResult<Output>>;
     readonly types?: { readonly input: Input; readonly output: Output } | undefined;
   };

@@ -33,6 +33,7 @@ export interface Config<Output, Input = Output> extends Disposable {
    * @throws DisterError `DISTER_ERR_INVALID` if the result fails the schema: nothing was written.
    */
   update(change: (stored: Input) => Input, options?: CallOptions): Promise<void>;
+  /** Stops following the key. `value` keeps its last value. */
   close(): void;
 }
 

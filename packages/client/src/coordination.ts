@@ -16,6 +16,7 @@ import { isRetryable, whenAborted } from "./tasks.ts";
 /** A function that runs under a lock. */
 export type LockedWork<T> = (holding: LockHolding) => T | Promise<T>;
 
+/** Options of `campaign`. */
 export type CampaignOptions = Pick<LockOptions, "value" | "ttlMs" | "delayMs">;
 
 /** The part of this process in an election. It keeps the process running. */
@@ -25,6 +26,7 @@ export interface Campaign extends AsyncDisposable {
   stop(): Promise<void>;
 }
 
+/** Options of `once`. */
 export interface OnceOptions extends Omit<LockOptions, "value"> {
   /** Milliseconds for which the cluster retains that the job is done, less up to 1 %: 1,000 to 86,400,000, default: a day. */
   readonly retainMs?: number | undefined;

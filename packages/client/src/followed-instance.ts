@@ -2,6 +2,7 @@ import type { BalancedInstance } from "@dister/balance";
 import type { WatchEvent } from "@dister/types";
 import { fromApi, type Instance } from "./instances.ts";
 
+/** An instance that a balancer returns. */
 export interface ChosenInstance extends Instance {
   /** Present if it is no longer registered: the leases of all eligible instances have expired a short time ago. */
   readonly expired?: true;

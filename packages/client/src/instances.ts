@@ -45,11 +45,13 @@ export interface Service extends FromApi<api.ServiceView> {}
 /** The check results of the instances of a service. */
 export interface ServiceChecks extends FromApi<api.ServiceChecks> {}
 
+/** The check results of one instance. */
 export type InstanceChecks = ServiceChecks["instances"][number];
 
 /** A choice among the instances of a service, with its reasons. */
 export interface BalanceExplanation extends FromApi<api.BalanceExplanation> {}
 
+/** How an instance is chosen; see docs/guides/balancing.md. */
 export type BalancePolicy = Renamed<api.BalancePolicy, typeof VALUES>;
 
 export type ServiceEvent = FromApi<Extract<api.WatchEvent, { type: "service" | "instance" | "settings" }>>;
@@ -76,7 +78,12 @@ export interface InstanceDefinition extends Optional<Omit<Instance, "checks" | "
   readonly checks?: readonly CheckDefinition[] | undefined;
 }
 
-/** Definition of a service. A {@link Service} can be registered again. */
+/**
+ * Definition of a service. A {@link Service} can be registered again.
+ *
+ * The fields are those of `POST /service` in docs/reference/http-api.md, with these names: `instances` for `node`, `weight` for
+ * `priority`, the type `http` for `web`, and `Ms` at the end of each time. Errors of a node use the names of the HTTP API.
+ */
 export interface ServiceDefinition extends Optional<Omit<Service, "name" | "instances">> {
   readonly name: string;
   readonly instances: readonly InstanceDefinition[];

@@ -3,6 +3,7 @@ import { type Caller, METADATA_OPTIONS, type MetadataOptions, WRITE_OPTIONS, typ
 import { assertOptions, checkedName, invalid } from "./settings.ts";
 import { decodeJson, decodeRecord, encodeJson, encodeValue, type KvRecord, type Value } from "./values.ts";
 
+/** Options of reads that have a consistency. */
 export interface ReadOptions extends MetadataOptions {
   /**
    * `linearizable` (default): includes every write acknowledged before the call. `local`: the state that the node has
@@ -11,6 +12,7 @@ export interface ReadOptions extends MetadataOptions {
   readonly consistency?: "linearizable" | "local";
 }
 
+/** Options of `kv.page`. */
 export interface PageOptions extends ReadOptions {
   /** Number of keys, 1 to `LIMITS.pageKeysMax` (default). */
   readonly limit?: number;
@@ -31,6 +33,7 @@ export interface Page {
   readonly next: string | null;
 }
 
+/** The current and the earlier versions of a key. */
 export interface KeyHistory {
   /** Null for a deleted key. */
   readonly current: KvRecord | null;
@@ -54,6 +57,7 @@ export interface Conditions extends WriteOptions {
   readonly fence?: string;
 }
 
+/** Options of `kv.set` and `kv.setJson`. */
 export interface SetOptions extends Conditions {
   /** The keys do not exist. */
   readonly ifAbsent?: boolean;
@@ -86,10 +90,7 @@ export interface KvClient {
   getJson(key: string, options?: ReadOptions): Promise<unknown>;
   /** Returns the value with its indexes, version, and lease, or undefined for a missing key. */
   record(key: string, options?: ReadOptions): Promise<KvRecord | undefined>;
-  /**
-   * Returns the newest versions of a key, also of a deleted one.
-   * @param limit - 1 to `LIMITS.keyVersionsMax` (default).
-   */
+  /** Returns the newest versions of a key, also of a deleted one. `limit` is 1 to `LIMITS.keyVersionsMax` (default). */
   history(key: string, options?: ReadOptions & { readonly limit?: number }): Promise<KeyHistory>;
   /**
    * Yields all keys with a prefix (default: all keys), sorted by their UTF-8 bytes. Each page is a read of its own, so later

@@ -3,6 +3,7 @@ import type { CallOptions, CallParts, Schedule } from "./caller.ts";
 import { assertOptions, checkedInteger } from "./settings.ts";
 import { closedError, isRetryable } from "./tasks.ts";
 
+/** Options of `lease`. */
 export interface LeaseOptions extends CallOptions {
   /**
    * Milliseconds after the last renewal at which the cluster ends the lease: 1,000 to 86,400,000, default 15,000. A shorter time

@@ -6,6 +6,7 @@ import { assertOptions, checkedInteger, checkedName } from "./settings.ts";
 import { isRetryable } from "./tasks.ts";
 import { followInBackground } from "./watch.ts";
 
+/** Options of `lock` and `withLock`. */
 export interface LockOptions extends LeaseOptions {
   /** Text that others see, for example the address of an elected leader. */
   readonly value?: string | undefined;
@@ -15,6 +16,7 @@ export interface LockOptions extends LeaseOptions {
   readonly delayMs?: number | undefined;
 }
 
+/** Options of `releaseLock`. */
 export interface ReleaseLockOptions extends CallOptions {
   /** Only if the lock is still held with this fencing token. */
   readonly token?: LogId | undefined;

@@ -4,11 +4,17 @@ import { checkedInteger, invalid } from "./settings.ts";
 
 /** What `register` uses of a server of `node:net`, `node:http`, or `node:http2`. */
 export interface ListeningServer {
+  /** Null until it listens. */
   address(): { readonly address: string; readonly port: number } | string | null;
+  /** Adds a listener for one event. */
   once(event: "listening" | "close", listener: () => void): unknown;
+  /** Removes it. */
   off(event: "listening" | "close", listener: () => void): unknown;
+  /** Stops listening, and calls back when the last connection has ended. */
   close(callback: () => void): unknown;
+  /** Ends the connections without a request. */
   closeIdleConnections?(): void;
+  /** Ends all connections. */
   closeAllConnections?(): void;
 }
 

@@ -6,6 +6,7 @@ export interface Platform {
   readonly clock: Pick<Clock, "nowMs" | "wallMs" | "setTimer">;
   readonly rng: Pick<Rng, "next">;
   readonly env: Readonly<Record<string, string | undefined>>;
+  /** Sends HTTP requests. */
   readonly fetch: typeof globalThis.fetch;
   /** Whether `fetch` returns the location of a redirect that it does not follow. Browsers hide it. */
   readonly showsRedirects: boolean;
@@ -27,6 +28,7 @@ export interface Platform {
   localAddress(host: string, isIpv4Only: boolean): Promise<string | undefined>;
   /** Takes part in the end of the process at SIGTERM and SIGINT, until the returned function is called. */
   onStopSignal(steps: StopSteps): () => void;
+  /** Prints a warning for the user. */
   warn(message: string): void;
 }
 
@@ -38,6 +40,7 @@ export interface StopSteps {
   beforeExit(): Promise<unknown>;
 }
 
+/** A WebSocket of a platform. */
 export interface Socket {
   /** Only after `opened`. */
   send(frame: string): void;
@@ -45,8 +48,11 @@ export interface Socket {
   close(): void;
 }
 
+/** Receives the events of a {@link Socket}. */
 export interface SocketListener {
+  /** The socket can send. */
   opened(): void;
+  /** A whole frame has arrived. */
   received(frame: string): void;
   /** A part of a frame has arrived; optional for a platform. */
   progressed(): void;

@@ -10,6 +10,7 @@ import { assertOptions, checkedInteger, checkedName, invalid } from "./settings.
 import { isRetryable, type Scope, type Task } from "./tasks.ts";
 import { watch } from "./watch.ts";
 
+/** Options of `register`. */
 export interface RegisterOptions extends Pick<InstanceDefinition, "tags" | "meta" | "weight"> {
   /**
    * A path or URL that must answer with a status of 2xx, or any checks. The instance is used when they pass. Default: only the
@@ -18,7 +19,10 @@ export interface RegisterOptions extends Pick<InstanceDefinition, "tags" | "meta
   readonly check?: string | CheckDefinition | readonly CheckDefinition[] | undefined;
   /** Default: `host:port`. A process takes the id from an earlier one, which returns only when the id is free again. */
   readonly id?: string | undefined;
-  /** Default: the address that the server is bound to, or else that of this machine on the route to the cluster. */
+  /**
+   * Required behind NAT and published ports of containers. Default: the address that the server is bound to, unless that is `0.0.0.0`
+   * or `::`; then that of this machine on the route to the `urls`, or with a node at loopback, on the route to a member.
+   */
   readonly host?: string | undefined;
   /** Milliseconds after a crash until the instance is removed: 1,000 to 86,400,000, default 15,000. */
   readonly ttlMs?: number | undefined;
@@ -29,6 +33,7 @@ export interface RegisterOptions extends Pick<InstanceDefinition, "tags" | "meta
   readonly drainOnSignal?: boolean | DrainLimits | undefined;
 }
 
+/** How long a drain waits. */
 export interface DrainLimits {
   /** Milliseconds to wait for the nodes and callers, 0 to `LIMITS.propagationWaitMsMax`, default 15,000. */
   readonly waitMs?: number | undefined;
@@ -59,6 +64,7 @@ export interface Registration extends AsyncDisposable {
   leave(): Promise<void>;
 }
 
+/** The id and the address with which this process is registered. */
 export interface OwnInstance {
   readonly id: string;
   readonly host: string;

@@ -18,6 +18,7 @@ import { servicesClient } from "./services.ts";
 import { type Scope, textOf } from "./tasks.ts";
 import { type Condition, type Operation, runTransaction } from "./txn.ts";
 
+/** Options of `rollouts.run` and `rollouts.plan`. */
 export interface RolloutOptions extends Pick<CallOptions, "signal"> {
   /** How many instances have the change after each stage: numbers and percentages. Default: `[1, "50%", "100%"]`. The last is always all. */
   readonly stages?: readonly (number | string)[] | undefined;
@@ -37,6 +38,7 @@ export interface RolloutOptions extends Pick<CallOptions, "signal"> {
   readonly onProgress?: ((progress: RolloutProgress) => void) | undefined;
 }
 
+/** The stage that `verify` is called for. */
 export interface VerifiedStage {
   /** From 1. */
   readonly stage: number;
@@ -45,6 +47,7 @@ export interface VerifiedStage {
   readonly signal: AbortSignal;
 }
 
+/** A running rollout, with the state of its instances. */
 export interface RolloutProgress {
   readonly rollout: Rollout;
   readonly instances: readonly RolloutInstance[];

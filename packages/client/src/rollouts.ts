@@ -24,7 +24,7 @@ export interface RolloutsClient {
    */
   run(change: RolloutChange, options?: RolloutOptions): Promise<Rollout>;
   /**
-   * Changes nothing.
+   * Returns the stages that `run` would have now, and changes nothing.
    * @throws DisterError `DISTER_ERR_SERVICE_NOT_FOUND`; `DISTER_ERR_INVALID` if no instance is in use, one does not follow the key,
    *   or the soak is too short.
    */

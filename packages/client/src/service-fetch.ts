@@ -16,6 +16,7 @@ import {
 import type { ServiceTable, ServiceTables } from "./service-table.ts";
 import { assertOptions, checkedInteger, invalid } from "./settings.ts";
 
+/** Options of `createFetch`. */
 export interface FetchOptions extends ChoiceOptions {
   /** Further instances that one request can try, default 2; 0 turns retries off. */
   readonly retries?: number | undefined;

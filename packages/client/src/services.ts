@@ -18,6 +18,7 @@ export interface InstanceModeChange extends InstanceName {
   readonly lease?: number;
 }
 
+/** Options of `services.setMode`. */
 export interface ModeOptions extends WriteOptions {
   /**
    * Milliseconds to wait after the write until all nodes, and the callers that use `fetch`, have acknowledged it, 0 to

@@ -4,6 +4,7 @@ import type { Core } from "./core.ts";
 import { networkError } from "./http-transport.ts";
 import { checkedTimeout } from "./settings.ts";
 
+/** Options of `snapshot`. */
 export interface SnapshotOptions extends CallOptions {
   /**
    * `linearizable` (default): includes every acknowledged write. `local`: the state of the node, also without a leader.

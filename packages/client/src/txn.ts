@@ -21,6 +21,7 @@ export type Condition =
     }
   | { readonly lock: string; readonly token: LogId };
 
+/** One step of a transaction. */
 export type Operation =
   | {
       readonly op: "put";

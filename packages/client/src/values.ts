@@ -6,7 +6,7 @@ import { invalid } from "./settings.ts";
 /** Text or bytes. A key returns the kind that was written. */
 export type Value = string | Uint8Array;
 
-/** A key with its value, indexes, version, and lease. */
+/** A key with its value, indexes, version, and lease: the record of `GET /kv` in docs/reference/http-api.md, with bytes decoded. */
 export type KvRecord = Decoded<EncodedRecord>;
 
 export type Decoded<Encoded> = Omit<Encoded, "value" | "encoding"> & { readonly value: Value };

@@ -12,14 +12,14 @@ export type WatchedName =
   /** All locks with this prefix; empty: all locks. */
   | { readonly locks: string };
 
-/** What a watch follows: exactly one field. */
+/** What a watch follows: exactly one of `key`, `prefix`, `lock`, `locks`, `service`, `services`, and `members`. */
 export type Watched =
   | WatchedName
   | { readonly service: string }
   | { readonly services: true }
   | { readonly members: true };
 
-/** An event of a watch of a target; default: of any. `logid` is that of the change. */
+/** An event of a watch of a target; default: of any. `logid` is that of the change. `GET /watch` in docs/reference/http-api.md has the fields. */
 export type WatchEvent<Target extends Watched = Watched> = ApiEvent<"progress" | "compacted"> | Change<Target>;
 
 type Change<Target extends Watched> = Target extends { readonly lock: string } | { readonly locks: string }

@@ -15,6 +15,7 @@ import type { Subscriber } from "./subscriptions.ts";
 import { isRetryable } from "./tasks.ts";
 import { decodeEvent, type WatchEvent, type Watched } from "./watch-events.ts";
 
+/** Options of `watch`. */
 export interface WatchOptions {
   /** Ends the watch without an error. */
   readonly signal?: AbortSignal;

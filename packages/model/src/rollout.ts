@@ -38,7 +38,7 @@ export interface Refusal extends Pick<ConfigReport, "version" | "trial"> {
  */
 export type RolloutStatus = "running" | "done" | "failed" | "aborted" | "conflict" | "interrupted";
 
-/** The latest rollout of a service, in the key {@link rolloutKey}. It has no values. */
+/** The latest rollout of a service, in the key `<service>/@rollout`. It has no values. */
 export interface Rollout {
   /** The fencing token of its lock. */
   readonly id: LogId;
@@ -60,6 +60,7 @@ export interface Rollout {
   readonly failure?: RolloutFailure | undefined;
 }
 
+/** One stage of a rollout. */
 export interface RolloutStage {
   /** How many instances have the change after this stage: a number, or a percentage such as `50%`. */
   readonly size: string;
@@ -67,6 +68,7 @@ export interface RolloutStage {
   readonly slots?: readonly string[] | undefined;
 }
 
+/** Why a rollout has not ended as `done`. */
 export interface RolloutFailure {
   /** Id of the instance, if one is the cause. */
   readonly instance?: string | undefined;

@@ -18,6 +18,7 @@ export const NodeViewSchema = NodeInfoSchema.extend({
     ),
   mark: z.enum(["damaged", "lost data"]).nullable().describe("Damage of its log that the leader has detected."),
 }).meta({ id: "Node" });
+/** A member in replies. */
 export type NodeView = Readonly<z.output<typeof NodeViewSchema>>;
 
 const LeadershipSchema = z.object({

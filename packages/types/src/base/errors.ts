@@ -28,7 +28,7 @@ const decided = kind("decided", "never");
 const interrupted = kind("unknown", "failover");
 const fault = kind("unknown", "never");
 
-/** The error catalog: the only definition of each code. A test keeps docs/reference/errors.md equal. */
+/** The only definition of each error code. docs/reference/errors.md explains them. */
 export const ERRORS = Object.freeze({
   DISTER_ERR_INVALID: rejected(400, "invalid {field}: got {got}, expected {allowed}"),
   DISTER_ERR_CONFIG: rejected(500, "invalid {key}: got {got}, expected {allowed}"),

@@ -4,6 +4,7 @@ import { type LeaseId, type LogId, NEW_LEASE } from "./ids.ts";
 export const PREFIX_RIGHTS = Object.freeze(["kv:read", "kv:write", "service:read", "service:write", "agent"] as const);
 /** All rights. None includes another one. */
 export const RIGHTS = Object.freeze([...PREFIX_RIGHTS, "checks", "observe", "operate", "admin"] as const);
+/** What a rule allows; see docs/reference/access.md. */
 export type Right = (typeof RIGHTS)[number];
 
 /** What a call requires of its caller. */

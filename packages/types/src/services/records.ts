@@ -4,10 +4,12 @@ import type { InstanceConfig, ServiceConfig } from "./service-schema.ts";
 
 /** Modes of an instance; only `active` instances can be chosen. */
 export const INSTANCE_MODES = Object.freeze(["active", "draining", "maintenance"] as const);
+/** Whether an instance is in use, or was taken out by an operator or its process. */
 export type InstanceMode = (typeof INSTANCE_MODES)[number];
 
 /** From best to worst: a failure of one check decides, even while others have no result. */
 export const CHECK_STATUSES = Object.freeze(["passing", "warning", "unknown", "critical"] as const);
+/** The result of a check; `unknown` before the first one. */
 export type CheckStatus = (typeof CHECK_STATUSES)[number];
 
 /** State of an instance for its users: the mode if it is not `active`, otherwise the status of its checks. */

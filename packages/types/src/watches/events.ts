@@ -53,6 +53,7 @@ export interface FollowerView {
   readonly behind: number;
 }
 
+/** The followers of a key or a service, at all members. */
 export interface FollowerList {
   readonly followers: readonly FollowerView[];
   /** Number of followers beyond `LIMITS.followersListedMax` of a member. */

@@ -79,7 +79,9 @@ function applyCommand(state: State, stamped: StampedCommand, events: ChangeEvent
     requests.assertAcceptable(request);
     const returnsRecords = definition.returnsRecords?.(command) ?? false;
     // An owner without room must be able to delete and release.
-    if (returnsRecords || commandGrowth(command) !== "nothing") requests.assertRoom(request, caller, returnsRecords);
+    const needsRoom = returnsRecords || commandGrowth(command) !== "nothing";
+    requests.makeRoom(caller, !needsRoom);
+    if (needsRoom) requests.assertRoom(request, caller, returnsRecords);
     isAccepted = true;
     const context = { state, events, wallMs, caller };
     const result = definition.apply(command, context);

@@ -40,13 +40,18 @@ const lock = (name: string, lease: number, delayMs = 0): TxnOperation => ({
 });
 const LEASE: Command = { type: "leaseAdd", lease: { ttlMs: 0 } };
 
-/** Applies a command with the token of this name, whose id is its name; by default in one numbered session. */
-async function run(store: Store, name: string | undefined, command: Command, id?: string): Promise<CommandOutcome> {
+/** Applies a command with the token of this name, whose id is its name; by default in one numbered session, and two each second. */
+async function run(
+  store: Store,
+  name: string | undefined,
+  command: Command,
+  { id, timeMs }: { id?: string | undefined; timeMs?: number } = {},
+): Promise<CommandOutcome> {
   const index = store.applied().index + 1;
   const token = name === ANONYMOUS ? "" : name;
   const authorization = token === undefined ? undefined : { token, rulesIndex: store.access().rulesIndex };
   const requestId = id ?? `s-${name}~${index}~${index}`;
-  const payload = encodeCommand({ requestId, timeMs: index * 100, wallMs: 0, authorization, command });
+  const payload = encodeCommand({ requestId, timeMs: timeMs ?? index * 500, wallMs: 0, authorization, command });
   const [outcome] = await store.apply([{ ...commandEntry(index, command), payload }]);
   return outcome!;
 }
@@ -147,14 +152,15 @@ describe("an owner at its share", () => {
       txn([{ type: "deletePrefix", prefix: "" }]),
     ];
     for (const [at, command] of removals.entries())
-      expect((await run(store, "shop", command, `r${at}`)).error).toBeUndefined();
+      expect((await run(store, "shop", command, { id: `r${at}` })).error).toBeUndefined();
     expect(store.usage("shop").used).toMatchObject({ bytes: 0, leases: 0, claims: 0 });
   });
 
   test("is refused request ids and results, and loses only its own oldest sessions", async () => {
     const store = await withShare({ requestBytes: 10_000 });
-    await run(store, "bank", set("k", "x".repeat(1_000)), "early");
-    for (let at = 0; at < 100; at++) await run(store, "shop", txn([{ type: "get", key: "k" }]), `c${at}~1~1`);
+    await run(store, "bank", set("k", "x".repeat(1_000)), { id: "early" });
+    const read = txn([{ type: "get", key: "k" }]);
+    for (let at = 0; at < 100; at++) await run(store, "shop", read, { id: `c${at}~1~1`, timeMs: at * 8_000 });
     expect(store.usage("shop").used.requestBytes).toBeLessThan(16_000);
     expect(["bank early", "shop c0~1~1", "shop c99~1~1"].map((id) => store.outcome(id) !== undefined)).toEqual([
       true,
@@ -162,12 +168,28 @@ describe("an owner at its share", () => {
       true,
     ]);
     await addToken(store, "poor", { share: { requestBytes: 500 } });
-    await run(store, "poor", set("p"), "first");
+    await run(store, "poor", set("p"), { id: "first" });
     const refused = [
-      await run(store, "poor", set("p"), "plain"),
-      await run(store, "poor", { type: "kvAdd", key: "n", by: 1 }, "s~2~1"),
+      await run(store, "poor", set("p"), { id: "plain" }),
+      await run(store, "poor", { type: "kvAdd", key: "n", by: 1 }, { id: "s~2~1" }),
     ];
     expect(refused.map(({ error }) => error?.details["resource"])).toEqual(["requestBytes", "requestBytes"]);
+  });
+
+  test("keeps the outcomes of its last minute, and is refused instead", async () => {
+    const store = await withShare({});
+    const send = (command: Command, session: string, timeMs = 10_000) =>
+      run(store, "shop", command, { id: `${session}~1~1`, timeMs });
+    const add: Command = { type: "kvAdd", key: "n", by: 1 };
+    await send(set("k", "x".repeat(60_000)), "value");
+    const first = await send(add, "repeated");
+    for (let at = 0; at < (1.5 * LIMITS.ownerRequestBytesMax) / 60_000; at++)
+      await send(txn([{ type: "get", key: "k" }]), `c${at}`);
+    const lastMs = 10_000 + LIMITS.requestIdRetentionMsMin;
+    expect(await send(add, "repeated", lastMs)).toEqual(first);
+    expect((await send(add, "new", lastMs)).error?.code).toBe("DISTER_ERR_SHARE");
+    expect(await send(txn([{ type: "delete", key: "k" }]), "removal", lastMs)).toMatchObject({ changed: 1 });
+    expect(await send(add, "new", lastMs + 1_000)).toMatchObject({ changed: 1 });
   });
 
   test.each([
@@ -314,7 +336,7 @@ test("ownerEnd removes every kind of record of its owner in bounded steps, and n
     const { logId: expired } = await run(store, owner, txn([lock(`${owner}/delayed`, NEW_LEASE, 86_400_000)], 1_000));
     await run(store, undefined, { type: "leaseEnd", leases: [expired], isExpiry: true });
     for (let at = 0; at < 1_500; at++)
-      await run(store, owner, txn([lock(`${owner}/${at}`, NEW_LEASE)], 1_000), `r${at}`);
+      await run(store, owner, txn([lock(`${owner}/${at}`, NEW_LEASE)], 1_000), { id: `r${at}` });
     const ports = Array.from({ length: 2_500 }, (_, at) => at + 1);
     await run(store, owner, { type: "serviceSet", services: [{ ...someService(owner, ports), protect: "off" }] });
     for (const value of ["1", "2"]) await run(store, owner, set(owner, value));
@@ -411,7 +433,7 @@ describe("after any commands", () => {
       const runAll = async (stores: Store[], all: typeof first) => {
         for (const { caller, command, isPlain } of all) {
           const [given, id] = [withLeases(live, command), isPlain ? `r${live.applied().index}` : undefined];
-          for (const store of stores) await run(store, caller, given, id);
+          for (const store of stores) await run(store, caller, given, { id });
         }
       };
       await runAll([live, closed], first);

@@ -135,8 +135,13 @@ const BY_RESOURCE = {
       const share = { count: LIMITS.ownerRequestBytesMax / (8 * KIB), atOnce: 32 };
       await sendAll(write, share);
       expect(await shares()).toBeGreaterThan(1);
-      // From here on, all sessions of a second are evicted together, so the speed of the machine decides how few remain.
-      await keepUp(target, async () => expect(await write()).toMatchObject({ status: 200 }), share);
+      // From here on, the speed of the machine decides whether old sessions are forgotten, or new ones refused.
+      const writeMore = async (): Promise<void> => {
+        const answer = await write();
+        if (answer.status !== 200)
+          expectRefusal(answer, { code: "DISTER_ERR_SHARE", naming: LIMITS.ownerRequestBytesMax });
+      };
+      await keepUp(target, writeMore, share);
       expect(await shares()).toBeLessThan(1.5);
     },
   },

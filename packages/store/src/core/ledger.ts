@@ -90,12 +90,15 @@ export class Ledger {
   /**
    * Returns the owner that must lose its oldest records of a resource after a write: the writer while it is above its share, then
    * the largest owner while all together are above the total.
-   * @param factor - for both limits.
    * @returns null for none.
    */
-  excessive(writer: Owner, resource: Resource, factor = 1): Owner | null {
-    if (this.used(writer)[resource] > factor * this.share(writer, resource)) return writer;
-    if (this.#total[resource] <= factor * TOTALS[resource]) return null;
+  excessive(writer: Owner, resource: Resource): Owner | null {
+    if (this.used(writer)[resource] > this.share(writer, resource)) return writer;
+    return this.#total[resource] > TOTALS[resource] ? this.largest(resource) : null;
+  }
+
+  /** The owner that uses most of a resource, of which something must be in use. */
+  largest(resource: Resource): Owner {
     return this.owners().reduce((largest, owner) => {
       const order =
         this.used(owner)[resource] - this.used(largest)[resource] || compareText(owner ?? "", largest ?? "");

@@ -56,6 +56,21 @@ test("too many sessions displace those of the oldest second, also after a restar
 });
 
 test.each([
+  ["the reserve of an owner ends", "shop", true, LIMITS.ownerRequestBytesMax],
+  ["writes without an owner end", undefined, false, LIMITS.requestBytesMax],
+])("%s before a recent outcome is lost", (_name, owner, canUseReserve, limit) => {
+  const record = { key: "k", value: "x".repeat(10_000), version: 1, createIndex: 1, modifyIndex: 1 };
+  const fill = () => {
+    for (let at = 0; at < 20_000; at++) {
+      requests.makeRoom(owner, canUseReserve);
+      requests.add(parseRequestId(`s${at}~1~1`), { logId: 1, changed: 1, records: [record] }, { timeMs: 0, owner });
+    }
+  };
+  expect(fill).toThrow(String(limit));
+  expect(known("s0~1~1")).toBe(1);
+});
+
+test.each([
   ["digest", () => [...requests.frozen()][0]!],
   ["checkpoint", () => [...requests.takeChanges()][0]![1]!],
 ])("a session that a %s reads is not changed by later requests", (_reader, take) => {

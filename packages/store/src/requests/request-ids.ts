@@ -35,8 +35,10 @@ const UNSTORED_MAX = 1_000;
 const SESSION_BYTES = 300;
 const OUTCOME_BYTES = 80;
 const RECORD_BYTES = 200;
-/** Sessions are forgotten early only this far above a limit, so that the refusal of new ids protects the retained ones. */
-const EVICTION_FACTOR = 1.4;
+/** Sessions are forgotten early only this far above a share, so that the refusal of new ids protects the retained ones. */
+const EVICTION_FACTOR = 1.2;
+/** The end of the reserve above a share, and above the total, which is for commands that delete and release. */
+const RESERVE_FACTOR = 1.4;
 const NEW_SESSION: Pick<Session, "openFrom" | "outcomes"> = { openFrom: 1, outcomes: new Map() };
 
 /**
@@ -106,6 +108,23 @@ export class RequestIds implements Rows<Session> {
   }
 
   /**
+   * Forgets the oldest sessions of an owner far above its share, except for those whose requests can still be retried.
+   * If these are too many, it rejects the new request. A share below the default does not limit them.
+   * @throws Rejection `DISTER_ERR_SHARE`, `DISTER_ERR_BUSY`.
+   */
+  makeRoom(owner: Owner, canUseReserve: boolean): void {
+    const share = this.#ledger.share(owner, "requestBytes");
+    const isAbove = (bytes: number): boolean => this.#ledger.used(owner).requestBytes > bytes;
+    const recentFrom = this.#second - LIMITS.requestIdRetentionMsMin / SECOND_MS;
+    while (isAbove(EVICTION_FACTOR * share) && this.#oldestSecond(owner) < recentFrom) this.removeOldest(owner);
+    // The cluster itself is no owner, and must be able to end leases.
+    if (canUseReserve && owner === undefined) return;
+    if (isAbove((canUseReserve ? RESERVE_FACTOR : EVICTION_FACTOR) * Math.max(share, LIMITS.ownerRequestBytesMax))) {
+      this.#ledger.assertRoom(owner, "requestBytes", OUTCOME_BYTES);
+    }
+  }
+
+  /**
    * Rejects a request without room for its outcome: an id without a number, which is retained for the full time, or one that
    * returns records. The lowest open one of a session always passes, so that the client can confirm the others.
    * @throws Rejection `DISTER_ERR_SHARE`, `DISTER_ERR_BUSY`.
@@ -121,9 +140,8 @@ export class RequestIds implements Rows<Session> {
   add(request: RequestIdParts, outcome: CommandOutcome, { timeMs, owner }: Pick<Session, "timeMs" | "owner">): void {
     const { session: id, number, openFrom } = request;
     // First, because the caller must be able to read the new outcome.
-    let excessive = this.#ledger.excessive(owner, "requestBytes", EVICTION_FACTOR);
-    for (; excessive !== null; excessive = this.#ledger.excessive(owner, "requestBytes", EVICTION_FACTOR)) {
-      this.removeOldest(excessive);
+    while (this.#ledger.total.requestBytes > RESERVE_FACTOR * LIMITS.requestBytesMax) {
+      this.removeOldest(this.#ledger.largest("requestBytes"));
     }
     const known = this.#sessions.get(id);
     const session = known === undefined ? this.restore({ id, owner, timeMs, ...NEW_SESSION }) : this.#toChange(known);
@@ -164,8 +182,11 @@ export class RequestIds implements Rows<Session> {
    * @returns their number.
    */
   removeOldest(owner: Owner): number {
-    const seconds = this.#byOwner.get(owner);
-    return seconds === undefined ? 0 : this.#remove(owner, Math.min(...seconds.keys()));
+    return this.#byOwner.has(owner) ? this.#remove(owner, this.#oldestSecond(owner)) : 0;
+  }
+
+  #oldestSecond(owner: Owner): number {
+    return Math.min(...this.#byOwner.get(owner)!.keys());
   }
 
   #remove(owner: Owner, second: number): number {

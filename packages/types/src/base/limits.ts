@@ -143,8 +143,10 @@ export const LIMITS = Object.freeze({
   clientNodesBytesMax: 128 * MIB,
   /** Request id of a client, in characters. */
   requestIdCharsMax: 128,
-  /** Minimum retention of request ids, in log time. */
+  /** Retention of request ids, in log time. */
   requestIdRetentionMs: 15 * 60_000,
+  /** The same for an owner far above its share, which is refused instead of losing younger ones. It outlasts the retries of a call. */
+  requestIdRetentionMsMin: 60_000,
   /**
    * Retained request ids of all owners with their outcomes, about 0.4 KB each. Beyond it, ids without a number are refused; at 1.4
    * times as much, the largest owner loses its oldest ones.

@@ -182,7 +182,8 @@ function addRegistration(service: Command, session: Session): void {
   service
     .command("rm")
     .description("Remove services or instances; missing ones are ignored")
-    .argument("<name...>")
+    // One argument, so that the id in `service rm NAME ID` is refused, and not taken for a second service.
+    .argument("<name>", "Name of a service, or several comma-separated ones", readList)
     .addOption(
       new Option(
         "--instance <id>",

@@ -96,7 +96,7 @@ describe("node and service", () => {
     api.on("POST /node", null).on("DELETE /node", null).on("DELETE /service", { logid: 1, changed: 2 });
     expect(await dister("node", "add", "10.0.0.1", "[::1]:4266")).toBe(0);
     expect(await dister("node", "rm", "a", "b")).toBe(0);
-    expect(await dister("service", "rm", "db", "web")).toBe(0);
+    expect(await dister("service", "rm", "db,web")).toBe(0);
     expect(api.requests.map(({ body }) => body)).toEqual([
       ["10.0.0.1", "[::1]:4266"],
       ["a", "b"],

@@ -76,3 +76,26 @@ test.each(
   expect(await run([...path.split(" "), "--no-such-option"], io)).toBe(2);
   expect(io.err).toContain(`Run "dister help ${path}" for`);
 });
+
+/** Their last argument is a list of one kind of thing, a command line, or the flags of disterd, which refuses other words. */
+const WITH_LISTS = [
+  ...["kv rm", "node add", "node rm", "token create", "role set"],
+  ...["run", "lock", "elect", "help"],
+  ...["recover", "node reset", "token reset", "snapshot restore"],
+];
+
+test("every other command refuses a surplus argument", async () => {
+  const accepting: string[] = [];
+  for (const path of leaves(program)) {
+    const io = new Capture();
+    await run([...path, "--help"], io);
+    const [, example = ""] = /\nExamples:\n.*?(dister .*?)\)?\n/.exec(io.out) ?? [];
+    const parsing = onlyParsing();
+    for (const command of allCommands(parsing)) command.configureOutput({ writeErr: () => {} });
+    const error = await parsing
+      .parseAsync([...wordsOf(example).slice(1), "a:1", "b:2", "c:3"], { from: "user" })
+      .catch((thrown: unknown) => thrown);
+    if (!String(error).includes("too many arguments")) accepting.push(path.join(" "));
+  }
+  expect(accepting.sort()).toEqual(WITH_LISTS.toSorted());
+});

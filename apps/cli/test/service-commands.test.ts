@@ -230,7 +230,8 @@ describe("service add, rm, and drain", () => {
   });
 
   test.each([
-    [["rm", "web", "db", "--instance", "a"], "--instance requires exactly one service name"],
+    [["rm", "web,db", "--instance", "a"], "--instance requires exactly one service name"],
+    [["rm", "web", "web-1"], "too many arguments"],
     [["rm", "web", "--instance", ""], "Expected a non-empty value."],
     [["drain", "web"], "missing required argument 'id'"],
     [["drain", "web", ""], "Expected a non-empty value."],

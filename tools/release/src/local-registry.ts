@@ -33,10 +33,12 @@ export async function startRegistry(folder: string): Promise<LocalRegistry> {
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}/`;
   const home = join(folder, "home");
   mkdirSync(home);
+  const config = join(home, ".npmrc");
   // npm publishes only with a token, whatever it is.
-  writeFileSync(join(home, ".npmrc"), `registry=${url}\n${url.slice(5)}:_authToken=local\nupdate-notifier=false\n`);
+  writeFileSync(config, `registry=${url}\n${url.slice(5)}:_authToken=local\nupdate-notifier=false\n`);
   return {
-    env: { HOME: home, USERPROFILE: home, npm_config_userconfig: join(home, ".npmrc") },
+    // In the workflow of a release, the name in capitals leads to the real registry and its token.
+    env: { HOME: home, USERPROFILE: home, npm_config_userconfig: config, NPM_CONFIG_USERCONFIG: config },
     close: () => {
       server.closeAllConnections();
       server.close();

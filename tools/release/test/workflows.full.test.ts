@@ -1,0 +1,15 @@
+import { spawnSync } from "node:child_process";
+import { readdirSync } from "node:fs";
+import { join } from "node:path";
+import { expect, it } from "vitest";
+import { run } from "../src/run.ts";
+import { ROOT } from "../src/staged.ts";
+
+const ACTIONLINT = process.env["ACTIONLINT_PROGRAM"] || "actionlint";
+const FOLDER = ".github/workflows";
+
+it.skipIf(spawnSync(ACTIONLINT, ["-version"]).status !== 0)("the workflows are valid for actionlint", async () => {
+  const files = readdirSync(join(ROOT, FOLDER)).map((file) => join(FOLDER, file));
+  // The result must not depend on which other linters this machine has.
+  expect(await run(ACTIONLINT, ["-shellcheck=", "-pyflakes=", ...files], ROOT)).toBe("");
+});

@@ -75,7 +75,8 @@ interface Pod {
   readonly terminationGracePeriodSeconds: number;
   readonly enableServiceLinks: boolean;
   readonly containers: {
-    readonly env: { readonly name: string; readonly value?: string }[];
+    readonly env: { readonly name: string; readonly value?: string; readonly valueFrom?: object }[];
+    readonly volumeMounts: { readonly mountPath: string }[];
     readonly livenessProbe: { readonly httpGet: { readonly path: string } };
     readonly readinessProbe: { readonly httpGet: { readonly path: string } };
   }[];
@@ -114,12 +115,43 @@ describe("environments", () => {
     }
   });
 
-  it("of kubernetes.yaml are a configuration, and services add nothing to it", () => {
-    const { env } = pod().containers[0]!;
-    const given = Object.fromEntries(env.map(({ name, value }) => [name, value ?? "10.0.0.1"]));
-    expect(read({ ...imageEnvironment(), ...given })).toMatchObject({ MinNode: 3, Ip: "10.0.0.1" });
+  /** As Kubernetes makes it in the namespace `shop`, where `$(NAME)` is an earlier variable. */
+  function podEnvironment(): Environment {
+    const given = imageEnvironment();
+    for (const { name, value, valueFrom } of pod().containers[0]!.env) {
+      const field = JSON.stringify(valueFrom ?? {}).includes("metadata.namespace") ? "shop" : "10.0.0.1";
+      given[name] = value?.replace(/\$\((\w+)\)/g, (whole, earlier: string) => given[earlier] ?? whole) ?? field;
+    }
+    return given;
+  }
+
+  it("of kubernetes.yaml are a configuration that writes only to volumes, and services add nothing to it", () => {
+    const config = read(podEnvironment());
+    expect(config).toMatchObject({ MinNode: 3, Ip: "10.0.0.1" });
+    const volumes = pod().containers[0]!.volumeMounts.map(({ mountPath }) => mountPath);
+    expect([config.SavePath, config.Backups.folder]).toEqual(volumes);
     expect(pod().enableServiceLinks).toBe(false);
   });
+
+  it("of kubernetes.yaml let a node answer to every name of its service, and to no other", async () => {
+    const { hosts } = read(podEnvironment()).Api;
+    const node = await createNode({ SavePath: join(temporary, "pod"), MinNode: 1, Ports: ANY_PORTS, Api: { hosts } });
+    onTestFinished(() => node.stop());
+    const statusAt = async (name: string): Promise<number | undefined> => {
+      const request = get({ port: node.ports.api, path: "/health/live", headers: { host: `${name}:4168` } });
+      const [response] = (await once(request, "response")) as [IncomingMessage];
+      return response.resume().statusCode;
+    };
+    const names = ["", ".shop", ".shop.svc", ".shop.svc.cluster.local", ".invalid"].map((end) => `dister-api${end}`);
+    expect(await Promise.all(names.map(statusAt))).toEqual([200, 200, 200, 200, 403]);
+  });
+});
+
+it("the image has the version of the packages wherever it is named", () => {
+  const { version } = JSON.parse(text("../../apps/daemon/package.json")) as { version: string };
+  for (const file of ["Containerfile", "compose.yaml", "kubernetes.yaml", "../../docs/guides/install.md"]) {
+    expect(text(file).match(/(?<= )dister:\S+/g), file).toEqual([`dister:${version}`]);
+  }
 });
 
 it("kubernetes.yaml opens the ports of peers to nodes, and the API to pods that may use it", () => {

@@ -1,4 +1,10 @@
-# Three nodes in Kubernetes. With IPv6 only, set DISTER_LISTEN and DISTER_API_HOST to "::".
+# Three nodes in Kubernetes, on three machines. Build the image (see the Containerfile), and load it into the cluster, or push it to
+# your registry and change `image` below. Then, in any namespace:
+#   kubectl create secret generic dister --from-literal=secret="$(openssl rand -hex 32)"
+#   kubectl apply -f kubernetes.yaml
+#   kubectl exec dister-0 -- dister status
+# Keep a copy of the secret: a restore needs it. Pods with the label `dister-api: allowed` use http://dister-api:4168.
+# With IPv6 only, set DISTER_LISTEN and DISTER_API_HOST to "::".
 apiVersion: v1
 kind: Service
 metadata:
@@ -70,19 +76,39 @@ spec:
       terminationGracePeriodSeconds: 15
       # Avoids variables such as DISTER_API_PORT for the services above.
       enableServiceLinks: false
+      # The loss of a machine must not cost the majority. To try it on one machine, remove `affinity`.
+      affinity:
+        podAntiAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+            - topologyKey: kubernetes.io/hostname
+              labelSelector:
+                matchLabels: { app: dister }
+      automountServiceAccountToken: false
       securityContext:
         runAsNonRoot: true
         runAsUser: 1000
         fsGroup: 1000
+        # Otherwise every start makes the private files of the node readable for the group.
+        fsGroupChangePolicy: OnRootMismatch
         seccompProfile: { type: RuntimeDefault }
       containers:
         - name: disterd
-          image: dister:latest
+          image: dister:0.1.0
+          # No limit of CPU: a throttled leader misses heartbeats. The limit of the state, State.bytesMax, follows that of memory.
+          resources:
+            requests: { cpu: 250m, memory: 2Gi }
+            limits: { memory: 2Gi }
           env:
             - { name: DISTER_MINNODE, value: "3" }
             - { name: DISTER_PEERS, value: dister-peers }
             - { name: DISTER_API_INSECURE, value: "true" }
-            - { name: DISTER_API_HOSTS, value: dister-api }
+            - { name: DISTER_BACKUPS_FOLDER, value: /backups }
+            - { name: DISTER_BACKUPS_KEEP, value: "7" }
+            - name: NAMESPACE
+              valueFrom: { fieldRef: { fieldPath: metadata.namespace } }
+            # The API refuses other names than these. Add those of an Ingress, or of another cluster domain.
+            - name: DISTER_API_HOSTS
+              value: dister-api,dister-api.$(NAMESPACE),dister-api.$(NAMESPACE).svc,dister-api.$(NAMESPACE).svc.cluster.local
             - name: DISTER_NAME
               valueFrom: { fieldRef: { fieldPath: metadata.name } }
             - name: DISTER_IP
@@ -110,9 +136,18 @@ spec:
             failureThreshold: 2
           volumeMounts:
             - { name: data, mountPath: /data }
+            - { name: backups, mountPath: /backups }
   volumeClaimTemplates:
     - metadata:
         name: data
+      spec:
+        accessModes: [ReadWriteOnce]
+        resources:
+          requests: { storage: 5Gi }
+    # One backup a day, on a volume of its own, so that backups cannot fill the disk of the data. Copy them out of the cluster:
+    #   kubectl cp dister-0:/backups backups
+    - metadata:
+        name: backups
       spec:
         accessModes: [ReadWriteOnce]
         resources:

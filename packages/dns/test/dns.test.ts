@@ -21,10 +21,8 @@ import { expect, onTestFinished, test } from "vitest";
 import { type DnsBackend, type DnsComponents, type DnsOptions, DnsServer } from "../src/index.ts";
 
 function service(name: string, instances: Partial<ServiceInstance>[]): Service {
-  return {
-    name,
-    modifyIndex: 1,
-    node: instances.map((one, position) => ({
+  const node = instances.map(
+    (one, position): Partial<ServiceInstance> => ({
       id: `i${position}`,
       position,
       port: "80",
@@ -32,8 +30,9 @@ function service(name: string, instances: Partial<ServiceInstance>[]): Service {
       status: 1,
       mode: "active",
       ...one,
-    })),
-  } as unknown as Service;
+    }),
+  );
+  return { name, modifyIndex: 1, node: node as readonly ServiceInstance[] } as Service;
 }
 
 const SERVICES = [

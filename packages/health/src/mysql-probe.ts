@@ -50,7 +50,7 @@ function useOurTls(connection: Connection, start: () => TLSSocket): void {
     startTLS: (done: () => void) => void;
     packetParser: { execute(chunk: Buffer): void };
   };
-  const internals = connection as unknown as Internals;
+  const internals = connection as Connection & Internals;
   internals.startTLS = (done) => {
     internals.stream.removeAllListeners("data");
     const encrypted = start();

@@ -25,7 +25,9 @@ export {
 export { compareText } from "./compare-text.ts";
 export { parseDuration, UNITS_MS } from "./duration.ts";
 export { afterFolder, folderOf, type KvPage, type KvPageQuery, readPage } from "./folder-page.ts";
+export { exportLine, isExported } from "./key-export.ts";
 export { isLoopback } from "./loopback.ts";
+export { mapLazily } from "./map-lazily.ts";
 export { type OpenRequest, parseRequestId, type RequestIdParts, RequestNumbers } from "./request-id.ts";
 export {
   assertReportable,

@@ -39,9 +39,9 @@ const STAMPED_COMMAND = struct<StampedCommand>({
   command: union<Command>(COMMANDS),
 });
 
-export function definitionOf({ type }: Command): CommandDefinition<Command, State> {
+export function definitionOf({ type }: Command): Omit<CommandDefinition<Command, State>, "codec"> {
   // The compiler cannot relate the type of a command to that of its definition.
-  return COMMANDS[type] as unknown as CommandDefinition<Command, State>;
+  return COMMANDS[type] as Omit<CommandDefinition<Command, State>, "codec">;
 }
 
 /** Returns the minimum active state version for proposing a command. */

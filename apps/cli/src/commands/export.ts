@@ -1,6 +1,6 @@
 import { mkdir, rm } from "node:fs/promises";
 import type { Client, KvRecord } from "@dister/client";
-import { isRolloutKey } from "@dister/model";
+import { exportLine, isExported, isRolloutKey } from "@dister/model";
 import { EXIT, type ExitCode } from "../exit-code.ts";
 import type { Io } from "../io.ts";
 import type { Reply } from "../output.ts";
@@ -77,7 +77,7 @@ export async function exportToFolder(client: Client, file: string, { prefix = ""
   return exported.reply({ file });
 }
 
-/** Keys with a lease and those of rollouts belong to a running process, and would become permanent by an import. */
+/** Counts the keys of an export, and those that it omits because of their lease. */
 class ExportedKeys {
   readonly #client: Client;
   readonly #prefix: string;
@@ -92,7 +92,7 @@ class ExportedKeys {
   async *pages(): AsyncGenerator<readonly KvRecord[]> {
     for await (const page of pagesOf(this.#client, this.#prefix)) {
       const records = page.filter(({ key }) => !isRolloutKey(key));
-      const permanent = records.filter(({ lease }) => lease === undefined);
+      const permanent = records.filter(isExported);
       this.keys += permanent.length;
       this.omitted += records.length - permanent.length;
       yield permanent;
@@ -107,10 +107,7 @@ class ExportedKeys {
 }
 
 function linesText(records: readonly KvRecord[]): string {
-  return records
-    .map(encoded)
-    .map(({ key, value, encoding, flags }) => `${JSON.stringify({ key, value, encoding, flags })}\n`)
-    .join("");
+  return records.map(encoded).map(exportLine).join("");
 }
 
 function omittedText(count: number): string {

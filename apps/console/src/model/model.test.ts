@@ -1,5 +1,5 @@
 import { execFileSync } from "node:child_process";
-import type { Instance } from "@dister/client";
+import type { Instance, NodeView } from "@dister/client";
 import { byResource } from "@dister/types";
 import fc from "fast-check";
 import { expect, test } from "vitest";
@@ -71,17 +71,17 @@ test("the state of a watch replaces earlier services only when it is complete", 
 });
 
 test("problems include protection, disk, lag, and shares, with critical ones first", () => {
-  const status = {
-    node: { name: "a" },
-    disk: { freeBytes: 1, totalBytes: 20 },
-    members: [{ name: "b", status: 1, lag: 5_000 }],
+  const status: Partial<Status> = {
+    node: { name: "a" } as Status["node"],
+    disk: { freeBytes: 1, totalBytes: 20 } as NonNullable<Status["disk"]>,
+    members: [{ name: "b", status: 1, lag: 5_000 } as NodeView],
     owners: [10, 8, 7].map((used) => ({
       owner: `o${used}`,
       used: byResource(() => used),
       share: byResource(() => 10),
     })),
   };
-  const problems = findProblems(undefined, status as unknown as Status, [
+  const problems = findProblems(undefined, status as Status, [
     { name: "web", instances: [{ ...instance("1", "critical"), status: 0, retained: true }] },
   ]);
   expect(problems.map(({ title }) => title)).toEqual([

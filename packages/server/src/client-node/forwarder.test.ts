@@ -11,13 +11,19 @@ const REPLY = Buffer.from(JSON.stringify({ status: 200, body: { result: 1, messa
 async function callsAfter(error: DisterError): Promise<{ attempts: Forwarded[]; canceled: number[] }> {
   const clock = new ManualClock();
   const [attempts, canceled]: [Forwarded[], number[]] = [[], []];
-  const call = async (_to: NodeId, name: string, body: Uint8Array & { id: number }): Promise<unknown> => {
-    if (name === "client.cancel") return canceled.push(body.id);
-    if (attempts.push(decodeForwarded(body).head) > 1) return REPLY;
+  const call = async (_to: NodeId, name: string, body: unknown): Promise<unknown> => {
+    if (name === "client.cancel") return canceled.push((body as { id: number }).id);
+    if (attempts.push(decodeForwarded(body as Uint8Array).head) > 1) return REPLY;
     clock.advance(8_000);
     throw error;
   };
-  const servers = { holdMs: 1_000, ranked: () => ["a"], recordFailure: () => true, call } as unknown as Servers;
+  const servers = {
+    holdMs: 1_000,
+    ranked: () => ["a"],
+    recordFailure: () => true,
+    unavailable: () => error,
+    call: call as Servers["call"],
+  };
   const forwarder = new Forwarder({ servers, clock, leader: () => null, minLogId: () => 0, session: "s" });
   const wait = { ms: 10_000, signal: new AbortController().signal };
   const sent = forwarder.send({ operation: "lock.acquire", route: "POST /lock", query: {}, secret: undefined, wait });

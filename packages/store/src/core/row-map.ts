@@ -1,3 +1,4 @@
+import { mapLazily } from "@dister/model";
 /** Primary key of a row; rows are sorted by it, text by its UTF-8 bytes. */
 export type RowKey = string | number;
 
@@ -72,9 +73,4 @@ export function mapRows<From, To>(rows: Rows<From>, toRow: (from: From) => To): 
     frozen: () => mapLazily(rows.frozen(), toRow),
     takeChanges: () => mapLazily(rows.takeChanges(), ([key, row]) => [key, row === undefined ? undefined : toRow(row)]),
   };
-}
-
-/** Converts each element when it is read, so that the reader can divide the work into turns. */
-export function* mapLazily<From, To>(elements: Iterable<From>, convert: (element: From) => To): Generator<To> {
-  for (const element of elements) yield convert(element);
 }

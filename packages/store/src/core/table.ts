@@ -1,8 +1,9 @@
 import { crc32 } from "node:zlib";
+import { mapLazily } from "@dister/model";
 import type { LogPosition } from "@dister/types";
 import { BytesError } from "../codec/bytes.ts";
 import { type Codec, decode, encode } from "../codec/codec.ts";
-import { mapLazily, type RowKey, type Rows } from "./row-map.ts";
+import type { RowKey, Rows } from "./row-map.ts";
 import { sortInSteps } from "./sort-in-steps.ts";
 
 /** Limit of an encoded row. The limits of the commands keep every row below it. */

@@ -1,10 +1,10 @@
+import { mapLazily } from "@dister/model";
 import { type KvRecord, LIMITS } from "@dister/types";
 import { InvalidValue } from "../codec/bytes.ts";
 import { encode, refine, uint } from "../codec/codec.ts";
 import { list, struct } from "../codec/composite.ts";
 import { assertLeaseRestored, type LeaseIds } from "../core/fields.ts";
 import { messageBytes } from "../core/ledger.ts";
-import { mapLazily } from "../core/row-map.ts";
 import { defineTable, type Table } from "../core/table.ts";
 import { KV_RECORD } from "./key-attributes.ts";
 import { keyBytes } from "./key-block.ts";

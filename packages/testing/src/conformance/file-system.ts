@@ -1,5 +1,5 @@
-import { type ErrorCode, type FileSystem, isDisterError } from "@dister/types";
-import { expect, expectEqual, type Suite, withFresh } from "./suite.ts";
+import { type FileSystem, isDisterError } from "@dister/types";
+import { expect, expectCode, expectEqual, type Suite, withFresh } from "./suite.ts";
 
 /** A file system and an empty directory in it. */
 export interface FileSystemSubject {
@@ -128,14 +128,4 @@ export function fileSystemConformance(suite: Suite<FileSystemSubject>): void {
     release();
     fileSystem.lock(`${folder}/lock`)();
   });
-}
-
-function expectCode(run: () => unknown, code: ErrorCode): void {
-  let caught: unknown;
-  try {
-    run();
-  } catch (error) {
-    caught = error;
-  }
-  expect(isDisterError(caught, code), `fails with ${code}, got ${String(caught)}`);
 }

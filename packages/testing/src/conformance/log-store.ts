@@ -1,5 +1,5 @@
 import { ENTRY_KIND, type ErrorCode, isDisterError, LIMITS, type LogEntry, type LogStore } from "@dister/types";
-import { expect, expectEqual, type Suite, withFresh } from "./suite.ts";
+import { expect, expectCode, expectEqual, type Suite, withFresh } from "./suite.ts";
 
 /** A suite of log stores; each subject is new and empty. */
 export interface LogStoreSuite extends Suite<LogStore> {
@@ -225,16 +225,6 @@ function plain(list: readonly LogEntry[]): unknown {
 
 function expectEntries(got: readonly LogEntry[], wanted: readonly LogEntry[]): void {
   expectEqual(plain(got), plain(wanted), "entries");
-}
-
-function expectCode(run: () => unknown, code: ErrorCode): void {
-  let caught: unknown;
-  try {
-    run();
-  } catch (error) {
-    caught = error;
-  }
-  expect(isDisterError(caught, code), `throws ${code}, got ${String(caught)}`);
 }
 
 async function expectRejection(promise: Promise<unknown>, code: ErrorCode): Promise<void> {

@@ -1,3 +1,5 @@
+import { type ErrorCode, isDisterError } from "@dister/types";
+
 /** The `test` function of a test runner, such as Vitest, node:test, or Jest. */
 export type Check = (name: string, run: () => Promise<void>) => void;
 
@@ -22,6 +24,17 @@ export function expect(condition: boolean, message: string): asserts condition {
 export function expectEqual(got: unknown, wanted: unknown, what: string): void {
   const [a, b] = [JSON.stringify(got, inOrder), JSON.stringify(wanted, inOrder)];
   if (a !== b) throw new Error(`${what}: got ${a}, expected ${b}`);
+}
+
+/** Fails the test unless the function throws an error with this code. */
+export function expectCode(run: () => unknown, code: ErrorCode): void {
+  let caught: unknown;
+  try {
+    run();
+  } catch (error) {
+    caught = error;
+  }
+  expect(isDisterError(caught, code), `throws ${code}, got ${String(caught)}`);
 }
 
 /** Runs a test with a new subject, which is cleaned up afterwards, also after a failure. */

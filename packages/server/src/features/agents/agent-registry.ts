@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { CATALOG_META, NODES_SERVICE, nodeInstanceId, ServiceIndex } from "@dister/model";
+import { CATALOG_META, instanceKey, NODES_SERVICE, nodeInstanceId, ServiceIndex } from "@dister/model";
 import {
   hexIdOf,
   type InstanceName,
@@ -9,7 +9,7 @@ import {
   type StateReader,
 } from "@dister/types";
 import type { AgentCredentials, AssignedCheck } from "../../peers/agent-messages.ts";
-import { instanceKey, type KnownCheck, knownChecks } from "../health/instances.ts";
+import { type KnownCheck, knownChecks } from "../health/instances.ts";
 
 export type AgentState = Pick<StateReader, "service" | "services" | "instance" | "lease" | "onChange" | "onReset">;
 
@@ -73,7 +73,7 @@ export class AgentRegistry {
     const checks = this.instancesOf(agent)
       .sort((a, b) => a.instance.definedIndex - b.instance.definedIndex || (a.id < b.id ? -1 : 1))
       .flatMap(({ service, id, instance }) =>
-        knownChecks(instanceKey(service, id), this.#state.service(service)!, instance),
+        knownChecks(instanceKey({ service, id }), this.#state.service(service)!, instance),
       )
       .filter(({ type }) => type !== "ttl");
     const hash = createHash("sha256");

@@ -1,5 +1,6 @@
 import { sleep } from "@dister/model";
 import { type Clock, isDisterError, type Logger, type NodeInfo, type Rng } from "@dister/types";
+import { CONFIG_DEFAULTS } from "@dister/types/schemas";
 import type { IdentityFile } from "../../cluster/identity/identity.ts";
 import { classifyError, retryUntilKnown } from "../../gateway/retry.ts";
 import type { AgentJoin, AssignedCheck } from "../../peers/agent-messages.ts";
@@ -20,7 +21,7 @@ const JOIN_HOLD_MS = 4_000;
 export interface AgentOptions {
   /** For a client node in a cluster with tokens. */
   readonly token?: string | undefined;
-  /** Time without contact after which its instances are critical and its sessions end; default: 15,000 ms. */
+  /** Time without contact after which its instances are critical and its sessions end; default: that of `Agent.leaseMs`. */
   readonly leaseMs?: number;
   /** Its service files; default: it leaves the instances of files as they are. */
   readonly folder?: {
@@ -125,7 +126,7 @@ export class Agent {
   }
 
   get #leaseMs(): number {
-    return this.#options.leaseMs ?? 15_000;
+    return this.#options.leaseMs ?? CONFIG_DEFAULTS.Agent.leaseMs;
   }
 
   #joinOnce(): Promise<string> {

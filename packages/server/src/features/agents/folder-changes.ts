@@ -1,9 +1,8 @@
 import { createHmac } from "node:crypto";
-import { CATALOG_META, NODES_SERVICE } from "@dister/model";
+import { CATALOG_META, instanceKey, NODES_SERVICE } from "@dister/model";
 import type { FileInstance, InstanceConfig, ServiceConfig } from "@dister/types";
 import * as z from "zod";
 import type { AgentInstances } from "../../peers/agent-messages.ts";
-import { instanceKey } from "../health/instances.ts";
 
 /** A difference between the service files and the cluster. */
 export type Change = {
@@ -24,7 +23,7 @@ const MarkSchema = z.object({
 type Mark = z.output<typeof MarkSchema>;
 
 export function keyOf({ name, node }: ServiceConfig): string {
-  return instanceKey(name, node[0]!.id);
+  return instanceKey({ service: name, id: node[0]!.id });
 }
 
 /** @param secret - keys the digests, which cover the passwords of checks. */
@@ -36,7 +35,7 @@ export function changesOf(
   const stored = new Map(
     marks.flatMap(({ service: name, id, mark: text }) => {
       const mark = parseMark(text);
-      return mark === undefined ? [] : [[instanceKey(name, id), { name, id, mark }] as const];
+      return mark === undefined ? [] : [[instanceKey({ service: name, id }), { name, id, mark }] as const];
     }),
   );
   const changes: Change[] = [];

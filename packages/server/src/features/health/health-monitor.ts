@@ -1,4 +1,4 @@
-import { isAgentDown, NODES_SERVICE, nodeNameOf, viewInstance } from "@dister/model";
+import { instanceKey, isAgentDown, NODES_SERVICE, nodeNameOf, viewInstance } from "@dister/model";
 import type { CoreStatus } from "@dister/raft";
 import {
   type CheckResults,
@@ -19,13 +19,14 @@ import {
   writtenAddress,
 } from "@dister/types";
 import type { ServiceReport } from "@dister/types/schemas";
+import { CONFIG_DEFAULTS } from "@dister/types/schemas";
 import type { LeaderGateway } from "../../gateway/leader-timers.ts";
 import type { PeerRequest } from "../../peers/peer-calls.ts";
 import type { Peers } from "../../peers/peers.ts";
 import type { LatenciesMs } from "../services/latency-cache.ts";
 import { CHECKER_DEFAULTS, Checker, type CheckerOptions } from "./checker.ts";
 import { HealthAggregator, REACHABLE_STATE_VERSION } from "./health-aggregator.ts";
-import { Instances, instanceKey, type KnownCheck } from "./instances.ts";
+import { Instances, type KnownCheck } from "./instances.ts";
 import { meanLatencyMs, type ObserverReport } from "./observer-reports.ts";
 import { isRanked, isSamePool, type ObserverPool, observersOf, poolOf } from "./observers.ts";
 import { ReportSender } from "./report-sender.ts";
@@ -46,7 +47,11 @@ export interface HealthOptions extends CheckerOptions {
   readonly dampingMs: number;
 }
 
-const HEALTH_DEFAULTS: HealthOptions = Object.freeze({ ...CHECKER_DEFAULTS, observers: 1, dampingMs: 5_000 });
+const HEALTH_DEFAULTS: HealthOptions = Object.freeze({
+  ...CHECKER_DEFAULTS,
+  observers: CONFIG_DEFAULTS.Checks.observers,
+  dampingMs: CONFIG_DEFAULTS.Checks.dampingMs,
+});
 
 export interface HealthParts {
   readonly self: NodeId;
@@ -170,7 +175,9 @@ export class HealthMonitor {
     const latenciesMs = new Map<string, number>();
     if (aggregator === null) return latenciesMs;
     for (const { id } of service.node) {
-      const known = this.#instances.get(instanceKey(service.name, id))?.checks.find(({ type }) => type !== "ttl");
+      const known = this.#instances
+        .get(instanceKey({ service: service.name, id }))
+        ?.checks.find(({ type }) => type !== "ttl");
       const latencyMs = known && meanLatencyMs(aggregator.votesOf(known));
       if (latencyMs !== undefined) latenciesMs.set(id, latencyMs);
     }
@@ -187,7 +194,7 @@ export class HealthMonitor {
       this.#parts.state.service(NODES_SERVICE)?.node.map((one) => [one.agent, nodeNameOf(one)]),
     );
     const checks = node.map((instance): InstanceChecks => {
-      const known = this.#instances.get(instanceKey(name, instance.id));
+      const known = this.#instances.get(instanceKey({ service: name, id: instance.id }));
       const { id, state, status, since } = viewInstance(instance);
       const results =
         known?.checks.map((check) =>
@@ -321,7 +328,7 @@ export class HealthMonitor {
     // The default id of an instance is its address.
     const byId = this.#parts.state.instance({ service: name, id: id ?? writtenAddress(host ?? "", port ?? null) });
     const found = id !== undefined || (byId && hasAddress(byId)) ? byId : service.node.find(hasAddress);
-    const checks = (found && this.#instances.get(instanceKey(name, found.id))?.checks) ?? [];
+    const checks = (found && this.#instances.get(instanceKey({ service: name, id: found.id }))?.checks) ?? [];
     const reported = checks.filter(({ type }) => type === "ttl");
     const named = reported.filter(({ definition }) => check === undefined || definition.id === check);
     if (named.length === 1) return named[0]!;

@@ -1,3 +1,4 @@
+import { instanceKey } from "@dister/model";
 import {
   type Check,
   type CheckState,
@@ -37,11 +38,6 @@ export function instanceKeyOf(checkKey: string): string {
   return end < 0 ? checkKey : checkKey.slice(0, end);
 }
 
-/** Unique key of an instance among all services: names of services contain no slash. */
-export function instanceKey(service: string, id: string): string {
-  return `${service}/${id}`;
-}
-
 /** All instances of all services by key. */
 export class Instances {
   readonly #clock: Pick<Clock, "nowMs" | "wallMs">;
@@ -57,7 +53,7 @@ export class Instances {
     this.#byKey = new Map();
     for (const service of services) {
       for (const instance of service.node) {
-        const known = before.get(instanceKey(service.name, instance.id));
+        const known = before.get(instanceKey({ service: service.name, id: instance.id }));
         this.#put(service, instance, known, this.#estimateChangeMs(instance));
       }
     }
@@ -79,7 +75,7 @@ export class Instances {
   update({ name, service, instances }: ServiceChange): Set<string> {
     const checkKeys = new Set<string>();
     for (const { id, instance } of instances) {
-      const key = instanceKey(name, id);
+      const key = instanceKey({ service: name, id });
       const before = this.#byKey.get(key);
       if (service === null || instance === null) this.#byKey.delete(key);
       else this.#put(service, instance, before, this.#clock.nowMs());
@@ -97,7 +93,7 @@ export class Instances {
     before: KnownInstance | undefined,
     changedMs: number,
   ): void {
-    const key = instanceKey(service.name, instance.id);
+    const key = instanceKey({ service: service.name, id: instance.id });
     const isUnchanged = before !== undefined && isSameChoice(before.instance, instance);
     // A redefined check has no result yet, whatever the previous one had.
     const isOther = before !== undefined && before.instance.definedIndex !== instance.definedIndex;

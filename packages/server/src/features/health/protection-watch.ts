@@ -1,7 +1,6 @@
-import { forgets, isForgotten, isProtectionOver, protectionOf } from "@dister/model";
+import { forgets, instanceKey, isForgotten, isProtectionOver, protectionOf } from "@dister/model";
 import type { Clock, Logger, Service, ServiceChange, Timer } from "@dister/types";
 import type { LeaderGateway } from "../../gateway/leader-timers.ts";
-import { instanceKey } from "./instances.ts";
 
 const CHECK_MS = 1_000;
 /** Sooner, because the term can be short. */
@@ -66,12 +65,14 @@ export class ProtectionWatch {
   async #check(): Promise<void> {
     const { gateway, logger, recheck } = this.#parts;
     for (const { name, node } of this.#protected.values()) {
-      for (const { id, retained } of node) if (retained) recheck(instanceKey(name, id));
+      for (const { id, retained } of node) if (retained) recheck(instanceKey({ service: name, id }));
     }
     for (const [name, service] of this.#forgetting) if (!forgets(service)) this.#forgetting.delete(name);
     const nowMs = gateway.logClock.nowMs();
     const forgotten = [...this.#forgetting.values()].flatMap((service) =>
-      service.node.filter((one) => isForgotten(one, service, nowMs)).map(({ id }) => instanceKey(service.name, id)),
+      service.node
+        .filter((one) => isForgotten(one, service, nowMs))
+        .map(({ id }) => instanceKey({ service: service.name, id })),
     );
     if (forgotten.length > 0) {
       logger.warn("removing instances that were critical for too long", {

@@ -1,4 +1,4 @@
-import { TurnScheduler } from "@dister/model";
+import { instanceKey, TurnScheduler } from "@dister/model";
 import { encodeCommand } from "@dister/store";
 import { ManualClock, SeededRng } from "@dister/testing";
 import {
@@ -12,7 +12,7 @@ import {
 import { afterEach, describe, expect, it } from "vitest";
 import { LogLines } from "../../../test/log-lines.ts";
 import { changeOf, serviceOf, withState } from "../../../test/service-of.ts";
-import { Instances, instanceKey } from "./instances.ts";
+import { Instances } from "./instances.ts";
 import { StatusPublisher, WRITE_INSTANCES } from "./status-publisher.ts";
 
 const DAMPING_MS = 5_000;
@@ -62,7 +62,7 @@ class Bench {
   }
 
   find(id: string, status: Status | null): void {
-    const key = instanceKey("web", id);
+    const key = instanceKey({ service: "web", id });
     this.found.set(key, status);
     this.publisher.schedule(key);
   }
@@ -251,8 +251,8 @@ describe("StatusPublisher", () => {
     bench.instances.update(changeOf(null, more));
     for (const id of all) bench.find(id, 1);
     for (const { id } of more.node) {
-      bench.found.set(instanceKey("more", id), 0);
-      bench.publisher.schedule(instanceKey("more", id));
+      bench.found.set(instanceKey({ service: "more", id }), 0);
+      bench.publisher.schedule(instanceKey({ service: "more", id }));
     }
     await bench.pass(1_000, 10);
     expect(Math.max(...bench.writes.map(({ length }) => length))).toBeLessThanOrEqual(WRITE_INSTANCES);
@@ -344,7 +344,7 @@ describe("StatusPublisher during an hour of random flapping, failed writes, lead
         if (rng.next() < 0.005) {
           bench.publisher.stop();
           bench.publisher = bench.publish();
-          for (const id of ids) bench.publisher.schedule(instanceKey("web", id));
+          for (const id of ids) bench.publisher.schedule(instanceKey({ service: "web", id }));
         }
         await bench.pass(200, 100);
       }
@@ -355,7 +355,7 @@ describe("StatusPublisher during an hour of random flapping, failed writes, lead
         const gaps = times.slice(1).map((atMs, nth) => atMs - times[nth]!);
         expect(times.length).toBeGreaterThan(1);
         expect(Math.min(...gaps)).toBeGreaterThanOrEqual(DAMPING_MS);
-        expect(bench.status(id)).toBe(bench.found.get(instanceKey("web", id)));
+        expect(bench.status(id)).toBe(bench.found.get(instanceKey({ service: "web", id })));
       }
     },
   );

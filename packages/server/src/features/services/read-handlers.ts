@@ -1,4 +1,4 @@
-import { isHealthy, viewInstance, viewService } from "@dister/model";
+import { isHealthy, mapLazily, viewInstance, viewService } from "@dister/model";
 import { LIMITS, type OperationInput, type Service, type ServiceInstance, type ServiceView } from "@dister/types";
 import type { Call, Handlers } from "../../dispatch/call.ts";
 import { type Lazy, LazyFields } from "../../dispatch/json-chunks.ts";
@@ -87,8 +87,4 @@ function lazyView(service: Service): Lazy<ServiceView> {
   if (service.node.length <= FEW_INSTANCES) return viewService(service);
   const retained = service.node.filter((instance) => instance.retained);
   return { ...viewService({ ...service, node: retained }), node: mapLazily(service.node, viewInstance) };
-}
-
-function* mapLazily<Item, Mapped>(items: readonly Item[], map: (item: Item) => Mapped): Generator<Mapped> {
-  for (const item of items) yield map(item);
 }

@@ -1,0 +1,17 @@
+import type { KvRecord } from "@dister/types";
+import { isRolloutKey } from "./rollout.ts";
+
+/** Keys with a lease and those of rollouts belong to a running process, and would become permanent by an import. */
+export function isExported({ key, lease }: Pick<KvRecord, "key" | "lease">): boolean {
+  return lease === undefined && !isRolloutKey(key);
+}
+
+/** Returns the line of a key in an export, with its line feed. */
+export function exportLine({
+  key,
+  value,
+  encoding,
+  flags,
+}: Pick<KvRecord, "key" | "value" | "encoding" | "flags">): string {
+  return `${JSON.stringify({ key, value, encoding, flags })}\n`;
+}

@@ -125,6 +125,12 @@ describe("a backup of three nodes", { timeout: 120_000 }, () => {
       code: 1,
       stderr: expect.stringContaining("still answers (node1 at 127.0.0.1:"),
     });
+    for (const other of [["--Secret=former"], ["--Secret=s3cret", "--Group=other", "--other-group"], []]) {
+      expect(await run("restore", from, "--SavePath=copy", ...other)).toMatchObject({
+        code: 1,
+        stderr: expect.stringContaining("still answers (possibly 127.0.0.1:"),
+      });
+    }
     expect(existsSync(join(cluster.folder, "copy"))).toBe(false);
     expect(await run(...restore, "--force")).toMatchObject({ code: 0 });
     expect((await api(cluster.url(0), "GET", "/node")).data).toHaveLength(1);

@@ -1,7 +1,17 @@
 import { hostname } from "node:os";
-import { parsePeerAddress } from "@dister/server";
+import { type HelloAddress, parsePeerAddress } from "@dister/server";
 import { STATE_VERSION } from "@dister/store";
-import { DisterError, hexIdOf, NO_LOGGER, type NodeInfo, RAFT_ROLE, ROLE, STATUS, writtenAddress } from "@dister/types";
+import {
+  DisterError,
+  hexIdOf,
+  isDisterError,
+  NO_LOGGER,
+  type NodeInfo,
+  RAFT_ROLE,
+  ROLE,
+  STATUS,
+  writtenAddress,
+} from "@dister/types";
 import type { BackupHead, Config } from "@dister/types/schemas";
 import { systemClock as clock, systemRng as rng } from "@dister/types/system";
 import { TcpPeers } from "@dister/wire";
@@ -14,7 +24,7 @@ const ANY_PORTS = { raft: 0, repl: 0, api: 0 };
 
 /**
  * Verifies that no member of a cluster answers at the `Peers` or at the addresses in a backup: a restore beside it would give its
- * users two clusters with different answers. A node that refuses the secret or the certificate is not found.
+ * users two clusters with different answers. A node that refuses the secret or the certificate counts, because it can be one.
  * @throws DisterError `DISTER_ERR_CONFLICT`.
  */
 export async function assertNoCluster(config: Config, head: BackupHead): Promise<void> {
@@ -29,16 +39,22 @@ export async function assertNoCluster(config: Config, head: BackupHead): Promise
     components: { clock, rng, logger: NO_LOGGER },
     options: { host: "127.0.0.1", ports: ANY_PORTS, ...peerCredentials(config, tls), self: () => info },
   });
-  const answers = await Promise.all(
-    addresses.map((one) => peers.hello(one, { timeoutMs: HELLO_MS }).catch(() => undefined)),
-  );
+  const answers = await Promise.all(addresses.map((address) => memberAt(peers, address)));
   await peers.close();
-  const running = new Set(
-    answers.flatMap((one) => (one?.cluster ? [`${one.name} at ${writtenAddress(one.ip, one.ports.raft)}`] : [])),
-  );
+  const running = new Set(answers.filter((answer) => answer !== undefined));
   if (running.size === 0) return;
   const reason = `the old cluster still answers (${[...running].join(", ")}): stop its members, or use --force to create a second one`;
   throw new DisterError("DISTER_ERR_CONFLICT", { reason }, { message: reason });
+}
+
+async function memberAt(peers: TcpPeers, address: HelloAddress): Promise<string | undefined> {
+  try {
+    const { cluster, name, ip, ports } = await peers.hello(address, { timeoutMs: HELLO_MS });
+    return cluster === "" ? undefined : `${name} at ${writtenAddress(ip, ports.raft)}`;
+  } catch (error) {
+    if (!isDisterError(error, "DISTER_ERR_HANDSHAKE")) return undefined;
+    return `possibly ${writtenAddress(address.host, address.raftPort)}, which refuses this group, secret, or certificate`;
+  }
 }
 
 /** A client node, because a cluster would make a server its member. */

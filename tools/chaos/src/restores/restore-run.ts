@@ -40,7 +40,9 @@ export async function runRestores(options: RestoreRunOptions): Promise<string[]>
       if (isRecovery) await first.end("SIGKILL");
       await clients.mark(`round${round}`);
       await sleep(systemClock, chance.magnitude(200, 2_000));
-      await replaceCluster(cluster, first, isRecovery ? ["recover", "--yes"] : ["restore", "--from", backup]);
+      // With --force, because the proxy of a dead node still accepts connections.
+      const command = isRecovery ? ["recover", "--yes"] : ["restore", "--from", backup, "--force"];
+      await replaceCluster(cluster, first, command);
       await clients.verifyWatchers();
       await clients.mark(`after${round}`);
       const counts = [...clients.counts].map(([kind, number]) => `${kind} ${number}`).join(", ");

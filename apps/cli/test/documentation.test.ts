@@ -1,8 +1,13 @@
-import { readFileSync } from "node:fs";
+import { globSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import type { Command } from "commander";
 import { expect, test } from "vitest";
 import { EXIT } from "../src/index.ts";
 import { buildProgram } from "../src/program.ts";
 import { noSession } from "./no-session.ts";
+
+const ROOT = join(import.meta.dirname, "../../..");
+const read = (path: string): string => readFileSync(join(ROOT, path), "utf8");
 
 const program = buildProgram(noSession, () => {});
 const commands = program.commands.flatMap((command) =>
@@ -11,18 +16,43 @@ const commands = program.commands.flatMap((command) =>
     : command.commands.map((one) => `${command.name()} ${one.name()}`),
 );
 const all = [program, ...program.commands, ...program.commands.flatMap((command) => command.commands)];
-const options = all.flatMap((command) => command.options.map(({ long }) => long!));
+const optionsOf = (command: Command): string[] => command.options.map(({ long }) => long!);
 
-test.each(["../README.md", "../../../docs/reference/cli.md"])(
-  "%s lists every command, option, and exit code",
-  (path) => {
-    const text = readFileSync(new URL(path, import.meta.url), "utf8");
-    expect(commands).toContain("kv get");
-    const missing = [
-      ...commands.filter((name) => !new RegExp(`\`${name.replace("?", "\\?")}[ \`]`).test(text)),
-      ...options.filter((option) => option !== "--version" && !text.includes(option)),
-      ...Object.values(EXIT).filter((code) => !text.includes(`\n| ${code} | `)),
-    ];
-    expect(missing).toEqual([]);
-  },
-);
+test("the reference lists every command, option, and exit code", () => {
+  const text = read("docs/reference/cli.md");
+  expect(commands).toContain("kv get");
+  const missing = [
+    ...commands.filter((name) => !new RegExp(`\`${name.replace("?", "\\?")}[ \`]`).test(text)),
+    ...all.flatMap(optionsOf).filter((option) => option !== "--version" && !text.includes(option)),
+    ...Object.values(EXIT).filter((code) => !text.includes(`\n| ${code} | `)),
+  ];
+  expect(missing).toEqual([]);
+});
+
+/** Flags with capitals, and `--cfg`, are those of the daemon. */
+function isCommandLine(line: string): boolean {
+  const words = line.split(" -- ")[0]!.split(/ +/);
+  const below = (parent: Command, word?: string) =>
+    parent.commands.find((one) => [one.name(), ...one.aliases()].includes(word ?? ""));
+  const first = below(program, words[0]);
+  if (first === undefined) return false;
+  const second = below(first, words[1]);
+  // These groups also take a name in place of a command.
+  const isShort = ["lock", "rollout"].includes(first.name());
+  if (second === undefined && first.commands.length > 0 && words.length > 1 && !isShort) return false;
+  const known = [program, first, ...(second === undefined ? first.commands : [second])].flatMap(optionsOf);
+  return words.every((word) => !/^--[a-z]/.test(word) || [...known, "--cfg"].includes(word.split("=")[0]!));
+}
+
+test("every command line in a guide has a command and options that exist", () => {
+  const pages = globSync(["README.md", "docs/{guides,reference}/*.md"], { cwd: ROOT });
+  const lines = pages.flatMap((page) => {
+    const code = read(page).match(/```sh\n.*?```|`dister [^`\n]+`/gs) ?? [];
+    return [...code.join("\n").matchAll(/(?:^|`|npx |[|&] )dister ([a-z][^`|&#;>()\\\n]*)/gm)].map(([, line]) =>
+      line!.trim(),
+    );
+  });
+  expect(lines).toContain("kv history shop/env");
+  expect(["kv lsit", "kv get a --yes", "stats"].filter(isCommandLine)).toEqual([]);
+  expect(lines.filter((line) => !isCommandLine(line))).toEqual([]);
+});

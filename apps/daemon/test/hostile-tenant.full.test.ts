@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import { LIMITS } from "@dister/types";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { until } from "./daemons.ts";
 import { ACCOUNT_ATTACKS } from "./hostile-tenant/account-attacks.ts";
 import { type Attacks, type AttacksByLimit, TestedElsewhere } from "./hostile-tenant/attack.ts";
 import { AttackedCluster } from "./hostile-tenant/attacked-cluster.ts";
@@ -31,7 +32,7 @@ const ATTACKS: AttacksByLimit = {
 /** With the default of `Election.timeoutMs`, a longer pause of the leader can cause an election. */
 const PAUSE_MS_MAX = 1_000;
 
-/** The cache of the log keeps 16 MiB of their entries, and the nodes have compiled more code. */
+/** The nodes have compiled more code, their tables have grown, and they retain the request ids of the second team. */
 const GROWTH_MIB_MAX = 40;
 
 const limits = Object.entries<Attacks>(ATTACKS);
@@ -53,10 +54,12 @@ describe("a second team is not disturbed by an attack on", { timeout: 400_000 },
 
   async function start(): Promise<void> {
     cluster = await AttackedCluster.start();
-    await cluster.teamRound();
+    await cluster.displaceWrites();
     expect(cluster.takeFailures()).toEqual([]);
     term = await cluster.term();
     heapsMiB = await cluster.heapsMiB();
+    // The start of a node is no part of an attack.
+    await cluster.takePauseMs();
   }
   beforeAll(start);
   afterAll(() => cluster.close());
@@ -78,17 +81,25 @@ describe("a second team is not disturbed by an attack on", { timeout: 400_000 },
         await cluster.teamRound();
         await cluster.dismissAttackers();
         const failures = cluster.takeFailures();
-        const measurements = await cluster.measure();
+        const pauseMs = await cluster.takePauseMs();
         expect.soft(failures).toEqual([]);
         expect.soft(await cluster.term()).toBe(term);
-        expect.soft(Math.max(...measurements.map(({ pauseMsMax }) => pauseMsMax))).toBeLessThan(PAUSE_MS_MAX);
+        expect.soft(pauseMs).toBeLessThan(PAUSE_MS_MAX);
         if (outcome !== undefined) throw outcome;
       });
     }
   }
 
   test("all of them, after which the memory of the nodes has come back", async () => {
-    const growthMiB = (await cluster.heapsMiB()).map((heapMiB, at) => heapMiB - heapsMiB[at]!);
-    expect(Math.max(...growthMiB)).toBeLessThan(GROWTH_MIB_MAX);
+    await cluster.displaceWrites();
+    let growthMiB: number[] = [];
+    // A checkpoint retains the state and the history of its start until it ends.
+    await until(
+      async () => {
+        growthMiB = (await cluster.heapsMiB()).map((heapMiB, at) => heapMiB - heapsMiB[at]!);
+        return Math.max(...growthMiB) < GROWTH_MIB_MAX;
+      },
+      () => `the servers and the client node have grown by ${growthMiB.join(", ")} MiB`,
+    );
   });
 });

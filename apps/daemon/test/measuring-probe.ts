@@ -1,4 +1,4 @@
-// Loaded into a node by tests: on SIGUSR2, collects garbage and prints a `Measurement`.
+// Loaded into a node by tests: prints a `Measurement` on SIGUSR2, and its longest pause on SIGWINCH.
 import { readFileSync } from "node:fs";
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
@@ -25,22 +25,29 @@ function tick(): void {
   tickMs = nowMs;
 }
 
-function report(): void {
+function print(result: Measurement | number): void {
+  process.stdout.write(`measured ${JSON.stringify(result)}\n`);
+}
+
+function reportPause(): void {
   tick();
+  print(Math.round(pauseMsMax));
+  pauseMsMax = 0;
+}
+
+function reportMemory(): void {
+  tick();
+  collect();
+  // Another thread frees the buffers that a collection has found. They count until it is done, which the next one waits for.
   collect();
   const { heapUsed, external } = process.memoryUsage();
   // In KiB. `process.resourceUsage()` would include the memory of the process that started this one.
   const residentKiB = Number(/VmHWM:\s+(\d+)/.exec(readFileSync("/proc/self/status", "utf8"))![1]);
-  const measurement: Measurement = {
-    heapMiB: Math.round((heapUsed + external) / MIB),
-    residentMiBMax: Math.round(residentKiB / 1024),
-    pauseMsMax: Math.round(pauseMsMax),
-  };
-  process.stdout.write(`measured ${JSON.stringify(measurement)}\n`);
-  [tickMs, pauseMsMax] = [cpuMs(), 0];
+  print({ heapMiB: Math.round((heapUsed + external) / MIB), residentMiBMax: Math.round(residentKiB / 1024) });
+  tickMs = cpuMs();
 }
 
 if (isMainThread) {
   setInterval(tick, TICK_MS).unref();
-  process.on("SIGUSR2", report);
+  process.on("SIGUSR2", reportMemory).on("SIGWINCH", reportPause);
 }

@@ -5,8 +5,8 @@ import { join } from "node:path";
 import { LIMITS } from "@dister/types";
 import { reservePorts } from "../../src/testing/ports.ts";
 import { DaemonCluster, until } from "../daemons.ts";
-import { hasEnded, type Measurement, measure, measuredEnv } from "../measurements.ts";
-import { pairs, type Target } from "./attack.ts";
+import { hasEnded, measure, measuredEnv, takePauseMs } from "../measurements.ts";
+import { pairs, sendAll, type Target } from "./attack.ts";
 import { Attacker, get, type Ports, post, remove } from "./attacker.ts";
 import type { TeamOrder, TeamReport } from "./second-team.ts";
 
@@ -23,6 +23,8 @@ const WRITING = [...READING, "kv:write", "service:write"];
 
 /** What a watch of the cache holds of a server: two calls and a follower. */
 const WATCH_BYTES = 18 * 1024;
+/** More entries than the cache of the log keeps. */
+const LOG_CACHE_ENTRIES = 1_100;
 
 /** Three servers and a client node with small heaps and with tokens, and a second team that uses all of them. */
 export class AttackedCluster implements Target {
@@ -91,12 +93,12 @@ export class AttackedCluster implements Target {
     for (const attacker of [this.stranger, this.impostor, this.reader, this.writer]) attacker.leave();
     // Their last calls can still be under way.
     const accounts = ["shop", "ro", "anonymous"].map((name) => `dister_account_used{caller="${name}"`);
-    // The cache of the client node keeps their watches, and one of the second team.
-    const cachedBytes = async () => Math.max(0, (await this.metric("dister_client_cache_watches")) - 1) * WATCH_BYTES;
-    await until(
-      async () => (await this.metric(...accounts)) <= (await cachedBytes()),
-      () => "the accounts of the attackers are not empty",
-    );
+    const areEmpty = async (): Promise<boolean> => {
+      const series = await this.#timeSeries();
+      // The cache of the client node keeps their watches, and one of the second team.
+      return sumOf(series, accounts) <= Math.max(0, sumOf(series, ["dister_client_cache_watches"]) - 1) * WATCH_BYTES;
+    };
+    await until(areEmpty, () => "the accounts of the attackers are not empty");
     await this.admin.must(remove("/owner", { name: "shop" }));
   }
 
@@ -112,16 +114,16 @@ export class AttackedCluster implements Target {
     return failures;
   }
 
-  readonly metric = async (...selectors: string[]): Promise<number> => {
+  readonly metric = async (selector: string): Promise<number> => sumOf(await this.#timeSeries(), [selector]);
+
+  /** The lines of the metrics of all nodes. */
+  async #timeSeries(): Promise<string[]> {
     const headers = { authorization: `Bearer ${this.admin.token}` };
     const pages = this.#daemons.running.map(async (at) =>
       (await fetch(`${this.#daemons.url(at)}/metrics`, { headers })).text(),
     );
-    const lines = (await Promise.all(pages)).flatMap((page) => page.split("\n"));
-    return lines
-      .filter((line) => selectors.some((one) => line.startsWith(one)))
-      .reduce((sum, line) => sum + Number(line.split(" ").at(-1)), 0);
-  };
+    return (await Promise.all(pages)).flatMap((page) => page.split("\n"));
+  }
 
   readonly logOfLeader = (name: string): string => {
     const leader = this.#daemons.slots.find(({ ports }) => ports.api === this.admin.ports.HTTP)!;
@@ -132,17 +134,23 @@ export class AttackedCluster implements Target {
     return (await this.admin.must<{ raft: { term: number } }>(get("/cluster/status"))).raft.term;
   }
 
-  /** Of each node. @throws Error if one has ended. */
-  measure(): Promise<Measurement[]> {
-    return Promise.all(this.#daemons.slots.map(({ daemon }) => measure(daemon!)));
+  /** Returns the longest pause of any node since the last call. @throws Error if one has ended. */
+  async takePauseMs(): Promise<number> {
+    return Math.max(...(await Promise.all(this.#daemons.slots.map(({ daemon }) => takePauseMs(daemon!)))));
   }
 
-  /** Returns the live memory of each node, without the changes of attackers that its history retains. */
-  async heapsMiB(): Promise<number[]> {
+  /** Fills the history and the cache of the log, which retain the newest writes, with the same small ones each time. */
+  async displaceWrites(): Promise<void> {
     await this.writer.must(post("/kv", pairs(LIMITS.changesRetainedMax)));
+    await sendAll(() => this.writer.send(post("/kv", pairs(1)), "WebSocket"), { count: LOG_CACHE_ENTRIES });
     await this.dismissAttackers();
+    // It writes at every node, so all have applied the above.
     await this.teamRound();
-    return (await this.measure()).map(({ heapMiB }) => heapMiB);
+  }
+
+  /** Returns the live memory of each node. */
+  heapsMiB(): Promise<number[]> {
+    return Promise.all(this.#daemons.slots.map(async ({ daemon }) => (await measure(daemon!)).heapMiB));
   }
 
   async close(): Promise<void> {
@@ -150,6 +158,12 @@ export class AttackedCluster implements Target {
     this.#team.kill("SIGKILL");
     await this.#daemons.close();
   }
+}
+
+function sumOf(series: readonly string[], selectors: readonly string[]): number {
+  return series
+    .filter((line) => selectors.some((one) => line.startsWith(one)))
+    .reduce((sum, line) => sum + Number(line.split(" ").at(-1)), 0);
 }
 
 /** @returns the callers of attacks, and the token of the second team. */

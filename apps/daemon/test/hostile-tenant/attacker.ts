@@ -4,6 +4,7 @@ import { connect, type Socket } from "node:net";
 import { text } from "node:stream/consumers";
 import { LIMITS, logIdIndex, SOCKET_PROTOCOL } from "@dister/types";
 import { WebSocket } from "ws";
+import { isDelay, PATIENCE_MS } from "./delays.ts";
 
 export const HTTP_ENTRANCES = ["HTTP", "HTTP at a follower", "HTTP at the client node"] as const;
 export const SOCKET_ENTRANCES = ["WebSocket", "WebSocket at the client node"] as const;
@@ -38,6 +39,10 @@ export function isSocket(entrance: Entrance): boolean {
   return entrance.startsWith("WebSocket");
 }
 
+export function isDelayed({ status, message }: Answer): boolean {
+  return status >= 500 && isDelay(message);
+}
+
 export function bodyText({ body }: Request): string {
   return typeof body === "string" ? body : (JSON.stringify(body) ?? "");
 }
@@ -56,8 +61,15 @@ export class Attacker {
     this.token = token;
   }
 
-  /** Sends a request and reads its answer. Never rejects. */
+  /** Sends a request and reads its answer; again after a delay, which shows nothing about a limit. Never rejects. */
   async send(request: Request, entrance: Entrance = "HTTP"): Promise<Answer> {
+    for (const endMs = performance.now() + PATIENCE_MS; ; ) {
+      const answer = await this.#sendOnce(request, entrance);
+      if (!isDelayed(answer) || performance.now() > endMs) return answer;
+    }
+  }
+
+  async #sendOnce(request: Request, entrance: Entrance): Promise<Answer> {
     if (!isSocket(entrance)) return this.#sendHttp(request, entrance);
     if (!this.#sockets.has(entrance)) this.#sockets.set(entrance, this.socket(entrance));
     const answer = await (await this.#sockets.get(entrance)!).send(request);

@@ -34,8 +34,10 @@ export const LEASE_ATTACKS = {
   leasesPerWriteMax: {
     "the end of the most leases, each with instances of one large service": async (target) => {
       const { writer } = target;
-      const leases = await Promise.all(times(LIMITS.leasesPerWriteMax / 20, () => newLease(writer)));
-      while (leases.length < LIMITS.leasesPerWriteMax) leases.push(await newLease(writer));
+      const leases: number[] = [];
+      while (leases.length < LIMITS.leasesPerWriteMax) {
+        leases.push(...(await Promise.all(times(LIMITS.leasesPerWriteMax / 20, () => newLease(writer)))));
+      }
       await writer.must(register(instances(LIMITS.serviceNodesMax, (at) => ({ lease: leases[at] }))));
       expect(await writer.must(remove("/lease", leases))).toMatchObject({ changed: leases.length });
       expectRefusal(await writer.send(remove("/lease", [...leases, 1])), {

@@ -4,7 +4,8 @@ import { once } from "node:events";
 import { type IncomingMessage, request } from "node:http";
 import { text } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
-import { type Client, connect, type WatchEvent } from "@dister/client";
+import { type Client, connect, type Lock, type WatchEvent } from "@dister/client";
+import { despiteDelays, PATIENCE_MS } from "./delays.ts";
 
 export interface TeamOrder {
   readonly token: string;
@@ -22,33 +23,35 @@ interface TeamNode {
 /** The reply to any message, after a complete round at every node: what went wrong since the last one. */
 export type TeamReport = readonly string[];
 
-const REST_MS = 250;
-const TIMEOUT_MS = 30_000;
+/** Between rounds that no attack waits for. A round at all nodes takes about 0.2 s of CPU time. */
+const REST_MS = 1_500;
 
 const { token, nodes } = JSON.parse(process.argv[2]!) as TeamOrder;
 const failures: string[] = [];
-const optionsOf = ({ url }: TeamNode) => ({ urls: url, token, retries: 0, timeoutMs: TIMEOUT_MS });
+const optionsOf = ({ url }: TeamNode) => ({ urls: url, token, retries: 0, timeoutMs: PATIENCE_MS });
 
 function assertEqual(got: unknown, expected: unknown): void {
   if (got !== expected) throw new Error(`got ${String(got)}, expected ${String(expected)}`);
 }
 
 /** Sends a request on a new connection. */
-async function send(url: string, body?: object): Promise<void> {
-  const headers = url.endsWith("/health/live") ? {} : { authorization: `Bearer ${token}` };
-  const options = { method: body ? "PUT" : "GET", agent: false, headers, signal: AbortSignal.timeout(TIMEOUT_MS) };
+async function send(url: string, body?: object, method = body ? "PUT" : "GET"): Promise<void> {
+  const headers = url.endsWith("/health/live")
+    ? {}
+    : { authorization: `Bearer ${token}`, "content-type": "application/json" };
+  const options = { method, agent: false, headers, signal: AbortSignal.timeout(PATIENCE_MS) };
   const [response] = (await once(request(url, options).end(JSON.stringify(body)), "response")) as [IncomingMessage];
   const reply = await text(response);
   if (response.statusCode !== 200) throw new Error(`${response.statusCode} ${reply}`);
 }
 
 /** What the team does at one node in each round, by name. */
-function stepsAt(node: TeamNode, fence: string): Record<string, (round: string) => Promise<unknown>> {
+function stepsAt(node: TeamNode, { fence, id }: Lock): Record<string, (round: string) => Promise<unknown>> {
   const [http, socket] = [connect({ ...optionsOf(node), transport: "http" }), connect(optionsOf(node))];
   const key = `bank/${node.name}`;
   let events: AsyncGenerator<WatchEvent, void> | undefined;
   const consul = `http://127.0.0.1:${node.consulPort}/v1`;
-  const resolver = new Resolver({ timeout: TIMEOUT_MS, tries: 1 });
+  const resolver = new Resolver({ timeout: PATIENCE_MS, tries: 1 });
   if (node.dnsPort !== undefined) resolver.setServers([`127.0.0.1:${node.dnsPort}`]);
   const withNewSocket = async <T>(use: (client: Client) => Promise<T>): Promise<T> => {
     await using client = connect(optionsOf(node));
@@ -56,6 +59,7 @@ function stepsAt(node: TeamNode, fence: string): Record<string, (round: string) 
   };
   return {
     "write under the lock": (round) => http.kv.set(key, round, { fence }),
+    renewal: () => send(`${node.url}/lease/renew`, [id], "POST"),
     "read over a WebSocket": async (round) => assertEqual(await socket.kv.get(key), round),
     watch: async (round) => {
       const watch = events ?? socket.watch({ key });
@@ -81,24 +85,9 @@ function stepsAt(node: TeamNode, fence: string): Record<string, (round: string) 
   };
 }
 
-/** The errors of the time limits of the client and of nodes, which are seconds: a busy machine exceeds them without an attack. */
-const DELAY = /no reply for \d+ ms|took longer than|outcome of request .* is unknown|the write may still be applied/;
-
-/** A step has all of its time limit, but no refusal. */
-async function despiteDelays(step: () => Promise<unknown>): Promise<unknown> {
-  for (const endMs = performance.now() + TIMEOUT_MS; ; ) {
-    try {
-      return await step();
-    } catch (error) {
-      const isDelay = [error, (error as Error).cause].some((one) => DELAY.test(String(one)));
-      if (!isDelay || performance.now() > endMs) throw error;
-    }
-  }
-}
-
 /** Runs rounds at a node for ever. @returns a function that waits for a round that starts after its call. */
-function work(node: TeamNode, fence: string): () => Promise<void> {
-  const steps = Object.entries(stepsAt(node, fence));
+function work(node: TeamNode, lock: Lock): () => Promise<void> {
+  const steps = Object.entries(stepsAt(node, lock));
   let [next, wake] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
   void (async () => {
     for (let round = 0; ; round++) {
@@ -127,11 +116,12 @@ const first = connect(optionsOf(nodes[0]!));
 await first.kv.set("bank/rate", "old");
 await first.kv.set("bank/rate", "new");
 await first.services.register({ name: "bank-web", instances: [{ host: "127.0.0.1", port: 80, checks: [] }] });
-const lock = await first.lock("bank/leader");
+// A renewal has as much time as any other step.
+const lock = await first.lock("bank/leader", { ttlMs: 2 * PATIENCE_MS });
 lock.signal.addEventListener("abort", () => failures.push(`the lock is lost: ${String(lock.signal.reason)}`));
 for (const node of nodes)
   await connect({ urls: node.url, token }).services.get("bank-web", { consistency: "linearizable" });
-const nextRounds = nodes.map((node) => work(node, lock.fence));
+const nextRounds = nodes.map((node) => work(node, lock));
 
 process.on("message", () => {
   void Promise.all(nextRounds.map((nextRound) => nextRound())).then(() => {

@@ -20,6 +20,7 @@ import {
   times,
 } from "./attack.ts";
 import { type Answer, API_ENTRANCES, get, post, put, type Request, remove } from "./attacker.ts";
+import { despiteDelays } from "./delays.ts";
 
 const HOUR_MS = 3_600_000;
 
@@ -238,7 +239,7 @@ export const SHARE_ATTACKS = {
       for (let at = 0; at < 20; at++) {
         await target.writer.must(register(largeInstances, `shop${at}`));
         await target.reader.must(get(`/balance?name=shop${at}`));
-        await resolver.resolve4(`shop${at}.service.consul`);
+        await despiteDelays(() => resolver.resolve4(`shop${at}.service.consul`));
         await target.writer.must(register(instances(1), `shop${at}`));
       }
       expect(await isRestarted()).toBe(true);

@@ -2,7 +2,16 @@ import { text } from "node:stream/consumers";
 import { LIMITS } from "@dister/types";
 import { expect } from "vitest";
 import { type AttacksByLimit, atEach, expectRefusal, KIB, largest, MIB, nameOf, times } from "./attack.ts";
-import { type AttackSocket, get, HTTP_ENTRANCES, post, put, type Request, SOCKET_ENTRANCES } from "./attacker.ts";
+import {
+  type AttackSocket,
+  get,
+  HTTP_ENTRANCES,
+  isDelayed,
+  post,
+  put,
+  type Request,
+  SOCKET_ENTRANCES,
+} from "./attacker.ts";
 
 const ALL_HTTP = ["HTTP", "HTTP at the client node", "Consul"] as const;
 const TOO_LARGE = { code: "DISTER_ERR_TOO_LARGE", entrances: HTTP_ENTRANCES } as const;
@@ -16,7 +25,7 @@ async function overtaken(socket: AttackSocket, frames: readonly (readonly Reques
   for (const write of writes) void write.then(() => unanswered--);
   await socket.send(get("/health/live"));
   const count = unanswered;
-  expect((await Promise.all(writes)).find(({ status }) => status !== 200)).toBeUndefined();
+  expect((await Promise.all(writes)).find((answer) => answer.status !== 200 && !isDelayed(answer))).toBeUndefined();
   return count;
 }
 

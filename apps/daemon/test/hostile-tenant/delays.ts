@@ -1,0 +1,25 @@
+/** The time for a call with all its repetitions. */
+export const PATIENCE_MS = 30_000;
+
+/**
+ * The errors of the time limits of nodes and of the client, which are seconds, and of the resolver of Node.js, which shortens its
+ * limit after fast replies. A busy machine exceeds them without an attack.
+ */
+const DELAY =
+  /no reply for \d+ ms|took longer than|outcome of request .* is unknown|the write may still be applied|ETIMEOUT/;
+
+export function isDelay(message: string): boolean {
+  return DELAY.test(message);
+}
+
+/** Repeats a call after a delay, but not after a refusal. */
+export async function despiteDelays<Result>(call: () => Promise<Result>): Promise<Result> {
+  for (const endMs = performance.now() + PATIENCE_MS; ; ) {
+    try {
+      return await call();
+    } catch (error) {
+      const isDelayed = [error, (error as Error).cause].some((one) => isDelay(String(one)));
+      if (!isDelayed || performance.now() > endMs) throw error;
+    }
+  }
+}

@@ -1,33 +1,33 @@
 // Runs a cluster of three nodes on this machine: `npm start`. With `--demo`: `npm run demo`.
 import { copyFileSync, existsSync, rmSync } from "node:fs";
 import { resolve } from "node:path";
-import { run, toolEnvironment } from "./toolchain.mjs";
+import { install, nodeEnvironment, run } from "./toolchain.mjs";
 
 /** Where pnpm records that all dependencies are installed. Without it, the next `pnpm run` installs them. */
 const INSTALLED = "node_modules/.pnpm-workspace-state-v1.json";
 
+const BUNDLERS = [
+  "tools/ci/src/bundle-programs.ts",
+  "tools/ci/src/bundle-libraries.ts",
+  "apps/console/src/build-page.ts",
+];
+
 /** Runs one step after the other, until one fails. */
 async function start() {
-  console.log("preparing Node.js and pnpm");
-  const env = {
-    ...toolEnvironment(),
-    NODE_PATH: resolve("node_modules/.pnpm/node_modules"), // every package, also those that only tests depend on
-  };
-  console.log("installing dependencies");
+  console.log("installing Node.js, if necessary, and dependencies");
   const isComplete = existsSync(INSTALLED);
   const nodesOnly = isComplete ? [] : ["--prod", "--filter=dister...", "--filter=@dister/examples"];
-  const code = await run("pnpm", ["install", "--frozen-lockfile", "--reporter=silent", ...nodesOnly], env);
+  const installing = install(["--frozen-lockfile", "--reporter=silent", ...nodesOnly]);
+  const env = {
+    ...nodeEnvironment(),
+    NODE_PATH: resolve("node_modules/.pnpm/node_modules"), // every package, also those that only tests depend on
+  };
+  const code = await installing;
   if (code !== 0) return code;
   if (!isComplete) rmSync(INSTALLED, { force: true });
   console.log("bundling the programs, the client, and the console");
-  for (const script of [
-    "tools/ci/src/bundle-programs.ts",
-    "tools/ci/src/bundle-libraries.ts",
-    "apps/console/src/build-page.ts",
-  ]) {
-    const code = await run("node", [script], env);
-    if (code !== 0) return code;
-  }
+  const codes = await Promise.all(BUNDLERS.map((script) => run("node", [script], env)));
+  if (codes.some(Boolean)) return codes.find(Boolean);
   // There the commands of the packages look for what `pnpm build` makes.
   for (const app of ["apps/cli", "apps/daemon"]) copyFileSync(`${app}/dist/bundled.js`, `${app}/dist/main.js`);
   if (process.argv[2] === "--demo") return run("node", ["examples/demo/demo.mjs"], env);

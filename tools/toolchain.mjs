@@ -4,6 +4,10 @@ import { spawn, spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 
 const NODE_VERSION = "24.21.0";
+const { devEngines } = JSON.parse(readFileSync(new URL("../package.json", import.meta.url), "utf8"));
+const PNPM = `pnpm@${devEngines.packageManager.version}`;
+/** The versions are exact, so the registry is asked nothing else. */
+const NPX_FLAGS = ["--yes", "--prefer-offline", "--no-audit", "--no-update-notifier"];
 const shell = process.platform === "win32";
 
 /** True for the versions of Node.js that everything here runs on. */
@@ -12,27 +16,40 @@ export function fits(version) {
   return (major === 22 && minor >= 19) || (major === 24 && minor >= 11) || major >= 26;
 }
 
+/** The environment in which `node` is the right one. */
+export function nodeEnvironment() {
+  if (fits(process.versions.node)) return process.env;
+  if (process.platform !== "linux") {
+    console.error(`dister needs Node.js 22.19, 24.11 or 26 and newer; this is ${process.version}.`);
+    process.exit(1);
+  }
+  // A Node.js binary as an npm package, without an install script.
+  return withPackage(`node-linux-${process.arch}@${NODE_VERSION}`, process.env);
+}
+
 /** The environment in which `node` and `pnpm` are the right ones. */
 export function toolEnvironment() {
-  const env = { ...process.env, TURBO_TELEMETRY_DISABLED: "1" };
-  const { devEngines } = JSON.parse(readFileSync(new URL("../package.json", import.meta.url), "utf8"));
-  const extra = [];
-  if (!fits(process.versions.node)) {
-    if (process.platform !== "linux") {
-      console.error(`dister needs Node.js 22.19, 24.11 or 26 and newer; this is ${process.version}.`);
-      process.exit(1);
-    }
-    extra.push(`node-linux-${process.arch}@${NODE_VERSION}`); // a Node.js binary as an npm package, without an install script
-  }
+  const env = { ...nodeEnvironment(), TURBO_TELEMETRY_DISABLED: "1" };
+  return hasPnpm() ? env : withPackage(PNPM, env);
+}
+
+/** Runs `pnpm install` for the right Node.js, but with the present one: it need not wait for a download. */
+export function install(flags) {
+  const args = ["install", ...flags, ...(fits(process.versions.node) ? [] : [`--config.node-version=${NODE_VERSION}`])];
+  return hasPnpm() ? run("pnpm", args) : run("npx", [...NPX_FLAGS, `--package=${PNPM}`, "--", "pnpm", ...args]);
+}
+
+function hasPnpm() {
   const probe = spawnSync("pnpm", ["--version"], { shell, encoding: "utf8" });
-  if (probe.status !== 0 || Number.parseInt(probe.stdout, 10) < 10)
-    extra.push(`pnpm@${devEngines.packageManager.version}`);
-  if (extra.length === 0) return env;
-  // npx puts what it brings in front of the path: asked for that once, it need not stand between us and what runs.
-  const args = ["--yes", ...extra.map((name) => `--package=${name}`), "--", "node", "-p", "process.env.PATH"];
-  const asked = spawnSync("npx", args, { shell, encoding: "utf8", stdio: ["ignore", "pipe", "inherit"] });
+  return probe.status === 0 && Number.parseInt(probe.stdout, 10) >= 10;
+}
+
+/** npx puts what it brings in front of the path: asked for that once, it need not stand between us and what runs. */
+function withPackage(name, env) {
+  const args = [...NPX_FLAGS, `--package=${name}`, "--", "node", "-p", "process.env.PATH"];
+  const asked = spawnSync("npx", args, { shell, env, encoding: "utf8", stdio: ["ignore", "pipe", "inherit"] });
   if (asked.status !== 0) {
-    console.error(`npx could not bring ${extra.join(" and ")}.`);
+    console.error(`npx could not bring ${name}.`);
     process.exit(asked.status ?? 1);
   }
   return { ...env, PATH: asked.stdout.trim().split("\n").at(-1) };

@@ -39,7 +39,7 @@ export default async function bundlePrograms(): Promise<void> {
         absWorkingDir: ROOT,
         entryPoints: [from],
         outfile: to,
-        ...{ bundle: true, platform: "node", format: "esm", target: "node22", sourcemap: true },
+        ...{ bundle: true, platform: "node", format: "esm", target: "node22" },
         ...{ conditions: ["@dister/source"], mainFields: ["module", "main"] },
         plugins: [outside],
         // Packages in the older format ask for built-in modules with `require`.

@@ -194,7 +194,7 @@ const DnsSchema = z.strictObject({
     .min(512)
     .max(16_384)
     .default(LIMITS.dnsUdpBytesMax)
-    .describe("Largest reply over UDP. HAProxy needs 8192 for a service with more than ten instances."),
+    .describe("Largest reply over UDP. HAProxy needs 8192 for a service with more than eight instances."),
   plainWeights: z
     .boolean()
     .default(false)

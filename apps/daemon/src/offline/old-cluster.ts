@@ -53,7 +53,7 @@ async function memberAt(peers: TcpPeers, address: HelloAddress): Promise<string 
     return cluster === "" ? undefined : `${name} at ${writtenAddress(ip, ports.raft)}`;
   } catch (error) {
     if (!isDisterError(error, "DISTER_ERR_HANDSHAKE")) return undefined;
-    return `possibly ${writtenAddress(address.host, address.raftPort)}, which refuses this group, secret, or certificate`;
+    return `a node with other credentials at ${writtenAddress(address.host, address.raftPort)}`;
   }
 }
 

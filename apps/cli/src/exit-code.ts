@@ -1,4 +1,4 @@
-/** Exit codes of `dister`: a public interface, listed in the README. */
+/** Exit codes of `dister`: a public interface, listed in docs/reference/cli.md. */
 export const EXIT = Object.freeze({
   /** Success. */
   done: 0,

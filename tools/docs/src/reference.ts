@@ -113,13 +113,14 @@ function removeInherited({ project }: Context): void {
   for (const member of inherited) project.removeReflection(member);
 }
 
-/** Removes the sections that only repeat a signature. */
+/** Removes the sections that only repeat a signature, or name only internal types. */
 function withoutRepetitions(page: string): string {
   const isRepetition = (section: string): boolean => {
     const [heading, ...blocks] = section.trim().split("\n\n");
     const title = heading!.replace(/^#+ /, "");
     if (/^(Type )?Parameters$/.test(title)) return !section.includes("| Description |");
     if (title === "Returns") return blocks.length === 1;
+    if (title === "Extends") return !/\]\(#|Disposable|Error/.test(section);
     return ["Extended by", "Inherited from", "Overrides"].includes(title);
   };
   const sections = page.replaceAll("\n***\n", "").split(/^(?=#+ )/m);

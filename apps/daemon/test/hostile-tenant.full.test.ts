@@ -32,8 +32,8 @@ const ATTACKS: AttacksByLimit = {
 /** With the default of `Election.timeoutMs`, a longer pause of the leader can cause an election. */
 const PAUSE_MS_MAX = 1_000;
 
-/** The nodes have compiled more code, their tables have grown, and they retain the request ids of the second team. */
-const GROWTH_MIB_MAX = 40;
+/** About half of it is expected: compiled code, tables that have grown, and the request ids of the second team. */
+const GROWTH_MIB_MAX = 30;
 
 const limits = Object.entries<Attacks>(ATTACKS);
 

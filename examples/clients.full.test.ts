@@ -143,7 +143,7 @@ test("worker-pool.ts does each job once", async () => {
   expect(done.map((line) => line.replace(/^worker \d+: /, "")).sort()).toEqual(["first", "second"]);
 });
 
-test("leader-election.ts has a new leader after a crash", { timeout: 60_000 }, async () => {
+test("leader-election.ts has a new leader after a crash", async () => {
   const first = run("leader-election", ["a"]);
   await first.prints("a: a leads");
   const second = run("leader-election", ["b"]);
@@ -153,7 +153,7 @@ test("leader-election.ts has a new leader after a crash", { timeout: 60_000 }, a
   await expect.poll(() => client.kv.get("last-leader"), { timeout: 60_000 }).toBe("b");
 });
 
-test.skipIf(!isInstalled("chromium"))("page.html shows its key, and changes of it", { timeout: 60_000 }, async () => {
+test.skipIf(!isInstalled("chromium"))("page.html shows its key, and changes of it", async () => {
   await client.kv.set("greeting", "hello");
   const seen: string[] = [];
   const changed = Promise.withResolvers<void>();

@@ -159,7 +159,7 @@ describe.skipIf(!hasPromtool)("the relabelling of the guide, as promtool does it
     const headers = { "content-type": "application/json" };
     const reply = await fetch(url, { method: "POST", headers, body: JSON.stringify(services) });
     expect(await reply.json()).toMatchObject({ result: 1 });
-  }, 60_000);
+  });
   afterAll(() => node?.stop());
 
   /** What is scraped, as `scheme://address/path?target as instance`, of what relabelling keeps. */

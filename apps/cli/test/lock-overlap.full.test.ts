@@ -29,7 +29,7 @@ beforeAll(async () => {
 
 function lock(name: string, ...command: string[]): ChildProcess {
   const env = { ...process.env, DISTER_URL: url, NODE_OPTIONS: "--conditions=@dister/source" };
-  const args = [MAIN, "lock", name, "--ttl", "3s", "--", ...command];
+  const args = [MAIN, "lock", name, "--ttl", "8s", "--", ...command];
   return spawn(process.execPath, args, { env, cwd: folder, stdio: "ignore" });
 }
 

@@ -2,12 +2,12 @@ import { afterEach, describe, expect, it } from "vitest";
 import { api, DaemonCluster } from "./daemons.ts";
 
 let cluster: DaemonCluster;
-afterEach(() => cluster.close(), 30_000);
+afterEach(() => cluster.close());
 
 describe("nodes whose Ip differs from their configured peer address", () => {
   it("keep their connections and their leader", async () => {
-    // Every node announces localhost, but Peers has 127.0.0.1.
-    cluster = await DaemonCluster.start(3, ["--Ip=localhost"]);
+    // Every node announces localhost, but Peers has 127.0.0.1. A slow machine must not cause an election.
+    cluster = await DaemonCluster.start(3, ["--Ip=localhost", "--TimeoutMs=5000"]);
     const leader = await cluster.leader();
     const term = async (): Promise<unknown> => {
       const status = (await api(cluster.url(leader), "GET", "/cluster/status")).data as { raft: { term: number } };

@@ -6,7 +6,7 @@ import { afterEach, describe, expect, it, onTestFinished } from "vitest";
 import { api, DaemonCluster, startDaemon, until } from "./daemons.ts";
 
 let cluster: DaemonCluster;
-afterEach(() => cluster.close(), 30_000);
+afterEach(() => cluster.close());
 
 /** A service with one instance that is passing while the returned server listens. */
 async function liveService(): Promise<{ service: object; server: Server }> {

@@ -122,9 +122,7 @@ describe("a start with a temporary problem exits with 1 and a one-line error", (
   });
 });
 
-describe("a start on an unusable data folder exits with 65 and a one-line error", {
-  timeout: 60_000,
-}, () => {
+describe("a start on an unusable data folder exits with 65 and a one-line error", () => {
   it("for a data folder of another group", async () => {
     await (await started()).signal("SIGTERM");
     const ended = await refused(start("--Group=other"));

@@ -4,7 +4,7 @@ import { afterEach, describe, expect, it } from "vitest";
 import { type ApiAnswer, api, DaemonCluster, until } from "./daemons.ts";
 
 let cluster: DaemonCluster;
-afterEach(() => cluster.close(), 30_000);
+afterEach(() => cluster.close());
 
 interface Marked extends ApiAnswer {
   readonly stale?: true;

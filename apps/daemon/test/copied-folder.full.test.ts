@@ -5,11 +5,9 @@ import { reservePorts } from "../src/testing/ports.ts";
 import { api, DaemonCluster, startDaemon } from "./daemons.ts";
 
 let cluster: DaemonCluster;
-afterEach(() => cluster.close(), 30_000);
+afterEach(() => cluster.close());
 
-it("M9: a node on a copied data folder stops with an error that names the address of the original", {
-  timeout: 60_000,
-}, async () => {
+it("M9: a node on a copied data folder stops with an error that names the address of the original", async () => {
   cluster = await DaemonCluster.start(3);
   const original = cluster.slots[2]!;
   await cluster.kill(2, "SIGTERM");

@@ -42,9 +42,7 @@ async function metric(url: string, name: string): Promise<number> {
 }
 
 describe("a log file that is damaged while its node is stopped", () => {
-  it("is repaired by the leader without loss, and a copy of the damaged file remains", {
-    timeout: 60_000,
-  }, async () => {
+  it("is repaired by the leader without loss, and a copy of the damaged file remains", async () => {
     const three = await DaemonCluster.start(3);
     cluster = three;
     for (let key = 0; key < 20; key++) await api(three.url(0), "POST", "/kv", { [`k${key}`]: `value-${key}!` });
@@ -123,9 +121,7 @@ describe("an old copy of a data folder", () => {
 });
 
 describe("a state that differs from that of the other members", () => {
-  it("is detected although its checksums are right, and the node joins again as a new member", {
-    timeout: 60_000,
-  }, async () => {
+  it("is detected although its checksums are right, and the node joins again as a new member", async () => {
     const three = await DaemonCluster.start(3);
     cluster = three;
     const leader = await three.leader();

@@ -22,9 +22,7 @@ async function useOf(order: Omit<Parameters<typeof overwrite>[0], "folder">): Pr
 const FILES = { entriesPerFile: 10_000, fileBytesMax: 128 * KIB, preallocateBytes: 16 * KIB };
 const FIXED = 3 * (128 + 16 + 128) * KIB;
 
-test("S7: after many small overwrites, the log has little more than the retained entries", {
-  timeout: 60_000,
-}, async () => {
+test("S7: after many small overwrites, the log has little more than the retained entries", async () => {
   const compaction = { checkpointEntries: 100, keepEntries: 50 };
   const samples = await useOf({
     keys: 100,
@@ -45,9 +43,7 @@ test("S7: after many small overwrites, the log has little more than the retained
   }
 });
 
-test("S7: after few large overwrites, the log has little more than the retained bytes", {
-  timeout: 60_000,
-}, async () => {
+test("S7: after few large overwrites, the log has little more than the retained bytes", async () => {
   const compaction = { checkpointBytes: 2_048 * KIB, keepBytes: 1_024 * KIB };
   const log = { ...FILES, entriesPerFile: 200 };
   const samples = await useOf({ keys: 100, pairsPerEntry: 400, entries: 600, measureEvery: 40, log, compaction });

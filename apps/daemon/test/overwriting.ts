@@ -1,4 +1,4 @@
-import { existsSync, readdirSync, statSync } from "node:fs";
+import { readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { type LogTuning, NodeFileSystem, openLog } from "@dister/log";
 import { type CompactionOptions, RaftNode } from "@dister/raft";
@@ -95,7 +95,7 @@ function commandOf({ keys, pairsPerEntry }: OverwriteOptions, entry: number): Ui
 
 function diskUse(folder: string, database: string): Omit<DiskUsage, "writes"> {
   const files = readdirSync(join(folder, "log"));
-  const bytes = (path: string): number => (existsSync(path) ? statSync(path).size : 0);
+  const bytes = (path: string): number => statSync(path, { throwIfNoEntry: false })?.size ?? 0;
   return {
     log: files.reduce((sum, name) => sum + bytes(join(folder, "log", name)), 0),
     logFiles: files.length,

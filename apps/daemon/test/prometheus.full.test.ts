@@ -107,7 +107,8 @@ describe.skipIf(PROMETHEUS === undefined)(
     });
 
     it("scrapes selected targets with the label of their service, including unreachable ones", async () => {
-      await until(async () => (await webTargets()).every(({ health }) => health !== "unknown"));
+      // A scrape has only a second, so the first ones can fail.
+      await until(async () => (await webTargets()).map(({ health }) => health).join() === "up,down");
       const at = cluster.url(0);
       expect(await webTargets()).toMatchObject([
         {

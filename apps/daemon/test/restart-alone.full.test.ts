@@ -1,9 +1,7 @@
 import { expect, it, onTestFinished } from "vitest";
 import { type ApiAnswer, api, DaemonCluster, until } from "./daemons.ts";
 
-it("a server that starts alone after kill -9 of all has its keys and tokens, without any checkpoint", {
-  timeout: 90_000,
-}, async () => {
+it("a server that starts alone after kill -9 of all has its keys and tokens, without any checkpoint", async () => {
   const cluster = await DaemonCluster.start(3);
   onTestFinished(() => cluster.close());
   const url = cluster.url(0);

@@ -2,7 +2,7 @@ import { afterEach, describe, expect, it } from "vitest";
 import { api, DaemonCluster, until } from "./daemons.ts";
 
 let cluster: DaemonCluster;
-afterEach(() => cluster.close(), 30_000);
+afterEach(() => cluster.close());
 
 /** Names of the voters, as reported by a node. */
 async function voters(at: number): Promise<string[]> {

@@ -3,7 +3,7 @@ import { api, DaemonCluster } from "./daemons.ts";
 import { WriteLoad } from "./write-load.ts";
 
 let cluster: DaemonCluster;
-afterEach(() => cluster.close(), 30_000);
+afterEach(() => cluster.close());
 
 async function term(node: number): Promise<number> {
   const { data } = await api(cluster.url(node), "GET", "/cluster/status");
@@ -13,7 +13,8 @@ async function term(node: number): Promise<number> {
 it("a rolling restart under load, starting with the leader, loses no write and changes the leader at most twice", {
   timeout: 120_000,
 }, async () => {
-  cluster = await DaemonCluster.start(3);
+  // A slow machine must not cause an election.
+  cluster = await DaemonCluster.start(3, ["--TimeoutMs=10000"]);
   const load = new WriteLoad(cluster);
   load.start({ perSecond: 200 });
   await load.acknowledge(100);

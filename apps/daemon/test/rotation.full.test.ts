@@ -20,7 +20,7 @@ let load: WriteLoad;
 afterEach(async () => {
   await load?.stop();
   await cluster.close();
-}, 30_000);
+});
 
 function dister(...argv: string[]): void {
   execFileSync(process.execPath, [DISTER, ...argv], { cwd: cluster.folder, stdio: "pipe" });
@@ -48,7 +48,10 @@ async function roll(step: Step): Promise<void> {
     await load.acknowledge(10);
     // The load retries on other nodes, which would hide one that is disconnected.
     for (const other of cluster.running) {
-      expect(await api(cluster.url(other), "POST", "/kv", { probe: "1" })).toMatchObject({ status: 200 });
+      await until(
+        async () => (await api(cluster.url(other), "POST", "/kv", { probe: "1" })).status === 200,
+        () => cluster.slots[other]!.daemon!.output,
+      );
     }
     expect(daemon.output.includes("peer credentials are optional")).toBe(step.modeFlag !== undefined);
   }

@@ -54,7 +54,7 @@ beforeAll(async () => {
   // Long timeouts, so that a slow machine does not cause elections.
   const timeouts = ["--HeartbeatMs=200", "--TimeoutMs=5000"];
   cluster = await DaemonCluster.start(3, (name) => [...tlsArgs(name), `--Secret=${SECRET}`, ...timeouts]);
-}, 90_000);
+});
 
 afterAll(async () => {
   await Promise.all(strangers.map((daemon) => daemon.signal("SIGKILL")));

@@ -105,7 +105,7 @@ describe.each(kinds)("$type against a real $name", ({ type, recipe, fields, good
     let server: RealServer;
     beforeAll(async () => {
       server = await startServer(recipe);
-    }, 60_000);
+    });
     afterAll(() => server?.end());
 
     test("a running server is up", async () => {

@@ -1,12 +1,11 @@
 import { once } from "node:events";
 import { createServer, type Server, type ServerResponse } from "node:http";
-import type { AddressInfo } from "node:net";
 import { NO_LOGGER, type ServiceNode, STATUS, type Status } from "@dister/types";
 import { ServiceConfigSchema } from "@dister/types/schemas";
 import { systemClock, systemRng } from "@dister/types/system";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { CheckScheduler, type CheckTarget, type ProbedType, probeFor, type StatusDecision } from "../../src/index.ts";
-import { until } from "../servers.ts";
+import { deadPort, until } from "../servers.ts";
 import { installed, type RealServer, startServer } from "./process.ts";
 import { haproxy } from "./recipes.ts";
 
@@ -24,10 +23,11 @@ class Application {
   }
 
   async start(): Promise<void> {
+    // Nothing else may get it while the application is stopped.
+    this.#port ||= await deadPort();
     this.#server = createServer((request, response) => this.#answer(request.url!, response));
     this.#server.listen(this.#port, "127.0.0.1");
     await once(this.#server, "listening");
-    this.#port = (this.#server.address() as AddressInfo).port;
   }
 
   async stop(): Promise<void> {
@@ -108,71 +108,67 @@ class Watch {
 
 const isMissing = installed(haproxy([])) === undefined;
 
-describe.skipIf(isMissing)(
-  "web and tcp checks of a real HAProxy in front of two applications",
-  { timeout: 30_000 },
-  () => {
-    const applications = [new Application(), new Application()];
-    const [one, two] = applications as [Application, Application];
-    let proxy: RealServer;
-    let watch: Watch;
-    beforeAll(async () => {
-      for (const application of applications) await application.start();
-      proxy = await startServer(haproxy(applications.map(({ port }) => port)));
-      watch = new Watch(proxy.port);
-    }, 60_000);
-    afterAll(async () => {
-      watch?.stop();
-      await proxy?.end();
-      for (const application of applications) await application.stop();
-    });
+describe.skipIf(isMissing)("web and tcp checks of a real HAProxy in front of two applications", () => {
+  const applications = [new Application(), new Application()];
+  const [one, two] = applications as [Application, Application];
+  let proxy: RealServer;
+  let watch: Watch;
+  beforeAll(async () => {
+    for (const application of applications) await application.start();
+    proxy = await startServer(haproxy(applications.map(({ port }) => port)));
+    watch = new Watch(proxy.port);
+  });
+  afterAll(async () => {
+    watch?.stop();
+    await proxy?.end();
+    for (const application of applications) await application.stop();
+  });
 
-    test("web and tcp are up", async () => {
-      await watch.becomes("web", alive);
-      await watch.becomes("tcp", alive);
-      expect(watch.statuses).toEqual({ web: [alive, "status 200"], tcp: [alive, "connected"] });
-    });
+  test("web and tcp are up", async () => {
+    await watch.becomes("web", alive);
+    await watch.becomes("tcp", alive);
+    expect(watch.statuses).toEqual({ web: [alive, "status 200"], tcp: [alive, "connected"] });
+  });
 
-    test("nothing changes if one application stops, because the proxy uses the other one", async () => {
-      const before = watch.decisions.length;
-      await one.stop();
-      await watch.checks(10);
-      expect(watch.decisions.slice(before)).toEqual([]);
-    });
+  test("nothing changes if one application stops, because the proxy uses the other one", async () => {
+    const before = watch.decisions.length;
+    await one.stop();
+    await watch.checks(10);
+    expect(watch.decisions.slice(before)).toEqual([]);
+  });
 
-    test("without applications, web is down with the 503 of the proxy, and tcp is up", async () => {
-      await two.stop();
-      await watch.becomes("web", dead);
-      await watch.checks(5);
-      expect(watch.statuses).toEqual({ web: [dead, "status 503"], tcp: [alive, "connected"] });
-      await one.start();
-      await watch.becomes("web", alive);
-      await two.start();
-    });
+  test("without applications, web is down with the 503 of the proxy, and tcp is up", async () => {
+    await two.stop();
+    await watch.becomes("web", dead);
+    await watch.checks(5);
+    expect(watch.statuses).toEqual({ web: [dead, "status 503"], tcp: [alive, "connected"] });
+    await one.start();
+    await watch.becomes("web", alive);
+    await two.start();
+  });
 
-    test("slow applications that respond in time are up", async () => {
-      for (const application of applications) application.serves = "slowly";
-      const before = watch.decisions.length;
-      await watch.checks(10);
-      expect(watch.decisions.slice(before)).toEqual([]);
-    });
+  test("slow applications that respond in time are up", async () => {
+    for (const application of applications) application.serves = "slowly";
+    const before = watch.decisions.length;
+    await watch.checks(10);
+    expect(watch.decisions.slice(before)).toEqual([]);
+  });
 
-    test("if the applications hang, web times out and is down, and tcp is up", async () => {
-      for (const application of applications) application.serves = "never";
-      await watch.becomes("web", dead);
-      expect(watch.statuses).toEqual({ web: [dead, `timed out after ${TIMEOUT_MS} ms`], tcp: [alive, "connected"] });
-      for (const application of applications) application.serves = "at once";
-      await watch.becomes("web", alive);
-    });
+  test("if the applications hang, web times out and is down, and tcp is up", async () => {
+    for (const application of applications) application.serves = "never";
+    await watch.becomes("web", dead);
+    expect(watch.statuses).toEqual({ web: [dead, `timed out after ${TIMEOUT_MS} ms`], tcp: [alive, "connected"] });
+    for (const application of applications) application.serves = "at once";
+    await watch.becomes("web", alive);
+  });
 
-    test("web and tcp are down while the proxy is killed, and up after its restart", async () => {
-      await proxy.kill();
-      await watch.becomes("web", dead);
-      await watch.becomes("tcp", dead);
-      expect(watch.statuses).toEqual({ web: [dead, "connect ECONNREFUSED"], tcp: [dead, "connect ECONNREFUSED"] });
-      await proxy.restart();
-      await watch.becomes("web", alive);
-      await watch.becomes("tcp", alive);
-    });
-  },
-);
+  test("web and tcp are down while the proxy is killed, and up after its restart", async () => {
+    await proxy.kill();
+    await watch.becomes("web", dead);
+    await watch.becomes("tcp", dead);
+    expect(watch.statuses).toEqual({ web: [dead, "connect ECONNREFUSED"], tcp: [dead, "connect ECONNREFUSED"] });
+    await proxy.restart();
+    await watch.becomes("web", alive);
+    await watch.becomes("tcp", alive);
+  });
+});

@@ -18,7 +18,7 @@ describe("pgsql through a real PgBouncer", () => {
     beforeAll(async () => {
       database = await startServer(postgres);
       pool = await startServer(pgbouncer(database.port));
-    }, 60_000);
+    });
     afterAll(async () => {
       await pool?.end();
       await database?.end();
@@ -32,7 +32,7 @@ describe("pgsql through a real PgBouncer", () => {
       expect(await probe(pool.port, { pass: "wr0ng" })).toMatchObject({ ok: false });
     });
 
-    test("a pgsql check through PgBouncer fails while the database is down", { timeout: 30_000 }, async () => {
+    test("a pgsql check through PgBouncer fails while the database is down", async () => {
       await database.kill();
       expect(await probe(pool.port)).toMatchObject({ ok: false });
       await database.restart();

@@ -195,6 +195,8 @@ export function haproxy(backends: readonly number[]): Recipe {
         "  mode http",
         "  option redispatch 1",
         "  timeout connect 1s",
+        // By default, a check has only its interval.
+        "  timeout check 60s",
         "  timeout client 60s",
         "  timeout server 60s",
         "listen front",

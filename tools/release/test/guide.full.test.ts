@@ -15,7 +15,8 @@ const work = mkdtempSync(join(tmpdir(), "dister-guide-"));
 afterAll(() => rmSync(work, { recursive: true, force: true, maxRetries: 5 }));
 const project = join(work, "project");
 mkdirSync(project);
-const tarballs = await pack(await stage(work, "https://example.invalid/dister"), work);
+mkdirSync(join(work, "tarballs"));
+const tarballs = await pack(await stage(work, "https://example.invalid/dister"), join(work, "tarballs"));
 await run("npm", ["init", "-y"], project);
 await run("npm", ["install", "--no-audit", "--no-fund", "--prefer-offline", ...tarballs, ...LIBRARIES], project);
 
@@ -31,6 +32,19 @@ function start(file: string, env: Readonly<Record<string, string>>): Child {
   onTestFinished(async () => void (await child.signal("SIGKILL")));
   return child;
 }
+
+it("the line of the guide for installing, which the image also runs, installs both programs", async () => {
+  const text = (path: string): string => readFileSync(join(ROOT, path), "utf8");
+  const [line] = /^npm install --global .*$/m.exec(text("docs/guides/install.md"))!;
+  expect(text("examples/deploy/Containerfile")).toContain(line);
+  const prefix = join(work, "global");
+  await run("sh", ["-c", `${line} --prefix="${prefix}" --no-audit --no-fund --prefer-offline`], work);
+
+  const { version } = JSON.parse(text("apps/cli/package.json")) as { version: string };
+  const printed = ["dister", "disterd"].map((program) => run(join(prefix, "bin", program), ["--version"], work));
+  expect(await Promise.all(printed)).toEqual([`${version}\n`, `disterd ${version}\n`]);
+  expect(text("CHANGELOG.md")).toContain(`\n## ${version}\n`);
+}, 300_000);
 
 it("the guide for applications has only blocks that are run here", () => {
   expect(files).toEqual(["orders.mjs", "shop.mjs", "report.mjs", "shop.test.js", "failover.test.mts"]);

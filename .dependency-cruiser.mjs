@@ -32,7 +32,7 @@ const rule = (name, from, allowed) => ({
 const STORE_FOLDERS = {
   codec: [],
   core: ["codec"],
-  sqlite: ["codec", "core"],
+  sqlite: ["codec", "core", "state-version\\.ts"],
   snapshot: ["codec", "core", "sqlite"],
   access: ["codec", "core"],
   keys: ["codec", "core"],
@@ -42,7 +42,7 @@ const STORE_FOLDERS = {
   leases: ["codec", "core", "keys", "services"],
   txn: ["codec", "core", "keys", "leases"],
   owners: ["codec", "core", "keys", "services", "leases", "requests"],
-  backup: ["codec", "core", "snapshot", "keys", "services", "tables\\.ts", "state\\.ts"],
+  backup: ["codec", "core", "snapshot", "keys", "services", "tables\\.ts", "state\\.ts", "state-version\\.ts"],
 };
 // The folders of types and of the server, lowest first: each imports only those before it.
 const TYPES_FOLDERS = [

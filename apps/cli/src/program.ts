@@ -4,7 +4,7 @@ import { addAudit, addRole, addToken } from "./access-commands.ts";
 import { durationOption, filled, readInteger, readList } from "./arguments.ts";
 import { addBackups } from "./backup-commands.ts";
 import { addCert } from "./cert/program.ts";
-import { showStatus, transferLeadership } from "./commands/cluster.ts";
+import { finishUpgrade, showStatus, transferLeadership } from "./commands/cluster.ts";
 import { allPairs, deleteKeys, getValue, setValue } from "./commands/kv.ts";
 import { addNodes, listMembers, listNodes, removeNodes } from "./commands/nodes.ts";
 import { getService, listServices, removeServices, replaceServices } from "./commands/services.ts";
@@ -174,6 +174,13 @@ function addCluster(program: Command, session: Session): void {
     .action((to: string | undefined) =>
       session.write(({ client, write }) => transferLeadership(client, to === "" ? undefined : to, write)),
     );
+  program
+    .command("upgrade")
+    .description("Manage a rolling upgrade")
+    .command("finish")
+    .description("Enable the features of the new release; no member can go back afterwards")
+    .addHelpText("after", examples("dister upgrade finish"))
+    .action(() => session.write(({ client, write }) => finishUpgrade(client, write)));
   program
     .command("up")
     .description("Run a cluster on this machine until Ctrl-C")

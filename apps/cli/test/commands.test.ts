@@ -119,7 +119,7 @@ const [A, B, C] = ["00000000000000AA", "00000000000000BB", "00000000000000CC"];
 const PORTS = { raft: 4166, repl: 4167, api: 4168 };
 const shown = (id: string, name: string, more: object = {}) => ({
   ...{ id, name, ip: "10.0.0.1", ports: PORTS, role: 0, raft: 0, status: 1, voter: true, version: "1.2.3" },
-  ...{ group: "g", logid: 200_001, lag: 0, silentMs: 40, mark: null },
+  ...{ group: "g", logid: 200_001, lag: 0, silentMs: 40, mark: null, stateVersion: 1 },
   ...more,
 });
 const MEMBERS = [
@@ -137,7 +137,7 @@ const STATUS = {
   cluster: "0000000000000C00",
   waitingFor: null,
   raft: {
-    ...{ role: "leader", term: 7, leader: A, lastIndex: 20, commitIndex: 19, appliedIndex: 18 },
+    ...{ role: "leader", term: 7, leader: A, lastIndex: 20, commitIndex: 19, appliedIndex: 18, stateVersion: 1 },
     ...{ scoreCount: 2, score: 1_500, comparison: null },
   },
   leadership: { ...LED, ended: null, forMs: 12_345 },
@@ -174,6 +174,17 @@ describe("status", () => {
       ...TABLE,
       "",
     ]);
+  });
+
+  test.each([
+    [{}, "upgrade  state version 1; 2 needs the new release on beta\n"],
+    [{ stateVersion: 2, status: 0 }, "upgrade  state version 1; 2 needs the new release on beta\n"],
+    [{ stateVersion: 2 }, "upgrade  state version 1; `dister upgrade finish` raises it to 2\n"],
+  ])("shows the next step of an upgrade with a member %j", async (beta, line) => {
+    const members = [shown(A!, "alpha", { stateVersion: 2 }), shown(B!, "beta", beta)];
+    api.on("GET /cluster/status", { ...STATUS, members });
+    expect(await dister("status")).toBe(0);
+    expect(io.out).toContain(line);
   });
 
   test("shows the last comparison round", async () => {
@@ -293,6 +304,12 @@ describe("node ls", () => {
     expect(await dister("nodes")).toBe(0);
     expect(io.out).toMatch(/^ *Id +Name +Group +Ip +Type +Role +Status\n/);
   });
+});
+
+test("upgrade finish shows the active state version", async () => {
+  api.on("POST /cluster/upgrade", { stateVersion: 2 });
+  expect(await dister("upgrade", "finish")).toBe(0);
+  expect(io.out).toBe("the state version is 2\n");
 });
 
 describe("leader transfer", () => {

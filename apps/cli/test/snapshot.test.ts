@@ -106,7 +106,11 @@ describe("snapshot save", () => {
     ["has a flipped bit", (r) => r.writeHead(200, stream).end(flipped), /incomplete or damaged/],
     ["is empty", (r) => r.writeHead(200, stream).end(), /incomplete or damaged/],
     ["is something else", (r) => r.writeHead(200, stream).end("hello, hello, hello"), /not a dister backup/],
-    ["is of a newer format", (r) => r.writeHead(200, stream).end(backup(HEAD, 6)), /unsupported format: got 6/],
+    [
+      "is of a newer format",
+      (r) => r.writeHead(200, stream).end(backup(HEAD, 6)),
+      /needs a newer release of dister: got version 6/,
+    ],
     ["has an invalid head", (r) => r.writeHead(200, stream).end(backup({ a: 1 })), /head is damaged/],
     ["is a web page", (r) => r.writeHead(200, { "content-type": "text/html" }).end("<p>"), /not a reply of dister/],
   ])("leaves the existing file unchanged if the reply %s", async (_what, reply, error) => {

@@ -12,10 +12,9 @@ import {
 /** Members dial a node at least once a second. In a few more, they elect a leader, or one without a majority steps down. */
 const SETTLE_MS = 5_000;
 
-/** True for data that is not what it was. That of a newer version is intact. */
+/** True for data that is not what it was. */
 export function isDamage(error: unknown): error is DisterError {
-  if (isDisterError(error, "DISTER_ERR_LOG_CORRUPT")) return !error.message.includes("unknown format version");
-  return isDisterError(error, "DISTER_ERR_DAMAGED");
+  return isDisterError(error, "DISTER_ERR_LOG_CORRUPT") || isDisterError(error, "DISTER_ERR_DAMAGED");
 }
 
 /**

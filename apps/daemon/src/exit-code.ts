@@ -11,7 +11,7 @@ const PERMANENT: ReadonlySet<string> = new Set([
 
 /** The exit code after a fatal error of a running node. Most errors, also a damaged log, are repaired by a restart. */
 export function stoppedCodeOf(error: unknown): number {
-  const isPermanent = isDisterError(error, "DISTER_ERR_ENTRY") || isDisterError(error, "DISTER_ERR_STATE_VERSION");
+  const isPermanent = isDisterError(error, "DISTER_ERR_ENTRY") || isDisterError(error, "DISTER_ERR_NEWER");
   return isPermanent ? EXIT.data : EXIT.failed;
 }
 
@@ -31,7 +31,7 @@ export function exitCodeOf(error: unknown): number {
     case "DISTER_ERR_IDENTITY":
     case "DISTER_ERR_LOG_CORRUPT":
     case "DISTER_ERR_ENTRY":
-    case "DISTER_ERR_STATE_VERSION":
+    case "DISTER_ERR_NEWER":
       return EXIT.data;
     default:
       return EXIT.failed;

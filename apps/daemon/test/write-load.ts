@@ -3,6 +3,7 @@ import { api, type DaemonCluster, until } from "./daemons.ts";
 /** A steady load of writes: each key once, with a request id that is reused until the outcome is known. */
 export class WriteLoad {
   readonly #cluster: DaemonCluster;
+  readonly #prefix: string;
   readonly #acknowledged: string[] = [];
   readonly #refused: string[] = [];
   readonly #pending = new Set<Promise<void>>();
@@ -12,7 +13,8 @@ export class WriteLoad {
   /** Monotonic time of each acknowledgement. */
   readonly acknowledgedAtMs: number[] = [];
 
-  constructor(cluster: DaemonCluster) {
+  constructor(cluster: DaemonCluster, prefix = "load/") {
+    this.#prefix = prefix;
     this.#cluster = cluster;
   }
 
@@ -25,7 +27,7 @@ export class WriteLoad {
 
   /** Sends a write to one node after the other until its outcome is known. */
   async #write(number: number): Promise<void> {
-    const key = `load/${String(number).padStart(6, "0")}`;
+    const key = `${this.#prefix}${String(number).padStart(6, "0")}`;
     for (let attempt = 0; !this.#stopped; attempt++) {
       const nodes = this.#cluster.running;
       if (nodes.length === 0) break;
@@ -65,7 +67,7 @@ export class WriteLoad {
     const found = new Map<string, number>();
     let after = "";
     for (;;) {
-      const path = `/kv?prefix=load/&meta=1&limit=1000&after=${encodeURIComponent(after)}`;
+      const path = `/kv?prefix=${this.#prefix}&meta=1&limit=1000&after=${encodeURIComponent(after)}`;
       const page = (await api(this.#cluster.url(node), "GET", path)).data as {
         items: { key: string; version: number }[];
         next: string | null;

@@ -136,6 +136,12 @@ export interface Client extends Namespace, AsyncDisposable {
    */
   transferLeadership(to?: string, options?: WriteOptions): Promise<string>;
   /**
+   * Raises the state version of the cluster to that of its members, and returns it. No member can go back to an older release
+   * afterwards.
+   * @throws DisterError `DISTER_ERR_STATE_VERSION` while a member is not upgraded or not connected.
+   */
+  finishUpgrade(options?: WriteOptions): Promise<number>;
+  /**
    * Ends all that this client has begun: watches, campaigns, registrations, leases, locks, and calls. Work under a lock gets its
    * abort first, and up to `timeoutMs` to end. Never rejects.
    */
@@ -201,6 +207,7 @@ function clientMethods(core: Core): Omit<Client, "state" | "close" | typeof Symb
       const transfer = await caller.call("cluster.transfer", { body: { to } }, options);
       return transfer.to;
     },
+    finishUpgrade: async (options) => (await caller.call("cluster.upgrade", {}, options)).stateVersion,
   };
 }
 

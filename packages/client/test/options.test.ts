@@ -70,6 +70,7 @@ const ARGUMENTS: Record<string, readonly unknown[] | null> = {
   status: [],
   snapshot: [],
   transferLeadership: [undefined],
+  finishUpgrade: [],
   close: null,
 };
 

@@ -53,9 +53,7 @@ export function dumpState(handle: FileHandle): DumpedState {
     handle.readAt(bytes, offset);
     const slot = decodeStateSlot(bytes);
     if (slot === undefined) problems.push(`at ${offset}: a damaged copy of the hard state`);
-    if (typeof slot !== "string") return slot;
-    problems.push(`at ${offset}: ${slot}`);
-    return undefined;
+    return slot;
   });
   return { path: handle.path, slots, problems };
 }

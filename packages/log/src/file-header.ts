@@ -1,4 +1,4 @@
-import { type ClusterId, invariant, type LogPosition, type NodeId } from "@dister/types";
+import { assertNotNewer, type ClusterId, invariant, type LogPosition, type NodeId } from "@dister/types";
 import { readHexId, writeHexId } from "./hard-state.ts";
 import { ITEM_BYTES, viewOf } from "./item.ts";
 import { getUint64, setUint64 } from "./record.ts";
@@ -81,11 +81,12 @@ export function encodeFileHeader(header: FileHeader): Uint8Array {
   return bytes;
 }
 
-/** The header, or the reason why the bytes are invalid. */
+/** The header, or the reason why the bytes are invalid. @throws DisterError `DISTER_ERR_NEWER`. */
 export function decodeFileHeader(bytes: Uint8Array): FileHeader | string {
-  if (bytes.length < GROUP_AT) return "the file header is too short";
   const view = viewOf(bytes);
-  const version = view.getUint16(0);
+  const version = bytes.length < 2 ? 0 : view.getUint16(0);
+  assertNotNewer("the format of the log", { got: version, supported: FILE_FORMAT_VERSION });
+  if (bytes.length < GROUP_AT) return "the file header is too short";
   if (version !== FILE_FORMAT_VERSION) return `unknown format version ${version}, expected ${FILE_FORMAT_VERSION}`;
   if (bytes.length !== GROUP_AT + view.getUint16(72)) return "the file header has a wrong length";
   const clusterId = readHexId(bytes, 64);

@@ -27,7 +27,7 @@ export function isIntact(file: FoundFile): file is IntactFile {
 
 /**
  * Reads the first record of every file, in the order of their names.
- * @throws DisterError `DISTER_ERR_LOG_CORRUPT` for an unknown version or a header that contradicts the file name;
+ * @throws DisterError `DISTER_ERR_LOG_CORRUPT` for a header that contradicts the file name; `DISTER_ERR_NEWER`;
  *   `DISTER_ERR_IDENTITY` for the log of another node.
  */
 export function findFiles({ fileSystem, directory, identity, tuning }: LogContext): FoundFile[] {

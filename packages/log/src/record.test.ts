@@ -146,7 +146,8 @@ describe("file header", () => {
       bytes[at] = value;
       return bytes;
     };
-    expect(decodeFileHeader(change(1, 2))).toBe("unknown format version 2, expected 1");
+    expect(decodeFileHeader(change(1, 0))).toBe("unknown format version 0, expected 1");
+    expect(() => decodeFileHeader(change(1, 2))).toThrow("needs a newer release");
     expect(decodeFileHeader(change(73, 5))).toBe("the file header has a wrong length");
     expect(decodeFileHeader(change(15, 1))).toBe("the fields of the file header contradict each other");
     expect(decodeFileHeader(encodeFileHeader(HEADER).subarray(0, 79))).toBe("the file header is too short");

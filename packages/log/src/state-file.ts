@@ -1,6 +1,5 @@
 import { join } from "node:path";
 import { DisterError, type FileHandle, type FilePart, type FileSystem, invariant, type NodeId } from "@dister/types";
-import { corruptAt } from "./file-check.ts";
 import { STATE_DRAFT_NAME, STATE_NAME } from "./file-header.ts";
 import type { LogContext } from "./log-context.ts";
 import {
@@ -30,7 +29,7 @@ export class StateFile {
 
   /**
    * Reads the file of a folder without changing it.
-   * @throws DisterError `DISTER_ERR_IDENTITY` for the file of another node, `DISTER_ERR_LOG_CORRUPT` for an unknown version.
+   * @throws DisterError `DISTER_ERR_IDENTITY` for the file of another node, `DISTER_ERR_NEWER`.
    */
   constructor({ fileSystem, directory, identity }: LogContext) {
     this.path = join(directory, STATE_NAME);
@@ -121,7 +120,6 @@ export class StateFile {
       const bytes = new Uint8Array(STATE_SLOT_BYTES);
       handle.readAt(bytes, offset);
       const slot = decodeStateSlot(bytes);
-      if (typeof slot === "string") throw corruptAt(this.path, offset, slot);
       if (slot !== undefined && slot.nodeId !== this.#nodeId) {
         const reason = `its log's state belongs to node ${slot.nodeId}, not ${this.#nodeId}`;
         throw new DisterError("DISTER_ERR_IDENTITY", { reason });

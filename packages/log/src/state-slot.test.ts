@@ -57,6 +57,6 @@ describe("state slot", () => {
   test("a slot with an unknown version is not reported as damaged", () => {
     // Version 2, with a correct checksum.
     const hex = GOLDEN[1]![0].replace("444c5301", "444c5302").replace("e22b5982", "107977a9");
-    expect(decodeStateSlot(bytesOf(hex))).toBe("unknown format version 2, expected 1");
+    expect(() => decodeStateSlot(bytesOf(hex))).toThrow("needs a newer release");
   });
 });

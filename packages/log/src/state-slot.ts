@@ -1,5 +1,5 @@
 import { crc32 } from "node:zlib";
-import { type HardState, LOG_START, type LogPosition, type NodeId } from "@dister/types";
+import { assertNotNewer, type HardState, LOG_START, type LogPosition, type NodeId } from "@dister/types";
 import { decodeHardState, encodeHardState, HARD_STATE_BYTES, readHexId, writeHexId } from "./hard-state.ts";
 import { viewOf } from "./item.ts";
 import { getUint64, setUint64 } from "./record.ts";
@@ -74,16 +74,16 @@ export function encodeStateSlot(slot: StateSlot): Uint8Array {
   return bytes;
 }
 
-/** The slot; undefined if it is damaged; a reason if it is intact, but has an unknown version. */
-export function decodeStateSlot(bytes: Uint8Array): StateSlot | string | undefined {
+/** The slot; undefined if it is damaged. @throws DisterError `DISTER_ERR_NEWER`. */
+export function decodeStateSlot(bytes: Uint8Array): StateSlot | undefined {
   if (bytes.length < STATE_SLOT_BYTES) return undefined;
   const view = viewOf(bytes);
   const magic = view.getUint32(0);
   if (crc32(bytes.subarray(0, CRC_AT)) !== view.getUint32(CRC_AT) || magic >>> 8 !== STATE_MAGIC >>> 8)
     return undefined;
-  if (magic !== STATE_MAGIC) return `unknown format version ${magic & 0xff}, expected ${STATE_MAGIC & 0xff}`;
+  assertNotNewer("the format of the log's hard state", { got: magic & 0xff, supported: STATE_MAGIC & 0xff });
   const hardState = decodeHardState(bytes.subarray(HARD_STATE_AT, CRC_AT));
-  if (hardState === undefined) return undefined;
+  if (magic !== STATE_MAGIC || hardState === undefined) return undefined;
   return {
     sequence: getUint64(view, 8),
     nodeId: readHexId(bytes, 16),

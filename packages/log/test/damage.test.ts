@@ -238,14 +238,14 @@ describe("damage of unknown extent", () => {
     }
   });
 
-  test("a state file with an unknown version is rejected", async () => {
+  test("a state file with a newer version is rejected", async () => {
     const lab = await logOf(9);
     const bytes = Buffer.alloc(100);
     bytes.write("444c5302", "hex");
     // The checksum of these bytes is correct.
     bytes.writeUInt32BE(0xc247ef65, 96);
     lab.fileSystem.damage("/log/state", 0, bytes);
-    await lab.expectCorrupt("unknown format version 2, expected 1");
+    await expect(lab.open()).rejects.toMatchObject({ code: "DISTER_ERR_NEWER" });
   });
 });
 

@@ -1,4 +1,5 @@
 import {
+  ENTRY_KIND,
   type ErrorCode,
   isDisterError,
   LIMITS,
@@ -38,6 +39,13 @@ function refusal(node: LoneCore, membership: Membership): ErrorCode | undefined 
 
 const withLearner = (voters: number, learner: number): Membership =>
   membershipOf([...members(voters).members, member(learner, false)]);
+
+it("the first entry of a cluster that is founded above state version 1 is its membership", () => {
+  const node = new LoneCore({ membership: membershipOf(members(3).members, 2) });
+  node.toLeader();
+  node.receive(2, accepted(1, 2));
+  expect(node.committed.map(({ kind }) => kind)).toEqual([ENTRY_KIND.membership, ENTRY_KIND.empty]);
+});
 
 describe("dissertation §4.1 one change at a time", () => {
   it("M1 §4.1: a new membership takes effect on the leader when it is appended", () => {

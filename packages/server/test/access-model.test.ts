@@ -110,6 +110,7 @@ const OTHER_ROWS: readonly Row[] = [
   ...["/metrics", "/cluster/status", "/node", "/owner", "/watch?members=1"].map(
     (path): Row => [`GET ${path}`, ["observe"]],
   ),
+  ["POST /cluster/upgrade", ["operate"]],
   ["POST /cluster/transfer", ["operate"], { to: "missing" }],
   ["POST /node", ["operate"], ["127.0.0.1:1"]],
   ["DELETE /node", ["operate"], ["missing"]],

@@ -127,6 +127,7 @@ const SAMPLES: { readonly [Name in OperationName]: Sample<Name> } = {
   "member.list": poll({}),
   "member.add": { body: ["127.0.0.1:1"], code: "DISTER_ERR_PEER_UNREACHABLE" },
   "member.remove": { body: ["missing"], code: "DISTER_ERR_INVALID" },
+  "cluster.upgrade": { code: "DISTER_ERR_STATE_VERSION" },
   "cluster.transfer": { body: { to: "missing" }, code: "DISTER_ERR_INVALID" },
   "cluster.status": {},
   "cluster.snapshot": {},

@@ -1,5 +1,4 @@
 import { connect } from "@dister/client";
-import { STATE_VERSION } from "@dister/store";
 import type {
   BalanceExplanation,
   ChangeEvent,
@@ -18,7 +17,7 @@ let cluster: MemoryCluster;
 let lines: LogLines;
 beforeEach(() => {
   lines = new LogLines();
-  cluster = new MemoryCluster({ loggerOf: () => lines.logger, stateVersion: STATE_VERSION });
+  cluster = new MemoryCluster({ loggerOf: () => lines.logger });
 });
 afterEach(async () => {
   await cluster.close();

@@ -98,31 +98,17 @@ describe("the name of a member", () => {
 });
 
 describe("the state version", () => {
-  it("is raised after the upgrade of the last member, and older software is rejected afterwards", async () => {
+  it("is that of the oldest founder, and is not raised while a member cannot follow", async () => {
     cluster = new MemoryCluster();
-    const numbers = [1, 2, 3];
-    let nodes = await cluster.found(3);
-    expect(nodes.map(activeVersion)).toEqual([1, 1, 1]);
-    for (const [at, number] of numbers.entries()) {
-      await nodes[at]!.stop();
-      nodes = nodes.with(at, await cluster.start(number, { minNode: 3, peers: numbers, stateVersion: 2 }));
-      await ready(...nodes);
-      if (at < 2) for (const node of nodes) expect(activeVersion(node)).toBe(1);
-    }
-    await Promise.all(nodes.map((node) => until(() => activeVersion(node) === 2, "state version 2")));
-
-    await nodes[2]!.stop();
-    const old = await cluster.start(3, { minNode: 3, peers: numbers }).catch((error: unknown) => error as Error);
-    const fatal =
-      old instanceof Error ? old : await until(() => old.fatal.length > 0).then(() => old.fatal[0] as Error);
-    expect(fatal.message).toMatch(
-      /^the cluster's state version is 2: this software supports up to 1: install the version of/,
+    const peers = [1, 2, 3];
+    const start = (number: number) => cluster.start(number, { minNode: 3, peers, stateVersion: number < 3 ? 2 : 1 });
+    const nodes = await Promise.all(peers.map(start));
+    await ready(...nodes);
+    const refused = await request(nodes[0]!, "POST", "/cluster/upgrade");
+    expect(refused.body.message).toBe(
+      "the cluster's state version is 1: it cannot be raised while node3 supports only 1",
     );
-
-    const late = await cluster.start(4, { minNode: 3, peers: numbers });
-    await until(() => /software that supports up to 1 cannot join/.test(late.node.notReady ?? ""));
-    const fit = await cluster.start(5, { minNode: 3, peers: numbers, stateVersion: 3 });
-    await until(() => fit.node.status !== null && activeVersion(fit) === 2, "state version 2 on a new member");
+    expect(nodes.map(activeVersion)).toEqual([1, 1, 1]);
   });
 });
 

@@ -17,6 +17,7 @@ import type { StateDigests } from "./digest.ts";
 import { endUnusedLeases } from "./leases/lease-changes.ts";
 import { outcomeError } from "./requests/table.ts";
 import type { State } from "./state.ts";
+import { assertStateVersion } from "./state-version.ts";
 
 export interface Applied {
   /** One per entry; undefined for entries without a command. */
@@ -52,10 +53,13 @@ export function applyEntries(state: State, entries: readonly LogEntry[], digests
   return { outcomes, events };
 }
 
-function decodeEntry(entry: LogEntry): DecodedEntry {
+/** @throws DisterError `DISTER_ERR_ENTRY`, `DISTER_ERR_NEWER`. */
+export function decodeEntry(entry: LogEntry): DecodedEntry {
   if (entry.kind === ENTRY_KIND.command) return { entry, command: readEntry(entry, decodeCommand) };
-  if (entry.kind === ENTRY_KIND.membership) return { entry, membership: readEntry(entry, decodeMembership) };
-  return { entry };
+  if (entry.kind !== ENTRY_KIND.membership) return { entry };
+  const membership = readEntry(entry, decodeMembership);
+  assertStateVersion("the log", membership);
+  return { entry, membership };
 }
 
 /** Applies a command unless its request id has an outcome already. */

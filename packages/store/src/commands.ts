@@ -2,7 +2,7 @@ import { type Authorization, type Command, DisterError, LIMITS, type StampedComm
 import { ACCESS_COMMANDS } from "./access/commands.ts";
 import { TOKEN_ID_BYTES } from "./access/table.ts";
 import { ByteReader, BytesError, ByteWriter, InvalidValue } from "./codec/bytes.ts";
-import { chars, TIME_BYTES, text, time, uint } from "./codec/codec.ts";
+import { type Codec, chars, TIME_BYTES, text, time, uint } from "./codec/codec.ts";
 import { optional, struct, union } from "./codec/composite.ts";
 import type { CommandDefinition, CommandDefinitions, Growth } from "./core/command.ts";
 import { KEY_COMMANDS } from "./keys/commands.ts";
@@ -13,7 +13,7 @@ import type { State } from "./state.ts";
 import { TXN_COMMANDS } from "./txn/commands.ts";
 
 /** Every command of the state machine. A type of `Command` without a definition does not compile. */
-const COMMANDS: CommandDefinitions<Command["type"], State> = {
+export const COMMANDS: CommandDefinitions<Command["type"], State> = {
   ...KEY_COMMANDS,
   ...TXN_COMMANDS,
   ...LEASE_COMMANDS,
@@ -31,7 +31,7 @@ const COMMANDS: CommandDefinitions<Command["type"], State> = {
 const VERSION = 7;
 const LOG_TIME_AT = 2;
 
-const STAMPED_COMMAND = struct<StampedCommand>({
+export const STAMPED_COMMAND: Codec<StampedCommand> = struct<StampedCommand>({
   timeMs: time,
   wallMs: time,
   requestId: chars(LIMITS.requestIdCharsMax),
@@ -85,7 +85,7 @@ export function encodeCommand(stamped: StampedCommand): Uint8Array {
 /**
  * Decodes the payload of a command entry. Strict: each command has exactly one encoding.
  * @throws DisterError `DISTER_ERR_COMMAND` for an unknown version or type, an exceeded limit, and missing or extra
- *   bytes.
+ *   bytes. A command of a newer release never gets here: it follows the entry that raises the state version.
  */
 export function decodeCommand(payload: Uint8Array): StampedCommand {
   try {

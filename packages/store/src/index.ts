@@ -1,4 +1,5 @@
 /** The state machine in SQLite, and the codec of its commands. */
+export { decodeEntry } from "./apply.ts";
 export { type OldNumbers, startIndex } from "./backup/renumber.ts";
 export { type BackupTarget, inspectBackup, restoreBackup, type VerifiedBackup } from "./backup/restore.ts";
 export { type BackupFacts, backupStream } from "./backup/stream.ts";

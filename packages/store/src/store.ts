@@ -39,6 +39,7 @@ import { load } from "./sqlite/load.ts";
 import { createDatabase, FilePersister, MemoryPersister, type Persister } from "./sqlite/persister.ts";
 import { schemaSql } from "./sqlite/schema.ts";
 import { emptyState, type State } from "./state.ts";
+import { assertStateVersion } from "./state-version.ts";
 import { TABLES } from "./tables.ts";
 
 export interface StoreOptions {
@@ -64,8 +65,8 @@ export interface StoreComponents {
 
 /**
  * Opens or creates the database and makes its content durable. Blocks while it reads the complete file to verify it.
- * @throws DisterError `DISTER_ERR_DAMAGED`, `DISTER_ERR_STORE` for a foreign database or an unsupported format, `DISTER_ERR_DISK`,
- *   `DISTER_ERR_DISK_FULL`.
+ * @throws DisterError `DISTER_ERR_DAMAGED`, `DISTER_ERR_STORE` for a foreign database or an older format, `DISTER_ERR_NEWER`,
+ *   `DISTER_ERR_DISK`, `DISTER_ERR_DISK_FULL`.
  */
 export async function openStore(given: { components: StoreComponents; options: StoreOptions }): Promise<Store> {
   await prepareFile(given.options.path);
@@ -149,7 +150,7 @@ export class Store extends StoreReader implements StateMachine<CommandOutcome> {
 
   /**
    * Applies entries in memory, in the turn of the call; they are durable after the next checkpoint. Every failure is final.
-   * @throws DisterError `DISTER_ERR_ENTRY`, which changes nothing; `DISTER_ERR_STOPPED` after a failure or after `close`.
+   * @throws DisterError `DISTER_ERR_ENTRY` and `DISTER_ERR_NEWER`, which change nothing; `DISTER_ERR_STOPPED` after a failure or after `close`.
    */
   async apply(entries: readonly LogEntry[]): Promise<readonly (CommandOutcome | undefined)[]> {
     this.#assertRunning();
@@ -162,7 +163,7 @@ export class Store extends StoreReader implements StateMachine<CommandOutcome> {
       return outcomes;
     } catch (error) {
       // Other errors are bugs, and the state can have a part of the entries.
-      if (!isDisterError(error, "DISTER_ERR_ENTRY")) {
+      if (!isDisterError(error, "DISTER_ERR_ENTRY") && !isDisterError(error, "DISTER_ERR_NEWER")) {
         this.#isDamaged = true;
         this.isClosed = true;
       }
@@ -324,6 +325,7 @@ export class Store extends StoreReader implements StateMachine<CommandOutcome> {
 
   async restore(position: LogPosition, membership: Membership, content?: SnapshotContent): Promise<SnapshotSink> {
     this.#assertRunning();
+    assertStateVersion("the snapshot", membership);
     const meta = { position, membership, content };
     const next = this.#restoring.then(async () => {
       this.#sink?.suspend();

@@ -149,10 +149,10 @@ describe("invalid backups", () => {
     await refused(Buffer.alloc(100_000), /not a dister backup/);
   });
 
-  test.each([4, 6])("a restore rejects the format %i", async (format) => {
+  test("a restore rejects an older format", async () => {
     const bytes = await backupOf(await filled(1));
-    bytes.writeUInt32BE(format, 8);
-    await refused(bytes, new RegExp(`unsupported format ${format}, expected 5`));
+    bytes.writeUInt32BE(4, 8);
+    await refused(bytes, /unsupported format 4, expected 5/);
   });
 
   test("a restore rejects a small backup truncated at any byte", async () => {

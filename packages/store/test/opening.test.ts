@@ -138,7 +138,7 @@ describe("P5: opening refuses", () => {
   test("P5: opening rejects a newer format and does not modify the database", async () => {
     const path = await changed((db) => db.pragma("user_version = 10"));
     const before = readFileSync(path);
-    await refused(path, /unsupported format 10, expected 9/, "DISTER_ERR_STORE");
+    await refused(path, /newer release of dister: got version 10, expected at most 9/, "DISTER_ERR_NEWER");
     expect(readFileSync(path).equals(before)).toBe(true);
   });
 

@@ -26,6 +26,7 @@ export {
 export type { AccountUse, ClientStatus, MemberStatus, NodeResource, NodeView } from "./admin/status.ts";
 export type { OperationBody, OperationInput, OperationQuery, OperationReply } from "./api/operations.ts";
 export {
+  assertNotNewer,
   DisterError,
   ERRORS,
   type ErrorCode,

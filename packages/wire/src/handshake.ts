@@ -228,7 +228,11 @@ function hasClientCredentials(connection: Connection, side: HandshakeSide, crede
 function checkVersion(own: Preface, theirs: Preface, peer: string): void {
   if (commonVersion(own, theirs) !== undefined) return;
   const versions = `${theirs.versionMin} to ${theirs.versionMax}`;
-  throw refused(peer, `it supports protocol versions ${versions}, this node ${own.versionMin} to ${own.versionMax}`);
+  const release = theirs.versionMin > own.versionMax ? "a newer" : "an older";
+  throw refused(
+    peer,
+    `it is ${release} release: it supports protocol versions ${versions}, this node ${own.versionMin} to ${own.versionMax}`,
+  );
 }
 
 function secretReason(theirs: Credential): string {

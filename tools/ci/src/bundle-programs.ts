@@ -2,9 +2,9 @@ import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { build, type Plugin } from "esbuild";
+import { type BuildOptions, build, type Plugin } from "esbuild";
 
-const ROOT = join(import.meta.dirname, "../../..");
+export const ROOT: string = join(import.meta.dirname, "../../..");
 /** They load files of their own, or are loaded only when they are there. */
 const OUTSIDE = { "better-sqlite3": "packages/store", pg: "packages/health", mysql2: "packages/health" };
 
@@ -28,28 +28,38 @@ const outside: Plugin = {
  * test starts four times as fast as from its sources. Vitest calls this once before all tests, and `npm start` runs this file.
  */
 export default async function bundlePrograms(): Promise<void> {
-  await Promise.all(
-    [
-      { from: "apps/daemon/src/main.ts", to: "apps/daemon/dist/bundled.js" },
-      // `disterd` looks for the code of its worker thread beside itself.
-      { from: "packages/store/src/sqlite/persist-worker.ts", to: "apps/daemon/dist/persist-worker.js" },
-      { from: "apps/cli/src/main.ts", to: "apps/cli/dist/bundled.js" },
-    ].map(({ from, to }) =>
-      build({
-        absWorkingDir: ROOT,
-        entryPoints: [from],
-        outfile: to,
-        ...{ bundle: true, platform: "node", format: "esm", target: "node22" },
-        ...{ conditions: ["@dister/source"], mainFields: ["module", "main"] },
-        plugins: [outside],
-        // Packages in the older format ask for built-in modules with `require`.
-        banner: {
-          js: 'import { createRequire as requireFrom } from "node:module"; const require = requireFrom(import.meta.url);',
-        },
-        logLevel: "warning",
-      }),
-    ),
-  );
+  await Promise.all([bundleDaemon("apps/daemon/dist"), bundle("apps/cli/src/main.ts", "apps/cli/dist/bundled.js")]);
+}
+
+/**
+ * Bundles `disterd` into a folder beside its `package.json`, and returns the path of its script.
+ * @param options - for other sources than the present ones.
+ */
+export async function bundleDaemon(folder: string, options: BuildOptions = {}): Promise<string> {
+  const script = join(folder, "bundled.js");
+  await Promise.all([
+    bundle("apps/daemon/src/main.ts", script, options),
+    // `disterd` looks for the code of its worker thread beside itself.
+    bundle("packages/store/src/sqlite/persist-worker.ts", join(folder, "persist-worker.js"), options),
+  ]);
+  return script;
+}
+
+async function bundle(from: string, to: string, { plugins = [], ...options }: BuildOptions = {}): Promise<void> {
+  await build({
+    absWorkingDir: ROOT,
+    entryPoints: [from],
+    outfile: to,
+    ...{ bundle: true, platform: "node", format: "esm", target: "node22" },
+    ...{ conditions: ["@dister/source"], mainFields: ["module", "main"] },
+    plugins: [outside, ...plugins],
+    // Packages in the older format ask for built-in modules with `require`.
+    banner: {
+      js: 'import { createRequire as requireFrom } from "node:module"; const require = requireFrom(import.meta.url);',
+    },
+    logLevel: "warning",
+    ...options,
+  });
 }
 
 if (process.argv[1] === import.meta.filename) await bundlePrograms();

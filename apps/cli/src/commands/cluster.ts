@@ -31,6 +31,12 @@ export async function transferLeadership(
   return { data: { to: target }, text: `leadership transfer to ${target} started` };
 }
 
+/** Raises the state version. */
+export async function finishUpgrade(client: Client, options: WriteOptions): Promise<Reply> {
+  const stateVersion = await client.finishUpgrade(options);
+  return { data: { stateVersion }, text: `the state version is ${stateVersion}` };
+}
+
 async function resolveMemberId(client: Client, idOrName: string): Promise<string> {
   const id = idOrName.toUpperCase();
   if (isHexId(id)) return id;

@@ -1,4 +1,4 @@
-import type { ClientStatus, MemberStatus } from "@dister/types";
+import { type ClientStatus, type MemberStatus, STATUS } from "@dister/types";
 import { type Column, formatTable, printable } from "../table.ts";
 import { MEMBER_COLUMNS, memberRow } from "./members.ts";
 import { bytesText, countText, durationText } from "./units.ts";
@@ -65,6 +65,7 @@ function factsText(report: MemberStatus): string {
   }
   facts.push(["data", `${countText(report.keys, "key")}, ${countText(report.services, "service")}`]);
   if (disk !== null) facts.push(["disk", diskText(disk)]);
+  facts.push(...upgradeFacts(report));
   if (report.waitingFor !== null) facts.push(["waiting", report.waitingFor]);
   for (const { cluster: other, nodes } of report.otherClusters ?? []) {
     const addresses = nodes.map(({ name, host, raftPort }) => `${name} at ${host}:${raftPort}`).join(", ");
@@ -72,6 +73,19 @@ function factsText(report: MemberStatus): string {
     facts.push(["conflict", `cluster ${other} has the same group (${addresses}); ${help}`]);
   }
   return factLines(facts);
+}
+
+/** A fact while a member supports a newer state version than the active one. */
+function upgradeFacts({ members, raft }: MemberStatus): [string, string][] {
+  const active = raft?.stateVersion ?? 1;
+  const newest = Math.max(...members.map(({ stateVersion }) => stateVersion));
+  if (newest <= active) return [];
+  const behind = members.filter(({ stateVersion, status }) => stateVersion < newest || status !== STATUS.alive);
+  const next =
+    behind.length === 0
+      ? `\`dister upgrade finish\` raises it to ${newest}`
+      : `${newest} needs the new release on ${behind.map(({ name }) => name).join(", ")}`;
+  return [["upgrade", `state version ${active}; ${next}`]];
 }
 
 function leaderText({ leadership, leaderless }: MemberStatus): string {

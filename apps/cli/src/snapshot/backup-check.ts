@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { BACKUP, DisterError } from "@dister/types";
+import { assertNotNewer, BACKUP, DisterError } from "@dister/types";
 import { type BackupHead, BackupHeadSchema } from "@dister/types/schemas";
 
 /**
@@ -13,7 +13,7 @@ export class BackupCheck {
   #beginning: Buffer | undefined = Buffer.alloc(0);
   #head: BackupHead | undefined;
 
-  /** @throws DisterError `DISTER_ERR_SNAPSHOT` if this is not a backup, or one of an unsupported format. */
+  /** @throws DisterError `DISTER_ERR_SNAPSHOT` if this is not a backup, or one of an older format; `DISTER_ERR_NEWER`. */
   add(chunk: Uint8Array): void {
     const bytes = Buffer.concat([this.#tail, chunk]);
     const end = Math.max(0, bytes.length - BACKUP.hashBytes);
@@ -37,6 +37,7 @@ export class BackupCheck {
     if (bytes.toString("latin1", 0, BACKUP.magic.length) !== BACKUP.magic)
       throw snapshotError("it is not a dister backup");
     const format = bytes.readUInt32BE(8);
+    assertNotNewer("the format of the backup", { got: format, supported: BACKUP.format });
     if (format !== BACKUP.format) {
       throw snapshotError(`unsupported format: got ${format}, expected ${BACKUP.format}`);
     }

@@ -1,8 +1,6 @@
 import { hostname } from "node:os";
 import type { DiskLog } from "@dister/log";
-import { STATE_VERSION } from "@dister/store";
 import {
-  DisterError,
   ENTRY_KIND,
   type EntryKind,
   encodeMembership,
@@ -15,7 +13,6 @@ import {
   type NodeId,
   type Rng,
   ROLE,
-  stateVersionOf,
   withMembers,
 } from "@dister/types";
 import type { Config } from "@dister/types/schemas";
@@ -41,14 +38,9 @@ export function onlyVoter(
   config: Config,
   before: { membership: Membership; host?: string | undefined },
 ): Membership {
-  const stateVersion = stateVersionOf(before.membership);
-  if (stateVersion > STATE_VERSION) {
-    const reason = `unsupported state version: got ${stateVersion}, expected at most ${STATE_VERSION}; install a newer release`;
-    throw new DisterError("DISTER_ERR_STORE", { reason });
-  }
   const address = { host: advertisedIp(config) || before.host || "127.0.0.1", ports: config.Ports };
   const name = config.Name || hostname();
-  const member: Member = { id, name, role: ROLE.server, voter: true, address, stateVersion: STATE_VERSION };
+  const member: Member = { id, name, role: ROLE.server, voter: true, address };
   return withMembers(before.membership, [member]);
 }
 

@@ -1,11 +1,9 @@
 import { join } from "node:path";
 import type { DiskLog } from "@dister/log";
 import { type Identity, IdentityFile } from "@dister/server";
-import { decodeCommand, startIndex } from "@dister/store";
+import { decodeEntry, startIndex } from "@dister/store";
 import {
   DisterError,
-  decodeMembership,
-  ENTRY_KIND,
   type FileSystem,
   hexIdOf,
   isDisterError,
@@ -16,7 +14,6 @@ import {
   logIdOf,
   type Membership,
   ROLE,
-  readEntry,
 } from "@dister/types";
 import type { Config } from "@dister/types/schemas";
 import {
@@ -215,8 +212,7 @@ function readTail(log: DiskLog, from: number): Tail {
   let membership: Membership | undefined;
   for (const entry of entriesOf(log, Math.max(from, log.firstIndex()), log.lastIndex())) {
     try {
-      if (entry.kind === ENTRY_KIND.membership) membership = readEntry(entry, decodeMembership);
-      if (entry.kind === ENTRY_KIND.command) readEntry(entry, decodeCommand);
+      membership = decodeEntry(entry).membership ?? membership;
     } catch (error) {
       if (!isDisterError(error, "DISTER_ERR_ENTRY")) throw error;
       return { lastIndex: entry.index - 1, poison: String(error.details["reason"]), membership };

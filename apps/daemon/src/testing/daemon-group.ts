@@ -31,6 +31,8 @@ export class DaemonGroup {
   readonly slots: Slot[] = [];
   /** Added to the environment of the nodes. */
   env: Readonly<Record<string, string>> = {};
+  /** The script of `disterd` for later starts; default: that of this package. */
+  program: string | undefined;
   readonly #folder = new TestFolder();
   readonly #reserved: ReservedPort[] = [];
 
@@ -45,7 +47,7 @@ export class DaemonGroup {
   /** Starts the first servers, and waits until they are ready. Closes everything if that fails. */
   async found(count: number, configOf: (i: number) => ConfigInput): Promise<void> {
     try {
-      for (let i = 0; i < count; i++) await this.#addSlot({ MinNode: count, ...configOf(i) });
+      for (let i = 0; i < count; i++) await this.addSlot({ MinNode: count, ...configOf(i) });
       for (let i = 0; i < count; i++) this.run(i);
       await this.ready();
     } catch (error) {
@@ -56,13 +58,14 @@ export class DaemonGroup {
 
   /** Starts another node, and returns its number when it is ready. */
   async add(config: ConfigInput): Promise<number> {
-    const i = await this.#addSlot(config);
+    const i = await this.addSlot(config);
     this.run(i);
     await this.ready([i]);
     return i;
   }
 
-  async #addSlot(config: ConfigInput): Promise<number> {
+  /** Adds a node without starting it, and returns its number. */
+  async addSlot(config: ConfigInput): Promise<number> {
     const portOf = async (name: keyof Ports): Promise<number> => config.Ports?.[name] || this.#reservePort();
     const ports = { raft: await portOf("raft"), repl: await portOf("repl"), api: await portOf("api") };
     const name = `node${this.slots.length + 1}`;
@@ -94,7 +97,7 @@ export class DaemonGroup {
       file,
       JSON.stringify({ Name: name, SavePath: folder, Ip: "127.0.0.1", Peers, ...config, Ports: ports }),
     );
-    return this.#folder.run(daemonCommand([...args, `--cfg=${file}`]), this.env);
+    return this.#folder.run(daemonCommand([...args, `--cfg=${file}`], this.program), this.env);
   }
 
   url(i: number): string {

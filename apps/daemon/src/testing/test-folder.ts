@@ -20,8 +20,8 @@ require("node:readline").createInterface({ input: process.stdin })
   });`;
 
 /** The command line that runs `disterd`. */
-export function daemonCommand(args: readonly string[]): string[] {
-  return [process.execPath, "--disable-warning=ExperimentalWarning", DISTERD, ...args];
+export function daemonCommand(args: readonly string[], program: string = DISTERD): string[] {
+  return [process.execPath, "--disable-warning=ExperimentalWarning", program, ...args];
 }
 
 /**

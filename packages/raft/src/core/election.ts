@@ -1,8 +1,16 @@
-import { ENTRY_KIND, invariant, type NodeId, type VoteReply, type VoteRequest } from "@dister/types";
+import {
+  ENTRY_KIND,
+  encodeMembership,
+  invariant,
+  type NodeId,
+  stateVersionOf,
+  type VoteReply,
+  type VoteRequest,
+} from "@dister/types";
 import { sendHeartbeats } from "./heartbeat.ts";
 import { Progress } from "./progress.ts";
 import { voteResult } from "./quorum.ts";
-import { maybeCommit } from "./replication.ts";
+import { maybeCommit, recordMembership } from "./replication.ts";
 import { becomeFollower, canCampaign, failReads, isLeaderAlive, resetElectionDeadline } from "./role.ts";
 import type { ChangeReason, CoreState } from "./state.ts";
 
@@ -108,6 +116,7 @@ function becomeLeader(s: CoreState): void {
   s.quorumDeadlineMs = s.nowMs + electionTimeoutMs;
   s.heartbeatDeadlineMs = s.nowMs + heartbeatMs;
   s.transfer = null;
+  logFoundingVersion(s);
   // A leader commits entries of earlier terms only through an entry of its own term (Raft §5.4.2), so it appends one.
   s.termStart = s.log.lastIndex + 1;
   s.log.append([
@@ -116,6 +125,16 @@ function becomeLeader(s: CoreState): void {
   s.replicate = true;
   sendHeartbeats(s);
   maybeCommit(s);
+}
+
+/** A state machine gets its state version only from entries, so a cluster that is founded above 1 logs that first. */
+function logFoundingVersion(s: CoreState): void {
+  const { current } = s.configurations;
+  if (s.log.lastIndex > 0 || stateVersionOf(current) === 1) return;
+  const payload = encodeMembership(current);
+  const entry = { index: 1, term: s.term, r: s.drawNonce(), kind: ENTRY_KIND.membership, payload };
+  s.log.append([entry]);
+  recordMembership(s, entry);
 }
 
 /** Starts replication to a member, with a probe at the end of the log. */

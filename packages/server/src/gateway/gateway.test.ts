@@ -1,6 +1,6 @@
 import { sleep } from "@dister/model";
 import { encodeCommand } from "@dister/store";
-import { type Command, DisterError, type ErrorCode, type Member, membershipOf } from "@dister/types";
+import { type Command, DisterError, type ErrorCode, membershipOf } from "@dister/types";
 import { describe, expect, it } from "vitest";
 import { type Answer, Bench, COMMAND, HOLD_MS, LOG_TIME_MS, OTHER, SELF } from "../../test/gateway-bench.ts";
 import { encodeBatch } from "./forwarded-writes.ts";
@@ -52,19 +52,15 @@ describe("a write", () => {
     expect(bench.clock.nowMs()).toBeLessThan(100);
   });
 
-  it("with a newer state version fails with the outdated members until all are upgraded", async () => {
+  it("with a newer state version fails until the cluster has that version", async () => {
     const newer: Command = { type: "kvDelete", keys: ["k"] };
-    const member = (name: string, id: string, stateVersion: number): Member => {
-      const address = { host: "h", ports: { raft: 1, repl: 2, api: 3 } };
-      return { id, name, role: 0, voter: true, address, stateVersion };
-    };
     const bench = new Bench();
     for (const leader of [SELF, OTHER]) {
       bench.leader = leader;
-      bench.membership = membershipOf([member("a", SELF, 2), member("b", OTHER, 1)]);
       expect(await bench.run(bench.gateway.write(newer, "r1"))).toMatchObject({
         code: "DISTER_ERR_STATE_VERSION",
-        message: "the cluster's state version is 1: this needs 2; upgrade b first",
+        message:
+          "the cluster's state version is 1: this needs 2; upgrade all members, then run `dister upgrade finish`",
       });
       expect(bench.attempts).toEqual([]);
     }

@@ -330,11 +330,9 @@ export class Gateway {
     const needed = this.#options.stateVersionOf(write.command);
     const current = stateVersionOf(membership);
     if (needed > current) {
-      const outdated = membership.members.filter((member) => stateVersionOf(member) < needed).map(({ name }) => name);
-      const action = outdated.length === 0 ? "retry in a moment" : `upgrade ${outdated.join(", ")} first`;
       throw new DisterError("DISTER_ERR_STATE_VERSION", {
         required: current,
-        reason: `this needs ${needed}; ${action}`,
+        reason: `this needs ${needed}; upgrade all members, then run \`dister upgrade finish\``,
       });
     }
     this.#assertRoom(write);

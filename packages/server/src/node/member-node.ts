@@ -157,6 +157,7 @@ export class MemberNode {
       "cluster.join": (info, from) => member.services.membership.join(info, from),
       "cluster.leader": () => leaderView(member.services.raft.status(), clock),
       "cluster.transfer": ({ to }) => member.services.raft.transferLeadership(to ?? undefined),
+      "cluster.upgrade": () => member.services.membership.raiseStateVersion(),
       "members.add": (info) => member.services.membership.add(info),
       "members.remove": async (names) => {
         await member.services.membership.remove(names);
@@ -300,10 +301,9 @@ export class MemberNode {
 
   #onStatus(status: CoreStatus): void {
     const { self } = this.components;
-    const required = stateVersionOf(status.membership);
-    if (required > self.stateVersion) {
-      const reason = `this software supports up to ${self.stateVersion}: install the version of the other members`;
-      this.#options.onFatal(new DisterError("DISTER_ERR_STATE_VERSION", { required, reason }));
+    const [got, supported] = [stateVersionOf(status.membership), self.stateVersion];
+    if (got > supported) {
+      this.#options.onFatal(new DisterError("DISTER_ERR_NEWER", { what: "the state in the log", got, supported }));
       return;
     }
     const { role, term, leader, reason } = status;

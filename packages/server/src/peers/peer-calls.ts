@@ -158,6 +158,8 @@ export const PEER_CALLS = Object.freeze({
     reply: reply<NodeId>(),
     timeoutMs: 2_000,
   },
+  /** Replies with the active state version. */
+  "cluster.upgrade": { from: "member", at: "leader", request: z.null(), reply: reply<number>(), timeoutMs: 5_000 },
   "lease.renew": {
     from: "member",
     at: "leader",

@@ -6,6 +6,8 @@ import { ByteReader, ByteWriter, InvalidValue } from "./bytes.ts";
  * @see docs/formats/command.md, "Primitives"
  */
 export interface Codec<T> {
+  /** Describes the bytes and their limits, so that a test finds every change of a format. */
+  readonly layout: string;
   /** @throws InvalidValue */
   write(out: ByteWriter, value: T): void;
   /** @throws BytesError */
@@ -32,6 +34,7 @@ export function decode<T>(codec: Codec<T>, bytes: Uint8Array): T {
 /** An integer from 0 to `max`. */
 export function uint(max: number = Number.MAX_SAFE_INTEGER): Codec<number> {
   return {
+    layout: max === Number.MAX_SAFE_INTEGER ? "uint" : `uint(${max})`,
     write: (out, value) => out.varint(checkInteger(value, max)),
     read: (input) => checkInteger(input.varint(), max),
   };
@@ -39,6 +42,7 @@ export function uint(max: number = Number.MAX_SAFE_INTEGER): Codec<number> {
 
 /** Milliseconds with a fixed size, so that they can be replaced in place. */
 export const time: Codec<number> = {
+  layout: `fixed(${TIME_BYTES})`,
   write: (out, value) => out.fixed(checkInteger(value, 2 ** (8 * TIME_BYTES) - 1), TIME_BYTES),
   read: (input) => input.fixed(TIME_BYTES),
 };
@@ -50,6 +54,7 @@ export function text(bytesMin: number, bytesMax: number): Codec<string> {
     throw new InvalidValue(`${bytes} bytes`, `${bytesMin} to ${bytesMax} bytes`);
   };
   return {
+    layout: `text(${bytesMin}, ${bytesMax})`,
     write(out, value) {
       if (!value.isWellFormed()) throw new InvalidValue("half of a surrogate pair", "well-formed text");
       const bytes = checkLength(Buffer.byteLength(value));
@@ -71,6 +76,7 @@ export function chars(charsMax: number): Codec<string> {
 export function choice<const T>(values: readonly T[]): Codec<T> {
   const position = uint(values.length - 1);
   return {
+    layout: `choice(${values.join(", ")})`,
     write(out, value) {
       const at = values.indexOf(value);
       if (at < 0) throw new InvalidValue(String(value), `one of ${values.join(", ")}`);
@@ -85,6 +91,7 @@ export const flag: Codec<boolean> = choice([false, true]);
 /** The only value of a type. It has no bytes: as an optional field, its presence is all that is encoded. */
 export function constant<const T>(only: T): Codec<T> {
   return {
+    layout: `constant(${String(only)})`,
     write(_out, value) {
       if (value !== only) throw new InvalidValue(String(value), String(only));
     },
@@ -98,6 +105,7 @@ export function constant<const T>(only: T): Codec<T> {
  */
 export function refine<T>(codec: Codec<T>, check: (value: NoInfer<T>) => void): Codec<T> {
   return {
+    layout: `refined ${codec.layout}`,
     write(out, value) {
       codec.write(out, value);
       check(value);
@@ -119,6 +127,7 @@ export function convert<T, Packed>(
   conversion: { pack(value: T): Packed; unpack(packed: Packed): T },
 ): Codec<T> {
   return {
+    layout: `converted ${codec.layout}`,
     write: (out, value) => codec.write(out, conversion.pack(value)),
     read: (input) => conversion.unpack(codec.read(input)),
   };

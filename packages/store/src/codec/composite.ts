@@ -34,6 +34,7 @@ export function struct<T extends object>(codecs: NoInfer<Fields<T>>): Codec<T> {
   invariant(optionalCount <= OPTIONAL_FIELDS_MAX, "a number has a bit for each optional field");
   const presence = uint(2 ** optionalCount - 1);
   return {
+    layout: `{${fields.map(({ name, codec, bit }) => `${name}${bit === 0 ? "" : "?"}: ${codec.layout}`).join(", ")}}`,
     write(out, value) {
       const values = value as Record<string, unknown>;
       let present = 0;
@@ -69,6 +70,7 @@ export function list<T>(element: Codec<T>, countMax: number): Codec<readonly T[]
     throw new InvalidValue(`${count} elements`, `at most ${countMax}`);
   };
   return {
+    layout: `list(${element.layout}, ${countMax})`,
     write(out, values) {
       out.varint(checkCount(values.length));
       let at = 0;
@@ -94,6 +96,7 @@ export function list<T>(element: Codec<T>, countMax: number): Codec<readonly T[]
 /** An entry of a map. */
 export function pair<Key, Value>(key: Codec<Key>, value: Codec<Value>): Codec<readonly [Key, Value]> {
   return {
+    layout: `pair(${key.layout}, ${value.layout})`,
     write(out, entry) {
       let step = ".key";
       try {
@@ -120,6 +123,7 @@ export function pair<Key, Value>(key: Codec<Key>, value: Codec<Value>): Codec<re
 /** A flag that is set unless the value is null, then the value. */
 export function nullable<T>(codec: Codec<T>): Codec<T | null> {
   return {
+    layout: `nullable ${codec.layout}`,
     write(out, value) {
       flag.write(out, value !== null);
       if (value !== null) codec.write(out, value);
@@ -137,6 +141,7 @@ export function union<T extends { readonly type: string }>(
   invariant(byTag.size === byType.size, "each type has its own tag");
   const unknownType = (got: string | number) => new InvalidValue(String(got), "a known type").within(".type");
   return {
+    layout: `union(${[...byTag].map(([tag, { type, codec }]) => `${tag} ${type} ${codec.layout}`).join(", ")})`,
     write(out, value) {
       const variant = byType.get(value.type);
       if (variant === undefined) throw unknownType(value.type);

@@ -39,6 +39,7 @@ export interface CommandDefinition<C, S> {
   returnsRecords?(command: C): boolean;
   /**
    * Changes the state. Depends only on its arguments: not on clocks, random numbers, the node, or the division into batches.
+   * A rule that changes after a release depends on `stateVersionOf(state.membership)`.
    * @throws Rejection
    */
   apply(command: C, context: ApplyContext<S>): ApplyResult;

@@ -76,7 +76,7 @@ export const SERVICE_COMMANDS: CommandDefinitions<ServiceCommand["type"], Servic
   },
   serviceStatus: {
     tag: 5,
-    since: ({ changes }) => (changes.some(({ reachable }) => reachable) ? 2 : 1),
+    since: 1,
     codec: struct({ changes: list(STATUS_CHANGE, INSTANCES_MAX) }),
     grows: "nothing",
     apply: ({ changes }, context) => setStatuses(context, changes),

@@ -1,4 +1,4 @@
-import type { LogId, LogPosition } from "@dister/types";
+import { assertNotNewer, type LogId, type LogPosition } from "@dister/types";
 import { BytesError } from "../codec/bytes.ts";
 import { type Codec, convert, refine, text, uint } from "../codec/codec.ts";
 import { list, pair, struct } from "../codec/composite.ts";
@@ -41,6 +41,7 @@ export interface SnapshotRecord {
 
 export const HEADER: Codec<SnapshotHeader> = struct<SnapshotHeader>({
   version: refine(uint(), (version) => {
+    assertNotNewer("the format of the snapshot", { got: version, supported: SNAPSHOT_VERSION });
     if (version !== SNAPSHOT_VERSION)
       throw new BytesError(`unsupported version ${version}, expected ${SNAPSHOT_VERSION}`);
   }),

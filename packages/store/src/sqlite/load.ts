@@ -2,11 +2,12 @@ import { DisterError } from "@dister/types";
 import { decode } from "../codec/codec.ts";
 import { STATE_HEAD, type StateHead } from "../core/state-head.ts";
 import { bytesIn, type Table } from "../core/table.ts";
+import { assertStateVersion } from "../state-version.ts";
 import { checkpointWal, type Database, MEMORY_PATH, openForWriting, useWriteAheadLog } from "./database.ts";
 import { databaseError, withRowErrors } from "./database-error.ts";
 import { FilePersister, MemoryPersister, type Persister } from "./persister.ts";
 import { checkIntegrity, readDigest, rowReader } from "./row-reader.ts";
-import { checkFormat, HEAD_TABLE, isEmpty, schemaSql } from "./schema.ts";
+import { checkFormat, HEAD_TABLE, isEmpty, schemaSql, tableSql } from "./schema.ts";
 
 /** Opens or creates the database, makes its content durable, verifies it, and loads it into an empty state. */
 export function load<S extends StateHead>(
@@ -30,6 +31,9 @@ export function load<S extends StateHead>(
     const read = rowReader(db, digest);
     withRowErrors(() => {
       for (const [, cell] of read(HEAD_TABLE)) Object.assign(state, decode(STATE_HEAD, bytesIn(cell)));
+      assertStateVersion(path, state.membership);
+      // An earlier release has fewer tables. The digest still finds a lost one.
+      db!.exec(tables.map(tableSql).join(";"));
       for (const table of tables) table.load(state, read);
       for (const table of tables) table.restored?.(state);
       // The database already has the rows that were just added.

@@ -1,9 +1,9 @@
-import { DisterError } from "@dister/types";
+import { assertNotNewer, DisterError } from "@dister/types";
 import type { Table } from "../core/table.ts";
 import type { Database } from "./database.ts";
 import { DIGEST_TABLE } from "./row-reader.ts";
 
-/** Version of the database; increases with every change that older versions cannot read. */
+/** Version of what all tables share, and of the head. The state version covers the other tables and their rows. */
 const FORMAT_VERSION = 9;
 
 /** "dist" in ASCII: identifies databases of dister, also for file(1). */
@@ -16,12 +16,17 @@ export const HEAD_TABLE = "head";
 // bit must not become an answer.
 const COLUMNS = "key ANY NOT NULL PRIMARY KEY, cell ANY NOT NULL, checksum INTEGER NOT NULL";
 
+type SqlTables = Pick<Table<never>, "sqlTables" | "hasSmallRows">;
+
+/** Returns the SQL that creates a table, unless it exists. */
+export function tableSql({ sqlTables, hasSmallRows }: SqlTables): string {
+  const options = hasSmallRows ? "STRICT, WITHOUT ROWID" : "STRICT";
+  return sqlTables.map((name) => `CREATE TABLE IF NOT EXISTS "${name}" (${COLUMNS}) ${options}`).join(";");
+}
+
 /** Returns the SQL that creates all tables atomically. */
-export function schemaSql(tables: readonly Pick<Table<never>, "sqlTables" | "hasSmallRows">[]): string {
-  const creations = [{ sqlTables: [HEAD_TABLE, DIGEST_TABLE] }, ...tables].flatMap(({ sqlTables, hasSmallRows }) => {
-    const options = hasSmallRows ? "STRICT, WITHOUT ROWID" : "STRICT";
-    return sqlTables.map((name) => `CREATE TABLE "${name}" (${COLUMNS}) ${options}`);
-  });
+export function schemaSql(tables: readonly SqlTables[]): string {
+  const creations = [{ sqlTables: [HEAD_TABLE, DIGEST_TABLE] }, ...tables].map(tableSql);
   const pragmas = [`PRAGMA application_id = ${APPLICATION_ID}`, `PRAGMA user_version = ${FORMAT_VERSION}`];
   return ["BEGIN", ...creations, ...pragmas, "COMMIT"].join(";");
 }
@@ -33,11 +38,12 @@ export function isEmpty(db: Database): boolean {
 
 /**
  * Verifies that a database belongs to dister and has this format; changes nothing.
- * @throws DisterError `DISTER_ERR_STORE`.
+ * @throws DisterError `DISTER_ERR_STORE`, `DISTER_ERR_NEWER`.
  */
 export function checkFormat(db: Database): void {
   if (numberOf(db, "application_id") !== APPLICATION_ID) throw unusable(db, "not a dister database");
   const version = numberOf(db, "user_version");
+  assertNotNewer(`the format of ${db.name}`, { got: version, supported: FORMAT_VERSION });
   if (version !== FORMAT_VERSION) {
     throw unusable(db, `unsupported format ${version}, expected ${FORMAT_VERSION}`);
   }

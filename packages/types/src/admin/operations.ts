@@ -39,6 +39,11 @@ export const ADMIN_OPERATIONS = {
     reply: z.object({ to: z.string().describe("Id of the next leader.") }),
     needs: only("operate"),
   }),
+  "cluster.upgrade": operation({
+    summary: "Raises the state version to that of the members",
+    reply: z.object({ stateVersion: z.int().describe("The active state version.") }),
+    needs: only("operate"),
+  }),
   "cluster.status": operation({
     summary: "Returns the state of this node",
     reply: StatusSchema,

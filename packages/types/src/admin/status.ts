@@ -54,6 +54,7 @@ const RaftSchema = z
     commitIndex: count,
     appliedIndex: count,
     lastIndex: count,
+    stateVersion: count.describe("The active state version."),
     scoreCount: count,
     score: z.number(),
     roleForMs: ms,

@@ -103,6 +103,10 @@ export const ERRORS = Object.freeze({
   ),
   DISTER_ERR_DISK: fault(500, "{operation} of {path} failed: {reason}"),
   DISTER_ERR_DAMAGED: fault(500, "{path} is damaged: {reason}"),
+  DISTER_ERR_NEWER: rejected(
+    500,
+    "{what} needs a newer release of dister: got version {got}, expected at most {supported}",
+  ),
   DISTER_ERR_STORE: fault(500, "unusable database: {reason}"),
   DISTER_ERR_SNAPSHOT: fault(500, "snapshot rejected: {reason}"),
   DISTER_ERR_COMMAND: fault(500, "invalid command in a log entry: {reason}"),
@@ -176,4 +180,12 @@ export function isDisterError(error: unknown, code?: ErrorCode): error is Dister
  */
 export function invariant(condition: boolean, message: string, got?: number): asserts condition {
   if (!condition) throw new Error(`invariant broken: ${message}${got === undefined ? "" : `, got ${got}`}`);
+}
+
+/**
+ * Every reader of a format calls this first: data of a newer release is intact, and must be neither repaired nor replaced.
+ * @throws DisterError `DISTER_ERR_NEWER`.
+ */
+export function assertNotNewer(what: string, versions: { readonly got: number; readonly supported: number }): void {
+  if (versions.got > versions.supported) throw new DisterError("DISTER_ERR_NEWER", { what, ...versions });
 }

@@ -85,6 +85,7 @@ export const ROUTES = Object.freeze({
   "member.add": once("POST /node"),
   "member.remove": once("DELETE /node"),
   "cluster.transfer": once("POST /cluster/transfer"),
+  "cluster.upgrade": once("POST /cluster/upgrade"),
   "cluster.status": read("GET /cluster/status"),
   "cluster.snapshot": read("GET /cluster/snapshot"),
   "node.live": read("GET /health/live"),

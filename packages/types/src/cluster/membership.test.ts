@@ -49,10 +49,9 @@ describe("a membership", () => {
     }
   });
 
-  it("a membership keeps the state versions of the cluster and of its members when members change", () => {
-    const membership = membershipOf([{ ...member(A), stateVersion: 4 }, member(B)], 3);
+  it("a membership keeps the state version when members change", () => {
+    const membership = membershipOf([member(A), member(B)], 3);
     expect(decodeMembership(encodeMembership(membership))).toEqual(membership);
-    expect(membership.members.map(stateVersionOf)).toEqual([4, 1]);
     expect(stateVersionOf(withMembers(membership, [member(C)]))).toBe(3);
     expect(stateVersionOf(membershipOf([member(C)]))).toBe(1);
   });
@@ -70,7 +69,7 @@ describe("a membership", () => {
     ["invalid JSON", bytes("{")],
     ["null", bytes("null")],
     ["state version 0", bytes('{"v":1,"members":[],"stateVersion":0}')],
-    ["an unknown version", bytes('{"v":2,"members":[]}')],
+    ["an unknown version", bytes('{"v":0,"members":[]}')],
     ["members that are not a list", bytes('{"v":1,"members":{}}')],
     ["a null member", bytes('{"v":1,"members":[null]}')],
     ["an invalid id", bytes(`{"v":1,"members":[{"id":"a","voter":true}]}`)],

@@ -1,4 +1,4 @@
-import { DisterError } from "../base/errors.ts";
+import { assertNotNewer, DisterError, isDisterError } from "../base/errors.ts";
 import { isHexId, type NodeId } from "../base/ids.ts";
 import { LIMITS } from "../base/limits.ts";
 import { type Ports, ROLE, type Role } from "./node-info.ts";
@@ -21,8 +21,6 @@ export interface Member {
   /** True for members that count towards the majority; false for learners and monitors. */
   readonly voter: boolean;
   readonly address: PeerAddress;
-  /** Newest state version that the member supports, as last reported; absent: 1. */
-  readonly stateVersion?: number;
 }
 
 /**
@@ -33,8 +31,8 @@ export interface Membership {
   /** Sorted by id, with distinct ids, at most `LIMITS.membersMax`. */
   readonly members: readonly Member[];
   /**
-   * The active state version, from 1; absent: 1. Commands and snapshots never use a newer one. The leader raises it
-   * when all members support a newer version; it never decreases, so older software can neither join nor start.
+   * The active state version, from 1; absent: 1. It decides which commands are proposed and how they are applied. Only an
+   * operator raises it, and it never decreases, so older software can then neither join nor start.
    */
   readonly stateVersion?: number;
 }
@@ -58,9 +56,9 @@ export function withMembers(membership: Membership, members: readonly Member[]):
   return membershipOf(members, stateVersionOf(membership));
 }
 
-/** The active state version, or that of a member's software. */
-export function stateVersionOf({ stateVersion }: Pick<Membership | Member, "stateVersion">): number {
-  return stateVersion ?? 1;
+/** The active state version. */
+export function stateVersionOf(membership: Membership | undefined): number {
+  return membership?.stateVersion ?? 1;
 }
 
 /** Encodes the payload of a membership entry: JSON in UTF-8, readable with any tool. */
@@ -72,14 +70,16 @@ export function encodeMembership(membership: Membership): Uint8Array {
 
 /**
  * Decodes the payload of a membership entry.
- * @throws DisterError `DISTER_ERR_COMMAND` for an invalid payload.
+ * @throws DisterError `DISTER_ERR_COMMAND` for an invalid payload, `DISTER_ERR_NEWER`.
  */
 export function decodeMembership(payload: Uint8Array): Membership {
   try {
     const read = JSON.parse(new TextDecoder("utf-8", { fatal: true }).decode(payload)) as { v: number };
+    assertNotNewer("the format of a membership", { got: read.v, supported: 1 });
     if (read.v !== 1) throw new Error("not version 1");
     return parseMembership(read);
   } catch (cause) {
+    if (isDisterError(cause)) throw cause;
     throw new DisterError("DISTER_ERR_COMMAND", { reason: `membership: ${(cause as Error).message}` }, { cause });
   }
 }
@@ -101,7 +101,7 @@ export function parseMembership(value: unknown): Membership {
 }
 
 /** Validates every field: a membership affects all members, whatever its origin. */
-function isMember({ id, name, role, voter, address, ...rest }: Member): boolean {
+function isMember({ id, name, role, voter, address }: Member): boolean {
   const ports = [address.ports.raft, address.ports.repl, address.ports.api];
   return (
     typeof id === "string" &&
@@ -110,8 +110,7 @@ function isMember({ id, name, role, voter, address, ...rest }: Member): boolean 
     isText(name, LIMITS.nameCharsMax) &&
     isText(address.host, HOST_CHARS_MAX) &&
     (role === ROLE.server || role === ROLE.monitor) &&
-    ports.every((port) => Number.isInteger(port) && port >= 0 && port <= 65_535) &&
-    isStateVersion(stateVersionOf(rest))
+    ports.every((port) => Number.isInteger(port) && port >= 0 && port <= 65_535)
   );
 }
 

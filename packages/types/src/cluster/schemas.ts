@@ -63,5 +63,4 @@ export const MemberSchema = z.object({
   role: NodeInfoSchema.shape.role,
   voter: z.boolean(),
   address: z.object({ host: z.string(), ports: NodeInfoSchema.shape.ports }),
-  stateVersion: count.exactOptional(),
 });

@@ -59,7 +59,7 @@ export interface StatusChange extends InstanceName {
   readonly output?: string;
   /**
    * With `critical`: the instance responded, even if only by refusing the connection. This rules out a failure of the
-   * network or the observer, so mass-failure protection does not retain the instance. Requires state version 2.
+   * network or the observer, so mass-failure protection does not retain the instance.
    */
   readonly reachable?: true;
 }

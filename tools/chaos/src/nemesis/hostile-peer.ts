@@ -28,6 +28,7 @@ const CALLS = [
   "propose",
   "members.remove",
   "cluster.transfer",
+  "cluster.upgrade",
   "health.votes",
   "health.report",
   "followers.acknowledged",

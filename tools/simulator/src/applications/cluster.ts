@@ -1,4 +1,4 @@
-import { STATE_VERSION, type Store, startIndex } from "@dister/store";
+import { type Store, startIndex } from "@dister/store";
 import { MemoryLogStore, MemoryNetwork } from "@dister/testing";
 import {
   type ChangeEvent,
@@ -130,7 +130,7 @@ export class Cluster {
   #newMember(position: number): Member {
     const address = { host: hostAt(position), ports: DEFAULT_PORTS };
     const [id, name] = [hexIdOf(this.#random.bytes(8)), `node${position + 1}`];
-    return { id, name, role: ROLE.server, voter: true, address, stateVersion: STATE_VERSION };
+    return { id, name, role: ROLE.server, voter: true, address };
   }
 }
 

@@ -10,7 +10,6 @@ import {
   parseMembership,
   type Rng,
   ROLE,
-  stateVersionOf,
   type Timer,
 } from "@dister/types";
 import type { FounderState } from "../../peers/member-messages.ts";
@@ -27,8 +26,8 @@ const FIRST_STEP_MS = 10;
 const STEP_MS = 100;
 
 export function memberOf(info: NodeInfo, voter: boolean): Member {
-  const { id, name, role, stateVersion } = info;
-  return { id, name, role, voter, address: addressOf(info), ...(stateVersion === 1 ? {} : { stateVersion }) };
+  const { id, name, role } = info;
+  return { id, name, role, voter, address: addressOf(info) };
 }
 
 /** Founds a cluster with the agreement of all founders, or joins an existing one. Discovery finds the candidates. */
@@ -160,10 +159,14 @@ export class Formation {
     const lowest = this.#self.id;
     const ready = await Promise.all(others.map((id) => this.#peers.call(id, "founding.ready", { lowest })));
     if (!ready.every(Boolean)) return this.#wait("another server is not ready to found a cluster");
-    const members = others.map((id) => memberOf(this.#directory.get(id)!.info, true));
+    const members = others.map((id) => this.#directory.get(id)!.info);
     const own = { ...this.#self.info(), ip: await this.#ownAddress(others) };
-    const founding = [memberOf(own, true), ...members];
-    const membership = membershipOf(founding, Math.min(...founding.map(stateVersionOf)));
+    const founding = [own, ...members];
+    const stateVersion = Math.min(...founding.map((info) => info.stateVersion));
+    const membership = membershipOf(
+      founding.map((info) => memberOf(info, true)),
+      stateVersion,
+    );
     const proposal = { clusterId: hexIdOf(this.#rng.bytes(8)), membership };
     await this.#accept(proposal);
     await this.#completeFounding(proposal);

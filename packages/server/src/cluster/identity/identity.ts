@@ -1,10 +1,12 @@
 import { dirname } from "node:path";
 import { crc32 } from "node:zlib";
 import {
+  assertNotNewer,
   type ClusterId,
   DisterError,
   type FileSystem,
   hexIdOf,
+  isDisterError,
   isHexId,
   type Membership,
   NO_MEMBERSHIP,
@@ -192,6 +194,7 @@ function readIdentity(fileSystem: FileSystem, path: string): Identity {
     const text = new TextDecoder("utf-8", { fatal: true }).decode(bytes);
     const read = JSON.parse(text) as Identity & { format: number; check: string };
     const { nodeId, group, clusterId, accepted, logMade, agentKey } = read;
+    assertNotNewer(`the format of ${path}`, { got: read.format, supported: FORMAT });
     if (read.format !== FORMAT) throw new Error(`format ${read.format}, this version reads ${FORMAT}`);
     if (!isHexId(nodeId) || typeof group !== "string" || typeof logMade !== "boolean")
       throw new Error("missing or invalid field");
@@ -208,6 +211,7 @@ function readIdentity(fileSystem: FileSystem, path: string): Identity {
     if (read.check !== checkOf(identity)) throw new Error("damaged file: wrong checksum");
     return identity;
   } catch (cause) {
+    if (isDisterError(cause)) throw cause;
     const wayOut = "if it is damaged, `disterd reset` moves the data aside, and the node joins as a new member";
     throw new DisterError(
       "DISTER_ERR_IDENTITY",

@@ -26,7 +26,7 @@ import { memberOf } from "../founding/formation.ts";
 import type { Self } from "../identity/self.ts";
 import type { DuplicateIdentityCheck } from "./duplicate-identity-check.ts";
 import { MemberAddresses } from "./member-addresses.ts";
-import { type CleanupPolicy, formerMember, nextMembershipUpdate } from "./membership-update.ts";
+import { type CleanupPolicy, formerMember, nextMembershipUpdate, withNewestVersion } from "./membership-update.ts";
 import { answering, quorumOf } from "./quorum.ts";
 import { RoleReconciler } from "./role-reconciler.ts";
 
@@ -167,6 +167,20 @@ export class MembershipManager {
       });
       if (id !== this.#self.id) this.#leaving.add(id);
     }
+  }
+
+  /**
+   * On the leader, activates the newest state version of the members, and returns it.
+   * @throws DisterError as {@link withNewestVersion}.
+   */
+  async raiseStateVersion(): Promise<number> {
+    const peerInfo = (id: NodeId) => (this.#transport.isUp(id) ? this.#directory.get(id)?.info : undefined);
+    await this.#change((membership) => {
+      const to = withNewestVersion(membership, (id) => (id === this.#self.id ? this.#self.info() : peerInfo(id)));
+      if (to !== membership) this.#logger.info("raising the state version", { stateVersion: stateVersionOf(to) });
+      return to;
+    });
+    return stateVersionOf(this.#raft.membership);
   }
 
   /**

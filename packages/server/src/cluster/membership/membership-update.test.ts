@@ -2,7 +2,7 @@ import type { CoreStatus } from "@dister/raft";
 import { type Member, type Membership, membershipOf, type NodeInfo, ROLE, type Role } from "@dister/types";
 import { describe, expect, it } from "vitest";
 import { nodeInfo } from "../../../test/node-info.ts";
-import { type MembershipFacts, NO_CLEANUP, nextMembershipUpdate } from "./membership-update.ts";
+import { type MembershipFacts, NO_CLEANUP, nextMembershipUpdate, withNewestVersion } from "./membership-update.ts";
 import { answering } from "./quorum.ts";
 
 const idOf = (n: number): string => n.toString(16).toUpperCase().padStart(16, "0");
@@ -12,8 +12,8 @@ function member(n: number, rest: Partial<Member> = {}): Member {
   return { id: idOf(n), name: `n${n}`, role: ROLE.server, voter: true, address, ...rest };
 }
 
-function info({ id, name, role, address }: Member, stateVersion = 1): NodeInfo {
-  return nodeInfo({ id, name, role, ip: address.host, ports: address.ports, stateVersion, boot: id });
+function info({ id, name, role, address }: Member): NodeInfo {
+  return nodeInfo({ id, name, role, ip: address.host, ports: address.ports, boot: id });
 }
 
 type Progress = CoreStatus["progress"][number];
@@ -24,7 +24,6 @@ class Scene {
   readonly peers = new Map<string, Partial<Progress>>();
   readonly away = new Set<string>();
   readonly addresses = new Map<string, Member["address"]>();
-  readonly versions = new Map<string, number>();
   cleanup = NO_CLEANUP;
 
   constructor(...members: Member[]) {
@@ -38,14 +37,13 @@ class Scene {
       return { id, ...usual, ...this.peers.get(id) } as Progress;
     });
     const status = { membership: this.membership, progress, lastIndex: 1_000 };
-    const versionOf = (id: string): number => this.versions.get(id) ?? 1;
     const facts: MembershipFacts = {
       answers: answering({ id: self!.id, progress }, (id) => !this.away.has(id)),
-      self: info(self!, versionOf(self!.id)),
+      self: info(self!),
       connectedPeer: (id) => {
         const one = this.membership.members.find((known) => known.id === id)!;
         if (this.away.has(id)) return undefined;
-        return { info: info(one, versionOf(id)) };
+        return { info: info(one) };
       },
       corrected: ({ id, address }) => {
         const right = this.addresses.get(id);
@@ -115,29 +113,24 @@ describe("updates of member information", () => {
     expect(message).toBe("a member's address changed");
     expect(to.members.map((one) => one.address.host)).toEqual(["10.0.0.1", "10.9.9.9"]);
   });
+});
 
-  it("the state version rises only after every member supports it", () => {
-    const scene = new Scene(member(1), member(2), member(3, { role: ROLE.monitor, voter: false }));
-    const steps: string[] = [];
-    const settle = (): void => {
-      for (let step = scene.next(); step !== null; step = scene.next()) {
-        steps.push(step.message);
-        scene.membership = step.to;
-      }
-    };
-    scene.versions.set(idOf(1), 3).set(idOf(2), 2);
-    settle();
-    expect(scene.membership.stateVersion).toBeUndefined();
-    scene.away.add(idOf(1)).add(idOf(2));
-    scene.versions.set(idOf(3), 4);
-    settle();
-    expect(scene.membership.stateVersion).toBe(2);
-    expect(steps.filter((step) => step === "raising the state version")).toHaveLength(1);
-    // A downgraded member does not lower the state version.
-    scene.away.clear();
-    scene.versions.set(idOf(2), 1);
-    settle();
-    expect(scene.membership.stateVersion).toBe(2);
+describe("the raise of the state version", () => {
+  const membership = membershipOf([member(1), member(2), member(3, { role: ROLE.monitor, voter: false })]);
+  const raise = (...versions: (number | undefined)[]): Membership =>
+    withNewestVersion(membership, (id) => {
+      const stateVersion = versions[Number(id) - 1];
+      return stateVersion === undefined ? undefined : nodeInfo({ id, stateVersion });
+    });
+
+  it("activates the version that all members support, and changes nothing if that is active", () => {
+    expect(raise(2, 2, 2)).toEqual({ ...membership, stateVersion: 2 });
+    expect(raise(1, 1, 1)).toBe(membership);
+  });
+
+  it("names each member that cannot follow, also one without a vote", () => {
+    expect(() => raise(2, 2, 1)).toThrow("state version is 1: it cannot be raised while n3 supports only 1");
+    expect(() => raise(1, undefined, 2)).toThrow("while n1 supports only 1 and n2 is not connected");
   });
 });
 

@@ -1,7 +1,9 @@
 import type { CoreStatus } from "@dister/raft";
 import {
+  DisterError,
   type Member,
   type Membership,
+  membershipOf,
   type NodeId,
   type NodeInfo,
   type PeerAddress,
@@ -53,8 +55,6 @@ export function nextMembershipUpdate(status: RaftView, facts: MembershipFacts): 
     promoted(status, facts) ??
     moved(status, facts) ??
     renamed(status, facts) ??
-    upgraded(status, facts) ??
-    raisedVersion(status.membership) ??
     cleanedUp(status, facts)
   );
 }
@@ -151,21 +151,22 @@ function renamed({ membership }: RaftView, { self, connectedPeer }: MembershipFa
   return null;
 }
 
-/** Updates the state version that a member supports, after an upgrade. */
-function upgraded({ membership }: RaftView, { self, connectedPeer }: MembershipFacts): MembershipUpdate | null {
-  for (const member of membership.members) {
-    const stateVersion = (member.id === self.id ? self : connectedPeer(member.id)?.info)?.stateVersion;
-    if (stateVersion === undefined || stateVersion === stateVersionOf(member)) continue;
-    return replaced(membership, { ...member, stateVersion }, "a member's software changed");
-  }
-  return null;
-}
-
-function raisedVersion(membership: Membership): MembershipUpdate | null {
-  const common = Math.min(...membership.members.map(stateVersionOf));
-  if (common <= stateVersionOf(membership)) return null;
-  const fields = { stateVersion: common };
-  return { message: "raising the state version", fields, to: { ...membership, ...fields } };
+/**
+ * The membership with the newest state version of its members; the same object if that is active.
+ * @param infoOf - undefined without a connection: the software of such a member can have been replaced.
+ * @throws DisterError `DISTER_ERR_STATE_VERSION` with the members that could not follow.
+ */
+export function withNewestVersion(membership: Membership, infoOf: (id: NodeId) => NodeInfo | undefined): Membership {
+  const required = stateVersionOf(membership);
+  const newest = Math.max(required, ...membership.members.map(({ id }) => infoOf(id)?.stateVersion ?? 0));
+  const obstacles = membership.members.flatMap(({ id, name }) => {
+    const info = infoOf(id);
+    if (info === undefined) return [`${name} is not connected`];
+    return info.stateVersion < newest ? [`${name} supports only ${info.stateVersion}`] : [];
+  });
+  if (obstacles.length === 0) return newest === required ? membership : membershipOf(membership.members, newest);
+  const reason = `it cannot be raised while ${obstacles.join(" and ")}`;
+  throw new DisterError("DISTER_ERR_STATE_VERSION", { required, reason });
 }
 
 /**

@@ -42,6 +42,7 @@ export function adminHandlers(parts: AdminParts): Handlers<"member" | "cluster">
     "cluster.transfer": async ({ body }) => ({
       to: await peers.atLeader("cluster.transfer", { to: body?.to ?? null }),
     }),
+    "cluster.upgrade": async () => ({ stateVersion: await peers.atLeader("cluster.upgrade", null) }),
     "cluster.status": () => statusReport(parts),
     "cluster.snapshot": ({ query }, call) => backups.stream(query.consistency, call),
   };

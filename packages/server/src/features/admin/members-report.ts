@@ -7,7 +7,6 @@ import {
   type NodeView,
   RAFT_ROLE,
   STATUS,
-  stateVersionOf,
   type Transport,
 } from "@dister/types";
 import type { PeerDirectory } from "../../cluster/discovery/peer-directory.ts";
@@ -84,7 +83,7 @@ async function infoOf(member: Member, parts: MembersReportParts): Promise<NodeIn
     const lastKnown = directory.get(id)?.info;
     const { group, clusterId } = identity.current;
     const { logid, serviceid, version, boot } = lastKnown ?? { logid: 0, serviceid: 0, version: "", boot: "" };
-    const software = { version, stateVersion: stateVersionOf(member), boot };
+    const software = { version, stateVersion: lastKnown?.stateVersion ?? 1, boot };
     const fixed = { ...replicated, group, id, role, cluster: clusterId };
     return { ...fixed, status: STATUS.dead, raft: RAFT_ROLE.follower, logid, serviceid, ...software };
   }

@@ -1,6 +1,6 @@
 import { fullestOwners } from "@dister/model";
 import type { CoreStatus } from "@dister/raft";
-import type { Clock, MemberStatus, StateMachine, StateReader } from "@dister/types";
+import { type Clock, type MemberStatus, type StateMachine, type StateReader, stateVersionOf } from "@dister/types";
 import type { OtherClusters } from "../../cluster/discovery/other-clusters.ts";
 import type { MemberState } from "../../cluster/member-state.ts";
 import type { Accounts } from "../../dispatch/accounts.ts";
@@ -65,6 +65,7 @@ function raftReport(status: CoreStatus, nowMs: number): MemberStatus["raft"] {
   const { comparison, ...rest } = status;
   return {
     ...rest,
+    stateVersion: stateVersionOf(status.membership),
     roleForMs: nowMs - status.roleSinceMs,
     comparison:
       comparison === null

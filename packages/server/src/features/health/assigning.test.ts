@@ -30,7 +30,6 @@ class Bench extends OneService {
   readonly scheduler = { isBusy: false, next: () => sleep(this.clock, 1) };
   members: Member[];
   leader: NodeId | null = "A";
-  stateVersion = 1;
   /** Silence of unreachable members. */
   readonly silentMs = new Map<NodeId, number>();
   readonly monitor: HealthMonitor;
@@ -46,7 +45,7 @@ class Bench extends OneService {
             role: this.leader === "A" ? "leader" : "follower",
             term: 1,
             leader: this.leader,
-            membership: membershipOf(this.members, this.stateVersion),
+            membership: membershipOf(this.members),
             progress: this.members.map(({ id }) => ({ ...PROGRESS, id, silentMs: this.silentMs.get(id) ?? 0 })),
           }),
         },

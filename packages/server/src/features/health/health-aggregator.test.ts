@@ -20,7 +20,6 @@ class Bench {
   readonly own = new Map<string, ObserverReport>();
   observers: NodeId[] = ["A", "B", "C"];
   readonly silentMs = new Map<NodeId, number>();
-  stateVersion = 2;
   service: Service;
   aggregator: HealthAggregator;
 
@@ -49,7 +48,6 @@ class Bench {
         checker: { vote: (key) => this.own.get(key) },
         observersOf: () => this.observers,
         peers: () => this.observers.map((id) => ({ id, silentMs: this.silentMs.get(id) ?? 0 })),
-        stateVersion: () => this.stateVersion,
       },
       { dampingMs: 5_000 },
     );
@@ -265,14 +263,6 @@ describe("HealthAggregator with a critical instance", () => {
       expect(bench.writes).toEqual([written]);
     },
   );
-
-  it("reachability is not published before all members support it", async () => {
-    const bench = new Bench();
-    bench.stateVersion = 1;
-    for (const id of ["B", "C"]) bench.aggregator.record(id, [bench.vote("1", 0, "connect ECONNREFUSED")]);
-    await bench.pass(200);
-    expect(bench.writes).toEqual([dead("1")]);
-  });
 
   it("a critical instance that becomes reachable is published once", async () => {
     const bench = new Bench(["1"]);

@@ -22,8 +22,6 @@ import { type Decision, StatusPublisher } from "./status-publisher.ts";
 export const VOTES_EVERY_MS = 2_000;
 /** Time after which the reports of a silent observer are dropped, in milliseconds. */
 const SILENT_MS = 3 * VOTES_EVERY_MS;
-/** First state version with instances that are critical but reachable. */
-export const REACHABLE_STATE_VERSION = 2;
 
 export interface HealthAggregatorParts {
   readonly self: NodeId;
@@ -40,8 +38,6 @@ export interface HealthAggregatorParts {
   readonly peers: () => readonly Pick<PeerProgress, "id" | "silentMs">[];
   /** Whether a check waits for a log time. */
   readonly waitsForLogTime: () => boolean;
-  /** Current state version. */
-  readonly stateVersion: () => number;
 }
 
 /** Collects the reports of the observers on the leader, decides by their majority, and replicates changes. */
@@ -137,7 +133,7 @@ export class HealthAggregator {
     const agreeing = votes.filter(([, vote]) => vote.status === status && (vote.warning ?? false) === warning);
     const output = agreeing[0]?.[1].output ?? "";
     const answers = status === STATUS.alive ? [] : agreeing.filter(([, vote]) => isReachable(vote.output));
-    const reachable = 2 * answers.length > observers.length && this.#parts.stateVersion() >= REACHABLE_STATE_VERSION;
+    const reachable = 2 * answers.length > observers.length;
     const state = warning ? "warning" : status === STATUS.alive ? "passing" : "critical";
     const count = observers.length === 1 ? "" : ` (${state} for ${agreeing.length} of ${observers.length})`;
     return { status: state, output: output + count, reachable };

@@ -15,7 +15,6 @@ import {
   type ServiceChecks,
   type ServiceInstance,
   type StateReader,
-  stateVersionOf,
   writtenAddress,
 } from "@dister/types";
 import type { ServiceReport } from "@dister/types/schemas";
@@ -25,7 +24,7 @@ import type { PeerRequest } from "../../peers/peer-calls.ts";
 import type { Peers } from "../../peers/peers.ts";
 import type { LatenciesMs } from "../services/latency-cache.ts";
 import { CHECKER_DEFAULTS, Checker, type CheckerOptions } from "./checker.ts";
-import { HealthAggregator, REACHABLE_STATE_VERSION } from "./health-aggregator.ts";
+import { HealthAggregator } from "./health-aggregator.ts";
 import { Instances, type KnownCheck } from "./instances.ts";
 import { meanLatencyMs, type ObserverReport } from "./observer-reports.ts";
 import { isRanked, isSamePool, type ObserverPool, observersOf, poolOf } from "./observers.ts";
@@ -155,7 +154,6 @@ export class HealthMonitor {
     const ttlChecks = this.#ttlChecks;
     if (ttlChecks === null || this.#ledTerm() !== this.#term) throw new DisterError("DISTER_ERR_NO_LEADER");
     const checks = reports.map((report, position) => this.#reportedCheck(report, position));
-    const hasReachable = stateVersionOf(this.#parts.raft.status().membership) >= REACHABLE_STATE_VERSION;
     await Promise.all(
       reports.map((report, position) => {
         const { status, text } = REPORTED[report.status];
@@ -163,7 +161,7 @@ export class HealthMonitor {
         return ttlChecks.report(checks[position]!, {
           status,
           output,
-          reachable: hasReachable && status === "critical",
+          reachable: status === "critical",
         });
       }),
     );
@@ -241,7 +239,6 @@ export class HealthMonitor {
         observersOf: (known) => this.#observersOf(known),
         peers: () => raft.status().progress,
         waitsForLogTime: () => ttlChecks.hasLoggedDeadlines,
-        stateVersion: () => stateVersionOf(raft.status().membership),
       },
       this.#options,
     );

@@ -1,0 +1,81 @@
+import type { Command, InstanceConfig, Token } from "@dister/types";
+
+/** Encrypts the secrets of checks in the saved backups. */
+export const SECRET = "the secret of the saved backups";
+
+/** The leases of the first two commands, which follow the membership. */
+const [LEASE, ENDED_LEASE] = [20_000, 30_000];
+const YEAR_2100_MS = 4_102_444_800_000;
+
+const token = (name: string, more: Partial<Token> = {}): Token => {
+  return { id: name, hash: "0".repeat(64), name, rules: ["admin"], roles: [], expiresMs: 0, ...more };
+};
+
+const instance = (id: string, more: Partial<InstanceConfig> = {}): InstanceConfig => {
+  const check = { interval: "2000", timeout: "2000", rise: "1", fall: "2" };
+  return { id, host: "127.0.0.1", port: "1", priority: "100", ...check, status: 0, ...more };
+};
+
+/**
+ * The commands of the saved data, in their order; a new type does not compile without one. Together they leave a row in every
+ * table. Those after `tokenAdd` have the token `root`.
+ */
+export const SAMPLES: {
+  readonly [Type in Command["type"]]: readonly Omit<Extract<Command, { type: Type }>, "type">[];
+} = {
+  leaseAdd: [{ lease: { ttlMs: 0, name: "kept", keepsKeys: true, lockDelayMs: 1_000 } }, { lease: { ttlMs: 60_000 } }],
+  // The service of this command has been defined at index 4.
+  serviceSet: [
+    {
+      services: [
+        { name: "web", type: "tcp", protect: { percent: "50" }, node: [instance("a"), instance("b"), instance("c")] },
+        { name: "gone", node: [] },
+      ],
+    },
+  ],
+  roleSet: [
+    { role: { name: "anonymous", rules: ["kv:read", "kv:write"] } },
+    { role: { name: "gone", rules: ["observe"], share: { leases: 5 } } },
+  ],
+  tokenAdd: [
+    { token: token("root"), isFirst: true },
+    { token: token("gone", { expiresMs: YEAR_2100_MS }), isFirst: false },
+    { token: token("invitation", { rules: [], node: { role: 0, joinedMs: 0 } }), isFirst: false },
+  ],
+  invitationUse: [{ id: "invitation", token: token("node:a", { rules: [], node: { role: 0, joinedMs: 1 } }) }],
+  authoritySet: [{ authority: { generation: 1, cert: "certificate", key: "key", bridge: "" } }],
+  tokenDelete: [{ ids: ["gone"] }],
+  roleDelete: [{ names: ["gone"] }],
+  kvSet: [
+    { pairs: [["greeting", "hello"]] },
+    { pairs: [["greeting", "grüß dich"]] },
+    { pairs: ["large", "gone", "given up"].map((key) => [key, "x".repeat(600)]) },
+  ],
+  kvAdd: [{ key: "counter", by: -3 }],
+  kvDelete: [{ keys: ["gone"] }],
+  txn: [
+    {
+      compare: [{ field: "value", name: "counter", is: "=", to: "-3" }],
+      then: [
+        { type: "put", key: "bytes", value: "/wA=", encoding: "base64", flags: "7", lease: LEASE, message: "why" },
+        { type: "lock", name: "job", lease: LEASE, value: "holder", delayMs: 0, waits: false },
+        { type: "get", key: "greeting" },
+      ],
+      else: [{ type: "deletePrefix", prefix: "" }],
+    },
+  ],
+  instanceSet: [
+    { services: [{ name: "db", type: "mysql", node: [instance("a", { pass: "password", lease: String(LEASE) })] }] },
+  ],
+  serviceStatus: [
+    { changes: [{ service: "web", id: "a", check: "1", definedIndex: 4, status: "passing", output: "ok" }] },
+  ],
+  instanceMode: [{ changes: [{ service: "web", id: "b", mode: "draining" }] }],
+  instanceDelete: [{ instances: [{ service: "web", id: "c" }] }],
+  serviceDelete: [{ names: ["gone"] }],
+  timersStart: [{ kind: "leases" }],
+  leaseRenew: [{ leases: [ENDED_LEASE] }],
+  leaseEnd: [{ leases: [ENDED_LEASE], isExpiry: false }],
+  ownerEnd: [{ owner: "root", keys: ["given up"] }],
+  digest: [{}],
+};

@@ -1,0 +1,77 @@
+// Saves a data folder and a backup of the present state version, which every later release must read. Run by `pnpm freeze`.
+import { mkdirSync, readdirSync, rmSync } from "node:fs";
+import { writeFile } from "node:fs/promises";
+import { basename, join } from "node:path";
+import { IdentityFile } from "@dister/server";
+import { backupStream, encodeCommand, STATE_VERSION, type Store } from "@dister/store";
+import {
+  type Command,
+  DEFAULT_PORTS,
+  ENTRY_KIND,
+  encodeMembership,
+  type LogEntry,
+  membershipOf,
+  ROLE,
+} from "@dister/types";
+import { offlineParts } from "../../src/offline/offline-parts.ts";
+import { VERSION } from "../../src/version.ts";
+import { SAMPLES, SECRET } from "./samples.ts";
+import { describeState, openSavedLog, SAVED_NODE, savedFolder } from "./saved-data.ts";
+
+const WALL_MS = 1_790_000_000_000;
+
+const parts = offlineParts();
+const saved = savedFolder(STATE_VERSION);
+const folder = join(saved, "data");
+rmSync(saved, { recursive: true, force: true });
+mkdirSync(folder, { recursive: true });
+
+const { nodeId, clusterId, group } = SAVED_NODE;
+const address = { host: "127.0.0.1", ports: DEFAULT_PORTS };
+const membership = membershipOf(
+  [{ id: nodeId, name: "node1", role: ROLE.server, voter: true, address }],
+  STATE_VERSION,
+);
+const identity = { ...SAVED_NODE, accepted: { clusterId, membership }, logMade: true, agentKey: "0".repeat(32) };
+IdentityFile.make({ fileSystem: parts.fileSystem, folder, identity });
+
+const store = await parts.openStore(join(folder, "state.db"));
+const entries: LogEntry[] = [
+  { index: 1, term: 1, r: 0, kind: ENTRY_KIND.membership, payload: encodeMembership(membership) },
+];
+await store.apply(entries);
+for (const [type, samples] of Object.entries(SAMPLES)) {
+  for (const fields of samples) {
+    const [outcome] = await store.apply([addEntry({ type, ...fields } as Command)]);
+    if (outcome!.error !== undefined) throw new Error(`the sample of ${type} is rejected: ${JSON.stringify(outcome)}`);
+  }
+}
+await writeFile(join(saved, "state.json"), `${JSON.stringify(await describeState(store), null, 2)}\n`);
+await writeFile(join(saved, "backup"), await backupOf(store));
+// As after a crash, the last entry is only in the log.
+addEntry({ type: "kvSet", pairs: [["last", "in the log"]] });
+await store.close();
+
+const log = await openSavedLog(folder);
+await log.append({ entries });
+await log.append({ entries: [], hardState: { term: 1, vote: nodeId, commit: entries.length } });
+await log.close();
+for (const name of readdirSync(folder, { recursive: true, encoding: "utf8" })) {
+  if (basename(name).startsWith("lock")) rmSync(join(folder, name));
+}
+
+function addEntry(command: Command): LogEntry {
+  const index = entries.length + 1;
+  const { tokens, rulesIndex } = store.access();
+  const caller = tokens.size > 0 && { authorization: { token: "root", rulesIndex } };
+  const payload = encodeCommand({ requestId: `r${index}`, timeMs: index, wallMs: WALL_MS + index, command, ...caller });
+  entries.push({ index, term: 1, r: 0, kind: ENTRY_KIND.command, payload });
+  return entries.at(-1)!;
+}
+
+async function backupOf(state: Store): Promise<AsyncIterable<Uint8Array>> {
+  const origin = { group, cluster: clusterId, node: nodeId, version: VERSION, timeMs: WALL_MS };
+  const counts = { logid: state.appliedLogId(), keys: state.kvCount(), services: state.services().length };
+  const facts = { ...origin, ...counts, secrets: "encrypted", salt: "0".repeat(32) } as const;
+  return backupStream(await state.snapshot(), facts, SECRET);
+}

@@ -10,7 +10,8 @@ import { expect, onTestFinished, test, vi } from "vitest";
 import { BackupSchedule } from "./backup-schedule.ts";
 
 const [CLUSTER, NODE] = ["00000000000000C1", "00000000000000A1"];
-const HOUR_MS = 3_600_000;
+const MINUTE_MS = 60_000;
+const HOUR_MS = 60 * MINUTE_MS;
 
 async function someBackup(): Promise<Buffer> {
   const store = await openStore({ components: { logger: NO_LOGGER }, options: { path: ":memory:" } });
@@ -52,8 +53,10 @@ async function setUp() {
     return schedule;
   };
   const pass = async (ms: number): Promise<void> => {
-    await clock.pass(ms);
-    await resting();
+    for (let passedMs = 0; passedMs < ms; passedMs += MINUTE_MS) {
+      clock.advance(MINUTE_MS);
+      await resting();
+    }
   };
   return { folder, error, source, start, pass, files: () => readdirSync(folder).sort() };
 }
@@ -96,6 +99,6 @@ test("a damaged backup gets no name and displaces none, and the next attempt fol
   expect([files(), error.mock.lastCall?.[0]]).toEqual([before, "scheduled backup failed"]);
   expect(schedule.ageMs).toBeGreaterThanOrEqual(HOUR_MS);
   source.bytes = intact;
-  await pass(60_000);
-  expect(schedule.ageMs).toBeLessThanOrEqual(60_000);
+  await pass(MINUTE_MS);
+  expect(schedule.ageMs).toBeLessThanOrEqual(MINUTE_MS);
 });

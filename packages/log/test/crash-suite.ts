@@ -7,7 +7,7 @@ const TUNING = { entriesPerFile: 5, preallocateBytes: 2048, openFilesMax: 2 };
 
 /** There is one run per failing operation, so each needs fewer images. */
 const FAULT_EFFORT: Effort = { images: 20, recoveryImages: 2, processImages: 4, followingImages: 3 };
-const WITH_FAULTS = [
+export const WITH_FAULTS = [
   "batches",
   "a batch across file boundaries",
   "a conflicting suffix across file boundaries",
@@ -20,8 +20,9 @@ const WITH_FAULTS = [
  * P1: a crash after any disk operation preserves all acknowledged entries.
  * @param effort - maximum number of images per moment.
  * @param distinctMin - required number of distinct images in total.
+ * @param withFaults - the workloads that also run with a fault at each disk operation.
  */
-export function crashSuite(effort: Effort, distinctMin: number): void {
+export function crashSuite(effort: Effort, distinctMin: number, withFaults: readonly string[]): void {
   const rows: [string, CrashCounts][] = [];
   const keys = new Set<number>();
   const count = (name: string, lab: CrashLab): void => {
@@ -38,7 +39,7 @@ export function crashSuite(effort: Effort, distinctMin: number): void {
     });
   }
 
-  for (const name of WITH_FAULTS) {
+  for (const name of withFaults) {
     test(`a crash after a disk fault preserves acknowledged entries: ${name}`, async () => {
       const { turns, tuning } = WORKLOADS[name]!;
       const lab = new CrashLab({ ...TUNING, ...tuning }, FAULT_EFFORT);

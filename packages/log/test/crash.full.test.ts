@@ -1,3 +1,3 @@
-import { crashSuite } from "./crash-suite.ts";
+import { crashSuite, WITH_FAULTS } from "./crash-suite.ts";
 
-crashSuite({ images: 1280, recoveryImages: 2, processImages: 24, followingImages: 12 }, 100_000);
+crashSuite({ images: 1280, recoveryImages: 2, processImages: 24, followingImages: 12 }, 100_000, WITH_FAULTS);

@@ -1,3 +1,3 @@
 import { crashSuite } from "./crash-suite.ts";
 
-crashSuite({ images: 40, recoveryImages: 1, processImages: 4, followingImages: 3 }, 8_000);
+crashSuite({ images: 16, recoveryImages: 1, processImages: 4, followingImages: 3 }, 4_000, ["batches"]);

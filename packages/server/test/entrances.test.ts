@@ -160,14 +160,9 @@ type Entrance = (typeof ENTRANCES)[number];
 const carries = (entrance: Entrance, operation: OperationName): boolean =>
   operationNamed(operation).stream !== "bytes" || entrance === ENTRANCES[0];
 
-async function metric({ node }: TestNode | TestClient, series: string): Promise<number> {
-  const line = (await node.metrics.text()).split("\n").find((one) => one.startsWith(`${series} `));
-  return Number(line?.slice(series.length) ?? 0);
-}
-
 async function openAt(nodes: readonly (TestNode | TestClient)[]): Promise<number> {
-  const counts = await Promise.all(nodes.map((one) => metric(one, "dister_requests_open")));
-  return counts.reduce((sum, count) => sum + count);
+  const texts = nodes.map(({ node }) => node.metrics.registry.getSingleMetricAsString("dister_requests_open"));
+  return (await Promise.all(texts)).reduce((sum, text) => sum + Number(text.split(" ").at(-1)), 0);
 }
 
 /** Without the two calls of each service in the cache. */

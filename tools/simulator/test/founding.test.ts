@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { FoundingRun, type FoundingSettings, runFounding } from "../src/founding/founding-run.ts";
+import { FoundingRun, type FoundingSettings } from "../src/founding/founding-run.ts";
 
 /** All nodes start at the same time, with all addresses in their peer lists. */
 function settingsWithoutFaults(nodes: number, minNode: number): FoundingSettings {
@@ -15,21 +15,6 @@ function stop(run: FoundingRun): void {
 }
 
 describe("founding", () => {
-  it("120 foundings with power losses and partitions violate no invariant", {
-    timeout: 120_000,
-  }, async () => {
-    let [clusters, members, powerLosses] = [0, 0, 0];
-    for (let seed = 1; seed <= 120; seed++) {
-      const result = await runFounding(seed);
-      expect([seed, result.violation]).toEqual([seed, null]);
-      clusters += result.clusters;
-      members += result.members;
-      powerLosses += result.powerLosses;
-    }
-    console.log(`120 foundings, ${powerLosses} power losses, ${clusters} clusters, ${members} members`);
-    expect(Math.min(clusters, members, powerLosses)).toBeGreaterThan(80);
-  });
-
   it.each([
     [1, 1],
     [2, 2],

@@ -20,7 +20,7 @@ async function startCluster(): Promise<{ cluster: Cluster; simulation: Simulatio
     ...settings,
     voters: 3,
     spares: 0,
-    log: { entriesPerFile: 3 },
+    log: { ...settings.log, entriesPerFile: 3 },
     compaction,
   });
   for (const machine of cluster.machines) simulation.after(0, "start", () => machine.start());

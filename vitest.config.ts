@@ -1,7 +1,15 @@
+import { join } from "node:path";
 import { defineConfig, type TestProjectConfiguration } from "vitest/config";
 
 /** Tests that share the modules they load, and with them everything that a module keeps. */
-const shared = { isolate: false, pool: "threads", maxWorkers: 3 } as const;
+const shared = {
+  ...{ isolate: false, pool: "threads", maxWorkers: 3 },
+  // Node.js runs the sources itself. Vite would turn each use of an import into the call of a getter.
+  experimental: { viteModuleRunner: false, nodeLoader: false },
+  execArgv: ["--conditions=@dister/source", "--disable-warning=ExperimentalWarning"],
+  // Every thread and process of a test, such as the one of each store, finds its sources compiled already.
+  env: { NODE_COMPILE_CACHE: join(import.meta.dirname, "node_modules/.cache/compiled") },
+};
 /** Tests of real processes, sockets and timers wait more than they compute: more of them run at once. */
 const waiting = { ...shared, maxWorkers: 6, sequence: { groupOrder: 1 } } as const;
 
@@ -32,7 +40,8 @@ export default defineConfig({
       project("packages/health", waiting),
       project("packages/server", waiting),
       project("apps/cli", waiting),
-      project("apps/console", waiting),
+      // The modules of the page read the browser when they load, and each test gives them another one.
+      project("apps/console", { ...waiting, isolate: true }),
       project("apps/daemon", waiting),
       project("tools/chaos", waiting),
       // What takes longer: `npm run test:full`.
@@ -49,7 +58,7 @@ export default defineConfig({
     // No test fails because the machine is slow.
     testTimeout: 120_000,
     hookTimeout: 120_000,
-    reporters: ["default", "./tools/ci/src/closing-line.ts"],
+    reporters: ["minimal", "./tools/ci/src/progress.ts", "./tools/ci/src/closing-line.ts"],
     passWithNoTests: false,
   },
 });

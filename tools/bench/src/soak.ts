@@ -4,7 +4,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import { connect } from "@dister/client";
 import { keyAt, percentile, VALUE } from "./load.ts";
-import { KEYS, System } from "./systems.ts";
+import { cpuUsOf, KEYS, System } from "./systems.ts";
 
 /** Uses keys, leases, watches, and services at a fixed rate, and prints one line a minute: no column may grow. */
 const { values } = parseArgs({
@@ -19,10 +19,12 @@ const { values } = parseArgs({
 const [minutes, rate, everySeconds] = [Number(values.minutes), Number(values.rate), Number(values.every)];
 
 const TICK_MS = 5;
-const CELL_CHARS = 11;
+const CELL_CHARS = 9;
 const SERVICES = 10;
 const INSTANCES = 10;
 const PUT_CALLERS = 192;
+const LEGEND = `put to service: p50/p99 in ms. CPU: of all nodes, in µs per operation. memory: of the largest node, disk: of all, in MiB.
+Two columns show the machine. load CPU: of this process, whose work is constant. sync: a write of the log in ms.`;
 
 /** An operation at a fixed rate. It waits for a free caller, and this wait counts. */
 class Stream {
@@ -144,36 +146,59 @@ async function serviceStream(): Promise<Stream> {
 }
 
 async function measure(streams: readonly Stream[]): Promise<void> {
-  console.log(
-    "Latencies: p50/p99 in ms. CPU: of all nodes, per operation. Memory: of the largest node. Disk: of all nodes.",
-  );
-  printRow("minute", "ops/s", ...streams.map(({ name }) => name), "CPU µs", "RSS MiB", "disk MiB", "errors");
+  console.log(LEGEND);
+  printRow([
+    "minute",
+    "ops/s",
+    ...streams.map(({ name }) => name),
+    "CPU",
+    "load CPU",
+    "sync",
+    "memory",
+    "disk",
+    "errors",
+  ]);
+  let before = await readTotals();
   const startMs = performance.now();
   const timer = setInterval(() => {
     for (const stream of streams) stream.tick(performance.now() - startMs);
   }, TICK_MS);
   for (let seconds = everySeconds; seconds <= minutes * 60; seconds += everySeconds) {
-    const cpuUs = system.cpuUs();
     await delay(startMs + seconds * 1_000 - performance.now());
     const latencies = streams.map((stream) => stream.takeLatencies());
     const count = latencies.reduce((sum, { length }) => sum + length, 0);
-    printRow(
+    const after = await readTotals();
+    const added = (name: keyof typeof after): number => after[name] - before[name];
+    printRow([
       (seconds / 60).toFixed(1),
       (count / everySeconds).toFixed(0),
-      ...latencies.map((sorted) =>
-        sorted.length === 0 ? "none" : [0.5, 0.99].map((share) => percentile(sorted, share).toFixed(0)).join("/"),
-      ),
-      ((system.cpuUs() - cpuUs) / count).toFixed(0),
+      ...latencies.map(latencyText),
+      (added("nodesUs") / count).toFixed(0),
+      (added("loadUs") / count).toFixed(0),
+      (added("syncMs") / added("syncs")).toFixed(1),
       system.rssMib().toFixed(0),
       system.diskMib(),
       String(errors),
-    );
+    ]);
+    before = after;
   }
   clearInterval(timer);
 }
 
-function printRow(...cells: string[]): void {
-  console.log(cells.map((cell) => cell.padStart(CELL_CHARS)).join(""));
+async function readTotals() {
+  const [nodesUs, loadUs] = [system.cpuUs(), cpuUsOf(process.pid)];
+  const metrics = await system.call("/metrics");
+  const appends = (part: string) =>
+    Number(new RegExp(`^dister_log_append_seconds_${part} (.+)`, "m").exec(metrics)![1]);
+  return { nodesUs, loadUs, syncMs: appends("sum") * 1_000, syncs: appends("count") };
+}
+
+function latencyText(sorted: readonly number[]): string {
+  return sorted.length === 0 ? "none" : `${percentile(sorted, 0.5).toFixed(1)}/${percentile(sorted, 0.99).toFixed(0)}`;
+}
+
+function printRow(cells: readonly string[]): void {
+  console.log(cells.map((cell) => cell.padStart(CELL_CHARS)).join(" "));
 }
 
 function report(error: unknown): void {

@@ -83,8 +83,10 @@ interface Pod {
 }
 
 function pod(): Pod {
-  const documents = parseAllDocuments(text("kubernetes.yaml")).map((one) => one.toJS() as { kind: string });
-  const set = documents.find(({ kind }) => kind === "StatefulSet") as unknown as { spec: { template: { spec: Pod } } };
+  const documents = parseAllDocuments(text("kubernetes.yaml")).map(
+    (one) => one.toJS() as { kind: string; spec: object },
+  );
+  const set = documents.find(({ kind }) => kind === "StatefulSet") as { spec: { template: { spec: Pod } } };
   return set.spec.template.spec;
 }
 

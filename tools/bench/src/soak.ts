@@ -135,7 +135,7 @@ async function serviceStream(): Promise<Stream> {
   for (let at = 0; at < SERVICES; at++) {
     const instances = Array.from({ length: INSTANCES }, (_, id) => instance(`lasting${id}`));
     await clientAt(at).services.register({ name: nameAt(at), instances });
-    for (const client of clients) client.balancer(nameAt(at));
+    for (const client of clients) await client.balancer(nameAt(at));
   }
   return new Stream("service", { perSecond: rate / 200, callers: 16 }, async (number) => {
     const [client, name, id] = [clientAt(number), nameAt(number), `passing${number}`];

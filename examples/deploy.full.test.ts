@@ -31,7 +31,7 @@ afterAll(() => rmSync(temporary, { recursive: true }));
 
 it("every file is listed in the README", () => {
   const listed = [...readFileSync(join(folder, "../README.md"), "utf8").matchAll(/`deploy\/([\w.-]+)` *\|/g)];
-  expect(listed.map(([, file]) => file!).sort()).toEqual(readdirSync(folder).sort());
+  expect(new Set(listed.map(([, file]) => file))).toEqual(new Set(readdirSync(folder)));
 });
 
 describe.skipIf(!isInstalled("systemd-analyze"))("disterd.service", () => {

@@ -9,14 +9,15 @@ const MAY = {
   store: ["types", "model"],
   balance: ["types", "model"],
   health: ["types"],
+  certificates: ["types"],
   consul: ["types", "model"],
   dns: ["types", "model"],
   client: ["types", "model", "balance"],
-  server: ["types", "model", "raft", "store", "balance", "health"],
+  server: ["types", "model", "raft", "store", "balance", "health", "certificates"],
 };
 const APPS = {
-  daemon: ["types", "model", "wire", "log", "store", "server", "consul", "dns", "console", "client"],
-  cli: ["types", "model", "client", "consul"],
+  daemon: ["types", "model", "wire", "log", "store", "server", "consul", "dns", "console", "client", "certificates"],
+  cli: ["types", "model", "client", "consul", "certificates"],
   console: ["types", "model", "client"],
 };
 const folder = (names) => names.map((name) => (name in APPS ? `^apps/${name}/` : `^packages/${name}/`));

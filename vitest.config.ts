@@ -37,6 +37,7 @@ export default defineConfig({
       project("tools/simulator", shared),
       project("tools/release", shared),
       project("packages/store", shared),
+      project("packages/certificates", waiting),
       project("packages/health", waiting),
       project("packages/server", waiting),
       project("apps/cli", waiting),

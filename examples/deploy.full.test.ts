@@ -17,12 +17,6 @@ const folder = fileURLToPath(new URL("deploy/", import.meta.url));
 const docs = fileURLToPath(new URL("../docs/reference/", import.meta.url));
 const text = (name: string): string => readFileSync(join(folder, name), "utf8");
 
-/** A file that the guide for three machines has its reader write. */
-function guideFile(path: string): string {
-  const guide = readFileSync(new URL("../docs/guides/three-machines.md", import.meta.url), "utf8");
-  return guide.split(`cat > ${path} <<'END'\n`)[1]!.split("\nEND\n")[0]!;
-}
-
 let temporary: string;
 beforeAll(() => {
   temporary = mkdtempSync(join(tmpdir(), "dister-deploy-"));
@@ -35,20 +29,15 @@ it("every file is listed in the README", () => {
 });
 
 describe.skipIf(!isInstalled("systemd-analyze"))("disterd.service", () => {
-  const unit = (content = text("disterd.service")): string => {
+  const unit = (): string => {
     // Whether the program is there is not what is checked.
     const path = join(temporary, "disterd.service");
-    writeFileSync(path, content.replace("/usr/local/bin/disterd", process.execPath));
+    writeFileSync(path, text("disterd.service").replace("/usr/local/bin/disterd", process.execPath));
     return path;
   };
 
   it("is valid for systemd, without a warning", async () => {
     expect(await outcomeOf("systemd-analyze", ["verify", unit()])).toEqual({ code: 0, output: "" });
-  });
-
-  it("of the guide for three machines is valid too", async () => {
-    const guided = unit(guideFile("/etc/systemd/system/disterd.service"));
-    expect(await outcomeOf("systemd-analyze", ["verify", guided])).toEqual({ code: 0, output: "" });
   });
 
   it("exposes little", async () => {
@@ -89,15 +78,6 @@ function pod(): Pod {
   const set = documents.find(({ kind }) => kind === "StatefulSet") as { spec: { template: { spec: Pod } } };
   return set.spec.template.spec;
 }
-
-it("the configuration of the guide for three machines is valid", () => {
-  const config = JSON.parse(guideFile("/etc/dister/dister.json")) as Record<string, unknown>;
-  const cfg = join(temporary, "dister.json");
-  const SecretFile = join(temporary, "secret");
-  writeFileSync(SecretFile, "a-long-random-text", { mode: 0o600 });
-  writeFileSync(cfg, JSON.stringify({ ...config, SecretFile }));
-  expect(loadConfig({ cfg, env: {}, flags: new Map() })).toMatchObject({ MinNode: 3, SavePath: "/var/lib/dister" });
-});
 
 describe("environments", () => {
   const read = (env: Environment) => loadConfig({ env, flags: new Map() });

@@ -43,7 +43,9 @@ export function describeError(error: unknown, request: RequestContext): Failure 
     const message = `internal error: ${error instanceof Error ? error.message : String(error)}`;
     return { message, code: "DISTER_ERR_INTERNAL", exitCode: EXIT.failed, text: `ERROR: ${message}` };
   }
-  if (error.code === "DISTER_ERR_PEER_UNREACHABLE" && isLocal(error)) return unreachableFailure(error, request.urls);
+  if (error.code === "DISTER_ERR_PEER_UNREACHABLE" && isLocal(error) && request.urls.length > 0) {
+    return unreachableFailure(error, request.urls);
+  }
   // After an unreachable peer, the write was either not sent or is safe to repeat.
   const isUnknown = error.effect === "unknown" && error.code !== "DISTER_ERR_PEER_UNREACHABLE";
   const exitCode = request.change && isUnknown ? EXIT.unknown : exitCodeFor(error);

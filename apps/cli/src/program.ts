@@ -19,6 +19,7 @@ import { addOwner } from "./owner-commands.ts";
 import { addRollout, addRun } from "./rollout-commands.ts";
 import { addService } from "./service-commands.ts";
 import type { Session } from "./session.ts";
+import { addSetup } from "./setup/program.ts";
 import type { UpOptions } from "./up/up.ts";
 import { VERSION } from "./version.ts";
 import { addWatch } from "./watch-commands.ts";
@@ -59,6 +60,7 @@ export function buildProgram(session: Session, prepare: (program: Command) => vo
   addLock(program, session);
   addWatch(program, session);
   program.commandsGroup("Cluster:");
+  addSetup(program, session);
   addCluster(program, session);
   const node = addNode(program, session);
   program.commandsGroup("Access control:");
@@ -70,7 +72,7 @@ export function buildProgram(session: Session, prepare: (program: Command) => vo
   addBackups(program, node, session);
   program.commandsGroup("Other commands:");
   addMigrate(program, session);
-  addCert(program, (reply) => session.show(reply));
+  addCert(program, session);
   addCompletion(program, session);
   program
     .command("version")
@@ -151,7 +153,7 @@ function addNode(program: Command, session: Session): Command {
     .action((addresses: string[]) => session.write(({ client, write }) => addNodes(client, addresses, write)));
   node
     .command("rm")
-    .description("Remove members from the cluster")
+    .description("Remove members or client nodes from the cluster")
     .argument("<node...>", "Id or name")
     .addHelpText("after", examples("dister node rm node4"))
     .action((names: string[]) => session.write(({ client, write }) => removeNodes(client, names, write)));

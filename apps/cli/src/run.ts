@@ -7,6 +7,7 @@ import { describeError } from "./failure.ts";
 import type { Io } from "./io.ts";
 import { type Reply, showFailure, showReply } from "./output.ts";
 import { buildProgram } from "./program.ts";
+import { daemonScript } from "./up/daemon-script.ts";
 import { up } from "./up/up.ts";
 import { followEvents } from "./watch/follow.ts";
 import { WATCH_TIMEOUT_MS, watch } from "./watch/watch.ts";
@@ -79,6 +80,7 @@ export async function run(argv: readonly string[], io: Io, options: RunOptions =
       async daemon(args) {
         exitCode = await runDaemonCommand(this.json ? [...args, "--json"] : args, io, options.daemon);
       },
+      daemonScript: async () => options.daemon ?? daemonScript(io),
       show,
     },
     (root) =>

@@ -7,5 +7,6 @@ const nothing = (): Promise<void> => Promise.resolve();
 export const noSession: Session = {
   ...{ io: new Capture(), argv: [], json: false },
   ...{ read: nothing, write: nothing, run: nothing, watch: nothing, follow: nothing, up: nothing, daemon: nothing },
+  daemonScript: async () => "",
   show: () => {},
 };

@@ -7,11 +7,12 @@ import { sleep, TurnScheduler } from "@dister/model";
 import type { AgentOptions, ApiOptions, ClientComponents, HelloAddress, MemberNode, NodeOptions } from "@dister/server";
 import { ClientNode, IdentityFile, parsePeerAddress, Self } from "@dister/server/any-role";
 import { STATE_VERSION, takeFileLock } from "@dister/store/any-role";
-import { DisterError, type FileSystem, type Logger, NO_LOGGER, type Ports, ROLE } from "@dister/types";
+import { DisterError, type FileSystem, type Logger, NO_LOGGER, type Ports, ROLE, writtenAddress } from "@dister/types";
 import { type Config, type ConfigInput, ConfigSchema, parseOrThrow } from "@dister/types/schemas";
 import { assertNodeVersion, systemClock as clock, systemRng as rng } from "@dister/types/system";
 import { TcpPeers } from "@dister/wire";
 import { openClientAdapters } from "./adapters.ts";
+import { CertificateRenewal, type RenewedNode } from "./certificate-renewal.ts";
 import { checkOptions } from "./check-options.ts";
 import { assertPossible } from "./config.ts";
 import { DamagedStart } from "./damaged-start.ts";
@@ -110,8 +111,6 @@ async function closeAll(closers: (() => unknown)[]): Promise<void> {
 }
 
 async function compose(config: Config, { logger, audit }: Outputs, closers: (() => unknown)[]): Promise<RunningNode> {
-  const tls = await TlsFiles.open(config, { clock, logger: logger.child({ part: "tls" }) });
-  closers.push(() => tls?.close());
   const fileSystem: FileSystem = new NodeFileSystem(takeFileLock);
   const place = dataFolders(config.SavePath);
   assertFinished(fileSystem, place);
@@ -125,6 +124,7 @@ async function compose(config: Config, { logger, audit }: Outputs, closers: (() 
   warnIfNoIpv4(config, machineNetwork, logger);
 
   const name = config.Name || hostname();
+  const { tls, renewal } = await openCertificates(config, { name, logger: logger.child({ part: "tls" }) }, closers);
   const [{ Role: role, Ports: ports }, ip] = [config, advertisedIp(config)];
   const self = new Self({ identity, name, ip, role, version: VERSION, ports, stateVersion: STATE_VERSION, rng });
   const damagedStart = new DamagedStart(clusterId);
@@ -151,6 +151,8 @@ async function compose(config: Config, { logger, audit }: Outputs, closers: (() 
   const adapters = { scheduler, clock, rng, logger, config, api, closers };
   const started = (node: RunningNode["node"], url: string, failed: Promise<never>): RunningNode => {
     const { ports } = self.info();
+    renewal?.start(renewedNode(node, async () => tls?.reload()));
+    closers.push(() => renewal?.stop());
     const reload = (): void => {
       void tls?.reload();
       (node instanceof ClientNode ? node.agent : node.agents.own).reload();
@@ -177,6 +179,34 @@ async function compose(config: Config, { logger, audit }: Outputs, closers: (() 
   return started(node, url, failed);
 }
 
+async function openCertificates(config: Config, parts: { name: string; logger: Logger }, closers: (() => unknown)[]) {
+  const isRenewed = config.Tls.issuers.length > 0;
+  const renewal = isRenewed ? new CertificateRenewal(config, { ...parts, network: machineNetwork, clock }) : undefined;
+  await renewal?.prepare();
+  const tls = await TlsFiles.open(config, { ...parts, clock });
+  closers.push(() => tls?.close());
+  return { tls, renewal };
+}
+
+function renewedNode(node: RunningNode["node"], reload: () => Promise<void>): RenewedNode {
+  const common = { isReady: () => node.notReady === undefined, reload };
+  if (node instanceof ClientNode) {
+    return { ...common, servers: () => node.servers.map(({ ip, ports }) => writtenAddress(ip, ports.api)) };
+  }
+  const { self, state } = node.components;
+  const others = () => node.status?.membership.members.filter(({ id }) => id !== self.id) ?? [];
+  return {
+    ...common,
+    servers: () => others().map(({ address }) => writtenAddress(address.host, address.ports.api)),
+    member: {
+      isRemoved: () => node.isRemoved,
+      isLeader: () => node.notReady === undefined && node.status?.role === "leader",
+      authority: () => state.access().authority,
+      setAuthority: (authority) => node.write({ type: "authoritySet", authority }),
+    },
+  };
+}
+
 function memberOptions(config: Config, logger: Logger): Omit<NodeOptions, "api" | "onFatal"> {
   return {
     minNode: config.MinNode,
@@ -186,7 +216,7 @@ function memberOptions(config: Config, logger: Logger): Omit<NodeOptions, "api" 
     cleanup: config.Cleanup,
     checks: checkOptions(config),
     agent: agentOptions(config, logger),
-    secret: secretList(config.Secret)[0] ?? "",
+    secrets: { Secret: secretList(config.Secret), ClientSecret: secretList(config.ClientSecret) },
     gateway: { stateBytesMax: config.State.bytesMax || HEAP_BYTES / 2 },
   };
 }

@@ -113,6 +113,7 @@ const SCALAR_REPLIES: Partial<Record<OperationName, string>> = {
   "node.metrics": "string",
   "member.add": "null",
   "member.remove": "null",
+  "invitation.use": "null",
 } satisfies { [Name in OperationName as OperationReply<Name> extends object ? never : Name]: string };
 
 /** Retryable errors that last until someone acts, so that a caller gets them at once. */

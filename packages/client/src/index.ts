@@ -82,7 +82,7 @@ export type {
 export type { Lease, LeaseOptions, LeaseView } from "./lease.ts";
 export type { Lock, LockHolding, LockOptions, ReleaseLockOptions } from "./lock.ts";
 export type { Namespace } from "./namespace.ts";
-export type { NodesClient } from "./nodes.ts";
+export type { Invitation, InviteOptions, NodesClient } from "./nodes.ts";
 export type { BoundAddress, ListeningServer } from "./own-address.ts";
 export type { Platform, Socket, SocketListener } from "./platform.ts";
 export type { DrainLimits, OwnInstance, RegisterOptions, Registration } from "./registration.ts";

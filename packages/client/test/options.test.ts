@@ -44,6 +44,8 @@ const ARGUMENTS: Record<string, readonly unknown[] | null> = {
   "nodes.list": [],
   "nodes.add": ["n"],
   "nodes.remove": ["n"],
+  "nodes.invite": [],
+  "nodes.rotateAuthority": [],
   "tokens.bootstrap": [],
   "tokens.create": [{ name: "t" }],
   "tokens.list": [],

@@ -1,5 +1,6 @@
-import { operationsByRoute, PREFIX_RIGHTS, RIGHTS, type Rule } from "@dister/types";
+import { newTokenSecret, operationsByRoute, PREFIX_RIGHTS, RIGHTS, type Rule } from "@dister/types";
 import { OPERATIONS } from "@dister/types/api";
+import { systemRng } from "@dister/types/system";
 import fc from "fast-check";
 import { afterAll, expect, test } from "vitest";
 import { until } from "./memory-cluster.ts";
@@ -121,6 +122,11 @@ const OTHER_ROWS: readonly Row[] = [
   ["POST /role", ["admin"], { name: "more", rules: [] }],
   ["DELETE /owner", ["admin"], { name: "missing" }],
   ["DELETE /role", ["admin"], ["more"]],
+  ["POST /invitation", ["admin"], {}],
+  ["POST /certificate/rotate", ["admin"]],
+  // No rule allows these.
+  ["POST /invitation/use", ["an-invitation"], { name: "n", role: "client", secret: newTokenSecret(systemRng) }],
+  ["GET /certificate?key=k", ["a-node"]],
 ];
 
 const rowsOf = (x: string, y: string, lease: number) => [

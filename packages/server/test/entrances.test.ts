@@ -124,6 +124,10 @@ const SAMPLES: { readonly [Name in OperationName]: Sample<Name> } = {
   "audit.list": {},
   "owner.list": {},
   "owner.end": { body: { name: "missing" } },
+  "invitation.create": { body: { role: "client" }, code: "DISTER_ERR_CONFLICT" },
+  "invitation.use": { body: { name: "n", role: "client", secret: root.secret }, code: "DISTER_ERR_DENIED" },
+  "certificate.issue": { query: { key: "k" }, code: "DISTER_ERR_DENIED" },
+  "certificate.rotate": { code: "DISTER_ERR_CONFLICT" },
   "member.list": poll({}),
   "member.add": { body: ["127.0.0.1:1"], code: "DISTER_ERR_PEER_UNREACHABLE" },
   "member.remove": { body: ["missing"], code: "DISTER_ERR_INVALID" },
@@ -215,7 +219,9 @@ describe.each(Object.keys(ROUTES) as OperationName[])("%s", (operation) => {
       expect(received.code, entrance.name).toBe(carries(entrance, operation) ? code : "DISTER_ERR_ROUTE");
       expect(statuses, entrance.name).toEqual([received.status]);
       if (received.status === 200) expect(reply.safeParse(received.data).error, entrance.name).toBeUndefined();
-      const isAdministrative = /^(?:token.list|role.list|audit.list|cluster.snapshot)$/.test(operation);
+      const isAdministrative = /^(?:token.list|role.list|audit.list|cluster.snapshot|certificate.issue)$/.test(
+        operation,
+      );
       const isAudited = effect === "command" || effect === "once" || isAdministrative;
       expect(audit, entrance.name).toMatchObject(
         isAudited ? [{ token: root.id, call: routes[0], outcome: received.code ?? "ok" }] : [],

@@ -42,7 +42,10 @@ const local = (query: Sent["query"] = {}) => ({ query: { ...query, consistency: 
 const fails = (query: Sent["query"] = {}) => ({ query, is: "refused" }) as const;
 
 /** What each read returns at a node that is behind. Those `about the node` are not about the replicated state. */
-const READS: Record<string, { query?: NonNullable<Sent["query"]>; is: "marked" | "refused" | "about the node" }> = {
+const READS: Record<
+  string,
+  { query?: NonNullable<Sent["query"]>; is: "marked" | "refused" | "about the node" | "denied" }
+> = {
   "kv.history": local({ k: "k", history: 1 }),
   "kv.record": local({ k: "k", meta: 1 }),
   "kv.get": local({ k: "k" }),
@@ -72,6 +75,8 @@ const READS: Record<string, { query?: NonNullable<Sent["query"]>; is: "marked" |
   "token.self": { is: "marked" },
   "role.list": fails(),
   "owner.list": fails(),
+  // Without the token of a node; invitations.test.ts has one.
+  "certificate.issue": { query: { key: "k" }, is: "denied" },
   "audit.list": { is: "about the node" },
   "member.list": { is: "marked" },
   "cluster.status": { is: "about the node" },
@@ -91,6 +96,7 @@ describe("a follower that gets heartbeats but no entries", () => {
       const { received } = await TRANSPORTS.HTTP(follower.url, { operation, ...READS[operation] });
       const { status, isStale } = await received;
       if (status === 200) return [operation, isStale ? "marked" : "about the node"];
+      if (status === 403) return [operation, "denied"];
       return [operation, status >= 503 ? "refused" : status];
     };
     expect(await Promise.all(reads.map(outcomeOf))).toEqual(reads.map((name) => [name, READS[name]!.is]));

@@ -81,6 +81,7 @@ export interface MemoryClusterParts {
   readonly stateVersion: number;
   /** What the accounts of each node follow; default: the heap of the process. */
   readonly heapBytes: number;
+  readonly secrets: NodeOptions["secrets"];
 }
 
 const usualLogger = (name: string): Logger => (process.env["SHOW_LOG"] ? showLog(name) : NO_LOGGER);
@@ -93,6 +94,7 @@ export class MemoryCluster {
   readonly #ipOf: (number: number) => string;
   readonly #stateVersion: number;
   readonly #heapBytes: number | undefined;
+  readonly #secrets: NodeOptions["secrets"];
   readonly #disks = new Map<number, Disk>();
   readonly #stores: Store[] = [];
   #wiped = 0;
@@ -103,6 +105,7 @@ export class MemoryCluster {
 
   constructor(parts: Partial<MemoryClusterParts> = {}) {
     this.#heapBytes = parts.heapBytes;
+    this.#secrets = parts.secrets;
     const { clock = new SteadyClock(), loggerOf = usualLogger, ipOf = () => "127.0.0.1", stateVersion = 1 } = parts;
     this.#clock = clock;
     this.#loggerOf = loggerOf;
@@ -162,6 +165,7 @@ export class MemoryCluster {
     const nodeOptions: NodeOptions = {
       minNode,
       peers: peers.map((one) => ({ host: this.#ipOf(one), raftPort: 10_000 + one })),
+      secrets: this.#secrets,
       api: {
         ...{ host: "127.0.0.1", port: 0, hosts: ["api.test"], origins: ["http://console.test"] },
         idleMs: options.idleMs,

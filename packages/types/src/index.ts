@@ -8,6 +8,7 @@ export {
   type Authorization,
   type Grants,
   NO_ACCESS_CONTROL,
+  NODE_NAME,
   NODE_ROLE,
   nodeTokenName,
   type Rule,
@@ -23,6 +24,7 @@ export {
   RESOURCES,
   type Resource,
 } from "./access/shares.ts";
+export { newTokenSecret, tokenIdOf } from "./access/token-secret.ts";
 export type { AccountUse, ClientStatus, MemberStatus, NodeResource, NodeView } from "./admin/status.ts";
 export type { OperationBody, OperationInput, OperationQuery, OperationReply } from "./api/operations.ts";
 export {
@@ -98,6 +100,7 @@ export {
   type RaftRole,
   ROLE,
   type Role,
+  type RoleName,
   raftRoleName,
   roleName,
   STATUS,

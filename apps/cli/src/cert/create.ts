@@ -1,16 +1,18 @@
 import { createPrivateKey, X509Certificate } from "node:crypto";
 import { hostname } from "node:os";
 import { join } from "node:path";
-import { DisterError } from "@dister/types";
-import type { Reply } from "../output.ts";
+import { createKey, publicKeyOf, replaceFile } from "@dister/certificates";
 import {
   type CertificateAndKey,
   createAuthority,
-  createNodeCertificate,
   importSigningKey,
   type Lifetime,
-} from "./certificate.ts";
-import { exists, readText, writeNew, writeOver } from "./files.ts";
+  lifetimeOf,
+  signNodeCertificate,
+} from "@dister/certificates/signing";
+import { DisterError } from "@dister/types";
+import type { Reply } from "../output.ts";
+import { exists, readText, writeNew } from "./files.ts";
 
 /** Options of `cert create`. */
 export interface CreateOptions {
@@ -33,8 +35,6 @@ interface Paths {
 
 const DAY_MS = 86_400_000;
 const AUTHORITY_DAYS = 3_650;
-/** Validity before the current time, because clocks of nodes differ. */
-const CLOCK_SKEW_MS = 3_600_000;
 
 /**
  * Creates the certificate of a node, and the CA if the folder has none.
@@ -47,23 +47,24 @@ export async function createCertificates(options: CreateOptions, nowMs: number):
   const paths = pathsOf(dir, node);
   const taken = [paths.cert, paths.key].find(exists);
   if (taken !== undefined && options.renew !== true) {
-    throw snapshotError(`${taken} exists: use --renew to replace it`);
+    throw invalid(`${taken} exists: use --renew to replace it`);
   }
   const authority = await ensureAuthority(options, ca, nowMs);
   const lifetime = lifetimeOf(options.days, nowMs);
   const caEnds = new Date(new X509Certificate(authority.pair.cert).validTo);
   if (lifetime.to > caEnds) {
     const days = Math.max(0, Math.floor((caEnds.getTime() - nowMs) / DAY_MS));
-    throw snapshotError(
+    throw invalid(
       `invalid --days: got ${options.days}, expected at most ${days}, because ${ca.cert} expires on ${dateOf(caEnds)}`,
     );
   }
   const { group, host: hosts, client = false } = options;
-  const pair = await createNodeCertificate(authority.pair, { name: node, group, hosts, client, lifetime });
+  const key = createKey();
+  const publicKey = publicKeyOf(key);
+  const cert = await signNodeCertificate(authority.pair, { name: node, group, hosts, client, publicKey, lifetime });
   // The key first: a node that reads the files in between finds a mismatched pair and retries.
-  const write = options.renew === true ? writeOver : writeNew;
-  write(paths.key, pair.key, 0o600);
-  write(paths.cert, pair.cert, 0o644);
+  await replaceFile(paths.key, key, 0o600);
+  await replaceFile(paths.cert, cert, 0o644);
   return nodeReply({ ...options, node }, { ca, paths, lifetime, newCa: authority.isNew });
 }
 
@@ -77,7 +78,7 @@ async function ensureAuthority({ group }: CreateOptions, paths: Paths, nowMs: nu
   if (hasCert && hasKey) return { pair: await readAuthority(paths), isNew: false };
   if (hasCert || hasKey) {
     const [there, missing] = hasCert ? [paths.cert, paths.key] : [paths.key, paths.cert];
-    throw snapshotError(`${there} exists without ${missing}: copy it to this folder, or use --dir for another one`);
+    throw invalid(`${there} exists without ${missing}: copy it to this folder, or use --dir for another one`);
   }
   const pair = await createAuthority(`dister CA of ${group}`, lifetimeOf(AUTHORITY_DAYS, nowMs));
   writeNew(paths.key, pair.key, 0o600);
@@ -95,7 +96,7 @@ async function readAuthority(paths: Paths): Promise<CertificateAndKey> {
   } catch {
     usable = false;
   }
-  if (!usable) throw snapshotError(`${paths.cert} and ${paths.key} are not a CA certificate and its EC or RSA key`);
+  if (!usable) throw invalid(`${paths.cert} and ${paths.key} are not a CA certificate and its EC or RSA key`);
   return pair;
 }
 
@@ -141,16 +142,10 @@ function pathsOf(dir: string, name: string): Paths {
   return { cert: join(dir, `${name}.pem`), key: join(dir, `${name}-key.pem`) };
 }
 
-function lifetimeOf(days: number, nowMs: number): Lifetime {
-  // Certificates have a resolution of one second.
-  const now = Math.floor(nowMs / 1_000) * 1_000;
-  return { from: new Date(now - CLOCK_SKEW_MS), to: new Date(now + days * DAY_MS) };
-}
-
 function dateOf(at: Date): string {
   return at.toISOString().slice(0, 10);
 }
 
-function snapshotError(message: string): DisterError {
+function invalid(message: string): DisterError {
   return new DisterError("DISTER_ERR_INVALID", {}, { message });
 }

@@ -1,14 +1,4 @@
-import {
-  closeSync,
-  existsSync,
-  fsyncSync,
-  mkdirSync,
-  openSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-  writeSync,
-} from "node:fs";
+import { closeSync, existsSync, fsyncSync, mkdirSync, openSync, readFileSync, writeSync } from "node:fs";
 import { dirname } from "node:path";
 import { DisterError } from "@dister/types";
 
@@ -27,17 +17,6 @@ export function writeNew(path: string, text: string, mode: number): void {
   });
 }
 
-/** Creates a file or replaces it atomically. @throws DisterError `DISTER_ERR_DISK`. */
-export function writeOver(path: string, text: string, mode: number): void {
-  onDisk("write", path, () => {
-    mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
-    const draft = `${path}.new`;
-    rmSync(draft, { force: true });
-    write(draft, text, mode);
-    renameSync(draft, path);
-  });
-}
-
 function write(path: string, text: string, mode: number): void {
   const file = openSync(path, "wx", mode);
   try {
@@ -48,7 +27,8 @@ function write(path: string, text: string, mode: number): void {
   }
 }
 
-function onDisk<T>(operation: string, path: string, run: () => T): T {
+/** Runs a call of the file system. @throws DisterError `DISTER_ERR_DISK`. */
+export function onDisk<T>(operation: string, path: string, run: () => T): T {
   try {
     return run();
   } catch (cause) {

@@ -3,20 +3,20 @@ import { LIMITS } from "@dister/types";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { readInteger } from "../arguments.ts";
 import { examples } from "../help.ts";
-import type { Reply } from "../output.ts";
+import type { Session } from "../session.ts";
 import type { CreateOptions } from "./create.ts";
 
 const GROUP = "default.group.dister";
 const DAYS = 365;
 const DAYS_MAX = 3_650;
 
-/** Adds `cert create` and `cert show`, which load the certificate library on demand. */
-export function addCert(program: Command, show: (reply: Reply) => void): void {
+/** Adds the commands for certificates, which load the certificate library on demand. */
+export function addCert(program: Command, session: Session): void {
   const cert = program.command("cert").description("Manage certificates for connections between nodes");
   cert
     .command("create")
-    .description("Create the certificate of a node, and the CA on first use")
-    .option("--group <name>", "Group of the node", readGroup, GROUP)
+    .description("Create the certificate of a node that is set up by hand, and the CA on first use")
+    .addOption(groupOption())
     .option("--node <name>", "Name of the node and its files; without it, only the CA is created", readNode)
     .addOption(
       new Option("--host <host>", "Address or DNS name of the node, repeatable or comma-separated")
@@ -30,7 +30,7 @@ export function addCert(program: Command, show: (reply: Reply) => void): void {
     .addHelpText("after", examples("dister cert create --node node1 --host 10.0.0.1"))
     .action(async (options: CreateOptions) => {
       const { createCertificates } = await import("./create.ts");
-      show(await createCertificates(options, Date.now()));
+      session.show(await createCertificates(options, Date.now()));
     });
   cert
     .command("show")
@@ -39,8 +39,23 @@ export function addCert(program: Command, show: (reply: Reply) => void): void {
     .addHelpText("after", examples("dister cert show certs/node1.pem"))
     .action(async (file: string) => {
       const { showCertificate } = await import("./show.ts");
-      show(showCertificate(file, Date.now()));
+      session.show(showCertificate(file, Date.now()));
     });
+  cert
+    .command("rotate")
+    .description("Replace the CA of a cluster from dister init, and print the new one")
+    .addHelpText("after", examples("dister cert rotate > ca.pem"))
+    .action(() =>
+      session.write(async ({ client }) => {
+        const data = await client.nodes.rotateAuthority();
+        const note = `created CA ${data.generation}; servers use it within seconds, client nodes within five minutes`;
+        return { data, text: data.ca.trimEnd(), note };
+      }),
+    );
+}
+
+export function groupOption(): Option {
+  return new Option("--group <name>", "Name of the cluster").default(GROUP).argParser(readGroup);
 }
 
 function readGroup(text: string): string {
@@ -60,12 +75,12 @@ function readNode(text: string): string {
 const LABEL = "[A-Za-z0-9]([A-Za-z0-9-]{0,61}[A-Za-z0-9])?";
 const DNS_NAME = new RegExp(`^(\\*\\.)?${LABEL}(\\.${LABEL})*$`);
 
+export function readHost(text: string): string {
+  const host = text.trim().replace(/^\[(.*)\]$/, "$1");
+  if (isIP(host) !== 0 || (host.length <= 253 && DNS_NAME.test(host) && !/^[\d.]+$/.test(host))) return host;
+  throw new InvalidArgumentError(`Got ${JSON.stringify(host)}, expected an address or a DNS name.`);
+}
+
 function readHosts(text: string, before: readonly string[]): readonly string[] {
-  const hosts = text.split(",").map((host) => host.trim().replace(/^\[(.*)\]$/, "$1"));
-  const bad = hosts.find(
-    (host) => isIP(host) === 0 && (host.length > 253 || !DNS_NAME.test(host) || /^[\d.]+$/.test(host)),
-  );
-  if (bad !== undefined)
-    throw new InvalidArgumentError(`Got ${JSON.stringify(bad)}, expected an address or a DNS name.`);
-  return [...new Set([...before, ...hosts])];
+  return [...new Set([...before, ...text.split(",").map(readHost)])];
 }

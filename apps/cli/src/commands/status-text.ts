@@ -6,6 +6,7 @@ import { callersTable, ownersTable } from "./usage-table.ts";
 
 /** Number of previous leaders in the text; `--json` has more. */
 const PREVIOUS_SHOWN = 4;
+const DAY_MS = 86_400_000;
 
 /** Formats the status of a member: facts, members, the largest owners and callers, and the last comparison round. */
 export function statusText(report: MemberStatus): string {
@@ -36,10 +37,18 @@ export function clientText(report: ClientStatus): string {
     ["source", `${following === null ? "none" : nameOf(following)}; ${age}`],
     ["cache", `${countText(cache.keys, "key")} (${bytesText(cache.bytes)}), ${countText(services, "service")}`],
   ];
+  facts.push(...certificateFact(report));
   if (waitingFor !== null) facts.push(["waiting", waitingFor]);
   const members = report.members.map((member) => memberRow(member, leader));
   const table = members.length === 0 ? undefined : formatTable(MEMBER_COLUMNS, members);
   return [factLines(facts), table, callersTable(report.callers)].filter(Boolean).join("\n\n");
+}
+
+function certificateFact({ certificateExpires }: MemberStatus | ClientStatus): [string, string][] {
+  if (!certificateExpires) return [];
+  const days = Math.floor((Date.parse(certificateExpires) - Date.now()) / DAY_MS);
+  const left = days < 0 ? "expired" : `${countText(days, "day")} left`;
+  return [["cert", `valid until ${certificateExpires.slice(0, 10)} (${left})`]];
 }
 
 function factLines(facts: readonly (readonly [string, string])[]): string {
@@ -66,6 +75,7 @@ function factsText(report: MemberStatus): string {
   facts.push(["data", `${countText(report.keys, "key")}, ${countText(report.services, "service")}`]);
   if (disk !== null) facts.push(["disk", diskText(disk)]);
   facts.push(...upgradeFacts(report));
+  facts.push(...certificateFact(report));
   if (report.waitingFor !== null) facts.push(["waiting", report.waitingFor]);
   for (const { cluster: other, nodes } of report.otherClusters ?? []) {
     const addresses = nodes.map(({ name, host, raftPort }) => `${name} at ${host}:${raftPort}`).join(", ");

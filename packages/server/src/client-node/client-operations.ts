@@ -2,6 +2,7 @@ import type { ClientStatus } from "@dister/types";
 import type { Self } from "../cluster/identity/self.ts";
 import type { Accounts } from "../dispatch/accounts.ts";
 import type { Health } from "../features/admin/node-handlers.ts";
+import { certificateExpires, type HostStats } from "../metrics/host-stats.ts";
 import type { Heartbeat } from "./heartbeat.ts";
 import type { Servers } from "./servers.ts";
 import type { WatchCache } from "./watch-cache.ts";
@@ -12,6 +13,7 @@ interface ClientParts {
   readonly heartbeat: Pick<Heartbeat, "following" | "leader" | "ageMs" | "logId">;
   readonly cache: Pick<WatchCache, "keyCount" | "serviceCount" | "watchCount" | "bytes" | "bytesMax">;
   readonly accounts: Pick<Accounts, "report">;
+  readonly host?: HostStats | undefined;
   readonly isStopping: () => boolean;
 }
 
@@ -49,6 +51,7 @@ export class ClientOperations {
       up: connected.map(({ id }) => id),
       appliedLogId: heartbeat.logId,
       services: cache.serviceCount,
+      certificateExpires: certificateExpires(this.#parts.host),
       callers: accounts.report(),
       client: {
         following: heartbeat.following,

@@ -9,9 +9,11 @@ import {
   type Permission,
   PREFIX_RIGHTS,
   type StateReader,
+  type Token,
+  tokenIdOf,
 } from "@dister/types";
 import { type LeaseOwners, Policy } from "./policy.ts";
-import { tokenIdOf, tokenOf } from "./token-secret.ts";
+import { tokenOf } from "./token-secret.ts";
 
 /** Decides what callers may do. */
 export interface Authorizer {
@@ -109,7 +111,7 @@ export class MemberAuthorizer implements Authorizer {
     if (token !== undefined && isExpired(token, clock.wallMs())) throw invalidToken("an expired token");
     const missing = policy.firstMissing(needs, state);
     if (missing === undefined) return policy;
-    const caller = token === undefined ? `the role ${ANONYMOUS}` : `token '${token.name}' (${token.id})`;
+    const caller = describeCaller(token);
     throw new DisterError("DISTER_ERR_DENIED", { caller, need: describe(missing) }, { cause: missing });
   }
 
@@ -127,6 +129,10 @@ export class MemberAuthorizer implements Authorizer {
 
 function invalidToken(got: string): DisterError {
   return new DisterError("DISTER_ERR_TOKEN", { got });
+}
+
+export function describeCaller(token: Token | undefined): string {
+  return token === undefined ? `the role ${ANONYMOUS}` : `token '${token.name}' (${token.id})`;
 }
 
 function describe(need: Permission): string {

@@ -50,6 +50,8 @@ export class Policy {
   }
 
   allows(need: Permission, leases: LeaseOwners): boolean {
+    // A node chooses its own name, which must not cover the names that start with it.
+    if (need.right === "agent" && this.token?.node) return this.token.rules.includes(`agent ${need.name}`);
     if (need.right !== "lease") return this.#has(need.right, need.name);
     const canCreate = this.#prefixes.has("kv:write") || this.#prefixes.has("service:write");
     if (need.id === undefined) return canCreate;

@@ -10,10 +10,10 @@ import {
   isDisterError,
   type LogId,
   type Permission,
+  tokenIdOf,
 } from "@dister/types";
 import type { Authorizer } from "./authorizer.ts";
 import type { Policy } from "./policy.ts";
-import { tokenIdOf } from "./token-secret.ts";
 
 /** A line of the audit trail. It never has values or secrets. */
 export interface AuditRecord {

@@ -1,22 +1,18 @@
 import { hash, timingSafeEqual } from "node:crypto";
-import { type Access, hexIdOf, RIGHTS, type Rng, type Token } from "@dister/types";
-
-/** The fixed start lets scanners find a leaked token. Then its id, and 32 random bytes. */
-const SECRET = /^dister_([\dA-F]{16})_[\w-]{43}$/;
+import { type Access, newTokenSecret, RIGHTS, type Rng, type Token, tokenIdOf } from "@dister/types";
 
 type TokenSettings = Omit<Token, "id" | "hash">;
 const ROOT: TokenSettings = { name: "root", rules: RIGHTS, roles: [], expiresMs: 0 };
 
 /** Creates a token, by default with all rights. Only its user gets the secret. */
 export function newToken(rng: Pick<Rng, "bytes">, settings = ROOT): { token: Token; secret: string } {
-  const id = hexIdOf(rng.bytes(8));
-  const secret = `dister_${id}_${Buffer.from(rng.bytes(32)).toString("base64url")}`;
-  return { token: { id, hash: hash("sha256", secret), ...settings }, secret };
+  const secret = newTokenSecret(rng);
+  return { token: tokenWith(secret, settings), secret };
 }
 
-/** The id that a secret claims; undefined for other text. */
-export function tokenIdOf(secret: string): string | undefined {
-  return SECRET.exec(secret)?.[1];
+/** The token of a well-formed secret. */
+export function tokenWith(secret: string, settings: TokenSettings): Token {
+  return { id: tokenIdOf(secret)!, hash: hash("sha256", secret), ...settings };
 }
 
 /** Returns the token with this secret. A fast hash suffices, because 256 random bits cannot be guessed. */

@@ -21,3 +21,9 @@ export interface HostStats {
   /** When the certificate of the node expires, in milliseconds since 1970; undefined without one. */
   readonly certificateEndMs?: () => number | undefined;
 }
+
+/** For the status: the end of the certificate of a node in ISO 8601; null without one. */
+export function certificateExpires(host: HostStats | undefined): string | null {
+  const endMs = host?.certificateEndMs?.();
+  return endMs === undefined ? null : new Date(endMs).toISOString();
+}

@@ -138,7 +138,7 @@ export class ClientNode {
     const { heartbeat, forwarder, cache, reads } = clientCache(components, { servers, metrics: this.metrics }, options);
     [this.#heartbeat, this.#cache] = [heartbeat, cache];
     const isStopping = (): boolean => this.#stopping;
-    this.operations = new ClientOperations({ self, servers, heartbeat, cache, accounts, isStopping });
+    this.operations = new ClientOperations({ ...components, servers, heartbeat, cache, accounts, isStopping });
     const { operations, metrics } = this;
     const { audit, insecure } = options.api;
     const authorizer = clientAuthorizer({
@@ -188,6 +188,11 @@ export class ClientNode {
   /** Reason why the node is not ready, undefined if it is. */
   get notReady(): string | undefined {
     return this.operations.health().reason ?? undefined;
+  }
+
+  /** The servers to which it is connected. */
+  get servers(): readonly NodeInfo[] {
+    return this.#servers.connected;
   }
 
   /** Records a node of the group. The owner of the transport must call this for every handshake. */

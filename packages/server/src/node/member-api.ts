@@ -3,6 +3,7 @@ import type { Discovery } from "../cluster/discovery/discovery.ts";
 import type { OtherClusters } from "../cluster/discovery/other-clusters.ts";
 import type { PeerDirectory } from "../cluster/discovery/peer-directory.ts";
 import type { MemberState } from "../cluster/member-state.ts";
+import type { MembershipManager } from "../cluster/membership/membership-manager.ts";
 import type { Accounts } from "../dispatch/accounts.ts";
 import { MemberAuthorizer } from "../dispatch/authorizer.ts";
 import type { Handlers, Writes } from "../dispatch/call.ts";
@@ -28,6 +29,8 @@ import { serviceHandlers } from "../features/services/handlers.ts";
 import { MemberLatencies } from "../features/services/member-latencies.ts";
 import { memberServiceReads } from "../features/services/service-reads.ts";
 import { tokenHandlers } from "../features/tokens/handlers.ts";
+import { nodeTokenHandlers } from "../features/tokens/node-handlers.ts";
+import { removeNodes } from "../features/tokens/node-removal.ts";
 import { Followers } from "../features/watches/followers.ts";
 import { followerHandlers, watchHandlers } from "../features/watches/handlers.ts";
 import { MemberWatches } from "../features/watches/member-watches.ts";
@@ -52,6 +55,7 @@ const OWN_MACHINE: ReadonlySet<string> = new Set(["127.0.0.1", "::1", "::ffff:12
 interface ClusterParts {
   readonly member: MemberState<{
     readonly gateway: Gateway;
+    readonly membership: MembershipManager;
     readonly health: HealthMonitor;
     readonly leases: LeaseKeeper;
     readonly settled: Promise<void>;
@@ -86,7 +90,8 @@ export function memberApi(components: NodeComponents, cluster: ClusterParts, opt
   });
   const latencies = new MemberLatencies({ state, peers, clock });
   const claims = new LockClaims({ state, reads, writes, watches, member, clock });
-  const backups = new Backups({ state, reads, member, self, clock, rng, logger }, options.secret);
+  const { secrets = { Secret: [], ClientSecret: [] } } = options;
+  const backups = new Backups({ state, reads, member, self, clock, rng, logger }, secrets.Secret[0]);
   const members = () => member.current?.raft.membership.members ?? [];
   const handlers: Handlers = {
     ...keyHandlers({ state, reads, watches }),
@@ -96,6 +101,7 @@ export function memberApi(components: NodeComponents, cluster: ClusterParts, opt
     ...serviceHandlers({ reads: memberServiceReads(state, reads), watches, latencies, propagation, rng, clock }),
     ...healthHandlers({ peers, reads, clock }),
     ...tokenHandlers({ members, state, reads, writes, recentAudit, rng, clock }),
+    ...nodeTokenHandlers({ group: identity.current.group, secrets, members, state, reads, writes, rng, clock }),
     ...ownerHandlers({ state, reads }),
     ...adminHandlers({ ...cluster, self, identity, state, transport, host, clock, clients, watches, reads, backups }),
     ...nodeHandlers({ health: () => memberHealth(member), metrics, self }),
@@ -130,6 +136,10 @@ export function memberApi(components: NodeComponents, cluster: ClusterParts, opt
     ...agents.handlers,
     "client.cancel": ({ id }, _from, closed) => forwarded.cancel(id, closed),
     "client.heartbeat": (call, from, closed) => clients.heartbeat(call, from, closed),
+    "members.remove": async (names) => {
+      await removeNodes(names, { membership: member.services.membership, members, state, writes });
+      return state.appliedLogId();
+    },
     "followers.acknowledged": (request) => propagation.acknowledgedHere(request),
     "followers.list": (target) => propagation.listHere(target),
     "health.latencies": (call) => latencies.reply(call, (service) => member.services.health.latenciesOf(service)),

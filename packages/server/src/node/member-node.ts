@@ -47,6 +47,7 @@ interface MemberServices {
   readonly health: HealthMonitor;
   readonly leases: LeaseKeeper;
   /** See {@link Reads}. */
+  readonly membership: MembershipManager;
   readonly settled: Promise<void>;
   /** Everything that works in the background. */
   readonly tasks: readonly { start(): void; statusChanged?(status: CoreStatus): void; stop(): void }[];
@@ -159,10 +160,6 @@ export class MemberNode {
       "cluster.transfer": ({ to }) => member.services.raft.transferLeadership(to ?? undefined),
       "cluster.upgrade": () => member.services.membership.raiseStateVersion(),
       "members.add": (info) => member.services.membership.add(info),
-      "members.remove": async (names) => {
-        await member.services.membership.remove(names);
-        return state.appliedLogId();
-      },
       // A removed node replies, too: it can have the newest membership that the caller reaches.
       "members.view": () => (member.current ?? member.services).membership.view(),
 
@@ -225,6 +222,10 @@ export class MemberNode {
   /** Raft's view, null before the node belongs to a cluster. */
   get status(): CoreStatus | null {
     return this.#member.status;
+  }
+
+  get isRemoved(): boolean {
+    return this.#member.isRemoved;
   }
 
   /** Why the node cannot serve requests; undefined if it can. */

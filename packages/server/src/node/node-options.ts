@@ -3,6 +3,7 @@ import type { HelloAddress } from "../cluster/discovery/peer-address.ts";
 import type { CleanupPolicy } from "../cluster/membership/membership-update.ts";
 import type { AgentOptions } from "../features/agents/agent.ts";
 import type { HealthOptions } from "../features/health/health-monitor.ts";
+import type { GroupSecrets } from "../features/tokens/node-handlers.ts";
 import type { GatewayOptions } from "../gateway/gateway.ts";
 import type { ApiOptions } from "../transport/http-api.ts";
 
@@ -21,8 +22,8 @@ export interface NodeOptions {
   readonly checks?: Partial<HealthOptions>;
   readonly agent?: AgentOptions;
   readonly gateway?: Partial<GatewayOptions>;
-  /** Key of the group. It encrypts the passwords of checks in backups, which omit them without it. */
-  readonly secret?: string;
+  /** For nodes that join. The first `Secret` encrypts the passwords of checks in backups, which omit them without it. */
+  readonly secrets?: GroupSecrets | undefined;
   /** Receives the failure of disk, database, or an assertion. The node has stopped; end the process. */
   readonly onFatal: (error: unknown) => void;
 }

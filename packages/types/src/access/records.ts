@@ -11,6 +11,9 @@ export const ANONYMOUS = "anonymous";
 /** The role of the tokens that nodes get when they join. */
 export const NODE_ROLE = "node";
 
+/** The names under which a node can join. Those of agents are lower case. */
+export const NODE_NAME = /^[a-z\d][a-z\d._-]{0,63}$/;
+
 /** The name of the token of a node. */
 export function nodeTokenName(node: string): string {
   return `node:${node}`;

@@ -90,6 +90,7 @@ const ofEveryNode = {
   up: listOf(id).describe("Connected members."),
   appliedLogId: count,
   services: count,
+  certificateExpires: time.nullable().describe("End of the certificate of this node, ISO 8601 in UTC."),
   callers: listOf(AccountUseSchema).describe("For each resource of this node, its total and the ten largest callers."),
 };
 

@@ -1,4 +1,5 @@
 import type { z } from "zod";
+import { NODE_OPERATIONS } from "../access/node-operations.ts";
 import { ACCESS_OPERATIONS } from "../access/operations.ts";
 import { OWNER_OPERATIONS } from "../access/owner-operations.ts";
 import { ADMIN_OPERATIONS } from "../admin/operations.ts";
@@ -19,6 +20,7 @@ export const OPERATIONS = Object.freeze({
   ...SERVICE_OPERATIONS,
   ...ACCESS_OPERATIONS,
   ...OWNER_OPERATIONS,
+  ...NODE_OPERATIONS,
   ...ADMIN_OPERATIONS,
 } satisfies Record<OperationName, unknown>);
 

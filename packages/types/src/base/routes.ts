@@ -80,6 +80,10 @@ export const ROUTES = Object.freeze({
   "audit.list": read("GET /audit"),
   "owner.list": read("GET /owner"),
   "owner.end": once("DELETE /owner"),
+  "invitation.create": once("POST /invitation"),
+  "invitation.use": once("POST /invitation/use"),
+  "certificate.issue": read("GET /certificate"),
+  "certificate.rotate": once("POST /certificate/rotate"),
 
   "member.list": read("GET /node"),
   "member.add": once("POST /node"),

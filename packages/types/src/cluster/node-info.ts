@@ -3,6 +3,7 @@ import type { ClusterId, LogId, NodeId } from "../base/ids.ts";
 /** Cluster role: a server votes and stores data, a client stores nothing, a monitor stores data and never votes. */
 export const ROLE = Object.freeze({ server: 0, client: 1, monitor: 2 } as const);
 export type Role = (typeof ROLE)[keyof typeof ROLE];
+export type RoleName = keyof typeof ROLE;
 
 /** Raft role. A learner is reported as a follower. */
 export const RAFT_ROLE = Object.freeze({ follower: 0, candidate: 1, leader: 2 } as const);

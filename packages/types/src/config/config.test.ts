@@ -26,7 +26,7 @@ describe("the configuration", () => {
       ClientSecretFile: "",
       SecretMode: "require",
       Insecure: false,
-      Tls: { cert: "", key: "", ca: "", strictHosts: false, mode: "require" },
+      Tls: { cert: "", key: "", ca: "", strictHosts: false, issuers: [], mode: "require" },
       Election: { heartbeatMs: 100, timeoutMs: 1000 },
       Cleanup: { deadAfterMs: 0, minVoters: 3 },
       Checks: { custom: "off", targets: [], ca: "", observers: 1, dampingMs: 5_000 },

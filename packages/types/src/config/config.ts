@@ -115,11 +115,17 @@ const TlsSchema = z
       .describe(
         "Also verify the host name in the certificate. By default only the group is verified, so that addresses can change.",
       ),
+    issuers: z
+      .array(z.string().regex(/^[\w.[\]:-]{1,255}:\d{1,5}$/, { error: "host:port" }))
+      .default([])
+      .describe(
+        "API addresses of servers, as host:port. With them the node renews its files itself; `dister join` sets them.",
+      ),
     mode: mode.describe("Step in enabling `Tls` in a running cluster: accept, use, then require."),
   })
   .superRefine((tls, context) => {
     const names = ["cert", "key", "ca"] as const;
-    if (names.every((name) => tls[name] === "") && !tls.strictHosts) return;
+    if (names.every((name) => tls[name] === "") && !tls.strictHosts && tls.issuers.length === 0) return;
     const missing = names.find((name) => tls[name] === "");
     if (missing === undefined) return;
     context.addIssue({

@@ -148,20 +148,28 @@ export class MembershipManager {
 
   /**
    * On the leader, removes members by id, name, host or host:raftPort, one after the other.
+   * @param beforeRemoval - called for each member that can be removed.
    * @throws DisterError `DISTER_ERR_INVALID` for an unknown member; then nothing is removed. `DISTER_ERR_MEMBERSHIP` if
    *   the remaining reachable voters would have no majority.
    */
-  async remove(names: readonly string[]): Promise<void> {
+  async remove(names: readonly string[], beforeRemoval: (member: Member) => Promise<void>): Promise<void> {
     const ids = new Set(names.map((name) => findMember(this.#raft.status().membership, name).id));
     // This node comes last: only the leader can remove members.
     if (ids.delete(this.#self.id)) ids.add(this.#self.id);
     for (const id of ids) {
-      await this.#change((membership) => {
+      const without = (membership: Membership): Membership => {
         const left = withMembers(
           membership,
           membership.members.filter((member) => member.id !== id),
         );
         this.#assertQuorum(left);
+        return left;
+      };
+      const member = this.#raft.membership.members.find((one) => one.id === id);
+      without(this.#raft.membership);
+      if (member !== undefined) await beforeRemoval(member);
+      await this.#change((membership) => {
+        const left = without(membership);
         this.#logger.info("removing a member", { node: id });
         return left;
       });

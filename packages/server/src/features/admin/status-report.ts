@@ -5,7 +5,7 @@ import type { OtherClusters } from "../../cluster/discovery/other-clusters.ts";
 import type { MemberState } from "../../cluster/member-state.ts";
 import type { Accounts } from "../../dispatch/accounts.ts";
 import { knownAge } from "../../gateway/reads.ts";
-import type { HostStats } from "../../metrics/host-stats.ts";
+import { certificateExpires, type HostStats } from "../../metrics/host-stats.ts";
 import type { ClientNodes } from "../client-nodes/client-nodes.ts";
 import type { LeaderHistory, Leadership, Timestamp } from "./leader-history.ts";
 import { leaderlessReason } from "./leaderless.ts";
@@ -49,6 +49,7 @@ export async function statusReport(parts: StatusReportParts): Promise<MemberStat
     services: state.services().length,
     owners: fullestOwners(state).slice(0, OWNERS_MAX),
     clients: parts.clients.connected,
+    certificateExpires: certificateExpires(host),
     callers: parts.accounts.report(),
     disk,
   };

@@ -88,11 +88,11 @@ function recordToken(auth: RequestAuth, { id, name, rules, roles, share }: Token
   auth.grants = { rules, roles, ...(share && { share }) };
 }
 
-function viewToken({ hash: _hash, expiresMs, ...token }: Token): TokenView {
+function viewToken({ hash: _hash, node: _node, expiresMs, ...token }: Token): TokenView {
   return { ...token, expires: expiresMs === 0 ? null : new Date(expiresMs).toISOString() };
 }
 
-function forbidden(reason: string): DisterError {
+export function forbidden(reason: string): DisterError {
   return new DisterError("DISTER_ERR_FORBIDDEN", { reason });
 }
 

@@ -1,7 +1,7 @@
 import "reflect-metadata"; // required by @peculiar/x509
 import { createPrivateKey, webcrypto } from "node:crypto";
 import { isIP } from "node:net";
-import { groupUri } from "@dister/types";
+import { DisterError, groupUri } from "@dister/types";
 import {
   AuthorityKeyIdentifierExtension,
   BasicConstraintsExtension,
@@ -13,6 +13,7 @@ import {
   SubjectAlternativeNameExtension,
   SubjectKeyIdentifierExtension,
   X509Certificate,
+  type X509CertificateCreateWithKeyParams,
   X509CertificateGenerator,
 } from "@peculiar/x509";
 
@@ -35,15 +36,28 @@ export interface CertificateRequest {
   readonly hosts: readonly string[];
   /** True for a node of the role client, which gets no other rights. */
   readonly client: boolean;
+  /** On the curve P-256: its SubjectPublicKeyInfo in base64url. */
+  readonly publicKey: string;
   readonly lifetime: Lifetime;
 }
+
+const DAY_MS = 86_400_000;
+/** Validity before the current time, because clocks of nodes differ. */
+const CLOCK_SKEW_MS = 3_600_000;
 
 const { subtle } = webcrypto;
 const EC_KEY = { name: "ECDSA", namedCurve: "P-256" };
 /** WebCrypto's names of the curves that OpenSSL names otherwise. */
 const CURVES: Readonly<Record<string, string>> = { prime256v1: "P-256", secp384r1: "P-384", secp521r1: "P-521" };
 
-/** Creates a self-signed CA that may sign certificates of nodes but no further CA. */
+/** @param wallMs - the current time, in milliseconds since 1970. */
+export function lifetimeOf(days: number, wallMs: number): Lifetime {
+  // Certificates have a resolution of one second.
+  const now = Math.floor(wallMs / 1_000) * 1_000;
+  return { from: new Date(now - CLOCK_SKEW_MS), to: new Date(now + days * DAY_MS) };
+}
+
+/** Creates a self-signed CA that may sign certificates of nodes, and of the CA that replaces it. */
 export async function createAuthority(name: string, { from, to }: Lifetime): Promise<CertificateAndKey> {
   const keys = await subtle.generateKey(EC_KEY, true, ["sign", "verify"]);
   const cert = await X509CertificateGenerator.createSelfSigned({
@@ -52,28 +66,33 @@ export async function createAuthority(name: string, { from, to }: Lifetime): Pro
     notBefore: from,
     notAfter: to,
     extensions: [
-      new BasicConstraintsExtension(true, 0, true),
+      new BasicConstraintsExtension(true, 1, true),
       new KeyUsagesExtension(KeyUsageFlags.keyCertSign | KeyUsageFlags.cRLSign, true),
       await SubjectKeyIdentifierExtension.create(keys.publicKey),
     ],
   });
-  return pemOf(cert, keys.privateKey);
+  const pkcs8 = await subtle.exportKey("pkcs8", keys.privateKey);
+  return { cert: `${cert.toString("pem")}\n`, key: `${PemConverter.encode(pkcs8, "PRIVATE KEY")}\n` };
 }
 
-/** Creates a certificate with which a node is both server and client in its group. */
-export async function createNodeCertificate(
-  authority: CertificateAndKey,
-  { name, group, hosts, client, lifetime }: CertificateRequest,
-): Promise<CertificateAndKey> {
-  const keys = await subtle.generateKey(EC_KEY, true, ["sign", "verify"]);
-  const ca = new X509Certificate(authority.cert);
-  // Of two CA certificates with the same name, as during a key change, this identifier selects the right one.
-  const caKeyId = ca.getExtension(SubjectKeyIdentifierExtension)?.keyId;
-  const cert = await X509CertificateGenerator.create({
+/**
+ * Creates a certificate with which a node is both server and client in its group.
+ * @throws DisterError `DISTER_ERR_INVALID` for the public key.
+ */
+export async function signNodeCertificate(authority: CertificateAndKey, request: CertificateRequest): Promise<string> {
+  const { name, group, hosts, client, lifetime } = request;
+  const publicKey = await subtle
+    .importKey("spki", Buffer.from(request.publicKey, "base64url"), EC_KEY, true, ["verify"])
+    .catch(() => {
+      throw new DisterError("DISTER_ERR_INVALID", {
+        field: "key",
+        got: "other bytes",
+        allowed: "a public key on P-256",
+      });
+    });
+  return sign(authority, {
     subject: [{ CN: [name] }],
-    issuer: ca.subjectName,
-    publicKey: keys.publicKey,
-    signingKey: await importSigningKey(authority.key),
+    publicKey,
     notBefore: lifetime.from,
     notAfter: lifetime.to,
     extensions: [
@@ -83,11 +102,31 @@ export async function createNodeCertificate(
         { type: "url", value: groupUri(group, client ? "client" : "node") },
         ...hosts.map((value) => ({ type: isIP(value) === 0 ? ("dns" as const) : ("ip" as const), value })),
       ]),
-      await SubjectKeyIdentifierExtension.create(keys.publicKey),
-      ...(caKeyId === undefined ? [] : [new AuthorityKeyIdentifierExtension(caKeyId)]),
+      await SubjectKeyIdentifierExtension.create(publicKey),
     ],
   });
-  return pemOf(cert, keys.privateKey);
+}
+
+/** Signs the name and key of the next CA (cross-certification, RFC 4210 §4.4). */
+export function signBridge(previous: CertificateAndKey, next: string): Promise<string> {
+  const { subjectName: subject, publicKey, notBefore, notAfter, extensions } = new X509Certificate(next);
+  return sign(previous, { subject, publicKey, notBefore, notAfter, extensions });
+}
+
+async function sign(
+  authority: CertificateAndKey,
+  { extensions = [], ...fields }: Omit<X509CertificateCreateWithKeyParams, "signingKey">,
+): Promise<string> {
+  const ca = new X509Certificate(authority.cert);
+  // Of two CA certificates with the same name, as during a key change, this identifier selects the right one.
+  const caKeyId = ca.getExtension(SubjectKeyIdentifierExtension)?.keyId;
+  const cert = await X509CertificateGenerator.create({
+    ...fields,
+    issuer: ca.subjectName,
+    signingKey: await importSigningKey(authority.key),
+    extensions: [...extensions, ...(caKeyId === undefined ? [] : [new AuthorityKeyIdentifierExtension(caKeyId)])],
+  });
+  return `${cert.toString("pem")}\n`;
 }
 
 /** Imports the private key of a CA. Throws when it is neither RSA nor on a NIST curve. */
@@ -98,9 +137,4 @@ export function importSigningKey(pem: string): Promise<webcrypto.CryptoKey> {
       ? { name: "RSASSA-PKCS1-v1_5", hash: "SHA-256" }
       : { name: "ECDSA", namedCurve: CURVES[key.asymmetricKeyDetails?.namedCurve ?? ""] ?? "" };
   return subtle.importKey("pkcs8", key.export({ format: "der", type: "pkcs8" }), algorithm, false, ["sign"]);
-}
-
-async function pemOf(cert: X509Certificate, key: webcrypto.CryptoKey): Promise<CertificateAndKey> {
-  const pkcs8 = await subtle.exportKey("pkcs8", key);
-  return { cert: `${cert.toString("pem")}\n`, key: `${PemConverter.encode(pkcs8, "PRIVATE KEY")}\n` };
 }

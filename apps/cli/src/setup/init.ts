@@ -1,0 +1,122 @@
+import { createHmac, randomBytes } from "node:crypto";
+import { isIPv4 } from "node:net";
+import { networkInterfaces } from "node:os";
+import {
+  authorityPath,
+  createKey,
+  fingerprintOf,
+  type JoinToken,
+  parseJoinToken,
+  useInvitation,
+} from "@dister/certificates";
+import { firstAuthority } from "@dister/certificates/signing";
+import type { Client } from "@dister/client";
+import { isDisterError, NODE_ROLE, newTokenSecret, nodeTokenName } from "@dister/types";
+import { systemRng } from "@dister/types/system";
+import { readText } from "../cert/files.ts";
+import type { Io } from "../io.ts";
+import type { Reply } from "../output.ts";
+import { hasValidToken, JOINED_MIN_NODE } from "./join.ts";
+import { Machine, type MachineOptions, setupError } from "./machine.ts";
+import { Service } from "./service.ts";
+
+export interface InitOptions extends MachineOptions {
+  readonly group: string;
+}
+
+/** Makes this machine the first server of a cluster with TLS and tokens. Each step is skipped if an earlier attempt has done it. */
+export async function init(options: InitOptions, io: Io, script: string): Promise<Reply> {
+  const isNew = new Machine(options, io).config === undefined;
+  const address = options.address ?? (isNew ? onlyAddress() : "");
+  const machine = new Machine({ ...options, address }, io);
+  const service = await Service.open(machine, script, io);
+  if (isNew) {
+    await machine.prepare(address);
+    await writeSecrets(machine, options.group);
+    await service.handOverFiles();
+    const servers = [{ host: address, raft: options.basePort, api: options.basePort + 2 }];
+    await machine.writeConfig({ group: options.group, role: "server", minNode: 1, servers });
+  } else machine.report(`kept ${machine.paths.config}`);
+  await service.start();
+  // Should it lose its data, it must not found a second cluster.
+  if (machine.config?.MinNode === 1) await machine.setConfig("MinNode", JOINED_MIN_NODE);
+
+  const { rootToken, secret, ca } = machine.paths;
+  await using admin = service.connect(await machine.ensure(rootToken, () => bootstrap(service)));
+  if (!(await hasValidToken(machine, service))) await joinItself(admin, machine, service);
+  const invitations = [];
+  for (const role of ["server", "server", "client"] as const) invitations.push(await admin.nodes.invite({ role }));
+  const [second, third, client] = invitations.map(({ token }) => `  dister join ${token}`);
+  const text = [
+    ...[`${machine.name} is running. Each of these lines works once, for an hour; dister invite prints more.`, ""],
+    ...["On the second server:", second, "On the third server:", third, "On a client node:", client, ""],
+    `Keep copies of ${secret} and ${rootToken} in a safe place. To manage the cluster from here:`,
+    `  export DISTER_TOKEN_FILE=${rootToken}${machine.api === "127.0.0.1:4168" ? "" : ` DISTER_URL=http://${machine.api}`}`,
+  ];
+  return {
+    data: { name: machine.name, url: `http://${machine.api}`, rootToken, ca, invitations },
+    text: text.join("\n"),
+  };
+}
+
+/** The node signs its own certificate at its start. */
+async function writeSecrets(machine: Machine, group: string): Promise<void> {
+  const { paths } = machine;
+  const secrets = (await machine.ensure(paths.secret, () => randomBytes(32).toString("base64url"))).split(/\s*\n\s*/);
+  // Derived, so that a restore on new machines needs only one secret.
+  await machine.ensure(paths.clientSecret, () =>
+    createHmac("sha256", secrets[0]!).update("client").digest("base64url"),
+  );
+  await machine.ensure(paths.nodeToken, () => newTokenSecret(systemRng));
+  await machine.ensure(paths.key, createKey);
+  const authority = await firstAuthority({ group, secrets, wallMs: Date.now() });
+  await machine.write(authorityPath(paths), JSON.stringify(authority));
+  await machine.write(paths.ca, authority.cert, 0o644);
+}
+
+async function bootstrap(service: Service): Promise<string> {
+  await using client = service.connect();
+  const { secret } = await client.tokens.bootstrap().catch((error: unknown) => {
+    if (!isDisterError(error, "DISTER_ERR_FORBIDDEN")) throw error;
+    throw setupError(
+      `${error.message}\nUse dister invite with a token that has the right admin, or dister token reset.`,
+    );
+  });
+  return secret;
+}
+
+/** Gets the token of the node in the way of all others. */
+async function joinItself(admin: Client, machine: Machine, service: Service): Promise<void> {
+  const { name, paths } = machine;
+  const roles = await admin.roles.list();
+  if (!roles.some((role) => role.name === NODE_ROLE))
+    await admin.roles.set({ name: NODE_ROLE, rules: ["service:read"] });
+  // A restored backup has the token of the lost machine.
+  const old = (await admin.tokens.list()).find((token) => token.name === nodeTokenName(name));
+  if (old !== undefined) await admin.tokens.revoke([old.id]);
+  let invitation: JoinToken | undefined;
+  // The node stores its CA in the cluster a moment after it has become the leader, or takes that of a restored backup.
+  await service.waitFor(async () => {
+    try {
+      invitation ??= parseJoinToken((await admin.nodes.invite()).token);
+      return fingerprintOf(readText(paths.ca)) === invitation.authority
+        ? undefined
+        : "it has another CA than the cluster";
+    } catch (error) {
+      if (!isDisterError(error, "DISTER_ERR_CONFLICT")) throw error;
+      return error.message;
+    }
+  });
+  const node = { name, role: "server", secret: readText(paths.nodeToken).trim() } as const;
+  await useInvitation({ servers: [machine.api], ca: readText(paths.ca) }, invitation!.secret, node);
+}
+
+/** A guess among several could open the cluster to the wrong network. */
+function onlyAddress(): string {
+  const all = Object.values(networkInterfaces()).flatMap((addresses) => addresses ?? []);
+  const external = all.filter(({ internal, scopeid }) => !internal && !scopeid).map(({ address }) => address);
+  const candidates = external.some(isIPv4) ? external.filter(isIPv4) : external;
+  if (candidates.length === 1) return candidates[0]!;
+  const found = candidates.length === 0 ? "no address besides 127.0.0.1" : `the addresses ${candidates.join(", ")}`;
+  throw setupError(`this machine has ${found}: name the one for other nodes with --address`);
+}

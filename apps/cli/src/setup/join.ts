@@ -1,0 +1,93 @@
+import {
+  createKey,
+  fetchAuthority,
+  fingerprintOf,
+  type JoinToken,
+  parseJoinToken,
+  requestCertificate,
+  saveCredentials,
+  useInvitation,
+} from "@dister/certificates";
+import { DisterError, isDisterError, newTokenSecret, type RoleName } from "@dister/types";
+import { systemRng } from "@dister/types/system";
+import { readText } from "../cert/files.ts";
+import type { Io } from "../io.ts";
+import type { Reply } from "../output.ts";
+import { Machine, type MachineOptions, setupError } from "./machine.ts";
+import { Service } from "./service.ts";
+
+export interface JoinOptions extends MachineOptions {
+  readonly token: string;
+  /** Default: that of the token. */
+  readonly role?: RoleName;
+}
+
+/** `MinNode` of a server whose cluster exists: alone or with one other, it only joins. */
+export const JOINED_MIN_NODE = 3;
+
+/** Makes this machine a node of the cluster that has issued the token. Can be repeated after any failure. */
+export async function join(options: JoinOptions, io: Io, script: string): Promise<Reply> {
+  const token = parseJoinToken(options.token);
+  const machine = new Machine(options, io);
+  const service = await Service.open(machine, script, io);
+  const { paths, name } = machine;
+  const startOver = `To join again, stop the node and remove ${paths.configFolder}${machine.isSystem ? ` and ${paths.data}` : ""}.`;
+  if (machine.config === undefined) {
+    const role = options.role ?? token.role;
+    await machine.prepare(new URL(`https://${token.servers[0]}`).hostname.replace(/^\[|\]$/g, ""));
+    const { group, servers } = await getCredentials(machine, { ...token, role });
+    await service.handOverFiles();
+    await machine.writeConfig({ group, role, minNode: JOINED_MIN_NODE, servers });
+  } else if (fingerprintOf(readText(paths.ca)) === token.authority) machine.report(`kept ${paths.config}`);
+  else throw setupError(`this machine has a node with another CA than the token; nothing was changed\n${startOver}`);
+  await service.start();
+  if (!(await hasValidToken(machine, service))) throw setupError(`${name} was removed from its cluster\n${startOver}`);
+  const role = machine.config?.Role;
+  return { data: { name, role, url: `http://${machine.api}` }, text: `${name} has joined as a ${role}` };
+}
+
+/** True if the cluster knows the token of the node. */
+export async function hasValidToken({ paths }: Machine, service: Service): Promise<boolean> {
+  await using client = service.connect(readText(paths.nodeToken).trim());
+  const self = await client.tokens.self().catch((error: unknown) => {
+    if (!isDisterError(error, "DISTER_ERR_TOKEN")) throw error;
+  });
+  return self !== undefined;
+}
+
+async function getCredentials(machine: Machine, { servers, authority, role, secret: invitation }: JoinToken) {
+  const { paths, name } = machine;
+  const issuers = { servers, ca: await fetchAuthority({ servers }, authority) };
+  // On disk before the invitation is used, so that a later attempt can go on with them.
+  const token = await machine.ensure(paths.nodeToken, () => newTokenSecret(systemRng));
+  const key = await machine.ensure(paths.key, createKey);
+  // If it is gone, or names this token as its conflict, an earlier attempt can have used it.
+  const refusal = await useInvitation(issuers, invitation, { name, role, secret: token }).catch((error: unknown) => {
+    if (isDisterError(error, "DISTER_ERR_TOKEN")) return invalidInvitation();
+    if (isDisterError(error, "DISTER_ERR_CONFLICT")) return error;
+    throw error;
+  });
+  const { secrets, ...credentials } = await requestCertificate(issuers, { token, key }).catch((error: unknown) => {
+    throw refusal !== undefined && isDisterError(error, "DISTER_ERR_TOKEN") ? refusal : error;
+  });
+  if (credentials.name !== name || credentials.role !== role) {
+    throw setupError(
+      `this machine has begun to join as the ${credentials.role} ${credentials.name}: repeat that command`,
+    );
+  }
+  if (secrets === undefined) {
+    throw setupError(`this join began more than an hour ago: run dister node rm ${name}, and use a new token`);
+  }
+  if (role !== "client") await machine.write(paths.secret, secrets.Secret.join("\n"));
+  await machine.write(paths.clientSecret, secrets.ClientSecret.join("\n"));
+  await saveCredentials(paths, credentials);
+  machine.report(`wrote the certificates in ${paths.certificates}`);
+  return credentials;
+}
+
+function invalidInvitation(): DisterError {
+  const message =
+    "the join token has expired, was revoked, or was used: get another one with dister invite\n" +
+    "If you have not used it, look for a node that you do not know in dister token ls.";
+  return new DisterError("DISTER_ERR_FORBIDDEN", {}, { message });
+}

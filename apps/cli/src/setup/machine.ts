@@ -1,0 +1,183 @@
+import { once } from "node:events";
+import { chmodSync, mkdirSync } from "node:fs";
+import { createServer, isIPv6 } from "node:net";
+import { hostname } from "node:os";
+import { join, resolve } from "node:path";
+import { replaceFile } from "@dister/certificates";
+import { isLoopback } from "@dister/model";
+import { DisterError, NODE_NAME, type Ports, type RoleName, writtenAddress } from "@dister/types";
+import { applyEdits, modify, parse } from "jsonc-parser";
+import { exists, onDisk, readText } from "../cert/files.ts";
+import type { Io } from "../io.ts";
+
+/** Options of `init` and `join`. */
+export interface MachineOptions {
+  readonly name?: string;
+  /** Its address for other nodes. */
+  readonly address?: string;
+  readonly basePort: number;
+  /** The one folder for all files of a node that is not a service of the system. */
+  readonly dir?: string;
+}
+
+/** What differs between the configurations of machines. */
+interface NodeSettings {
+  readonly group: string;
+  readonly role: RoleName;
+  readonly minNode: number;
+  /** The servers that it contacts first. */
+  readonly servers: readonly { readonly host: string; readonly raft: number; readonly api: number }[];
+}
+
+/** The keys that the commands read back from a configuration that an operator can have changed. */
+interface WrittenConfig {
+  readonly Name?: string;
+  readonly Role?: string;
+  readonly MinNode?: number;
+  readonly Ports?: Partial<Ports>;
+  readonly Api?: { readonly host?: string };
+  readonly Tls?: { readonly issuers?: readonly string[] };
+}
+
+/** The files of the node of this machine. The configuration is written last: without it, a command can start over. */
+export class Machine {
+  readonly paths: ReturnType<typeof pathsOf>;
+  /** True if the node is a service with a user of its own. */
+  readonly isSystem: boolean;
+  readonly #options: MachineOptions;
+  readonly #io: Pick<Io, "stderr">;
+
+  /** @throws DisterError `DISTER_ERR_CONFIG` for a user who cannot install a service. */
+  constructor(options: MachineOptions, io: Pick<Io, "stderr">) {
+    this.isSystem = options.dir === undefined;
+    if (this.isSystem && (process.platform !== "linux" || process.getuid?.() !== 0)) {
+      throw setupError("a service needs root on Linux: use sudo, or --dir for a node of your own user");
+    }
+    this.paths = pathsOf(options.dir);
+    this.#options = options;
+    this.#io = io;
+  }
+
+  /** Undefined until a command has written all files. @throws DisterError `DISTER_ERR_CONFIG` for a node that was set up by hand. */
+  get config(): WrittenConfig | undefined {
+    if (!exists(this.paths.config)) return undefined;
+    const config = parse(readText(this.paths.config)) as WrittenConfig | undefined;
+    if (config?.Tls?.issuers?.length) return config;
+    throw setupError(`${this.paths.config} was not written by dister init or dister join; nothing was changed`);
+  }
+
+  get name(): string {
+    return this.config?.Name ?? this.#options.name ?? hostname().toLowerCase();
+  }
+
+  /** The API of its node, as `host:port`. */
+  get api(): string {
+    const { Api: { host = "127.0.0.1" } = {}, Ports: { api = this.#ports.api } = {} } = this.config ?? {};
+    return writtenAddress(["0.0.0.0", "::"].includes(host) ? "127.0.0.1" : host, api);
+  }
+
+  /** Prints one step. */
+  report(text: string): void {
+    this.#io.stderr.write(`${text}\n`);
+  }
+
+  /**
+   * Creates the folders, after the checks that need not wait until an invitation is used up.
+   * @param serverHost - the address of a server, which decides where this node listens.
+   */
+  async prepare(serverHost: string): Promise<void> {
+    const { configFolder, data, certificates } = this.paths;
+    const old = join(data, "dister.db");
+    if (!NODE_NAME.test(this.name)) throw setupError(`the host name ${this.name} is not a name for a node: use --name`);
+    if (exists(old)) throw setupError(`${old} has the data of an earlier node: remove it, or move it away`);
+    for (const port of Object.values(this.#ports)) await assertFree(this.#listenHost(serverHost), port);
+    makeFolder(configFolder, this.isSystem ? 0o755 : 0o700);
+    for (const folder of [data, certificates]) makeFolder(folder, 0o700);
+  }
+
+  async write(path: string, text: string, mode = 0o600): Promise<void> {
+    await replaceFile(path, `${text.trimEnd()}\n`, mode);
+    this.report(`wrote ${path}`);
+  }
+
+  /** Returns the content of a secret file, which is created unless an earlier attempt has done so. */
+  async ensure(path: string, create: () => string | Promise<string>): Promise<string> {
+    if (exists(path)) this.report(`kept ${path}`);
+    else await this.write(path, await create());
+    return readText(path).trim();
+  }
+
+  async writeConfig({ group, role, minNode, servers }: NodeSettings): Promise<void> {
+    const { paths } = this;
+    const { address } = this.#options;
+    const listen = this.#listenHost(servers[0]!.host);
+    const others = servers.filter(({ host, raft }) => host !== address || raft !== this.#ports.raft);
+    const config = {
+      ...{ Group: group, Name: this.name, Role: role, Ip: address },
+      ...(role !== "client" && { Listen: listen, Api: { host: listen }, MinNode: minNode, SecretFile: paths.secret }),
+      ...{ ClientSecretFile: paths.clientSecret, Peers: others.map(({ host, raft }) => writtenAddress(host, raft)) },
+      ...{ Ports: this.#ports, SavePath: paths.data, Agent: { tokenFile: paths.nodeToken } },
+      Tls: {
+        ...{ cert: paths.cert, key: paths.key, ca: paths.ca },
+        issuers: servers.map(({ host, api }) => writtenAddress(host, api)),
+      },
+    };
+    await this.write(paths.config, JSON.stringify(config, null, 2), 0o644);
+  }
+
+  /** Changes one key of the configuration, and keeps its comments. */
+  async setConfig(key: keyof WrittenConfig, value: unknown): Promise<void> {
+    const text = readText(this.paths.config);
+    await replaceFile(this.paths.config, applyEdits(text, modify(text, [key], value, {})), 0o644);
+  }
+
+  get #ports(): Ports {
+    const raft = this.#options.basePort;
+    return { raft, repl: raft + 1, api: raft + 2 };
+  }
+
+  #listenHost(serverHost: string): string {
+    const host = this.#options.address ?? serverHost;
+    if (isLoopback(host)) return this.#options.address ?? "127.0.0.1";
+    return isIPv6(host) ? "::" : "0.0.0.0";
+  }
+}
+
+function pathsOf(dir: string | undefined) {
+  const [configFolder, data] =
+    dir === undefined ? ["/etc/dister", "/var/lib/dister"] : [resolve(dir), resolve(dir, "data")];
+  // The node replaces these files, so they are among its data.
+  const certificates = join(data, "certificates");
+  return {
+    ...{ configFolder, data, certificates },
+    config: join(configFolder, "dister.json"),
+    secret: join(configFolder, "secret"),
+    clientSecret: join(configFolder, "client-secret"),
+    nodeToken: join(configFolder, "node.token"),
+    rootToken: join(configFolder, "root.token"),
+    cert: join(certificates, "node.pem"),
+    key: join(certificates, "node-key.pem"),
+    ca: join(certificates, "ca.pem"),
+    log: join(dir === undefined ? "/var/log" : configFolder, "disterd.log"),
+  };
+}
+
+function makeFolder(path: string, mode: number): void {
+  onDisk("write", path, () => {
+    if (mkdirSync(path, { recursive: true }) !== undefined) chmodSync(path, mode);
+  });
+}
+
+async function assertFree(host: string, port: number): Promise<void> {
+  const server = createServer().listen(port, host);
+  await once(server, "listening").catch(({ code }: NodeJS.ErrnoException) => {
+    throw setupError(
+      `cannot listen on ${writtenAddress(host, port)} (${code}): stop what uses it, or choose --base-port`,
+    );
+  });
+  await once(server.close(), "close");
+}
+
+export function setupError(message: string): DisterError {
+  return new DisterError("DISTER_ERR_CONFIG", {}, { message });
+}

@@ -1,0 +1,134 @@
+import { execFile, spawn } from "node:child_process";
+import { closeSync, openSync } from "node:fs";
+import { setTimeout as sleep } from "node:timers/promises";
+import { promisify } from "node:util";
+import { fetchAuthority, fingerprintOf } from "@dister/certificates";
+import { type Client, connect } from "@dister/client";
+import { exists, onDisk, readText } from "../cert/files.ts";
+import type { Io } from "../io.ts";
+import { type Machine, setupError } from "./machine.ts";
+import { USER, unitText } from "./unit.ts";
+
+const UNIT_PATH = "/etc/systemd/system/disterd.service";
+/** Time limit for a node to start and catch up with its cluster. */
+const READY_MS = 60_000;
+const POLL_MS = 100;
+
+interface Account {
+  readonly uid: number;
+  readonly gid: number;
+}
+
+/** The daemon of a machine: a unit of systemd, or else a process in the background. */
+export class Service {
+  readonly #machine: Machine;
+  readonly #script: string;
+  readonly #env: Io["env"];
+  readonly #hasSystemd: boolean;
+  #account: Account | undefined;
+  /** How the process in the background has ended. */
+  #end: string | undefined;
+
+  /** Creates the user of the service. @throws DisterError `DISTER_ERR_CONFIG` if that user cannot run the daemon. */
+  static async open(machine: Machine, script: string, { env }: Pick<Io, "env">): Promise<Service> {
+    const service = new Service(machine, script, env);
+    if (machine.isSystem) await service.#ensureUser();
+    return service;
+  }
+
+  private constructor(machine: Machine, script: string, env: Io["env"]) {
+    this.#machine = machine;
+    this.#script = script;
+    // They would override the configuration.
+    this.#env = Object.fromEntries(Object.entries(env).filter(([name]) => !name.startsWith("DISTER_")));
+    // As sd_booted(3).
+    this.#hasSystemd = machine.isSystem && exists("/run/systemd/system");
+  }
+
+  /** Gives its data and secrets to the user of the service. The token with all rights remains that of root. */
+  async handOverFiles(): Promise<void> {
+    const { data, secret, clientSecret, nodeToken } = this.#machine.paths;
+    if (this.#account === undefined) return;
+    const { uid, gid } = this.#account;
+    await this.#run("chown", ["-R", `${uid}:${gid}`, ...[data, secret, clientSecret, nodeToken].filter(exists)]);
+  }
+
+  /** Starts the node unless it runs, and resolves when it is ready. @throws DisterError `DISTER_ERR_CONFIG` with what it waits for. */
+  async start(): Promise<void> {
+    const machine = this.#machine;
+    const command = [process.execPath, this.#script, "--cfg", machine.paths.config];
+    if (machine.isSystem && exists("/etc/systemd/system") && !exists(UNIT_PATH)) {
+      await machine.write(UNIT_PATH, unitText(command), 0o644);
+    }
+    if (this.#hasSystemd) {
+      await this.#run("systemctl", ["daemon-reload"]);
+      await this.#run("systemctl", ["enable", "--now", "disterd"]);
+      machine.report("enabled and started disterd.service");
+    } else if (await this.#answers()) machine.report("the node is running");
+    else this.#startInBackground(command);
+    await using client = this.connect();
+    await this.waitFor(async () => {
+      if (!(await this.#answers())) return "it does not answer";
+      return (await client.health().catch((error: Error) => ({ reason: error.message }))).reason ?? undefined;
+    });
+  }
+
+  /** A client of the node, without the token of the environment. */
+  connect(token?: string): Client {
+    return connect({ urls: `http://${this.#machine.api}`, token, transport: "http" }, { env: {} });
+  }
+
+  /** @param problem - returns what is still missing. */
+  async waitFor(problem: () => Promise<string | undefined>): Promise<void> {
+    const endMs = performance.now() + READY_MS;
+    for (let missing = await problem(); missing !== undefined; missing = await problem()) {
+      if (this.#end !== undefined || performance.now() > endMs) {
+        const log = this.#hasSystemd ? "journalctl -u disterd" : this.#machine.paths.log;
+        throw setupError(`the node is not ready: ${this.#end ?? missing}\nSee ${log}, and then repeat this command.`);
+      }
+      await sleep(POLL_MS);
+    }
+  }
+
+  /** The CA distinguishes this node from another one on the same port, which must get no token. */
+  async #answers(): Promise<boolean> {
+    const { api, paths } = this.#machine;
+    const fingerprint = fingerprintOf(readText(paths.ca));
+    return (await fetchAuthority({ servers: [api] }, fingerprint).catch(() => undefined)) !== undefined;
+  }
+
+  #startInBackground(command: readonly string[]): void {
+    const { log, data } = this.#machine.paths;
+    const output = onDisk("write", log, () => openSync(log, "a", 0o600));
+    const options = { ...this.#account, env: { ...this.#env }, cwd: data, detached: true };
+    const child = spawn(command[0]!, command.slice(1), { ...options, stdio: ["ignore", output, output] });
+    closeSync(output);
+    child.on("error", ({ message }) => (this.#end = message));
+    child.on("exit", (code, signal) => (this.#end = `it has ended with ${code ?? signal}`));
+    child.unref();
+    this.#machine.report(`started process ${child.pid}, which logs to ${log}`);
+    this.#machine.report(`nothing starts it again after a reboot; its command is: ${command.join(" ")}`);
+  }
+
+  async #ensureUser(): Promise<void> {
+    const id = async (flag: string): Promise<number> => Number(await this.#run("id", [flag, USER]));
+    if ((await id("-u").catch(() => undefined)) === undefined) {
+      const home = this.#machine.paths.data;
+      await this.#run("useradd", ["--system", "--home-dir", home, "--shell", "/usr/sbin/nologin", USER]);
+      this.#machine.report(`created the user ${USER}`);
+    }
+    this.#account = { uid: await id("-u"), gid: await id("-g") };
+    await this.#run(process.execPath, [this.#script, "--version"], this.#account).catch(() => {
+      const programs = `${process.execPath} ${this.#script}`;
+      throw setupError(`the user ${USER} cannot run ${programs}: install Node.js and dister for all users`);
+    });
+  }
+
+  async #run(program: string, args: readonly string[], account?: Account): Promise<string> {
+    try {
+      return (await promisify(execFile)(program, args, { ...account, env: { ...this.#env }, cwd: "/" })).stdout;
+    } catch (error) {
+      throw setupError((error as Error).message.trim());
+    }
+  }
+}

@@ -1,0 +1,11 @@
+import { expect, test } from "vitest";
+import { unitText } from "./unit.ts";
+
+test("the example is the unit that init and join write", async () => {
+  const unit = unitText(["/usr/local/bin/disterd", "--cfg", "/etc/dister/dister.json"]);
+  await expect(unit).toMatchFileSnapshot("../../../../examples/deploy/disterd.service");
+});
+
+test("systemd takes unusual paths as they are", () => {
+  expect(unitText(["/opt/my node/100%/$x", "a"])).toContain('\nExecStart="/opt/my node/100%%/$$x" a\n');
+});

@@ -1,0 +1,72 @@
+/** The user of the service. */
+export const USER = "dister";
+
+/** Returns the systemd unit that runs a command line. */
+export function unitText(command: readonly string[]): string {
+  return `# A dister node as a systemd service, as \`dister init\` and \`dister join\` write it. Change it with \`systemctl edit disterd\`.
+
+[Unit]
+Description=dister node
+# Certificates need a correct clock.
+After=network-online.target time-sync.target
+Wants=network-online.target
+# Retry for as long as a disk is full or a port in use.
+StartLimitIntervalSec=0
+
+[Service]
+Type=exec
+ExecStart=${command.map(quoted).join(" ")}
+# Reads certificates and service files again; a node that has neither would end.
+ExecReload=/bin/kill -HUP $MAINPID
+User=${USER}
+StateDirectory=dister
+StateDirectoryMode=0700
+WorkingDirectory=/var/lib/dister
+UMask=0077
+
+# A graceful stop takes two seconds, eight at most.
+TimeoutStopSec=15
+# 65 and 78: an operator must repair the data folder or the configuration.
+Restart=on-failure
+RestartSec=5
+RestartPreventExitStatus=65 78
+# Connections and log files.
+LimitNOFILE=65536
+# Kill other processes first when memory runs out.
+OOMScoreAdjust=-500
+
+# Restrictions. Node.js compiles at run time, so do not set MemoryDenyWriteExecute=.
+NoNewPrivileges=yes
+ProtectSystem=strict
+ProtectHome=read-only
+ProtectProc=invisible
+PrivateTmp=yes
+PrivateDevices=yes
+ProtectClock=yes
+ProtectHostname=yes
+ProtectControlGroups=yes
+ProtectKernelLogs=yes
+ProtectKernelModules=yes
+ProtectKernelTunables=yes
+RestrictNamespaces=yes
+RestrictRealtime=yes
+RestrictSUIDSGID=yes
+RestrictAddressFamilies=AF_INET AF_INET6 AF_UNIX AF_NETLINK
+LockPersonality=yes
+RemoveIPC=yes
+CapabilityBoundingSet=
+AmbientCapabilities=
+SystemCallArchitectures=native
+SystemCallFilter=@system-service
+SystemCallFilter=~@privileged
+SystemCallErrorNumber=EPERM
+
+[Install]
+WantedBy=multi-user.target
+`;
+}
+
+/** See systemd.service(5), "Command lines". */
+function quoted(word: string): string {
+  return /^[\w@/.:=-]+$/.test(word) ? word : JSON.stringify(word).replaceAll(/[%$]/g, "$&$&");
+}

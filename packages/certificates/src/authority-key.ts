@@ -1,0 +1,33 @@
+import { createPrivateKey } from "node:crypto";
+import { type Authority, DisterError } from "@dister/types";
+
+/**
+ * Encrypts the key of a CA with the first secret, so that the others can be removed; returns the same object if it is already.
+ * @throws DisterError `DISTER_ERR_CONFIG` if no secret decrypts it.
+ */
+export function withFirstSecret(authority: Authority, secrets: readonly string[]): Authority {
+  if (tryDecrypt(authority.key, secrets[0] ?? "") !== undefined) return authority;
+  return { ...authority, key: encrypt(decrypt(authority, secrets).key, secrets) };
+}
+
+export function encrypt(key: string, [passphrase = ""]: readonly string[]): string {
+  return createPrivateKey(key).export({ type: "pkcs8", format: "pem", cipher: "aes-256-cbc", passphrase }).toString();
+}
+
+export function decrypt(
+  { cert, key: encrypted }: Authority,
+  secrets: readonly string[],
+): { cert: string; key: string } {
+  const key = secrets.map((secret) => tryDecrypt(encrypted, secret)).find((one) => one !== undefined);
+  if (key !== undefined) return { cert, key };
+  const [got, allowed] = ["no key that decrypts the key of the CA", "the Secret of the cluster"];
+  throw new DisterError("DISTER_ERR_CONFIG", { key: "Secret", got, allowed });
+}
+
+function tryDecrypt(key: string, passphrase: string): string | undefined {
+  try {
+    return createPrivateKey({ key, passphrase }).export({ type: "pkcs8", format: "pem" }).toString();
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,59 @@
+import { X509Certificate } from "node:crypto";
+import type { Authority } from "@dister/types";
+import { decrypt, encrypt } from "./authority-key.ts";
+import type { Credentials } from "./files.ts";
+import {
+  type CertificateAndKey,
+  type CertificateRequest,
+  createAuthority,
+  lifetimeOf,
+  signBridge,
+  signNodeCertificate,
+} from "./sign.ts";
+
+const AUTHORITY_DAYS = 20 * 365;
+/** Also the longest time for which a removed client node can still connect. */
+const CERTIFICATE_DAYS = 90;
+
+/** The cluster for which a CA signs. */
+interface Signer {
+  readonly group: string;
+  /** The keys of its `Secret`: the first one encrypts the key of a CA, and any one can decrypt it. */
+  readonly secrets: readonly string[];
+  /** Milliseconds since 1970. */
+  readonly wallMs: number;
+}
+
+/** Creates the CA of a new cluster. */
+export async function firstAuthority(signer: Signer): Promise<Authority> {
+  const { cert, key } = await createGeneration(1, signer);
+  return { generation: 1, cert, key: encrypt(key, signer.secrets), bridge: "" };
+}
+
+/** Creates the CA that replaces another one. @throws DisterError as {@link issueCredentials}. */
+export async function nextAuthority(previous: Authority, signer: Signer): Promise<Authority> {
+  const generation = previous.generation + 1;
+  const { cert, key } = await createGeneration(generation, signer);
+  const bridge = await signBridge(decrypt(previous, signer.secrets), cert);
+  return { generation, cert, key: encrypt(key, signer.secrets), bridge };
+}
+
+/**
+ * Signs the certificate of a node for 90 days, or until the CA ends. Only a member gets the encrypted key of the CA.
+ * @throws DisterError `DISTER_ERR_CONFIG` if no secret decrypts the key, `DISTER_ERR_INVALID` for the public key.
+ */
+export async function issueCredentials(
+  authority: Authority,
+  { group, secrets, wallMs }: Signer,
+  node: Omit<CertificateRequest, "group" | "lifetime">,
+): Promise<Credentials> {
+  const { from, to } = lifetimeOf(CERTIFICATE_DAYS, wallMs);
+  const endMs = Math.min(to.getTime(), Date.parse(new X509Certificate(authority.cert).validTo));
+  const request = { ...node, group, lifetime: { from, to: new Date(endMs) } };
+  const cert = await signNodeCertificate(decrypt(authority, secrets), request);
+  return { cert: cert + (authority.bridge || authority.cert), ca: authority.cert, ...(!node.client && { authority }) };
+}
+
+function createGeneration(generation: number, { group, wallMs }: Signer): Promise<CertificateAndKey> {
+  return createAuthority(`dister CA ${generation} of ${group}`, lifetimeOf(AUTHORITY_DAYS, wallMs));
+}

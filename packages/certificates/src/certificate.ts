@@ -1,0 +1,28 @@
+import { createPublicKey, generateKeyPairSync, hash, type X509Certificate } from "node:crypto";
+
+/** Share of its lifetime after which a certificate is renewed, and how much earlier at most. */
+const RENEWAL_SHARE = 2 / 3;
+const JITTER_SHARE = 0.05;
+
+/** Creates a private key on the curve P-256, as PEM. */
+export function createKey(): string {
+  const { privateKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });
+  return privateKey.export({ type: "pkcs8", format: "pem" }).toString();
+}
+
+/** The public key of a private key or a certificate in PEM: its SubjectPublicKeyInfo in base64url. */
+export function publicKeyOf(pem: string): string {
+  return createPublicKey(pem).export({ type: "spki", format: "der" }).toString("base64url");
+}
+
+/** Identifies a CA by the SHA-256 of its public key, so that its bridge has the same fingerprint. */
+export function fingerprintOf(cert: string): string {
+  return hash("sha256", Buffer.from(publicKeyOf(cert), "base64url"), "base64url");
+}
+
+/** True from about two thirds of its lifetime on, and before its start. The serial number spreads the nodes over some days. */
+export function isRenewalDue({ validFrom, validTo, serialNumber }: X509Certificate, wallMs: number): boolean {
+  const [fromMs, toMs] = [Date.parse(validFrom), Date.parse(validTo)];
+  const jitter = (JITTER_SHARE * Number.parseInt(serialNumber.slice(-2), 16)) / 0xff;
+  return wallMs < fromMs || wallMs >= fromMs + (toMs - fromMs) * (RENEWAL_SHARE - jitter);
+}

@@ -1,0 +1,70 @@
+import { open, rename, rm } from "node:fs/promises";
+import { dirname, join } from "node:path";
+import { type Authority, DisterError } from "@dister/types";
+
+/** What a node gets from a server. Its private key is not part of it, and stays the same. */
+export interface Credentials {
+  /** Its certificate, followed by that of the CA or by the bridge. */
+  readonly cert: string;
+  readonly ca: string;
+  /** With it, a member can renew its certificate while no server runs. */
+  readonly authority?: Authority | undefined;
+}
+
+/** Paths, as in the configuration `Tls`. */
+export interface CertificateFiles {
+  readonly cert: string;
+  readonly ca: string;
+}
+
+/** The file with a member's copy of the CA. */
+export function authorityPath({ ca }: CertificateFiles): string {
+  return join(dirname(ca), "authority.json");
+}
+
+/**
+ * Replaces the files of a node; durable on return. They fit together after a crash at any point, because a certificate
+ * includes the bridge from the CA before.
+ * @throws DisterError `DISTER_ERR_DISK`.
+ */
+export async function saveCredentials(files: CertificateFiles, { cert, ca, authority }: Credentials): Promise<void> {
+  if (authority !== undefined) await replaceFile(authorityPath(files), `${JSON.stringify(authority)}\n`, 0o600);
+  await replaceFile(files.cert, cert, 0o644);
+  await replaceFile(files.ca, ca, 0o644);
+}
+
+/** Creates or replaces a file atomically; durable on return. @throws DisterError `DISTER_ERR_DISK`. */
+export async function replaceFile(path: string, text: string, mode: number): Promise<void> {
+  const draft = `${path}.new`;
+  try {
+    await rm(draft, { force: true });
+    await writeDurably(draft, text, mode);
+    await rename(draft, path);
+    // Windows cannot open a directory.
+    if (process.platform !== "win32") await syncDirectory(dirname(path));
+  } catch (cause) {
+    const { code, message } = cause as NodeJS.ErrnoException;
+    throw new DisterError("DISTER_ERR_DISK", { operation: "write", path, reason: code ?? message }, { cause });
+  }
+}
+
+async function writeDurably(path: string, text: string, mode: number): Promise<void> {
+  const file = await open(path, "wx", mode);
+  try {
+    // The umask of an installer must not hide a file from the user of the daemon.
+    await file.chmod(mode);
+    await file.writeFile(text);
+    await file.sync();
+  } finally {
+    await file.close();
+  }
+}
+
+async function syncDirectory(path: string): Promise<void> {
+  const directory = await open(path, "r");
+  try {
+    await directory.sync();
+  } finally {
+    await directory.close();
+  }
+}

@@ -1,0 +1,127 @@
+import { X509Certificate } from "node:crypto";
+import { once } from "node:events";
+import { createRequire } from "node:module";
+import { json } from "node:stream/consumers";
+import { connect, type PeerCertificate } from "node:tls";
+import {
+  type ApiReply,
+  DisterError,
+  ERRORS,
+  isDisterError,
+  type OperationBody,
+  type OperationReply,
+  ROUTES,
+} from "@dister/types";
+import { fingerprintOf, publicKeyOf } from "./certificate.ts";
+
+/** Time limit for one server. It holds a request for four seconds while it has no leader. */
+const ANSWER_MS = 6_000;
+/** The URI of a member among the names of a certificate, whose other entries Node.js quotes if they contain a comma. */
+const MEMBER_URI = /^URI:dister:\/\/[^/,]+\/node(?:, |$)/;
+
+/** The servers that a node can ask, in this order. */
+export interface Issuers {
+  /** Addresses of their API, as `host:port`. */
+  readonly servers: readonly string[];
+  /** Certificate of their CA, or its bridge. */
+  readonly ca: string;
+  readonly signal?: AbortSignal | undefined;
+}
+
+/**
+ * Returns the certificate of the CA that the first reachable server presents, without sending anything. Nothing proves it, unless
+ * `fingerprint` is given: then servers with another one are skipped.
+ * @throws DisterError `DISTER_ERR_PEER_UNREACHABLE` with the reason of each server.
+ */
+export function fetchAuthority({ servers, signal }: Omit<Issuers, "ca">, fingerprint?: string): Promise<string> {
+  return firstAnswer(servers, async (server) => {
+    const socket = connect({ ...endpointOf(server), rejectUnauthorized: false });
+    try {
+      await once(socket, "secureConnect", { signal: withTimeLimit(signal) });
+      const { issuerCertificate } = socket.getPeerCertificate(true);
+      const ca = issuerCertificate?.raw && new X509Certificate(issuerCertificate.raw).toString();
+      if (ca && (fingerprint === undefined || fingerprintOf(ca) === fingerprint)) return ca;
+      throw new Error("it has another CA than the join token");
+    } finally {
+      socket.destroy();
+    }
+  });
+}
+
+/**
+ * Replaces an invitation by the token of a node, which the node has created itself: it then has its token even if the reply is lost.
+ * @throws DisterError as {@link requestCertificate}.
+ */
+export async function useInvitation(
+  issuers: Issuers,
+  invitation: string,
+  body: OperationBody<"invitation.use">,
+): Promise<void> {
+  await call(issuers, invitation, { route: ROUTES["invitation.use"].routes[0], body });
+}
+
+/**
+ * Requests a certificate with the token of a node. Needs no certificate, so it also works after an expiry.
+ * @param node.key - its private key, of which only the public part is sent.
+ * @throws DisterError of the first server that refuses, see {@link isRefusal}; else `DISTER_ERR_PEER_UNREACHABLE`.
+ */
+export async function requestCertificate(
+  issuers: Issuers,
+  { token, key }: { readonly token: string; readonly key: string },
+): Promise<OperationReply<"certificate.issue">> {
+  const route = `${ROUTES["certificate.issue"].routes[0]}?key=${publicKeyOf(key)}`;
+  return (await call(issuers, token, { route })) as OperationReply<"certificate.issue">;
+}
+
+/** True for the error of a server that the others would repeat. */
+export function isRefusal(error: unknown): error is DisterError {
+  return isDisterError(error) && !error.retryable && error.httpStatus < 500;
+}
+
+function call(issuers: Issuers, token: string, { route, body }: { route: string; body?: unknown }): Promise<unknown> {
+  const [method, path] = route.split(" ");
+  // An import of this module would load the WebSocket client of Node.js, which costs an agent memory.
+  const { request } = createRequire(import.meta.url)("node:https") as typeof import("node:https");
+  return firstAnswer(issuers.servers, async (server) => {
+    const sent = request({
+      ...{ ...endpointOf(server), method, path, agent: false, signal: withTimeLimit(issuers.signal) },
+      ...{ ca: issuers.ca, allowPartialTrustChain: true, checkServerIdentity: memberProblem },
+      // The address of a server can be a name that is not in its `Api.hosts`.
+      headers: { host: "localhost", authorization: `Bearer ${token}`, "content-type": "application/json" },
+    });
+    const [response] = await once(sent.end(JSON.stringify(body)), "response");
+    const { result, data, code, details, message } = (await json(response)) as ApiReply;
+    if (result === 1) return data;
+    throw new DisterError(code !== undefined && code in ERRORS ? code : "DISTER_ERR_INTERNAL", details, { message });
+  });
+}
+
+/** As between nodes, the role counts and not the address: a client node must not get the tokens of others. */
+function memberProblem(_host: string, { subjectaltname = "" }: PeerCertificate): Error | undefined {
+  return MEMBER_URI.test(subjectaltname) ? undefined : new Error("its certificate is not that of a server");
+}
+
+async function firstAnswer<T>(servers: readonly string[], ask: (server: string) => Promise<T>): Promise<T> {
+  const reasons: string[] = [];
+  for (const server of servers) {
+    try {
+      return await ask(server);
+    } catch (error) {
+      if (isRefusal(error)) throw error;
+      const { name, message } = error as Error;
+      reasons.push(`${server}: ${name === "AbortError" ? "no answer in time" : message.trim()}`);
+    }
+  }
+  const reason = reasons.join("; ");
+  const message = `no server of the cluster has answered: ${reason}`;
+  throw new DisterError("DISTER_ERR_PEER_UNREACHABLE", { peer: servers.join(", "), reason }, { message });
+}
+
+function endpointOf(server: string): { host: string; port: number } {
+  const colon = server.lastIndexOf(":");
+  return { host: server.slice(0, colon).replace(/^\[(.*)\]$/, "$1"), port: Number(server.slice(colon + 1)) };
+}
+
+function withTimeLimit(signal: AbortSignal | undefined): AbortSignal {
+  return AbortSignal.any([AbortSignal.timeout(ANSWER_MS), ...(signal ? [signal] : [])]);
+}

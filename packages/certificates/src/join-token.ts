@@ -1,0 +1,33 @@
+import { DisterError, ROLE, type RoleName } from "@dister/types";
+
+/** What a new node needs to join. */
+export interface JoinToken {
+  readonly role: RoleName;
+  /** Fingerprint of the CA, by which the node recognizes the servers. */
+  readonly authority: string;
+  /** The token of the invitation. */
+  readonly secret: string;
+  /** Addresses of their API, as `host:port`. */
+  readonly servers: readonly string[];
+}
+
+const START = "dister_join_";
+/** The end of the text, so that a truncated token is not taken for one with other addresses. */
+const END = ".";
+const FIELDS = /^(\w+) ([\w-]{43}) (\w[\w-]+)((?: [\w.[\]:-]+:\d{1,5})+) \.$/;
+
+/** Returns one word that needs no quotes in a shell. */
+export function formatJoinToken({ role, authority, secret, servers }: JoinToken): string {
+  return START + Buffer.from([role, authority, secret, ...servers, END].join(" ")).toString("base64url");
+}
+
+/** @throws DisterError `DISTER_ERR_INVALID`, without the text, which can be a secret. */
+export function parseJoinToken(text: string): JoinToken {
+  const decoded = text.startsWith(START) ? Buffer.from(text.slice(START.length), "base64url").toString() : "";
+  const [, role = "", authority = "", secret = "", servers = ""] = FIELDS.exec(decoded) ?? [];
+  if (Object.hasOwn(ROLE, role))
+    return { role: role as RoleName, authority, secret, servers: servers.trim().split(" ") };
+  const got = text.startsWith(START) ? "an incomplete or changed join token" : "another text";
+  const allowed = `${START}…, as printed by dister init or dister invite`;
+  throw new DisterError("DISTER_ERR_INVALID", { field: "token", got, allowed });
+}

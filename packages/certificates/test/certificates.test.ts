@@ -1,0 +1,99 @@
+import { X509Certificate } from "node:crypto";
+import { once } from "node:events";
+import { createServer } from "node:https";
+import type { AddressInfo } from "node:net";
+import type { Authority } from "@dister/types";
+import { describe, expect, onTestFinished, test } from "vitest";
+import {
+  createKey,
+  fetchAuthority,
+  fingerprintOf,
+  formatJoinToken,
+  isRenewalDue,
+  parseJoinToken,
+  publicKeyOf,
+  requestCertificate,
+  withFirstSecret,
+} from "../src/index.ts";
+import { firstAuthority, issueCredentials, nextAuthority } from "../src/signing.ts";
+
+const DAY_MS = 86_400_000;
+const signer = { group: "a, b", secrets: ["secret"], wallMs: Date.now() };
+const key = createKey();
+const node = { name: "one", client: false, hosts: [], publicKey: publicKeyOf(key) };
+const first = await firstAuthority(signer);
+const second = await nextAuthority(first, signer);
+
+/** Starts a server with a certificate of a CA, and records the tokens that it gets. */
+async function serverOf(authority: Authority, { client = false, reply = { result: 1, data: "ok" } as object } = {}) {
+  const tokens: unknown[] = [];
+  const { cert } = await issueCredentials(authority, signer, { ...node, client });
+  const server = createServer({ cert, key }, ({ headers }, response) => {
+    tokens.push(headers.authorization);
+    response.end(JSON.stringify(reply));
+  });
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  onTestFinished(() => void server.close());
+  return { address: `127.0.0.1:${(server.address() as AddressInfo).port}`, tokens };
+}
+
+const ask = ({ cert: ca }: Pick<Authority, "cert">, ...servers: { address: string }[]) =>
+  requestCertificate({ ca, servers: servers.map(({ address }) => address) }, { token: "t", key });
+
+describe("a request", () => {
+  test("skips servers of another CA and client nodes, which get no token", async () => {
+    const others = [await serverOf(await firstAuthority(signer)), await serverOf(first, { client: true })];
+    expect(await ask(first, ...others, await serverOf(first))).toBe("ok");
+    expect(others.flatMap(({ tokens }) => tokens)).toEqual([]);
+  });
+
+  test("reaches a server of the next CA, but none of the one before", async () => {
+    for (const trusted of [first, second]) expect(await ask(trusted, await serverOf(second))).toBe("ok");
+    await expect(ask(second, await serverOf(first))).rejects.toMatchObject({ code: "DISTER_ERR_PEER_UNREACHABLE" });
+  });
+
+  test("of a new node needs only the fingerprint, also after a rotation", async () => {
+    const [old, current] = [await serverOf(first), await serverOf(second)];
+    const cert = await fetchAuthority({ servers: [old.address, current.address] }, fingerprintOf(second.cert));
+    expect(await ask({ cert }, current)).toBe("ok");
+    await expect(ask({ cert }, old)).rejects.toThrow("no server");
+  });
+
+  test("goes on after a server without a leader, and ends at a refusal", async () => {
+    const failing = (code: string) => serverOf(first, { reply: { result: 0, code, message: code } });
+    const working = await serverOf(first);
+    expect(await ask(first, await failing("DISTER_ERR_NO_LEADER"), working)).toBe("ok");
+    await expect(ask(first, await failing("DISTER_ERR_TOKEN"), working)).rejects.toThrow("DISTER_ERR_TOKEN");
+  });
+});
+
+test("a certificate is renewed between its days 55 and 60, and before its start", async () => {
+  const certificate = new X509Certificate((await issueCredentials(first, signer, node)).cert);
+  const isDue = (day: number) => isRenewalDue(certificate, signer.wallMs + day * DAY_MS);
+  expect([-1, 0, 55, 60, 100].map(isDue)).toEqual([true, false, false, true, true]);
+});
+
+test("a certificate ends with its CA at the latest", async () => {
+  const { validTo } = new X509Certificate(first.cert);
+  const { cert } = await issueCredentials(first, { ...signer, wallMs: Date.parse(validTo) - DAY_MS }, node);
+  expect(new X509Certificate(cert).validTo).toBe(validTo);
+});
+
+test("the key of a CA needs the secret, and follows a change of it", async () => {
+  const withNew = { ...signer, secrets: ["new"] };
+  await expect(issueCredentials(first, withNew, node)).rejects.toThrow("invalid Secret");
+  expect(withFirstSecret(first, ["secret", "new"])).toBe(first);
+  const changed = withFirstSecret(first, ["new", "secret"]);
+  expect(await issueCredentials(changed, withNew, node)).toMatchObject({ ca: first.cert });
+  await expect(issueCredentials(changed, signer, node)).rejects.toThrow("invalid Secret");
+});
+
+test("a join token is refused at every shorter length, without being repeated", () => {
+  const servers = ["127.0.0.1:4168", "[::1]:4168", "one.invalid:1"];
+  const parts = { role: "client", authority: fingerprintOf(first.cert), secret: "dister_0_a-b", servers } as const;
+  const text = formatJoinToken(parts);
+  expect(parseJoinToken(text)).toEqual(parts);
+  for (let length = 0; length < text.length; length++) {
+    expect(() => parseJoinToken(text.slice(0, length))).toThrow(/^invalid token: got an[a-z ]+, expected/);
+  }
+});

@@ -1,0 +1,157 @@
+import { isIP } from "node:net";
+import { fingerprintOf, formatJoinToken } from "@dister/certificates";
+import { isExpired } from "@dister/model";
+import {
+  type Authority,
+  type Clock,
+  DisterError,
+  LIMITS,
+  type Member,
+  NODE_ROLE,
+  nodeTokenName,
+  type Rng,
+  ROLE,
+  type RoleName,
+  roleName,
+  type StateReader,
+  type Token,
+  writtenAddress,
+} from "@dister/types";
+import { describeCaller } from "../../dispatch/authorizer.ts";
+import type { Handler, Handlers, Writes } from "../../dispatch/call.ts";
+import { newToken, tokenWith } from "../../dispatch/token-secret.ts";
+import type { Reads } from "../../gateway/reads.ts";
+import { forbidden } from "./handlers.ts";
+
+/** Time in which a node can complete its join: it gets the secrets, and need not be a member yet. */
+const JOINING_MS = 3_600_000;
+/** Addresses in a join token, which must fit a command line. */
+const SERVERS_MAX = 5;
+
+/** The keys of the configuration with these names. */
+export interface GroupSecrets {
+  readonly Secret: readonly string[];
+  readonly ClientSecret: readonly string[];
+}
+
+interface NodeTokenParts {
+  readonly group: string;
+  readonly secrets: GroupSecrets;
+  readonly members: () => readonly Member[];
+  readonly state: Pick<StateReader, "access">;
+  readonly reads: Pick<Reads, "ready">;
+  readonly writes: Writes;
+  readonly rng: Rng;
+  readonly clock: Pick<Clock, "wallMs">;
+}
+
+/** An invitation is a token without rights. Its only use is to become the token of a node, which gets certificates. */
+export function nodeTokenHandlers(parts: NodeTokenParts): Handlers<"invitation" | "certificate"> {
+  const { members, state, writes, rng, clock } = parts;
+  /** @param isGone - true for the unused invitations to remove. */
+  const removeInvitations = async (isGone: (token: Token) => boolean): Promise<void> => {
+    const gone = [...state.access().tokens.values()].filter((token) => token.node?.joinedMs === 0 && isGone(token));
+    const ids = gone.slice(0, LIMITS.rulesMax).map(({ id }) => id);
+    if (ids.length > 0) await writes.write({ type: "tokenDelete", ids });
+  };
+
+  return {
+    "invitation.create": async ({ body: { role, ttl } }, call) => {
+      if (call.auth.caller.secret === undefined) throw forbidden("run `dister token bootstrap` first");
+      const authority = fingerprintOf(authorityOf(state).cert);
+      await removeInvitations((token) => isExpired(token, clock.wallMs()));
+      const [expiresMs, node] = [clock.wallMs() + ttl, { role: ROLE[role], joinedMs: 0 }];
+      const { token, secret } = newToken(rng, { name: `invitation:${role}`, rules: [], roles: [], expiresMs, node });
+      call.auth.changed = [token.name, token.id];
+      await call.write({ type: "tokenAdd", token, isFirst: false });
+      const servers = serversOf(members()).map(({ host, api }) => writtenAddress(host, api));
+      const joinToken = formatJoinToken({ role, authority, secret, servers: servers.slice(0, SERVERS_MAX) });
+      return { id: token.id, role, expires: new Date(expiresMs).toISOString(), token: joinToken };
+    },
+    "invitation.use": async ({ body: { name, role, secret } }, call) => {
+      const { token: invitation } = call.auth.confirm();
+      if (invitation?.node?.joinedMs !== 0) throw wrongKind(invitation, "an invitation");
+      if (invitation.node.role !== ROLE[role]) {
+        throw forbidden(`the invitation is for a ${roleName(invitation.node.role)}, not for a ${role}`);
+      }
+      // The first server is a member before it has its token.
+      if (role === "client" && members().some((member) => member.name.toLowerCase() === name)) {
+        throw new DisterError("DISTER_ERR_CONFLICT", {
+          reason: `a member has the name ${name}: choose another --name`,
+        });
+      }
+      const token = tokenWith(secret, {
+        ...{ name: nodeTokenName(name), rules: [`agent ${name}`], roles: [NODE_ROLE], expiresMs: 0 },
+        node: { role: ROLE[role], joinedMs: clock.wallMs() },
+      });
+      call.auth.changed = [token.name, token.id];
+      call.logId = (await writes.write({ type: "invitationUse", id: invitation.id, token })).logId;
+      return null;
+    },
+    "certificate.issue": issueCertificate(parts),
+    "certificate.rotate": async (_input, call) => {
+      const { nextAuthority } = await import("@dister/certificates/signing");
+      const authority = await nextAuthority(authorityOf(state), signerOf(parts));
+      await call.write({ type: "authoritySet", authority });
+      // They name the old CA.
+      await removeInvitations(() => true);
+      return { generation: authority.generation, ca: authority.cert };
+    },
+  };
+}
+
+function issueCertificate(parts: NodeTokenParts): Handler<"certificate.issue"> {
+  const { group, secrets, members, state, reads, clock } = parts;
+  return async ({ query }, { auth }) => {
+    const { token } = auth.confirm();
+    if (!token?.node?.joinedMs) throw wrongKind(token, "the token of a node");
+    const name = token.name.slice(nodeTokenName("").length);
+    const client = token.node.role === ROLE.client;
+    const isJoining = clock.wallMs() < token.node.joinedMs + JOINING_MS;
+    const isMember = (): boolean => !client && members().some((member) => member.name === name);
+    // The cluster can lack a leader just because this member has no certificate.
+    if (!isMember()) await reads.ready("linearizable");
+    if (!client && !isJoining && !isMember()) throw forbidden(`${name} is not a member`);
+    // With an address of its choice, a client node could pose as a server to applications. A member signs its own later.
+    const address = auth.caller.address.replace(/^::ffff:(?=\d+\.)/, "");
+    const hosts = isIP(address) === 0 ? [] : [address];
+    const { issueCredentials } = await import("@dister/certificates/signing");
+    const node = { name, client, hosts, publicKey: query.key };
+    const { authority, ...credentials } = await issueCredentials(authorityOf(state), signerOf(parts), node);
+    auth.isAudited = true;
+    auth.changed = [token.name];
+    return {
+      ...{
+        ...credentials,
+        group,
+        name,
+        role: roleName(token.node.role) as RoleName,
+        servers: serversOf(members()),
+        ...(authority && { authority }),
+      },
+      ...(isJoining && { secrets: client ? { ...secrets, Secret: [] } : secrets }),
+    };
+  };
+}
+
+function wrongKind(token: Token | undefined, need: string): DisterError {
+  return new DisterError("DISTER_ERR_DENIED", { caller: describeCaller(token), need });
+}
+
+function signerOf({ group, secrets, clock }: NodeTokenParts) {
+  return { group, secrets: secrets.Secret, wallMs: clock.wallMs() };
+}
+
+function authorityOf(state: NodeTokenParts["state"]): Authority {
+  const { authority } = state.access();
+  if (authority !== undefined) return authority;
+  throw new DisterError("DISTER_ERR_CONFLICT", {
+    reason: "the cluster has no CA, because `dister init` has not made it",
+  });
+}
+
+function serversOf(members: readonly Member[]) {
+  return members
+    .filter(({ role, address }) => role === ROLE.server && address.host !== "")
+    .map(({ address: { host, ports } }) => ({ host, raft: ports.raft, api: ports.api }));
+}

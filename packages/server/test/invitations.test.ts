@@ -1,0 +1,97 @@
+import { X509Certificate } from "node:crypto";
+import { createKey, parseJoinToken, publicKeyOf } from "@dister/certificates";
+import { firstAuthority } from "@dister/certificates/signing";
+import { newTokenSecret, type OperationReply, type RoleName } from "@dister/types";
+import { systemRng } from "@dister/types/system";
+import { afterAll, expect, it } from "vitest";
+import { Policy } from "../src/dispatch/policy.ts";
+import { tokenOf } from "../src/dispatch/token-secret.ts";
+import { request, type TestNode, until } from "./memory-cluster.ts";
+import { bearer, securedCluster } from "./secured-cluster.ts";
+import { SteadyClock } from "./steady-clock.ts";
+
+const HOUR_MS = 3_600_000;
+const secrets = { Secret: ["of servers"], ClientSecret: ["of client nodes"] };
+const key = publicKeyOf(createKey());
+
+let aheadMs = 0;
+const clock = Object.assign(new SteadyClock(), { wallMs: () => Date.now() + aheadMs });
+const { cluster, nodes, asRoot } = await securedCluster({ secrets, clock });
+afterAll(() => cluster.close());
+const authority = await firstAuthority({ group: "test", secrets: secrets.Secret, wallMs: Date.now() });
+await nodes[0]!.node.write({ type: "authoritySet", authority });
+await asRoot("POST", "/role", { name: "node", rules: ["service:read"] });
+
+async function invite(role: RoleName): Promise<string> {
+  return parseJoinToken((await asRoot<{ token: string }>("POST", "/invitation", { role })).body.data.token).secret;
+}
+
+async function use(at: TestNode, invitation: string, name: string, role: RoleName) {
+  const secret = newTokenSecret(systemRng);
+  const { status } = await request(
+    at,
+    "POST",
+    "/invitation/use",
+    { name, role, secret },
+    bearer({ secret: invitation }),
+  );
+  return { status, secret };
+}
+
+const join = async (name: string, role: RoleName) => use(nodes[0]!, await invite(role), name, role);
+const certificate = (token: { secret: string }, at = nodes[0]!, publicKey = key) =>
+  request<OperationReply<"certificate.issue">>(at, "GET", `/certificate?key=${publicKey}`, undefined, bearer(token));
+
+it("of several nodes that use one invitation at the same time, one gets a token", async () => {
+  const invitation = await invite("client");
+  const outcomes = await Promise.all(nodes.map((node, at) => use(node, invitation, `racer${at}`, "client")));
+  expect(outcomes.map(({ status }) => status).sort((a, b) => a - b)).toEqual([200, 401, 401]);
+});
+
+it("a client node gets a certificate for its own address and name, and nothing of servers", async () => {
+  const web = await join("web1", "client");
+  const { data } = (await certificate(web)).body;
+  expect(new X509Certificate(data.cert).subjectAltName).toBe("URI:dister://test/client, IP Address:127.0.0.1");
+  expect([data.authority, data.secrets]).toEqual([undefined, { ...secrets, Secret: [] }]);
+  expect((await certificate(web, nodes[0], "AAAA")).body.code).toBe("DISTER_ERR_INVALID");
+
+  const { state } = nodes[0]!;
+  const policy = new Policy(tokenOf(web.secret, state.access()), state.access());
+  expect(["web1", "web10"].map((name) => policy.allows({ right: "agent", name }, state))).toEqual([true, false]);
+});
+
+it("after an hour no node gets the secrets, and only members get certificates of servers", async () => {
+  const [member, stranger] = [await join("node2", "server"), await join("stranger", "server")];
+  expect((await certificate(stranger)).body.data).toMatchObject({ secrets, authority });
+  const unused = await invite("server");
+  aheadMs += HOUR_MS;
+  expect((await certificate(member)).body.data).not.toHaveProperty("secrets");
+  expect((await certificate(stranger)).body.message).toContain("stranger is not a member");
+  expect((await use(nodes[0]!, unused, "late", "server")).status).toBe(401);
+});
+
+it("a new invitation removes the expired ones, and a new CA all", async () => {
+  const invitations = () =>
+    [...cluster.leader!.state.access().tokens.values()].filter(({ node }) => node?.joinedMs === 0);
+  await invite("client");
+  aheadMs += HOUR_MS;
+  await invite("client");
+  expect(invitations()).toHaveLength(1);
+  expect((await asRoot("POST", "/certificate/rotate")).body.data).toMatchObject({ generation: 2 });
+  expect(invitations()).toEqual([]);
+});
+
+it("a server that has missed a removal gives the client node no certificate, but still one to a member", async () => {
+  const [web, member] = [await join("web2", "client"), await join("node3", "server")];
+  const alone = nodes.find((node) => node !== cluster.leader)!;
+  await until(() => tokenOf(member.secret, alone.state.access()) !== undefined);
+  for (const { id } of nodes) {
+    cluster.network.cut(alone.id, id);
+    cluster.network.cut(id, alone.id);
+  }
+  await until(() => cluster.leader !== undefined && cluster.leader !== alone);
+  expect((await asRoot("DELETE", "/node", ["web2"])).status).toBe(200);
+  expect((await certificate(web, cluster.leader)).status).toBe(401);
+  expect((await certificate(web, alone)).status).toBeGreaterThanOrEqual(503);
+  expect((await certificate(member, alone)).status).toBe(200);
+});

@@ -1,0 +1,83 @@
+import { z } from "zod";
+import { each, only } from "../base/permission.ts";
+import { jsonBody, operation } from "../schema/operation.ts";
+import { count, listOf } from "../schema/reply.ts";
+import { NODE_NAME } from "./records.ts";
+import { tokenIdOf } from "./token-secret.ts";
+
+const HOUR_MS = 3_600_000;
+
+const RoleNameSchema = z.enum(["server", "client", "monitor"], { error: "server, client or monitor" });
+
+const pem = z.string().describe("PEM.");
+const texts = listOf(z.string());
+
+const CredentialsSchema = z.object({
+  group: z.string(),
+  name: z.string(),
+  role: RoleNameSchema,
+  cert: pem,
+  ca: pem,
+  authority: z
+    .object({ generation: count, cert: pem, key: pem, bridge: pem })
+    .exactOptional()
+    .describe("For a server or monitor: the CA, with its key encrypted by the `Secret`."),
+  servers: listOf(z.object({ host: z.string(), raft: count, api: count })).describe("With their ports."),
+  secrets: z
+    .object({ Secret: texts, ClientSecret: texts })
+    .exactOptional()
+    .describe("Only for an hour after the join. `Secret` is empty for a client node."),
+});
+
+/** How nodes join a cluster that `dister init` has made, and keep their certificates. */
+export const NODE_OPERATIONS = {
+  "invitation.create": operation({
+    summary: "Creates a join token for one node",
+    body: jsonBody(
+      z.strictObject({
+        role: RoleNameSchema.default("server"),
+        ttl: z
+          .int()
+          .min(1_000)
+          .max(7 * 24 * HOUR_MS)
+          .default(HOUR_MS)
+          .describe("Milliseconds until it expires."),
+      }),
+    ),
+    reply: z.object({
+      id: z.string().describe("For `DELETE /token`."),
+      role: RoleNameSchema,
+      expires: z.string(),
+      token: z.string().describe("The argument of `dister join`; only in this reply."),
+    }),
+    needs: ({ body }) => each("admin", [body.role]),
+  }),
+  "invitation.use": operation({
+    summary: "Replaces the invitation of the caller by the token of a node",
+    body: jsonBody(
+      z.strictObject({
+        name: z.string().regex(NODE_NAME, { error: "1 to 64 lower-case letters, digits, and . _ -" }),
+        role: RoleNameSchema,
+        secret: z
+          .string()
+          .refine((text) => tokenIdOf(text) !== undefined, { error: "a token" })
+          .describe("The new token, made by the node."),
+      }),
+    ),
+    reply: z.null(),
+    needs: () => [],
+  }),
+  "certificate.issue": operation({
+    summary: "Returns a certificate for the node whose token the caller has",
+    query: z.strictObject({
+      key: z.string().max(200).describe("Its public key on the curve P-256: SubjectPublicKeyInfo in base64url."),
+    }),
+    reply: CredentialsSchema,
+    needs: () => [],
+  }),
+  "certificate.rotate": operation({
+    summary: "Replaces the CA",
+    reply: z.object({ generation: count, ca: pem }),
+    needs: only("admin"),
+  }),
+};

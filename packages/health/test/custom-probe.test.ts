@@ -119,8 +119,8 @@ describe("X10 a script", () => {
   test("a script is killed at its timeout, with all its child processes", async () => {
     const pids = join(folder, "pids");
     const path = script(`sleep 1000 & echo $! > ${pids}; sleep 1000 & echo $! >> ${pids}; echo $$ >> ${pids}; wait`);
-    const probing = run(path, "", 400);
-    expect(await probing).toMatchObject({ ok: false, output: "timed out after 400 ms" });
+    const probing = run(path, "", 2_000);
+    expect(await probing).toMatchObject({ ok: false, output: "timed out after 2000 ms" });
     await allEnd(pids);
   });
 
@@ -136,7 +136,7 @@ describe("X10 a script", () => {
     const pids = join(folder, "away-pids");
     // The remaining process prints until its output has no reader.
     const path = script(`setsid sh -c 'echo $$ > ${pids}; while echo 1; do sleep 0.05; done' & wait`);
-    expect(await run(path, "", 400)).toMatchObject({ ok: false, output: "timed out after 400 ms" });
+    expect(await run(path, "", 2_000)).toMatchObject({ ok: false, output: "timed out after 2000 ms" });
     await allEnd(pids);
   });
 

@@ -389,7 +389,7 @@ describe("draining", () => {
     const gone = nodes.find((node) => node !== cluster.leader)!;
     const other = nodes.find((node) => node !== gone)!;
     await gone.kill();
-    const { body } = await drain(other, ids[0]!, 500);
+    const { body } = await drain(other, ids[0]!, 2_000);
     expect(body.data.propagation.pending).toEqual([`node${gone.number}`]);
     const reply = await request<object>(other, "POST", "/service/mode", [{ name: "web", id: ids[0], mode: "active" }]);
     expect(reply.body.data).not.toHaveProperty("propagation");

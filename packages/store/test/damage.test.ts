@@ -56,17 +56,23 @@ let folder: ReturnType<typeof temporaryFolder>;
 let path: string;
 /** The database after the entries `OLD`. The one at `path` also has `NEW`. */
 let oldPath: string;
+/** The contents of both. They are made once, because each store starts a thread. */
+let files: { readonly old: Buffer; readonly new: Buffer } | undefined;
 
 beforeEach(async () => {
   folder = temporaryFolder();
   [path, oldPath] = [folder.file("state.db"), folder.file("old")];
-  for (const entries of [OLD, NEW]) {
-    if (entries === NEW) copyFileSync(path, oldPath);
-    const store = await open(path);
-    await store.apply(entries);
-    await store.close();
-  }
+  files ??= { old: await fileAfter(OLD), new: await fileAfter(NEW) };
+  writeFileSync(oldPath, files.old);
+  writeFileSync(path, files.new);
 });
+
+async function fileAfter(entries: LogEntry[]): Promise<Buffer> {
+  const store = await open(path);
+  await store.apply(entries);
+  await store.close();
+  return readFileSync(path);
+}
 
 function edit(change: (bytes: Buffer) => void): void {
   const bytes = readFileSync(path);

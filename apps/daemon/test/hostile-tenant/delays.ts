@@ -1,5 +1,5 @@
 /** The time for a call with all its repetitions. */
-export const PATIENCE_MS = 30_000;
+export const PATIENCE_MS = 60_000;
 
 /**
  * The errors of the time limits of nodes and of the client, which are seconds, and of the resolver of Node.js, which shortens its

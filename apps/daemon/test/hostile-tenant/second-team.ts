@@ -25,6 +25,8 @@ export type TeamReport = readonly string[];
 
 /** Between rounds that no attack waits for. A round at all nodes takes about 0.2 s of CPU time. */
 const REST_MS = 1_500;
+/** A renewal has as much time as a step. */
+const LOCK_OPTIONS = { ttlMs: 2 * PATIENCE_MS };
 
 const { token, nodes } = JSON.parse(process.argv[2]!) as TeamOrder;
 const failures: string[] = [];
@@ -45,10 +47,14 @@ async function send(url: string, body?: object, method = body ? "PUT" : "GET"): 
   if (response.statusCode !== 200) throw new Error(`${response.statusCode} ${reply}`);
 }
 
-/** What the team does at one node in each round, by name. */
-function stepsAt(node: TeamNode, { fence, id }: Lock): Record<string, (round: string) => Promise<unknown>> {
+type Step = (round: string) => Promise<unknown>;
+
+/** What the team does at one node in each round, by name. The first step is the write that others depend on. */
+function stepsAt(node: TeamNode, { fence, id }: Lock): Record<string, Step> {
   const [http, socket] = [connect({ ...optionsOf(node), transport: "http" }), connect(optionsOf(node))];
   const key = `bank/${node.name}`;
+  // A release with an unknown outcome can leave a lock behind.
+  let jobs = 0;
   let events: AsyncGenerator<WatchEvent, void> | undefined;
   const consul = `http://127.0.0.1:${node.consulPort}/v1`;
   const resolver = new Resolver({ timeout: PATIENCE_MS, tries: 1 });
@@ -72,7 +78,8 @@ function stepsAt(node: TeamNode, { fence, id }: Lock): Record<string, (round: st
     },
     transaction: () => socket.txn({ then: [{ op: "get", key }] }),
     "earlier version": async () => assertEqual((await http.kv.history("bank/rate")).versions[0]?.value, "old"),
-    "lock on a new WebSocket": () => withNewSocket(async (client) => (await client.lock(`${key}/job`)).release()),
+    "lock on a new WebSocket": () =>
+      withNewSocket(async (client) => (await client.lock(`${key}/job${jobs++}`, LOCK_OPTIONS)).release()),
     balance: async () => assertEqual((await http.balance("bank-web")).port, 80),
     probe: () => send(`${node.url}/health/live`),
     "read on a new connection": () => send(`${node.url}/kv/${key}`),
@@ -87,21 +94,23 @@ function stepsAt(node: TeamNode, { fence, id }: Lock): Record<string, (round: st
 
 /** Runs rounds at a node for ever. @returns a function that waits for a round that starts after its call. */
 function work(node: TeamNode, lock: Lock): () => Promise<void> {
-  const steps = Object.entries(stepsAt(node, lock));
+  const [write, ...others] = Object.entries(stepsAt(node, lock));
+  const succeeds = async ([name, step]: [string, Step], round: number): Promise<boolean> => {
+    try {
+      await despiteDelays(() => step(String(round)));
+      return true;
+    } catch (error) {
+      failures.push(`${name} at the ${node.name}: ${String(error)}`);
+      return false;
+    }
+  };
   let [next, wake] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
   void (async () => {
     for (let round = 0; ; round++) {
       const current = next;
       [next, wake] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
-      for (const [name, step] of steps) {
-        try {
-          await despiteDelays(() => step(String(round)));
-        } catch (error) {
-          failures.push(`${name} at the ${node.name}: ${String(error)}`);
-          // The later steps depend on the earlier ones.
-          break;
-        }
-      }
+      // Together, because under an attack each step can wait behind all the writes of the attacker.
+      if (await succeeds(write!, round)) await Promise.all(others.map((step) => succeeds(step, round)));
       current.resolve();
       await Promise.race([sleep(REST_MS), wake.promise]);
     }
@@ -116,8 +125,7 @@ const first = connect(optionsOf(nodes[0]!));
 await first.kv.set("bank/rate", "old");
 await first.kv.set("bank/rate", "new");
 await first.services.register({ name: "bank-web", instances: [{ host: "127.0.0.1", port: 80, checks: [] }] });
-// A renewal has as much time as any other step.
-const lock = await first.lock("bank/leader", { ttlMs: 2 * PATIENCE_MS });
+const lock = await first.lock("bank/leader", LOCK_OPTIONS);
 lock.signal.addEventListener("abort", () => failures.push(`the lock is lost: ${String(lock.signal.reason)}`));
 for (const node of nodes)
   await connect({ urls: node.url, token }).services.get("bank-web", { consistency: "linearizable" });

@@ -3,7 +3,8 @@ import { defineConfig, type TestProjectConfiguration } from "vitest/config";
 
 /** Tests that share the modules they load, and with them everything that a module keeps. */
 const shared = {
-  ...{ isolate: false, pool: "threads", maxWorkers: 3 },
+  // Not threads: a process that one of them starts holds the sockets and file locks of all others until it runs its program.
+  ...{ isolate: false, pool: "forks", maxWorkers: 3 },
   // Node.js runs the sources itself. Vite would turn each use of an import into the call of a getter.
   experimental: { viteModuleRunner: false, nodeLoader: false },
   execArgv: ["--conditions=@dister/source", "--disable-warning=ExperimentalWarning"],

@@ -41,7 +41,11 @@ async function leader(own: Authority, stored: Authority | undefined, Secret = ["
   const read = (): X509Certificate => new X509Certificate(readFileSync(files.cert));
   let inUse = read();
   renewal.start({
-    ...{ isReady: () => true, servers: () => [], reload: async () => void (inUse = read()) },
+    isReady: () => true,
+    servers: () => [],
+    async reload() {
+      inUse = read();
+    },
     member: {
       ...{ isRemoved: () => node.isRemoved, isLeader: () => !node.isRemoved, authority: () => node.stored },
       setAuthority: async (authority) => (node.stored = authority),

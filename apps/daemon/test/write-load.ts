@@ -18,8 +18,10 @@ export class WriteLoad {
     this.#cluster = cluster;
   }
 
-  start({ perSecond }: { perSecond: number }): void {
+  /** @param pendingMax - skips writes while so many are unanswered, so that the load follows a slow machine. */
+  start({ perSecond, pendingMax = Number.POSITIVE_INFINITY }: { perSecond: number; pendingMax?: number }): void {
     this.#timer = setInterval(() => {
+      if (this.#pending.size >= pendingMax) return;
       const write = this.#write(this.#next++).finally(() => this.#pending.delete(write));
       this.#pending.add(write);
     }, 1000 / perSecond);
@@ -68,10 +70,13 @@ export class WriteLoad {
     let after = "";
     for (;;) {
       const path = `/kv?prefix=${this.#prefix}&meta=1&limit=1000&after=${encodeURIComponent(after)}`;
-      const page = (await api(this.#cluster.url(node), "GET", path)).data as {
-        items: { key: string; version: number }[];
-        next: string | null;
-      };
+      let page!: { items: { key: string; version: number }[]; next: string | null };
+      // A read fails while the leader changes.
+      await until(async () => {
+        const { status, data } = await api(this.#cluster.url(node), "GET", path);
+        page = data as typeof page;
+        return status === 200;
+      });
       for (const { key, version } of page.items) found.set(key, version);
       if (page.next === null) return found;
       after = page.next;

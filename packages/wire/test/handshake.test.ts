@@ -271,7 +271,7 @@ describe("protocol versions", () => {
       socket.on("data", () => socket.end(preface({ versions: [4, 5] })));
     });
     const a = await started(A, {}, { logger: lines });
-    expect(await refusal(a.hello(at(port)))).toContain("it supports protocol versions 4 to 5");
+    expect(await refusal(a.hello(at(port)))).toContain("it is a newer release: it supports protocol versions 4 to 5");
     expect(lines.lines.filter((line) => line.startsWith("warn")).join()).toMatch(
       /refused.*versions 4 to 5, this node 3 to 3/,
     );

@@ -1,0 +1,83 @@
+import { execFileSync, spawnSync } from "node:child_process";
+import { copyFileSync, mkdirSync, readdirSync, readFileSync, symlinkSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { STATE_VERSION } from "@dister/store";
+import { bundleDaemon, ROOT } from "../../../../tools/ci/src/bundle-programs.ts";
+
+/** The commit with the formats of the last release, from which a cluster must roll to the present and back. */
+export const PINNED_COMMIT = "4de08531f2898bc258cfd2f9c2c7f47618b0fc51";
+
+/** False in an archive and in a shallow clone. */
+export const HAS_PINNED_COMMIT = spawnSync("git", ["cat-file", "-e", PINNED_COMMIT], { cwd: ROOT }).status === 0;
+
+/** Builds `disterd` of the pinned commit in an empty folder, with the libraries of the present, and returns its path. */
+export function buildPinnedRelease(folder: string): Promise<string> {
+  const archive = join(folder, "sources.tar");
+  const paths = ["apps", "packages", "tsconfig.base.json"];
+  execFileSync("git", ["archive", `--output=${archive}`, PINNED_COMMIT, ...paths], { cwd: ROOT });
+  execFileSync("tar", ["-xf", "sources.tar"], { cwd: folder });
+  const packages = ["apps", "packages"].flatMap((parent) =>
+    readdirSync(join(folder, parent)).map((name) => join(parent, name)),
+  );
+  for (const path of packages) {
+    const { name } = JSON.parse(readFileSync(join(folder, path, "package.json"), "utf8"));
+    const link = join(folder, "node_modules", name);
+    mkdirSync(dirname(link), { recursive: true });
+    symlinkSync(join(folder, path), link, "junction");
+  }
+  const nodePaths = packages.map((path) => join(ROOT, path, "node_modules"));
+  return bundleDaemon(join(folder, "apps/daemon/dist"), { absWorkingDir: folder, nodePaths });
+}
+
+/** The state version of the planted release. */
+export const NEXT_VERSION = STATE_VERSION + 1;
+
+/** The changes of the planted release, each made as CONTRIBUTING.md describes, except for the keys `ungated/`. */
+const PLANTED: Readonly<Record<string, readonly [find: string, replace: string]>> = {
+  "packages/store/src/state-version.ts": [`STATE_VERSION = ${STATE_VERSION};`, `STATE_VERSION = ${NEXT_VERSION};`],
+  // A new command, which `DELETE /kv` proposes.
+  "packages/store/src/commands.ts": [
+    "...KEY_COMMANDS,",
+    `...KEY_COMMANDS, planted: { ...KEY_COMMANDS.kvDelete, tag: 200, since: ${NEXT_VERSION} },`,
+  ],
+  "packages/server/src/features/keys/commands.ts": ['type: "kvDelete"', 'type: "planted"'],
+  // A changed rule: values get a suffix.
+  "packages/store/src/keys/commands.ts": [
+    "putKey(context, { key, value });",
+    `{
+      const isNew = key.startsWith("ungated/") || context.state.membership?.stateVersion >= ${NEXT_VERSION};
+      putKey(context, { key, value: isNew ? value + " (new rule)" : value });
+    }`,
+  ],
+  // A new table.
+  "packages/store/src/tables.ts": [
+    "history: [HISTORY_TABLE],",
+    `history: [HISTORY_TABLE],
+    planted: [{
+      ...HISTORY_TABLE, name: "planted", tag: 200, sqlTables: ["planted"],
+      takeChanges: () => [], allRows: () => [], load: (_state, read) => [...read("planted")],
+    }],`,
+  ],
+};
+
+/** Builds a next release in an empty folder: the present `disterd` with {@link PLANTED}. Returns its path. */
+export function buildPlantedRelease(folder: string): Promise<string> {
+  const sources = new Map<string, string>();
+  for (const [file, [find, replace]] of Object.entries(PLANTED)) {
+    const parts = readFileSync(join(ROOT, file), "utf8").split(find);
+    if (parts.length !== 2) throw new Error(`${file} has ${parts.length - 1} times the text to replace: ${find}`);
+    sources.set(join(ROOT, file), parts.join(replace));
+  }
+  copyFileSync(join(ROOT, "apps/daemon/package.json"), join(folder, "package.json"));
+  return bundleDaemon(join(folder, "dist"), {
+    plugins: [
+      {
+        name: "planted",
+        setup: (builder) =>
+          builder.onLoad({ filter: /\.ts$/ }, ({ path }) =>
+            sources.has(path) ? { contents: sources.get(path)!, loader: "ts" } : undefined,
+          ),
+      },
+    ],
+  });
+}

@@ -82,6 +82,6 @@ describe("the saved data of the present state version, which `pnpm freeze` write
     await (await parts.openStore(path)).close();
     using db = new DatabaseSync(path);
     const names = db.prepare("SELECT name FROM sqlite_schema WHERE type = 'table'").all();
-    expect(names.filter(({ name }) => db.prepare(`SELECT 1 FROM "${name}"`).get() === undefined)).toEqual([]);
+    expect(names.filter(({ name }) => db.prepare(`SELECT 1 FROM "${String(name)}"`).get() === undefined)).toEqual([]);
   });
 });

@@ -117,15 +117,15 @@ async function compose(config: Config, { logger, audit }: Outputs, closers: (() 
   const { folder } = place;
   fileSystem.makeDirectory(folder);
   closers.push(fileSystem.lock(join(folder, LOCK_NAME)));
+
+  const name = config.Name || hostname();
+  const { tls, renewal } = await openCertificates(config, { name, logger: logger.child({ part: "tls" }) }, closers);
+  const [{ Role: role, Ports: ports }, ip] = [config, advertisedIp(config)];
   const identity = IdentityFile.open({ fileSystem, rng, folder, group: config.Group });
   const { nodeId, clusterId } = identity.current;
   if (config.Role === ROLE.client) assertNotMember(identity, fileSystem, folder);
   warnInsecureConfig(config, logger);
   warnIfNoIpv4(config, machineNetwork, logger);
-
-  const name = config.Name || hostname();
-  const { tls, renewal } = await openCertificates(config, { name, logger: logger.child({ part: "tls" }) }, closers);
-  const [{ Role: role, Ports: ports }, ip] = [config, advertisedIp(config)];
   const self = new Self({ identity, name, ip, role, version: VERSION, ports, stateVersion: STATE_VERSION, rng });
   const damagedStart = new DamagedStart(clusterId);
   const observers = new Set<Pick<MemberNode, "observe">>([damagedStart]);

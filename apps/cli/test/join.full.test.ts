@@ -18,6 +18,7 @@ const [one, two, three, agent] = await site.found().catch(async (error: unknown)
   throw error;
 });
 
+const SERVERS = "data/certificates/servers.json";
 const apiOf = ({ url }: TestMachine): string => new URL(url).host;
 const caOf = (machine: TestMachine): string => machine.read("data/certificates/ca.pem");
 const certificateFor = (machine: TestMachine, token = machine.read("node.token")) =>
@@ -64,6 +65,26 @@ describe("a cluster of four lines", () => {
     }
     expect(files()).toEqual(before);
   });
+});
+
+test("a repeated line that asks for another node is refused", async () => {
+  const token = await site.invite(one);
+  expect((await agent.setUp("join", token)).err).toContain('has a node with Role "client", not "server"');
+  expect((await two.setUp("join", token, "--name", "other")).err).toContain('has a node with Name "two"');
+  expect((await one.setUp("init", "--group", "other")).err).toContain("has a node with Group");
+});
+
+test("the client node starts without the one server that it knew at its join", async () => {
+  await vi.waitUntil(() => agent.has(SERVERS) && JSON.parse(agent.read(SERVERS)).length === 3, SOON);
+  const config = { ...JSON.parse(agent.read("dister.json")), Peers: ["127.0.0.1:1"] };
+  writeFileSync(
+    join(agent.dir, "dister.json"),
+    JSON.stringify({ ...config, Tls: { ...config.Tls, issuers: config.Peers } }),
+  );
+  await agent.stop();
+  rmSync(join(agent.dir, "data/certificates/node.pem"));
+  expect(await agent.start()).toMatchObject({ code: 0 });
+  await site.expectWorking(agent);
 });
 
 describe("a join fails with", () => {
@@ -121,6 +142,10 @@ describe("a join fails with", () => {
     }
   });
 
+  test("an address that this machine does not have", async () => {
+    await expectRefusal("is not an address of this machine", await site.invite(one), "--address", "other.invalid");
+  });
+
   test("a truncated token", async () => {
     await expectRefusal("an incomplete or changed join token", (await site.invite(one)).slice(0, -4));
   });
@@ -174,7 +199,7 @@ test("the secret and the CA are replaced as the guide describes, also for nodes 
   await site.expectWorking(one, two, three, agent);
 });
 
-test("a backup and the secret bring the cluster back on a new machine, with its CA", async () => {
+test("a backup and the secrets bring the cluster back on a new machine, with its CA", async () => {
   const backup = join(site.folder, "last.backup");
   expect(await site.admin(one, "snapshot", "save", backup)).toMatchObject({ code: 0 });
   expect(readFileSync(backup, "latin1")).not.toContain("BEGIN PRIVATE KEY");
@@ -182,7 +207,7 @@ test("a backup and the secret bring the cluster back on a new machine, with its 
 
   const next = site.add("next");
   mkdirSync(next.dir);
-  writeFileSync(join(next.dir, "secret"), one.read("secret"), { mode: 0o600 });
+  for (const file of ["secret", "client-secret"]) writeFileSync(join(next.dir, file), one.read(file), { mode: 0o600 });
   expect(await next.setUp("init")).toMatchObject({ code: 0 });
   await next.stop("SIGTERM");
   const config = ["--cfg", join(next.dir, "dister.json")];

@@ -18,6 +18,7 @@ import type { HostNetwork } from "@dister/server";
 import { type Authority, type Clock, DisterError, type Logger, ROLE, untilTick } from "@dister/types";
 import type { Config } from "@dister/types/schemas";
 import { TlsCredentials } from "@dister/wire";
+import { type KnownServer, KnownServers } from "./known-servers.ts";
 import { secretList } from "./secrets.ts";
 
 const TICK_MS = 1_000;
@@ -33,8 +34,8 @@ const UNREACHABLE = /^(?:0\.0\.0\.0$|::$|fe80:)/;
 /** What the renewal uses of a running node. */
 export interface RenewedNode {
   isReady(): boolean;
-  /** API addresses of the servers that it knows, as `host:port`. */
-  servers(): readonly string[];
+  /** The other servers of its cluster. */
+  servers(): readonly KnownServer[];
   /** Uses the new files. */
   reload(): Promise<void>;
   /** Absent on a client node. */
@@ -59,6 +60,7 @@ interface RenewalParts {
  * of the cluster, and keeps a copy of that, because after a long stop no server has a certificate with which to answer.
  */
 export class CertificateRenewal {
+  readonly servers: KnownServers;
   readonly #config: Config;
   readonly #parts: RenewalParts;
   readonly #stopped = new AbortController();
@@ -73,6 +75,7 @@ export class CertificateRenewal {
   constructor(config: Config, parts: RenewalParts) {
     this.#config = config;
     this.#parts = parts;
+    this.servers = new KnownServers(config.Tls);
   }
 
   /**
@@ -82,11 +85,12 @@ export class CertificateRenewal {
   async prepare(): Promise<void> {
     const { clock, logger } = this.#parts;
     await this.#readFiles();
+    await this.servers.load();
     // Without them nothing can be renewed, and `TlsFiles` reports that.
     if (this.#key === "" || this.#ca === "") return;
     for (let pauseMs = TICK_MS; !this.#isValid(); pauseMs = Math.min(2 * pauseMs, RETRY_MS_MAX)) {
       try {
-        return await this.#ask(this.#config.Tls.issuers);
+        return await this.#ask(this.servers.issuers);
       } catch (error) {
         if (isRefusal(error)) throw refused(this.#config, error);
         if (this.#authority !== undefined) return this.#sign(this.#authority);
@@ -129,6 +133,7 @@ export class CertificateRenewal {
     const reasons = {
       unready: !node.isReady(),
       due: this.#isDue(),
+      moved: this.servers.lacks(node.servers()),
       replaced: this.#newestAuthority(node)?.key !== this.#authority?.key,
       unstored: node.member?.isLeader() === true && node.member.authority()?.key !== this.#storedKey,
     };
@@ -139,8 +144,9 @@ export class CertificateRenewal {
     const before = this.#certificate;
     const authority = node.member?.isRemoved() === false ? this.#newestAuthority(node) : undefined;
     try {
+      await this.servers.add(node.servers());
       if (authority === undefined) {
-        const servers = this.#isDue() ? this.#servers(node.servers()) : await this.#withOtherAuthority(node);
+        const servers = this.#isDue() ? this.servers.issuers : await this.#withOtherAuthority(node);
         return await this.#ask(servers);
       }
       if (this.#isDue() || authority.key !== this.#authority?.key || this.#lacksHosts()) await this.#sign(authority);
@@ -170,7 +176,7 @@ export class CertificateRenewal {
     const { signal } = this.#stopped;
     const own = fingerprintOf(this.#ca);
     // Among the servers can be this node, and others that have missed the change too.
-    for (const server of this.#servers(node.servers())) {
+    for (const server of this.servers.issuers) {
       const presented = await fetchAuthority({ servers: [server], signal }).catch(() => undefined);
       if (presented !== undefined && fingerprintOf(presented) !== own) return [server];
       if (presented !== undefined && node.isReady()) break;
@@ -239,10 +245,6 @@ export class CertificateRenewal {
     const addresses = this.#parts.network.interfaces().map(({ address }) => address);
     const hosts = [Ip, Api.host, ...Api.hosts, "localhost", ...addresses];
     return [...new Set(hosts)].filter((host) => (isIP(host) !== 0 || DNS_NAME.test(host)) && !UNREACHABLE.test(host));
-  }
-
-  #servers(known: readonly string[]): string[] {
-    return [...new Set([...known, ...this.#config.Tls.issuers])];
   }
 }
 

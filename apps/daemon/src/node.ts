@@ -7,7 +7,7 @@ import { sleep, TurnScheduler } from "@dister/model";
 import type { AgentOptions, ApiOptions, ClientComponents, HelloAddress, MemberNode, NodeOptions } from "@dister/server";
 import { ClientNode, IdentityFile, parsePeerAddress, Self } from "@dister/server/any-role";
 import { STATE_VERSION, takeFileLock } from "@dister/store/any-role";
-import { DisterError, type FileSystem, type Logger, NO_LOGGER, type Ports, ROLE, writtenAddress } from "@dister/types";
+import { DisterError, type FileSystem, type Logger, NO_LOGGER, type Ports, ROLE } from "@dister/types";
 import { type Config, type ConfigInput, ConfigSchema, parseOrThrow } from "@dister/types/schemas";
 import { assertNodeVersion, systemClock as clock, systemRng as rng } from "@dister/types/system";
 import { TcpPeers } from "@dister/wire";
@@ -18,6 +18,7 @@ import { assertPossible } from "./config.ts";
 import { DamagedStart } from "./damaged-start.ts";
 import { lastingHeapBytes } from "./heap-size.ts";
 import { hostStats, openFilesMax } from "./host-stats.ts";
+import type { KnownServer } from "./known-servers.ts";
 import { advertisedIp, dialsUnencrypted, warnIfNoIpv4 } from "./listen-rules.ts";
 import { machineNetwork } from "./machine-network.ts";
 import { assertFinished, dataFolders, LOCK_NAME } from "./offline/data-folders.ts";
@@ -120,6 +121,7 @@ async function compose(config: Config, { logger, audit }: Outputs, closers: (() 
 
   const name = config.Name || hostname();
   const { tls, renewal } = await openCertificates(config, { name, logger: logger.child({ part: "tls" }) }, closers);
+  const Peers = [...new Set([...config.Peers, ...(renewal?.servers.peers ?? [])])];
   const [{ Role: role, Ports: ports }, ip] = [config, advertisedIp(config)];
   const identity = IdentityFile.open({ fileSystem, rng, folder, group: config.Group });
   const { nodeId, clusterId } = identity.current;
@@ -160,7 +162,7 @@ async function compose(config: Config, { logger, audit }: Outputs, closers: (() 
     return { url, ports, id: nodeId, node, failed, reload, stop: () => closeAll(closers) };
   };
   if (role === ROLE.client) {
-    const node = clientNode(config, parts, api);
+    const node = clientNode({ ...config, Peers }, parts, api);
     observers.delete(damagedStart);
     observers.add(node);
     closers.push(() => node.stop());
@@ -171,7 +173,7 @@ async function compose(config: Config, { logger, audit }: Outputs, closers: (() 
   }
 
   const { startMember } = await import("./member.ts");
-  const options = { ...memberOptions(config, logger), api };
+  const options = { ...memberOptions({ ...config, Peers }, logger), api };
   const start = { fileSystem, folder, damagedStart, observers, adapters, close: () => closeAll(closers) };
   const { node, url, failed } = await startMember(parts, options, start);
   const fields = { node: nodeId, name, group: config.Group, cluster: clusterId || null };
@@ -191,13 +193,14 @@ async function openCertificates(config: Config, parts: { name: string; logger: L
 function renewedNode(node: RunningNode["node"], reload: () => Promise<void>): RenewedNode {
   const common = { isReady: () => node.notReady === undefined, reload };
   if (node instanceof ClientNode) {
-    return { ...common, servers: () => node.servers.map(({ ip, ports }) => writtenAddress(ip, ports.api)) };
+    return { ...common, servers: () => node.servers.map(({ ip, ports }) => knownServer({ host: ip, ports })) };
   }
   const { self, state } = node.components;
-  const others = () => node.status?.membership.members.filter(({ id }) => id !== self.id) ?? [];
+  const others = () =>
+    node.status?.membership.members.filter(({ id, role }) => id !== self.id && role === ROLE.server) ?? [];
   return {
     ...common,
-    servers: () => others().map(({ address }) => writtenAddress(address.host, address.ports.api)),
+    servers: () => others().map(({ address }) => knownServer(address)),
     member: {
       isRemoved: () => node.isRemoved,
       isLeader: () => node.notReady === undefined && node.status?.role === "leader",
@@ -205,6 +208,10 @@ function renewedNode(node: RunningNode["node"], reload: () => Promise<void>): Re
       setAuthority: (authority) => node.write({ type: "authoritySet", authority }),
     },
   };
+}
+
+function knownServer({ host, ports }: { host: string; ports: Ports }): KnownServer {
+  return { host, raft: ports.raft, api: ports.api };
 }
 
 function memberOptions(config: Config, logger: Logger): Omit<NodeOptions, "api" | "onFatal"> {

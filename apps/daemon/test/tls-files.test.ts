@@ -57,7 +57,7 @@ async function opened(): Promise<TlsFiles> {
     key: path("n-key.pem"),
     ca: path("ca.pem"),
     strictHosts: false,
-    issuers: [],
+    issuers: CONFIG_DEFAULTS.Tls.issuers,
     mode: "require",
   } as const;
   files = await TlsFiles.open({ ...CONFIG_DEFAULTS, Tls }, { clock, logger: lines });

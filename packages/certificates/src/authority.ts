@@ -12,6 +12,11 @@ import {
 } from "./sign.ts";
 
 const AUTHORITY_DAYS = 20 * 365;
+/** Start of every CA, so that one from a server with a wrong clock is still valid for all nodes. */
+const AUTHORITY_START_MS = Date.UTC(2025, 0, 1);
+/** Number of replacements of the CA that a node can miss. */
+const BRIDGES_MAX = 5;
+const PEM_END = /(?<=-----END CERTIFICATE-----\n)/;
 /** Also the longest time for which a removed client node can still connect. */
 const CERTIFICATE_DAYS = 90;
 
@@ -34,7 +39,8 @@ export async function firstAuthority(signer: Signer): Promise<Authority> {
 export async function nextAuthority(previous: Authority, signer: Signer): Promise<Authority> {
   const generation = previous.generation + 1;
   const { cert, key } = await createGeneration(generation, signer);
-  const bridge = await signBridge(decrypt(previous, signer.secrets), cert);
+  const bridges = [await signBridge(decrypt(previous, signer.secrets), cert), ...previous.bridge.split(PEM_END)];
+  const bridge = bridges.slice(0, BRIDGES_MAX).join("");
   return { generation, cert, key: encrypt(key, signer.secrets), bridge };
 }
 
@@ -49,11 +55,17 @@ export async function issueCredentials(
 ): Promise<Credentials> {
   const { from, to } = lifetimeOf(CERTIFICATE_DAYS, wallMs);
   const endMs = Math.min(to.getTime(), Date.parse(new X509Certificate(authority.cert).validTo));
-  const request = { ...node, group, lifetime: { from, to: new Date(endMs) } };
+  // A node chooses its name, which some programs would take for a host name if it stood alone.
+  const request = { ...node, name: `node ${node.name}`, group, lifetime: { from, to: new Date(endMs) } };
   const cert = await signNodeCertificate(decrypt(authority, secrets), request);
   return { cert: cert + (authority.bridge || authority.cert), ca: authority.cert, ...(!node.client && { authority }) };
 }
 
 function createGeneration(generation: number, { group, wallMs }: Signer): Promise<CertificateAndKey> {
-  return createAuthority(`dister CA ${generation} of ${group}`, lifetimeOf(AUTHORITY_DAYS, wallMs));
+  const { to } = lifetimeOf(AUTHORITY_DAYS, Math.max(wallMs, AUTHORITY_START_MS));
+  return createAuthority(
+    `dister CA ${generation} of ${group}`,
+    { from: new Date(AUTHORITY_START_MS), to },
+    BRIDGES_MAX,
+  );
 }

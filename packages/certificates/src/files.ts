@@ -4,7 +4,7 @@ import { type Authority, DisterError } from "@dister/types";
 
 /** What a node gets from a server. Its private key is not part of it, and stays the same. */
 export interface Credentials {
-  /** Its certificate, followed by that of the CA or by the bridge. */
+  /** Its certificate, followed by that of the CA or by its bridges. */
   readonly cert: string;
   readonly ca: string;
   /** With it, a member can renew its certificate while no server runs. */
@@ -20,6 +20,11 @@ export interface CertificateFiles {
 /** The file with a member's copy of the CA. */
 export function authorityPath({ ca }: CertificateFiles): string {
   return join(dirname(ca), "authority.json");
+}
+
+/** The file with the servers that a node has last known. */
+export function serversPath({ ca }: CertificateFiles): string {
+  return join(dirname(ca), "servers.json");
 }
 
 /**

@@ -2,6 +2,13 @@
 
 export { withFirstSecret } from "./authority-key.ts";
 export { createKey, fingerprintOf, isRenewalDue, publicKeyOf } from "./certificate.ts";
-export { authorityPath, type CertificateFiles, type Credentials, replaceFile, saveCredentials } from "./files.ts";
+export {
+  authorityPath,
+  type CertificateFiles,
+  type Credentials,
+  replaceFile,
+  saveCredentials,
+  serversPath,
+} from "./files.ts";
 export { fetchAuthority, type Issuers, isRefusal, requestCertificate, useInvitation } from "./issuers.ts";
 export { formatJoinToken, type JoinToken, parseJoinToken } from "./join-token.ts";

@@ -57,8 +57,15 @@ export function lifetimeOf(days: number, wallMs: number): Lifetime {
   return { from: new Date(now - CLOCK_SKEW_MS), to: new Date(now + days * DAY_MS) };
 }
 
-/** Creates a self-signed CA that may sign certificates of nodes, and of the CA that replaces it. */
-export async function createAuthority(name: string, { from, to }: Lifetime): Promise<CertificateAndKey> {
+/**
+ * Creates a self-signed CA.
+ * @param bridgesMax - number of CAs that may stand between it and the certificate of a node.
+ */
+export async function createAuthority(
+  name: string,
+  { from, to }: Lifetime,
+  bridgesMax = 0,
+): Promise<CertificateAndKey> {
   const keys = await subtle.generateKey(EC_KEY, true, ["sign", "verify"]);
   const cert = await X509CertificateGenerator.createSelfSigned({
     name: [{ CN: [name] }],
@@ -66,7 +73,7 @@ export async function createAuthority(name: string, { from, to }: Lifetime): Pro
     notBefore: from,
     notAfter: to,
     extensions: [
-      new BasicConstraintsExtension(true, 1, true),
+      new BasicConstraintsExtension(true, bridgesMax, true),
       new KeyUsagesExtension(KeyUsageFlags.keyCertSign | KeyUsageFlags.cRLSign, true),
       await SubjectKeyIdentifierExtension.create(keys.publicKey),
     ],

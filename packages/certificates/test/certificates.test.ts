@@ -2,6 +2,7 @@ import { X509Certificate } from "node:crypto";
 import { once } from "node:events";
 import { createServer } from "node:https";
 import type { AddressInfo } from "node:net";
+import { checkServerIdentity } from "node:tls";
 import type { Authority } from "@dister/types";
 import { describe, expect, onTestFinished, test } from "vitest";
 import {
@@ -52,6 +53,19 @@ describe("a request", () => {
     await expect(ask(second, await serverOf(first))).rejects.toMatchObject({ code: "DISTER_ERR_PEER_UNREACHABLE" });
   });
 
+  test("reaches a server after five replacements of the CA, and not after six", async () => {
+    let last = second;
+    while (last.generation < 7) last = await nextAuthority(last, signer);
+    const server = await serverOf(last);
+    expect(await ask(second, server)).toBe("ok");
+    await expect(ask(first, server)).rejects.toThrow("no server");
+  });
+
+  test.each([-40, 2])("reaches a server whose CA was made by a clock that was %i years ahead", async (years) => {
+    const next = await nextAuthority(first, { ...signer, wallMs: signer.wallMs + years * 365 * DAY_MS });
+    for (const trusted of [first, next]) expect(await ask(trusted, await serverOf(next))).toBe("ok");
+  });
+
   test("of a new node needs only the fingerprint, also after a rotation", async () => {
     const [old, current] = [await serverOf(first), await serverOf(second)];
     const cert = await fetchAuthority({ servers: [old.address, current.address] }, fingerprintOf(second.cert));
@@ -71,6 +85,11 @@ test("a certificate is renewed between its days 55 and 60, and before its start"
   const certificate = new X509Certificate((await issueCredentials(first, signer, node)).cert);
   const isDue = (day: number) => isRenewalDue(certificate, signer.wallMs + day * DAY_MS);
   expect([-1, 0, 55, 60, 100].map(isDue)).toEqual([true, false, false, true, true]);
+});
+
+test("the name of a node does not count as a host name", async () => {
+  const { cert } = await issueCredentials(first, signer, { ...node, name: "server.invalid", client: true });
+  expect(checkServerIdentity("server.invalid", new X509Certificate(cert).toLegacyObject())).toBeDefined();
 });
 
 test("a certificate ends with its CA at the latest", async () => {

@@ -6,7 +6,7 @@ import { examples } from "../help.ts";
 import type { Session } from "../session.ts";
 import type { CreateOptions } from "./create.ts";
 
-const GROUP = "default.group.dister";
+export const DEFAULT_GROUP = "default.group.dister";
 const DAYS = 365;
 const DAYS_MAX = 3_650;
 
@@ -55,7 +55,7 @@ export function addCert(program: Command, session: Session): void {
 }
 
 export function groupOption(): Option {
-  return new Option("--group <name>", "Name of the cluster").default(GROUP).argParser(readGroup);
+  return new Option("--group <name>", "Name of the cluster").default(DEFAULT_GROUP).argParser(readGroup);
 }
 
 function readGroup(text: string): string {

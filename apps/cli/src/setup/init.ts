@@ -1,4 +1,4 @@
-import { createHmac, randomBytes } from "node:crypto";
+import { randomBytes } from "node:crypto";
 import { isIPv4 } from "node:net";
 import { networkInterfaces } from "node:os";
 import {
@@ -14,11 +14,15 @@ import type { Client } from "@dister/client";
 import { isDisterError, NODE_ROLE, newTokenSecret, nodeTokenName } from "@dister/types";
 import { systemRng } from "@dister/types/system";
 import { readText } from "../cert/files.ts";
+import { DEFAULT_GROUP } from "../cert/program.ts";
 import type { Io } from "../io.ts";
 import type { Reply } from "../output.ts";
 import { hasValidToken, JOINED_MIN_NODE } from "./join.ts";
 import { Machine, type MachineOptions, setupError } from "./machine.ts";
 import { Service } from "./service.ts";
+
+const OTHER_CA =
+  "it cannot use the CA of the cluster: after a restore, its secret file needs the Secret of that backup too";
 
 export interface InitOptions extends MachineOptions {
   readonly group: string;
@@ -27,21 +31,21 @@ export interface InitOptions extends MachineOptions {
 /** Makes this machine the first server of a cluster with TLS and tokens. Each step is skipped if an earlier attempt has done it. */
 export async function init(options: InitOptions, io: Io, script: string): Promise<Reply> {
   const isNew = new Machine(options, io).config === undefined;
-  const address = options.address ?? (isNew ? onlyAddress() : "");
-  const machine = new Machine({ ...options, address }, io);
+  const machine = new Machine(isNew ? { ...options, address: options.address ?? onlyAddress() } : options, io);
   const service = await Service.open(machine, script, io);
   if (isNew) {
+    const address = machine.address!;
     await machine.prepare(address);
     await writeSecrets(machine, options.group);
     await service.handOverFiles();
     const servers = [{ host: address, raft: options.basePort, api: options.basePort + 2 }];
     await machine.writeConfig({ group: options.group, role: "server", minNode: 1, servers });
-  } else machine.report(`kept ${machine.paths.config}`);
+  } else machine.keepConfig({ Role: "server", Group: options.group === DEFAULT_GROUP ? undefined : options.group });
   await service.start();
   // Should it lose its data, it must not found a second cluster.
   if (machine.config?.MinNode === 1) await machine.setConfig("MinNode", JOINED_MIN_NODE);
 
-  const { rootToken, secret, ca } = machine.paths;
+  const { rootToken, configFolder, ca } = machine.paths;
   await using admin = service.connect(await machine.ensure(rootToken, () => bootstrap(service)));
   if (!(await hasValidToken(machine, service))) await joinItself(admin, machine, service);
   const invitations = [];
@@ -50,7 +54,7 @@ export async function init(options: InitOptions, io: Io, script: string): Promis
   const text = [
     ...[`${machine.name} is running. Each of these lines works once, for an hour; dister invite prints more.`, ""],
     ...["On the second server:", second, "On the third server:", third, "On a client node:", client, ""],
-    `Keep copies of ${secret} and ${rootToken} in a safe place. To manage the cluster from here:`,
+    `Keep a copy of the files in ${configFolder} in a safe place. To manage the cluster from here:`,
     `  export DISTER_TOKEN_FILE=${rootToken}${machine.api === "127.0.0.1:4168" ? "" : ` DISTER_URL=http://${machine.api}`}`,
   ];
   return {
@@ -62,11 +66,9 @@ export async function init(options: InitOptions, io: Io, script: string): Promis
 /** The node signs its own certificate at its start. */
 async function writeSecrets(machine: Machine, group: string): Promise<void> {
   const { paths } = machine;
-  const secrets = (await machine.ensure(paths.secret, () => randomBytes(32).toString("base64url"))).split(/\s*\n\s*/);
-  // Derived, so that a restore on new machines needs only one secret.
-  await machine.ensure(paths.clientSecret, () =>
-    createHmac("sha256", secrets[0]!).update("client").digest("base64url"),
-  );
+  const randomSecret = (): string => randomBytes(32).toString("base64url");
+  const secrets = (await machine.ensure(paths.secret, randomSecret)).split(/\s*\n\s*/);
+  await machine.ensure(paths.clientSecret, randomSecret);
   await machine.ensure(paths.nodeToken, () => newTokenSecret(systemRng));
   await machine.ensure(paths.key, createKey);
   const authority = await firstAuthority({ group, secrets, wallMs: Date.now() });
@@ -99,9 +101,7 @@ async function joinItself(admin: Client, machine: Machine, service: Service): Pr
   await service.waitFor(async () => {
     try {
       invitation ??= parseJoinToken((await admin.nodes.invite()).token);
-      return fingerprintOf(readText(paths.ca)) === invitation.authority
-        ? undefined
-        : "it has another CA than the cluster";
+      return fingerprintOf(readText(paths.ca)) === invitation.authority ? undefined : OTHER_CA;
     } catch (error) {
       if (!isDisterError(error, "DISTER_ERR_CONFLICT")) throw error;
       return error.message;

@@ -31,18 +31,17 @@ export async function join(options: JoinOptions, io: Io, script: string): Promis
   const machine = new Machine(options, io);
   const service = await Service.open(machine, script, io);
   const { paths, name } = machine;
-  const startOver = `To join again, stop the node and remove ${paths.configFolder}${machine.isSystem ? ` and ${paths.data}` : ""}.`;
+  const role = options.role ?? token.role;
+  const startOver = machine.howToStartOver;
   if (machine.config === undefined) {
-    const role = options.role ?? token.role;
     await machine.prepare(new URL(`https://${token.servers[0]}`).hostname.replace(/^\[|\]$/g, ""));
     const { group, servers } = await getCredentials(machine, { ...token, role });
     await service.handOverFiles();
     await machine.writeConfig({ group, role, minNode: JOINED_MIN_NODE, servers });
-  } else if (fingerprintOf(readText(paths.ca)) === token.authority) machine.report(`kept ${paths.config}`);
+  } else if (fingerprintOf(readText(paths.ca)) === token.authority) machine.keepConfig({ Role: role });
   else throw setupError(`this machine has a node with another CA than the token; nothing was changed\n${startOver}`);
   await service.start();
   if (!(await hasValidToken(machine, service))) throw setupError(`${name} was removed from its cluster\n${startOver}`);
-  const role = machine.config?.Role;
   return { data: { name, role, url: `http://${machine.api}` }, text: `${name} has joined as a ${role}` };
 }
 

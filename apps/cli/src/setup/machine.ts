@@ -31,7 +31,9 @@ interface NodeSettings {
 
 /** The keys that the commands read back from a configuration that an operator can have changed. */
 interface WrittenConfig {
+  readonly Group?: string;
   readonly Name?: string;
+  readonly Ip?: string;
   readonly Role?: string;
   readonly MinNode?: number;
   readonly Ports?: Partial<Ports>;
@@ -70,6 +72,10 @@ export class Machine {
     return this.config?.Name ?? this.#options.name ?? hostname().toLowerCase();
   }
 
+  get address(): string | undefined {
+    return this.#options.address;
+  }
+
   /** The API of its node, as `host:port`. */
   get api(): string {
     const { Api: { host = "127.0.0.1" } = {}, Ports: { api = this.#ports.api } = {} } = this.config ?? {};
@@ -90,6 +96,7 @@ export class Machine {
     const old = join(data, "dister.db");
     if (!NODE_NAME.test(this.name)) throw setupError(`the host name ${this.name} is not a name for a node: use --name`);
     if (exists(old)) throw setupError(`${old} has the data of an earlier node: remove it, or move it away`);
+    if (this.address !== undefined) await assertOwn(this.address);
     for (const port of Object.values(this.#ports)) await assertFree(this.#listenHost(serverHost), port);
     makeFolder(configFolder, this.isSystem ? 0o755 : 0o700);
     for (const folder of [data, certificates]) makeFolder(folder, 0o700);
@@ -123,6 +130,23 @@ export class Machine {
       },
     };
     await this.write(paths.config, JSON.stringify(config, null, 2), 0o644);
+  }
+
+  /** @throws DisterError `DISTER_ERR_CONFIG` if a repeated command asks for another node than the one that exists. */
+  keepConfig(wanted: { readonly Role: RoleName; readonly Group?: string | undefined }): void {
+    const { name: Name, address: Ip } = this.#options;
+    for (const [key, value] of Object.entries({ ...wanted, Name, Ip })) {
+      const found = this.config?.[key as keyof WrittenConfig];
+      if (value === undefined || value === found) continue;
+      const difference = `${key} ${JSON.stringify(found ?? "")}, not "${value}"`;
+      throw setupError(`this machine has a node with ${difference}; nothing was changed\n${this.howToStartOver}`);
+    }
+    this.report(`kept ${this.paths.config}`);
+  }
+
+  get howToStartOver(): string {
+    const { configFolder, data } = this.paths;
+    return `To set it up anew, stop its node and remove ${configFolder}${this.isSystem ? ` and ${data}` : ""}.`;
   }
 
   /** Changes one key of the configuration, and keeps its comments. */
@@ -165,6 +189,15 @@ function pathsOf(dir: string | undefined) {
 function makeFolder(path: string, mode: number): void {
   onDisk("write", path, () => {
     if (mkdirSync(path, { recursive: true }) !== undefined) chmodSync(path, mode);
+  });
+}
+
+/** The other nodes would be sent to a wrong address. */
+async function assertOwn(address: string): Promise<void> {
+  await assertFree(address, 0).catch(() => {
+    throw setupError(
+      `${address} is not an address of this machine; behind a NAT, change Ip in the configuration later`,
+    );
   });
 }
 

@@ -12,6 +12,7 @@ import { USER, unitText } from "./unit.ts";
 const UNIT_PATH = "/etc/systemd/system/disterd.service";
 /** Time limit for a node to start and catch up with its cluster. */
 const READY_MS = 60_000;
+const REPORT_MS = 10_000;
 const POLL_MS = 100;
 
 interface Account {
@@ -81,10 +82,19 @@ export class Service {
   /** @param problem - returns what is still missing. */
   async waitFor(problem: () => Promise<string | undefined>): Promise<void> {
     const endMs = performance.now() + READY_MS;
+    let reportMs = performance.now() + REPORT_MS;
     for (let missing = await problem(); missing !== undefined; missing = await problem()) {
+      if (performance.now() > reportMs) {
+        this.#machine.report(`waiting for the node: ${missing}`);
+        reportMs = performance.now() + REPORT_MS;
+      }
       if (this.#end !== undefined || performance.now() > endMs) {
         const log = this.#hasSystemd ? "journalctl -u disterd" : this.#machine.paths.log;
-        throw setupError(`the node is not ready: ${this.#end ?? missing}\nSee ${log}, and then repeat this command.`);
+        const help = `See ${log}, check that no firewall blocks the three ports of a server, and repeat this command.`;
+        const reason = `the node is not ready: ${this.#end ?? missing}`;
+        throw setupError(
+          `${reason}\n${help}\nA node that was removed cannot come back. ${this.#machine.howToStartOver}`,
+        );
       }
       await sleep(POLL_MS);
     }

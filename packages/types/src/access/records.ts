@@ -48,7 +48,7 @@ export interface Authority {
   readonly cert: string;
   /** Its private key, encrypted with the `Secret` (PKCS #8). */
   readonly key: string;
-  /** A certificate of this CA by the one before it, with which nodes that trust only that one verify servers; empty: none. */
+  /** Certificates of this CA and some earlier ones, each by the one before it, for nodes that trust only an earlier one. */
   readonly bridge: string;
 }
 

@@ -60,7 +60,7 @@ async function getCredentials(machine: Machine, { servers, authority, role, secr
   // On disk before the invitation is used, so that a later attempt can go on with them.
   const token = await machine.ensure(paths.nodeToken, () => newTokenSecret(systemRng));
   const key = await machine.ensure(paths.key, createKey);
-  // If it is gone, or names this token as its conflict, an earlier attempt can have used it.
+  // These refusals count only if no earlier attempt has made this token valid.
   const refusal = await useInvitation(issuers, invitation, { name, role, secret: token }).catch((error: unknown) => {
     if (isDisterError(error, "DISTER_ERR_TOKEN")) return invalidInvitation();
     if (isDisterError(error, "DISTER_ERR_CONFLICT")) return error;

@@ -146,7 +146,7 @@ export class Machine {
 
   get howToStartOver(): string {
     const { configFolder, data } = this.paths;
-    return `To set it up anew, stop its node and remove ${configFolder}${this.isSystem ? ` and ${data}` : ""}.`;
+    return `To set it up again, stop its node and remove ${configFolder}${this.isSystem ? ` and ${data}` : ""}.`;
   }
 
   /** Changes one key of the configuration, and keeps its comments. */

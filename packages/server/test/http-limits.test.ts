@@ -167,7 +167,9 @@ describe("every call of the API", () => {
     for (const [, method, path] of calls) {
       const reply = await request(node, method!, `${path}?cas=1`, method === "GET" ? undefined : { refused: "1" });
       expect([method, path, reply.status, reply.body.code]).toEqual([method, path, 400, "DISTER_ERR_INVALID"]);
-      expect(reply.body.message).toMatch(/^invalid cas: got "1", expected a known field$|^invalid (name|service): /);
+      expect(reply.body.message).toMatch(
+        /^invalid cas: got "1", expected a known field$|^invalid (name|service|key): /,
+      );
     }
     expect(node.state.kv("refused")).toBeUndefined();
   });

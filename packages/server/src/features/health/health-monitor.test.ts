@@ -65,9 +65,11 @@ class Bench extends OneService {
 }
 
 const done: CommandOutcome = { logId: 60_000, changed: 1 };
+/** A host that refuses a connection is reachable. */
+const REFUSED = { status: "critical", output: expect.any(String), reachable: true };
 const DEAD = {
   type: "serviceStatus",
-  changes: [{ service: "gone", id: "a", check: "1", definedIndex: 5, status: "critical", output: expect.any(String) }],
+  changes: [{ service: "gone", id: "a", check: "1", definedIndex: 5, ...REFUSED }],
 };
 
 describe("HealthMonitor", () => {

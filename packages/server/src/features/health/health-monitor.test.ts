@@ -65,12 +65,12 @@ class Bench extends OneService {
 }
 
 const done: CommandOutcome = { logId: 60_000, changed: 1 };
-/** A host that refuses a connection is reachable. */
-const REFUSED = { status: "critical", output: expect.any(String), reachable: true };
 const DEAD = {
   type: "serviceStatus",
-  changes: [{ service: "gone", id: "a", check: "1", definedIndex: 5, ...REFUSED }],
+  changes: [{ service: "gone", id: "a", check: "1", definedIndex: 5, status: "critical", output: expect.any(String) }],
 };
+/** A host that refuses a connection is reachable. */
+const REFUSED = { ...DEAD, changes: [{ ...DEAD.changes[0], reachable: true }] };
 
 describe("HealthMonitor", () => {
   it("a decision is written once, even if it is repeated during the write", async () => {
@@ -82,14 +82,14 @@ describe("HealthMonitor", () => {
     });
     await vi.waitFor(() => expect(bench.service.node[0]!.status).toBe(STATUS.dead), 10_000);
     await new Promise((resolve) => setTimeout(resolve, 250));
-    expect(bench.written).toEqual([DEAD]);
+    expect(bench.written).toEqual([REFUSED]);
   });
 
   it("a failed write of a decision is repeated", async () => {
     const bench = new Bench(passingService());
     bench.monitor(() => (bench.written.length < 3 ? Promise.reject(new Error("no leader")) : Promise.resolve(done)));
     await vi.waitFor(() => expect(bench.written.length).toBeGreaterThanOrEqual(3), 10_000);
-    expect(bench.written.slice(0, 3)).toEqual([DEAD, DEAD, DEAD]);
+    expect(bench.written.slice(0, 3)).toEqual([REFUSED, REFUSED, REFUSED]);
   });
 
   it("a decision about a replaced definition is not written again", async () => {

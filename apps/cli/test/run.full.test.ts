@@ -66,7 +66,10 @@ async function settled(service: string, count: number, version: number) {
 async function startService(service: string, count: number, ...options: string[]) {
   await kv.set(`${service}/env`, "NAME=a");
   const started = startRun(service, ["--count", String(count), ...options]);
-  return { ...started, instances: await settled(service, count, 1) };
+  const instances = await settled(service, count, 1).catch((cause: unknown) => {
+    throw new Error(`${service} has not started:\n${started.output.err}`, { cause });
+  });
+  return { ...started, instances };
 }
 
 function dister(argv: readonly string[], input = "") {

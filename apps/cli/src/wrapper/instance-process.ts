@@ -7,7 +7,8 @@ import { EXIT } from "../exit-code.ts";
 import { CommandError } from "../failure.ts";
 import type { Io } from "../io.ts";
 import { type ProcessTree, startTree } from "../process-tree.ts";
-import { type CheckOption, freePort, isInUse, probe, within } from "./probe.ts";
+import { claimPort } from "./ports.ts";
+import { type CheckOption, isInUse, probe, within } from "./probe.ts";
 import type { Target } from "./targets.ts";
 
 /** The arguments and options of `dister run`. Durations are in milliseconds. */
@@ -47,6 +48,8 @@ const DRAIN_WAIT_MS = 15_000;
 /** Milliseconds for one attempt to reach the cluster with a drain. */
 const DRAIN_TIMEOUT_MS = 3_000;
 const RETRY_MS = 200;
+/** Milliseconds for which closed connections keep a program without `SO_REUSEADDR` from their port. */
+const CLOSING_MS = 60_000;
 
 /** One run of the command, which is one instance of the service. */
 export class InstanceProcess {
@@ -73,11 +76,14 @@ export class InstanceProcess {
 
   /** @throws CommandError if the command cannot be run. */
   static async start(parts: ProcessParts, names: { id: string; slot: string }, target: Target) {
-    const { command, host, port = await freePort(), stopTimeout } = parts.request;
-    if (await isInUse({ host, port }))
-      throw new CommandError("DISTER_ERR_INVALID", `port ${port} is in use`, EXIT.failed);
+    const { command, host, port: fixed, stopTimeout } = parts.request;
+    if (fixed !== undefined && (await isInUse({ host, port: fixed })))
+      throw new CommandError("DISTER_ERR_INVALID", `port ${fixed} is in use`, EXIT.failed);
+    const { port, release } = fixed === undefined ? await claimPort() : { port: fixed, release: () => {} };
     const env = { ...parts.env, ...target.environment.variables, PORT: String(port), DISTER_INSTANCE: names.id };
-    const tree = await startTree(command, { env, stdin: "ignore", graceMs: stopTimeout });
+    const starting = startTree(command, { env, stdin: "ignore", graceMs: stopTimeout });
+    void starting.then(({ ended }) => ended).then(() => setTimeout(release, CLOSING_MS).unref(), release);
+    const tree = await starting;
     return new InstanceProcess(parts, { ...names, port, tree }, target);
   }
 

@@ -1,6 +1,6 @@
 import { once } from "node:events";
 import { get } from "node:http";
-import { type AddressInfo, connect, createServer } from "node:net";
+import { connect } from "node:net";
 import { sleep } from "@dister/model";
 import { systemClock } from "@dister/types/system";
 
@@ -27,15 +27,6 @@ export async function within<T>(
   const expired = new AbortController();
   const timer = setTimeout(() => expired.abort(), limitMs);
   return await work(AbortSignal.any([...signals, expired.signal])).finally(() => clearTimeout(timer));
-}
-
-/** Returns a port that is free now. */
-export async function freePort(): Promise<number> {
-  const server = createServer().listen(0);
-  await once(server, "listening");
-  const { port } = server.address() as AddressInfo;
-  await once(server.close(), "close");
-  return port;
 }
 
 /** Whether a program listens at a port, and would pass the checks of another one. */

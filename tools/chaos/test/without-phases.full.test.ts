@@ -32,7 +32,8 @@ test("a restore that continues directly after its backup is detected", { timeout
 });
 
 test("a minute of rollouts with faults breaks no promise", { timeout: 600_000 }, async () => {
-  const { output, code } = await runChaos(["--rollouts", "--minutes=1"]);
+  // With this seed, the node that checks all instances dies during a soak.
+  const { output, code } = await runChaos(["--rollouts", "--minutes=1", "--seed=751600917"]);
   expect(code, output).toBe(0);
   expect(output).toMatch(/\d+ x \w+ value for \w+, code (0|10)\b/);
 });

@@ -195,10 +195,11 @@ class Wrapper {
   #isReplaceable(slot: Slot, instances: readonly Instance[]): boolean {
     const { port, startTimeout } = this.#parts.request;
     const { id, target } = slot.current;
-    const state = instances.find((instance) => instance.id === id)?.state;
+    const { state, retained } = instances.find((instance) => instance.id === id) ?? {};
     // An operator has taken it out of use, and its replacement would be in use.
     if (state === "draining" || state === "maintenance") return false;
-    if (port === undefined || target.trial === undefined || state === "critical") return true;
+    // All instances can be critical and still serve, if only the node that checks them has failed.
+    if (port === undefined || target.trial === undefined || (state === "critical" && !retained)) return true;
     // A replacement leaves a gap here, so the instances return from a trial stage by stage.
     const { trial } = target;
     slot.waitingSinceMs ??= systemClock.nowMs();

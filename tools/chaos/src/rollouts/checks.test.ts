@@ -37,6 +37,7 @@ test.each<[string, Partial<Evidence>, string?]>([
   ["two after a plain write", { programs: overlap, stored: store(5, "old", "new") }],
   ["two before a plain write", { programs: overlap, stored: store(30, "old", "new") }, "more than one stage"],
   ["two, of which one was paused", { programs: overlap, outages: [{ member: "a", fromMs: 12, toMs: 14 }] }],
+  ["two, of which one had failed", { programs: overlap, instances: [{ atMs: 8, id: "a.1", type: "failed" }] }],
   ["code 0 without the value", { rollouts: ended(0) }, "is not stored"],
   ["code 11 with the value", { rollouts: ended(11), stored: store(1, "new") }, "value is stored"],
   ["an unknown outcome", { rollouts: [...ended(5), ...ended(null)], stored: store(1, "new") }],

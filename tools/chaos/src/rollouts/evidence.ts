@@ -28,7 +28,8 @@ export interface ProgramEvent {
 export interface InstanceEvent {
   readonly atMs: number;
   readonly id: string;
-  readonly type: "serving" | "ending";
+  /** `failed`: it is critical, and callers do not use it. */
+  readonly type: "serving" | "ending" | "failed";
 }
 
 export interface StoredValue {

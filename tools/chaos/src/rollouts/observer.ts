@@ -69,7 +69,7 @@ export class Observer {
     }
   }
 
-  /** A failed check and the end of a lease do not count: other faults, and a busy machine, cause them too. */
+  /** A failed check and the end of a lease are no gap: other faults, and a busy machine, cause them too. */
   async #watchService(service: string, signal: AbortSignal): Promise<void> {
     let atMs = 0;
     for await (const event of this.#client.watch({ service }, { signal, instances: true })) {
@@ -79,6 +79,7 @@ export class Observer {
       atMs = Math.max(Date.now(), atMs + 1);
       if (state === "draining") this.instances.push({ atMs, id, type: "ending" });
       else if (isInUse(event.instance)) this.instances.push({ atMs, id, type: "serving" });
+      else if (state === "critical") this.instances.push({ atMs, id, type: "failed" });
     }
   }
 }

@@ -1,9 +1,17 @@
 import { once } from "node:events";
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { type ClientOptions, connect, type RolloutOptions, type StandardSchema } from "@dister/client";
+import { text } from "node:stream/consumers";
+import {
+  type ClientOptions,
+  connect,
+  type RolloutOptions,
+  type RolloutProgress,
+  type StandardSchema,
+} from "@dister/client";
 import { configReports, reportsMeta, rolloutKey, trialKey } from "@dister/model";
 import { afterAll, expect, onTestFinished, test, vi } from "vitest";
 import { startTestNode } from "../src/testing/index.ts";
@@ -84,6 +92,31 @@ test.each([
   expect(histories()).toEqual(["old", "old", history]);
   expect(await kv.record(key)).toMatchObject({ version: 1 });
   expect(JSON.stringify([await rollouts.get(service), await services.get(service)])).not.toContain("secret");
+});
+
+test("a soak does not end with the last result of an observer that has died", async () => {
+  const { service, key, histories } = await startService(2);
+  let diedAtMs: number | undefined;
+  const proxy = createServer(async (request, response) => {
+    const { method, url } = request;
+    const sent = method === "GET" ? {} : { body: await text(request), headers: { "content-type": "application/json" } };
+    const reply = await fetch(node.url + url, { method: method!, ...sent });
+    const silence = diedAtMs === undefined ? "" : `"silentMs":${Date.now() - diedAtMs},`;
+    response.writeHead(reply.status, { "content-type": "application/json" });
+    response.end((await reply.text()).replaceAll('"latencyMs":', `${silence}$&`));
+  });
+  await once(proxy.listen(0, "127.0.0.1"), "listening");
+  const client = connect({ urls: `http://127.0.0.1:${(proxy.address() as AddressInfo).port}`, transport: "http" });
+  onTestFinished(() => client.close().then(() => void proxy.close()));
+  const onProgress = ({ rollout }: RolloutProgress) => {
+    if (rollout.phase === "soaking") diedAtMs ??= Date.now();
+  };
+  const rolled = client.rollouts.run(
+    { service, key, value: '"new"' },
+    { soakMs: 1_000, stageTimeoutMs: 3_000, onProgress },
+  );
+  await expect(rolled).rejects.toThrow("it does not pass with the change");
+  expect(histories().filter((history) => history.includes("new"))).toHaveLength(1);
 });
 
 type Started = Awaited<ReturnType<typeof startService>>;

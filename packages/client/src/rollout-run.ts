@@ -9,9 +9,11 @@ import {
   chooseStage,
   evaluate,
   type PlannedChange,
+  passedAfter,
   planRollout,
   type RolloutInstance,
   rolloutInstances,
+  SOAK_STEP_MS,
   unsettled,
 } from "./rollout-stages.ts";
 import { servicesClient } from "./services.ts";
@@ -62,8 +64,6 @@ export interface RolloutRequest extends PlannedChange, Omit<RolloutOptions, keyo
 
 /** Least milliseconds between two reads of the instances. */
 const POLL_MS = 200;
-/** Most milliseconds of a soak that count between two reads, because a longer gap can hide a failure. */
-const SOAK_STEP_MS = 1_000;
 
 /** Ends the stages of a rollout. */
 class Ended extends Error {
@@ -178,9 +178,9 @@ export class RolloutRun {
     await this.#passUntil(() => true);
     if (added.length === 0) return;
     await this.#write({ phase: "soaking" });
-    await this.#passUntil((passedMs) => {
+    await this.#passUntil((passedMs, silentMs) => {
       this.#soakedMs = Math.min(passedMs, soakMs);
-      return passedMs >= soakMs;
+      return passedMs - silentMs >= soakMs;
     });
     if (verify !== undefined) await this.#verify(at, verify);
   }
@@ -189,7 +189,7 @@ export class RolloutRun {
   async #verify(at: number, verify: (stage: VerifiedStage) => unknown): Promise<void> {
     const { platform, tasks } = this.#core;
     await this.#write({ phase: "verifying" });
-    const instances = this.#instances.filter(({ report }) => report?.trial === this.#rollout.id);
+    const instances = this.#changed();
     const { signal, end } = tasks.scope(this.#scope.signal);
     const limitMs = this.#request.stageTimeoutMs;
     const deadlineMs = platform.clock.nowMs() + limitMs;
@@ -206,21 +206,22 @@ export class RolloutRun {
       throw new Ended("failed", { reason: `the verification fails: ${outcome!.error}` });
   }
 
-  /** @param isDone - called whenever all chosen slots pass, with the milliseconds for which they have been seen to. */
-  async #passUntil(isDone: (passedMs: number) => boolean): Promise<void> {
+  /** @param isDone - called whenever all chosen slots pass, with the times of {@link passedAfter}. */
+  async #passUntil(isDone: (passedMs: number, silentMs: number) => boolean): Promise<void> {
     const { clock } = this.#core.platform;
     const { stageTimeoutMs } = this.#request;
     let [passedMs, stalledMs, fewestWaiting] = [0, 0, Number.POSITIVE_INFINITY];
-    let last = { atMs: clock.nowMs(), isPassing: false };
+    let last = { atMs: clock.nowMs(), isPassing: false, silentMs: 0 };
     for (;;) {
       const pauseMs = await this.#read();
       const evaluation = evaluate(this.#instances, this.#rollout.id, this.#chosen);
       if ("failure" in evaluation) throw new Ended("failed", evaluation.failure);
       const { waiting } = evaluation;
-      const now = { atMs: clock.nowMs(), isPassing: waiting.length === 0 };
+      const silentMs = Math.max(0, ...this.#changed().map((instance) => instance.silentMs));
+      const now = { atMs: clock.nowMs(), isPassing: waiting.length === 0, silentMs };
       const elapsedMs = now.atMs - last.atMs;
-      if (now.isPassing && last.isPassing) passedMs += Math.min(elapsedMs, SOAK_STEP_MS);
-      if (now.isPassing && isDone(passedMs)) return;
+      passedMs = passedAfter(passedMs, last, now);
+      if (now.isPassing && isDone(passedMs, silentMs)) return;
       stalledMs = now.isPassing || waiting.length < fewestWaiting ? 0 : stalledMs + elapsedMs;
       if (stalledMs > stageTimeoutMs) {
         const reason = `it does not pass with the change after ${stageTimeoutMs} ms`;
@@ -229,6 +230,10 @@ export class RolloutRun {
       [last, fewestWaiting] = [now, Math.min(fewestWaiting, waiting.length)];
       await sleep(clock, pauseMs, this.#scope.signal);
     }
+  }
+
+  #changed(): RolloutInstance[] {
+    return this.#instances.filter(({ report }) => report?.trial === this.#rollout.id);
   }
 
   async #commit(flags: string | undefined): Promise<void> {

@@ -1,12 +1,20 @@
 import type { ConfigReport } from "@dister/model";
 import { expect, test } from "vitest";
-import { checkedStages, evaluate, planRollout, type RolloutInstance } from "./rollout-stages.ts";
+import type { Instance, InstanceChecks } from "./instances.ts";
+import {
+  checkedStages,
+  evaluate,
+  passedAfter,
+  planRollout,
+  type RolloutInstance,
+  rolloutInstances,
+} from "./rollout-stages.ts";
 
 const TRIAL = 7;
 
 /** The first letter of the slot is its machine. */
 function instance(slot: string, more: Partial<RolloutInstance> = {}, report: Partial<ConfigReport> = {}) {
-  const passing = { state: "passing", health: "passing", detectionMs: 0, isChanging: false } as const;
+  const passing = { state: "passing", health: "passing", silentMs: 0, detectionMs: 0, isChanging: false } as const;
   return { id: slot, address: `${slot[0]}:80`, ...passing, report: { key: "k", slot, ...report }, ...more };
 }
 
@@ -44,4 +52,29 @@ test.each<[string, RolloutInstance[], object]>([
   ["is gone, and a newcomer has its id", [instance("a2", { id: "a" })], FAILS],
 ])("the evaluation of a chosen slot that %s", (_name, instances, expected) => {
   expect(evaluate(instances, TRIAL, new Map([["a", "a"]]))).toMatchObject(expected);
+});
+
+test.each([
+  ["the leader", [["passing"]], { health: "passing", silentMs: 0 }],
+  ["one that reports in time", [["passing", 1_900]], { health: "passing", silentMs: 1_900 }],
+  ["one that has missed a report", [["passing", 3_100]], { health: "unknown" }],
+  ["three, of which one is silent", [["passing", 5_000], ["passing"], ["passing", 900]], { silentMs: 900 }],
+  [
+    "three, of which the silent one decides",
+    [["passing", 5_000], ["critical"], ["passing", 900]],
+    { health: "unknown" },
+  ],
+])("the health of an instance that passes for %s", (_name, reports, expected) => {
+  const observers = reports.map(([state, silentMs]) => ({ state, silentMs }));
+  const results = { id: "a", checks: [{ type: "http", state: "passing", observers }] } as unknown as InstanceChecks;
+  expect(rolloutInstances("k", [{ id: "a", state: "passing" } as Instance], [results])).toMatchObject([expected]);
+});
+
+test.each([
+  ["counts the time between two reads", true, { atMs: 200, isPassing: true }, 5_200],
+  ["counts a second of a longer gap", true, { atMs: 9_000, isPassing: true }, 6_000],
+  ["does not count the time before a slot passes again", false, { atMs: 200, isPassing: true }, 5_000],
+  ["takes back the time that no observer has confirmed", true, { atMs: 200, isPassing: false }, 2_100],
+])("a soak %s", (_name, isPassing, now, expected) => {
+  expect(passedAfter(5_000, { atMs: 0, isPassing, silentMs: 2_900 }, { ...now, silentMs: 0 })).toBe(expected);
 });

@@ -1,7 +1,7 @@
 // The decisions of a rollout, as functions of the instances of its service.
 
 import { type ConfigReport, configReports, type RolloutFailure, trialKey } from "@dister/model";
-import { DisterError, type InstanceState, type LogId, writtenAddress } from "@dister/types";
+import { type CheckResults, DisterError, type InstanceState, type LogId, writtenAddress } from "@dister/types";
 import type { Instance, InstanceChecks } from "./instances.ts";
 import { invalid } from "./settings.ts";
 
@@ -13,6 +13,8 @@ export interface RolloutInstance {
   readonly state: InstanceState;
   /** The latest results of its checks, which `state` can lag behind. `unknown` while one is missing, as after an election. */
   readonly health: "passing" | "unknown" | "critical";
+  /** Milliseconds for which a failure can be missing in `health`, because its observers have not reported since. */
+  readonly silentMs: number;
   /** Of a critical check. */
   readonly output?: string | undefined;
   /** Milliseconds that its checks need to detect a failure. */
@@ -41,11 +43,23 @@ export interface RolloutPlan {
   readonly skipped: readonly RolloutInstance[];
 }
 
+/** One read of the chosen slots. */
+export interface Sighting {
+  readonly atMs: number;
+  readonly isPassing: boolean;
+  /** The longest of the changed instances. */
+  readonly silentMs: number;
+}
+
 /** `waiting`: the chosen slots that do not pass with the trial yet. */
 export type Evaluation = { readonly failure: RolloutFailure } | { readonly waiting: readonly string[] };
 
 const DEFAULT_STAGES = [1, "50%", "100%"] as const;
 const STAGES_MAX = 20;
+/** Milliseconds after which the results of an observer are outdated: it has missed a report. */
+const SILENT_MS_MAX = 3_000;
+/** Most milliseconds of a soak that count between two reads, because a longer gap can hide a failure. */
+export const SOAK_STEP_MS = 1_000;
 
 /** Returns the sizes of stages, of which the last is `100%`. @throws DisterError `DISTER_ERR_INVALID`. */
 export function checkedStages(stages: readonly (number | string)[] = DEFAULT_STAGES): string[] {
@@ -158,11 +172,20 @@ export function evaluate(
     if (refusing) return { failure: { instance: refusing.id, reason: refusing.report!.refused!.reason } };
     const changed = own.find(({ report }) => report!.trial === trial);
     if (changed?.health === "critical") {
-      return { failure: { instance: changed.id, reason: `its check fails: ${changed.output ?? "no output"}` } };
+      return {
+        failure: { instance: changed.id, reason: `its check fails: ${changed.output ?? "no node reports a result"}` },
+      };
     }
     if (changed?.health !== "passing" || changed.state === "unknown" || own.length > 1) waiting.push(slot);
   }
   return { waiting };
+}
+
+/** Returns for how long the chosen slots have been seen to pass after one more read; its `silentMs` of that are unconfirmed. */
+export function passedAfter(passedMs: number, last: Sighting, now: Sighting): number {
+  if (!last.isPassing) return passedMs;
+  if (!now.isPassing) return Math.max(0, passedMs - last.silentMs);
+  return passedMs + Math.min(now.atMs - last.atMs, SOAK_STEP_MS);
 }
 
 function bySlot(instances: readonly RolloutInstance[]): Map<string, RolloutInstance[]> {
@@ -174,15 +197,26 @@ function bySlot(instances: readonly RolloutInstance[]): Map<string, RolloutInsta
   return slots;
 }
 
-function health({ state }: Instance, results?: InstanceChecks): Pick<RolloutInstance, "health" | "output"> {
+function health(
+  { state }: Instance,
+  results?: InstanceChecks,
+): Pick<RolloutInstance, "health" | "output" | "silentMs"> {
   const checks = results?.checks ?? [];
+  const silentMs = Math.max(0, ...checks.map(majoritySilentMs));
   const critical = checks.find((check) => check.state === "critical");
   if (critical !== undefined || state === "critical") {
-    return { health: "critical", output: critical?.observers.find((one) => one.state === "critical")?.output };
+    const output = critical?.observers.find((one) => one.state === "critical")?.output;
+    return { health: "critical", output, silentMs };
   }
   // The reports of a `ttl` check have no observers, and are in the state at once.
   const isKnown = results !== undefined && checks.every((check) => check.state !== "unknown" || check.type === "ttl");
-  return { health: isKnown ? "passing" : "unknown" };
+  return { health: isKnown && silentMs <= SILENT_MS_MAX ? "passing" : "unknown", silentMs };
+}
+
+/** Milliseconds in which a majority of the observers has reported that a check passes. */
+function majoritySilentMs({ observers }: Pick<CheckResults, "observers">): number {
+  const passing = observers.filter(({ state }) => state === "passing" || state === "warning");
+  return passing.map(({ silentMs = 0 }) => silentMs).sort((a, b) => a - b)[Math.floor(observers.length / 2)] ?? 0;
 }
 
 function detectionMs(instance: Instance): number {

@@ -132,6 +132,9 @@ describe("three observers", () => {
     const backend = await Backend.open();
     await register(nodes[0]!, { name: "web", type: "tcp", node: [entry(backend.port)] });
     await everywhere("web", "1");
+    const silences = async () =>
+      (await checks(nodes[0]!, "web")).instances[0]!.observers.map(({ silentMs }) => typeof silentMs).sort();
+    await until(async () => (await silences()).join() === "number,number,undefined", "the silence of two followers");
     await nodes.find((node) => node !== cluster.leader)!.kill();
     await backend.close();
     await everywhere("web", "0");

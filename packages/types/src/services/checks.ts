@@ -13,6 +13,8 @@ export interface ObserverChecks {
   readonly latencyMs: number | null;
   /** Number of checks by this observer since the instance was last redefined. */
   readonly checks: number;
+  /** Milliseconds since its last report, in which the result can have changed; it reports every 2,000. Absent for the leader. */
+  readonly silentMs?: number | undefined;
 }
 
 /** Results of one of the `checks` of an instance. */

@@ -14,7 +14,14 @@ export const InstanceViewSchema = ServiceNodeSchema as z.ZodType as z.ZodType<In
 const name = z.string();
 const checkState = z.enum(["passing", "warning", "critical", "unknown"]);
 const observers = listOf(
-  z.object({ node: name, state: checkState, output: z.string(), checks: count, latencyMs: z.number().nullable() }),
+  z.object({
+    node: name,
+    state: checkState,
+    output: z.string(),
+    checks: count,
+    latencyMs: z.number().nullable(),
+    silentMs: count.optional(),
+  }),
 );
 
 export const ServiceChecksSchema: z.ZodType<ServiceChecks> = z.object({

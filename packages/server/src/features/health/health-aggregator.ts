@@ -106,6 +106,12 @@ export class HealthAggregator {
     return this.#votesOf(known, this.#parts.observersOf(known));
   }
 
+  /** Whole milliseconds since the last report of an observer; undefined for this node. */
+  silentMs(observer: NodeId): number | undefined {
+    const reportedMs = this.#reportedMs.get(observer);
+    return reportedMs === undefined ? undefined : Math.round(this.#parts.clock.nowMs() - reportedMs);
+  }
+
   stop(): void {
     this.#timer.cancel();
     this.#publisher.stop();

@@ -348,7 +348,8 @@ function resultsOf(
   const observers = aggregator.votesOf(check).map(([id, vote]) => {
     const node = agentNames.get(id) ?? id;
     const latencyMs = vote.latencyMs === null ? null : Math.round(vote.latencyMs * 1_000) / 1_000;
-    return { node, state: resultState(vote), output: vote.output, latencyMs, checks: vote.checks };
+    const { output, checks } = vote;
+    return { node, state: resultState(vote), output, latencyMs, checks, silentMs: aggregator.silentMs(id) };
   });
   return {
     id: check.definition.id,

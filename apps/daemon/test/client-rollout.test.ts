@@ -1,6 +1,6 @@
 import { once } from "node:events";
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
-import { createServer } from "node:http";
+import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -97,14 +97,15 @@ test.each([
 test("a soak does not end with the last result of an observer that has died", async () => {
   const { service, key, histories } = await startService(2);
   let diedAtMs: number | undefined;
-  const proxy = createServer(async (request, response) => {
+  async function forward(request: IncomingMessage, response: ServerResponse) {
     const { method, url } = request;
     const sent = method === "GET" ? {} : { body: await text(request), headers: { "content-type": "application/json" } };
     const reply = await fetch(node.url + url, { method: method!, ...sent });
     const silence = diedAtMs === undefined ? "" : `"silentMs":${Date.now() - diedAtMs},`;
     response.writeHead(reply.status, { "content-type": "application/json" });
     response.end((await reply.text()).replaceAll('"latencyMs":', `${silence}$&`));
-  });
+  }
+  const proxy = createServer((request, response) => void forward(request, response).catch(() => response.destroy()));
   await once(proxy.listen(0, "127.0.0.1"), "listening");
   const client = connect({ urls: `http://127.0.0.1:${(proxy.address() as AddressInfo).port}`, transport: "http" });
   onTestFinished(() => client.close().then(() => void proxy.close()));

@@ -11,7 +11,7 @@ test("a port is chosen once while its program starts, and not while another prog
   onTestFinished(() => void listening.close());
   await once(listening, "listening");
   const [one, other] = [await claimPort(PORTS), await claimPort(PORTS)];
-  expect([one.port, other.port].toSorted()).toEqual([28_101, 28_102]);
+  expect(new Set([one.port, other.port])).toEqual(new Set([28_101, 28_102]));
   await expect(claimPort(PORTS)).rejects.toThrow("no port from 28100 to 28102 is free");
 
   one.release();

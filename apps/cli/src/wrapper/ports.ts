@@ -10,7 +10,7 @@ const PORTS = { first: 21_000, count: 3_000 };
 
 export interface ClaimedPort {
   readonly port: number;
-  release(): void;
+  readonly release: () => void;
 }
 
 /**

@@ -11,7 +11,7 @@ const { values } = parseArgs({
   options: {
     minutes: { type: "string", default: "30" },
     /** Puts per second. The other operations are in proportion. */
-    rate: { type: "string", default: "2000" },
+    rate: { type: "string", default: "1000" },
     /** Seconds between two lines. */
     every: { type: "string", default: "60" },
   },

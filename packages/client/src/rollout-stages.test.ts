@@ -1,4 +1,5 @@
 import type { ConfigReport } from "@dister/model";
+import type { CheckStatus } from "@dister/types";
 import { expect, test } from "vitest";
 import type { Instance, InstanceChecks } from "./instances.ts";
 import {
@@ -54,7 +55,7 @@ test.each<[string, RolloutInstance[], object]>([
   expect(evaluate(instances, TRIAL, new Map([["a", "a"]]))).toMatchObject(expected);
 });
 
-test.each([
+test.each<[string, [state: CheckStatus, silentMs?: number][], object]>([
   ["the leader", [["passing"]], { health: "passing", silentMs: 0 }],
   ["one that reports in time", [["passing", 1_900]], { health: "passing", silentMs: 1_900 }],
   ["one that has missed a report", [["passing", 3_100]], { health: "unknown" }],
@@ -65,8 +66,10 @@ test.each([
     { health: "unknown" },
   ],
 ])("the health of an instance that passes for %s", (_name, reports, expected) => {
-  const observers = reports.map(([state, silentMs]) => ({ state, silentMs }));
-  const results = { id: "a", checks: [{ type: "http", state: "passing", observers }] } as unknown as InstanceChecks;
+  const observer = { node: "n", output: "", latencyMs: null, checks: 1 };
+  const observers = reports.map(([state, silentMs]) => ({ ...observer, state, silentMs }));
+  const checks = [{ id: "1", type: "http", state: "passing", observers }] as const;
+  const results: InstanceChecks = { id: "a", state: "passing", status: 1, retained: false, observers: [], checks };
   expect(rolloutInstances("k", [{ id: "a", state: "passing" } as Instance], [results])).toMatchObject([expected]);
 });
 

@@ -15,7 +15,7 @@ export interface ClaimedPort {
 
 /**
  * Finds a free TCP port, which no `dister run` of this machine chooses again until it is released or this process ends.
- * @throws CommandError if there is none.
+ * @throws CommandError if all ports are taken.
  */
 export async function claimPort({ first, count } = PORTS): Promise<ClaimedPort> {
   const offset = randomInt(count);

@@ -73,7 +73,7 @@ function isExcused({ outages, stored, instances }: Evidence, { last, fromMs, toM
   const own = outages.filter(({ member }) => member === last.member);
   if (own.some((outage) => outage.fromMs < toMs && fromMs < outage.toMs)) return true;
   if (last.service === "free") return last.setting!.HARM !== undefined;
-  // Callers had no use of it before.
+  // Callers had already stopped using it.
   if (instances.findLast(({ id, type }) => id === last.id && type !== "ending")?.type === "failed") return true;
   // A value that is stored without having been on trial at a fixed port stops it at once.
   const names = stored.filter(({ key, atMs }) => key === last.key && atMs <= fromMs).map(({ name }) => name);

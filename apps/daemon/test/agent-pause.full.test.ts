@@ -15,8 +15,7 @@ test("a leader that was paused for longer than the lease of an agent does not en
   const before = await leases();
   expect(before).toHaveLength(1);
 
-  // The pause is the fault itself. The leader begins to watch for one a moment after the agent has joined.
-  await setTimeout(1_000);
+  // The pause is the fault itself.
   const { pid } = cluster.slots[0]!.daemon!;
   process.kill(pid, "SIGSTOP");
   await setTimeout(LEASE_MS + 1_000);

@@ -63,6 +63,16 @@ describe("the manual clock", () => {
     expect(clock.pending).toBe(0);
   });
 
+  it("a timer that becomes due during a pause fires after it", () => {
+    const clock = new ManualClock();
+    const fired: number[] = [];
+    clock.setTimer(10, () => fired.push(clock.nowMs()));
+    clock.pause(30);
+    expect(fired).toEqual([]);
+    clock.advance(0);
+    expect(fired).toEqual([30]);
+  });
+
   it("jumpWall changes only the wall clock", () => {
     const clock = new ManualClock();
     let fired = false;

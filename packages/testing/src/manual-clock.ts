@@ -45,6 +45,11 @@ export class ManualClock implements Clock {
     this.#now = end;
   }
 
+  /** Advances the time as for a process that is paused: the timers that become due fire late, with the next `advance`. */
+  pause(byMs: number): void {
+    this.#now += byMs;
+  }
+
   /** Like `advance`, in steps; promises settle after each step. */
   async pass(byMs: number, stepMs = 10): Promise<void> {
     for (let passedMs = 0; passedMs < byMs; passedMs += stepMs) {

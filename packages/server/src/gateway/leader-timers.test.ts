@@ -87,6 +87,20 @@ describe.each(Object.entries(TIMERS))("%s", (_name, start) => {
   });
 });
 
+describe.each(Object.entries(TIMERS).filter(([name]) => /ttl|lease/i.test(name)))("%s", (_name, start) => {
+  // In the last case, it is the first timer that fires after the pause.
+  test.each([0, TIMER_MS / 2, TIMER_MS - 100])("stands still in a pause of the leader after %d ms", async (afterMs) => {
+    const bench = await LeaderBench.open();
+    const isOver = await start(bench);
+    await bench.pass(afterMs);
+    bench.clock.pause(3 * TIMER_MS);
+    await bench.pass(TIMER_MS - afterMs - 50);
+    expect(isOver()).toBe(false);
+    await bench.pass(500);
+    expect(isOver()).toBe(true);
+  });
+});
+
 test("only the first renewals and reports at a leader are in the log, and they share entries", async () => {
   const bench = await LeaderBench.open();
   const ids = [await addLease(bench), await addLease(bench)];

@@ -290,7 +290,7 @@ export class MemberNode {
     );
     const leases = new LeaseKeeper({ raft, state, gateway, peers, clock, logger });
     self.setRaftRole(() => this.#member.status?.raftRole ?? RAFT_ROLE.follower);
-    const agents = new AgentWatch({ raft, state, agents: this.#api.agents.registry, leases, gateway, clock, logger });
+    const agents = new AgentWatch({ raft, state, agents: this.#api.agents.registry, gateway, clock, logger });
     const tasks = [membership, health, comparison, leases, agents];
     const settled = gateway.readBarrier(raft.staleMs).catch(() => undefined);
     this.#member.enter({ raft, membership, isUp, gateway, health, leases, settled, tasks });

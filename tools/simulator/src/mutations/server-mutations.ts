@@ -66,7 +66,7 @@ export const LEASE_MUTATIONS: readonly Mutation[] = [
     name: "renewal-not-recorded",
     bug: "a renewal does not extend the lease",
     file: `${SERVER}/features/leases/lease-keeper.ts`,
-    find: "clock.nowMs() + ttlMs",
+    find: "this.#clock.nowMs() + ttlMs",
     replace: "0",
     seedsMax: 20,
     detectedBy: ["18-lease-expiry"],

@@ -3,14 +3,10 @@ import type { CoreStatus } from "@dister/raft";
 import { AGENT_CHECK, type ChangeEvent, type Clock, type Logger, type StatusChange, type Timer } from "@dister/types";
 import type { LeaderGateway } from "../../gateway/leader-timers.ts";
 import { WRITE_INSTANCES } from "../health/status-publisher.ts";
-import type { LeaseKeeper } from "../leases/lease-keeper.ts";
 import { type AgentRegistry, type AgentState, agentsIn } from "./agent-registry.ts";
 
 /** Time in which changes are batched, and after which a failed write is repeated, in milliseconds. */
 const COALESCE_MS = 20;
-/** The leader notes the time this often. If it is late by much more, it was paused. */
-const TICK_MS = 500;
-const PAUSED_MS = 2_000;
 const CAUGHT_UP_MS = 1_000;
 
 interface AgentWatchParts {
@@ -18,7 +14,6 @@ interface AgentWatchParts {
   readonly state: Pick<AgentState, "service" | "services" | "onChange">;
   readonly agents: AgentRegistry;
   readonly gateway: Pick<LeaderGateway, "writeAsLeader" | "caughtUp">;
-  readonly leases: Pick<LeaseKeeper, "renewAsLeader">;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -32,7 +27,6 @@ export class AgentWatch {
   #term = 0;
   #hasEndedLease = false;
   #timer: Timer | null = null;
-  #tick: Timer | null = null;
   #stopListening: (() => void) | null = null;
 
   constructor(parts: AgentWatchParts) {
@@ -49,7 +43,6 @@ export class AgentWatch {
     this.#stopListening = null;
     this.#term = 0;
     this.#timer?.cancel();
-    this.#tick?.cancel();
   }
 
   statusChanged(): void {
@@ -81,7 +74,6 @@ export class AgentWatch {
     const { gateway, logger } = this.#parts;
     try {
       await gateway.caughtUp(CAUGHT_UP_MS);
-      this.#watchForPause();
       const changes = this.#term === 0 ? [] : this.#dueChanges();
       if (changes.length > 0) await gateway.writeAsLeader({ type: "serviceStatus", changes });
     } catch (error) {
@@ -89,23 +81,6 @@ export class AgentWatch {
     }
     this.#timer = null;
     this.#plan();
-  }
-
-  /**
-   * No agent can renew its lease while the leader is paused, and one that keeps its term would end them all. This timer is due
-   * before theirs, and gives them their time again, as a new leader does.
-   */
-  #watchForPause(): void {
-    const { agents, leases, clock } = this.#parts;
-    if (this.#tick !== null || this.#term === 0 || agents.nodes().length === 0) return;
-    const startMs = clock.nowMs();
-    this.#tick = clock.setTimer(TICK_MS, () => {
-      this.#tick = null;
-      const paused = clock.nowMs() - startMs > PAUSED_MS ? agents.nodes() : [];
-      for (const { id } of paused.flatMap((node) => agents.leaseOf(node) ?? []))
-        leases.renewAsLeader([id]).catch(() => undefined);
-      this.#watchForPause();
-    });
   }
 
   /** The changes of one write. An agent remains open until the state has all of its changes. */

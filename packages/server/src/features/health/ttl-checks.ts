@@ -8,6 +8,7 @@ import {
   type Timer,
 } from "@dister/types";
 import { BatchedWrites, type LeaderTerm, startTimers, timeLeftMs } from "../../gateway/leader-timers.ts";
+import { UnpausedClock } from "../../gateway/unpaused-clock.ts";
 import type { Instances, KnownCheck } from "./instances.ts";
 import { type Decision, logChange, statusChange, WRITE_INSTANCES } from "./status-publisher.ts";
 
@@ -35,6 +36,7 @@ interface Countdown {
  */
 export class TtlChecks {
   readonly #parts: TtlChecksParts;
+  readonly #clock: UnpausedClock;
   readonly #writes: BatchedWrites<StatusChange>;
   readonly #countdowns = new Map<string, Countdown>();
   /** Keys of the running countdowns whose deadlines are in the state. */
@@ -43,6 +45,7 @@ export class TtlChecks {
 
   constructor(parts: TtlChecksParts) {
     this.#parts = parts;
+    this.#clock = new UnpausedClock(parts.clock);
     const changesMax = WRITE_INSTANCES * LIMITS.instanceChecksMax;
     this.#writes = new BatchedWrites(parts, changesMax, (changes) => ({ type: "serviceStatus", changes }));
     void this.#start();
@@ -116,7 +119,7 @@ export class TtlChecks {
   }
 
   #expireIn(key: string, ms: number): Timer {
-    return this.#parts.clock.setTimer(Math.max(0, ms), () => void this.#expire(key));
+    return this.#clock.setTimer(Math.max(0, ms), () => void this.#expire(key));
   }
 
   async #expire(key: string): Promise<void> {

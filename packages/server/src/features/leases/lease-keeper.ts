@@ -12,6 +12,7 @@ import {
 } from "@dister/types";
 import { BatchedWrites, type LeaderGateway, startTimers, timeLeftMs } from "../../gateway/leader-timers.ts";
 import { atAnyLeader, type LeaderCaller } from "../../gateway/retry.ts";
+import { UnpausedClock } from "../../gateway/unpaused-clock.ts";
 
 /** Shortest time between two searches for expired leases, which limits their cost. */
 const SEARCH_MS = 100;
@@ -36,10 +37,12 @@ export interface LeaseKeeperParts extends LeaderCaller {
 /**
  * Ends leases that are not renewed in time or have lost their member or an instance, and the delays of locks. Only the leader
  * does this. Only the first renewal of a lease at each leader is in the log, see `gateway/leader-timers.ts`. So a lease ends at
- * the earliest one TTL after its last renewal, and at the latest after about two, however often the leader changes.
+ * the earliest one TTL after its last renewal, and at the latest after about two, however often the leader changes. A pause
+ * of the leader does not count.
  */
 export class LeaseKeeper {
   readonly #parts: LeaseKeeperParts;
+  readonly #clock: UnpausedClock;
   /** The term in which this node is the leader; 0 while it is not. */
   #term = 0;
   /** Time at which each lease expires; null until the timers of the term have started. */
@@ -59,6 +62,7 @@ export class LeaseKeeper {
 
   constructor(parts: LeaseKeeperParts) {
     this.#parts = parts;
+    this.#clock = new UnpausedClock(parts.clock);
   }
 
   start(): void {
@@ -104,7 +108,7 @@ export class LeaseKeeper {
 
   /** Handles `lease.renew`, after its read barrier. */
   async renewAsLeader(ids: readonly LeaseId[]): Promise<readonly Lease[]> {
-    const { state, clock } = this.#parts;
+    const { state } = this.#parts;
     const expiresMs = this.#started();
     const leases = ids.map((id) => {
       const lease = state.lease(id);
@@ -112,7 +116,8 @@ export class LeaseKeeper {
         throw new DisterError("DISTER_ERR_LEASE_NOT_FOUND", { id });
       return lease;
     });
-    for (const { id, ttlMs } of leases) expiresMs.set(id, Math.max(expiresMs.get(id) ?? 0, clock.nowMs() + ttlMs));
+    for (const { id, ttlMs } of leases)
+      expiresMs.set(id, Math.max(expiresMs.get(id) ?? 0, this.#clock.nowMs() + ttlMs));
     // The next leader would end these at their old deadlines.
     const logged = leases.filter(({ endsAtMs }) => endsAtMs !== undefined);
     await Promise.all(logged.map(({ id }) => this.#renewals!.write(id)));
@@ -121,7 +126,7 @@ export class LeaseKeeper {
 
   /** Handles `lease.left`. @param only - null: all leases. */
   leftAsLeader(only: LeaseId | null): [id: LeaseId, leftMs: number | null][] {
-    const [expiresMs, nowMs] = [this.#started(), this.#parts.clock.nowMs()];
+    const [expiresMs, nowMs] = [this.#started(), this.#clock.nowMs()];
     const ids = only === null ? [...expiresMs.keys()] : [only].filter((id) => expiresMs.has(id));
     return ids.map((id) => {
       const leftMs = Math.max(0, Math.floor(expiresMs.get(id)! - nowMs));
@@ -173,7 +178,7 @@ export class LeaseKeeper {
     if (lease.instances !== undefined) this.#dependent.set(lease.id, lease);
     for (const key of instanceKeys(lease))
       this.#ofInstance.set(key, (this.#ofInstance.get(key) ?? new Set()).add(lease.id));
-    this.#expire(lease.id, lease.ttlMs === 0 ? Number.POSITIVE_INFINITY : this.#parts.clock.nowMs() + leftMs);
+    this.#expire(lease.id, lease.ttlMs === 0 ? Number.POSITIVE_INFINITY : this.#clock.nowMs() + leftMs);
     if (lease.isInherited && lease.ttlMs === 0) this.#expire(lease.id, OVER);
     this.#endIfOrphaned(lease);
   }
@@ -203,26 +208,24 @@ export class LeaseKeeper {
     if (delayedUntilMs === 0) this.#delays.delete(name);
     else {
       this.#delays.set(name, delayedUntilMs);
-      this.#schedule(this.#parts.clock.nowMs() + delayedUntilMs - this.#parts.gateway.logClock.nowMs());
+      this.#schedule(this.#clock.nowMs() + delayedUntilMs - this.#parts.gateway.logClock.nowMs());
       this.#scheduleLogging();
     }
   }
 
   #scheduleLogging(): void {
-    const { clock, gateway } = this.#parts;
-    this.#schedule(clock.nowMs() + gateway.logClock.untilLoggingMs());
+    this.#schedule(this.#clock.nowMs() + this.#parts.gateway.logClock.untilLoggingMs());
   }
 
   #schedule(dueMs: number): void {
     if (dueMs >= this.#dueMs || this.#expiresMs === null) return;
-    const { clock } = this.#parts;
     this.#timer?.cancel();
     this.#dueMs = dueMs;
-    this.#timer = clock.setTimer(Math.max(SEARCH_MS, dueMs - clock.nowMs()), () => void this.#endDue());
+    this.#timer = this.#clock.setTimer(Math.max(SEARCH_MS, dueMs - this.#clock.nowMs()), () => void this.#endDue());
   }
 
   async #endDue(): Promise<void> {
-    const { clock, gateway, logger } = this.#parts;
+    const { gateway, logger } = this.#parts;
     if (this.#ledTerm() !== this.#term) return;
     this.#timer?.cancel();
     this.#dueMs = Number.POSITIVE_INFINITY;
@@ -243,7 +246,7 @@ export class LeaseKeeper {
       this.#scheduleLogging();
     } catch (error) {
       logger.debug("expired leases not ended yet", { count: leases.length, error });
-      this.#schedule(clock.nowMs() + SEARCH_MS);
+      this.#schedule(this.#clock.nowMs() + SEARCH_MS);
     } finally {
       for (const id of leases) this.#ending.delete(id);
     }
@@ -251,8 +254,8 @@ export class LeaseKeeper {
 
   /** Returns the expired leases for one entry, and schedules the search for the others. */
   #findExpired(): LeaseId[] {
-    const { clock, state } = this.#parts;
-    const nowMs = clock.nowMs();
+    const { state } = this.#parts;
+    const nowMs = this.#clock.nowMs();
     const leases: LeaseId[] = [];
     let nextMs = Number.POSITIVE_INFINITY;
     let [keys, instances] = [0, 0];
@@ -271,8 +274,7 @@ export class LeaseKeeper {
 
   /** Returns whether the delay of a lock is over, and schedules the search for the others. */
   #findDelayOver(): boolean {
-    const { clock, gateway } = this.#parts;
-    const [nowMs, logTimeMs] = [clock.nowMs(), gateway.logClock.nowMs()];
+    const [nowMs, logTimeMs] = [this.#clock.nowMs(), this.#parts.gateway.logClock.nowMs()];
     let isOver = false;
     for (const untilMs of this.#delays.values()) {
       if (untilMs <= logTimeMs) isOver = true;

@@ -1,0 +1,64 @@
+import { type Clock, type Timer, untilTick } from "@dister/types";
+
+const TICK_MS = 250;
+/** A gap of this length between two readings of the clock is a pause. */
+const PAUSE_MS = 1_000;
+
+/**
+ * The clock of TTLs, which stands still while this process is paused. Nobody can renew anything at a paused leader, and one that
+ * keeps its term, such as a sole server, would end everything when it continues. Each reading detects a pause itself, so the order
+ * of overdue timers does not matter. It is never ahead of real time, and keeps up with it only while one of its timers is pending.
+ */
+export class UnpausedClock implements Pick<Clock, "nowMs" | "setTimer"> {
+  readonly #clock: Clock;
+  readonly #pending = new Set<Timer>();
+  #tick: Timer | undefined;
+  #readMs: number;
+  /** Sum of all pauses. */
+  #pausedMs = 0;
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+    this.#readMs = clock.nowMs();
+  }
+
+  nowMs(): number {
+    const realMs = this.#clock.nowMs();
+    if (realMs - this.#readMs >= PAUSE_MS) this.#pausedMs += realMs - this.#readMs;
+    this.#readMs = realMs;
+    return realMs - this.#pausedMs;
+  }
+
+  setTimer(delayMs: number, fire: () => void): Timer {
+    const dueMs = this.nowMs() + delayMs;
+    const wait = (ms: number): Timer => {
+      const pausedMs = this.#pausedMs;
+      return this.#clock.setTimer(ms, () => {
+        const leftMs = dueMs - this.nowMs();
+        if (this.#pausedMs > pausedMs && leftMs > 0) real = wait(leftMs);
+        else {
+          timer.cancel();
+          fire();
+        }
+      });
+    };
+    let real = wait(delayMs);
+    const timer = {
+      cancel: (): void => {
+        real.cancel();
+        this.#pending.delete(timer);
+        if (this.#pending.size === 0) this.#tick?.cancel();
+      },
+    };
+    if (this.#pending.size === 0) this.#keepReading();
+    this.#pending.add(timer);
+    return timer;
+  }
+
+  #keepReading(): void {
+    this.#tick = this.#clock.setTimer(untilTick(this.#clock, TICK_MS), () => {
+      this.nowMs();
+      this.#keepReading();
+    });
+  }
+}

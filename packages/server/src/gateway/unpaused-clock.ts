@@ -5,7 +5,7 @@ const TICK_MS = 250;
 const PAUSE_MS = 1_000;
 
 /**
- * The clock of TTLs, which stands still while this process is paused. Nobody can renew anything at a paused leader, and one that
+ * The clock of TTLs, which stands still while this process is paused. No renewal reaches a paused leader, and one that
  * keeps its term, such as a sole server, would end everything when it continues. Each reading detects a pause itself, so the order
  * of overdue timers does not matter. It is never ahead of real time, and keeps up with it only while one of its timers is pending.
  */

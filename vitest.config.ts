@@ -52,6 +52,8 @@ export default defineConfig({
         exclude: ["**/node_modules/**"],
         include: ["{apps,packages,tools}/*/test/**/*.full.test.ts", "examples/*.full.test.ts"],
         ...{ maxWorkers: 3, sequence: { groupOrder: 2 } },
+        // Some compute or sync for minutes while two others compete for the machine.
+        testTimeout: 400_000,
       }),
     ],
     // Modules in the older format are imported as Node.js does.

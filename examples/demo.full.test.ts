@@ -3,9 +3,7 @@ import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { expect, test } from "vitest";
 
-test("the demo has no failed request during its good change, and undoes its bad one", {
-  timeout: 300_000,
-}, async () => {
+test("the demo has no failed request during its good change, and undoes its bad one", async () => {
   const demo = fileURLToPath(new URL("demo/demo.mjs", import.meta.url));
   const env = { ...process.env, NO_COLOR: "1" };
   const { stdout } = await promisify(execFile)(process.execPath, [demo], { env });

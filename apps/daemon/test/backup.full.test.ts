@@ -55,7 +55,7 @@ async function allVote(i: number, count: number): Promise<void> {
   );
 }
 
-describe("a backup of three nodes", { timeout: 120_000 }, () => {
+describe("a backup of three nodes", () => {
   it("is restored on one node, and two empty nodes join the new cluster", async () => {
     cluster = await DaemonCluster.start(3);
     for (let i = 0; i < 30; i++) await api(cluster.url(i % 3), "POST", "/kv", { [`key${i}`]: `value${i}` });
@@ -161,7 +161,7 @@ describe("a backup of three nodes", { timeout: 120_000 }, () => {
   });
 });
 
-describe("the only survivor of three nodes", { timeout: 120_000 }, () => {
+describe("the only survivor of three nodes", () => {
   it("is recovered with all its data; an old member is rejected until its reset", async () => {
     cluster = await DaemonCluster.start(3);
     for (let i = 0; i < 30; i++) await api(cluster.url(i % 3), "POST", "/kv", { [`key${i}`]: `value${i}` });

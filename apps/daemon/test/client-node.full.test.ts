@@ -19,7 +19,7 @@ async function localRead(i: number, key: string, value: string): Promise<void> {
   await until(async () => (await get(i, `/kv?k=${key}&consistency=local`)).data === value);
 }
 
-describe("a client node of three servers", { timeout: 120_000 }, () => {
+describe("a client node of three servers", () => {
   it("continues while servers are killed one by one, and returns stale services without a server", async () => {
     const own = "--ClientSecret=what client nodes have";
     const servers = ["--Secret=what servers have", own];

@@ -21,7 +21,7 @@ const CASES = [
   names,
 ];
 
-test.skipIf(!HAS_CONSUL)("dister differs from Consul only as listed", { timeout: 300_000 }, async () => {
+test.skipIf(!HAS_CONSUL)("dister differs from Consul only as listed", async () => {
   const [web, consul, dister] = [await startWeb(), await startConsul(), await startDister()];
   const [expected, actual] = await Promise.all([record(consul, web), record(dister, web)]);
   const found = differencesOf(expected, actual);

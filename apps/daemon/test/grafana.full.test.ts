@@ -29,7 +29,6 @@ function configuration(urls: readonly string[]): string {
 
 it.skipIf(PROMETHEUS === undefined)(
   "every query of the Grafana dashboard has a number in a Prometheus that scrapes a cluster",
-  { timeout: 180_000 },
   async () => {
     const backups = mkdtempSync(join(tmpdir(), "dister-grafana-"));
     onTestFinished(() => rmSync(backups, { recursive: true }));

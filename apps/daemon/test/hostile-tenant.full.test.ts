@@ -46,8 +46,7 @@ test("every limit has an attack, or names a test that exists", () => {
   }
 });
 
-// The longest attacks take a minute on two busy cores.
-describe("a second team is not disturbed by an attack on", { timeout: 400_000 }, () => {
+describe("a second team is not disturbed by an attack on", () => {
   let cluster: AttackedCluster;
   let term: number;
   let heapsMiB: number[];

@@ -85,9 +85,7 @@ async function replace({ cluster, ready }: Setup, command: "restore" | "recover"
   await ready();
 }
 
-test("no number goes back in a recovery and in restores of several backups, in any order", {
-  timeout: 120_000,
-}, async () => {
+test("no number goes back in a recovery and in restores of several backups, in any order", async () => {
   const setup = await start(2);
   await changeAll(setup, 1);
   const older = await save(setup, "older");

@@ -212,7 +212,7 @@ describe("a restore", { timeout: 600_000 }, () => {
   });
 });
 
-describe("a reset", { timeout: 120_000 }, () => {
+describe("a reset", () => {
   it("that crashes at any step leaves the old node or none, and can be repeated", async () => {
     const from = await backup();
     await restore(intact(), { from, config, otherGroup: false });
@@ -296,7 +296,7 @@ async function survivor(poison = false): Promise<{ id: string; cluster: string; 
 
 const yes = { acceptDamage: false, confirm: async (): Promise<void> => {} };
 
-describe("a recovery", { timeout: 120_000 }, () => {
+describe("a recovery", () => {
   it("retains state and log, reports the removed members, and leads a new cluster", async () => {
     const { id, cluster } = await survivor();
     let found: RecoverFound | undefined;

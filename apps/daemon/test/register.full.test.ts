@@ -16,7 +16,7 @@ let operator: Client;
 beforeAll(async () => {
   cluster = await startTestCluster(1);
   operator = cluster.client;
-}, 60_000);
+});
 afterAll(() => cluster.stop());
 
 /** The client of another process. */
@@ -123,7 +123,7 @@ describe("the start of a registration", () => {
     const registration = await client.register("shop", { port: 1 });
     expect(await registration.drain(AT_ONCE)).toEqual({ acknowledged: 0, pending: [] });
     expect((await admin.services.get("shop"))?.instances).toMatchObject([{ state: "draining" }]);
-  }, 60_000);
+  });
 
   test("resolves if the node is silent", async () => {
     const silent = createTcpServer((socket) => socket.on("error", () => undefined).resume()).listen(0, "127.29.2.3");
@@ -148,7 +148,7 @@ describe("the start of a registration", () => {
     const { instances } = (await client.services.get("late", { consistency: "linearizable" }))!;
     const states = Object.fromEntries(instances.map(({ host, state }) => [host, state]));
     expect(states).toEqual({ "127.0.0.1": "passing", [ADDRESS.host]: "draining" });
-  }, 90_000);
+  });
 });
 
 describe("a registration", () => {

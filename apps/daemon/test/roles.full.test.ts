@@ -18,7 +18,7 @@ async function restart(i: number, role: "server" | "monitor"): Promise<void> {
   await cluster.ready([i]);
 }
 
-describe("a change of the role with a restart", { timeout: 120_000 }, () => {
+describe("a change of the role with a restart", () => {
   it("removes the vote of a monitor and restores it for a server, also for the leader", async () => {
     cluster = await DaemonCluster.start(3);
     const node = await cluster.leader();

@@ -10,9 +10,7 @@ async function term(node: number): Promise<number> {
   return (data as { raft: { term: number } }).raft.term;
 }
 
-it("a rolling restart under load, starting with the leader, loses no write and changes the leader at most twice", {
-  timeout: 120_000,
-}, async () => {
+it("a rolling restart under load, starting with the leader, loses no write and changes the leader at most twice", async () => {
   // A slow machine must not cause an election.
   cluster = await DaemonCluster.start(3, ["--TimeoutMs=10000"]);
   const load = new WriteLoad(cluster);

@@ -77,7 +77,7 @@ async function expectRefused(node: number, step: Step, reason: string): Promise<
   await cluster.kill(node);
 }
 
-it("rolling restarts under load enable a secret, change it, and enable TLS", { timeout: 400_000 }, async () => {
+it("rolling restarts under load enable a secret, change it, and enable TLS", async () => {
   cluster = await DaemonCluster.start(3);
   await cluster.add({ Role: "client" });
   for (const { name } of cluster.slots) {

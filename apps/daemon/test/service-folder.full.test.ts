@@ -42,7 +42,6 @@ const SCRIPT = { args: ["/bin/sh", "-c", "true"], interval: "1s" };
 
 test.each(["client", "monitor"] as const)(
   "the agent of a %s follows its service files with its token, and runs only their scripts",
-  { timeout: 180_000 },
   async (role) => {
     const { cluster, slot, folder, write, call, daemon, instances, untilStates, untilLogged } = await start(role, {
       "a.json": { service: { name: "web", id: "a", check: SCRIPT } },
@@ -73,7 +72,7 @@ test.each(["client", "monitor"] as const)(
   },
 );
 
-test("an agent registers its service files again after a restore", { timeout: 180_000 }, async () => {
+test("an agent registers its service files again after a restore", async () => {
   const cluster = await DaemonCluster.start(1);
   onTestFinished(() => cluster.close());
   const [folder, backup] = [join(cluster.folder, "services"), join(cluster.folder, "empty.backup")];

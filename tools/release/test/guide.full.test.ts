@@ -44,7 +44,7 @@ it("the line of the guide for installing, which the image also runs, installs bo
   const printed = ["dister", "disterd"].map((program) => run(join(prefix, "bin", program), ["--version"], work));
   expect(await Promise.all(printed)).toEqual([`${version}\n`, `disterd ${version}\n`]);
   expect(text("CHANGELOG.md")).toContain(`\n## ${version}\n`);
-}, 300_000);
+});
 
 it("the guide for applications has only blocks that are run here", () => {
   expect(files).toEqual(["orders.mjs", "shop.mjs", "report.mjs", "shop.test.js", "failover.test.mts"]);

@@ -6,7 +6,7 @@ import { outageSummary, sweep } from "../src/sweep.ts";
 /** Half of the coverage goals must be reached this often. `pnpm sim` also requires the rare ones. */
 const FREQUENT_COUNT = 20;
 
-test("300 runs of clusters of 1 to 7 voters violate no invariant", { timeout: 240_000 }, async () => {
+test("300 runs of clusters of 1 to 7 voters violate no invariant", async () => {
   const total = await sweep({ from: 1, seeds: 300, jobs: 2 });
   expect(total.violations).toEqual([]);
   expect(total.seeds).toBe(300);

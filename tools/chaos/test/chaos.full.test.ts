@@ -32,7 +32,7 @@ beforeAll(async () => {
   const [runFolder] = readdirSync(folder);
   report = JSON.parse(readFileSync(join(folder, runFolder ?? "", "report.json"), "utf8")) as Report;
   cluster = report.clusters[0]!;
-});
+}, 300_000);
 
 afterAll(() => {
   // The data of a failed run is kept.

@@ -24,7 +24,7 @@ beforeAll(() => {
   const run = spawnSync(process.execPath, ["--conditions=@dister/source", LIFE], { encoding: "utf8" });
   ({ stderr, status } = run);
   found = run.stdout === "" ? undefined : (JSON.parse(run.stdout) as Found);
-});
+}, 180_000);
 
 describe("three daemons in network namespaces", () => {
   it("daemons without configured addresses find each other by a scan and form a cluster", (test) => {

@@ -45,26 +45,40 @@ const STORE_FOLDERS = {
   owners: ["codec", "core", "keys", "services", "leases", "requests"],
   backup: ["codec", "core", "snapshot", "keys", "services", "tables\\.ts", "state\\.ts", "state-version\\.ts"],
 };
-// The folders of types and of the server, lowest first: each imports only those before it.
-const TYPES_FOLDERS = [
-  ...["base", "schema", "cluster", "contracts", "system", "config"],
-  ...["access", "keys", "services", "leases", "watches", "admin", "state", "api", "schemas"],
-];
-const SERVER_FOLDERS = [
-  ...["metrics", "peers", "cluster/identity", "cluster/discovery", "cluster/founding", "cluster/membership"],
-  ...["cluster/member-state\\.ts", "gateway", "dispatch", "transport"],
-  ...["watches", "client-nodes", "keys", "leases", "services", "health", "agents", "owners", "tokens", "admin"].map(
-    (name) => `features/${name}`,
-  ),
-  ...["client-node", "node"],
-];
+// The folders of the other packages, lowest first: each imports only those before it, and never the files in the root of `src`.
+const LAYERS = {
+  "packages/types": [
+    ...["base", "schema", "cluster", "contracts", "system", "config"],
+    ...["access", "keys", "services", "leases", "watches", "admin", "state", "api", "schemas"],
+  ],
+  "packages/model": ["basics", "access", "keys", "watches", "services"],
+  "packages/log": ["format", "file-system", "files", "checks", "recovery", "store", "dump"],
+  "packages/consul": ["base", "definitions", "calls", "filter", "kv", "services"],
+  "packages/client": [
+    ...["connection", "kv", "services/instances\\.ts", "watches"],
+    ...["coordination", "services", "config", "rollout", "admin"],
+  ],
+  "packages/server": [
+    ...["metrics", "peers", "cluster/identity", "cluster/discovery", "cluster/founding", "cluster/membership"],
+    ...["cluster/member-state\\.ts", "gateway", "dispatch", "transport"],
+    ...["watches", "client-nodes", "keys", "leases", "services", "health", "agents", "owners", "tokens", "admin"].map(
+      (name) => `features/${name}`,
+    ),
+    ...["client-node", "node"],
+  ],
+  "apps/daemon": ["version\\.ts", "machine", "logging", "config", "offline", "node", "testing"],
+  "apps/cli": [
+    ...["version\\.ts", "terminal", "session", "files", "processes", "up", "kv", "wrapper", "rollout", "service"],
+    ...["lock", "watch", "backup", "access", "cluster", "cert", "setup", "migrate"],
+  ],
+};
 const layers = (names) => Object.fromEntries(names.map((name, at) => [name, names.slice(0, at)]));
-const folderRules = (name, folders) =>
+const folderRules = (root, folders) =>
   Object.entries(folders).map(([folder, allowed]) => ({
-    name: `${name}-${folder}`,
+    name: `${root}/src/${folder}`,
     severity: "error",
-    from: { path: `^packages/${name}/src/${folder}(/|$)`, pathNot: "\\.test\\.ts$" },
-    to: { path: `^packages/${name}/src/`, pathNot: `^packages/${name}/src/(${[folder, ...allowed].join("|")})(/|$)` },
+    from: { path: `^${root}/src/${folder}(/|$)`, pathNot: "\\.test\\.ts$" },
+    to: { path: `^${root}/src/`, pathNot: `^${root}/src/(${[folder, ...allowed].join("|")})(/|$)` },
   }));
 
 export default {
@@ -73,9 +87,8 @@ export default {
     { name: "no-unresolvable", severity: "error", from: {}, to: { couldNotResolve: true } },
     ...Object.entries(MAY).map(([name, allowed]) => rule(`packages-${name}`, `^packages/${name}/`, allowed)),
     ...Object.entries(APPS).map(([name, allowed]) => rule(`apps-${name}`, `^apps/${name}/`, allowed)),
-    ...folderRules("types", layers(TYPES_FOLDERS)),
-    ...folderRules("store", STORE_FOLDERS),
-    ...folderRules("server", layers(SERVER_FOLDERS)),
+    ...folderRules("packages/store", STORE_FOLDERS),
+    ...Object.entries(LAYERS).flatMap(([root, names]) => folderRules(root, layers(names))),
     {
       name: "features-know-no-transport",
       comment: "features get a call from the dispatcher, never a socket",

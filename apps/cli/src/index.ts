@@ -1,4 +1,5 @@
 /** The command line of dister, for use in another program or a test. */
-export { EXIT, type ExitCode } from "./exit-code.ts";
-export type { Io } from "./io.ts";
+
 export { type RunOptions, run } from "./run.ts";
+export { EXIT, type ExitCode } from "./terminal/exit-code.ts";
+export type { Io } from "./terminal/io.ts";

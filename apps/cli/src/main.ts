@@ -1,8 +1,8 @@
 import { fstatSync, writeFileSync } from "node:fs";
 import { basename, relative } from "node:path";
-import { EXIT } from "./exit-code.ts";
-import { ENDING_SIGNALS, type Io } from "./io.ts";
 import { run } from "./run.ts";
+import { EXIT } from "./terminal/exit-code.ts";
+import { ENDING_SIGNALS, type Io } from "./terminal/io.ts";
 
 /** The command that runs this program, for hints. */
 function commandOf(script: string): string {

@@ -1,28 +1,28 @@
-import { LIMITS } from "@dister/types";
 import { Argument, Command, CommanderError } from "commander";
-import { addAudit, addRole, addToken } from "./access-commands.ts";
-import { durationOption, filled, readInteger, readList } from "./arguments.ts";
-import { addBackups } from "./backup-commands.ts";
-import { addCert } from "./cert/program.ts";
-import { finishUpgrade, showStatus, transferLeadership } from "./commands/cluster.ts";
-import { allPairs, deleteKeys, getValue, setValue } from "./commands/kv.ts";
-import { addNodes, listMembers, listNodes, removeNodes } from "./commands/nodes.ts";
-import { getService, listServices, removeServices, replaceServices } from "./commands/services.ts";
+import { addAudit, addRole, addToken } from "./access/commands.ts";
+import { addOwner } from "./access/owner-commands.ts";
+import { addBackups } from "./backup/commands.ts";
+import { addCert } from "./cert/commands.ts";
+import { addCluster, addNode } from "./cluster/commands.ts";
+import { addNodes, listNodes, removeNodes } from "./cluster/nodes.ts";
 import { completeLine, completionText, namesOf, SCRIPTS, SHELLS, type Shell, type Word } from "./completion.ts";
-import { type Connection, readApi } from "./connection.ts";
-import { EXIT } from "./exit-code.ts";
-import { examples } from "./help.ts";
-import { addKv } from "./kv-commands.ts";
-import { addLock } from "./lock-commands.ts";
+import { addKv } from "./kv/commands.ts";
+import { allPairs, deleteKeys, getValue, setValue } from "./kv/kv.ts";
+import { addLock } from "./lock/commands.ts";
 import { addMigrate } from "./migrate/migrate.ts";
-import { addOwner } from "./owner-commands.ts";
-import { addRollout, addRun } from "./rollout-commands.ts";
-import { addService } from "./service-commands.ts";
-import type { Session } from "./session.ts";
-import { addSetup } from "./setup/program.ts";
-import type { UpOptions } from "./up/up.ts";
+import { addRollout } from "./rollout/commands.ts";
+import { addService } from "./service/commands.ts";
+import { getService, listServices, removeServices, replaceServices } from "./service/services.ts";
+import { durationOption, filled, readList } from "./session/arguments.ts";
+import { type Connection, readApi } from "./session/connection.ts";
+import { examples } from "./session/help.ts";
+import type { Session } from "./session/session.ts";
+import { addSetup } from "./setup/commands.ts";
+import { EXIT } from "./terminal/exit-code.ts";
+import { addUp } from "./up/commands.ts";
 import { VERSION } from "./version.ts";
-import { addWatch } from "./watch-commands.ts";
+import { addWatch } from "./watch/commands.ts";
+import { addRun } from "./wrapper/commands.ts";
 
 /** 24 days: a timer holds 31 bits. */
 const TIMEOUT_MS_MAX = 2_073_600_000;
@@ -62,6 +62,7 @@ export function buildProgram(session: Session, prepare: (program: Command) => vo
   program.commandsGroup("Cluster:");
   addSetup(program, session);
   addCluster(program, session);
+  addUp(program, session);
   const node = addNode(program, session);
   program.commandsGroup("Access control:");
   addToken(program, session);
@@ -133,73 +134,6 @@ function addHelp(program: Command): void {
     });
 }
 
-function addNode(program: Command, session: Session): Command {
-  program
-    .command("members")
-    .description("Same as node ls")
-    .addHelpText("after", examples("dister members"))
-    .action(() => session.read(({ client }) => listMembers(client)));
-  const node = program.command("node").description("Manage the members of the cluster");
-  node
-    .command("ls")
-    .description("List the members with role, status, replication lag, and version")
-    .addHelpText("after", examples("dister node ls"))
-    .action(() => session.read(({ client }) => listMembers(client)));
-  node
-    .command("add")
-    .description("Add nodes by address")
-    .argument("<address...>", "host, host:raftPort, [IPv6], or [IPv6]:raftPort")
-    .addHelpText("after", examples("dister node add 10.0.0.4 10.0.0.5:4166"))
-    .action((addresses: string[]) => session.write(({ client, write }) => addNodes(client, addresses, write)));
-  node
-    .command("rm")
-    .description("Remove members or client nodes from the cluster")
-    .argument("<node...>", "Id or name")
-    .addHelpText("after", examples("dister node rm node4"))
-    .action((names: string[]) => session.write(({ client, write }) => removeNodes(client, names, write)));
-  return node;
-}
-
-function addCluster(program: Command, session: Session): void {
-  program
-    .command("status")
-    .description("Show the leader, the members, and problems; exits with 6 if there is no leader")
-    .addHelpText("after", examples("dister status --json"))
-    .action(() => session.read(({ client }) => showStatus(client)));
-  program
-    .command("leader")
-    .description("Manage the leadership")
-    .command("transfer")
-    .description("Transfer the leadership to another member")
-    .argument("[node]", "Id or name of the next leader (default: chosen by the leader)")
-    .addHelpText("after", examples("dister leader transfer node2"))
-    .action((to: string | undefined) =>
-      session.write(({ client, write }) => transferLeadership(client, to === "" ? undefined : to, write)),
-    );
-  program
-    .command("upgrade")
-    .description("Manage a rolling upgrade")
-    .command("finish")
-    .description("Enable the features of the new release; no member can go back afterwards")
-    .addHelpText("after", examples("dister upgrade finish"))
-    .action(() => session.write(({ client, write }) => finishUpgrade(client, write)));
-  program
-    .command("up")
-    .description("Run a cluster on this machine until Ctrl-C")
-    .option("--nodes <count>", "Number of nodes", (text) => readInteger(text, 1, LIMITS.membersMax), 3)
-    .option("--data <folder>", "Folder for the data of the nodes", "./dister-data")
-    .option(
-      "--base-port <port>",
-      "First port; each node uses three ports, and the next node starts 10 ports higher",
-      readPort,
-      4166,
-    )
-    .option("--host <address>", "Address of this machine on which all nodes listen", "127.0.0.1")
-    .option("--consul", "Also open the Consul API (ports 8500, 8501, …) and DNS (8600, 8601, …)")
-    .addHelpText("after", examples("dister up --nodes 5 --data /tmp/cluster"))
-    .action((options: UpOptions) => session.up(options));
-}
-
 /** Adds the commands of the system of 2018 with their arguments: lists are comma-separated. */
 function addOriginal(program: Command, session: Session): void {
   const add = (example: string, description: string): Command => {
@@ -242,5 +176,3 @@ function addOriginal(program: Command, session: Session): void {
     .addArgument(list("<services>", "NAME,..."))
     .action((names: string[]) => session.write(({ client, write }) => removeServices(client, names, write)));
 }
-
-const readPort = (text: string): number => readInteger(text, 1, 65_535);

@@ -1,16 +1,16 @@
 import { systemClock } from "@dister/types/system";
 import { type Command, CommanderError } from "commander";
-import { apiUrls, connect, type GlobalOptions } from "./connection.ts";
-import { runDaemonCommand } from "./daemon-command.ts";
-import { EXIT } from "./exit-code.ts";
-import { describeError } from "./failure.ts";
-import type { Io } from "./io.ts";
-import { type Reply, showFailure, showReply } from "./output.ts";
+import { runDaemonCommand } from "./backup/daemon-command.ts";
 import { buildProgram } from "./program.ts";
+import { apiUrls, connect, type GlobalOptions } from "./session/connection.ts";
+import { EXIT } from "./terminal/exit-code.ts";
+import { describeError } from "./terminal/failure.ts";
+import type { Io } from "./terminal/io.ts";
+import { type Reply, showFailure, showReply } from "./terminal/output.ts";
+import { WATCH_TIMEOUT_MS, watch } from "./terminal/polling.ts";
 import { daemonScript } from "./up/daemon-script.ts";
 import { up } from "./up/up.ts";
 import { followEvents } from "./watch/follow.ts";
-import { WATCH_TIMEOUT_MS, watch } from "./watch/watch.ts";
 
 /** Options of {@link run}. */
 export interface RunOptions {

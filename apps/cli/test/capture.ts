@@ -1,6 +1,6 @@
 import { Readable } from "node:stream";
 import type { Io } from "../src/index.ts";
-import { ENDING_SIGNALS } from "../src/io.ts";
+import { ENDING_SIGNALS } from "../src/terminal/io.ts";
 
 /** The environment of one run: records the output and sends signals. */
 export class Capture implements Io {

@@ -1,4 +1,4 @@
-import type { Session } from "../src/session.ts";
+import type { Session } from "../src/session/session.ts";
 import { Capture } from "./capture.ts";
 
 const nothing = (): Promise<void> => Promise.resolve();

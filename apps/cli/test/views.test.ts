@@ -1,8 +1,8 @@
 import { connect } from "@dister/client";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { explainBalance } from "../src/commands/balance.ts";
-import { ChecksTable } from "../src/commands/checks-table.ts";
-import { type View, viewSignature } from "../src/view.ts";
+import { explainBalance } from "../src/service/balance.ts";
+import { ChecksTable } from "../src/service/checks-table.ts";
+import { type View, viewSignature } from "../src/terminal/view.ts";
 import { FakeApi } from "./fake-api.ts";
 
 let api: FakeApi;

@@ -1,2 +1,2 @@
-export { type ConfigSources, loadConfig } from "./config.ts";
-export { type CreateNodeOptions, createNode, type RunningNode } from "./node.ts";
+export { type ConfigSources, loadConfig } from "./config/config.ts";
+export { type CreateNodeOptions, createNode, type RunningNode } from "./node/node.ts";

@@ -1,15 +1,15 @@
 import { type DisterError, isDisterError, ROLE } from "@dister/types";
 import type { Config } from "@dister/types/schemas";
-import { parseCommandLine } from "./command-line.ts";
-import { fileWithSecret, loadConfig, unknownVariables } from "./config.ts";
+import { parseCommandLine } from "./config/command-line.ts";
+import { fileWithSecret, loadConfig, unknownVariables } from "./config/config.ts";
+import { helpText } from "./config/help.ts";
+import { warnSecretFlags } from "./config/secrets.ts";
+import { warnIfReadable } from "./config/tls-files.ts";
 import { EXIT, exitCodeOf, stoppedCodeOf } from "./exit-code.ts";
-import { shrinkHeap } from "./heap-size.ts";
-import { helpText } from "./help.ts";
-import { type OpenLogger, openLogger } from "./logger.ts";
-import { openNode, type RunningNode } from "./node.ts";
+import { type OpenLogger, openLogger } from "./logging/logger.ts";
+import { shrinkHeap } from "./machine/heap-size.ts";
+import { openNode, type RunningNode } from "./node/node.ts";
 import { openTerminal } from "./offline/terminal.ts";
-import { warnSecretFlags } from "./secrets.ts";
-import { warnIfReadable } from "./tls-files.ts";
 import { VERSION } from "./version.ts";
 
 /** Time limit of a graceful stop; the process then ends. */
@@ -75,7 +75,7 @@ function reportLostOutput(): void {
 
 /** Moves the data aside and starts a new member. */
 async function joinAgain(config: Config, log: OpenLogger, cause: DisterError): Promise<RunningNode> {
-  const { moveDataAside } = await import("./member.ts");
+  const { moveDataAside } = await import("./node/member.ts");
   const { aside } = await moveDataAside(config.SavePath);
   log.logger.error("data directory moved aside, joining as a new member", { reason: cause.message, aside });
   // The first node of a cluster can have no peers and `MinNode` 1, and would found an empty cluster.

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { createNode, type RunningNode } from "../src/node.ts";
+import { createNode, type RunningNode } from "../src/node/node.ts";
 import { reservePorts } from "../src/testing/ports.ts";
 import { until } from "./daemons.ts";
 

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { MemberNode } from "@dister/server";
 import type { StateReader } from "@dister/types";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { createNode, type RunningNode } from "../src/node.ts";
+import { createNode, type RunningNode } from "../src/node/node.ts";
 import { reservePorts } from "../src/testing/ports.ts";
 import { api, until } from "./daemons.ts";
 

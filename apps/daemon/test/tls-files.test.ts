@@ -7,7 +7,7 @@ import { ManualClock } from "@dister/testing";
 import type { LogFields, Logger } from "@dister/types";
 import { CONFIG_DEFAULTS } from "@dister/types/schemas";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { TlsFiles } from "../src/tls-files.ts";
+import { TlsFiles } from "../src/config/tls-files.ts";
 
 const DISTER = fileURLToPath(new URL("../../cli/dist/bundled.js", import.meta.url));
 const DAY_MS = 86_400_000;

@@ -1,6 +1,23 @@
 import { type AuditView, type FollowerList, joinMeta, joinTags, type OperationReply } from "@dister/types";
 import { platform } from "#platform";
-import { accessClients, type OwnersClient, type RolesClient, type TokensClient } from "./access.ts";
+import { accessClients, type OwnersClient, type RolesClient, type TokensClient } from "./admin/access.ts";
+import { type Followed, listFollowers } from "./admin/followers.ts";
+import { type NodesClient, nodesClient } from "./admin/nodes.ts";
+import { downloadSnapshot, type SnapshotDownload, type SnapshotOptions } from "./admin/snapshot.ts";
+import {
+  type CallOptions,
+  type ConnectionState,
+  METADATA_OPTIONS,
+  type MetadataOptions,
+  type WriteOptions,
+} from "./connection/caller.ts";
+import { type Core, closeCore, createCore } from "./connection/core.ts";
+import { createLease, type Lease, type LeaseOptions, type LeaseView } from "./connection/lease.ts";
+import type { Platform } from "./connection/platform.ts";
+import { type ClientOptions, checkedName } from "./connection/settings.ts";
+import { ReplyError } from "./connection/transport.ts";
+import { type Namespace, namespaceMethods } from "./namespace.ts";
+import { type RolloutsClient, rolloutsClient } from "./rollout/rollouts.ts";
 import {
   type Balancer,
   type BalancerOptions,
@@ -8,32 +25,15 @@ import {
   checkedFilters,
   type InstanceFilters,
   openBalancer,
-} from "./balancer.ts";
-import {
-  type CallOptions,
-  type ConnectionState,
-  METADATA_OPTIONS,
-  type MetadataOptions,
-  type WriteOptions,
-} from "./caller.ts";
-import { type Core, closeCore, createCore } from "./core.ts";
-import { type Followed, listFollowers } from "./followers.ts";
-import { type BalanceExplanation, type BalancePolicy, fromApi, type Instance } from "./instances.ts";
-import { createLease, type Lease, type LeaseOptions, type LeaseView } from "./lease.ts";
-import { type Namespace, namespaceMethods } from "./namespace.ts";
-import { type NodesClient, nodesClient } from "./nodes.ts";
-import type { BoundAddress, ListeningServer } from "./own-address.ts";
-import type { Platform } from "./platform.ts";
-import { type RegisterOptions, type Registration, register } from "./registration.ts";
-import { type RolloutsClient, rolloutsClient } from "./rollouts.ts";
-import { createFetch, type FetchOptions } from "./service-fetch.ts";
-import { ServiceTables } from "./service-table.ts";
-import { type ServicesClient, servicesClient } from "./services.ts";
-import { type ClientOptions, checkedName } from "./settings.ts";
-import { downloadSnapshot, type SnapshotDownload, type SnapshotOptions } from "./snapshot.ts";
-import { ReplyError } from "./transport.ts";
-import { type WatchOptions, watch } from "./watch.ts";
-import type { WatchEvent, Watched } from "./watch-events.ts";
+} from "./services/balancer.ts";
+import { type BalanceExplanation, type BalancePolicy, fromApi, type Instance } from "./services/instances.ts";
+import type { BoundAddress, ListeningServer } from "./services/own-address.ts";
+import { type RegisterOptions, type Registration, register } from "./services/registration.ts";
+import { createFetch, type FetchOptions } from "./services/service-fetch.ts";
+import { ServiceTables } from "./services/service-table.ts";
+import { type ServicesClient, servicesClient } from "./services/services.ts";
+import { type WatchOptions, watch } from "./watches/watch.ts";
+import type { WatchEvent, Watched } from "./watches/watch-events.ts";
 
 /** Options of a choice by a node. */
 export interface BalanceOptions extends InstanceFilters, MetadataOptions {

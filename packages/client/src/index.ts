@@ -41,9 +41,10 @@ export type {
   TokenView,
 } from "@dister/types";
 export { DisterError, ERRORS, isDisterError } from "@dister/types";
-export type { NewToken, OwnerHoldings, OwnersClient, RolesClient, TokenRequest, TokensClient } from "./access.ts";
-export type { Balancer, BalancerOptions, ChoiceOptions, InstanceFilters } from "./balancer.ts";
-export type { CallOptions, ConnectionState, MetadataOptions, WriteOptions } from "./caller.ts";
+export type { NewToken, OwnerHoldings, OwnersClient, RolesClient, TokenRequest, TokensClient } from "./admin/access.ts";
+export type { Followed } from "./admin/followers.ts";
+export type { Invitation, InviteOptions, NodesClient } from "./admin/nodes.ts";
+export type { SnapshotDownload, SnapshotOptions } from "./admin/snapshot.ts";
 export {
   type BalanceOptions,
   type Client,
@@ -51,11 +52,35 @@ export {
   type HealthReport,
   type NodeStatus,
 } from "./client.ts";
-export type { Config, ConfigOptions } from "./config.ts";
-export type { StandardSchema } from "./config-schema.ts";
-export type { Campaign, CampaignOptions, LockedWork, OnceOptions, OnceResult } from "./coordination.ts";
-export type { ChosenInstance } from "./followed-instance.ts";
-export type { Followed } from "./followers.ts";
+export type { Config, ConfigOptions } from "./config/config.ts";
+export type { StandardSchema } from "./config/config-schema.ts";
+export type { CallOptions, ConnectionState, MetadataOptions, WriteOptions } from "./connection/caller.ts";
+export type { Lease, LeaseOptions, LeaseView } from "./connection/lease.ts";
+export type { Platform, Socket, SocketListener } from "./connection/platform.ts";
+export type { ClientOptions } from "./connection/settings.ts";
+export type { TokenSource } from "./connection/token-source.ts";
+export { ReplyError } from "./connection/transport.ts";
+export type { KvRecord, Value } from "./connection/values.ts";
+export type { Campaign, CampaignOptions, LockedWork, OnceOptions, OnceResult } from "./coordination/coordination.ts";
+export type { Lock, LockHolding, LockOptions, ReleaseLockOptions } from "./coordination/lock.ts";
+export type {
+  Conditions,
+  KeyHistory,
+  KvClient,
+  Page,
+  PageOptions,
+  Pairs,
+  ReadOptions,
+  SetOptions,
+  WriteResult,
+} from "./kv/kv.ts";
+export type { Condition, Operation, Transaction, TransactionResult } from "./kv/txn.ts";
+export type { Namespace } from "./namespace.ts";
+export type { RolloutOptions, RolloutProgress, VerifiedStage } from "./rollout/rollout-run.ts";
+export type { RolloutInstance, RolloutPlan } from "./rollout/rollout-stages.ts";
+export type { RolloutChange, RolloutsClient } from "./rollout/rollouts.ts";
+export type { Balancer, BalancerOptions, ChoiceOptions, InstanceFilters } from "./services/balancer.ts";
+export type { ChosenInstance } from "./services/followed-instance.ts";
 export {
   type BalanceExplanation,
   type BalancePolicy,
@@ -67,29 +92,10 @@ export {
   type ServiceChecks,
   type ServiceDefinition,
   toApi,
-} from "./instances.ts";
-export type {
-  Conditions,
-  KeyHistory,
-  KvClient,
-  Page,
-  PageOptions,
-  Pairs,
-  ReadOptions,
-  SetOptions,
-  WriteResult,
-} from "./kv.ts";
-export type { Lease, LeaseOptions, LeaseView } from "./lease.ts";
-export type { Lock, LockHolding, LockOptions, ReleaseLockOptions } from "./lock.ts";
-export type { Namespace } from "./namespace.ts";
-export type { Invitation, InviteOptions, NodesClient } from "./nodes.ts";
-export type { BoundAddress, ListeningServer } from "./own-address.ts";
-export type { Platform, Socket, SocketListener } from "./platform.ts";
-export type { DrainLimits, OwnInstance, RegisterOptions, Registration } from "./registration.ts";
-export type { RolloutOptions, RolloutProgress, VerifiedStage } from "./rollout-run.ts";
-export type { RolloutInstance, RolloutPlan } from "./rollout-stages.ts";
-export type { RolloutChange, RolloutsClient } from "./rollouts.ts";
-export type { FetchOptions } from "./service-fetch.ts";
+} from "./services/instances.ts";
+export type { BoundAddress, ListeningServer } from "./services/own-address.ts";
+export type { DrainLimits, OwnInstance, RegisterOptions, Registration } from "./services/registration.ts";
+export type { FetchOptions } from "./services/service-fetch.ts";
 export type {
   InstanceModeChange,
   InstanceName,
@@ -97,12 +103,6 @@ export type {
   ModeResult,
   ServiceReport,
   ServicesClient,
-} from "./services.ts";
-export type { ClientOptions } from "./settings.ts";
-export type { SnapshotDownload, SnapshotOptions } from "./snapshot.ts";
-export type { TokenSource } from "./token-source.ts";
-export { ReplyError } from "./transport.ts";
-export type { Condition, Operation, Transaction, TransactionResult } from "./txn.ts";
-export type { KvRecord, Value } from "./values.ts";
-export type { WatchOptions } from "./watch.ts";
-export type { WatchEvent, Watched } from "./watch-events.ts";
+} from "./services/services.ts";
+export type { WatchOptions } from "./watches/watch.ts";
+export type { WatchEvent, Watched } from "./watches/watch-events.ts";

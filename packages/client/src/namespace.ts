@@ -1,7 +1,9 @@
 import type { LockView } from "@dister/types";
-import { CALL_OPTIONS, type CallOptions, type WriteOptions } from "./caller.ts";
-import { type Config, type ConfigOptions, openConfig } from "./config.ts";
-import type { StandardSchema } from "./config-schema.ts";
+import { type Config, type ConfigOptions, openConfig } from "./config/config.ts";
+import type { StandardSchema } from "./config/config-schema.ts";
+import { CALL_OPTIONS, type CallOptions, type WriteOptions } from "./connection/caller.ts";
+import type { Core } from "./connection/core.ts";
+import { checkedName } from "./connection/settings.ts";
 import {
   type Campaign,
   type CampaignOptions,
@@ -11,14 +13,12 @@ import {
   type OnceResult,
   once,
   withLock,
-} from "./coordination.ts";
-import type { Core } from "./core.ts";
-import { absolutePrefix, Kv, type KvClient } from "./kv.ts";
-import { type Lock, type LockOptions, lock, type ReleaseLockOptions, releaseLock } from "./lock.ts";
-import { checkedName } from "./settings.ts";
-import { runTransaction, type Transaction, type TransactionResult } from "./txn.ts";
-import { type WatchOptions, watch } from "./watch.ts";
-import type { WatchEvent, WatchedName } from "./watch-events.ts";
+} from "./coordination/coordination.ts";
+import { type Lock, type LockOptions, lock, type ReleaseLockOptions, releaseLock } from "./coordination/lock.ts";
+import { absolutePrefix, Kv, type KvClient } from "./kv/kv.ts";
+import { runTransaction, type Transaction, type TransactionResult } from "./kv/txn.ts";
+import { type WatchOptions, watch } from "./watches/watch.ts";
+import type { WatchEvent, WatchedName } from "./watches/watch-events.ts";
 
 /**
  * The keys and locks with a prefix. Names in arguments and results are relative to it; errors have the full names. A `fence` and the

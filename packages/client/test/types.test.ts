@@ -1,7 +1,7 @@
 import type { OperationBody } from "@dister/types";
 import { expectTypeOf, test } from "vitest";
 import type * as client from "../src/index.ts";
-import type { FromApi } from "../src/instances.ts";
+import type { FromApi } from "../src/services/instances.ts";
 
 /** The fields of all members of a union. */
 type Fields<T> = T extends unknown ? keyof T : never;

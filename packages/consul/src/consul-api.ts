@@ -15,18 +15,18 @@ import {
   type Logger,
   type Rng,
 } from "@dister/types";
-import { agentRoutes } from "./agent-routes.ts";
-import { BlockingQueries } from "./blocking-queries.ts";
-import { Catalog } from "./catalog.ts";
-import { catalogReads } from "./catalog-reads.ts";
-import { catalogRoutes } from "./catalog-routes.ts";
-import { ConsulError, errorReply, unsupported } from "./errors.ts";
-import { Fields, parseJson } from "./fields.ts";
-import { healthRoutes } from "./health-routes.ts";
-import { kvRoutes } from "./kv-routes.ts";
-import { Registrar } from "./registrar.ts";
-import type { Call, Routes } from "./route.ts";
-import { sessionRoutes } from "./session-routes.ts";
+import { ConsulError, errorReply, unsupported } from "./base/errors.ts";
+import { Fields, parseJson } from "./base/fields.ts";
+import { BlockingQueries } from "./calls/blocking-queries.ts";
+import { Catalog } from "./calls/catalog.ts";
+import type { Call, Routes } from "./calls/route.ts";
+import { kvRoutes } from "./kv/kv-routes.ts";
+import { sessionRoutes } from "./kv/session-routes.ts";
+import { agentRoutes } from "./services/agent-routes.ts";
+import { catalogReads } from "./services/catalog-reads.ts";
+import { catalogRoutes } from "./services/catalog-routes.ts";
+import { healthRoutes } from "./services/health-routes.ts";
+import { Registrar } from "./services/registrar.ts";
 import { statusRoutes } from "./status-routes.ts";
 
 export interface ConsulComponents {

@@ -7,9 +7,9 @@ import {
   LIMITS,
   type RelayedRequest,
 } from "@dister/types";
-import { WAIT_MS_MAX, waitMsOf } from "./blocking-queries.ts";
+import { errorReply } from "./base/errors.ts";
+import { WAIT_MS_MAX, waitMsOf } from "./calls/blocking-queries.ts";
 import { type ConsulOptions, effectOf, LEGACY_GET, secretOf } from "./consul-api.ts";
-import { errorReply } from "./errors.ts";
 
 /** Writes that have the same result if they are executed twice in a row. A second removal would be answered with 404. */
 const REPEATABLE = /^\/v1\/(?:agent\/(?!\w+\/deregister)|catalog\/|session\/(?:renew|destroy)\/)/;

@@ -1,10 +1,10 @@
 import { type CatalogNode, isAgentDown, NODES_SERVICE } from "@dister/model";
 import { type Member, ROLE, writtenAddress } from "@dister/types";
-import { NS_PER_MS } from "./duration.ts";
-import { json, jsonList, type RouteParts, type Routes } from "./route.ts";
-import { SESSION_TTL_MS } from "./session-routes.ts";
-import { nodeIdOf } from "./views.ts";
-import { VisibleNames } from "./visible-names.ts";
+import { NS_PER_MS } from "./base/duration.ts";
+import { json, jsonList, type RouteParts, type Routes } from "./calls/route.ts";
+import { VisibleNames } from "./calls/visible-names.ts";
+import { SESSION_TTL_MS } from "./kv/session-routes.ts";
+import { nodeIdOf } from "./services/views.ts";
 
 /** The version of Consul whose API this is; clients select features by it. */
 const VERSION = "1.15.0";

@@ -1,7 +1,7 @@
 import { LIMITS } from "@dister/types";
 import { expect, test } from "vitest";
-import { Filter } from "../src/filter.ts";
-import { SELECTORS } from "../src/selectors.ts";
+import { Filter } from "../src/filter/filter.ts";
+import { SELECTORS } from "../src/filter/selectors.ts";
 import { Agent } from "./agent.ts";
 
 const SERVICES = [

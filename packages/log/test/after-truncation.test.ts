@@ -1,6 +1,6 @@
 import { isDisterError, type LogStore } from "@dister/types";
 import { describe, expect, test } from "vitest";
-import { baseIndexOf } from "../src/file-header.ts";
+import { baseIndexOf } from "../src/format/file-header.ts";
 import { DATA_OFFSET, LogLab } from "./log-lab.ts";
 import { entryOf } from "./log-model.ts";
 

@@ -1,9 +1,9 @@
 import { type CrashChoice, SeededRng } from "@dister/testing";
 import { isDisterError } from "@dister/types";
 import { describe, expect, test } from "vitest";
-import { ITEM_BYTES } from "../src/item.ts";
-import { RECORD_HEADER_BYTES } from "../src/record.ts";
-import { decodeStateSlot } from "../src/state-slot.ts";
+import { ITEM_BYTES } from "../src/format/item.ts";
+import { RECORD_HEADER_BYTES } from "../src/format/record.ts";
+import { decodeStateSlot } from "../src/format/state-slot.ts";
 import { expectedEntries, HARD, logOf, names, RECORD_BYTES, truncate } from "./damage-lab.ts";
 import { DATA_OFFSET, FIRST_RECORDS_END, LogLab } from "./log-lab.ts";
 import { entriesOf, entryOf } from "./log-model.ts";

@@ -2,8 +2,8 @@ import { MemoryLogStore } from "@dister/testing";
 import { LIMITS, type LogEntry } from "@dister/types";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { viewOf } from "../src/item.ts";
-import { encodeRecord, RECORD_KIND } from "../src/record.ts";
+import { viewOf } from "../src/format/item.ts";
+import { encodeRecord, RECORD_KIND } from "../src/format/record.ts";
 import { codeOf, LogLab } from "./log-lab.ts";
 import { type Call, entriesOf, entryOf, perform } from "./log-model.ts";
 

@@ -1,6 +1,6 @@
-import { baseIndexOf } from "../src/file-header.ts";
-import { ITEM_BYTES, unpackItem, viewOf } from "../src/item.ts";
-import { decodeHeader, RECORD_HEADER_BYTES, RECORD_KIND, type RecordHeader } from "../src/record.ts";
+import { baseIndexOf } from "../src/format/file-header.ts";
+import { ITEM_BYTES, unpackItem, viewOf } from "../src/format/item.ts";
+import { decodeHeader, RECORD_HEADER_BYTES, RECORD_KIND, type RecordHeader } from "../src/format/record.ts";
 import type { Dice, Image } from "./fuzz-disk.ts";
 
 export const SECTOR_BYTES = 512;

@@ -1,6 +1,6 @@
 import { ENTRY_KIND, type LogEntry } from "@dister/types";
-import { viewOf } from "../src/item.ts";
-import { encodeRecord, RECORD_HEADER_BYTES, RECORD_KIND } from "../src/record.ts";
+import { viewOf } from "../src/format/item.ts";
+import { encodeRecord, RECORD_HEADER_BYTES, RECORD_KIND } from "../src/format/record.ts";
 import type { Dice } from "./fuzz-disk.ts";
 
 const PAYLOAD_BYTES_MAX = 700;

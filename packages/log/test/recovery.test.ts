@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
-import { encodeHardState } from "../src/hard-state.ts";
-import { packItem, viewOf } from "../src/item.ts";
-import { encodeRecord, RECORD_HEADER_BYTES, RECORD_KIND } from "../src/record.ts";
+import { encodeHardState } from "../src/format/hard-state.ts";
+import { packItem, viewOf } from "../src/format/item.ts";
+import { encodeRecord, RECORD_HEADER_BYTES, RECORD_KIND } from "../src/format/record.ts";
 import { FIRST_RECORDS_END, IDENTITY, LogLab } from "./log-lab.ts";
 import { entriesOf, entryOf } from "./log-model.ts";
 

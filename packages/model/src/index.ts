@@ -1,34 +1,16 @@
-export { isExpired, rulesOf, storedRequestId } from "./access.ts";
-export { fromBase64, toBase64 } from "./base64.ts";
-export {
-  CATALOG_META,
-  type CatalogNode,
-  CatalogNodes,
-  escapedId,
-  isCopy,
-  NODES_SERVICE,
-  nodeInstanceId,
-  nodeNameOf,
-  publicMeta,
-  SERVERS_SERVICE,
-  weightsOf,
-} from "./catalog.ts";
-export { changesAfter, contentChars, type QueueRoom, queueRoom, valueBytes } from "./change-queue.ts";
-export {
-  isRedacted,
-  redactField,
-  redactNode,
-  SECRET_NODE_FIELDS,
-  secretAudience,
-  splitSecret,
-} from "./check-secrets.ts";
-export { compareText } from "./compare-text.ts";
-export { parseDuration, UNITS_MS } from "./duration.ts";
-export { afterFolder, folderOf, type KvPage, type KvPageQuery, readPage } from "./folder-page.ts";
-export { exportLine, isExported } from "./key-export.ts";
-export { isLoopback } from "./loopback.ts";
-export { mapLazily } from "./map-lazily.ts";
-export { type OpenRequest, parseRequestId, type RequestIdParts, RequestNumbers } from "./request-id.ts";
+export { isExpired, rulesOf, storedRequestId } from "./access/access.ts";
+export { type OpenRequest, parseRequestId, type RequestIdParts, RequestNumbers } from "./access/request-id.ts";
+export { fullestOwners, sharesByOwner } from "./access/shares.ts";
+export { fromBase64, toBase64 } from "./basics/base64.ts";
+export { compareText } from "./basics/compare-text.ts";
+export { parseDuration, UNITS_MS } from "./basics/duration.ts";
+export { isLoopback } from "./basics/loopback.ts";
+export { mapLazily } from "./basics/map-lazily.ts";
+export { sleep } from "./basics/sleep.ts";
+export { SortedList } from "./basics/sorted-list.ts";
+export { TurnScheduler } from "./basics/turn-scheduler.ts";
+export { afterFolder, folderOf, type KvPage, type KvPageQuery, readPage } from "./keys/folder-page.ts";
+export { exportLine, isExported } from "./keys/key-export.ts";
 export {
   assertReportable,
   type ConfigReport,
@@ -49,7 +31,28 @@ export {
   type Trial,
   trialKey,
   trialStage,
-} from "./rollout.ts";
+} from "./keys/rollout.ts";
+export {
+  CATALOG_META,
+  type CatalogNode,
+  CatalogNodes,
+  escapedId,
+  isCopy,
+  NODES_SERVICE,
+  nodeInstanceId,
+  nodeNameOf,
+  publicMeta,
+  SERVERS_SERVICE,
+  weightsOf,
+} from "./services/catalog.ts";
+export {
+  isRedacted,
+  redactField,
+  redactNode,
+  SECRET_NODE_FIELDS,
+  secretAudience,
+  splitSecret,
+} from "./services/check-secrets.ts";
 export {
   definitionOf,
   forgets,
@@ -68,14 +71,11 @@ export {
   viewInstance,
   viewService,
   worstStatus,
-} from "./service.ts";
-export { ServiceCache } from "./service-cache.ts";
-export { ServiceIndex } from "./service-index.ts";
-export { ServiceState } from "./service-state.ts";
-export { fullestOwners, sharesByOwner } from "./shares.ts";
-export { sleep } from "./sleep.ts";
-export { SortedList } from "./sorted-list.ts";
+} from "./services/service.ts";
+export { ServiceCache } from "./services/service-cache.ts";
+export { ServiceIndex } from "./services/service-index.ts";
+export { ServiceState } from "./services/service-state.ts";
 export { staleBackupText } from "./stale-backup.ts";
-export { TurnScheduler } from "./turn-scheduler.ts";
-export { WaitingWatches, type WaitTarget } from "./waiting-watches.ts";
-export { follow, PROGRESS_MS, type Watches } from "./watches.ts";
+export { changesAfter, contentChars, type QueueRoom, queueRoom, valueBytes } from "./watches/change-queue.ts";
+export { WaitingWatches, type WaitTarget } from "./watches/waiting-watches.ts";
+export { follow, PROGRESS_MS, type Watches } from "./watches/watches.ts";

@@ -11,8 +11,8 @@ import {
   signNodeCertificate,
 } from "@dister/certificates/signing";
 import { DisterError } from "@dister/types";
-import type { Reply } from "../output.ts";
-import { exists, readText, writeNew } from "./files.ts";
+import { exists, readText, writeNew } from "../files/files.ts";
+import type { Reply } from "../terminal/output.ts";
 
 /** Options of `cert create`. */
 export interface CreateOptions {

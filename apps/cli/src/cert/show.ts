@@ -1,8 +1,8 @@
 import { X509Certificate } from "node:crypto";
 import { DisterError, isDisterError } from "@dister/types";
-import type { Reply } from "../output.ts";
-import { printable } from "../table.ts";
-import { readText } from "./files.ts";
+import { readText } from "../files/files.ts";
+import type { Reply } from "../terminal/output.ts";
+import { printable } from "../terminal/table.ts";
 
 /** Shows the first certificate of a file. */
 export function showCertificate(path: string, nowMs: number): Reply {

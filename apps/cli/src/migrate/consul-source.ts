@@ -1,8 +1,8 @@
 import type { CatalogReplies } from "@dister/consul";
-import { EXIT } from "../exit-code.ts";
-import { CommandError } from "../failure.ts";
-import type { Progress } from "../progress.ts";
-import { firstCharacters, printable } from "../table.ts";
+import { EXIT } from "../terminal/exit-code.ts";
+import { CommandError } from "../terminal/failure.ts";
+import type { Progress } from "../terminal/progress.ts";
+import { firstCharacters, printable } from "../terminal/table.ts";
 
 export interface ConsulKey {
   readonly Key: string;

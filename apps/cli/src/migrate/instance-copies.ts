@@ -2,9 +2,9 @@ import { type Client, type Instance, ReplyError } from "@dister/client";
 import type { CatalogCopy } from "@dister/consul";
 import { CATALOG_META, isCopy, NODES_SERVICE } from "@dister/model";
 import type { InstanceConfig } from "@dister/types";
-import { repeatable } from "../commands/repeatable.ts";
-import { asDefinitions } from "../commands/services.ts";
-import type { Progress } from "../progress.ts";
+import { asDefinitions } from "../service/services.ts";
+import { repeatable } from "../session/repeatable.ts";
+import type { Progress } from "../terminal/progress.ts";
 import type { Difference, Refusal } from "./report.ts";
 
 export interface InstancePlan {

@@ -2,8 +2,8 @@ import type { Client, KvRecord } from "@dister/client";
 import { isRolloutKey } from "@dister/model";
 import { LIMITS } from "@dister/types";
 import { KeySchema } from "@dister/types/schemas";
-import { type Batch, batchesOf, planImport } from "../commands/import.ts";
-import { type ImportedKey, textOrBytes } from "../commands/value.ts";
+import { type Batch, batchesOf, planImport } from "../kv/import.ts";
+import { type ImportedKey, textOrBytes } from "../kv/value.ts";
 import type { ConsulKey } from "./consul-source.ts";
 import type { Difference, Refusal } from "./report.ts";
 

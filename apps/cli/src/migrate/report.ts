@@ -1,5 +1,5 @@
-import { countText } from "../commands/units.ts";
-import { firstCharacters, formatTable, printable } from "../table.ts";
+import { firstCharacters, formatTable, printable } from "../terminal/table.ts";
+import { countText } from "../terminal/units.ts";
 
 export interface Difference {
   added: number;

@@ -1,8 +1,8 @@
 import type { RolloutProgress } from "@dister/client";
-import { colored } from "../colors.ts";
-import { countText } from "../commands/units.ts";
-import type { Io, TextOutput } from "../io.ts";
-import { CUT, TO_SCREEN_END, WRAP } from "../watch/screen.ts";
+import { colored } from "../terminal/colors.ts";
+import type { Io, TextOutput } from "../terminal/io.ts";
+import { CUT, TO_SCREEN_END, WRAP } from "../terminal/screen.ts";
+import { countText } from "../terminal/units.ts";
 import { type StageRow, stageRows } from "./rollout-text.ts";
 
 /** The progress of a rollout: on a terminal a block that is redrawn, elsewhere a line for each step. */

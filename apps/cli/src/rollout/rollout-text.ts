@@ -1,9 +1,9 @@
 import type { ConfigReport, Instance, Rollout, RolloutPlan, RolloutProgress } from "@dister/client";
 import { configReports, currentStage, restartKey } from "@dister/model";
 import { writtenAddress } from "@dister/types";
-import { formatDuration } from "../arguments.ts";
-import { countText, durationText, timeText } from "../commands/units.ts";
-import { formatTable, printable } from "../table.ts";
+import { formatDuration } from "../session/arguments.ts";
+import { formatTable, printable } from "../terminal/table.ts";
+import { countText, durationText, timeText } from "../terminal/units.ts";
 
 /** A stage for people. */
 export interface StageRow {

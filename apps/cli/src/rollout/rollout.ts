@@ -1,14 +1,14 @@
 import type { Client, Rollout, RolloutChange, RolloutOptions, VerifiedStage } from "@dister/client";
 import { configReports } from "@dister/model";
 import { isDisterError } from "@dister/types";
-import { coloredDifference, differenceText } from "../commands/difference.ts";
-import { readValue } from "../commands/value.ts";
-import { EXIT } from "../exit-code.ts";
-import { CommandError } from "../failure.ts";
-import type { Io } from "../io.ts";
-import type { Reply } from "../output.ts";
-import { startTree } from "../process-tree.ts";
-import type { Session } from "../session.ts";
+import { coloredDifference, differenceText } from "../kv/difference.ts";
+import { readValue } from "../kv/value.ts";
+import { startTree } from "../processes/process-tree.ts";
+import type { Session } from "../session/session.ts";
+import { EXIT } from "../terminal/exit-code.ts";
+import { CommandError } from "../terminal/failure.ts";
+import type { Io } from "../terminal/io.ts";
+import type { Reply } from "../terminal/output.ts";
 import { RolloutDisplay } from "./display.ts";
 import { outcomeText, planText, statusText } from "./rollout-text.ts";
 

@@ -10,9 +10,9 @@ import {
 } from "@dister/certificates";
 import { DisterError, isDisterError, newTokenSecret, type RoleName } from "@dister/types";
 import { systemRng } from "@dister/types/system";
-import { readText } from "../cert/files.ts";
-import type { Io } from "../io.ts";
-import type { Reply } from "../output.ts";
+import { readText } from "../files/files.ts";
+import type { Io } from "../terminal/io.ts";
+import type { Reply } from "../terminal/output.ts";
 import { Machine, type MachineOptions, setupError } from "./machine.ts";
 import { Service } from "./service.ts";
 

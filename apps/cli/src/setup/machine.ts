@@ -7,8 +7,8 @@ import { replaceFile } from "@dister/certificates";
 import { isLoopback } from "@dister/model";
 import { DisterError, NODE_NAME, type Ports, type RoleName, writtenAddress } from "@dister/types";
 import { applyEdits, modify, parse } from "jsonc-parser";
-import { exists, onDisk, readText } from "../cert/files.ts";
-import type { Io } from "../io.ts";
+import { exists, onDisk, readText } from "../files/files.ts";
+import type { Io } from "../terminal/io.ts";
 
 /** Options of `init` and `join`. */
 export interface MachineOptions {

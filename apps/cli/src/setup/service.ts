@@ -4,8 +4,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
 import { fetchAuthority, fingerprintOf } from "@dister/certificates";
 import { type Client, connect } from "@dister/client";
-import { exists, onDisk, readText } from "../cert/files.ts";
-import type { Io } from "../io.ts";
+import { exists, onDisk, readText } from "../files/files.ts";
+import type { Io } from "../terminal/io.ts";
 import { type Machine, setupError } from "./machine.ts";
 import { USER, unitText } from "./unit.ts";
 

@@ -5,7 +5,7 @@ import { delimiter, join } from "node:path";
 import { promisify } from "node:util";
 import { DisterError } from "@dister/types";
 import { assertNodeVersion } from "@dister/types/system";
-import type { Io } from "../io.ts";
+import type { Io } from "../terminal/io.ts";
 import { VERSION } from "../version.ts";
 
 /** Not a dependency, because it includes a large database that other commands do not need. */

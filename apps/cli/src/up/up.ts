@@ -5,22 +5,12 @@ import { createInterface } from "node:readline";
 import { setTimeout as delay } from "node:timers/promises";
 import { connect } from "@dister/client";
 import { DEFAULT_PORTS, DisterError } from "@dister/types";
-import { EXIT, type ExitCode } from "../exit-code.ts";
-import { type Io, onEnding } from "../io.ts";
-import { type Reply, showReply } from "../output.ts";
-import { formatTable } from "../table.ts";
+import type { UpOptions } from "../session/session.ts";
+import { EXIT, type ExitCode } from "../terminal/exit-code.ts";
+import { type Io, onEnding } from "../terminal/io.ts";
+import { type Reply, showReply } from "../terminal/output.ts";
+import { formatTable } from "../terminal/table.ts";
 import { daemonScript } from "./daemon-script.ts";
-
-export interface UpOptions {
-  readonly nodes: number;
-  readonly data: string;
-  readonly basePort: number;
-  readonly host: string;
-  /** Also open the Consul API and DNS, the first node on their usual ports. */
-  readonly consul?: boolean;
-  /** Print the nodes as one JSON document; all other lines then go to standard error. */
-  readonly json?: boolean;
-}
 
 /** Distance between the first ports of two nodes. */
 const PORT_STEP = 10;

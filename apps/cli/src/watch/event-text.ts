@@ -1,8 +1,8 @@
 import type { LockView, WatchEvent } from "@dister/client";
 import { type Member, ROLE, roleName } from "@dister/types";
-import { serviceText, stateText } from "../commands/instance-table.ts";
-import { pairText } from "../commands/kv.ts";
-import { printable } from "../table.ts";
+import { pairText } from "../kv/kv.ts";
+import { serviceText, stateText } from "../service/instance-table.ts";
+import { printable } from "../terminal/table.ts";
 
 /** An event in one line; undefined for those that only programs need. */
 export function eventText(event: WatchEvent): string | undefined {

@@ -1,11 +1,11 @@
 import type { WatchEvent, Watched, WatchOptions } from "@dister/client";
 import { toApi } from "@dister/client";
 import type { Clock, Timer } from "@dister/types";
-import { timeText } from "../commands/units.ts";
-import { encoded } from "../commands/value.ts";
-import { EXIT, type ExitCode } from "../exit-code.ts";
-import { type Io, onEnding } from "../io.ts";
-import { showReply } from "../output.ts";
+import { encoded } from "../kv/value.ts";
+import { EXIT, type ExitCode } from "../terminal/exit-code.ts";
+import { type Io, onEnding } from "../terminal/io.ts";
+import { showReply } from "../terminal/output.ts";
+import { timeText } from "../terminal/units.ts";
 import { eventText } from "./event-text.ts";
 
 /** Longer than the 10 seconds between two events of an idle watch. */

@@ -5,8 +5,8 @@ import { dirname, join } from "node:path";
 import { parseEnv } from "node:util";
 import type { Value } from "@dister/client";
 import { compareText } from "@dister/model";
-import type { Io } from "../io.ts";
-import { NewFile } from "../snapshot/new-file.ts";
+import { NewFile } from "../files/new-file.ts";
+import type { Io } from "../terminal/io.ts";
 
 /** The variables of a program, sorted by name; or why a value has none, without quoting it. */
 export type Environment =

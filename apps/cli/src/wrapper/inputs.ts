@@ -2,7 +2,7 @@ import type { Client } from "@dister/client";
 import { parseTrial, restartKey, sleep, trialKey } from "@dister/model";
 import { isDisterError } from "@dister/types";
 import { systemClock } from "@dister/types/system";
-import { keyNotFound } from "../commands/kv.ts";
+import { keyNotFound } from "../kv/kv.ts";
 import { parseEnvironment } from "./environment.ts";
 import type { Followed, Inputs, Target } from "./targets.ts";
 

@@ -2,8 +2,8 @@ import { randomInt } from "node:crypto";
 import { createSocket } from "node:dgram";
 import { once } from "node:events";
 import { createServer } from "node:net";
-import { EXIT } from "../exit-code.ts";
-import { CommandError } from "../failure.ts";
+import { EXIT } from "../terminal/exit-code.ts";
+import { CommandError } from "../terminal/failure.ts";
 
 /** Below the ports that the system assigns, so that no other socket gets one by chance while a program starts. */
 const PORTS = { first: 21_000, count: 3_000 };

@@ -16,7 +16,7 @@ import {
   withMembers,
 } from "@dister/types";
 import type { Config } from "@dister/types/schemas";
-import { advertisedIp } from "../listen-rules.ts";
+import { advertisedIp } from "../config/listen-rules.ts";
 
 /** Entries that make a node the only member of a new cluster, without an election. */
 export interface ForcedConfiguration {

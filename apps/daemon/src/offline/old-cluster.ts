@@ -15,8 +15,8 @@ import {
 import type { BackupHead, Config } from "@dister/types/schemas";
 import { systemClock as clock, systemRng as rng } from "@dister/types/system";
 import { TcpPeers } from "@dister/wire";
-import { peerCredentials } from "../secrets.ts";
-import { TlsFiles } from "../tls-files.ts";
+import { peerCredentials } from "../config/secrets.ts";
+import { TlsFiles } from "../config/tls-files.ts";
 import { VERSION } from "../version.ts";
 
 const HELLO_MS = 5_000;

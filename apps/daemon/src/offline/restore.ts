@@ -14,8 +14,8 @@ import {
   type StatusChange,
 } from "@dister/types";
 import type { BackupHead, Config } from "@dister/types/schemas";
-import { machineNetwork } from "../machine-network.ts";
-import { secretList } from "../secrets.ts";
+import { secretList } from "../config/secrets.ts";
+import { machineNetwork } from "../machine/machine-network.ts";
 import { dataFolders, hasData, moveFolder, prepareFolder, unusable } from "./data-folders.ts";
 import { forceConfiguration, onlyVoter } from "./forced-configuration.ts";
 import type { OfflineParts } from "./offline-parts.ts";

@@ -3,7 +3,7 @@ import { type AddressInfo, createServer, type Socket } from "node:net";
 import { LIMITS } from "@dister/types";
 import { CONFIG_DEFAULTS } from "@dister/types/schemas";
 import { expect, onTestFinished } from "vitest";
-import { checkOptions } from "../../src/check-options.ts";
+import { checkOptions } from "../../src/config/check-options.ts";
 import { until } from "../daemons.ts";
 import {
   type AttacksByLimit,

@@ -1,0 +1,17 @@
+import type { Client } from "@dister/client";
+import type { Reply } from "../terminal/output.ts";
+import { simpleTable } from "../terminal/table.ts";
+import { timeText } from "../terminal/units.ts";
+
+/** The table has the newest record last, next to the prompt. */
+export async function listAudit(client: Client): Promise<Reply> {
+  const data = await client.audit();
+  const rows = data.map(({ time, token, address, call, outcome, names, omitted }) => {
+    const more = omitted > 0 ? [`${omitted} more`] : [];
+    return [timeText(time), token, address, call, outcome, [...names, ...more].join(", ")];
+  });
+  return {
+    data,
+    text: simpleTable(["Time", "Token", "Address", "Call", "Outcome", "Names"], rows.reverse()) ?? "no records",
+  };
+}

@@ -1,0 +1,169 @@
+import type { NewToken } from "@dister/client";
+import { type Amounts, DisterError, RESOURCE_NAMES, type Rule } from "@dister/types";
+import { type Command, InvalidArgumentError } from "commander";
+import { DAEMON_FLAGS, forDaemon } from "../backup/commands.ts";
+import { durationOption, readList } from "../session/arguments.ts";
+import { examples } from "../session/help.ts";
+import type { Session } from "../session/session.ts";
+import { done, type Reply } from "../terminal/output.ts";
+import { formatTable } from "../terminal/table.ts";
+import { sinceText } from "../terminal/units.ts";
+import { listAudit } from "./audit.ts";
+import { ownersTable } from "./usage-table.ts";
+
+const RULES =
+  "kv:read, kv:write, service:read, service:write, agent, each optionally with a prefix; checks, observe, operate, admin";
+const SHARE = `Replaces defaults of the share, such as bytes=200MiB,leases=20000; of ${RESOURCE_NAMES.join(", ")}`;
+const DAY_MS = 86_400_000;
+
+interface ShareOption {
+  readonly share?: Partial<Amounts>;
+}
+
+export function addToken(program: Command, session: Session): void {
+  const token = program.command("token").description("Create, list, and revoke tokens");
+  token
+    .command("bootstrap")
+    .description("Print the first token and turn access control on; once, on a server")
+    .addHelpText("after", examples("dister token bootstrap > root.token"))
+    .action(() => session.write(async ({ client }) => created(await client.tokens.bootstrap())));
+  token
+    .command("create")
+    .description("Print a new token")
+    .argument("<name>", "Its user; tokens with the same name are one owner")
+    .argument("[rule...]", RULES)
+    .option("--roles <names>", "Roles, comma-separated", readList)
+    .addOption(durationOption("--ttl", "Time until it expires, such as 90d (default: never)", 1_000, 3_650 * DAY_MS))
+    .option("--share <amounts>", SHARE, readShare)
+    .addHelpText("after", examples("dister token create shop 'kv:read shop/' 'kv:write shop/' > shop.token"))
+    .action(
+      (name: string, rules: Rule[], { roles = [], ttl, ...share }: ShareOption & { roles?: string[]; ttl?: number }) =>
+        session.write(async ({ client }) =>
+          created(await client.tokens.create({ name, rules, roles, ...share, ...(ttl && { ttlMs: ttl }) })),
+        ),
+    );
+  token
+    .command("ls")
+    .description("List the tokens")
+    .addHelpText("after", examples("dister token ls"))
+    .action(() =>
+      session.read(async ({ client }) => {
+        const data = await client.tokens.list();
+        const rows = data.map((one) => [
+          one.id,
+          one.name,
+          sinceText(one.expires ?? undefined),
+          one.roles,
+          one.rules,
+          shareTexts(one),
+        ]);
+        return { data, text: table(["Id", "Name", "Expires", "Roles", "Rules", "Share"], rows) };
+      }),
+    );
+  token
+    .command("self")
+    .description("Show the rules and the share of the token in use")
+    .addHelpText("after", examples("DISTER_TOKEN_FILE=shop.token dister token self"))
+    .action(() =>
+      session.read(async ({ client }) => {
+        const data = await client.tokens.self();
+        const rules = table(["Id", "Name", "Rules"], [[data.id ?? "", data.name, data.rules]]);
+        return { data, text: `${rules}\n\n${ownersTable([data.usage])}` };
+      }),
+    );
+  token
+    .command("rm")
+    .description("Revoke a token")
+    .argument("<id>")
+    .addHelpText("after", examples("dister token rm 3F2A9C0D41B7E865"))
+    .action((id: string) =>
+      session.write(async ({ client, write }) => removed("token", id, await client.tokens.revoke([id], write))),
+    );
+  forDaemon(token.command("reset").description("Print a new token with all rights, on a stopped server"))
+    .argument("[flags...]", DAEMON_FLAGS)
+    .addHelpText("after", examples("dister token reset --SavePath=/var/lib/dister > root.token"))
+    .action((flags: string[]) => session.daemon(["token-reset", ...flags]));
+}
+
+export function addRole(program: Command, session: Session): void {
+  const role = program.command("role").description("Manage names for lists of rules");
+  role
+    .command("set")
+    .description("Create a role, or replace its rules and its share")
+    .argument("<name>", "anonymous: the rules of local requests without a token")
+    .argument("<rule...>", RULES)
+    .option("--share <amounts>", SHARE, readShare)
+    .addHelpText("after", examples("dister role set shop 'kv:read shop/' 'service:write shop-'"))
+    .action((name: string, rules: Rule[], share: ShareOption) =>
+      session.write(async ({ client, write }) => done(await client.roles.set({ name, rules, ...share }, write))),
+    );
+  role
+    .command("ls")
+    .description("List the roles")
+    .addHelpText("after", examples("dister role ls"))
+    .action(() =>
+      session.read(async ({ client }) => {
+        const data = await client.roles.list();
+        return {
+          data,
+          text: table(
+            ["Name", "Rules", "Share"],
+            data.map((one) => [one.name, one.rules, shareTexts(one)]),
+          ),
+        };
+      }),
+    );
+  role
+    .command("rm")
+    .description("Remove a role that no token has")
+    .argument("<name>")
+    .addHelpText("after", examples("dister role rm anonymous"))
+    .action((name: string) =>
+      session.write(async ({ client, write }) => removed("role", name, await client.roles.remove([name], write))),
+    );
+}
+
+export function addAudit(program: Command, session: Session): void {
+  program
+    .command("audit")
+    .description("List the newest audit records of one server")
+    .addHelpText("after", examples("dister audit --api http://10.0.0.2:4168"))
+    .action(() => session.read(({ client }) => listAudit(client)));
+}
+
+/** Adds to the amounts of earlier flags. The node validates the ranges. */
+function readShare(text: string, earlier: Partial<Amounts> | undefined): Partial<Amounts> {
+  const entries = readList(text).map((part) => {
+    const [, name, digits, unit = ""] = /^(\w+)=(\d+)([KMG]iB)?$/.exec(part) ?? [];
+    const resource = RESOURCE_NAMES.find((one) => one === name);
+    if (resource === undefined || (unit !== "" && !/bytes$/i.test(resource))) {
+      throw new InvalidArgumentError(
+        `expected RESOURCE=INTEGER, for bytes optionally with KiB, MiB, or GiB; resources: ${RESOURCE_NAMES.join(", ")}`,
+      );
+    }
+    return [resource, Number(digits) * 1_024 ** ["", "KiB", "MiB", "GiB"].indexOf(unit)];
+  });
+  return { ...earlier, ...Object.fromEntries(entries) };
+}
+
+function shareTexts({ share = {} }: ShareOption): string[] {
+  return Object.entries(share).map(([resource, amount]) => `${resource}=${amount}`);
+}
+
+/** Only the secret goes to standard output, so that it can be redirected to a file. */
+function created(data: NewToken): Reply {
+  return { data, text: data.secret, note: `created token ${data.id} for ${data.name}; it is not shown again` };
+}
+
+/** A mistyped name must not look like a successful revocation. */
+function removed(field: string, got: string, result: { readonly changed: number }): Reply {
+  if (result.changed > 0) return done(result);
+  throw new DisterError("DISTER_ERR_INVALID", { field, got, allowed: `one of dister ${field} ls` });
+}
+
+function table(titles: readonly string[], rows: readonly (readonly (string | readonly string[])[])[]): string {
+  return formatTable(
+    titles.map((title) => ({ title })),
+    rows.map((row) => row.map((cell) => [cell].flat().join(", ") || "-")),
+  );
+}

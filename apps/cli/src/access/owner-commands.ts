@@ -1,0 +1,58 @@
+import type { OwnerHoldings } from "@dister/client";
+import type { Command } from "commander";
+import { examples } from "../session/help.ts";
+import type { Session } from "../session/session.ts";
+import { confirm } from "../terminal/confirm.ts";
+import { printable } from "../terminal/table.ts";
+import { countText } from "../terminal/units.ts";
+import { ownersTable } from "./usage-table.ts";
+
+/** The node reads all keys of the cluster, and deletes those of the owner in batches. */
+const END_OPTIONS = { timeoutMs: 300_000 };
+
+export function addOwner(program: Command, session: Session): void {
+  const owner = program.command("owner").description("Show and end what the name of a token holds");
+  owner
+    .command("ls")
+    .description("List what each owner uses of its share")
+    .addHelpText("after", examples("dister owner ls"))
+    .action(() =>
+      session.read(async ({ client }) => {
+        const data = await client.owners.list();
+        return { data, text: ownersTable(data) };
+      }),
+    );
+  owner
+    .command("end")
+    .description("Delete the keys, instances, leases, and locks of an owner")
+    .argument("<name>", "Name of its tokens; revoke them first")
+    .option("--dry-run", "Only show what it holds")
+    .option("-y, --yes", "Do not ask for confirmation")
+    .addHelpText("after", examples("dister owner end shop --dry-run"))
+    .action((name: string, { dryRun, yes }: { dryRun?: boolean; yes?: boolean }) =>
+      session.write(async ({ client }) => {
+        if (dryRun || (!yes && session.io.stdin.isTTY)) {
+          const data = await client.owners.end({ name, dryRun: true }, END_OPTIONS);
+          const text = holdingsText(`${name} holds`, data);
+          if (dryRun) return { data, text };
+          await confirm(`${text}\nDelete all of it, with the earlier versions of its keys?`, session.io);
+        }
+        const data = await client.owners.end({ name }, END_OPTIONS);
+        const isEmpty = data.keys.count + data.instances.count + data.locks.count + data.leases === 0;
+        // It can be a mistyped name, or a repeated call.
+        return {
+          data,
+          text: holdingsText("deleted", data),
+          ...(isEmpty && { note: "no such records; see dister owner ls" }),
+        };
+      }),
+    );
+}
+
+function holdingsText(heading: string, { keys, instances, locks, leases }: OwnerHoldings): string {
+  const lines = Object.entries({ key: keys, instance: instances, lock: locks }).map(([noun, { count, first }]) => {
+    const names = count === 0 ? "" : `: ${first.join(", ")}${count > first.length ? ", …" : ""}`;
+    return printable(countText(count, noun) + names);
+  });
+  return [`${heading}:`, ...lines, countText(leases, "lease")].join("\n  ");
+}

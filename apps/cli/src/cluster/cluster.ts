@@ -1,0 +1,47 @@
+import type { Client, WriteOptions } from "@dister/client";
+import { DisterError, isHexId } from "@dister/types";
+import { EXIT } from "../terminal/exit-code.ts";
+import type { Reply } from "../terminal/output.ts";
+import { printable } from "../terminal/table.ts";
+import { clientText, statusText } from "./status-text.ts";
+
+/** Shows the leader, the members, and problems. The exit code is `EXIT.noLeader` if the node is not ready. */
+export async function showStatus(client: Client): Promise<Reply> {
+  const report = await client.status();
+  const { node, raft, waitingFor } = report;
+  const leader = "client" in report ? report.client.leader : (raft?.leader ?? null);
+  const exitCode = leader === null || waitingFor !== null ? EXIT.noLeader : EXIT.done;
+  if ("client" in report) return { data: report, text: clientText(report), exitCode };
+  if (raft !== null) return { data: report, text: statusText(report), hasStates: true, exitCode };
+  const text = printable(`${node.name} (${node.id}) belongs to no cluster yet: ${waitingFor ?? "starting"}`);
+  return { data: report, text, exitCode };
+}
+
+/**
+ * Requests a transfer of leadership.
+ * @param to - id or name of the next leader; chosen by the leader if undefined.
+ */
+export async function transferLeadership(
+  client: Client,
+  to: string | undefined,
+  options: WriteOptions,
+): Promise<Reply> {
+  const id = to === undefined ? undefined : await resolveMemberId(client, to);
+  const target = await client.transferLeadership(id, options);
+  return { data: { to: target }, text: `leadership transfer to ${target} started` };
+}
+
+/** Raises the state version. */
+export async function finishUpgrade(client: Client, options: WriteOptions): Promise<Reply> {
+  const stateVersion = await client.finishUpgrade(options);
+  return { data: { stateVersion }, text: `the state version is ${stateVersion}` };
+}
+
+async function resolveMemberId(client: Client, idOrName: string): Promise<string> {
+  const id = idOrName.toUpperCase();
+  if (isHexId(id)) return id;
+  const named = (await client.nodes.list()).filter(({ name }) => name === idOrName);
+  if (named.length === 1) return named[0]!.id;
+  const reason = `${named.length === 0 ? "no member is" : "several members are"} named ${JSON.stringify(idOrName)}`;
+  throw new DisterError("DISTER_ERR_MEMBERSHIP", { reason }, { message: reason });
+}

@@ -1,0 +1,59 @@
+import type { Command } from "commander";
+import { examples } from "../session/help.ts";
+import type { Session } from "../session/session.ts";
+import { finishUpgrade, showStatus, transferLeadership } from "./cluster.ts";
+import { addNodes, listMembers, removeNodes } from "./nodes.ts";
+
+/** Adds `members` and `node`, and returns the command `node`. */
+export function addNode(program: Command, session: Session): Command {
+  program
+    .command("members")
+    .description("Same as node ls")
+    .addHelpText("after", examples("dister members"))
+    .action(() => session.read(({ client }) => listMembers(client)));
+  const node = program.command("node").description("Manage the members of the cluster");
+  node
+    .command("ls")
+    .description("List the members with role, status, replication lag, and version")
+    .addHelpText("after", examples("dister node ls"))
+    .action(() => session.read(({ client }) => listMembers(client)));
+  node
+    .command("add")
+    .description("Add nodes by address")
+    .argument("<address...>", "host, host:raftPort, [IPv6], or [IPv6]:raftPort")
+    .addHelpText("after", examples("dister node add 10.0.0.4 10.0.0.5:4166"))
+    .action((addresses: string[]) => session.write(({ client, write }) => addNodes(client, addresses, write)));
+  node
+    .command("rm")
+    .description("Remove members or client nodes from the cluster")
+    .argument("<node...>", "Id or name")
+    .addHelpText("after", examples("dister node rm node4"))
+    .action((names: string[]) => session.write(({ client, write }) => removeNodes(client, names, write)));
+  return node;
+}
+
+/** Adds `status`, `leader`, and `upgrade`. */
+export function addCluster(program: Command, session: Session): void {
+  program
+    .command("status")
+    .description("Show the leader, the members, and problems; exits with 6 if there is no leader")
+    .addHelpText("after", examples("dister status --json"))
+    .action(() => session.read(({ client }) => showStatus(client)));
+  program
+    .command("leader")
+    .description("Manage the leadership")
+    .command("transfer")
+    .description("Transfer the leadership to another member")
+    .argument("[node]", "Id or name of the next leader (default: chosen by the leader)")
+    .addHelpText("after", examples("dister leader transfer node2"))
+    .action((to: string | undefined) =>
+      session.write(({ client, write }) => transferLeadership(client, to === "" ? undefined : to, write)),
+    );
+  program
+    .command("upgrade")
+    .description("Manage a rolling upgrade")
+    .command("finish")
+    .description("Enable the features of the new release; no member can go back afterwards")
+    .addHelpText("after", examples("dister upgrade finish"))
+    .action(() => session.write(({ client, write }) => finishUpgrade(client, write)));
+}

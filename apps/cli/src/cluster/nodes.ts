@@ -1,0 +1,50 @@
+import type { Client, WriteOptions } from "@dister/client";
+import { RAFT_ROLE, raftRoleName, roleName, STATUS } from "@dister/types";
+import { repeatable } from "../session/repeatable.ts";
+import { done, type Reply } from "../terminal/output.ts";
+import { type Column, formatTable } from "../terminal/table.ts";
+import { MEMBER_COLUMNS, memberRow } from "./members.ts";
+
+/** The columns of the original system; ids now have 16 digits. */
+const COLUMNS: readonly Column[] = [
+  { title: "Id", width: 16, align: "right" },
+  { title: "Name", width: 25, align: "right" },
+  { title: "Group", width: 25, align: "right" },
+  { title: "Ip", width: 15, align: "right" },
+  { title: "Type", width: 12, align: "right" },
+  { title: "Role", width: 12, align: "right" },
+  { title: "Status", width: 10, align: "right" },
+];
+
+/** The table of the original system. */
+export async function listNodes(client: Client): Promise<Reply> {
+  const nodes = await client.nodes.list();
+  const rows = nodes.map(({ id, name, group, ip, role, raft, status }) => {
+    return [id, name, group, ip, roleName(role), raftRoleName(raft), status === STATUS.alive ? "alive" : "dead"];
+  });
+  return { data: nodes, text: formatTable(COLUMNS, rows, " ") };
+}
+
+/** The members with role, status, replication lag, and version. */
+export async function listMembers(client: Client): Promise<Reply> {
+  const nodes = await client.nodes.list();
+  const leader = nodes.find(({ raft, status }) => raft === RAFT_ROLE.leader && status === STATUS.alive)?.id ?? null;
+  return {
+    data: nodes,
+    hasStates: true,
+    text: formatTable(
+      MEMBER_COLUMNS,
+      nodes.map((node) => memberRow(node, leader)),
+    ),
+  };
+}
+
+export async function addNodes(client: Client, addresses: readonly string[], options: WriteOptions): Promise<Reply> {
+  await repeatable(client.nodes.add(addresses, options));
+  return done();
+}
+
+export async function removeNodes(client: Client, names: readonly string[], options: WriteOptions): Promise<Reply> {
+  await client.nodes.remove(names, options);
+  return done();
+}

@@ -1,0 +1,145 @@
+import { type ClientStatus, type MemberStatus, STATUS } from "@dister/types";
+import { callersTable, ownersTable } from "../access/usage-table.ts";
+import { type Column, formatTable, printable } from "../terminal/table.ts";
+import { bytesText, countText, durationText } from "../terminal/units.ts";
+import { MEMBER_COLUMNS, memberRow } from "./members.ts";
+
+/** Number of previous leaders in the text; `--json` has more. */
+const PREVIOUS_SHOWN = 4;
+const DAY_MS = 86_400_000;
+
+/** Formats the status of a member: facts, members, the largest owners and callers, and the last comparison round. */
+export function statusText(report: MemberStatus): string {
+  const parts = [factsText(report)];
+  if (report.members.length > 0) {
+    parts.push(
+      formatTable(
+        MEMBER_COLUMNS,
+        report.members.map((member) => memberRow(member, leaderId(report))),
+      ),
+    );
+  }
+  if (report.owners.some(({ owner }) => owner !== null)) parts.push(ownersTable(report.owners));
+  return [...parts, callersTable(report.callers), scoresText(report)].filter(Boolean).join("\n\n");
+}
+
+/** Formats the status of a client node: its servers, and the age of its data. */
+export function clientText(report: ClientStatus): string {
+  const { following, leader, ageMs, servers, cache } = report.client;
+  const { node, cluster, waitingFor, services } = report;
+  const nameOf = (id: string): string => servers.find((server) => server.id === id)?.name ?? id;
+  const age = ageMs === null ? "no data yet" : `up to date ${durationText(ageMs)} ago`;
+  const facts: [string, string][] = [
+    ["cluster", cluster ?? "none"],
+    ["leader", leader === null ? "none" : `${nameOf(leader)} (${leader})`],
+    ["node", `${node.name} (${node.id}), client`],
+    ["servers", servers.length === 0 ? "none" : servers.map(({ name }) => name).join(", ")],
+    ["source", `${following === null ? "none" : nameOf(following)}; ${age}`],
+    ["cache", `${countText(cache.keys, "key")} (${bytesText(cache.bytes)}), ${countText(services, "service")}`],
+  ];
+  facts.push(...certificateFact(report));
+  if (waitingFor !== null) facts.push(["waiting", waitingFor]);
+  const members = report.members.map((member) => memberRow(member, leader));
+  const table = members.length === 0 ? undefined : formatTable(MEMBER_COLUMNS, members);
+  return [factLines(facts), table, callersTable(report.callers)].filter(Boolean).join("\n\n");
+}
+
+function certificateFact({ certificateExpires }: MemberStatus | ClientStatus): [string, string][] {
+  if (!certificateExpires) return [];
+  const days = Math.floor((Date.parse(certificateExpires) - Date.now()) / DAY_MS);
+  const left = days < 0 ? "expired" : `${countText(days, "day")} left`;
+  return [["cert", `valid until ${certificateExpires.slice(0, 10)} (${left})`]];
+}
+
+function factLines(facts: readonly (readonly [string, string])[]): string {
+  return facts.map(([title, text]) => `${title.padEnd(8)} ${printable(text)}`).join("\n");
+}
+
+function leaderId({ raft }: MemberStatus): string | null {
+  return raft?.leader ?? null;
+}
+
+function factsText(report: MemberStatus): string {
+  const { node, cluster, members, raft, disk } = report;
+  const facts: [string, string][] = [
+    ["cluster", cluster === null ? "none" : `${cluster}, ${countText(members.length, "member")}`],
+    ["leader", leaderText(report)],
+  ];
+  for (const text of previousLeaders(report)) facts.push(["previous", text]);
+  facts.push(["node", `${node.name} (${node.id}), ${raft === null ? "not a member" : raft.role}`]);
+  if (raft !== null) {
+    const { appliedIndex, commitIndex, lastIndex } = raft;
+    const indices = `last index ${lastIndex}, committed ${commitIndex}, applied ${appliedIndex}`;
+    facts.push(["log", `${indices} (log id ${report.appliedLogId})`]);
+  }
+  facts.push(["data", `${countText(report.keys, "key")}, ${countText(report.services, "service")}`]);
+  if (disk !== null) facts.push(["disk", diskText(disk)]);
+  facts.push(...upgradeFacts(report));
+  facts.push(...certificateFact(report));
+  if (report.waitingFor !== null) facts.push(["waiting", report.waitingFor]);
+  for (const { cluster: other, nodes } of report.otherClusters ?? []) {
+    const addresses = nodes.map(({ name, host, raftPort }) => `${name} at ${host}:${raftPort}`).join(", ");
+    const help = "clusters do not merge: keep one, and run `dister node reset` on the nodes of the other";
+    facts.push(["conflict", `cluster ${other} has the same group (${addresses}); ${help}`]);
+  }
+  return factLines(facts);
+}
+
+/** A fact while a member supports a newer state version than the active one. */
+function upgradeFacts({ members, raft }: MemberStatus): [string, string][] {
+  const active = raft?.stateVersion ?? 1;
+  const newest = Math.max(...members.map(({ stateVersion }) => stateVersion));
+  if (newest <= active) return [];
+  const behind = members.filter(({ stateVersion, status }) => stateVersion < newest || status !== STATUS.alive);
+  const next =
+    behind.length === 0
+      ? `\`dister upgrade finish\` raises it to ${newest}`
+      : `${newest} needs the new release on ${behind.map(({ name }) => name).join(", ")}`;
+  return [["upgrade", `state version ${active}; ${next}`]];
+}
+
+function leaderText({ leadership, leaderless }: MemberStatus): string {
+  if (leadership !== null) {
+    const { name, leader, term, since, forMs, reason } = leadership;
+    return `${name ?? leader} (${leader}), term ${term}, since ${since} (${durationText(forMs)}); elected: ${reason}`;
+  }
+  if (leaderless === null) return "none";
+  return `none since ${leaderless.since} (${durationText(leaderless.forMs)}): ${leaderless.reason}`;
+}
+
+function previousLeaders({ leaders }: MemberStatus): string[] {
+  const previous = leaders.filter(({ ended }) => ended !== null).slice(0, PREVIOUS_SHOWN);
+  return previous.map(({ name, leader, term, since, ended, reason }) => {
+    const period = `${since} to ${ended!.until}`;
+    return `${name ?? leader}, term ${term}, ${period}; elected: ${reason}; lost: ${ended!.reason}`;
+  });
+}
+
+function diskText(disk: NonNullable<MemberStatus["disk"]>): string {
+  const { logBytes, stateBytes, freeBytes, totalBytes, folder } = disk;
+  const used = `log ${bytesText(logBytes)}, database ${bytesText(stateBytes)}`;
+  return `${used}; ${bytesText(freeBytes)} of ${bytesText(totalBytes)} free (${folder})`;
+}
+
+const SCORE_COLUMNS: readonly Column[] = [
+  { title: "Peer" },
+  { title: "Response", align: "right" },
+  { title: "Peers", align: "right" },
+  { title: "Total", align: "right" },
+  { title: "Index", align: "right" },
+  { title: "Term", align: "right" },
+];
+
+function scoresText({ raft, members }: MemberStatus): string | undefined {
+  if (raft === null || raft.comparison === null) return undefined;
+  const { decides, endedForMs, peers } = raft.comparison;
+  const nameOf = (id: string): string => members.find((member) => member.id === id)?.name ?? id;
+  const ms = (value: number | null): string => (value === null ? "-" : `${(value / 1_000).toFixed(2)} ms`);
+  const rows = peers.map(({ id, responseUs, scoreCount, score, last }) => {
+    const log = last === null ? ["-", "-"] : [String(last.index), String(last.term)];
+    return [nameOf(id), ms(responseUs), scoreCount === null ? "-" : String(scoreCount), ms(score), ...log];
+  });
+  const cause = decides ? "suspected leader" : "measurement";
+  const own = `this node reached ${countText(raft.scoreCount, "peer")} in ${ms(raft.score)}`;
+  return `last comparison round: ${durationText(endedForMs)} ago (${cause}); ${own}\n${formatTable(SCORE_COLUMNS, rows)}`;
+}

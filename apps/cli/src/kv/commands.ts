@@ -1,0 +1,294 @@
+import type { WriteOptions } from "@dister/client";
+import { LIMITS } from "@dister/types";
+import { Argument, type Command, InvalidArgumentError, Option } from "commander";
+import { durationOption, filled, readInteger, readNonEmpty } from "../session/arguments.ts";
+import { examples } from "../session/help.ts";
+import type { Session } from "../session/session.ts";
+import { type DeletePrefixOptions, deletePrefix } from "./delete-prefix.ts";
+import { type EditOptions, editKey } from "./edit.ts";
+import { exportToFile, exportToFolder, printExport } from "./export.ts";
+import { listFollowers } from "./followers.ts";
+import { rollBack, showDifference, showHistory } from "./history.ts";
+import { type ImportOptions, importKeys } from "./import.ts";
+import {
+  deleteKeys,
+  getRecord,
+  getValue,
+  type ListOptions,
+  listPairs,
+  printPairs,
+  setValue,
+  writeRawValue,
+} from "./kv.ts";
+import { runTransaction } from "./txn.ts";
+import { readValue } from "./value.ts";
+
+/** Adds `kv` and `txn`. */
+export function addKv(program: Command, session: Session): void {
+  const kv = program.command("kv").description("Read and write keys");
+  addGet(kv, session);
+  addPut(kv, session);
+  addEdit(kv, session);
+  addIncrement(kv, session);
+  addRemove(kv, session);
+  addList(kv, session);
+  addHistory(kv, session);
+  addTransfer(kv, session);
+  addTxn(program, session);
+}
+
+function addGet(kv: Command, session: Session): void {
+  kv.command("get")
+    .description("Print the value of a key")
+    .addArgument(filled("<key>"))
+    .option("--meta", "Print the value with its version, indexes, and lease as JSON")
+    .addOption(new Option("--raw", "Print exactly the bytes of the value").conflicts("meta"))
+    .addOption(new Option("--followers", "List who watches it").conflicts(["meta", "raw"]))
+    .addHelpText("after", examples("dister kv get color", "dister kv get --raw logo > logo.png"))
+    .action((key: string, { meta, raw, followers }: { meta?: boolean; raw?: boolean; followers?: boolean }) => {
+      if (followers === true) return session.read(({ client }) => listFollowers(client, { key }));
+      if (raw !== true) return session.read(({ client }) => (meta === true ? getRecord : getValue)(client, key));
+      assertNoJson(session, "--raw");
+      return session.run(({ client }) => writeRawValue(client, key, session.io));
+    });
+}
+
+export interface MessageFlag {
+  readonly message?: string;
+}
+
+/** Returns `-m, --message` of the commands that write values. */
+export function messageOption(): Option {
+  return new Option("-m, --message <text>", "Why the value is written, as shown by kv history").argParser((text) => {
+    if (Buffer.byteLength(text) <= LIMITS.keyMessageBytesMax) return text;
+    throw new InvalidArgumentError(`Expected at most ${LIMITS.keyMessageBytesMax} bytes.`);
+  });
+}
+
+interface PutFlags extends MessageFlag {
+  readonly file?: string;
+  readonly ttl?: number;
+  readonly ifVersion?: number;
+  readonly ifAbsent?: boolean;
+  readonly fence?: string;
+}
+
+function addPut(kv: Command, session: Session): void {
+  const { leaseTtlMsMin, leaseTtlMsMax } = LIMITS;
+  kv.command("put")
+    .description("Set a key")
+    .addArgument(filled("<key>"))
+    .argument("[value]", "Value, or - for standard input; use -- before a value with a leading dash")
+    .option("--file <path>", "Read the value from a file")
+    .addOption(durationOption("--ttl", "Delete the key after this time", leaseTtlMsMin, leaseTtlMsMax))
+    .addOption(
+      new Option("--if-version <n>", "Only if the key has this version, as shown by kv get --meta").argParser((text) =>
+        readInteger(text, 0, Number.MAX_SAFE_INTEGER),
+      ),
+    )
+    .addOption(new Option("--if-absent", "Only if the key does not exist").conflicts("ifVersion"))
+    .option("--fence <lock:token>", "Only while this lock is held with this token")
+    .addOption(messageOption())
+    .addHelpText(
+      "after",
+      examples(
+        "dister kv put color blue",
+        "dister kv put logo --file logo.png",
+        "date | dister kv put started - --if-absent",
+        'dister kv put report done --fence "$DISTER_LOCK_FENCE"',
+      ),
+    )
+    .action((key: string, argument: string | undefined, { file, ttl, ...conditions }: PutFlags) => {
+      if ((argument === undefined) === (file === undefined)) {
+        throw new InvalidArgumentError(
+          `expected either a value or --file, got ${file === undefined ? "none" : "both"}`,
+        );
+      }
+      return session.write(async ({ client, write }) => {
+        const path = file ?? (argument === "-" ? "-" : undefined);
+        const value = path === undefined ? argument! : await readValue(path, session.io);
+        const options = { ...write, ...conditions, ...(ttl === undefined ? {} : { ttlMs: ttl }) };
+        return setValue(client, { key, value }, options);
+      });
+    });
+  kv.command("set")
+    .description("Set a key; as kv put, but with @FILE instead of --file, and without conditions")
+    .addArgument(filled("<key>"))
+    .argument("<value>", "Value, @FILE to read a file, or - for standard input")
+    .addOption(messageOption())
+    .addHelpText("after", examples("dister kv set color blue", "dister kv set logo @logo.png -m 'new logo'"))
+    .action((key: string, argument: string, { message }: MessageFlag) =>
+      session.write(async ({ client, write }) => {
+        const path = argument === "-" ? "-" : argument.startsWith("@") ? argument.slice(1) : undefined;
+        const value = path === undefined ? argument : await readValue(path, session.io);
+        return setValue(client, { key, value }, { ...write, message });
+      }),
+    );
+}
+
+function addIncrement(kv: Command, session: Session): void {
+  const readStep = (text: string): number => {
+    if (/^-?\d{1,15}$/.test(text)) return Number(text);
+    throw new InvalidArgumentError("Expected an integer with at most 15 digits.");
+  };
+  kv.command("incr")
+    .description("Add to the integer in a key atomically, and print the sum; a missing key counts as 0")
+    .addArgument(filled("<key>"))
+    .addArgument(new Argument("[by]", "Integer to add, also a negative one").argParser(readStep).default(1))
+    .addHelpText("after", examples("dister kv incr builds", "dister kv incr stock -5"))
+    .action((key: string, by: number) =>
+      session.write(async ({ client, write }) => {
+        const data = await client.kv.increment(key, by, write);
+        return { data, text: String(data.value) };
+      }),
+    );
+}
+
+function addRemove(kv: Command, session: Session): void {
+  kv.command("rm")
+    .alias("del")
+    .description("Delete keys atomically; missing keys are ignored")
+    .argument("[key...]")
+    .addOption(new Option("--prefix <prefix>", "Delete all keys with this prefix, in batches").argParser(readNonEmpty))
+    .option("--yes", "With --prefix: skip the confirmation, which only a terminal asks for")
+    .addHelpText("after", examples("dister kv rm color size", "dister kv rm --prefix cache/ --yes"))
+    .action((keys: string[], { prefix, yes }: Partial<DeletePrefixOptions>) => {
+      if ((keys.length === 0) === (prefix === undefined)) {
+        throw new InvalidArgumentError(`expected either keys or --prefix, got ${keys.length === 0 ? "none" : "both"}`);
+      }
+      if (prefix === undefined) return session.write(({ client, write }) => deleteKeys(client, keys, write));
+      return session.write(({ client, write }) => {
+        assertNoRequestId(write);
+        return deletePrefix(client, { prefix, yes: yes === true }, session.io);
+      });
+    });
+}
+
+function addList(kv: Command, session: Session): void {
+  kv.command("ls")
+    .description("List keys and values")
+    .argument("[prefix]", "Only keys with this prefix", "")
+    .option("--keys", "Print only the keys, one per line")
+    .addHelpText("after", examples("dister kv ls app/", "dister kv ls --keys | wc -l"))
+    .action((prefix: string, { keys = false }: Partial<ListOptions>) =>
+      session.json
+        ? session.read(({ client }) => listPairs(client, { prefix, keys }))
+        : session.run(({ client }) => printPairs(client, { prefix, keys }, session.io)),
+    );
+  kv.command("watch")
+    .description("Print keys, and then each change until Ctrl-C")
+    .argument("[prefix]", "Only keys with this prefix", "")
+    .addHelpText("after", examples("dister kv watch app/", "dister kv watch --json | jq .data"))
+    .action((prefix: string) => session.follow({ prefix }));
+}
+
+function addHistory(kv: Command, session: Session): void {
+  const index = (): Argument =>
+    new Argument("[index]", "INDEX of kv history (default: the last earlier value)").argParser((text) =>
+      readInteger(text, 1, Number.MAX_SAFE_INTEGER),
+    );
+  kv.command("history")
+    .description("List the versions of a key with time, author, and message, also of a deleted key")
+    .addArgument(filled("<key>"))
+    .addHelpText("after", examples("dister kv history app/config"))
+    .action((key: string) => session.read(({ client }) => showHistory(client, key)));
+  kv.command("diff")
+    .description("Print the changes from an earlier value to the current one")
+    .addArgument(filled("<key>"))
+    .addArgument(index())
+    .addHelpText("after", examples("dister kv diff app/config", "dister kv diff app/config 4821"))
+    .action((key: string, at?: number) =>
+      session.read(({ client }) => showDifference(client, { key, index: at }, session.io)),
+    );
+  kv.command("rollback")
+    .description("Set a key to an earlier value, unless it has changed in the meantime")
+    .addArgument(filled("<key>"))
+    .addArgument(index())
+    .addOption(messageOption())
+    .addHelpText("after", examples("dister kv rollback app/config", "dister kv rollback app/config 4821"))
+    .action((key: string, at: number | undefined, { message }: MessageFlag) =>
+      session.write(({ client, write }) => rollBack(client, { key, index: at }, { ...write, message })),
+    );
+}
+
+function addTransfer(kv: Command, session: Session): void {
+  kv.command("export")
+    .description("Write keys as JSON lines, or as a folder with a file for each")
+    .argument("[file]", "New file, or new folder if it ends with a slash (default: standard output)")
+    .option("--prefix <prefix>", "Only keys with this prefix")
+    .option("--force", "Overwrite an existing file")
+    .addHelpText("after", examples("dister kv export keys.jsonl", "dister kv export --prefix app/ | gzip > app.gz"))
+    .action((file: string | undefined, options: { prefix?: string; force?: boolean }) => {
+      if (file?.endsWith("/")) return session.read(({ client }) => exportToFolder(client, file, options));
+      if (file !== undefined)
+        return session.read(({ client }) => exportToFile(client, { file, ...options }, session.io));
+      assertNoJson(session, "kv export without a file");
+      return session.run(({ client }) => printExport(client, options, session.io));
+    });
+  kv.command("import")
+    .description("Show how the keys differ from a folder or an export, and write the difference; repeating it is safe")
+    .argument("[path]", "Folder with a file for each key, file of kv export, or - for standard input", "-")
+    .option("--prefix <prefix>", "Start of the keys: added to the paths in a folder, and a filter for an export")
+    .option("--prune", "Remove the other keys with the prefix, except those with a lease and those of rollouts")
+    .option("--dry-run", "Only show the difference")
+    .option("--check", "Only show the difference, and exit with 8 if there is one")
+    .option("--force", "Allow --prune to remove more than half of the keys")
+    .option("--yes", "Skip the confirmation, which only a terminal asks for")
+    .addOption(messageOption())
+    .addHelpText(
+      "after",
+      examples("dister kv import config/shop --prefix shop/ --prune --dry-run", "gunzip < app.gz | dister kv import"),
+    )
+    .action((path: string, options: Omit<ImportOptions, "path">) =>
+      session.write(({ client, write }) => {
+        assertNoRequestId(write);
+        return importKeys(client, { path, ...options }, session);
+      }),
+    );
+}
+
+function addEdit(kv: Command, session: Session): void {
+  kv.command("edit")
+    .description("Change a value in $VISUAL or $EDITOR, unless the key changes in the meantime")
+    .addArgument(filled("<key>"))
+    .option("--file <path>", "Continue the edit in this file")
+    .option("--yes", "Skip the confirmation, also for a value that is no longer JSON")
+    .addOption(messageOption())
+    .addHelpText("after", examples("dister kv edit shop/env -m 'larger pool'"))
+    .action((key: string, options: Omit<EditOptions, "key">) =>
+      session.write(({ client, write }) => {
+        assertNoRequestId(write);
+        return editKey(client, { key, ...options }, session.io);
+      }),
+    );
+}
+
+function addTxn(program: Command, session: Session): void {
+  program
+    .command("txn")
+    .description("Run a transaction of the HTTP API; exits with 8 if a comparison is false")
+    .argument("[file]", "JSON file, or - for standard input", "-")
+    .addHelpText(
+      "after",
+      examples(
+        "dister txn move.json",
+        `echo '{"compare":[{"key":"a","version":3}],"then":[{"op":"delete","key":"a"}]}' | dister txn`,
+      ),
+    )
+    .action((path: string) =>
+      session.write(({ client, write }) => runTransaction(client, { path, stdin: session.io.stdin }, write)),
+    );
+}
+
+/** Output other than one JSON document. */
+function assertNoJson({ json }: Session, what: string): void {
+  if (json) throw new InvalidArgumentError(`${what} cannot be combined with --json`);
+}
+
+/** A request id identifies one write. */
+function assertNoRequestId({ requestId }: WriteOptions): void {
+  if (requestId === undefined) return;
+  throw new InvalidArgumentError(
+    "--request-id is for a single write, but this command can send several; repeating it is safe",
+  );
+}

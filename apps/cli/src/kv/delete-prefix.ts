@@ -1,0 +1,46 @@
+import type { Client } from "@dister/client";
+import { repeatable } from "../session/repeatable.ts";
+import { confirm } from "../terminal/confirm.ts";
+import type { Io } from "../terminal/io.ts";
+import { done, type Reply } from "../terminal/output.ts";
+import { Progress } from "../terminal/progress.ts";
+import { countText } from "../terminal/units.ts";
+
+export interface DeletePrefixOptions {
+  readonly prefix: string;
+  /** Skip the confirmation. */
+  readonly yes?: boolean;
+}
+
+/** Deletes all keys with a prefix, in batches of a page; a single page is deleted atomically. */
+export async function deletePrefix(
+  client: Client,
+  { prefix, yes = false }: DeletePrefixOptions,
+  io: Pick<Io, "stdin" | "stderr">,
+): Promise<Reply> {
+  let page = await client.kv.page(prefix);
+  const count = `${page.next === null ? "" : "more than "}${countText(page.items.length, "key")}`;
+  if (!yes && page.items.length > 0) await confirm(`Delete ${count} with the prefix ${JSON.stringify(prefix)}?`, io);
+  const progress = new Progress(io);
+  let changed = 0;
+  try {
+    for (;;) {
+      const isLast = page.next === null;
+      // The last portion includes keys that were created in the meantime.
+      const then = isLast
+        ? ([{ op: "deletePrefix", prefix }] as const)
+        : page.items.map(({ key }) => ({ op: "delete", key }) as const);
+      const result = await repeatable(client.txn({ then }));
+      changed += result.changed;
+      if (isLast) return { ...done({ logid: result.logid, changed }), text: `deleted ${countText(changed, "key")}` };
+      progress.show(`deleted ${countText(changed, "key")}`);
+      page = await client.kv.page(prefix);
+    }
+  } catch (error) {
+    progress.end();
+    if (changed > 0) io.stderr.write(`deleted ${countText(changed, "key")}; repeat the command to continue\n`);
+    throw error;
+  } finally {
+    progress.end();
+  }
+}

@@ -1,0 +1,51 @@
+import type { Value } from "@dister/client";
+import { structuredPatch } from "diff";
+import { painted } from "../terminal/colors.ts";
+import type { Io, TextOutput } from "../terminal/io.ts";
+import { printable } from "../terminal/table.ts";
+import { countText } from "../terminal/units.ts";
+
+/** The time to find a difference grows with the square of its lines. */
+const CHANGED_LINES_MAX = 2_000;
+const COLORS = { "+": "green", "-": "red", "@": "cyan" } as const;
+
+/**
+ * Returns a unified diff without a final newline; empty for equal values. Undefined stands for a missing key. Control characters
+ * are escaped, and bytes are summarized.
+ */
+export function differenceText(key: string, before: Value | undefined, after: Value | undefined): string {
+  if (isSameValue(before, after)) return "";
+  const name = (value: Value | undefined): string => (value === undefined ? "/dev/null" : key);
+  const lines = changedLines(before ?? "", after ?? "") ?? [...summary("-", before), ...summary("+", after)];
+  return [`--- ${name(before)}`, `+++ ${name(after)}`, ...lines]
+    .map((line) => line.split("\t").map(printable).join("\t"))
+    .join("\n");
+}
+
+/** Colors the result of {@link differenceText} for a terminal. */
+export function coloredDifference(text: string, output: TextOutput, env: Io["env"]): string {
+  return text.replace(/^[-+@].*/gm, (line) => painted(COLORS[line[0] as keyof typeof COLORS], line, output, env));
+}
+
+/** Compares the bytes, text in UTF-8, as a transaction does. */
+export function isSameValue(a: Value | undefined, b: Value | undefined): boolean {
+  return a === b || (a !== undefined && b !== undefined && Buffer.from(a).equals(Buffer.from(b)));
+}
+
+/** Returns undefined for bytes, and for too many changes. */
+function changedLines(before: Value, after: Value): string[] | undefined {
+  if (typeof before !== "string" || typeof after !== "string") return undefined;
+  const patch = structuredPatch("", "", before, after, "", "", { context: 3, maxEditLength: CHANGED_LINES_MAX });
+  // Most values have no final newline, so only its change is marked.
+  const hasNewlineChanged = before !== "" && after !== "" && before.endsWith("\n") !== after.endsWith("\n");
+  const range = (start: number, count: number): string => `${count === 0 ? start - 1 : start},${count}`;
+  return patch?.hunks.flatMap(({ oldStart, oldLines, newStart, newLines, lines }) => [
+    `@@ -${range(oldStart, oldLines)} +${range(newStart, newLines)} @@`,
+    ...lines.filter((line) => hasNewlineChanged || !line.startsWith("\\")),
+  ]);
+}
+
+function summary(sign: "+" | "-", value: Value | undefined): string[] {
+  if (value === undefined) return [];
+  return [`${sign}(${typeof value === "string" ? "text" : "binary"}, ${countText(Buffer.byteLength(value), "byte")})`];
+}

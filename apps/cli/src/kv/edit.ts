@@ -1,0 +1,124 @@
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { basename, dirname, join, resolve } from "node:path";
+import type { Client, KvRecord, Value } from "@dister/client";
+import { isDisterError } from "@dister/types";
+import { repeatable } from "../session/repeatable.ts";
+import { confirm } from "../terminal/confirm.ts";
+import { EXIT } from "../terminal/exit-code.ts";
+import { CommandError } from "../terminal/failure.ts";
+import type { Io } from "../terminal/io.ts";
+import { readJson } from "../terminal/json-text.ts";
+import { done, type Reply } from "../terminal/output.ts";
+import { printable } from "../terminal/table.ts";
+import { coloredDifference, differenceText, isSameValue } from "./difference.ts";
+import { readValue } from "./value.ts";
+
+export interface EditOptions {
+  readonly key: string;
+  /** An earlier edit to continue. */
+  readonly file?: string;
+  readonly message?: string;
+  readonly yes?: boolean;
+}
+
+/** Opens a value in the editor of the user, and writes it unless the key has changed. After a failure, the edit remains in its file. */
+export async function editKey(client: Client, options: EditOptions, io: Io): Promise<Reply> {
+  const { key, file, message } = options;
+  const before = await client.kv.record(key);
+  const old = before?.value ?? "";
+  if (typeof old !== "string") throw failed("the key holds bytes; use kv get --raw and kv put --file");
+  // Only its owner can enter this folder, which also protects the backup files of the editor.
+  const start = resolve(tmpdir(), "dister-edit-");
+  const path = resolve(file ?? join(await mkdtemp(start), fileName(key, old)));
+  let isKept = false;
+  try {
+    if (file === undefined) await writeFile(path, old, { mode: 0o600 });
+    // Before the editor starts, because a signal can end this process.
+    io.stderr.write(`editing ${path}\n`);
+    await runEditor(path, io);
+    const edited = await readValue(path, io);
+    // Most editors add a final newline.
+    const value = typeof edited === "string" && !old.endsWith("\n") ? edited.replace(/\r?\n$/, "") : edited;
+    if (isSameValue(old, value)) return { data: { changed: 0 }, text: "no changes" };
+    await review({ before, value }, options, io);
+    return await save(client, { before, value }, options, io);
+  } catch (error) {
+    isKept = !isSameValue(old, await readFile(path).catch(() => old));
+    const words = ["kv", "edit", key, "--file", path, ...(message === undefined ? [] : ["-m", message])].map(quoted);
+    if (isKept) io.stderr.write(`Your edit is kept. Continue with:\n  ${io.command} ${words.join(" ")}\n`);
+    throw error;
+  } finally {
+    const folder = dirname(path);
+    const isTemporary = folder.startsWith(start) && dirname(folder) === dirname(start);
+    if (isTemporary && !isKept) await rm(folder, { recursive: true, force: true });
+  }
+}
+
+interface Edit {
+  readonly before: KvRecord | undefined;
+  readonly value: Value;
+}
+
+/** The setting is a command of the shell, as for Git: `code -w`. */
+async function runEditor(path: string, io: Io): Promise<void> {
+  const editor = io.env["VISUAL"] || io.env["EDITOR"] || "vi";
+  // The terminal sends these to the editor too, which decides what they mean.
+  const stopIgnoring = io.onSignal(() => undefined, ["SIGINT", "SIGQUIT"]);
+  const child = spawn("/bin/sh", ["-c", `exec ${editor} "$1"`, "sh", path], { stdio: "inherit", env: io.env });
+  const [code, signal] = await once(child, "exit").finally(stopIgnoring);
+  if (code !== 0) throw failed(`the editor "${editor}" ended with ${code ?? signal}, no changes made`);
+}
+
+async function review({ before, value }: Edit, { key, file, yes }: EditOptions, io: Io): Promise<void> {
+  showDifference(differenceText(key, before?.value, value), io);
+  if (yes) return;
+  const problem = before !== undefined && jsonProblem(before.value) === undefined ? jsonProblem(value) : undefined;
+  if (problem !== undefined) {
+    const warning = `The value was JSON, and no longer is (${printable(problem)}).`;
+    if (io.stdin.isTTY !== true) throw failed(`${warning} Add --yes to write it.`);
+    await confirm(`${warning} Write it?`, io);
+  } else if (file !== undefined) await confirm("This is the difference from the current value. Write it?", io);
+}
+
+async function save(client: Client, { before, value }: Edit, { key, message }: EditOptions, io: Io): Promise<Reply> {
+  const { modifyIndex: ifModifyIndex = 0, flags, lease } = before ?? {};
+  try {
+    return done(await repeatable(client.kv.set(key, value, { ifModifyIndex, flags, lease, message })));
+  } catch (error) {
+    if (!isDisterError(error, "DISTER_ERR_CONFLICT")) throw error;
+    const other = await client.kv.record(key);
+    const note = other?.message === undefined ? "" : ` (${printable(other.message)})`;
+    io.stderr.write(`\nMeanwhile, ${printable(other?.author ?? "someone")} has changed the key${note}:\n`);
+    showDifference(differenceText(key, before?.value, other?.value), io);
+    throw new CommandError("DISTER_ERR_CONFLICT", "conflict, no changes made", EXIT.conflict);
+  }
+}
+
+function showDifference(text: string, { stderr, env }: Io): void {
+  stderr.write(`${coloredDifference(text, stderr, env) || "(the same value)"}\n`);
+}
+
+function jsonProblem(value: Value): string | undefined {
+  const read = typeof value === "string" ? readJson(value) : { error: "bytes" };
+  return "error" in read ? read.error : undefined;
+}
+
+/** Editors choose their syntax by the extension. */
+function fileName(key: string, value: string): string {
+  const name = basename(key)
+    .replace(/[^\w.-]/g, "_")
+    .slice(-100)
+    .replace(/^\.*$/, "value");
+  return name.includes(".") || jsonProblem(value) !== undefined ? name : `${name}.json`;
+}
+
+function quoted(word: string): string {
+  return /^[\w./:@-]+$/.test(word) ? word : `'${printable(word).replaceAll("'", "'\\''")}'`;
+}
+
+function failed(message: string): CommandError {
+  return new CommandError("DISTER_ERR_INVALID", message, EXIT.failed);
+}

@@ -1,0 +1,115 @@
+import { mkdir, rm } from "node:fs/promises";
+import type { Client, KvRecord } from "@dister/client";
+import { exportLine, isExported, isRolloutKey } from "@dister/model";
+import { NewFile } from "../files/new-file.ts";
+import { EXIT, type ExitCode } from "../terminal/exit-code.ts";
+import type { Io } from "../terminal/io.ts";
+import type { Reply } from "../terminal/output.ts";
+import { Progress } from "../terminal/progress.ts";
+import { countText } from "../terminal/units.ts";
+import { assertFolderPrefix, fileError, writeKeyFile } from "./key-folder.ts";
+import { pagesOf } from "./kv.ts";
+import { encoded } from "./value.ts";
+
+export interface ExportOptions {
+  readonly prefix?: string;
+}
+
+/** Prints keys as JSON lines. */
+export async function printExport(
+  client: Client,
+  { prefix = "" }: ExportOptions,
+  { stdout, stderr, outputLost }: Pick<Io, "stdout" | "stderr" | "outputLost">,
+): Promise<ExitCode> {
+  const exported = new ExportedKeys(client, prefix);
+  for await (const page of exported.pages()) {
+    if (outputLost?.aborted) break;
+    stdout.write(linesText(page));
+  }
+  if (exported.omitted > 0) stderr.write(`${omittedText(exported.omitted)}\n`);
+  return EXIT.done;
+}
+
+/**
+ * Writes keys to a file as JSON lines. The file gets its name when it is complete and durable.
+ * @throws DisterError `DISTER_ERR_INVALID` for an existing file, `DISTER_ERR_DISK_FULL`, `DISTER_ERR_DISK`.
+ */
+export async function exportToFile(
+  client: Client,
+  { file, force = false, prefix = "" }: ExportOptions & { readonly file: string; readonly force?: boolean },
+  io: Pick<Io, "stderr">,
+): Promise<Reply> {
+  const target = await NewFile.create(file, { force });
+  const progress = new Progress(io);
+  const exported = new ExportedKeys(client, prefix);
+  try {
+    for await (const page of exported.pages()) {
+      await target.write(Buffer.from(linesText(page)));
+      progress.show(`exported ${countText(exported.keys, "key")}`);
+    }
+    await target.finish();
+  } catch (error) {
+    await target.abandon();
+    throw error;
+  } finally {
+    progress.end();
+  }
+  return exported.reply({ file, bytes: target.bytes });
+}
+
+/**
+ * Writes keys to a new folder, a file for each.
+ * @throws DisterError `DISTER_ERR_INVALID` for an existing folder, and for keys that cannot be files.
+ */
+export async function exportToFolder(client: Client, file: string, { prefix = "" }: ExportOptions): Promise<Reply> {
+  if (prefix !== "") assertFolderPrefix(prefix);
+  await mkdir(file, { mode: 0o700 }).catch(fileError(file));
+  const exported = new ExportedKeys(client, prefix);
+  try {
+    for await (const page of exported.pages()) {
+      for (const { key, value } of page) await writeKeyFile(file, key.slice(prefix.length), value);
+    }
+  } catch (error) {
+    // An import would prune the keys that an incomplete folder lacks.
+    await rm(file, { recursive: true });
+    throw error;
+  }
+  return exported.reply({ file });
+}
+
+/** Counts the keys of an export, and those that it omits because of their lease. */
+class ExportedKeys {
+  readonly #client: Client;
+  readonly #prefix: string;
+  keys = 0;
+  omitted = 0;
+
+  constructor(client: Client, prefix: string) {
+    this.#client = client;
+    this.#prefix = prefix;
+  }
+
+  async *pages(): AsyncGenerator<readonly KvRecord[]> {
+    for await (const page of pagesOf(this.#client, this.#prefix)) {
+      const records = page.filter(({ key }) => !isRolloutKey(key));
+      const permanent = records.filter(isExported);
+      this.keys += permanent.length;
+      this.omitted += records.length - permanent.length;
+      yield permanent;
+    }
+  }
+
+  reply(target: { readonly file: string; readonly bytes?: number }): Reply {
+    const { keys, omitted } = this;
+    const text = `exported ${countText(keys, "key")} to ${target.file}`;
+    return { data: { ...target, keys, omitted }, text, ...(omitted > 0 && { note: omittedText(omitted) }) };
+  }
+}
+
+function linesText(records: readonly KvRecord[]): string {
+  return records.map(encoded).map(exportLine).join("");
+}
+
+function omittedText(count: number): string {
+  return `omitted ${countText(count, "key")} with a lease`;
+}

@@ -1,0 +1,34 @@
+import type { Client, Followed, FollowerView } from "@dister/client";
+import type { Reply } from "../terminal/output.ts";
+import type { Column } from "../terminal/table.ts";
+import { viewReply } from "../terminal/view.ts";
+
+const COLUMNS: readonly Column[] = [
+  { title: "Name" },
+  { title: "Token" },
+  { title: "Address" },
+  { title: "Node" },
+  { title: "Behind", align: "right" },
+  { title: "Acknowledges" },
+];
+
+/** The followers of a key or a service, as a table. */
+export async function listFollowers(client: Client, followed: Followed): Promise<Reply> {
+  const list = await client.followers(followed);
+  const { followers, omitted, unreachable } = list;
+  return viewReply({
+    data: list,
+    columns: COLUMNS,
+    rows: followers.map((follower, at) => ({ key: String(at), cells: cellsOf(follower) })),
+    below: [
+      ...(omitted > 0 ? [`and ${omitted} more`] : []),
+      ...unreachable.map((node) => `${node} is unreachable, so its followers are missing`),
+    ],
+    empty: "no followers",
+  });
+}
+
+function cellsOf({ name, token, address, node, connected, behind, acknowledges }: FollowerView): string[] {
+  const place = connected ? node : `${node} (disconnected)`;
+  return [name, token ?? "-", address, place, String(behind), acknowledges ? "yes" : "no"];
+}

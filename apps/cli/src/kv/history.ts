@@ -1,0 +1,77 @@
+import type { Client, KeyHistory, KvRecord, SetOptions } from "@dister/client";
+import { DisterError } from "@dister/types";
+import type { Io } from "../terminal/io.ts";
+import { done, type Reply } from "../terminal/output.ts";
+import { firstCharacters, formatTable } from "../terminal/table.ts";
+import { sinceText } from "../terminal/units.ts";
+import { coloredDifference, differenceText } from "./difference.ts";
+import { keyNotFound } from "./kv.ts";
+import { encoded } from "./value.ts";
+
+const SHOWN_CHARACTERS = 60;
+
+interface Version {
+  readonly key: string;
+  /** Its `modifyIndex`; default: the last earlier value. */
+  readonly index: number | undefined;
+}
+
+type Row = Pick<KvRecord, "modifyIndex" | "value" | "author" | "message">;
+
+/** The current value, the earlier ones, and the deletions between them, newest first. */
+export async function showHistory(client: Client, key: string): Promise<Reply> {
+  const { current, versions } = await readHistory(client, key);
+  const records = current === null ? versions : [current, ...versions];
+  // A version has the time of its end, which is the start of the next one.
+  const times = new Map(versions.map(({ untilIndex, until }) => [untilIndex, until]));
+  const deletions = [...times.keys()].filter((index) => !records.some(({ modifyIndex }) => modifyIndex === index));
+  const fields = (["author", "message"] as const).filter((field) => records.some((record) => field in record));
+  const rows = [...records, ...deletions.map((modifyIndex): Row => ({ modifyIndex, value: "(deleted)" }))]
+    .sort((a, b) => b.modifyIndex - a.modifyIndex)
+    .map((row) => [
+      String(row.modifyIndex),
+      sinceText(times.get(row.modifyIndex)),
+      ...fields.map((field) => shortened(row[field] ?? "-")),
+      shortened(encoded(row).value),
+    ]);
+  const columns = ["index", "written", ...fields, "value"].map((title) => ({ title: title.toUpperCase() }));
+  return {
+    data: { current: current && encoded(current), versions: versions.map(encoded) },
+    text: formatTable(columns, rows),
+  };
+}
+
+/** The changes from an earlier value to the current one, as a patch. */
+export async function showDifference(client: Client, { key, index }: Version, io: Io): Promise<Reply> {
+  const { current, versions } = await readHistory(client, key);
+  const old = versionAt(versions, key, index);
+  const text = coloredDifference(differenceText(key, old.value, current?.value), io.stdout, io.env);
+  return { data: { from: encoded(old), to: current && encoded(current) }, text: text || "no difference" };
+}
+
+/** Writes an earlier value again, unless the key has changed in the meantime. */
+export async function rollBack(client: Client, { key, index }: Version, write: SetOptions): Promise<Reply> {
+  const { current, versions } = await readHistory(client, key);
+  const { value, flags, modifyIndex } = versionAt(versions, key, index);
+  const { message = `rollback to index ${modifyIndex}` } = write;
+  const condition = current === null ? { ifAbsent: true } : { ifModifyIndex: current.modifyIndex };
+  return done(await client.kv.set(key, value, { ...write, ...condition, flags, message }));
+}
+
+async function readHistory(client: Client, key: string): Promise<KeyHistory> {
+  const history = await client.kv.history(key);
+  if (history.current === null && history.versions.length === 0) throw keyNotFound(key);
+  return history;
+}
+
+/** @throws DisterError `DISTER_ERR_INVALID` if the cluster does not keep the version. */
+function versionAt(versions: KeyHistory["versions"], key: string, index: number | undefined): KvRecord {
+  const found = index === undefined ? versions[0] : versions.find(({ modifyIndex }) => modifyIndex === index);
+  if (found !== undefined) return found;
+  const allowed = versions.length === 0 ? "a key with earlier values" : "an index of dister kv history";
+  throw new DisterError("DISTER_ERR_INVALID", { field: "index", got: index ?? `none for ${key}`, allowed });
+}
+
+function shortened(text: string): string {
+  return firstCharacters(text, SHOWN_CHARACTERS);
+}

@@ -1,0 +1,181 @@
+import { stat } from "node:fs/promises";
+import type { Client, Condition, KvRecord, Operation } from "@dister/client";
+import { isRolloutKey } from "@dister/model";
+import { DisterError, LIMITS } from "@dister/types";
+import { repeatable } from "../session/repeatable.ts";
+import type { Session } from "../session/session.ts";
+import { confirm } from "../terminal/confirm.ts";
+import { EXIT } from "../terminal/exit-code.ts";
+import { CommandError } from "../terminal/failure.ts";
+import type { Io } from "../terminal/io.ts";
+import type { Reply } from "../terminal/output.ts";
+import { Progress } from "../terminal/progress.ts";
+import { printable } from "../terminal/table.ts";
+import { countText } from "../terminal/units.ts";
+import { coloredDifference, differenceText, isSameValue } from "./difference.ts";
+import { assertFolderPrefix, readFolder } from "./key-folder.ts";
+import { readLines } from "./key-lines.ts";
+import { encoded, type ImportedKey, invalidInput } from "./value.ts";
+
+export interface ImportOptions {
+  /** A folder, a file of JSON lines, or `-` for standard input. */
+  readonly path: string;
+  readonly prefix?: string;
+  readonly prune?: boolean;
+  readonly dryRun?: boolean;
+  readonly check?: boolean;
+  readonly force?: boolean;
+  readonly yes?: boolean;
+  readonly message?: string;
+}
+
+interface Change {
+  readonly type: "added" | "changed" | "removed";
+  readonly key: string;
+  readonly before?: KvRecord;
+  readonly after?: ImportedKey;
+}
+
+interface Plan {
+  /** Removals are last, so that an incomplete import does not lose a renamed key. */
+  readonly changes: readonly Change[];
+  readonly unchanged: readonly Condition[];
+}
+
+export interface Batch {
+  readonly compare: Condition[];
+  readonly then: Operation[];
+}
+
+/** Leaves room for the comparisons of unchanged keys. A larger change is written alone. */
+const BATCH_BYTES = LIMITS.httpBodyBytesMax - LIMITS.txnOperationsMax * (LIMITS.keyBytesMax + 100);
+/** Leaves room for the rest of the request. */
+const CHANGE_BYTES_MAX = LIMITS.httpBodyBytesMax - 1024;
+
+/**
+ * Shows how the cluster differs from a folder or an export, and writes that difference. Repeating an import is safe.
+ * @throws DisterError `DISTER_ERR_INVALID` before the first write; `DISTER_ERR_CONFLICT` for a concurrent one.
+ */
+export async function importKeys(client: Client, options: ImportOptions, { io, json }: Session): Promise<Reply> {
+  const { changes, unchanged } = await planImport(client, await readSource(options, io), options);
+  const batches = batchesOf({ changes, unchanged }, options);
+  if (!json) for (const change of changes) io.stdout.write(changeText(change, io));
+
+  const keys = (type: Change["type"]) => changes.filter((change) => change.type === type).map(({ key }) => key);
+  const [added, changed, removed] = [keys("added"), keys("changed"), keys("removed")];
+  const data = { added, changed, removed, unchanged: unchanged.length, transactions: batches.length };
+  const counts = `${added.length} added, ${changed.length} changed, ${removed.length} removed, ${unchanged.length} unchanged`;
+  const summary = batches.length > 1 ? `${counts}; not atomic: ${batches.length} transactions` : counts;
+  const dryRun = { data, text: `dry run: ${summary}` };
+  if (options.check) return { ...dryRun, exitCode: changes.length > 0 ? EXIT.conflict : EXIT.done };
+
+  const existing = removed.length + changed.length + unchanged.length;
+  if (removed.length > existing / 2 && !options.force) {
+    const problem = `--prune would remove ${removed.length} of ${countText(existing, "key")}, no changes made`;
+    throw new CommandError(
+      "DISTER_ERR_INVALID",
+      `${problem}; check the path and the prefix, or add --force`,
+      EXIT.failed,
+    );
+  }
+  if (options.dryRun) return dryRun;
+  if (!options.yes && changes.length > added.length) await confirm(`${summary}. Write this?`, io);
+  await writeBatches(client, batches, io);
+  return { data, text: summary };
+}
+
+async function readSource({ path, prefix = "", prune }: ImportOptions, io: Io): Promise<Map<string, ImportedKey>> {
+  const isFolder = path !== "-" && (await stat(path).catch(() => undefined))?.isDirectory() === true;
+  if (prune || (isFolder && prefix !== "")) assertFolderPrefix(prefix);
+  const source = new Map<string, ImportedKey>();
+  for await (const item of isFolder ? readFolder(path, prefix) : readLines(path, io.stdin)) {
+    if (!item.key.startsWith(prefix)) continue;
+    if (isRolloutKey(item.key)) throw invalidInput("key", item.key, "a name that rollouts do not use");
+    source.set(item.key, item);
+  }
+  if (prune && source.size === 0) throw invalidInput("source", `no keys in ${path}`, "at least one for --prune");
+  return source;
+}
+
+export async function planImport(
+  client: Client,
+  source: Map<string, ImportedKey>,
+  { prefix = "", prune }: Pick<ImportOptions, "prefix" | "prune">,
+): Promise<Plan> {
+  const missing = new Map(source);
+  const [changed, removed, unchanged]: [Change[], Change[], Condition[]] = [[], [], []];
+  // Reads no more than necessary, because the token may have no right to the other keys.
+  const records = source.size === 0 ? [] : client.kv.list(prune ? prefix : [...source.keys()].reduce(commonPrefix));
+  for await (const before of records) {
+    const { key, value, flags = "0", modifyIndex, lease } = before;
+    const after = source.get(key);
+    missing.delete(key);
+    if (after === undefined) {
+      if (prune && lease === undefined && !isRolloutKey(key)) removed.push({ type: "removed", key, before });
+    } else if (isSameValue(value, after.value) && (after.flags ?? flags) === flags)
+      unchanged.push({ key, modifyIndex });
+    else changed.push({ type: "changed", key, before, after });
+  }
+  const added = Array.from(missing, ([key, after]): Change => ({ type: "added", key, after }));
+  return { changes: [...added, ...changed, ...removed], unchanged };
+}
+
+function commonPrefix(prefix: string, key: string): string {
+  let common = prefix;
+  while (!key.startsWith(common) || !common.isWellFormed()) common = common.slice(0, -1);
+  return common;
+}
+
+function changeText({ type, key, before, after }: Change, { stdout, env }: Io): string {
+  const difference = before && after && differenceText(key, before.value, after.value);
+  return `${type} ${printable(key)}\n${difference ? `${coloredDifference(difference, stdout, env)}\n` : ""}`;
+}
+
+export function batchesOf({ changes, unchanged }: Plan, { message }: Pick<ImportOptions, "message">): Batch[] {
+  const batches: Batch[] = [];
+  let batchBytes = Number.POSITIVE_INFINITY;
+  for (const { key, before, after } of changes) {
+    const condition = { key, modifyIndex: before?.modifyIndex ?? 0 };
+    const flags = after?.flags ?? before?.flags ?? "0";
+    const operation: Operation = after
+      ? { op: "put", key, value: after.value, message, ...(flags !== "0" && { flags }) }
+      : { op: "delete", key };
+    const bytes = Buffer.byteLength(JSON.stringify([condition, "value" in operation ? encoded(operation) : operation]));
+    if (bytes > CHANGE_BYTES_MAX)
+      throw invalidInput(`value of ${key}`, `${bytes} bytes of JSON`, `at most ${CHANGE_BYTES_MAX}`);
+    batchBytes += bytes;
+    if (batchBytes > BATCH_BYTES || batches.at(-1)!.then.length === LIMITS.txnOperationsMax) {
+      batches.push({ compare: [], then: [] });
+      batchBytes = bytes;
+    }
+    batches.at(-1)!.compare.push(condition);
+    batches.at(-1)!.then.push(operation);
+  }
+  if (batches.length === 1 && batchBytes <= BATCH_BYTES) {
+    batches[0]!.compare.push(...unchanged.slice(0, LIMITS.txnOperationsMax - changes.length));
+  }
+  return batches;
+}
+
+export async function writeBatches(client: Client, batches: readonly Batch[], io: Io): Promise<void> {
+  const progress = new Progress(io);
+  const total = countText(
+    batches.reduce((sum, { then }) => sum + then.length, 0),
+    "change",
+  );
+  let written = 0;
+  try {
+    for (const batch of batches) {
+      const { succeeded } = await repeatable(client.txn(batch));
+      const reason = "a key was written after the import had read it; repeat the import to see the new difference";
+      if (!succeeded) throw new DisterError("DISTER_ERR_CONFLICT", { reason });
+      written += batch.then.length;
+      progress.show(`wrote ${written} of ${total}`);
+    }
+  } catch (error) {
+    progress.end();
+    if (written > 0) io.stderr.write(`wrote ${written} of ${total}; repeat the import to continue\n`);
+    throw error;
+  }
+  progress.end();
+}

@@ -1,0 +1,132 @@
+import type { Client, Conditions, KvRecord, Page, SetOptions, Value } from "@dister/client";
+import { DisterError } from "@dister/types";
+import { withMetadata } from "../session/with-metadata.ts";
+import { EXIT, type ExitCode } from "../terminal/exit-code.ts";
+import type { Io } from "../terminal/io.ts";
+import { done, indented, type Reply, withMetadataText } from "../terminal/output.ts";
+import { displayLength, firstCharacters, formatTable, printable } from "../terminal/table.ts";
+import { encoded } from "./value.ts";
+
+/** Lists truncate values, as in the original system. */
+const SHOWN_CHARACTERS = 100;
+
+type Pair = { readonly key: string; readonly value: Value };
+
+const AS_BASE64 = "binary value, printed as base64; kv get --raw prints its bytes";
+
+export async function getValue(client: Client, key: string): Promise<Reply> {
+  const { value: record, metadata } = await withMetadata((onMetadata) => client.kv.record(key, { onMetadata }));
+  const { value, encoding } = encoded(found(record, key));
+  const reply = withMetadataText({ data: value, text: value }, { ...metadata, ...(encoding && { encoding }) });
+  return encoding === undefined ? reply : { ...reply, note: AS_BASE64 };
+}
+
+/** The value with its version, indexes, and lease. */
+export async function getRecord(client: Client, key: string): Promise<Reply> {
+  return indented(encoded(found(await client.kv.record(key), key)));
+}
+
+/** Writes exactly the bytes of a value. */
+export async function writeRawValue(client: Client, key: string, { stdout }: Pick<Io, "stdout">): Promise<ExitCode> {
+  stdout.write(found(await client.kv.getBytes(key), key));
+  return EXIT.done;
+}
+
+export async function setValue(client: Client, { key, value }: Pair, options: SetOptions): Promise<Reply> {
+  return done(await client.kv.set(key, value, options));
+}
+
+export async function deleteKeys(client: Client, keys: readonly string[], options: Conditions): Promise<Reply> {
+  return done(await client.kv.delete(keys, options));
+}
+
+/** All pairs as one object, as in `GET /kv`. */
+export async function allPairs(client: Client): Promise<Reply> {
+  const pairs = await readPairs(client, "");
+  const text = pairs.length === 0 ? EMPTY : new PairTable().add(pairs);
+  return { data: Object.fromEntries(pairs.map(({ key, value }) => [key, value])), text };
+}
+
+export interface ListOptions {
+  readonly prefix: string;
+  /** Without values. */
+  readonly keys?: boolean;
+}
+
+/** All keys with a prefix. Each page is consistent, but pages can be from different moments. */
+export async function listPairs(client: Client, { prefix, keys }: ListOptions): Promise<Reply> {
+  const pairs = await readPairs(client, prefix);
+  return indented(keys === true ? pairs.map(({ key }) => key) : pairs);
+}
+
+async function readPairs(client: Client, prefix: string) {
+  const pairs = [];
+  for await (const { key, value } of client.kv.list(prefix)) pairs.push(encoded({ key, value }));
+  return pairs;
+}
+
+/** Prints each page when it arrives. */
+export async function printPairs(
+  client: Client,
+  { prefix, keys }: ListOptions,
+  { stdout, outputLost }: Pick<Io, "stdout" | "outputLost">,
+): Promise<ExitCode> {
+  const table = new PairTable();
+  let count = 0;
+  for await (const pairs of pagesOf(client, prefix)) {
+    if (outputLost?.aborted) break;
+    if (pairs.length === 0) continue;
+    count += pairs.length;
+    const text = keys === true ? pairs.map(({ key }) => printable(key)).join("\n") : table.add(pairs);
+    stdout.write(`${text}\n`);
+  }
+  if (count === 0 && keys !== true) stdout.write(`${EMPTY}\n`);
+  return EXIT.done;
+}
+
+/** One pair for people. */
+export function pairText(pair: Pair): string {
+  return printable(`${pair.key} : ${shortValue(pair)}`);
+}
+
+function shortValue(pair: Pair): string {
+  return firstCharacters(encoded(pair).value, SHOWN_CHARACTERS);
+}
+
+/** All pages of a list. */
+export async function* pagesOf(client: Client, prefix: string): AsyncGenerator<readonly KvRecord[]> {
+  let after: string | null = "";
+  while (after !== null) {
+    const { items, next }: Page = await client.kv.page(prefix, { after });
+    yield items;
+    after = next;
+  }
+}
+
+const EMPTY = "it's empty";
+
+/** A table that grows by pages; the column of keys never becomes narrower. */
+class PairTable {
+  #width = 0;
+
+  /** @returns the rows, and before the first ones the titles. */
+  add(pairs: readonly Pair[]): string {
+    const isFirst = this.#width === 0;
+    for (const { key } of pairs) this.#width = Math.max(this.#width, displayLength(printable(key)));
+    const rows = pairs.map((pair) => [pair.key, shortValue(pair)]);
+    const text = formatTable([{ title: "K", width: this.#width }, { title: "V" }], rows, " : ");
+    return isFirst ? text : text.slice(text.indexOf("\n") + 1);
+  }
+}
+
+/** @throws DisterError `DISTER_ERR_KEY_NOT_FOUND` for undefined. */
+function found<T>(value: T | undefined, key: string): T {
+  if (value === undefined) throw keyNotFound(key);
+  return value;
+}
+
+/** Starts with the message of the original system. */
+export function keyNotFound(key: string): DisterError {
+  const message = `data not found: key '${printable(key)}' does not exist`;
+  return new DisterError("DISTER_ERR_KEY_NOT_FOUND", { key }, { message });
+}

@@ -1,0 +1,37 @@
+import type { Client, WriteOptions } from "@dister/client";
+import { DisterError, LIMITS, type OperationBody } from "@dister/types";
+import { parseOrThrow, TxnSchema } from "@dister/types/schemas";
+import { EXIT } from "../terminal/exit-code.ts";
+import type { Io } from "../terminal/io.ts";
+import { readJson } from "../terminal/json-text.ts";
+import { indented, type Reply } from "../terminal/output.ts";
+import { decodedValue, encoded, readInput } from "./value.ts";
+
+/**
+ * Sends a transaction. The exit code is `EXIT.conflict` if a comparison is false.
+ * @param path - JSON file, or `-` for standard input.
+ */
+export async function runTransaction(
+  client: Client,
+  { path, stdin }: { readonly path: string } & Pick<Io, "stdin">,
+  options: WriteOptions,
+): Promise<Reply> {
+  const limits = { stdin, field: "transaction", bytesMax: LIMITS.httpBodyBytesMax };
+  const read = readJson((await readInput(path, limits)).toString("utf8"));
+  if ("error" in read) {
+    const got = `invalid JSON (${read.error})`;
+    throw new DisterError("DISTER_ERR_INVALID", { field: "transaction", got, allowed: "a JSON object" });
+  }
+  parseOrThrow(TxnSchema, read.value, "transaction");
+  const { ttl: ttlMs, ...lists } = read.value as OperationBody<"txn.run">;
+  const decoded = Object.entries(lists).map(([name, steps]) => [name, steps?.map(decodedStep)]);
+  const result = await client.txn({ ...Object.fromEntries(decoded), ttlMs }, options);
+  const results = result.results.map((record) => record && encoded(record));
+  return { ...indented({ ...result, results }), exitCode: result.succeeded ? EXIT.done : EXIT.conflict };
+}
+
+/** The file has the format of `POST /txn`. */
+function decodedStep(step: Readonly<Record<string, unknown>>): object {
+  const { encoding, ...fields } = step;
+  return encoding === undefined ? step : { ...fields, value: decodedValue(step, "transaction") };
+}

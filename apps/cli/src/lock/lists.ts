@@ -1,0 +1,20 @@
+import type { Client } from "@dister/client";
+import { formatDuration } from "../session/arguments.ts";
+import type { Reply } from "../terminal/output.ts";
+import { simpleTable } from "../terminal/table.ts";
+import { durationText } from "../terminal/units.ts";
+
+export async function listLocks(client: Client, prefix: string): Promise<Reply> {
+  const data = await client.locks({ prefix });
+  const rows = data.map(({ name, holder, waiting }) => [name, holder?.value, holder?.token, holder?.lease, waiting]);
+  return { data, text: simpleTable(["Name", "Value", "Token", "Lease", "Waiting"], rows) ?? "no locks" };
+}
+
+export async function listLeases(client: Client): Promise<Reply> {
+  const data = await client.leases();
+  const rows = data.map(({ id, owner, ttl, left, keyCount, instanceCount }) => {
+    const times = left === null ? [null, null] : [formatDuration(ttl), durationText(left)];
+    return [id, owner, ...times, keyCount, instanceCount];
+  });
+  return { data, text: simpleTable(["Id", "Owner", "TTL", "Left", "Keys", "Instances"], rows) ?? "no leases" };
+}

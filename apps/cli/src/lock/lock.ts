@@ -1,0 +1,100 @@
+import type { Client, Lock } from "@dister/client";
+import { codeOfSignal, startTree } from "../processes/process-tree.ts";
+import { EXIT } from "../terminal/exit-code.ts";
+import { CommandError } from "../terminal/failure.ts";
+import type { Io } from "../terminal/io.ts";
+import type { Reply } from "../terminal/output.ts";
+
+export interface LockRequest {
+  readonly name: string;
+  readonly command: readonly string[];
+  /** Milliseconds until others can get the lock after a crash. */
+  readonly ttl?: number;
+  /** Milliseconds to wait for the lock; default: without a limit. */
+  readonly wait?: number;
+  /** Text that others see. */
+  readonly value?: string;
+}
+
+/** Time between SIGTERM and SIGKILL. */
+const GRACE_MS = 5_000;
+/** Time for which a lost lock remains free, so that two commands never overlap: the grace, and time for SIGKILL to act. */
+const DELAY_MS = GRACE_MS + 1_000;
+/** Interval in which the time limit of the command follows the lease. */
+const EXTEND_MS = 1_000;
+/** Time after the end of the first process until a note explains the wait. */
+const NOTE_MS = 1_000;
+const PASSED_SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP", "SIGQUIT", "SIGUSR1", "SIGUSR2"] as const;
+
+/**
+ * Runs a command, and holds a lock until its last process has ended.
+ * @returns the exit code of the command, or 128 and the number of the signal that ended it, as a shell does.
+ * @throws CommandError with `EXIT.lockLost`. The command has ended.
+ * @throws DisterError `DISTER_ERR_LOCK_HELD` after `wait`.
+ */
+export async function runWithLock(client: Client, request: LockRequest, io: Io): Promise<number> {
+  const ending = new AbortController();
+  // One listener until the end: without any, a signal would end only this process, and not the command.
+  const receiver = { receive: (signal: NodeJS.Signals): void => ending.abort(signal) };
+  const endListening = io.onSignal((signal) => receiver.receive(signal), PASSED_SIGNALS);
+  try {
+    const lock = await acquire(client, request, ending.signal);
+    try {
+      return await runCommand(request.command, lock, { io, receiver });
+    } finally {
+      // Otherwise the lock ends with its lease.
+      await lock.release().catch(() => undefined);
+    }
+  } catch (error) {
+    if (ending.signal.aborted) return codeOfSignal(ending.signal.reason as NodeJS.Signals);
+    throw error;
+  } finally {
+    endListening();
+  }
+}
+
+/** The value of the holder of a lock. */
+export async function showLeader(client: Client, name: string): Promise<Reply> {
+  const data = await client.holder(name);
+  if (data === null) throw new CommandError("DISTER_ERR_KEY_NOT_FOUND", `${name} has no leader`, EXIT.notFound);
+  return { data, text: data.value };
+}
+
+async function acquire(client: Client, request: LockRequest, signal: AbortSignal): Promise<Lock> {
+  const { name, ttl: ttlMs, wait: waitMs, value } = request;
+  // The wait for the lock outlasts any outage, but a wrong address must not look like a held lock.
+  await client.tokens.self({ signal });
+  return await client.lock(name, { signal, ttlMs, waitMs, value, delayMs: DELAY_MS });
+}
+
+async function runCommand(
+  command: readonly string[],
+  lock: Lock,
+  { io, receiver }: { readonly io: Io; readonly receiver: { receive(signal: NodeJS.Signals): void } },
+): Promise<number> {
+  const env = { ...io.env, DISTER_LOCK_TOKEN: String(lock.token), DISTER_LOCK_FENCE: lock.fence };
+  const tree = await startTree(command, { env, stdin: "inherit", graceMs: GRACE_MS });
+  receiver.receive = (signal) => tree.signal(signal);
+  // While this process is paused, nothing renews the lease.
+  const extend = (): void => (lock.signal.aborted ? undefined : tree.killAfter(lock.leftMs + GRACE_MS));
+  const extending = setInterval(extend, EXTEND_MS);
+  extend();
+  lock.signal.addEventListener("abort", () => void tree.stop());
+  if (lock.signal.aborted) void tree.stop();
+
+  await tree.exited;
+  // Background processes of a shell ignore SIGINT.
+  receiver.receive = (signal) => (signal === "SIGINT" ? void tree.stop() : tree.signal(signal));
+  const note = setTimeout(() => io.stderr.write("waiting for processes that the command has started\n"), NOTE_MS);
+  const code = await tree.ended;
+  clearTimeout(note);
+  clearInterval(extending);
+  // After a pause, the signal of the lock may not have aborted yet.
+  if (lock.leftMs === 0) throw lost(lock);
+  return code;
+}
+
+function lost({ name, signal }: Lock): CommandError {
+  const reason = (signal.reason as Error | undefined)?.message ?? "its lease has expired";
+  return new CommandError("DISTER_ERR_LEASE_NOT_FOUND", `lock '${name}' lost, command ended: ${reason}`, EXIT.lockLost);
+}

@@ -1,0 +1,77 @@
+import type { BalanceExplanation, BalanceOptions, Client } from "@dister/client";
+import { toApi } from "@dister/client";
+import { type BalanceCandidate, writtenAddress } from "@dister/types";
+import { InvalidArgumentError } from "commander";
+import { withMetadata } from "../session/with-metadata.ts";
+import { EXIT } from "../terminal/exit-code.ts";
+import { indented, type Reply, withMetadataText } from "../terminal/output.ts";
+import type { Column } from "../terminal/table.ts";
+import type { Row, View } from "../terminal/view.ts";
+
+/** Options of `balance`. */
+export interface BalanceRequest extends Omit<BalanceOptions, "tags"> {
+  readonly tag?: readonly string[];
+  /** Return a list of up to this many distinct instances. */
+  readonly count?: number;
+}
+
+/** Chooses healthy instances of a service. */
+export async function balance(client: Client, name: string, request: BalanceRequest): Promise<Reply> {
+  const { count, ...options } = checked(request);
+  const { value, metadata } = await withMetadata<unknown>((onMetadata) =>
+    count === undefined
+      ? client.balance(name, { ...options, onMetadata })
+      : client.balanceMany(name, count, { ...options, onMetadata }),
+  );
+  return withMetadataText(indented(toApi(value)), metadata);
+}
+
+/** Chooses instances, and shows every candidate with its weight or the reason for its exclusion. */
+export async function explainBalance(client: Client, name: string, request: BalanceRequest): Promise<View> {
+  const options = checked(request);
+  const { value, metadata } = await withMetadata((onMetadata) =>
+    client.explainBalance(name, { ...options, onMetadata }),
+  );
+  return { ...viewOf(value), metadata };
+}
+
+/** @throws CommanderError for options that do not match, before a request is sent. */
+function checked({ tag, ...request }: BalanceRequest): BalanceOptions & Pick<BalanceRequest, "count"> {
+  const { policy = "weighted", key, prefer } = request;
+  if (policy === "hash" && (key === undefined || key === "")) {
+    throw new InvalidArgumentError("--policy hash requires --key");
+  }
+  if (policy !== "hash" && key !== undefined) {
+    throw new InvalidArgumentError(`--key requires --policy hash, got ${policy}`);
+  }
+  if (policy !== "first" && prefer !== undefined) {
+    throw new InvalidArgumentError(`--prefer requires --policy first, got ${policy}`);
+  }
+  return { ...request, ...(tag && { tags: tag }) };
+}
+
+/** Exits with the same code as `balance` without `--explain` if no instance is eligible. */
+function viewOf(explanation: BalanceExplanation): View {
+  const { policy, candidates, draws, chosen } = explanation;
+  const columns: Column[] = [
+    { title: "Id" },
+    { title: "Address" },
+    { title: "Weight", align: "right" },
+    { title: "Effective", align: "right" },
+    { title: `Result (${policy})` },
+  ];
+  return {
+    data: toApi(explanation),
+    columns,
+    rows: candidates.map(rowOf),
+    below: draws,
+    ...(chosen.length === 0 ? { exitCode: EXIT.failed } : {}),
+  };
+}
+
+function rowOf({ id, host, port, weight, effectiveWeight, excluded, summary }: BalanceCandidate): Row {
+  const effective = String(Number(effectiveWeight.toFixed(2)));
+  const facts = [id, host === null ? "-" : writtenAddress(host, port), String(weight), effective];
+  // The choice differs on every request.
+  return { key: id, cells: [...facts, summary], compared: JSON.stringify([...facts, excluded]) };
+}

@@ -1,0 +1,298 @@
+import type { CheckDefinition, InstanceDefinition } from "@dister/client";
+import { type InstanceMode, joinMeta, LIMITS, splitMeta, splitTags } from "@dister/types";
+import { type Command, InvalidArgumentError, Option } from "commander";
+import { listFollowers } from "../kv/followers.ts";
+import { addRestart } from "../rollout/commands.ts";
+import { durationOption, filled, formatDuration, readInteger, readList, readNonEmpty } from "../session/arguments.ts";
+import { examples } from "../session/help.ts";
+import type { Session } from "../session/session.ts";
+import { done } from "../terminal/output.ts";
+import { viewReply } from "../terminal/view.ts";
+import { type BalanceRequest, balance, explainBalance } from "./balance.ts";
+import { ChecksTable } from "./checks-table.ts";
+import { type ImportOptions, importConsulServices } from "./consul-import.ts";
+import { instanceTable } from "./instance-table.ts";
+import { addInstances, removeInstances, setMode } from "./instances.ts";
+import { serviceTable } from "./service-table.ts";
+import { getService, removeServices, replaceServices } from "./services.ts";
+
+/** Default time that `service drain` waits for acknowledgements: long enough for a member to restart. */
+const WAIT_MS = 15_000;
+
+const WATCH = ["--watch", "Keep running and print changes until Ctrl-C"] as const;
+
+interface Watched {
+  readonly watch?: boolean;
+}
+
+/** Adds `service` and `balance`. */
+export function addService(program: Command, session: Session): void {
+  const service = program.command("service").description("Manage services and their instances");
+  addReadCommands(service, session);
+  addAdd(service, session);
+  addRegistration(service, session);
+  addDrain(service, session);
+  addRestart(service, session);
+  addBalance(program, session);
+}
+
+function addReadCommands(service: Command, session: Session): void {
+  service
+    .command("ls")
+    .description("List services with the number of instances in each state")
+    .option("--prefix <prefix>", "Only services with this prefix", "")
+    .option(...WATCH)
+    .addHelpText("after", examples("dister service ls --watch"))
+    .action(({ watch, prefix }: Watched & { prefix: string }) => {
+      if (watch !== true) return session.read(async ({ client }) => viewReply(await serviceTable(client, { prefix })));
+      return session.watch(({ client }, signal) => serviceTable(client, { prefix, signal, consistency: "local" }));
+    });
+  service
+    .command("get")
+    .description("Print the definition of a service and the state of its instances as JSON")
+    .addArgument(filled("<name>"))
+    .option("--table", "Print a table instead of JSON")
+    .addOption(new Option("--followers", "List who watches or calls it").conflicts(["table", "watch"]))
+    .option(...WATCH)
+    .addHelpText("after", examples("dister service get web --table"))
+    .action((name: string, { table, watch, followers }: Watched & { table?: boolean; followers?: boolean }) => {
+      if (followers === true) return session.read(({ client }) => listFollowers(client, { service: name }));
+      if (watch === true) {
+        return session.watch(({ client }, signal) => instanceTable(client, name, { signal, consistency: "local" }));
+      }
+      return session.read(async ({ client }) =>
+        table === true ? viewReply(await instanceTable(client, name)) : getService(client, name),
+      );
+    });
+  service
+    .command("checks")
+    .description("Show the check results of each instance and observer")
+    .addArgument(filled("<name>"))
+    .option(...WATCH)
+    .addHelpText("after", examples("dister service checks web"))
+    .action((name: string, { watch }: Watched) => {
+      if (watch !== true)
+        return session.read(async ({ client }) => viewReply(await new ChecksTable(client).load(name)));
+      let table: ChecksTable | undefined;
+      return session.watch(({ client }, signal) => {
+        table ??= new ChecksTable(client);
+        return table.load(name, { signal });
+      });
+    });
+}
+
+function addAdd(service: Command, session: Session): void {
+  const { checkIntervalMsMin, checkIntervalMsMax } = LIMITS;
+  service
+    .command("add")
+    .alias("register")
+    .description("Register one instance, or those of a JSON file; other instances remain")
+    .argument("[name]", "Name of the service; without an address, a file with a service or a list of services")
+    .argument("[address]", "host:port or [IPv6]:port of the instance", readAddress)
+    .option("--id <id>", "Id of the instance (default: its address)", readNonEmpty)
+    .option("--check <check>", "tcp (default), grpc, redis, none, or a path or URL for HTTP", readCheck)
+    .option("--method <method>", "Method of an HTTP check (default: GET)", readNonEmpty)
+    .option("--body <text>", "Request body of an HTTP check")
+    .option("--redirects <n>", "Redirects that an HTTP check follows (default: 0)", (text) => readInteger(text, 0, 10))
+    .option("--tls-skip-verify", "An HTTP check accepts every certificate")
+    .addOption(
+      durationOption("--interval", "Time between checks (default: 2s)", checkIntervalMsMin, checkIntervalMsMax),
+    )
+    .option("--weight <n>", "Weight for balancing (default: 100)", (text) => readInteger(text, 0, 1_000_000))
+    .option("--tag <tags>", "Comma-separated tags", readTags)
+    .option("--meta <name=value>", "Comma-separated metadata", readMeta)
+    .option("--replace", "With a file: remove instances that are not in it")
+    .addHelpText(
+      "after",
+      examples("dister service add web 10.0.0.5:8080 --check /health --tag v2", "dister service add web.json"),
+    )
+    .action((name: string | undefined, address: Address | undefined, { replace, ...flags }: AddFlags) => {
+      if (address === undefined) {
+        const [flag] = Object.keys(flags);
+        if (flag !== undefined)
+          throw new InvalidArgumentError(
+            `--${flag.replaceAll(/[A-Z]/g, "-$&").toLowerCase()} requires a name and an address`,
+          );
+        return session.write(({ client, write }) => (replace ? replaceServices : addInstances)(client, name, write));
+      }
+      if (replace) throw new InvalidArgumentError("--replace requires a file");
+      const { id, weight, meta, tag: tags, interval: intervalMs } = flags;
+      const instances = [{ ...address, id, weight, meta, checks: checksOfFlags(flags), tags, intervalMs }];
+      return session.write(async ({ client, write }) =>
+        done(await client.services.registerInstances({ name: name!, instances }, write)),
+      );
+    });
+}
+
+interface Address {
+  readonly host: string;
+  readonly port: number;
+}
+
+interface AddFlags extends Pick<InstanceDefinition, "id" | "weight" | "meta" | "method" | "body" | "redirects"> {
+  readonly check?: readonly CheckDefinition[];
+  readonly tlsSkipVerify?: boolean;
+  readonly interval?: number;
+  readonly tag?: readonly string[];
+  readonly replace?: boolean;
+}
+
+function checksOfFlags({
+  check = readCheck("tcp"),
+  method,
+  body,
+  redirects,
+  tlsSkipVerify,
+}: AddFlags): readonly CheckDefinition[] {
+  if ((method ?? body ?? redirects ?? tlsSkipVerify) === undefined) return check;
+  if (check[0]?.type === "http")
+    return [{ ...check[0], method, body, redirects, verify: tlsSkipVerify ? "off" : undefined }];
+  throw new InvalidArgumentError(
+    "--method, --body, --redirects, and --tls-skip-verify require --check with a path or URL",
+  );
+}
+
+function readAddress(text: string): Address {
+  const [, ipv6, host = ipv6, port = ""] = /^(?:\[(.+)\]|([^:]+)):(\d+)$/.exec(text) ?? [];
+  if (host === undefined) throw new InvalidArgumentError("Expected host:port or [IPv6]:port.");
+  return { host, port: readInteger(port, 1, 65_535) };
+}
+
+function readCheck(text: string): readonly CheckDefinition[] {
+  if (text === "none") return [];
+  if (text === "tcp" || text === "grpc" || text === "redis") return [{ type: text }];
+  if (/^(\/|https?:\/\/)/.test(text)) return [{ type: "http", url: text }];
+  throw new InvalidArgumentError("Expected tcp, grpc, redis, none, a path, or a URL.");
+}
+
+function addRegistration(service: Command, session: Session): void {
+  service
+    .command("import")
+    .description("Register the services of a Consul file; print their definition and what was not taken over")
+    .addArgument(filled("<file>"))
+    .option(
+      "--address <host>",
+      "Address of the machine of the file: for services without one, and for checks of localhost",
+    )
+    .option("--dry-run", "Only print")
+    .addHelpText("after", examples("dister service import /etc/consul.d/web.json --address web1.example.com"))
+    .action((file: string, options: ImportOptions) =>
+      session.write((connection) => importConsulServices(connection, { file, ...options }, session.io)),
+    );
+  service
+    .command("rm")
+    .description("Remove services or instances; missing ones are ignored")
+    // One argument, so that the id in `service rm NAME ID` is refused, and not taken for a second service.
+    .argument("<name>", "Name of a service, or several comma-separated ones", readList)
+    .addOption(
+      new Option(
+        "--instance <id>",
+        "Remove only this instance, repeatable; a service without settings ends with its last one",
+      ).argParser(readIds),
+    )
+    .addHelpText("after", examples("dister service rm web", "dister service rm web --instance web-1"))
+    .action((names: string[], { instance: ids }: { instance?: readonly string[] }) => {
+      if (ids === undefined) return session.write(({ client, write }) => removeServices(client, names, write));
+      const [name = "", ...others] = names;
+      if (others.length > 0) {
+        throw new InvalidArgumentError("--instance requires exactly one service name");
+      }
+      return session.write(({ client, write }) => removeInstances(client, { name, ids }, write));
+    });
+}
+
+/** Parses one `--instance`, which is repeatable. */
+function readIds(id: string, before: readonly string[] = []): readonly string[] {
+  return [...before, readNonEmpty(id)];
+}
+
+interface DrainOptions {
+  readonly wait: number;
+  readonly minWait?: number;
+  readonly off?: boolean;
+  readonly maintenance?: boolean;
+}
+
+function addDrain(service: Command, session: Session): void {
+  const waitMsMax = LIMITS.propagationWaitMsMax;
+  service
+    .command("drain")
+    .description("Take an instance out of use, and wait for its callers")
+    .addArgument(filled("<name>"))
+    .addArgument(filled("<id>"))
+    .addOption(
+      durationOption("--wait", "Time to wait for all nodes and callers; 0 does not wait", 0, waitMsMax).default(
+        WAIT_MS,
+        formatDuration(WAIT_MS),
+      ),
+    )
+    .addOption(
+      durationOption(
+        "--min-wait",
+        "Part of --wait that always passes, for callers that use DNS (default: 1s)",
+        0,
+        waitMsMax,
+      ),
+    )
+    .addOption(new Option("--maintenance", "Set maintenance instead of draining").conflicts("off"))
+    .option("--off", "Put the instance back into service")
+    .addHelpText("after", examples("dister service drain web web-1", "dister service drain web web-1 --off"))
+    .action((name: string, id: string, { wait: waitMs, minWait: minWaitMs, off, maintenance }: DrainOptions) => {
+      const mode: InstanceMode = off === true ? "active" : maintenance === true ? "maintenance" : "draining";
+      return session.write(({ client, write }) => setMode(client, { name, id, mode, waitMs, minWaitMs }, write));
+    });
+}
+
+interface BalanceFlags extends BalanceRequest, Watched {
+  readonly explain?: boolean;
+}
+
+function addBalance(program: Command, session: Session): void {
+  program
+    .command("balance")
+    .description("Choose a healthy instance of a service")
+    .addArgument(filled("<name>"))
+    .addOption(
+      new Option("--policy <policy>", "Balancing policy").choices([
+        "weighted",
+        "round-robin",
+        "hash",
+        "latency",
+        "first",
+      ]),
+    )
+    .addOption(new Option("--key <key>", "Key for policy hash: equal keys get the same instance"))
+    .option("--tag <tags>", "Only instances with all of these comma-separated tags", readTags)
+    .option("--meta <name=value>", "Only instances with all of these comma-separated values in their meta", readMeta)
+    .option("--prefer <tags>", "Comma-separated tags in order of preference, for policy first", readTags)
+    .addOption(
+      new Option("--count <n>", "Return up to n distinct instances").argParser((text) =>
+        readInteger(text, 1, LIMITS.balanceCountMax),
+      ),
+    )
+    .option("--explain", "Show the weight of every instance, or the reason for its exclusion")
+    .option("--watch", "Repeat --explain and print changes until Ctrl-C")
+    .addHelpText("after", examples("dister balance web --tag v2", "dister balance web --policy hash --key user-7"))
+    .action((name: string, { explain, watch, ...request }: BalanceFlags) => {
+      if (watch === true && explain !== true) {
+        throw new InvalidArgumentError("--watch requires --explain");
+      }
+      if (watch === true) {
+        return session.watch(({ client }, signal) => explainBalance(client, name, { ...request, signal }));
+      }
+      return session.read(async ({ client }) =>
+        explain === true ? viewReply(await explainBalance(client, name, request)) : balance(client, name, request),
+      );
+    });
+}
+
+/** A repeated option adds to the earlier ones. */
+function readTags(text: string, earlier: readonly string[] = []): string[] {
+  return [...earlier, ...readList(text).flatMap(splitTags)];
+}
+
+function readMeta(text: string, earlier: Readonly<Record<string, string>> = {}): Record<string, string> {
+  const meta = splitMeta([joinMeta(earlier), text].filter(Boolean).join(","));
+  if (meta === undefined) throw new InvalidArgumentError("Expected name=value, each name once.");
+  return meta;
+}

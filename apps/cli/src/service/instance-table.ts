@@ -1,0 +1,66 @@
+import type { Client, Instance, InstanceChecks, ReadOptions, Service } from "@dister/client";
+import { toApi } from "@dister/client";
+import { instanceAddress, isInUse, writtenAddress } from "@dister/types";
+import type { Column } from "../terminal/table.ts";
+import { sinceText, timeText } from "../terminal/units.ts";
+import type { Row, View } from "../terminal/view.ts";
+import { serviceNamed } from "./services.ts";
+
+const COLUMNS: readonly Column[] = [
+  { title: "Id" },
+  { title: "Address" },
+  { title: "State" },
+  { title: "Weight", align: "right" },
+  { title: "Tags" },
+  { title: "Since" },
+];
+
+/**
+ * The instances of a service, with a row per instance.
+ * @throws DisterError `DISTER_ERR_SERVICE_NOT_FOUND`.
+ */
+export async function instanceTable(client: Client, name: string, options: ReadOptions = {}): Promise<View> {
+  const { value: service, metadata } = await serviceNamed(client, name, options);
+  return {
+    data: toApi(service),
+    heading: serviceText(service),
+    columns: COLUMNS,
+    rows: service.instances.map(rowOf),
+    metadata,
+  };
+}
+
+/** The state, with a mark on instances that are in use although they are not passing. */
+export function stateText(instance: Pick<Instance | InstanceChecks, "state" | "status" | "retained">): string {
+  const { state } = instance;
+  return isInUse(instance) && state !== "passing" ? `${state} (in use)` : state;
+}
+
+/** Describes the protection of a service, with the instances that are in use because of it. */
+export function protectedText(retained: readonly string[], since?: string): string {
+  const start = since === undefined ? "" : ` since ${timeText(since)}`;
+  const instances = retained.length === 0 ? "" : `; critical but in use: ${retained.join(", ")}`;
+  return `mass-failure protection active${start}${instances}`;
+}
+
+/** The name of a service, with its type if it has one. */
+export function titleText(name: string, type: string | undefined): string {
+  return type === undefined ? name : `${name} (${type})`;
+}
+
+/** A service in one line. */
+export function serviceText({ name, type, instances, protection }: Service): string {
+  const eligible = instances.filter((one) => isInUse(one) && one.weight > 0).length;
+  const summary = `${titleText(name, type)}: ${eligible} of ${instances.length} eligible`;
+  return protection === undefined ? summary : `${summary}; ${protectedText(protection.retained, protection.since)}`;
+}
+
+function rowOf(instance: Instance): Row {
+  const { id, weight, tags = [], since } = instance;
+  const { host, port } = instanceAddress(instance);
+  const address = host === null ? "-" : writtenAddress(host, port);
+  return {
+    key: id,
+    cells: [id, address, stateText(instance), String(weight), tags.join(", ") || "-", sinceText(since)],
+  };
+}

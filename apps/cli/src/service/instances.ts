@@ -1,0 +1,60 @@
+import type { Client, ModeResult, WriteOptions } from "@dister/client";
+import type { InstanceMode } from "@dister/types";
+import { formatDuration } from "../session/arguments.ts";
+import { EXIT } from "../terminal/exit-code.ts";
+import { done, type Reply } from "../terminal/output.ts";
+import { printable } from "../terminal/table.ts";
+import { servicesIn } from "./services.ts";
+
+/** Registers the instances of a file; other instances of these services remain. */
+export async function addInstances(client: Client, path: string | undefined, options: WriteOptions): Promise<Reply> {
+  return done(await client.services.registerInstances(await servicesIn(path), options));
+}
+
+export async function removeInstances(
+  client: Client,
+  { name, ids }: { readonly name: string; readonly ids: readonly string[] },
+  options: WriteOptions,
+): Promise<Reply> {
+  const instances = [...new Set(ids)].map((id) => ({ name, id }));
+  const result = await client.services.removeInstances(instances, options);
+  if (result.changed === instances.length) return done(result);
+  return { data: result, text: `ok, ${result.changed} of ${instances.length} existed` };
+}
+
+/** The request of an operator for one instance. */
+export interface SetModeRequest {
+  readonly name: string;
+  readonly id: string;
+  readonly mode: InstanceMode;
+  /** Milliseconds to wait until all nodes and callers have the change. */
+  readonly waitMs: number;
+  readonly minWaitMs?: number | undefined;
+}
+
+/** Sets the mode of an instance. The exit code is `EXIT.notPropagated` if a node or caller did not acknowledge in time. */
+export async function setMode(client: Client, request: SetModeRequest, options: WriteOptions): Promise<Reply> {
+  const { name, id, mode, waitMs, minWaitMs } = request;
+  const result = await client.services.setMode({ name, id, mode }, { ...options, waitMs, minWaitMs });
+  const { pending = [], omitted = 0 } = result.propagation ?? {};
+  return {
+    data: result,
+    text: printable(modeText(request, result)),
+    ...(pending.length + omitted === 0 ? {} : { exitCode: EXIT.notPropagated }),
+  };
+}
+
+const MODE_WORDS: Readonly<Record<InstanceMode, string>> = {
+  active: "back in service, subject to health checks",
+  draining: "draining",
+  maintenance: "in maintenance",
+};
+
+function modeText({ name, id, mode, waitMs }: SetModeRequest, { changed, propagation }: ModeResult): string {
+  const fact = `${id} of ${name} ${changed === 0 ? "was already" : "is"} ${MODE_WORDS[mode]}`;
+  if (propagation === undefined) return fact;
+  const { acknowledged, pending, omitted = 0 } = propagation;
+  const count = `acknowledged by ${acknowledged} of ${acknowledged + pending.length + omitted} nodes and callers`;
+  const names = [...pending, ...(omitted > 0 ? [`${omitted} more`] : [])].join(", ");
+  return `${fact} (${count}${names === "" ? "" : `; pending after ${formatDuration(waitMs)}: ${names}`})`;
+}

@@ -1,0 +1,79 @@
+import { readFile } from "node:fs/promises";
+import type { Client, ReadOptions, Service, ServiceDefinition, WriteOptions } from "@dister/client";
+import { toApi } from "@dister/client";
+import { DisterError } from "@dister/types";
+import { type WithMetadata, withMetadata } from "../session/with-metadata.ts";
+import { EXIT } from "../terminal/exit-code.ts";
+import { CommandError } from "../terminal/failure.ts";
+import { readJson } from "../terminal/json-text.ts";
+import { done, indented, type Reply, withMetadataText } from "../terminal/output.ts";
+
+/** All services as one object by name. */
+export async function listServices(client: Client): Promise<Reply> {
+  const { value: services, metadata } = await withMetadata((onMetadata) => client.services.list({ onMetadata }));
+  return withMetadataText(indented(byName(services)), metadata);
+}
+
+export async function getService(client: Client, name: string): Promise<Reply> {
+  const { value: service, metadata } = await serviceNamed(client, name);
+  return withMetadataText(indented(toApi(service)), metadata);
+}
+
+/** Services by name, as in `GET /service`. */
+export function byName(services: readonly Service[]): Readonly<Record<string, unknown>> {
+  return Object.fromEntries(services.map((service) => [service.name, toApi(service)]));
+}
+
+/** @throws DisterError `DISTER_ERR_SERVICE_NOT_FOUND`. */
+export async function serviceNamed(
+  client: Client,
+  name: string,
+  options: ReadOptions = {},
+): Promise<WithMetadata<Service>> {
+  const { value, metadata } = await withMetadata((onMetadata) => client.services.get(name, { ...options, onMetadata }));
+  if (value === undefined) throw new DisterError("DISTER_ERR_SERVICE_NOT_FOUND", { name });
+  return { value, metadata };
+}
+
+/** Registers the services of a file and removes their other instances. */
+export async function replaceServices(client: Client, path: string | undefined, options: WriteOptions): Promise<Reply> {
+  return done(await client.services.register(await servicesIn(path), options));
+}
+
+export async function removeServices(client: Client, names: readonly string[], options: WriteOptions): Promise<Reply> {
+  return done(await client.services.remove(names, options));
+}
+
+/**
+ * Reads a service or a list of services from a file.
+ * @throws DisterError `DISTER_ERR_INVALID` for a missing path, an unreadable file, and invalid JSON.
+ */
+export async function servicesIn(path: string | undefined): Promise<ServiceDefinition | readonly ServiceDefinition[]> {
+  if (path === undefined || path === "") {
+    throw new CommandError("DISTER_ERR_INVALID", "please specify the service config file path", EXIT.usage);
+  }
+  let text: string;
+  try {
+    text = await readFile(path, "utf8");
+  } catch (error) {
+    const { code, message } = error as NodeJS.ErrnoException;
+    if (code === "ENOENT")
+      throw new CommandError("DISTER_ERR_INVALID", "service config file does not exist", EXIT.failed);
+    throw unusable(path, message);
+  }
+  const read = readJson(text.replace(/^\uFEFF/, ""));
+  if ("error" in read) throw unusable(path, `invalid JSON: ${read.error}`);
+  const services = read.value;
+  if (typeof services !== "object" || services === null)
+    throw unusable(path, "expected a service or a list of services");
+  return asDefinitions(services);
+}
+
+/** The library sends the format of the HTTP API as it is, and the node validates it. */
+export function asDefinitions(services: object): ServiceDefinition | readonly ServiceDefinition[] {
+  return services as ServiceDefinition | readonly ServiceDefinition[];
+}
+
+function unusable(path: string, reason: string): DisterError {
+  return new DisterError("DISTER_ERR_INVALID", {}, { message: `cannot use ${path}: ${reason}` });
+}

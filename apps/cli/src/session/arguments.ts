@@ -1,0 +1,77 @@
+import { parseDuration, UNITS_MS } from "@dister/model";
+import { Argument, InvalidArgumentError, Option } from "commander";
+
+export const DAY_MS = 86_400_000;
+
+/** An argument that must not be empty: the API reads an empty key or name as a missing one. */
+export function filled(name: string, description?: string): Argument {
+  return new Argument(name, description).argParser(readNonEmpty);
+}
+
+/** Parses a non-empty text. */
+export function readNonEmpty(text: string): string {
+  if (text !== "") return text;
+  throw new InvalidArgumentError("Expected a non-empty value.");
+}
+
+/** Splits `a,b,c`; empty parts are ignored, as in the original system. */
+export function splitList(text: string): string[] {
+  return text
+    .split(",")
+    .map((part) => part.trim())
+    .filter((part) => part !== "");
+}
+
+/** An option such as `--ttl 10s`, whose value is in milliseconds. */
+export function durationOption(flag: string, description: string, minMs: number, maxMs: number): Option {
+  return new Option(`${flag} <duration>`, description).argParser((text) => readDuration(text, minMs, maxMs));
+}
+
+/**
+ * Parses a duration such as `500ms`, `1.5h`, or `1m30s` into milliseconds.
+ * Only 0 needs no unit: the API counts in milliseconds, and most other tools in seconds.
+ */
+export function readDuration(text: string, minMs: number, maxMs: number): number {
+  const parsed = parseDuration(text);
+  if (parsed === undefined) {
+    const examples = /^\d+$/.test(text) ? `${text}s or ${text}ms` : "500ms, 10s, 1m30s, 2h, or 7d";
+    throw new InvalidArgumentError(`Expected a duration with a unit, such as ${examples}.`);
+  }
+  const ms = Math.round(parsed);
+  if (ms >= minMs && ms <= maxMs) return ms;
+  throw new InvalidArgumentError(`Expected a duration from ${formatDuration(minMs)} to ${formatDuration(maxMs)}.`);
+}
+
+/** The text that {@link readDuration} parses into `ms`. */
+export function formatDuration(ms: number): string {
+  let text = "";
+  let rest = ms;
+  for (const [unit, unitMs] of Object.entries(UNITS_MS)) {
+    if (rest >= unitMs) text += `${Math.floor(rest / unitMs)}${unit}`;
+    rest %= unitMs;
+  }
+  return text === "" ? "0" : text;
+}
+
+/** Parses an integer from `min` to `max`. */
+export function readInteger(text: string, min: number, max: number): number {
+  const value = Number(text);
+  if (/^\d{1,16}$/.test(text) && value >= min && value <= max) return value;
+  throw new InvalidArgumentError(`Expected an integer from ${min} to ${max}.`);
+}
+
+/** Parses `a,b,c` with at least one part. */
+export function readList(text: string): string[] {
+  const parts = splitList(text);
+  if (parts.length > 0) return parts;
+  throw new InvalidArgumentError("Expected at least one value.");
+}
+
+/** An option for a duration whose default is shown in the help. */
+export function durationWithDefault(
+  flag: string,
+  description: string,
+  [defaultMs, minMs, maxMs]: [number, number, number],
+): Option {
+  return durationOption(flag, description, minMs, maxMs).default(defaultMs, formatDuration(defaultMs));
+}

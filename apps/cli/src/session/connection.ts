@@ -1,0 +1,72 @@
+import { hostname } from "node:os";
+import { type Client, type ClientOptions, connect as connectClient, type WriteOptions } from "@dister/client";
+import { DEFAULT_PORTS, LIMITS } from "@dister/types";
+import { InvalidArgumentError } from "commander";
+import type { Io } from "../terminal/io.ts";
+import { splitList } from "./arguments.ts";
+
+/** Options of every command. */
+export interface GlobalOptions {
+  readonly json?: boolean;
+  readonly api?: readonly string[];
+  readonly timeout?: number;
+  readonly requestId?: string;
+}
+
+/** The client of a command, with the options of its writes. */
+export interface Connection {
+  readonly client: Client;
+  readonly urls: readonly string[];
+  readonly write: WriteOptions;
+}
+
+/** Attempts per address: enough to bridge a restart of a node, few enough to fail fast without one. */
+const ROUNDS = 4;
+
+/**
+ * API addresses from `--api`, else from `DISTER_URL`, else that of the local node.
+ * @throws CommanderError if `DISTER_URL` is invalid.
+ */
+export function apiUrls(options: GlobalOptions, io: Io): readonly string[] {
+  if (options.api !== undefined) return options.api;
+  const text = io.env["DISTER_URL"] ?? "";
+  if (text === "") return [`http://127.0.0.1:${DEFAULT_PORTS.api}`];
+  try {
+    return readApi(text);
+  } catch (error) {
+    throw new InvalidArgumentError(`environment variable DISTER_URL: ${(error as Error).message}`);
+  }
+}
+
+export function connect(
+  options: GlobalOptions & Pick<Io, "env"> & { readonly warn?: ((message: string) => void) | undefined },
+  urls: readonly string[],
+  overrides: ClientOptions = {},
+): Connection {
+  const { timeout: timeoutMs, requestId, env, warn } = options;
+  // Most commands have one call, for which a WebSocket takes longer. They report outages themselves.
+  const defaults = { transport: "http", retries: ROUNDS * urls.length - 1, onError: () => undefined } as const;
+  const client = connectClient({ urls, timeoutMs, ...defaults, ...overrides }, { env, ...(warn && { warn }) });
+  return { client, urls, write: requestId === undefined ? {} : { requestId } };
+}
+
+/** Parses one `--api`, which is repeatable and accepts a list. */
+export function readApi(text: string, before: readonly string[] = []): readonly string[] {
+  const urls = splitList(text).map(withScheme);
+  if (urls.length === 0) throw new InvalidArgumentError("Expected an address, for example http://127.0.0.1:4168.");
+  try {
+    connectClient({ urls });
+  } catch {
+    throw new InvalidArgumentError("Expected an http or https address without user, query, and fragment.");
+  }
+  return [...before, ...urls];
+}
+
+function withScheme(address: string): string {
+  return address.includes("://") ? address : `http://${address}`;
+}
+
+/** The name under which operators see this client: as the author of a rollout, or as the subscriber of a key. */
+export function clientName(who: string): string {
+  return `${who}@${hostname()}`.replace(/[^!-~]/g, "_").slice(0, LIMITS.nameCharsMax);
+}

@@ -1,0 +1,59 @@
+import type { ReplyMetadata } from "@dister/client";
+import { colored } from "./colors.ts";
+import type { ExitCode } from "./exit-code.ts";
+import type { Failure } from "./failure.ts";
+import type { Io } from "./io.ts";
+import { durationText } from "./units.ts";
+
+/** The result of a command. */
+export interface Reply {
+  /** For programs: `data` with `--json`. */
+  readonly data: unknown;
+  /** For people, without the newline at the end. */
+  readonly text: string;
+  /** True if the text has states of members or instances, which a terminal shows in color. */
+  readonly hasStates?: boolean;
+  /** Metadata of the reply, such as the age of the data. */
+  readonly metadata?: ReplyMetadata;
+  /** A line for standard error, for a result that cannot contain it. */
+  readonly note?: string;
+  /** Default: `EXIT.done`. */
+  readonly exitCode?: ExitCode;
+}
+
+/** The result of a command without output. */
+export function done(data: unknown = null): Reply {
+  return { data, text: "ok" };
+}
+
+/** JSON in the format of the original system. */
+export function indented(data: unknown): Reply {
+  return { data, text: JSON.stringify(data, null, 4) };
+}
+
+/** Adds the metadata to a result, with a note if the data is stale. */
+export function withMetadataText(reply: Reply, metadata: ReplyMetadata): Reply {
+  const note = staleText(metadata);
+  return { ...reply, metadata, ...(note === undefined ? {} : { note }) };
+}
+
+/** Prints a result: with `json`, exactly one document in one line. */
+export function showReply(io: Io, json: boolean, reply: Reply): void {
+  const document = { result: 1, message: "ok", data: reply.data, ...reply.metadata };
+  const text = reply.hasStates ? colored(reply.text, io.stdout, io.env) : reply.text;
+  io.stdout.write(json ? `${JSON.stringify(document)}\n` : `${text}\n`);
+  if (!json && reply.note !== undefined) io.stderr.write(`${reply.note}\n`);
+}
+
+/** A warning with the age of stale data; undefined for fresh data. */
+export function staleText({ stale, ageMs }: ReplyMetadata): string | undefined {
+  if (stale !== true) return undefined;
+  const age = ageMs === undefined ? "since its start" : `for ${durationText(ageMs)}`;
+  return `stale data: no leader has confirmed the state of this node ${age}`;
+}
+
+/** Prints an error: with `json` on standard output, so that programs always read one document there. */
+export function showFailure(io: Io, json: boolean, { message, code, text }: Failure): void {
+  if (json) io.stdout.write(`${JSON.stringify({ result: 0, message, code })}\n`);
+  else io.stderr.write(`${colored(text, io.stderr, io.env)}\n`);
+}

@@ -1,0 +1,59 @@
+/** A column of a text table. */
+export interface Column {
+  readonly title: string;
+  /** Minimum width in characters. */
+  readonly width?: number;
+  readonly align?: "left" | "right";
+}
+
+/** Formats a table: each column is as wide as its widest cell, with `gap` between columns. */
+export function formatTable(columns: readonly Column[], rows: readonly (readonly string[])[], gap = "  "): string {
+  const lines = [columns.map(({ title }) => title), ...rows.map((row) => row.map(printable))];
+  const widths = columns.map(({ width = 0 }, position) =>
+    lines.reduce((widest, cells) => Math.max(widest, displayLength(cells[position] ?? "")), width),
+  );
+  const last = columns.length - 1;
+  return lines
+    .map((cells) =>
+      columns
+        .map(({ align = "left" }, position) => {
+          const text = cells[position] ?? "";
+          if (align === "left" && position === last) return text;
+          const space = " ".repeat(widths[position]! - displayLength(text));
+          return align === "left" ? text + space : space + text;
+        })
+        .join(gap),
+    )
+    .join("\n");
+}
+
+/** Escapes control characters as in JSON, so that the text stays on its line and cannot control the terminal. */
+export function printable(text: string): string {
+  return text.replace(/\p{Cc}/gu, (control) => {
+    const written = JSON.stringify(control).slice(1, -1);
+    // JSON does not escape all of them.
+    return written === control ? `\\u${control.charCodeAt(0).toString(16).padStart(4, "0")}` : written;
+  });
+}
+
+/** The first `count` characters; never splits a surrogate pair. */
+export function firstCharacters(text: string, count: number): string {
+  const units = text.slice(0, 2 * count);
+  return Array.from(units).slice(0, count).join("");
+}
+
+/** Length in code points. */
+export function displayLength(text: string): number {
+  return Array.from(text).length;
+}
+
+type Cell = string | number | null | undefined;
+
+/** Formats a table with plain titles, and a dash in each empty cell. Returns undefined if there are no rows. */
+export function simpleTable(titles: readonly string[], rows: readonly (readonly Cell[])[]): string | undefined {
+  if (rows.length === 0) return undefined;
+  return formatTable(
+    titles.map((title) => ({ title })),
+    rows.map((row) => row.map((cell) => String(cell ?? "") || "-")),
+  );
+}

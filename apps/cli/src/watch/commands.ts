@@ -1,0 +1,35 @@
+import type { Watched } from "@dister/client";
+import { type Command, InvalidArgumentError } from "commander";
+import { readNonEmpty } from "../session/arguments.ts";
+import { examples } from "../session/help.ts";
+import type { Session } from "../session/session.ts";
+
+interface WatchFlags {
+  readonly key?: string;
+  readonly prefix?: string;
+  /** True without a name. */
+  readonly service?: string | true;
+  readonly lock?: string;
+  readonly members?: true;
+}
+
+/** Adds `watch`. */
+export function addWatch(program: Command, session: Session): void {
+  program
+    .command("watch")
+    .description("Print the current state of one target, and then each change until Ctrl-C")
+    .option("--key <key>", "A key", readNonEmpty)
+    .option("--prefix <prefix>", "All keys with this prefix; an empty one is valid")
+    .option("--service [name]", "A service (default: all services)")
+    .option("--lock <name>", "A lock or an election", readNonEmpty)
+    .option("--members", "The members of the cluster")
+    .addHelpText("after", examples("dister watch --lock backup", "dister watch --service web --json"))
+    .action((flags: WatchFlags) => session.follow(watchTarget(flags)));
+}
+
+function watchTarget(flags: WatchFlags): Watched {
+  const given = Object.keys(flags).map((name) => `--${name}`);
+  if (given.length === 1) return flags.service === true ? { services: true } : (flags as Watched);
+  const got = given.length === 0 ? "none" : given.join(" and ");
+  throw new InvalidArgumentError(`expected one of --key, --prefix, --service, --lock, and --members, got ${got}`);
+}

@@ -1,0 +1,258 @@
+import { X509Certificate } from "node:crypto";
+import { readFile } from "node:fs/promises";
+import { isIP } from "node:net";
+import {
+  authorityPath,
+  type Credentials,
+  fetchAuthority,
+  fingerprintOf,
+  isRefusal,
+  isRenewalDue,
+  publicKeyOf,
+  requestCertificate,
+  saveCredentials,
+  withFirstSecret,
+} from "@dister/certificates";
+import { sleep } from "@dister/model";
+import type { HostNetwork } from "@dister/server";
+import { type Authority, type Clock, DisterError, type Logger, ROLE, untilTick } from "@dister/types";
+import type { Config } from "@dister/types/schemas";
+import { TlsCredentials } from "@dister/wire";
+import { secretList } from "../config/secrets.ts";
+import { type KnownServer, KnownServers } from "./known-servers.ts";
+
+const TICK_MS = 1_000;
+/** Longest pause between two attempts, which starts at one tick and doubles. */
+const RETRY_MS_MAX = 60_000;
+/** Time after which a node that works notices a new CA, or a new address of its own. */
+const REVIEW_MS = 300_000;
+
+const DNS_NAME = /^[a-z\d][a-z\d.-]*$/i;
+/** Unspecified and link-local addresses. */
+const UNREACHABLE = /^(?:0\.0\.0\.0$|::$|fe80:)/;
+
+/** What the renewal uses of a running node. */
+export interface RenewedNode {
+  isReady(): boolean;
+  /** The other servers of its cluster. */
+  servers(): readonly KnownServer[];
+  /** Uses the new files. */
+  reload(): Promise<void>;
+  /** Absent on a client node. */
+  readonly member?: {
+    isRemoved(): boolean;
+    isLeader(): boolean;
+    /** The CA in the state of the cluster. */
+    authority(): Authority | undefined;
+    setAuthority(authority: Authority): Promise<unknown>;
+  };
+}
+
+interface RenewalParts {
+  readonly name: string;
+  readonly network: Pick<HostNetwork, "interfaces">;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+/**
+ * Keeps the files of `Tls` valid. A client node asks the servers, with its token. A member signs its own certificate with the CA
+ * of the cluster, and keeps a copy of that, because after a long stop no server has a certificate with which to answer.
+ */
+export class CertificateRenewal {
+  readonly servers: KnownServers;
+  readonly #config: Config;
+  readonly #parts: RenewalParts;
+  readonly #stopped = new AbortController();
+  #running: Promise<void> | undefined;
+  #key = "";
+  #ca = "";
+  #certificate: X509Certificate | undefined;
+  #authority: Authority | undefined;
+  /** The encrypted key that this node, as the leader, has last found correct in the state. */
+  #storedKey = "";
+
+  constructor(config: Config, parts: RenewalParts) {
+    this.#config = config;
+    this.#parts = parts;
+    this.servers = new KnownServers(config.Tls);
+  }
+
+  /**
+   * Resolves when the node has a certificate with which it can start. A client node waits for a server if necessary.
+   * @throws DisterError `DISTER_ERR_CONFIG` if the cluster refuses it.
+   */
+  async prepare(): Promise<void> {
+    const { clock, logger } = this.#parts;
+    await this.#readFiles();
+    await this.servers.load();
+    // Without them nothing can be renewed, and `TlsFiles` reports that.
+    if (this.#key === "" || this.#ca === "") return;
+    for (let pauseMs = TICK_MS; !this.#isValid(); pauseMs = Math.min(2 * pauseMs, RETRY_MS_MAX)) {
+      try {
+        return await this.#ask(this.servers.issuers);
+      } catch (error) {
+        if (isRefusal(error)) throw refused(this.#config, error);
+        if (this.#authority !== undefined) return this.#sign(this.#authority);
+        logger.warn("waiting for a certificate", { reason: (error as Error).message });
+        await sleep(clock, pauseMs);
+      }
+    }
+  }
+
+  start(node: RenewedNode): void {
+    this.#running = this.#run(node);
+  }
+
+  async stop(): Promise<void> {
+    this.#stopped.abort();
+    await this.#running;
+  }
+
+  async #run(node: RenewedNode): Promise<void> {
+    const { clock, logger } = this.#parts;
+    const { signal } = this.#stopped;
+    let [reasonsBefore, nextMs, pauseMs] = ["", 0, TICK_MS];
+    while (!signal.aborted) {
+      const reasons = this.#reasons(node).join();
+      if (reasons !== "" && reasons !== reasonsBefore) [nextMs, pauseMs] = [0, TICK_MS];
+      reasonsBefore = reasons;
+      if (clock.nowMs() >= nextMs) {
+        await this.#review(node).catch((error: Error) => {
+          if (!signal.aborted) logger.error("certificate renewal failed", { reason: error.message });
+        });
+        nextMs = clock.nowMs() + (reasons === "" ? REVIEW_MS : pauseMs);
+        pauseMs = Math.min(2 * pauseMs, RETRY_MS_MAX);
+      }
+      await sleep(clock, untilTick(clock, TICK_MS), signal);
+    }
+  }
+
+  /** What cannot wait for the next review. A node that is not ready can have missed a new CA. */
+  #reasons(node: RenewedNode): string[] {
+    const reasons = {
+      unready: !node.isReady(),
+      due: this.#isDue(),
+      moved: this.servers.lacks(node.servers()),
+      replaced: this.#newestAuthority(node)?.key !== this.#authority?.key,
+      unstored: node.member?.isLeader() === true && node.member.authority()?.key !== this.#storedKey,
+    };
+    return Object.entries(reasons).flatMap(([reason, applies]) => (applies ? [reason] : []));
+  }
+
+  async #review(node: RenewedNode): Promise<void> {
+    const before = this.#certificate;
+    const authority = node.member?.isRemoved() === false ? this.#newestAuthority(node) : undefined;
+    try {
+      await this.servers.add(node.servers());
+      if (authority === undefined) {
+        const servers = this.#isDue() ? this.servers.issuers : await this.#withOtherAuthority(node);
+        return await this.#ask(servers);
+      }
+      if (this.#isDue() || authority.key !== this.#authority?.key || this.#lacksHosts()) await this.#sign(authority);
+      if (!node.isReady()) return await this.#ask(await this.#withOtherAuthority(node));
+      await this.#store(node, authority);
+    } finally {
+      if (this.#certificate !== before) await node.reload();
+    }
+  }
+
+  /** The copy is newer than the state at the start of a cluster, and after the restore of an older backup. */
+  #newestAuthority(node: RenewedNode): Authority | undefined {
+    const stored = node.isReady() ? node.member?.authority() : undefined;
+    return stored !== undefined && stored.generation >= (this.#authority?.generation ?? 0) ? stored : this.#authority;
+  }
+
+  /** The leader also encrypts the key again when the `Secret` is being changed. */
+  async #store({ member }: RenewedNode, authority: Authority): Promise<void> {
+    if (!member?.isLeader()) return;
+    const wanted = withFirstSecret(authority, secretList(this.#config.Secret));
+    if (member.authority()?.key !== wanted.key) await member.setAuthority(wanted);
+    this.#storedKey = wanted.key;
+  }
+
+  /** Returns a server that presents another CA, if there is one. The request to it verifies that. */
+  async #withOtherAuthority(node: RenewedNode): Promise<string[]> {
+    const { signal } = this.#stopped;
+    const own = fingerprintOf(this.#ca);
+    // Among the servers can be this node, and others that have missed the change too.
+    for (const server of this.servers.issuers) {
+      const presented = await fetchAuthority({ servers: [server], signal }).catch(() => undefined);
+      if (presented !== undefined && fingerprintOf(presented) !== own) return [server];
+      if (presented !== undefined && node.isReady()) break;
+    }
+    return [];
+  }
+
+  async #ask(servers: readonly string[]): Promise<void> {
+    if (servers.length === 0) return;
+    const issuers = { servers, ca: this.#ca, signal: this.#stopped.signal };
+    await this.#save(await requestCertificate(issuers, { token: this.#config.Agent.token, key: this.#key }));
+  }
+
+  async #sign(authority: Authority): Promise<void> {
+    const { Group: group, Secret } = this.#config;
+    const { issueCredentials } = await import("@dister/certificates/signing");
+    const signer = { group, secrets: secretList(Secret), wallMs: this.#parts.clock.wallMs() };
+    const node = { name: this.#parts.name, client: false, hosts: this.#hosts(), publicKey: publicKeyOf(this.#key) };
+    await this.#save(await issueCredentials(authority, signer, node));
+  }
+
+  async #save(credentials: Credentials): Promise<void> {
+    const { Tls, Group: group, Role } = this.#config;
+    const { cert, ca, authority } = credentials;
+    const { clock, logger } = this.#parts;
+    // The clock of the server can be wrong: the files must not become worse.
+    TlsCredentials.of({ cert, ca, key: this.#key }, { group, client: Role === ROLE.client, wallMs: clock.wallMs() });
+    await saveCredentials(Tls, credentials);
+    [this.#certificate, this.#ca, this.#authority] = [new X509Certificate(cert), ca, authority];
+    logger.info("certificate renewed", { validTo: new Date(this.#certificate.validTo).toISOString() });
+  }
+
+  async #readFiles(): Promise<void> {
+    const { Tls } = this.#config;
+    const read = <T>(path: string, parse: (text: string) => T): Promise<T | undefined> =>
+      readFile(path, "utf8")
+        .then(parse)
+        .catch(() => undefined);
+    this.#key = (await read(Tls.key, (text) => publicKeyOf(text) && text)) ?? "";
+    this.#ca = (await read(Tls.ca, (text) => fingerprintOf(text) && text)) ?? "";
+    this.#certificate = await read(Tls.cert, (text) => new X509Certificate(text));
+    this.#authority = await read(authorityPath(Tls), (text) => JSON.parse(text) as Authority);
+  }
+
+  #isValid(): boolean {
+    const { validFrom = "", validTo = "" } = this.#certificate ?? {};
+    const wallMs = this.#parts.clock.wallMs();
+    return Date.parse(validFrom) <= wallMs && wallMs < Date.parse(validTo);
+  }
+
+  /** Also after a crash between the files of one renewal. */
+  #isDue(): boolean {
+    const certificate = this.#certificate;
+    if (certificate === undefined || (this.#authority !== undefined && this.#authority.cert !== this.#ca)) return true;
+    return isRenewalDue(certificate, this.#parts.clock.wallMs());
+  }
+
+  #lacksHosts(): boolean {
+    const certificate = this.#certificate;
+    return this.#hosts().some((host) => !(isIP(host) ? certificate?.checkIP(host) : certificate?.checkHost(host)));
+  }
+
+  /** All by which an application can reach the API of this member. */
+  #hosts(): string[] {
+    const { Ip, Api } = this.#config;
+    const addresses = this.#parts.network.interfaces().map(({ address }) => address);
+    const hosts = [Ip, Api.host, ...Api.hosts, "localhost", ...addresses];
+    return [...new Set(hosts)].filter((host) => (isIP(host) !== 0 || DNS_NAME.test(host)) && !UNREACHABLE.test(host));
+  }
+}
+
+function refused({ Tls }: Config, cause: DisterError): DisterError {
+  const got = `${Tls.cert}, which is not valid now, and the cluster does not renew it (${cause.message})`;
+  return new DisterError("DISTER_ERR_CONFIG", {
+    key: "Tls.cert",
+    got,
+    allowed: "a node that joins again: dister join",
+  });
+}

@@ -1,0 +1,127 @@
+// A client node does not load this file, and so neither Raft, nor the log, nor the store.
+import { join } from "node:path";
+import { openLog } from "@dister/log";
+import { MemberNode, type NodeComponents, type NodeOptions } from "@dister/server";
+import { moveDatabaseAside, openStore, type Store } from "@dister/store";
+import { DisterError, type FileSystem, isDisterError } from "@dister/types";
+import { systemClock as clock } from "@dister/types/system";
+import { FileWatch } from "../machine/file-watch.ts";
+import { type DamagedStart, isDamage } from "../offline/damaged-start.ts";
+import { LOCK_NAME } from "../offline/data-folders.ts";
+import { offlineParts } from "../offline/offline-parts.ts";
+import { reset } from "../offline/reset.ts";
+import { addPendingToken } from "../offline/token-reset.ts";
+import { openMemberAdapters } from "./adapters.ts";
+import { BackupSchedule } from "./backup-schedule.ts";
+
+/** Time between two verifications of the database. */
+const SCRUB_MS = 3_600_000;
+
+type Parts = Omit<NodeComponents, "log" | "state">;
+
+/** What a node of any role has opened before. */
+interface Start {
+  readonly fileSystem: FileSystem;
+  /** The data folder. */
+  readonly folder: string;
+  readonly damagedStart: DamagedStart;
+  /** The receivers of handshakes. */
+  readonly observers: Set<Pick<MemberNode, "observe">>;
+  readonly adapters: Parameters<typeof openMemberAdapters>[1];
+  /** Closes all parts of the node. */
+  readonly close: () => Promise<void>;
+}
+
+/** Opens the data of a server or monitor, and starts it. */
+export async function startMember(
+  parts: Parts,
+  options: Omit<NodeOptions, "onFatal">,
+  { fileSystem, folder, damagedStart, observers, adapters, close }: Start,
+): Promise<{ node: MemberNode; url: string; failed: Promise<never> }> {
+  const { rpc, logger } = parts;
+  const { closers } = adapters;
+  const refuse = async (error: unknown): Promise<never> => {
+    throw isDamage(error) ? await damagedStart.failure(error, { folder, rpc, clock }) : error;
+  };
+  const { log, store } = await openData({ ...parts, fileSystem, folder }, closers).catch(refuse);
+
+  const { promise: failed, reject: fail } = Promise.withResolvers<never>();
+  failed.catch(() => undefined);
+  let schedule: BackupSchedule | undefined;
+  const host = parts.host && { ...parts.host, backups: () => schedule };
+  const node = new MemberNode({ ...parts, host, log, state: store }, { ...options, onFatal: (error) => fail(error) });
+  observers.add(node);
+  closers.push(() => node.stop());
+  const url = await node.start().catch(refuse);
+  observers.delete(damagedStart);
+  const watch = await watchData(folder, store, (error) => {
+    logger.error("the node stops itself", { error });
+    fail(error);
+    // An embedding program continues, but the node must not acknowledge further writes.
+    setImmediate(() => void close().catch(() => undefined));
+  });
+  closers.push(() => watch.close());
+  await openMemberAdapters(node, adapters);
+  const { Backups } = adapters.config;
+  if (Backups.folder !== "") {
+    const { self } = parts;
+    schedule = new BackupSchedule(
+      { node: self.id, cluster: () => self.cluster, backup: () => node.backup(), fileSystem, clock, logger },
+      Backups,
+    );
+    closers.push(() => schedule?.stop());
+  }
+  const running = new AbortController();
+  closers.push(() => running.abort());
+  void addPendingToken({ fileSystem, node, clock, logger, audit: options.api.audit }, folder, running.signal);
+  return { node, url, failed };
+}
+
+/** For a member that has stopped. It is here because a later import could find the files of a newer version. */
+export function moveDataAside(savePath: string): ReturnType<typeof reset> {
+  return reset(offlineParts(), { savePath, remove: false, confirm: async () => {} });
+}
+
+/** Opens the log and the database of a member. */
+async function openData(parts: Parts & Pick<Start, "fileSystem" | "folder">, closers: (() => unknown)[]) {
+  const { fileSystem, folder, identity, logger } = parts;
+  const { nodeId, clusterId, group } = identity.current;
+  const logFolder = join(folder, "log");
+  if (identity.current.logMade && !fileSystem.exists(logFolder)) {
+    const reason = `${logFolder} is missing, including the votes of this node`;
+    throw new DisterError("DISTER_ERR_DAMAGED", { path: folder, reason });
+  }
+  const log = await openLog({
+    components: { fileSystem, logger: logger.child({ part: "log" }) },
+    options: { directory: logFolder, identity: { group, nodeId, clusterId } },
+  });
+  closers.push(() => log.close());
+  identity.setLogMade();
+  const path = join(folder, "state.db");
+  const open = (): Promise<Store> =>
+    openStore({
+      components: { scheduler: parts.scheduler, logger: logger.child({ part: "store" }) },
+      options: { path },
+    });
+  const store = await open().catch(async (error: unknown) => {
+    // A log that was never compacted has the complete state.
+    if (!isDisterError(error, "DISTER_ERR_DAMAGED") || log.base().index > 0) throw error;
+    const aside = await moveDatabaseAside(path);
+    logger.error("damaged database moved aside, applying the log again", { reason: error.message, aside });
+    return open();
+  });
+  const scrubs = setInterval(() => void store.scrub(), SCRUB_MS).unref();
+  closers.push(async () => {
+    clearInterval(scrubs);
+    // The last chance to repair the file from memory.
+    await store.scrub();
+    await store.close();
+  });
+  return { log, store };
+}
+
+/** Watches one file in each part that can be removed separately: data folder, log, and database. */
+function watchData(folder: string, store: Store, onLost: (error: DisterError) => void): Promise<FileWatch> {
+  const paths = [join(folder, LOCK_NAME), join(folder, "log", LOCK_NAME), join(folder, "state.db")];
+  return FileWatch.start(paths, { clock, onLost, version: () => store.fileNumber });
+}

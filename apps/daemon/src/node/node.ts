@@ -1,0 +1,274 @@
+import { hostname } from "node:os";
+import { join } from "node:path";
+import { getHeapStatistics } from "node:v8";
+import { consoleFolder } from "@dister/console";
+import { NodeFileSystem } from "@dister/log/file-system";
+import { sleep, TurnScheduler } from "@dister/model";
+import type { AgentOptions, ApiOptions, ClientComponents, HelloAddress, MemberNode, NodeOptions } from "@dister/server";
+import { ClientNode, IdentityFile, parsePeerAddress, Self } from "@dister/server/any-role";
+import { STATE_VERSION, takeFileLock } from "@dister/store/any-role";
+import { DisterError, type FileSystem, type Logger, NO_LOGGER, type Ports, ROLE } from "@dister/types";
+import { type Config, type ConfigInput, ConfigSchema, parseOrThrow } from "@dister/types/schemas";
+import { assertNodeVersion, systemClock as clock, systemRng as rng } from "@dister/types/system";
+import { TcpPeers } from "@dister/wire";
+import { checkOptions } from "../config/check-options.ts";
+import { assertPossible } from "../config/config.ts";
+import { advertisedIp, dialsUnencrypted, warnIfNoIpv4 } from "../config/listen-rules.ts";
+import { peerCredentials, secretList, withSecretFiles } from "../config/secrets.ts";
+import { warnInsecureConfig } from "../config/security-warnings.ts";
+import { readServiceFiles } from "../config/service-files.ts";
+import { TlsFiles } from "../config/tls-files.ts";
+import { rateLimitedLogger } from "../logging/rate-limited-logger.ts";
+import { lastingHeapBytes } from "../machine/heap-size.ts";
+import { hostStats, openFilesMax } from "../machine/host-stats.ts";
+import { machineNetwork } from "../machine/machine-network.ts";
+import { DamagedStart } from "../offline/damaged-start.ts";
+import { assertFinished, dataFolders, LOCK_NAME } from "../offline/data-folders.ts";
+import { VERSION } from "../version.ts";
+import { openClientAdapters } from "./adapters.ts";
+import { CertificateRenewal, type RenewedNode } from "./certificate-renewal.ts";
+import type { KnownServer } from "./known-servers.ts";
+
+const HEAP_BYTES = lastingHeapBytes(getHeapStatistics().heap_size_limit);
+
+/** Longest wait of {@link createNode} for a node that founds a cluster alone; a full disk can prevent that. */
+const FOUNDING_MS = 10_000;
+
+/** Where a node writes its log and its audit trail. */
+interface Outputs {
+  readonly logger: Logger;
+  readonly audit: ApiOptions["audit"];
+}
+
+/** A running node. */
+export interface RunningNode {
+  /** Address of the API, for example `http://127.0.0.1:4168`. */
+  readonly url: string;
+  /** The ports that the node listens on, also if `Ports` has 0. */
+  readonly ports: Ports;
+  /** Unique id of the node. */
+  readonly id: string;
+  readonly node: MemberNode | ClientNode;
+  /** Rejects with the reason if the node stops after a fatal error. Never resolves. */
+  readonly failed: Promise<never>;
+  /** Reads the files of `Agent.folder` again, and the certificate files now instead of within seconds of a change. */
+  reload(): void;
+  /** Transfers leadership, completes pending requests, and closes the node. */
+  stop(): Promise<void>;
+}
+
+/**
+ * Options of {@link createNode}: the keys of the configuration file, with the same defaults. Only `MinNode` differs: it is 1
+ * without `Peers` and `Scan`, because such a node would wait for ever.
+ */
+export interface CreateNodeOptions extends ConfigInput {
+  /** Default: no log. */
+  readonly logger?: Logger;
+  /** Receives the audit trail; default: none. */
+  readonly audit?: ApiOptions["audit"];
+}
+
+/**
+ * Runs a node in this process. A standalone node serves requests as soon as this resolves; others need their peers first.
+ * @throws DisterError `DISTER_ERR_INVALID`, `DISTER_ERR_CONFIG` (also for a port in use), `DISTER_ERR_LOCKED`,
+ *   `DISTER_ERR_IDENTITY`, `DISTER_ERR_LOG_CORRUPT`, `DISTER_ERR_DAMAGED`, `DISTER_ERR_STORE`; everything is closed in this case. An error
+ *   for damage has `details.leader` if the cluster goes on without this node, which can then join again with an empty folder.
+ */
+export async function createNode({ logger = NO_LOGGER, audit, ...keys }: CreateNodeOptions = {}): Promise<RunningNode> {
+  const config = parseOrThrow(ConfigSchema, keys, "config");
+  const isAlone = config.Role === ROLE.server && config.Peers.length === 0 && !config.Scan && (keys.MinNode ?? 1) === 1;
+  const running = await openNode(isAlone ? { ...config, MinNode: 1 } : config, { logger, audit });
+  const endMs = clock.nowMs() + FOUNDING_MS;
+  while (isAlone && !(running.node instanceof ClientNode) && running.node.status === null && clock.nowMs() < endMs)
+    await sleep(clock, 5);
+  return running;
+}
+
+/**
+ * As {@link createNode}, but with a complete configuration, and without waiting for a cluster. Only this file and `member.ts`
+ * name the concrete classes for disk, sockets, clock, and database.
+ */
+export async function openNode(config: Config, { logger: output, audit }: Outputs): Promise<RunningNode> {
+  assertNodeVersion();
+  assertPossible(config);
+  const logger = rateLimitedLogger(output, clock);
+  const closers: (() => unknown)[] = [];
+  try {
+    return await compose(withSecretFiles(config, logger), { logger, audit }, closers);
+  } catch (error) {
+    await closeAll(closers);
+    throw error;
+  }
+}
+
+/** Closes in the reverse order of opening. */
+async function closeAll(closers: (() => unknown)[]): Promise<void> {
+  const failures: unknown[] = [];
+  for (const close of closers.splice(0).reverse()) {
+    // After a failure, the remaining ones, such as the lock, must still be closed.
+    await (async () => close())().catch((error: unknown) => failures.push(error));
+  }
+  if (failures.length > 0) throw failures[0];
+}
+
+async function compose(config: Config, { logger, audit }: Outputs, closers: (() => unknown)[]): Promise<RunningNode> {
+  const fileSystem: FileSystem = new NodeFileSystem(takeFileLock);
+  const place = dataFolders(config.SavePath);
+  assertFinished(fileSystem, place);
+  const { folder } = place;
+  fileSystem.makeDirectory(folder);
+  closers.push(fileSystem.lock(join(folder, LOCK_NAME)));
+
+  const name = config.Name || hostname();
+  const { tls, renewal } = await openCertificates(config, { name, logger: logger.child({ part: "tls" }) }, closers);
+  const Peers = [...new Set([...config.Peers, ...(renewal?.servers.peers ?? [])])];
+  const [{ Role: role, Ports: ports }, ip] = [config, advertisedIp(config)];
+  const identity = IdentityFile.open({ fileSystem, rng, folder, group: config.Group });
+  const { nodeId, clusterId } = identity.current;
+  if (config.Role === ROLE.client) assertNotMember(identity, fileSystem, folder);
+  warnInsecureConfig(config, logger);
+  warnIfNoIpv4(config, machineNetwork, logger);
+  const self = new Self({ identity, name, ip, role, version: VERSION, ports, stateVersion: STATE_VERSION, rng });
+  const damagedStart = new DamagedStart(clusterId);
+  const observers = new Set<Pick<MemberNode, "observe">>([damagedStart]);
+  const peers = await TcpPeers.listen({
+    components: { clock, rng, logger: logger.child({ part: "peers" }) },
+    options: {
+      host: config.Listen,
+      ports: config.Ports,
+      ...peerCredentials(config, tls),
+      self: () => self.info(),
+      onInfo: (info, address) => {
+        for (const observer of observers) observer.observe(info, address);
+      },
+    },
+  });
+  closers.push(() => peers.close());
+  self.setPorts(peers.ports());
+  const host = { ...hostStats(folder, () => peers.connections()), certificateEndMs: () => tls?.current.validToMs };
+  const scheduler = new TurnScheduler(clock);
+  const network = machineNetwork;
+  const parts = { identity, self, transport: peers, rpc: peers, network, clock, scheduler, rng, logger, host };
+  const api = { ...apiOptions(config), audit, tls: tls && (() => tls.current.context) };
+  const adapters = { scheduler, clock, rng, logger, config, api, closers };
+  const started = (node: RunningNode["node"], url: string, failed: Promise<never>): RunningNode => {
+    const { ports } = self.info();
+    renewal?.start(renewedNode(node, async () => tls?.reload()));
+    closers.push(() => renewal?.stop());
+    const reload = (): void => {
+      void tls?.reload();
+      (node instanceof ClientNode ? node.agent : node.agents.own).reload();
+    };
+    return { url, ports, id: nodeId, node, failed, reload, stop: () => closeAll(closers) };
+  };
+  if (role === ROLE.client) {
+    const node = clientNode({ ...config, Peers }, parts, api);
+    observers.delete(damagedStart);
+    observers.add(node);
+    closers.push(() => node.stop());
+    const url = await node.start();
+    await openClientAdapters(node, adapters);
+    logger.info("client node started", { node: nodeId, name, group: config.Group, api: url });
+    return started(node, url, new Promise<never>(() => {}));
+  }
+
+  const { startMember } = await import("./member.ts");
+  const options = { ...memberOptions({ ...config, Peers }, logger), api };
+  const start = { fileSystem, folder, damagedStart, observers, adapters, close: () => closeAll(closers) };
+  const { node, url, failed } = await startMember(parts, options, start);
+  const fields = { node: nodeId, name, group: config.Group, cluster: clusterId || null };
+  logger.info("node started", { ...fields, api: url, ports: peers.ports() });
+  return started(node, url, failed);
+}
+
+async function openCertificates(config: Config, parts: { name: string; logger: Logger }, closers: (() => unknown)[]) {
+  const isRenewed = config.Tls.issuers.length > 0;
+  const renewal = isRenewed ? new CertificateRenewal(config, { ...parts, network: machineNetwork, clock }) : undefined;
+  await renewal?.prepare();
+  const tls = await TlsFiles.open(config, { ...parts, clock });
+  closers.push(() => tls?.close());
+  return { tls, renewal };
+}
+
+function renewedNode(node: RunningNode["node"], reload: () => Promise<void>): RenewedNode {
+  const common = { isReady: () => node.notReady === undefined, reload };
+  if (node instanceof ClientNode) {
+    return { ...common, servers: () => node.servers.map(({ ip, ports }) => knownServer({ host: ip, ports })) };
+  }
+  const { self, state } = node.components;
+  const others = () =>
+    node.status?.membership.members.filter(({ id, role }) => id !== self.id && role === ROLE.server) ?? [];
+  return {
+    ...common,
+    servers: () => others().map(({ address }) => knownServer(address)),
+    member: {
+      isRemoved: () => node.isRemoved,
+      isLeader: () => node.notReady === undefined && node.status?.role === "leader",
+      authority: () => state.access().authority,
+      setAuthority: (authority) => node.write({ type: "authoritySet", authority }),
+    },
+  };
+}
+
+function knownServer({ host, ports }: { host: string; ports: Ports }): KnownServer {
+  return { host, raft: ports.raft, api: ports.api };
+}
+
+function memberOptions(config: Config, logger: Logger): Omit<NodeOptions, "api" | "onFatal"> {
+  return {
+    minNode: config.MinNode,
+    peers: helloAddresses(config),
+    scan: config.Scan,
+    raft: { heartbeatMs: config.Election.heartbeatMs, electionTimeoutMs: config.Election.timeoutMs },
+    cleanup: config.Cleanup,
+    checks: checkOptions(config),
+    agent: agentOptions(config, logger),
+    secrets: { Secret: secretList(config.Secret), ClientSecret: secretList(config.ClientSecret) },
+    gateway: { stateBytesMax: config.State.bytesMax || HEAP_BYTES / 2 },
+  };
+}
+
+function clientNode(config: Config, components: ClientComponents, api: ApiOptions): ClientNode {
+  const cacheBytes = config.Cache.bytes;
+  const peers = helloAddresses(config);
+  const isUnencrypted = dialsUnencrypted(config) && !config.Insecure;
+  return new ClientNode(components, {
+    peers,
+    scan: config.Scan,
+    api,
+    cacheBytes,
+    isUnencrypted,
+    checks: checkOptions(config),
+    agent: agentOptions(config, components.logger),
+  });
+}
+
+function agentOptions({ Agent }: Config, logger: Logger): AgentOptions {
+  const folder = { isSet: Agent.folder !== "", read: () => readServiceFiles(Agent.folder, logger) };
+  return { token: Agent.token || undefined, leaseMs: Agent.leaseMs, folder };
+}
+
+function helloAddresses({ Peers }: Config): HelloAddress[] {
+  return Peers.map((peer, position) => parsePeerAddress(peer, `Peers.${position}`));
+}
+
+function apiOptions({ Api, Ports, Insecure }: Config): ApiOptions {
+  return {
+    ...Api,
+    insecure: Insecure || Api.insecure,
+    port: Ports.api,
+    consoleFolder: consoleFolder(),
+    heapBytes: HEAP_BYTES,
+    openFilesMax: openFilesMax(),
+  };
+}
+
+/** A member that restarts as a client node would forget its votes and its acknowledged entries. */
+function assertNotMember(identity: IdentityFile, fileSystem: FileSystem, folder: string): void {
+  const { clusterId, accepted, logMade, nodeId } = identity.current;
+  const isMember = clusterId !== "" || accepted !== null || logMade || fileSystem.exists(join(folder, "state.db"));
+  if (!isMember) return;
+  throw new DisterError("DISTER_ERR_IDENTITY", {
+    reason: `it has the data of a member: remove node ${nodeId} from its cluster, then start the client node with an empty folder`,
+  });
+}

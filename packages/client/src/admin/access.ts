@@ -1,0 +1,85 @@
+import type { AccessRole, Amounts, OperationReply, OwnerUsage, Rule, TokenView } from "@dister/types";
+import type { Caller, CallOptions, WriteOptions } from "../connection/caller.ts";
+import { assertOptions } from "../connection/settings.ts";
+import type { WriteResult } from "../kv/kv.ts";
+
+/** A token to create. docs/reference/access.md has the rules. */
+export interface TokenRequest {
+  /** Its user. Tokens with the same name are one owner, so that one can replace the other. */
+  readonly name: string;
+  readonly rules?: readonly Rule[];
+  readonly roles?: readonly string[];
+  /** Milliseconds until it expires; default: never. */
+  readonly ttlMs?: number;
+  /** Replaces parts of the default share of its name. */
+  readonly share?: Partial<Amounts>;
+}
+
+/** A new token. The cluster cannot return its secret again. */
+export type NewToken = OperationReply<"token.create">;
+
+/** Tokens. All methods except `bootstrap` and `self` need the right `admin`. */
+export interface TokensClient {
+  /** Creates the first token, which has all rights, and turns access control on. Needs the loopback address of a server. */
+  bootstrap(options?: CallOptions): Promise<NewToken>;
+  /** Creates a token. After `DISTER_ERR_UNKNOWN_OUTCOME`, a token whose secret is lost can exist. */
+  create(token: TokenRequest, options?: CallOptions): Promise<NewToken>;
+  /** Returns all tokens, without their secrets. */
+  list(options?: CallOptions): Promise<TokenView[]>;
+  /** Returns the token of this client with all its rules, and what it uses of its share; the id is null without a token. */
+  self(options?: CallOptions): Promise<OperationReply<"token.self">>;
+  /**
+   * Revokes tokens by their ids.
+   * @throws DisterError `DISTER_ERR_CONFLICT` for the last token with the right `admin`.
+   */
+  revoke(ids: readonly string[], options?: WriteOptions): Promise<WriteResult>;
+}
+
+/** Names for lists of rules. All methods need the right `admin`. */
+export interface RolesClient {
+  /** Returns all roles. */
+  list(options?: CallOptions): Promise<AccessRole[]>;
+  /** Creates or replaces a role, also for the tokens that already have it. */
+  set(role: AccessRole, options?: WriteOptions): Promise<WriteResult>;
+  /**
+   * Removes roles.
+   * @throws DisterError `DISTER_ERR_CONFLICT` while a token has one of the roles.
+   */
+  remove(names: readonly string[], options?: WriteOptions): Promise<WriteResult>;
+}
+
+/** What an owner holds: numbers, and the first names. */
+export type OwnerHoldings = OperationReply<"owner.end">;
+
+/** The names of tokens, as owners of records. */
+export interface OwnersClient {
+  /** Returns what each owner uses of its share, the fullest first. Needs the right `observe`. */
+  list(options?: CallOptions): Promise<readonly OwnerUsage[]>;
+  /** Removes all that an owner holds, and returns it. It is not atomic: repeat it after an error. Needs the right `admin`. */
+  end(owner: { readonly name: string; readonly dryRun?: boolean }, options?: CallOptions): Promise<OwnerHoldings>;
+}
+
+export function accessClients(caller: Caller): { tokens: TokensClient; roles: RolesClient; owners: OwnersClient } {
+  return {
+    tokens: {
+      bootstrap: (options) => caller.call("token.bootstrap", {}, options),
+      async create(token, options) {
+        assertOptions(token, ["name", "rules", "roles", "ttlMs", "share"]);
+        const { ttlMs: ttl, ...fields } = token;
+        return await caller.call("token.create", { body: { ...fields, ttl } }, options);
+      },
+      list: (options) => caller.call("token.list", {}, options),
+      self: (options) => caller.call("token.self", {}, options),
+      revoke: (body, options) => caller.call("token.revoke", { body }, options),
+    },
+    owners: {
+      list: (options) => caller.call("owner.list", {}, options),
+      end: (body, options) => caller.call("owner.end", { body }, options),
+    },
+    roles: {
+      list: (options) => caller.call("role.list", {}, options),
+      set: (body, options) => caller.call("role.set", { body }, options),
+      remove: (body, options) => caller.call("role.delete", { body }, options),
+    },
+  };
+}

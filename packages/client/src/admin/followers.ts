@@ -1,0 +1,12 @@
+import type { FollowerList } from "@dister/types";
+import type { Caller, CallOptions } from "../connection/caller.ts";
+import { checkedName } from "../connection/settings.ts";
+
+/** What has followers: exactly one field. */
+export type Followed = { readonly key: string } | { readonly service: string };
+
+export async function listFollowers(caller: Caller, followed: Followed, options?: CallOptions): Promise<FollowerList> {
+  const query =
+    "key" in followed ? { k: checkedName(followed.key, "key") } : { service: checkedName(followed.service, "service") };
+  return caller.call("follower.list", { query }, options);
+}

@@ -1,0 +1,183 @@
+import { type Refusal, sleep } from "@dister/model";
+import { DisterError, isDisterError, LIMITS, type LogId, logIdIndex, type OperationReply } from "@dister/types";
+import type { CallOptions } from "../connection/caller.ts";
+import type { Core } from "../connection/core.ts";
+import { isRetryable } from "../connection/tasks.ts";
+import { decodeRecord, type Value } from "../connection/values.ts";
+import { ignoreMissingKey } from "../kv/kv.ts";
+import { followInBackground } from "../watches/watch.ts";
+import { ConfigFile } from "./config-file.ts";
+import { parseVersion, refusalReason, type StandardSchema, type Version } from "./config-schema.ts";
+
+export interface ConfigDefinition<Output> {
+  readonly key: string;
+  readonly schema: StandardSchema<Output, unknown>;
+  readonly initial: Version<Output> | undefined;
+}
+
+/** The value of a configuration, with all changes up to a log id. A fallback has none. */
+export interface ConfigState<Output> {
+  readonly version: Version<Output>;
+  readonly logid?: LogId;
+  /** The `version` of the key, if its value is in use. */
+  readonly number?: number | undefined;
+  /** The stored value, if it is bad. */
+  readonly refused?: Refusal | undefined;
+}
+
+type History = OperationReply<"kv.history">;
+
+/** Milliseconds for which a start waits for the current value before it uses a fallback; longer than most elections. */
+const FALLBACK_MS = 2_000;
+
+/**
+ * Determines the value of a configuration, by the same rules at the start and later. A missing key has the initial value. A bad
+ * value is reported and skipped, and so is a missing key without an initial value.
+ */
+export class ConfigSource<Output> {
+  readonly #core: Core;
+  readonly definition: ConfigDefinition<Output>;
+  readonly #file: ConfigFile | undefined;
+  /** For a start without a value from the cluster: that of the file, or else the initial one. */
+  readonly #ownVersion: Promise<Version<Output> | undefined>;
+  /** The value in use; undefined during the start. */
+  #version: Version<Output> | undefined;
+  /** Why the last value that was resolved is not in use. */
+  #refusal: DisterError | undefined;
+  #isFailing = false;
+
+  constructor(core: Core, definition: ConfigDefinition<Output>) {
+    const { cacheDir } = core.settings;
+    this.#core = core;
+    this.definition = definition;
+    this.#file = cacheDir === undefined ? undefined : new ConfigFile(core, cacheDir, definition.key);
+    this.#ownVersion = this.#parse(this.#file?.read()).then((saved) =>
+      saved instanceof DisterError ? definition.initial : saved,
+    );
+  }
+
+  /** True from an error of the watch, such as a refused token, until its next state. */
+  get isFailing(): boolean {
+    return this.#isFailing;
+  }
+
+  /**
+   * Yields the current state, and each later one.
+   * @throws the reason of the signal. During the start also if there is no valid value, or the token cannot read the key.
+   */
+  async *follow(signal: AbortSignal): AsyncGenerator<ConfigState<Output>, never> {
+    const { key } = this.definition;
+    const isRepeated = (error: unknown): boolean => {
+      this.#isFailing = true;
+      return this.#version !== undefined || isRetryable(error);
+    };
+    const readHistory = () => this.#core.tasks.persist(() => this.#history({ signal }), signal, isRepeated);
+    /** Set while the state is read, at first and after `compacted`. It has no event for a missing key. */
+    let loading: { readonly stored?: Value | undefined } | undefined = {};
+    let number: number | undefined;
+    for await (const { events, logid } of followInBackground(this.#core, { key }, { signal, isRepeated })) {
+      for (const event of events) {
+        const stored = event.type === "put" ? decodeRecord(event, "").value : undefined;
+        if (event.type === "progress") continue;
+        number = event.type === "put" ? event.version : undefined;
+        if (event.type === "compacted" || loading !== undefined) loading = { stored };
+        else this.#version = await this.#resolve(stored);
+      }
+      if (logid === undefined) continue;
+      if (loading !== undefined) {
+        // Later versions are still to come from the watch.
+        const findEarlier = async () => this.#newestValid(await readHistory(), logIdIndex(logid));
+        this.#version = await this.#resolve(loading.stored, findEarlier);
+        loading = undefined;
+      }
+      const version = this.#version!;
+      this.#isFailing = false;
+      this.#file?.save(version === this.definition.initial ? null : version.text);
+      const refused = this.#refusal && { version: number, reason: refusalReason(this.#refusal) };
+      yield { version, logid, ...(refused ? { refused } : { number }) };
+    }
+    throw signal.reason;
+  }
+
+  /**
+   * For a start to which {@link follow} has yielded nothing yet: returns the local state of a node, or else the value of the
+   * file, or else the initial one. Leaves time to the watch first, unless no node is reachable.
+   * @param signal - must abort when the start has ended.
+   */
+  async fallBack(signal: AbortSignal, timeoutMs: number): Promise<ConfigState<Output>> {
+    signal.throwIfAborted();
+    const { platform, tasks } = this.#core;
+    const waitMs = Math.min(FALLBACK_MS, timeoutMs);
+    const [waited, expired] = [sleep(platform.clock, waitMs, signal), sleep(platform.clock, timeoutMs, signal)];
+    const own = await this.#ownVersion;
+    const options = { signal, timeoutMs: own ? waitMs : timeoutMs };
+    try {
+      const stored = await this.#read(options, own !== undefined);
+      await waited;
+      signal.throwIfAborted();
+      const findEarlier = async () =>
+        this.#newestValid(await this.#history(options, "local"), Number.POSITIVE_INFINITY);
+      const local = await this.#resolve(stored, findEarlier);
+      this.#version ??= local;
+    } catch (error) {
+      if (own === undefined) await expired;
+      else if (!isDisterError(error, "DISTER_ERR_PEER_UNREACHABLE")) await waited;
+      signal.throwIfAborted();
+      if (own === undefined) throw error;
+      tasks.report(error);
+      this.#version ??= own;
+    }
+    return { version: this.#version };
+  }
+
+  /**
+   * @param findEarlier - for a state whose earlier changes this process has not received.
+   * @throws DisterError if there is no valid value.
+   */
+  async #resolve(
+    stored: Value | undefined,
+    findEarlier?: () => Promise<Version<Output> | undefined>,
+  ): Promise<Version<Output>> {
+    const parsed = await this.#parse(stored);
+    this.#refusal = parsed instanceof DisterError ? parsed : undefined;
+    if (!(parsed instanceof DisterError)) return parsed;
+    const valid = (await findEarlier?.()) ?? this.#version ?? (await this.#ownVersion);
+    if (valid === undefined) throw parsed;
+    this.#core.tasks.report(parsed);
+    return valid;
+  }
+
+  /** Returns the value of a process that has followed the key up to a log index, if the history reaches back to it. */
+  async #newestValid({ current, versions }: History, index: number): Promise<Version<Output> | undefined> {
+    const { initial } = this.definition;
+    for (const record of [current, ...versions]) {
+      if (record === null || record.modifyIndex > index) continue;
+      const parsed = await this.#parse(decodeRecord(record, "").value);
+      if (!(parsed instanceof DisterError)) return parsed;
+      // The key was missing before its first version.
+      if (record.version === 1 && initial !== undefined) return initial;
+    }
+    return undefined;
+  }
+
+  /** @param stored - undefined for a missing key. */
+  async #parse(stored: Value | undefined): Promise<Version<Output> | DisterError> {
+    const { key, schema, initial } = this.definition;
+    if (stored !== undefined) return await parseVersion(schema, key, stored).catch((error: DisterError) => error);
+    return initial ?? new DisterError("DISTER_ERR_KEY_NOT_FOUND", { key }, { message: `key '${key}' does not exist` });
+  }
+
+  /** @param isBrief - ends after two attempts at each node. */
+  async #read(options: CallOptions, isBrief: boolean): Promise<Value | undefined> {
+    const { caller, settings } = this.#core;
+    const query = { k: this.definition.key, meta: "1", consistency: "local" } as const;
+    const retries = isBrief ? 2 * settings.urls.length - 1 : settings.retries;
+    const record = await caller.call("kv.record", { query, retries }, options).catch(ignoreMissingKey);
+    return record && decodeRecord(record, "").value;
+  }
+
+  #history(options: CallOptions, consistency?: "local"): Promise<History> {
+    const query = { k: this.definition.key, history: LIMITS.keyVersionsMax, consistency };
+    return this.#core.caller.call("kv.history", { query, isBackground: true }, options);
+  }
+}

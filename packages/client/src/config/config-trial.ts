@@ -1,0 +1,50 @@
+import { parseTrial, type Refusal, trialKey, trialStage } from "@dister/model";
+import type { DisterError, LogId } from "@dister/types";
+import type { Core } from "../connection/core.ts";
+import { Kv } from "../kv/kv.ts";
+import { followInBackground } from "../watches/watch.ts";
+import { parseVersion, refusalReason, type Version } from "./config-schema.ts";
+import type { ConfigDefinition } from "./config-source.ts";
+
+/** The trial of a configuration: accepted, refused, or neither. */
+export interface TrialState<Output> {
+  readonly accepted?: { readonly id: LogId; readonly version: Version<Output> } | undefined;
+  readonly refused?: Refusal | undefined;
+  /** The trial has ended, and applies only until the key has been followed up to this log index. */
+  readonly untilIndex?: number | undefined;
+}
+
+/** Yields each change of the trial that has chosen a slot, until the signal aborts. */
+export async function* followTrial<Output>(
+  core: Core,
+  { key, schema }: ConfigDefinition<Output>,
+  slot: string,
+  signal: AbortSignal,
+): AsyncGenerator<TrialState<Output>, void> {
+  let text: string | undefined;
+  let id: LogId | undefined;
+  let state: TrialState<Output> = {};
+  for await (const { events, logid } of followInBackground(core, { key: trialKey(key) }, { signal })) {
+    for (const event of events) if (event.type !== "progress") text = event.type === "put" ? event.value : undefined;
+    if (logid === undefined) continue;
+    const found = parseTrial(text);
+    const trial = trialStage(found, slot) >= 0 && found?.value !== undefined ? found : undefined;
+    if (trial?.id === id) continue;
+    id = trial?.id;
+    if (trial === undefined) {
+      // The rollout can have stored the value, and the watch of the key can be behind.
+      const read = () => new Kv(core.caller, "").record(key, { signal });
+      const record = await core.tasks.persist(read, signal, () => true);
+      state = { accepted: state.accepted, untilIndex: record?.modifyIndex ?? 0 };
+    } else {
+      state = await parseVersion(schema, key, trial.value!).then(
+        (version) => ({ accepted: { id: trial.id, version } }),
+        (error: DisterError) => {
+          core.tasks.report(error);
+          return { refused: { trial: trial.id, reason: refusalReason(error) } };
+        },
+      );
+    }
+    yield state;
+  }
+}

@@ -1,0 +1,188 @@
+import { assertReportable, sleep } from "@dister/model";
+import { isDisterError, type LogId, logIdIndex } from "@dister/types";
+import { CALL_OPTIONS, type CallOptions } from "../connection/caller.ts";
+import type { Core } from "../connection/core.ts";
+import { assertFunction, assertOptions, checkedTimeout, invalid } from "../connection/settings.ts";
+import type { Scope } from "../connection/tasks.ts";
+import { decodeJson, encodeJson } from "../connection/values.ts";
+import { Kv } from "../kv/kv.ts";
+import { LeasedRegistration, type Registration } from "../services/registration.ts";
+import { parseVersion, type StandardSchema, type Version } from "./config-schema.ts";
+import { ConfigSource, type ConfigState } from "./config-source.ts";
+import { followTrial, type TrialState } from "./config-trial.ts";
+
+/** `signal` and `timeoutMs` apply only to the start. */
+export interface ConfigOptions<Input> extends CallOptions {
+  /** The JSON of the key while it does not exist, as input of the schema. */
+  readonly initial?: Input | undefined;
+  /** Makes this instance take part in rollouts of the key: it uses a value on trial, and reports which version it has. */
+  readonly registration?: Registration | undefined;
+}
+
+/** The typed value of a key with JSON. It follows the key until `close`, and does not keep the process alive. */
+export interface Config<Output, Input = Output> extends Disposable {
+  /** The output of the schema for the newest valid value. */
+  readonly value: Output;
+  /** True if changes can be missing: the value is from a fallback, the client has lost the cluster, or its token is refused. */
+  readonly stale: boolean;
+  /** Calls a listener with each new value, until the returned function is called. Its errors go to `onError` of the client. */
+  onChange(listener: (value: Output) => unknown): () => void;
+  /**
+   * Writes JSON that is computed from the stored JSON, which includes fields that the schema does not have. Repeats that if another
+   * client has written in between. The key keeps its lease and flags. Waits up to `timeoutMs` until `value` has the change.
+   * @throws DisterError `DISTER_ERR_INVALID` if the result fails the schema: nothing was written.
+   */
+  update(change: (stored: Input) => Input, options?: CallOptions): Promise<void>;
+  /** Stops following the key. `value` keeps its last value. */
+  close(): void;
+}
+
+export async function openConfig<Output, Input>(
+  core: Core,
+  key: string,
+  schema: StandardSchema<Output, Input>,
+  options: ConfigOptions<Input> = {},
+): Promise<Config<Output, Input>> {
+  assertOptions(options, ["initial", "registration", ...CALL_OPTIONS]);
+  const registration = checkedRegistration(options.registration, key);
+  assertFunction(schema?.["~standard"]?.validate, "schema.~standard.validate");
+  const timeoutMs = checkedTimeout(options.timeoutMs ?? core.settings.timeoutMs);
+  const text = options.initial === undefined ? undefined : encodeJson(options.initial, key);
+  const definition = { key, schema, initial: text === undefined ? undefined : await parseVersion(schema, key, text) };
+  const source = new ConfigSource(core, definition);
+  const scope = core.tasks.scope();
+  const states = source.follow(scope.signal);
+  const first = states.next();
+  try {
+    const state = await core.tasks.runFor(options.signal, (signal) =>
+      Promise.race([first.then(({ value }) => value), source.fallBack(signal, timeoutMs)]),
+    );
+    const config = new FollowedConfig<Output, Input>(core, source, state, scope);
+    core.tasks.run(async () => {
+      try {
+        for (let next = first; ; next = states.next()) config.receive((await next).value);
+      } catch (error) {
+        if (!scope.signal.aborted) throw error;
+      }
+    });
+    if (registration !== undefined) core.tasks.run(() => config.followTrials(registration));
+    return config;
+  } catch (error) {
+    scope.end();
+    throw error;
+  }
+}
+
+function checkedRegistration(registration: unknown, key: string): LeasedRegistration | undefined {
+  if (registration === undefined) return undefined;
+  if (!(registration instanceof LeasedRegistration)) {
+    throw invalid("registration", typeof registration, "the awaited result of register()");
+  }
+  assertReportable(key);
+  return registration;
+}
+
+class FollowedConfig<Output, Input> implements Config<Output, Input> {
+  readonly #core: Core;
+  readonly #source: ConfigSource<Output>;
+  readonly #scope: Scope;
+  readonly #listeners = new Set<(value: Output) => unknown>();
+  /** Updates that wait for the log id of their write. */
+  readonly #updates = new Map<Scope, LogId>();
+  #state: ConfigState<Output>;
+  #trial: TrialState<Output> = {};
+  #registration: LeasedRegistration | undefined;
+  /** That of the trial, or else that of the state. */
+  #version: Version<Output>;
+
+  constructor(core: Core, source: ConfigSource<Output>, state: ConfigState<Output>, scope: Scope) {
+    this.#core = core;
+    this.#source = source;
+    this.#state = state;
+    this.#version = state.version;
+    this.#scope = scope;
+  }
+
+  get value(): Output {
+    return this.#version.value;
+  }
+
+  get stale(): boolean {
+    const isFollowing = this.#state.logid !== undefined && !this.#source.isFailing && !this.#scope.signal.aborted;
+    return !isFollowing || this.#core.caller.state.status !== "connected";
+  }
+
+  onChange(listener: (value: Output) => unknown): () => void {
+    assertFunction(listener, "listener");
+    this.#listeners.add(listener);
+    return () => void this.#listeners.delete(listener);
+  }
+
+  async update(change: (stored: Input) => Input, options: CallOptions = {}): Promise<void> {
+    assertOptions(options, CALL_OPTIONS);
+    const { platform, settings, tasks } = this.#core;
+    const logid = await this.#write(change, options);
+    if (logid <= (this.#state.logid ?? 0)) return;
+    const waiting = tasks.scope(this.#scope.signal);
+    this.#updates.set(waiting, logid);
+    await sleep(platform.clock, options.timeoutMs ?? settings.timeoutMs, waiting.signal).finally(tasks.hold());
+    this.#updates.delete(waiting);
+    waiting.end();
+  }
+
+  close(): void {
+    this.#scope.end();
+  }
+
+  [Symbol.dispose](): void {
+    this.close();
+  }
+
+  receive(state: ConfigState<Output>): void {
+    this.#scope.signal.throwIfAborted();
+    this.#state = state;
+    for (const [waiting, logid] of this.#updates) if (logid <= (state.logid ?? 0)) waiting.end();
+    this.#apply();
+  }
+
+  async followTrials(registration: LeasedRegistration): Promise<void> {
+    this.#registration = registration;
+    this.#apply();
+    for await (const trial of followTrial(this.#core, this.#source.definition, registration.slot, this.#scope.signal)) {
+      this.#trial = trial;
+      this.#apply();
+    }
+    registration.report(this, undefined);
+  }
+
+  #apply(): void {
+    const state = this.#state;
+    if (logIdIndex(state.logid ?? 0) >= (this.#trial.untilIndex ?? Number.POSITIVE_INFINITY)) this.#trial = {};
+    const { accepted, refused = state.refused } = this.#trial;
+    const used = accepted ? { trial: accepted.id } : { version: state.number };
+    this.#registration?.report(this, { key: this.#source.definition.key, ...used, refused });
+    const { version } = accepted ?? state;
+    // Outputs cannot be compared: a Set or a class has no JSON of its own.
+    if (version.text === this.#version.text) return;
+    this.#version = version;
+    for (const listener of [...this.#listeners]) {
+      new Promise((resolve) => resolve(listener(this.value))).catch((error) => this.#core.tasks.report(error));
+    }
+  }
+
+  async #write(change: (stored: Input) => Input, options: CallOptions): Promise<LogId> {
+    const { key, schema, initial } = this.#source.definition;
+    const kv = new Kv(this.#core.caller, "");
+    for (;;) {
+      const record = await kv.record(key, options);
+      const stored = decodeJson(record?.value ?? (initial ?? this.#state.version).text, key);
+      const { text } = await parseVersion(schema, key, encodeJson(await change(stored as Input), key));
+      const kept = { ifModifyIndex: record?.modifyIndex ?? 0, lease: record?.lease, flags: record?.flags };
+      try {
+        return (await kv.set(key, text, { ...options, ...kept })).logid;
+      } catch (error) {
+        if (!isDisterError(error, "DISTER_ERR_CONFLICT")) throw error;
+      }
+    }
+  }
+}

@@ -1,0 +1,179 @@
+import { isDisterError, LIMITS, type LogId } from "@dister/types";
+import type { Core } from "../connection/core.ts";
+import { checkedTtl } from "../connection/lease.ts";
+import { assertFunction, assertOptions } from "../connection/settings.ts";
+import { isRetryable, whenAborted } from "../connection/tasks.ts";
+import {
+  acquireLock,
+  type HeldLock,
+  LOCK_OPTIONS,
+  type LockHolding,
+  type LockOptions,
+  type LockRequest,
+  lockRequest,
+} from "./lock.ts";
+
+/** A function that runs under a lock. */
+export type LockedWork<T> = (holding: LockHolding) => T | Promise<T>;
+
+/** Options of `campaign`. */
+export type CampaignOptions = Pick<LockOptions, "value" | "ttlMs" | "delayMs">;
+
+/** The part of this process in an election. It keeps the process running. */
+export interface Campaign extends AsyncDisposable {
+  readonly isLeader: boolean;
+  /** Aborts the signal of the leader's function, waits until that has returned, and leaves the election. That function must not await it. */
+  stop(): Promise<void>;
+}
+
+/** Options of `once`. */
+export interface OnceOptions extends Omit<LockOptions, "value"> {
+  /** Milliseconds for which the cluster retains that the job is done, less up to 1 %: 1,000 to 86,400,000, default: a day. */
+  readonly retainMs?: number | undefined;
+}
+
+/** `ran` is false if another call has done the job, or is still at it after `waitMs`. */
+export type OnceResult<T> = { readonly ran: true; readonly value: T } | { readonly ran: false; readonly value?: never };
+
+/** Follows the name of a job in the key that marks it as done. */
+const DONE_SUFFIX = ".done";
+
+export async function withLock<T>(
+  core: Core,
+  name: string,
+  work: LockedWork<T>,
+  options: LockOptions = {},
+): Promise<T> {
+  assertOptions(options, LOCK_OPTIONS);
+  assertFunction(work, "work");
+  const request = lockRequest(name, options);
+  return await core.tasks.runFor(options.signal, (signal) =>
+    whileHeld(core, request, signal, async (holding, lock) => {
+      const result = await work(holding);
+      lock.assertHeld();
+      return result;
+    }),
+  );
+}
+
+export function campaign(core: Core, name: string, lead: LockedWork<unknown>, options: CampaignOptions = {}): Campaign {
+  assertOptions(options, ["value", "ttlMs", "delayMs"]);
+  assertFunction(lead, "lead");
+  const { tasks } = core;
+  const request = lockRequest(name, options);
+  let term: AbortSignal | undefined;
+  const leadUntilLost = async (holding: LockHolding): Promise<never> => {
+    term = holding.signal;
+    await lead(holding);
+    await whenAborted(holding.signal);
+    throw holding.signal.reason;
+  };
+  const task = tasks.run((signal) =>
+    tasks
+      .persist(
+        () => whileHeld(core, request, signal, leadUntilLost),
+        signal,
+        () => true,
+      )
+      .finally(tasks.hold()),
+  );
+  return {
+    get isLeader() {
+      return term?.aborted === false;
+    },
+    stop: () => task.stop(),
+    [Symbol.asyncDispose]: () => task.stop(),
+  };
+}
+
+export async function once<T>(
+  core: Core,
+  name: string,
+  job: LockedWork<T>,
+  options: OnceOptions = {},
+): Promise<OnceResult<T>> {
+  assertOptions(options, ["retainMs", ...LOCK_OPTIONS.filter((option) => option !== "value")]);
+  assertFunction(job, "job");
+  const { caller, leases, platform, settings, tasks } = core;
+  const request = lockRequest(name, options);
+  const { timeoutMs } = request;
+  const [key, ttl] = [name + DONE_SUFFIX, checkedTtl(options.retainMs ?? LIMITS.leaseTtlMsMax, "retainMs")];
+  const deadlineMs = platform.clock.nowMs() + request.waitMs;
+  const isRepeated = (error: unknown): boolean => isRetryable(error) && platform.clock.nowMs() < deadlineMs;
+  const isDone = async (signal: AbortSignal): Promise<boolean> => {
+    const read = () => caller.call("txn.run", { body: { compare: [{ key, exists: true }] } }, { signal, timeoutMs });
+    return (await tasks.persist(read, signal, isRepeated)).succeeded;
+  };
+  // Also after an abort or the loss of the lock, because the job has been done.
+  const markDone = async (reserved: LogId): Promise<unknown> => {
+    const write = (query: { lease: LogId } | { ttl: number }) =>
+      caller.call("kv.set", { query, body: { [key]: settings.name } }, { timeoutMs });
+    const lease = await leases.shared(ttl, { timeoutMs }).catch(() => reserved);
+    return await write({ lease }).catch((error: unknown) => {
+      if (!isDisterError(error, "DISTER_ERR_LEASE_NOT_FOUND")) throw error;
+      return write({ ttl });
+    });
+  };
+  let hasStarted = false;
+
+  return await tasks.runFor(options.signal, async (signal): Promise<OnceResult<T>> => {
+    const run = async (holding: LockHolding, lock: HeldLock): Promise<OnceResult<T>> => {
+      if (await isDone(holding.signal)) return { ran: false };
+      // Before the job, which would run again and again if the owner had no room for its mark.
+      const reserve = () => leases.shared(ttl, { signal: holding.signal, timeoutMs });
+      const reserved = await tasks.persist(reserve, holding.signal, isRepeated);
+      lock.assertHeld();
+      hasStarted = true;
+      const value = await completed(job, holding);
+      await tasks.persist(() => markDone(reserved), signal);
+      return { ran: true, value };
+    };
+    for (;;) {
+      try {
+        return (await isDone(signal)) ? { ran: false } : await whileHeld(core, request, signal, run);
+      } catch (error) {
+        if (hasStarted) throw error;
+        if (isDisterError(error, "DISTER_ERR_LOCK_HELD")) return { ran: false };
+        if (!isDisterError(error, "DISTER_ERR_LEASE_NOT_FOUND") || platform.clock.nowMs() >= deadlineMs) throw error;
+      }
+    }
+  });
+}
+
+/**
+ * A job that has taken its signal can return early after an abort, so it then counts as interrupted. One that has not taken it
+ * has run to its end, and must not be repeated.
+ */
+async function completed<T>(job: LockedWork<T>, { signal, token, fence }: LockHolding): Promise<T> {
+  let hasSignal = false;
+  const value = await job({
+    token,
+    fence,
+    get signal() {
+      hasSignal = true;
+      return signal;
+    },
+  });
+  if (hasSignal) signal.throwIfAborted();
+  return value;
+}
+
+/** Releases the lock only when the work has ended, also after an abort. */
+async function whileHeld<T>(
+  core: Core,
+  request: LockRequest,
+  signal: AbortSignal,
+  work: (holding: LockHolding, lock: HeldLock) => Promise<T>,
+): Promise<T> {
+  const lock = await acquireLock(core, request, signal);
+  const scope = core.tasks.scope(signal);
+  lock.signal.addEventListener("abort", () => scope.end(lock.signal.reason));
+  try {
+    lock.assertHeld();
+    scope.signal.throwIfAborted();
+    return await work({ signal: scope.signal, token: lock.token, fence: lock.fence }, lock);
+  } finally {
+    scope.end();
+    await core.leases.release(lock);
+  }
+}

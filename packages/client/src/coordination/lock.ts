@@ -1,0 +1,240 @@
+import { DisterError, isDisterError, LIMITS, type LockView, type LogId, type Timer } from "@dister/types";
+import { CALL_OPTIONS, type CallOptions } from "../connection/caller.ts";
+import type { Core } from "../connection/core.ts";
+import { checkedTtl, type HeldLease, type Lease, type LeaseOptions } from "../connection/lease.ts";
+import { assertOptions, checkedInteger, checkedName } from "../connection/settings.ts";
+import { isRetryable } from "../connection/tasks.ts";
+import { followInBackground } from "../watches/watch.ts";
+
+/** Options of `lock` and `withLock`. */
+export interface LockOptions extends LeaseOptions {
+  /** Text that others see, for example the address of an elected leader. */
+  readonly value?: string | undefined;
+  /** Milliseconds to wait for the lock; default: without a limit. A call that has begun by then still has its `timeoutMs`. */
+  readonly waitMs?: number | undefined;
+  /** Milliseconds for which the lock remains free after its holder has crashed, default 0. */
+  readonly delayMs?: number | undefined;
+}
+
+/** Options of `releaseLock`. */
+export interface ReleaseLockOptions extends CallOptions {
+  /** Only if the lock is still held with this fencing token. */
+  readonly token?: LogId | undefined;
+}
+
+/** What work under a lock needs. */
+export interface LockHolding {
+  /** Aborts when the work must stop: before another owner can get the lock, unless this process was paused. */
+  readonly signal: AbortSignal;
+  /** Fencing token: higher than that of every earlier holder. Pass it on with each write that the lock protects. */
+  readonly token: LogId;
+  /** The same as `fence` for `client.kv` writes. */
+  readonly fence: string;
+}
+
+/** A held lock. Its signal also aborts as soon as another program releases it. */
+export interface Lock extends Lease, LockHolding {
+  readonly name: string;
+  /** Milliseconds for which it is held without another renewal; 0 after its end. */
+  readonly leftMs: number;
+}
+
+/** The validated options of a lock. */
+export interface LockRequest {
+  readonly name: string;
+  readonly value: string;
+  readonly ttlMs: number;
+  readonly waitMs: number;
+  readonly delayMs: number;
+  readonly timeoutMs: number | undefined;
+}
+
+export const LOCK_OPTIONS = ["value", "ttlMs", "waitMs", "delayMs", "signal", "timeoutMs"] as const;
+
+/** Longest wait of one call: over HTTP, a node can lose its power without closing the connection. */
+const WAIT_MS = 20_000;
+/** Time for the reply to a claim after an abort. Without that reply, the claim could block the lock for its TTL. */
+const LATE_CLAIM_MS = 1_000;
+/** Most locks are released within this time, and need no watch. */
+const UNWATCHED_MS = 100;
+
+export async function lock(core: Core, name: string, options: LockOptions = {}): Promise<Lock> {
+  assertOptions(options, LOCK_OPTIONS);
+  const request = lockRequest(name, options);
+  return await core.tasks.runFor(options.signal, (signal) => acquireLock(core, request, signal));
+}
+
+export async function releaseLock(
+  { caller }: Core,
+  name: string,
+  options: ReleaseLockOptions = {},
+): Promise<LockView["holder"]> {
+  const allowed = ["token", ...CALL_OPTIONS];
+  const { holder } = await caller.call("lock.get", { query: { name } }, options, allowed);
+  const { token = holder?.token } = options;
+  if (token !== holder?.token) {
+    throw new DisterError("DISTER_ERR_CONFLICT", { reason: `lock '${name}' is not held with token ${token}` });
+  }
+  if (holder !== null)
+    await caller.call("lock.release", { body: [{ name, lease: holder.lease, token }] }, options, allowed);
+  return holder;
+}
+
+/** @throws DisterError `DISTER_ERR_INVALID`. */
+export function lockRequest(
+  name: string,
+  { value = "", ttlMs, waitMs, delayMs = 0, timeoutMs }: LockOptions,
+): LockRequest {
+  const waitMsMax = Number.MAX_SAFE_INTEGER;
+  return {
+    name: checkedName(name),
+    value,
+    ttlMs: checkedTtl(ttlMs),
+    waitMs: checkedInteger("waitMs", waitMs ?? waitMsMax, 0, waitMsMax),
+    delayMs: checkedInteger("delayMs", delayMs, 0, LIMITS.leaseTtlMsMax),
+    timeoutMs,
+  };
+}
+
+/** An outage can outlast the lease of a claim. It then starts again, behind all others. */
+export function acquireLock(core: Core, request: LockRequest, signal: AbortSignal): Promise<HeldLock> {
+  const claim = new Claim(core, request, signal);
+  const isRepeated = (error: unknown): boolean =>
+    claim.leftMs > 0 && (isRetryable(error) || isDisterError(error, "DISTER_ERR_LEASE_NOT_FOUND"));
+  return core.tasks.persist(() => claim.acquire(), signal, isRepeated);
+}
+
+/** A request for a lock. It takes one log entry, which also creates its lease. */
+class Claim {
+  readonly #core: Core;
+  readonly #request: LockRequest;
+  readonly #signal: AbortSignal;
+  readonly #deadlineMs: number;
+  /** A claim with an unknown outcome. A new one would be next in the queue, and wait until this one has expired. */
+  #unknown: { readonly requestId: string; readonly sentMs: number } | undefined;
+
+  constructor(core: Core, request: LockRequest, signal: AbortSignal) {
+    this.#core = core;
+    this.#request = request;
+    this.#signal = signal;
+    this.#deadlineMs = core.platform.clock.nowMs() + request.waitMs;
+  }
+
+  get leftMs(): number {
+    return Math.max(0, Math.ceil(this.#deadlineMs - this.#core.platform.clock.nowMs()));
+  }
+
+  async acquire(): Promise<HeldLock> {
+    const { platform, leases } = this.#core;
+    const { name, ttlMs, timeoutMs } = this.#request;
+    this.#signal.throwIfAborted();
+    const sentMs = this.#unknown?.sentMs ?? platform.clock.nowMs();
+    const claimed = await this.#claim(sentMs);
+    const lease = await leases.add({ id: claimed.lease, ttlMs, sentMs }, { signal: this.#signal, timeoutMs });
+    try {
+      const token = claimed.token ?? (await this.#wait(lease));
+      this.#signal.throwIfAborted();
+      lease.assertHeld();
+      return new HeldLock(this.#core, lease, name, token);
+    } catch (error) {
+      await leases.release(lease);
+      throw error;
+    }
+  }
+
+  /** Does not wait for the lock, so that this client has the lease while it waits. */
+  async #claim(sentMs: number): Promise<{ readonly lease: LogId; readonly token?: LogId }> {
+    const { caller, platform } = this.#core;
+    const { name, value, ttlMs: ttl, delayMs: delay, waitMs, timeoutMs } = this.#request;
+    const late = new AbortController();
+    let timer: Timer | undefined;
+    const abortLater = (): void => {
+      timer = platform.clock.setTimer(LATE_CLAIM_MS, () => late.abort(this.#signal.reason));
+    };
+    this.#signal.addEventListener("abort", abortLater);
+    const unknown = this.#unknown;
+    this.#unknown = undefined;
+    try {
+      const input = { query: { keep: waitMs > 0 ? "1" : undefined }, body: { name, ttl, value, delay } } as const;
+      return await caller.call("lock.acquire", input, {
+        signal: late.signal,
+        timeoutMs,
+        requestId: unknown?.requestId,
+      });
+    } catch (error) {
+      if (isDisterError(error, "DISTER_ERR_UNKNOWN_OUTCOME")) {
+        this.#unknown = { requestId: String(error.details["requestId"]), sentMs };
+      } else if (isRetryable(error)) this.#unknown = unknown;
+      const lease = isDisterError(error, "DISTER_ERR_LOCK_HELD") && waitMs > 0 && error.details["lease"];
+      if (typeof lease !== "number") throw error;
+      return { lease };
+    } finally {
+      timer?.cancel();
+      this.#signal.removeEventListener("abort", abortLater);
+    }
+  }
+
+  /** Returns the fencing token. The claim keeps its place as long as its lease lasts. */
+  async #wait(lease: HeldLease): Promise<LogId> {
+    const { caller, tasks } = this.#core;
+    const { name, value, delayMs: delay, timeoutMs } = this.#request;
+    const signal = AbortSignal.any([this.#signal, lease.signal]);
+    const input = { query: { keep: "1" }, body: { name, lease: lease.id, value, delay } } as const;
+    const wait = () =>
+      caller.call("lock.acquire", { ...input, waitMs: Math.min(this.leftMs, WAIT_MS) }, { signal, timeoutMs });
+    for (;;) {
+      try {
+        return (await tasks.persist(wait, signal, (error) => this.leftMs > 0 && isRetryable(error))).token;
+      } catch (error) {
+        if (this.leftMs === 0 || !isDisterError(error, "DISTER_ERR_LOCK_HELD")) throw error;
+      }
+    }
+  }
+}
+
+export class HeldLock implements Lock {
+  readonly id: LogId;
+  readonly name: string;
+  readonly token: LogId;
+  readonly fence: string;
+  readonly signal: AbortSignal;
+  readonly release: Lease["release"];
+  readonly assertHeld: () => void;
+  readonly #lease: HeldLease;
+
+  constructor(core: Core, lease: HeldLease, name: string, token: LogId) {
+    this.#lease = lease;
+    this.id = lease.id;
+    this.name = name;
+    this.token = token;
+    this.fence = `${name}:${token}`;
+    this.signal = lease.signal;
+    this.release = (options) => lease.release(options);
+    this.assertHeld = () => lease.assertHeld();
+    // Without the right to read the lock, the next renewal still detects the end of the lease.
+    const watch = (): void => void this.#endWhenLost(core, lease, name).catch(() => undefined);
+    const timer = core.platform.clock.setTimer(UNWATCHED_MS, watch);
+    lease.signal.addEventListener("abort", () => timer.cancel());
+  }
+
+  get leftMs(): number {
+    return this.#lease.leftMs;
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.release();
+  }
+
+  async #endWhenLost(core: Core, lease: HeldLease, name: string): Promise<void> {
+    let isHeld = false;
+    const options = { signal: this.signal, isRepeated: isRetryable };
+    for await (const { events, logid } of followInBackground(core, { lock: name }, options)) {
+      for (const event of events) {
+        if (event.type === "lock") isHeld = event.lock?.holder?.token === this.token;
+        // The current state follows, which has no event for a free lock.
+        if (event.type === "compacted") isHeld = false;
+      }
+      if (logid !== undefined && !isHeld) return lease.lost();
+    }
+  }
+}

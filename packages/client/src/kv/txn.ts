@@ -1,0 +1,78 @@
+import type { Comparison, LogId, OperationBody, OperationReply } from "@dister/types";
+import type { Caller, WriteOptions } from "../connection/caller.ts";
+import { assertOptions, checkedName, invalid } from "../connection/settings.ts";
+import { decodeRecord, encodeValue, type KvRecord, type Value } from "../connection/values.ts";
+import { absolutePrefix } from "./kv.ts";
+
+/** A condition on a key, with exactly one field besides `key` and `is`, or on the holder of a lock. */
+export type Condition =
+  | {
+      readonly key: string;
+      /** Relation between the field of the key and the given one; default: equal. */
+      readonly is?: Comparison["is"];
+      /** Values are compared by their bytes, text in UTF-8. */
+      readonly value?: Value;
+      /** Number of writes since the key was created; 0: the key does not exist. */
+      readonly version?: number;
+      readonly createIndex?: number;
+      readonly modifyIndex?: number;
+      readonly lease?: LogId;
+      readonly exists?: boolean;
+    }
+  | { readonly lock: string; readonly token: LogId };
+
+/** One step of a transaction. */
+export type Operation =
+  | {
+      readonly op: "put";
+      readonly key: string;
+      readonly value: Value;
+      readonly flags?: string;
+      readonly lease?: LogId;
+      /** Why the value is written. It is stored with this version only. */
+      readonly message?: string | undefined;
+    }
+  | { readonly op: "delete"; readonly key: string }
+  /** At most `LIMITS.keysPerWriteMax` keys. */
+  | { readonly op: "deletePrefix"; readonly prefix: string }
+  | { readonly op: "get"; readonly key: string };
+
+/** Each list has at most `LIMITS.txnOperationsMax` items. */
+export interface Transaction {
+  readonly compare?: readonly Condition[];
+  /** Operations if all conditions are true. */
+  readonly then?: readonly Operation[];
+  readonly else?: readonly Operation[];
+  /** Creates a lease for all keys that `then` writes without one, with this time to live in milliseconds. */
+  readonly ttlMs?: number;
+}
+
+/** `succeeded`: all conditions were true. Otherwise like the result of a write. */
+export interface TransactionResult extends Omit<OperationReply<"txn.run">, "results"> {
+  /** The records of the `get` operations in order, null for missing keys. */
+  readonly results: readonly (KvRecord | null)[];
+}
+
+export async function runTransaction(
+  { caller, namespace }: { readonly caller: Caller; readonly namespace: string },
+  transaction: Transaction,
+  options?: WriteOptions,
+): Promise<TransactionResult> {
+  assertOptions(transaction, ["compare", "then", "else", "ttlMs"]);
+  const { compare, then, else: otherwise, ttlMs } = transaction;
+  const encode = (steps?: readonly Step[]) => steps?.map((step) => encodeStep(step, namespace));
+  const body = { compare: encode(compare), then: encode(then), else: encode(otherwise), ttl: ttlMs };
+  const reply = await caller.call("txn.run", { body: body as OperationBody<"txn.run"> }, options);
+  return { ...reply, results: reply.results.map((record) => record && decodeRecord(record, namespace)) };
+}
+
+type Step = Condition | Operation;
+
+/** The node validates the other fields. */
+function encodeStep(step: Step, namespace: string): object {
+  if ("encoding" in step) throw invalid("field", "encoding", "a Uint8Array as value");
+  if ("lock" in step) return { ...step, lock: namespace + checkedName(step.lock, "lock") };
+  if ("prefix" in step) return { ...step, prefix: absolutePrefix(step.prefix, namespace) };
+  const key = namespace + checkedName(step.key, "key");
+  return { ...step, key, ...("value" in step && step.value !== undefined && encodeValue(step.value, key)) };
+}

@@ -1,0 +1,58 @@
+import { parseRollout, parseTrial, type Rollout, restartKey, rolloutKey, trialKey } from "@dister/model";
+import type { CallOptions } from "../connection/caller.ts";
+import type { Core } from "../connection/core.ts";
+import { Kv } from "../kv/kv.ts";
+import { type Condition, type Operation, runTransaction } from "../kv/txn.ts";
+
+export type Ending = Required<Pick<Rollout, "status" | "failure">>;
+
+export const INTERRUPTED: Ending = {
+  status: "interrupted",
+  failure: { reason: "its process has died, or lost the cluster" },
+};
+
+/** Returns the latest rollout of a service. One that is stored as running, but has lost its lock, is interrupted. */
+export async function readRollout(
+  { caller }: Core,
+  service: string,
+  options: CallOptions,
+): Promise<Rollout | undefined> {
+  const key = rolloutKey(service);
+  for (let record = await new Kv(caller, "").record(key, options); ; ) {
+    const rollout = parseRollout(record?.value);
+    if (rollout?.status !== "running") return rollout;
+    const read = [{ op: "get", key }] as const;
+    const transaction = { compare: [{ lock: key, token: rollout.id }], then: read, else: read };
+    const { succeeded, results } = await runTransaction({ caller, namespace: "" }, transaction, options);
+    if (results[0]?.modifyIndex === record!.modifyIndex) return succeeded ? rollout : { ...rollout, ...INTERRUPTED };
+    record = results[0] ?? undefined;
+  }
+}
+
+/**
+ * Writes the end of a rollout and deletes its trial, which makes every later write of it fail.
+ * @returns how it has ended, also if that was earlier; undefined if a later rollout has replaced it.
+ */
+export async function endRollout(
+  { caller, platform }: Core,
+  { id, service, key = restartKey(service) }: Rollout,
+  ending: Ending,
+  options: CallOptions,
+): Promise<Rollout | undefined> {
+  const [kv, recordKey] = [new Kv(caller, ""), rolloutKey(service)];
+  for (;;) {
+    const [record, trial] = [await kv.record(recordKey, options), await kv.record(trialKey(key), options)];
+    const stored = parseRollout(record?.value);
+    if (stored?.id !== id) return undefined;
+    if (stored.status !== "running") return stored;
+    const ended = { ...stored, ...ending, updatedAt: new Date(platform.clock.wallMs()).toISOString() };
+    const compare: Condition[] = [
+      { key: recordKey, modifyIndex: record!.modifyIndex },
+      { key: trialKey(key), modifyIndex: trial?.modifyIndex ?? 0 },
+    ];
+    const then: Operation[] = [{ op: "put", key: recordKey, value: JSON.stringify(ended) }];
+    // The trial can be that of another service with the same key.
+    if (parseTrial(trial?.value)?.id === id) then.push({ op: "delete", key: trialKey(key) });
+    if ((await runTransaction({ caller, namespace: "" }, { compare, then }, options)).succeeded) return ended;
+  }
+}

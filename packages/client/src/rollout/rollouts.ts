@@ -1,0 +1,129 @@
+import { type Rollout, restartKey, rolloutKey } from "@dister/model";
+import { DisterError, isDisterError, LIMITS } from "@dister/types";
+import { CALL_OPTIONS, type CallOptions } from "../connection/caller.ts";
+import type { Core } from "../connection/core.ts";
+import { checkedTtl } from "../connection/lease.ts";
+import { assertFunction, assertOptions, checkedInteger, checkedName, invalid } from "../connection/settings.ts";
+import { lock } from "../coordination/lock.ts";
+import { endRollout, INTERRUPTED, readRollout } from "./rollout-record.ts";
+import { type RolloutOptions, type RolloutRequest, RolloutRun, readInstances } from "./rollout-run.ts";
+import { checkedStages, planRollout, type RolloutPlan } from "./rollout-stages.ts";
+
+/** A new value for a key that the instances of a service follow. Without both, the instances restart. */
+export type RolloutChange =
+  | { readonly service: string; readonly key: string; readonly value: string }
+  | { readonly service: string; readonly key?: undefined; readonly value?: undefined };
+
+/** Changes of running services, in stages. See docs/guides/rollouts.md. */
+export interface RolloutsClient {
+  /**
+   * Tries a change at more and more instances, and stores the value when all have passed. After a failure, it waits until they
+   * have returned to the stored value. A restart is stopped, and cannot be undone. An abort of the signal aborts the rollout.
+   * @throws DisterError `DISTER_ERR_ROLLOUT` with the `status` in `details`: the key is unchanged. `DISTER_ERR_LOCK_HELD` while the
+   *   service has another rollout. `DISTER_ERR_UNKNOWN_OUTCOME` if the cluster was lost during the last step. And as {@link plan}.
+   */
+  run(change: RolloutChange, options?: RolloutOptions): Promise<Rollout>;
+  /**
+   * Returns the stages that `run` would have now, and changes nothing.
+   * @throws DisterError `DISTER_ERR_SERVICE_NOT_FOUND`; `DISTER_ERR_INVALID` if no instance is in use, one does not follow the key,
+   *   or the soak is too short.
+   */
+  plan(change: RolloutChange, options?: RolloutOptions): Promise<RolloutPlan>;
+  /** Returns the latest rollout of a service, or undefined. */
+  get(service: string, options?: CallOptions): Promise<Rollout | undefined>;
+  /**
+   * Ends the rollout of a service, from any process; the instances then return to the stored value.
+   * @throws DisterError `DISTER_ERR_CONFLICT` if none is running.
+   */
+  abort(service: string, options?: CallOptions): Promise<Rollout>;
+}
+
+const ROLLOUT_OPTIONS = [
+  "stages",
+  "soakMs",
+  "verify",
+  "stageTimeoutMs",
+  "ttlMs",
+  "ifModifyIndex",
+  "message",
+  "onProgress",
+  "signal",
+] as const;
+const DAY_MS = 86_400_000;
+
+export function rolloutsClient(core: Core): RolloutsClient {
+  return {
+    async run(change, options = {}) {
+      const request = rolloutRequest(change, options);
+      return await core.tasks.runFor(options.signal, (signal) => run(core, request, signal));
+    },
+    async plan(change, options = {}) {
+      const request = rolloutRequest(change, options);
+      return planRollout(request, await readInstances(core, request, options.signal));
+    },
+    async get(service, options = {}) {
+      assertOptions(options, CALL_OPTIONS);
+      return await readRollout(core, checkedName(service, "service"), options);
+    },
+    async abort(service, options = {}) {
+      assertOptions(options, CALL_OPTIONS);
+      const found = await readRollout(core, checkedName(service, "service"), options);
+      const failure = { reason: `aborted by ${core.settings.name}` };
+      const isRunning = found?.status === "running";
+      const ended = isRunning && (await endRollout(core, found, { status: "aborted", failure }, options));
+      if (ended && ended.status === "aborted") return ended;
+      throw new DisterError("DISTER_ERR_CONFLICT", { reason: `no rollout for ${service} is running` });
+    },
+  };
+}
+
+function rolloutRequest(change: RolloutChange, options: RolloutOptions): RolloutRequest {
+  assertOptions(change, ["service", "key", "value"]);
+  assertOptions(options, ROLLOUT_OPTIONS);
+  const { soakMs = 30_000, stageTimeoutMs = 120_000, ttlMs = 10_000, verify, onProgress } = options;
+  const service = checkedName(change.service, "service");
+  const { key, value } = change;
+  const isRestart = key === undefined && value === undefined;
+  if (!isRestart && typeof value !== "string") throw invalid("value", typeof value, "a string");
+  // Otherwise only the last step would fail.
+  const messageBytes = new TextEncoder().encode(options.message).length;
+  if (messageBytes > LIMITS.keyMessageBytesMax) {
+    throw invalid("message", `${messageBytes} bytes`, `at most ${LIMITS.keyMessageBytesMax}`);
+  }
+  if (verify !== undefined) assertFunction(verify, "verify");
+  if (onProgress !== undefined) assertFunction(onProgress, "onProgress");
+  return {
+    ...options,
+    service,
+    key: isRestart ? restartKey(service) : checkedName(key!, "key"),
+    value,
+    stages: checkedStages(options.stages),
+    soakMs: checkedInteger("soakMs", soakMs, 0, DAY_MS),
+    stageTimeoutMs: checkedInteger("stageTimeoutMs", stageTimeoutMs, 1_000, DAY_MS),
+    ttlMs: checkedTtl(ttlMs),
+  };
+}
+
+async function run(core: Core, request: RolloutRequest, signal: AbortSignal): Promise<Rollout> {
+  const { service, ttlMs } = request;
+  const options = { signal, ttlMs, waitMs: 0, value: core.settings.name };
+  const held = await lock(core, rolloutKey(service), options).catch((error: unknown) => {
+    // The key is certainly unchanged, and the latest rollout is an earlier one.
+    if (isDisterError(error, "DISTER_ERR_UNKNOWN_OUTCOME")) {
+      const details = { service, status: INTERRUPTED.status, reason: "it has lost the cluster at its start" };
+      throw new DisterError("DISTER_ERR_ROLLOUT", details, { cause: error });
+    }
+    if (!isDisterError(error, "DISTER_ERR_LOCK_HELD")) throw error;
+    throw new DisterError(error.code, error.details, { message: `another rollout for ${service} is running` });
+  });
+  try {
+    const rollout = await new RolloutRun(core, request, held, signal).run();
+    if (rollout.status === "done") return rollout;
+    signal.throwIfAborted();
+    const { instance, reason } = rollout.failure!;
+    const details = { service, status: rollout.status, reason: instance ? `${instance}: ${reason}` : reason };
+    throw new DisterError("DISTER_ERR_ROLLOUT", details);
+  } finally {
+    await core.leases.release(held);
+  }
+}

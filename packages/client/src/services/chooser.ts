@@ -1,0 +1,150 @@
+import { type Selection, ServiceBalancer } from "@dister/balance";
+import { DisterError, type InstanceChange } from "@dister/types";
+import type { Core } from "../connection/core.ts";
+import type { ExpiredInstances } from "./expired-instances.ts";
+import type { FollowedInstance } from "./followed-instance.ts";
+
+type Balancer = ServiceBalancer<FollowedInstance>;
+
+/** The current state of a followed service. */
+interface Table {
+  readonly name: string;
+  readonly instances: ReadonlyMap<string, FollowedInstance>;
+  readonly expired: ExpiredInstances;
+  readonly slowStartMs: number;
+  readonly backSinceMs: ReadonlyMap<string, number> | undefined;
+}
+
+/** Consecutive failures after which an instance is ejected. */
+const FAILURES_MAX = 5;
+/** The first ejection of an instance; each further one without a success between takes as much longer, up to the maximum. */
+const EJECTION_MS = 10_000;
+const EJECTION_MS_MAX = 60_000;
+
+/**
+ * Chooses from a table by one policy and its filters. It adds two rules to those of a node: it ejects instances whose requests
+ * fail, and it uses expired instances if there are no others.
+ */
+export class Chooser {
+  readonly #core: Core;
+  readonly #table: Table;
+  readonly #selection: Selection;
+  /** Consecutive failures by the id of the instance. */
+  readonly #failures = new Map<string, number>();
+  /** When each ejected instance returns, in the order of the ejections. */
+  readonly #ejected = new Map<string, number>();
+  #returnsMs = Number.POSITIVE_INFINITY;
+  #balancer: Balancer;
+  #isStale = true;
+  #ofExpired: { readonly instances: readonly FollowedInstance[]; readonly balancer: Balancer } | undefined;
+
+  constructor(core: Core, table: Table, selection: Selection) {
+    this.#core = core;
+    this.#table = table;
+    this.#selection = selection;
+    this.#balancer = this.#create();
+  }
+
+  /** @throws DisterError `DISTER_ERR_NO_HEALTHY_NODE` with the cause, `DISTER_ERR_SERVICE_NOT_FOUND`. */
+  pick(key?: string): FollowedInstance {
+    const balancer = this.#current();
+    if (balancer.count === 0) throw new DisterError("DISTER_ERR_SERVICE_NOT_FOUND", { name: this.#table.name });
+    return balancer.pick(key);
+  }
+
+  /** Returns an instance for a retry, as a last resort an ejected one. */
+  pickOther(tried: ReadonlySet<string>, key?: string): FollowedInstance | undefined {
+    const balancer = this.#current();
+    const chosen = balancer.size === 0 ? [] : balancer.pickMany(tried.size + 1, key);
+    const id = [...this.#ejected.keys()].find((one) => !tried.has(one));
+    return chosen.find((one) => !tried.has(one.id)) ?? (id === undefined ? undefined : this.#table.instances.get(id));
+  }
+
+  /** At most half of the eligible instances are ejected, because more failures have another cause. */
+  report(id: string, isSuccess: boolean): void {
+    if (isSuccess) {
+      this.#failures.delete(id);
+      if (this.#ejected.delete(id)) this.#refresh(id);
+      return;
+    }
+    if (this.#ejected.has(id) || !this.#table.instances.has(id)) return;
+    const count = (this.#failures.get(id) ?? 0) + 1;
+    this.#failures.set(id, count);
+    if (count % FAILURES_MAX !== 0) return;
+    const untilMs = this.#core.platform.clock.nowMs() + Math.min((EJECTION_MS * count) / FAILURES_MAX, EJECTION_MS_MAX);
+    this.#ejected.set(id, untilMs);
+    this.#returnsMs = Math.min(this.#returnsMs, untilMs);
+    this.#refresh(id);
+  }
+
+  /** @param change - undefined if the order or the settings have changed. */
+  changed(change: InstanceChange<FollowedInstance> | undefined): void {
+    if (change === undefined) {
+      this.#isStale = true;
+      this.#failures.clear();
+      this.#ejected.clear();
+      return;
+    }
+    // The failures can be those of an earlier process.
+    this.#failures.delete(change.id);
+    this.#ejected.delete(change.id);
+    this.#apply(change);
+  }
+
+  #current(): Balancer {
+    const table = this.#table;
+    if (this.#isStale) {
+      if (this.#balancer.service.slowStartMs !== table.slowStartMs) this.#balancer = this.#create();
+      const instances = [...table.instances.values()].sort((a, b) => a.position - b.position);
+      this.#balancer.update(instances, this.#measures());
+      this.#isStale = false;
+    }
+    if (this.#ejected.size > 0) this.#endEjections();
+    return this.#balancer.size > 0 ? this.#balancer : (this.#expired() ?? this.#balancer);
+  }
+
+  /** Ends those that are due, and the oldest ones while they are more than half. */
+  #endEjections(): void {
+    const nowMs = this.#core.platform.clock.nowMs();
+    const isTooMany = (): boolean => this.#ejected.size > this.#balancer.size;
+    if (nowMs < this.#returnsMs && !isTooMany()) return;
+    for (const [id, untilMs] of this.#ejected) {
+      if (untilMs > nowMs && !isTooMany()) continue;
+      this.#ejected.delete(id);
+      this.#refresh(id);
+    }
+    this.#returnsMs = Math.min(...this.#ejected.values());
+  }
+
+  /** Undefined if no expired instance is eligible. */
+  #expired(): Balancer | undefined {
+    const instances = this.#table.expired.list();
+    if (this.#ofExpired?.instances !== instances) {
+      const balancer = this.#create();
+      balancer.update(instances);
+      this.#ofExpired = { instances, balancer };
+      const details = { name: this.#table.name, reason: `using ${balancer.size} whose leases have expired` };
+      if (balancer.size > 0) this.#core.tasks.report(new DisterError("DISTER_ERR_NO_HEALTHY_NODE", details));
+    }
+    return this.#ofExpired.balancer.size > 0 ? this.#ofExpired.balancer : undefined;
+  }
+
+  #refresh(id: string): void {
+    const instance = this.#table.instances.get(id)!;
+    this.#apply({ id, instance, previous: instance });
+  }
+
+  #apply(change: InstanceChange<FollowedInstance>): void {
+    if (!this.#isStale) this.#balancer.change(change, this.#measures());
+  }
+
+  #measures() {
+    return { backSinceMs: this.#table.backSinceMs, ejected: this.#ejected };
+  }
+
+  #create(): Balancer {
+    const { clock, rng } = this.#core.platform;
+    const { name, slowStartMs } = this.#table;
+    return new ServiceBalancer({ rng, nowMs: () => clock.nowMs() }, { name, slowStartMs }, this.#selection);
+  }
+}

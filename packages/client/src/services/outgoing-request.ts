@@ -1,0 +1,101 @@
+import { isConnectFailure } from "../connection/http-transport.ts";
+
+export type Fetch = typeof globalThis.fetch;
+
+/** The arguments of `fetch` in a form that can be sent to any URL. */
+export interface OutgoingRequest {
+  /** Retained, because the signal of a `Request` stops following that of its caller once it is collected as garbage. */
+  readonly input: unknown;
+  readonly url: URL;
+  /** In upper case. */
+  readonly method: string;
+  readonly init: RequestInit;
+  /** False if its body is a stream. */
+  readonly isReplayable: boolean;
+}
+
+const REDIRECT_STATUSES: readonly number[] = [301, 302, 303, 307, 308];
+const BODY_HEADERS = ["content-encoding", "content-language", "content-length", "content-location", "content-type"];
+const CREDENTIAL_HEADERS = ["authorization", "proxy-authorization", "cookie"];
+
+/** @throws TypeError for an invalid URL, as `fetch` does. */
+export async function outgoingRequest(input: Parameters<Fetch>[0], given?: RequestInit): Promise<OutgoingRequest> {
+  const isRequest = typeof input === "object" && "url" in input;
+  const url = new URL(isRequest ? input.url : input);
+  const init = isRequest ? await initOf(input, given) : { ...given };
+  const body: unknown = init.body;
+  const isStream = typeof body === "object" && body !== null && (Symbol.asyncIterator in body || "getReader" in body);
+  return { input, url, method: (init.method ?? "GET").toUpperCase(), init, isReplayable: !isStream };
+}
+
+/** False if `fetch` refuses the request itself, whatever its address. */
+export function isValid({ url, init, isReplayable }: OutgoingRequest): boolean {
+  try {
+    // The attempt has used a stream.
+    return Boolean(new Request(url, isReplayable ? init : { ...init, body: "" }));
+  } catch {
+    return false;
+  }
+}
+
+/** True if an error of `fetch` shows that no connection was made. Browsers never show it. */
+export function isUnconnected(error: unknown): boolean {
+  const { cause } = (error ?? {}) as { cause?: { errors?: unknown[] } };
+  // A name with several addresses has an error for each.
+  return (cause?.errors ?? [cause]).every(isConnectFailure);
+}
+
+/** Continues a request that was sent with `redirect: "manual"` as the Fetch standard does (§4.4). */
+export async function followRedirect(fetch: Fetch, request: OutgoingRequest, response: Response): Promise<Response> {
+  const location = response.headers.get("location");
+  if (location === null || !REDIRECT_STATUSES.includes(response.status)) return response;
+  discard(response);
+  const url = new URL(location, request.url);
+  if (!isHttp(url)) throw new TypeError("fetch failed: a redirect to another scheme than http and https");
+  const isGet = response.status === 303 || (response.status < 303 && request.method === "POST");
+  const headers = new Headers(request.init.headers);
+  for (const name of isGet ? BODY_HEADERS : []) headers.delete(name);
+  for (const name of url.origin === request.url.origin ? [] : CREDENTIAL_HEADERS) headers.delete(name);
+  return fetch(url, { ...request.init, headers, ...(isGet && { method: "GET", body: null }) });
+}
+
+export function isHttp({ protocol }: URL): boolean {
+  return protocol === "http:" || protocol === "https:";
+}
+
+/** Frees the connection of a response that is not read. */
+export function discard(response: Response): void {
+  response.body?.cancel().catch(() => undefined);
+}
+
+async function initOf(input: Request, given: RequestInit | undefined): Promise<RequestInit> {
+  const request = new Request(input, given);
+  const { method, headers, redirect, cache, credentials, integrity, keepalive, mode, referrer, referrerPolicy } =
+    request;
+  const fields = {
+    method,
+    headers,
+    redirect,
+    cache,
+    credentials,
+    integrity,
+    keepalive,
+    mode,
+    referrer,
+    referrerPolicy,
+  };
+  const signal = given?.signal === undefined ? input.signal : given.signal;
+  const body = request.body && (await bodyOf(request));
+  // `given` can have options that a Request does not show, such as the `dispatcher` of Node.js.
+  const init = { ...given, ...fields, signal, body, duplex: "half" as const };
+  return init;
+}
+
+/** A `Request` shows every body as a stream. The standard refuses only real streams in the mode `no-cors`, before it reads them. */
+function bodyOf(request: Request): Promise<ArrayBuffer> | Request["body"] {
+  try {
+    return new Request(request, { method: "POST", mode: "no-cors" }).arrayBuffer();
+  } catch {
+    return request.body;
+  }
+}

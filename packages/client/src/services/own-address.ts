@@ -1,0 +1,75 @@
+import { DisterError, isOwnMachine } from "@dister/types";
+import type { Core } from "../connection/core.ts";
+import { checkedInteger, invalid } from "../connection/settings.ts";
+
+/** What `register` uses of a server of `node:net`, `node:http`, or `node:http2`. */
+export interface ListeningServer {
+  /** Null until it listens. */
+  address(): { readonly address: string; readonly port: number } | string | null;
+  /** Adds a listener for one event. */
+  once(event: "listening" | "close", listener: () => void): unknown;
+  /** Removes it. */
+  off(event: "listening" | "close", listener: () => void): unknown;
+  /** Stops listening, and calls back when the last connection has ended. */
+  close(callback: () => void): unknown;
+  /** Ends the connections without a request. */
+  closeIdleConnections?(): void;
+  /** Ends all connections. */
+  closeAllConnections?(): void;
+}
+
+/** Where a server listens. Without `host`: at all addresses of this machine. */
+export interface BoundAddress {
+  readonly host?: string | undefined;
+  readonly port: number;
+}
+
+const LOOPBACK = "127.0.0.1";
+
+export function isServer(target: ListeningServer | BoundAddress): target is ListeningServer {
+  return typeof (target as Partial<ListeningServer> | undefined)?.address === "function";
+}
+
+export function isWildcard(host: string): boolean {
+  return /^[0.:]*$/.test(host);
+}
+
+/** Waits until a server listens. Its errors remain those of the application. */
+export async function boundAddress(target: ListeningServer | BoundAddress, signal: AbortSignal): Promise<BoundAddress> {
+  if (typeof target === "function") throw invalid("server", "a function", "the server that its listen() returns");
+  if (!isServer(target)) return { host: target?.host, port: checkedInteger("server.port", target?.port, 1, 65_535) };
+  if (target.address() === null) {
+    await new Promise<void>((resolve) => {
+      const end = (): void => {
+        target.off("listening", end);
+        signal.removeEventListener("abort", end);
+        resolve();
+      };
+      target.once("listening", end);
+      signal.addEventListener("abort", end);
+    });
+  }
+  signal.throwIfAborted();
+  const bound = target.address();
+  if (bound === null || typeof bound === "string") throw invalid("server", bound ?? "no address", "a TCP server");
+  return { host: bound.address, port: bound.port };
+}
+
+/**
+ * Returns the host at which others reach a server: the one that it is bound to, or else the address of this machine on the route
+ * to the cluster. A node at loopback reveals no such route, so the address of a member takes its place.
+ * @param memberHost - requests that address.
+ */
+export async function ownHost(core: Core, { host }: BoundAddress, memberHost: () => Promise<string>): Promise<string> {
+  if (host !== undefined && !isWildcard(host)) return host;
+  const route = async (to: string) =>
+    isOwnMachine(to) ? LOOPBACK : core.platform.localAddress(to, host === "0.0.0.0");
+  for (const url of core.settings.urls) {
+    const local = await route(new URL(url).hostname.replace(/^\[|\]$/g, ""));
+    if (local !== undefined && !isOwnMachine(local)) return local;
+  }
+  const peer = await memberHost();
+  const local = await route(peer);
+  if (local !== undefined) return local;
+  throw new DisterError("DISTER_ERR_PEER_UNREACHABLE", { peer, reason: "no route to it; set the option host" });
+}

@@ -1,0 +1,257 @@
+import { RecoveryTimes, type Selection, selectionKey } from "@dister/balance";
+import { isAvailable, sleep } from "@dister/model";
+import { DisterError, LIMITS, type LogId, type WatchEvent } from "@dister/types";
+import type { Core } from "../connection/core.ts";
+import { checkedName, invalid } from "../connection/settings.ts";
+import { closedError, isRetryable, whenAborted } from "../connection/tasks.ts";
+import { followInBackground } from "../watches/watch.ts";
+import { Acknowledgments, type CallerPosition } from "./acknowledgments.ts";
+import { Chooser } from "./chooser.ts";
+import { ExpiredInstances } from "./expired-instances.ts";
+import { type FollowedInstance, followed, type InstanceEvent } from "./followed-instance.ts";
+import { RetryBudget } from "./retry-budget.ts";
+
+/** A table is dropped after this long without use, and one without instances at the first check. */
+const IDLE_MS = 600_000;
+const IDLE_CHECK_MS = 10_000;
+/** Combinations of policy and filters in one table; the least recently used one is built again. */
+const CHOOSERS_MAX = 64;
+
+/** The services that a client follows for its balancers and for `fetch`. */
+export class ServiceTables {
+  readonly #core: Core;
+  readonly #tables = new Map<string, ServiceTable>();
+
+  constructor(core: Core) {
+    this.#core = core;
+  }
+
+  /** Returns the table of a service, which remains until its `release`. */
+  acquire(name: string): ServiceTable {
+    if (checkedName(name, "service") === "*" || name.length > LIMITS.nameCharsMax) {
+      throw invalid("service", name.slice(0, 80), "the name of one service");
+    }
+    const table = this.#tables.get(name) ?? new ServiceTable(this.#core, name, () => this.#tables.delete(name));
+    this.#tables.set(name, table);
+    table.acquire();
+    return table;
+  }
+}
+
+/** The last known instances of a service, and the requests of this process to them. */
+export class ServiceTable {
+  readonly name: string;
+  readonly expired: ExpiredInstances;
+  readonly retryBudget = new RetryBudget();
+  readonly #core: Core;
+  readonly #acknowledgments: Acknowledgments;
+  readonly #choosers = new Map<string, Chooser>();
+  /** Requests in flight by the id of their instance. */
+  readonly #requests = new Map<string, number>();
+  /** Aborts when calls no longer wait for the first state. */
+  readonly #waited = new AbortController();
+  readonly #whenWaited = whenAborted(this.#waited.signal);
+  #instances = new Map<string, FollowedInstance>();
+  #nextPosition = 0;
+  #slowStartMs = 0;
+  #recoveries: RecoveryTimes | undefined;
+  /** Undefined until the first state is complete. */
+  #logid: LogId | undefined;
+  #lastError: unknown;
+  #userCount = 0;
+  #idleMs = 0;
+  #isClosed = false;
+
+  constructor(core: Core, name: string, onDropped: () => void) {
+    const { tasks, platform, settings } = core;
+    this.name = name;
+    this.expired = new ExpiredInstances(platform.clock);
+    this.#core = core;
+    void sleep(platform.clock, settings.timeoutMs, this.#waited.signal).then(() => this.#waited.abort());
+    this.#acknowledgments = new Acknowledgments(core, name, this);
+    const following = tasks.run((signal) => this.#follow(signal));
+    const acknowledging = tasks.run((signal) => this.#acknowledgments.run(signal));
+    tasks.run(async (signal) => {
+      await this.#untilUnused(signal);
+      this.#isClosed = true;
+      this.#waited.abort();
+      onDropped();
+      await Promise.all([following.stop(), acknowledging.stop()]);
+    });
+  }
+
+  get slowStartMs(): number {
+    return this.#slowStartMs;
+  }
+
+  get backSinceMs(): ReadonlyMap<string, number> | undefined {
+    return this.#recoveries?.backSinceMs;
+  }
+
+  get instances(): ReadonlyMap<string, FollowedInstance> {
+    return this.#instances;
+  }
+
+  /** With an empty `busy`, a drain up to its log id is complete for this process. */
+  get position(): CallerPosition {
+    return { logid: this.#logid ?? 0, busy: [...this.#requests.keys()].filter((id) => !this.#isInUse(id)) };
+  }
+
+  acquire(): void {
+    this.#userCount++;
+  }
+
+  release(): void {
+    this.#userCount--;
+    this.#idleMs = 0;
+  }
+
+  /**
+   * Waits for the first state, until `timeoutMs` after the first use of the service, or until a node refuses the watch. Then,
+   * and after a stall of this process, it waits a short time for the drains that have ended without it.
+   * @throws the reason of the signal.
+   */
+  async started(signal?: AbortSignal | null): Promise<void> {
+    signal?.throwIfAborted();
+    for (let wait = this.#pending(); wait !== undefined; wait = this.#pending()) {
+      await this.#core.tasks.runFor(signal ?? undefined, async (ended) => {
+        await Promise.race([wait, whenAborted(ended)]);
+        ended.throwIfAborted();
+      });
+    }
+  }
+
+  /** @throws DisterError as {@link Chooser.pick}, also while the instances are unknown; `DISTER_ERR_CLOSED`. */
+  pick(selection: Selection, key?: string): FollowedInstance {
+    if (this.#isClosed) throw closedError();
+    if (this.#logid === undefined) throw this.#unknownError();
+    return this.#chooser(selection).pick(key);
+  }
+
+  pickOther(selection: Selection, tried: ReadonlySet<string>, key?: string): FollowedInstance | undefined {
+    return this.#isClosed ? undefined : this.#chooser(selection).pickOther(tried, key);
+  }
+
+  report(selection: Selection, id: string, isSuccess: boolean): void {
+    this.#chooser(selection).report(id, isSuccess);
+  }
+
+  /** Counts a request to an instance while it runs. Call it in the turn of the choice, so that no drain comes between. */
+  async track<T>(id: string, request: Promise<T>): Promise<T> {
+    this.#requests.set(id, (this.#requests.get(id) ?? 0) + 1);
+    try {
+      return await request;
+    } finally {
+      const count = this.#requests.get(id)! - 1;
+      if (count > 0) this.#requests.set(id, count);
+      else this.#requests.delete(id);
+      if (count === 0 && !this.#isInUse(id)) this.#acknowledgments.changed();
+    }
+  }
+
+  #pending(): Promise<unknown> | undefined {
+    if (!this.#waited.signal.aborted) return this.#whenWaited;
+    return this.#logid === undefined || this.#isClosed ? undefined : this.#acknowledgments.confirmed();
+  }
+
+  #chooser(selection: Selection): Chooser {
+    const key = selectionKey(selection);
+    const chooser = this.#choosers.get(key) ?? new Chooser(this.#core, this, selection);
+    this.#choosers.delete(key);
+    this.#choosers.set(key, chooser);
+    if (this.#choosers.size > CHOOSERS_MAX) this.#choosers.delete(this.#choosers.keys().next().value!);
+    return chooser;
+  }
+
+  async #follow(signal: AbortSignal): Promise<void> {
+    const isRepeated = (error: unknown): boolean => {
+      this.#lastError = error;
+      if (!isRetryable(error)) this.#waited.abort();
+      return true;
+    };
+    const batches = followInBackground(this.#core, { service: this.name }, { signal, instances: true, isRepeated });
+    // The old instances remain in use until a new state is complete.
+    let state: readonly WatchEvent[] | undefined = [];
+    for await (const { events, logid } of batches) {
+      if (state !== undefined || events[0]?.type === "compacted") state = (state ?? []).concat(events);
+      if (logid === undefined) continue;
+      if (state === undefined) this.#apply(events);
+      else this.#load(state);
+      state = undefined;
+      this.#logid = logid;
+      this.#waited.abort();
+      this.#acknowledgments.changed();
+    }
+  }
+
+  #load(state: readonly WatchEvent[]): void {
+    const events = state.slice(state.findLastIndex(({ type }) => type === "compacted") + 1);
+    const instances = events.flatMap((event) => (event.type === "instance" && followed(event)) || []);
+    this.#instances = new Map(instances.map((instance) => [instance.id, instance]));
+    this.#nextPosition = (instances.at(-1)?.position ?? -1) + 1;
+    // The missing changes can include a drain.
+    this.expired.clear();
+    this.#setSlowStart(events.find((event) => event.type === "settings")?.slowstart ?? 0);
+    this.#recoveries?.update(instances);
+    this.#startRecoveries();
+  }
+
+  #apply(events: readonly WatchEvent[]): void {
+    for (const event of events) {
+      if (event.type === "settings") this.#setSlowStart(event.slowstart);
+      else if (event.type === "instance") this.#change(event);
+    }
+    this.#startRecoveries();
+  }
+
+  #change(event: InstanceEvent): void {
+    const { id } = event;
+    const instance = followed(event);
+    const previous = this.#instances.get(id) ?? null;
+    if (instance === null) this.#instances.delete(id);
+    else this.#instances.set(id, instance);
+    const { position } = instance ?? {};
+    const keepsOrder =
+      position === undefined || (previous ? position === previous.position : position >= this.#nextPosition);
+    this.#nextPosition = Math.max(this.#nextPosition, (position ?? -1) + 1);
+    const change = { id, instance, previous };
+    this.#recoveries?.set(id, instance);
+    this.expired.changed(change, event.expired === true);
+    for (const chooser of this.#choosers.values()) chooser.changed(keepsOrder ? change : undefined);
+  }
+
+  #setSlowStart(slowStartMs: number): void {
+    this.#slowStartMs = slowStartMs;
+    if (slowStartMs === 0) this.#recoveries = undefined;
+    for (const chooser of this.#choosers.values()) chooser.changed(undefined);
+  }
+
+  /** As at a node, they begin with the instances after the change that enables slow start. */
+  #startRecoveries(): void {
+    if (this.#slowStartMs === 0 || this.#recoveries !== undefined) return;
+    this.#recoveries = new RecoveryTimes(this.#core.platform.clock);
+    this.#recoveries.update([...this.#instances.values()]);
+  }
+
+  async #untilUnused(signal: AbortSignal): Promise<void> {
+    while (!signal.aborted) {
+      await sleep(this.#core.platform.clock, IDLE_CHECK_MS, signal);
+      // Any host name in a URL opens a table.
+      const isEmpty = this.#logid !== undefined && this.#instances.size + this.expired.list().length === 0;
+      if (this.#userCount === 0 && this.#idleMs >= (isEmpty ? IDLE_CHECK_MS : IDLE_MS)) return;
+      this.#idleMs += IDLE_CHECK_MS;
+    }
+  }
+
+  #isInUse(id: string): boolean {
+    const instance = this.#instances.get(id);
+    return instance !== undefined && isAvailable(instance);
+  }
+
+  #unknownError(): DisterError {
+    const cause = this.#lastError;
+    const text = cause instanceof Error ? cause.message : `no node has answered in ${this.#core.settings.timeoutMs} ms`;
+    const details = { name: this.name, reason: `its instances are not known yet: ${text}` };
+    return new DisterError("DISTER_ERR_NO_HEALTHY_NODE", details, { cause });
+  }
+}

@@ -1,0 +1,130 @@
+import { type InstanceMode, isDisterError, LIMITS, type OperationBody, type OperationReply } from "@dister/types";
+import { type Caller, type MetadataOptions, WRITE_OPTIONS, type WriteOptions } from "../connection/caller.ts";
+import { checkedInteger, checkedName } from "../connection/settings.ts";
+import { READ_OPTIONS, type ReadOptions, type WriteResult } from "../kv/kv.ts";
+import { fromApi, type Service, type ServiceChecks, type ServiceDefinition, toApi } from "./instances.ts";
+
+/** Identifies an instance. */
+export interface InstanceName {
+  /** Name of the service. */
+  readonly name: string;
+  readonly id: string;
+}
+
+/** Mode of an instance: `draining` and `maintenance` are never chosen, `active` depends on the checks. */
+export interface InstanceModeChange extends InstanceName {
+  readonly mode: InstanceMode;
+  /** Makes it the drain of the holder of this lease, which ends with it. Nothing changes unless the instance has the lease. */
+  readonly lease?: number;
+}
+
+/** Options of `services.setMode`. */
+export interface ModeOptions extends WriteOptions {
+  /**
+   * Milliseconds to wait after the write until all nodes, and the callers that use `fetch`, have acknowledged it, 0 to
+   * `LIMITS.propagationWaitMsMax`, default 0. Added to `timeoutMs`.
+   */
+  readonly waitMs?: number;
+  /** Milliseconds of `waitMs` that always pass if an instance is taken out of use, for callers that use DNS; default 1,000. */
+  readonly minWaitMs?: number | undefined;
+}
+
+/** The result of a write; with `propagation` if `waitMs` is above 0. */
+export type ModeResult = OperationReply<"instance.setMode">;
+
+/** Status report of an application; `status` is 1 (alive) by default. */
+export interface ServiceReport {
+  readonly name: string;
+  /** Identifies the instance by id, or by its registered host and port. */
+  readonly id?: string;
+  readonly host?: string;
+  readonly port?: number;
+  /** Id of the check; required if the instance has several of type `ttl`. */
+  readonly check?: string;
+  readonly status?: 0 | 1 | "warning";
+  /** Reason for the status, up to 256 characters. */
+  readonly output?: string;
+}
+
+/** Services. Reads are local by default, see {@link ReadOptions.consistency}. */
+export interface ServicesClient {
+  /** Returns all services, or those with a prefix, with their instances and states, without passwords. */
+  list(options?: ReadOptions & { readonly prefix?: string }): Promise<Service[]>;
+  /** Returns one service, or undefined if it does not exist. */
+  get(name: string, options?: ReadOptions): Promise<Service | undefined>;
+  /**
+   * Registers or replaces services atomically. An unchanged instance keeps its state; a new one has its `start` status
+   * until its first check result.
+   */
+  register(services: ServiceDefinition | readonly ServiceDefinition[], options?: WriteOptions): Promise<WriteResult>;
+  /**
+   * Like {@link register}, but only for the given instances: the other instances of the services remain, and so do
+   * `protect`, `slowStartMs`, and `forgetMs` unless they are set. Here an instance without `host` and `url` requires an `id`.
+   */
+  registerInstances(
+    services: ServiceDefinition | readonly ServiceDefinition[],
+    options?: WriteOptions,
+  ): Promise<WriteResult>;
+  /** Removes instances atomically; missing instances are ignored. A service without settings ends with its last instance. */
+  removeInstances(instances: InstanceName | readonly InstanceName[], options?: WriteOptions): Promise<WriteResult>;
+  /**
+   * Sets the mode of instances atomically. Without `lease`, it persists across registrations.
+   * @throws DisterError `DISTER_ERR_INSTANCE_NOT_FOUND`.
+   */
+  setMode(changes: InstanceModeChange | readonly InstanceModeChange[], options?: ModeOptions): Promise<ModeResult>;
+  /**
+   * Returns the check results of each instance that the leader has received.
+   * @throws DisterError `DISTER_ERR_SERVICE_NOT_FOUND`.
+   */
+  checks(name: string, options?: MetadataOptions): Promise<ServiceChecks>;
+  /**
+   * Reports the status of an instance with a `ttl` check. A report is valid for the `ttlMs` of the instance, so repeat it
+   * several times within this time.
+   */
+  report(report: ServiceReport | readonly ServiceReport[], options?: WriteOptions): Promise<void>;
+  /** Removes services by name, atomically; missing services are ignored. */
+  remove(names: string | readonly string[], options?: WriteOptions): Promise<WriteResult>;
+}
+
+export function servicesClient(caller: Caller): ServicesClient {
+  return {
+    async list(options = {}) {
+      const query = { prefix: options.prefix || undefined, consistency: options.consistency };
+      const services = await caller.call("service.all", { query }, options, ["prefix", ...READ_OPTIONS]);
+      return Object.values(services).map(fromApi);
+    },
+    async get(name, options = {}) {
+      const query = { name: checkedName(name), consistency: options.consistency };
+      try {
+        return fromApi(await caller.call("service.get", { query }, options, READ_OPTIONS));
+      } catch (error) {
+        if (isDisterError(error, "DISTER_ERR_SERVICE_NOT_FOUND")) return undefined;
+        throw error;
+      }
+    },
+    register: (services, options) => caller.call("service.set", { body: apiDefinitions(services) }, options),
+    registerInstances: (services, options) => caller.call("instance.set", { body: apiDefinitions(services) }, options),
+    removeInstances: (instances, options) => caller.call("instance.delete", { body: [instances].flat() }, options),
+    async setMode(changes, options = {}) {
+      const { waitMs = 0, minWaitMs } = options;
+      const wait = checkedInteger("waitMs", waitMs, 0, LIMITS.propagationWaitMsMax) || undefined;
+      return caller.call(
+        "instance.setMode",
+        { query: { minWait: minWaitMs }, body: [changes].flat(), waitMs: wait },
+        options,
+        ["waitMs", "minWaitMs", ...WRITE_OPTIONS],
+      );
+    },
+    async checks(name, options) {
+      return fromApi(await caller.call("check.list", { query: { name: checkedName(name) } }, options));
+    },
+    async report(reports, options) {
+      await caller.call("check.report", { body: [reports].flat() }, options);
+    },
+    remove: (names, options) => caller.call("service.delete", { body: [names].flat() }, options),
+  };
+}
+
+export function apiDefinitions(services: ServiceDefinition | readonly ServiceDefinition[]) {
+  return toApi([services].flat()) as OperationBody<"service.set">;
+}

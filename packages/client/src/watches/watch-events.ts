@@ -1,0 +1,65 @@
+import type * as api from "@dister/types";
+import { DisterError } from "@dister/types";
+import { type Decoded, decodeRecord, type KvRecord } from "../connection/values.ts";
+import { fromApi, type ServiceEvent } from "../services/instances.ts";
+
+/** The targets that a namespace has. */
+export type WatchedName =
+  | { readonly key: string }
+  /** All keys with this prefix; empty: all keys. */
+  | { readonly prefix: string }
+  | { readonly lock: string }
+  /** All locks with this prefix; empty: all locks. */
+  | { readonly locks: string };
+
+/** What a watch follows: exactly one of `key`, `prefix`, `lock`, `locks`, `service`, `services`, and `members`. */
+export type Watched =
+  | WatchedName
+  | { readonly service: string }
+  | { readonly services: true }
+  | { readonly members: true };
+
+/** An event of a watch of a target; default: of any. `logid` is that of the change. `GET /watch` in docs/reference/http-api.md has the fields. */
+export type WatchEvent<Target extends Watched = Watched> = ApiEvent<"progress" | "compacted"> | Change<Target>;
+
+type Change<Target extends Watched> = Target extends { readonly lock: string } | { readonly locks: string }
+  ? ApiEvent<"lock">
+  : Target extends { readonly members: true }
+    ? ApiEvent<"members">
+    : Target extends WatchedName
+      ? KeyEvent
+      : ServiceEvent;
+
+type KeyEvent = WithPrevious<Decoded<ApiEvent<"put">>> | WithPrevious<ApiEvent<"delete" | "expire">>;
+type WithPrevious<Event> = Omit<Event, "previous"> & { readonly previous?: KvRecord | null };
+type ApiEvent<Type> = Extract<api.WatchEvent, { readonly type: Type }>;
+
+/** Returns an event as applications have it. The original is shared by all watches of its target, and remains unchanged. */
+export function decodeEvent(event: api.WatchEvent, namespace: string): WatchEvent {
+  switch (event.type) {
+    case "put":
+      return withPrevious(decodeRecord(event, namespace), namespace);
+    case "delete":
+    case "expire":
+      return withPrevious({ ...event, key: event.key.slice(namespace.length) }, namespace);
+    case "lock": {
+      const name = event.name.slice(namespace.length);
+      return { ...event, name, lock: event.lock && { ...event.lock, name } };
+    }
+    case "record":
+      throw new DisterError("DISTER_ERR_MESSAGE", { reason: "an event that only client nodes request" });
+    case "members":
+    case "progress":
+    case "compacted":
+      return event;
+    default:
+      return fromApi(event);
+  }
+}
+
+function withPrevious<Event extends { readonly previous?: api.KvRecord | null }>(
+  event: Event,
+  namespace: string,
+): WithPrevious<Event> {
+  return event.previous ? { ...event, previous: decodeRecord(event.previous, namespace) } : event;
+}

@@ -1,0 +1,174 @@
+import { follow, PROGRESS_MS, queueRoom, type Watches } from "@dister/model";
+import {
+  LIMITS,
+  type LogId,
+  type WatchBatch,
+  type WatchChanges,
+  type WatchQuery,
+  type WatchState,
+  type WatchTarget,
+  watchParameters,
+} from "@dister/types";
+import type { Core } from "../connection/core.ts";
+import { assertOptions, checkedName, invalid } from "../connection/settings.ts";
+import type { Subscriber } from "../connection/subscriptions.ts";
+import { isRetryable } from "../connection/tasks.ts";
+import { decodeEvent, type WatchEvent, type Watched } from "./watch-events.ts";
+
+/** Options of `watch`. */
+export interface WatchOptions {
+  /** Ends the watch without an error. */
+  readonly signal?: AbortSignal;
+  /** Only changes after this log id; default: first the current state as `put` events. */
+  readonly from?: LogId;
+  /** Whether events of keys, services, and instances have the value before the change as `previous`. */
+  readonly previous?: boolean;
+  /** For `service` and `services`: an `instance` event for each changed instance, in place of whole services. */
+  readonly instances?: boolean;
+  /**
+   * With `from`, which can be 0: skips changes that the node no longer has, and all but the newest few thousand. For a display
+   * of what has happened, not for a copy of the state. Events of instances have a `time`, and the `output` of a failing check.
+   */
+  readonly recent?: boolean;
+}
+
+/** Options of a watch that a feature of the client owns. */
+export interface BackgroundWatchOptions extends WatchOptions {
+  /** Whether the watch reports an error and continues; otherwise it throws it. Default: always, because a token can be replaced. */
+  readonly isRepeated?: (error: unknown) => boolean;
+}
+
+/**
+ * Follows a target until its signal aborts, the loop ends, or the client closes. Survives outages of any length: it continues at
+ * another node, and receives every change once and in order, or `compacted` followed by the current state.
+ * @throws DisterError for errors that cannot end by themselves.
+ */
+export async function* watch<Target extends Watched>(
+  core: Core,
+  watched: Target,
+  options: WatchOptions = {},
+  namespace = "",
+): AsyncGenerator<WatchEvent<Target>, void> {
+  assertOptions(options, ["signal", "from", "previous", "instances", "recent"]);
+  const { signal, end } = core.tasks.scope(options.signal);
+  try {
+    const batches = openWatch(core, watchTarget(watched, namespace), { ...options, signal, isRepeated: isRetryable });
+    for (;;) {
+      // Only a consumer that waits keeps the process alive.
+      const { value } = await batches.next().finally(core.tasks.hold());
+      for (const event of value.events) {
+        signal.throwIfAborted();
+        yield decodeEvent(event, namespace) as WatchEvent<Target>;
+      }
+    }
+  } catch (error) {
+    if (!signal.aborted) throw error;
+  } finally {
+    end();
+  }
+}
+
+/**
+ * As {@link watch}, in the batches in which the changes arrive, which never split those of a log id. `logid` is absent until the
+ * state is complete. It does not keep the process alive.
+ */
+export async function* followInBackground(
+  core: Core,
+  watched: Watched,
+  options: BackgroundWatchOptions,
+): AsyncGenerator<WatchBatch, void> {
+  const { signal, end } = core.tasks.scope(options.signal);
+  try {
+    for await (const batch of openWatch(core, watchTarget(watched, ""), { ...options, signal })) {
+      signal.throwIfAborted();
+      yield batch;
+    }
+  } catch (error) {
+    if (!signal.aborted) throw error;
+  } finally {
+    end();
+  }
+}
+
+function openWatch(
+  core: Core,
+  target: WatchTarget,
+  options: BackgroundWatchOptions,
+): AsyncGenerator<WatchBatch, never> {
+  const { signal, from, previous = false, instances = false, recent = false, isRepeated = () => true } = options;
+  const query = { target, previous, instances, recent, name: core.settings.name, follower: core.settings.id };
+  const room = queueRoom(LIMITS.watchQueueBytesMax);
+  return follow((ended) => new WatchSource(core, ended, isRepeated), query, { from, signal, room });
+}
+
+/** A watch that is current gets its changes from the subscription of its target. It requests its state, and what it has missed. */
+class WatchSource implements Watches {
+  readonly #core: Core;
+  readonly #signal: AbortSignal;
+  readonly #isRepeated: (error: unknown) => boolean;
+  #subscriber: Subscriber | undefined;
+
+  constructor(core: Core, signal: AbortSignal, isRepeated: (error: unknown) => boolean) {
+    this.#core = core;
+    this.#signal = signal;
+    this.#isRepeated = isRepeated;
+    signal.addEventListener("abort", () => this.#leave());
+  }
+
+  async changes(watched: WatchQuery, from: LogId, waitMs: number): Promise<WatchChanges> {
+    this.#signal.throwIfAborted();
+    const { cluster } = watched;
+    // Shorter waits belong to the reading of the state. Without its cluster, a node must verify the log id first.
+    if (waitMs === PROGRESS_MS && cluster !== undefined) {
+      this.#subscriber ??= this.#core.subscriptions.join({ ...watched, cluster }, from);
+      const pushed = await this.#subscriber.next(from);
+      if (pushed !== undefined) return pushed;
+      this.#leave();
+    }
+    const input = { query: { ...watchParameters(watched), from }, waitMs, isBackground: true };
+    return this.#repeat(() => this.#core.caller.call("watch.changes", input, { signal: this.#signal }));
+  }
+
+  state(watched: WatchQuery, after?: string): Promise<WatchState> {
+    const input = { query: { ...watchParameters(watched), after }, waitMs: 0, isBackground: true };
+    return this.#repeat(() => this.#core.caller.call("watch.state", input, { signal: this.#signal }));
+  }
+
+  #repeat<T>(call: () => Promise<T>): Promise<T> {
+    const { settings, tasks } = this.#core;
+    const attempt = async (): Promise<T> => {
+      for (;;) {
+        const sent = settings.token();
+        try {
+          return await call();
+        } catch (error) {
+          // The token can be replaced and revoked while a request waits.
+          if (settings.token() === sent) throw error;
+        }
+      }
+    };
+    return tasks.persist(attempt, this.#signal, this.#isRepeated);
+  }
+
+  #leave(): void {
+    this.#subscriber?.leave();
+    this.#subscriber = undefined;
+  }
+}
+
+function watchTarget(watched: Watched, namespace: string): WatchTarget {
+  if (typeof watched !== "object") throw invalid("watched", typeof watched, "an object such as { key }");
+  const [[type, value] = [], ...others] = Object.entries(watched);
+  if (others.length > 0) throw invalid("watched", `${others.length + 1} fields`, "one field");
+  const isPrefix = type === "prefix" || type === "locks";
+  if (namespace !== "" && !isPrefix && type !== "key" && type !== "lock") {
+    throw invalid("watched", type ?? "nothing", "key, prefix, lock, or locks in a namespace");
+  }
+  if (type === "members" || type === "services") return { type };
+  if (isPrefix && value === "") return { type, name: namespace };
+  if (isPrefix || type === "key" || type === "service" || type === "lock") {
+    const name = namespace + checkedName(value as string, type);
+    if (name.length <= LIMITS.keyBytesMax) return { type, name };
+  }
+  throw invalid("watched", type ?? "nothing", "key, prefix, service, services, lock, locks, or members");
+}

@@ -1,0 +1,208 @@
+import {
+  type CatalogNode,
+  CatalogNodes,
+  isAgentDown,
+  isLoopback,
+  NODES_SERVICE,
+  nodeNameOf,
+  SERVERS_SERVICE,
+  ServiceIndex,
+} from "@dister/model";
+import {
+  type AdapterRequest,
+  type AgentNode,
+  type Backend,
+  type BackendCall,
+  DisterError,
+  instanceAddress,
+  type Service,
+  type ServiceInstance,
+} from "@dister/types";
+import { ConsulError } from "../base/errors.ts";
+import { foldedName, serviceIdOf } from "../base/ids.ts";
+import { allCheckIdsOf, type Entry } from "../definitions/checks.ts";
+import type { Call } from "./route.ts";
+import type { VisibleNames } from "./visible-names.ts";
+
+/** Identifies an instance by its own id or that of a check. */
+export interface Lookup {
+  readonly kind: "service" | "check";
+  readonly id: string;
+  /** Default: any. */
+  readonly node?: string;
+}
+
+/** Finds nodes, instances, and checks by the names that they have in Consul. */
+export class Catalog {
+  readonly datacenter: string;
+  readonly #backend: Backend;
+  readonly #index: ServiceIndex;
+  readonly #keys = new WeakMap<ServiceInstance, readonly string[]>();
+  #nodes: CatalogNodes | undefined;
+
+  constructor(backend: Backend, datacenter: string) {
+    this.datacenter = datacenter;
+    this.#backend = backend;
+    this.#index = new ServiceIndex(backend.state, (service, instance) => this.#keysOf(service, instance));
+  }
+
+  get nodes(): CatalogNodes {
+    this.#nodes = CatalogNodes.of(this.#backend, this.#nodes);
+    return this.#nodes;
+  }
+
+  /** The node at which a request has arrived: a client node that has relayed it, or else this member. */
+  ownNode(client: AdapterRequest["node"]): CatalogNode {
+    if (client !== undefined) return this.#clientNode(client);
+    const member = this.#backend.members().find(({ id }) => id === this.#backend.self);
+    if (member === undefined) throw new DisterError("DISTER_ERR_NOT_FORMED", { reason: "it has not joined yet" });
+    return { ...this.nodes.get(member.name), name: member.name, address: member.address.host, member };
+  }
+
+  assertDatacenter(name: string | null | undefined): void {
+    if (name && name !== this.datacenter) throw new ConsulError(500, "No path to datacenter");
+  }
+
+  /** That of the servers, and the registered ones by name. */
+  services(visible: VisibleNames): Service[] {
+    const all = [...this.#servers(), ...this.#backend.state.services()];
+    return all.filter(({ name }) => name !== NODES_SERVICE && visible.has(name));
+  }
+
+  /** The name in dister of the service that a query means, whatever its case. Rights apply to this name. */
+  storedName(name: string): string {
+    const { state } = this.#backend;
+    if (state.service(name) !== undefined) return name;
+    const folded = foldedName(name);
+    return (state.service(folded) ?? this.#index.get(`name ${folded}`)[0])?.name ?? name;
+  }
+
+  /** The name in dister for a registration. It keeps its case for a service that has it, or if the rights of the caller do. */
+  registeredName(name: string, access: BackendCall): string {
+    const folded = foldedName(name);
+    const mayWrite = (one: string): boolean => access.allows({ right: "service:write", name: one });
+    const stored = this.storedName(name);
+    if (this.#backend.state.service(stored) !== undefined && mayWrite(stored)) return stored;
+    return mayWrite(folded) || !mayWrite(name) ? folded : name;
+  }
+
+  /** In the order of their registration. */
+  ofService(name: string): Entry[] {
+    const stored = this.storedName(name);
+    const service = stored === NODES_SERVICE ? undefined : this.#backend.state.service(stored);
+    if (service !== undefined) return entriesOf(service);
+    return foldedName(name) === SERVERS_SERVICE ? this.#servers().flatMap(entriesOf) : [];
+  }
+
+  /** The instances of a service at one node. */
+  atNode(service: string, node: string): Entry[] {
+    return this.ofService(service).filter(({ instance }) => nodeKey(nodeNameOf(instance)) === nodeKey(node));
+  }
+
+  /** The instance that a server has without a registration. */
+  ofServer(node: string, visible: VisibleNames): Entry[] {
+    return visible.has(SERVERS_SERVICE) && this.#servers().length > 0 ? this.atNode(SERVERS_SERVICE, node) : [];
+  }
+
+  /** The registered instances of a node. @param visible - default: all. */
+  ofNode(name: string, visible?: VisibleNames): Iterable<Entry> {
+    const key = nodeKey(name);
+    // The index has found the only instance of a service already.
+    const has = ({ service, instance }: Entry): boolean =>
+      service.node.length === 1 || this.#keysOf(service.name, instance).includes(key);
+    const services = this.#index
+      .get(key)
+      .filter((one) => one.name !== NODES_SERVICE && (visible?.has(one.name) ?? true));
+    return entriesIn(services, has);
+  }
+
+  findAll({ kind, id, node }: Lookup): Entry[] {
+    const { state } = this.#backend;
+    const names = this.#index.instances(`${kind} ${id}`, node === undefined ? undefined : nodeKey(node));
+    return names.map((name) => ({ service: state.service(name.service)!, instance: state.instance(name)! }));
+  }
+
+  /**
+   * Finds the instance that a caller means. Its own services come first, because another team can choose the same id.
+   * @throws DisterError if the id is ambiguous, or belongs to a service that the caller must not see.
+   */
+  find(lookup: Required<Lookup>, access: BackendCall): Entry | undefined {
+    const all = this.findAll(lookup);
+    const [entry, another] = visible(all, access);
+    if (another !== undefined)
+      throw new ConsulError(400, `Ambiguous ${lookup.kind} ID "${lookup.id}": several instances have it`);
+    if (entry !== undefined || all.length === 0) return entry;
+    throw new DisterError("DISTER_ERR_DENIED", { caller: "the caller", need: "the rights for the service of this ID" });
+  }
+
+  /**
+   * Finds an instance of this node, or else the only one on the machine of the caller, whichever node has registered it. Others
+   * do not count: the same id on another machine is usually another instance.
+   */
+  findForAgent(
+    lookup: Omit<Lookup, "node">,
+    { address, access, node }: Pick<Call, "address" | "access" | "node">,
+  ): Entry | undefined {
+    const [ownNode, { nodes }] = [node(), this];
+    const own = this.find({ ...lookup, node: ownNode.name }, access);
+    if (own !== undefined) return own;
+    const machine = isLoopback(address) ? ownNode.address : address.replace(/^::ffff:/, "");
+    const near = visible(this.findAll(lookup), access).filter(({ instance }) =>
+      [nodes.nodeOf(instance).address, instanceAddress(instance).host].includes(machine),
+    );
+    return near.length === 1 ? near[0] : undefined;
+  }
+
+  stop(): void {
+    this.#index.stop();
+  }
+
+  #servers(): Service[] {
+    return this.#backend.state.service(SERVERS_SERVICE) === undefined ? [this.nodes.servers()] : [];
+  }
+
+  /** @throws ConsulError if another node has its name: the instances of that one are not its own. */
+  #clientNode({ id, name, address }: AgentNode): CatalogNode {
+    const known = this.nodes.get(name);
+    const own = known?.entry?.instance;
+    if (known?.member !== undefined || (own?.agent !== undefined && own.agent !== id && !isAgentDown(own)))
+      throw new ConsulError(500, `The node at ${known!.address} has the name ${name}: set another Name for this one`);
+    return { name, address, entry: known?.entry };
+  }
+
+  #keysOf(service: string, instance: ServiceInstance): readonly string[] {
+    const known = this.#keys.get(instance);
+    if (known !== undefined) return known;
+    const keys = [nodeKey(nodeNameOf(instance)), ...allCheckIdsOf(instance).map((id) => `check ${id}`)];
+    if (service !== NODES_SERVICE) keys.push(`service ${serviceIdOf(instance)}`, `name ${foldedName(service)}`);
+    this.#keys.set(instance, keys);
+    return keys;
+  }
+}
+
+export function entriesOf(service: Service): Entry[] {
+  return service.node.map((instance) => ({ service, instance }));
+}
+
+/** Finds the instances during each iteration, because 10,000 at once would stop the event loop. */
+export function entriesIn(services: readonly Service[], has: (entry: Entry) => boolean = () => true): Iterable<Entry> {
+  return {
+    *[Symbol.iterator]() {
+      for (const service of services) {
+        for (const entry of entriesOf(service)) if (has(entry)) yield entry;
+      }
+    },
+  };
+}
+
+/** Those that the caller can write, or else those that it can read. */
+function visible(entries: readonly Entry[], access: BackendCall): Entry[] {
+  const own = entries.filter(({ service }) => access.allows({ right: "service:write", name: service.name }));
+  return own.length > 0
+    ? own
+    : entries.filter(({ service }) => access.allows({ right: "service:read", name: service.name }));
+}
+
+function nodeKey(name: string): string {
+  return `node ${name.toLowerCase()}`;
+}

@@ -1,0 +1,181 @@
+import { isDeepStrictEqual } from "node:util";
+import {
+  type CatalogNode,
+  type CatalogNodes,
+  isAgentDown,
+  NODES_SERVICE,
+  nodeNameOf,
+  SERVERS_SERVICE,
+} from "@dister/model";
+import { type BackendState, type ChangeEvent, logIdIndex, type ServiceChange } from "@dister/types";
+import { foldedName } from "../base/ids.ts";
+import { checksOfEntry } from "../definitions/checks.ts";
+
+/** Deletions of each kind that are remembered. */
+const MARKS_MAX = 10_000;
+/** A prefix with more keys has the index of the last change of any key, which limits the time of a scan. */
+const SCANNED_KEYS_MAX = 20_000;
+/** A change of more instances counts without a comparison of their checks. */
+const COMPARED_INSTANCES_MAX = 100;
+
+/**
+ * The log index of the last change of each result. Records have their own; this adds the changes that leave none. What happened
+ * before the start of this node has the index of the start, which is later than necessary and never too early.
+ */
+export class ChangeIndexes {
+  readonly #state: BackendState;
+  #known: ReturnType<typeof nothingAfter>;
+  /** The last prefix, because all of its queries wake together. */
+  #scanned: { readonly prefix: string; index: number } | undefined;
+
+  constructor(state: BackendState) {
+    this.#state = state;
+    this.#known = nothingAfter(this.applied);
+  }
+
+  get applied(): number {
+    return logIdIndex(this.#state.appliedLogId());
+  }
+
+  /** The last change of anything of a kind. `health` includes `definitions` and `nodes`. */
+  get last(): Readonly<Record<"keys" | "leases" | "definitions" | "nodes" | "health", number>> {
+    return this.#known.last;
+  }
+
+  key(key: string): number {
+    return this.#state.kv(key)?.modifyIndex ?? this.#known.keys.of(key);
+  }
+
+  prefix(prefix: string): number {
+    if (this.#scanned?.prefix !== prefix) this.#scanned = { prefix, index: this.#scan(prefix) };
+    return this.#scanned.index;
+  }
+
+  #scan(prefix: string): number {
+    const index = this.#state.kvModifyIndex(prefix, SCANNED_KEYS_MAX);
+    return index === undefined ? this.last.keys : Math.max(index, this.#known.keys.ofPrefix(prefix));
+  }
+
+  /** Includes the nodes of its instances. */
+  service(name: string, field: "definedIndex" | "modifyIndex", catalog: { readonly nodes: CatalogNodes }): number {
+    const { services, shown } = this.#known;
+    const service = this.#state.service(name);
+    if (service === undefined)
+      return Math.max(services.of(foldedName(name)), name === SERVERS_SERVICE ? this.last.nodes : 0);
+    const own = Math.min(service[field], shown.get(service.name) ?? service[field]);
+    if (own >= this.last.nodes) return own;
+    const { nodes } = catalog;
+    return service.node.reduce((index, one) => Math.max(index, this.#node(nodes.nodeOf(one))), own);
+  }
+
+  /**
+   * The restart of a server is no change of a client node, whose record has an index. The members have none: if the node was
+   * one of them, the end of its lease follows its removal.
+   */
+  #node({ name, member, entry }: CatalogNode): number {
+    const { start, nodes } = this.#known;
+    const index = nodes.of(name.toLowerCase());
+    const isClient = member === undefined && entry?.instance.agent !== undefined && !isAgentDown(entry.instance);
+    return isClient && index === start ? Math.min(index, entry.service.modifyIndex) : index;
+  }
+
+  /** Call this after the state was replaced. */
+  reset(): void {
+    this.#scanned = undefined;
+    this.#known = nothingAfter(this.applied);
+  }
+
+  changed(event: ChangeEvent): void {
+    const { last, keys } = this.#known;
+    const index = logIdIndex(event.logId);
+    if (event.type === "kv") {
+      last.keys = index;
+      if (this.#scanned && event.key.startsWith(this.#scanned.prefix)) this.#scanned.index = index;
+      if (event.record === null) keys.add(event.key, index);
+    } else if (event.type === "lease") last.leases = index;
+    else if (event.type === "service") this.#serviceChanged(event, index);
+    else if (event.type === "members") {
+      this.#known.nodes = new Tombstones(index);
+      Object.assign(last, { nodes: index, health: index });
+    }
+  }
+
+  #serviceChanged(change: ServiceChange, index: number): void {
+    const { name, service, previous, instances } = change;
+    const { last, services, nodes, shown } = this.#known;
+    if (this.#isHidden(change)) {
+      if (!shown.has(name)) shown.set(name, previous!.modifyIndex);
+      return;
+    }
+    shown.delete(name);
+    last.health = index;
+    if (service === null) services.add(foldedName(name), index);
+    if (service?.definedIndex !== previous?.definedIndex) last.definitions = index;
+    if (name !== NODES_SERVICE) return;
+    last.nodes = index;
+    for (const one of instances.flatMap((change) => [change.instance, change.previous])) {
+      if (one !== null) nodes.add(nodeNameOf(one).toLowerCase(), index);
+    }
+  }
+
+  /** True for a change that no reply shows, such as a first result that confirms the registered status of a check. */
+  #isHidden({ name, service: record, previous: old, instances }: ServiceChange): boolean {
+    const service = this.#state.service(name);
+    if (service === undefined || record?.definedIndex !== old?.definedIndex) return false;
+    return (
+      instances.length <= COMPARED_INSTANCES_MAX &&
+      instances.every(
+        ({ instance, previous }) =>
+          instance !== null &&
+          previous !== null &&
+          isAgentDown(instance) === isAgentDown(previous) &&
+          isDeepStrictEqual(checksOfEntry({ service, instance }), checksOfEntry({ service, instance: previous })),
+      )
+    );
+  }
+}
+
+function nothingAfter(index: number) {
+  const last = { keys: index, leases: index, definitions: index, nodes: index, health: index };
+  /** The index of the last change that is not hidden, for the services with a later one that is. */
+  const shown = new Map<string, number>();
+  return {
+    start: index,
+    last,
+    shown,
+    keys: new Tombstones(index),
+    services: new Tombstones(index),
+    nodes: new Tombstones(index),
+  };
+}
+
+/** Indexes of the most recently added names; all other names have a floor. */
+class Tombstones {
+  /** Oldest first. */
+  readonly #indexes = new Map<string, number>();
+  #floor: number;
+
+  constructor(floor: number) {
+    this.#floor = floor;
+  }
+
+  add(name: string, index: number): void {
+    this.#indexes.delete(name);
+    if (this.#indexes.set(name, index).size <= MARKS_MAX) return;
+    // Half at once, because every rise of the floor answers some queries without a change.
+    for (const [oldest, floor] of [...this.#indexes].slice(0, MARKS_MAX / 2)) {
+      this.#indexes.delete(oldest);
+      this.#floor = floor;
+    }
+  }
+
+  of(name: string): number {
+    return this.#indexes.get(name) ?? this.#floor;
+  }
+
+  ofPrefix(prefix: string): number {
+    let newest = this.#floor;
+    for (const [name, index] of this.#indexes) if (name.startsWith(prefix)) newest = index;
+    return newest;
+  }
+}

@@ -1,0 +1,152 @@
+import { escapedId } from "@dister/model";
+import { LIMITS } from "@dister/types";
+import { ConsulError, unsupported } from "../base/errors.ts";
+import type { Fields } from "../base/fields.ts";
+import { defaultCheckId } from "../base/ids.ts";
+import { type CheckState, type CheckStatus, STATUSES } from "./checks.ts";
+
+/** A check of dister before its validation. */
+export interface CheckInput {
+  readonly id?: string | undefined;
+  readonly type: string;
+  readonly [field: string]: unknown;
+}
+
+/** A check that dister runs. */
+export interface CheckDefinition {
+  readonly check: CheckInput;
+  /** Until its first result. */
+  readonly status: CheckStatus;
+  readonly forgetMs: number | undefined;
+}
+
+/** In one request or file; an instance can have fewer. */
+const CHECKS_MAX = 64;
+const TIMEOUT_MS = 10_000;
+const REDIRECTS = 10;
+/** Consul raises shorter times to these. */
+const INTERVAL_MS_MIN = 1_000;
+const FORGET_MS_MIN = 60_000;
+
+const UNSUPPORTED = ["UDP", "H2PING", "DockerContainerID", "AliasService", "AliasNode", "OSService"];
+
+const TARGETS: Readonly<Record<string, (fields: Fields) => CheckInput>> = {
+  HTTP: webTarget,
+  TCP: (fields) => ({ type: "tcp", ...addressOf(fields, "TCP"), ...tlsOf(fields, "TCPUseTLS") }),
+  GRPC: (fields) => ({ type: "grpc", ...addressOf(fields, "GRPC"), ...tlsOf(fields, "GRPCUseTLS") }),
+  TTL: (fields) => ({ type: "ttl", ttl: fields.durationMs("TTL") }),
+  Args: (fields) => scriptTarget(fields.texts("Args")),
+  ScriptArgs: (fields) => scriptTarget(fields.texts("ScriptArgs")),
+  Script: (fields) => scriptTarget(["/bin/sh", "-c", fields.text("Script")!]),
+};
+
+/** The checks of a service with their default ids. */
+export function checksIn(service: Fields): [check: Fields, defaultId: string][] {
+  const id = service.text("ID") ?? service.text("Name") ?? "";
+  const checks = [...service.objects("Check"), ...service.objects("Checks")];
+  if (checks.length > CHECKS_MAX) throw service.invalid("Checks", `at most ${CHECKS_MAX} checks`);
+  if (id.length > LIMITS.instanceIdCharsMax)
+    throw service.invalid("ID", `at most ${LIMITS.instanceIdCharsMax} characters`);
+  return checks.map((check, at) => [check, defaultCheckId(id, at, checks.length)]);
+}
+
+/** Translates a check of an agent. */
+export function checkDefinitionOf(fields: Fields, defaultId: string): CheckDefinition {
+  const other = UNSUPPORTED.find((name) => fields.value(name) !== undefined);
+  if (other !== undefined) throw unsupported(fields.pathOf(other));
+  const kinds = Object.keys(TARGETS).filter((name) => (name === "TTL" ? fields.durationMs(name) : fields.value(name)));
+  if (kinds.length !== 1)
+    throw new ConsulError(400, "Invalid check: expected exactly one of HTTP, TCP, GRPC, TTL, Args");
+  const target = TARGETS[kinds[0]!]!(fields);
+  const forgetMs = fields.durationMs("DeregisterCriticalServiceAfter") || undefined;
+  const check = {
+    id: escapedId(fields.text("CheckID") ?? fields.text("ID") ?? defaultId),
+    name: fields.text("Name"),
+    notes: fields.text("Notes"),
+    ...target,
+    ...(target.type !== "ttl" && timingOf(fields)),
+  };
+  return { check, status: statusIn(fields), forgetMs: forgetMs && Math.max(forgetMs, FORGET_MS_MIN) };
+}
+
+/** Translates a check of `catalog/register`. */
+export function fixedCheckOf(fields: Fields): CheckState {
+  const name = fields.text("Name") ?? "";
+  const id = fields.text("CheckID") ?? name;
+  if (id === "") throw fields.invalid("CheckID", "a text");
+  if (
+    fields.objects("Definition").some((definition) => ["HTTP", "TCP", "GRPC"].some((kind) => definition.value(kind)))
+  ) {
+    throw unsupported(fields.pathOf("Definition"), "use agent/service/register, which checks any address");
+  }
+  return {
+    id,
+    name,
+    type: "",
+    status: statusIn(fields),
+    notes: fields.text("Notes") ?? "",
+    output: fields.text("Output") ?? "",
+  };
+}
+
+export function statusIn(fields: Fields): CheckStatus {
+  const status = STATUSES.find((one) => one === (fields.text("Status") ?? "critical"));
+  if (status === undefined) throw fields.invalid("Status", STATUSES.join(", "));
+  return status;
+}
+
+function timingOf(fields: Fields) {
+  const intervalMs = fields.durationMs("Interval");
+  if (!intervalMs) throw fields.invalid("Interval", "a duration such as 10s");
+  const fall = fields.number("FailuresBeforeCritical") || 1;
+  if ((fields.number("FailuresBeforeWarning") || fall) !== fall)
+    throw unsupported(fields.pathOf("FailuresBeforeWarning"));
+  return {
+    interval: Math.max(intervalMs, INTERVAL_MS_MIN),
+    timeout: fields.durationMs("Timeout") || TIMEOUT_MS,
+    rise: fields.number("SuccessBeforePassing") || 1,
+    fall,
+  };
+}
+
+function webTarget(fields: Fields): CheckInput {
+  const url = fields.text("HTTP")!;
+  const lines = fields.entries("Header").flatMap(([name, given]) => {
+    // Each request has a connection of its own.
+    if (name.toLowerCase() === "connection") return [];
+    const values: unknown[] = [given].flat();
+    if (values.every((value) => typeof value === "string")) return `${name}: ${values.join(", ")}`;
+    throw fields.invalid("Header", "lists of texts");
+  });
+  const serverName = url.startsWith("https:") ? fields.text("TLSServerName") : undefined;
+  // The name in the certificate is that of the header.
+  if (serverName !== undefined) lines.unshift(`Host: ${serverName}`);
+  return {
+    type: "web",
+    url,
+    expect: "2xx",
+    method: fields.text("Method"),
+    headers: lines.join("\n") || undefined,
+    body: fields.text("Body"),
+    redirects: fields.flag("DisableRedirects") ? undefined : REDIRECTS,
+    verify: verifyOf(fields),
+  };
+}
+
+function scriptTarget(argv: readonly string[]): CheckInput {
+  return { type: "custom", script: JSON.stringify(argv), result: "exit-code" };
+}
+
+function addressOf(fields: Fields, name: string) {
+  const [all, ipv6, host, port, service] = /^(?:\[([^\]]+)\]|([^:]*)):(\d+)(?:\/(.*))?$/.exec(fields.text(name)!) ?? [];
+  if (all === undefined) throw fields.invalid(name, "host:port");
+  return { host: ipv6 || host || "localhost", port, service };
+}
+
+function tlsOf(fields: Fields, flag: string) {
+  return fields.flag(flag) ? { tls: fields.text("TLSServerName") ?? true, verify: verifyOf(fields) } : {};
+}
+
+function verifyOf(fields: Fields): "off" | undefined {
+  return fields.flag("TLSSkipVerify") ? "off" : undefined;
+}

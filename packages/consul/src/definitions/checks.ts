@@ -1,0 +1,138 @@
+import { CATALOG_META, isAgentDown, NODES_SERVICE } from "@dister/model";
+import type { InstanceConfig, Service, ServiceInstance, ServiceNode } from "@dister/types";
+import { defaultCheckId, serviceIdOf, serviceNameOf, unescapedId } from "../base/ids.ts";
+
+/** From best to worst. */
+export const STATUSES = ["passing", "warning", "critical"] as const;
+export type CheckStatus = (typeof STATUSES)[number];
+
+/** An instance with its service. */
+export interface Entry {
+  readonly service: Service;
+  readonly instance: ServiceInstance;
+}
+
+/** A check with its result. */
+export interface CheckState {
+  readonly id: string;
+  readonly name: string;
+  readonly type: string;
+  readonly notes: string;
+  readonly status: CheckStatus;
+  readonly output: string;
+}
+
+/** Of a node whose agent has a lease, or that has no agent. */
+export const SERF_CHECK: CheckState = Object.freeze({
+  id: "serfHealth",
+  name: "Serf Health Status",
+  type: "",
+  notes: "",
+  status: "passing",
+  output: "Agent alive and reachable",
+});
+
+export const FAILED_SERF_CHECK: CheckState = Object.freeze({
+  ...SERF_CHECK,
+  status: "critical",
+  output: "Agent not live or unreachable",
+});
+
+/** The id of the check for the maintenance of a node, and the start of that of a service. */
+export const MAINTENANCE_ID = Object.freeze({ node: "_node_maintenance", service: "_service_maintenance:" });
+
+const TYPES: Readonly<Record<string, string>> = { web: "http", custom: "script" };
+/** What dister puts before the note of an application. */
+const REPORTED = /^reported [a-z ]+(?:: |$)/;
+
+/** The status of an instance, without its mode. */
+export function statusOf({ status, warning }: ServiceInstance): CheckStatus {
+  if (status === 0) return "critical";
+  return warning ? "warning" : "passing";
+}
+
+/** Ids of the checks that dister runs, in the order of their definitions. */
+export function checkIdsOf({ instance }: { readonly instance: InstanceConfig }): string[] {
+  const ids = instance.checks?.map(({ id }) => id) ?? [undefined];
+  return ids.map((id, at) =>
+    id === undefined ? defaultCheckId(serviceIdOf(instance), at, ids.length) : unescapedId(id),
+  );
+}
+
+/** With those from `catalog/register`. */
+export function allCheckIdsOf(instance: InstanceConfig): string[] {
+  return [...checkIdsOf({ instance }), ...fixedChecksOf(instance).map(({ id }) => id)];
+}
+
+/** The status of one check. Without a result, it has that of its instance. */
+export function checkStatus(instance: ServiceInstance, at: number): CheckStatus {
+  const { status = "unknown" } = instance.checkStates[at] ?? {};
+  return status === "unknown" ? statusOf(instance) : status;
+}
+
+export function checksOfEntry(entry: Entry): CheckState[] {
+  const { service, instance } = entry;
+  const checks = checkIdsOf(entry).map((id, at): CheckState => {
+    const {
+      type = service.type ?? "",
+      name = `Service '${serviceNameOf(entry)}' check`,
+      notes = "",
+    } = instance.checks?.[at] ?? {};
+    return {
+      id,
+      name,
+      notes,
+      type: TYPES[type] ?? type,
+      status: checkStatus(instance, at),
+      output: instance.checkStates[at]!.output.replace(REPORTED, ""),
+    };
+  });
+  checks.push(...fixedChecksOf(instance));
+  // One from the API of dister is shown on the node of its address, which has no agent.
+  if (isAgentDown(instance) && instance.meta?.[CATALOG_META.node] === undefined)
+    checks.push({ ...FAILED_SERF_CHECK, id: `${SERF_CHECK.id}:${serviceIdOf(instance)}` });
+  const isOff =
+    instance.mode !== "active" || (statusOf(instance) === "critical" && checks.length === 0 && !isAgentDown(instance));
+  return isOff ? [...checks, maintenanceCheck(entry)] : checks;
+}
+
+function maintenanceCheck({ service, instance }: Entry): CheckState {
+  const names =
+    service.name === NODES_SERVICE
+      ? { id: MAINTENANCE_ID.node, name: "Node Maintenance Mode" }
+      : { id: MAINTENANCE_ID.service + serviceIdOf(instance), name: "Service Maintenance Mode" };
+  return {
+    ...names,
+    type: "maintenance",
+    notes: instance.meta?.[CATALOG_META.reason] ?? "",
+    status: "critical",
+    output: "",
+  };
+}
+
+/** Checks from `catalog/register`, which keep their status until the next registration. */
+export function fixedChecksOf({ meta = {} }: ServiceNode): CheckState[] {
+  return Object.entries(meta).flatMap(([field, text]) => {
+    const read = field.startsWith(CATALOG_META.fixedCheck) ? metaJson(text) : undefined;
+    if (!Array.isArray(read) || read.length !== 5 || !STATUSES.includes(read[2])) return [];
+    const [id, name, status, notes, output] = read as [string, string, CheckStatus, string, string];
+    return read.every((one) => typeof one === "string") ? [{ id, name, type: "", status, notes, output }] : [];
+  });
+}
+
+/** Reverses {@link fixedChecksOf}. */
+export function fixedChecksMeta(checks: readonly CheckState[]): [string, string][] {
+  return checks.map(({ id, name, status, notes, output }, at) => [
+    CATALOG_META.fixedCheck + String(at + 1),
+    JSON.stringify([id, name, status, notes, output]),
+  ]);
+}
+
+/** Undefined for other text, which the API of dister accepts too. */
+export function metaJson(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    return undefined;
+  }
+}

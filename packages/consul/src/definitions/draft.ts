@@ -1,0 +1,203 @@
+import {
+  CATALOG_META,
+  type CatalogNode,
+  definitionOf,
+  escapedId,
+  isCopy,
+  NODES_SERVICE,
+  nodeInstanceId,
+  redactNode,
+} from "@dister/model";
+
+import { DisterError, LIMITS, type ServiceConfig, type ServiceInstance } from "@dister/types";
+import { firstProblem, ServiceConfigSchema } from "@dister/types/schemas";
+import { ConsulError, unsupported } from "../base/errors.ts";
+import { Fields } from "../base/fields.ts";
+import { foldedName, instanceIdOf } from "../base/ids.ts";
+import { assertKnownFields } from "../base/known-fields.ts";
+import type { CheckDefinition, CheckInput } from "./check-definition.ts";
+import { type CheckState, checkIdsOf, type Entry, fixedChecksMeta, fixedChecksOf } from "./checks.ts";
+
+/** An instance while a request defines or changes it. */
+export class Draft {
+  readonly service: string;
+  readonly id: string;
+  readonly meta = new Map<string, unknown>();
+  /** The checks of the request. */
+  readonly given: CheckDefinition[] = [];
+  /** Id of the agent that runs its checks; without one, the servers do. */
+  agent: string | undefined;
+  readonly #fields: object;
+  readonly #checks = new Map<string, CheckInput>();
+  readonly #fixed = new Map<string, CheckState>();
+  #wasCopy = false;
+  #startsCritical = false;
+  #forgetMs: number | undefined;
+
+  /**
+   * Translates a service of Consul, without its checks.
+   * @param nameField - differs between the agent and the catalog.
+   * @param storedName - returns the name of the service in dister.
+   */
+  static ofService(fields: Fields, node: CatalogNode, nameField: "Name" | "Service", storedName = foldedName): Draft {
+    const name = fields.text(nameField);
+    if (name === undefined) throw new ConsulError(400, "Missing service name");
+    if (name.length > LIMITS.nameCharsMax) throw fields.invalid(nameField, `at most ${LIMITS.nameCharsMax} characters`);
+    if (foldedName(name) === NODES_SERVICE) throw fields.invalid(nameField, "a name that is not reserved");
+    const host = fields.text("Address")?.replace(/^\[(.*)\]$/, "$1") ?? node.address;
+    if (host === "0.0.0.0" || host === "::") throw new ConsulError(400, "Invalid service address");
+    const id = instanceIdOf(fields.text("ID") ?? name, node.name);
+    const port = fields.number("Port") || undefined;
+    const { passing, warning } = weightsIn(fields);
+    const draft = new Draft(storedName(name), { id, host, port, tags: fields.texts("Tags"), priority: passing });
+    const tagged = fields.entries("TaggedAddresses").map(([tag, value]) => {
+      const address = new Fields(value, fields.pathOf("TaggedAddresses"));
+      return [tag, { Address: address.text("Address") ?? "", Port: address.number("Port") ?? 0 }] as const;
+    });
+    draft.#describe(node, fields.entries("Meta"), tagged);
+    if (name !== draft.service) draft.meta.set(CATALOG_META.name, name);
+    if (warning !== passing) draft.meta.set(CATALOG_META.warningWeight, String(warning));
+    if (fields.text("Address") === undefined) draft.meta.set(CATALOG_META.nodeAddress, "true");
+    if (fields.flag("EnableTagOverride")) draft.meta.set(CATALOG_META.tagOverride, "true");
+    return draft;
+  }
+
+  /** The instance for a node itself, with the fields of `catalog/register`. */
+  static ofNode(node: CatalogNode, fields = new Fields({})): Draft {
+    const draft = new Draft(NODES_SERVICE, { id: nodeInstanceId(node.name), host: node.address });
+    draft.agent = node.entry?.instance.agent;
+    draft.meta.set(CATALOG_META.lease, node.entry?.instance.meta?.[CATALOG_META.lease]);
+    draft.#describe(node, fields.entries("NodeMeta"), fields.entries("TaggedAddresses"));
+    draft.meta.set(CATALOG_META.nodeId, fields.text("ID"));
+    return draft;
+  }
+
+  static ofEntry({ service, instance }: Entry, host = instance.host): Draft {
+    const draft = new Draft(service.name, { ...definitionOf(instance), host });
+    for (const [name, value] of Object.entries(instance.meta ?? {})) {
+      if (!name.startsWith(CATALOG_META.fixedCheck)) draft.meta.set(name, value);
+    }
+    draft.agent = instance.agent;
+    draft.keepChecks(instance);
+    return draft;
+  }
+
+  private constructor(service: string, fields: { readonly id: string; readonly [field: string]: unknown }) {
+    this.service = service;
+    this.id = fields.id;
+    this.#fields = fields;
+  }
+
+  /** Without their secrets: the state machine adds those again, unless the check now goes to another address. */
+  keepChecks(instance: ServiceInstance): void {
+    const { checks, start, forget } = redactNode(instance);
+    if (checks === undefined)
+      throw unsupported("Changing an instance without a list of `checks`", "use `dister service add`");
+    for (const [at, id] of checkIdsOf({ instance }).map(escapedId).entries())
+      this.#checks.set(id, { ...checks[at]!, id });
+    for (const check of fixedChecksOf(instance)) this.#fixed.set(check.id, check);
+    this.#wasCopy = isCopy(instance);
+    this.#startsCritical = checks.length > 0 && start !== "passing";
+    this.#forgetMs = forget === undefined ? undefined : Number(forget);
+  }
+
+  /** Adds checks, or replaces those with the same ids. */
+  setChecks(definitions: readonly CheckDefinition[]): void {
+    const ids = new Set(definitions.map(({ check }) => check.id));
+    if (ids.size < definitions.length) throw new ConsulError(400, "Invalid check: two checks have the same CheckID");
+    // The agent takes a copy over, and nothing would update the copied statuses.
+    if (this.#wasCopy) this.#fixed.clear();
+    this.meta.delete(CATALOG_META.copy);
+    if ([...this.#checks.keys()].every((id) => ids.has(id)))
+      [this.#startsCritical, this.#forgetMs] = [false, undefined];
+    for (const definition of definitions) {
+      const { check, status, forgetMs } = definition;
+      this.given.push(definition);
+      this.#checks.set(check.id!, check);
+      this.#startsCritical ||= status === "critical";
+      if (forgetMs !== undefined) this.#forgetMs = Math.min(forgetMs, this.#forgetMs ?? forgetMs);
+    }
+  }
+
+  setFixedCheck(check: CheckState): void {
+    this.#fixed.set(check.id, check);
+  }
+
+  deleteCheck(id: string): void {
+    this.#checks.delete(escapedId(id));
+    this.#fixed.delete(id);
+  }
+
+  /**
+   * The service with this one instance.
+   * @throws DisterError `DISTER_ERR_INVALID`, with the names that the fields have in dister.
+   */
+  validated(): ServiceConfig {
+    const [checks, fixed] = [[...this.#checks.values()], [...this.#fixed.values()]];
+    if (checks.length > 0 && fixed.length > 0) throw unsupported("Mixing checks of the agent and of the catalog");
+    const isCritical = checks.length > 0 ? this.#startsCritical : fixed.some(({ status }) => status === "critical");
+    this.meta.set(CATALOG_META.warning, fixed.some(({ status }) => status === "warning") ? "true" : undefined);
+    const isNode = this.service === NODES_SERVICE;
+    const instance = defined({
+      ...this.#fields,
+      agent: this.agent,
+      meta: defined(Object.fromEntries([...this.meta, ...fixedChecksMeta(fixed)])),
+      checks: checks.map(defined),
+      start: isCritical ? "critical" : "passing",
+      forget: checks.length > 0 && !isNode ? this.#forgetMs : undefined,
+    });
+    const service = { name: this.service, node: [instance] };
+    const read = ServiceConfigSchema.safeParse(service);
+    if (read.success) return read.data;
+    const problem = firstProblem(read.error, service, "service");
+    throw new DisterError("DISTER_ERR_INVALID", { ...problem, field: problem.field.replace("node.0.", "") });
+  }
+
+  #describe(
+    node: CatalogNode,
+    meta: readonly [string, unknown][],
+    tagged: readonly (readonly [string, unknown])[],
+  ): void {
+    for (const [name, value] of meta) {
+      if (name.startsWith(CATALOG_META.prefix))
+        throw new ConsulError(400, `Invalid meta: the prefix ${CATALOG_META.prefix} is reserved`);
+      this.meta.set(name, value);
+    }
+    this.meta.set(CATALOG_META.node, node.name);
+    if (tagged.length > 0) this.meta.set(CATALOG_META.taggedAddresses, JSON.stringify(Object.fromEntries(tagged)));
+  }
+}
+
+/** @throws ConsulError for the service mesh of Consul, and for other fields that dister would not store. */
+export function assertPlainService(fields: Fields): void {
+  assertKnownFields(fields, "service");
+  const mesh = meshFieldOf(fields);
+  if (mesh !== undefined) throw unsupported(fields.pathOf(mesh));
+}
+
+/** The field by which a service belongs to the service mesh. */
+export function meshFieldOf(fields: Fields): string | undefined {
+  return fields.value("Kind") === undefined
+    ? ["Proxy", "Connect"].find((name) => hasMeshSettings(fields, name))
+    : "Kind";
+}
+
+function weightsIn(fields: Fields): { passing: number; warning: number } {
+  const [weights] = fields.objects("Weights");
+  const [passing, warning] = [weights?.number("Passing") ?? 0, weights?.number("Warning") ?? 0];
+  // Go's client sends zeros for "not set".
+  if (passing + warning === 0) return { passing: 1, warning: 1 };
+  return { passing, warning };
+}
+
+/** Clients send these objects with zero values, but an empty sidecar requests one. */
+function hasMeshSettings(fields: Fields, name: string): boolean {
+  return (
+    fields.objects(name).length > 0 ||
+    fields.entries(name).some(([field, value]) => /^sidecar/i.test(field) && value !== null)
+  );
+}
+
+function defined<T extends object>(fields: T): T {
+  return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined)) as T;
+}

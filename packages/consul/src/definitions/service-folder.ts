@@ -1,0 +1,161 @@
+import { CATALOG_META, type CatalogNode, NODES_SERVICE } from "@dister/model";
+import { DisterError, type FolderContent, isDisterError, type ServiceConfig } from "@dister/types";
+import { InstancesSchema, parseServices } from "@dister/types/schemas";
+import { Fields } from "../base/fields.ts";
+import { instanceIdOf } from "../base/ids.ts";
+import { assertKnownFields } from "../base/known-fields.ts";
+import { type CheckDefinition, checkDefinitionOf, checksIn } from "./check-definition.ts";
+import { assertPlainService, Draft } from "./draft.ts";
+
+/** An instance, or the node, to which files can add checks. */
+interface Target {
+  /** Its id in Consul; empty for the node, and undefined for the format of dister. */
+  readonly id?: string;
+  /** @throws DisterError if it is invalid with these checks. */
+  readonly withChecks: (checks: readonly CheckDefinition[]) => ServiceConfig;
+}
+
+interface ServiceFile {
+  readonly name: string;
+  readonly targets: readonly Target[];
+  /** The checks outside of a service, with the id of their target. */
+  readonly checks: readonly { readonly target: string; readonly path: string; readonly check: CheckDefinition }[];
+  readonly omitted: readonly string[];
+}
+
+/**
+ * Translates the service files of an agent, in the format of Consul or that of dister. A check can belong to a service of another
+ * file. A file with an error defines nothing.
+ * @param files - parsed JSON by name.
+ */
+export function instancesOfFolder(files: ReadonlyMap<string, unknown>, node: CatalogNode): FolderContent {
+  const errors = new Map<string, string>();
+  const attempt = <T>(file: string, read: () => T): T | undefined => {
+    try {
+      return read();
+    } catch (error) {
+      if (!isDisterError(error)) throw error;
+      errors.set(file, error.message);
+      return undefined;
+    }
+  };
+  const parsed = [...files].flatMap(([name, json]) => attempt(name, () => fileOf(name, json, node)) ?? []);
+  // Without a file, the checks that others have for its services are errors too.
+  for (;;) {
+    const valid = parsed.filter(({ name }) => !errors.has(name));
+    const [instances, errorCount] = [new Instances(node), errors.size];
+    for (const file of valid) attempt(file.name, () => instances.addTargets(file));
+    for (const file of valid) attempt(file.name, () => instances.addChecks(file));
+    if (errors.size > errorCount) continue;
+    const omitted = valid.filter((file) => file.omitted.length > 0).map((file) => [file.name, file.omitted] as const);
+    return { instances: instances.all(), errors, omitted: new Map(omitted) };
+  }
+}
+
+interface Instance {
+  readonly target: Target;
+  readonly files: Set<string>;
+  readonly checks: CheckDefinition[];
+  service: ServiceConfig;
+}
+
+/** Joins the instances and the checks of several files. */
+class Instances {
+  /** By their id in Consul, or else by service and id. */
+  readonly #byId = new Map<string, Instance>();
+
+  constructor(node: CatalogNode) {
+    const target = consulTarget("", () => Draft.ofNode(node), []);
+    this.#byId.set("", { target, files: new Set(), checks: [], service: target.withChecks([]) });
+  }
+
+  addTargets({ name, targets }: ServiceFile): void {
+    for (const target of targets) {
+      const service = target.withChecks([]);
+      const id = target.id ?? `${service.node[0]!.id} of ${service.name}`;
+      const [other] = this.#byId.get(id)?.files ?? [];
+      if (other !== undefined) throw invalid("id", id, `an id that is not in ${other} already`);
+      this.#byId.set(id, { target, files: new Set([name]), checks: [], service });
+    }
+  }
+
+  addChecks({ name, checks }: ServiceFile): void {
+    for (const { target, path, check } of checks) {
+      const instance = this.#byId.get(target);
+      if (instance === undefined) throw invalid(`${path}.service_id`, target, "the id of a service in a valid file");
+      instance.service = at(path, () => instance.target.withChecks([...instance.checks, check]));
+      instance.checks.push(check);
+      instance.files.add(name);
+    }
+  }
+
+  all(): FolderContent["instances"] {
+    const defined = [...this.#byId.values()].filter(({ files }) => files.size > 0);
+    return defined.map(({ files, service }) => ({ files: [...files], service }));
+  }
+}
+
+function fileOf(name: string, json: unknown, node: CatalogNode): ServiceFile {
+  const isOwnFormat = Array.isArray(json) || Array.isArray((json as { node?: unknown } | null)?.node);
+  if (isOwnFormat) return { name, targets: ownTargets([json].flat(), node), checks: [], omitted: [] };
+  const root = new Fields(json);
+  const targets = [...root.objects("service"), ...root.objects("services")].map((fields) => {
+    assertPlainService(fields);
+    const checks = checksIn(fields).map(([check, id]) => at(check.path, () => checkDefinitionOf(check, id)));
+    const id = fields.text("ID") ?? fields.text("Name") ?? "";
+    const target = consulTarget(id, () => Draft.ofService(fields, node, "Name"), checks);
+    at(fields.path, () => target.withChecks([]));
+    return target;
+  });
+  const checks = checksIn(root).map(([fields]) => {
+    assertKnownFields(fields, "check");
+    const id = fields.text("ID") ?? fields.text("Name");
+    if (id === undefined) throw fields.invalid("name", "a text");
+    const check = at(fields.path, () => checkDefinitionOf(fields, id));
+    return { target: fields.text("ServiceID") ?? "", path: fields.path, check };
+  });
+  // Settings of Consul itself; within a service or a check, another field is an error.
+  return { name, targets, checks, omitted: root.unread().filter((path) => !path.includes(".")) };
+}
+
+function consulTarget(id: string, newDraft: () => Draft, own: readonly CheckDefinition[]): Target {
+  const withChecks = (checks: readonly CheckDefinition[]): ServiceConfig => {
+    const draft = newDraft();
+    draft.setChecks([...own, ...checks]);
+    return draft.validated();
+  };
+  return { id, withChecks };
+}
+
+/** The same file can be on many machines, so each instance gets the name of the node, and by default its address. */
+function ownTargets(given: readonly unknown[], { name, address }: CatalogNode): Target[] {
+  const withHost = (one: unknown) => (isObject(one) && !("url" in one) ? { host: address, ...one } : one);
+  const withHosts = given.map((one) =>
+    isObject(one) && Array.isArray(one["node"]) ? { ...one, node: one["node"].map(withHost) } : one,
+  );
+  return parseServices(InstancesSchema, withHosts).flatMap((service) => {
+    if (service.name === NODES_SERVICE) throw invalid("name", service.name, "a name that is not reserved");
+    return service.node.map((instance) => {
+      const [id, meta] = [instanceIdOf(instance.id, name), { ...instance.meta, [CATALOG_META.node]: name }];
+      return { withChecks: () => ({ ...service, node: [{ ...instance, id, meta }] }) };
+    });
+  });
+}
+
+function isObject(value: unknown): value is Record<string, unknown> {
+  return typeof value === "object" && value !== null && !Array.isArray(value);
+}
+
+/** Adds the place in the file to an error that lacks it. */
+function at<T>(path: string, read: () => T): T {
+  try {
+    return read();
+  } catch (error) {
+    if (!isDisterError(error) || error.message.includes(`${path}.`)) throw error;
+    throw new DisterError(error.code, {}, { message: `${path}: ${error.message}` });
+  }
+}
+
+function invalid(field: string, got: string, allowed: string): DisterError {
+  return new DisterError("DISTER_ERR_INVALID", { field, got: JSON.stringify(got), allowed });
+}

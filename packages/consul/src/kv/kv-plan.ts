@@ -1,0 +1,209 @@
+import { isUtf8 } from "node:buffer";
+import { compareText } from "@dister/model";
+import { type BackendState, type Comparison, type KvRecord, LIMITS, type TxnOperation } from "@dister/types";
+import { ConsulError } from "../base/errors.ts";
+import { leaseIdOf } from "../base/session-id.ts";
+
+/** The verbs of Consul's transactions with their rights. A condition counts as a read. */
+export const VERBS = {
+  set: ["kv:write"],
+  cas: ["kv:write", "kv:read"],
+  lock: ["kv:write"],
+  unlock: ["kv:write"],
+  delete: ["kv:write"],
+  "delete-cas": ["kv:write", "kv:read"],
+  "delete-tree": ["kv:write"],
+  get: ["kv:read"],
+  "get-or-empty": ["kv:read"],
+  "get-tree": ["kv:read"],
+  "check-index": ["kv:read"],
+  "check-session": ["kv:read"],
+  "check-not-exists": ["kv:read"],
+} as const;
+
+/** An operation of a transaction, or a single write. */
+export interface KvOperation {
+  readonly verb: keyof typeof VERBS;
+  readonly key: string;
+  readonly value: Buffer;
+  /** Decimal. */
+  readonly flags: string;
+  readonly index: number;
+  readonly session: string;
+}
+
+export interface KvError {
+  readonly OpIndex: number;
+  readonly What: string;
+}
+
+/** In results, the index of the entry that will have the writes. */
+export const PENDING = -1;
+
+/**
+ * Runs operations on top of a state without changing it. Each sees the effect of the earlier ones, whereas the comparisons of
+ * dister precede all operations. The plan has the writes, and comparisons for everything on which they and the results depend.
+ */
+export class KvPlan {
+  readonly compare: Comparison[] = [];
+  readonly writes: TxnOperation[] = [];
+  readonly results: KvRecord[] = [];
+  readonly errors: KvError[] = [];
+  readonly #state: Pick<BackendState, "kv" | "kvPage" | "lease">;
+  readonly #written = new Map<string, KvRecord | undefined>();
+  readonly #deletedTrees: string[] = [];
+  #treeKeys = 0;
+
+  constructor(state: Pick<BackendState, "kv" | "kvPage" | "lease">, operations: readonly KvOperation[]) {
+    this.#state = state;
+    for (const [OpIndex, operation] of operations.entries()) {
+      const What = this.#run(operation);
+      if (What !== undefined) this.errors.push({ OpIndex, What });
+    }
+  }
+
+  /** @returns the reason of a failure, as do the methods for the verbs. */
+  #run(operation: KvOperation): string | undefined {
+    const { verb, key, index } = operation;
+    switch (verb) {
+      case "set":
+        return this.#put(operation, this.#holder(key));
+      case "cas": {
+        const old = this.#read(key);
+        return (old?.modifyIndex ?? 0) === index
+          ? this.#put(operation, old)
+          : `failed to set key "${key}", index is stale`;
+      }
+      case "lock":
+        return this.#lock(operation);
+      case "unlock":
+        return this.#unlock(operation);
+      case "delete":
+        return this.#delete(key);
+      case "delete-cas":
+        return (this.#read(key)?.modifyIndex ?? index) === index
+          ? this.#delete(key)
+          : `failed to delete key "${key}", index is stale`;
+      case "delete-tree":
+        return this.#deleteTree(key);
+      case "get-tree":
+        return this.#getTree(key);
+      default:
+        return this.#getOrCheck(operation);
+    }
+  }
+
+  #getOrCheck({ verb, key, index, session }: KvOperation): string | undefined {
+    const empty = { key, value: "", createIndex: 0, modifyIndex: 0, version: 0 };
+    const record: KvRecord | undefined = this.#read(key) ?? (verb === "get-or-empty" ? empty : undefined);
+    if (verb === "check-not-exists") return record && `key "${key}" exists`;
+    if (record === undefined) return `key "${key}" doesn't exist`;
+    if (verb === "check-index" && record.modifyIndex !== index) {
+      return `failed index check for key "${key}", current modify index ${record.modifyIndex} != ${index}`;
+    }
+    if (verb === "check-session" && !(session === "" ? record.lease === undefined : isHolder(session, record))) {
+      return `failed session check for key "${key}"`;
+    }
+    this.results.push(verb.startsWith("get") ? record : { ...record, value: "" });
+    return undefined;
+  }
+
+  #lock(operation: KvOperation): string | undefined {
+    const { key, session } = operation;
+    const lease = this.#state.lease(leaseIdOf(session) ?? 0)?.id;
+    if (lease === undefined) return `invalid session "${session}"`;
+    const old = this.#holder(key);
+    if (old?.lease === lease) return this.#put(operation, old);
+    if (old?.lease !== undefined) return `failed to lock key "${key}", lock is already held`;
+    // Only the state machine has the time.
+    this.#expect("delay", key, 0);
+    return this.#put(operation, { lease, lockIndex: (old?.lockIndex ?? 0) + 1 });
+  }
+
+  #unlock(operation: KvOperation): string | undefined {
+    const { key, session } = operation;
+    const old = this.#holder(key);
+    if (old !== undefined && isHolder(session, old)) return this.#put(operation, { lockIndex: old.lockIndex ?? 0 });
+    return `failed to unlock key "${key}", lock isn't held, or is held by another session`;
+  }
+
+  #put(
+    { key, value, flags }: KvOperation,
+    { lease, lockIndex }: Pick<KvRecord, "lease" | "lockIndex"> = {},
+  ): undefined {
+    const content: Omit<KvRecord, "createIndex" | "modifyIndex" | "version"> = {
+      key,
+      ...(isUtf8(value) ? { value: value.toString() } : { value: value.toString("base64"), encoding: "base64" }),
+      ...(flags !== "0" && { flags }),
+      ...(lease && { lease }),
+      ...(lockIndex && { lockIndex }),
+    };
+    const old = this.#peek(key);
+    const isSame = (["value", "encoding", "flags", "lease"] as const).every((field) => old?.[field] === content[field]);
+    if (!isSame) {
+      this.writes.push({ type: "put", ...content });
+      this.#written.set(key, {
+        ...content,
+        createIndex: old?.createIndex ?? PENDING,
+        modifyIndex: PENDING,
+        version: 0,
+      });
+    }
+    this.results.push({ ...this.#read(key)!, value: "" });
+  }
+
+  #delete(key: string): undefined {
+    this.writes.push({ type: "delete", key });
+    this.#written.set(key, undefined);
+  }
+
+  #deleteTree(prefix: string): undefined {
+    this.writes.push({ type: "deletePrefix", prefix });
+    this.#deletedTrees.push(prefix);
+    for (const key of this.#written.keys()) if (key.startsWith(prefix)) this.#written.delete(key);
+  }
+
+  #getTree(prefix: string): undefined {
+    const max = LIMITS.consulTreeKeysMax;
+    const stored = this.#state.kvPage({ prefix, after: "", limit: max + 1 });
+    this.#treeKeys += stored.length;
+    if (this.#treeKeys > max) throw new ConsulError(413, `get-tree reads more than ${max} keys`);
+    // While all of these keys exist, their number proves that there is no other.
+    for (const { key, modifyIndex } of stored) this.#expect("modifyIndex", key, modifyIndex);
+    this.#expect("count", prefix, stored.length);
+    const keys = new Set(
+      [...stored.map(({ key }) => key), ...this.#written.keys()].filter((key) => key.startsWith(prefix)),
+    );
+    this.results.push(...[...keys].sort(compareText).flatMap((key) => this.#peek(key) ?? []));
+  }
+
+  /** Reads a key, of which the plan needs neither value nor version: concurrent plain writes do not conflict. */
+  #holder(key: string): KvRecord | undefined {
+    return this.#read(key, ["createIndex", "lease", "lockIndex"]);
+  }
+
+  #read(
+    key: string,
+    fields: readonly (Comparison["field"] & keyof KvRecord)[] = ["modifyIndex"],
+  ): KvRecord | undefined {
+    const record = this.#peek(key);
+    if (!this.#isChanged(key)) for (const field of fields) this.#expect(field, key, record?.[field] ?? 0);
+    return record;
+  }
+
+  #peek(key: string): KvRecord | undefined {
+    return this.#isChanged(key) ? this.#written.get(key) : this.#state.kv(key);
+  }
+
+  #isChanged(key: string): boolean {
+    return this.#written.has(key) || this.#deletedTrees.some((prefix) => key.startsWith(prefix));
+  }
+
+  #expect(field: Comparison["field"], name: string, to: Comparison["to"]): void {
+    this.compare.push({ field, name, is: "=", to });
+  }
+}
+
+function isHolder(session: string, { lease }: KvRecord): boolean {
+  return lease !== undefined && lease === leaseIdOf(session);
+}

@@ -1,0 +1,71 @@
+import {
+  type Backend,
+  type BackendCall,
+  DisterError,
+  isDisterError,
+  type KvRecord,
+  leaseNeeds,
+  logIdIndex,
+  type Permission,
+} from "@dister/types";
+import { leaseIdOf } from "../base/session-id.ts";
+import { type KvError, type KvOperation, KvPlan, PENDING, VERBS } from "./kv-plan.ts";
+
+/** Each failed attempt is the success of another writer. */
+const ATTEMPTS_MAX = 100;
+
+export interface KvResult {
+  readonly results: readonly KvRecord[];
+  /** With any, nothing was written. */
+  readonly errors: readonly KvError[];
+}
+
+/** Runs operations as one linearizable transaction: plans on the local state, and again if that has changed. */
+export async function transact(
+  backend: Backend,
+  access: BackendCall,
+  operations: readonly KvOperation[],
+): Promise<KvResult> {
+  const needs = operations.flatMap(needsOf);
+  for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
+    await access.require(needs);
+    const plan = new KvPlan(backend.state, operations);
+    if (plan.errors.length === 0 && plan.writes.length > 0) {
+      const result = await commit(plan, access, operations);
+      if (result !== undefined) return result;
+    } else if (attempt > 0) return plan;
+    // Nothing verifies a result without a write, so it needs a state that is newer than the request.
+    else await backend.sync("linearizable");
+  }
+  throw new DisterError("DISTER_ERR_BUSY", { what: "the number of conflicts with other writes", limit: ATTEMPTS_MAX });
+}
+
+function needsOf({ verb, key: name, session }: KvOperation): Permission[] {
+  const usesSession = verb === "lock" || verb === "unlock";
+  return [...VERBS[verb].map((right) => ({ right, name })), ...(usesSession ? leaseNeeds(leaseIdOf(session)) : [])];
+}
+
+/** @returns undefined if the plan is outdated. */
+async function commit(
+  { compare, writes, results }: KvPlan,
+  access: BackendCall,
+  operations: readonly KvOperation[],
+): Promise<KvResult | undefined> {
+  const outcome = await access.write({ type: "txn", compare, then: writes, else: [] }).catch((error: unknown) => {
+    if (!isDisterError(error, "DISTER_ERR_LEASE_NOT_FOUND")) throw error;
+  });
+  if (outcome === undefined) return undefined;
+  if (outcome.failed === undefined) {
+    const known = (index: number): number => (index === PENDING ? logIdIndex(outcome.logId) : index);
+    const records = results.map((one) => ({
+      ...one,
+      createIndex: known(one.createIndex),
+      modifyIndex: known(one.modifyIndex),
+    }));
+    return { results: records, errors: [] };
+  }
+  const { field, name } = compare[outcome.failed]!;
+  if (field !== "delay") return undefined;
+  const OpIndex = operations.findIndex(({ verb, key }) => verb === "lock" && key === name);
+  return { results: [], errors: [{ OpIndex, What: `failed to lock key "${name}" due to lock delay` }] };
+}

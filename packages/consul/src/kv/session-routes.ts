@@ -1,0 +1,167 @@
+import { isAgentDown, NODES_SERVICE, nodeNameOf } from "@dister/model";
+import {
+  AGENT_CHECK,
+  isDisterError,
+  type Lease,
+  type LeaseDependency,
+  type LeaseOptions,
+  LIMITS,
+  leaseNeeds,
+  logIdIndex,
+  NO_CHECK,
+  type Permission,
+} from "@dister/types";
+import { NS_PER_MS } from "../base/duration.ts";
+import { ConsulError, unsupported } from "../base/errors.ts";
+import type { Fields } from "../base/fields.ts";
+import { leaseIdOf, sessionIdOf } from "../base/session-id.ts";
+import type { Catalog } from "../calls/catalog.ts";
+import { type Call, json, jsonList, type Query, type RouteParts, type Routes } from "../calls/route.ts";
+import { checkIdsOf, checkStatus, type Entry, SERF_CHECK } from "../definitions/checks.ts";
+
+export const SESSION_TTL_MS = Object.freeze({ min: 10_000, max: 86_400_000 });
+/** Consul ends a session after twice its TTL, and Patroni relies on it. */
+const TTL_FACTOR = 2;
+const LOCK_DELAY_MS = 15_000;
+const LOCK_DELAY_MS_MAX = 60_000;
+const NAME_CHARS_MAX = 512;
+
+/** `/v1/session`: sessions are leases. */
+export function sessionRoutes(parts: RouteParts): Routes {
+  const { backend, catalog, indexes } = parts;
+  const { state } = backend;
+  const query = (leases: () => Lease[], needs?: Permission[]): Query => ({
+    ...(needs && { needs }),
+    right: "observe",
+    targets: [{ type: "leases" }],
+    index: () => indexes.last.leases,
+    reply: (visible) => jsonList(needs || visible.has("") ? leases() : [], (lease) => [viewSession(lease, parts)]),
+  });
+  // The lease of an agent is its `serfHealth`, and programs that remove old sessions must not find it.
+  const sessions = (): Lease[] => [...state.leases()].filter((lease) => !isOfAgent(lease));
+  return {
+    "PUT session/create": async (call) => {
+      await call.access.require([{ right: "lease" }]);
+      const fields = await call.fields();
+      const agent = await call.joinAgent();
+      await backend.sync("linearizable");
+      const lease = leaseOf(fields, catalog, { ...call, hasAgent: agent !== undefined });
+      const { logId } = await call.access.write({ type: "leaseAdd", lease });
+      return json({ ID: sessionIdOf(logId) });
+    },
+    "PUT session/renew/": async ({ name, access }) => {
+      const id = leaseIdOf(name);
+      const gone = () => new ConsulError(404, `Session id '${name}' not found`);
+      if (id === undefined) throw gone();
+      // A renewal is no command, so the state machine cannot refuse a revoked token.
+      await backend.sync("linearizable");
+      await access.require(leaseNeeds(id));
+      const lease = await backend.renew(id).catch((error: unknown) => {
+        throw isDisterError(error, "DISTER_ERR_LEASE_NOT_FOUND") ? gone() : error;
+      });
+      return json([viewSession(lease, parts)]);
+    },
+    "PUT session/destroy/": async ({ name, access }) => {
+      const id = leaseIdOf(name);
+      await access.require(leaseNeeds(id));
+      if (id !== undefined) await access.write({ type: "leaseEnd", leases: [id], isExpiry: false });
+      return json(true);
+    },
+    "GET session/info/": ({ name }) =>
+      query(() => [state.lease(leaseIdOf(name) ?? 0) ?? []].flat(), leaseNeeds(leaseIdOf(name))),
+    "GET session/list": () => query(sessions),
+    "GET session/node/": ({ name }) => query(() => sessions().filter((lease) => nodeOf(lease, parts) === name)),
+  };
+}
+
+function leaseOf(fields: Fields, catalog: Catalog, call: Call & { readonly hasAgent: boolean }): LeaseOptions {
+  const ttlMs = fields.durationMs("TTL") ?? 0;
+  if (ttlMs !== 0 && (ttlMs < SESSION_TTL_MS.min || ttlMs > SESSION_TTL_MS.max)) {
+    throw new ConsulError(500, `Invalid Session TTL '${ttlMs * NS_PER_MS}', must be between [10s=24h0m0s]`);
+  }
+  const behavior = fields.text("Behavior") ?? "release";
+  if (behavior !== "release" && behavior !== "delete") throw fields.invalid("Behavior", "release or delete");
+  const name = fields.text("Name") ?? "";
+  if (name.length > NAME_CHARS_MAX) throw fields.invalid("Name", `at most ${NAME_CHARS_MAX} characters`);
+  const nodeName = fields.text("Node");
+  const node = nodeName === undefined ? call.node() : catalog.nodes.get(nodeName);
+  if (node === undefined) throw new ConsulError(500, "Missing node registration");
+  const own = call.hasAgent || nodeName !== undefined ? node.entry?.instance : undefined;
+  if (node.member === undefined && own?.agent === undefined) throw unsupported("A session of a node without an agent");
+  const instances = dependencies(fields, (id) => catalog.find({ kind: "check", id, node: node.name }, call.access));
+  if (own?.agent !== undefined) {
+    const isLinked = needsSerf(fields);
+    if (isLinked && isAgentDown(own)) throw new ConsulError(500, `Check '${SERF_CHECK.id}' is in critical state`);
+    instances.unshift({ service: NODES_SERVICE, id: own.id, check: isLinked ? AGENT_CHECK : NO_CHECK });
+  }
+  return {
+    ttlMs: ttlMs * TTL_FACTOR,
+    name,
+    ...(node.member && { member: node.member.id }),
+    lockDelayMs: Math.min(lockDelayOf(fields), LOCK_DELAY_MS_MAX),
+    ...(behavior === "release" && { keepsKeys: true }),
+    ...(instances.length > 0 && { instances }),
+  };
+}
+
+/** Whether a session ends with the lease of its agent. As in Consul, `Checks` adds to the default, and `NodeChecks` replaces it. */
+function needsSerf(fields: Fields): boolean {
+  const lists = ["Checks", "NodeChecks"];
+  if (lists.some((name) => fields.texts(name).includes(SERF_CHECK.id))) return true;
+  return fields.value("NodeChecks") === undefined && !lists.some((name) => fields.isEmptyList(name));
+}
+
+function lockDelayOf(fields: Fields): number {
+  const value = fields.value("LockDelay");
+  const isSeconds = typeof value === "number" && value < 1_000;
+  return isSeconds ? fields.number("LockDelay")! * 1_000 : (fields.durationMs("LockDelay") ?? LOCK_DELAY_MS);
+}
+
+function dependencies(fields: Fields, find: (id: string) => Entry | undefined): LeaseDependency[] {
+  const ofServices = fields.objects("ServiceChecks").map((check) => check.text("ID") ?? "");
+  const ids = new Set([...fields.texts("Checks"), ...fields.texts("NodeChecks"), ...ofServices]);
+  ids.delete(SERF_CHECK.id);
+  if (ids.size > LIMITS.instanceChecksMax)
+    throw unsupported(`A session with more than ${LIMITS.instanceChecksMax} checks`);
+  return [...ids].map((id) => {
+    const entry = find(id);
+    if (entry === undefined) throw new ConsulError(500, `Missing check '${id}' registration`);
+    const { service, instance } = entry;
+    const at = checkIdsOf(entry).indexOf(id);
+    if (checkStatus(instance, at) === "critical") throw new ConsulError(500, `Check '${id}' is in critical state`);
+    // A check from `catalog/register` has no state of its own.
+    return { service: service.name, id: instance.id, ...(at >= 0 && { check: instance.checkStates[at]!.id }) };
+  });
+}
+
+/** Only sessions and the leases of agents have names, and a session has a node. */
+function isOfAgent({ name, member, instances }: Lease): boolean {
+  return name !== undefined && member === undefined && instances === undefined;
+}
+
+function nodeOf({ member, instances = [] }: Lease, { backend }: RouteParts): string {
+  const node = instances[0]?.service === NODES_SERVICE ? backend.state.instance(instances[0]) : undefined;
+  return backend.members().find(({ id }) => id === member)?.name ?? (node === undefined ? "" : nodeNameOf(node));
+}
+
+function viewSession(lease: Lease, parts: RouteParts) {
+  const { id, name = "", ttlMs, lockDelayMs = 0, keepsKeys, instances = [] } = lease;
+  const checks = instances.flatMap((one) => {
+    const instance = parts.backend.state.instance(one);
+    if (instance === undefined) return [];
+    if (one.check === AGENT_CHECK) return [SERF_CHECK.id];
+    return checkIdsOf({ instance }).filter((_id, at) => instance.checkStates[at]!.id === one.check);
+  });
+  return {
+    ID: sessionIdOf(id),
+    Name: name,
+    Node: nodeOf(lease, parts),
+    LockDelay: lockDelayMs * NS_PER_MS,
+    Behavior: keepsKeys ? "release" : "delete",
+    TTL: ttlMs === 0 ? "" : `${ttlMs / TTL_FACTOR / 1_000}s`,
+    NodeChecks: [...new Set(checks)],
+    ServiceChecks: null,
+    CreateIndex: logIdIndex(id),
+    ModifyIndex: logIdIndex(id),
+  };
+}

@@ -1,0 +1,217 @@
+import { CATALOG_META, NODES_SERVICE } from "@dister/model";
+import { type AdapterReply, checksOf } from "@dister/types";
+import { ConsulError } from "../base/errors.ts";
+import type { Fields } from "../base/fields.ts";
+import { assertKnownFields } from "../base/known-fields.ts";
+import type { Catalog, Lookup } from "../calls/catalog.ts";
+import {
+  booleanOf,
+  type Call,
+  EMPTY,
+  json,
+  jsonFields,
+  jsonList,
+  type RouteParts,
+  type Routes,
+} from "../calls/route.ts";
+import { VisibleNames } from "../calls/visible-names.ts";
+import { checkDefinitionOf, checksIn, statusIn } from "../definitions/check-definition.ts";
+import {
+  type CheckStatus,
+  checkIdsOf,
+  checksOfEntry,
+  type Entry,
+  MAINTENANCE_ID,
+  SERF_CHECK,
+  STATUSES,
+} from "../definitions/checks.ts";
+import { assertPlainService, Draft } from "../definitions/draft.ts";
+import { Filter } from "../filter/filter.ts";
+import { SELECTORS } from "../filter/selectors.ts";
+import { nameOf, type Registrar, reportOf, writeNeeds } from "./registrar.ts";
+import { CheckViews, viewService } from "./views.ts";
+
+/** For load balancers, which only read the status of a reply. */
+const HTTP_STATUS = { passing: 200, warning: 429, critical: 503 } as const;
+
+/** `/v1/agent`: the instances and checks that were registered at this node. */
+export function agentRoutes(parts: RouteParts, registrar: Registrar): Routes {
+  return { ...changeRoutes(parts, registrar), ...reportRoutes(parts), ...readRoutes(parts), ...healthRoutes(parts) };
+}
+
+function changeRoutes({ catalog }: RouteParts, registrar: Registrar): Routes {
+  const change = (run: (call: Call, fields: Fields) => Promise<void>) => async (call: Call) => {
+    const fields = await call.fields();
+    await registrar.serialize(call, () => run(call, fields));
+    return EMPTY;
+  };
+  return {
+    "PUT agent/service/register": change(async ({ access, query, node, joinAgent }, fields) => {
+      assertPlainService(fields);
+      const draft = Draft.ofService(fields, node(), "Name", (name) => catalog.registeredName(name, access));
+      await access.require([{ right: "service:write", name: draft.service }]);
+      draft.agent = await joinAgent();
+      const old = registrar.stored(draft);
+      const replaces =
+        query.has("replace-existing-checks") && booleanOf(query.get("replace-existing-checks") || "true");
+      if (old !== undefined && !replaces) draft.keepChecks(old);
+      draft.meta.set(CATALOG_META.reason, old?.meta?.[CATALOG_META.reason]);
+      draft.setChecks(checksIn(fields).map(([check, id]) => checkDefinitionOf(check, id)));
+      return registrar.save(access, [draft]);
+    }),
+    "PUT agent/service/deregister/": change((call) => registrar.remove(call.access, [found(catalog, "service", call)])),
+    "PUT agent/service/maintenance/": change((call) => {
+      const reason = reasonOf(call);
+      return registrar.setMaintenance(call.access, found(catalog, "service", call), reason);
+    }),
+    "PUT agent/maintenance": change(async (call) => {
+      const reason = reasonOf(call);
+      await call.access.require([{ right: "service:write", name: NODES_SERVICE }]);
+      if (reason !== undefined) await call.joinAgent();
+      if (reason !== undefined && !call.node().entry) await registrar.save(call.access, [Draft.ofNode(call.node())]);
+      const { entry } = call.node();
+      if (entry !== undefined) await registrar.setMaintenance(call.access, entry, reason);
+    }),
+    "PUT agent/check/register": change(async (call, fields) => {
+      assertKnownFields(fields, "check");
+      const [name, serviceId] = [fields.text("Name"), fields.text("ServiceID")];
+      if (name === undefined) throw new ConsulError(400, "Missing check name");
+      if (serviceId === undefined) {
+        await call.access.require([{ right: "service:write", name: NODES_SERVICE }]);
+        await call.joinAgent();
+      }
+      const entry =
+        serviceId === undefined ? call.node().entry : found(catalog, "service", { ...call, name: serviceId });
+      const draft = entry === undefined ? Draft.ofNode(call.node()) : Draft.ofEntry(entry);
+      draft.setChecks([checkDefinitionOf(fields, name)]);
+      return registrar.save(call.access, [draft]);
+    }),
+    "PUT agent/check/deregister/": change((call) => {
+      const entry = inMaintenance(catalog, call);
+      if (entry !== undefined) return registrar.setMaintenance(call.access, entry, undefined);
+      return registrar.removeCheck(call.access, found(catalog, "check", call), call.name);
+    }),
+  };
+}
+
+function reportRoutes({ backend, catalog }: RouteParts): Routes {
+  const report = async (
+    call: Call,
+    status: CheckStatus,
+    output = call.query.get("note") ?? "",
+  ): Promise<AdapterReply> => {
+    await backend.sync("linearizable");
+    const entry = found(catalog, "check", call);
+    await call.access.require(writeNeeds([entry]));
+    const check = checksOf(entry.service, entry.instance)[checkIdsOf(entry).indexOf(call.name)];
+    if (check?.type !== "ttl") throw new ConsulError(404, `CheckID "${call.name}" does not have associated TTL`);
+    await backend.report([reportOf(nameOf(entry), { check: check.id, status, output })]);
+    return EMPTY;
+  };
+  return {
+    "PUT agent/check/pass/": (call) => report(call, "passing"),
+    "PUT agent/check/warn/": (call) => report(call, "warning"),
+    "PUT agent/check/fail/": (call) => report(call, "critical"),
+    "PUT agent/check/update/": async (call) => {
+      const fields = await call.fields();
+      if (fields.text("Status") === undefined) throw fields.invalid("Status", "passing, warning, critical");
+      return report(call, statusIn(fields), fields.text("Output"));
+    },
+  };
+}
+
+function readRoutes(parts: RouteParts): Routes {
+  const { catalog } = parts;
+  const view = (entry: Entry) => ({ ...viewService(entry), Datacenter: catalog.datacenter });
+  const own = async (call: Call) => {
+    await sync(parts);
+    const [node, visible] = [call.node(), new VisibleNames(call.access, "service:read")];
+    return [catalog.ofNode(node.name, visible), visible.has(NODES_SERVICE) ? [node] : []] as const;
+  };
+  return {
+    "GET agent/services": async (call) => {
+      const filter = new Filter(call, SELECTORS.service);
+      const [entries] = await own(call);
+      const services = filter.select(entries, (entry) => [view(entry)]);
+      return jsonFields(services, (some) => some.map((one) => [one.ID, one]));
+    },
+    // After the other routes with this prefix.
+    "GET agent/service/": async (call) => {
+      await sync(parts);
+      const entry = found(catalog, "service", call);
+      await call.access.require([{ right: "service:read", name: entry.service.name }]);
+      return json(view(entry));
+    },
+    "GET agent/checks": async (call) => {
+      const filter = new Filter(call, SELECTORS.check);
+      const owners = await own(call);
+      const checks = filter.select(new CheckViews(catalog).ofAll(...owners), (all) =>
+        all.filter((one) => one.CheckID !== SERF_CHECK.id),
+      );
+      return jsonFields(checks, (some) => some.map((one) => [one.CheckID, one]));
+    },
+  };
+}
+
+function healthRoutes(parts: RouteParts): Routes {
+  const { catalog } = parts;
+  const route =
+    (by: "id" | "name") =>
+    async ({ name, query, access, node: ownNode }: Call): Promise<AdapterReply> => {
+      if (name === "") throw new ConsulError(400, `Missing service ${by}`);
+      await sync(parts);
+      const node = ownNode().name;
+      const entries =
+        by === "id"
+          ? [catalog.find({ kind: "service", id: name, node }, access) ?? []].flat()
+          : catalog.atNode(name, node);
+      const service = entries[0]?.service.name ?? (by === "name" ? name : undefined);
+      if (service !== undefined) await access.require([{ right: "service:read", name: service }]);
+      if (entries.length === 0) throw new ConsulError(404, `Service${by === "id" ? "Id" : "Name"} ${name} not found`);
+      const views = new CheckViews(catalog);
+      const view = (entry: Entry) => ({
+        AggregatedStatus: worstOf([entry]),
+        Service: { ...viewService(entry), Datacenter: catalog.datacenter },
+        Checks: views.ofEntry(entry),
+      });
+      const worst = worstOf(entries);
+      const data = by === "id" ? json(view(entries[0]!)) : jsonList(entries, (entry) => [view(entry)]);
+      const { headers, body } =
+        query.get("format") === "text" ? { headers: { "Content-Type": "text/plain" }, body: [worst] } : data;
+      return { status: HTTP_STATUS[worst], headers: { ...headers, "X-Consul-Reason": worst }, body };
+    };
+  return { "GET agent/health/service/id/": route("id"), "GET agent/health/service/name/": route("name") };
+}
+
+function worstOf(entries: readonly Entry[]): CheckStatus {
+  const statuses = new Set(entries.flatMap((entry) => checksOfEntry(entry).map(({ status }) => status)));
+  return STATUSES.findLast((status) => statuses.has(status)) ?? "passing";
+}
+
+/** The replies of an agent have no header for their age. */
+function sync({ backend }: RouteParts): Promise<void> {
+  return backend.sync(backend.freshness().isBehind ? "linearizable" : "local");
+}
+
+function found(catalog: Catalog, kind: Lookup["kind"], call: Call): Entry {
+  const id = call.name;
+  const entry = catalog.findForAgent({ kind, id }, call);
+  if (entry !== undefined) return entry;
+  throw new ConsulError(404, `Unknown ${kind} ID "${id}". Ensure that the ${kind} ID is passed, not the ${kind} name.`);
+}
+
+/** The instance whose maintenance has the check that a call names. */
+function inMaintenance(catalog: Catalog, call: Call): Entry | undefined {
+  const { node, service } = MAINTENANCE_ID;
+  if (call.name === node) return call.node().entry;
+  if (!call.name.startsWith(service)) return undefined;
+  return found(catalog, "service", { ...call, name: call.name.slice(service.length) });
+}
+
+/** Undefined for the end of a maintenance. */
+function reasonOf({ query }: Call): string | undefined {
+  const enable = booleanOf(query.get("enable") ?? "");
+  if (enable === undefined)
+    throw new ConsulError(400, `${query.has("enable") ? "Invalid" : "Missing"} value for enable`);
+  return enable ? (query.get("reason") ?? "") : undefined;
+}

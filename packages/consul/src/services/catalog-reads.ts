@@ -1,0 +1,118 @@
+import { NODES_SERVICE } from "@dister/model";
+import { serviceNameOf } from "../base/ids.ts";
+import { entriesOf } from "../calls/catalog.ts";
+import {
+  type Call,
+  enclosed,
+  json,
+  jsonFields,
+  jsonJoined,
+  jsonText,
+  type Query,
+  type RouteParts,
+  type Routes,
+} from "../calls/route.ts";
+import type { Entry } from "../definitions/checks.ts";
+import { Filter } from "../filter/filter.ts";
+import { SELECTORS } from "../filter/selectors.ts";
+import { allServices, oneService, selected, selectedNodes, selector } from "./selection.ts";
+import { viewNode, viewService } from "./views.ts";
+
+/** The reads under `/v1/catalog`. */
+export function catalogReads(parts: RouteParts): Routes {
+  const { catalog, indexes } = parts;
+  return {
+    "GET catalog/services": (call) => tagsByService(call, parts),
+    "GET catalog/service/": (call) => {
+      const filter = new Filter(call, SELECTORS.catalogService);
+      return {
+        ...oneService(parts, call.name, "definedIndex"),
+        reply: (visible) => {
+          const view = flatViews(parts);
+          return jsonJoined(filter.select(selected(call, catalog, visible), (entry) => [view(entry)]));
+        },
+      };
+    },
+    "GET catalog/nodes": (call) => {
+      const filter = new Filter(call, SELECTORS.node);
+      return {
+        ...oneService(parts, NODES_SERVICE, "definedIndex"),
+        index: () => indexes.last.nodes,
+        reply: (visible) =>
+          jsonJoined(
+            filter.select(selectedNodes(call, catalog, visible), (node) => [viewNode(node, catalog.datacenter)]),
+          ),
+      };
+    },
+    "GET catalog/node/": (call) => nodeServices(call, parts, "object"),
+    "GET catalog/node-services/": (call) => nodeServices(call, parts, "list"),
+  };
+}
+
+function tagsByService(call: Call, parts: RouteParts): Query {
+  const { catalog, indexes } = parts;
+  const filter = new Filter(call, SELECTORS.catalogService);
+  return {
+    // Every instance counts as a change, although the reply has only names and tags: APISIX follows nothing else.
+    ...allServices(() => indexes.last.definitions),
+    reply: (visible) => {
+      const [services, isSelected, view] = [catalog.services(visible), selector(call, catalog), flatViews(parts)];
+      function* fields(): Generator<[string, string[]][]> {
+        for (const service of services) {
+          const found: (readonly Entry[])[] = [];
+          for (const entries of filter.select([service], (one) => entriesOf(one).filter(isSelected), view)) {
+            if (entries.length > 0) found.push(entries);
+            yield [];
+          }
+          yield tagsByName(found.flat());
+        }
+      }
+      return jsonFields(fields(), (some) => some);
+    },
+  };
+}
+
+/** The instances of one service can have several spellings of its name. */
+function tagsByName(entries: readonly Entry[]): [string, string[]][] {
+  const byName = new Map<string, Set<string>>();
+  for (const entry of entries) {
+    const name = serviceNameOf(entry);
+    const tags = byName.get(name) ?? new Set();
+    for (const tag of entry.instance.tags ?? []) tags.add(tag);
+    byName.set(name, tags);
+  }
+  return [...byName].map(([name, tags]) => [name, [...tags]]);
+}
+
+function nodeServices(call: Call, { catalog, indexes }: RouteParts, form: "object" | "list"): Query {
+  const filter = new Filter(call, SELECTORS.service);
+  return {
+    ...allServices(() => Math.max(indexes.last.definitions, indexes.last.nodes)),
+    reply: (visible) => {
+      const [builtIn, registered] = [catalog.ofServer(call.name, visible), catalog.ofNode(call.name, visible)];
+      function* entries(): Generator<Entry> {
+        yield* builtIn;
+        yield* registered;
+      }
+      const [first] = entries();
+      const listed = visible.has(NODES_SERVICE) ? catalog.nodes.get(call.name) : undefined;
+      const node = first ? catalog.nodes.nodeOf(first.instance) : listed;
+      if (node === undefined) return json(null);
+      const start = `{"Node":${JSON.stringify(viewNode(node, catalog.datacenter))},"Services":`;
+      const views = filter.select(entries(), (entry) => [viewService(entry)]);
+      return form === "list"
+        ? jsonText(enclosed([`${start}[`, "]}"], views, (some) => some.map((one) => JSON.stringify(one))))
+        : jsonFields(views, (some) => some.map((one) => [one.ID, one]), [`${start}{`, "}}"]);
+    },
+  };
+}
+
+/** Shows an instance and its node in one object, with the nodes as they are now. */
+function flatViews({ catalog: { nodes, datacenter } }: RouteParts): (entry: Entry) => object {
+  return (entry) => {
+    const { Meta: NodeMeta, ...node } = viewNode(nodes.nodeOf(entry.instance), datacenter);
+    const { Service: ServiceName, CreateIndex, ModifyIndex, ...fields } = viewService(entry);
+    const prefixed = Object.fromEntries(Object.entries(fields).map(([name, value]) => [`Service${name}`, value]));
+    return { ...node, NodeMeta, ServiceName, ...prefixed, CreateIndex, ModifyIndex };
+  };
+}

@@ -1,0 +1,170 @@
+import { isDeepStrictEqual } from "node:util";
+import { CATALOG_META, definitionOf, nodeNameOf, redactNode } from "@dister/model";
+import {
+  type BackendCall,
+  DisterError,
+  type InstanceName,
+  LIMITS,
+  type Permission,
+  registrationNeeds,
+  type ServiceConfig,
+  type ServiceInstance,
+} from "@dister/types";
+import type { ServiceReport } from "@dister/types/schemas";
+import { serviceIdOf } from "../base/ids.ts";
+import type { Lookup } from "../calls/catalog.ts";
+import type { Call, RouteParts } from "../calls/route.ts";
+import { allCheckIdsOf, type CheckStatus, type Entry } from "../definitions/checks.ts";
+import { Draft } from "../definitions/draft.ts";
+
+const REPORTED_STATUS = { passing: 1, warning: "warning", critical: 0 } as const;
+
+/** Changes instances for the agent and the catalog. */
+export class Registrar {
+  readonly #parts: RouteParts;
+  #last: Promise<unknown> = Promise.resolve();
+  /** The last change of each token that has an open one. */
+  readonly #lastOf = new Map<Call["secret"], Promise<void>>();
+
+  constructor(parts: RouteParts) {
+    this.#parts = parts;
+  }
+
+  /**
+   * Runs the changes of this node one at a time and on a current state, because each replaces whole instances. Tokens take turns,
+   * so that a long queue of one does not delay the others.
+   */
+  async serialize({ secret }: Call, change: () => Promise<void>): Promise<void> {
+    await this.#parts.backend.sync("linearizable");
+    const enqueue = (): Promise<void> => {
+      const changed = this.#last.then(change);
+      this.#last = changed.catch(() => undefined);
+      return changed;
+    };
+    const done = this.#lastOf.get(secret)?.then(enqueue, enqueue) ?? enqueue();
+    this.#lastOf.set(secret, done);
+    return done.finally(() => this.#lastOf.get(secret) === done && this.#lastOf.delete(secret));
+  }
+
+  /** The registered instance that a draft replaces. */
+  stored(name: InstanceName): ServiceInstance | undefined {
+    return this.#parts.backend.state.instance(name);
+  }
+
+  /**
+   * Registers instances; unchanged ones wake no query. The id of an instance or a check is unique on its node, so that it is
+   * removed where it was before.
+   * @throws DisterError `DISTER_ERR_DENIED` if a new id is that of a service which the caller cannot write.
+   */
+  async save(access: BackendCall, given: readonly Draft[]): Promise<void> {
+    const drafts = [...given];
+    const moved: Entry[] = [];
+    for (const draft of given) {
+      const { instances, checks } = this.#displacedBy(access, draft);
+      moved.push(...instances);
+      for (const [id, entry] of checks) {
+        const known = drafts.find((one) => isSame(one, nameOf(entry)));
+        const other = known ?? Draft.ofEntry(entry);
+        other.deleteCheck(id);
+        if (known === undefined) drafts.push(other);
+      }
+    }
+    const all = drafts.map((draft) => draft.validated());
+    const reports = drafts.flatMap((draft) => this.#firstReports(draft));
+    const services = all.filter((service) => !this.#isStored(service));
+    await access.require([...registrationNeeds(all), ...writeNeeds(moved)]);
+    if (services.length > 0) await access.write({ type: "instanceSet", services });
+    if (moved.length > 0) await access.write({ type: "instanceDelete", instances: moved.map(nameOf) });
+    if (reports.length > 0) await this.#parts.backend.report(reports);
+  }
+
+  async remove(access: BackendCall, entries: readonly Entry[]): Promise<void> {
+    await access.require(writeNeeds(entries));
+    if (entries.length > 0) await access.write({ type: "instanceDelete", instances: entries.map(nameOf) });
+  }
+
+  removeCheck(access: BackendCall, entry: Entry, id: string): Promise<void> {
+    const draft = Draft.ofEntry(entry);
+    draft.deleteCheck(id);
+    return this.save(access, [draft]);
+  }
+
+  /** @param reason - undefined ends the maintenance. */
+  async setMaintenance(access: BackendCall, entry: Entry, reason: string | undefined): Promise<void> {
+    const { service, instance } = entry;
+    await access.require(writeNeeds([entry]));
+    const { [CATALOG_META.reason]: old = "", ...others } = instance.meta ?? {};
+    if (reason !== undefined && oneLine(reason) !== old) {
+      const node = [{ ...definitionOf(instance), meta: { ...others, [CATALOG_META.reason]: oneLine(reason) } }];
+      await access.write({ type: "instanceSet", services: [{ name: service.name, type: service.type, node }] });
+    }
+    const mode = reason === undefined ? "active" : "maintenance";
+    await access.write({ type: "instanceMode", changes: [{ ...nameOf(entry), mode }] });
+  }
+
+  #isStored({ name: service, node: [given] }: ServiceConfig): boolean {
+    const old = this.stored({ service, id: given!.id });
+    // A node that has joined again under its name has another id, and must check its loopback addresses again.
+    const member = old?.member && (given!.member ?? this.#parts.backend.self);
+    const stored = old === undefined ? [] : [definitionOf(old), redactNode(definitionOf(old))];
+    return stored.some((one) => isDeepStrictEqual(one, { ...given, ...(member && { member }) }));
+  }
+
+  /** The other instances of its node that have the id of a draft, or that of one of its new checks. */
+  #displacedBy(access: BackendCall, draft: Draft) {
+    const { catalog } = this.#parts;
+    const instance = draft.validated().node[0]!;
+    const [old, node] = [this.stored(draft), nodeNameOf(instance)];
+    const isWritable = ({ service }: Entry): boolean => access.allows({ right: "service:write", name: service.name });
+    const others = (kind: Lookup["kind"], id: string): Entry[] =>
+      catalog.findAll({ kind, id, node }).filter((entry) => !isSame(nameOf(entry), draft));
+    const isOfAgent = draft.id.includes("@");
+    const instances = others("service", serviceIdOf(instance)).filter(
+      (one) => isOfAgent && one.instance.id === draft.id,
+    );
+    const known = old === undefined ? [] : allCheckIdsOf(old);
+    const checks = allCheckIdsOf(instance)
+      .filter((id) => !known.includes(id))
+      .flatMap((id) => others("check", id).map((entry) => [id, entry] as const))
+      .filter(([, entry]) => entry.instance.checks !== undefined && entry.instance.id !== draft.id);
+    // An instance that has its id already keeps it, whatever others register through the API of dister.
+    if (![...(old === undefined ? instances : []), ...checks.map(([, entry]) => entry)].every(isWritable)) {
+      const need = "the rights for the service that has this ID on the node";
+      throw new DisterError("DISTER_ERR_DENIED", { caller: "the caller", need });
+    }
+    return { instances: instances.filter(isWritable), checks };
+  }
+
+  /** A new TTL check has its status at once, while dister would wait for a report. */
+  #firstReports(draft: Draft): ServiceReport[] {
+    const known = this.stored(draft)?.checks?.map(({ id, type }) => type === "ttl" && id);
+    const added = draft.given.filter(({ check }) => check.type === "ttl" && !known?.includes(check.id));
+    return added.map(({ check, status }) => reportOf(draft, { check: check.id!, status, output: "" }));
+  }
+}
+
+export function reportOf(
+  { service: name, id }: InstanceName,
+  { check, status, output }: { check: string; status: CheckStatus; output: string },
+): ServiceReport {
+  return { name, id, check, status: REPORTED_STATUS[status], output: oneLine(output) };
+}
+
+export function writeNeeds(entries: readonly Entry[]): Permission[] {
+  return entries.map(({ service }) => ({ right: "service:write", name: service.name }));
+}
+
+export function nameOf({ service, instance }: Entry): InstanceName {
+  return { service: service.name, id: instance.id };
+}
+
+function isSame(a: InstanceName, b: InstanceName): boolean {
+  return a.service === b.service && a.id === b.id;
+}
+
+function oneLine(text: string): string {
+  return text
+    .slice(0, LIMITS.reportOutputCharsMax)
+    .replaceAll(/\p{Cc}/gu, " ")
+    .toWellFormed();
+}

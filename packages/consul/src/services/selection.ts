@@ -1,0 +1,63 @@
+import { type CatalogNode, NODES_SERVICE } from "@dister/model";
+import { ConsulError } from "../base/errors.ts";
+import { foldedName } from "../base/ids.ts";
+import type { Catalog } from "../calls/catalog.ts";
+import type { Call, Query, RouteParts } from "../calls/route.ts";
+import type { VisibleNames } from "../calls/visible-names.ts";
+import type { Entry } from "../definitions/checks.ts";
+
+/** The scope of a query for all services. */
+export function allServices(index: () => number): Omit<Query, "reply"> {
+  return { right: "service:read", targets: [{ type: "services" }, { type: "members" }], index };
+}
+
+/** The scope of a query for one service and the nodes of its instances. */
+export function oneService(
+  { indexes, catalog }: RouteParts,
+  name: string,
+  field: "definedIndex" | "modifyIndex",
+): Omit<Query, "reply"> {
+  if (name === "") throw new ConsulError(400, "Missing service name");
+  const services = [...new Set([foldedName(name), NODES_SERVICE])].map(
+    (one) => ({ type: "service", name: one }) as const,
+  );
+  return {
+    right: "service:read",
+    targets: [...services, { type: "members" }],
+    index: (visible) => {
+      const stored = catalog.storedName(name);
+      // A service that is gone has no stored name.
+      return visible.has(stored) || visible.has(foldedName(name)) ? indexes.service(stored, field, catalog) : 1;
+    },
+  };
+}
+
+/** The filter of the parameters `tag` and `node-meta`. */
+export function selector({ query }: Call, { nodes }: Catalog): (entry: Entry) => boolean {
+  const tags = [...new Set(query.getAll("tag").map((tag) => tag.toLowerCase()))];
+  if (tags.length === 0 && !query.has("node-meta")) return () => true;
+  return ({ instance }) => {
+    // One pass, because an instance can have a thousand tags.
+    const missing = new Set(tags);
+    for (const tag of instance.tags ?? []) missing.delete(tag.toLowerCase());
+    return missing.size === 0 && hasMeta(nodes.nodeOf(instance), query);
+  };
+}
+
+/** The selected instances of the service that a call names. */
+export function selected(call: Call, catalog: Catalog, visible: VisibleNames): Entry[] {
+  const entries = catalog.ofService(call.name);
+  return entries[0] && visible.has(entries[0].service.name) ? entries.filter(selector(call, catalog)) : [];
+}
+
+/** The nodes that a caller may list, with the metadata of the parameter `node-meta`. */
+export function selectedNodes({ query }: Call, { nodes }: Catalog, visible: VisibleNames): CatalogNode[] {
+  return visible.has(NODES_SERVICE) ? nodes.all().filter((node) => hasMeta(node, query)) : [];
+}
+
+function hasMeta({ entry }: CatalogNode, query: URLSearchParams): boolean {
+  return query.getAll("node-meta").every((pair) => {
+    const [name = ""] = pair.split(":", 1);
+    return entry?.instance.meta?.[name] === pair.slice(name.length + 1);
+  });
+}

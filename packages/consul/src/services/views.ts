@@ -1,0 +1,113 @@
+import { CATALOG_META, type CatalogNode, isAgentDown, NODES_SERVICE, publicMeta, weightsOf } from "@dister/model";
+import { instanceAddress, type ServiceInstance } from "@dister/types";
+import { serviceIdOf, serviceNameOf } from "../base/ids.ts";
+import type { Catalog } from "../calls/catalog.ts";
+import {
+  type CheckState,
+  checksOfEntry,
+  type Entry,
+  FAILED_SERF_CHECK,
+  metaJson,
+  SERF_CHECK,
+} from "../definitions/checks.ts";
+
+export function nodeIdOf({ member, entry }: Pick<CatalogNode, "member" | "entry">): string {
+  const id = (member?.id ?? entry?.instance.agent)?.toLowerCase();
+  return id
+    ? `00000000-0000-4000-${id.slice(0, 4)}-${id.slice(4)}`
+    : (entry?.instance.meta?.[CATALOG_META.nodeId] ?? "");
+}
+
+export function viewNode(node: CatalogNode, datacenter: string) {
+  const { name, address, entry } = node;
+  const instance = entry?.instance;
+  const family = address.includes(":") ? "ipv6" : "ipv4";
+  // An agent of Consul has these, and templates and relabeling rules read them.
+  const tags = (node.member ?? instance?.agent) ? ["lan", `lan_${family}`, "wan", `wan_${family}`] : [];
+  return {
+    ID: nodeIdOf(node),
+    Node: name,
+    Address: address,
+    Datacenter: datacenter,
+    TaggedAddresses: {
+      ...Object.fromEntries(tags.map((tag) => [tag, address])),
+      ...taggedAddresses(instance, (value) => typeof value === "string"),
+    },
+    Meta: publicMeta(instance),
+    CreateIndex: instance?.definedIndex ?? 1,
+    ModifyIndex: instance?.definedIndex ?? 1,
+  };
+}
+
+export function viewService({ service, instance }: Entry) {
+  const { host, port } = instanceAddress(instance);
+  const { passing, warning } = weightsOf(instance);
+  return {
+    ID: serviceIdOf(instance),
+    Service: serviceNameOf({ service, instance }),
+    Tags: instance.tags ?? [],
+    Address: instance.meta?.[CATALOG_META.nodeAddress] === undefined ? (host ?? "") : "",
+    TaggedAddresses: taggedAddresses(instance, isServiceAddress),
+    Meta: publicMeta(instance),
+    Port: Number(port),
+    Weights: { Passing: passing, Warning: warning },
+    EnableTagOverride: instance.meta?.[CATALOG_META.tagOverride] !== undefined,
+    CreateIndex: instance.definedIndex,
+    ModifyIndex: service.definedIndex,
+  };
+}
+
+/** Only values of the right type, because a client in Go fails on a whole list for a single wrong one. */
+function taggedAddresses(instance: ServiceInstance | undefined, isValid: (value: unknown) => boolean): object {
+  const read = metaJson(instance?.meta?.[CATALOG_META.taggedAddresses] ?? "{}") ?? {};
+  return Object.fromEntries(Object.entries(read).filter(([, value]) => isValid(value)));
+}
+
+function isServiceAddress(value: unknown): boolean {
+  const { Address, Port } = (value ?? {}) as Record<string, unknown>;
+  return typeof Address === "string" && Number.isSafeInteger(Port);
+}
+
+/** Shows checks as they were at its creation. */
+export class CheckViews {
+  readonly nodes: Catalog["nodes"];
+
+  constructor(catalog: Catalog) {
+    this.nodes = catalog.nodes;
+  }
+
+  /** Iterates over the checks of each node, and then of each instance. */
+  *ofAll(entries: Iterable<Entry>, nodes: readonly CatalogNode[]) {
+    for (const node of nodes) yield this.ofNode(node);
+    for (const entry of entries) yield this.ofEntry(entry);
+  }
+
+  ofNode(node: CatalogNode) {
+    const checks = node.entry === undefined ? [] : this.ofEntry(node.entry);
+    const serf = node.entry !== undefined && isAgentDown(node.entry.instance) ? FAILED_SERF_CHECK : SERF_CHECK;
+    return checks.some(({ CheckID }) => CheckID === SERF_CHECK.id) ? checks : [viewCheck(serf, node), ...checks];
+  }
+
+  ofEntry(entry: Entry) {
+    const node = this.nodes.nodeOf(entry.instance);
+    return checksOfEntry(entry).map((check) => viewCheck(check, node, entry));
+  }
+}
+
+function viewCheck({ id, name, status, notes, output, type }: CheckState, node: CatalogNode, entry?: Entry) {
+  const ofService = entry?.service.name === NODES_SERVICE ? undefined : entry;
+  return {
+    Node: node.name,
+    CheckID: id,
+    Name: name,
+    Status: status,
+    Notes: notes,
+    Output: output,
+    ServiceID: ofService === undefined ? "" : serviceIdOf(ofService.instance),
+    ServiceName: ofService === undefined ? "" : serviceNameOf(ofService),
+    ServiceTags: ofService?.instance.tags ?? [],
+    Type: type,
+    CreateIndex: entry?.instance.definedIndex ?? 1,
+    ModifyIndex: entry?.service.modifyIndex ?? 1,
+  };
+}

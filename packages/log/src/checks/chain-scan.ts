@@ -1,0 +1,39 @@
+import type { RecordHeader } from "../format/record.ts";
+import type { RecordWindow } from "../format/record-window.ts";
+
+/** A position in the chain of a file: the end offset of a record and the CRC of that record. */
+export interface ChainPoint {
+  readonly offset: number;
+  readonly crc: number;
+}
+
+/** Where a chain ends, and why. */
+export interface ChainStop extends ChainPoint {
+  readonly reason: "end" | "zero" | "damaged" | "unchained";
+  /** Header of the damaged or unchained record, if it is readable. */
+  readonly header: RecordHeader | undefined;
+}
+
+/**
+ * Follows the chain from a trusted point and visits each record that is intact, at its own offset, and chained.
+ * @param visit - gets the header, the payload, and the end offset of the record; returns true to end the scan there.
+ */
+export function scanChain(
+  window: RecordWindow,
+  from: ChainPoint,
+  visit: (header: RecordHeader, payload: Uint8Array, end: number) => boolean,
+): ChainStop {
+  let { offset, crc } = from;
+  for (;;) {
+    const found = window.recordAt(offset);
+    if (found.state === "zero") return { offset, crc, reason: "zero", header: undefined };
+    if (found.state === "damaged") return { offset, crc, reason: "damaged", header: found.header };
+    if (found.state === "misplaced" || found.header.previousCrc !== crc) {
+      return { offset, crc, reason: "unchained", header: found.header };
+    }
+    const ended = visit(found.header, found.payload, found.end);
+    offset = found.end;
+    crc = found.header.crc;
+    if (ended) return { offset, crc, reason: "end", header: undefined };
+  }
+}

@@ -1,0 +1,97 @@
+import { isEntryKind, RECORD_KIND } from "../format/record.ts";
+import { nonZeroEnd, type RecordWindow } from "../format/record-window.ts";
+import { scanChain } from "./chain-scan.ts";
+import { corruptAt, itemOnDisk, readContents, readItems } from "./file-check.ts";
+import { type FoundFile, type IntactFile, isIntact, type UnreadableFile } from "./found-files.ts";
+
+/** The position of damage and its description. */
+export interface DamagedPlace {
+  readonly path: string;
+  readonly offset: number;
+  readonly reason: string;
+}
+
+/** How a file is connected to the next one. */
+export type Link =
+  /** The next file continues it. The items are rebuilt if those on disk do not lead to the last entry. */
+  | { readonly kind: "next"; readonly rebuiltItems: Uint8Array | undefined }
+  /** It ends with a truncation: later files are leftovers. */
+  | { readonly kind: "truncated"; readonly rebuiltItems: Uint8Array | undefined }
+  /** It or the next file is damaged. Its chain should end at `cutEnd`, or earlier at the damage. */
+  | { readonly kind: "damage"; readonly place: DamagedPlace; readonly cutEnd: number | undefined };
+
+/**
+ * Checks that the next file continues a file: the last entry, the records from there to the end that the next file expects,
+ * and the CRC at that end.
+ * @param isFullScan - reads the file from its start instead of from its last item.
+ * @throws DisterError `DISTER_ERR_LOG_CORRUPT` if a file is missing between the two.
+ */
+export function checkLink(window: RecordWindow, file: IntactFile, next: FoundFile, isFullScan: boolean): Link {
+  if (!isIntact(next)) return checkUnreadable(window, file, next);
+  assertNoGap(file, next);
+  const { header, previousCrc } = next.beginning;
+  const end = header.previousEnd;
+  let rebuiltItems: Uint8Array | undefined;
+  let crc = isFullScan ? undefined : crcByItem(window, file, next);
+  if (crc === undefined) {
+    const { stop, lastIndex, items } = readContents(window, file.beginning, end);
+    if (stop.reason !== "end" || lastIndex !== header.baseIndex - 1) {
+      const reason = "the file ends before the next one begins";
+      return { kind: "damage", place: { path: file.path, offset: stop.offset, reason }, cutEnd: undefined };
+    }
+    crc = stop.crc;
+    rebuiltItems = items;
+  }
+  if (crc !== previousCrc) {
+    const place = { path: next.path, offset: header.dataOffset, reason: "it does not continue the previous file" };
+    return { kind: "damage", place, cutEnd: end };
+  }
+  const following = window.recordAt(end);
+  const isTruncated =
+    following.state === "record" &&
+    following.header.kind === RECORD_KIND.truncation &&
+    following.header.previousCrc === crc;
+  return { kind: isTruncated ? "truncated" : "next", rebuiltItems };
+}
+
+/** @throws DisterError `DISTER_ERR_LOG_CORRUPT` if a file is missing between two files of which the second is readable. */
+export function assertNoGap(file: FoundFile, next: IntactFile): void {
+  const { header } = next.beginning;
+  const isFar = isIntact(file) && next.baseIndex - file.baseIndex > file.beginning.header.entriesPerFile;
+  if (header.previousBaseIndex === file.baseIndex && !isFar) return;
+  const reason = `expected a previous file with base index ${header.previousBaseIndex}, got ${file.baseIndex}`;
+  throw corruptAt(next.path, header.dataOffset, reason);
+}
+
+/** An unreadable next file does not reveal the end of this one, so this one is read up to its end. */
+function checkUnreadable(window: RecordWindow, file: IntactFile, next: UnreadableFile): Link {
+  const { stop, lastIndex, endsInTruncation, items } = readContents(window, file.beginning);
+  const isAtEnd = stop.reason === "zero" && nonZeroEnd(window, stop.offset) === stop.offset;
+  // Obsolete files start at a higher index than the replacement, which may start a new file as well if this one is full.
+  const isReplacement = lastIndex === next.baseIndex - 1;
+  if (isAtEnd && endsInTruncation && !isReplacement) return { kind: "truncated", rebuiltItems: items };
+  // Items without entries: a part of the file has turned to zeros.
+  if (!isAtEnd || readItems(window, file.beginning.header).length > items.length) {
+    const place = { path: file.path, offset: stop.offset, reason: "the file ends before the next one begins" };
+    return { kind: "damage", place, cutEnd: stop.offset };
+  }
+  const { offset, reason } = next.fault;
+  if (!isReplacement) {
+    throw corruptAt(next.path, offset, `${reason}, and the previous file ends with entry ${lastIndex}`);
+  }
+  return { kind: "damage", place: { path: next.path, offset, reason }, cutEnd: stop.offset };
+}
+
+/** CRC of the last record before the next file, found through the item of the last entry; undefined if that fails. */
+function crcByItem(window: RecordWindow, file: IntactFile, next: IntactFile): number | undefined {
+  const end = next.beginning.header.previousEnd;
+  const index = next.baseIndex - 1;
+  const item = itemOnDisk(window, index - file.baseIndex);
+  if (item === undefined || item.start + item.length > end) return undefined;
+  const entry = window.recordAt(item.start);
+  if (entry.state !== "record" || !isEntryKind(entry.header.kind) || entry.header.index !== index) return undefined;
+  if (entry.end === end) return entry.header.crc;
+  const from = { offset: entry.end, crc: entry.header.crc };
+  const stop = scanChain(window, from, (_header, _payload, recordEnd) => recordEnd >= end);
+  return stop.reason === "end" && stop.offset === end ? stop.crc : undefined;
+}

@@ -1,0 +1,172 @@
+import { LIMITS } from "@dister/types";
+import { ITEM_BYTES, type Item, unpackItem, viewOf } from "../format/item.ts";
+import { decodeHeader, RECORD_HEADER_BYTES, RECORD_MAGIC, type RecordHeader } from "../format/record.ts";
+import { isZero, nonZeroEnd, type RecordWindow } from "../format/record-window.ts";
+import type { ChainStop } from "./chain-scan.ts";
+
+/** Facts about the last file at the end of its chain. */
+export interface TailFacts {
+  readonly window: RecordWindow;
+  readonly stop: ChainStop;
+  /** The index area on disk. */
+  readonly items: Uint8Array;
+  /** End of the first records, which were durable before the file got its name. */
+  readonly initialEnd: number;
+  readonly baseIndex: number;
+  /** Last entry of the chain. */
+  readonly lastIndex: number;
+  /** Highest index that the chain proves to have been durable or committed. */
+  readonly knownIndex: number;
+  /** Highest index that was committed: entries up to it are never replaced. */
+  readonly committedIndex: number;
+  /** A read has detected damage in this file since it was opened. Reads cover only durable entries. */
+  readonly hasFailedRead: boolean;
+}
+
+/** The end of a log. Appends may continue once the bytes after it are cleared, unless there is damage. */
+export interface Tail {
+  /** End of the last byte after the chain that is not zero; the end of the chain if there is none. */
+  readonly dirtyEnd: number;
+  /** Bytes of a torn last batch, according to its records and items. */
+  readonly tornBytes: number;
+  /** Why a crash cannot have caused this end; undefined if it can. */
+  readonly damage: string | undefined;
+}
+
+/**
+ * Classifies the end of the chain: the end of the log, a torn batch, or damage (docs/formats/log-file.md, "Recovery").
+ *
+ * A batch is written only after the previous one is durable. So a crash can tear only the last batch: its lost sectors
+ * read as zeros, and there is no record of a later batch. Everything else is damage.
+ */
+export function inspectTail(facts: TailFacts): Tail {
+  const { window, stop } = facts;
+  const dirtyEnd = nonZeroEnd(window, stop.offset);
+  const claims = claimsAfter(facts);
+  const lost = claims.filter(({ index }) => index > facts.lastIndex);
+  const here = claims.find(({ item }) => item.start === stop.offset)?.item;
+  const committed = claims.find(({ index }) => index <= facts.committedIndex);
+  const damage = damageOf(facts, { dirtyEnd, claims, lost, here, committed });
+  if (damage !== undefined || stop.reason === "unchained") return { dirtyEnd, tornBytes: 0, damage };
+  let tornEnd = dirtyEnd;
+  for (const { item } of lost) {
+    const end = item.start + item.length;
+    if (end <= window.size()) tornEnd = Math.max(tornEnd, end);
+  }
+  return { dirtyEnd, tornBytes: tornEnd - stop.offset, damage };
+}
+
+/** An item that leads to or beyond the end of the chain. */
+interface Claim {
+  readonly index: number;
+  readonly item: Item;
+}
+
+/** Data after the end of the chain. */
+interface BytesAfterTail {
+  readonly dirtyEnd: number;
+  readonly claims: readonly Claim[];
+  /** Claims of entries that are missing in the chain. */
+  readonly lost: readonly Claim[];
+  /** The item that leads exactly to the end of the chain. */
+  readonly here: Item | undefined;
+  readonly committed: Claim | undefined;
+}
+
+/** Why a crash cannot have caused the end of the chain. */
+function damageOf(facts: TailFacts, after: BytesAfterTail): string | undefined {
+  const { window, stop, initialEnd, knownIndex } = facts;
+  const { dirtyEnd, claims, lost, here, committed } = after;
+  if (stop.offset < initialEnd) return "the first records of the file are damaged";
+  for (const header of headersBetween(window, stop.offset, dirtyEnd)) {
+    // A later header with a higher synced end proves that the missing records were acknowledged.
+    if (header.syncedEnd <= stop.offset) continue;
+    return `the record at ${header.start} is of a later batch, so the missing records were acknowledged`;
+  }
+  const acknowledged = lost.find(({ index }) => index <= knownIndex);
+  if (acknowledged !== undefined) return `entry ${acknowledged.index} was acknowledged, but is missing`;
+  // A torn batch never has items of entries that were committed before.
+  if (committed !== undefined) return `entry ${committed.index} was committed, but is missing`;
+  const lostBytes = lost.reduce((bytes, { item }) => bytes + item.length, 0);
+  if (lost.length > LIMITS.appendEntriesMax && lostBytes > BATCH_BYTES_MAX) {
+    return `${lost.length} entries are missing, more than one batch can have`;
+  }
+  // Also checks replaced entries: if their replacements are lost, the chain ends with the old entries.
+  if (facts.hasFailedRead && (dirtyEnd > stop.offset || claims.length > 0)) {
+    return "a read has detected damage in a durable record";
+  }
+  if (stop.reason === "unchained") {
+    // No write leaves an unchained record here. If an item leads here, the record that it names has been lost.
+    return here === undefined ? undefined : "an unchained record is in the place of another one";
+  }
+  if (stop.reason !== "damaged") return undefined;
+  // A crash loses complete sectors only, so an unreadable header needs a lost sector.
+  const length = RECORD_HEADER_BYTES + (stop.header?.payloadLength ?? 0);
+  if (hasLostSector(window, stop.offset, length)) return brokenRecordAfter(window, stop, dirtyEnd);
+  return "the last record has a wrong checksum, but no lost sector";
+}
+
+/** Why the data after a torn record is not the rest of its batch: each header must be intact or touch a lost sector. */
+function brokenRecordAfter(window: RecordWindow, { offset, header }: ChainStop, dirtyEnd: number): string | undefined {
+  let [at, torn] = [offset, header];
+  while (torn !== undefined) {
+    at += RECORD_HEADER_BYTES + torn.payloadLength;
+    if (at >= dirtyEnd) return undefined;
+    const found = window.recordAt(at);
+    torn = found.state === "zero" ? undefined : found.header;
+    const isHeader = torn?.start === at;
+    if (!isHeader && !hasLostSector(window, at, RECORD_HEADER_BYTES)) {
+      return `invalid data at ${at}, after the last record, but no lost sector`;
+    }
+  }
+  return undefined;
+}
+
+/** Items that lead to or beyond the end of the chain. */
+function claimsAfter({ items, baseIndex, stop }: TailFacts): Claim[] {
+  const view = viewOf(items);
+  const claims: Claim[] = [];
+  for (let slot = 0; (slot + 1) * ITEM_BYTES <= items.length; slot++) {
+    const item = unpackItem(view, slot * ITEM_BYTES);
+    if (item !== undefined && item.start >= stop.offset) claims.push({ index: baseIndex + slot, item });
+  }
+  return claims;
+}
+
+const MAGIC_BYTES = Buffer.alloc(4);
+MAGIC_BYTES.writeUInt32BE(RECORD_MAGIC);
+/** Disks write sectors of this size atomically; larger sectors consist of these. */
+const SECTOR_BYTES = 512;
+/** Largest batch of steps for one file. Up to about this size, the cost of a sync is constant. */
+export const BATCH_BYTES_MAX = 1024 * 1024;
+const PIECE_BYTES = 1024 * 1024;
+
+/** All intact headers between two offsets that are at their own offset, regardless of their payloads. */
+export function* headersBetween(window: RecordWindow, from: number, to: number): Generator<RecordHeader> {
+  for (let offset = from; offset < to; offset += PIECE_BYTES) {
+    const wanted = Math.min(PIECE_BYTES, to - offset);
+    // Reads a little more, for a header that crosses the end of this piece.
+    const piece = window.slice(offset, wanted + RECORD_HEADER_BYTES);
+    const view = viewOf(piece);
+    for (let at = piece.indexOf(MAGIC_BYTES); at >= 0 && at < wanted; at = piece.indexOf(MAGIC_BYTES, at + 1)) {
+      const header = decodeHeader(piece, view, at);
+      if (header !== undefined && header.start === offset + at) yield header;
+    }
+  }
+}
+
+/**
+ * True if some sector of a record is zero from the start of the record on. This includes later bytes in the same sector, which
+ * would be lost as well.
+ */
+function hasLostSector(window: RecordWindow, offset: number, length: number): boolean {
+  const end = offset + length;
+  const reached = end + ((SECTOR_BYTES - (end % SECTOR_BYTES)) % SECTOR_BYTES) - offset;
+  const at = window.reach(offset, reached);
+  for (let from = 0; from < length; ) {
+    const to = from + SECTOR_BYTES - ((offset + from) % SECTOR_BYTES);
+    if (isZero(window.bytes, at + from, at + to)) return true;
+    from = to;
+  }
+  return false;
+}

@@ -1,0 +1,12 @@
+import type { FileSystem, Logger } from "@dister/types";
+import type { LogIdentity } from "../format/file-header.ts";
+import type { LogTuning } from "./options.ts";
+
+/** Shared by all parts of one open log. */
+export interface LogContext {
+  readonly fileSystem: FileSystem;
+  readonly logger: Logger;
+  readonly directory: string;
+  readonly identity: LogIdentity;
+  readonly tuning: LogTuning;
+}

@@ -1,0 +1,130 @@
+import { type FileHandle, type FileSystem, invariant } from "@dister/types";
+import type { FileHeader } from "../format/file-header.ts";
+import { ITEM_BYTES } from "../format/item.ts";
+import type { TermRuns } from "../format/term-runs.ts";
+
+/** Zeros are written in pieces of this size, so that no single write delays a batch for long. */
+const PIECE_BYTES = 1024 * 1024;
+/** Bytes of items that are zeroed at once. */
+const ITEMS_PIECE_BYTES = 256 * 1024;
+const ZEROS = new Uint8Array(PIECE_BYTES);
+
+/** How far a file must have zeros or content: in the data area and in the index area, in bytes. */
+export interface Space {
+  readonly end: number;
+  readonly itemsEnd: number;
+}
+
+/**
+ * One file of the log, on disk or planned. `lastIndex` and `end` include pending writes. Only the writer uses `writtenEnd`
+ * and `chain`.
+ *
+ * ```
+ *  0             itemsFilled      dataOffset          writtenEnd    end        filledEnd
+ *  | items, zeros   | perhaps a hole | header, records    | pending   | zeros    |
+ * ```
+ */
+export class LogFile {
+  readonly header: FileHeader;
+  /** Path of the file; a temporary name until it is complete. */
+  path: string;
+  /** Index of the last entry; `baseIndex - 1` for none. */
+  lastIndex: number;
+  end: number;
+  writtenEnd: number;
+  /** CRC of the last written record. */
+  chain = 0;
+  /** The file has zeros from `end` to here. */
+  filledEnd = 0;
+  /** The index area has zeros from the last item to here, in bytes. */
+  itemsFilled = 0;
+  /** Undefined until the first use, in an older file. */
+  terms: TermRuns | undefined;
+  /** Items rebuilt from the records because those on disk are damaged. */
+  rebuiltItems: Uint8Array | undefined;
+  /** Number of pending writes: the file stays open. */
+  pins = 0;
+  #handle: FileHandle | undefined;
+  #writable = false;
+
+  constructor(path: string, header: FileHeader, at: { lastIndex: number; end: number }) {
+    this.path = path;
+    this.header = header;
+    this.lastIndex = at.lastIndex;
+    this.end = at.end;
+    this.writtenEnd = at.end;
+  }
+
+  get baseIndex(): number {
+    return this.header.baseIndex;
+  }
+
+  get isOpen(): boolean {
+    return this.#handle !== undefined;
+  }
+
+  /** Takes over an open file. */
+  adopt(handle: FileHandle): void {
+    this.close();
+    this.#handle = handle;
+    this.#writable = true;
+  }
+
+  readable(fileSystem: FileSystem): FileHandle {
+    this.#handle ??= fileSystem.open(this.path, "read");
+    return this.#handle;
+  }
+
+  writable(fileSystem: FileSystem): FileHandle {
+    if (this.#handle === undefined || !this.#writable) this.adopt(fileSystem.open(this.path, "write"));
+    return this.#handle!;
+  }
+
+  close(): void {
+    this.#handle?.close();
+    this.#handle = undefined;
+    this.#writable = false;
+  }
+
+  /** Sets the zeroed ranges of an existing file: it has only zeros after its end and its last item. */
+  measure(size: number): void {
+    const items = (this.lastIndex - this.baseIndex + 1) * ITEM_BYTES;
+    this.itemsFilled = Math.min(Math.ceil(items / 4096) * 4096, this.header.dataOffset);
+    this.filledEnd = Math.max(size, this.end);
+  }
+
+  /**
+   * Reserves disk space for records up to `end` and for the items up to `lastIndex`, so that a full disk tears no batch.
+   * @throws DisterError `DISTER_ERR_DISK_FULL`; zeros that were written stay, which is harmless.
+   */
+  async reserve(fileSystem: FileSystem, { end, lastIndex }: { end: number; lastIndex: number }): Promise<void> {
+    const blocks = Math.ceil((end - this.filledEnd) / 4096);
+    const space = { end: this.filledEnd + blocks * 4096, itemsEnd: (lastIndex - this.baseIndex + 1) * ITEM_BYTES };
+    while (this.lacks(space)) await this.fillPiece(fileSystem, space);
+  }
+
+  /** The space that reaches `end`, and some items ahead. */
+  spaceAhead(end: number): Space {
+    return { end, itemsEnd: (this.lastIndex - this.baseIndex + 1) * ITEM_BYTES + ITEMS_PIECE_BYTES / 2 };
+  }
+
+  lacks(space: Space): boolean {
+    return this.#lacksItems(space) || this.filledEnd < space.end;
+  }
+
+  /** Writes one piece of the zeros that the file lacks; durable with the next sync. */
+  async fillPiece(fileSystem: FileSystem, space: Space): Promise<void> {
+    invariant(this.filledEnd >= this.writtenEnd, "zeros are written after every record");
+    const isItems = this.#lacksItems(space);
+    const [position, bytes] = isItems
+      ? [this.itemsFilled, Math.min(ITEMS_PIECE_BYTES, this.header.dataOffset - this.itemsFilled)]
+      : [this.filledEnd, Math.min(PIECE_BYTES, space.end - this.filledEnd)];
+    await fileSystem.background.write(this.writable(fileSystem), [[position, ZEROS.subarray(0, bytes)]]);
+    if (isItems) this.itemsFilled += bytes;
+    else this.filledEnd += bytes;
+  }
+
+  #lacksItems({ itemsEnd }: Space): boolean {
+    return this.itemsFilled < Math.min(itemsEnd, this.header.dataOffset);
+  }
+}

@@ -1,0 +1,54 @@
+import { DisterError } from "@dister/types";
+import { dataOffsetOf } from "../format/file-header.ts";
+import { ITEM_LENGTH_MAX, ITEM_START_MAX } from "../format/item.ts";
+
+const MIB = 1024 * 1024;
+
+/** Tuning of a log; the defaults are {@link LOG_DEFAULTS}. */
+export interface LogTuning {
+  /**
+   * Entries per file, 1 to 10,000,000; recorded in each file, so it may change between two starts. Compaction only removes
+   * complete files: small values create many files, large values delay compaction.
+   */
+  readonly entriesPerFile: number;
+  /** A new file starts when the data area would exceed this size, unless the file has no entry yet. */
+  readonly fileBytesMax: number;
+  /** Bytes of zeros written ahead of the records. Low values slow syncs down, high values waste disk space. */
+  readonly preallocateBytes: number;
+  /** Approximate memory for recent entries. */
+  readonly cacheBytes: number;
+  /** Number of older files that stay open for reading. */
+  readonly openFilesMax: number;
+}
+
+/** Defaults of {@link LogTuning}. */
+export const LOG_DEFAULTS: LogTuning = Object.freeze({
+  entriesPerFile: 1_000_000,
+  fileBytesMax: 256 * MIB,
+  preallocateBytes: 16 * MIB,
+  cacheBytes: 16 * MIB,
+  openFilesMax: 16,
+});
+
+const RANGES: Readonly<Record<keyof LogTuning, readonly [number, number]>> = {
+  entriesPerFile: [1, 10_000_000],
+  // The last record may start right before this limit, and its start must still fit into 43 bits.
+  fileBytesMax: [1, ITEM_START_MAX - ITEM_LENGTH_MAX - dataOffsetOf(10_000_000)],
+  preallocateBytes: [0, 1024 * MIB],
+  cacheBytes: [0, 64 * 1024 * MIB],
+  openFilesMax: [1, 10_000],
+};
+
+/** @throws DisterError `DISTER_ERR_INVALID` for a value out of range. */
+export function tuningOf(given: { readonly [K in keyof LogTuning]?: LogTuning[K] | undefined }): LogTuning {
+  const tuning = { ...LOG_DEFAULTS };
+  for (const name of Object.keys(LOG_DEFAULTS) as (keyof LogTuning)[]) {
+    const got = given[name] ?? LOG_DEFAULTS[name];
+    const [min, max] = RANGES[name];
+    if (!Number.isSafeInteger(got) || got < min || got > max) {
+      throw new DisterError("DISTER_ERR_INVALID", { field: name, got, allowed: `${min} to ${max}` });
+    }
+    Object.assign(tuning, { [name]: got });
+  }
+  return tuning;
+}

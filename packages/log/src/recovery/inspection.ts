@@ -1,0 +1,112 @@
+import { type FileContents, readContents, readItems } from "../checks/file-check.ts";
+import {
+  type FoundFile,
+  findFiles,
+  type IntactFile,
+  isIntact,
+  newestGeneration,
+  withReader,
+} from "../checks/found-files.ts";
+import { checkLink, type Link } from "../checks/link-check.ts";
+import { inspectTail, type Tail } from "../checks/tail.ts";
+import { firstRecordsBytes } from "../files/file-making.ts";
+import type { LogContext } from "../files/log-context.ts";
+import type { RecordWindow } from "../format/record-window.ts";
+import type { StateValues } from "../format/state-slot.ts";
+import { describeDamage, type LogDamage } from "./damage.ts";
+
+/** An intact file of a log and, if its items are wrong, their replacement. */
+export interface LinkedFile extends IntactFile {
+  readonly rebuiltItems: Uint8Array | undefined;
+}
+
+/** A log without damage, possibly with a torn last batch. */
+export interface IntactLog {
+  /** Oldest first, at least one. */
+  readonly linked: readonly LinkedFile[];
+  /** Files to remove, in this order. */
+  readonly leftovers: readonly string[];
+  readonly contents: FileContents;
+  readonly tail: Tail;
+  /** The index area of the last file on disk. */
+  readonly items: Uint8Array;
+}
+
+/**
+ * Inspects a log without changing it.
+ * @param known - contents of the state file.
+ * @returns undefined if there is no file; the damage, if there is any; otherwise the log.
+ * @throws DisterError `DISTER_ERR_LOG_CORRUPT` for damage that a truncation cannot remove.
+ */
+export function inspectLog(
+  context: LogContext,
+  known: StateValues | undefined,
+): IntactLog | { readonly damage: LogDamage } | undefined {
+  const found = findFiles(context);
+  if (found.length === 0) return undefined;
+  const current = newestGeneration(found);
+  const linked: LinkedFile[] = [];
+  let file = current[0];
+  for (;;) {
+    const next = current[linked.length + 1];
+    const link = linkBetween(context, file, next, known);
+    if (link?.kind === "damage") {
+      const { place, cutEnd } = link;
+      return { damage: describeDamage(context, current, { at: linked.length, place, cutEnd }) };
+    }
+    linked.push({ ...file, rebuiltItems: link?.rebuiltItems });
+    if (link?.kind !== "next" || next === undefined || !isIntact(next)) break;
+    file = next;
+  }
+  const inspected = withReader(context.fileSystem.open(file.path, "read"), (window) =>
+    inspectLast(window, file, known),
+  );
+  const { tail, contents, items } = inspected;
+  if (tail.damage !== undefined) {
+    const place = { path: file.path, offset: contents.stop.offset, reason: tail.damage };
+    return { damage: describeDamage(context, current, { at: linked.length - 1, place, cutEnd: place.offset }) };
+  }
+  const removed = current.slice(linked.length).reverse();
+  const older = found.filter((each) => !current.includes(each));
+  return { linked, leftovers: [...removed, ...older].map(({ path }) => path), contents, tail, items };
+}
+
+/** Undefined if there is no next file. */
+function linkBetween(
+  { fileSystem }: LogContext,
+  file: IntactFile,
+  next: FoundFile | undefined,
+  known: StateValues | undefined,
+): Link | undefined {
+  if (next === undefined) return undefined;
+  // If a read detected damage in a file, it and all later files are read completely: only the first damaged file is recorded.
+  const firstDamaged = known?.damagedFile ?? 0;
+  const isFullScan = firstDamaged > 0 && file.baseIndex >= firstDamaged;
+  const handle = fileSystem.open(file.path, "read");
+  return withReader(handle, (window) => checkLink(window, file, next, isFullScan), isFullScan ? undefined : 64 * 1024);
+}
+
+function inspectLast(
+  window: RecordWindow,
+  { beginning }: IntactFile,
+  known: StateValues | undefined,
+): Pick<IntactLog, "contents" | "tail" | "items"> {
+  const { header } = beginning;
+  const contents = readContents(window, beginning);
+  const items = readItems(window, header);
+  const { stop, lastIndex } = contents;
+  const initialEnd = header.dataOffset + firstRecordsBytes(header);
+  // The commit in the state file proves that these entries were durable when it was written.
+  const commit = known?.hardState.commit ?? 0;
+  // Evidence up to the repair point is about lost entries, and a crash may tear their replacements.
+  const isAfterRepairPoint = (index: number): boolean => index > (known?.repairPoint.index ?? 0);
+  const knownIndex = Math.max(0, ...[contents.knownIndex, commit].filter(isAfterRepairPoint));
+  const committedIndex = Math.max(0, ...[contents.hardState.commit, commit].filter(isAfterRepairPoint));
+  const { baseIndex } = header;
+  const firstDamaged = known?.damagedFile ?? 0;
+  const hasFailedRead = firstDamaged > 0 && baseIndex >= firstDamaged;
+  const evidence = { knownIndex, committedIndex, hasFailedRead };
+  const tail = inspectTail({ window, stop, items, initialEnd, baseIndex, lastIndex, ...evidence });
+  if (tail.damage !== undefined || lastIndex >= commit || !isAfterRepairPoint(commit)) return { contents, tail, items };
+  return { contents, tail: { ...tail, damage: `entry ${commit} was acknowledged, but is missing` }, items };
+}

@@ -1,0 +1,242 @@
+import { dirname, join } from "node:path";
+import {
+  type FileHandle,
+  HARD_STATE_START,
+  type HardState,
+  invariant,
+  LOG_START,
+  type LogRecovery,
+} from "@dister/types";
+import { corruptAt, type FileBeginning, type FileContents } from "../checks/file-check.ts";
+import type { Tail } from "../checks/tail.ts";
+import { createFile, planFile } from "../files/file-making.ts";
+import type { LogContext } from "../files/log-context.ts";
+import { LogFile } from "../files/log-file.ts";
+import { StateFile } from "../files/state-file.ts";
+import { isBackup, isUnfinished } from "../format/file-header.ts";
+import { laterHardState, sameHardState } from "../format/hard-state.ts";
+import { ITEM_BYTES } from "../format/item.ts";
+import { NO_CUT, plainValues, type StateValues } from "../format/state-slot.ts";
+import { type IntactLog, inspectLog, type LinkedFile } from "./inspection.ts";
+import { clear, finishTruncation, truncateDamage } from "./truncate-damage.ts";
+
+/** A log after its recovery. */
+export interface RecoveredLog {
+  /** Oldest first, at least one. The last is open for writing. */
+  readonly files: LogFile[];
+  readonly hardState: HardState;
+  /** True if only the state file has this hard state: it must be appended to the log before it is used. */
+  readonly isHardStateMissing: boolean;
+  /** The state file, which has the same hard state. */
+  readonly state: StateFile;
+  readonly recovery: LogRecovery;
+}
+
+/**
+ * Recovers the log of a folder, or creates one. Every step can be repeated after a crash: a partial removal leaves leftovers
+ * that the next start recognizes by the same rules, or that the state file lists.
+ * @throws DisterError `DISTER_ERR_LOG_CORRUPT`: nothing was changed. `DISTER_ERR_IDENTITY` for the log of another node.
+ */
+export async function recoverLog(context: LogContext): Promise<RecoveredLog> {
+  // The previous process may have ended between a write and its sync. What it wrote must be durable before any decision or
+  // removal depends on it.
+  context.fileSystem.syncDirectory(dirname(context.directory));
+  context.fileSystem.syncDirectory(context.directory);
+  removeUnfinished(context);
+  const state = new StateFile(context);
+  try {
+    if (state.exists) state.datasyncNow();
+    assertDamageMark(context, state);
+    const reports: string[] = [];
+    const finished = finishTruncation(context, state);
+    if (finished !== undefined) reports.push(finished);
+    const found = inspectUntilIntact(context, state, reports);
+    return found === undefined ? await beginLog(context, state) : await openFound(context, state, found, reports);
+  } catch (error) {
+    state.close();
+    throw error;
+  }
+}
+
+/** Removes files with a temporary name, which were never used: a file gets its final name when its first records are durable. */
+function removeUnfinished({ fileSystem, directory, logger }: LogContext): void {
+  const names = fileSystem.list(directory).filter(isUnfinished);
+  for (const name of names) {
+    logger.info("removing an incomplete log file", { name });
+    fileSystem.remove(join(directory, name));
+  }
+  if (names.length > 0) fileSystem.syncDirectory(directory);
+}
+
+/** Only the state file has the damage mark. Without it, a backup of a damaged file must not be ignored. */
+function assertDamageMark({ fileSystem, directory }: LogContext, state: StateFile): void {
+  if (state.values !== undefined) return;
+  const backup = fileSystem.list(directory).find(isBackup);
+  if (backup === undefined) return;
+  const reason = `it is unreadable, and there is a backup of a damaged file, ${backup}: the log may be incomplete`;
+  throw corruptAt(state.path, 0, reason);
+}
+
+/** Truncates damage until the log is intact. A truncation verifies the remaining file, so one is normally enough. */
+function inspectUntilIntact(context: LogContext, state: StateFile, reports: string[]): IntactLog | undefined {
+  let cutBefore: { baseIndex: number; end: number } | undefined;
+  for (;;) {
+    const found = inspectLog(context, state.values);
+    if (found === undefined || !("damage" in found)) return found;
+    const { lastFile, truncatedEnd } = found.damage;
+    const isFurther =
+      cutBefore === undefined ||
+      lastFile.baseIndex < cutBefore.baseIndex ||
+      (lastFile.baseIndex === cutBefore.baseIndex && truncatedEnd < cutBefore.end);
+    invariant(isFurther, "each truncation is before the previous one");
+    cutBefore = { baseIndex: lastFile.baseIndex, end: truncatedEnd };
+    reports.push(truncateDamage(context, state, found.damage));
+  }
+}
+
+async function openFound(
+  context: LogContext,
+  state: StateFile,
+  { linked, leftovers, contents, tail, items }: IntactLog,
+  reports: readonly string[],
+): Promise<RecoveredLog> {
+  const { fileSystem } = context;
+  const hardState = mergedHardState(state, linked.at(-1)!, contents);
+  const handle = fileSystem.open(linked.at(-1)!.path, "write");
+  try {
+    await handle.datasync();
+    removeLeftovers(context, leftovers);
+    const itemsRebuilt = await repairLastFile(handle, contents, tail, items);
+    const isHardStateMissing = !isCovered(contents.hardState, hardState);
+    reconcileState(state, { hardState, isHardStateMissing }, contents.lastIndex);
+    const files = linked.map((file, at) => asLogFile(file, linked[at + 1]?.beginning));
+    const lastFile = files.at(-1)!;
+    lastFile.adopt(handle);
+    lastFile.lastIndex = contents.lastIndex;
+    lastFile.end = contents.stop.offset;
+    lastFile.writtenEnd = contents.stop.offset;
+    lastFile.chain = contents.stop.crc;
+    lastFile.terms = contents.terms;
+    lastFile.measure(handle.size());
+    const entryCount = contents.lastIndex - files[0]!.baseIndex + 1;
+    const damage = reports.length === 0 ? {} : { damage: reports.join(" ") };
+    return {
+      files,
+      hardState,
+      isHardStateMissing,
+      state,
+      recovery: { entryCount, tornBytes: tail.tornBytes, itemsRebuilt, ...damage },
+    };
+  } catch (error) {
+    handle.close();
+    throw error;
+  }
+}
+
+async function beginLog(context: LogContext, state: StateFile): Promise<RecoveredLog> {
+  const { hardState, repairPoint } = state.values ?? plainValues(HARD_STATE_START);
+  const isUsed = !sameHardState(hardState, HARD_STATE_START) || repairPoint.index > 0;
+  if (isUsed || (state.exists && state.values === undefined)) {
+    throw corruptAt(state.path, 0, "the log files of this state are missing");
+  }
+  const file = planFile(context, LOG_START, { generation: 1 });
+  try {
+    await createFile(context, file, { hardState: HARD_STATE_START, previousCrc: 0, syncedIndex: 0 });
+    state.storeNow(plainValues(HARD_STATE_START));
+  } catch (error) {
+    file.close();
+    throw error;
+  }
+  return {
+    files: [file],
+    hardState: HARD_STATE_START,
+    isHardStateMissing: false,
+    state,
+    recovery: { entryCount: 0, tornBytes: 0, itemsRebuilt: 0 },
+  };
+}
+
+/** The later hard state of log and state file: a crash between their syncs leaves one of them outdated. */
+function mergedHardState(state: StateFile, last: LinkedFile, { hardState, stop }: FileContents): HardState {
+  if (state.values === undefined) return hardState;
+  const merged = laterHardState(hardState, state.values.hardState);
+  // If the state file is newer, the last records are missing. They may have included the entries up to its commit, and the log may
+  // have older entries in their place again.
+  if (merged !== undefined) return isCovered(hardState, merged) ? merged : { ...merged, commit: hardState.commit };
+  const votes = `${hardState.vote} and ${state.values.hardState.vote}`;
+  const reason = `two votes in term ${hardState.term}: ${votes}, here and in ${state.path}`;
+  throw corruptAt(last.path, stop.offset, reason);
+}
+
+/** Updates the state file to the recovered hard state. A file that was recorded as damaged is verified or truncated by now. */
+function reconcileState(
+  state: StateFile,
+  { hardState, isHardStateMissing }: Pick<RecoveredLog, "hardState" | "isHardStateMissing">,
+  lastIndex: number,
+): void {
+  const target: HardState = { ...hardState, commit: Math.min(hardState.commit, lastIndex) };
+  const before = state.values;
+  // Once the log has its hard state again, nothing else shows that the commit in the state file is invalid.
+  const isSettled = !isHardStateMissing && before?.damagedFile === 0 && isCovered(before.hardState, target);
+  if (state.isComplete && isSettled) return;
+  const values: StateValues = { ...(before ?? plainValues(target)), hardState: target, damagedFile: 0, cut: NO_CUT };
+  state.storeNow(values);
+}
+
+/** Ignores the commit, which is only a hint and may be older. */
+function isCovered(stored: HardState, target: HardState): boolean {
+  return stored.term === target.term && stored.vote === target.vote;
+}
+
+/** Removes files one by one, so that a crash leaves no gap: after a truncation the newest first. */
+function removeLeftovers({ fileSystem, directory, logger }: LogContext, leftovers: readonly string[]): void {
+  for (const path of leftovers) {
+    logger.info("removing an obsolete log file", { path });
+    fileSystem.remove(path);
+    fileSystem.syncDirectory(directory);
+  }
+}
+
+/** Corrects the items and clears everything after the last record; returns the number of wrong items. */
+async function repairLastFile(
+  handle: FileHandle,
+  { stop, items: correct }: FileContents,
+  { dirtyEnd }: Tail,
+  items: Uint8Array,
+): Promise<number> {
+  const fix = itemsToRepair(items, correct);
+  if (fix !== undefined) handle.writeAt([fix.bytes], fix.offset);
+  clear(handle, stop.offset, dirtyEnd);
+  // Durable before the first append: otherwise a crash could restore parts of the torn batch next to new records.
+  if (fix !== undefined || dirtyEnd > stop.offset) await handle.datasync();
+  return fix?.rebuilt ?? 0;
+}
+
+/** The range of the index area with wrong or leftover items. */
+function itemsToRepair(
+  onDisk: Uint8Array,
+  correct: Uint8Array,
+): { offset: number; bytes: Uint8Array; rebuilt: number } | undefined {
+  const expected = Buffer.alloc(Math.max(onDisk.length, correct.length));
+  expected.set(correct);
+  const actual = Buffer.alloc(expected.length);
+  actual.set(onDisk);
+  if (actual.equals(expected)) return undefined;
+  let [first, last, rebuilt] = [-1, -1, 0];
+  for (let at = 0; at < expected.length; at += ITEM_BYTES) {
+    if (actual.compare(expected, at, at + ITEM_BYTES, at, at + ITEM_BYTES) === 0) continue;
+    if (first < 0) first = at;
+    last = at + ITEM_BYTES;
+    if (at < correct.length) rebuilt++;
+  }
+  return { offset: first, bytes: expected.subarray(first, last), rebuilt };
+}
+
+function asLogFile({ path, beginning, rebuiltItems }: LinkedFile, next: FileBeginning | undefined): LogFile {
+  const { header } = beginning;
+  const lastIndex = (next?.header.baseIndex ?? header.baseIndex) - 1;
+  const file = new LogFile(path, header, { lastIndex, end: next?.header.previousEnd ?? header.dataOffset });
+  file.chain = next?.previousCrc ?? 0;
+  file.rebuiltItems = rebuiltItems;
+  return file;
+}

@@ -1,0 +1,359 @@
+import {
+  DisterError,
+  type HardState,
+  invariant,
+  isDisterError,
+  LIMITS,
+  type LogCheck,
+  type LogEntry,
+  type LogPosition,
+  type LogRecovery,
+  type LogStore,
+  type LogWrite,
+} from "@dister/types";
+import { checkPiece } from "../checks/verify.ts";
+import { planFile } from "../files/file-making.ts";
+import type { LogContext } from "../files/log-context.ts";
+import type { LogFile } from "../files/log-file.ts";
+import type { StateFile } from "../files/state-file.ts";
+import { type CompactStep, planWrite, type ResetStep, type WritePlan } from "../files/write-plan.ts";
+import { basePosition } from "../format/file-header.ts";
+import { checkHardState } from "../format/hard-state.ts";
+import { ITEM_R_MAX } from "../format/item.ts";
+import { runsBetween, TermRuns } from "../format/term-runs.ts";
+import type { RecoveredLog } from "../recovery/recovery.ts";
+import { EntryCache } from "./entry-cache.ts";
+import { readEntries } from "./entry-reader.ts";
+import { LogWriter } from "./log-writer.ts";
+
+/** Error codes for too many open files, in this process or in the system. */
+const OUT_OF_DESCRIPTORS = new Set(["EMFILE", "ENFILE"]);
+
+/** Limits the entries that a read copies beyond its size limit. */
+const CACHED_AT_ONCE = 256;
+
+/**
+ * A log on disk. Appended entries are visible at once, in memory; the writer makes them durable in order.
+ * Created by {@link openLog}.
+ */
+export class DiskLog implements LogStore {
+  readonly recovery: LogRecovery;
+  readonly #context: LogContext;
+  readonly #writer: LogWriter;
+  readonly #state: StateFile;
+  readonly #unlock: () => void;
+  #files: LogFile[];
+  #lastIndex: number;
+  #hardState: HardState;
+  #cache: EntryCache;
+  /** Older files that are open, the most recently used one last. */
+  #opened: LogFile[] = [];
+  #closing: Promise<void> | undefined;
+
+  constructor(context: LogContext, found: RecoveredLog, unlock: () => void) {
+    const active = found.files.at(-1)!;
+    this.#context = context;
+    this.#unlock = unlock;
+    this.recovery = found.recovery;
+    this.#files = found.files;
+    this.#hardState = found.hardState;
+    this.#state = found.state;
+    this.#lastIndex = active.lastIndex;
+    active.terms ??= new TermRuns();
+    this.#cache = new EntryCache(this.#lastIndex + 1, context.tuning.cacheBytes);
+    const at = { active, state: found.state, syncedIndex: this.#lastIndex };
+    this.#writer = new LogWriter(context, at, {
+      onDone: () => this.#cache.trim(this.#writer.pendingFrom()),
+      freeDescriptors: (error) => this.#freeDescriptors(error),
+    });
+    this.#writer.start();
+  }
+
+  firstIndex(): number {
+    return this.#files[0]!.baseIndex;
+  }
+
+  lastIndex(): number {
+    return this.#lastIndex;
+  }
+
+  base(): LogPosition {
+    return basePosition(this.#files[0]!.header);
+  }
+
+  hardState(): HardState {
+    return this.#hardState;
+  }
+
+  termAt(index: number): number | undefined {
+    const base = this.base();
+    if (index === base.index) return base.term;
+    if (index < base.index || index > this.#lastIndex || !Number.isInteger(index)) return undefined;
+    return this.#cache.get(index)?.term ?? this.#termsOf(this.#fileOf(index)).at(index);
+  }
+
+  read(from: number, to: number, bytesMax: number): LogEntry[] {
+    this.#checkOpen();
+    if (from < this.firstIndex()) {
+      throw new DisterError("DISTER_ERR_LOG_COMPACTED", { index: from, firstIndex: this.firstIndex() });
+    }
+    const found: LogEntry[] = [];
+    const last = Math.min(to, this.#lastIndex);
+    let bytes = 0;
+    for (let index = from; index <= last && (found.length === 0 || bytes <= bytesMax); ) {
+      for (const entry of this.#readSome(index, last, bytesMax - bytes)) {
+        bytes += entry.payload.length;
+        if (found.length > 0 && bytes > bytesMax) return found;
+        found.push(entry);
+        index++;
+      }
+    }
+    return found;
+  }
+
+  repairPoint(): LogPosition {
+    return this.#state.values!.repairPoint;
+  }
+
+  markRepaired(): Promise<void> {
+    try {
+      this.#checkOpen();
+    } catch (error) {
+      return Promise.reject(error);
+    }
+    if (this.repairPoint().index === 0) return Promise.resolve();
+    const at = { file: this.#files.at(-1)!, lastIndex: this.#lastIndex, lowestIndex: Number.POSITIVE_INFINITY };
+    return this.#writer.push([{ kind: "markRepaired", ...at }]);
+  }
+
+  verify(from: number, bytesMax: number): LogCheck {
+    this.#checkOpen();
+    const index = Math.max(from, this.firstIndex());
+    const file = index > this.#lastIndex ? undefined : this.#fileOf(index);
+    if (file === undefined || !this.#isComplete(file)) return { damaged: false, next: this.#lastIndex + 1 };
+    const { logger, fileSystem } = this.#context;
+    // Uses its own handle: the handles of readers stay open.
+    const handle = this.#withDescriptors(() => fileSystem.open(file.path, "read"));
+    try {
+      const found = checkPiece(handle, file, index, bytesMax);
+      if ("damage" in found) {
+        this.#writer.noteDamage(file);
+        const reason = `${file.path}: ${found.damage}`;
+        return { damaged: true, from: file.baseIndex, to: file.lastIndex, reason };
+      }
+      if (found.rebuiltItems !== undefined && file.rebuiltItems === undefined) {
+        file.rebuiltItems = found.rebuiltItems;
+        const items = found.itemsWrong ?? 0;
+        logger.warn("wrong items in a log file, its records are intact", { path: file.path, items });
+      }
+      return { damaged: false, next: found.next };
+    } finally {
+      handle.close();
+    }
+  }
+
+  append(write: LogWrite): Promise<void> {
+    try {
+      this.#checkOpen();
+      this.#check(write);
+      const plan = planWrite(this.#context, this.#planStart(), write);
+      this.#measure(plan);
+      this.#publish(write, plan);
+      return this.#writer.push(plan.steps);
+    } catch (error) {
+      return Promise.reject(error);
+    }
+  }
+
+  compact(index: number): Promise<void> {
+    try {
+      this.#checkOpen();
+    } catch (error) {
+      return Promise.reject(error);
+    }
+    const files = this.#files;
+    let count = 0;
+    while (count < files.length - 1 && files[count + 1]!.baseIndex - 1 <= index) count++;
+    if (count === 0) return Promise.resolve();
+    const step: CompactStep = {
+      kind: "compact",
+      file: files[count]!,
+      removed: files.slice(0, count),
+      lastIndex: this.#lastIndex,
+      lowestIndex: Number.POSITIVE_INFINITY,
+    };
+    this.#files = files.slice(count);
+    return this.#writer.push([step]);
+  }
+
+  reset(base: LogPosition): Promise<void> {
+    try {
+      this.#checkOpen();
+      const file = planFile(this.#context, base, { generation: this.#files[0]!.header.generation + 1 });
+      file.terms = new TermRuns();
+      const step: ResetStep = {
+        kind: "reset",
+        file,
+        removed: this.#files,
+        hardState: this.#hardState,
+        lastIndex: base.index,
+        lowestIndex: Number.POSITIVE_INFINITY,
+      };
+      this.#files = [file];
+      this.#opened = [];
+      this.#lastIndex = base.index;
+      this.#cache = new EntryCache(base.index + 1, this.#context.tuning.cacheBytes);
+      return this.#writer.push([step]);
+    } catch (error) {
+      return Promise.reject(error);
+    }
+  }
+
+  close(): Promise<void> {
+    this.#closing ??= this.#close();
+    return this.#closing;
+  }
+
+  async #close(): Promise<void> {
+    await this.#writer.close();
+    for (const file of this.#files) file.close();
+    this.#unlock();
+  }
+
+  #checkOpen(): void {
+    if (this.#closing !== undefined) throw new DisterError("DISTER_ERR_STOPPED", { what: "the log" });
+    if (this.#writer.failure !== undefined) throw this.#writer.failure;
+  }
+
+  #check({ entries, hardState }: LogWrite): void {
+    if (hardState !== undefined) checkHardState(hardState);
+    const first = entries[0];
+    if (first === undefined) return;
+    invariant(entries.length <= LIMITS.appendEntriesMax, `${entries.length} entries in one call`);
+    if (first.index > this.#lastIndex + 1 || first.index < this.firstIndex()) {
+      throw new DisterError("DISTER_ERR_LOG_GAP", { lastIndex: this.#lastIndex, index: first.index });
+    }
+    let next = first.index;
+    let term = this.termAt(first.index - 1)!;
+    for (const entry of entries) {
+      if (entry.index !== next++) {
+        throw new DisterError("DISTER_ERR_LOG_GAP", { lastIndex: next - 2, index: entry.index });
+      }
+      const bytes = entry.payload.length;
+      if (bytes > LIMITS.entryPayloadBytesMax) {
+        const allowed = LIMITS.entryPayloadBytesMax;
+        throw new DisterError("DISTER_ERR_TOO_LARGE", { field: "payload", bytes, allowed });
+      }
+      invariant(
+        Number.isSafeInteger(entry.term) && entry.term >= term,
+        "the term of an entry is not lower",
+        entry.term,
+      );
+      invariant(entry.r >= 0 && entry.r <= ITEM_R_MAX, "r of an entry fits its item", entry.r);
+      term = entry.term;
+    }
+  }
+
+  #planStart(): Parameters<typeof planWrite>[1] {
+    return {
+      files: this.#files,
+      lastIndex: this.#lastIndex,
+      hardState: this.#hardState,
+      termAt: (index) => this.termAt(index),
+    };
+  }
+
+  /** Measures an older file that a plan reopens for writing, while it still has its old end. */
+  #measure({ steps: [step] }: WritePlan): void {
+    if (step?.kind !== "truncate" || step.file.filledEnd > 0) return;
+    step.file.measure(this.#withDescriptors(() => step.file.readable(this.#context.fileSystem)).size());
+  }
+
+  /** Makes a write visible. */
+  #publish({ entries, hardState }: LogWrite, plan: WritePlan): void {
+    const first = entries[0]?.index;
+    if (first !== undefined && first <= this.#lastIndex) {
+      this.#cache.truncateFrom(first);
+      this.#termsOf(this.#fileOf(first)).truncateFrom(first);
+    }
+    for (const { file, end, lastIndex } of plan.ends) {
+      file.end = end;
+      file.lastIndex = lastIndex;
+      file.rebuiltItems = undefined;
+    }
+    this.#files = plan.files;
+    for (const step of plan.steps) {
+      if (step.kind !== "records") continue;
+      step.file.terms ??= new TermRuns();
+      for (const { index, term } of step.entries) step.file.terms.push(index, term);
+    }
+    for (const entry of entries) this.#cache.push(entry);
+    this.#lastIndex = entries.at(-1)?.index ?? this.#lastIndex;
+    if (hardState !== undefined) this.#hardState = hardState;
+  }
+
+  #fileOf(index: number): LogFile {
+    return this.#files[this.#files.findLastIndex((file) => file.baseIndex <= index)]!;
+  }
+
+  /** Terms of the entries of a file; in an older file a binary search finds them. */
+  #termsOf(file: LogFile): TermRuns {
+    file.terms ??= runsBetween(file.baseIndex, file.lastIndex, (index) => {
+      return this.#readFrom(file, { from: index, to: index, bytesMax: 0 })[0]!.term;
+    });
+    return file.terms;
+  }
+
+  #readSome(from: number, to: number, bytesMax: number): LogEntry[] {
+    if (from >= this.#cache.firstIndex) return this.#cache.slice(from, Math.min(to, from + CACHED_AT_ONCE));
+    const file = this.#fileOf(from);
+    return this.#readFrom(file, { from, to: Math.min(to, file.lastIndex, this.#cache.firstIndex - 1), bytesMax });
+  }
+
+  #readFrom(file: LogFile, range: { from: number; to: number; bytesMax: number }): LogEntry[] {
+    const handle = this.#withDescriptors(() => file.readable(this.#context.fileSystem));
+    const isComplete = this.#isComplete(file);
+    if (isComplete) this.#keepOpen(file);
+    try {
+      return readEntries(handle, file, range, isComplete);
+    } catch (error) {
+      if (isDisterError(error, "DISTER_ERR_LOG_CORRUPT")) this.#writer.noteDamage(file);
+      throw error;
+    }
+  }
+
+  /** True for a file that gets no more writes. */
+  #isComplete(file: LogFile): boolean {
+    return file !== this.#files.at(-1) && file.pins === 0;
+  }
+
+  /** Runs a function that opens a file. If the process has no descriptor left, closes idle files and retries once. */
+  #withDescriptors<T>(open: () => T): T {
+    try {
+      return open();
+    } catch (error) {
+      this.#freeDescriptors(error);
+      return open();
+    }
+  }
+
+  /** Closes idle files after an error for missing descriptors, and throws any other. */
+  #freeDescriptors(error: unknown): void {
+    if (!isDisterError(error, "DISTER_ERR_DISK") || !OUT_OF_DESCRIPTORS.has(String(error.details["reason"])))
+      throw error;
+    for (const file of this.#opened.splice(0)) this.#release(file);
+  }
+
+  #release(file: LogFile): void {
+    if (file.pins === 0 && file !== this.#writer.active) file.close();
+  }
+
+  /** Limits the number of files that are open for reading. */
+  #keepOpen(file: LogFile): void {
+    this.#opened = this.#opened.filter((each) => each !== file && each.isOpen);
+    this.#opened.push(file);
+    while (this.#opened.length > this.#context.tuning.openFilesMax) {
+      this.#release(this.#opened.shift()!);
+    }
+  }
+}

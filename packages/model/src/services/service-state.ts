@@ -1,0 +1,61 @@
+import type { Service, ServiceInstance, ServiceRecord } from "@dister/types";
+import { compareText } from "../basics/compare-text.ts";
+import { joinBlocks, SortedList } from "../basics/sorted-list.ts";
+
+/** A service whose instances change one by one, in the state machine and on a client node. */
+export class ServiceState {
+  #record: ServiceRecord;
+  readonly #instances = new Map<string, ServiceInstance>();
+  /** Two instances can have the same position while a registration reorders them. */
+  readonly #sorted = new SortedList<ServiceInstance>((a, b) => a.position - b.position || compareText(a.id, b.id));
+  #whole: Service | undefined;
+
+  constructor(record: ServiceRecord) {
+    this.#record = record;
+  }
+
+  get record(): ServiceRecord {
+    return this.#record;
+  }
+
+  set record(record: ServiceRecord) {
+    this.#record = record;
+    this.#whole = undefined;
+  }
+
+  /** By id, in no defined order. */
+  get instances(): ReadonlyMap<string, ServiceInstance> {
+    return this.#instances;
+  }
+
+  /** The form for readers, which later changes do not affect. Only the first use of `node` takes time for each instance. */
+  get whole(): Service {
+    this.#whole ??= withInstances(this.#record, this.#sorted.frozen());
+    return this.#whole;
+  }
+
+  /** @param instance - undefined removes it. */
+  replace(id: string, instance: ServiceInstance | undefined): void {
+    const old = this.#instances.get(id);
+    this.#whole = undefined;
+    if (old !== undefined && old.position !== instance?.position) this.#sorted.delete(old);
+    if (instance === undefined) this.#instances.delete(id);
+    else {
+      this.#instances.set(id, instance);
+      this.#sorted.set(instance);
+    }
+  }
+}
+
+function withInstances(record: ServiceRecord, blocks: readonly (readonly ServiceInstance[])[]): Service {
+  // An object with a getter is larger and slower, and most services are small.
+  if (blocks.length === 1) return { ...record, node: blocks[0]! };
+  let node: readonly ServiceInstance[] | undefined;
+  return {
+    ...record,
+    get node() {
+      node ??= joinBlocks(blocks);
+      return node;
+    },
+  };
+}

@@ -1,0 +1,165 @@
+import type { LogId, RecordEvent, WatchBatch, WatchChanges, WatchEvent, WatchQuery, WatchState } from "@dister/types";
+import { compareText } from "../basics/compare-text.ts";
+import { ChangeQueue, type Cursor, type QueueRoom } from "./change-queue.ts";
+
+/** Source of watches. Both methods can be continued at any node. */
+export interface Watches {
+  /**
+   * Returns the changes after a log id: at once if there are any, otherwise with the next change or after `waitMs`.
+   * @throws DisterError `DISTER_ERR_NO_LEADER` if this node may have missed changes, `DISTER_ERR_STOPPED`.
+   */
+  changes(query: WatchQuery, from: LogId, waitMs: number): Promise<WatchChanges>;
+  /** @param after - `next` of the previous part; undefined for the first. Each includes every acknowledged write. */
+  state(query: WatchQuery, after?: string): Promise<WatchState>;
+}
+
+export interface FollowOptions {
+  /** Only changes after this log id; default: first the current state. */
+  readonly from?: LogId | undefined;
+  readonly room: QueueRoom;
+  /** Passed on to the source. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** Interval of `progress` events without other events, in milliseconds: proxies close connections after a minute. */
+export const PROGRESS_MS = 10_000;
+
+/** Wait of a request for changes while the state is sent, in milliseconds. A part of the state can depend on its reply. */
+const STATE_WAIT_MS = 1_000;
+
+/**
+ * Follows a target: first its state at one log id unless `from` is given, then every change once and in order. Ends only by an
+ * error, or with its consumer, which can take any time. One that falls behind the changes of its own target by more than the room
+ * and the history gets the current state instead, and so does one whose cluster was replaced.
+ * @param open - returns the source, whose waits end with the signal.
+ */
+export async function* follow(
+  open: (signal: AbortSignal) => Watches,
+  query: WatchQuery,
+  { from, room, signal }: FollowOptions,
+): AsyncGenerator<WatchBatch, never> {
+  for (let start = from; ; start = undefined) {
+    const ended = new AbortController();
+    const end = (): void => ended.abort(signal?.reason);
+    if (signal?.aborted) end();
+    signal?.addEventListener("abort", end);
+    const run = new WatchRun(open(ended.signal), query, room);
+    let logid: LogId;
+    try {
+      logid = yield* run.batches(start);
+    } finally {
+      signal?.removeEventListener("abort", end);
+      run.close();
+      end();
+    }
+    yield { events: [{ type: "compacted", logid }] };
+  }
+}
+
+/** A watch until changes are lost. */
+class WatchRun {
+  readonly #watches: Watches;
+  readonly #query: WatchQuery;
+  readonly #room: QueueRoom;
+  #queue: ChangeQueue | undefined;
+  /** True while parts of the state remain to be read. */
+  #isPaging = false;
+
+  constructor(watches: Watches, query: WatchQuery, room: QueueRoom) {
+    this.#watches = watches;
+    this.#query = query;
+    this.#room = room;
+  }
+
+  /** Returns the log id at which changes were found missing. */
+  async *batches(from: LogId | undefined): AsyncGenerator<WatchBatch, LogId> {
+    if (from !== undefined) this.#start({ logid: from, cluster: this.#query.cluster });
+    const lostAt = from === undefined ? yield* this.#state() : undefined;
+    if (lostAt !== undefined) return lostAt;
+    for (;;) {
+      const changes = await this.#queue!.next();
+      if (changes.compacted) return changes.logid;
+      const { logid, cluster } = changes;
+      const events = this.#query.previous ? changes.events : withoutPrevious(changes.events);
+      yield { events: events.length > 0 ? events : [{ type: "progress", logid }], logid, cluster };
+    }
+  }
+
+  close(): void {
+    this.#queue?.close();
+  }
+
+  /**
+   * Yields the state at the log id of its first part. The later parts are read when the consumer is ready, at any node, and the
+   * queued changes are undone in them: no node keeps a view.
+   */
+  async *#state(): AsyncGenerator<WatchBatch, LogId | undefined> {
+    let { events, next, logid, cluster } = await this.#watches.state(this.#query);
+    this.#isPaging = next !== null;
+    const queue = this.#start({ logid, cluster });
+    for (;;) {
+      if (events.length > 0) yield { events };
+      if (next === null) break;
+      const part = await this.#watches.state(this.#query, next);
+      const changes = part.cluster === cluster ? await queue.through(part.logid) : undefined;
+      if (changes === undefined) return part.logid;
+      events = rewind(part, next, changes).map((event) => ({ ...event, logid }));
+      next = part.next;
+      this.#isPaging = next !== null;
+    }
+    yield { events: [{ type: "progress", logid }], logid, cluster };
+    return undefined;
+  }
+
+  #start(start: Cursor): ChangeQueue {
+    const poll = ({ logid, cluster }: Cursor, isImmediate: boolean): Promise<WatchChanges> => {
+      const query = { ...this.#query, cluster, previous: this.#query.previous || this.#isPaging };
+      return this.#watches.changes(query, logid, isImmediate ? 0 : this.#isPaging ? STATE_WAIT_MS : PROGRESS_MS);
+    };
+    this.#queue = new ChangeQueue(poll, start, this.#room);
+    return this.#queue;
+  }
+}
+
+/** Returns the events of a part of the state as it was before some changes. */
+function rewind({ events, next }: WatchState, after: string, changes: readonly WatchEvent[]): readonly WatchEvent[] {
+  const isInPart = (name: string): boolean =>
+    compareText(name, after) > 0 && (next === null || compareText(name, next) <= 0);
+  const undone = changes.filter((change) => isInPart(sortName(change))).reverse();
+  if (undone.length === 0) return events;
+  const byIdentity = new Map<string, WatchEvent | null>(events.map((event) => [identity(event), event]));
+  for (const change of undone) byIdentity.set(identity(change), stateBefore(change));
+  const present = [...byIdentity.values()].filter((event) => event !== null);
+  return present.sort((a, b) => compareText(sortName(a), sortName(b)));
+}
+
+function sortName(event: WatchEvent): string {
+  return "key" in event ? event.key : "name" in event ? event.name : "";
+}
+
+function identity(event: WatchEvent): string {
+  return "id" in event ? JSON.stringify([event.name, event.id]) : sortName(event);
+}
+
+/** The event that the state had for the subject of a change; null if that did not exist. */
+function stateBefore(change: WatchEvent): WatchEvent | null {
+  if (!("previous" in change) || !change.previous) return null;
+  const { logid } = change;
+  if (change.type === "service") return { type: "service", name: change.name, service: change.previous, logid };
+  if (change.type === "record") {
+    const { previous, ...event } = change;
+    return { ...event, record: previous } as RecordEvent;
+  }
+  if (change.type !== "instance") return { type: "put", ...change.previous, logid };
+  return { type: "instance", name: change.name, id: change.id, instance: change.previous, logid };
+}
+
+/** Changes that were requested for {@link rewind} have more than the consumer has asked for. */
+function withoutPrevious(events: readonly WatchEvent[]): readonly WatchEvent[] {
+  if (events[0] === undefined || !("previous" in events[0])) return events;
+  return events.map((event) => {
+    if (!("previous" in event)) return event;
+    const { previous: _previous, ...rest } = event;
+    return rest;
+  });
+}

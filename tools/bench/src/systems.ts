@@ -211,11 +211,6 @@ export class System {
     return Math.max(...processes.map(({ pid }) => rssMibOf(pid!)));
   }
 
-  /** Disk space of all nodes in MiB. */
-  diskMib(): string {
-    return execFileSync("du", ["-sm", this.#folder], { encoding: "utf8" }).split("\t")[0]!;
-  }
-
   async stop(): Promise<void> {
     await Promise.all(this.ports.map((_, node) => this.end(node, "SIGKILL")));
     rmSync(this.#folder, { recursive: true, force: true });

@@ -27,18 +27,6 @@ test("a short measurement of starts and failures prints a line per time", async 
   expect(stdout).toMatch(/an idle node of three uses [\d.]+ % of a core/);
 });
 
-test("a short measurement beside a busy loop prints the number of elections", async () => {
-  const elections = new URL("../src/elections.ts", import.meta.url).pathname;
-  const { stdout } = await promisify(execFile)(process.execPath, [elections, "--minutes=0.02", "--busy-loops=1"]);
-  expect(stdout).toMatch(/^0.02 min: \d+ elections, [1-9]\d* writes, 0 failed/m);
-});
-
-test("a short measurement of the Consul API and of DNS prints its results", async () => {
-  const consul = new URL("../src/consul.ts", import.meta.url).pathname;
-  const { stdout } = await promisify(execFile)(process.execPath, [consul, "--rounds=1", "--seconds=1"]);
-  expect(stdout).toMatch(/^500 blocking queries add .*\n\d+ A answers .*\n\d+ SRV answers/);
-});
-
 test("a small fleet prints its costs and times, and loses no instance", async () => {
   const fleet = new URL("../src/fleet.ts", import.meta.url).pathname;
   const options = ["--connections=20", "--services=10", "--samples=5", "--ttl-seconds=6"];

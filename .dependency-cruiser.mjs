@@ -16,7 +16,20 @@ const MAY = {
   server: ["types", "model", "raft", "store", "balance", "health", "certificates"],
 };
 const APPS = {
-  daemon: ["types", "model", "wire", "log", "store", "server", "consul", "dns", "console", "client", "certificates"],
+  daemon: [
+    "types",
+    "model",
+    "wire",
+    "log",
+    "store",
+    "server",
+    "consul",
+    "dns",
+    "console",
+    "client",
+    "certificates",
+    "testing",
+  ],
   cli: ["types", "model", "client", "consul", "certificates"],
   console: ["types", "model", "client"],
 };
@@ -27,6 +40,24 @@ const rule = (name, from, allowed) => ({
   comment: `${name} imports only ${allowed.join(", ") || "nothing of ours"}`,
   from: { path: from, pathNot: "\\.test\\.ts$|/test/|/bench/" },
   to: { path: "^(packages|apps|tools)/", pathNot: [from, ...folder(allowed)] },
+});
+
+// The tests of a package load only that package, what it imports (also indirectly), `@dister/testing`, and the following. Tests
+// that need more belong in tools/e2e.
+const ONLY_IN_TESTS = {
+  consul: ["store"], // The adapter has no state of its own, so its tests give it a real one.
+  cli: ["daemon"], // The command line starts the daemon as a process.
+};
+const IMPORTS = { ...MAY, ...APPS };
+const withImports = (name) => [name, ...IMPORTS[name].flatMap(withImports)];
+const testRule = (name) => ({
+  name: `tests-of-${name}`,
+  severity: "error",
+  from: { path: folder([name]) },
+  to: {
+    path: "^(packages|apps)/",
+    pathNot: folder([name, "testing", ...(ONLY_IN_TESTS[name] ?? [])].flatMap(withImports)),
+  },
 });
 
 // The folders of the store, each with those that it may import. `backup` also uses the list of tables in the root.
@@ -87,6 +118,7 @@ export default {
     { name: "no-unresolvable", severity: "error", from: {}, to: { couldNotResolve: true } },
     ...Object.entries(MAY).map(([name, allowed]) => rule(`packages-${name}`, `^packages/${name}/`, allowed)),
     ...Object.entries(APPS).map(([name, allowed]) => rule(`apps-${name}`, `^apps/${name}/`, allowed)),
+    ...Object.keys(IMPORTS).map(testRule),
     ...folderRules("packages/store", STORE_FOLDERS),
     ...Object.entries(LAYERS).flatMap(([root, names]) => folderRules(root, layers(names))),
     {
@@ -102,16 +134,10 @@ export default {
         "another package is reached through its exports only, which the resolver checks; never by a relative path",
       severity: "error",
       from: { path: "^(packages|apps)/([^/]+)/" },
-      // The tests of health reserve ports, and a dependency on the daemon would be a cycle. One test of the server compares
-      // its choice with that of the client, and one of the command line starts Consul.
+      // One test of the command line starts Consul.
       to: {
         path: "^(packages|apps)/",
-        pathNot: [
-          "^$1/$2/",
-          "^apps/daemon/src/testing/ports\\.ts$",
-          "^apps/daemon/test/real-consul\\.ts$",
-          "^packages/client/test/fake-service\\.ts$",
-        ],
+        pathNot: ["^$1/$2/", "^apps/daemon/test/real-consul\\.ts$"],
         dependencyTypes: ["local"],
       },
     },

@@ -241,9 +241,6 @@ importers:
       '@types/express':
         specifier: ^5.0.6
         version: 5.0.6
-      axe-core:
-        specifier: ^4.14.1
-        version: 4.14.1
       express:
         specifier: ^5.3.0
         version: 5.3.0
@@ -253,12 +250,6 @@ importers:
       node-cron:
         specifier: ^4.6.0
         version: 4.6.0
-      playwright-core:
-        specifier: ^1.66.1
-        version: 1.66.1
-      yaml:
-        specifier: ^2.9.1
-        version: 2.9.1
 
   packages/balance:
     dependencies:
@@ -439,9 +430,6 @@ importers:
         specifier: ^4.6.7
         version: 4.6.7
     devDependencies:
-      '@dister/client':
-        specifier: workspace:*
-        version: link:../client
       '@dister/testing':
         specifier: workspace:*
         version: link:../testing
@@ -505,6 +493,9 @@ importers:
         specifier: workspace:*
         version: link:../../packages/types
     devDependencies:
+      '@dister/testing':
+        specifier: workspace:*
+        version: link:../../packages/testing
       consul:
         specifier: ^2.0.1
         version: 2.0.1
@@ -556,9 +547,64 @@ importers:
         specifier: npm:@typescript/typescript6@6.0.2
         version: '@typescript/typescript6@6.0.2'
 
+  tools/e2e:
+    devDependencies:
+      '@dister/client':
+        specifier: workspace:*
+        version: link:../../packages/client
+      '@dister/daemon':
+        specifier: workspace:*
+        version: link:../../apps/daemon
+      '@dister/model':
+        specifier: workspace:*
+        version: link:../../packages/model
+      '@dister/server':
+        specifier: workspace:*
+        version: link:../../packages/server
+      '@dister/store':
+        specifier: workspace:*
+        version: link:../../packages/store
+      '@dister/testing':
+        specifier: workspace:*
+        version: link:../../packages/testing
+      '@dister/types':
+        specifier: workspace:*
+        version: link:../../packages/types
+      '@openfeature/core':
+        specifier: ^1.12.0
+        version: 1.12.0
+      '@openfeature/server-sdk':
+        specifier: ^1.23.0
+        version: 1.23.0(@openfeature/core@1.12.0)
+      '@types/ws':
+        specifier: ^8.18.2
+        version: 8.18.2
+      axe-core:
+        specifier: ^4.14.1
+        version: 4.14.1
+      express:
+        specifier: ^5.3.0
+        version: 5.3.0
+      playwright-core:
+        specifier: ^1.66.1
+        version: 1.66.1
+      ws:
+        specifier: ^8.23.4
+        version: 8.23.4
+      yaml:
+        specifier: ^2.9.1
+        version: 2.9.1
+      zod:
+        specifier: ^4.6.7
+        version: 4.6.7
+
   tools/linearizability: {}
 
-  tools/release: {}
+  tools/release:
+    devDependencies:
+      '@dister/testing':
+        specifier: workspace:*
+        version: link:../../packages/testing
 
   tools/simulator:
     dependencies:

@@ -1,68 +1,70 @@
-import { join } from "node:path";
+import { globSync } from "node:fs";
+import { basename, join } from "node:path";
 import { defineConfig, type TestProjectConfiguration } from "vitest/config";
 
-/** Tests that share the modules they load, and with them everything that a module keeps. */
-const shared = {
-  // Not threads: a process that one of them starts holds the sockets and file locks of all others until it runs its program.
-  ...{ isolate: false, pool: "forks", maxWorkers: 3 },
-  // Node.js runs the sources itself. Vite would turn each use of an import into the call of a getter.
-  experimental: { viteModuleRunner: false, nodeLoader: false },
-  execArgv: ["--conditions=@dister/source", "--disable-warning=ExperimentalWarning"],
-  // Every thread and process of a test, such as the one of each store, finds its sources compiled already.
-  env: { NODE_COMPILE_CACHE: join(import.meta.dirname, "node_modules/.cache/compiled") },
+/**
+ * The three tiers of tests, which `--mode` selects; CONTRIBUTING.md says what belongs in each. A time limit only ends a test that
+ * hangs. It is the only limit that a test has, and many times what a test needs, so that a slow machine fails no test.
+ */
+const TIERS = {
+  test: { include: "*.test.ts", exclude: ["**/*.{e2e,deep}.test.ts"], limitMs: 300_000, maxWorkers: 6 },
+  e2e: { include: "*.e2e.test.ts", exclude: [], limitMs: 600_000, maxWorkers: 4 },
+  deep: { include: "*.deep.test.ts", exclude: [], limitMs: 1_800_000, maxWorkers: 2 },
 };
-/** Tests of real processes, sockets and timers wait more than they compute: more of them run at once. */
-const waiting = { ...shared, maxWorkers: 6, sequence: { groupOrder: 1 } } as const;
 
-function project(folder: string, options: object = {}): TestProjectConfiguration {
+/** Packages whose quick tests only compute. Those run first, with fewer workers than tests that wait for sockets and timers. */
+const COMPUTING = [
+  ...["types", "model", "testing", "wire", "raft", "log", "store", "balance", "client", "consul", "dns"],
+  ...["linearizability", "simulator"],
+];
+
+/** Packages whose tests start `disterd` or `dister`. Only their tests depend on the sources of those programs. */
+const STARTING_PROGRAMS = ["daemon", "cli", "chaos", "bench", "release", "e2e"];
+
+/** Every package is a project with the name of its folder. */
+function project(folder: string, mode: keyof typeof TIERS): TestProjectConfiguration {
+  const name = basename(folder);
+  const { include, exclude, maxWorkers } = TIERS[mode];
+  const isQuick = mode === "test";
   return {
     extends: true,
     root: folder,
     test: {
-      name: folder.replace(/^\w+\//, ""),
-      include: ["src/**/*.test.ts", "test/**/*.test.ts"],
-      exclude: ["**/*.full.test.ts"],
-      ...options,
+      name,
+      include: [`{src,test}/**/${include}`],
+      exclude,
+      globalSetup: STARTING_PROGRAMS.includes(name) ? [join(import.meta.dirname, "tools/ci/src/before-tests.ts")] : [],
+      // Quick tests share the modules that they load. The modules of the console read the browser when they load, so they cannot.
+      isolate: !isQuick || name === "console",
+      ...(isQuick && COMPUTING.includes(name) ? { maxWorkers: 3 } : { maxWorkers, sequence: { groupOrder: 1 } }),
+      // Node.js runs the sources itself. Vite would turn each use of an import into the call of a getter.
+      experimental: { viteModuleRunner: false, nodeLoader: false },
     },
   };
 }
 
-export default defineConfig({
-  ssr: { resolve: { conditions: ["@dister/source"] } },
-  test: {
-    projects: [
-      ...["types", "model", "testing", "wire", "raft", "log", "balance", "client", "consul", "dns"].map((name) =>
-        project(`packages/${name}`, shared),
+export default defineConfig(({ mode }) => {
+  if (mode !== "test" && mode !== "e2e" && mode !== "deep") throw new Error(`Unknown mode ${mode}. Use e2e or deep.`);
+  const { limitMs } = TIERS[mode];
+  return {
+    ssr: { resolve: { conditions: ["@dister/source"] } },
+    test: {
+      projects: globSync("{packages,apps,tools}/*/package.json", { cwd: import.meta.dirname }).map((manifest) =>
+        project(join(manifest, ".."), mode),
       ),
-      project("tools/linearizability", shared),
-      project("tools/simulator", shared),
-      project("tools/release", shared),
-      project("packages/store", shared),
-      project("packages/certificates", waiting),
-      project("packages/health", waiting),
-      project("packages/server", waiting),
-      project("apps/cli", waiting),
-      // The modules of the page read the browser when they load, and each test gives them another one.
-      project("apps/console", { ...waiting, isolate: true }),
-      project("apps/daemon", waiting),
-      project("tools/chaos", waiting),
-      // What takes longer: `npm run test:full`.
-      project(".", {
-        name: "full",
-        exclude: ["**/node_modules/**"],
-        include: ["{apps,packages,tools}/*/test/**/*.full.test.ts", "examples/*.full.test.ts"],
-        ...{ maxWorkers: 3, sequence: { groupOrder: 2 } },
-        // Some compute or sync for minutes while two others compete for the machine.
-        testTimeout: 400_000,
-      }),
-    ],
-    // Modules in the older format are imported as Node.js does.
-    deps: { interopDefault: false },
-    globalSetup: "./tools/ci/src/bundle-programs.ts",
-    // No test fails because the machine is slow.
-    testTimeout: 120_000,
-    hookTimeout: 120_000,
-    reporters: ["minimal", "./tools/ci/src/progress.ts", "./tools/ci/src/closing-line.ts"],
-    passWithNoTests: false,
-  },
+      // Not threads: a process that one thread starts holds the sockets and file locks of all others until it runs its program.
+      pool: "forks",
+      execArgv: ["--conditions=@dister/source", "--disable-warning=ExperimentalWarning"],
+      // Every thread and process of a test, such as the thread of each store, finds its sources compiled already.
+      env: { NODE_COMPILE_CACHE: join(import.meta.dirname, "node_modules/.cache/compiled") },
+      // Modules in the older format are imported as Node.js does.
+      deps: { interopDefault: false },
+      testTimeout: limitMs,
+      hookTimeout: limitMs,
+      // A little shorter, so that a failing poll reports the value that it has found.
+      expect: { poll: { timeout: 0.8 * limitMs } },
+      reporters: ["minimal", "./tools/ci/src/progress.ts", "./tools/ci/src/closing-line.ts"],
+      passWithNoTests: false,
+    },
+  };
 });

@@ -31,13 +31,13 @@ jobs:
           check-latest: true
       - run: node tools/pnpm.mjs verify
 
-  full:
+  e2e:
     runs-on: ubuntu-latest
     # .ci/run installs Debian's servers as root, and tests create network namespaces.
     container:
       image: node:24-bookworm
       options: --privileged --init
-    timeout-minutes: 90
+    timeout-minutes: 45
     steps:
       # The test of upgrades builds an earlier commit, so it needs the whole history.
       - uses: actions/checkout@v6

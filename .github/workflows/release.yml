@@ -12,8 +12,11 @@ jobs:
   ci:
     uses: ./.github/workflows/ci.yml
 
+  deep:
+    uses: ./.github/workflows/deep.yml
+
   publish:
-    needs: ci
+    needs: [ci, deep]
     runs-on: ubuntu-latest
     environment: npm
     timeout-minutes: 45

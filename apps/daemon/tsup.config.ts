@@ -1,5 +1,6 @@
 import { defineConfig, library } from "../../tsup.base.ts";
 
+// This entry contains its part of `@dister/testing`, which is only a development dependency.
 const testing = { testing: "src/testing/index.ts" };
 
 export default defineConfig([

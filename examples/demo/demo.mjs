@@ -7,7 +7,6 @@ import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { styleText } from "node:util";
 import { startTestCluster } from "@dister/daemon/testing";
-import { until } from "../until.mjs";
 
 const DISTER = join(import.meta.dirname, "../../apps/cli/bin/dister.js");
 const PAUSE_MS = 10;
@@ -31,10 +30,7 @@ try {
   await cluster.client.kv.set("shop/env", "CURRENCY=USD\nPOOL_SIZE=20\n");
   // Each stands for a machine.
   for (const _ of [1, 2]) void dister("run shop --env shop/env --check /up --count 2 -- node shop.cjs", "ignore");
-  await until("four instances pass", async () => {
-    const shop = await cluster.client.services.get("shop");
-    return ending.signal.aborted || shop?.instances.filter(({ state }) => state === "passing").length === 4;
-  });
+  while (!ending.signal.aborted && (await passingCount()) < 4) await delay(100);
   void sendRequests();
 
   step("A good change");
@@ -61,6 +57,11 @@ try {
 function step(title) {
   ending.signal.throwIfAborted();
   console.log(`\n${styleText("bold", title)}`);
+}
+
+async function passingCount() {
+  const shop = await cluster.client.services.get("shop");
+  return shop?.instances.filter(({ state }) => state === "passing").length ?? 0;
 }
 
 /** Runs a command until it or the demo ends, and returns its exit code. */

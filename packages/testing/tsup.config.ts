@@ -1,3 +1,3 @@
 import { defineConfig, library } from "../../tsup.base.ts";
 
-export default defineConfig(library("src/index.ts", "src/conformance/index.ts"));
+export default defineConfig(library("src/index.ts", "src/conformance/index.ts", "src/system/index.ts"));

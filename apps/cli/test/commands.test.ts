@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Readable } from "node:stream";
+import { reservePort } from "@dister/testing/system";
 import { byResource, LIMITS } from "@dister/types";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { run } from "../src/index.ts";
@@ -424,9 +425,7 @@ describe("an unreachable node", () => {
   });
 
   test("is replaced by the next address", async () => {
-    const closed = await FakeApi.start();
-    const closedUrl = closed.url;
-    await closed.close();
+    const closedUrl = `http://127.0.0.1:${(await reservePort()).port}`;
     api.on("GET /kv", { items: [], next: null });
     expect(await dister("kvs", "--api", `${closedUrl},${api.url}`)).toBe(0);
     expect(await dister("kvs", "--api", closedUrl, "--api", api.url.replace("http://", ""))).toBe(0);

@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { connect } from "@dister/client";
 import { startTestNode } from "@dister/daemon/testing";
+import { eventually } from "@dister/testing/system";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { run } from "../src/index.ts";
 import { Capture } from "./capture.ts";
@@ -144,7 +145,7 @@ describe("lock", () => {
       "-c",
       `kill -0 ${pid} 2>/dev/null; echo "$DISTER_LOCK_TOKEN $?"`,
     );
-    await vi.waitFor(async () => expect((await lockNamed("killed")).waiting).toBe(1), 10_000);
+    await eventually(async () => expect((await lockNamed("killed")).waiting).toBe(1));
     first.child.kill("SIGKILL");
     expect(await second.ended).toBe(0);
     const [, next, isGone] = /(\d+) (\d)\n/.exec(second.output.out)!;
@@ -165,7 +166,7 @@ describe("lock", () => {
     const holder = start("lock", "queue", "--", "sh", "-c", "echo on; exec sleep 60");
     await holder.output.seen(/on\n/);
     const waiting = start("lock", "queue", "--", "echo", "ran");
-    await vi.waitFor(async () => expect((await lockNamed("queue")).waiting).toBe(1), 10_000);
+    await eventually(async () => expect((await lockNamed("queue")).waiting).toBe(1));
     waiting.child.kill("SIGINT");
     expect(await waiting.ended).toBe(128 + 2);
     expect((await lockNamed("queue")).waiting).toBe(0);
@@ -196,7 +197,7 @@ describe("watch", () => {
     await client.kv.set("w/old", "1");
     const { child, output, ended } = start("kv", "watch", "w/");
     await output.seen(/^put w\/old : 1\n/);
-    await vi.waitFor(async () => {
+    await eventually(async () => {
       await client.kv.set("w/new", "2");
       expect(output.out).toMatch(/Z put w\/new : 2\n/);
     });

@@ -4,7 +4,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { fingerprintOf, formatJoinToken, parseJoinToken } from "@dister/certificates";
-import { expect, vi } from "vitest";
+import { until } from "@dister/testing/system";
+import { expect } from "vitest";
 import { run } from "../src/run.ts";
 import { Capture } from "./capture.ts";
 import { freeBase } from "./free-base.ts";
@@ -12,8 +13,6 @@ import { freeBase } from "./free-base.ts";
 const DAEMON = fileURLToPath(new URL("../../daemon/dist/bundled.js", import.meta.url));
 /** Each test file that uses this has addresses of its own, so that a stopped node finds its ports again. */
 const NETWORK = `127.41.${Number(process.env["VITEST_POOL_ID"] ?? 0) % 250}`;
-
-export const SOON = { timeout: 100_000, interval: 100 };
 
 /** A node that `dister init --dir` or `dister join --dir` has set up. */
 export class TestMachine {
@@ -73,7 +72,7 @@ export class TestMachine {
   async stop(signal: NodeJS.Signals = "SIGKILL"): Promise<void> {
     const pid = this.#pid;
     if (pid === undefined || !send(pid, signal)) return;
-    await vi.waitUntil(() => !send(pid, 0), SOON);
+    await until(() => !send(pid, 0));
     this.#pid = undefined;
   }
 }
@@ -106,7 +105,7 @@ export class Site {
       const joined = await machine.setUp("join", tokens[at]!);
       expect(joined.out, joined.err).toBe(`${machine.name} has joined as a ${at < 2 ? "server" : "client"}\n`);
     }
-    await vi.waitUntil(async () => (await this.voters(first)) === 3, SOON);
+    await until(async () => (await this.voters(first)) === 3);
     return [first, ...others];
   }
 

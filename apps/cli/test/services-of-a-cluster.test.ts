@@ -3,6 +3,7 @@ import { createServer, type Server } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { startTestCluster, type TestCluster } from "@dister/daemon/testing";
+import { eventually } from "@dister/testing/system";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { run } from "../src/index.ts";
 import { Capture } from "./capture.ts";
@@ -65,7 +66,7 @@ const counts = async (): Promise<string> => (await dister(["service", "ls"])).ou
 describe("service commands on a running cluster", () => {
   test("an added instance becomes passing after its checks succeed", async () => {
     expect(await dister(["service", "add", file], 1)).toMatchObject({ code: 0, out: "ok\n" });
-    await vi.waitFor(async () => expect(await counts()).toBe("web tcp 3 3 0 0 0 0 0 -"), 30_000);
+    await eventually(async () => expect(await counts()).toBe("web tcp 3 3 0 0 0 0 0 -"));
     const { out } = await dister(["service", "checks", "web"], 2);
     expect(out).toMatch(/^a +passing +\S+Z +node\d +passing +\d+\.\d\d ms +\d+ +connected$/m);
   });
@@ -123,7 +124,7 @@ describe("service commands on a running cluster", () => {
       expect(late.out).toBe(
         `c of web is draining (acknowledged by 2 of 3 nodes and callers; pending after 300ms: ${name})\n`,
       );
-      await vi.waitFor(() => expect(watched.io.err).toMatch(/GET \/service took longer than \d+ ms\n/), 20_000);
+      await eventually(() => expect(watched.io.err).toMatch(/GET \/service took longer than \d+ ms\n/));
     } finally {
       process.kill(pid, "SIGCONT");
     }

@@ -3,6 +3,7 @@ import { mkdtemp, rm, stat } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { eventually } from "@dister/testing/system";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { EXIT } from "../src/index.ts";
 import { run } from "../src/run.ts";
@@ -123,7 +124,7 @@ test("the nodes of up end if up is killed", async () => {
   const pids = pidsIn(io.out);
   expect(pids.map(isRunning)).toEqual([true, true]);
   child.kill("SIGKILL");
-  await vi.waitFor(() => expect(pids.map(isRunning)).toEqual([false, false]), 60_000);
+  await eventually(() => expect(pids.map(isRunning)).toEqual([false, false]));
 });
 
 test("up fails if its nodes end, even if another cluster answers on the same ports", async () => {

@@ -6,8 +6,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { connect as connectTls } from "node:tls";
 import { fileURLToPath } from "node:url";
+import { until } from "@dister/testing/system";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { api, DaemonCluster, until } from "./daemons.ts";
+import { api, DaemonCluster } from "./daemons.ts";
 
 const DISTER = fileURLToPath(new URL("../../cli/dist/bundled.js", import.meta.url));
 const folder = mkdtempSync(join(tmpdir(), "dister-access-"));

@@ -4,12 +4,13 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { NodeFileSystem, openLog } from "@dister/log";
 import { encodeCommand, openStore } from "@dister/store";
+import { until } from "@dister/testing/system";
 import { ENTRY_KIND, type LogEntry, NO_LOGGER, NO_MEMBERSHIP } from "@dister/types";
 import { ConfigSchema } from "@dister/types/schemas";
 import { afterEach, beforeEach, expect, it, onTestFinished, vi } from "vitest";
 import { openLogger } from "../src/logging/logger.ts";
 import { openNode } from "../src/node/node.ts";
-import { api, until } from "./daemons.ts";
+import { api } from "./daemons.ts";
 
 // A frozen disk blocks every call that changes it. After the start, none may run on the event loop.
 

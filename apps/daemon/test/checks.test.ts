@@ -6,9 +6,10 @@ import { type AddressInfo, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { until } from "@dister/testing/system";
 import type { ServiceChecks, ServiceView } from "@dister/types";
 import { afterAll, expect, onTestFinished, test, vi } from "vitest";
-import { api, DaemonCluster, until } from "./daemons.ts";
+import { api, DaemonCluster } from "./daemons.ts";
 
 vi.setConfig({ testTimeout: 60_000 });
 
@@ -28,7 +29,7 @@ async function daemon(...args: string[]) {
     const service = { name: type, type, node: [{ interval: 100, fall: 1, ...instance }] };
     expect(await api(url, "POST", "/service", [service])).toMatchObject({ status: 200 });
   };
-  const becomes = (type: string, status: number): Promise<void> =>
+  const becomes = (type: string, status: number): Promise<unknown> =>
     until(async () => {
       const { data } = await api(url, "GET", `/service?name=${type}`);
       return (data as ServiceView).node[0]!.status === status;

@@ -2,6 +2,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type ClientOptions, connect, type StandardSchema } from "@dister/client";
+import { until } from "@dister/testing/system";
 import { LIMITS } from "@dister/types";
 import { afterAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { startTestCluster, startTestNode } from "../src/testing/index.ts";
@@ -9,8 +10,6 @@ import { startTestCluster, startTestNode } from "../src/testing/index.ts";
 const node = await startTestNode();
 const { kv } = node.client;
 afterAll(() => node.stop());
-
-const until = (isMet: () => boolean) => vi.waitUntil(isMet, { timeout: 60_000 });
 
 function schemaOf<Input, Output>(convert: (input: Input) => Output | Promise<Output>): StandardSchema<Output, Input> {
   const validate = async (input: unknown) =>

@@ -4,14 +4,13 @@ import { createServer, request } from "node:http";
 import type { AddressInfo } from "node:net";
 import { promisify } from "node:util";
 import { type Client, type ClientOptions, connect } from "@dister/client";
+import { eventually } from "@dister/testing/system";
 import { logIdIndex } from "@dister/types";
-import { afterAll, expect, onTestFinished, test, vi } from "vitest";
+import { afterAll, expect, onTestFinished, test } from "vitest";
 import { startTestCluster } from "../src/testing/test-cluster.ts";
 
 const cluster = await startTestCluster(3);
 afterAll(() => cluster.stop());
-
-const PATIENT = { timeout: 60_000 };
 
 function clientAt(node: number, options: ClientOptions = {}): Client {
   const urls = [...cluster.urls.slice(node), ...cluster.urls.slice(0, node)];
@@ -31,7 +30,7 @@ test("a lock takes one log entry to acquire and one to release, also if it must 
     const before = await index();
     const held = await first.lock("counted", { ttlMs: 3_600_000 });
     const waiting = second.lock("counted", { ttlMs: 3_600_000 });
-    await vi.waitFor(async () => expect(await waitingFor("counted")).toBe(1), PATIENT);
+    await eventually(async () => expect(await waitingFor("counted")).toBe(1));
     await held.release();
     await (await waiting).release();
     counts.push((await index()) - before - 1);
@@ -113,13 +112,13 @@ test("a standby leads after a rolling restart of all nodes and the end of the le
   const run = (name: string, node: number) =>
     clientAt(node).campaign("cron", () => leaders.push(name), { value: name, ttlMs: 600_000 });
   const first = run("first", 0);
-  await vi.waitFor(() => expect(first.isLeader).toBe(true), PATIENT);
+  await eventually(() => expect(first.isLeader).toBe(true));
   const second = run("second", 1);
-  await vi.waitFor(async () => expect(await waitingFor("cron")).toBe(1), PATIENT);
+  await eventually(async () => expect(await waitingFor("cron")).toBe(1));
   for (const node of [1, 2, 0]) await cluster.restart(node);
   expect(leaders).toEqual(["first"]);
   await first.stop();
-  await vi.waitFor(() => expect(second.isLeader).toBe(true), PATIENT);
+  await eventually(() => expect(second.isLeader).toBe(true));
   expect([leaders, (await cluster.client.holder("cron"))?.value]).toEqual([["first", "second"], "second"]);
 });
 
@@ -164,7 +163,7 @@ test.each([
   const program = `const client = (await import("@dister/client")).connect(); ${code}; console.log("end");`;
   const flags = ["--conditions=@dister/source", "--input-type=module", "--eval", program];
   const env = { DISTER_URL: cluster.urls.join() };
-  const output = await promisify(execFile)(process.execPath, flags, { cwd: import.meta.dirname, env, ...PATIENT });
+  const output = await promisify(execFile)(process.execPath, flags, { cwd: import.meta.dirname, env });
   expect(output).toEqual({ stdout: "end\n", stderr: "" });
   expect(await cluster.client.locks({ prefix: "closed" })).toEqual([]);
 });

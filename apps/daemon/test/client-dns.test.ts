@@ -2,10 +2,9 @@ import { Resolver } from "node:dns/promises";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { reservePorts, until } from "@dister/testing/system";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { createNode, type RunningNode } from "../src/node/node.ts";
-import { reservePorts } from "../src/testing/ports.ts";
-import { until } from "./daemons.ts";
 
 type Token = { readonly id: string; readonly secret: string };
 

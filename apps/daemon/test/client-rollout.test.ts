@@ -13,14 +13,14 @@ import {
   type StandardSchema,
 } from "@dister/client";
 import { configReports, reportsMeta, rolloutKey, trialKey } from "@dister/model";
-import { afterAll, expect, onTestFinished, test, vi } from "vitest";
+import { until } from "@dister/testing/system";
+import { afterAll, expect, onTestFinished, test } from "vitest";
 import { startTestNode } from "../src/testing/index.ts";
 
 const node = await startTestNode();
 const { kv, rollouts, services } = node.client;
 afterAll(() => node.stop());
 
-const until = (isMet: () => boolean | Promise<boolean>) => vi.waitUntil(isMet, { timeout: 60_000 });
 const validate = (value: unknown) =>
   value === "invalid" ? { issues: [{ message: "not the secret" }] } : { value: String(value) };
 const TEXT: StandardSchema<string> = { "~standard": { version: 1, vendor: "test", validate } };

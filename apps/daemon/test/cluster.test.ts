@@ -3,13 +3,13 @@ import { api, DaemonCluster } from "./daemons.ts";
 import { WriteLoad } from "./write-load.ts";
 
 let cluster: DaemonCluster;
-afterEach(() => cluster.close(), 30_000);
+afterEach(() => cluster.close());
 
 async function read(i: number, key: string, consistency = "linearizable"): Promise<unknown> {
   return (await api(cluster.url(i), "GET", `/kv?k=${key}&consistency=${consistency}`)).data;
 }
 
-describe("a cluster of three processes", { timeout: 120_000 }, () => {
+describe("a cluster of three processes", () => {
   it("returns a write at every node, and immediately by a local read at the node that accepted it", async () => {
     cluster = await DaemonCluster.start(3);
     for (const i of [0, 1, 2]) {

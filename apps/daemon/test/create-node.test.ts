@@ -1,9 +1,10 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { until } from "@dister/testing/system";
 import { afterEach, expect, it } from "vitest";
 import { type CreateNodeOptions, createNode, type RunningNode } from "../src/index.ts";
-import { api, until } from "./daemons.ts";
+import { api } from "./daemons.ts";
 
 const Ports = { raft: 0, repl: 0, api: 0 };
 const folder = mkdtempSync(join(tmpdir(), "dister-embedded-"));
@@ -40,7 +41,7 @@ it("a node with ports of 0 has its data after a restart, and records its new por
   await first.stop();
   const second = await start("alone");
   expect(await api(second.url, "GET", "/kv?k=a")).toMatchObject({ data: "1" });
-  await expect.poll(() => memberPorts(second), { timeout: 30_000 }).toEqual([second.ports]);
+  await expect.poll(() => memberPorts(second)).toEqual([second.ports]);
 });
 
 it.each(["server", "monitor", "client"] as const)("a %s with ports of 0 joins a node with ports of 0", async (Role) => {

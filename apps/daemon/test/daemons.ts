@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { Child, type Ended } from "../src/testing/child.ts";
+import { Child, type Ended } from "@dister/testing/system";
 import { DaemonGroup } from "../src/testing/daemon-group.ts";
 import { daemonCommand } from "../src/testing/test-folder.ts";
 
@@ -83,14 +83,5 @@ export async function api(
     return { status: response.status, ...((await response.json()) as Omit<ApiAnswer, "status">) };
   } catch (error) {
     return { status: 0, result: 0, message: (error as Error).message, data: null };
-  }
-}
-
-/** Waits for a condition; fails after a minute with the text of `details`. */
-export async function until(condition: () => Promise<boolean>, details: () => string = () => ""): Promise<void> {
-  const end = performance.now() + 60_000;
-  while (!(await condition())) {
-    if (performance.now() > end) throw new Error(`condition not met within a minute\n${details().slice(-4_000)}`);
-    await new Promise((resolve) => setTimeout(resolve, 20));
   }
 }

@@ -1,9 +1,9 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { networkInterfaces, tmpdir } from "node:os";
 import { join } from "node:path";
+import { reservePorts, until } from "@dister/testing/system";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { reservePorts } from "../src/testing/ports.ts";
-import { api, type Daemon, startDaemon, until } from "./daemons.ts";
+import { api, type Daemon, startDaemon } from "./daemons.ts";
 
 const hasIpv6 = Object.values(networkInterfaces()).some((addresses) =>
   addresses?.some(({ address }) => address === "::1"),
@@ -20,7 +20,7 @@ beforeEach(() => {
 afterEach(async () => {
   await Promise.all(running.map((daemon) => daemon.signal("SIGKILL")));
   rmSync(folder, { recursive: true, force: true });
-}, 30_000);
+});
 
 /** Starts two nodes with the address of the other one in Peers, and without Ip. */
 async function pair(host: string, listen: string): Promise<string[]> {

@@ -2,8 +2,8 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { connect, type Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { reservePorts } from "../src/testing/ports.ts";
-import { type ApiAnswer, api, type Daemon, startDaemon, until } from "./daemons.ts";
+import { reservePorts, until } from "@dister/testing/system";
+import { type ApiAnswer, api, type Daemon, startDaemon } from "./daemons.ts";
 import { measure, measuredEnv } from "./measurements.ts";
 
 const HEAP_MIB = 512;

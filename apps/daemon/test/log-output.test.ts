@@ -1,9 +1,9 @@
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { reservePorts, until } from "@dister/testing/system";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { reservePorts } from "../src/testing/ports.ts";
-import { api, type Daemon, startDaemon, until } from "./daemons.ts";
+import { api, type Daemon, startDaemon } from "./daemons.ts";
 
 let folder: string;
 let daemon: Daemon | null = null;

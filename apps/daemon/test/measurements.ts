@@ -1,4 +1,5 @@
-import { type Daemon, until } from "./daemons.ts";
+import { until } from "@dister/testing/system";
+import type { Daemon } from "./daemons.ts";
 
 const PROBE = new URL("measuring-probe.ts", import.meta.url).href;
 

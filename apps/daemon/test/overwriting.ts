@@ -4,9 +4,9 @@ import { type LogTuning, NodeFileSystem, openLog } from "@dister/log";
 import { type CompactionOptions, RaftNode } from "@dister/raft";
 import { encodeCommand, openStore } from "@dister/store";
 import { MemoryNetwork } from "@dister/testing";
+import { until } from "@dister/testing/system";
 import { type CommandOutcome, membershipOf, NO_LOGGER, type NodeInfo } from "@dister/types";
 import { systemClock as clock, systemRng as rng } from "@dister/types/system";
-import { until } from "./daemons.ts";
 
 /** Disk usage of a node in bytes. */
 export interface DiskUsage {

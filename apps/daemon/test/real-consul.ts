@@ -1,9 +1,8 @@
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
-import type { Child } from "../src/testing/child.ts";
-import { reservePorts } from "../src/testing/ports.ts";
+import type { Child } from "@dister/testing/system";
+import { reservePorts, until } from "@dister/testing/system";
 import { TestFolder } from "../src/testing/test-folder.ts";
-import { until } from "./daemons.ts";
 
 /** The version that `.ci/run` installs. Another one has other differences. */
 export const CONSUL_VERSION = "1.7.3";
@@ -69,7 +68,7 @@ export class Consul {
     this.#agents.push(this.#folder.run([PROGRAM, "agent", ...common, ...settings, ...flags], {}));
   }
 
-  #untilAlive(url: string, count: number): Promise<void> {
+  #untilAlive(url: string, count: number): Promise<unknown> {
     const passing = async () => (await (await fetch(`${url}/v1/health/state/passing`)).json()) as unknown[];
     return until(
       async () => (await passing().catch(() => [])).length === count,

@@ -3,10 +3,10 @@ import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { connect, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { Child, until } from "@dister/testing/system";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
-import { Child } from "../src/testing/child.ts";
 import { reservePorts, startTestCluster, startTestNode, type TestNode } from "../src/testing/index.ts";
-import { api, until } from "./daemons.ts";
+import { api } from "./daemons.ts";
 
 function isRunning(pid: number): boolean {
   try {

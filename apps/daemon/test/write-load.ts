@@ -1,4 +1,5 @@
-import { api, type DaemonCluster, until } from "./daemons.ts";
+import { until } from "@dister/testing/system";
+import { api, type DaemonCluster } from "./daemons.ts";
 
 /** A steady load of writes: each key once, with a request id that is reused until the outcome is known. */
 export class WriteLoad {

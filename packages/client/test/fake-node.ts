@@ -1,6 +1,7 @@
 import { once } from "node:events";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
+import { reservePort } from "@dister/testing/system";
 import { onTestFinished } from "vitest";
 import { type ClientOptions, connect, type Platform } from "../src/index.ts";
 
@@ -86,12 +87,7 @@ function respond(response: ServerResponse, answer: Answer): void {
 
 /** A URL on 127.0.0.1 without a listener. */
 export async function deadUrl(): Promise<string> {
-  const server = createServer();
-  server.listen(0, "127.0.0.1");
-  await once(server, "listening");
-  const { port } = server.address() as AddressInfo;
-  await new Promise((resolve) => server.close(resolve));
-  return `http://127.0.0.1:${port}`;
+  return `http://127.0.0.1:${(await reservePort()).port}`;
 }
 
 /** Delays of a client whose random number is 0. */

@@ -1,5 +1,6 @@
 import { encodeCommand, openStore, type Store } from "@dister/store";
 import { ManualClock } from "@dister/testing";
+import { until } from "@dister/testing/system";
 import {
   type Backend,
   type Command,
@@ -11,7 +12,7 @@ import {
   NO_LOGGER,
   ROLE,
 } from "@dister/types";
-import { onTestFinished, vi } from "vitest";
+import { onTestFinished } from "vitest";
 import { ConsulApi, type ConsulOptions } from "../src/index.ts";
 import { rightsOf } from "./rights.ts";
 
@@ -116,6 +117,6 @@ export class Agent {
 
   /** Resolves when a query is waiting. */
   async waiting(): Promise<void> {
-    await vi.waitUntil(() => this.clock.pending > 0, { interval: 1, timeout: 30_000 });
+    await until(() => this.clock.pending > 0);
   }
 }

@@ -1,4 +1,5 @@
 import type { Socket } from "node:net";
+import { until } from "@dister/testing/system";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import {
   ANSWER_BYTES_MAX,
@@ -10,7 +11,7 @@ import {
   TARGET_BYTES_MAX,
   webProbe,
 } from "../src/index.ts";
-import { listen, until } from "./servers.ts";
+import { listen } from "./servers.ts";
 
 // Targets that use valid parts of their protocol for an attack.
 

@@ -1,9 +1,10 @@
 import type { Socket } from "node:net";
 import { SeededRng } from "@dister/testing";
+import { until } from "@dister/testing/system";
 import { ServiceConfigSchema } from "@dister/types/schemas";
 import { describe, expect, test } from "vitest";
 import { OUTPUT_CHARS_MAX, type ProbedType, type ProbeResult, probeFor, TARGET_BYTES_MAX } from "../src/index.ts";
-import { listen, type TestServer, until } from "./servers.ts";
+import { listen, type TestServer } from "./servers.ts";
 
 const PASS = "p4ssw0rd";
 const SECRETS = /p4ssw0rd|us3r|s3rver|127\.0\.0\.1/;

@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { type AddressInfo, createServer, type Server, type Socket } from "node:net";
+import { reservePort } from "@dister/testing/system";
 import { onTestFinished } from "vitest";
-import { reservePort } from "../../../apps/daemon/src/testing/ports.ts";
 
 /** A server on 127.0.0.1 that is closed with all its connections when the test ends. */
 export interface TestServer {
@@ -52,9 +52,4 @@ async function opened(server: Server, port: number, sockets: Socket[]): Promise<
 /** Returns a port of 127.0.0.1 without a listener. */
 export async function deadPort(): Promise<number> {
   return (await reservePort()).port;
-}
-
-/** Waits until a condition is true and checks it in every turn of the event loop. */
-export async function until(condition: () => boolean): Promise<void> {
-  while (!condition()) await new Promise((resolve) => setImmediate(resolve));
 }

@@ -1,9 +1,10 @@
 import { getEventListeners } from "node:events";
 import { ManualClock } from "@dister/testing";
+import { until } from "@dister/testing/system";
 import { DisterError } from "@dister/types";
 import { expect, test } from "vitest";
 import { type NameLookup, tcpProbe } from "../src/index.ts";
-import { deadPort, listen, until } from "./servers.ts";
+import { deadPort, listen } from "./servers.ts";
 
 const host = "127.0.0.1";
 const timeoutMs = 30_000;

@@ -1,12 +1,13 @@
 import type { Socket } from "node:net";
 import { createSecureContext, TLSSocket } from "node:tls";
+import { until } from "@dister/testing/system";
 import { ServiceConfigSchema } from "@dister/types/schemas";
 import { Server, ServerCredentials } from "@grpc/grpc-js";
 import { HealthImplementation } from "grpc-health-check";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { grpcProbe, type ProbedType, type ProbeResult, type ProbeSettings, probeFor } from "../src/index.ts";
 import { CERTIFICATE, CERTIFICATE_KEY } from "./certificate.ts";
-import { listen, until } from "./servers.ts";
+import { listen } from "./servers.ts";
 
 vi.setConfig({ testTimeout: 60_000 });
 

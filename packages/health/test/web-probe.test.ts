@@ -3,10 +3,11 @@ import { createServer } from "node:https";
 import type { AddressInfo, Socket } from "node:net";
 import { createSecureContext } from "node:tls";
 import { ManualClock } from "@dister/testing";
+import { until } from "@dister/testing/system";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { BODY_BYTES_MAX, OUTPUT_CHARS_MAX, webProbe } from "../src/index.ts";
 import { CERTIFICATE, CERTIFICATE_KEY } from "./certificate.ts";
-import { answering, deadPort, listen, until } from "./servers.ts";
+import { answering, deadPort, listen } from "./servers.ts";
 
 const timeoutMs = 30_000;
 const answer = (status: string, body = "", ...headers: string[]): string =>

@@ -60,7 +60,6 @@ describe("a new file after a truncation record", () => {
 
   test.each([[[5]], [[20, 12, 4]], [[14, 7, 8]]])(
     "every damaged byte or sector is detected after truncations from %j",
-    { timeout: 60_000 },
     async (firsts) => {
       const lab = await truncatedLog(firsts);
       const intact = await lab.with((log) => ({ last: log.lastIndex(), text: textOf(log) }), OPTIONS);

@@ -80,7 +80,7 @@ describe("file descriptors", () => {
     expect([log.firstIndex(), log.lastIndex()]).toEqual([9951, 10_000]);
     await log.close();
     expect(lab.fileSystem.handlesOpen).toBe(0);
-  }, 60_000);
+  });
 
   test("a log on the real disk leaves no descriptor open", async () => {
     const log = await openOnDisk({ entriesPerFile: 2, preallocateBytes: 0, cacheBytes: 0, openFilesMax: 3 });
@@ -96,7 +96,7 @@ describe("file descriptors", () => {
     expect(descriptors()).toBeLessThanOrEqual(6);
     await log.close();
     expect(descriptors()).toBe(0);
-  }, 30_000);
+  });
 });
 
 /** A file system that temporarily has no free descriptor. */
@@ -196,9 +196,7 @@ describe("two processes", () => {
     return { pid: child.pid!, output: line.toString().trim(), end };
   }
 
-  test("the second process is rejected with the process id of the first until the log is closed", {
-    timeout: 30_000,
-  }, async () => {
+  test("the second process is rejected with the process id of the first until the log is closed", async () => {
     const first = await openOnDisk({ entriesPerFile: 10, preallocateBytes: 0 });
     await first.append({ entries: entriesOf(1, 3, 1) });
     const rejected = await openInChild();

@@ -5,9 +5,7 @@ import { type FuzzResult, fuzz } from "./fuzz-run.ts";
 const SEEDS = Array.from({ length: 60 }, (_, at) => at + 1);
 const PLACES = 15;
 
-test("a random log with damage in one place never loses acknowledged entries without a mark", {
-  timeout: 60_000,
-}, async () => {
+test("a random log with damage in one place never loses acknowledged entries without a mark", async () => {
   const result: FuzzResult = { outcomes: new Map(), problems: [] };
   await fuzz(SEEDS, PLACES, result);
   expect(result.problems).toEqual([]);

@@ -387,7 +387,7 @@ describe("crashes during a truncation", () => {
   };
 
   for (const [name, { last, lastIndex, damage }] of Object.entries(DAMAGES)) {
-    test(`a crash after any operation does not change the result: ${name}`, { timeout: 60_000 }, async () => {
+    test(`a crash after any operation does not change the result: ${name}`, async () => {
       const reference = await logOf(last);
       damage(reference);
       const files = reference.fileSystem.list("/log").filter((each) => each.endsWith(".dlog"));

@@ -35,7 +35,7 @@ function damage(name: string, offset: number): void {
   writeFileSync(join(folder, name), bytes);
 }
 
-describe("dister-logdump", { timeout: 30_000 }, () => {
+describe("dister-logdump", () => {
   test("an intact log is printed record by record and not changed", () => {
     const before = readdirSync(folder).map((name) => readFileSync(join(folder, name)));
     const { status, stdout } = dump(folder);

@@ -57,7 +57,7 @@ async function finalOutcomeOf(lab: LogLab, where: string): Promise<number | stri
   return outcomeOf(lab, where);
 }
 
-describe("damage in a single place", { timeout: 120_000 }, () => {
+describe("damage in a single place", () => {
   test("one damaged byte never causes an unmarked loss, a wrong entry, or a lost vote", async () => {
     const intact = await logOf(LAST);
     const counts = { intact: 0, truncated: 0, rejected: 0 };

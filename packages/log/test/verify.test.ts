@@ -125,7 +125,7 @@ describe("verify", () => {
         });
       }
     }
-  }, 60_000);
+  });
 
   test("damage detected by verify is recorded, and the next start truncates the log there", async () => {
     const lab = await threeFiles();

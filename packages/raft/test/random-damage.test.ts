@@ -274,6 +274,6 @@ describe("R13: damaged logs with partitions and crashes", () => {
         }
       }
       expect(overwritten).toBeGreaterThan(0);
-    }, 60_000);
+    });
   }
 });

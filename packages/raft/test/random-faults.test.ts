@@ -64,7 +64,7 @@ function faultyRun(seed: number, size: number): { writes: number; elections: num
 
 describe("random loss, delay, duplication, partitions, crashes, and slow disks", () => {
   for (const size of [1, 2, 3, 4, 5]) {
-    it(`${size} nodes: one leader per term, equal entries on all nodes, and recovery`, { timeout: 30_000 }, () => {
+    it(`${size} nodes: one leader per term, equal entries on all nodes, and recovery`, () => {
       let elections = 0;
       for (let seed = 1; seed <= SEEDS; seed++) {
         try {

@@ -1,9 +1,9 @@
+import { until } from "@dister/testing/system";
 import { newTokenSecret, operationsByRoute, PREFIX_RIGHTS, RIGHTS, type Rule } from "@dister/types";
 import { OPERATIONS } from "@dister/types/api";
 import { systemRng } from "@dister/types/system";
 import fc from "fast-check";
 import { afterAll, expect, test } from "vitest";
-import { until } from "./memory-cluster.ts";
 import { bearer, securedCluster, type TestToken } from "./secured-cluster.ts";
 import { Connection } from "./socket-connection.ts";
 
@@ -191,16 +191,17 @@ test("exactly the requests that the model allows pass, by HTTP and WebSocket, at
   const rules = fc.array(fc.oneof(fc.constantFrom<Rule>(...RIGHTS), limited), { maxLength: 5 });
   let run = 0;
   const property = fc.asyncProperty(rules, rules, name, name, async (own, ofRole, x, y) => {
-    await asRoot("POST", "/role", { name: "random", rules: ofRole });
+    expect((await asRoot("POST", "/role", { name: "random", rules: ofRole })).status).toBe(200);
     const token = await tokenWith(own, { roles: ["random"] });
     const rows = rowsOf(x, y, lease);
     const allowed = rows.map(([, needs]) => isAllowed([...own, ...ofRole], needs));
     const way = ways[run++ % ways.length]!;
     let statuses: number[] = [];
-    // On a busy machine a member can be behind the changes of roles among these requests, and then decides nothing.
+    // On a busy machine a member may decide nothing: it is behind the changes of roles among these requests (503), or its read
+    // barrier for the current rules takes too long (504). Any other answer to a forbidden request fails the test.
     await until(async () => {
       statuses = await send(rows, ...way, token);
-      return statuses.every((status, at) => status !== 503 || allowed[at]);
+      return statuses.every((status, at) => ![503, 504].includes(status) || allowed[at]);
     }, "a decision for each request");
     expect(statuses).not.toContain(401);
     expect(rows.filter((_, at) => allowed[at] === (statuses[at] === 403))).toEqual([]);

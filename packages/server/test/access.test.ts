@@ -1,9 +1,6 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { connect } from "@dister/client";
+import { until } from "@dister/testing/system";
 import { afterAll, describe, expect, it, onTestFinished, vi } from "vitest";
-import { MemoryCluster, ready, request, until } from "./memory-cluster.ts";
+import { MemoryCluster, ready, request } from "./memory-cluster.ts";
 import { bearer, securedCluster, type TestToken } from "./secured-cluster.ts";
 import { Connection } from "./socket-connection.ts";
 
@@ -98,41 +95,6 @@ it.each([
   const token = await tokenWith([], { roles: ["changing"] });
   const member = await laggingBehind(() => asRoot("POST", "/role", { name: "changing", rules: [rule] }), "write");
   expect((await request(member, "POST", "/kv", { k: "v" }, bearer(token))).status).toBe(status);
-});
-
-it("a connected client continues with the new token in its file", async () => {
-  const folder = mkdtempSync(join(tmpdir(), "dister-token-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
-  const file = join(folder, "token");
-  const connected = connect({ urls: follower().url }, { env: { DISTER_TOKEN_FILE: file } });
-  await expect(connected.tokens.self()).rejects.toThrow("invalid DISTER_TOKEN_FILE");
-  for (const { id, secret } of [await tokenWith(["observe"]), await tokenWith(["observe"])]) {
-    writeFileSync(file, `${secret}\n`);
-    await until(async () => (await connected.tokens.self()).id === id);
-  }
-  await connected.close();
-});
-
-it("a watch survives the replacement of its token, and a configuration also a time without a valid one", async () => {
-  let token = await tokenWith(["kv:read"]);
-  const onError = vi.fn();
-  const sdk = connect({ urls: follower().url, token: () => token.secret, onError });
-  const events = sdk.watch({ key: "rotated" });
-  await events.next();
-  const [waiting, old] = [events.next(), token];
-  token = await tokenWith(["kv:read"]);
-  await asRoot("DELETE", "/token", [old.id]);
-  await asRoot("POST", "/kv", { rotated: "1" });
-  expect((await waiting).value).toMatchObject({ value: "1" });
-
-  const schema = { "~standard": { version: 1, vendor: "test", validate: (value: unknown) => ({ value }) } } as const;
-  using config = await sdk.config("rotated", schema);
-  await asRoot("DELETE", "/token", [token.id]);
-  await asRoot("POST", "/kv", { rotated: "2" });
-  await until(() => onError.mock.calls.length > 0);
-  expect(config.value).toBe(1);
-  token = await tokenWith(["kv:read"]);
-  await until(() => config.value === 2);
 });
 
 it("a token expires", async () => {

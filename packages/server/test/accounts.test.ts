@@ -1,10 +1,11 @@
 import { once } from "node:events";
 import { connect, type Socket } from "node:net";
+import { until } from "@dister/testing/system";
 import { LIMITS, type NodeResource, SOCKET_PROTOCOL } from "@dister/types";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 import { WebSocket } from "ws";
 import { type Sent, type Started, TRANSPORTS } from "./entrances.ts";
-import { request, type TestClient, type TestNode, until } from "./memory-cluster.ts";
+import { request, type TestClient, type TestNode } from "./memory-cluster.ts";
 import { bearer, securedCluster, type TestToken } from "./secured-cluster.ts";
 
 const MIB = 1024 * 1024;

@@ -1,9 +1,10 @@
 import { isAgentDown, NODES_SERVICE } from "@dister/model";
+import { until } from "@dister/testing/system";
 import { ROLE, type ServiceInstance } from "@dister/types";
 import { afterEach, expect, it } from "vitest";
 import { agentIdOf } from "../src/features/agents/agent-registry.ts";
 import { Backend } from "./backend.ts";
-import { MemoryCluster, ready, request, type TestClient, until } from "./memory-cluster.ts";
+import { MemoryCluster, ready, request, type TestClient } from "./memory-cluster.ts";
 import { bearer, securedCluster } from "./secured-cluster.ts";
 
 let cluster: MemoryCluster;

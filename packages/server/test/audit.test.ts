@@ -56,4 +56,4 @@ test("neither refusals nor the transactions of a reader displace a write", async
   }
   const data = await listed();
   expect(data.find(({ outcome }) => outcome === "ok")).toMatchObject({ names: ["shop/kept"] });
-}, 60_000);
+});

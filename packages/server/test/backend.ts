@@ -1,4 +1,5 @@
 import { createServer, type Server } from "node:net";
+import { reservePort } from "@dister/testing/system";
 
 const HEADERS = "content-length: 0\r\nconnection: close\r\n\r\n";
 
@@ -13,6 +14,8 @@ export class Backend {
 
   static async open(): Promise<Backend> {
     const backend = new Backend();
+    // The port is reserved, so that no other test gets it while the backend is closed.
+    backend.port = (await reservePort()).port;
     Backend.#all.add(backend);
     await backend.open();
     return backend;
@@ -37,7 +40,6 @@ export class Backend {
       server.once("error", reject).listen(this.port, "127.0.0.1", resolve);
     });
     this.#server = server;
-    this.port = (server.address() as { port: number }).port;
   }
 
   async close(): Promise<void> {

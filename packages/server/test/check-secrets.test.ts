@@ -1,9 +1,10 @@
 import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
+import { until } from "@dister/testing/system";
 import type { ServiceView } from "@dister/types";
 import { afterAll, expect, test } from "vitest";
-import { MemoryCluster, ready, request, until } from "./memory-cluster.ts";
+import { MemoryCluster, ready, request } from "./memory-cluster.ts";
 
 const SECRET = "hunter2";
 const received: string[] = [];

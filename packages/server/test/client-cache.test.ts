@@ -1,6 +1,7 @@
+import { until } from "@dister/testing/system";
 import type { FollowerList, Propagation } from "@dister/types";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { request, until } from "./memory-cluster.ts";
+import { request } from "./memory-cluster.ts";
 import { bearer, securedCluster, type TestToken } from "./secured-cluster.ts";
 
 const { cluster, nodes, client, asRoot, tokenWith } = await securedCluster();

@@ -1,7 +1,8 @@
 import { SeededRng } from "@dister/testing";
+import { until } from "@dister/testing/system";
 import { type KvRecord, logIdIndex } from "@dister/types";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { MemoryCluster, request, type TestClient, type TestNode, until } from "./memory-cluster.ts";
+import { MemoryCluster, request, type TestClient, type TestNode } from "./memory-cluster.ts";
 
 let cluster: MemoryCluster;
 beforeEach(() => {
@@ -36,7 +37,7 @@ class Race {
   }
 
   /** @param disturb - runs in parallel and ends the race. */
-  async run(disturb: () => Promise<void>): Promise<void> {
+  async run(disturb: () => Promise<unknown>): Promise<void> {
     const writers = Array.from({ length: WRITERS }, () => this.#write());
     const readers = Array.from({ length: READERS }, () => this.#read());
     await disturb();

@@ -1,7 +1,8 @@
 import { readFile } from "node:fs/promises";
+import { until } from "@dister/testing/system";
 import { type KvRecord, type Service, STATUS } from "@dister/types";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { MemoryCluster, request, type TestClient, type TestNode, until } from "./memory-cluster.ts";
+import { MemoryCluster, request, type TestClient, type TestNode } from "./memory-cluster.ts";
 
 let cluster: MemoryCluster;
 beforeEach(() => {

@@ -1,6 +1,7 @@
+import { until } from "@dister/testing/system";
 import { afterEach, expect, it } from "vitest";
 import { Backend } from "./backend.ts";
-import { MemoryCluster, request, until } from "./memory-cluster.ts";
+import { MemoryCluster, request } from "./memory-cluster.ts";
 
 const cluster = new MemoryCluster();
 afterEach(async () => {

@@ -1,3 +1,4 @@
+import { until } from "@dister/testing/system";
 import {
   type ErrorCode,
   type Logger,
@@ -10,7 +11,7 @@ import {
 import { operationNamed } from "@dister/types/api";
 import { afterAll, describe, expect, it } from "vitest";
 import { type Sent, TRANSPORTS } from "./entrances.ts";
-import { type TestClient, type TestNode, until } from "./memory-cluster.ts";
+import type { TestClient, TestNode } from "./memory-cluster.ts";
 import { securedCluster } from "./secured-cluster.ts";
 
 const errors: string[] = [];

@@ -1,11 +1,12 @@
+import { until } from "@dister/testing/system";
 import { RAFT_ROLE } from "@dister/types";
 import { afterEach, describe, expect, it } from "vitest";
-import { MemoryCluster, ready, request, type TestNode, until } from "./memory-cluster.ts";
+import { MemoryCluster, ready, request, type TestNode } from "./memory-cluster.ts";
 
 let cluster: MemoryCluster;
 afterEach(() => cluster.close());
 
-const waitsFor = (node: TestNode, reason: RegExp): Promise<void> =>
+const waitsFor = (node: TestNode, reason: RegExp): Promise<unknown> =>
   until(() => reason.test(node.node.notReady ?? ""), `a node that waits for ${reason}`);
 const clusterOf = ({ node }: TestNode): string => node.components.identity.current.clusterId;
 const voters = ({ node }: TestNode): string[] =>

@@ -1,8 +1,9 @@
 import { inspectBackup } from "@dister/store";
+import { until } from "@dister/testing/system";
 import { type OperationName, ROUTES } from "@dister/types";
 import { afterEach, describe, expect, it } from "vitest";
 import { type Sent, TRANSPORTS } from "./entrances.ts";
-import { MemoryCluster, ready, request, type TestNode, until } from "./memory-cluster.ts";
+import { MemoryCluster, ready, request, type TestNode } from "./memory-cluster.ts";
 import { bearer, securedCluster } from "./secured-cluster.ts";
 
 let cluster: MemoryCluster;

@@ -1,4 +1,4 @@
-import { connect } from "@dister/client";
+import { until } from "@dister/testing/system";
 import type {
   BalanceExplanation,
   ChangeEvent,
@@ -11,7 +11,7 @@ import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { NodeOptions } from "../src/index.ts";
 import { Backend } from "./backend.ts";
 import { LogLines } from "./log-lines.ts";
-import { MemoryCluster, request, type TestNode, until } from "./memory-cluster.ts";
+import { MemoryCluster, request, type TestNode } from "./memory-cluster.ts";
 
 let cluster: MemoryCluster;
 let lines: LogLines;
@@ -51,7 +51,7 @@ const stateOf = (node: TestNode, name: string): string =>
     .service(name)
     ?.node.map(({ checked, status }) => (checked ? status : "?"))
     .join() ?? "none";
-const everywhere = (name: string, wanted: string): Promise<void> =>
+const everywhere = (name: string, wanted: string): Promise<unknown> =>
   until(() => [...cluster.nodes.values()].every((node) => stateOf(node, name) === wanted), `${wanted} of ${name}`);
 
 /** Collects the statuses of a service that a node applies from now on. */
@@ -260,9 +260,6 @@ describe("mass-failure protection", () => {
       expect(used).toHaveLength(3);
     }
     expect(lines.messages.filter((message) => message === "service protected")).toHaveLength(1);
-    await using caller = connect({ urls: nodes[1]!.url });
-    using balancer = await caller.balancer("web", { policy: "round-robin" });
-    expect(backends.map(() => balancer.pick()).filter(({ retained }) => retained)).toHaveLength(3);
 
     cutOff(backends.slice(1), false);
     await everywhere("web", "1,1,1,1");

@@ -1,8 +1,9 @@
 import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
+import { until } from "@dister/testing/system";
 import { type BalanceExplanation, type InstanceView, type ServiceView, STATUS } from "@dister/types";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { MemoryCluster, type Reply, request, type TestClient, type TestNode, until } from "./memory-cluster.ts";
+import { MemoryCluster, type Reply, request, type TestClient, type TestNode } from "./memory-cluster.ts";
 
 let cluster: MemoryCluster;
 let nodes: TestNode[];

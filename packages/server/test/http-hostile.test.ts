@@ -1,9 +1,10 @@
 import { once } from "node:events";
 import { connect } from "node:net";
 import { text } from "node:stream/consumers";
+import { until } from "@dister/testing/system";
 import { LIMITS, type Logger, NO_LOGGER } from "@dister/types";
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from "vitest";
-import { MemoryCluster, request, type TestNode, until } from "./memory-cluster.ts";
+import { MemoryCluster, request, type TestNode } from "./memory-cluster.ts";
 import { exchange, exchangeAll, jsonOf, RawConnection, type RawReply } from "./raw-http.ts";
 
 let cluster: MemoryCluster;

@@ -1,6 +1,7 @@
+import { until } from "@dister/testing/system";
 import type { LockView } from "@dister/types";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { MemoryCluster, ready, request, type TestNode, until } from "./memory-cluster.ts";
+import { MemoryCluster, ready, request, type TestNode } from "./memory-cluster.ts";
 
 let cluster: MemoryCluster;
 let nodes: TestNode[];

@@ -3,9 +3,10 @@ import { readFile } from "node:fs/promises";
 import { Agent, request as httpRequest } from "node:http";
 import { connect } from "node:net";
 import { text as textOf } from "node:stream/consumers";
+import { until } from "@dister/testing/system";
 import { LIMITS } from "@dister/types";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { MemoryCluster, type Reply, ready, request, type TestNode, until } from "./memory-cluster.ts";
+import { MemoryCluster, type Reply, ready, request, type TestNode } from "./memory-cluster.ts";
 import { exchange } from "./raw-http.ts";
 
 let cluster: MemoryCluster;

@@ -1,6 +1,7 @@
+import { until } from "@dister/testing/system";
 import type { NodeInfo } from "@dister/types";
 import { afterEach, describe, expect, it } from "vitest";
-import { MemoryCluster, type Reply, request, type TestNode, until } from "./memory-cluster.ts";
+import { MemoryCluster, type Reply, request, type TestNode } from "./memory-cluster.ts";
 
 type Shown = NodeInfo & { readonly voter: boolean };
 

@@ -1,5 +1,6 @@
+import { until } from "@dister/testing/system";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { MemoryCluster, request, type TestNode, until } from "./memory-cluster.ts";
+import { MemoryCluster, request, type TestNode } from "./memory-cluster.ts";
 
 let cluster: MemoryCluster;
 beforeEach(() => {

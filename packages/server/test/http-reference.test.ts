@@ -1,8 +1,9 @@
 import { readFile } from "node:fs/promises";
+import { until } from "@dister/testing/system";
 import { createConfig, lintFromString } from "@redocly/openapi-core";
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from "vitest";
 import { type ApiDocument, assertDocumented } from "./api-document.ts";
-import { MemoryCluster, ready, request, type TestNode, until } from "./memory-cluster.ts";
+import { MemoryCluster, ready, request, type TestNode } from "./memory-cluster.ts";
 
 const REFERENCE = await readFile(new URL("../../../docs/reference/http-api.md", import.meta.url), "utf8");
 

@@ -1,7 +1,8 @@
+import { until } from "@dister/testing/system";
 import type { StatusChange } from "@dister/types";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 import { Backend } from "./backend.ts";
-import { MemoryCluster, type Reply, request, type TestNode, until } from "./memory-cluster.ts";
+import { MemoryCluster, type Reply, request, type TestNode } from "./memory-cluster.ts";
 
 interface NodeView {
   readonly host: string;
@@ -332,7 +333,7 @@ describe("health checks and /balance", () => {
         ?.node.map(({ status }) => status)
         .join(),
     );
-  const everywhere = (name: string, wanted: string): Promise<void> =>
+  const everywhere = (name: string, wanted: string): Promise<unknown> =>
     until(() => statuses(name).every((found) => found === wanted), `status ${wanted} of ${name} on every node`);
   const balance = (name: string, more = "", node = follower): Promise<Reply<NodeView>> =>
     request<NodeView>(node, "GET", `/balance?name=${name}${more}`);

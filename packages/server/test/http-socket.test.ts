@@ -1,9 +1,10 @@
 import { once } from "node:events";
 import { connect } from "node:net";
+import { until } from "@dister/testing/system";
 import { LIMITS, SOCKET_PROTOCOL } from "@dister/types";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import { WebSocket as NodeSocket } from "ws";
-import { MemoryCluster, ready, request, type TestClient, type TestNode, until } from "./memory-cluster.ts";
+import { MemoryCluster, ready, request, type TestClient, type TestNode } from "./memory-cluster.ts";
 import { exchange } from "./raw-http.ts";
 import { Connection } from "./socket-connection.ts";
 

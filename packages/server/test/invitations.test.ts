@@ -1,12 +1,13 @@
 import { X509Certificate } from "node:crypto";
 import { createKey, parseJoinToken, publicKeyOf } from "@dister/certificates";
 import { firstAuthority } from "@dister/certificates/signing";
+import { until } from "@dister/testing/system";
 import { newTokenSecret, type OperationReply, type RoleName } from "@dister/types";
 import { systemRng } from "@dister/types/system";
 import { afterAll, expect, it } from "vitest";
 import { Policy } from "../src/dispatch/policy.ts";
 import { tokenOf } from "../src/dispatch/token-secret.ts";
-import { request, type TestNode, until } from "./memory-cluster.ts";
+import { request, type TestNode } from "./memory-cluster.ts";
 import { bearer, securedCluster } from "./secured-cluster.ts";
 import { SteadyClock } from "./steady-clock.ts";
 

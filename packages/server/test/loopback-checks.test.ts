@@ -1,7 +1,8 @@
+import { until } from "@dister/testing/system";
 import { type ServiceChecks, STATUS } from "@dister/types";
 import { afterEach, describe, expect, it } from "vitest";
 import { Backend } from "./backend.ts";
-import { MemoryCluster, request, type TestNode, until } from "./memory-cluster.ts";
+import { MemoryCluster, request, type TestNode } from "./memory-cluster.ts";
 
 let cluster: MemoryCluster;
 afterEach(async () => {
@@ -42,7 +43,7 @@ describe("a loopback address in a cluster of several machines", () => {
     await until(() => statusOf(leader) === STATUS.dead, "critical");
     await cluster.start(other.number, { minNode: 3, peers: [1, 2, 3] });
     await until(() => statusOf(leader) === STATUS.alive, "passing again");
-  }, 60_000);
+  });
 
   it("keeps its member if a reply is written back on another one, and changes it with a new registration there", async () => {
     const { leader, other } = await machines();

@@ -1,6 +1,7 @@
 import { TurnScheduler } from "@dister/model";
 import { openStore, type Store } from "@dister/store";
 import { MemoryFileSystem, MemoryLogStore, MemoryNetwork, type MemoryPeer, SeededRng } from "@dister/testing";
+import { until } from "@dister/testing/system";
 import {
   type Clock,
   type Logger,
@@ -335,15 +336,6 @@ export class MemoryCluster {
 /** Waits until all nodes are ready. */
 export async function ready(...nodes: readonly Pick<TestNode | TestClient, "node">[]): Promise<void> {
   await Promise.all(nodes.map(({ node }) => until(() => node.notReady === undefined, "a node that is ready")));
-}
-
-/** Waits up to a minute for a condition. */
-export async function until(condition: () => boolean | Promise<boolean>, what = "the condition"): Promise<void> {
-  const end = performance.now() + 60_000;
-  while (!(await condition())) {
-    if (performance.now() > end) throw new Error(`${what} did not come true within a minute`);
-    await new Promise((resolve) => setTimeout(resolve, 5));
-  }
 }
 
 export interface Reply<T = unknown> {

@@ -1,7 +1,8 @@
 import { ManualClock } from "@dister/testing";
+import { until } from "@dister/testing/system";
 import type { LogFields, Logger } from "@dister/types";
 import { afterEach, describe, expect, it } from "vitest";
-import { MemoryCluster, request, type TestNode, until } from "./memory-cluster.ts";
+import { MemoryCluster, request, type TestNode } from "./memory-cluster.ts";
 
 let cluster: MemoryCluster;
 afterEach(() => cluster.close());

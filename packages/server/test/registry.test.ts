@@ -1,9 +1,10 @@
 import { NODES_SERVICE } from "@dister/model";
+import { until } from "@dister/testing/system";
 import type { ServiceView } from "@dister/types";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 import { Backend } from "./backend.ts";
 import { LogLines } from "./log-lines.ts";
-import { MemoryCluster, type Reply, request, type TestClient, type TestNode, until } from "./memory-cluster.ts";
+import { MemoryCluster, type Reply, request, type TestClient, type TestNode } from "./memory-cluster.ts";
 
 let cluster: MemoryCluster;
 let lines: LogLines;

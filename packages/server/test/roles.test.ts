@@ -1,6 +1,7 @@
+import { until } from "@dister/testing/system";
 import { type Member, ROLE } from "@dister/types";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { MemoryCluster, request, type TestNode, until } from "./memory-cluster.ts";
+import { MemoryCluster, request, type TestNode } from "./memory-cluster.ts";
 
 let cluster: MemoryCluster;
 beforeEach(() => {

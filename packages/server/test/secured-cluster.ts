@@ -1,5 +1,5 @@
+import { until } from "@dister/testing/system";
 import type { Rule } from "@dister/types";
-import { vi } from "vitest";
 import { MemoryCluster, type MemoryClusterParts, type Reply, ready, request } from "./memory-cluster.ts";
 
 export interface TestToken {
@@ -17,7 +17,7 @@ export async function securedCluster(parts: Partial<MemoryClusterParts> = {}) {
   await ready(client);
   const root = (await request<TestToken>(nodes[0]!, "POST", "/token/bootstrap")).body.data;
   // The client node serves its metrics until a heartbeat has reported the first token.
-  await vi.waitUntil(async () => (await request(client, "GET", "/cluster/status")).status === 401, { timeout: 10_000 });
+  await until(async () => (await request(client, "GET", "/cluster/status")).status === 401);
   const asRoot = <T>(method: string, path: string, body?: unknown): Promise<Reply<T>> =>
     request<T>(cluster.leader ?? nodes[0]!, method, path, body, bearer(root));
   const tokenWith = async (rules: readonly Rule[], more: object = {}): Promise<TestToken> =>

@@ -1,4 +1,4 @@
-import { until } from "./memory-cluster.ts";
+import { until } from "@dister/testing/system";
 
 type Message = Record<string, unknown> & { id: unknown };
 

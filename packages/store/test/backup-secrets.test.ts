@@ -4,8 +4,6 @@ import { secretsDecryption, secretsEncryption } from "../src/backup/secrets.ts";
 import { type BackupFacts, backupStream, inspectBackup, restoreBackup, type Store, stateHash } from "../src/index.ts";
 import { commandEntry, open, setEntry, TIME_MS } from "./harness.ts";
 
-/** Key derivation is slow by design. */
-const SLOW = { timeout: 60_000 };
 const SALT = "00112233445566778899aabbccddeeff";
 const ENCRYPTED = { secrets: "encrypted", salt: SALT } as const;
 
@@ -57,7 +55,7 @@ async function restored(bytes: Uint8Array, secret?: string): Promise<Store> {
   return store;
 }
 
-describe("the secrets of checks in a backup", SLOW, () => {
+describe("the secrets of checks in a backup", () => {
   test("a backup with encrypted secrets restores the same state with the secret", async () => {
     const from = await storeOf(SERVICES);
     const bytes = await backupOf(from, ENCRYPTED, "s3cret");
@@ -122,7 +120,7 @@ describe("the secrets of checks in a backup", SLOW, () => {
   });
 });
 
-test("encrypted secrets match the vector of docs/formats/backup.md", SLOW, async () => {
+test("encrypted secrets match the vector of docs/formats/backup.md", async () => {
   const definition = '{"id":"a","pass":"hunter2","status":0}';
   const encrypt = await secretsEncryption("s3cret", Buffer.from(SALT, "hex"));
   expect(encrypt(definition, "db")).toBe(

@@ -1,7 +1,7 @@
 import { connect, createServer, type Server, type Socket } from "node:net";
+import { until } from "@dister/testing/system";
 import { LIMITS } from "@dister/types";
 import { afterEach, expect, test, vi } from "vitest";
-import { until } from "../test/lab.ts";
 import { Connection } from "./connection.ts";
 import { encodeFrame, FRAME_KIND, type Frame } from "./frame.ts";
 

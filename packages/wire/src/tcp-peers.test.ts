@@ -1,5 +1,6 @@
 import { crc32 } from "node:zlib";
 import { ManualClock, SeededRng } from "@dister/testing";
+import { until } from "@dister/testing/system";
 import {
   type ChunksFrom,
   LIMITS,
@@ -10,7 +11,7 @@ import {
 } from "@dister/types";
 import { systemClock, systemRng } from "@dister/types/system";
 import { afterEach, describe, expect, test } from "vitest";
-import { A, B, infoOf, Lines, open, until } from "../test/lab.ts";
+import { A, B, infoOf, Lines, open } from "../test/lab.ts";
 import { decodeFailure, encodeCall } from "./call-codec.ts";
 import type { Connection } from "./connection.ts";
 import { type DialTarget, dial } from "./dial.ts";

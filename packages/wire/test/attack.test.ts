@@ -1,4 +1,5 @@
 import { connect, createServer, type Socket } from "node:net";
+import { until } from "@dister/testing/system";
 import { MSG_HEAD, type RaftMessage, type TransportReceiver } from "@dister/types";
 import { systemRng } from "@dister/types/system";
 import { afterEach, describe, expect, test } from "vitest";
@@ -7,7 +8,7 @@ import { FrameDecoder } from "../src/frame-decoder.ts";
 import { encodeMsg } from "../src/msg-codec.ts";
 import { encodeRaftFrame } from "../src/raft-codec.ts";
 import type { TcpPeers } from "../src/tcp-peers.ts";
-import { A, B, C, infoOf, Lines, open, until } from "./lab.ts";
+import { A, B, C, infoOf, Lines, open } from "./lab.ts";
 
 const SECRET = "a long and random secret of the group";
 const HIGH_TERM: RaftMessage = { type: "stand", term: 4_000_000_000 };

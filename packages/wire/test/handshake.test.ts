@@ -1,5 +1,6 @@
 import { connect, createServer, type Server, type Socket } from "node:net";
 import { ManualClock } from "@dister/testing";
+import { until } from "@dister/testing/system";
 import { LIMITS, MSG_HEAD, NO_LOGGER, type NodeInfo } from "@dister/types";
 import { systemClock, systemRng } from "@dister/types/system";
 import { afterEach, describe, expect, test } from "vitest";
@@ -8,7 +9,7 @@ import { FrameDecoder } from "../src/frame-decoder.ts";
 import { encodeMsg } from "../src/msg-codec.ts";
 import { encodeRaftFrame } from "../src/raft-codec.ts";
 import { TcpPeers } from "../src/tcp-peers.ts";
-import { A, at, B, C, infoOf, Lines, open, refusal, until } from "./lab.ts";
+import { A, at, B, C, infoOf, Lines, open, refusal } from "./lab.ts";
 
 const cleanups: (() => unknown)[] = [];
 afterEach(async () => {

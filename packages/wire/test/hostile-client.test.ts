@@ -1,4 +1,5 @@
 import { setImmediate as turn } from "node:timers/promises";
+import { until } from "@dister/testing/system";
 import { LIMITS, NO_LOGGER, type NodeInfo, ROLE } from "@dister/types";
 import { systemClock, systemRng } from "@dister/types/system";
 import { expect, onTestFinished, test } from "vitest";
@@ -8,7 +9,7 @@ import { dial } from "../src/dial.ts";
 import { encodeFrame, FRAME_KIND } from "../src/frame.ts";
 import { type Purpose, Secret } from "../src/preface.ts";
 import type { TcpPeers, TcpPeersOptions } from "../src/tcp-peers.ts";
-import { A, B, C, infoOf, open, until } from "./lab.ts";
+import { A, B, C, infoOf, open } from "./lab.ts";
 
 const NONE = new Uint8Array(0);
 

@@ -1,8 +1,9 @@
 import { fork } from "node:child_process";
 import { fileURLToPath } from "node:url";
+import { until } from "@dister/testing/system";
 import { isDisterError, type Ports } from "@dister/types";
 import { expect, test } from "vitest";
-import { A, B, open, until } from "./lab.ts";
+import { A, B, open } from "./lab.ts";
 
 test("a killed peer is down immediately, and its calls and snapshot transfers end", async () => {
   const a = await open(A);

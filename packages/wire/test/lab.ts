@@ -1,4 +1,5 @@
 import type { PeerLab, PeerNode } from "@dister/testing/conformance";
+import { until } from "@dister/testing/system";
 import { isDisterError, type LogFields, type Logger, NO_LOGGER, type NodeInfo } from "@dister/types";
 import { systemClock, systemRng } from "@dister/types/system";
 import {
@@ -39,15 +40,6 @@ export function infoOf(id: string, rest: Partial<NodeInfo> = {}): NodeInfo {
 export function tlsOf(pem: TlsPem, { group = "g", strictHosts = false, client = false } = {}): PeerTls {
   const credentials = TlsCredentials.of(pem, { group, wallMs: Date.now(), client });
   return { credentials: () => credentials, strictHosts };
-}
-
-/** Polls a condition until it is true. */
-export async function until(condition: () => boolean, what: string): Promise<void> {
-  const end = performance.now() + 4_000;
-  while (!condition()) {
-    if (performance.now() > end) throw new Error(`timed out waiting for: ${what}`);
-    await new Promise((resolve) => setTimeout(resolve, 1));
-  }
 }
 
 /** Opens peers on free ports of the loopback address. */
@@ -92,7 +84,7 @@ export function tcpLab(
       };
       return node;
     },
-    until,
+    until: async (condition, what) => void (await until(condition, what)),
   };
   return { subject, cleanup: async () => void (await Promise.all(started.map((peers) => peers.close()))) };
 }

@@ -2,10 +2,11 @@ import { once } from "node:events";
 import { connect, createServer, type Server, type Socket } from "node:net";
 import { deflateRawSync } from "node:zlib";
 import { ManualClock } from "@dister/testing";
+import { until } from "@dister/testing/system";
 import { LIMITS, type Msg } from "@dister/types";
 import { encodeFrame, encodeMsg, FRAME_FLAG, FRAME_KIND, receive, send } from "@dister/wire";
 import { afterEach, describe, expect, test } from "vitest";
-import { A, infoOf, until } from "./lab.ts";
+import { A, infoOf } from "./lab.ts";
 
 const cleanups: (() => unknown)[] = [];
 afterEach(() => {

@@ -1,10 +1,11 @@
 import { once } from "node:events";
 import { connect } from "node:net";
+import { until } from "@dister/testing/system";
 import { groupUri, ROLE } from "@dister/types";
 import type { TcpPeersOptions } from "@dister/wire";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { authority, nodePem } from "./certificates.ts";
-import { A, at, B, infoOf, Lines, open, refusal, tlsOf, until } from "./lab.ts";
+import { A, at, B, infoOf, Lines, open, refusal, tlsOf } from "./lab.ts";
 
 type Options = Partial<TcpPeersOptions>;
 
@@ -74,9 +75,7 @@ describe.each(["accept", "use"] as const)("a listener in the mode %s", (mode) =>
   });
 });
 
-test("a listener with optional TLS closes silent, incomplete, and invalid connections", {
-  timeout: 15_000,
-}, async () => {
+test("a listener with optional TLS closes silent, incomplete, and invalid connections", async () => {
   const logger = new Lines();
   const listener = await open(B, { tls, tlsMode: "accept" }, { logger });
   onTestFinished(() => listener.close());

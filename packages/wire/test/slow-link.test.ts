@@ -1,9 +1,10 @@
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Socket } from "node:net";
+import { until } from "@dister/testing/system";
 import { ENTRY_KIND, type RaftMessage } from "@dister/types";
 import { expect, onTestFinished, test } from "vitest";
 import type { TcpPeers } from "../src/index.ts";
-import { A, B, open, until } from "./lab.ts";
+import { A, B, open } from "./lab.ts";
 
 /** Starts a relay to a port that passes 1 KiB every 10 ms until `isSlow` is false. */
 async function slowRelay(port: number, isSlow: (bytes: number) => boolean): Promise<number> {

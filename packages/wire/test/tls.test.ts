@@ -7,11 +7,12 @@ import {
   type TLSSocket,
 } from "node:tls";
 import { ManualClock } from "@dister/testing";
+import { until } from "@dister/testing/system";
 import { LIMITS } from "@dister/types";
 import { type PeerTls, type TcpPeers, TlsCredentials, type TlsPem } from "@dister/wire";
 import { afterEach, describe, expect, test } from "vitest";
 import { authority, certificate, nodePem } from "./certificates.ts";
-import { A, at, B, Lines, open, refusal, tlsOf, until } from "./lab.ts";
+import { A, at, B, Lines, open, refusal, tlsOf } from "./lab.ts";
 
 const HOUR_MS = 3_600_000;
 const ca = authority();

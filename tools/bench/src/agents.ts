@@ -7,8 +7,8 @@ import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import { connect } from "@dister/client";
+import { reservePorts, until } from "@dister/testing/system";
 import { createNode, type RunningNode } from "../../../apps/daemon/src/index.ts";
-import { reservePorts } from "../../../apps/daemon/src/testing/ports.ts";
 import { cpuUsOf, rssMibOf, System } from "./systems.ts";
 
 /** Measures an idle agent, and what many agents with checks cost the servers. Those are whole client nodes in this process. */
@@ -23,7 +23,6 @@ const [agents, checks, seconds] = [Number(values.agents), Number(values.checks),
 /** The usual one of Consul's examples. */
 const INTERVAL_MS = 10_000;
 const STARTS_AT_ONCE = 10;
-const WAIT_MS = 120_000;
 /** As it is installed, because the bundle of the servers has another size. */
 const DISTERD = join(import.meta.dirname, "../../../apps/daemon/bin/disterd.js");
 
@@ -59,10 +58,10 @@ async function measureIdleAgent(): Promise<void> {
     // Its first registration gives it a lease.
     const register = () =>
       fetch(`http://127.0.0.1:${consul}/v1/agent/service/register`, { method: "PUT", body: '{"Name":"idle"}' });
-    await until("the idle agent", async () => {
+    await until(async () => {
       if (daemon.exitCode !== null) throw new Error("the idle agent has ended");
       return (await register().catch(() => undefined))?.ok === true;
-    });
+    }, "the idle agent");
     const [percent] = await percentsOf([() => cpuUsOf(daemon.pid!)]);
     console.log(`an idle agent: ${percent!.toFixed(2)} % of a core, ${rssMibOf(daemon.pid!).toFixed(0)} MiB`);
   } finally {
@@ -76,7 +75,7 @@ async function measureServers(): Promise<void> {
   const names = Array.from({ length: agents }, (_, at) => `machine${at}`);
   const { port: checked } = target.address() as AddressInfo;
   while (names.length > 0) await Promise.all(names.splice(0, STARTS_AT_ONCE).map((name) => startAgent(name, checked)));
-  await until("passing checks", async () => (await passingCount()) === agents * checks);
+  await until(async () => (await passingCount()) === agents * checks, "passing checks");
   const [runsBefore, startMs] = [runs, performance.now()];
   const percents = await percentsOf(system.ports.map((_, node) => () => system.cpuUs(node)));
   const rate = ((runs - runsBefore) * 1_000) / (performance.now() - startMs);
@@ -98,7 +97,7 @@ async function startAgent(name: string, port: number): Promise<void> {
   nodes.push(node);
   const check = { type: "tcp", port, intervalMs: INTERVAL_MS } as const;
   const instances = [{ id: name, host: "127.0.0.1", port: nodes.length, checks: [check] }];
-  await using local = connect({ urls: node.url, transport: "http", timeoutMs: WAIT_MS });
+  await using local = connect({ urls: node.url, transport: "http", timeoutMs: 120_000 });
   await local.services.registerInstances(
     Array.from({ length: checks }, (_, at) => ({ name: `service${at}`, instances })),
   );
@@ -115,10 +114,4 @@ async function percentsOf(cpuUs: readonly (() => number)[]): Promise<number[]> {
   const beforeUs = cpuUs.map((read) => read());
   await delay(seconds * 1_000);
   return cpuUs.map((read, at) => (read() - beforeUs[at]!) / seconds / 10_000);
-}
-
-async function until(what: string, condition: () => Promise<boolean>): Promise<void> {
-  for (const endMs = performance.now() + WAIT_MS; !(await condition()); await delay(500)) {
-    if (performance.now() > endMs) throw new Error(`waited ${WAIT_MS} ms for ${what}`);
-  }
 }

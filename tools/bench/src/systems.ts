@@ -4,7 +4,7 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import { reservePorts } from "../../../apps/daemon/src/testing/ports.ts";
+import { reservePorts } from "@dister/testing/system";
 import { type BenchClient, HOST, HttpClient } from "./client.ts";
 import { EtcdClient } from "./etcd-client.ts";
 

@@ -2,7 +2,7 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { closeSync, openSync, readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 
-const MAIN = fileURLToPath(new URL("../../../apps/daemon/src/main.ts", import.meta.url));
+const MAIN = fileURLToPath(new URL("../../../apps/daemon/dist/bundled.js", import.meta.url));
 const WRONG_CLOCK = new URL("wrong-clock.ts", import.meta.url).href;
 const HANGING_SYNCS = new URL("hanging-syncs.ts", import.meta.url).href;
 
@@ -20,6 +20,7 @@ export class Daemon {
   readonly #process: ChildProcess;
   #isOver = false;
   #isPaused = false;
+  #starvedMs = 0;
 
   /**
    * @param files.clockOffset - file with the number of milliseconds that is added to its wall clock.
@@ -65,6 +66,17 @@ export class Daemon {
 
   get isPaused(): boolean {
     return this.#isPaused;
+  }
+
+  /** Returns how long the main thread has waited for a CPU since the last call. Always 0 except on Linux. */
+  takeStarvedMs(): number {
+    const beforeMs = this.#starvedMs;
+    try {
+      this.#starvedMs = Number(readFileSync(`/proc/${this.pid}/schedstat`, "utf8").split(" ")[1]) / 1e6;
+    } catch {
+      // The process has just ended, or this system does not count.
+    }
+    return this.#starvedMs - beforeMs;
   }
 
   /** Sends a signal to this process; does nothing if it has ended. */

@@ -7,12 +7,13 @@ beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
 
 describe("FaultMonitor", () => {
-  it.each(["nothing", "starting", "paused", "claimed", "a blocked port"])(
+  it.each(["nothing", "starting", "paused", "claimed", "a blocked port", "no CPU"])(
     "the only majority is sound only without a fault: %s",
     async (fault) => {
+      const takeStarvedMs = (): number => (fault === "no CPU" ? 25 : 0);
       const nodes = [
-        { position: 0, daemon: { isPaused: fault === "paused" }, isClaimed: fault === "claimed" },
-        { position: 1, daemon: { isPaused: false }, isClaimed: false },
+        { position: 0, daemon: { isPaused: fault === "paused", takeStarvedMs }, isClaimed: fault === "claimed" },
+        { position: 1, daemon: { isPaused: false, takeStarvedMs }, isClaimed: false },
         { position: 2, daemon: undefined, isClaimed: false },
       ];
       const links = new Links();

@@ -7,6 +7,8 @@ const STARTING_MS = 100;
 
 interface Process {
   readonly isPaused: boolean;
+  /** Returns how long the process was ready to run but had no CPU, since the last call. */
+  takeStarvedMs(): number;
 }
 
 interface MonitoredNode {
@@ -63,5 +65,8 @@ export class FaultMonitor {
       link: (from, to) => links.faults({ from, to }).length === 0,
     });
     this.progress.observe(performance.now(), majorities);
+    // A cluster that is stuck waits for messages or timers. Waiting for a CPU is the fault of a busy machine.
+    const starvedMs = nodes.flatMap(({ daemon }) => daemon?.takeStarvedMs() ?? []);
+    if (starvedMs.length > 0) this.progress.excuse(starvedMs.reduce((sum, ms) => sum + ms) / starvedMs.length);
   }
 }

@@ -1,6 +1,7 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { bundleCli, bundleDaemon } from "../../ci/src/bundle-programs.ts";
 import { runCluster } from "./cluster-run.ts";
 import { type Options, optionsOf, USAGE } from "./options.ts";
 import { clusterReport, phaseLine, type Report, reportText } from "./report.ts";
@@ -22,6 +23,7 @@ async function main(): Promise<number> {
 }
 
 async function run(options: Options): Promise<number> {
+  await Promise.all([bundleDaemon(), bundleCli()]);
   const folder = mkdtempSync(join(options.folder ?? tmpdir(), "dister-chaos-"));
   const ending = new AbortController();
   for (const signal of ["SIGINT", "SIGTERM"] as const) {

@@ -10,6 +10,8 @@ await build({
   },
   outdir: ".",
   ...{ bundle: true, platform: "node", format: "esm", target: "node20", conditions: ["@dister/source"] },
+  // `npm start` does not install this development dependency of the daemon.
+  alias: { "@dister/testing/system": "./packages/testing/src/system/index.ts" },
   external: ["ws", "@dister/client"],
   logLevel: "warning",
 });

@@ -1,6 +1,7 @@
-import { readFileSync } from "node:fs";
+// Bundles the programs in half a second, for tests and for `npm start`. A bundle starts four times as fast as the sources.
+import { mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { type BuildOptions, build, type Plugin } from "esbuild";
 
@@ -23,19 +24,19 @@ const outside: Plugin = {
   },
 };
 
-/**
- * Bundles `disterd` and `dister` into `dist/bundled.js` of their packages in half a second: from there each process of a
- * test starts four times as fast as from its sources. Vitest calls this once before all tests, and `npm start` runs this file.
- */
-export default async function bundlePrograms(): Promise<void> {
-  await Promise.all([bundleDaemon("apps/daemon/dist"), bundle("apps/cli/src/main.ts", "apps/cli/dist/bundled.js")]);
+/** Bundles `dister` into `dist/bundled.js` of its package. */
+export function bundleCli(): Promise<void> {
+  return bundle("apps/cli/src/main.ts", "apps/cli/dist/bundled.js");
 }
 
 /**
  * Bundles `disterd` into a folder beside its `package.json`, and returns the path of its script.
  * @param options - for other sources than the present ones.
  */
-export async function bundleDaemon(folder: string, options: BuildOptions = {}): Promise<string> {
+export async function bundleDaemon(
+  folder = join(ROOT, "apps/daemon/dist"),
+  options: BuildOptions = {},
+): Promise<string> {
   const script = join(folder, "bundled.js");
   await Promise.all([
     bundle("apps/daemon/src/main.ts", script, options),
@@ -46,7 +47,7 @@ export async function bundleDaemon(folder: string, options: BuildOptions = {}): 
 }
 
 async function bundle(from: string, to: string, { plugins = [], ...options }: BuildOptions = {}): Promise<void> {
-  await build({
+  const { outputFiles } = await build({
     absWorkingDir: ROOT,
     entryPoints: [from],
     outfile: to,
@@ -59,7 +60,14 @@ async function bundle(from: string, to: string, { plugins = [], ...options }: Bu
     },
     logLevel: "warning",
     ...options,
+    write: false,
   });
+  // Each file is replaced in one step, because other tests may be starting the program at this moment.
+  for (const { path, contents } of outputFiles) {
+    mkdirSync(dirname(path), { recursive: true });
+    writeFileSync(`${path}.${process.pid}`, contents);
+    renameSync(`${path}.${process.pid}`, path);
+  }
 }
 
-if (process.argv[1] === import.meta.filename) await bundlePrograms();
+if (process.argv[1] === import.meta.filename) await Promise.all([bundleDaemon(), bundleCli()]);

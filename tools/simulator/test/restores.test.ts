@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { runRestores } from "../src/restores/restore-run.ts";
 
-test("restores and recoveries under running programs violate no invariant", { timeout: 60_000 }, async () => {
+test("restores and recoveries under running programs violate no invariant", async () => {
   let clusters = 0;
   for (let seed = 1; seed <= 10; seed++) {
     const result = await runRestores(seed);

@@ -1,7 +1,8 @@
 import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { describe, expect, onTestFinished, test, vi } from "vitest";
+import { eventually } from "@dister/testing/system";
+import { describe, expect, onTestFinished, test } from "vitest";
 import { startTree } from "./process-tree.ts";
 
 /** Ways to start a job, after which the first process does not wait for it or dies before it. */
@@ -19,7 +20,7 @@ async function startJob(launcher: string, onTerm: string, graceMs = 60_000) {
   const JOB = `exec 2>/dev/null; cd ${folder}; trap '${onTerm}' TERM; : > started; while [ -d ${folder} ]; do sleep 0.05; done`;
   const tree = await startTree(["sh", "-c", launcher], { env: { ...process.env, JOB }, stdin: "ignore", graceMs });
   onTestFinished(() => rmSync(folder, { recursive: true }));
-  await vi.waitFor(() => expect(existsSync(join(folder, "started"))).toBe(true), 30_000);
+  await eventually(() => expect(existsSync(join(folder, "started"))).toBe(true));
   return { tree, log: () => readFileSync(join(folder, "log"), "utf8") };
 }
 

@@ -5,6 +5,7 @@ import { buffer } from "node:stream/consumers";
 import { NodeFileSystem } from "@dister/log";
 import { backupStream, encodeCommand, openStore, takeFileLock } from "@dister/store";
 import { ManualClock } from "@dister/testing";
+import { until } from "@dister/testing/system";
 import { ENTRY_KIND, NO_LOGGER } from "@dister/types";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { BackupSchedule } from "./backup-schedule.ts";
@@ -34,7 +35,7 @@ async function setUp() {
   const folder = mkdtempSync(join(tmpdir(), "dister-backups-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const [clock, error, source] = [new ManualClock(), vi.fn(), { bytes: await someBackup() }];
-  const resting = () => vi.waitUntil(() => clock.pending > 0, { interval: 1, timeout: 60_000 });
+  const resting = () => until(() => clock.pending > 0);
   async function* backup(): AsyncGenerator<Uint8Array> {
     yield source.bytes;
   }

@@ -4,13 +4,13 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { authorityPath, createKey, withFirstSecret } from "@dister/certificates";
 import { firstAuthority, nextAuthority } from "@dister/certificates/signing";
+import { until } from "@dister/testing/system";
 import { type Authority, type Clock, NO_LOGGER } from "@dister/types";
 import { ConfigSchema } from "@dister/types/schemas";
-import { expect, onTestFinished, test, vi } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { CertificateRenewal } from "./certificate-renewal.ts";
 
 const DAY_MS = 86_400_000;
-const SOON = { timeout: 60_000, interval: 5 };
 const signer = { group: "g", secrets: ["old"], wallMs: Date.now() };
 const first = await firstAuthority(signer);
 const second = await nextAuthority(first, signer);
@@ -62,30 +62,30 @@ async function leader(own: Authority, stored: Authority | undefined, Secret = ["
 test("the leader stores its CA in a new cluster, and in one from an older backup", async () => {
   for (const stored of [undefined, first]) {
     const node = await leader(second, stored);
-    await vi.waitUntil(() => node.stored?.cert === second.cert, SOON);
+    await until(() => node.stored?.cert === second.cert);
   }
 });
 
 test("a member follows a later CA of the state", async () => {
   const node = await leader(first, second);
-  await vi.waitUntil(() => node.inUse().verify(new X509Certificate(second.cert).publicKey), SOON);
+  await until(() => node.inUse().verify(new X509Certificate(second.cert).publicKey));
   expect(readFileSync(node.files.ca, "utf8")).toBe(second.cert);
 });
 
 test("a new first secret encrypts the key in the state and in the copy, so that the old one can go", async () => {
   const node = await leader(first, first, ["new", "old"]);
   const copy = (): Authority => JSON.parse(readFileSync(authorityPath(node.files), "utf8"));
-  await vi.waitUntil(() => copy().key !== first.key, SOON);
+  await until(() => copy().key !== first.key);
   expect(withFirstSecret(copy(), ["new"])).toEqual(node.stored);
 });
 
 test("a certificate follows a new address, and a clock that is corrected", async () => {
   const node = await leader(first, first);
   node.addresses.push("127.0.0.2");
-  await vi.waitUntil(() => node.inUse().checkIP("127.0.0.2"), SOON);
+  await until(() => node.inUse().checkIP("127.0.0.2"));
   for (const day of [3_000, 1]) {
     node.day = day;
-    await vi.waitUntil(() => node.endDay() === day + 90, SOON);
+    await until(() => node.endDay() === day + 90);
   }
 });
 
@@ -94,15 +94,15 @@ test("a renewal that cannot write is reported, and repeated", async () => {
   const obstacle = `${node.files.cert}.new`;
   mkdirSync(obstacle);
   node.day = 61;
-  await vi.waitUntil(() => node.errors > 1, SOON);
+  await until(() => node.errors > 1);
   expect(node.endDay()).toBe(90);
   rmSync(obstacle, { recursive: true });
-  await vi.waitUntil(() => node.endDay() === 151, SOON);
+  await until(() => node.endDay() === 151);
 });
 
 test("a removed member does not sign", async () => {
   const node = await leader(first, first);
   Object.assign(node, { isRemoved: true, day: 61 });
-  await vi.waitUntil(() => node.errors > 0, SOON);
+  await until(() => node.errors > 0);
   expect(node.endDay()).toBe(90);
 });

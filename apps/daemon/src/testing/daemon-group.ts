@@ -2,16 +2,13 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { get } from "node:http";
 import { join } from "node:path";
 import { json } from "node:stream/consumers";
-import { setTimeout } from "node:timers/promises";
+import type { Child, Ended } from "@dister/testing/system";
+import { type ReservedPort, reservePort, until } from "@dister/testing/system";
 import type { Ports } from "@dister/types";
 import type { ConfigInput } from "@dister/types/schemas";
-import type { Child, Ended } from "./child.ts";
-import { type ReservedPort, reservePort } from "./ports.ts";
 import { daemonCommand, TestFolder } from "./test-folder.ts";
 
-const POLL_MS = 10;
-const WAIT_MS = 30_000;
-/** A paused node never replies. */
+/** A paused node never replies, so the search for a leader goes on to the next node after this time. */
 const REPLY_MS = 1_000;
 
 /** A node, whether it runs or not. */
@@ -89,6 +86,11 @@ export class DaemonGroup {
 
   /** Runs `disterd` with the configuration of a node. */
   protected command(i: number, args: readonly string[]): Child {
+    return this.#folder.run(daemonCommand([...args, `--cfg=${this.writeConfig(i)}`], this.program), this.env);
+  }
+
+  /** Writes the configuration file of a node, and returns its path. */
+  writeConfig(i: number): string {
     const { name, folder, ports, config } = this.#slot(i);
     const others = this.slots.filter((slot) => slot.name !== name && ![1, "client"].includes(slot.config.Role ?? 0));
     const Peers = others.map((slot) => `127.0.0.1:${slot.ports.raft}`);
@@ -97,7 +99,7 @@ export class DaemonGroup {
       file,
       JSON.stringify({ Name: name, SavePath: folder, Ip: "127.0.0.1", Peers, ...config, Ports: ports }),
     );
-    return this.#folder.run(daemonCommand([...args, `--cfg=${file}`], this.program), this.env);
+    return file;
   }
 
   url(i: number): string {
@@ -116,14 +118,15 @@ export class DaemonGroup {
   }
 
   /** Waits for a leader, and returns its number. */
-  leader(): Promise<number> {
-    return this.#waitFor("a leader", async () => {
+  async leader(): Promise<number> {
+    const { node } = await this.#waitFor("a leader", async () => {
       for (const i of this.running) {
         const health = await healthOf(this.url(i));
-        if (health !== undefined && health.leader === this.#idOf(i)) return i;
+        if (health !== undefined && health.leader === this.#idOf(i)) return { node: i };
       }
       return undefined;
     });
+    return node;
   }
 
   /** Sends a signal to a node, and waits for its end. */
@@ -152,16 +155,10 @@ export class DaemonGroup {
     return slot;
   }
 
-  /** Uses no global timer or clock, because tests replace them. */
-  async #waitFor<T>(what: string, find: () => Promise<T | undefined>): Promise<T> {
-    const endMs = process.uptime() * 1_000 + WAIT_MS;
-    while (process.uptime() * 1_000 < endMs) {
-      const found = await find();
-      if (found !== undefined) return found;
-      await setTimeout(POLL_MS);
-    }
-    const logs = this.slots.map(({ name, daemon }) => `${name}: ${daemon?.output.slice(-1_500) ?? "killed"}`);
-    throw new Error(`waited ${WAIT_MS} ms for ${what}\n${logs.join("\n")}`);
+  /** Waits as long as it takes. A long wait prints the last output of every node. */
+  #waitFor<T>(what: string, find: () => Promise<T | undefined>): Promise<T> {
+    const logs = () => this.slots.map(({ name, daemon }) => `${name}: ${daemon?.output.slice(-1_000) ?? "killed"}`);
+    return until(find, () => `${what}\n${logs().join("\n")}`);
   }
 }
 

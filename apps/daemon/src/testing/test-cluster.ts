@@ -48,7 +48,8 @@ export async function startTestNode(config: TestConfig = {}): Promise<TestNode> 
  * Starts servers on free ports of loopback with their data in a temporary folder, and waits until they are ready. They do
  * not keep this process alive. Processes and folder are removed when it ends in any way.
  * @param config - for all nodes, or a function of the node's number.
- * @throws Error with the output of a node that has ended, or is not ready within 30 s.
+ * @throws Error with the output of a node that has ended. There is no time limit besides that of your test; after 30 s, the last
+ *   output of the nodes is printed to standard error.
  */
 export async function startTestCluster(
   count = 3,

@@ -2,7 +2,7 @@ import { randomUUID } from "node:crypto";
 import { mkdirSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { Child } from "./child.ts";
+import { Child } from "@dister/testing/system";
 
 /** From the sources, this is the bundle that the tests of this repository build. */
 const DISTERD = import.meta.filename.endsWith(".ts")

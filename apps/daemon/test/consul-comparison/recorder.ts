@@ -1,8 +1,8 @@
 import { createSocket } from "node:dgram";
 import { once } from "node:events";
 import { connect } from "node:net";
+import { until } from "@dister/testing/system";
 import packet, { type Answer, type RecordType, type StringAnswer } from "dns-packet";
-import { until } from "../daemons.ts";
 
 /** A request with its reply, without what differs between any two clusters. */
 export interface Exchange {

@@ -1,7 +1,7 @@
 import type { Socket } from "node:net";
+import { until } from "@dister/testing/system";
 import { LIMITS, type LockView, type NodeResource } from "@dister/types";
 import { expect } from "vitest";
-import { until } from "../daemons.ts";
 import {
   type Attack,
   type AttacksByLimit,

@@ -1,7 +1,7 @@
 import type { Socket } from "node:net";
+import { until } from "@dister/testing/system";
 import { type ErrorCode, LIMITS } from "@dister/types";
 import { expect } from "vitest";
-import { until } from "../daemons.ts";
 import {
   type Answer,
   API_ENTRANCES,
@@ -26,7 +26,7 @@ export interface Target {
   /** Has all rights, to observe the effect. */
   readonly admin: Attacker;
   /** Waits until the second team has made all of its calls once more, at every node. */
-  readonly teamRound: () => Promise<void>;
+  readonly teamRound: () => Promise<unknown>;
   /** Returns the sum of the time series that start with a text, over all nodes. */
   readonly metric: (selector: string) => Promise<number>;
   readonly logOfLeader: (name: "refused") => string;

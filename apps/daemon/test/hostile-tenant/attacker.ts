@@ -4,7 +4,10 @@ import { connect, type Socket } from "node:net";
 import { text } from "node:stream/consumers";
 import { LIMITS, logIdIndex, SOCKET_PROTOCOL } from "@dister/types";
 import { WebSocket } from "ws";
-import { isDelay, PATIENCE_MS } from "./delays.ts";
+import { isDelay } from "./delays.ts";
+
+/** A node closes a connection after this time without traffic, also if the request is still in its queue. That is a delay too. */
+const SILENCE_MS = 30_000;
 
 export const HTTP_ENTRANCES = ["HTTP", "HTTP at a follower", "HTTP at the client node"] as const;
 export const SOCKET_ENTRANCES = ["WebSocket", "WebSocket at the client node"] as const;
@@ -63,9 +66,9 @@ export class Attacker {
 
   /** Sends a request and reads its answer; again after a delay, which shows nothing about a limit. Never rejects. */
   async send(request: Request, entrance: Entrance = "HTTP"): Promise<Answer> {
-    for (const endMs = performance.now() + PATIENCE_MS; ; ) {
+    for (;;) {
       const answer = await this.#sendOnce(request, entrance);
-      if (!isDelayed(answer) || performance.now() > endMs) return answer;
+      if (!isDelayed(answer)) return answer;
     }
   }
 
@@ -95,7 +98,13 @@ export class Attacker {
     const { method, path } = request;
     const options = { host: "127.0.0.1", port: this.ports[entrance], agent: this.#agent };
     return new Promise((resolve) => {
-      const closed = ({ message }: Error): void => resolve({ status: 0, message });
+      const startMs = performance.now();
+      const closed = ({ message }: Error): void => {
+        const waitedMs = Math.round(performance.now() - startMs);
+        resolve(
+          waitedMs < SILENCE_MS ? { status: 0, message } : { status: 504, message: `no reply for ${waitedMs} ms` },
+        );
+      };
       httpRequest({ ...options, method, path, headers: this.#headers(request) }, (response) => {
         const isJson = response.headers["content-type"]?.startsWith("application/json") === true;
         text(response).then((message) => {

@@ -1,10 +1,10 @@
 import { once } from "node:events";
 import { type AddressInfo, createServer, type Socket } from "node:net";
+import { until } from "@dister/testing/system";
 import { LIMITS } from "@dister/types";
 import { CONFIG_DEFAULTS } from "@dister/types/schemas";
 import { expect, onTestFinished } from "vitest";
 import { checkOptions } from "../../src/config/check-options.ts";
-import { until } from "../daemons.ts";
 import {
   type AttacksByLimit,
   counted,

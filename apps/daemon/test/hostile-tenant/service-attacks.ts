@@ -1,6 +1,6 @@
+import { until } from "@dister/testing/system";
 import { LIMITS } from "@dister/types";
 import { expect } from "vitest";
-import { until } from "../daemons.ts";
 import {
   type Attack,
   type AttacksByLimit,

@@ -35,6 +35,15 @@ describe("the rule of progress", () => {
     expect(stallViolations(play(HEALTHY, [19, [C], []], HEALTHY).end())).toEqual([]);
   });
 
+  it("time in which the nodes waited for a CPU is no part of a stall", () => {
+    const progress = new Progress();
+    for (let nowMs = 0; nowMs <= 30_000; nowMs += 100) {
+      progress.observe(nowMs, [C]);
+      progress.excuse(50);
+    }
+    expect(seconds(progress)).toEqual([15]);
+  });
+
   it("a stall counts even if it never ends", () => {
     expect(stallViolations(play(HEALTHY, [21, [C], []]).end())).toHaveLength(1);
   });

@@ -48,6 +48,11 @@ export class Progress {
     for (const waiting of this.#waiting.values()) if (waiting.majority.includes(node)) waiting.sinceMs = nowMs;
   }
 
+  /** Takes time out of every wait, because the nodes could not run during that time. */
+  excuse(durationMs: number): void {
+    for (const waiting of this.#waiting.values()) waiting.sinceMs = Math.min(waiting.sinceMs + durationMs, this.#nowMs);
+  }
+
   /** True during a stall that is longer than an election, and not yet a violation. */
   get isUndecided(): boolean {
     const { durationMs } = this.#longestWait();

@@ -7,7 +7,7 @@ interface ClientMutation extends Pick<Mutation, "name" | "bug" | "file" | "find"
   readonly workload: NonNullable<Mutation["workload"]>;
 }
 
-/** Above the limit for `npm run test:full`, because every change of the client changes the runs. */
+/** Above the limit for `npm run test:deep`, because every change of the client changes the runs. */
 const SEEDS_MAX = 200;
 
 const BUGS: readonly ClientMutation[] = [

@@ -1,8 +1,9 @@
 import { TurnScheduler } from "@dister/model";
 import { SeededRng } from "@dister/testing";
+import { eventually } from "@dister/testing/system";
 import { type Command, type CommandOutcome, membershipOf, NO_LOGGER, type Service, STATUS } from "@dister/types";
 import { systemClock } from "@dister/types/system";
-import { afterEach, describe, expect, it, vi } from "vitest";
+import { afterEach, describe, expect, it } from "vitest";
 import { OneService } from "../../../test/one-service.ts";
 import { peersOver } from "../../../test/peers-over.ts";
 import { serviceOf, withState } from "../../../test/service-of.ts";
@@ -80,7 +81,7 @@ describe("HealthMonitor", () => {
       bench.apply();
       return done;
     });
-    await vi.waitFor(() => expect(bench.service.node[0]!.status).toBe(STATUS.dead), 10_000);
+    await eventually(() => expect(bench.service.node[0]!.status).toBe(STATUS.dead));
     await new Promise((resolve) => setTimeout(resolve, 250));
     expect(bench.written).toEqual([REFUSED]);
   });
@@ -88,7 +89,7 @@ describe("HealthMonitor", () => {
   it("a failed write of a decision is repeated", async () => {
     const bench = new Bench(passingService());
     bench.monitor(() => (bench.written.length < 3 ? Promise.reject(new Error("no leader")) : Promise.resolve(done)));
-    await vi.waitFor(() => expect(bench.written.length).toBeGreaterThanOrEqual(3), 10_000);
+    await eventually(() => expect(bench.written.length).toBeGreaterThanOrEqual(3));
     expect(bench.written.slice(0, 3)).toEqual([REFUSED, REFUSED, REFUSED]);
   });
 
@@ -99,7 +100,7 @@ describe("HealthMonitor", () => {
       bench.put({ ...bench.service, node, definedIndex: 6 });
       throw new Error("unknown outcome");
     });
-    await vi.waitFor(() => expect(bench.written).toHaveLength(1), 10_000);
+    await eventually(() => expect(bench.written).toHaveLength(1));
     await new Promise((resolve) => setTimeout(resolve, 350));
     expect(bench.written).toHaveLength(1);
   });
@@ -122,7 +123,7 @@ describe("HealthMonitor", () => {
       const state = { status: before, checked: true, definedIndex: 5 };
       const bench = new Bench(serviceOf({ name: "gone", type: "custom", node }, state));
       bench.monitor(async () => done, { custom });
-      await vi.waitFor(() => expect(bench.written.length).toBeGreaterThan(0), 10_000);
+      await eventually(() => expect(bench.written.length).toBeGreaterThan(0));
       expect(bench.written[0]).toEqual({
         ...DEAD,
         changes: [{ ...DEAD.changes[0], status: after === STATUS.alive ? "passing" : "critical" }],

@@ -1,0 +1,212 @@
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { type AddressInfo, createServer, type Server } from "node:net";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { until } from "@dister/testing/system";
+import { afterEach, describe, expect, it, onTestFinished } from "vitest";
+import { api, DaemonCluster, startDaemon } from "./daemons.ts";
+
+let cluster: DaemonCluster;
+afterEach(() => cluster.close());
+
+/** A service with one instance that is passing while the returned server listens. */
+async function liveService(): Promise<{ service: object; server: Server }> {
+  const server = createServer((socket) => socket.destroy());
+  await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
+  const { port } = server.address() as AddressInfo;
+  return { server, service: { name: "web", type: "tcp", node: [{ host: "127.0.0.1", port, interval: 100 }] } };
+}
+
+async function serviceStatus(i: number): Promise<unknown> {
+  return ((await api(cluster.url(i), "GET", "/service?name=web")).data as { node: { status: number }[] }).node[0]
+    ?.status;
+}
+
+interface Status {
+  readonly cluster: string;
+  readonly keys: number;
+  readonly raft: { readonly membership: { readonly members: { name: string; voter: boolean }[] } };
+}
+
+async function statusOf(i: number): Promise<Status> {
+  return (await api(cluster.url(i), "GET", "/cluster/status")).data as Status;
+}
+
+/** All keys with their metadata, from a local read; without the modify index, which a new cluster raises. */
+async function keysOf(i: number): Promise<unknown> {
+  const { data } = await api(cluster.url(i), "GET", "/kv?prefix=&meta=1&consistency=local");
+  return JSON.stringify(data, (name, value) => (name === "modifyIndex" ? undefined : value));
+}
+
+async function save(i: number, name: string): Promise<string> {
+  const response = await fetch(`${cluster.url(i)}/cluster/snapshot`);
+  expect(response.status).toBe(200);
+  const path = join(cluster.folder, name);
+  writeFileSync(path, Buffer.from(await response.arrayBuffer()));
+  return path;
+}
+
+async function allVote(i: number, count: number): Promise<void> {
+  await until(
+    async () => {
+      const { members } = (await statusOf(i)).raft.membership;
+      return members.length === count && members.every(({ voter }) => voter);
+    },
+    () => cluster.slots.map(({ name, daemon }) => `${name}\n${daemon?.output}`).join("\n"),
+  );
+}
+
+describe("a backup of three nodes", () => {
+  it("is restored on one node, and two empty nodes join the new cluster", async () => {
+    cluster = await DaemonCluster.start(3);
+    for (let i = 0; i < 30; i++) await api(cluster.url(i % 3), "POST", "/kv", { [`key${i}`]: `value${i}` });
+    await api(cluster.url(0), "POST", "/kv", { key0: "again" });
+    await api(cluster.url(0), "DELETE", "/kv", ["key1"]);
+    const { service, server } = await liveService();
+    expect(await api(cluster.url(1), "POST", "/service", [service])).toMatchObject({ status: 200 });
+    await until(async () => (await serviceStatus(1)) === 1);
+    await api(cluster.url(1), "POST", "/kv", { once: "1" }, { "x-request-id": "only-once" });
+    const file = await save(1, "cluster.backup");
+    const keys = await keysOf(1);
+    const old = (await statusOf(0)).cluster;
+    expect(await api(cluster.url(0), "POST", "/kv", { late: "not in the file" })).toMatchObject({ status: 200 });
+    const inspected = await cluster.offline(0, "inspect", "--from", file).catch(() => undefined);
+    expect(inspected).toMatchObject({ code: 78 }); // `inspect` accepts no configuration flags.
+
+    // A running node, then a stopped one with data.
+    expect((await cluster.offline(0, "restore", "--from", file)).stderr).toContain("has data");
+    await Promise.all([0, 1, 2].map((i) => cluster.kill(i, "SIGTERM")));
+    expect(await cluster.offline(0, "restore", "--from", file)).toMatchObject({ code: 1 });
+    for (const i of [0, 1, 2]) rmSync(cluster.dataFolder(i), { recursive: true });
+
+    await new Promise((resolve) => server.close(resolve));
+    const restored = await cluster.offline(0, "restore", "--from", file, "--json");
+    expect(restored).toMatchObject({ code: 0, stderr: "" });
+    const { data } = JSON.parse(restored.stdout) as { data: { cluster: string; keys: number; services: number } };
+    expect(data).toMatchObject({ keys: 30, services: 1 });
+    for (const i of [0, 1, 2]) cluster.run(i);
+    await cluster.ready();
+    await allVote(0, 3);
+    for (const i of [0, 1, 2]) {
+      expect((await statusOf(i)).cluster).toBe(data.cluster);
+      await until(async () => (await keysOf(i)) === keys);
+    }
+    expect(data.cluster).not.toBe(old);
+    expect(await serviceStatus(2)).toBe(0);
+    expect(await api(cluster.url(2), "GET", "/kv?k=late")).toMatchObject({ status: 404 });
+    // Request ids of the old cluster still prevent repeated writes.
+    const again = await api(cluster.url(2), "POST", "/kv", { once: "2" }, { "x-request-id": "only-once" });
+    expect(again.status).toBe(200);
+    expect((await api(cluster.url(2), "GET", "/kv?k=once")).data).toBe("1");
+    // The new cluster survives the loss of one node.
+    await cluster.kill(0);
+    expect(await api(cluster.url(1), "POST", "/kv", { after: "all" })).toMatchObject({ status: 200 });
+  });
+
+  it("is saved on a schedule, gives its keys back, and is restored beside its cluster only with --force", async () => {
+    const folder = mkdtempSync(join(tmpdir(), "dister-backups-"));
+    onTestFinished(() => rmSync(folder, { recursive: true }));
+    cluster = await DaemonCluster.start(1, ["--Secret=s3cret"]);
+    await api(cluster.url(0), "POST", "/kv", { "shop/a": "1", "shop/b": "2", other: "3" });
+    await api(cluster.url(0), "POST", "/kv?ttl=3600000", { "shop/leased": "4" });
+    await cluster.kill(0, "SIGTERM");
+    cluster.slots[0]!.config = { MinNode: 1, Backups: { folder } };
+    cluster.run(0);
+    await until(async () => readdirSync(folder).some((name) => name.endsWith(".backup")));
+    const from = `--from=${join(folder, readdirSync(folder)[0]!)}`;
+    expect(await (await fetch(`${cluster.url(0)}/metrics`)).text()).toMatch(/^dister_backup_interval_seconds 86400$/m);
+
+    const run = (...args: string[]) => startDaemon(args, cluster.folder).ended;
+    expect((await run("keys", from, "--prefix=shop/")).stdout).toBe(
+      '{"key":"shop/a","value":"1"}\n{"key":"shop/b","value":"2"}\n',
+    );
+
+    const restore = ["restore", from, "--SavePath=copy", "--Secret=s3cret"];
+    expect(await run(...restore)).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining("still answers (node1 at 127.0.0.1:"),
+    });
+    for (const other of [["--Secret=former"], ["--Secret=s3cret", "--Group=other", "--other-group"], []]) {
+      expect(await run("restore", from, "--SavePath=copy", ...other)).toMatchObject({
+        code: 1,
+        stderr: expect.stringContaining("still answers (a node with other credentials at 127.0.0.1:"),
+      });
+    }
+    expect(existsSync(join(cluster.folder, "copy"))).toBe(false);
+    expect(await run(...restore, "--force")).toMatchObject({ code: 0 });
+    expect((await api(cluster.url(0), "GET", "/node")).data).toHaveLength(1);
+  });
+
+  it("is restored to another group only with --other-group", async () => {
+    cluster = await DaemonCluster.start(1, ["--Group=one", "--Secret=s3cret"]);
+    await api(cluster.url(0), "POST", "/kv", { a: "1" });
+    const cache = { name: "cache", type: "redis", node: [{ host: "127.0.0.1", port: 1, pass: "hunter2" }] };
+    expect(await api(cluster.url(0), "POST", "/service", [cache])).toMatchObject({ status: 200 });
+    const file = await save(0, "one.backup");
+    const text = readFileSync(file, "latin1");
+    expect(text).not.toContain("hunter2");
+    expect(text).toContain('"secrets":"encrypted"');
+    await cluster.kill(0, "SIGTERM");
+    rmSync(cluster.dataFolder(0), { recursive: true });
+    cluster.extraArgs = ["--Group=two", "--Secret=s3cret"];
+    const refused = await cluster.offline(0, "restore", "--from", file);
+    expect(refused).toMatchObject({ code: 1 });
+    expect(refused.stderr).toContain("wrong group: got a backup of one, expected two as configured");
+    expect(existsSync(cluster.slots[0]!.folder) && readdirSync(cluster.slots[0]!.folder)).toEqual([]);
+    const restored = await cluster.offline(0, "restore", "--from", file, "--other-group", "--json");
+    expect(restored.code).toBe(0);
+    expect(JSON.parse(restored.stdout).data).toMatchObject({ passwords: "restored" });
+    cluster.run(0);
+    await cluster.ready();
+    expect((await api(cluster.url(0), "GET", "/kv?k=a")).data).toBe("1");
+  });
+});
+
+describe("the only survivor of three nodes", () => {
+  it("is recovered with all its data; an old member is rejected until its reset", async () => {
+    cluster = await DaemonCluster.start(3);
+    for (let i = 0; i < 30; i++) await api(cluster.url(i % 3), "POST", "/kv", { [`key${i}`]: `value${i}` });
+    await until(async () => (await statusOf(2)).keys === 30);
+    const old = (await statusOf(2)).cluster;
+    const keys = await keysOf(2);
+    expect((await cluster.offline(2, "recover", "--yes")).stderr).toContain("is in use by process");
+    await Promise.all([0, 1, 2].map((i) => cluster.kill(i)));
+    rmSync(cluster.dataFolder(1), { recursive: true });
+
+    const unconfirmed = await cluster.offline(2, "recover");
+    expect(unconfirmed).toMatchObject({ code: 78 });
+    expect(unconfirmed.stderr).toContain("node1");
+    expect(unconfirmed.stderr).toContain("no changes made");
+    const done = await cluster.offline(2, "recover", "--yes", "--json");
+    expect(done).toMatchObject({ code: 0 });
+    const { data } = JSON.parse(done.stdout) as { data: { cluster: string; before: string } };
+    expect(existsSync(join(data.before, "identity.json"))).toBe(true);
+    cluster.run(2);
+    await cluster.ready([2]);
+    expect((await statusOf(2)).cluster).toBe(data.cluster);
+    expect(data.cluster).not.toBe(old);
+    expect(await keysOf(2)).toEqual(keys);
+    expect(await api(cluster.url(2), "POST", "/kv", { alone: "1" })).toMatchObject({ status: 200 });
+
+    // A removed member that restarts with its data does not join the new cluster.
+    const back = cluster.run(0);
+    await until(
+      async () => back.output.includes("found another cluster of this group"),
+      () => back.output,
+    );
+    expect((await api(cluster.url(0), "GET", "/health")).status).toBe(503);
+    expect((await statusOf(2)).raft.membership.members.map(({ name }) => name)).toEqual(["node3"]);
+
+    await cluster.kill(0, "SIGTERM");
+    expect(await cluster.offline(0, "reset", "--yes")).toMatchObject({ code: 0 });
+    expect(existsSync(cluster.dataFolder(0))).toBe(false);
+    cluster.run(0);
+    cluster.run(1);
+    await cluster.ready();
+    await allVote(2, 3);
+    for (const i of [0, 1]) {
+      expect((await api(cluster.url(i), "GET", "/kv?k=alone")).data).toBe("1");
+      expect((await api(cluster.url(i), "GET", "/kv?k=key29")).data).toBe("value29");
+    }
+  });
+});

@@ -1,0 +1,27 @@
+import { join } from "node:path";
+import { reservePorts, until } from "@dister/testing/system";
+import { expect, onTestFinished, test } from "vitest";
+import { TestFolder } from "../src/testing/test-folder.ts";
+
+/** The built packages, as they are installed: the bundle of other tests is one file. */
+const DISTERD = join(import.meta.dirname, "../bin/disterd.js");
+const PRINT_MODULES = `data:text/javascript,import { registerHooks } from "node:module";
+  registerHooks({ resolve: (name, context, next) => (console.log("imported", name), next(name, context)) });`;
+
+test("a client node loads neither Raft, nor the log, nor the state machine, nor the code of members", async () => {
+  const folder = new TestFolder();
+  onTestFinished(() => folder.remove());
+  const ports = await reservePorts(5);
+  const flags = [
+    ...["--Role=client", "--Peers=127.0.0.1:1", "--Ip=127.0.0.1", `--SavePath=${folder.path}`],
+    ...["Raft", "Repl", "Api", "Consul", "Dns"].map((name, at) => `--${name}Port=${ports[at]}`),
+  ];
+  const daemon = folder.run([process.execPath, `--import=${PRINT_MODULES}`, DISTERD, ...flags], {});
+  await until(
+    async () => daemon.output.includes("client node started"),
+    () => daemon.output,
+  );
+  expect(new Set(daemon.output.match(/(?<=^imported @dister\/)(raft|log|store|server)\b.*/gm))).toEqual(
+    new Set(["log/file-system", "store/any-role", "server/any-role"]),
+  );
+});

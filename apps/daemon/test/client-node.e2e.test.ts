@@ -1,0 +1,78 @@
+import { readdirSync } from "node:fs";
+import { join } from "node:path";
+import { until } from "@dister/testing/system";
+import { afterEach, describe, expect, it } from "vitest";
+import { type ApiAnswer, api, DaemonCluster } from "./daemons.ts";
+
+let cluster: DaemonCluster;
+afterEach(() => cluster.close());
+
+interface Marked extends ApiAnswer {
+  readonly stale?: true;
+  readonly cached?: true;
+}
+
+const get = (i: number, path: string): Promise<Marked> => api(cluster.url(i), "GET", path);
+const put = (i: number, body: unknown): Promise<ApiAnswer> => api(cluster.url(i), "POST", "/kv", body);
+
+/** Waits until a local read returns the value of a key. */
+async function localRead(i: number, key: string, value: string): Promise<void> {
+  await until(async () => (await get(i, `/kv?k=${key}&consistency=local`)).data === value);
+}
+
+describe("a client node of three servers", () => {
+  it("continues while servers are killed one by one, and returns stale services without a server", async () => {
+    const own = "--ClientSecret=what client nodes have";
+    const servers = ["--Secret=what servers have", own];
+    cluster = await DaemonCluster.start(3, (name) => (name === "node4" ? [own] : servers));
+    const client = await cluster.add({ Role: "client" });
+    expect(readdirSync(join(cluster.slots[client]!.folder, "dister.db")).sort()).toEqual(["identity.json", "lock"]);
+    expect(await put(client, { a: "1" })).toMatchObject({ status: 200 });
+    // The only instance is the client node itself, which remains reachable.
+    const web = { name: "web", type: "tcp", node: [{ host: "127.0.0.1", port: cluster.slots[client]!.ports.api }] };
+    expect(await api(cluster.url(client), "POST", "/service", [web])).toMatchObject({ status: 200 });
+    await until(async () => (await get(client, "/balance?name=web")).status === 200);
+
+    const first = await cluster.leader();
+    await cluster.kill(first);
+    expect(await put(client, { a: "2" })).toMatchObject({ status: 200 });
+    expect((await get(client, "/kv?k=a")).data).toBe("2");
+    await localRead(client, "a", "2");
+
+    for (const i of [0, 1, 2].filter((one) => one !== first)) await cluster.kill(i);
+    await until(async () => (await get(client, "/health")).status === 503);
+    expect(await get(client, "/balance?name=web")).toMatchObject({ status: 200, stale: true });
+    expect(await get(client, "/service?name=web")).toMatchObject({ status: 200, stale: true });
+    expect(await put(client, { a: "3" })).toMatchObject({ status: 503, code: "DISTER_ERR_NO_SERVER" });
+    expect(await get(client, "/kv?k=a")).toMatchObject({ status: 503, code: "DISTER_ERR_NO_SERVER" });
+
+    for (const i of [0, 1, 2]) cluster.run(i);
+    await cluster.ready();
+    expect((await get(client, "/service?name=web")).stale).toBeUndefined();
+    expect((await get(client, "/kv?k=a")).data).toBe("2");
+    expect(await put(client, { a: "4" })).toMatchObject({ status: 200 });
+    await localRead(0, "a", "4");
+  });
+
+  it("cannot use the data folder of a member, and can restart as a server", async () => {
+    cluster = await DaemonCluster.start(3);
+    cluster.slots[2]!.config.Role = "client";
+    await cluster.kill(2, "SIGTERM");
+    const ended = await cluster.run(2).ended;
+    cluster.slots[2]!.daemon = null;
+    expect(ended.code).toBe(65);
+    expect(ended.stderr).toMatch(/^disterd: unusable data directory: it has the data of a member: [^\n]+\n$/);
+
+    const client = await cluster.add({ Role: "client" });
+    expect(await put(client, { a: "1" })).toMatchObject({ status: 200 });
+    await cluster.kill(client, "SIGTERM");
+    cluster.slots[client]!.config.Role = "server";
+    cluster.run(client);
+    await cluster.ready([client]);
+    await until(async () => {
+      const { data } = await get(client, "/node");
+      return (data as { voter: boolean }[]).filter(({ voter }) => voter).length === 4;
+    });
+    await localRead(client, "a", "1");
+  });
+});

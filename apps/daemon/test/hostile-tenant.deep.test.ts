@@ -1,0 +1,104 @@
+import { readFileSync } from "node:fs";
+import { until } from "@dister/testing/system";
+import { LIMITS } from "@dister/types";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { ACCOUNT_ATTACKS } from "./hostile-tenant/account-attacks.ts";
+import { type Attacks, type AttacksByLimit, TestedElsewhere } from "./hostile-tenant/attack.ts";
+import { AttackedCluster } from "./hostile-tenant/attacked-cluster.ts";
+import { CONSUL_ATTACKS } from "./hostile-tenant/consul-attacks.ts";
+import { DNS_ATTACKS } from "./hostile-tenant/dns-attacks.ts";
+import { KEY_ATTACKS } from "./hostile-tenant/key-attacks.ts";
+import { LEASE_ATTACKS } from "./hostile-tenant/lease-attacks.ts";
+import { NODE_ATTACKS } from "./hostile-tenant/node-attacks.ts";
+import { SERVICE_ATTACKS } from "./hostile-tenant/service-attacks.ts";
+import { SHARE_ATTACKS } from "./hostile-tenant/share-attacks.ts";
+import { TRANSPORT_ATTACKS } from "./hostile-tenant/transport-attacks.ts";
+import { UNREACHABLE_LIMITS } from "./hostile-tenant/unreachable-limits.ts";
+
+/** A limit without an entry is a type error, and fails the first test. */
+const ATTACKS: AttacksByLimit = {
+  ...KEY_ATTACKS,
+  ...LEASE_ATTACKS,
+  ...SERVICE_ATTACKS,
+  ...CONSUL_ATTACKS,
+  ...TRANSPORT_ATTACKS,
+  ...SHARE_ATTACKS,
+  ...ACCOUNT_ATTACKS,
+  ...DNS_ATTACKS,
+  ...NODE_ATTACKS,
+  ...UNREACHABLE_LIMITS,
+};
+
+/** With the default of `Election.timeoutMs`, a longer pause of the leader can cause an election. */
+const PAUSE_MS_MAX = 1_000;
+
+/** About half of it is expected: compiled code, tables that have grown, and the request ids of the second team. */
+const GROWTH_MIB_MAX = 30;
+
+const limits = Object.entries<Attacks>(ATTACKS);
+
+test("every limit has an attack, or names a test that exists", () => {
+  expect(Object.keys(ATTACKS).sort()).toEqual(Object.keys(LIMITS).sort());
+  for (const [limit, elsewhere] of limits) {
+    if (!(elsewhere instanceof TestedElsewhere)) continue;
+    const source = readFileSync(new URL(`../../../${elsewhere.file}`, import.meta.url), "utf8");
+    expect.soft(source.includes(elsewhere.test), limit).toBe(true);
+  }
+});
+
+describe("a second team is not disturbed by an attack on", () => {
+  let cluster: AttackedCluster;
+  let term: number;
+  let heapsMiB: number[];
+
+  async function start(): Promise<void> {
+    cluster = await AttackedCluster.start();
+    await cluster.displaceWrites();
+    expect(cluster.takeFailures()).toEqual([]);
+    term = await cluster.term();
+    heapsMiB = await cluster.heapsMiB();
+    // The start of a node is no part of an attack.
+    await cluster.takePauseMs();
+  }
+  beforeAll(start);
+  afterAll(() => cluster.close());
+
+  for (const [limit, attacks] of limits) {
+    if (attacks instanceof TestedElsewhere) continue;
+    for (const [name, attack] of Object.entries(attacks)) {
+      test(`${limit}: ${name}`, async ({ onTestFailed }) => {
+        // One failure must not fail all later attacks.
+        onTestFailed(async () => {
+          const output = cluster.outputOfEnded;
+          if (output === undefined) return;
+          console.error(`a node has ended: ${output}`);
+          await cluster.close();
+          await start();
+        });
+        const outcome = await attack(cluster).catch((error: unknown) => error);
+        // While the connections of the attackers are still open.
+        await cluster.teamRound();
+        await cluster.dismissAttackers();
+        const failures = cluster.takeFailures();
+        const pauseMs = await cluster.takePauseMs();
+        expect.soft(failures).toEqual([]);
+        expect.soft(await cluster.term()).toBe(term);
+        expect.soft(pauseMs).toBeLessThan(PAUSE_MS_MAX);
+        if (outcome !== undefined) throw outcome;
+      });
+    }
+  }
+
+  test("all of them, after which the memory of the nodes has come back", async () => {
+    await cluster.displaceWrites();
+    let growthMiB: number[] = [];
+    // A checkpoint retains the state and the history of its start until it ends.
+    await until(
+      async () => {
+        growthMiB = (await cluster.heapsMiB()).map((heapMiB, at) => heapMiB - heapsMiB[at]!);
+        return Math.max(...growthMiB) < GROWTH_MIB_MAX;
+      },
+      () => `the servers and the client node have grown by ${growthMiB.join(", ")} MiB`,
+    );
+  });
+});

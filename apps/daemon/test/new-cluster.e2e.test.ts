@@ -1,0 +1,124 @@
+import { rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { reservePorts, until } from "@dister/testing/system";
+import { expect, onTestFinished, test } from "vitest";
+import { api, DaemonCluster } from "./daemons.ts";
+
+/** Blocking queries of Consul, whose results all change after the backup. */
+const QUERIES = [
+  "kv/price",
+  "kv/?recurse",
+  "kv/later",
+  "catalog/services",
+  "catalog/nodes",
+  "catalog/service/web",
+  "health/service/web",
+  "health/state/any",
+  "session/list",
+];
+
+async function start(count: number) {
+  const ports = await reservePorts(count);
+  const cluster = await DaemonCluster.start(count, (name) => [`--ConsulPort=${ports[Number(name.at(-1)) - 1]}`]);
+  onTestFinished(() => cluster.close());
+  const call = async <T>(method: string, path: string, body?: unknown): Promise<T> => {
+    const reply = await api(cluster.url(0), method, path, body);
+    expect(reply, `${method} ${path}`).toMatchObject({ status: 200 });
+    return reply.data as T;
+  };
+  const consul = (path: string, init?: RequestInit) => fetch(`http://127.0.0.1:${ports[0]}/v1/${path}`, init);
+  /** The port of Consul opens after that of the API. */
+  const ready = async (): Promise<void> => {
+    await cluster.ready();
+    await until(() =>
+      consul("status/leader").then(
+        ({ ok }) => ok,
+        () => false,
+      ),
+    );
+  };
+  await ready();
+  return { cluster, call, consul, ready };
+}
+type Setup = Awaited<ReturnType<typeof start>>;
+
+/** Changes everything once, and returns every number that programs can keep, by its name. */
+async function changeAll({ call, consul }: Setup, price: number): Promise<Map<string, number>> {
+  await call("POST", "/service", [{ name: "web", type: "tcp", node: [{ host: "127.0.0.1", port: price }] }]);
+  const { lease, token } = await call<{ lease: number; token: number }>("POST", "/lock", { name: "free", ttl: 60_000 });
+  await call("DELETE", "/lease", [lease]);
+  const { logid } = await call<{ logid: number }>("POST", "/kv", { price: String(price) });
+  const { modifyIndex } = await call<{ modifyIndex: number }>("GET", "/kv?k=price&meta=1");
+  const numbers = new Map(Object.entries({ lease, token, logid, modifyIndex }));
+  for (const query of QUERIES) numbers.set(query, Number((await consul(query)).headers.get("x-consul-index")));
+  return numbers;
+}
+
+/** Checks a new cluster, before its first write, against the numbers of the one before. */
+async function expectAbove(setup: Setup, old: ReadonlyMap<string, number>): Promise<Map<string, number>> {
+  const { call, consul } = setup;
+  // Each of these would wait for a minute or more at a position that looks current.
+  for (const query of QUERIES) {
+    const reply = await consul(`${query}${query.includes("?") ? "&" : "?"}index=${old.get(query)}`);
+    expect(Number(reply.headers.get("x-consul-index")), query).toBeGreaterThan(old.get(query)!);
+  }
+  expect(await call("GET", `/watch?k=price&wait=60000&from=${old.get("logid")}`)).toMatchObject({ compacted: true });
+  const record = await call<{ modifyIndex: number }>("GET", `/kv?k=price&meta=1&index=${old.get("logid")}`);
+  expect(record.modifyIndex).toBeGreaterThan(old.get("modifyIndex")!);
+  const numbers = await changeAll(setup, 9);
+  for (const [name, number] of numbers) expect(number, name).toBeGreaterThan(old.get(name)!);
+  return numbers;
+}
+
+async function save({ cluster }: Setup, name: string): Promise<string> {
+  const path = join(cluster.folder, name);
+  writeFileSync(path, Buffer.from(await (await fetch(`${cluster.url(0)}/cluster/snapshot`)).arrayBuffer()));
+  return path;
+}
+
+/** Kills all nodes, runs a command on the first, and starts that one. */
+async function replace({ cluster, ready }: Setup, command: "restore" | "recover", ...flags: string[]): Promise<void> {
+  await Promise.all(cluster.running.map((i) => cluster.kill(i)));
+  if (command === "restore") rmSync(cluster.dataFolder(0), { recursive: true });
+  expect(await cluster.offline(0, command, ...flags)).toMatchObject({ code: 0 });
+  cluster.run(0);
+  await ready();
+}
+
+test("no number goes back in a recovery and in restores of several backups, in any order", async () => {
+  const setup = await start(2);
+  await changeAll(setup, 1);
+  const older = await save(setup, "older");
+  await changeAll(setup, 2);
+  const newer = await save(setup, "newer");
+  await setup.call("POST", "/kv", { later: "1" });
+  let numbers = await changeAll(setup, 3);
+  const procedures: ["restore" | "recover", ...string[]][] = [
+    ["recover", "--yes"],
+    ["restore", "--from", older],
+    ["restore", "--from", newer],
+    ["restore", "--from", newer],
+  ];
+  for (const procedure of procedures) {
+    await replace(setup, ...procedure);
+    numbers = await expectAbove(setup, numbers);
+  }
+  await replace(setup, "restore", "--from", older, "--above", String(7e15));
+  await expectAbove(setup, new Map([...numbers, ["token", 7e15]]));
+});
+
+test("the leases of a backup cannot be renewed, fence nothing, and end", async () => {
+  const setup = await start(1);
+  const { cluster, call, consul } = setup;
+  const held = await call<{ lease: number; token: number }>("POST", "/lock", { name: "held", ttl: 600_000 });
+  const session = (await (await consul("session/create", { method: "PUT" })).json()) as { ID: string };
+  await call("POST", "/lock", { name: "short", ttl: 3_000 });
+  await replace(setup, "restore", "--from", await save(setup, "backup"));
+  const refusal = async (path: string, body: unknown) => (await api(cluster.url(0), "POST", path, body)).code;
+  expect(await refusal("/lease/renew", [held.lease])).toBe("DISTER_ERR_LEASE_NOT_FOUND");
+  expect((await consul(`session/renew/${session.ID}`, { method: "PUT" })).status).toBe(404);
+  expect(await refusal(`/kv?fence=held:${held.token}`, { a: "1" })).toBe("DISTER_ERR_CONFLICT");
+  await until(async () => (await call<unknown[]>("GET", "/lease")).length === 1);
+  expect(await refusal("/lock", { name: "held", ttl: 1_000 })).toBe("DISTER_ERR_LOCK_HELD");
+  expect(await refusal("/lock", { name: "short", ttl: 1_000 })).toBeUndefined();
+});

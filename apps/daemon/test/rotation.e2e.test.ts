@@ -1,0 +1,114 @@
+import { execFileSync } from "node:child_process";
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { until } from "@dister/testing/system";
+import { afterEach, expect, it } from "vitest";
+import { api, DaemonCluster, startDaemon } from "./daemons.ts";
+import { WriteLoad } from "./write-load.ts";
+
+const DISTER = fileURLToPath(new URL("../../cli/dist/bundled.js", import.meta.url));
+const CLIENT = "node4";
+
+interface Step {
+  readonly secrets: readonly string[];
+  readonly tls?: boolean;
+  readonly modeFlag?: string;
+}
+
+let cluster: DaemonCluster;
+let load: WriteLoad;
+afterEach(async () => {
+  await load?.stop();
+  await cluster.close();
+});
+
+function dister(...argv: string[]): void {
+  execFileSync(process.execPath, [DISTER, ...argv], { cwd: cluster.folder, stdio: "pipe" });
+}
+
+/** Sets the flags for the next start of every node. */
+function configure({ secrets, tls = false, modeFlag }: Step): void {
+  const fileFlag = (key: string): string => {
+    writeFileSync(join(cluster.folder, key), secrets.map((secret) => `${secret} ${key}\n`).join(""), { mode: 0o600 });
+    return `--${key}File=${key}`;
+  };
+  cluster.extraArgs = (name) => [
+    ...(secrets.length === 0 ? [] : name === CLIENT ? ["ClientSecret"] : ["Secret", "ClientSecret"]).map(fileFlag),
+    ...(tls ? [`--TlsCert=${name}.pem`, `--TlsKey=${name}-key.pem`, "--TlsCa=ca.pem"] : []),
+    ...(modeFlag === undefined ? [] : [modeFlag]),
+  ];
+}
+
+async function roll(step: Step): Promise<void> {
+  configure(step);
+  for (const node of cluster.running) {
+    expect(await cluster.kill(node, "SIGTERM")).toMatchObject({ code: 0 });
+    const daemon = cluster.run(node);
+    await cluster.ready();
+    await load.acknowledge(10);
+    // The load retries on other nodes, which would hide one that is disconnected.
+    for (const other of cluster.running) {
+      await until(
+        async () => (await api(cluster.url(other), "POST", "/kv", { probe: "1" })).status === 200,
+        () => cluster.slots[other]!.daemon!.output,
+      );
+    }
+    expect(daemon.output.includes("peer credentials are optional")).toBe(step.modeFlag !== undefined);
+  }
+}
+
+async function expectBackupKey(secret: string): Promise<void> {
+  const database = { name: "db", type: "mysql", node: [{ host: "127.0.0.1", port: 1, user: "u", pass: "hunter2" }] };
+  expect(await api(cluster.url(0), "POST", "/service", [database])).toMatchObject({ status: 200 });
+  dister("snapshot", "save", "backup", "--api", cluster.url(0));
+  const argv = ["restore", "--from=backup", "--SavePath=restored", "--force", `--Secret=${secret}`, "--json"];
+  expect(await startDaemon(argv, cluster.folder).ended).toMatchObject({ code: 0 });
+}
+
+async function expectRefused(node: number, step: Step, reason: string): Promise<void> {
+  configure(step);
+  const daemon = cluster.run(node);
+  const log = (): string => cluster.slots[0]!.daemon!.output;
+  await until(
+    async () => daemon.output.includes("it closed the connection") && log().includes(reason),
+    () => log() + daemon.output,
+  );
+  expect((await api(cluster.url(node), "GET", "/health")).status).not.toBe(200);
+  await cluster.kill(node);
+}
+
+it("rolling restarts under load enable a secret, change it, and enable TLS", async () => {
+  cluster = await DaemonCluster.start(3);
+  await cluster.add({ Role: "client" });
+  for (const { name } of cluster.slots) {
+    dister("cert", "create", "--dir", ".", "--node", name, ...(name === CLIENT ? ["--client"] : []));
+  }
+  load = new WriteLoad(cluster);
+  load.start({ perSecond: 50 });
+
+  await roll({ secrets: ["old"], modeFlag: "--SecretMode=accept" });
+  await roll({ secrets: ["old"], modeFlag: "--SecretMode=use" });
+  await roll({ secrets: ["old"] });
+  await roll({ secrets: ["old", "new"] });
+  await roll({ secrets: ["new", "old"] });
+  await expectBackupKey("new Secret");
+  await roll({ secrets: ["new"] });
+  await roll({ secrets: ["new"], tls: true, modeFlag: "--TlsMode=accept" });
+  await roll({ secrets: ["new"], tls: true, modeFlag: "--TlsMode=use" });
+  await roll({ secrets: ["new"], tls: true });
+
+  const { acknowledged, refused } = await load.stop();
+  expect(refused).toEqual([]);
+  for (const node of cluster.running) {
+    const found = await load.found(node);
+    expect(acknowledged.filter((key) => found.get(key) !== 1)).toEqual([]);
+  }
+
+  for (const node of [3, 2]) {
+    await cluster.kill(node, "SIGTERM");
+    await expectRefused(node, { secrets: ["new"] }, "it does not use TLS");
+    await expectRefused(node, { secrets: ["old"], tls: true }, "its proof of the secret is wrong");
+    await expectRefused(node, { secrets: [], tls: true }, "it has no secret");
+  }
+});

@@ -1,0 +1,230 @@
+import { execFileSync } from "node:child_process";
+import { mkdirSync } from "node:fs";
+import { join } from "node:path";
+import { STATE_VERSION } from "@dister/store";
+import { until } from "@dister/testing/system";
+import { BACKUP, type MemberStatus } from "@dister/types";
+import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
+import { TestFolder } from "../src/testing/test-folder.ts";
+import { api, DaemonCluster } from "./daemons.ts";
+import {
+  buildPinnedRelease,
+  buildPlantedRelease,
+  HAS_PINNED_COMMIT,
+  NEXT_VERSION,
+  PINNED_COMMIT,
+} from "./upgrade/releases.ts";
+import { WriteLoad } from "./write-load.ts";
+
+const SERVERS = [0, 1, 2];
+/** The program of all other tests. */
+const PRESENT = undefined;
+const NO_HISTORY = `this checkout lacks the commit ${PINNED_COMMIT}`;
+
+const builds = new TestFolder();
+let planted: string;
+beforeAll(async () => {
+  planted = await buildPlantedRelease(builds.path);
+});
+afterAll(() => builds.remove());
+
+async function found(count: number, program: string | undefined): Promise<DaemonCluster> {
+  const cluster = new DaemonCluster();
+  onTestFinished(() => cluster.close());
+  cluster.program = program;
+  await cluster.found(count, () => ({}));
+  return cluster;
+}
+
+/** Restarts nodes with a program, one after the other. */
+async function roll(cluster: DaemonCluster, nodes: readonly number[], program: string | undefined): Promise<void> {
+  cluster.program = program;
+  for (const node of nodes) {
+    const { stdout, stderr } = await cluster.kill(node, "SIGTERM");
+    expect(stdout + stderr).not.toContain("the states of members differ");
+    await start(cluster, node);
+  }
+}
+
+/** Starts a node, and waits for all nodes; longer than `ready` does, because a start under load can be slow. */
+async function start(cluster: DaemonCluster, node: number): Promise<void> {
+  const daemon = cluster.run(node);
+  const isReady = async () => (await api(cluster.url(node), "GET", "/health/ready")).status === 200;
+  await until(
+    async () => daemon.hasEnded || isReady(),
+    () => daemon.output,
+  );
+  await cluster.ready();
+}
+
+/** Runs steps under load, then verifies that every server has each acknowledged write once, and the same state. */
+async function underLoad(cluster: DaemonCluster, ...steps: (() => Promise<unknown>)[]): Promise<void> {
+  const load = new WriteLoad(cluster, `${performance.now()}/`);
+  onTestFinished(async () => void (await load.stop()));
+  load.start({ perSecond: 50, pendingMax: 4 });
+  for (const step of steps) {
+    await step();
+    await load.acknowledge(30);
+  }
+  const { acknowledged, refused } = await load.stop();
+  expect(refused).toEqual([]);
+  expect((await stateHashes(cluster, SERVERS)).size).toBe(1);
+  const versions = await load.found(await cluster.leader());
+  expect(acknowledged.filter((key) => versions.get(key) !== 1)).toEqual([]);
+}
+
+/** The reply to a request, which is repeated while the cluster changes its leader. */
+async function ask(cluster: DaemonCluster, node: number, request: string, body?: unknown) {
+  const [method, path] = request.split(" ") as [string, string];
+  let answer = await api(cluster.url(node), method, path, body);
+  await until(async () => {
+    if (![0, 503, 504].includes(answer.status)) return true;
+    answer = await api(cluster.url(node), method, path, body);
+    return false;
+  });
+  return answer;
+}
+
+async function statusOf(cluster: DaemonCluster, node: number): Promise<MemberStatus> {
+  return (await ask(cluster, node, "GET /cluster/status")).data as MemberStatus;
+}
+
+function lead(cluster: DaemonCluster, node: number): Promise<unknown> {
+  return until(async () => {
+    if ((await cluster.leader()) === node) return true;
+    await api(cluster.url(node), "POST", "/cluster/transfer", { to: (await statusOf(cluster, node)).node.id });
+    return false;
+  });
+}
+
+async function backupOf(cluster: DaemonCluster, node: number): Promise<Buffer> {
+  let backup: Buffer | undefined;
+  await until(async () => {
+    const response = await fetch(`${cluster.url(node)}/cluster/snapshot`);
+    backup = Buffer.from(await response.arrayBuffer());
+    return response.ok;
+  });
+  return backup!;
+}
+
+/** The distinct hashes of the snapshots of nodes, taken at one index. It reads no state: the present may be too old for that. */
+async function stateHashes(cluster: DaemonCluster, nodes: readonly number[]): Promise<Set<string>> {
+  let backups: { index: number; hash: string }[] = [];
+  await until(async () => {
+    backups = await Promise.all(nodes.map(async (node) => snapshotIn(await backupOf(cluster, node))));
+    return new Set(backups.map(({ index }) => index)).size === 1;
+  });
+  return new Set(backups.map(({ hash }) => hash));
+}
+
+/** The index in the head of a backup, and the SHA-256 with which its snapshot ends. */
+function snapshotIn(backup: Buffer): { index: number; hash: string } {
+  const head = backup.subarray(BACKUP.fixedBytes).subarray(0, backup.readUInt32BE(12));
+  return {
+    index: JSON.parse(head.toString()).index,
+    hash: backup.subarray(0, -BACKUP.endBytes).subarray(-32).toString("hex"),
+  };
+}
+
+/** Writes "value" through a node, and returns what the state machine has stored. */
+async function stored(cluster: DaemonCluster, node: number, key: string): Promise<unknown> {
+  expect((await ask(cluster, node, "POST /kv", { [key]: "value" })).status).toBe(200);
+  return (await ask(cluster, node, `GET /kv?k=${key}`)).data;
+}
+
+/** The reply to `POST /cluster/upgrade` when the leader is connected to all members. */
+async function finish(cluster: DaemonCluster) {
+  let answer = await ask(cluster, 0, "POST /cluster/upgrade");
+  await until(async () => {
+    answer = await ask(cluster, 0, "POST /cluster/upgrade");
+    return !answer.message.includes("not connected");
+  });
+  return answer;
+}
+
+test("the saved data and the layouts of the pinned commit are unchanged", ({ skip }) => {
+  skip(!HAS_PINNED_COMMIT, NO_HISTORY);
+  const frozen = [":/apps/daemon/test/upgrade/saved", ":/packages/store/test/layouts/"];
+  const args = ["diff", "--name-only", "--no-renames", "--diff-filter=MD", PINNED_COMMIT, "--", ...frozen];
+  expect(execFileSync("git", args, { cwd: import.meta.dirname, encoding: "utf8" })).toBe("");
+});
+
+test("a cluster with a client node rolls under load from the pinned commit to the present and back", async ({
+  skip,
+}) => {
+  skip(!HAS_PINNED_COMMIT, NO_HISTORY);
+  const folder = join(builds.path, "pinned");
+  mkdirSync(folder);
+  const pinned = await buildPinnedRelease(folder);
+  const cluster = await found(3, pinned);
+  const client = await cluster.add({ Role: "client" });
+  const service = { name: "web", type: "tcp", node: [{ host: "127.0.0.1", port: "1" }] };
+  expect((await ask(cluster, client, "POST /service", [service])).status).toBe(200);
+  for (const [program, first, rest] of [
+    [PRESENT, [0], [1, 2, client]],
+    [pinned, [client, 2], [1, 0]],
+  ] as const) {
+    // Each release leads the other one.
+    await underLoad(
+      cluster,
+      () => roll(cluster, first, program),
+      () => lead(cluster, 0),
+      () => lead(cluster, 2),
+    );
+    await underLoad(cluster, () => roll(cluster, rest, program));
+    expect((await ask(cluster, client, "GET /service?name=web")).status).toBe(200);
+  }
+});
+
+test("a new command and a changed rule take effect only when the operator finishes the upgrade", async () => {
+  const cluster = await found(3, PRESENT);
+  const expectOldRelease = async (): Promise<void> => {
+    expect(await stored(cluster, 0, "rule")).toBe("value");
+    expect(await ask(cluster, 0, "DELETE /kv", ["rule"])).toMatchObject({ code: "DISTER_ERR_STATE_VERSION" });
+  };
+  await underLoad(
+    cluster,
+    () => roll(cluster, [0, 1], planted),
+    () => lead(cluster, 0),
+    expectOldRelease,
+  );
+  expect((await finish(cluster)).message).toContain(`while node3 supports only ${STATE_VERSION}`);
+
+  // With the new release on all members, one can still go back.
+  await underLoad(cluster, () => roll(cluster, [2], planted), expectOldRelease);
+  await underLoad(
+    cluster,
+    () => roll(cluster, [1], PRESENT),
+    () => roll(cluster, [1], planted),
+  );
+
+  await underLoad(cluster, async () => expect((await finish(cluster)).data).toEqual({ stateVersion: NEXT_VERSION }));
+  expect(await stored(cluster, 1, "rule")).toBe("value (new rule)");
+  expect((await ask(cluster, 1, "DELETE /kv", ["rule"])).status).toBe(200);
+
+  // After a crash, the raise is only in the log. The old release refuses it, and the new one applies each entry by its rule.
+  await cluster.kill(2);
+  cluster.program = PRESENT;
+  const refusal = await cluster.run(2).ended;
+  expect(refusal.code).toBe(65);
+  expect(refusal.stdout + refusal.stderr).toContain(`needs a newer release of dister: got version ${NEXT_VERSION}`);
+  cluster.program = planted;
+  await start(cluster, 2);
+  expect((await stateHashes(cluster, SERVERS)).size).toBe(1);
+});
+
+test("a new cluster has the state version of its founders, and an older release cannot join it", async () => {
+  const cluster = await found(2, planted);
+  expect(await stored(cluster, 0, "rule")).toBe("value (new rule)");
+  cluster.program = PRESENT;
+  const old = await cluster.addSlot({ MinNode: 3 });
+  cluster.run(old);
+  await until(async () => String((await statusOf(cluster, old)).waitingFor).includes("cannot join"));
+});
+
+test("a changed rule that ignores the state version leads to different states", async () => {
+  const cluster = await found(2, PRESENT);
+  await roll(cluster, [0], planted);
+  await stored(cluster, 0, "ungated/rule");
+  expect((await stateHashes(cluster, [0, 1])).size).toBe(2);
+});

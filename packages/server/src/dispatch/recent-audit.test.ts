@@ -1,0 +1,11 @@
+import { expect, test } from "vitest";
+import { RecentAudit } from "./recent-audit.ts";
+
+test("refusals do not displace other audit records", () => {
+  const audit = new RecentAudit();
+  for (let n = 0; n < 2_000; n++) {
+    audit.add({ wallMs: 0, token: null, address: "", call: `${n}`, names: [], outcome: "ok", isRefused: n > 0 });
+  }
+  const calls = audit.newestFirst().map(({ call }) => call);
+  expect([calls.length, calls[0], ...calls.slice(-2)]).toEqual([501, "1999", "1500", "0"]);
+});

@@ -1,0 +1,4 @@
+/** Helpers for tests that use real processes, real ports, and real time. */
+export { Child, type ChildOptions, type Ended } from "./child.ts";
+export { type ReservedPort, reservePort, reservePorts } from "./ports.ts";
+export { eventually, until } from "./until.ts";

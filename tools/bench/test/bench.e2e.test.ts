@@ -1,0 +1,46 @@
+import { execFile } from "node:child_process";
+import { promisify } from "node:util";
+import { expect, test } from "vitest";
+
+test("a short benchmark of three nodes prints a row per workload", async () => {
+  const main = new URL("../src/main.ts", import.meta.url).pathname;
+  const options = ["--kinds=put", "--connections=4", "--rounds=1", "--seconds=0.2", "--empty"];
+  const { stdout } = await promisify(execFile)(process.execPath, ["--conditions=@dister/source", main, ...options]);
+  expect(stdout).toMatch(/^put, 4 at once, dister +\d+ +[\d.]+/m);
+});
+
+test("a short benchmark through the client prints a row per cell, with its log entries", async () => {
+  const clients = new URL("../src/clients.ts", import.meta.url).pathname;
+  const cells = "--cells=put:1,get:4,cas:4,lock:2,watch:6,watch-apart:6";
+  const options = ["--systems=dister", cells, "--rounds=1", "--seconds=0.1"];
+  const { stdout } = await promisify(execFile)(process.execPath, ["--conditions=@dister/source", clients, ...options]);
+  expect(stdout.match(/^[\w-]+:\d+, dister( +[\d.]+){6}$/gm)).toHaveLength(6);
+  expect(stdout).toMatch(/^get:4, dister .* 0\.0\d$/m);
+});
+
+test("a short measurement of starts and failures prints a line per time", async () => {
+  const times = new URL("../src/times.ts", import.meta.url).pathname;
+  const { stdout } = await promisify(execFile)(process.execPath, [
+    "--conditions=@dister/source",
+    ...[times, "--keys=100", "--rounds=1", "--idle-seconds=0.1"],
+  ]);
+  expect(stdout.match(/\d+ ms, at most \d+ ms$/gm)).toHaveLength(3);
+  expect(stdout).toMatch(/an idle node of three uses [\d.]+ % of a core/);
+});
+
+test("a small fleet prints its costs and times, and loses no instance", async () => {
+  const fleet = new URL("../src/fleet.ts", import.meta.url).pathname;
+  const options = ["--connections=20", "--services=10", "--samples=5", "--ttl-seconds=6"];
+  const { stdout } = await promisify(execFile)(process.execPath, ["--conditions=@dister/source", fleet, ...options]);
+  expect(stdout.match(/^at rest, \w+: [\d.]+ % of a core, \d+ MiB$/gm)).toHaveLength(3);
+  expect(stdout.match(/: p50 \d+ ms, p99 \d+ ms, at most \d+ ms; CPU time/gm)).toHaveLength(3);
+  expect(stdout).toMatch(/^live instances lost: 0; watches that started again: 0$/m);
+});
+
+test("a few agents print the costs of an idle one and of the servers", async () => {
+  const agents = new URL("../src/agents.ts", import.meta.url).pathname;
+  const options = ["--agents=2", "--checks=2", "--seconds=0.1"];
+  const { stdout } = await promisify(execFile)(process.execPath, ["--conditions=@dister/source", agents, ...options]);
+  expect(stdout).toMatch(/^an idle agent: [\d.]+ % of a core, \d+ MiB\n2 agents: \d passing checks/);
+  expect(stdout.match(/^\w+ in term \d+: [\d.]+ % of a core, \d+ MiB$/gm)).toHaveLength(3);
+});

@@ -1,0 +1,39 @@
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { text } from "node:stream/consumers";
+import { fileURLToPath } from "node:url";
+import { expect, onTestFinished, test } from "vitest";
+
+const MAIN = fileURLToPath(new URL("../src/main.ts", import.meta.url));
+
+async function runChaos(options: readonly string[], env: Record<string, string> = {}) {
+  const folder = mkdtempSync(join(tmpdir(), "dister-chaos-test-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const args = ["--conditions=@dister/source", MAIN, ...options, "--nodes=3", `--folder=${folder}`];
+  const run = spawn(process.execPath, args, { env: { ...process.env, ...env }, stdio: ["ignore", "pipe", "inherit"] });
+  const [output, [code]] = await Promise.all([text(run.stdout), once(run, "close")]);
+  return { output, code };
+}
+
+test("two restores and a recovery under running clients break no promise", async () => {
+  const { output, code } = await runChaos(["--restores=3"]);
+  expect(code, output).toBe(0);
+  expect(output).toMatch(/3\/3 recovered .*fencing token \d+/);
+});
+
+test("a restore that continues directly after its backup is detected", async () => {
+  const planted = new URL("planted-bug.ts", import.meta.url).href;
+  const { output, code } = await runChaos(["--restores=1"], { NODE_OPTIONS: `--import=${planted}` });
+  expect(code, output).toBe(1);
+  expect(output).toMatch(/(?:log id|fencing token|modify index) \d+ .*after \d+/);
+});
+
+test("a minute of rollouts with faults breaks no promise", async () => {
+  // With this seed, the node that checks all instances dies during a soak.
+  const { output, code } = await runChaos(["--rollouts", "--minutes=1", "--seed=751600917"]);
+  expect(code, output).toBe(0);
+  expect(output).toMatch(/\d+ x \w+ value for \w+, code (0|10)\b/);
+});

@@ -1,0 +1,148 @@
+// A staged cluster and a browser, for the pictures and the tests of the console.
+import { execFileSync } from "node:child_process";
+import { once } from "node:events";
+import { createServer } from "node:http";
+import { connect } from "@dister/client";
+import { startTestCluster } from "@dister/daemon/testing";
+import { until } from "@dister/testing/system";
+import { chromium } from "playwright-core";
+import { z } from "zod";
+
+/** Every page with its address, and a text that it has when the shop is loaded. */
+export const PAGES = [
+  { name: "overview", hash: "#/", text: "checkout has 1 critical instance" },
+  { name: "services", hash: "#/services", text: "No instances" },
+  { name: "service", hash: "#/services/checkout", text: "status 503" },
+  { name: "keys", hash: "#/keys?prefix=shop/&key=shop/checkout", text: "Version 1" },
+  { name: "members", hash: "#/members", text: "Elected" },
+  { name: "locks", hash: "#/locks", text: "worker-2" },
+  { name: "usage", hash: "#/usage", text: "Checks per minute" },
+  { name: "access", hash: "#/access", text: "POST /" },
+];
+
+export function launchBrowser() {
+  const executablePath = execFileSync("sh", ["-c", "command -v chromium"], { encoding: "utf8" }).trim();
+  const args = [
+    "--disable-background-networking",
+    "--disable-gpu",
+    "--no-proxy-server",
+    "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1",
+  ];
+  return chromium.launch({ executablePath, args });
+}
+
+/** Starts servers, numbered from 0. `start(count)` adds a client node. */
+export async function startCluster(count) {
+  const cluster = await startTestCluster(count, { Group: "shop" });
+  return {
+    url: (n) => `${cluster.urls[n]}`,
+    start: (n) => (n < cluster.urls.length ? cluster.restart(n) : cluster.add({ Role: "client" })),
+    stop: (n) => cluster.kill(n, "SIGTERM"),
+    end: cluster.stop,
+  };
+}
+
+/** Starts three servers with tokens, services in every state, keys with a history, and locks. */
+export async function startShop() {
+  const cluster = await startCluster(3);
+  const { secret } = await connect({ urls: cluster.url(0) }).tokens.bootstrap();
+  const client = connect({ urls: cluster.url(0), token: secret, timeoutMs: 60_000 });
+  // The path of a request is the status of its response.
+  const backend = createServer(({ url }, response) => response.writeHead(Number(url.slice(1))).end());
+  await once(backend.listen(0, "127.0.0.1"), "listening");
+  await registerServices(client, backend.address().port);
+  await client.kv.set({
+    "shop/currency": "EUR",
+    "shop/banner": "Free shipping until Sunday",
+    "shop/flags/new-cart": "on",
+    "shop/limits/cart": "50",
+    "billing/vat": "19",
+  });
+  await client.kv.set("shop/logo", Buffer.from("iVBORw0KGgoAAAANSUhEUg==", "base64"));
+  for (const timeoutMs of [2_000, 3_000, 30]) {
+    await client.kv.set("shop/checkout", JSON.stringify({ provider: "acme-pay", timeoutMs, retries: 3 }));
+  }
+  await client.roles.set({ name: "monitoring", rules: ["observe", "service:read"] });
+  await client.tokens.create({ name: "prometheus", roles: ["monitoring"], ttlMs: 90 * 86_400_000 });
+  const locks = [
+    await client.lock("shop/scheduler", { value: "worker-2", ttlMs: 120_000 }),
+    await client.lock("billing/export", { value: "batch-1", ttlMs: 300_000 }),
+  ];
+  const releaseLocks = () => Promise.allSettled(locks.splice(0).map((lock) => lock.release()));
+  const end = async () => {
+    await releaseLocks();
+    await cluster.end();
+    backend.close();
+  };
+  return { ...cluster, client, secret, releaseLocks, end };
+}
+
+/**
+ * Starts six instances of `cart` that follow `cart/settings`, and a caller. With 500 connections in all pools, the check of cart-3 fails.
+ * `roll` resolves with the status of a rollout.
+ */
+export async function startCart({ url, secret }) {
+  const clients = [];
+  const open = (name) => {
+    clients.push(connect({ urls: url(0), token: secret, name, timeoutMs: 60_000, onError: () => undefined }));
+    return clients.at(-1);
+  };
+  const key = "cart/settings";
+  const deployer = open("ada@ci");
+  await deployer.kv.setJson(key, { poolSize: 10 });
+  const [servers, configs] = [[], []];
+  const isOverloaded = () => configs.reduce((sum, { value }) => sum + value.poolSize, 0) >= 500;
+  for (let n = 1; n <= 6; n++) {
+    const client = open("cart");
+    const server = createServer((_, response) => response.writeHead(n === 3 && isOverloaded() ? 503 : 200).end());
+    servers.push(server);
+    await once(server.listen(0, "127.0.0.1"), "listening");
+    const check = { id: "ready", type: "http", url: "/up", intervalMs: 500, timeoutMs: 1_500, fall: 2 };
+    const registration = await client.register("cart", server, { id: `cart-${n}`, check, tags: [n % 2 ? "eu" : "us"] });
+    configs.push(await client.config(key, z.object({ poolSize: z.number() }), { registration }));
+    await registration.ready();
+  }
+  await open("storefront").balancer("cart");
+  await until(async () => (await deployer.services.get("cart")).instances.every(({ meta }) => meta));
+  const roll = (poolSize, options) =>
+    deployer.rollouts
+      .run({ service: "cart", key, value: JSON.stringify({ poolSize }) }, { soakMs: 2_500, ...options })
+      .then(
+        ({ status }) => status,
+        (error) => error.details?.status ?? Promise.reject(error),
+      );
+  const end = async () => {
+    await Promise.all(clients.map((client) => client.close()));
+    for (const server of servers) server.close();
+  };
+  return { roll, end };
+}
+
+async function registerServices(client, port) {
+  const target = { host: "127.0.0.1", port, timeoutMs: 30_000 };
+  const service = (name, version, statuses) => ({
+    name,
+    instances: statuses.map((status, n) => ({
+      id: `${name}-${n + 1}`,
+      host: `127.0.1.${n + 1}`,
+      port: 8080,
+      tags: [n % 2 ? "us" : "eu", version],
+      meta: { rack: `r${n + 1}` },
+      checks: [
+        { id: "ready", type: "http", url: `http://127.0.0.1:${port}/${status}`, fall: 1, ...target },
+        { id: "port", type: "tcp", ...target },
+      ],
+    })),
+  });
+  await client.services.register([
+    service("checkout", "v2.4", [200, 200, 503, 200]),
+    service("search", "v1.9", [200, 429, 200]),
+    service("storefront", "v7.0", [200, 200, 200]),
+    { name: "orders-db", type: "tcp", instances: [{ id: "db-1", tags: ["primary"], ...target }] },
+    { name: "reports", slowStartMs: 30_000, instances: [] },
+  ]);
+  await client.services.setMode({ name: "storefront", id: "storefront-3", mode: "draining" });
+  await until(async () =>
+    (await client.services.list()).every(({ instances }) => instances.every(({ state }) => state !== "unknown")),
+  );
+}

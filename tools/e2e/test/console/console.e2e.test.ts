@@ -1,0 +1,377 @@
+import { createHash } from "node:crypto";
+import { readFileSync } from "node:fs";
+import { connect } from "@dister/client";
+import type { WebSocket } from "playwright-core";
+import { beforeAll, describe, expect, test } from "vitest";
+import { PAGES, startCart, startCluster, startShop } from "./console-stage.mjs";
+import {
+  act,
+  button,
+  confirm,
+  expectAccessible,
+  follow,
+  gone,
+  hasBrowser,
+  open,
+  page,
+  see,
+  signIn,
+  WAIT,
+} from "./console-tab.ts";
+
+describe.runIf(hasBrowser)("the console of a cluster with tokens", () => {
+  let shop: Awaited<ReturnType<typeof startShop>>;
+  beforeAll(async () => {
+    shop = await startShop();
+    return shop.end;
+  });
+  const openAsAdmin = (hash: string, node = 0) => open(shop.url(node), hash, shop.secret);
+
+  test("has no finding of axe-core on any page, fits all screens, and uses one WebSocket", async () => {
+    await open(shop.url(0), "");
+    await see("Sign in to dister");
+    await expectAccessible();
+    await signIn(shop.secret);
+    await button("Sign out").waitFor();
+    const sockets: WebSocket[] = [];
+    const fetched: string[] = [];
+    page.on("websocket", (socket) => sockets.push(socket));
+    page.on("request", (request) => request.resourceType() === "fetch" && fetched.push(request.url()));
+    await page.reload();
+    for (const { hash, text } of PAGES) {
+      await page.goto(`${shop.url(0)}/ui/${hash}`);
+      await see(text);
+      await expectAccessible();
+      for (const width of [360, 820, 2_000, 1_280]) {
+        await page.setViewportSize({ width, height: 720 });
+        expect(await page.evaluate("document.documentElement.scrollWidth"), hash).toBe(width);
+      }
+    }
+    await button("Create token").click();
+    await see("On the command line");
+    await expectAccessible();
+    expect(fetched).toEqual([]);
+    // On a busy machine, the client replaces a socket that is silent for seconds.
+    await expect.poll(() => sockets.filter((socket) => !socket.isClosed()).length).toBe(1);
+    expect(sockets.length).toBeLessThan(PAGES.length / 2);
+  });
+
+  test("leads from the overview to the output of a failing check in one click", async () => {
+    await openAsAdmin("");
+    await page.getByText("checkout has 1 critical instance").click();
+    expect(await page.locator("samp.critical").textContent()).toContain("503");
+    await see(/critical · \d+ checks? by node\d/);
+    await see("excluded: critical");
+  });
+
+  test("drains an instance and puts it back", async () => {
+    await openAsAdmin("#/services/search");
+    await follow("search-1");
+    await page.getByRole("heading", { name: "search-1" }).waitFor();
+    expect(await act("Drain")).toBe("dister service drain search search-1");
+    expect((await shop.client.services.get("search"))!.instances[0]!.state).toBe("draining");
+    await act("Resume");
+    expect((await shop.client.services.get("search"))!.instances[0]!.state).toBe("passing");
+  });
+
+  test("registers, filters, and removes services", async () => {
+    await openAsAdmin("#/services");
+    await button("Register").click();
+    await page
+      .getByLabel("Definition")
+      .fill(
+        JSON.stringify({ name: "mail", instances: ["m1", "m2"].map((id) => ({ id, tags: ["smtp"], checks: [] })) }),
+      );
+    await confirm();
+    await page.getByLabel("tag", { exact: true }).selectOption("smtp");
+    await gone("checkout");
+    await page.getByRole("link", { name: "mail" }).click();
+    await act("Remove");
+    await see("1 of 1 instance in use");
+    await act("Remove service");
+    await see("This service does not exist");
+  });
+
+  test("asks for a token, and keeps it for the tab until sign-out", async () => {
+    await open(shop.url(0), "#/locks", "wrong");
+    await page.getByRole("alert").waitFor();
+    await signIn(shop.secret);
+    await see("worker-2");
+    await page.reload();
+    await see("worker-2");
+    expect(await page.context().storageState()).toEqual({ cookies: [], origins: [] });
+    await button("Sign out").click();
+    await see("Sign in to dister");
+    expect(await page.evaluate("sessionStorage.length")).toBe(0);
+  });
+
+  test("shows a limited token its prefixes without a refused call, until it is revoked", async () => {
+    const { id, secret } = await shop.client.tokens.create({
+      name: "team",
+      rules: ["kv:read shop/", "service:read s"],
+    });
+    await open(shop.url(0), "#/services", secret);
+    await see("2 services");
+    await follow("storefront");
+    expect(await button("Resume").isDisabled()).toBe(true);
+    await button("Resume").press("Enter");
+    await see("Needs the right service:write for storefront");
+    await shop.client.services.setMode({ name: "storefront", id: "storefront-3", mode: "active" });
+    await see("3 of 3 instances in use");
+    await follow("Keys");
+    await follow("shop/");
+    await see("currency");
+    for (const [name, text] of Object.entries({
+      Locks: "shop/scheduler",
+      Access: "right admin",
+      Members: "right observe",
+    })) {
+      await follow(name);
+      await see(text);
+    }
+    expect((await shop.client.audit()).filter(({ token }) => token === id)).toEqual([]);
+    await shop.client.tokens.revoke([id]);
+    await see("revoked token");
+  });
+
+  test("creates and revokes a token at a client node", async () => {
+    await shop.start(3);
+    await openAsAdmin("", 3);
+    await see("checkout has 1 critical instance");
+    await see("checkout-3: critical");
+    await follow("Members");
+    await see("Only servers record elections");
+    await follow("Access");
+    await button("Create token").click();
+    await page.getByLabel("Name").fill("deploy");
+    await page.getByLabel("Rules").fill("operate");
+    await confirm();
+    await see(/^dister_/);
+    await button("Close").click();
+    await act("Revoke", page.getByLabel("Tokens").getByRole("row", { name: "deploy" }).getByRole("button"));
+    expect((await shop.client.tokens.list()).map(({ name }) => name)).not.toContain("deploy");
+    await shop.stop(3);
+  });
+
+  test("saves a complete backup, and transfers leadership", async () => {
+    await openAsAdmin("#/members");
+    const [download] = await Promise.all([page.waitForEvent("download"), act("Save backup")]);
+    const file = readFileSync(await download.path());
+    expect(createHash("sha256").update(file.subarray(0, -32)).digest()).toEqual(file.subarray(-32));
+    await act("Make leader");
+    await see("Ended after");
+  });
+
+  test("reports a lost connection, and then shows the missed changes", async () => {
+    await openAsAdmin("#/keys?prefix=shop/", 1);
+    await see("currency");
+    await shop.stop(1);
+    await see("Connection lost");
+    await shop.client.kv.set("shop/missed", "1");
+    await shop.start(1);
+    await see("missed");
+    await see(/^Live$/);
+  });
+
+  test("reports a dead member, removes it, and remains useful without a leader", async () => {
+    await openAsAdmin("");
+    await see("3 of 3 members alive");
+    await shop.releaseLocks();
+    await shop.stop(2);
+    await follow("node3 is dead");
+    // It may have been the leader.
+    await shop.client.kv.set("has-leader", "");
+    await act("Remove", page.locator(".members .card", { hasText: "node3" }).getByRole("button", { name: "Remove" }));
+    await see("2 voters");
+    await shop.stop(1);
+    await follow("Overview");
+    await see(/^No leader$/);
+    await page.reload();
+    await follow("checkout has");
+    await see("checkout-3");
+    await follow("Keys");
+    await follow("shop/");
+    await see("EUR");
+  });
+});
+
+describe.runIf(hasBrowser)("a rollout in the console", () => {
+  const HOUR_MS = 3_600_000;
+  let cluster: Awaited<ReturnType<typeof startCluster>>;
+  let cart: Awaited<ReturnType<typeof startCart>>;
+  let admin: ReturnType<typeof connect>;
+  let secret: string;
+  beforeAll(async () => {
+    cluster = await startCluster(1);
+    ({ secret } = await connect({ urls: cluster.url(0) }).tokens.bootstrap());
+    admin = connect({ urls: cluster.url(0), token: secret, timeoutMs: WAIT.timeout });
+    cart = await startCart({ ...cluster, secret });
+    return () => cart.end().then(cluster.end);
+  });
+  const stage = (number: number, hasText: string | RegExp) =>
+    page.locator(`.stages > li:nth-child(${number})`, { hasText }).waitFor();
+
+  test("appears on the overview, shows its stages and its soak, and can be aborted", async () => {
+    await open(cluster.url(0), "", secret);
+    await see("No problems");
+    const ended = cart.roll(11, { message: "One more", soakMs: HOUR_MS });
+    await see("Stage 1 of 3: soaking");
+    await follow("Services");
+    await follow("cart: One more");
+    await see("Started by ada@ci");
+    await stage(1, /soaking, [1-9]\d* s of 1 h.*cart-1on trial/);
+    await stage(2, "waiting");
+    await see("It has a new value of cart/settings on trial");
+    expect(await page.locator(".others").getByText("version 1").count()).toBe(5);
+    expect(await page.locator("main").textContent()).not.toContain("dister.config");
+    await page
+      .getByLabel("Callers")
+      .getByRole("row", { name: /storefront.*calls/ })
+      .waitFor();
+    expect(await page.getByLabel("Callers").textContent()).not.toContain("console");
+    await expectAccessible();
+    expect(await act("Abort")).toBe("dister rollout abort cart");
+    expect(await ended).toBe("aborted");
+    await see("Aborted in stage 1 of 3");
+    await stage(1, "cart-1version 1");
+  });
+
+  test("shows why it was undone, also in a tab that is opened later", async () => {
+    expect(await cart.roll(200)).toBe("failed");
+    await open(cluster.url(0), "", secret);
+    await see("cart-3: critical");
+    await follow("cart: Rollout of cart/settings");
+    await see("Undone in stage 2 of 3");
+    await see("cart-3: its check fails: status 503");
+    await Promise.all([stage(1, "passed"), stage(2, "failed"), stage(3, "not reached")]);
+    await follow("cart-3");
+    await page.locator(".detail .event", { hasText: /critical · status 503/ }).waitFor();
+    await expectAccessible();
+    await page.setViewportSize({ width: 360, height: 720 });
+    expect(await page.evaluate("document.documentElement.scrollWidth")).toBe(360);
+  });
+
+  test("shows a refusal with its reason", async () => {
+    await open(cluster.url(0), "#/services/cart", secret);
+    expect(await cart.roll("many")).toBe("failed");
+    await see("Undone in stage 1 of 3");
+    await see(/has refused a new value of cart\/settings: ./);
+  });
+
+  test("is interrupted when its lock ends, and shows the instances that are still returning", async () => {
+    await open(cluster.url(0), "#/services/stuck", secret);
+    const lock = await admin.lock("stuck/@rollout");
+    const report = JSON.stringify({ key: "stuck/env", slot: "a", trial: lock.token });
+    await admin.services.register({
+      name: "stuck",
+      instances: [{ id: "s1", checks: [], meta: { "dister.config.1": report } }],
+    });
+    const time = new Date().toISOString();
+    await admin.kv.setJson("stuck/@rollout", {
+      ...{ id: lock.token, service: "stuck", key: "stuck/env", startedBy: "ci", startedAt: time, updatedAt: time },
+      ...{ status: "running", phase: "verifying", soakMs: 1, stages: [{ size: "100%", slots: ["a"] }] },
+    });
+    await stage(1, "verifying");
+    await lock.release();
+    await see("Interrupted in stage 1 of 1");
+    await see("still returning: 1 instance");
+  });
+
+  test("is hidden from a token that cannot read it, which gets the rest without a refused call", async () => {
+    const token = await admin.tokens.create({ name: "viewer", rules: ["service:read cart"] });
+    await open(cluster.url(0), "", token.secret);
+    await follow("cart");
+    await see("It runs version 1 of cart/settings");
+    await see("Last changes");
+    await see("storefront");
+    expect(await page.getByText("Rollout of").count()).toBe(0);
+    expect((await admin.audit()).filter((record) => record.token === token.id)).toEqual([]);
+  });
+});
+
+describe.runIf(hasBrowser)("the console of a cluster without tokens", () => {
+  let cluster: Awaited<ReturnType<typeof startCluster>>;
+  let client: ReturnType<typeof connect>;
+  beforeAll(async () => {
+    cluster = await startCluster(1);
+    client = connect({ urls: cluster.url(0), timeoutMs: WAIT.timeout });
+    return cluster.end;
+  });
+  const numbers = Array.from({ length: 10_000 }, (_, n) => String(n).padStart(4, "0"));
+
+  async function scrollTo(lastRow: string): Promise<void> {
+    await page.evaluate("document.querySelector('.table').scrollTop = 1e9");
+    await page.getByRole("link", { name: lastRow }).waitFor();
+    expect(await page.locator("*").count()).toBeLessThan(1_000);
+  }
+
+  test("renders a bounded part of 10,000 instances", async () => {
+    await client.services.register({ name: "big", instances: numbers.map((n) => ({ id: `i-${n}`, checks: [] })) });
+    await open(cluster.url(0), "#/services/big");
+    await see("i-0000");
+    await scrollTo("i-9999");
+    await page.keyboard.press("/");
+    await page.keyboard.type("i-5678");
+    await page.getByRole("heading", { name: "i-5678" }).waitFor();
+    await client.services.remove("big");
+  });
+
+  test("shows a service that is down first, and the whole reason, without a timer", async () => {
+    const instance = (id: string) => ({ id, host: "127.0.0.1", port: 81, weight: 7, tags: ["eu"] });
+    const checks = [{ id: "alive", type: "ttl", ttlMs: 3_600_000 }] as const;
+    const names = [...numbers.slice(0, 20).map((n) => `a${n}`), "zulu"];
+    const report = (name: string, status: 0 | 1, output = "") =>
+      client.services.report({ name, id: "one", check: "alive", status, output });
+    for (const name of names) {
+      const spare = name === "zulu" ? [] : [{ ...instance("two"), checks: [] }];
+      await client.services.register({ name, protect: "off", instances: [{ ...instance("one"), checks }, ...spare] });
+      await report(name, 0);
+    }
+    await open(cluster.url(0), "#/");
+    await see("9 more problems");
+    expect(await page.locator(".problems li").first().textContent()).toContain("zulu is down");
+    // From here on, only timers of less than two seconds run.
+    await page.addInitScript("const every = setInterval; setInterval = (run, ms) => (ms < 2000 ? every(run, ms) : 0)");
+    await page.reload();
+    await follow("zulu is down");
+    await see("Down: callers can choose no instance");
+    await report("zulu", 1);
+    await see("1 of 1 instance in use");
+    await report("zulu", 0, `${"the database refuses connections ".repeat(5)}END`);
+    const row = page.getByLabel("Instances").getByRole("row", { name: /one critical 127.0.0.1:81 7 eu .*END/ });
+    const cell = row.getByRole("cell").last();
+    expect(
+      await cell.evaluate((one) => [one.scrollWidth - one.clientWidth, one.scrollHeight - one.clientHeight]),
+    ).toEqual([0, 0]);
+    for (const name of names) await client.services.remove(name);
+  });
+
+  test("renders and downloads a bounded part of 100,000 keys", async () => {
+    for (let part = 0; part < 10; part++) await client.kv.set(numbers.map((n) => [`many/k${part}${n}`, "v"] as const));
+    await open(cluster.url(0), "#/keys");
+    let bytes = 0;
+    page.on("websocket", (socket) => socket.on("framereceived", ({ payload }) => (bytes += payload.length)));
+    await page.reload();
+    await follow("many/");
+    await see("k00000");
+    await scrollTo("k00999");
+    await follow("Next page");
+    await see("k01000");
+    await page.getByRole("searchbox").fill("K9999");
+    await see("k99999");
+    await page.getByRole("searchbox").fill("k");
+    await see("Incomplete: the search has stopped at many/k00199");
+    expect(bytes).toBeLessThan(1_000_000);
+  });
+
+  test("shows the cached services of a client node without a server", async () => {
+    await client.services.register({ name: "cached", instances: [{ id: "one", checks: [] }] });
+    await cluster.start(1);
+    await open(cluster.url(1), "#/services");
+    await see("cached");
+    await cluster.stop(0);
+    await see("This node is not ready");
+    await page.reload();
+    await see("1 passing");
+  });
+});

@@ -1,0 +1,48 @@
+import { connect } from "@dister/client";
+import { until } from "@dister/testing/system";
+import type { FollowerList, Propagation } from "@dister/types";
+import { afterAll, expect, it } from "vitest";
+import { securedCluster } from "../../../../packages/server/test/secured-cluster.ts";
+
+const { cluster, nodes, client, asRoot, tokenWith } = await securedCluster();
+afterAll(() => cluster.close());
+const reader = await tokenWith(["service:read", "kv:read"]);
+
+const list = async (query: string) => (await asRoot<FollowerList>("GET", `/follower?${query}`)).body.data.followers;
+
+async function setMode(name: string, mode: string, wait: number) {
+  const path = `/service/mode?wait=${wait}&minWait=0`;
+  return (await asRoot<{ logid: number; propagation: Propagation }>("POST", path, [{ name, id: "a", mode }])).body.data;
+}
+
+it.each(["websocket", "http"] as const)("the library follows under its name, over %s", async (transport) => {
+  await using library = connect({ urls: [nodes[0]!.url], token: reader.secret, name: "checkout", transport });
+  const key = `library/${transport}`;
+  const events = library.watch({ key });
+  await events.next();
+  await until(async () => (await library.followers({ key })).followers.length === 1);
+  expect(await list(`k=${key}`)).toMatchObject([{ name: "checkout", node: "node1", acknowledges: false }]);
+  expect(() => connect({ name: "check out" })).toThrow("invalid name");
+});
+
+it.each(["websocket", "http"] as const)("a drain waits for the request of a fetch, over %s", async (transport) => {
+  const name = `called-${transport}`;
+  await asRoot("POST", "/service", [{ name, node: [{ id: "a", host: "a.invalid", port: 1, checks: [] }] }]);
+  const library = connect({ urls: [client.url], token: reader.secret, name: "checkout", transport });
+  const [sent, response] = [Promise.withResolvers<void>(), Promise.withResolvers<Response>()];
+  const send = () => {
+    sent.resolve();
+    return response.promise;
+  };
+  const fetching = library.createFetch({ fetch: send })(`http://${name}/`);
+  await sent.promise;
+  expect((await setMode(name, "draining", 500)).propagation.pending).toContainEqual(
+    expect.stringMatching(/^checkout at /),
+  );
+  const repeated = setMode(name, "draining", 30_000);
+  response.resolve(new Response());
+  await fetching;
+  expect((await repeated).propagation).toEqual({ acknowledged: 4, pending: [] });
+  await library.close();
+  expect(await list(`service=${name}`)).not.toContainEqual(expect.objectContaining({ acknowledges: true }));
+});

@@ -1,0 +1,24 @@
+import { connect } from "@dister/client";
+import { expect, it, onTestFinished } from "vitest";
+import { Backend } from "../../../../packages/server/test/backend.ts";
+import { MemoryCluster, request } from "../../../../packages/server/test/memory-cluster.ts";
+
+it("a balancer keeps using the unreachable instances of a protected service", async () => {
+  const cluster = new MemoryCluster();
+  onTestFinished(async () => {
+    await cluster.close();
+    await Backend.closeAll();
+  });
+  const [node] = await cluster.found(1);
+  const backends = await Backend.some(4);
+  const instances = backends.map(({ port }) => ({ url: `http://127.0.0.1:${port}/`, interval: 100, timeout: 500 }));
+  await request(node!, "POST", "/service", [{ name: "web", type: "web", node: instances }]);
+  await using caller = connect({ urls: node!.url });
+  const states = async () => (await caller.services.get("web"))!.instances.map(({ state }) => state).sort();
+  await expect.poll(states).toEqual(["passing", "passing", "passing", "passing"]);
+
+  for (const backend of backends.slice(1)) backend.hangs = true;
+  await expect.poll(states).toEqual(["critical", "critical", "critical", "passing"]);
+  using balancer = await caller.balancer("web", { policy: "round-robin" });
+  expect(backends.map(() => balancer.pick()).filter(({ retained }) => retained)).toHaveLength(3);
+});

@@ -1,0 +1,239 @@
+import { existsSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { reservePorts } from "@dister/daemon/testing";
+import type { Child } from "@dister/testing/system";
+// Programs that know nothing of dister, under `dister run`, with callers that repeat no request.
+import { eventually } from "@dister/testing/system";
+import type { Rule } from "@dister/types";
+import { beforeAll, describe, expect, it, type TestContext } from "vitest";
+import { isInstalled } from "../programs.ts";
+import { type DnsCluster, guide, type Program, Stage, startDnsCluster } from "./stage.ts";
+
+const EXPRESS: Program = { name: "Express", command: [process.execPath, "shop.mjs"] };
+const PROGRAMS: Program[] = [EXPRESS, { name: "Python", command: ["python3", "shop.py"] }];
+const CHANGES = 20;
+const MACHINES = 3;
+/** The shortest times that leave a check a second for its answer. `--min-wait` is that of the guide. */
+const RUN = ["--check-interval", "500ms", "--min-wait", /`--min-wait (\w+)`/.exec(guide("haproxy.md"))![1]!];
+const SHORT_SOAK = ["--soak", "2s"];
+/** A failure ends it. */
+const LONG_SOAK = ["--soak", "1m"];
+/** Milliseconds from the first failed request to the last: two checks and HAProxy's interval, and reserve for a slow machine. */
+const HARM_MS = 15_000;
+const FAULTS = [
+  { fault: "FAULT=exit", reason: "has ended with code 3", isLate: false },
+  { fault: "FAULT=500", reason: "status 500", isLate: false },
+  { fault: "FAULT=exit FAULT_AFTER=2", reason: /has ended with code 3|its check fails/, isLate: true },
+  { fault: "FAULT=500 FAULT_AFTER=2", reason: /its check fails.*500/, isLate: true },
+];
+const canRun = isInstalled("haproxy") && isInstalled("python3") && existsSync("/proc/self/environ");
+
+let shared: DnsCluster;
+let stageCount = 0;
+
+/** Returns a service whose key has the greeting `v0`, without instances. */
+async function newStage(context: TestContext, program: Program, cluster = shared): Promise<Stage> {
+  const stage = new Stage(cluster, `shop${++stageCount}`, program);
+  context.onTestFailed(() => console.log(stage.log));
+  context.onTestFinished(() => stage.end());
+  await stage.client.kv.set(stage.key, "GREETING=v0");
+  return stage;
+}
+
+async function startUnderLoad(stage: Stage, optionsOf = (_machine: number): string[] => []): Promise<void> {
+  for (let machine = 0; machine < MACHINES; machine++) stage.run([...RUN, ...optionsOf(machine)]);
+  await stage.serving(MACHINES);
+  await stage.startCallers();
+  await stage.reaches("first v0", MACHINES);
+}
+
+async function expectExit(command: Child, code: number): Promise<string> {
+  const ended = await command.ended;
+  expect(ended.code, command.output).toBe(code);
+  return command.output;
+}
+
+async function expectFirstStageFails(command: Child, reason: string | RegExp): Promise<void> {
+  const output = await expectExit(command, 10);
+  expect(output).toMatch(reason);
+  expect(output).toMatch(/^stage 1 .*: failed$/m);
+  expect(output).not.toMatch(/^stage [2-9]/m);
+}
+
+describe.skipIf(!canRun)("unchanged programs", { concurrent: true }, () => {
+  beforeAll(async () => {
+    shared = await startDnsCluster(3);
+    return () => shared.nodes.stop();
+  });
+
+  it.for(PROGRAMS)("$name: 20 changes reach all callers, and fail no request", async (program, context) => {
+    const stage = await newStage(context, program);
+    await startUnderLoad(stage);
+    for (let change = 1; change <= CHANGES; change++) {
+      const value = `GREETING=v${change}`;
+      // A plain write is the harder case for callers: all ports change at once.
+      if (change % 2 === 0) await stage.client.kv.set(stage.key, value);
+      else await expectExit(stage.rollout(value, ["--stages", "1", ...SHORT_SOAK]), 0);
+      for (const wrapper of stage.wrappers) await wrapper.prints(new RegExp(`\\.${change} has stopped`));
+      await stage.reaches(`first v${change}`, MACHINES);
+      expect(stage.failures, `change ${change}`).toEqual([]);
+    }
+    expect(stage.log.match(/^starting with/gm)).toHaveLength(MACHINES * (CHANGES + 1));
+    console.log(
+      `${program.name}: ${stage.loads.map(({ name, answers }) => `${answers.length} by ${name}`).join(", ")}`,
+    );
+  });
+
+  it.for(PROGRAMS)("$name: a bad value ends in the first stage, and is undone", async (program, context) => {
+    const stage = await newStage(context, program);
+    await startUnderLoad(stage, () => ["--start-timeout", "20s"]);
+    const stored = await stage.client.kv.record(stage.key);
+    for (const [at, { fault, reason, isLate }] of FAULTS.entries()) {
+      const value = `GREETING=bad${at} ${fault}`.replaceAll(" ", "\n");
+      await expectFirstStageFails(stage.rollout(value, LONG_SOAK), reason);
+      await stage.reaches("first v0", MACHINES);
+      expect(await stage.client.kv.record(stage.key)).toEqual(stored);
+      expect(stage.log.match(new RegExp(`^starting with bad${at}`, "gm"))).toHaveLength(1);
+      for (const { name, failures } of stage.loads) {
+        const times = failures.splice(0).map(({ atMs }) => atMs);
+        const harmMs = Math.round((times.at(-1) ?? 0) - (times[0] ?? 0));
+        console.log(`${program.name}, ${fault}, ${name}: ${times.length} failed requests within ${harmMs} ms`);
+        if (isLate) expect(harmMs).toBeLessThan(HARM_MS);
+        else expect(times).toEqual([]);
+      }
+    }
+    await stage.reaches("first v0", MACHINES);
+    expect(stage.failures).toEqual([]);
+  });
+
+  it.for(PROGRAMS)("$name: a restart deploys new code, and stops at broken code", async (program, context) => {
+    const stage = await newStage(context, program);
+    await startUnderLoad(stage);
+    const restart = () => stage.dister(["service", "restart", stage.service, ...SHORT_SOAK]);
+    stage.deploy((code) => code.replace('"first"', '"second"'));
+    await expectExit(restart(), 0);
+    await stage.reaches("second v0", MACHINES);
+    const ports = await stage.serving(MACHINES);
+    stage.deploy((code) => `${code})`);
+    await expectFirstStageFails(restart(), "has ended with code 1");
+    expect(await stage.serving(MACHINES)).toEqual(ports);
+    await stage.reaches("second v0", MACHINES);
+    expect(stage.log.match(/has failed for a restart/g)).toHaveLength(1);
+    expect(stage.failures).toEqual([]);
+  });
+
+  it.for(PROGRAMS)("$name: with --port, neither a good value nor a crash fails a request", async (program, context) => {
+    const stage = await newStage(context, program);
+    const ports = (await reservePorts(MACHINES)).toSorted((a, b) => a - b);
+    await startUnderLoad(stage, (machine) => ["--port", String(ports[machine])]);
+    await expectExit(stage.rollout("GREETING=v1", SHORT_SOAK), 0);
+    await stage.reaches("first v1", MACHINES);
+    await expectFirstStageFails(stage.rollout("GREETING=bad\nFAULT=exit", LONG_SOAK), "has ended with code 3");
+    await stage.reaches("first v1", MACHINES);
+    expect(await stage.serving(MACHINES)).toEqual(ports);
+    expect(stage.failures).toEqual([]);
+  });
+
+  it.for(PROGRAMS)(
+    "$name: without any node, it starts with the last value that has passed",
+    async (program, context) => {
+      const cluster = await startDnsCluster(3);
+      context.onTestFinished(() => cluster.nodes.stop());
+      const stage = await newStage(context, program, cluster);
+      const before = stage.run(RUN);
+      await stage.serving(1);
+      await expectExit(stage.rollout("GREETING=good", SHORT_SOAK), 0);
+      await stage.client.kv.set(stage.key, "GREETING=bad\nFAULT=exit");
+      await before.prints(/has failed with version 3/);
+      const trial = stage.rollout("GREETING=trial", LONG_SOAK);
+      await trial.prints(/soaking/);
+      await Promise.all([0, 1, 2].map((node) => cluster.nodes.kill(node)));
+      for (const command of [before, trial]) command.process.kill("SIGKILL");
+      await before.ended;
+
+      const after = stage.run(RUN);
+      const [, port] = await after.prints(/starts at port (\d+)/);
+      const order = () => fetch(`http://127.0.0.1:${port}/orders`, { method: "POST", body: "one book" });
+      expect(await (await eventually(order)).text()).toBe(`first good ${port}`);
+
+      await cluster.nodes.restart(0, 1, 2);
+      await after.prints(/has failed with version 3/);
+      await eventually(async () => expect(await stage.serving(1)).toEqual([Number(port)]));
+      await stage.startCallers();
+      await stage.reaches("first good", 1);
+      expect(after.output.match(/(?<=^starting with ).*/gm)).toEqual(["good", "bad"]);
+      expect(stage.failures).toEqual([]);
+    },
+  );
+
+  it.for(PROGRAMS)("$name: npm start leaves no process behind", async (program, context) => {
+    const stage = await newStage(context, program);
+    // With a further command, no shell can replace itself with the program.
+    const scripts = { start: `${program.command.join(" ")} && echo done` };
+    writeFileSync(join(stage.folder, "package.json"), JSON.stringify({ scripts }));
+    const [stopped, killed] = [stage.run(RUN, ["npm", "start"]), stage.run(RUN, ["npm", "start"])];
+    const running = () => stage.processes().flatMap(({ instance }) => instance ?? []);
+    await stage.serving(2);
+    await stage.startCallers();
+    expect(running().length, "npm, a shell, and the program").toBeGreaterThanOrEqual(2 * 3);
+
+    await expectExit(stage.rollout("GREETING=v1", ["--stages", "100%", ...SHORT_SOAK]), 0);
+    await stage.reaches("first v1", 2);
+    const [, stoppedId] = await stopped.prints(/(\S+\.2) passes/);
+    const [, killedId] = await killed.prints(/(\S+\.2) passes/);
+    expect(new Set(running())).toEqual(new Set([stoppedId, killedId]));
+
+    stopped.process.kill("SIGTERM");
+    await expectExit(stopped, 0);
+    expect(new Set(running())).toEqual(new Set([killedId]));
+    await stage.reaches("first v1", 1);
+    expect(stage.failures).toEqual([]);
+
+    killed.process.kill("SIGKILL");
+    await eventually(() => expect(running()).toEqual([]));
+  });
+
+  it("the tokens of the guide can do everything, and need each of their rules", async (context) => {
+    const cluster = await startDnsCluster(1);
+    context.onTestFinished(() => cluster.nodes.stop());
+    const { secret } = await cluster.nodes.client.tokens.bootstrap();
+    const stage = new Stage(cluster, "shop", EXPRESS, secret);
+    context.onTestFailed(() => console.log(stage.log));
+    context.onTestFinished(() => stage.end());
+    await stage.client.kv.set(stage.key, "GREETING=v0");
+    await expectExit(stage.dister(["role", "set", "anonymous", "service:read shop"], secret), 0);
+    const tokenWith = async (rules: Rule[]) => (await stage.client.tokens.create({ name: "shop", rules })).secret;
+    const without = (rules: Rule[], missing: Rule) => tokenWith(rules.filter((rule) => rule !== missing));
+    const [forRun, forPipeline] = [[...rulesOf("shop"), "checks" as const], rulesOf("pipeline")];
+
+    const wrapper = stage.run([...RUN, "--count", "2"], EXPRESS.command, await tokenWith(forRun));
+    const pipeline = await tokenWith(forPipeline);
+    await stage.serving(2);
+    await stage.startCallers();
+    await expectExit(stage.rollout("GREETING=v1", ["--stages", "100%", ...SHORT_SOAK], pipeline), 0);
+    await expectFirstStageFails(stage.rollout("FAULT=exit", LONG_SOAK, pipeline), "has ended with code 3");
+    const restart = stage.dister(["service", "restart", "shop", ...LONG_SOAK], pipeline);
+    await restart.prints(/soaking/);
+    await expectExit(stage.dister(["rollout", "status", "shop"], pipeline), 0);
+    await expectExit(stage.dister(["rollout", "abort", "shop"], pipeline), 0);
+    await expectExit(restart, 11);
+    await stage.reaches("first v1", 2);
+    expect(stage.failures).toEqual([]);
+    expect(wrapper.output).not.toContain("cannot");
+
+    for (const missing of forPipeline) {
+      const rollout = stage.rollout("GREETING=v2", SHORT_SOAK, await without(forPipeline, missing));
+      expect(await expectExit(rollout, 9)).toContain(missing.split(" ")[0]);
+    }
+    for (const missing of forRun) {
+      const denied = stage.run(RUN, EXPRESS.command, await without(forRun, missing));
+      // After a slow answer, a refused registration is only logged.
+      await denied.prints(new RegExp(`lacks .*${missing.split(" ")[0]}`));
+    }
+  });
+});
+
+function rulesOf(token: string): Rule[] {
+  const [, rules] = new RegExp(`^dister token create ${token} +"(.*)"$`, "m").exec(guide("rollouts.md"))!;
+  return rules!.split('" "') as Rule[];
+}

@@ -1,0 +1,105 @@
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { Child, until } from "@dister/testing/system";
+import { afterAll, expect, it, onTestFinished } from "vitest";
+import { reservePorts, startTestCluster, startTestNode } from "../../../apps/daemon/src/testing/index.ts";
+import { readmeExample } from "../src/readme-example.ts";
+import { run } from "../src/run.ts";
+import { pack, ROOT, stage } from "../src/staged.ts";
+
+const LIBRARIES = ["zod@4.6.7", "node-cron@4.6.0", "jest@30.5.2", "vitest@5.1.2"];
+
+const work = mkdtempSync(join(tmpdir(), "dister-guide-"));
+afterAll(() => rmSync(work, { recursive: true, force: true, maxRetries: 5 }));
+const project = join(work, "project");
+mkdirSync(project);
+mkdirSync(join(work, "tarballs"));
+const tarballs = await pack(await stage(work, "https://example.invalid/dister"), join(work, "tarballs"));
+await run("npm", ["init", "-y"], project);
+await run("npm", ["install", "--no-audit", "--no-fund", "--prefer-offline", ...tarballs, ...LIBRARIES], project);
+
+// The first line of a block has the name of its file.
+const guide = readFileSync(join(ROOT, "docs/guides/applications.md"), "utf8");
+const files = [...guide.matchAll(/^```[jt]s\n(?:\/\/ (\S+)\n)?([\s\S]*?)^```/gm)].map(([, name, text]) => {
+  writeFileSync(join(project, name!), text!);
+  return name;
+});
+
+function start(file: string, env: Readonly<Record<string, string>>): Child {
+  const child = new Child([process.execPath, file], { cwd: project, env: { HOST: "127.0.0.1", ...env } });
+  onTestFinished(async () => void (await child.signal("SIGKILL")));
+  return child;
+}
+
+it("the line of the guide for installing, which the image also runs, installs both programs", async () => {
+  const text = (path: string): string => readFileSync(join(ROOT, path), "utf8");
+  const [line] = /^npm install --global .*$/m.exec(text("docs/guides/install.md"))!;
+  expect(text("examples/deploy/Containerfile")).toContain(line);
+  const prefix = join(work, "global");
+  await run("sh", ["-c", `${line} --prefix="${prefix}" --no-audit --no-fund --prefer-offline`], work);
+
+  const { version } = JSON.parse(text("apps/cli/package.json")) as { version: string };
+  const printed = ["dister", "disterd"].map((program) => run(join(prefix, "bin", program), ["--version"], work));
+  expect(await Promise.all(printed)).toEqual([`${version}\n`, `disterd ${version}\n`]);
+  expect(text("CHANGELOG.md")).toContain(`\n## ${version}\n`);
+});
+
+it("the guide for applications has only blocks that are run here", () => {
+  expect(files).toEqual(["orders.mjs", "shop.mjs", "report.mjs", "shop.test.js", "failover.test.mts"]);
+});
+
+it("the shop of the guide follows its flag, and outlasts an instance and the cluster", async () => {
+  await using cluster = await startTestCluster(1);
+  const env = { DISTER_URL: cluster.urls[0]!, PORT: String((await reservePorts(1))[0]) };
+  const [first, second, shop] = [start("orders.mjs", env), start("orders.mjs", env), start("shop.mjs", env)];
+  const page = async () => (await fetch(`http://127.0.0.1:${env.PORT}`)).text();
+  for (const { pid } of [first, second]) {
+    await expect.poll(page).toBe(`Hello, you have 3 orders from process ${pid}\n`);
+  }
+  await run("npx", ["dister", "--api", env.DISTER_URL, "kv", "put", "shop/flags", '{"greeting":"Welcome"}'], project);
+  await expect.poll(page).toMatch(/^Welcome/);
+
+  first.process.kill("SIGINT");
+  while (!first.hasEnded) expect(await page()).toMatch(/^Welcome, you have 3 orders/);
+  const welcome = `Welcome, you have 3 orders from process ${second.pid}\n`;
+  await cluster.kill(0);
+  expect(await page()).toBe(welcome);
+
+  await shop.signal("SIGKILL");
+  const restarted = start("shop.mjs", env);
+  await expect.poll(() => restarted.output).toContain("shop is running");
+  await cluster.restart(0);
+  await expect.poll(page).toBe(welcome);
+});
+
+it("each report of the guide appears in one of three replicas", async () => {
+  await using node = await startTestNode();
+  const replicas = [1, 2, 3].map(() => start("report.mjs", { DISTER_URL: node.url }));
+  const reports = () => replicas.flatMap(({ output }) => output.match(/^report for .*Z$/gm) ?? []);
+  await until(() => new Set(reports()).size >= 3);
+  expect(reports()).toEqual([...new Set(reports())]);
+});
+
+it.each([
+  ["jest", "shop"],
+  ["vitest", "run", "failover"],
+])("the test of the guide passes in %s", async (...command) => {
+  await run("npx", command, project);
+});
+
+it("the example of the README runs", async () => {
+  await using node = await startTestNode();
+  const program = `
+    import { createServer } from "node:http";
+    import { z } from "zod";
+    const [Flags, day, sendReport] = [z.object({ sale: z.boolean() }), "monday", () => console.log("sent")];
+    const server = createServer((request, response) => response.end(request.url)).listen(0, "127.0.0.1");
+    await (await import("@dister/client")).connect().register("orders", server);
+    ${readmeExample(ROOT)}
+    console.log(flags.value.sale, await reply.text());
+    server.close();`;
+  writeFileSync(join(project, "readme.mjs"), program);
+  await node.client.kv.setJson("shop/flags", { sale: true });
+  expect(await run("node", ["readme.mjs"], project, { DISTER_URL: node.url })).toBe("sent\ntrue /items/7\n");
+});

@@ -105,7 +105,7 @@ describe("lock", () => {
 
   test("ends a command that ignores SIGTERM when the lock is lost, and exits with 125", async () => {
     const script = 'trap "echo asked" TERM; echo "on $$"; while :; do sleep 0.1; done';
-    const { output, ended } = start("lock", "lost", "--ttl", "1s", "--", "sh", "-c", script);
+    const { output, ended } = start("lock", "lost", "--ttl", "5s", "--", "sh", "-c", script);
     const [, pid] = await output.seen(/on (\d+)\n/);
     await endLeaseOf("lost");
     await output.seen(/asked\n/);
@@ -120,7 +120,7 @@ describe("lock", () => {
       "lock",
       "group",
       "--ttl",
-      "1s",
+      "5s",
       "--",
       "sh",
       "-c",
@@ -135,7 +135,7 @@ describe("lock", () => {
 
   test("kill -9 of the holder ends its command, and the next one gets the lock with a higher token", async () => {
     const script = 'echo "$DISTER_LOCK_TOKEN $$"; exec sleep 60';
-    const first = start("lock", "killed", "--ttl", "1s", "--", "sh", "-c", script);
+    const first = start("lock", "killed", "--ttl", "5s", "--", "sh", "-c", script);
     const [, token, pid] = await first.output.seen(/(\d+) (\d+)\n/);
     const second = start(
       "lock",

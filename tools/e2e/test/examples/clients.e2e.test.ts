@@ -162,8 +162,7 @@ test.skipIf(!isInstalled("chromium"))("page.html shows its key, and changes of i
   children.push(browser);
   await changed.promise;
   expect(seen).toEqual(["hello", "hello again"]);
-  browser.kill();
-  await new Promise((resolve) => browser.once("exit", resolve));
+  await browser.signal("SIGTERM");
 });
 
 test("each example is checked by the compiler, which refuses wrong types", () => {

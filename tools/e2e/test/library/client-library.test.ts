@@ -1,13 +1,17 @@
 import { once } from "node:events";
 import { type Client, connect, type WatchEvent } from "@dister/client";
+import { sleep } from "@dister/model";
 import { until } from "@dister/testing/system";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { MemoryCluster, ready, request, type TestNode } from "../../../../packages/server/test/memory-cluster.ts";
+import { SteadyClock } from "../../../../packages/server/test/steady-clock.ts";
 
 let cluster: MemoryCluster;
 let nodes: TestNode[];
+/** Nodes and clients share a clock that leaves out the pauses of this process, in which none of them can renew a lease. */
+const clock = new SteadyClock();
 beforeAll(async () => {
-  cluster = new MemoryCluster();
+  cluster = new MemoryCluster({ clock });
   nodes = await cluster.found(3);
 });
 afterAll(() => cluster.close());
@@ -22,7 +26,7 @@ for (const transport of ["http", "websocket"] as const) {
     let client: Client;
     const name = transport.slice(-4);
     beforeAll(() => {
-      client = connect({ urls: nodes.map(({ url }) => url), transport });
+      client = connect({ urls: nodes.map(({ url }) => url), transport }, { clock });
     });
     afterAll(() => client.close());
 
@@ -102,7 +106,7 @@ for (const transport of ["http", "websocket"] as const) {
       await expect(client.lock(`${name}/l`, { waitMs: 0 })).rejects.toMatchObject({ code: "DISTER_ERR_LOCK_HELD" });
       const second = client.lock(`${name}/l`);
       // Longer than the TTL: the lease renews itself.
-      await new Promise((resolve) => setTimeout(resolve, 1_500));
+      await sleep(clock, 1_500);
       expect(first.signal.aborted).toBe(false);
       await client.kv.set(`${name}/fenced`, "1", { fence: first.fence });
       await first.release();

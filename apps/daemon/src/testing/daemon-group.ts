@@ -41,6 +41,11 @@ export class DaemonGroup {
     return this.slots.flatMap((slot, i) => (slot.daemon === null ? [] : [i]));
   }
 
+  /** The last output of every node, to explain a failure. */
+  get logs(): string {
+    return this.slots.map(({ name, daemon }) => `${name}: ${daemon?.output.slice(-1_500) ?? "killed"}`).join("\n");
+  }
+
   /** Starts the first servers, and waits until they are ready. Closes everything if that fails. */
   async found(count: number, configOf: (i: number) => ConfigInput): Promise<void> {
     try {
@@ -155,10 +160,8 @@ export class DaemonGroup {
     return slot;
   }
 
-  /** Waits as long as it takes. A long wait prints the last output of every node. */
   #waitFor<T>(what: string, find: () => Promise<T | undefined>): Promise<T> {
-    const logs = () => this.slots.map(({ name, daemon }) => `${name}: ${daemon?.output.slice(-1_000) ?? "killed"}`);
-    return until(find, () => `${what}\n${logs().join("\n")}`);
+    return until(find, () => `${what}\n${this.logs}`);
   }
 }
 

@@ -3,7 +3,7 @@ import { setTimeout } from "node:timers/promises";
 
 const PAUSE_MS_MAX = 50;
 const REPORT_AFTER_MS = 30_000;
-const REPORT_CHARS_MAX = 6_000;
+const REPORT_CHARS_MAX = 10_000;
 
 /**
  * Calls `find` until it returns a truthy value, and returns that value. Rejects if `find` throws.

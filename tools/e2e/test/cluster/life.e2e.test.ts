@@ -56,7 +56,10 @@ test("an operator founds, extends, repairs, and restores a cluster with the comm
   await cluster.kill(wiped);
   rmSync(folder, { recursive: true });
   cluster.run(wiped);
-  await until(async () => ![undefined, oldId].includes(await idOfWiped()), "a new id of the wiped server");
+  await until(
+    async () => ![undefined, oldId].includes(await idOfWiped()),
+    () => `a new id of ${name}\n${cluster.logs}`,
+  );
   await operator.settled(leader, servers, [monitor]);
 
   // A backup is saved while the cluster runs, and is restored into a new cluster.

@@ -7,10 +7,12 @@ import { EXIT } from "./terminal/exit-code.ts";
 import { describeError } from "./terminal/failure.ts";
 import type { Io } from "./terminal/io.ts";
 import { type Reply, showFailure, showReply } from "./terminal/output.ts";
-import { WATCH_TIMEOUT_MS, watch } from "./terminal/polling.ts";
 import { daemonScript } from "./up/daemon-script.ts";
 import { up } from "./up/up.ts";
 import { followEvents } from "./watch/follow.ts";
+
+/** Default time limit of a call of `dister watch`, short enough to report an unresponsive node soon. */
+const WATCH_TIMEOUT_MS = 3_000;
 
 /** Options of {@link run}. */
 export interface RunOptions {
@@ -56,17 +58,6 @@ export async function run(argv: readonly string[], io: Io, options: RunOptions =
       write(work) {
         request.change = true;
         return this.read(work);
-      },
-      watch(load) {
-        return this.run(
-          (connection) =>
-            watch(
-              (signal) => load(connection, signal),
-              { json: this.json, urls: request.urls },
-              { io, clock: systemClock },
-            ),
-          { timeout: WATCH_TIMEOUT_MS },
-        );
       },
       follow(watched) {
         return this.run(

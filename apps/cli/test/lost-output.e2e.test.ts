@@ -55,7 +55,6 @@ describe.runIf(process.platform === "linux")("a lost output", () => {
     ["kv get missing --json", 4],
     ["kv export", 0],
     ["kv watch", 0],
-    ["service ls --watch", 0],
   ])("of %s keeps the outcome %i", async (command, code) => {
     expect(await shell(`dister ${command}`)).toEqual({ code, err: "" });
     expect((await shell(`dister ${command} > /dev/full 2>&1`)).code).toBe(code || 74);

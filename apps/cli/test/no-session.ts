@@ -6,7 +6,7 @@ const nothing = (): Promise<void> => Promise.resolve();
 /** A session whose commands do nothing. */
 export const noSession: Session = {
   ...{ io: new Capture(), argv: [], json: false },
-  ...{ read: nothing, write: nothing, run: nothing, watch: nothing, follow: nothing, up: nothing, daemon: nothing },
+  ...{ read: nothing, write: nothing, run: nothing, follow: nothing, up: nothing, daemon: nothing },
   daemonScript: async () => "",
   show: () => {},
 };

@@ -198,7 +198,6 @@ describe("services, getservice and balance", () => {
     [["--meta", "a=1", "--meta", "a=2"], "Expected name=value, each name once."],
     [["--prefer", "a"], "--prefer requires --policy first, got weighted"],
     [["--policy", "first", "--prefer", ","], "Expected at least one value."],
-    [["--watch"], "--watch requires --explain"],
     [["--count", "0"], "Expected an integer from 1 to 100."],
     [["--count", "many"], "Expected an integer from 1 to 100."],
   ])("balance with %j is wrong usage, and no request is sent", async (flags, message) => {

@@ -1,8 +1,8 @@
 import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { fileURLToPath } from "node:url";
+import { startTestNode, type TestNode } from "@dister/daemon/testing";
 import { expect, onTestFinished, test } from "vitest";
-import { FakeApi } from "./fake-api.ts";
 
 const MAIN = fileURLToPath(new URL("../dist/bundled.js", import.meta.url));
 
@@ -24,34 +24,35 @@ test("the program prints results to standard output and errors to standard error
   });
 });
 
-/** Starts `service ls --watch`; resolves after its first output. */
-async function watching(): Promise<{ api: FakeApi; child: ChildProcess; shown: () => string }> {
-  const api = await FakeApi.start();
-  api.on("GET /service", {});
-  const env = { ...process.env, DISTER_URL: api.url };
-  const argv = ["--conditions=@dister/source", MAIN, "service", "ls", "--watch"];
+/** Starts `dister watch` for a key; resolves after the program has printed the current value. */
+async function watching(): Promise<{ client: TestNode["client"]; child: ChildProcess; shown: () => string }> {
+  const { url, client, stop } = await startTestNode();
+  onTestFinished(stop);
+  await client.kv.set("color", "blue");
+  const env = { ...process.env, DISTER_URL: url };
+  const argv = ["--conditions=@dister/source", MAIN, "watch", "--key", "color"];
   const child = spawn(process.execPath, argv, { env, stdio: ["ignore", "pipe", "pipe"] });
-  onTestFinished(async () => {
-    child.kill("SIGKILL");
-    await api.close();
-  });
+  onTestFinished(() => void child.kill("SIGKILL"));
   let shown = "";
   for (const stream of [child.stdout!, child.stderr!]) stream.on("data", (text) => (shown += String(text)));
   await once(child.stdout!, "data");
-  return { api, child, shown: () => shown };
+  return { client, child, shown: () => shown };
 }
+
+const CURRENT_VALUE = /^.*color : blue\n$/;
 
 test.each(["SIGINT", "SIGTERM"] as const)("a watch exits with 0 on %s, without further output", async (signal) => {
   const { child, shown } = await watching();
   child.kill(signal);
   expect(await once(child, "exit")).toEqual([0, null]);
-  expect(shown()).toBe("no services\n");
+  expect(shown()).toMatch(CURRENT_VALUE);
 });
 
 test("a watch exits with 0 at the next change after its output pipe is closed", async () => {
-  const { api, child, shown } = await watching();
+  const { client, child, shown } = await watching();
+  const exited = once(child, "exit");
   child.stdout!.destroy();
-  api.on("GET /service", { web: { name: "web", type: "tcp", node: [] } });
-  expect(await once(child, "exit")).toEqual([0, null]);
-  expect(shown()).toBe("no services\n");
+  await client.kv.set("color", "red");
+  expect(await exited).toEqual([0, null]);
+  expect(shown()).toMatch(CURRENT_VALUE);
 });

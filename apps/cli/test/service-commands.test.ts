@@ -102,14 +102,11 @@ describe("service get", () => {
     ]);
   });
 
-  test.each([[["--table"]], [["--watch"]], [["--json"]], [["--json", "--watch"]]])(
-    "with %j exits with 4 for a missing service",
-    async (flags) => {
-      api.fail("GET /service", 404, "DISTER_ERR_SERVICE_NOT_FOUND", "no service named 'x'");
-      expect(await dister("service", "get", "x", ...flags)).toBe(4);
-      expect(io.out + io.err).toContain("no service named 'x'");
-    },
-  );
+  test.each([[["--table"]], [["--json"]]])("with %j exits with 4 for a missing service", async (flags) => {
+    api.fail("GET /service", 404, "DISTER_ERR_SERVICE_NOT_FOUND", "no service named 'x'");
+    expect(await dister("service", "get", "x", ...flags)).toBe(4);
+    expect(io.out + io.err).toContain("no service named 'x'");
+  });
 });
 
 describe("stale data", () => {

@@ -49,12 +49,6 @@ async function dister(argv: readonly string[], node = 0): Promise<{ code: number
   return { code, out: io.out, err: io.err };
 }
 
-/** Starts a command with `--watch`. */
-function watching(argv: readonly string[], node = 0): { io: Capture; ended: Promise<number> } {
-  const io = new Capture({ DISTER_URL: urls[node] });
-  return { io, ended: run([...argv, "--watch"], io) };
-}
-
 /** A follower: its process, name, and position in `urls`. */
 async function follower(): Promise<{ pid: number; name: string; node: number }> {
   const node = ((await cluster.leader()) + 1) % urls.length;
@@ -71,11 +65,7 @@ describe("service commands on a running cluster", () => {
     expect(out).toMatch(/^a +passing +\S+Z +node\d +passing +\d+\.\d\d ms +\d+ +connected$/m);
   });
 
-  test("no node chooses a drained instance, and every watch shows its state", async () => {
-    const watches = [watching(["service", "get", "web"], 1), watching(["service", "ls", "--json"], 2)];
-    const explained = watching(["balance", "web", "--policy", "first", "--prefer", "blue", "--explain"]);
-    await Promise.all([...watches, explained].map(({ io }) => io.seen(/web|chosen/)));
-
+  test("no node chooses a drained instance, and every node shows its state", async () => {
     const drained = await dister(["service", "drain", "web", "b", "--wait", "20s"]);
     expect(drained).toMatchObject({
       code: 0,
@@ -90,14 +80,6 @@ describe("service commands on a running cluster", () => {
       expect(picked).toMatch(/^b +127\.0\.0\.1:\d+ +100 +0 +excluded: draining$/m);
     }
     expect(await counts()).toBe("web tcp 3 2 0 0 0 1 0 -");
-
-    await watches[0]!.io.seen(/Z now b +127\.0\.0\.1:\d+ +draining/);
-    await watches[1]!.io.seen(/"state":"draining"/);
-    await explained.io.seen(/Z now b +127\.0\.0\.1:\d+ +100 +0 +excluded: draining\n/);
-    for (const { io, ended } of [...watches, explained]) {
-      io.signal();
-      expect(await ended).toBe(0);
-    }
   });
 
   test("an instance keeps its mode when it is registered again, until drain --off", async () => {
@@ -112,10 +94,8 @@ describe("service commands on a running cluster", () => {
     expect(await counts()).toBe("web tcp 3 3 0 0 0 0 0 -");
   });
 
-  test("drain lists a suspended node as pending, and a watch reports its timeout", async () => {
+  test("drain lists a suspended node as pending", async () => {
     const { pid, name, node } = await follower();
-    const watched = watching(["service", "get", "web", "--timeout", "500ms"], node);
-    await watched.io.seen(/Id +Address/);
     const other = (node + 1) % 3;
     process.kill(pid, "SIGSTOP");
     try {
@@ -124,14 +104,9 @@ describe("service commands on a running cluster", () => {
       expect(late.out).toBe(
         `c of web is draining (acknowledged by 2 of 3 nodes and callers; pending after 300ms: ${name})\n`,
       );
-      await eventually(() => expect(watched.io.err).toMatch(/GET \/service took longer than \d+ ms\n/));
     } finally {
       process.kill(pid, "SIGCONT");
     }
-    await watched.io.seen(/Z now c +127\.0\.0\.1:\d+ +draining/);
-    expect(watched.io.err).toMatch(/Z recovered\n$/);
-    watched.io.signal();
-    expect(await watched.ended).toBe(0);
   });
 
   test("add keeps instances of other files, --replace removes them, and rm removes a service with its last instance", async () => {
@@ -178,7 +153,7 @@ describe("service commands on a running cluster", () => {
       code: 4,
       err: "ERROR: no service named 'web'\n",
     });
-    expect(await dister(["balance", "web", "--explain", "--watch"])).toMatchObject({ code: 4 });
+    expect(await dister(["balance", "web", "--explain"])).toMatchObject({ code: 4 });
   });
 });
 

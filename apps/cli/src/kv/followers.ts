@@ -1,7 +1,7 @@
 import type { Client, Followed, FollowerView } from "@dister/client";
 import type { Reply } from "../terminal/output.ts";
 import type { Column } from "../terminal/table.ts";
-import { viewReply } from "../terminal/view.ts";
+import { tableReply } from "../terminal/table-reply.ts";
 
 const COLUMNS: readonly Column[] = [
   { title: "Name" },
@@ -16,10 +16,10 @@ const COLUMNS: readonly Column[] = [
 export async function listFollowers(client: Client, followed: Followed): Promise<Reply> {
   const list = await client.followers(followed);
   const { followers, omitted, unreachable } = list;
-  return viewReply({
+  return tableReply({
     data: list,
     columns: COLUMNS,
-    rows: followers.map((follower, at) => ({ key: String(at), cells: cellsOf(follower) })),
+    rows: followers.map(cellsOf),
     below: [
       ...(omitted > 0 ? [`and ${omitted} more`] : []),
       ...unreachable.map((node) => `${node} is unreachable, so its followers are missing`),

@@ -1,9 +1,13 @@
 import type { RolloutProgress } from "@dister/client";
 import { colored } from "../terminal/colors.ts";
 import type { Io, TextOutput } from "../terminal/io.ts";
-import { CUT, TO_SCREEN_END, WRAP } from "../terminal/screen.ts";
 import { countText } from "../terminal/units.ts";
 import { type StageRow, stageRows } from "./rollout-text.ts";
+
+/** Erases the terminal from the cursor to its end. */
+const TO_SCREEN_END = "\u001b[J";
+/** Disable and enable the wrapping of long lines. */
+const [CUT, WRAP] = ["\u001b[?7l", "\u001b[?7h"];
 
 /** The progress of a rollout: on a terminal a block that is redrawn, elsewhere a line for each step. */
 export class RolloutDisplay {

@@ -1,4 +1,4 @@
-import type { BalanceExplanation, BalanceOptions, Client } from "@dister/client";
+import type { BalanceOptions, Client } from "@dister/client";
 import { toApi } from "@dister/client";
 import { type BalanceCandidate, writtenAddress } from "@dister/types";
 import { InvalidArgumentError } from "commander";
@@ -6,7 +6,7 @@ import { withMetadata } from "../session/with-metadata.ts";
 import { EXIT } from "../terminal/exit-code.ts";
 import { indented, type Reply, withMetadataText } from "../terminal/output.ts";
 import type { Column } from "../terminal/table.ts";
-import type { Row, View } from "../terminal/view.ts";
+import { tableReply } from "../terminal/table-reply.ts";
 
 /** Options of `balance`. */
 export interface BalanceRequest extends Omit<BalanceOptions, "tags"> {
@@ -27,12 +27,22 @@ export async function balance(client: Client, name: string, request: BalanceRequ
 }
 
 /** Chooses instances, and shows every candidate with its weight or the reason for its exclusion. */
-export async function explainBalance(client: Client, name: string, request: BalanceRequest): Promise<View> {
+export async function explainBalance(client: Client, name: string, request: BalanceRequest): Promise<Reply> {
   const options = checked(request);
   const { value, metadata } = await withMetadata((onMetadata) =>
     client.explainBalance(name, { ...options, onMetadata }),
   );
-  return { ...viewOf(value), metadata };
+  const { policy, candidates, draws, chosen } = value;
+  const columns: Column[] = [
+    { title: "Id" },
+    { title: "Address" },
+    { title: "Weight", align: "right" },
+    { title: "Effective", align: "right" },
+    { title: `Result (${policy})` },
+  ];
+  const reply = tableReply({ data: toApi(value), columns, rows: candidates.map(rowOf), below: draws, metadata });
+  // Without an eligible instance, the exit code is the same as without `--explain`.
+  return { ...reply, exitCode: chosen.length === 0 ? EXIT.failed : EXIT.done };
 }
 
 /** @throws CommanderError for options that do not match, before a request is sent. */
@@ -50,28 +60,7 @@ function checked({ tag, ...request }: BalanceRequest): BalanceOptions & Pick<Bal
   return { ...request, ...(tag && { tags: tag }) };
 }
 
-/** Exits with the same code as `balance` without `--explain` if no instance is eligible. */
-function viewOf(explanation: BalanceExplanation): View {
-  const { policy, candidates, draws, chosen } = explanation;
-  const columns: Column[] = [
-    { title: "Id" },
-    { title: "Address" },
-    { title: "Weight", align: "right" },
-    { title: "Effective", align: "right" },
-    { title: `Result (${policy})` },
-  ];
-  return {
-    data: toApi(explanation),
-    columns,
-    rows: candidates.map(rowOf),
-    below: draws,
-    ...(chosen.length === 0 ? { exitCode: EXIT.failed } : {}),
-  };
-}
-
-function rowOf({ id, host, port, weight, effectiveWeight, excluded, summary }: BalanceCandidate): Row {
+function rowOf({ id, host, port, weight, effectiveWeight, summary }: BalanceCandidate): string[] {
   const effective = String(Number(effectiveWeight.toFixed(2)));
-  const facts = [id, host === null ? "-" : writtenAddress(host, port), String(weight), effective];
-  // The choice differs on every request.
-  return { key: id, cells: [...facts, summary], compared: JSON.stringify([...facts, excluded]) };
+  return [id, host === null ? "-" : writtenAddress(host, port), String(weight), effective, summary];
 }

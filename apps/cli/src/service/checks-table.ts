@@ -1,10 +1,11 @@
-import type { CallOptions, Client, InstanceChecks, ServiceChecks } from "@dister/client";
+import type { Client, InstanceChecks, ServiceChecks } from "@dister/client";
 import { toApi } from "@dister/client";
-import type { NodeId, ObserverChecks } from "@dister/types";
+import type { NodeId } from "@dister/types";
 import { withMetadata } from "../session/with-metadata.ts";
+import type { Reply } from "../terminal/output.ts";
 import type { Column } from "../terminal/table.ts";
+import { tableReply } from "../terminal/table-reply.ts";
 import { sinceText } from "../terminal/units.ts";
-import type { Row, View } from "../terminal/view.ts";
 import { protectedText, stateText, titleText } from "./instance-table.ts";
 
 const COLUMNS: readonly Column[] = [
@@ -18,61 +19,38 @@ const COLUMNS: readonly Column[] = [
   { title: "Output" },
 ];
 
-/** Loads check results, with the names of the observers. */
-export class ChecksTable {
-  readonly #client: Client;
-  #names: ReadonlyMap<NodeId, string> = new Map();
+/**
+ * The check results of a service, with a row per check and observer.
+ * @throws DisterError `DISTER_ERR_SERVICE_NOT_FOUND`.
+ */
+export async function checksTable(client: Client, name: string): Promise<Reply> {
+  const { value: checks, metadata } = await withMetadata((onMetadata) => client.services.checks(name, { onMetadata }));
+  const instances = checks.instances.flatMap(perCheck);
+  const names = instances.some(({ observers }) => observers.length > 0) ? await memberNames(client) : new Map();
+  return tableReply({
+    data: apiFormat(checks),
+    heading: headingOf(checks),
+    columns: COLUMNS,
+    rows: instances.flatMap((instance) => rowsOf(instance, names)),
+    metadata,
+  });
+}
 
-  constructor(client: Client) {
-    this.#client = client;
+/** Returns no names if the members cannot be listed. The table then shows ids instead. */
+async function memberNames(client: Client): Promise<Map<NodeId, string>> {
+  const members = await client.nodes.list().catch(() => []);
+  return new Map(members.map(({ id, name }) => [id, name]));
+}
+
+function rowsOf(instance: InstanceChecks, names: ReadonlyMap<NodeId, string>): string[][] {
+  const facts = [instance.id, stateText(instance), sinceText(instance.since)];
+  if (instance.observers.length === 0) {
+    return [[...facts, "-", "-", "-", "-", instance.checks?.length === 0 ? "no checks" : "not checked yet"]];
   }
-
-  /**
-   * The check results of a service, with a row per check and observer.
-   * @throws DisterError `DISTER_ERR_SERVICE_NOT_FOUND`.
-   */
-  async load(name: string, options: CallOptions = {}): Promise<View> {
-    const { value: checks, metadata } = await withMetadata((onMetadata) =>
-      this.#client.services.checks(name, { ...options, onMetadata }),
-    );
-    const instances = checks.instances.flatMap(perCheck);
-    const observers = instances.flatMap((instance) => instance.observers.map(({ node }) => node));
-    if (observers.some((node) => !this.#names.has(node))) await this.#loadNames(options);
-    return {
-      data: apiFormat(checks),
-      heading: headingOf(checks),
-      columns: COLUMNS,
-      rows: instances.flatMap((instance) => this.#rowsOf(instance)),
-      metadata,
-    };
-  }
-
-  /** If the members cannot be listed, the table shows ids instead of names. */
-  async #loadNames(options: CallOptions): Promise<void> {
-    const members = await this.#client.nodes.list(options).catch(() => []);
-    this.#names = new Map(members.map(({ id, name }) => [id, name]));
-  }
-
-  #rowsOf(instance: InstanceChecks): Row[] {
-    const { id, observers } = instance;
-    if (observers.length === 0) {
-      const output = instance.checks?.length === 0 ? "no checks" : "not checked yet";
-      return [{ key: JSON.stringify([id]), cells: [...factsOf(instance), "-", "-", "-", "-", output] }];
-    }
-    return observers.map((observer) => this.#rowOf(instance, observer));
-  }
-
-  #rowOf(instance: InstanceChecks, { node, state, latencyMs, checks, output }: ObserverChecks): Row {
-    const facts = factsOf(instance);
-    const name = this.#names.get(node) ?? node;
+  return instance.observers.map(({ node, state, latencyMs, checks, output }) => {
     const latency = latencyMs === null ? "-" : `${latencyMs.toFixed(2)} ms`;
-    return {
-      key: JSON.stringify([instance.id, node]),
-      cells: [...facts, name, state, latency, String(checks), output],
-      // Latency and count change with every check.
-      compared: JSON.stringify([...facts, name, state, output]),
-    };
-  }
+    return [...facts, names.get(node) ?? node, state, latency, String(checks), output];
+  });
 }
 
 /** Unlike a service, this reply calls its list `instances` also in the HTTP API. */
@@ -88,11 +66,6 @@ function perCheck(instance: InstanceChecks): InstanceChecks[] {
     id: `${instance.id} ${titleText(id, type)}`,
     observers,
   }));
-}
-
-/** The cells that all rows of an instance share. */
-function factsOf(instance: InstanceChecks): readonly string[] {
-  return [instance.id, stateText(instance), sinceText(instance.since)];
 }
 
 function headingOf({ name, type, protected: isProtected, instances }: ServiceChecks): string {

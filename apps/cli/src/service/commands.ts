@@ -7,9 +7,8 @@ import { durationOption, filled, formatDuration, readInteger, readList, readNonE
 import { examples } from "../session/help.ts";
 import type { Session } from "../session/session.ts";
 import { done } from "../terminal/output.ts";
-import { viewReply } from "../terminal/view.ts";
 import { type BalanceRequest, balance, explainBalance } from "./balance.ts";
-import { ChecksTable } from "./checks-table.ts";
+import { checksTable } from "./checks-table.ts";
 import { type ImportOptions, importConsulServices } from "./consul-import.ts";
 import { instanceTable } from "./instance-table.ts";
 import { addInstances, removeInstances, setMode } from "./instances.ts";
@@ -18,12 +17,6 @@ import { getService, removeServices, replaceServices } from "./services.ts";
 
 /** Default time that `service drain` waits for acknowledgements: long enough for a member to restart. */
 const WAIT_MS = 15_000;
-
-const WATCH = ["--watch", "Keep running and print changes until Ctrl-C"] as const;
-
-interface Watched {
-  readonly watch?: boolean;
-}
 
 /** Adds `service` and `balance`. */
 export function addService(program: Command, session: Session): void {
@@ -41,44 +34,25 @@ function addReadCommands(service: Command, session: Session): void {
     .command("ls")
     .description("List services with the number of instances in each state")
     .option("--prefix <prefix>", "Only services with this prefix", "")
-    .option(...WATCH)
-    .addHelpText("after", examples("dister service ls --watch"))
-    .action(({ watch, prefix }: Watched & { prefix: string }) => {
-      if (watch !== true) return session.read(async ({ client }) => viewReply(await serviceTable(client, { prefix })));
-      return session.watch(({ client }, signal) => serviceTable(client, { prefix, signal, consistency: "local" }));
-    });
+    .addHelpText("after", examples("dister service ls", "watch -n1 dister service ls"))
+    .action(({ prefix }: { prefix: string }) => session.read(({ client }) => serviceTable(client, prefix)));
   service
     .command("get")
     .description("Print the definition of a service and the state of its instances as JSON")
     .addArgument(filled("<name>"))
     .option("--table", "Print a table instead of JSON")
-    .addOption(new Option("--followers", "List who watches or calls it").conflicts(["table", "watch"]))
-    .option(...WATCH)
+    .addOption(new Option("--followers", "List who watches or calls it").conflicts("table"))
     .addHelpText("after", examples("dister service get web --table"))
-    .action((name: string, { table, watch, followers }: Watched & { table?: boolean; followers?: boolean }) => {
+    .action((name: string, { table, followers }: { table?: boolean; followers?: boolean }) => {
       if (followers === true) return session.read(({ client }) => listFollowers(client, { service: name }));
-      if (watch === true) {
-        return session.watch(({ client }, signal) => instanceTable(client, name, { signal, consistency: "local" }));
-      }
-      return session.read(async ({ client }) =>
-        table === true ? viewReply(await instanceTable(client, name)) : getService(client, name),
-      );
+      return session.read(({ client }) => (table === true ? instanceTable : getService)(client, name));
     });
   service
     .command("checks")
     .description("Show the check results of each instance and observer")
     .addArgument(filled("<name>"))
-    .option(...WATCH)
     .addHelpText("after", examples("dister service checks web"))
-    .action((name: string, { watch }: Watched) => {
-      if (watch !== true)
-        return session.read(async ({ client }) => viewReply(await new ChecksTable(client).load(name)));
-      let table: ChecksTable | undefined;
-      return session.watch(({ client }, signal) => {
-        table ??= new ChecksTable(client);
-        return table.load(name, { signal });
-      });
-    });
+    .action((name: string) => session.read(({ client }) => checksTable(client, name)));
 }
 
 function addAdd(service: Command, session: Session): void {
@@ -243,7 +217,7 @@ function addDrain(service: Command, session: Session): void {
     });
 }
 
-interface BalanceFlags extends BalanceRequest, Watched {
+interface BalanceFlags extends BalanceRequest {
   readonly explain?: boolean;
 }
 
@@ -271,19 +245,10 @@ function addBalance(program: Command, session: Session): void {
       ),
     )
     .option("--explain", "Show the weight of every instance, or the reason for its exclusion")
-    .option("--watch", "Repeat --explain and print changes until Ctrl-C")
     .addHelpText("after", examples("dister balance web --tag v2", "dister balance web --policy hash --key user-7"))
-    .action((name: string, { explain, watch, ...request }: BalanceFlags) => {
-      if (watch === true && explain !== true) {
-        throw new InvalidArgumentError("--watch requires --explain");
-      }
-      if (watch === true) {
-        return session.watch(({ client }, signal) => explainBalance(client, name, { ...request, signal }));
-      }
-      return session.read(async ({ client }) =>
-        explain === true ? viewReply(await explainBalance(client, name, request)) : balance(client, name, request),
-      );
-    });
+    .action((name: string, { explain, ...request }: BalanceFlags) =>
+      session.read(({ client }) => (explain === true ? explainBalance : balance)(client, name, request)),
+    );
 }
 
 /** A repeated option adds to the earlier ones. */

@@ -1,9 +1,10 @@
-import type { Client, Instance, InstanceChecks, ReadOptions, Service } from "@dister/client";
+import type { Client, Instance, InstanceChecks, Service } from "@dister/client";
 import { toApi } from "@dister/client";
 import { instanceAddress, isInUse, writtenAddress } from "@dister/types";
+import type { Reply } from "../terminal/output.ts";
 import type { Column } from "../terminal/table.ts";
+import { tableReply } from "../terminal/table-reply.ts";
 import { sinceText, timeText } from "../terminal/units.ts";
-import type { Row, View } from "../terminal/view.ts";
 import { serviceNamed } from "./services.ts";
 
 const COLUMNS: readonly Column[] = [
@@ -19,15 +20,15 @@ const COLUMNS: readonly Column[] = [
  * The instances of a service, with a row per instance.
  * @throws DisterError `DISTER_ERR_SERVICE_NOT_FOUND`.
  */
-export async function instanceTable(client: Client, name: string, options: ReadOptions = {}): Promise<View> {
-  const { value: service, metadata } = await serviceNamed(client, name, options);
-  return {
+export async function instanceTable(client: Client, name: string): Promise<Reply> {
+  const { value: service, metadata } = await serviceNamed(client, name);
+  return tableReply({
     data: toApi(service),
     heading: serviceText(service),
     columns: COLUMNS,
     rows: service.instances.map(rowOf),
     metadata,
-  };
+  });
 }
 
 /** The state, with a mark on instances that are in use although they are not passing. */
@@ -55,12 +56,9 @@ export function serviceText({ name, type, instances, protection }: Service): str
   return protection === undefined ? summary : `${summary}; ${protectedText(protection.retained, protection.since)}`;
 }
 
-function rowOf(instance: Instance): Row {
+function rowOf(instance: Instance): string[] {
   const { id, weight, tags = [], since } = instance;
   const { host, port } = instanceAddress(instance);
   const address = host === null ? "-" : writtenAddress(host, port);
-  return {
-    key: id,
-    cells: [id, address, stateText(instance), String(weight), tags.join(", ") || "-", sinceText(since)],
-  };
+  return [id, address, stateText(instance), String(weight), tags.join(", ") || "-", sinceText(since)];
 }

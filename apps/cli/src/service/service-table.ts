@@ -1,9 +1,10 @@
-import type { Client, ReadOptions, Service } from "@dister/client";
+import type { Client, Service } from "@dister/client";
 import type { InstanceState } from "@dister/types";
 import { withMetadata } from "../session/with-metadata.ts";
+import type { Reply } from "../terminal/output.ts";
 import type { Column } from "../terminal/table.ts";
+import { tableReply } from "../terminal/table-reply.ts";
 import { timeText } from "../terminal/units.ts";
-import type { Row, View } from "../terminal/view.ts";
 import { byName } from "./services.ts";
 
 const COLUMNS: readonly Column[] = [
@@ -22,21 +23,21 @@ const COLUMNS: readonly Column[] = [
 const COUNTED: readonly InstanceState[] = ["passing", "warning", "critical", "unknown", "draining", "maintenance"];
 
 /** All services, with the number of instances in each state and the start of the protection. */
-export async function serviceTable(client: Client, options: ReadOptions & { prefix?: string } = {}): Promise<View> {
+export async function serviceTable(client: Client, prefix: string): Promise<Reply> {
   const { value: services, metadata } = await withMetadata((onMetadata) =>
-    client.services.list({ ...options, onMetadata }),
+    client.services.list({ prefix, onMetadata }),
   );
-  return {
+  return tableReply({
     data: byName(services),
     columns: COLUMNS,
     rows: services.map(rowOf),
     metadata,
     empty: "no services",
-  };
+  });
 }
 
-function rowOf({ name, type, instances, protection }: Service): Row {
+function rowOf({ name, type, instances, protection }: Service): string[] {
   const counts = COUNTED.map((state) => String(instances.filter((instance) => instance.state === state).length));
   const since = protection === undefined ? "-" : `since ${timeText(protection.since)}`;
-  return { key: name, cells: [name, type ?? "-", String(instances.length), ...counts, since] };
+  return [name, type ?? "-", String(instances.length), ...counts, since];
 }

@@ -1,5 +1,5 @@
 import { readFile } from "node:fs/promises";
-import type { Client, ReadOptions, Service, ServiceDefinition, WriteOptions } from "@dister/client";
+import type { Client, Service, ServiceDefinition, WriteOptions } from "@dister/client";
 import { toApi } from "@dister/client";
 import { DisterError } from "@dister/types";
 import { type WithMetadata, withMetadata } from "../session/with-metadata.ts";
@@ -25,12 +25,8 @@ export function byName(services: readonly Service[]): Readonly<Record<string, un
 }
 
 /** @throws DisterError `DISTER_ERR_SERVICE_NOT_FOUND`. */
-export async function serviceNamed(
-  client: Client,
-  name: string,
-  options: ReadOptions = {},
-): Promise<WithMetadata<Service>> {
-  const { value, metadata } = await withMetadata((onMetadata) => client.services.get(name, { ...options, onMetadata }));
+export async function serviceNamed(client: Client, name: string): Promise<WithMetadata<Service>> {
+  const { value, metadata } = await withMetadata((onMetadata) => client.services.get(name, { onMetadata }));
   if (value === undefined) throw new DisterError("DISTER_ERR_SERVICE_NOT_FOUND", { name });
   return { value, metadata };
 }

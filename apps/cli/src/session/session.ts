@@ -1,7 +1,6 @@
 import type { ClientOptions, Watched } from "@dister/client";
 import type { Io } from "../terminal/io.ts";
 import type { Reply } from "../terminal/output.ts";
-import type { View } from "../terminal/view.ts";
 import type { Connection } from "./connection.ts";
 
 /** Defaults of a command that differ from those of others. */
@@ -38,8 +37,6 @@ export interface Session {
   write(work: (connection: Connection) => Promise<Reply>): Promise<void>;
   /** Runs a command that prints its output itself, and returns its exit code. */
   run(work: (connection: Connection) => Promise<number>, defaults?: CallDefaults): Promise<void>;
-  /** Polls a node and prints changes until a signal arrives. */
-  watch(load: (connection: Connection, signal: AbortSignal) => Promise<View>): Promise<void>;
   /** Prints the current state of a target, and then each change until a signal arrives. */
   follow(watched: Watched): Promise<void>;
   /** Runs a cluster until a signal arrives. */

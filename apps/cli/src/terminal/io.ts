@@ -44,12 +44,8 @@ export interface TextOutput {
   readonly isTTY?: boolean;
 }
 
-/** An output stream; the optional properties exist only for a terminal. */
+/** Standard output, which also takes bytes. */
 export interface Output extends TextOutput {
   /** Receives bytes only from `kv get --raw`. */
   write(text: string | Uint8Array): unknown;
-  /** Current height in lines. */
-  readonly rows?: number;
-  /** Current width in characters. */
-  readonly columns?: number;
 }

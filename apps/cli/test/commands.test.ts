@@ -58,6 +58,17 @@ describe("kv", () => {
     expect(api.requests.map(({ body }) => body)).toEqual([{ f: "\ufeffgrün\n" }, { s: "grün" }, { original: "@x" }]);
   });
 
+  test.each(["put", "set"])("%s reads @FILE, and stores a doubled @ as a single one", async (command) => {
+    api.on("POST /kv", { logid: 10_001, changed: 1 });
+    const file = join(folder, "value");
+    writeFileSync(file, "@content");
+    for (const value of [[`@${file}`], ["--file", file], ["@@alice"], ["@@@"], ["a@@b"]]) {
+      expect(await dister("kv", command, "k", ...value), io.err).toBe(0);
+    }
+    const stored = ["@content", "@content", "@alice", "@@", "a@@b"];
+    expect(api.requests.map(({ body }) => body)).toEqual(stored.map((k) => ({ k })));
+  });
+
   test("set rejects too many bytes and an unreadable file, and sends no request", async () => {
     io.stdin = Readable.from([Buffer.alloc(LIMITS.valueBytesMax + 1, "a")]);
     expect(await dister("kv", "set", "a", "-")).toBe(2);

@@ -32,7 +32,7 @@ const typed = (text: string): Readable => Object.assign(input(text), { isTTY: tr
 describe("kv put", () => {
   test("sends its conditions and the time to live", async () => {
     expect(await dister("kv", "put", "a", "1", "--ttl", "5s", "--if-version", "0", "--fence", "l:7")).toBe(0);
-    expect(await dister("kv", "put", "a", "@home", "--if-absent")).toBe(0);
+    expect(await dister("kv", "put", "a", "@@home", "--if-absent")).toBe(0);
     expect(sent()).toEqual([
       ["POST", "/kv?ifVersion=0&fence=l%3A7&ttl=5000", { a: "1" }],
       ["POST", "/kv?ifAbsent=1", { a: "@home" }],

@@ -333,7 +333,7 @@ describe("help", () => {
 
   test("help shows the arguments of a command and rejects an unknown one", async () => {
     expect(await dister("?", "kv", "set")).toBe(0);
-    expect(io.out).toContain("Usage: dister kv set [options] <key> <value>");
+    expect(io.out).toContain("Usage: dister kv put|set [options] <key> [value]");
     expect(await dister("help", "kv", "pot")).toBe(2);
     expect(io.err).toContain("ERROR: unknown command 'kv pot'");
   });

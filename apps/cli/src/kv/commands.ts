@@ -1,9 +1,10 @@
-import type { WriteOptions } from "@dister/client";
+import type { Value, WriteOptions } from "@dister/client";
 import { LIMITS } from "@dister/types";
 import { Argument, type Command, InvalidArgumentError, Option } from "commander";
 import { durationOption, filled, readInteger, readNonEmpty } from "../session/arguments.ts";
 import { examples } from "../session/help.ts";
 import type { Session } from "../session/session.ts";
+import type { Io } from "../terminal/io.ts";
 import { type DeletePrefixOptions, deletePrefix } from "./delete-prefix.ts";
 import { type EditOptions, editKey } from "./edit.ts";
 import { exportToFile, exportToFolder, printExport } from "./export.ts";
@@ -76,10 +77,14 @@ interface PutFlags extends MessageFlag {
 function addPut(kv: Command, session: Session): void {
   const { leaseTtlMsMin, leaseTtlMsMax } = LIMITS;
   kv.command("put")
+    .alias("set")
     .description("Set a key")
     .addArgument(filled("<key>"))
-    .argument("[value]", "Value, or - for standard input; use -- before a value with a leading dash")
-    .option("--file <path>", "Read the value from a file")
+    .argument(
+      "[value]",
+      "Value, @FILE to read a file, or - for standard input. Double a leading @ that is part of the value, and put -- before a value with a leading dash",
+    )
+    .option("--file <path>", "Read the value from a file; the same as @FILE")
     .addOption(durationOption("--ttl", "Delete the key after this time", leaseTtlMsMin, leaseTtlMsMax))
     .addOption(
       new Option("--if-version <n>", "Only if the key has this version, as shown by kv get --meta").argParser((text) =>
@@ -93,7 +98,8 @@ function addPut(kv: Command, session: Session): void {
       "after",
       examples(
         "dister kv put color blue",
-        "dister kv put logo --file logo.png",
+        "dister kv put logo @logo.png -m 'new logo'",
+        "dister kv put handle @@alice",
         "date | dister kv put started - --if-absent",
         'dister kv put report done --fence "$DISTER_LOCK_FENCE"',
       ),
@@ -105,25 +111,18 @@ function addPut(kv: Command, session: Session): void {
         );
       }
       return session.write(async ({ client, write }) => {
-        const path = file ?? (argument === "-" ? "-" : undefined);
-        const value = path === undefined ? argument! : await readValue(path, session.io);
+        const value = await (file === undefined ? valueOfArgument(argument!, session.io) : readValue(file, session.io));
         const options = { ...write, ...conditions, ...(ttl === undefined ? {} : { ttlMs: ttl }) };
         return setValue(client, { key, value }, options);
       });
     });
-  kv.command("set")
-    .description("Set a key; as kv put, but with @FILE instead of --file, and without conditions")
-    .addArgument(filled("<key>"))
-    .argument("<value>", "Value, @FILE to read a file, or - for standard input")
-    .addOption(messageOption())
-    .addHelpText("after", examples("dister kv set color blue", "dister kv set logo @logo.png -m 'new logo'"))
-    .action((key: string, argument: string, { message }: MessageFlag) =>
-      session.write(async ({ client, write }) => {
-        const path = argument === "-" ? "-" : argument.startsWith("@") ? argument.slice(1) : undefined;
-        const value = path === undefined ? argument : await readValue(path, session.io);
-        return setValue(client, { key, value }, { ...write, message });
-      }),
-    );
+}
+
+/** Returns the text of the argument, or the contents of the file or standard input that the argument names. */
+async function valueOfArgument(argument: string, io: Io): Promise<Value> {
+  if (argument.startsWith("@@")) return argument.slice(1);
+  if (argument.startsWith("@")) return readValue(argument.slice(1), io);
+  return argument === "-" ? readValue("-", io) : argument;
 }
 
 function addIncrement(kv: Command, session: Session): void {

@@ -4,7 +4,7 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { startTestNode, type TestNode } from "@dister/daemon/testing";
-import { beforeAll, beforeEach, expect, onTestFinished, test, vi } from "vitest";
+import { beforeAll, expect, onTestFinished, test, vi } from "vitest";
 import { run } from "../src/index.ts";
 import { Capture } from "./capture.ts";
 
@@ -16,30 +16,15 @@ beforeAll(async () => {
   node = await startTestNode();
   return node.stop;
 });
-beforeEach(async () => {
-  await node.client.services.remove(["web", "consul.nodes"]);
-});
-
-const MACHINE = { Node: "old1", Address: "old1.invalid", Datacenter: "dc1", Meta: { rack: "7" } };
 
 function key(Key: string, value: string | Buffer, more = {}) {
   return { Key, Value: Buffer.from(value).toString("base64") || null, Flags: 0, ...more };
 }
 
-function entry(ID: string, Status = "passing", more = {}) {
-  const check = { Node: "old1", CheckID: `service:${ID}`, ServiceID: ID, Type: "http", Status };
-  const Service = { ID, Service: "web", Port: 80, Proxy: { MeshGateway: {}, Expose: {} }, Connect: {}, ...more };
-  return { Node: MACHINE, Service, Checks: [check] };
-}
-
 /** The read routes of Consul 1.7. A number is a status, a text is sent as it is. */
 async function startConsul(given: Record<string, unknown> = {}, token?: string) {
   const replies: Record<string, unknown> = {
-    "catalog/nodes": [MACHINE],
     "catalog/services": { consul: [], web: [] },
-    "health/service/consul": [entry("consul", "passing", { Service: "consul" })],
-    "health/service/web": [],
-    "health/state/any": [{ Node: "old1", CheckID: "serfHealth", Status: "passing" }],
     "kv/": 404,
     "session/list": [],
     query: [],
@@ -68,11 +53,6 @@ async function records(prefix: string) {
   return all;
 }
 
-async function states() {
-  const service = await node.client.services.get("web");
-  return Object.fromEntries(service?.instances.map(({ id, state }) => [id, state]) ?? []);
-}
-
 test("migrate reports what is refused or not copied, and copies all else unless it is a dry run", async () => {
   const keys = [
     key(`a/${"x".repeat(1_024)}`, "long"),
@@ -82,77 +62,48 @@ test("migrate reports what is refused or not copied, and copies all else unless 
   ];
   const { migrate } = await startConsul({
     "kv/": JSON.stringify(keys).replace('"MAX"', "18446744073709551615"),
-    "health/service/web": [
-      entry("up"),
-      entry("down", "critical"),
-      entry("proxy", "passing", { Kind: "connect-proxy" }),
-      entry("bad", "passing", { Port: 70_000 }),
-    ],
     "session/list": [{}],
     query: [{}, {}],
     "acl/tokens": [{}, {}, {}],
   });
   const dry = await migrate(["--dry-run"]);
   expect(dry.exitCode).toBe(12);
-  expect(dry.out).toMatch(
-    /^Refused:\n {2}key a\/x+…: its name has 1026 bytes.*\n {2}instance bad of web on old1: .*port/i,
-  );
-  expect([await records("a/"), await states()]).toEqual([[], {}]);
+  expect(dry.out).toMatch(/^Refused:\n {2}key a\/x+…: its name has 1026 bytes/);
+  expect(dry.out).toContain("1 service to register with dister: web\n");
+  expect(await records("a/")).toEqual([]);
 
   const { exitCode, data } = await migrate(["--json"]);
   expect(exitCode).toBe(12);
   expect(data).toMatchObject({
-    ...{ keys: { added: 2 }, nodes: { added: 1 }, instances: { added: 2 } },
-    notCopied: { sessions: 1, lockedKeys: ["a/leader"], checks: 2, tokens: 3, preparedQueries: 2, mesh: 1 },
+    keys: { added: 2 },
+    notCopied: { services: ["web"], sessions: 1, lockedKeys: ["a/leader"], tokens: 3, preparedQueries: 2 },
   });
   const [bytes, ...others] = await records("a/");
   expect([[...Buffer.from(bytes!.value)], bytes!.flags]).toEqual([[255, 0], "18446744073709551615"]);
   expect(others).toMatchObject([{ key: "a/empty", value: "" }]);
-  expect(await states()).toEqual({ "up@old1": "passing", "down@old1": "critical" });
+  expect(await node.client.services.get("web")).toBeUndefined();
 });
 
 test("a repetition of migrate writes only the difference, and keeps what is in use in dister", async () => {
   const { replies, migrate } = await startConsul({
     "kv/": ["b/changed", "b/locked", "b/same", "b/written"].map((name) => key(name, "1")),
-    "health/service/web": ["fails", "gone", "moved", "moved-and-gone", "same"].map((id) => entry(id)),
   });
   expect((await migrate()).exitCode).toBe(0);
-  const unchanged = { added: 0, changed: 0, removed: 0 };
-  expect((await migrate(["--json"])).data).toMatchObject({ keys: unchanged, nodes: unchanged, instances: unchanged });
+  expect((await migrate(["--json"])).data).toMatchObject({ keys: { added: 0, changed: 0, unchanged: 4 } });
 
   const lease = await node.client.lease({ ttlMs: 600_000 });
   await node.client.txn({ then: [{ op: "put", key: "b/locked", value: "holder", lease: lease.id }] });
   await node.client.txn({ then: [{ op: "put", key: "b/written", value: "newer" }] });
-  const instances = ["moved@old1", "moved-and-gone@old1"].map((id) => ({ id, host: "new.invalid", checks: [] }));
-  await node.client.services.registerInstances({ name: "web", instances });
   replies["kv/"] = [key("b/changed", "2"), key("b/locked", "2"), key("b/same", "1"), key("b/written", "2")];
-  replies["health/service/web"] = [entry("fails", "critical"), entry("moved", "critical"), entry("same")];
   const { exitCode, data } = await migrate(["--json"]);
   expect(exitCode).toBe(0);
-  expect(data.keys).toEqual({ added: 0, changed: 1, removed: 0, unchanged: 1, kept: ["b/locked", "b/written"] });
-  expect(data.instances).toEqual({ added: 0, changed: 1, removed: 1, unchanged: 1, kept: ["moved@old1 of web"] });
+  expect(data.keys).toEqual({ added: 0, changed: 1, unchanged: 1, kept: ["b/locked", "b/written"] });
   expect((await records("b/")).map(({ value, version }) => [value, version])).toEqual([
     ["2", 2],
     ["holder", 2],
     ["1", 1],
     ["newer", 2],
   ]);
-  expect(await states()).toEqual({
-    "fails@old1": "critical",
-    "moved@old1": "passing",
-    "moved-and-gone@old1": "passing",
-    "same@old1": "passing",
-  });
-});
-
-test("a copy does not replace an instance that was registered after migrate had read it", async () => {
-  const register = (meta: Record<string, string>) =>
-    node.client.services.registerInstances({
-      name: "web",
-      instances: [{ id: "a", meta, host: "a.invalid", checks: [] }],
-    });
-  await register({});
-  await expect(register({ "consul.copy": "dc1 0" })).rejects.toMatchObject({ code: "DISTER_ERR_CONFLICT" });
 });
 
 test("migrate takes the token for Consul from the environment or a file", async () => {
@@ -170,14 +121,11 @@ test("migrate takes the token for Consul from the environment or a file", async 
 });
 
 test.each([
-  ["catalog/nodes", [], 9],
-  ["health/service/web", 500, 1],
-  ["health/state/any", "<html>", 1],
+  ["catalog/services", 500, 1],
+  ["session/list", "<html>", 1],
   ["kv/", 403, 9],
-])("migrate removes no copy if %s answers %j", async (path, reply, exitCode) => {
-  const { replies, migrate } = await startConsul({ "health/service/web": [entry("a")] });
-  await migrate();
-  Object.assign(replies, { "health/service/web": [] }, { [path]: reply });
+])("migrate writes nothing if %s answers %j", async (path, reply, exitCode) => {
+  const { migrate } = await startConsul({ "kv/": [key("c/new", "1")], [path]: reply });
   expect((await migrate()).exitCode).toBe(exitCode);
-  expect(await states()).toEqual({ "a@old1": "passing" });
+  expect(await records("c/")).toEqual([]);
 });

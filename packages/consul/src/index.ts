@@ -1,5 +1,4 @@
 export { ConsulApi, type ConsulComponents, type ConsulOptions } from "./consul-api.ts";
 export { ConsulRelay } from "./consul-relay.ts";
-export { type CatalogCopy, type CatalogReplies, copyOfCatalog } from "./definitions/catalog-copy.ts";
 export { type ImportedServices, servicesOfFile } from "./definitions/service-file.ts";
 export { instancesOfFolder } from "./definitions/service-folder.ts";

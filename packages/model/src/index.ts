@@ -37,7 +37,6 @@ export {
   type CatalogNode,
   CatalogNodes,
   escapedId,
-  isCopy,
   NODES_SERVICE,
   nodeInstanceId,
   nodeNameOf,

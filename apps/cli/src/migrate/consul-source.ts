@@ -1,7 +1,5 @@
-import type { CatalogReplies } from "@dister/consul";
 import { EXIT } from "../terminal/exit-code.ts";
 import { CommandError } from "../terminal/failure.ts";
-import type { Progress } from "../terminal/progress.ts";
 import { firstCharacters, printable } from "../terminal/table.ts";
 
 export interface ConsulKey {
@@ -17,7 +15,8 @@ export interface ConsulKey {
 /** What a token can see of a running Consul. */
 export interface ConsulContent {
   readonly keys: readonly ConsulKey[];
-  readonly catalog: CatalogReplies;
+  /** Names of the services, without that of Consul's own servers. */
+  readonly services: readonly string[];
   readonly sessions: number;
   readonly preparedQueries: number;
   /** Null if the token cannot list them. */
@@ -40,19 +39,9 @@ export class ConsulSource {
   }
 
   /** @throws CommandError if any part is missing, because the copy would be incomplete. */
-  async read(progress: Progress): Promise<ConsulContent> {
-    const nodes = await this.#list("catalog/nodes");
-    // Consul omits what a token cannot read, and has at least its own node.
-    if (nodes.length === 0) throw denied("it shows no node");
-    const names = Object.keys(await this.#json("catalog/services"));
-    const instances: unknown[][] = [];
-    for (const name of names) {
-      progress.show(`reading service ${instances.length + 1} of ${names.length}`);
-      instances.push(await this.#list(`health/service/${encodeURIComponent(name)}`));
-    }
-    progress.show("reading the keys");
+  async read(): Promise<ConsulContent> {
     return {
-      catalog: { nodes, instances: instances.flat(), checks: await this.#list("health/state/any") },
+      services: Object.keys(await this.#json("catalog/services")).filter((name) => name !== "consul"),
       keys: (await this.#list("kv/", { query: "&recurse", emptyStatus: 404 })) as ConsulKey[],
       sessions: (await this.#list("session/list")).length,
       preparedQueries: (await this.#list("query")).length,
@@ -80,7 +69,13 @@ export class ConsulSource {
     const { status, text } = await this.#get(`${path}?consistent${query}`);
     if (status === emptyStatus) return [];
     const excerpt = printable(firstCharacters(text.trim(), 200));
-    if (status === 403) throw denied(`${path}: ${excerpt}`);
+    if (status === 403) {
+      throw new CommandError(
+        "DISTER_ERR_DENIED",
+        `Consul denies access: ${path}: ${excerpt}\n${TOKEN_HINT}`,
+        EXIT.denied,
+      );
+    }
     if (status !== 200) throw this.#unexpected(path, `status ${status}: ${excerpt}`);
     try {
       // Flags have 64 bits, more than a number holds.
@@ -109,8 +104,4 @@ export class ConsulSource {
   #unexpected(path: string, got: string): CommandError {
     return new CommandError("DISTER_ERR_INVALID", `cannot read ${this.#url}/v1/${path}: got ${got}`, EXIT.failed);
   }
-}
-
-function denied(reason: string): CommandError {
-  return new CommandError("DISTER_ERR_DENIED", `Consul denies access: ${reason}\n${TOKEN_HINT}`, EXIT.denied);
 }

@@ -28,14 +28,14 @@ export async function planKeys(client: Client, keys: readonly ConsulKey[]): Prom
     const reason = refusalReason(key, bytes);
     if (Session) locked.push(key);
     else if (reason === undefined) source.set(key, { key, value: textOrBytes(bytes), flags });
-    else refused.push({ kind: "key", name: key, reason });
+    else refused.push({ key, reason });
   }
   const plan = await planImport(client, source, {});
   const changes = plan.changes.filter(({ before }) => !isInUse(before));
   const added = changes.filter(({ type }) => type === "added").length;
   const kept = plan.changes.filter(({ before }) => isInUse(before)).map(({ key }) => key);
   return {
-    difference: { added, changed: changes.length - added, removed: 0, unchanged: plan.unchanged.length, kept },
+    difference: { added, changed: changes.length - added, unchanged: plan.unchanged.length, kept },
     refused,
     locked,
     batches: batchesOf({ changes, unchanged: [] }, { message: MESSAGE }),

@@ -8,11 +8,9 @@ import type { Session } from "../session/session.ts";
 import { EXIT } from "../terminal/exit-code.ts";
 import type { Io } from "../terminal/io.ts";
 import type { Reply } from "../terminal/output.ts";
-import { Progress } from "../terminal/progress.ts";
 import { ConsulSource } from "./consul-source.ts";
-import { planInstances, writeInstances } from "./instance-copies.ts";
 import { planKeys } from "./key-copies.ts";
-import { type Report, refusalText, reportText } from "./report.ts";
+import { type Report, reportText } from "./report.ts";
 
 interface MigrateOptions {
   readonly fromConsul: string;
@@ -23,7 +21,7 @@ interface MigrateOptions {
 export function addMigrate(program: Command, session: Session): void {
   program
     .command("migrate")
-    .description("Copy the keys and the catalog of a running Consul; can be repeated")
+    .description("Copy the keys of a running Consul; can be repeated")
     .requiredOption("--from-consul <address>", "Address of its HTTP API", (text) => readApi(text)[0]!)
     .option("--consul-token-file <file>", "Its token (default: $CONSUL_HTTP_TOKEN_FILE or $CONSUL_HTTP_TOKEN)")
     .option("--dry-run", "Only print the report")
@@ -33,37 +31,15 @@ export function addMigrate(program: Command, session: Session): void {
 
 /** Prints the report before the first write, and then writes the difference. */
 async function migrate(client: Client, options: MigrateOptions, { io, json }: Session): Promise<Reply> {
-  const progress = new Progress(io);
   const source = new ConsulSource(options.fromConsul, await consulToken(options, io));
-  const content = await source.read(progress).finally(() => progress.end());
-  const { copyOfCatalog } = await import("@dister/consul");
-  const catalog = copyOfCatalog(content.catalog);
-  const [keys, instances] = [await planKeys(client, content.keys), await planInstances(client, catalog)];
-  const { sessions, tokens, preparedQueries } = content;
-  const report: Report = {
-    keys: keys.difference,
-    nodes: instances.nodes,
-    instances: instances.instances,
-    refused: [...keys.refused, ...catalog.refused],
-    notCopied: {
-      sessions,
-      lockedKeys: keys.locked,
-      checks: catalog.checks,
-      tokens,
-      preparedQueries,
-      mesh: catalog.mesh,
-    },
-  };
+  const { keys, ...others } = await source.read();
+  const { difference, refused, locked, batches } = await planKeys(client, keys);
+  const report: Report = { keys: difference, refused, notCopied: { ...others, lockedKeys: locked } };
   if (!json) io.stdout.write(`${reportText(report)}\n\n`);
-  if (!options.dryRun) {
-    await writeBatches(client, keys.batches, io);
-    const refused = await writeInstances(client, instances, progress).finally(() => progress.end());
-    if (!json) for (const refusal of refused) io.stdout.write(`refused: ${refusalText(refusal)}\n`);
-    report.refused.push(...refused);
-  }
+  if (!options.dryRun) await writeBatches(client, batches, io);
   const text = options.dryRun ? "dry run: nothing was written" : "copied";
-  if (report.refused.length === 0) return { data: report, text };
-  return { data: report, text: `${text}; ${report.refused.length} refused`, exitCode: EXIT.incomplete };
+  if (refused.length === 0) return { data: report, text };
+  return { data: report, text: `${text}; ${refused.length} refused`, exitCode: EXIT.incomplete };
 }
 
 async function consulToken({ consulTokenFile }: MigrateOptions, { env }: Io): Promise<string> {

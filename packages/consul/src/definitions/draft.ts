@@ -3,7 +3,6 @@ import {
   type CatalogNode,
   definitionOf,
   escapedId,
-  isCopy,
   NODES_SERVICE,
   nodeInstanceId,
   redactNode,
@@ -30,7 +29,6 @@ export class Draft {
   readonly #fields: object;
   readonly #checks = new Map<string, CheckInput>();
   readonly #fixed = new Map<string, CheckState>();
-  #wasCopy = false;
   #startsCritical = false;
   #forgetMs: number | undefined;
 
@@ -96,7 +94,6 @@ export class Draft {
     for (const [at, id] of checkIdsOf({ instance }).map(escapedId).entries())
       this.#checks.set(id, { ...checks[at]!, id });
     for (const check of fixedChecksOf(instance)) this.#fixed.set(check.id, check);
-    this.#wasCopy = isCopy(instance);
     this.#startsCritical = checks.length > 0 && start !== "passing";
     this.#forgetMs = forget === undefined ? undefined : Number(forget);
   }
@@ -105,9 +102,6 @@ export class Draft {
   setChecks(definitions: readonly CheckDefinition[]): void {
     const ids = new Set(definitions.map(({ check }) => check.id));
     if (ids.size < definitions.length) throw new ConsulError(400, "Invalid check: two checks have the same CheckID");
-    // The agent takes a copy over, and nothing would update the copied statuses.
-    if (this.#wasCopy) this.#fixed.clear();
-    this.meta.delete(CATALOG_META.copy);
     if ([...this.#checks.keys()].every((id) => ids.has(id)))
       [this.#startsCritical, this.#forgetMs] = [false, undefined];
     for (const definition of definitions) {
@@ -176,7 +170,7 @@ export function assertPlainService(fields: Fields): void {
 }
 
 /** The field by which a service belongs to the service mesh. */
-export function meshFieldOf(fields: Fields): string | undefined {
+function meshFieldOf(fields: Fields): string | undefined {
   return fields.value("Kind") === undefined
     ? ["Proxy", "Connect"].find((name) => hasMeshSettings(fields, name))
     : "Kind";

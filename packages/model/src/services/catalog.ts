@@ -33,8 +33,6 @@ export const CATALOG_META = Object.freeze({
   tagOverride: "consul.tag-override",
   taggedAddresses: "consul.tagged-addresses",
   reason: "consul.maintenance-reason",
-  /** Present in what `dister migrate` has copied: the datacenter, and a digest of the definition. */
-  copy: "consul.copy",
   /** Present in what an agent has from service files: their names, and a digest of the definition. */
   file: "consul.file",
   /** Followed by a number: a check that only has a registered status. */
@@ -63,11 +61,6 @@ export function nodeInstanceId(name: string): string {
 /** The node at which an instance was registered; its host if it was not registered through the Consul API. */
 export function nodeNameOf(instance: ServiceNode): string {
   return instance.meta?.[CATALOG_META.node] ?? instanceAddress(instance).host ?? "";
-}
-
-/** True for an instance that stands in for one of Consul until it is registered here. */
-export function isCopy({ meta }: Pick<ServiceNode, "meta">): boolean {
-  return meta?.[CATALOG_META.copy] !== undefined;
 }
 
 /** The metadata of the application. */

@@ -1,4 +1,3 @@
-import { isCopy } from "@dister/model";
 import {
   type InstanceSetCommand,
   LIMITS,
@@ -23,7 +22,6 @@ export function setServices(context: Context, services: readonly ServiceConfig[]
 /** Registers or replaces instances. @returns their number. */
 export function setInstances(context: Context, { services, ifLease }: Omit<InstanceSetCommand, "type">): number {
   if (ifLease !== undefined) for (const service of services) assertReplaceable(context, service, ifLease);
-  for (const service of services) assertCopiesReplaceCopies(context, service);
   register(context, services, { replacesAll: false });
   return services.reduce((sum, { node }) => sum + node.length, 0);
 }
@@ -34,15 +32,6 @@ function assertReplaceable({ state }: Context, { name, node }: ServiceConfig, if
     if (old === undefined || old.lease === lease || old.lease === String(ifLease)) continue;
     // Its process is ending, or can no longer renew its lease.
     if ((old.operatorMode !== undefined && !draining) || state.leases.get(Number(old.lease))?.isInherited) continue;
-    throw new Rejection("DISTER_ERR_CONFLICT", { reason: `another registration has taken instance ${id} of ${name}` });
-  }
-}
-
-/** A migration from Consul runs while the machines move, and must not undo their registrations. */
-function assertCopiesReplaceCopies({ state }: Context, { name, node }: ServiceConfig): void {
-  for (const { id } of node.filter(isCopy)) {
-    const old = state.services.instance({ service: name, id });
-    if (old === undefined || isCopy(old)) continue;
     throw new Rejection("DISTER_ERR_CONFLICT", { reason: `another registration has taken instance ${id} of ${name}` });
   }
 }

@@ -100,7 +100,7 @@ const LAYERS = {
   "apps/daemon": ["version\\.ts", "machine", "logging", "config", "offline", "node", "testing"],
   "apps/cli": [
     ...["version\\.ts", "terminal", "session", "files", "processes", "up", "kv", "wrapper", "rollout", "service"],
-    ...["lock", "watch", "backup", "access", "cluster", "cert", "setup", "migrate"],
+    ...["lock", "watch", "backup", "access", "cluster", "setup", "migrate"],
   ],
 };
 const layers = (names) => Object.fromEntries(names.map((name, at) => [name, names.slice(0, at)]));

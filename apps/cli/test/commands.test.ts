@@ -473,3 +473,12 @@ describe("a write of unknown outcome", () => {
     expect(io.err).toBe("ERROR: internal error\n".repeat(2));
   });
 });
+
+test.each([
+  ["--address", "a b", 'Got "a b", expected an address or a DNS name'],
+  ["--address", "10.0.0.256", "expected an address or a DNS name"],
+  ["--group", "", "1 to 128 characters"],
+])("init rejects %s '%s' as wrong usage", async (option, value, message) => {
+  expect(await dister("init", "--dir", folder, option, value)).toBe(2);
+  expect(io.err).toContain(message);
+});

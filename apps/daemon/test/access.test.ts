@@ -8,6 +8,7 @@ import { connect as connectTls } from "node:tls";
 import { fileURLToPath } from "node:url";
 import { until } from "@dister/testing/system";
 import { afterAll, beforeAll, expect, it } from "vitest";
+import { writeCertificate } from "./certificates.ts";
 import { api, DaemonCluster } from "./daemons.ts";
 
 const DISTER = fileURLToPath(new URL("../../cli/dist/bundled.js", import.meta.url));
@@ -27,13 +28,11 @@ function dister(token: string, ...args: string[]): { status: number | null; out:
   const { status, stdout } = spawnSync(process.execPath, [DISTER, ...args], { encoding: "utf8", env });
   return { status, out: stdout.trim() };
 }
-const certify = (...more: string[]) =>
-  dister("", "cert", "create", "--dir", folder, "--node", "node", "--host", "127.0.0.1", ...more);
 const statusWith = async (token: string) =>
   (await api(cluster.url(0), "GET", "/token", undefined, { authorization: `Bearer ${token}` })).status;
 
 beforeAll(async () => {
-  certify();
+  await writeCertificate(folder, "node");
   cluster = await DaemonCluster.start(1, [
     `--TlsCert=${cert}`,
     `--TlsKey=${key}`,
@@ -73,7 +72,7 @@ it("the API survives broken handshakes, and uses a renewed certificate without a
     return serialNumber;
   };
   const before = await serial();
-  certify("--renew");
+  await writeCertificate(folder, "node");
   daemon!.process.kill("SIGHUP");
   await until(async () => (await serial()) !== before);
 });

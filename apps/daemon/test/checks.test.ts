@@ -1,14 +1,13 @@
-import { spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { chmodSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createServer as createHttpsServer } from "node:https";
 import { type AddressInfo, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { until } from "@dister/testing/system";
 import type { ServiceChecks, ServiceView } from "@dister/types";
 import { afterAll, expect, onTestFinished, test, vi } from "vitest";
+import { writeCertificate } from "./certificates.ts";
 import { api, DaemonCluster } from "./daemons.ts";
 
 vi.setConfig({ testTimeout: 60_000 });
@@ -72,10 +71,7 @@ test("X10 by default, script checks do not run, but other checks do", async () =
 
 /** An https server whose certificate is signed by the CA in `ca.pem` of the folder. */
 async function secureServer(): Promise<string> {
-  const dister = fileURLToPath(new URL("../../cli/dist/bundled.js", import.meta.url));
-  const args = ["cert", "create", "--dir", folder, "--node", "shop", "--host", "127.0.0.1"];
-  const result = spawnSync(process.execPath, ["--conditions=@dister/source", dister, ...args], { encoding: "utf8" });
-  expect(result.status, result.stderr).toBe(0);
+  await writeCertificate(folder, "shop");
   const [cert, key] = ["shop.pem", "shop-key.pem"].map((name) => readFileSync(join(folder, name)));
   const server = createHttpsServer({ cert, key }, (_request, response) => response.end("ok"));
   server.listen(0, "127.0.0.1");

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { until } from "@dister/testing/system";
 import { afterEach, expect, it } from "vitest";
+import { writeCertificate } from "./certificates.ts";
 import { api, DaemonCluster, startDaemon } from "./daemons.ts";
 import { WriteLoad } from "./write-load.ts";
 
@@ -13,7 +14,6 @@ const CLIENT = "node4";
 interface Step {
   readonly secrets: readonly string[];
   readonly tls?: boolean;
-  readonly modeFlag?: string;
 }
 
 let cluster: DaemonCluster;
@@ -28,7 +28,7 @@ function dister(...argv: string[]): void {
 }
 
 /** Sets the flags for the next start of every node. */
-function configure({ secrets, tls = false, modeFlag }: Step): void {
+function configure({ secrets, tls = false }: Step): void {
   const fileFlag = (key: string): string => {
     writeFileSync(join(cluster.folder, key), secrets.map((secret) => `${secret} ${key}\n`).join(""), { mode: 0o600 });
     return `--${key}File=${key}`;
@@ -36,15 +36,23 @@ function configure({ secrets, tls = false, modeFlag }: Step): void {
   cluster.extraArgs = (name) => [
     ...(secrets.length === 0 ? [] : name === CLIENT ? ["ClientSecret"] : ["Secret", "ClientSecret"]).map(fileFlag),
     ...(tls ? [`--TlsCert=${name}.pem`, `--TlsKey=${name}-key.pem`, "--TlsCa=ca.pem"] : []),
-    ...(modeFlag === undefined ? [] : [modeFlag]),
   ];
+}
+
+/** Stops all nodes, and then starts them with other credentials. */
+async function restartAll(step: Step): Promise<void> {
+  configure(step);
+  const nodes = [...cluster.running];
+  for (const node of nodes) await cluster.kill(node, "SIGTERM");
+  for (const node of nodes) cluster.run(node);
+  await cluster.ready();
 }
 
 async function roll(step: Step): Promise<void> {
   configure(step);
   for (const node of cluster.running) {
     expect(await cluster.kill(node, "SIGTERM")).toMatchObject({ code: 0 });
-    const daemon = cluster.run(node);
+    cluster.run(node);
     await cluster.ready();
     await load.acknowledge(10);
     // The load retries on other nodes, which would hide one that is disconnected.
@@ -54,7 +62,6 @@ async function roll(step: Step): Promise<void> {
         () => cluster.slots[other]!.daemon!.output,
       );
     }
-    expect(daemon.output.includes("peer credentials are optional")).toBe(step.modeFlag !== undefined);
   }
 }
 
@@ -78,28 +85,22 @@ async function expectRefused(node: number, step: Step, reason: string): Promise<
   await cluster.kill(node);
 }
 
-it("rolling restarts under load enable a secret, change it, and enable TLS", async () => {
+it("full restarts enable a secret and TLS, and rolling restarts under load change the secret", async () => {
   cluster = await DaemonCluster.start(3);
   await cluster.add({ Role: "client" });
-  for (const { name } of cluster.slots) {
-    dister("cert", "create", "--dir", ".", "--node", name, ...(name === CLIENT ? ["--client"] : []));
-  }
+  for (const { name } of cluster.slots) await writeCertificate(cluster.folder, name, { client: name === CLIENT });
+  await restartAll({ secrets: ["old"] });
   load = new WriteLoad(cluster);
   load.start({ perSecond: 50 });
 
-  await roll({ secrets: ["old"], modeFlag: "--SecretMode=accept" });
-  await roll({ secrets: ["old"], modeFlag: "--SecretMode=use" });
-  await roll({ secrets: ["old"] });
   await roll({ secrets: ["old", "new"] });
   await roll({ secrets: ["new", "old"] });
   await expectBackupKey("new Secret");
   await roll({ secrets: ["new"] });
-  await roll({ secrets: ["new"], tls: true, modeFlag: "--TlsMode=accept" });
-  await roll({ secrets: ["new"], tls: true, modeFlag: "--TlsMode=use" });
-  await roll({ secrets: ["new"], tls: true });
 
   const { acknowledged, refused } = await load.stop();
   expect(refused).toEqual([]);
+  await restartAll({ secrets: ["new"], tls: true });
   for (const node of cluster.running) {
     const found = await load.found(node);
     expect(acknowledged.filter((key) => found.get(key) !== 1)).toEqual([]);

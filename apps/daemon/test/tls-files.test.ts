@@ -1,15 +1,13 @@
-import { spawnSync } from "node:child_process";
 import { mkdtempSync, readFileSync, renameSync, rmSync, statSync, utimesSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { ManualClock } from "@dister/testing";
 import type { LogFields, Logger } from "@dister/types";
 import { CONFIG_DEFAULTS } from "@dister/types/schemas";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { TlsFiles } from "../src/config/tls-files.ts";
+import { writeCertificate } from "./certificates.ts";
 
-const DISTER = fileURLToPath(new URL("../../cli/dist/bundled.js", import.meta.url));
 const DAY_MS = 86_400_000;
 const CHECK_MS = 10_000;
 
@@ -45,12 +43,6 @@ let files: TlsFiles | undefined;
 
 const path = (name: string): string => join(folder, name);
 
-function certificate(...argv: string[]): void {
-  const args = ["--conditions=@dister/source", DISTER, "cert", "create", "--dir", folder, "--node", "n", ...argv];
-  const { status, stderr } = spawnSync(process.execPath, args, { encoding: "utf8" });
-  expect(status, stderr).toBe(0);
-}
-
 async function opened(): Promise<TlsFiles> {
   const Tls = {
     cert: path("n.pem"),
@@ -58,7 +50,6 @@ async function opened(): Promise<TlsFiles> {
     ca: path("ca.pem"),
     strictHosts: false,
     issuers: CONFIG_DEFAULTS.Tls.issuers,
-    mode: "require",
   } as const;
   files = await TlsFiles.open({ ...CONFIG_DEFAULTS, Tls }, { clock, logger: lines });
   return files!;
@@ -85,10 +76,10 @@ afterEach(() => {
 
 describe("X6: the certificate files of a node", () => {
   it("are reloaded after a change, when they are unchanged for one check interval", async () => {
-    certificate();
+    await writeCertificate(folder, "n");
     const watched = await opened();
     const first = watched.current;
-    certificate("--renew");
+    await writeCertificate(folder, "n");
     await check();
     expect(watched.current).toBe(first);
     await check();
@@ -99,11 +90,11 @@ describe("X6: the certificate files of a node", () => {
   });
 
   it("are not used while certificate and key do not match", async () => {
-    certificate();
+    await writeCertificate(folder, "n");
     const watched = await opened();
     const first = watched.current;
     const old = readFileSync(path("n.pem"));
-    certificate("--renew");
+    await writeCertificate(folder, "n");
     renameSync(path("n.pem"), path("next.pem"));
     writeFileSync(path("n.pem"), old);
     await check();
@@ -116,7 +107,7 @@ describe("X6: the certificate files of a node", () => {
   });
 
   it("are reported once if they are missing, and reloaded after the next change", async () => {
-    certificate();
+    await writeCertificate(folder, "n");
     const watched = await opened();
     const first = watched.current;
     renameSync(path("n-key.pem"), path("aside.pem"));
@@ -131,16 +122,16 @@ describe("X6: the certificate files of a node", () => {
   });
 
   it("are reloaded immediately on request", async () => {
-    certificate();
+    await writeCertificate(folder, "n");
     const watched = await opened();
     const first = watched.current;
-    certificate("--renew");
+    await writeCertificate(folder, "n");
     await watched.reload();
     expect(watched.current).not.toBe(first);
   });
 
   it("cause a daily warning from 14 days before their expiry, then an error", async () => {
-    certificate("--days", "15");
+    await writeCertificate(folder, "n", { daysLeft: 15 });
     await opened();
     expect(lines.lines).toEqual([]);
     await check(2, DAY_MS);

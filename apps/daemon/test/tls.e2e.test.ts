@@ -1,13 +1,11 @@
-import { spawnSync } from "node:child_process";
 import { chmodSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { reservePorts, until } from "@dister/testing/system";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { writeCertificate } from "./certificates.ts";
 import { api, type Daemon, DaemonCluster, startDaemon } from "./daemons.ts";
 
-const DISTER = fileURLToPath(new URL("../../cli/dist/bundled.js", import.meta.url));
 const SECRET = "a long and random secret of a test";
 
 let folder: string;
@@ -15,13 +13,6 @@ let cluster: DaemonCluster;
 const strangers: Daemon[] = [];
 
 const path = (name: string): string => join(folder, name);
-
-/** Creates a certificate with the command line. */
-function certificate(node: string, ...argv: string[]): void {
-  const args = ["--conditions=@dister/source", DISTER, "cert", "create", "--dir", folder, "--node", node, ...argv];
-  const { status, stderr } = spawnSync(process.execPath, args, { encoding: "utf8" });
-  expect(status, stderr).toBe(0);
-}
 
 const tlsArgs = (name: string): string[] => [
   `--TlsCert=${path(`${name}.pem`)}`,
@@ -50,7 +41,7 @@ async function stranger(...argv: string[]): Promise<Daemon> {
 
 beforeAll(async () => {
   folder = mkdtempSync(join(tmpdir(), "dister-tls-"));
-  for (const name of ["node1", "node2", "node3"]) certificate(name);
+  for (const name of ["node1", "node2", "node3"]) await writeCertificate(folder, name);
   // Long timeouts, so that a slow machine does not cause elections.
   const timeouts = ["--HeartbeatMs=200", "--TimeoutMs=5000"];
   cluster = await DaemonCluster.start(3, (name) => [...tlsArgs(name), `--Secret=${SECRET}`, ...timeouts]);
@@ -72,7 +63,7 @@ describe("a cluster with certificates and a secret", () => {
   it("X5, X6: rejects nodes without the certificate, the group, or the secret, and keeps its leader", async () => {
     const before = await status(0);
     const output = (): string => cluster.running.map((i) => cluster.slots[i]!.daemon!.output).join("");
-    certificate("alien", "--group=other");
+    await writeCertificate(folder, "alien", { group: "other" });
     const intruders: [argv: string[], intruderLog: string, clusterLog: string][] = [
       [[`--Secret=${SECRET}`], "it closed the connection", "it does not use TLS, but Tls is set on this node"],
       [
@@ -113,7 +104,7 @@ describe("a cluster with certificates and a secret", () => {
     await cluster.ready([1]);
     for (const i of [0, 1, 2]) {
       const name = `node${i + 1}`;
-      certificate(name, "--renew");
+      await writeCertificate(folder, name);
       daemon(i).process.kill("SIGHUP");
       await until(
         async () => daemon(i).output.includes("certificates reloaded"),

@@ -47,8 +47,6 @@ const CLOCK_SKEW_MS = 3_600_000;
 
 const { subtle } = webcrypto;
 const EC_KEY = { name: "ECDSA", namedCurve: "P-256" };
-/** WebCrypto's names of the curves that OpenSSL names otherwise. */
-const CURVES: Readonly<Record<string, string>> = { prime256v1: "P-256", secp384r1: "P-384", secp521r1: "P-521" };
 
 /** @param wallMs - the current time, in milliseconds since 1970. */
 export function lifetimeOf(days: number, wallMs: number): Lifetime {
@@ -64,7 +62,7 @@ export function lifetimeOf(days: number, wallMs: number): Lifetime {
 export async function createAuthority(
   name: string,
   { from, to }: Lifetime,
-  bridgesMax = 0,
+  bridgesMax: number,
 ): Promise<CertificateAndKey> {
   const keys = await subtle.generateKey(EC_KEY, true, ["sign", "verify"]);
   const cert = await X509CertificateGenerator.createSelfSigned({
@@ -127,21 +125,12 @@ async function sign(
   const ca = new X509Certificate(authority.cert);
   // Of two CA certificates with the same name, as during a key change, this identifier selects the right one.
   const caKeyId = ca.getExtension(SubjectKeyIdentifierExtension)?.keyId;
+  const pkcs8 = createPrivateKey(authority.key).export({ format: "der", type: "pkcs8" });
   const cert = await X509CertificateGenerator.create({
     ...fields,
     issuer: ca.subjectName,
-    signingKey: await importSigningKey(authority.key),
+    signingKey: await subtle.importKey("pkcs8", pkcs8, EC_KEY, false, ["sign"]),
     extensions: [...extensions, ...(caKeyId === undefined ? [] : [new AuthorityKeyIdentifierExtension(caKeyId)])],
   });
   return `${cert.toString("pem")}\n`;
-}
-
-/** Imports the private key of a CA. Throws when it is neither RSA nor on a NIST curve. */
-export function importSigningKey(pem: string): Promise<webcrypto.CryptoKey> {
-  const key = createPrivateKey(pem);
-  const algorithm =
-    key.asymmetricKeyType === "rsa"
-      ? { name: "RSASSA-PKCS1-v1_5", hash: "SHA-256" }
-      : { name: "ECDSA", namedCurve: CURVES[key.asymmetricKeyDetails?.namedCurve ?? ""] ?? "" };
-  return subtle.importKey("pkcs8", key.export({ format: "der", type: "pkcs8" }), algorithm, false, ["sign"]);
 }

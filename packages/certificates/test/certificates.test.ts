@@ -1,7 +1,11 @@
+import { spawnSync } from "node:child_process";
 import { X509Certificate } from "node:crypto";
 import { once } from "node:events";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:https";
 import type { AddressInfo } from "node:net";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { checkServerIdentity } from "node:tls";
 import type { Authority } from "@dister/types";
 import { describe, expect, onTestFinished, test } from "vitest";
@@ -85,6 +89,28 @@ test("a certificate is renewed between its days 55 and 60, and before its start"
   const certificate = new X509Certificate((await issueCredentials(first, signer, node)).cert);
   const isDue = (day: number) => isRenewalDue(certificate, signer.wallMs + day * DAY_MS);
   expect([-1, 0, 55, 60, 100].map(isDue)).toEqual([true, false, false, true, true]);
+});
+
+test("a certificate names the group, the role, and the hosts of its node, for both sides of a connection", async () => {
+  const issue = async (more: object) =>
+    new X509Certificate((await issueCredentials(first, signer, { ...node, ...more })).cert);
+  const server = await issue({ hosts: ["10.0.0.5", "n.example", "::1"] });
+  expect(server.subjectAltName).toBe(
+    "URI:dister://a%2C%20b/node, IP Address:10.0.0.5, DNS:n.example, IP Address:0:0:0:0:0:0:0:1",
+  );
+  expect(server).toMatchObject({ ca: false, keyUsage: ["1.3.6.1.5.5.7.3.1", "1.3.6.1.5.5.7.3.2"] });
+  const client = await issue({ client: true });
+  expect(client.subjectAltName).toBe("URI:dister://a%2C%20b/client");
+  expect(client.serialNumber).not.toBe(server.serialNumber);
+});
+
+test.runIf(spawnSync("openssl", ["version"]).status === 0)("OpenSSL verifies a certificate strictly", async () => {
+  const folder = mkdtempSync(join(tmpdir(), "dister-certificates-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  writeFileSync(join(folder, "ca.pem"), first.cert);
+  const { cert: input } = await issueCredentials(first, signer, node);
+  const verify = ["verify", "-x509_strict", "-purpose", "sslserver", "-CAfile", "ca.pem"];
+  expect(spawnSync("openssl", verify, { cwd: folder, input, encoding: "utf8" })).toMatchObject({ status: 0 });
 });
 
 test("the name of a node does not count as a host name", async () => {

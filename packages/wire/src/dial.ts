@@ -30,8 +30,7 @@ export interface Dialing {
 /** Connects and performs the handshake. */
 export function dial(target: DialTarget, side: HandshakeSide): Dialing {
   const { host, port } = target;
-  const { group } = side;
-  const tls = side.tlsMode === "accept" ? undefined : side.tls;
+  const { group, tls } = side;
   const socket = tls === undefined ? connect({ host, port }) : connectTls({ host, port }, { tls, group });
   const connection = new Connection(socket);
   return { connection, done: finishDial(socket, connection, target, side) };

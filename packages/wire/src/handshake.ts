@@ -32,14 +32,6 @@ import {
   type Transcript,
 } from "./preface.ts";
 
-/**
- * Step in enabling a secret or TLS. Nodes at adjacent steps can connect, so each step is a rolling restart.
- * - `accept`: dials without it, and accepts peers with and without it.
- * - `use`: dials with it, and accepts peers with and without it.
- * - `require`: dials with it, and accepts only peers with it.
- */
-export type CredentialMode = "accept" | "use" | "require";
-
 /** Configuration of this side of a handshake. */
 export interface HandshakeSide {
   readonly clock: Clock;
@@ -47,9 +39,7 @@ export interface HandshakeSide {
   readonly logger: Logger;
   readonly group: string;
   readonly secrets: Secrets;
-  readonly secretMode: CredentialMode;
   readonly tls: PeerTls | undefined;
-  readonly tlsMode: CredentialMode;
   /** Called for every handshake. */
   readonly self: () => NodeInfo;
 }
@@ -107,7 +97,7 @@ export function dialHandshake(
   options: { readonly purpose: Purpose; readonly expected?: NodeId | undefined; readonly withinMs?: number },
 ): Promise<HandshakeResult> {
   return bounded({ connection, side, peer, withinMs: options.withinMs }, async () => {
-    const credential = side.secretMode === "accept" ? "none" : credentialOf(side.secrets);
+    const credential = credentialOf(side.secrets);
     const secret = credential === "none" ? undefined : side.secrets[credential][0];
     const transcript = await exchangeAsDialer(connection, side, peer, { purpose: options.purpose, credential });
     if (secret !== undefined) {
@@ -197,8 +187,7 @@ async function exchangeAsListener(
   const theirs = decodePreface(dialer);
   const { purpose, credential } = theirs;
   if (!purposes.includes(purpose)) throw refused(peer, `this port does not accept ${purpose} connections`);
-  const isOptional = side.secretMode !== "require" || credentialOf(side.secrets) === "none";
-  const accepted = credential === "none" ? isOptional : side.secrets[credential].length > 0;
+  const accepted = credential === "none" ? credentialOf(side.secrets) === "none" : side.secrets[credential].length > 0;
   if (!accepted) throw refused(peer, secretReason(credential));
   const own: Preface = { ...NEWEST, purpose, credential, nonce: side.rng.bytes(NONCE_BYTES) };
   const listener = encodePreface(own);

@@ -9,7 +9,6 @@ export {
   type FrameKind,
 } from "./frame.ts";
 export { FrameDecoder } from "./frame-decoder.ts";
-export type { CredentialMode } from "./handshake.ts";
 export { decodeMsg, encodeMsg } from "./msg-codec.ts";
 export { type ReceiveOptions, receive, type SendOptions, send } from "./one-shot.ts";
 export type { PeerTls } from "./peer-tls.ts";

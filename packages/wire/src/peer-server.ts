@@ -6,7 +6,6 @@ import { acceptHandshake, type HandshakeResult, type HandshakeSide, isOrdinary }
 import type { Purpose } from "./preface.ts";
 import { Refusals } from "./refusals.ts";
 import { TlsAcceptor } from "./tls-acceptor.ts";
-import { looksLikeTls } from "./tls-reason.ts";
 
 /** Configuration of a port for other nodes. */
 export interface PeerServerOptions {
@@ -159,7 +158,6 @@ export class PeerServer {
       socket.destroy();
     });
     try {
-      if (this.#side.tlsMode !== "require" && !looksLikeTls(await peek(socket))) return socket;
       return await this.#acceptor.accept(socket);
     } catch (error) {
       throw late ? new Error("the handshake took too long") : error;
@@ -174,17 +172,6 @@ export class PeerServer {
     const isNew = !isOrdinary(reason) && this.#refusals.isNew(sourceOf(address), reason, clock.nowMs());
     logger[isNew ? "warn" : "debug"](message, { port: this.#options.name, address, reason });
   }
-}
-
-/** Returns the first received bytes, and leaves them in the paused socket for its next reader. */
-function peek(socket: Socket): Promise<Uint8Array> {
-  return new Promise((resolve, reject) => {
-    socket.once("close", () => reject(new Error("it closed the connection before the handshake")));
-    socket.once("data", (chunk: Uint8Array) => {
-      socket.pause().unshift(chunk);
-      resolve(chunk);
-    });
-  });
 }
 
 /** Default limit of connections per port. */

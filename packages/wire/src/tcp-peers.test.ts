@@ -94,8 +94,6 @@ function sideOf(id: NodeId): HandshakeSide {
     logger: NO_LOGGER,
     group: "g",
     secrets: { server: [], client: [] },
-    secretMode: "require" as const,
-    tlsMode: "require" as const,
     tls: undefined,
     self,
   };

@@ -27,7 +27,7 @@ import { ClientConnections } from "./client-connections.ts";
 import type { Connection } from "./connection.ts";
 import { dial } from "./dial.ts";
 import { encodeFrame, FRAME_KIND, type Frame } from "./frame.ts";
-import { CLOSED, type CredentialMode, type HandshakeResult, type HandshakeSide, isOrdinary } from "./handshake.ts";
+import { CLOSED, type HandshakeResult, type HandshakeSide, isOrdinary } from "./handshake.ts";
 import { Peer } from "./peer.ts";
 import { CONNECTIONS_MAX, PeerServer } from "./peer-server.ts";
 import type { PeerTls } from "./peer-tls.ts";
@@ -63,12 +63,8 @@ export interface TcpPeersOptions {
    * too.
    */
   readonly clientSecret?: TcpPeersOptions["secret"];
-  /** Step in enabling both secrets; default: `require`. */
-  readonly secretMode?: CredentialMode;
   /** Certificates for both ports. With them, all connections use TLS, and plain ones are rejected. */
   readonly tls?: PeerTls | undefined;
-  /** Step in enabling `tls`; default: `require`. */
-  readonly tlsMode?: CredentialMode;
   /** Node info of this node; called for every handshake. Ports of 0 are replaced by the bound ones. */
   readonly self: () => NodeInfo;
   /** Called after every handshake, except an incoming one of a client node, with the info and the address of the peer. */
@@ -101,11 +97,11 @@ export class TcpPeers implements Transport, PeerRpc {
   #closed = false;
 
   private constructor({ clock, rng, logger }: TcpPeersComponents, options: TcpPeersOptions) {
-    const { group, tls, secretMode = "require", tlsMode = "require" } = options;
+    const { group, tls } = options;
     const secretsOf = (keys: TcpPeersOptions["secret"] = []) => [keys].flat().map((key) => new Secret(key));
     const secrets = { server: secretsOf(options.secret), client: secretsOf(options.clientSecret) };
     const self = (): NodeInfo => this.#selfWithPorts(options.self());
-    this.#side = { clock, rng, logger, group, secrets, secretMode, tls, tlsMode, self };
+    this.#side = { clock, rng, logger, group, secrets, tls, self };
     this.#onInfo = options.onInfo ?? (() => {});
     this.#calls = new CallServer(logger);
     this.#clients = new ClientConnections(logger);

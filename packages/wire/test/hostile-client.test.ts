@@ -26,7 +26,7 @@ async function connectAs(info: Partial<NodeInfo>, to: TcpPeers, purpose: Purpose
     { host: "127.0.0.1", port, purpose, expected: B },
     {
       ...{ clock: systemClock, rng: systemRng, logger: NO_LOGGER, group: "g", tls: undefined },
-      ...{ secrets: { server: [], client: [new Secret("c")] }, secretMode: "require", tlsMode: "require" },
+      secrets: { server: [], client: [new Secret("c")] },
       self: () => infoOf(C, { role: ROLE.client, ...info }),
     },
   );

@@ -1,21 +1,24 @@
+import { isIP } from "node:net";
 import { text } from "node:stream/consumers";
-import { DEFAULT_PORTS, NODE_NAME, ROLE, type RoleName } from "@dister/types";
+import { DEFAULT_PORTS, LIMITS, NODE_NAME, ROLE, type RoleName } from "@dister/types";
 import { type Command, InvalidArgumentError, Option } from "commander";
-import { groupOption, readHost } from "../cert/commands.ts";
 import { durationOption, readInteger } from "../session/arguments.ts";
 import { examples } from "../session/help.ts";
 import type { Session } from "../session/session.ts";
+import { DEFAULT_GROUP } from "./default-group.ts";
 import type { InitOptions } from "./init.ts";
 import type { JoinOptions } from "./join.ts";
 
 const WEEK_MS = 7 * 86_400_000;
+const LABEL = "[A-Za-z0-9]([A-Za-z0-9-]{0,61}[A-Za-z0-9])?";
+const DNS_NAME = new RegExp(`^${LABEL}(\\.${LABEL})*$`);
 
 /** Adds `init`, `invite`, and `join`, which load their code on demand. */
 export function addSetup(program: Command, session: Session): void {
   const { io } = session;
   withMachine(program.command("init"), "its only one")
     .description("Make this machine the first server of a cluster with TLS and tokens")
-    .addOption(groupOption())
+    .option("--group <name>", "Name of the cluster", readGroup, DEFAULT_GROUP)
     .addHelpText("after", examples("dister init", "dister init --dir ./node1 --address 127.0.0.1"))
     .action(async (options: InitOptions) => {
       const { init } = await import("./init.ts");
@@ -46,6 +49,23 @@ export function addSetup(program: Command, session: Session): void {
     });
 }
 
+/** Adds `cert rotate`. */
+export function addCert(program: Command, session: Session): void {
+  program
+    .command("cert")
+    .description("Manage the CA of the cluster")
+    .command("rotate")
+    .description("Replace the CA of a cluster from dister init, and print the new one")
+    .addHelpText("after", examples("dister cert rotate > ca.pem"))
+    .action(() =>
+      session.write(async ({ client }) => {
+        const data = await client.nodes.rotateAuthority();
+        const note = `created CA ${data.generation}; servers use it within seconds, client nodes within five minutes`;
+        return { data, text: data.ca.trimEnd(), note };
+      }),
+    );
+}
+
 function withMachine(command: Command, defaultAddress: string): Command {
   return command
     .option("--name <name>", "Name of the node (default: that of the host)", readName)
@@ -68,8 +88,14 @@ function readName(name: string): string {
   throw new InvalidArgumentError("Expected 1 to 64 lower-case letters, digits, dots, dashes, and underscores.");
 }
 
+function readGroup(group: string): string {
+  if (group !== "" && group.length <= LIMITS.nameCharsMax) return group;
+  throw new InvalidArgumentError(`Expected 1 to ${LIMITS.nameCharsMax} characters.`);
+}
+
 function readAddress(given: string): string {
-  const host = readHost(given);
-  if (!["0.0.0.0", "::"].includes(host) && !host.startsWith("*")) return host;
-  throw new InvalidArgumentError("Expected the address of this machine.");
+  const host = given.trim().replace(/^\[(.*)\]$/, "$1");
+  if (host === "0.0.0.0" || host === "::") throw new InvalidArgumentError("Expected the address of this machine.");
+  if (isIP(host) !== 0 || (host.length <= 253 && DNS_NAME.test(host) && !/^[\d.]+$/.test(host))) return host;
+  throw new InvalidArgumentError(`Got ${JSON.stringify(host)}, expected an address or a DNS name.`);
 }

@@ -39,7 +39,6 @@ const SHORT_FLAGS: ReadonlyMap<string, readonly string[]> = new Map([
   ["tlskey", ["Tls", "key"]],
   ["tlsca", ["Tls", "ca"]],
   ["tlsstricthosts", ["Tls", "strictHosts"]],
-  ["tlsmode", ["Tls", "mode"]],
   ["heartbeatms", ["Election", "heartbeatMs"]],
   ["timeoutms", ["Election", "timeoutMs"]],
   ["checkscustom", ["Checks", "custom"]],

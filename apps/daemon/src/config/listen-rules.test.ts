@@ -40,13 +40,8 @@ it("an API beyond loopback needs Tls or Insecure", () => {
 
 it("connections to other machines are unencrypted until a node dials with TLS", () => {
   const remote = { ...CONFIG_DEFAULTS, Peers: ["server.invalid"] };
-  const configs = [
-    remote,
-    { ...remote, Tls: { ...Tls, mode: "accept" as const } },
-    { ...remote, Tls },
-    CONFIG_DEFAULTS,
-  ];
-  expect(configs.map(dialsUnencrypted)).toEqual([true, true, false, false]);
+  const configs = [remote, { ...remote, Tls }, CONFIG_DEFAULTS];
+  expect(configs.map(dialsUnencrypted)).toEqual([true, false, false]);
 });
 
 it.each<[object, string]>([

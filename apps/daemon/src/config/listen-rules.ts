@@ -38,11 +38,8 @@ export function warnIfNoIpv4({ Listen, Role }: Config, network: Pick<HostNetwork
 
 /** @throws DisterError `DISTER_ERR_CONFIG` if the peer ports would be open to the network. */
 export function assertSecured(config: Config): void {
-  const { Listen, Tls, Insecure } = config;
+  const { Listen, Insecure } = config;
   if (isLoopback(Listen) || requiresCredentials(config) || Insecure) return;
-  if (config.SecretMode !== "require" || Tls.mode !== "require") {
-    throw refuse(`${Listen} with optional credentials`, "Insecure: true until Secret or Tls has the mode require");
-  }
   throw refuse(`${Listen} without Secret or Tls`, "a loopback address, Secret, Tls, or Insecure: true");
 }
 
@@ -66,7 +63,7 @@ export function exposedApis(config: Config): ("Api" | "Consul")[] {
 
 /** True if the connections that this node opens can be read on a network. */
 export function dialsUnencrypted({ Tls, Scan, Peers }: Config): boolean {
-  if (Tls.cert !== "" && Tls.mode !== "accept") return false;
+  if (Tls.cert !== "") return false;
   return Scan || Peers.some((peer) => !isLoopback(parsePeerAddress(peer, "Peers").host));
 }
 

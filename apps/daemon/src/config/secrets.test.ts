@@ -4,7 +4,6 @@ import { join } from "node:path";
 import { type LogFields, type Logger, NO_LOGGER } from "@dister/types";
 import { CONFIG_DEFAULTS } from "@dister/types/schemas";
 import { afterAll, beforeEach, describe, expect, it } from "vitest";
-import { assertSecured } from "./listen-rules.ts";
 import { warnSecretFlags, withSecretFiles } from "./secrets.ts";
 import { warnInsecureConfig } from "./security-warnings.ts";
 
@@ -80,16 +79,4 @@ it("a secret on the command line causes a warning without its value", () => {
 it("a short key in a list causes a warning", () => {
   warnInsecureConfig({ ...CONFIG_DEFAULTS, Secret: ["a long and random text", "short"] }, logger);
   expect(warnings).toEqual([{ key: "Secret", allowed: "at least 16 characters" }]);
-});
-
-it.each(["accept", "use"] as const)("the mode %s needs Insecure unless the other credential is required", (mode) => {
-  const start = (changed: object) => () => assertSecured({ ...CONFIG_DEFAULTS, Listen: "0.0.0.0", ...changed });
-  const secret = { Secret: "s", SecretMode: mode };
-  const tls = { Tls: { cert: "c", mode } };
-  for (const optional of [secret, tls, { ...secret, ...tls }]) {
-    expect(start(optional)).toThrow("with optional credentials, expected Insecure: true");
-    expect(start({ ...optional, Insecure: true })).not.toThrow();
-  }
-  expect(start({ ...tls, Secret: "s" })).not.toThrow();
-  expect(start({ ...secret, Tls: { cert: "c", mode: "require" } })).not.toThrow();
 });

@@ -17,8 +17,6 @@ export function peerCredentials(config: Config, tls: TlsFiles | undefined) {
     group: config.Group,
     secret: config.Secret || undefined,
     clientSecret: config.ClientSecret || undefined,
-    secretMode: config.SecretMode,
-    tlsMode: config.Tls.mode,
     tls: tls && { credentials: () => tls.current, strictHosts: config.Tls.strictHosts },
   };
 }
@@ -26,7 +24,7 @@ export function peerCredentials(config: Config, tls: TlsFiles | undefined) {
 /** True if the node refuses peers that have neither a secret nor a certificate. */
 export function requiresCredentials(config: Config): boolean {
   const hasSecret = SECRET_KEYS.some((key) => config[key] !== "" || config[`${key}File`] !== "");
-  return (hasSecret && config.SecretMode === "require") || (config.Tls.cert !== "" && config.Tls.mode === "require");
+  return hasSecret || config.Tls.cert !== "";
 }
 
 /**

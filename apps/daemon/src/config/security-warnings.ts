@@ -9,16 +9,13 @@ const SECRET_CHARS_MIN = 16;
 
 /** Warns about open ports and weak secrets. Without Secret and Tls, every host that can connect can join the cluster. */
 export function warnInsecureConfig(config: Config, logger: Logger): void {
-  if (!isLoopback(config.Listen) && (config.Tls.cert === "" || config.Tls.mode !== "require")) {
+  if (!isLoopback(config.Listen) && config.Tls.cert === "") {
     const fields = { Listen: config.Listen };
     if (!requiresCredentials(config)) {
       logger.warn("peer ports are open without Secret and Tls", fields);
     } else {
       logger.warn("peer connections are not encrypted", fields);
     }
-  }
-  for (const [key, mode] of Object.entries({ SecretMode: config.SecretMode, "Tls.mode": config.Tls.mode })) {
-    if (mode !== "require") logger.warn("peer credentials are optional", { key, mode, allowed: "require" });
   }
   for (const key of SECRET_KEYS) {
     if (secretList(config[key]).every((secret) => secret.length >= SECRET_CHARS_MIN)) continue;

@@ -94,7 +94,6 @@ const ChecksSchema = z.strictObject({
 });
 
 const file = z.string().max(4_096).default("");
-const mode = z.enum(["accept", "use", "require"], { error: "accept, use or require" }).default("require");
 const secret = z.string().max(1_024);
 /** A list has no empty forms, so that a missing value in a template cannot disable authentication. */
 const secrets = z
@@ -121,7 +120,6 @@ const TlsSchema = z
       .describe(
         "API addresses of servers, as host:port. With them the node renews its files itself; `dister join` sets them.",
       ),
-    mode: mode.describe("Step in enabling `Tls` in a running cluster: accept, use, then require."),
   })
   .superRefine((tls, context) => {
     const names = ["cert", "key", "ca"] as const;
@@ -298,9 +296,6 @@ export const ConfigSchema = z.strictObject({
     "Key or list of keys for client nodes, which have it instead of `Secret`. Servers need both.",
   ),
   ClientSecretFile: file.describe("File with the `ClientSecret`."),
-  SecretMode: mode.describe(
-    "Step in enabling `Secret` and `ClientSecret` in a running cluster: accept, use, then require.",
-  ),
   Insecure: z
     .boolean()
     .default(false)

@@ -25,16 +25,9 @@ type Row = readonly [call: string, needs: readonly string[], body?: unknown];
 function keyRows(x: string, y: string, lease: number): Row[] {
   const [read, write] = [`kv:read ${x}`, `kv:write ${x}`];
   return [
-    ...[
-      "k",
-      "meta=1&k",
-      "history=2&k",
-      "prefix",
-      "separator=/&prefix",
-      "contains=a&prefix",
-      `prefix=${y}&k`,
-      "index=1&wait=1&k",
-    ].map((name): Row => [`GET /kv?${name}=${x}`, [read]]),
+    ...["k", "meta=1&k", "history=2&k", "prefix", "separator=/&prefix", "contains=a&prefix", "index=1&wait=1&k"].map(
+      (name): Row => [`GET /kv?${name}=${x}`, [read]],
+    ),
     ...["k", "prefix", "lock", "locks"].map((name): Row => [`GET /watch?${name}=${x}`, [read]]),
     [`GET /kv?k=${x}&consistency=local`, [read]],
     [`GET /watch?prefix=${x}&wait=0`, [read]],

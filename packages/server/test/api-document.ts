@@ -47,7 +47,7 @@ export async function assertDocumented({ method, path, sent, received }: Call): 
   loading ??= load();
   const { document, ajv } = await loading;
   const plain = path.split("?")[0]!.replace(/(.)\/$/, "$1");
-  const known = plain.startsWith("/kv/") ? "/kv/{key}" : plain;
+  const known = plain.startsWith("/kv/") ? "/kv/{k}" : plain;
   const operation = document.paths[known]?.[method.toLowerCase()];
   if (operation === undefined) throw new Error(`${method} ${known} is not in /openapi.json`);
   const pointer = `api#/paths/${known.replaceAll("/", "~1")}/${method.toLowerCase()}`;
@@ -58,6 +58,6 @@ export async function assertDocumented({ method, path, sent, received }: Call): 
     throw new Error(`/openapi.json describes ${method} ${path} differently: ${reasons}`);
   };
   const body: unknown = typeof sent === "string" && operation.requestBody !== undefined ? JSON.parse(sent) : sent;
-  if (body !== undefined && known !== "/kv/{key}") assertValid("requestBody", body);
+  if (body !== undefined && known !== "/kv/{k}") assertValid("requestBody", body);
   assertValid("responses/200", received);
 }

@@ -242,6 +242,30 @@ describe("a client node whose servers fail", () => {
     await hasValue(client, "a", "2");
   });
 
+  it("gives the same answer for /kv/<key> as for /kv?k=<key> if no server is reachable", async () => {
+    const { servers, client } = await withClient({ holdMs: 300 });
+    await request(client, "POST", "/kv", { a: "1" });
+    await until(async () => (await request(client, "GET", local("a"))).body.cached === true);
+    for (const server of servers) await server.kill();
+    await until(() => client.node.notReady !== undefined);
+
+    for (const path of [local("a"), "/kv/a?consistency=local"]) {
+      expect(await request(client, "GET", path), path).toMatchObject({ status: 200, body: { data: "1", stale: true } });
+      expect((await request(client, "GET", `${path}&meta=1`)).body, path).toMatchObject({
+        data: { value: "1" },
+        stale: true,
+      });
+    }
+    const raw = await fetch(`${client.url}/kv/a?consistency=local&raw=1`);
+    expect([raw.status, raw.headers.has("x-dister-stale"), await raw.text()]).toEqual([200, true, "1"]);
+    for (const path of ["/kv?k=a", "/kv/a"]) {
+      expect(await request(client, "GET", path), path).toMatchObject({
+        status: 503,
+        body: { code: "DISTER_ERR_NO_SERVER" },
+      });
+    }
+  });
+
   it("returns the last known services as stale and rejects writes if no server is reachable", async () => {
     const { servers, client } = await withClient({ holdMs: 300 });
     const db = { name: "db", type: "tcp", node: [{ host: "127.0.0.1", port: String(new URL(client.url).port) }] };

@@ -64,11 +64,9 @@ const SAMPLES: { readonly [Name in OperationName]: Sample<Name> } = {
   "kv.set": { body: { "new/é": "1" } },
   "counter.add": { body: { key: "count", by: 0 } },
   "kv.delete": { body: ["missing"] },
-  "key.raw": poll({ key: "app/color", raw: "1" }),
-  "key.record": poll({ key: "app/color", meta: "1" }),
-  "key.get": poll({ key: "app/color" }),
-  "key.put": { query: { key: "new/path" }, body: "text" },
-  "key.delete": { query: { key: "missing" } },
+  "kv.raw": poll({ k: "app/color", raw: "1" }),
+  "key.put": { query: { k: "new/path" }, body: "text" },
+  "key.delete": { query: { k: "missing" } },
   "txn.run": {
     body: {
       then: [

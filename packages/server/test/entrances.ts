@@ -35,13 +35,13 @@ export const TRANSPORTS = {
   "a WebSocket, by name": (url, sent) => overSocket(url, sent, true),
 } satisfies Record<string, Transport>;
 
-function httpForm({ operation, query: { key, ...query } = {} }: Sent): { method: string; path: string } {
+function httpForm({ operation, query: { k, ...query } = {} }: Sent): { method: string; path: string } {
   const [method, path] = ROUTES[operation].routes[0].split(" ") as [string, string];
-  const all = path.endsWith("*") || key === undefined ? query : { key, ...query };
+  const all = path.endsWith("*") || k === undefined ? query : { k, ...query };
   const search = new URLSearchParams(
     Object.entries(all).map(([name, value]): [string, string] => [name, String(value)]),
   );
-  return { method, path: `${path.replace("*", String(key))}?${search.toString()}` };
+  return { method, path: `${path.replace("*", String(k))}?${search.toString()}` };
 }
 
 async function overHttp(url: string, sent: Sent): Promise<Started> {

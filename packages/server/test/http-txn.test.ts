@@ -32,6 +32,7 @@ it("flags of a key keep all 64 bits, until the next write", async () => {
 it("parameters that would have no effect are rejected", async () => {
   expect((await call("POST", "/txn", { compare: [{ key: "k", exists: true, is: "!=" }] })).status).toBe(400);
   expect((await call("GET", "/kv/k?history=1")).status).toBe(400);
+  for (const path of ["/kv/k?prefix=a", "/kv?prefix=a&k=k"]) expect((await call("GET", path)).status).toBe(400);
 });
 
 it("an instance ends with its lease, however the id is written", async () => {

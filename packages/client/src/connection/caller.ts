@@ -108,8 +108,7 @@ export type Result<Name extends OperationName> =
 /** Type of `data` if it is not an object. Only this is checked: the fields come from a node of the cluster. */
 const SCALAR_REPLIES: Partial<Record<OperationName, string>> = {
   "kv.get": "string",
-  "key.raw": "string",
-  "key.get": "string",
+  "kv.raw": "string",
   "node.metrics": "string",
   "member.add": "null",
   "member.remove": "null",

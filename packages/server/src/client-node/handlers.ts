@@ -63,6 +63,8 @@ export function clientHandlers(parts: ClientParts) {
 
   const readKey = async ({ k, maxStale }: OperationInput<"kv.get">["query"], call: Call) =>
     found(call.accept(await reads.kv(k, call), maxStale), k);
+  const readValue = async ({ query }: Pick<OperationInput<"kv.get">, "query">, call: Call) =>
+    replyWithValue(await readKey(query, call), call);
   // Only members have latencies. Without one, the weights decide.
   const latencies = { of: async () => (heartbeat.isFresh ? Promise.reject(NOT_CACHED) : new Map()) };
   const services = { ...serviceReadHandlers(reads), ...balanceHandlers({ ...parts, latencies }) };
@@ -81,7 +83,8 @@ export function clientHandlers(parts: ClientParts) {
       const members = await listing.then(replyData).catch(() => []);
       return { ...operations.view, members };
     },
-    "kv.get": cached<"kv.get">(async ({ query }, call) => replyWithValue(await readKey(query, call), call)),
+    "kv.get": cached<"kv.get">(readValue),
+    "kv.raw": cached<"kv.raw">(readValue),
     "kv.record": cached<"kv.record">(({ query }, call) => readKey(query, call)),
     "service.get": cached<"service.get">(services["service.get"]),
     "service.list": cached<"service.list">(services["service.list"]),

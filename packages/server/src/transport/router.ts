@@ -37,7 +37,7 @@ export class Router {
     const query: Record<string, unknown> = found.searchParams;
     const key = found.params["*"];
     // Like any other parameter that is given twice, a second key is a list, and invalid.
-    if (key !== undefined) query["key"] = "key" in query ? [key, query["key"]] : key;
+    if (key !== undefined) query["k"] = "k" in query ? [key, query["k"]] : key;
     const operation = operations.find((name) => operationNamed(name).when?.(query) ?? true)!;
     return { operation, route, query };
   }

@@ -10,7 +10,7 @@
  */
 export type Effect = "read" | "command" | "renewal" | "once";
 
-/** Method and path. A final `*` is the parameter `key`. */
+/** Method and path. A final `*` is the parameter `k`: `/kv/color` means `/kv?k=color`. */
 export type Route = `${"GET" | "POST" | "PUT" | "DELETE"} /${string}`;
 
 const effect =
@@ -24,15 +24,13 @@ const [read, command, renewal, once] = [effect("read"), effect("command"), effec
  */
 export const ROUTES = Object.freeze({
   "kv.history": read("GET /kv"),
-  "kv.record": read("GET /kv"),
-  "kv.get": read("GET /kv"),
+  "kv.raw": read("GET /kv/*"),
+  "kv.record": read("GET /kv", "GET /kv/*"),
+  "kv.get": read("GET /kv", "GET /kv/*"),
   "kv.list": read("GET /kv"),
   "kv.all": read("GET /kv"),
   "kv.set": command("POST /kv", "PUT /kv"),
   "kv.delete": command("DELETE /kv"),
-  "key.raw": read("GET /kv/*"),
-  "key.record": read("GET /kv/*"),
-  "key.get": read("GET /kv/*"),
   "key.put": command("PUT /kv/*"),
   "key.delete": command("DELETE /kv/*"),
   "counter.add": command("POST /counter"),

@@ -22,18 +22,13 @@ const KeyItemSchema = KeyRecordSchema.extend({
 });
 
 const readsKey = {
-  query: KvQuerySchema.required({ k: true }),
-  needs: ({ query }: { query: { k: string } }) => each("kv:read", [query.k]),
-  waitMs: pollMs,
-};
-const readsPath = {
   query: KeyQuerySchema,
-  needs: ({ query }: { query: { key: string } }) => each("kv:read", [query.key]),
+  needs: ({ query }: { query: { k: string } }) => each("kv:read", [query.k]),
   waitMs: pollMs,
 };
 const writesPath = {
   reply: WrittenSchema,
-  needs: ({ query }: { query: KvWriteQuery & { key: string } }) => keyWriteNeeds([query.key], query),
+  needs: ({ query }: { query: KvWriteQuery & { k: string } }) => keyWriteNeeds([query.k], query),
 };
 
 /** Keys, values, and transactions. */
@@ -42,10 +37,19 @@ export const KEY_OPERATIONS = {
     ...readsKey,
     summary: "Reads the newest versions of a key",
     when: ({ k, history }) => k !== undefined && history !== undefined,
+    query: KvQuerySchema.required({ k: true }),
     reply: z.object({
       current: KeyRecordSchema.nullable().describe("Null for a deleted key."),
       versions: listOf(KeyVersionSchema).describe("Newest first."),
     }),
+  }),
+  "kv.raw": operation({
+    ...readsKey,
+    summary: "Reads only the value of a key",
+    when: ({ raw }) => raw !== undefined,
+    query: KeyQuerySchema.extend({ raw: z.literal("1").describe("1: returns only the value.") }),
+    reply: z.string(),
+    bare: "text/plain; charset=utf-8",
   }),
   "kv.record": operation({
     ...readsKey,
@@ -91,30 +95,16 @@ export const KEY_OPERATIONS = {
     reply: WrittenSchema,
     needs: ({ query, body }) => keyWriteNeeds(body, query),
   }),
-  "key.raw": operation({
-    ...readsPath,
-    summary: "Reads only the value of a key",
-    when: ({ raw }) => raw !== undefined,
-    reply: z.string(),
-    bare: "text/plain; charset=utf-8",
-  }),
-  "key.record": operation({
-    ...readsPath,
-    summary: "Reads a key with its metadata",
-    when: ({ meta }) => meta === "1",
-    reply: KeyRecordSchema,
-  }),
-  "key.get": operation({ ...readsPath, summary: "Reads a key", reply: z.string() }),
   "key.put": operation({
     ...writesPath,
     summary: "Writes a key with the body as its value",
-    query: KvWriteQuerySchema.omit({ encoding: true }).extend({ key: KeySchema }),
+    query: KvWriteQuerySchema.omit({ encoding: true }).extend({ k: KeySchema }),
     body: { schema: z.string(), limits: { bytesMax: LIMITS.valueBytesMax }, parse: (bytes) => bytes as Uint8Array },
   }),
   "key.delete": operation({
     ...writesPath,
     summary: "Deletes a key",
-    query: KvConditionsSchema.extend({ key: KeySchema }),
+    query: KvConditionsSchema.extend({ k: KeySchema }),
   }),
   "counter.add": operation({
     summary: "Adds to the integer in a key atomically",

@@ -117,16 +117,12 @@ export const KvQuerySchema = z.strictObject({
   ...{ ...WAITING_READ, maxStale },
 });
 
-/** Query of `GET /kv/<key>`. */
+/** Query of a read of one key: `GET /kv?k=<key>` and `GET /kv/<key>`. */
 export const KeyQuerySchema = KvQuerySchema.omit({
-  k: true,
   prefix: true,
   limit: true,
   after: true,
   history: true,
   separator: true,
   contains: true,
-}).extend({
-  key: z.string(),
-  raw: z.literal("1").optional().describe("1: returns only the value."),
-});
+}).required({ k: true });

@@ -19,7 +19,7 @@ export function openApiDocument(version: string): Record<string, unknown> {
   const describer = new Describer();
   const paths: Record<string, Record<string, object>> = {};
   for (const [route, names] of operationsByRoute()) {
-    const [method, path] = route.replace("*", "{key}").split(" ") as [string, string];
+    const [method, path] = route.replace("*", "{k}").split(" ") as [string, string];
     paths[path] = { ...paths[path], [method.toLowerCase()]: describer.route(method, path, names) };
   }
   const error = {
@@ -54,7 +54,10 @@ class Describer {
   route(method: string, path: string, names: readonly OperationName[]): object {
     const operations = names.map(operationNamed);
     const { summary, needs, body } = operations.at(-1)!;
-    const words = path.split(/\W+/).filter((word) => word !== "");
+    const words = path
+      .replace("{k}", "key")
+      .split(/\W+/)
+      .filter((word) => word !== "");
     return {
       operationId: method.toLowerCase() + words.map((word) => word[0]!.toUpperCase() + word.slice(1)).join(""),
       summary: names.length === 1 ? summary : `${summary}, or as the parameters select`,

@@ -33,6 +33,8 @@ interface ReadQuery extends WaitingRead {
   readonly maxStale?: number | undefined;
 }
 
+type KeyQuery = ReadQuery & { readonly k: string };
+
 export function keyHandlers({ state, reads, watches }: KeyParts): Handlers<"kv" | "key" | "counter" | "txn"> {
   const read = async <T>(target: WatchTarget, query: ReadQuery, call: Call, take: () => T): Promise<T> => {
     const waiting = watches.beforeRead(target, query, call);
@@ -42,8 +44,8 @@ export function keyHandlers({ state, reads, watches }: KeyParts): Handlers<"kv" 
     if (query.index !== undefined || call.isBusy) await call.turn();
     return call.accept(reads.answer(take(), query.consistency), query.maxStale);
   };
-  const readKey = (name: string, query: ReadQuery, call: Call) =>
-    read({ type: "key", name }, query, call, () => state.kv(name));
+  const readKey = async (query: KeyQuery, call: Call) =>
+    found(await read({ type: "key", name: query.k }, query, call, () => state.kv(query.k)), query.k);
   const polled = new WeakValues<Shared<unknown>>();
   /** Long polls with the same large result send the same bytes. @param version - differs for different results. */
   const shared = <T>(value: T, { index }: ReadQuery, version: () => unknown[]): T | Shared<unknown> => {
@@ -51,13 +53,9 @@ export function keyHandlers({ state, reads, watches }: KeyParts): Handlers<"kv" 
     const name = JSON.stringify(version());
     return (polled.get(name) ?? polled.set(name, new Shared(value, charsOf(value)))).addReply();
   };
-  const readValue = async (name: string, query: ReadQuery, call: Call) => {
-    const record = found(await readKey(name, query, call), name);
-    return shared(replyWithValue(record, call), query, () => ["value", name, record.modifyIndex]);
-  };
-  const readRecord = async (name: string, query: ReadQuery, call: Call) => {
-    const record = found(await readKey(name, query, call), name);
-    return shared(record, query, () => ["record", name, record.modifyIndex]);
+  const readValue = async ({ query }: { query: KeyQuery }, call: Call) => {
+    const record = await readKey(query, call);
+    return shared(replyWithValue(record, call), query, () => ["value", query.k, record.modifyIndex]);
   };
   const readKeys = (page: KvPageQuery, query: ReadQuery, call: Call) =>
     read({ type: "prefix", name: page.prefix }, query, call, () => readPage(state, page));
@@ -77,8 +75,12 @@ export function keyHandlers({ state, reads, watches }: KeyParts): Handlers<"kv" 
   };
 
   return {
-    "kv.get": ({ query }, call) => readValue(query.k, query, call),
-    "kv.record": ({ query }, call) => readRecord(query.k, query, call),
+    "kv.get": readValue,
+    "kv.raw": readValue,
+    "kv.record": async ({ query }, call) => {
+      const record = await readKey(query, call);
+      return shared(record, query, () => ["record", query.k, record.modifyIndex]);
+    },
     "kv.history": ({ query }, call) =>
       read({ type: "key", name: query.k }, query, call, () => ({
         current: state.kv(query.k) ?? null,
@@ -102,15 +104,12 @@ export function keyHandlers({ state, reads, watches }: KeyParts): Handlers<"kv" 
     "kv.set": ({ query, body }, call) => write(setCommand(body, query), call),
     "kv.delete": ({ query, body }, call) => write(deleteCommand(body, query), call),
 
-    "key.get": ({ query }, call) => readValue(query.key, query, call),
-    "key.raw": ({ query }, call) => readValue(query.key, query, call),
-    "key.record": ({ query }, call) => readRecord(query.key, query, call),
-    "key.put": ({ query: { key, ...query }, body }, call) => {
+    "key.put": ({ query: { k: key, ...query }, body }, call) => {
       const bytes = Buffer.from(body.buffer, body.byteOffset, body.length);
       if (isUtf8(bytes) && !bytes.includes(0)) return write(setCommand([[key, bytes.toString()]], query), call);
       return write(setCommand([[key, bytes.toString("base64")]], { ...query, encoding: "base64" }), call);
     },
-    "key.delete": ({ query: { key, ...query } }, call) => write(deleteCommand([key], query), call),
+    "key.delete": ({ query: { k: key, ...query } }, call) => write(deleteCommand([key], query), call),
 
     "counter.add": async ({ body }, call) => {
       const { logId: logid, changed, records } = await call.write({ type: "kvAdd", ...body });

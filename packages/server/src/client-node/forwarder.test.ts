@@ -13,7 +13,7 @@ async function callsAfter(error: DisterError): Promise<{ attempts: Forwarded[]; 
   const [attempts, canceled]: [Forwarded[], number[]] = [[], []];
   const call = async (_to: NodeId, name: string, body: unknown): Promise<unknown> => {
     if (name === "client.cancel") return canceled.push((body as { id: number }).id);
-    if (attempts.push(decodeForwarded(body as Uint8Array).head) > 1) return REPLY;
+    if (attempts.push(decodeForwarded(body as Uint8Array).head as Forwarded) > 1) return REPLY;
     clock.advance(8_000);
     throw error;
   };

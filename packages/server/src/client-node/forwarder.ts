@@ -13,7 +13,7 @@ import {
 import type { ApiRequest, Reply } from "../dispatch/request.ts";
 import { classifyError, retryUntilKnown } from "../gateway/retry.ts";
 import { CLIENT_ATTEMPT_MS } from "../peers/client-messages.ts";
-import { encodeForwarded } from "../transport/forwarded.ts";
+import { encodeForwarded, type Forwarded, type Relayed } from "../transport/forwarded.ts";
 import type { Servers } from "./servers.ts";
 
 /**
@@ -47,7 +47,10 @@ interface ForwarderParts {
   readonly session: string;
 }
 
-/** Forwards requests of a client node to a server, and to another one if that fails and their effect allows it. */
+/**
+ * Carries the requests of a client node to servers. {@link send} forwards an operation of the API, and tries another server if
+ * the first fails and the effect of the operation allows it. `Relay` has its own rules for that, and uses only {@link exchange}.
+ */
 export class Forwarder {
   readonly #parts: ForwarderParts;
   readonly #requests: RequestNumbers;
@@ -79,6 +82,32 @@ export class Forwarder {
     >;
   }
 
+  /**
+   * Carries one request to one server, and returns the encoded reply. A server that fails is ranked last for a while.
+   * @param signal - with it, the server is told to cancel the request when the signal aborts or the time is over.
+   * @throws DisterError `DISTER_ERR_NO_SERVER` if the request was not sent, else the error of the call.
+   */
+  async exchange(
+    server: NodeId,
+    head: Omit<Forwarded, "id"> | Omit<Relayed, "id">,
+    { body, timeoutMs, signal }: { body: Uint8Array; timeoutMs: number; signal: AbortSignal | undefined },
+  ): Promise<Uint8Array> {
+    const { servers } = this.#parts;
+    const id = ++this.#lastId;
+    const cancel = (): void => void servers.call(server, "client.cancel", { id }).catch(() => undefined);
+    signal?.addEventListener("abort", cancel);
+    try {
+      return await servers.call(server, "client.request", encodeForwarded({ ...head, id }, body), timeoutMs);
+    } catch (error) {
+      if (signal !== undefined && isDisterError(error, "DISTER_ERR_TIMEOUT")) cancel();
+      servers.recordFailure(server, error);
+      const isUnsent = isDisterError(error, "DISTER_ERR_PEER_UNREACHABLE") && error.effect === "none";
+      throw isUnsent ? servers.unavailable(error) : error;
+    } finally {
+      signal?.removeEventListener("abort", cancel);
+    }
+  }
+
   #send(request: Outgoing, attemptId?: string): Promise<Reply> {
     const { servers, clock, leader, minLogId } = this.#parts;
     const { body = NO_BODY, wait, holdMs = servers.holdMs, server: only, ...head } = request;
@@ -87,19 +116,19 @@ export class Forwarder {
     const waitMs = wait?.ms ?? 0;
     const waitEndMs = clock.nowMs() + waitMs;
     const requestId = request.requestId ?? attemptId ?? String(this.#lastId);
-    const attempt = (deadlineMs: number): Promise<Reply> => {
-      const id = ++this.#lastId;
+    const attempt = async (deadlineMs: number): Promise<Reply> => {
+      if (wait?.signal.aborted) throw new DisterError("DISTER_ERR_CANCELED");
+      const [best] = effect === "read" ? servers.ranked(readKey(request)) : servers.ranked(requestId, leader());
+      const server = only ?? best;
+      if (server === undefined) throw servers.unavailable();
       // At least 1, so that a repeated command is the same one: a claim that does not wait is another.
       const waitMsMax = wait && Math.max(1, Math.ceil(waitEndMs - clock.nowMs()));
-      // For each attempt, because the cluster can be replaced in between.
-      const bytes = encodeForwarded(
-        { ...head, attemptId, minLogId: effect === "command" ? 0 : minLogId(), id, waitMsMax },
-        body,
-      );
-      const [server] = effect === "read" ? servers.ranked(readKey(request)) : servers.ranked(requestId, leader());
       const attemptMs = (waitMsMax ?? 0) + (only === undefined ? CLIENT_ATTEMPT_MS : holdMs);
-      const timeoutMs = isOnce ? SINGLE_ATTEMPT_MS : Math.min(attemptMs, deadlineMs - clock.nowMs());
-      return this.#attempt(only ?? server, { id, bytes, timeoutMs: Math.max(1, timeoutMs), isOnce }, wait?.signal);
+      const timeoutMs = isOnce ? SINGLE_ATTEMPT_MS : Math.max(1, Math.min(attemptMs, deadlineMs - clock.nowMs()));
+      // The log id is read for each attempt, because the cluster can be replaced in between.
+      const sent = { ...head, attemptId, minLogId: effect === "command" ? 0 : minLogId(), waitMsMax };
+      const bytes = await this.exchange(server, sent, { body, timeoutMs, signal: wait?.signal });
+      return this.#unlessServerFailed(server, JSON.parse(Buffer.from(bytes).toString()), isOnce);
     };
     if (only !== undefined) return attempt(Number.POSITIVE_INFINITY);
     const isRead = effect === "read" || effect === "renewal";
@@ -113,31 +142,12 @@ export class Forwarder {
     });
   }
 
-  async #attempt(
-    server: NodeId | undefined,
-    { id, bytes, timeoutMs, isOnce }: { id: number; bytes: Uint8Array; timeoutMs: number; isOnce: boolean },
-    signal: AbortSignal | undefined,
-  ): Promise<Reply> {
-    const { servers } = this.#parts;
-    if (signal?.aborted) throw new DisterError("DISTER_ERR_CANCELED");
-    if (server === undefined) throw servers.unavailable();
-    const cancel = (): void => void servers.call(server, "client.cancel", { id }).catch(() => undefined);
-    signal?.addEventListener("abort", cancel);
-    let reply: Reply;
-    try {
-      reply = JSON.parse(Buffer.from(await servers.call(server, "client.request", bytes, timeoutMs)).toString());
-    } catch (error) {
-      if (signal !== undefined && isDisterError(error, "DISTER_ERR_TIMEOUT")) cancel();
-      servers.recordFailure(server, error);
-      const isUnsent = isDisterError(error, "DISTER_ERR_PEER_UNREACHABLE") && error.effect === "none";
-      throw isUnsent ? servers.unavailable(error) : error;
-    } finally {
-      signal?.removeEventListener("abort", cancel);
-    }
+  /** Returns a reply, or throws its error if another server may do better. */
+  #unlessServerFailed(server: NodeId, reply: Reply, isOnce: boolean): Reply {
     const error = reply.status < 500 ? undefined : replyError(reply);
     // The unreachable peer can be the one that the request names, as for a new member.
     if (error === undefined || (isOnce && error.code === "DISTER_ERR_PEER_UNREACHABLE")) return reply;
-    if (servers.recordFailure(server, error) && classifyError(error) !== "final") throw error;
+    if (this.#parts.servers.recordFailure(server, error) && classifyError(error) !== "final") throw error;
     return reply;
   }
 }

@@ -5,10 +5,16 @@ import { expect, it, vi } from "vitest";
 import { Accounts } from "../dispatch/accounts.ts";
 import type { Dispatcher } from "../dispatch/dispatcher.ts";
 import { encodeForwarded, ForwardedRequests } from "../transport/forwarded.ts";
+import { Forwarder } from "./forwarder.ts";
 import { Relay } from "./relay.ts";
 import type { Servers } from "./servers.ts";
 
 const credentials = async () => ({ name: "web1", key: "a".repeat(64), ip: "", leaseMs: 15_000 });
+
+function through(fake: object, clock: ManualClock): { servers: Servers; forwarder: Forwarder } {
+  const servers = fake as Servers;
+  return { servers, forwarder: new Forwarder({ servers, clock, leader: () => null, minLogId: () => 0, session: "s" }) };
+}
 
 it("local reads include a write of the Consul API", async () => {
   const [clock, { signal }] = [new ManualClock(), new AbortController()];
@@ -27,11 +33,11 @@ it("local reads include a write of the Consul API", async () => {
     agents: { identify: () => ({ id: "", name: "", address: "" }), join: async () => "" },
   });
   const call = (_server: string, _name: string, bytes: Uint8Array) =>
-    server.relay(bytes, { id: "client", ip: "127.0.0.1" } as NodeInfo, signal);
+    server.answer(bytes, { id: "client", ip: "127.0.0.1" } as NodeInfo, signal);
   const answered = vi.fn();
   const relay = new Relay({
     self: "client",
-    servers: { ranked: () => ["server"], call, holdMs: 0 } as Partial<Servers> as Servers,
+    ...through({ ranked: () => ["server"], call, holdMs: 0 }, clock),
     reads: { answered },
     credentials,
     isUnencrypted: false,
@@ -52,7 +58,8 @@ it("a blocking query continues with the rest of its wait, also after each server
   };
   const servers = { ranked: () => ["a", "b", "c"], call, recordFailure: () => true, holdMs: 4_000 };
   const relay = new Relay({
-    ...{ self: "client", servers: servers as Partial<Servers> as Servers, reads: { answered: () => undefined } },
+    ...through(servers, clock),
+    ...{ self: "client", reads: { answered: () => undefined } },
     ...{ credentials, isUnencrypted: false, clock },
   });
   const repeatUrl = vi.fn(String);

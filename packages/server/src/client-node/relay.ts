@@ -1,23 +1,21 @@
 import { sleep } from "@dister/model";
-import {
-  type AdapterReply,
-  type Clock,
-  DisterError,
-  isDisterError,
-  type NodeId,
-  type RelayedRequest,
-} from "@dister/types";
+import { type AdapterReply, type Clock, DisterError, type NodeId, type RelayedRequest } from "@dister/types";
 import type { AgentLink } from "../features/agents/agent.ts";
 import { classifyError, RETRY_MS, unknownOutcome } from "../gateway/retry.ts";
 import type { AgentJoin } from "../peers/agent-messages.ts";
-import { type AgentCall, PEER_CALLS, type PeerReply, type PeerRequest } from "../peers/peer-calls.ts";
-import { decodeRelayedReply, encodeForwarded } from "../transport/forwarded.ts";
+import type { AgentCall, PeerReply, PeerRequest } from "../peers/peer-calls.ts";
+import { decodeRelayedReply } from "../transport/forwarded.ts";
 import type { ClientReads } from "./client-reads.ts";
+import type { Forwarder } from "./forwarder.ts";
 import type { Servers } from "./servers.ts";
+
+/** Time limit for one request of the Consul API at one server, in addition to its wait, in milliseconds. */
+const ATTEMPT_MS = 8_000;
 
 interface RelayParts {
   readonly self: NodeId;
   readonly servers: Pick<Servers, "ranked" | "call" | "recordFailure" | "unavailable" | "holdMs">;
+  readonly forwarder: Pick<Forwarder, "exchange">;
   readonly reads: Pick<ClientReads, "answered">;
   readonly credentials: () => Promise<AgentJoin>;
   /** True if a token could be read on the way to a server. */
@@ -26,14 +24,12 @@ interface RelayParts {
 }
 
 /**
- * Sends the calls of the agent of a client node, and the requests of its Consul API. All go to the same server until that fails,
- * because a server orders the changes of a node only among those that it receives.
+ * Chooses the server for the calls of a client node's agent, and for the requests of its Consul API. All go to the same server until
+ * it fails, because a server orders the changes of a node only among those that it receives.
  */
 export class Relay implements AgentLink {
   readonly #parts: RelayParts;
   #server: NodeId | null = null;
-  /** Negative, so that they differ from the ids of forwarded requests. */
-  #lastId = 0;
 
   constructor(parts: RelayParts) {
     this.#parts = parts;
@@ -83,24 +79,13 @@ export class Relay implements AgentLink {
   }
 
   async #attempt(server: NodeId, request: RelayedRequest, needsLeader: boolean): Promise<AdapterReply> {
-    const { servers, reads, credentials } = this.#parts;
+    const { forwarder, reads, credentials } = this.#parts;
     const { method, url, secret, body, waitMs, signal } = request;
-    const id = --this.#lastId;
-    const agent = this.#sendable(await credentials());
-    const bytes = encodeForwarded({ id, method, url, secret, agent, needsLeader }, body);
-    const cancel = (): void => void servers.call(server, "client.cancel", { id }).catch(() => undefined);
-    signal.addEventListener("abort", cancel);
-    try {
-      const timeoutMs = waitMs + PEER_CALLS["client.relay"].timeoutMs;
-      const { logId, ...reply } = decodeRelayedReply(await servers.call(server, "client.relay", bytes, timeoutMs));
-      reads.answered(logId, request.changes);
-      return reply;
-    } catch (error) {
-      if (isDisterError(error, "DISTER_ERR_TIMEOUT")) cancel();
-      throw error;
-    } finally {
-      signal.removeEventListener("abort", cancel);
-    }
+    const head = { method, url, secret, agent: this.#sendable(await credentials()), needsLeader };
+    const bytes = await forwarder.exchange(server, head, { body, timeoutMs: waitMs + ATTEMPT_MS, signal });
+    const { logId, ...reply } = decodeRelayedReply(bytes);
+    reads.answered(logId, request.changes);
+    return reply;
   }
 
   #ranked(): NodeId[] {

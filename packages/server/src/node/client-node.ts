@@ -150,7 +150,7 @@ export class ClientNode {
     const write = agentWrite(() => this.#dispatcher, accounts, options.agent?.token);
     const { agent, relay } = clientAgent(
       components,
-      { servers, reads, control, write, hasTokens: () => heartbeat.hasTokens },
+      { servers, forwarder, reads, control, write, hasTokens: () => heartbeat.hasTokens },
       options,
     );
     [this.agent, this.relay] = [agent, relay];
@@ -253,21 +253,24 @@ function clientCache(
   return { heartbeat, forwarder, cache, reads };
 }
 
+interface ClientAgentParts {
+  readonly servers: Servers;
+  readonly forwarder: Forwarder;
+  readonly reads: ClientReads;
+  readonly control: AccessControl;
+  readonly write: AgentWrite;
+  readonly hasTokens: () => boolean;
+}
+
 /** The agent of a client node, and the way of its Consul API to the servers. */
 function clientAgent(
   { self, identity, clock, rng, logger }: ClientComponents,
-  {
-    servers,
-    reads,
-    control,
-    write,
-    hasTokens,
-  }: { servers: Servers; reads: ClientReads; control: AccessControl; write: AgentWrite; hasTokens: () => boolean },
+  { servers, forwarder, reads, control, write, hasTokens }: ClientAgentParts,
   options: ClientNodeOptions,
 ): { agent: Agent; relay: AdapterRelay } {
   const isUnencrypted = options.isUnencrypted === true;
   const credentials = () => agent.credentials();
-  const link = new Relay({ self: self.id, servers, reads, credentials, isUnencrypted, clock });
+  const link = new Relay({ self: self.id, servers, forwarder, reads, credentials, isUnencrypted, clock });
   const agent: Agent = new Agent(
     { link, write, self, identity, clock, rng, logger },
     { ...options.agent, checks: { ...CHECKER_DEFAULTS, ...options.checks } },

@@ -132,7 +132,6 @@ export function memberApi(components: NodeComponents, cluster: ClusterParts, opt
   });
   const peerHandlers = {
     "client.request": (bytes, from, closed) => forwarded.answer(bytes, from, closed),
-    "client.relay": (bytes, from, closed) => forwarded.relay(bytes, from, closed),
     ...agents.handlers,
     "client.cancel": ({ id }, _from, closed) => forwarded.cancel(id, closed),
     "client.heartbeat": (call, from, closed) => clients.heartbeat(call, from, closed),

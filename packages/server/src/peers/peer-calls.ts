@@ -63,10 +63,8 @@ const reply = <T>(): Reply<T> => ({});
 export const PEER_CALLS = Object.freeze({
   /** The called node and all nodes known to it. */
   peers: { from: "node", request: z.null(), reply: reply<readonly NodeInfo[]>(), timeoutMs: 1_000 },
-  /** A request of the API, with the rights of the token in it. */
+  /** A request of the API or of the Consul API, with the rights of the token in it. */
   "client.request": { from: "node", request: "bytes", reply: reply<Uint8Array>(), timeoutMs: CLIENT_ATTEMPT_MS },
-  /** A request of the Consul API, likewise. */
-  "client.relay": { from: "node", request: "bytes", reply: reply<Uint8Array>(), timeoutMs: 8_000 },
   /** Gives an agent a lease and a node in the catalog, unless it has them. Replies with its id. */
   "agent.join": { from: "node", request: AgentJoinSchema, reply: reply<string>(), timeoutMs: 3_000 },
   /** Renews the lease of an agent, and replies when its checks have another version or the wait is over. */

@@ -2,6 +2,7 @@ import {
   type AdapterReply,
   type AdapterRequest,
   type AgentNode,
+  type Caller,
   DisterError,
   type HttpAdapter,
   isOperationName,
@@ -47,6 +48,9 @@ const RelayedSchema = z.object({
   /** A server without a leader refuses it at once, so that another one can be tried. */
   needsLeader: z.boolean(),
 });
+export type Relayed = z.output<typeof RelayedSchema>;
+
+const RequestSchema = z.union([ForwardedSchema, RelayedSchema]);
 
 const RelayedReplySchema = z.object({
   status: z.int(),
@@ -61,7 +65,7 @@ const RELAYED_BYTES_MAX = LIMITS.frameBytesMax - 64 * 1024;
 
 /** Format: length of the head (4 bytes), head as JSON, body. The reply is a {@link Reply} as JSON; that of a relayed request has this format, too. */
 export function encodeForwarded(
-  head: Forwarded | z.output<typeof RelayedSchema | typeof RelayedReplySchema>,
+  head: Forwarded | Relayed | z.output<typeof RelayedReplySchema>,
   body: Uint8Array,
 ): Uint8Array {
   const json = Buffer.from(JSON.stringify(head));
@@ -92,6 +96,16 @@ interface Client {
   readonly open: Map<number, AbortController>;
 }
 
+/** What both kinds of requests have at a server, apart from their heads. */
+interface Received {
+  readonly body: Uint8Array;
+  readonly from: NodeInfo;
+  readonly caller: Caller;
+  readonly account: CallAccount;
+  /** Aborts when the client node cancels the request or disconnects. Its signal is created only if it is used. */
+  readonly gone: AbortController;
+}
+
 /** The entrance of a member for the requests of client nodes. */
 export class ForwardedRequests {
   readonly #parts: ForwardedRequestsParts;
@@ -102,50 +116,64 @@ export class ForwardedRequests {
     this.#parts = parts;
   }
 
-  /** @throws DisterError `DISTER_ERR_MESSAGE`, `DISTER_ERR_INVALID`, `DISTER_ERR_ROUTE`, and as `applied`. */
+  /**
+   * Answers a request, which its client node can cancel in the meantime.
+   * @throws DisterError if it was not executed: `DISTER_ERR_MESSAGE`, `DISTER_ERR_INVALID`, `DISTER_ERR_ROUTE`, and as `applied` and `adapter`.
+   */
   async answer(bytes: Uint8Array, from: NodeInfo, closed: AbortSignal): Promise<Uint8Array> {
     const { head, body } = decodeForwarded(bytes);
-    const { operation, query, secret, requestId, attemptId, waitMsMax } = head;
-    const route = isOperationName(operation) && ROUTES[operation].routes.find((one) => one === head.route);
-    if (!route) throw new DisterError("DISTER_ERR_ROUTE", { method: "operation", path: operation.slice(0, 200) });
-    const { dispatcher, applied } = this.#parts;
-    const { account, gone, end } = this.#open({ id: head.id, bytes: bytes.length - body.length }, from, closed);
-    let encoded!: Uint8Array;
+    const client = this.#clients.get(closed) ?? { name: `client node at ${from.ip}`, open: new Map() };
+    const gone = new AbortController();
+    const abort = (): void => gone.abort();
+    const close = (): void =>
+      gone.abort(new DisterError("DISTER_ERR_BUSY", { what: "the server", limit: "its accounts" }));
+    const account = new CallAccount(this.#parts.accounts, { key: client, close }, bytes.length - body.length);
+    const caller: Caller = { secret: head.secret, address: from.ip, channel: "peer" };
+    const received = { body, from, caller, account, gone };
+    this.#clients.set(closed, client);
+    client.open.set(head.id, gone);
+    closed.addEventListener("abort", abort);
     try {
-      await applied(head.minLogId);
-      await dispatcher.dispatch({
-        ...{ operation, route, query, requestId, attemptId, waitMsMax, account },
-        caller: { secret, address: from.ip, channel: "peer" },
-        withoutStreams: { events: "client nodes poll for events", bytes: "client nodes have no backups, use a server" },
-        get signal() {
-          return gone.signal;
-        },
-        body: (limits) => {
-          acceptBody(body, { bytesMax: limits.bytesMax, valuesMax: () => countValues(body, limits) }, account);
-          return body.length === 0 ? undefined : body;
-        },
-        send: async (reply) => {
-          encoded = await this.#encode(reply, account);
-        },
-      });
-      return encoded;
+      return await ("operation" in head ? this.#dispatch(head, received) : this.#passToAdapter(head, received));
     } finally {
-      end();
+      closed.removeEventListener("abort", abort);
+      if (client.open.get(head.id) === gone) client.open.delete(head.id);
     }
   }
 
-  /** Answers a request of the Consul API for the node that has relayed it. @throws DisterError if it was not executed. */
-  async relay(bytes: Uint8Array, from: NodeInfo, closed: AbortSignal): Promise<Uint8Array> {
-    const { head, body } = decodeHead(bytes, RelayedSchema);
-    const { method, url, secret, agent } = head;
+  async #dispatch(head: Forwarded, { body, caller, account, gone }: Received): Promise<Uint8Array> {
+    const { operation, query, requestId, attemptId, waitMsMax } = head;
+    const route = isOperationName(operation) && ROUTES[operation].routes.find((one) => one === head.route);
+    if (!route) throw new DisterError("DISTER_ERR_ROUTE", { method: "operation", path: operation.slice(0, 200) });
+    const { dispatcher, applied } = this.#parts;
+    let encoded!: Uint8Array;
+    await applied(head.minLogId);
+    await dispatcher.dispatch({
+      ...{ operation, route, query, requestId, attemptId, waitMsMax, caller, account },
+      withoutStreams: { events: "client nodes poll for events", bytes: "client nodes have no backups, use a server" },
+      get signal() {
+        return gone.signal;
+      },
+      body: (limits) => {
+        acceptBody(body, { bytesMax: limits.bytesMax, valuesMax: () => countValues(body, limits) }, account);
+        return body.length === 0 ? undefined : body;
+      },
+      send: async (reply) => {
+        encoded = await this.#encode(reply, account);
+      },
+    });
+    return encoded;
+  }
+
+  /** Answers a request of the Consul API for the node that has relayed it. */
+  async #passToAdapter(head: Relayed, { body, from, caller, account, gone }: Received): Promise<Uint8Array> {
+    const { method, url, agent } = head;
     const { scheduler, agents } = this.#parts;
-    const { account, gone, end } = this.#open({ id: head.id, bytes: bytes.length - body.length }, from, closed);
     const request: AdapterRequest = {
-      ...{ method, url, headers: {}, signal: gone.signal },
-      caller: { secret, address: from.ip, channel: "peer" },
+      ...{ method, url, headers: {}, caller, signal: gone.signal },
       node: agents.identify(agent, from),
       joinAgent: () => agents.join(agent, from),
-      admit: (caller, effect) => account.open(caller, effect),
+      admit: (name, effect) => account.open(name, effect),
       hold: () => account.wait(),
       body: async (bytesMax) => acceptBody(body, { bytesMax, valuesMax: () => body.length }, account),
       turn: async () => scheduler.next(account.caller),
@@ -159,25 +187,7 @@ export class ForwardedRequests {
       });
     } finally {
       account.end();
-      end();
     }
-  }
-
-  /** Registers a request until `end`, so that its client node can cancel it. */
-  #open({ id, bytes }: { id: number; bytes: number }, from: NodeInfo, closed: AbortSignal) {
-    const client = this.#clients.get(closed) ?? { name: `client node at ${from.ip}`, open: new Map() };
-    const [{ open }, gone] = [client, new AbortController()];
-    const close = (): void =>
-      gone.abort(new DisterError("DISTER_ERR_BUSY", { what: "the server", limit: "its accounts" }));
-    const abort = (): void => gone.abort();
-    this.#clients.set(closed, client);
-    open.set(id, gone);
-    closed.addEventListener("abort", abort);
-    const end = (): void => {
-      closed.removeEventListener("abort", abort);
-      if (open.get(id) === gone) open.delete(id);
-    };
-    return { account: new CallAccount(this.#parts.accounts, { key: client, close }, bytes), gone, end };
   }
 
   async #encodeRelayed({ status, headers, body }: AdapterReply, account: CallAccount): Promise<Uint8Array> {
@@ -226,8 +236,8 @@ function acceptBody(
   return body;
 }
 
-export function decodeForwarded(bytes: Uint8Array): { head: Forwarded; body: Uint8Array } {
-  return decodeHead(bytes, ForwardedSchema);
+export function decodeForwarded(bytes: Uint8Array): { head: Forwarded | Relayed; body: Uint8Array } {
+  return decodeHead(bytes, RequestSchema);
 }
 
 export function decodeRelayedReply(bytes: Uint8Array): AdapterReply & { readonly logId: LogId } {

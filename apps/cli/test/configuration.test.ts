@@ -4,11 +4,9 @@ import { dirname, join } from "node:path";
 import { Readable } from "node:stream";
 import type { Value } from "@dister/client";
 import { startTestNode } from "@dister/daemon/testing";
-import { afterAll, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
+import { afterAll, beforeEach, describe, expect, onTestFinished, test } from "vitest";
 import { run } from "../src/index.ts";
 import { Capture } from "./capture.ts";
-
-vi.setConfig({ testTimeout: 60_000 });
 
 const { client, url, stop } = await startTestNode();
 afterAll(stop);

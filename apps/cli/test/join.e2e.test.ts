@@ -7,10 +7,8 @@ import { createServer } from "node:tls";
 import { createKey, formatJoinToken, parseJoinToken, publicKeyOf, requestCertificate } from "@dister/certificates";
 import { firstAuthority, issueCredentials } from "@dister/certificates/signing";
 import { until } from "@dister/testing/system";
-import { afterAll, describe, expect, onTestFinished, test, vi } from "vitest";
+import { afterAll, describe, expect, onTestFinished, test } from "vitest";
 import { Site, type TestMachine } from "./machines.ts";
-
-vi.setConfig({ testTimeout: 400_000 });
 
 const site = new Site();
 afterAll(() => site.close());

@@ -7,11 +7,9 @@ import { fileURLToPath } from "node:url";
 import { connect } from "@dister/client";
 import { startTestNode } from "@dister/daemon/testing";
 import { eventually } from "@dister/testing/system";
-import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { run } from "../src/index.ts";
 import { Capture } from "./capture.ts";
-
-vi.setConfig({ testTimeout: 60_000, hookTimeout: 60_000 });
 
 /** `dister`, bundled from its sources. */
 const MAIN = fileURLToPath(new URL("../dist/bundled.js", import.meta.url));

@@ -8,11 +8,9 @@ import { fileURLToPath } from "node:url";
 import { reservePorts, startTestNode } from "@dister/daemon/testing";
 import { configReports } from "@dister/model";
 import { until } from "@dister/testing/system";
-import { afterAll, describe, test, vi } from "vitest";
+import { afterAll, describe, test } from "vitest";
 import { run } from "../src/index.ts";
 import { Capture } from "./capture.ts";
-
-vi.setConfig({ testTimeout: 120_000 });
 
 const MAIN = fileURLToPath(new URL("../dist/bundled.js", import.meta.url));
 /** Logs its start and its end. It fails at once, or at a request, as its environment demands. */

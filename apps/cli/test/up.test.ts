@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { eventually } from "@dister/testing/system";
-import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { afterEach, beforeEach, expect, test } from "vitest";
 import { EXIT } from "../src/index.ts";
 import { run } from "../src/run.ts";
 import { Capture } from "./capture.ts";
@@ -12,8 +12,6 @@ import { freeBase, isFree } from "./free-base.ts";
 
 const DAEMON = fileURLToPath(new URL("fake-daemon.mjs", import.meta.url));
 const HOST = "127.0.0.1";
-vi.setConfig({ testTimeout: 120_000 });
-
 let folder: string;
 let basePort: number;
 let io: Capture;

@@ -6,11 +6,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { until } from "@dister/testing/system";
 import type { ServiceChecks, ServiceView } from "@dister/types";
-import { afterAll, expect, onTestFinished, test, vi } from "vitest";
+import { afterAll, expect, onTestFinished, test } from "vitest";
 import { writeCertificate } from "./certificates.ts";
 import { api, DaemonCluster } from "./daemons.ts";
-
-vi.setConfig({ testTimeout: 60_000 });
 
 const folder = mkdtempSync(join(tmpdir(), "dister-checks-"));
 afterAll(() => rmSync(folder, { recursive: true }));

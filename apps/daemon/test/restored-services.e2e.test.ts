@@ -6,13 +6,11 @@ import { isAvailable, stateOf } from "@dister/model";
 import { backupStream, encodeCommand, openStore } from "@dister/store";
 import { type Command, ENTRY_KIND, type LogEntry, NO_LOGGER } from "@dister/types";
 import { CONFIG_DEFAULTS, type Config, ServiceConfigSchema } from "@dister/types/schemas";
-import { afterEach, beforeEach, expect, it, vi } from "vitest";
+import { afterEach, beforeEach, expect, it } from "vitest";
 import { offlineParts } from "../src/offline/offline-parts.ts";
 import { restore } from "../src/offline/restore.ts";
 
 // Key derivation is slow by design, and 10,000 instances take seconds on a busy machine.
-vi.setConfig({ testTimeout: 60_000 });
-
 const TIME_MS = 1_790_000_000_000;
 const disk = new NodeFileSystem();
 const TUNING = { preallocateBytes: 64 * 1024 };

@@ -4,12 +4,10 @@ import { until } from "@dister/testing/system";
 import { ServiceConfigSchema } from "@dister/types/schemas";
 import { Server, ServerCredentials } from "@grpc/grpc-js";
 import { HealthImplementation } from "grpc-health-check";
-import { describe, expect, onTestFinished, test, vi } from "vitest";
+import { describe, expect, onTestFinished, test } from "vitest";
 import { grpcProbe, type ProbedType, type ProbeResult, type ProbeSettings, probeFor } from "../src/index.ts";
 import { CERTIFICATE, CERTIFICATE_KEY } from "./certificate.ts";
 import { listen } from "./servers.ts";
-
-vi.setConfig({ testTimeout: 60_000 });
 
 const host = "127.0.0.1";
 const secureContext = createSecureContext({ ca: CERTIFICATE });

@@ -4,15 +4,13 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { publint } from "publint";
 import { formatMessage } from "publint/utils";
-import { afterAll, describe, expect, it, vi } from "vitest";
+import { afterAll, describe, expect, it } from "vitest";
 import { freeBase } from "../../../apps/cli/test/free-base.ts";
 import { startRegistry } from "../src/local-registry.ts";
 import { readmeExample } from "../src/readme-example.ts";
 import { environment, pathWith, run } from "../src/run.ts";
 import { addTypes, deadLinks, publish, ROOT, stage } from "../src/staged.ts";
 
-vi.setConfig({ testTimeout: 300_000 });
-const REPOSITORY = "https://example.invalid/dister";
 const work = mkdtempSync(join(tmpdir(), "dister-packages-"));
 const packages = await stage(work, REPOSITORY);
 await addTypes(packages);

@@ -4,11 +4,11 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { until } from "@dister/testing/system";
 import { afterEach, expect, it } from "vitest";
-import { writeCertificate } from "./certificates.ts";
-import { api, DaemonCluster, startDaemon } from "./daemons.ts";
-import { WriteLoad } from "./write-load.ts";
+import { writeCertificate } from "../../../../apps/daemon/test/certificates.ts";
+import { api, DaemonCluster, startDaemon } from "../../../../apps/daemon/test/daemons.ts";
+import { WriteLoad } from "../../../../apps/daemon/test/write-load.ts";
 
-const DISTER = fileURLToPath(new URL("../../cli/dist/bundled.js", import.meta.url));
+const DISTER = fileURLToPath(new URL("../../../../apps/cli/dist/bundled.js", import.meta.url));
 const CLIENT = "node4";
 
 interface Step {

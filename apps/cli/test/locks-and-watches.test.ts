@@ -237,9 +237,9 @@ describe("watch", () => {
       JSON.stringify({ name: "web", type: "ttl", node: [{ id: "a", host: "127.0.0.1", ttl: 60_000 }] }),
     );
     expect(await dister("service", "add", file)).toMatchObject({ code: 0 });
-    await services.output.seen(/web \(ttl\): 0 of 1 eligible\n/);
+    await services.output.seen(/service web\n.*web a: unknown\n/);
     expect(await dister("service", "rm", "web")).toMatchObject({ code: 0 });
-    await services.output.seen(/Z delete web\n/);
+    await services.output.seen(/Z web a: removed\n.*Z delete web\n/);
   });
 });
 

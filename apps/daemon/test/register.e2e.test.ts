@@ -158,7 +158,7 @@ describe("a registration", () => {
     const { logid: from } = await operator.kv.set("position", "1");
     await endLease("returns");
     const states: unknown[] = [];
-    for await (const event of operator.watch({ service: "returns" }, { from, instances: true })) {
+    for await (const event of operator.watch({ service: "returns" }, { from })) {
       if (event.type === "instance" && states.push(event.instance?.state) === 2) break;
     }
     expect(states).toEqual([undefined, "draining"]);
@@ -234,7 +234,7 @@ describe("a process with drainOnSignal", () => {
       await lines.next();
       child.kill(signal);
       const changes: unknown[] = [];
-      for await (const event of operator.watch({ services: true }, { from, instances: true })) {
+      for await (const event of operator.watch({ services: true }, { from })) {
         if (event.type === "instance" && changes.push(event.instance?.state) === 4) break;
       }
       expect(changes).toEqual(["draining", "draining", undefined, undefined]);

@@ -69,6 +69,7 @@ export {
   stateOf,
   viewInstance,
   viewService,
+  viewSettings,
   worstStatus,
 } from "./services/service.ts";
 export { ServiceCache } from "./services/service-cache.ts";

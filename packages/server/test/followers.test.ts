@@ -85,7 +85,7 @@ it("a watch of instances gets the log id of a change without events, which a dra
     { name: "quiet", slowstart, node: [{ host: "a.invalid", port: 1, checks: [] }] },
   ];
   const from = (await asRoot<{ logid: number }>("POST", "/service", service(1_000))).body.data.logid;
-  const changes = asRoot("GET", `/watch?service=quiet&instances=1&from=${from}&wait=600000`);
+  const changes = asRoot("GET", `/watch?service=quiet&from=${from}&wait=600000`);
   const { logid } = (await asRoot<{ logid: number }>("POST", "/service", service(2_000))).body.data;
   expect((await changes).body.data).toMatchObject({ logid });
 });

@@ -83,7 +83,7 @@ describe("GET /watch as a stream", () => {
     await take(services, 1);
     const node = [{ id: "1", host: "127.0.0.1", port: 1, start: "passing" }];
     await request(nodes[1]!, "POST", "/service", [{ name: "s", type: "ttl", node: [{ ...node[0], ttl: 60_000 }] }]);
-    expect((await take(services, 1))[0]![0]).toMatchObject({ type: "service", name: "s", service: { type: "ttl" } });
+    expect((await take(services, 1))[0]![0]).toMatchObject({ type: "settings", name: "s", settings: { type: "ttl" } });
     await services.return(undefined);
 
     const locks = watch(nodes[0]!, "lock=l");
@@ -197,7 +197,7 @@ it("a watch of all services starts with all of them, also if they need several p
   for (;;) {
     const [event] = (await events.next()).value as [WatchEvent, string];
     if (event.type === "progress") break;
-    if (event.type === "service") names.push(event.name);
+    if (event.type === "settings") names.push(event.name);
   }
   expect(names.filter((name) => name.startsWith("many"))).toEqual(["many1", "many2", "many3"]);
   await events.return(undefined);

@@ -198,6 +198,7 @@ export {
   type ServiceRecord,
   type ServiceSettings,
   type ServiceView,
+  type SettingsView,
   type WithNumbers,
   type Writers,
 } from "./services/records.ts";

@@ -147,7 +147,7 @@ export class FleetProgram {
 
   #watchText(id: number): string {
     const { logid: from, cluster } = this.#cursors[id]!;
-    const query = { service: this.#options.followed[id], instances: "1", from, cluster };
+    const query = { service: this.#options.followed[id], from, cluster };
     return JSON.stringify({ id, op: "watch.follow", query });
   }
 

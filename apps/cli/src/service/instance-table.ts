@@ -50,7 +50,7 @@ export function titleText(name: string, type: string | undefined): string {
 }
 
 /** A service in one line. */
-export function serviceText({ name, type, instances, protection }: Service): string {
+function serviceText({ name, type, instances, protection }: Service): string {
   const eligible = instances.filter((one) => isInUse(one) && one.weight > 0).length;
   const summary = `${titleText(name, type)}: ${eligible} of ${instances.length} eligible`;
   return protection === undefined ? summary : `${summary}; ${protectedText(protection.retained, protection.since)}`;

@@ -1,7 +1,7 @@
 import type { LockView, WatchEvent } from "@dister/client";
 import { type Member, ROLE, roleName } from "@dister/types";
 import { pairText } from "../kv/kv.ts";
-import { serviceText, stateText } from "../service/instance-table.ts";
+import { stateText } from "../service/instance-table.ts";
 import { printable } from "../terminal/table.ts";
 
 /** An event in one line; undefined for those that only programs need. */
@@ -12,8 +12,8 @@ export function eventText(event: WatchEvent): string | undefined {
     case "delete":
     case "expire":
       return printable(`${event.type} ${event.key}`);
-    case "service":
-      return printable(event.service === null ? `delete ${event.name}` : serviceText(event.service));
+    case "settings":
+      return printable(`${event.settings === null ? "delete" : "service"} ${event.name}`);
     case "instance":
       return printable(`${event.name} ${event.id}: ${event.instance === null ? "removed" : stateText(event.instance)}`);
     case "lock":
@@ -22,7 +22,6 @@ export function eventText(event: WatchEvent): string | undefined {
       return printable(event.members.map(memberText).join(", "));
     case "compacted":
       return "changes may be missing; the current state follows";
-    case "settings":
     case "progress":
       return undefined;
   }

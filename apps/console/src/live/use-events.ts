@@ -25,13 +25,7 @@ function eventLog() {
   const follow = async (target: Watched, signal: AbortSignal): Promise<void> => {
     const list: InstanceEvent[] = [];
     lists.set(JSON.stringify(target), list);
-    for await (const event of client.watch(target, {
-      signal,
-      from: 0,
-      recent: true,
-      instances: true,
-      previous: true,
-    })) {
+    for await (const event of client.watch(target, { signal, from: 0, recent: true, previous: true })) {
       if (list.length < list.push(...instanceEvents(event))) publish();
     }
   };

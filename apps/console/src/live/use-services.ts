@@ -36,7 +36,7 @@ function mirrorSet() {
     const mirror = new InstanceMirror();
     mirrors.set(name, mirror);
     try {
-      for await (const event of client.watch(target, { signal, instances: true })) {
+      for await (const event of client.watch(target, { signal })) {
         mirror.apply(event);
         publish();
       }

@@ -19,7 +19,7 @@ const FIELDS = {
 const VALUES = { web: "http", priority: "weighted" } as const;
 
 /** Fields that contain services, instances, checks, or settings. Others, such as `meta`, are never converted. */
-const NESTED = ["node", "instances", "checks", "protect", "chosen", "service", "instance", "previous"] as const;
+const NESTED = ["node", "instances", "checks", "protect", "chosen", "settings", "instance", "previous"] as const;
 
 type Renamed<Name, Names> = Name extends keyof Names ? Names[Name] : Name;
 
@@ -54,7 +54,7 @@ export interface BalanceExplanation extends FromApi<api.BalanceExplanation> {}
 /** How an instance is chosen; see docs/guides/balancing.md. */
 export type BalancePolicy = Renamed<api.BalancePolicy, typeof VALUES>;
 
-export type ServiceEvent = FromApi<Extract<api.WatchEvent, { type: "service" | "instance" | "settings" }>>;
+export type ServiceEvent = FromApi<Extract<api.WatchEvent, { type: "settings" | "instance" }>>;
 
 type Optional<T> = { readonly [Field in keyof T]?: T[Field] | undefined };
 

@@ -176,7 +176,7 @@ export class LeasedRegistration implements Registration {
   async ready(options: Pick<CallOptions, "signal"> = {}): Promise<void> {
     assertOptions(options, ["signal"]);
     await this.#core.tasks.runFor(options.signal, async (signal) => {
-      for await (const event of watch(this.#core, { service: this.#name }, { signal, instances: true })) {
+      for await (const event of watch(this.#core, { service: this.#name }, { signal })) {
         const instance = event.type === "instance" ? event.instance : null;
         if (instance !== null && instance.lease === this.#lease?.id && isInUse(instance)) return;
       }

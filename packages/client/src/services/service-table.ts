@@ -169,7 +169,7 @@ export class ServiceTable {
       if (!isRetryable(error)) this.#waited.abort();
       return true;
     };
-    const batches = followInBackground(this.#core, { service: this.name }, { signal, instances: true, isRepeated });
+    const batches = followInBackground(this.#core, { service: this.name }, { signal, isRepeated });
     // The old instances remain in use until a new state is complete.
     let state: readonly WatchEvent[] | undefined = [];
     for await (const { events, logid } of batches) {
@@ -191,14 +191,14 @@ export class ServiceTable {
     this.#nextPosition = (instances.at(-1)?.position ?? -1) + 1;
     // The missing changes can include a drain.
     this.expired.clear();
-    this.#setSlowStart(events.find((event) => event.type === "settings")?.slowstart ?? 0);
+    this.#setSlowStart(events.find((event) => event.type === "settings")?.settings?.slowstart ?? 0);
     this.#recoveries?.update(instances);
     this.#startRecoveries();
   }
 
   #apply(events: readonly WatchEvent[]): void {
     for (const event of events) {
-      if (event.type === "settings") this.#setSlowStart(event.slowstart);
+      if (event.type === "settings") this.#setSlowStart(event.settings?.slowstart ?? 0);
       else if (event.type === "instance") this.#change(event);
     }
     this.#startRecoveries();

@@ -23,8 +23,6 @@ export interface WatchOptions {
   readonly from?: LogId;
   /** Whether events of keys, services, and instances have the value before the change as `previous`. */
   readonly previous?: boolean;
-  /** For `service` and `services`: an `instance` event for each changed instance, in place of whole services. */
-  readonly instances?: boolean;
   /**
    * With `from`, which can be 0: skips changes that the node no longer has, and all but the newest few thousand. For a display
    * of what has happened, not for a copy of the state. Events of instances have a `time`, and the `output` of a failing check.
@@ -49,7 +47,7 @@ export async function* watch<Target extends Watched>(
   options: WatchOptions = {},
   namespace = "",
 ): AsyncGenerator<WatchEvent<Target>, void> {
-  assertOptions(options, ["signal", "from", "previous", "instances", "recent"]);
+  assertOptions(options, ["signal", "from", "previous", "recent"]);
   const { signal, end } = core.tasks.scope(options.signal);
   try {
     const batches = openWatch(core, watchTarget(watched, namespace), { ...options, signal, isRepeated: isRetryable });
@@ -95,8 +93,8 @@ function openWatch(
   target: WatchTarget,
   options: BackgroundWatchOptions,
 ): AsyncGenerator<WatchBatch, never> {
-  const { signal, from, previous = false, instances = false, recent = false, isRepeated = () => true } = options;
-  const query = { target, previous, instances, recent, name: core.settings.name, follower: core.settings.id };
+  const { signal, from, previous = false, recent = false, isRepeated = () => true } = options;
+  const query = { target, previous, recent, name: core.settings.name, follower: core.settings.id };
   const room = queueRoom(LIMITS.watchQueueBytesMax);
   return follow((ended) => new WatchSource(core, ended, isRepeated), query, { from, signal, room });
 }

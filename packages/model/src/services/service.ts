@@ -15,7 +15,9 @@ import {
   type ServiceConfig,
   type ServiceInstance,
   type ServiceNode,
+  type ServiceRecord,
   type ServiceView,
+  type SettingsView,
   type WithNumbers,
 } from "@dister/types";
 import { redactNode } from "./check-secrets.ts";
@@ -165,24 +167,31 @@ export function viewInstance(instance: ServiceInstance): InstanceView {
 }
 
 export function viewService(service: Service): ServiceView {
+  const { node, ...record } = service;
+  const { protectedMs, protectedSinceMs } = record;
+  const retained = node.filter((instance) => instance.retained).map(({ id }) => id);
+  return Object.assign(
+    viewSettings(record),
+    protectedMs === 0 ? {} : { protection: { since: new Date(protectedSinceMs).toISOString(), retained } },
+    { node: node.map(viewInstance) },
+  );
+}
+
+export function viewSettings(record: ServiceRecord): SettingsView {
   const {
     definedIndex: _defined,
     modifyIndex: _modified,
     nextPosition: _position,
     owner: _owner,
     author: _author,
-    protectedMs,
-    protectedSinceMs,
-    node,
+    protectedMs: _protected,
+    protectedSinceMs: _protectedSince,
     protect,
     ...config
-  } = service;
-  const retained = node.filter((instance) => instance.retained).map(({ id }) => id);
+  } = record;
   return Object.assign(
     withNumbers(config),
     protect === undefined ? {} : { protect: protect === "off" ? protect : withNumbers({ ...protect }) },
-    protectedMs === 0 ? {} : { protection: { since: new Date(protectedSinceMs).toISOString(), retained } },
-    { node: node.map(viewInstance) },
   );
 }
 

@@ -145,7 +145,7 @@ function identity(event: WatchEvent): string {
 function stateBefore(change: WatchEvent): WatchEvent | null {
   if (!("previous" in change) || !change.previous) return null;
   const { logid } = change;
-  if (change.type === "service") return { type: "service", name: change.name, service: change.previous, logid };
+  if (change.type === "settings") return { type: "settings", name: change.name, settings: change.previous, logid };
   if (change.type === "record") {
     const { previous, ...event } = change;
     return { ...event, record: previous } as RecordEvent;

@@ -132,9 +132,13 @@ export interface InstanceView extends WithNumbers<Omit<InstanceConfig, "checks">
   readonly since?: string;
 }
 
-/** A service in replies: the format of the original with additional fields. */
-export interface ServiceView extends WithNumbers<Omit<ServiceConfig, "node" | "protect">> {
+/** The settings of a service in replies. */
+export interface SettingsView extends WithNumbers<Omit<ServiceSettings, "protect">> {
   readonly protect?: "off" | WithNumbers<Exclude<ServiceConfig["protect"], "off" | undefined>> | undefined;
+}
+
+/** A service in replies: the format of the original with additional fields. */
+export interface ServiceView extends SettingsView {
   /** Present while mass-failure protection is active. */
   readonly protection?: {
     /** ISO 8601 in UTC. */

@@ -5,10 +5,13 @@ import { count, listOf } from "../schema/reply.ts";
 import type { BalanceExplanation } from "./balance.ts";
 import type { ServiceChecks } from "./checks.ts";
 import { ServiceNodeSchema, ServiceTypeSchema } from "./instance-schema.ts";
-import type { InstanceView, ServiceView } from "./records.ts";
+import type { InstanceView, ServiceView, SettingsView } from "./records.ts";
 import { ServiceConfigSchema } from "./service-schema.ts";
 
 export const ServiceViewSchema = ServiceConfigSchema as z.ZodType as z.ZodType<ServiceView>;
+export const SettingsViewSchema = z
+  .looseObject({ name: z.string() })
+  .describe("The fields of a service, without `node` and `protection`.") as z.ZodType as z.ZodType<SettingsView>;
 export const InstanceViewSchema = ServiceNodeSchema as z.ZodType as z.ZodType<InstanceView>;
 
 const name = z.string();

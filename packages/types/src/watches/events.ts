@@ -2,7 +2,13 @@ import type { ClusterId, LogId } from "../base/ids.ts";
 import type { Member } from "../cluster/membership.ts";
 import type { KvRecord } from "../keys/records.ts";
 import type { LockView } from "../leases/records.ts";
-import type { BalancingState, InstanceView, ServiceInstance, ServiceRecord, ServiceView } from "../services/records.ts";
+import type {
+  BalancingState,
+  InstanceView,
+  ServiceInstance,
+  ServiceRecord,
+  SettingsView,
+} from "../services/records.ts";
 
 /** What a watch follows. */
 export type WatchTarget =
@@ -20,9 +26,7 @@ export interface WatchQuery {
   readonly target: WatchTarget;
   /** Whether events of keys, services, and instances include the value before the change. */
   readonly previous: boolean;
-  /** Whether services are sent as `instance` events. */
-  readonly instances?: boolean;
-  /** Whether services are sent as `record` events. */
+  /** For the cache of a client node: services are sent as `record` events, instead of `settings` and `instance` events. */
   readonly records?: boolean;
   /** Whether older changes are skipped if they are compacted or more than one reply, and instances have `time` and `output`. */
   readonly recent?: boolean;
@@ -72,12 +76,13 @@ export type WatchEvent =
       readonly key: string;
       readonly previous?: KvRecord | null;
     }
+  /** A service was created, its settings have changed, or it was deleted (null). Its instances have events of their own. */
   | {
-      readonly type: "service";
+      readonly type: "settings";
       readonly logid: LogId;
       readonly name: string;
-      readonly service: ServiceView | null;
-      readonly previous?: ServiceView | null;
+      readonly settings: SettingsView | null;
+      readonly previous?: SettingsView | null;
     }
   /** `name` is that of the service. */
   | {
@@ -96,8 +101,6 @@ export type WatchEvent =
       /** With `recent`: the output with which a check has given the instance a state of `critical` or `warning`. */
       readonly output?: string;
     }
-  /** In a watch of the instances of one service, before those of the same log id: a new `slowstart`, which begins as 0. */
-  | { readonly type: "settings"; readonly logid: LogId; readonly name: string; readonly slowstart: number }
   | RecordEvent
   | { readonly type: "lock"; readonly logid: LogId; readonly name: string; readonly lock: LockView | null }
   | { readonly type: "members"; readonly logid: LogId; readonly members: readonly Member[] }
@@ -106,7 +109,10 @@ export type WatchEvent =
   /** Changes may be missing: discard everything. The current state follows, and then a `progress`. */
   | { readonly type: "compacted"; readonly logid: LogId };
 
-/** A service without its instances, or an instance, as a member stores it. Each change has the former. Secrets and writers are omitted. */
+/**
+ * A service without its instances (`id` is null), or one instance, as a member stores it, but without secrets and writers. Every
+ * change of a service includes the record of the service. Client nodes need this form to run the same read code as members.
+ */
 export type RecordEvent = RecordChange<null, ServiceRecord> | RecordChange<string, ServiceInstance>;
 
 interface RecordChange<Id, Stored> {
@@ -126,11 +132,10 @@ export function serviceTarget(name: string): WatchTarget {
 
 /** Parameters of `GET /watch`. */
 export function watchParameters(query: WatchQuery): Record<string, string> {
-  const { target, previous, instances, records, recent, cluster, name, follower } = query;
+  const { target, previous, records, recent, cluster, name, follower } = query;
   return {
     ...targetParameters(target),
     ...(previous && { previous: "1" }),
-    ...(instances && { instances: "1" }),
     ...(records && { records: "1" }),
     ...(recent && { recent: "1" }),
     ...(cluster && { cluster }),

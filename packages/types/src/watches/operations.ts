@@ -6,7 +6,7 @@ import { LockViewSchema } from "../leases/replies.ts";
 import { operation } from "../schema/operation.ts";
 import { count, listOf, logid, next } from "../schema/reply.ts";
 import { INSTANCE_MODES } from "../services/records.ts";
-import { InstanceViewSchema, ServiceViewSchema } from "../services/replies.ts";
+import { InstanceViewSchema, SettingsViewSchema } from "../services/replies.ts";
 import type { WatchEvent, WatchQuery } from "./events.ts";
 import { WatchQuerySchema } from "./schemas.ts";
 
@@ -15,7 +15,7 @@ const previous = KeyRecordSchema.nullable()
   .exactOptional()
   .describe("With `previous=1`: the record before the change.");
 const cluster = z.string().describe("Id of the cluster that the log id belongs to.");
-const service = ServiceViewSchema.nullable();
+const settings = SettingsViewSchema.nullable();
 const instance = InstanceViewSchema.nullable();
 const record = z.any().describe("With `records=1`. Its fields can change in any version.");
 const balancing = z.object({
@@ -31,7 +31,7 @@ const EventSchema: z.ZodType<WatchEvent> = z
   .discriminatedUnion("type", [
     KeyRecordSchema.extend({ type: z.literal("put"), logid, previous }),
     z.object({ type: z.enum(["delete", "expire"]), logid, key: name, previous }),
-    z.object({ type: z.literal("service"), logid, name, service, previous: service.exactOptional() }),
+    z.object({ type: z.literal("settings"), logid, name, settings, previous: settings.exactOptional() }),
     z.object({
       type: z.literal("instance"),
       logid,
@@ -44,7 +44,6 @@ const EventSchema: z.ZodType<WatchEvent> = z
       time: z.string().exactOptional().describe("With `recent=1`: the time of the change."),
       output: z.string().exactOptional().describe("With `recent=1`: the output of a failing check."),
     }),
-    z.object({ type: z.literal("settings"), logid, name, slowstart: count }),
     z.object({ type: z.literal("record"), logid, name, id: name.nullable(), record, previous: record.exactOptional() }),
     z.object({ type: z.literal("lock"), logid, name, lock: LockViewSchema.nullable() }),
     z.object({ type: z.literal("members"), logid, members: listOf(MemberSchema) }),

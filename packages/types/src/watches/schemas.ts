@@ -27,7 +27,6 @@ export const WatchQuerySchema = z
       .literal("1")
       .optional()
       .describe("1: includes the value before each change of a key, service, or instance."),
-    instances: z.literal("1").optional().describe("1, with `service`: only the changed instances."),
     records: z.literal("1").optional().describe("1, with `service`: the stored records, for client nodes."),
     recent: z
       .literal("1")
@@ -40,7 +39,7 @@ export const WatchQuerySchema = z
     name: followerName.optional(),
     follower: followerId.optional(),
   })
-  .transform(({ k, prefix, service, lock, locks, members, previous, instances, records, recent, ...rest }, context) => {
+  .transform(({ k, prefix, service, lock, locks, members, previous, records, recent, ...rest }, context) => {
     const targets: WatchTarget[] = [
       ...(k === undefined ? [] : [{ type: "key", name: k } as const]),
       ...(prefix === undefined ? [] : [{ type: "prefix", name: prefix } as const]),
@@ -53,12 +52,8 @@ export const WatchQuerySchema = z
       context.addIssue("exactly one of k, prefix, service, lock, locks, members");
       return z.NEVER;
     }
-    if (instances !== undefined && service === undefined) {
-      context.addIssue({ code: "custom", path: ["instances"], message: "no value without service" });
-    }
     const flags = {
       previous: previous !== undefined,
-      instances: instances !== undefined,
       ...(records && { records: true }),
       recent: recent !== undefined,
     };

@@ -72,7 +72,7 @@ export class Observer {
   /** A failed check and the end of a lease do not begin a gap: other faults, and a busy machine, cause them too. */
   async #watchService(service: string, signal: AbortSignal): Promise<void> {
     let atMs = 0;
-    for await (const event of this.#client.watch({ service }, { signal, instances: true })) {
+    for await (const event of this.#client.watch({ service }, { signal })) {
       if (event.type !== "instance" || event.instance === null) continue;
       const { id, state } = event.instance;
       // Increasing, because the order is exact.

@@ -34,9 +34,10 @@ for (const transport of ["http", "websocket"] as const) {
       const service = `watched-${name}`;
       const instance = (id: string, weight = 1) => ({ id, host: "a.invalid", ttlMs: 86_400_000, weight });
       const register = (...instances: object[]) => client.services.register({ name: service, type: "ttl", instances });
-      const { logid: from } = await register(instance("a"), instance("b"));
-      const events = client.watch({ service }, { instances: true, previous: true });
+      await register(instance("a"), instance("b"));
+      const events = client.watch({ service }, { previous: true });
       const expectNext = async (event: object) => expect((await events.next()).value).toMatchObject(event);
+      await expectNext({ type: "settings", name: service, settings: { type: "ttl" } });
       for (const id of ["a", "b"]) await expectNext({ type: "instance", name: service, id, instance: { id } });
       await expectNext({ type: "progress" });
 
@@ -52,10 +53,7 @@ for (const transport of ["http", "websocket"] as const) {
       await expectNext({ id: "a", instance: null, previous: { id: "a" } });
       await expectNext({ id: "c", instance: { state: "draining" }, previous: { state: "unknown" } });
       for (const id of ["b", "c"]) await expectNext({ id, instance: null });
-
-      const { value } = await client.watch({ service }, { from, previous: true }).next();
-      expect(value).toMatchObject({ type: "service", previous: { instances: [{ id: "a" }, { id: "b" }] } });
-      await expect(client.watch({ key: "k" }, { instances: true }).next()).rejects.toThrow("invalid instances");
+      await expectNext({ type: "settings", settings: null, previous: { type: "ttl" } });
     });
 
     it("reads, writes, and compares keys", async () => {

@@ -99,15 +99,15 @@ it("secrets of checks remain on the members, and stars keep them only for the sa
     "/service?format=prometheus-sd",
     "/service/checks?name=secret",
     watch,
-    `${watch}&instances=1`,
+    `${watch}&records=1`,
   ];
   const urls = paths.flatMap((path) => [follower.url + path, clientNode.url + path]);
   for (const url of [...urls, `${follower.url}/cluster/snapshot`]) {
     const response = await fetch(url);
     expect([url, response.status, await response.text()]).toEqual([url, 200, expect.not.stringContaining("hunter2")]);
   }
-  const { body } = await request<{ events: object[] }>(clientNode, "GET", `${watch}&instances=1`);
-  expect(body.data.events[1]).toMatchObject({ instance: { checks: stars }, previous: { checks: stars } });
+  const { body } = await request<{ events: object[] }>(clientNode, "GET", watch);
+  expect(body.data.events[2]).toMatchObject({ instance: { checks: stars }, previous: { checks: stars } });
   expect(inspect(lines.all, { depth: null, maxArrayLength: null })).not.toContain("hunter2");
 });
 

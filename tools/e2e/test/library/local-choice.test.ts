@@ -3,18 +3,20 @@ import { SeededRng } from "@dister/testing";
 import { type Command, ENTRY_KIND, isDisterError, NO_LOGGER, type WatchEvent } from "@dister/types";
 import { ServiceConfigSchema } from "@dister/types/schemas";
 import { expect, onTestFinished, test } from "vitest";
+
+
 import { FakeService } from "../../../../packages/client/test/fake-service.ts";
 import { ServiceBalancers } from "../../../../packages/server/src/features/services/service-balancers.ts";
-import { ServiceReplay } from "../../../../packages/server/src/features/watches/service-replay.ts";
 import {
   isWatched,
   serviceEvents,
   watchEventsOf,
 } from "../../../../packages/server/src/features/watches/watch-events.ts";
 
+
 const NAME = "orders";
 const IDS = ["a", "b", "c", "d", "e"];
-const QUERY = { target: { type: "service", name: NAME }, previous: false, instances: true } as const;
+const QUERY = { target: { type: "service", name: NAME }, previous: false } as const;
 const SELECTIONS = [
   { policy: "weighted" },
   { policy: "weighted", tags: ["v2"] },
@@ -39,7 +41,7 @@ async function open() {
   state.onChange((change) => {
     if (change.type !== "service" || !isWatched(QUERY.target, change)) return;
     balancers.changed(NAME, state.service(NAME) ?? null, change);
-    events.push(...watchEventsOf(change, QUERY, new ServiceReplay(state, 0)));
+    events.push(...watchEventsOf(change, QUERY));
   });
   const apply = async (command: Command): Promise<void> => {
     const index = state.applied().index + 1;

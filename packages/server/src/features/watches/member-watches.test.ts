@@ -1,5 +1,5 @@
 import { setImmediate } from "node:timers/promises";
-import { follow, queueRoom, TurnScheduler, viewService } from "@dister/model";
+import { follow, queueRoom, TurnScheduler } from "@dister/model";
 import { encodeCommand, openStore } from "@dister/store";
 import { ManualClock, SeededRng } from "@dister/testing";
 import {
@@ -8,7 +8,6 @@ import {
   ENTRY_KIND,
   LIMITS,
   NO_LOGGER,
-  type ServiceView,
   type WatchEvent,
   type WatchQuery,
   type WatchState,
@@ -106,7 +105,7 @@ test("recent changes of instances have their time, and the output of a failing c
     });
   }
   await apply({ type: "instanceDelete", instances: [instance] });
-  const query = { target: { type: "services" }, previous: false, instances: true } as const;
+  const query = { target: { type: "services" }, previous: false } as const;
   const read = async (recent: boolean) => {
     const changes = await watches.changes({ ...query, recent }, 0, 0);
     const events = changes.compacted ? [] : changes.events.filter((event) => event.type === "instance");
@@ -121,44 +120,23 @@ test("recent changes of instances have their time, and the output of a failing c
   ]);
 });
 
-test("a watch gets each earlier version of a service as it was, from any position", async () => {
-  const { state, apply, watches } = await open();
-  const rng = new SeededRng(3);
-  const pick = <T>(values: readonly T[]): T => values[Math.floor(rng.next() * values.length)]!;
-  const views = new Map<string, ServiceView | null>();
-  const expected: WatchEvent[] = [];
-  for (let step = 0; step < 200; step++) {
-    const [name, id] = [pick(["a", "b"]), pick(["1", "2", "3", "4"])];
-    const ids = pick([[id], ["4", "3", "2", "1"], ["2", "4", "1"]]);
-    const services = [
-      ServiceConfigSchema.parse({ name, type: "tcp", node: ids.map((id) => ({ id, host: "h", port: step + 1 })) }),
-    ];
-    const { definedIndex = 0 } = state.instance({ service: name, id }) ?? {};
-    const status = pick(["passing", "critical"] as const);
-    await apply(
-      pick<Command>([
-        { type: "serviceSet", services },
-        { type: "instanceSet", services },
-        { type: "instanceDelete", instances: [{ service: name, id }] },
-        { type: "serviceStatus", changes: [{ service: name, id, check: "1", definedIndex, status }] },
-        { type: "serviceDelete", names: step % 3 === 0 ? [name] : [] },
-      ]),
-    );
-    if (state.serviceLogId() < state.appliedLogId()) continue;
-    const stored = state.service(name);
-    const service = stored === undefined ? null : viewService(stored);
-    expected.push({ type: "service", name, service, previous: views.get(name) ?? null, logid: state.appliedLogId() });
-    views.set(name, service);
-  }
-  for (const at of [0, 1, 50, expected.length - 2]) {
-    const changes = await watches.changes({ target: { type: "services" }, previous: true }, expected[at]!.logid, 0);
-    expect(changes).toEqual({
-      compacted: false,
-      events: expected.slice(at + 1),
-      logid: state.appliedLogId(),
-      cluster: "C",
-    });
-  }
+test("a watch gets the settings of a service only when they change", async () => {
+  const { apply, watches } = await open();
+  await apply({ type: "serviceSet", services: [serviceConfig("a", ["1"], 1)] });
+  await apply({ type: "instanceSet", services: [serviceConfig("a", ["2"], 1)] });
+  await apply({ type: "serviceSet", services: [{ ...serviceConfig("a", ["1", "2"], 1), slowstart: "5000" }] });
+  await apply({ type: "serviceDelete", names: ["a"] });
+  expect(await watches.changes({ target: { type: "services" }, previous: true }, 0, 0)).toMatchObject({
+    events: [
+      { type: "settings", settings: { name: "a", type: "tcp" }, previous: null },
+      { type: "instance", id: "1" },
+      { type: "instance", id: "2" },
+      { type: "settings", settings: { slowstart: 5_000 }, previous: { name: "a" } },
+      { type: "instance", id: "1", instance: null },
+      { type: "instance", id: "2", instance: null },
+      { type: "settings", settings: null, previous: { slowstart: 5_000 } },
+    ],
+  });
 });
 
 test("the watches of a service get one list of events for a change", async () => {
@@ -167,7 +145,12 @@ test("the watches of a service get one list of events for a change", async () =>
   const polls = Array.from({ length: 100 }, () => watches.changes(query, 0, 1_000));
   await apply({ type: "serviceSet", services: [serviceConfig("a", ["1"], 1)] });
   const lists = (await Promise.all(polls)).map((changes) => !changes.compacted && changes.events);
-  expect([...new Set(lists)]).toMatchObject([[{ type: "service", name: "a" }]]);
+  expect([...new Set(lists)]).toMatchObject([
+    [
+      { type: "settings", name: "a" },
+      { type: "instance", id: "1" },
+    ],
+  ]);
 });
 
 test("thousands of watches that one change wakes continue in several turns", async () => {
@@ -183,7 +166,6 @@ test("thousands of watches that one change wakes continue in several turns", asy
 test.each<[string, WatchQuery]>([
   ["keys", { target: { type: "prefix", name: "" }, previous: false }],
   ["services", { target: { type: "services" }, previous: false }],
-  ["instances", { target: { type: "services" }, previous: false, instances: true }],
 ])("the first state of %s is that of one log id, whatever changes between its parts", async (_name, query) => {
   const { state, apply, write, source, watches } = await open();
   const rng = new SeededRng(5);

@@ -16,7 +16,6 @@ import type { MemberState } from "../../cluster/member-state.ts";
 import type { Call } from "../../dispatch/call.ts";
 import { WeakValues } from "../../dispatch/shared.ts";
 import type { Reads } from "../../gateway/reads.ts";
-import { ServiceReplay } from "./service-replay.ts";
 import {
   isWatched,
   isWatchedKey,
@@ -86,7 +85,7 @@ export class MemberWatches {
     const applied = minIndex === undefined ? undefined : this.#parts.reads.applied(minIndex);
     if (index === undefined) return applied;
     return Promise.resolve(applied).then(() =>
-      this.#wait({ target, previous: false, instances: true }, index, call.waitMs, call.signal),
+      this.#wait({ target, previous: false }, index, call.waitMs, call.signal),
     );
   }
 
@@ -227,7 +226,7 @@ export class MemberWatches {
         logid = event.logId;
         if (!isWatched(query.target, event)) continue;
         changes.push(event);
-        chars += this.#charsOf(event, query);
+        chars += charsOf(event, query);
       }
       logid = searched.throughLogId;
       if (changes.length > 0 || logid === start) return { changes, logid };
@@ -242,44 +241,29 @@ export class MemberWatches {
     if (all.compacted) return this.#recentStart(query, all.oldestLogId);
     let chars = 0;
     for (const event of all.events.toReversed()) {
-      if (isWatched(query.target, event)) chars += this.#charsOf(event, query);
+      if (isWatched(query.target, event)) chars += charsOf(event, query);
       if (chars > CHARS_MAX) return event.logId - 1;
     }
     return from;
   }
 
-  /** Approximate size of the events for a change. */
-  #charsOf(event: WatchedEvent, { previous, instances, records }: WatchQuery): number {
-    if (event.type === "service") {
-      const whole = instances || records ? undefined : this.#parts.state.service(event.name)?.node;
-      return Math.max(event.instances.length, whole?.length ?? 0) * INSTANCE_CHARS;
-    }
-    if (event.type === "lock") return event.name.length + (event.lock?.claims[0]?.value.length ?? 0);
-    if (event.type !== "kv") return 0;
-    return contentChars(event.record) + (previous ? contentChars(event.previous) : 0);
-  }
-
   /** The watches of a target get the same list for the same changes. */
   #events(query: WatchQuery, changes: readonly WatchedEvent[]): readonly WatchEvent[] {
     if (changes.length === 0) return [];
-    const { state, self } = this.#parts;
+    const { cluster } = this.#parts.self;
     const [first, last] = [changes[0]!.logId, changes.at(-1)!.logId];
-    const name = JSON.stringify([
-      self.cluster,
-      first,
-      last,
-      query.target,
-      query.previous,
-      query.instances,
-      query.records,
-      query.recent,
-    ]);
+    const name = JSON.stringify([cluster, first, last, query.target, query.previous, query.records, query.recent]);
     const known = this.#built.get(name);
     if (known !== undefined) return known;
-    const replay = new ServiceReplay(state, first - 1);
-    return this.#built.set(
-      name,
-      changes.flatMap((change) => watchEventsOf(change, query, replay)),
-    );
+    const events = changes.flatMap((change) => watchEventsOf(change, query));
+    return this.#built.set(name, events);
   }
+}
+
+/** Estimates the size of the events for a change, without building them. */
+function charsOf(event: WatchedEvent, { previous }: WatchQuery): number {
+  if (event.type === "service") return event.instances.length * INSTANCE_CHARS;
+  if (event.type === "lock") return event.name.length + (event.lock?.claims[0]?.value.length ?? 0);
+  if (event.type !== "kv") return 0;
+  return contentChars(event.record) + (previous ? contentChars(event.previous) : 0);
 }

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import { redactNode, stateOf, viewInstance, viewService } from "@dister/model";
+import { redactNode, stateOf, viewInstance, viewSettings } from "@dister/model";
 import type {
   ChangeEvent,
   KvRecord,
@@ -10,13 +10,11 @@ import type {
   Service,
   ServiceChange,
   ServiceInstance,
-  ServiceRecord,
   WatchEvent,
   WatchQuery,
   WatchTarget,
   Writers,
 } from "@dister/types";
-import type { ServiceReplay } from "./service-replay.ts";
 
 export type WatchedEvent = Exclude<ChangeEvent, { type: "lease" }>;
 
@@ -43,26 +41,24 @@ export function isWatchedKey(target: WatchTarget, key: string): boolean {
 }
 
 /** The events that a watch receives for a change. */
-export function watchEventsOf(event: WatchedEvent, query: WatchQuery, replay: ServiceReplay): WatchEvent[] {
+export function watchEventsOf(event: WatchedEvent, query: WatchQuery): WatchEvent[] {
   if (event.type !== "service") return [watchEventOf(event, query.previous)];
   if (query.records) return recordEvents(event, query.previous);
-  if (query.instances) return instanceEvents(event, query);
-  const { service, previous } = replay.next(event);
-  const more = query.previous ? { previous: previous && viewService(previous) } : {};
-  return [{ type: "service", name: event.name, service: service && viewService(service), ...more, logid: event.logId }];
+  const [settings, instances] = [settingsEvents(event, query.previous), instanceEvents(event, query)];
+  // Subscribers see a service before its first instance, and until after its last instance.
+  return event.service === null ? [...instances, ...settings] : [...settings, ...instances];
 }
 
 /** A service as a part of the current state. */
 export function serviceEvents(service: Service, logid: LogId, query: WatchQuery): WatchEvent[] {
-  const { name, node } = service;
+  const { node, ...record } = service;
+  const { name } = record;
   if (query.records) {
-    const { node: _node, ...record } = service;
     const instances = node.map((instance) => ({ id: instance.id, instance, previous: null }));
     return recordEvents({ name, logId: logid, service: record, previous: null, instances }, false);
   }
-  if (!query.instances) return [{ type: "service", name, service: viewService(service), logid }];
   return [
-    ...settingsEvents({ name, logId: logid, service, previous: null }, query),
+    { type: "settings", name, settings: viewSettings(record), logid },
     ...node.map((one): WatchEvent => ({ type: "instance", name, id: one.id, ...shown(one, query), logid })),
   ];
 }
@@ -91,7 +87,7 @@ function withoutWriters<T extends Writers>(record: T | null) {
 /** An event for each instance that differs for the watch. */
 function instanceEvents(change: ServiceChange, query: WatchQuery): WatchEvent[] {
   const { name, logId: logid, instances, isExpiry } = change;
-  const events = instances.flatMap(({ id, instance, previous }): WatchEvent[] => {
+  return instances.flatMap(({ id, instance, previous }): WatchEvent[] => {
     const [after, before] = [shown(instance, query), shown(previous, query)];
     if (isDeepStrictEqual(before, after)) return [];
     const more = { ...(query.previous && { previous: before.instance }), ...(!instance && isExpiry && EXPIRED) };
@@ -99,7 +95,6 @@ function instanceEvents(change: ServiceChange, query: WatchQuery): WatchEvent[] 
       { type: "instance", name, id, ...after, ...more, ...(query.recent && circumstances(change, instance)), logid },
     ];
   });
-  return [...settingsEvents(change, query), ...events];
 }
 
 const EXPIRED = { expired: true } as const;
@@ -117,14 +112,12 @@ function shown(instance: ServiceInstance | null, { target }: WatchQuery) {
   return { instance: viewInstance(instance), balancing };
 }
 
-function settingsEvents(
-  { name, logId: logid, service, previous }: Omit<ServiceChange, "type" | "instances">,
-  { target }: WatchQuery,
-): WatchEvent[] {
-  const slowstartOf = (record: ServiceRecord | null): number => Number(record?.slowstart ?? 0);
-  const slowstart = slowstartOf(service);
-  if (target.type !== "service" || slowstart === slowstartOf(previous)) return [];
-  return [{ type: "settings", name, slowstart, logid }];
+/** Returns one event if the change affects the settings of the service, and otherwise none. */
+function settingsEvents(change: ServiceChange, withPrevious: boolean): WatchEvent[] {
+  const settings = change.service && viewSettings(change.service);
+  const previous = change.previous && viewSettings(change.previous);
+  if (isDeepStrictEqual(settings, previous)) return [];
+  return [{ type: "settings", name: change.name, settings, ...(withPrevious && { previous }), logid: change.logId }];
 }
 
 /** Converts a change for people and programs. */

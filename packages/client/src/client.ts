@@ -33,7 +33,8 @@ import { createFetch, type FetchOptions } from "./services/service-fetch.ts";
 import { ServiceTables } from "./services/service-table.ts";
 import { type ServicesClient, servicesClient } from "./services/services.ts";
 import { type WatchOptions, watch } from "./watches/watch.ts";
-import type { WatchEvent, Watched } from "./watches/watch-events.ts";
+import type { WatchChange, WatchEvent, Watched } from "./watches/watch-events.ts";
+import { type WatchedState, watchState } from "./watches/watch-state.ts";
 
 /** Options of a choice by a node. */
 export interface BalanceOptions extends InstanceFilters, MetadataOptions {
@@ -86,6 +87,14 @@ export interface Client extends Namespace, AsyncDisposable {
   register(name: string, server: ListeningServer | BoundAddress, options?: RegisterOptions): Promise<Registration>;
   /** Follows keys, services, locks, or the members: `for await (const event of client.watch({ prefix: "app/" }))`. */
   watch<Target extends Watched>(watched: Target, options?: WatchOptions): AsyncGenerator<WatchEvent<Target>, void>;
+  /**
+   * Keeps a copy of a target, and yields its complete state: at the start, after changes, and about every ten seconds without
+   * changes. Unlike with {@link watch}, the loop never sees a part of a state or `compacted`.
+   */
+  watchState<Target extends Watched>(
+    watched: Target,
+    options?: Pick<WatchOptions, "signal">,
+  ): AsyncGenerator<WatchedState<WatchChange<Target>>, void>;
   /** Returns who follows a key or a service, at all members. */
   followers(followed: Followed, options?: CallOptions): Promise<FollowerList>;
   /**
@@ -182,6 +191,7 @@ function clientMethods(core: Core): Omit<Client, "state" | "close" | typeof Symb
     nodes: nodesClient(caller),
     ...accessClients(caller),
     watch: (watched, options) => watch(core, watched, options),
+    watchState: (watched, options) => watchState(core, watched, options),
     followers: (followed, options) => listFollowers(caller, followed, options),
     register: (name, server, options) => register(core, name, server, options),
     lease: (options) => createLease(core.leases, options),

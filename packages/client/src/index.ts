@@ -105,4 +105,5 @@ export type {
   ServicesClient,
 } from "./services/services.ts";
 export type { WatchOptions } from "./watches/watch.ts";
-export type { WatchEvent, Watched } from "./watches/watch-events.ts";
+export type { WatchChange, WatchEvent, Watched } from "./watches/watch-events.ts";
+export type { WatchedState } from "./watches/watch-state.ts";

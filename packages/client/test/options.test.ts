@@ -27,6 +27,7 @@ const ARGUMENTS: Record<string, readonly unknown[] | null> = {
   releaseLock: ["l"],
   config: ["k", ANY],
   watch: [{ key: "k" }],
+  watchState: [{ key: "k" }],
   namespace: null,
   "services.list": [],
   "services.get": ["s"],

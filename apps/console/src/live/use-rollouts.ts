@@ -39,10 +39,8 @@ function rolloutSet() {
   };
   const follow = async (target: Watched, signal: AbortSignal): Promise<void> => {
     const key = Object.values(target)[0] as string;
-    let isOutdated = true;
-    for await (const { type } of client.watch(target, { signal })) {
-      if (isOutdated || type !== "progress") await read(key);
-      isOutdated = type === "compacted";
+    for await (const { changes } of client.watchState(target, { signal })) {
+      if (changes === undefined || changes.length > 0) await read(key);
     }
   };
   return { rollouts, follow };

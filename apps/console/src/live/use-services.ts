@@ -1,7 +1,7 @@
-import type { Service, Watched } from "@dister/client";
+import type { Service, WatchEvent, Watched } from "@dister/client";
 import { signal } from "@preact/signals";
 import { useMemo } from "preact/hooks";
-import { ALL, InstanceMirror, mergeServices } from "../model/instance-mirror.ts";
+import { ALL, mergeServices } from "../model/merge-services.ts";
 import { client, denied, health, prefixes } from "./session.ts";
 import { type Reading, useRead } from "./use-read.ts";
 import { batched, useWatches } from "./use-watches.ts";
@@ -14,7 +14,7 @@ export function useServices(): Reading<Service[]> {
   const { data: listed, error } = useRead(list, [], hasAll && health.value?.ready ? 60_000 : 10_000);
   const { mirrors, version, follow } = useMemo(mirrorSet, []);
   useWatches(serviceTargets(listed), follow);
-  const isWatched = mirrors.get(ALL)?.complete !== undefined;
+  const isWatched = mirrors.has(ALL);
   const data = useMemo(
     () => (listed || isWatched ? mergeServices(listed ?? [], mirrors) : undefined),
     [listed, version.value],
@@ -28,16 +28,14 @@ export function serviceTargets(known: readonly Service[] = []): Watched[] {
 }
 
 function mirrorSet() {
-  const mirrors = new Map<string, InstanceMirror>();
+  const mirrors = new Map<string, ReadonlyMap<string, WatchEvent>>();
   const version = signal(0);
   const publish = batched(() => version.value++);
   const follow = async (target: Watched, signal: AbortSignal): Promise<void> => {
     const name = "service" in target ? target.service : ALL;
-    const mirror = new InstanceMirror();
-    mirrors.set(name, mirror);
     try {
-      for await (const event of client.watch(target, { signal })) {
-        mirror.apply(event);
+      for await (const { entries } of client.watchState(target, { signal })) {
+        mirrors.set(name, entries);
         publish();
       }
     } finally {

@@ -7,7 +7,7 @@ import { hrefOf, parseAddress } from "./address.ts";
 import { commandLine } from "./command-line.ts";
 import { clusterTimeline, instanceEvents } from "./events.ts";
 import { visible } from "./format.ts";
-import { ALL, InstanceMirror, mergeServices } from "./instance-mirror.ts";
+import { ALL, mergeServices } from "./merge-services.ts";
 import { findProblems } from "./problems.ts";
 import { grantedPrefixes, missingRight } from "./rights.ts";
 import { filterServices } from "./services.ts";
@@ -54,20 +54,15 @@ test("rules grant a right for their prefixes only", () => {
   expect(missingRight(rules, "kv:write", "a/")).toBe("Needs the right kv:write for a/");
 });
 
-test("the state of a watch replaces earlier services only when it is complete", () => {
-  const mirror = new InstanceMirror();
-  const names = () =>
-    mergeServices([{ name: "listed", instances: [instance("1")] }], new Map([[ALL, mirror]])).map(({ name }) => name);
-  for (const [before, name] of [
-    ["listed", "first"],
-    ["first", "second"],
-  ] as const) {
-    mirror.apply({ type: "instance", name, id: "1", instance: instance("1"), logid: 1 });
-    expect(names()).toEqual([before]);
-    mirror.apply({ type: "progress", logid: 1 });
-    expect(names()).toEqual([name]);
-    mirror.apply({ type: "compacted", logid: 1 });
-  }
+test("the state of a watch replaces the listed instances of its services", () => {
+  const listed = ["listed", "web"].map((name) => ({ name, instances: [instance("1")] }));
+  const event = { type: "instance", name: "web", id: "2", instance: instance("2"), logid: 1 } as const;
+  const idsWith = (watched: string) =>
+    mergeServices(listed, new Map([[watched, new Map([["web/2", event]])]])).flatMap(({ name, instances }) =>
+      instances.map(({ id }) => `${name}/${id}`),
+    );
+  expect(idsWith(ALL)).toEqual(["web/2"]);
+  expect(idsWith("web")).toEqual(["listed/1", "web/2"]);
 });
 
 test("problems include protection, disk, lag, and shares, with critical ones first", () => {

@@ -1,11 +1,19 @@
 import { type Refusal, sleep } from "@dister/model";
-import { DisterError, isDisterError, LIMITS, type LogId, logIdIndex, type OperationReply } from "@dister/types";
+import {
+  DisterError,
+  isDisterError,
+  LIMITS,
+  type LogId,
+  logIdIndex,
+  type OperationReply,
+  type WatchEvent,
+} from "@dister/types";
 import type { CallOptions } from "../connection/caller.ts";
 import type { Core } from "../connection/core.ts";
 import { isRetryable } from "../connection/tasks.ts";
 import { decodeRecord, type Value } from "../connection/values.ts";
 import { ignoreMissingKey } from "../kv/kv.ts";
-import { followInBackground } from "../watches/watch.ts";
+import { followState } from "../watches/watch-state.ts";
 import { ConfigFile } from "./config-file.ts";
 import { parseVersion, refusalReason, type StandardSchema, type Version } from "./config-schema.ts";
 
@@ -72,24 +80,22 @@ export class ConfigSource<Output> {
       return this.#version !== undefined || isRetryable(error);
     };
     const readHistory = () => this.#core.tasks.persist(() => this.#history({ signal }), signal, isRepeated);
-    /** Set while the state is read, at first and after `compacted`. It has no event for a missing key. */
-    let loading: { readonly stored?: Value | undefined } | undefined = {};
-    let number: number | undefined;
-    for await (const { events, logid } of followInBackground(this.#core, { key }, { signal, isRepeated })) {
-      for (const event of events) {
-        const stored = event.type === "put" ? decodeRecord(event, "").value : undefined;
-        if (event.type === "progress") continue;
-        number = event.type === "put" ? event.version : undefined;
-        if (event.type === "compacted" || loading !== undefined) loading = { stored };
-        else this.#version = await this.#resolve(stored);
-      }
-      if (logid === undefined) continue;
-      if (loading !== undefined) {
+    const recordOf = (event: WatchEvent) => (event.type === "put" ? decodeRecord(event, "") : undefined);
+    for await (const { entries, changes, logid } of followState(
+      this.#core,
+      { key },
+      { signal, isRepeated },
+      recordOf,
+    )) {
+      const current = entries.get(key);
+      if (changes === undefined) {
         // Later versions are still to come from the watch.
         const findEarlier = async () => this.#newestValid(await readHistory(), logIdIndex(logid));
-        this.#version = await this.#resolve(loading.stored, findEarlier);
-        loading = undefined;
+        this.#version = await this.#resolve(current?.value, findEarlier);
       }
+      // If the newest value is bad, the last good one of these changes applies.
+      for (const record of changes ?? []) this.#version = await this.#resolve(record?.value);
+      const number = current?.version;
       const version = this.#version!;
       this.#isFailing = false;
       this.#file?.save(version === this.definition.initial ? null : version.text);

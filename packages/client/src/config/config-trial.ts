@@ -1,8 +1,8 @@
 import { parseTrial, type Refusal, trialKey, trialStage } from "@dister/model";
-import type { DisterError, LogId } from "@dister/types";
+import type { DisterError, LogId, WatchEvent } from "@dister/types";
 import type { Core } from "../connection/core.ts";
 import { Kv } from "../kv/kv.ts";
-import { followInBackground } from "../watches/watch.ts";
+import { followState } from "../watches/watch-state.ts";
 import { parseVersion, refusalReason, type Version } from "./config-schema.ts";
 import type { ConfigDefinition } from "./config-source.ts";
 
@@ -21,13 +21,11 @@ export async function* followTrial<Output>(
   slot: string,
   signal: AbortSignal,
 ): AsyncGenerator<TrialState<Output>, void> {
-  let text: string | undefined;
   let id: LogId | undefined;
   let state: TrialState<Output> = {};
-  for await (const { events, logid } of followInBackground(core, { key: trialKey(key) }, { signal })) {
-    for (const event of events) if (event.type !== "progress") text = event.type === "put" ? event.value : undefined;
-    if (logid === undefined) continue;
-    const found = parseTrial(text);
+  const trialOf = (event: WatchEvent) => (event.type === "put" ? parseTrial(event.value) : undefined);
+  for await (const { entries } of followState(core, { key: trialKey(key) }, { signal }, trialOf)) {
+    const found = entries.get(trialKey(key));
     const trial = trialStage(found, slot) >= 0 && found?.value !== undefined ? found : undefined;
     if (trial?.id === id) continue;
     id = trial?.id;

@@ -1,10 +1,18 @@
-import { DisterError, isDisterError, LIMITS, type LockView, type LogId, type Timer } from "@dister/types";
+import {
+  DisterError,
+  isDisterError,
+  LIMITS,
+  type LockView,
+  type LogId,
+  type Timer,
+  type WatchEvent,
+} from "@dister/types";
 import { CALL_OPTIONS, type CallOptions } from "../connection/caller.ts";
 import type { Core } from "../connection/core.ts";
 import { checkedTtl, type HeldLease, type Lease, type LeaseOptions } from "../connection/lease.ts";
 import { assertOptions, checkedInteger, checkedName } from "../connection/settings.ts";
 import { isRetryable } from "../connection/tasks.ts";
-import { followInBackground } from "../watches/watch.ts";
+import { followState } from "../watches/watch-state.ts";
 
 /** Options of `lock` and `withLock`. */
 export interface LockOptions extends LeaseOptions {
@@ -226,15 +234,10 @@ export class HeldLock implements Lock {
   }
 
   async #endWhenLost(core: Core, lease: HeldLease, name: string): Promise<void> {
-    let isHeld = false;
     const options = { signal: this.signal, isRepeated: isRetryable };
-    for await (const { events, logid } of followInBackground(core, { lock: name }, options)) {
-      for (const event of events) {
-        if (event.type === "lock") isHeld = event.lock?.holder?.token === this.token;
-        // The current state follows, which has no event for a free lock.
-        if (event.type === "compacted") isHeld = false;
-      }
-      if (logid !== undefined && !isHeld) return lease.lost();
+    const tokenOf = (event: WatchEvent) => (event.type === "lock" ? event.lock?.holder?.token : undefined);
+    for await (const { entries } of followState(core, { lock: name }, options, tokenOf)) {
+      if (entries.get(name) !== this.token) return lease.lost();
     }
   }
 }

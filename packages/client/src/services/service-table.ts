@@ -4,7 +4,7 @@ import { DisterError, LIMITS, type LogId, type WatchEvent } from "@dister/types"
 import type { Core } from "../connection/core.ts";
 import { checkedName, invalid } from "../connection/settings.ts";
 import { closedError, isRetryable, whenAborted } from "../connection/tasks.ts";
-import { followInBackground } from "../watches/watch.ts";
+import { followState } from "../watches/watch-state.ts";
 import { Acknowledgments, type CallerPosition } from "./acknowledgments.ts";
 import { Chooser } from "./chooser.ts";
 import { ExpiredInstances } from "./expired-instances.ts";
@@ -169,23 +169,17 @@ export class ServiceTable {
       if (!isRetryable(error)) this.#waited.abort();
       return true;
     };
-    const batches = followInBackground(this.#core, { service: this.name }, { signal, isRepeated });
-    // The old instances remain in use until a new state is complete.
-    let state: readonly WatchEvent[] | undefined = [];
-    for await (const { events, logid } of batches) {
-      if (state !== undefined || events[0]?.type === "compacted") state = (state ?? []).concat(events);
-      if (logid === undefined) continue;
-      if (state === undefined) this.#apply(events);
-      else this.#load(state);
-      state = undefined;
+    const states = followState(this.#core, { service: this.name }, { signal, isRepeated }, (event) => event);
+    for await (const { entries, changes, logid } of states) {
+      if (changes === undefined) this.#load([...entries.values()]);
+      else this.#apply(changes);
       this.#logid = logid;
       this.#waited.abort();
       this.#acknowledgments.changed();
     }
   }
 
-  #load(state: readonly WatchEvent[]): void {
-    const events = state.slice(state.findLastIndex(({ type }) => type === "compacted") + 1);
+  #load(events: readonly WatchEvent[]): void {
     const instances = events.flatMap((event) => (event.type === "instance" && followed(event)) || []);
     this.#instances = new Map(instances.map((instance) => [instance.id, instance]));
     this.#nextPosition = (instances.at(-1)?.position ?? -1) + 1;

@@ -20,9 +20,10 @@ export type Watched =
   | { readonly members: true };
 
 /** An event of a watch of a target; default: of any. `logid` is that of the change. `GET /watch` in docs/reference/http-api.md has the fields. */
-export type WatchEvent<Target extends Watched = Watched> = ApiEvent<"progress" | "compacted"> | Change<Target>;
+export type WatchEvent<Target extends Watched = Watched> = ApiEvent<"progress" | "compacted"> | WatchChange<Target>;
 
-type Change<Target extends Watched> = Target extends { readonly lock: string } | { readonly locks: string }
+/** An event that describes a key, a lock, a service, or the members. */
+export type WatchChange<Target extends Watched> = Target extends { readonly lock: string } | { readonly locks: string }
   ? ApiEvent<"lock">
   : Target extends { readonly members: true }
     ? ApiEvent<"members">

@@ -66,29 +66,8 @@ export async function* watch<Target extends Watched>(
   }
 }
 
-/**
- * As {@link watch}, in the batches in which the changes arrive, which never split those of a log id. `logid` is absent until the
- * state is complete. It does not keep the process alive.
- */
-export async function* followInBackground(
-  core: Core,
-  watched: Watched,
-  options: BackgroundWatchOptions,
-): AsyncGenerator<WatchBatch, void> {
-  const { signal, end } = core.tasks.scope(options.signal);
-  try {
-    for await (const batch of openWatch(core, watchTarget(watched, ""), { ...options, signal })) {
-      signal.throwIfAborted();
-      yield batch;
-    }
-  } catch (error) {
-    if (!signal.aborted) throw error;
-  } finally {
-    end();
-  }
-}
-
-function openWatch(
+/** Yields the batches in which events arrive. A batch never splits the changes of one log id. */
+export function openWatch(
   core: Core,
   target: WatchTarget,
   options: BackgroundWatchOptions,
@@ -154,7 +133,7 @@ class WatchSource implements Watches {
   }
 }
 
-function watchTarget(watched: Watched, namespace: string): WatchTarget {
+export function watchTarget(watched: Watched, namespace: string): WatchTarget {
   if (typeof watched !== "object") throw invalid("watched", typeof watched, "an object such as { key }");
   const [[type, value] = [], ...others] = Object.entries(watched);
   if (others.length > 0) throw invalid("watched", `${others.length + 1} fields`, "one field");

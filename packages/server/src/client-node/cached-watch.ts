@@ -43,8 +43,9 @@ interface Run {
   readonly ended: AbortController;
   /** The events so far, while a state is received. */
   state: WatchEvent[] | undefined;
-  /** True when drains wait for this watch, or do not concern it. */
+  /** True when drains wait for this watch, or do not concern it. False during the pause after a failure. */
   isListed: boolean;
+  /** True while a request of `#catchUp` is open, so that concurrent reads share it. */
   isCatchingUp: boolean;
 }
 
@@ -58,7 +59,22 @@ const DENIED_RETRY_MS = 10_000;
 /** For the changes that arrive while a state is received in parts. */
 const QUEUE_BYTES = 16 * 1024 * 1024;
 
-/** An entry of the cache: a named watch with the token of its readers, at the followed server. Drains wait for one of services. */
+/**
+ * An entry of the cache: a copy of one target, kept current by a named watch that uses the token of its readers.
+ *
+ * The copy and the connection are independent. The copy is either empty (`logId` is undefined), or exactly the state of the target at
+ * `logId`; it stays readable as a stale value while there is no connection. `changedLogId <= logId`, and the target had the same value
+ * at every log id between the two. `#canResume` implies a copy, and says that the next run can ask for the changes after `logId`
+ * instead of a new state. A `denial` implies an empty copy.
+ *
+ * The watch is *live* while its run has a complete state and is listed. A run for services is listed once the server has answered
+ * its first acknowledgment: from then on, drains wait for this node. A run acknowledges only `logId`, so a drain ends only after the
+ * copy shows it.
+ *
+ * A read is current, and not stale, if all of these hold ({@link includes}): the watch is live; the heartbeat is fresh, so the server
+ * has not given up on this node; `logId` has reached the heartbeat's `minLogId`, so the server has checked the token against the
+ * newest rules, and changes from a time without a server have arrived; and `logId` has reached the log id that the reader needs.
+ */
 export class CachedWatch<T extends Copy = Copy> {
   readonly secret: string | undefined;
   readonly copy: T;
@@ -156,7 +172,7 @@ export class CachedWatch<T extends Copy = Copy> {
   }
 
   get #isLive(): boolean {
-    return this.#run?.isListed === true && this.#run.state === undefined && !this.#run.ended.signal.aborted;
+    return this.#run?.isListed === true && this.#run.state === undefined;
   }
 
   /** The name of its target in acknowledgments; undefined for a key. */

@@ -104,7 +104,7 @@ test.each(methodsOf(client).filter(([name]) => ARGUMENTS[name]))(
       const result = method(...ARGUMENTS[name]!, { cas: 0 }) as Partial<AsyncGenerator>;
       return await (result.next?.() ?? result);
     };
-    await expect(call()).rejects.toThrow(/^invalid option: got cas, expected one of \w+, \w+/);
+    await expect(call()).rejects.toThrow(/^invalid option: got cas, expected one of (\w+, \w+|signal$)/);
     expect(fetch).not.toHaveBeenCalled();
   },
 );

@@ -6,6 +6,7 @@ export { compareText } from "./basics/compare-text.ts";
 export { parseDuration, UNITS_MS } from "./basics/duration.ts";
 export { isLoopback } from "./basics/loopback.ts";
 export { mapLazily } from "./basics/map-lazily.ts";
+export { type Backoff, backoffMs, retry, withJitter } from "./basics/retry.ts";
 export { sleep } from "./basics/sleep.ts";
 export { SortedList } from "./basics/sorted-list.ts";
 export { TurnScheduler } from "./basics/turn-scheduler.ts";

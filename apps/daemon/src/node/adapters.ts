@@ -1,9 +1,8 @@
 import type { DnsBackend } from "@dister/dns";
-import { sleep } from "@dister/model";
+import { retry } from "@dister/model";
 import type { ApiOptions, ClientNode, MemberNode } from "@dister/server";
 import { AdapterServer } from "@dister/server/any-role";
 import {
-  type Backend,
   type Clock,
   DisterError,
   type HttpAdapter,
@@ -28,8 +27,6 @@ interface Listener {
   listen(): Promise<unknown>;
   close(): Promise<void>;
 }
-
-const SYNC_AGAIN_MS = 200;
 
 /**
  * Opens the ports of the Consul API and of DNS on a member. Their packages are only loaded if they are configured, or when a client
@@ -65,7 +62,9 @@ export async function openMemberAdapters(node: MemberNode, parts: AdapterParts):
   if (Consul.port === 0 && Dns.port === 0) return;
   const running = new AbortController();
   closers.push(() => running.abort());
-  void syncOnce(backend, parts.clock, running.signal);
+  // Without one early sync, a node whose first request comes after the loss of the leader could not answer from its own state.
+  // Only the signal ends the attempts with an error.
+  retry(() => backend.sync("local"), { ...parts, signal: running.signal }).catch(() => undefined);
 }
 
 /** As {@link openMemberAdapters}. With the Consul API, a client node is a node of the catalog from its start. */
@@ -106,15 +105,4 @@ async function open(
     );
   });
   logger.info("adapter listening", { adapter: key, address: writtenAddress(host, port) });
-}
-
-/** Without this, a node whose first request comes after the loss of the leader could not answer from its own state. */
-async function syncOnce(backend: Backend, clock: Clock, signal: AbortSignal): Promise<void> {
-  while (!signal.aborted) {
-    try {
-      return await backend.sync("local");
-    } catch {
-      await sleep(clock, SYNC_AGAIN_MS);
-    }
-  }
 }

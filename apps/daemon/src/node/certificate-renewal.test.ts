@@ -36,7 +36,7 @@ async function leader(own: Authority, stored: Authority | undefined, Secret = ["
   const network = { interfaces: () => node.addresses.map((address) => ({ address, prefixLength: 8, internal: true })) };
   const logger = { ...NO_LOGGER, error: () => void node.errors++ };
   const config = ConfigSchema.parse({ Group: "g", Secret, Tls: { ...files, issuers: ["127.0.0.1:1"] } });
-  const renewal = new CertificateRenewal(config, { name: "one", network, clock, logger });
+  const renewal = new CertificateRenewal(config, { name: "one", network, clock, rng: { next: () => 1 }, logger });
   await renewal.prepare();
   const read = (): X509Certificate => new X509Certificate(readFileSync(files.cert));
   let inUse = read();

@@ -13,17 +13,16 @@ import {
   saveCredentials,
   withFirstSecret,
 } from "@dister/certificates";
-import { sleep } from "@dister/model";
+import { type Backoff, backoffMs, sleep } from "@dister/model";
 import type { HostNetwork } from "@dister/server";
-import { type Authority, type Clock, DisterError, type Logger, ROLE, untilTick } from "@dister/types";
+import { type Authority, type Clock, DisterError, type Logger, type Rng, ROLE, untilTick } from "@dister/types";
 import type { Config } from "@dister/types/schemas";
 import { TlsCredentials } from "@dister/wire";
 import { secretList } from "../config/secrets.ts";
 import { type KnownServer, KnownServers } from "./known-servers.ts";
 
 const TICK_MS = 1_000;
-/** Longest pause between two attempts, which starts at one tick and doubles. */
-const RETRY_MS_MAX = 60_000;
+const BACKOFF: Backoff = { firstMs: TICK_MS, maxMs: 60_000 };
 /** Time after which a node that works notices a new CA, or a new address of its own. */
 const REVIEW_MS = 300_000;
 
@@ -52,6 +51,7 @@ interface RenewalParts {
   readonly name: string;
   readonly network: Pick<HostNetwork, "interfaces">;
   readonly clock: Clock;
+  readonly rng: Pick<Rng, "next">;
   readonly logger: Logger;
 }
 
@@ -83,19 +83,19 @@ export class CertificateRenewal {
    * @throws DisterError `DISTER_ERR_CONFIG` if the cluster refuses it.
    */
   async prepare(): Promise<void> {
-    const { clock, logger } = this.#parts;
+    const { clock, rng, logger } = this.#parts;
     await this.#readFiles();
     await this.servers.load();
     // Without them nothing can be renewed, and `TlsFiles` reports that.
     if (this.#key === "" || this.#ca === "") return;
-    for (let pauseMs = TICK_MS; !this.#isValid(); pauseMs = Math.min(2 * pauseMs, RETRY_MS_MAX)) {
+    for (let failures = 0; !this.#isValid(); failures++) {
       try {
         return await this.#ask(this.servers.issuers);
       } catch (error) {
         if (isRefusal(error)) throw refused(this.#config, error);
         if (this.#authority !== undefined) return this.#sign(this.#authority);
         logger.warn("waiting for a certificate", { reason: (error as Error).message });
-        await sleep(clock, pauseMs);
+        await sleep(clock, backoffMs(failures, rng, BACKOFF));
       }
     }
   }
@@ -110,19 +110,18 @@ export class CertificateRenewal {
   }
 
   async #run(node: RenewedNode): Promise<void> {
-    const { clock, logger } = this.#parts;
+    const { clock, rng, logger } = this.#parts;
     const { signal } = this.#stopped;
-    let [reasonsBefore, nextMs, pauseMs] = ["", 0, TICK_MS];
+    let [reasonsBefore, nextMs, attempts] = ["", 0, 0];
     while (!signal.aborted) {
       const reasons = this.#reasons(node).join();
-      if (reasons !== "" && reasons !== reasonsBefore) [nextMs, pauseMs] = [0, TICK_MS];
+      if (reasons !== "" && reasons !== reasonsBefore) [nextMs, attempts] = [0, 0];
       reasonsBefore = reasons;
       if (clock.nowMs() >= nextMs) {
         await this.#review(node).catch((error: Error) => {
           if (!signal.aborted) logger.error("certificate renewal failed", { reason: error.message });
         });
-        nextMs = clock.nowMs() + (reasons === "" ? REVIEW_MS : pauseMs);
-        pauseMs = Math.min(2 * pauseMs, RETRY_MS_MAX);
+        nextMs = clock.nowMs() + (reasons === "" ? REVIEW_MS : backoffMs(attempts++, rng, BACKOFF));
       }
       await sleep(clock, untilTick(clock, TICK_MS), signal);
     }

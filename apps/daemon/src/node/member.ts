@@ -4,7 +4,7 @@ import { openLog } from "@dister/log";
 import { MemberNode, type NodeComponents, type NodeOptions } from "@dister/server";
 import { moveDatabaseAside, openStore, type Store } from "@dister/store";
 import { DisterError, type FileSystem, isDisterError } from "@dister/types";
-import { systemClock as clock } from "@dister/types/system";
+import { systemClock as clock, systemRng as rng } from "@dister/types/system";
 import { FileWatch } from "../machine/file-watch.ts";
 import { type DamagedStart, isDamage } from "../offline/damaged-start.ts";
 import { LOCK_NAME } from "../offline/data-folders.ts";
@@ -73,7 +73,7 @@ export async function startMember(
   }
   const running = new AbortController();
   closers.push(() => running.abort());
-  void addPendingToken({ fileSystem, node, clock, logger, audit: options.api.audit }, folder, running.signal);
+  void addPendingToken({ fileSystem, node, clock, rng, logger, audit: options.api.audit }, folder, running.signal);
   return { node, url, failed };
 }
 

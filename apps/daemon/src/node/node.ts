@@ -183,7 +183,9 @@ async function compose(config: Config, { logger, audit }: Outputs, closers: (() 
 
 async function openCertificates(config: Config, parts: { name: string; logger: Logger }, closers: (() => unknown)[]) {
   const isRenewed = config.Tls.issuers.length > 0;
-  const renewal = isRenewed ? new CertificateRenewal(config, { ...parts, network: machineNetwork, clock }) : undefined;
+  const renewal = isRenewed
+    ? new CertificateRenewal(config, { ...parts, network: machineNetwork, clock, rng })
+    : undefined;
   await renewal?.prepare();
   const tls = await TlsFiles.open(config, { ...parts, clock });
   closers.push(() => tls?.close());

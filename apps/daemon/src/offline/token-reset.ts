@@ -1,14 +1,13 @@
 import { join } from "node:path";
-import { sleep } from "@dister/model";
+import { retry } from "@dister/model";
 import { type ApiOptions, IdentityFile, type MemberNode, newToken } from "@dister/server";
 import { decodeCommand, encodeCommand } from "@dister/store";
-import { type Clock, type Command, type FileSystem, isDisterError, type Logger } from "@dister/types";
+import { type Clock, type Command, type FileSystem, isDisterError, type Logger, type Rng } from "@dister/types";
 import { dataFolders, LOCK_NAME, unusable } from "./data-folders.ts";
 import type { OfflineParts } from "./offline-parts.ts";
 
 /** A command that adds a token. Changing the state of one member directly would let it differ from the others. */
 const FILE_NAME = "token-reset";
-const RETRY_MS = 200;
 
 /**
  * Creates a token with all rights, which the stopped member adds to its cluster after the next start. Other tokens remain valid.
@@ -38,30 +37,32 @@ interface PendingTokenParts {
   readonly fileSystem: FileSystem;
   readonly node: Pick<MemberNode, "write">;
   readonly clock: Clock;
+  readonly rng: Rng;
   readonly logger: Logger;
   readonly audit: ApiOptions["audit"];
 }
 
 /** Adds the token of {@link resetToken}, if there is one, as soon as the cluster has a leader. Never rejects. */
 export async function addPendingToken(parts: PendingTokenParts, folder: string, signal: AbortSignal): Promise<void> {
-  const { fileSystem, node, clock, logger, audit } = parts;
+  const { fileSystem, node, clock, rng, logger, audit } = parts;
   const path = join(folder, FILE_NAME);
-  while (!signal.aborted && fileSystem.exists(path)) {
-    try {
-      const file = fileSystem.open(path, "read");
-      const bytes = new Uint8Array(file.size());
-      file.readAt(bytes, 0);
-      file.close();
-      const { command, requestId } = decodeCommand(bytes);
-      await node.write(command);
-      const source = { wallMs: clock.wallMs(), token: null, address: "", call: "token reset" };
-      audit?.({ ...source, names: [requestId], outcome: "ok", isRefused: false });
-      await fileSystem.background.remove(path);
-      await fileSystem.background.syncDirectory(folder);
-      logger.warn("token added by a reset", { token: requestId });
-    } catch (error) {
-      if (!isDisterError(error) || !error.retryable) return logger.error("token reset failed", { path, error });
-      await sleep(clock, RETRY_MS, signal);
-    }
+  const add = async (): Promise<void> => {
+    if (!fileSystem.exists(path)) return;
+    const file = fileSystem.open(path, "read");
+    const bytes = new Uint8Array(file.size());
+    file.readAt(bytes, 0);
+    file.close();
+    const { command, requestId } = decodeCommand(bytes);
+    await node.write(command);
+    const source = { wallMs: clock.wallMs(), token: null, address: "", call: "token reset" };
+    audit?.({ ...source, names: [requestId], outcome: "ok", isRefused: false });
+    await fileSystem.background.remove(path);
+    await fileSystem.background.syncDirectory(folder);
+    logger.warn("token added by a reset", { token: requestId });
+  };
+  try {
+    await retry(add, { clock, rng, signal, isRepeated: (error) => isDisterError(error) && error.retryable });
+  } catch (error) {
+    if (!signal.aborted) logger.error("token reset failed", { path, error });
   }
 }

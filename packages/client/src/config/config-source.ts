@@ -79,7 +79,7 @@ export class ConfigSource<Output> {
       this.#isFailing = true;
       return this.#version !== undefined || isRetryable(error);
     };
-    const readHistory = () => this.#core.tasks.persist(() => this.#history({ signal }), signal, isRepeated);
+    const readHistory = () => this.#core.tasks.retry(() => this.#history({ signal }), signal, isRepeated);
     const recordOf = (event: WatchEvent) => (event.type === "put" ? decodeRecord(event, "") : undefined);
     for await (const { entries, changes, logid } of followState(
       this.#core,

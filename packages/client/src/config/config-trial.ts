@@ -32,7 +32,7 @@ export async function* followTrial<Output>(
     if (trial === undefined) {
       // The rollout can have stored the value, and the watch of the key can be behind.
       const read = () => new Kv(core.caller, "").record(key, { signal });
-      const record = await core.tasks.persist(read, signal, () => true);
+      const record = await core.tasks.retry(read, signal, () => true);
       state = { accepted: state.accepted, untilIndex: record?.modifyIndex ?? 0 };
     } else {
       state = await parseVersion(schema, key, trial.value!).then(

@@ -1,4 +1,4 @@
-import { RequestNumbers } from "@dister/model";
+import { backoffMs, RequestNumbers } from "@dister/model";
 import {
   type ApiReply,
   DisterError,
@@ -253,7 +253,7 @@ export class Caller {
   /** Counts a failure. Retries at the next URL are immediate; a delay follows when all URLs have been tried. */
   #pauseAfter({ code }: DisterError, failures: Failures): number {
     const isRoundOver = ++failures.count % this.#parts.settings.urls.length === 0 || TEMPORARY.has(code);
-    return isRoundOver ? this.#parts.tasks.pauseMs(failures.rounds++) : 0;
+    return isRoundOver ? backoffMs(failures.rounds++, this.#parts.platform.rng) : 0;
   }
 
   /** Ends early with the signal or the client; the next attempt then fails. */

@@ -125,7 +125,7 @@ export class Leases {
       const expiredMs = platform.clock.nowMs() + Math.max(...batch.map(({ ttlMs }) => ttlMs));
       const repeat = async (signal: AbortSignal): Promise<void> => {
         const end = () => caller.call("lease.end", { body: input.body, isBackground: true }, { signal });
-        await tasks.persist(end, signal, (error) => isRetryable(error) && platform.clock.nowMs() < expiredMs);
+        await tasks.retry(end, signal, (error) => isRetryable(error) && platform.clock.nowMs() < expiredMs);
       };
       await caller
         .call("lease.end", input)

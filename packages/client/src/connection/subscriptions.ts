@@ -101,7 +101,7 @@ class Subscription {
     while (!signal.aborted) {
       await caller.stream("watch.follow", { query, silenceMs: SILENCE_MS, onPush, signal });
       // Without a WebSocket.
-      const changes = await tasks.persist(poll, signal);
+      const changes = await tasks.retry(poll, signal);
       if (changes.compacted) return;
       this.#push(changes);
     }

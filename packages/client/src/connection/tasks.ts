@@ -1,4 +1,4 @@
-import { sleep } from "@dister/model";
+import { retry, sleep } from "@dister/model";
 import { DisterError, isDisterError } from "@dister/types";
 import type { Platform } from "./platform.ts";
 import type { Settings } from "./settings.ts";
@@ -16,9 +16,6 @@ export interface Scope {
   readonly end: (reason?: unknown) => void;
 }
 
-/** First and longest delay between two attempts, in milliseconds. */
-const PAUSE_MS_FIRST = 50;
-const PAUSE_MS_MAX = 1_000;
 /** An error causes another warning only after it has not occurred for this long. */
 const WARNING_QUIET_MS = 60_000;
 const WARNINGS_MAX = 100;
@@ -84,23 +81,14 @@ export class Tasks {
    * @param isRepeated - default: only retryable errors.
    * @throws the reason of the signal, or an error that is not repeated.
    */
-  async persist<T>(attempt: () => Promise<T>, signal: AbortSignal, isRepeated = isRetryable): Promise<T> {
-    for (let round = 0; ; round++) {
-      try {
-        return await attempt();
-      } catch (error) {
-        signal.throwIfAborted();
-        if (!isRepeated(error)) throw error;
-        this.report(error);
-      }
-      await sleep(this.#platform.clock, this.pauseMs(round), signal);
-      signal.throwIfAborted();
-    }
-  }
-
-  /** Doubles with each round. Half fixed, half random, so that many clients do not retry at the same time. */
-  pauseMs(round: number): number {
-    return Math.min(PAUSE_MS_FIRST * 2 ** round, PAUSE_MS_MAX) * (0.5 + this.#platform.rng.next() * 0.5);
+  retry<T>(attempt: () => Promise<T>, signal: AbortSignal, isRepeated = isRetryable): Promise<T> {
+    const { clock, rng } = this.#platform;
+    const reportIfRepeated = (error: unknown): boolean => {
+      if (!isRepeated(error)) return false;
+      this.report(error);
+      return true;
+    };
+    return retry(attempt, { clock, rng, signal, isRepeated: reportIfRepeated });
   }
 
   /** Passes an error to the application. Never throws. */

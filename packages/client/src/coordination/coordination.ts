@@ -70,7 +70,7 @@ export function campaign(core: Core, name: string, lead: LockedWork<unknown>, op
   };
   const task = tasks.run((signal) =>
     tasks
-      .persist(
+      .retry(
         () => whileHeld(core, request, signal, leadUntilLost),
         signal,
         () => true,
@@ -102,7 +102,7 @@ export async function once<T>(
   const isRepeated = (error: unknown): boolean => isRetryable(error) && platform.clock.nowMs() < deadlineMs;
   const isDone = async (signal: AbortSignal): Promise<boolean> => {
     const read = () => caller.call("txn.run", { body: { compare: [{ key, exists: true }] } }, { signal, timeoutMs });
-    return (await tasks.persist(read, signal, isRepeated)).succeeded;
+    return (await tasks.retry(read, signal, isRepeated)).succeeded;
   };
   // Also after an abort or the loss of the lock, because the job has been done.
   const markDone = async (reserved: LogId): Promise<unknown> => {
@@ -121,11 +121,11 @@ export async function once<T>(
       if (await isDone(holding.signal)) return { ran: false };
       // Before the job, which would run again and again if the owner had no room for its mark.
       const reserve = () => leases.shared(ttl, { signal: holding.signal, timeoutMs });
-      const reserved = await tasks.persist(reserve, holding.signal, isRepeated);
+      const reserved = await tasks.retry(reserve, holding.signal, isRepeated);
       lock.assertHeld();
       hasStarted = true;
       const value = await completed(job, holding);
-      await tasks.persist(() => markDone(reserved), signal);
+      await tasks.retry(() => markDone(reserved), signal);
       return { ran: true, value };
     };
     for (;;) {

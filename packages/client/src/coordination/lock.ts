@@ -109,7 +109,7 @@ export function acquireLock(core: Core, request: LockRequest, signal: AbortSigna
   const claim = new Claim(core, request, signal);
   const isRepeated = (error: unknown): boolean =>
     claim.leftMs > 0 && (isRetryable(error) || isDisterError(error, "DISTER_ERR_LEASE_NOT_FOUND"));
-  return core.tasks.persist(() => claim.acquire(), signal, isRepeated);
+  return core.tasks.retry(() => claim.acquire(), signal, isRepeated);
 }
 
 /** A request for a lock. It takes one log entry, which also creates its lease. */
@@ -192,7 +192,7 @@ class Claim {
       caller.call("lock.acquire", { ...input, waitMs: Math.min(this.leftMs, WAIT_MS) }, { signal, timeoutMs });
     for (;;) {
       try {
-        return (await tasks.persist(wait, signal, (error) => this.leftMs > 0 && isRetryable(error))).token;
+        return (await tasks.retry(wait, signal, (error) => this.leftMs > 0 && isRetryable(error))).token;
       } catch (error) {
         if (this.leftMs === 0 || !isDisterError(error, "DISTER_ERR_LOCK_HELD")) throw error;
       }

@@ -294,7 +294,7 @@ export class RolloutRun {
         return [];
       });
     };
-    this.#instances = await tasks.persist(read, signal);
+    this.#instances = await tasks.retry(read, signal);
     for (const { id, report } of this.#instances) {
       if (report && this.#chosen.has(report.slot)) this.#chosen.set(report.slot, id);
     }
@@ -333,7 +333,7 @@ export class RolloutRun {
     const transaction = { compare, then, else: expected.map(([name]) => ({ op: "get", key: name }) as const) };
     const options = { signal, ...(then.length > 0 && { requestId: platform.uniqueId() }) };
     const attempt = () => runTransaction({ caller, namespace: "" }, transaction, options);
-    const { succeeded, logid, results } = await tasks.persist(attempt, signal);
+    const { succeeded, logid, results } = await tasks.retry(attempt, signal);
     if (succeeded) return logIdIndex(logid);
     const at = expected.findIndex(([, modifyIndex], one) => (results[one]?.modifyIndex ?? 0) !== modifyIndex);
     const name = expected[at]?.[0];

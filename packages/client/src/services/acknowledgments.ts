@@ -57,7 +57,7 @@ export class Acknowledgments {
     void this.#tick(signal);
     while (!signal.aborted)
       await tasks
-        .persist(
+        .retry(
           () => this.#acknowledge(signal),
           signal,
           () => true,

@@ -1,4 +1,4 @@
-import { type ConfigReport, reportsMeta, sleep } from "@dister/model";
+import { backoffMs, type ConfigReport, reportsMeta, sleep } from "@dister/model";
 import { isDisterError, isInUse, LIMITS, type LogId, type Propagation, writtenAddress } from "@dister/types";
 import type { CallOptions } from "../connection/caller.ts";
 import { type Core, closeCore } from "../connection/core.ts";
@@ -254,7 +254,7 @@ export class LeasedRegistration implements Registration {
           // A successor that takes the id of a draining process is the usual deployment.
           if (!this.#isDraining || !(isLost || isTaken(error))) tasks.report(error);
           if (isDisterError(error, "DISTER_ERR_PEER_UNREACHABLE")) this.#endStart?.();
-          pauseMs = isPassing ? tasks.pauseMs(failures++) : this.#ttlMs / 3;
+          pauseMs = isPassing ? backoffMs(failures++, platform.rng) : this.#ttlMs / 3;
         }
         this.#pause = tasks.scope(signal);
         await sleep(platform.clock, pauseMs, this.#pause.signal);

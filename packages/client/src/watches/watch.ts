@@ -124,7 +124,7 @@ class WatchSource implements Watches {
         }
       }
     };
-    return tasks.persist(attempt, this.#signal, this.#isRepeated);
+    return tasks.retry(attempt, this.#signal, this.#isRepeated);
   }
 
   #leave(): void {

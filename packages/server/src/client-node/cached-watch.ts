@@ -1,9 +1,10 @@
-import { follow, queueRoom, sleep, type Watches } from "@dister/model";
+import { follow, queueRoom, sleep, type Watches, withJitter } from "@dister/model";
 import {
   type Clock,
   isDisterError,
   type LogId,
   type NodeId,
+  type Rng,
   type WatchBatch,
   type WatchEvent,
   type WatchQuery,
@@ -26,6 +27,7 @@ export interface CachedWatchParts {
   readonly forwarder: Pick<Forwarder, "read">;
   readonly heartbeat: Pick<Heartbeat, "following" | "isFresh" | "minLogId" | "confirmedMs">;
   readonly clock: Clock;
+  readonly rng: Rng;
 }
 
 interface CachedWatchOptions<T> {
@@ -53,7 +55,7 @@ interface Run {
 const ACKNOWLEDGE_MS = 50_000;
 /** Time for a reply, which can be a whole large service. The heartbeat detects a lost server earlier. */
 const REPLY_MS = 20_000;
-/** Pause after a failure, and after a denial, which is a line in the audit trail. */
+/** Longest pause after a failure. The pause after a denial is longer, because each denial adds a line to the audit trail. */
 const RETRY_MS = 250;
 const DENIED_RETRY_MS = 10_000;
 /** For the changes that arrive while a state is received in parts. */
@@ -284,7 +286,8 @@ export class CachedWatch<T extends Copy = Copy> {
       this.#run = pause;
       if (isFinal || this.#logId === undefined) this.#options.onFailed(error);
       this.#notify();
-      await sleep(this.#parts.clock, isDenied ? DENIED_RETRY_MS : RETRY_MS, pause.ended.signal);
+      const { clock, rng } = this.#parts;
+      await sleep(clock, withJitter(isDenied ? DENIED_RETRY_MS : RETRY_MS, rng), pause.ended.signal);
       if (!pause.ended.signal.aborted) this.connect();
     });
   }

@@ -1,4 +1,4 @@
-import { ManualClock } from "@dister/testing";
+import { ManualClock, SeededRng } from "@dister/testing";
 import {
   DisterError,
   LIMITS,
@@ -49,7 +49,7 @@ class Bench {
       onRules: () => this.cache.verify(),
     });
     this.cache = new WatchCache(
-      { forwarder: { read: this.#read }, heartbeat, clock },
+      { forwarder: { read: this.#read }, heartbeat, clock, rng: new SeededRng(1) },
       { bytesMax, name: "c", id: "1" },
     );
     this.reads = new ClientReads({ cache: this.cache, tally: { hit: ignore, miss: ignore } });

@@ -243,7 +243,7 @@ function clientCache(
     leader: () => heartbeat.leader,
     minLogId: () => reads.minLogId,
   });
-  const cache = new WatchCache({ forwarder, heartbeat, clock }, { bytesMax, name: self.info().name, id: session });
+  const cache = new WatchCache({ forwarder, heartbeat, clock, rng }, { bytesMax, name: self.info().name, id: session });
   const tally = new ClientMetrics(metrics.registry, {
     cacheBytes: () => cache.bytes,
     cacheWatches: () => cache.watchCount,

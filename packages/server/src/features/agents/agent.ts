@@ -1,4 +1,4 @@
-import { sleep } from "@dister/model";
+import { type Backoff, backoffMs, sleep, withJitter } from "@dister/model";
 import { type Clock, isDisterError, type Logger, type NodeInfo, type Rng } from "@dister/types";
 import { CONFIG_DEFAULTS } from "@dister/types/schemas";
 import type { IdentityFile } from "../../cluster/identity/identity.ts";
@@ -13,8 +13,8 @@ import { type ServiceFiles, ServiceFolder } from "./service-folder.ts";
 /** Renewals in the time of one lease: two can fail. */
 const RENEWALS = 4;
 const WAIT_MS_MAX = 30_000;
-/** Time until the next attempt after a failure of a server, in milliseconds. */
-const RETRY_MS = 200;
+/** Delays after a failure of a server. They stay short, because the lease of the agent is running out. */
+const BACKOFF: Backoff = { firstMs: 100, maxMs: 400 };
 /** Time for which a registration waits for a server, in milliseconds. */
 const JOIN_HOLD_MS = 4_000;
 
@@ -71,7 +71,7 @@ export class Agent {
     this.#folder =
       options.folder &&
       new ServiceFolder({
-        ...{ read: options.folder.read, write, signal: this.#stopped.signal, clock, logger },
+        ...{ read: options.folder.read, write, signal: this.#stopped.signal, clock, rng, logger },
         credentials: () => this.credentials(),
         stored: async () => link.call("agent.instances", await this.credentials()),
       });
@@ -140,7 +140,7 @@ export class Agent {
   }
 
   async #run(): Promise<void> {
-    const { link, clock, logger } = this.#parts;
+    const { link, clock, rng, logger } = this.#parts;
     const { signal } = this.#stopped;
     if (this.#isRunning || signal.aborted) return;
     this.#isRunning = true;
@@ -153,6 +153,7 @@ export class Agent {
     const periodMs = Math.min(this.#leaseMs / RENEWALS, WAIT_MS_MAX);
     const received = { version: "", checks: [] as AssignedCheck[] };
     let wasConnected = false;
+    let failures = 0;
     while (!signal.aborted) {
       try {
         await this.#joinOnce();
@@ -160,13 +161,15 @@ export class Agent {
         this.#report(undefined);
         if (!wasConnected) this.#folder?.apply();
         wasConnected = true;
+        failures = 0;
       } catch (error) {
         wasConnected = false;
         const isRefused = classifyError(error) === "final";
         const hasLostLease = isDisterError(error, "DISTER_ERR_LEASE_NOT_FOUND");
         if (isRefused) this.#joined = undefined;
         if (isRefused && !signal.aborted) this.#report(error);
-        await sleep(clock, isRefused && !hasLostLease ? periodMs : RETRY_MS, signal);
+        const delayMs = isRefused && !hasLostLease ? withJitter(periodMs, rng) : backoffMs(failures++, rng, BACKOFF);
+        await sleep(clock, delayMs, signal);
       }
     }
   }

@@ -1,5 +1,5 @@
 import { CATALOG_META, NODES_SERVICE } from "@dister/model";
-import { ManualClock } from "@dister/testing";
+import { ManualClock, SeededRng } from "@dister/testing";
 import { DisterError, type FileInstance, type InstanceConfig, NO_LOGGER, type ServiceConfig } from "@dister/types";
 import { ServiceConfigSchema } from "@dister/types/schemas";
 import { expect, test } from "vitest";
@@ -43,6 +43,7 @@ class Machine {
         const content = { instances: this.instances, errors: this.errors, omitted: new Map() };
         return () => content;
       },
+      rng: new SeededRng(1),
       credentials: async () => ({ key: "key", name: "n" }),
       stored: async () => ({ cluster: this.cluster, node: this.stored.get(NODES_SERVICE)!, marks: this.#marks() }),
       write: async (_operation, body) => this.#write(body as { name: string; node?: InstanceConfig[] }[]),

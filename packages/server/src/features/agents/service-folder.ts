@@ -1,4 +1,4 @@
-import { type CatalogNode, sleep } from "@dister/model";
+import { type CatalogNode, retry } from "@dister/model";
 import {
   type Clock,
   checksOf,
@@ -6,6 +6,7 @@ import {
   isDisterError,
   type LogFields,
   type Logger,
+  type Rng,
   type ServiceConfig,
 } from "@dister/types";
 import { classifyError } from "../../gateway/retry.ts";
@@ -25,11 +26,9 @@ interface ServiceFolderParts {
   readonly write: AgentWrite;
   readonly signal: AbortSignal;
   readonly clock: Clock;
+  readonly rng: Rng;
   readonly logger: Logger;
 }
-
-/** Time until the next attempt while no server answers, in milliseconds. */
-const RETRY_MS = 1_000;
 
 /** Keeps the instances that an agent has from service files equal to these files. */
 export class ServiceFolder {
@@ -80,21 +79,16 @@ export class ServiceFolder {
   }
 
   async #run(): Promise<void> {
-    const { clock, logger, signal } = this.#parts;
+    const { clock, rng, logger, signal } = this.#parts;
     this.#isRunning = true;
     while (this.#isDue && !signal.aborted) {
       this.#isDue = false;
       try {
-        await this.#pass();
+        await retry(() => this.#pass(), { clock, rng, signal, isRepeated: (error) => !isRefusal(error) });
       } catch (error) {
-        if (isRefusal(error)) {
-          // The agent is refused too, and applies them when it has joined again.
-          logger.warn("service files not applied", { reason: (error as Error).message });
-        } else {
-          this.#isDue = true;
-          await sleep(clock, RETRY_MS, signal);
-          continue;
-        }
+        if (signal.aborted) break;
+        // The agent is refused too, and applies the files when it has joined again.
+        logger.warn("service files not applied", { reason: (error as Error).message });
       }
       this.#firstPass.resolve();
     }

@@ -208,7 +208,7 @@ describe("status", () => {
     api.on("GET /cluster/status", { ...STATUS, raft: { ...STATUS.raft, comparison } });
     expect(await dister("status")).toBe(0);
     expect(io.out.split("\n").slice(-5)).toEqual([
-      "last comparison round: 4.0 s ago (measurement); this node reached 2 peers in 1.50 ms",
+      "last comparison round: 4 s ago (measurement); this node reached 2 peers in 1.50 ms",
       "Peer   Response  Peers    Total  Index  Term",
       "beta    0.85 ms      2  1.90 ms     20     7",
       "gamma         -      -        -      -     -",

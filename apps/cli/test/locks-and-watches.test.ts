@@ -268,7 +268,7 @@ describe("export and import", () => {
     const keys = (await dister("kv", "ls", "m/", "--keys")).out.trimEnd().split("\n");
     expect(keys).toEqual(pairs.map(([key]) => key));
     expect((await dister("kv", "export", "--prefix", "m/")).out.split("\n")).toHaveLength(2_501);
-    expect(await dister("kv", "rm", "--prefix", "m/", "--yes")).toMatchObject({ out: "deleted 2500 keys\n" });
+    expect(await dister("kv", "rm", "--prefix", "m/", "--yes")).toMatchObject({ out: "deleted 2,500 keys\n" });
     expect((await dister("kv", "ls", "m/")).out).toBe("it's empty\n");
   });
 });

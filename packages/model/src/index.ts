@@ -10,6 +10,7 @@ export { type Backoff, backoffMs, retry, withJitter } from "./basics/retry.ts";
 export { sleep } from "./basics/sleep.ts";
 export { SortedList } from "./basics/sorted-list.ts";
 export { TurnScheduler } from "./basics/turn-scheduler.ts";
+export { bytesText, countText, durationText } from "./basics/units.ts";
 export { afterFolder, folderOf, type KvPage, type KvPageQuery, readPage } from "./keys/folder-page.ts";
 export { exportLine, isExported } from "./keys/key-export.ts";
 export {

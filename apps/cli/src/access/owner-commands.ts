@@ -1,10 +1,10 @@
 import type { OwnerHoldings } from "@dister/client";
+import { countText } from "@dister/model";
 import type { Command } from "commander";
 import { examples } from "../session/help.ts";
 import type { Session } from "../session/session.ts";
 import { confirm } from "../terminal/confirm.ts";
 import { printable } from "../terminal/table.ts";
-import { countText } from "../terminal/units.ts";
 import { ownersTable } from "./usage-table.ts";
 
 /** The node reads all keys of the cluster, and deletes those of the owner in batches. */

@@ -1,6 +1,6 @@
+import { bytesText } from "@dister/model";
 import { type AccountUse, fullness, type OwnerUsage, RESOURCE_NAMES } from "@dister/types";
 import { formatTable } from "../terminal/table.ts";
-import { bytesText } from "../terminal/units.ts";
 
 /** Part of a resource of a node from which its use is shown. */
 const SHOWN_PART_MIN = 0.01;

@@ -1,9 +1,8 @@
 import type { Client, SnapshotOptions } from "@dister/client";
-import { staleBackupText } from "@dister/model";
+import { bytesText, countText, staleBackupText } from "@dister/model";
 import type { BackupHead } from "@dister/types/schemas";
 import { NewFile } from "../files/new-file.ts";
 import type { Reply } from "../terminal/output.ts";
-import { bytesText, countText } from "../terminal/units.ts";
 import { BackupCheck } from "./backup-check.ts";
 
 export interface SaveOptions {

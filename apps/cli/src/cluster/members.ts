@@ -1,7 +1,7 @@
 import type { NodeView } from "@dister/client";
+import { durationText } from "@dister/model";
 import { ROLE, roleName, STATUS } from "@dister/types";
 import type { Column } from "../terminal/table.ts";
-import { durationText } from "../terminal/units.ts";
 
 /** Columns of `node ls` and `status`. */
 export const MEMBER_COLUMNS: readonly Column[] = [

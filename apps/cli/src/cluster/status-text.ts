@@ -1,7 +1,7 @@
+import { bytesText, countText, durationText } from "@dister/model";
 import { type ClientStatus, type MemberStatus, STATUS } from "@dister/types";
 import { callersTable, ownersTable } from "../access/usage-table.ts";
 import { type Column, formatTable, printable } from "../terminal/table.ts";
-import { bytesText, countText, durationText } from "../terminal/units.ts";
 import { MEMBER_COLUMNS, memberRow } from "./members.ts";
 
 /** Number of previous leaders in the text; `--json` has more. */

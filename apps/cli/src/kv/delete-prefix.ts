@@ -1,10 +1,10 @@
 import type { Client } from "@dister/client";
+import { countText } from "@dister/model";
 import { repeatable } from "../session/repeatable.ts";
 import { confirm } from "../terminal/confirm.ts";
 import type { Io } from "../terminal/io.ts";
 import { done, type Reply } from "../terminal/output.ts";
 import { Progress } from "../terminal/progress.ts";
-import { countText } from "../terminal/units.ts";
 
 export interface DeletePrefixOptions {
   readonly prefix: string;

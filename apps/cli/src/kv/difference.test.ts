@@ -11,7 +11,7 @@ test.each([
   ["control characters", "a", "\t\u001b[2J\r", "--- k\n+++ k\n@@ -1,1 +1,1 @@\n-a\n+\t\\u001b[2J\\r"],
   ["bytes", "é", Uint8Array.of(0), "--- k\n+++ k\n-(text, 2 bytes)\n+(binary, 1 byte)"],
   ["equal bytes", "a", Uint8Array.of(97), ""],
-  ["too many changes", lines("a"), lines("b"), "--- k\n+++ k\n-(text, 4896 bytes)\n+(text, 4896 bytes)"],
+  ["too many changes", lines("a"), lines("b"), "--- k\n+++ k\n-(text, 4,896 bytes)\n+(text, 4,896 bytes)"],
 ])("differenceText shows %s", (_name, before, after, expected) => {
   expect(differenceText("k", before, after)).toBe(expected);
 });

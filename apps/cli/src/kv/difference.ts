@@ -1,9 +1,9 @@
 import type { Value } from "@dister/client";
+import { countText } from "@dister/model";
 import { structuredPatch } from "diff";
 import { painted } from "../terminal/colors.ts";
 import type { Io, TextOutput } from "../terminal/io.ts";
 import { printable } from "../terminal/table.ts";
-import { countText } from "../terminal/units.ts";
 
 /** The time to find a difference grows with the square of its lines. */
 const CHANGED_LINES_MAX = 2_000;

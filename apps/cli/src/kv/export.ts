@@ -1,12 +1,11 @@
 import { mkdir, rm } from "node:fs/promises";
 import type { Client, KvRecord } from "@dister/client";
-import { exportLine, isExported, isRolloutKey } from "@dister/model";
+import { countText, exportLine, isExported, isRolloutKey } from "@dister/model";
 import { NewFile } from "../files/new-file.ts";
 import { EXIT, type ExitCode } from "../terminal/exit-code.ts";
 import type { Io } from "../terminal/io.ts";
 import type { Reply } from "../terminal/output.ts";
 import { Progress } from "../terminal/progress.ts";
-import { countText } from "../terminal/units.ts";
 import { assertFolderPrefix, fileError, writeKeyFile } from "./key-folder.ts";
 import { pagesOf } from "./kv.ts";
 import { encoded } from "./value.ts";

@@ -1,6 +1,6 @@
 import { stat } from "node:fs/promises";
 import type { Client, Condition, KvRecord, Operation } from "@dister/client";
-import { isRolloutKey } from "@dister/model";
+import { countText, isRolloutKey } from "@dister/model";
 import { DisterError, LIMITS } from "@dister/types";
 import { repeatable } from "../session/repeatable.ts";
 import type { Session } from "../session/session.ts";
@@ -11,7 +11,6 @@ import type { Io } from "../terminal/io.ts";
 import type { Reply } from "../terminal/output.ts";
 import { Progress } from "../terminal/progress.ts";
 import { printable } from "../terminal/table.ts";
-import { countText } from "../terminal/units.ts";
 import { coloredDifference, differenceText, isSameValue } from "./difference.ts";
 import { assertFolderPrefix, readFolder } from "./key-folder.ts";
 import { readLines } from "./key-lines.ts";

@@ -1,8 +1,8 @@
 import type { Client } from "@dister/client";
+import { durationText } from "@dister/model";
 import { formatDuration } from "../session/arguments.ts";
 import type { Reply } from "../terminal/output.ts";
 import { simpleTable } from "../terminal/table.ts";
-import { durationText } from "../terminal/units.ts";
 
 export async function listLocks(client: Client, prefix: string): Promise<Reply> {
   const data = await client.locks({ prefix });

@@ -1,5 +1,5 @@
+import { countText } from "@dister/model";
 import { firstCharacters, printable } from "../terminal/table.ts";
-import { countText } from "../terminal/units.ts";
 
 /** How the keys of Consul differ from those of the cluster. */
 export interface Difference {

@@ -1,7 +1,7 @@
 import type { RolloutProgress } from "@dister/client";
+import { countText } from "@dister/model";
 import { colored } from "../terminal/colors.ts";
 import type { Io, TextOutput } from "../terminal/io.ts";
-import { countText } from "../terminal/units.ts";
 import { type StageRow, stageRows } from "./rollout-text.ts";
 
 /** Erases the terminal from the cursor to its end. */

@@ -1,9 +1,9 @@
 import type { ConfigReport, Instance, Rollout, RolloutPlan, RolloutProgress } from "@dister/client";
-import { configReports, currentStage, restartKey } from "@dister/model";
+import { configReports, countText, currentStage, durationText, restartKey } from "@dister/model";
 import { writtenAddress } from "@dister/types";
 import { formatDuration } from "../session/arguments.ts";
 import { formatTable, printable } from "../terminal/table.ts";
-import { countText, durationText, timeText } from "../terminal/units.ts";
+import { timeText } from "../terminal/units.ts";
 
 /** A stage for people. */
 export interface StageRow {

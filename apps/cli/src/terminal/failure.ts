@@ -1,4 +1,5 @@
 import { ReplyError } from "@dister/client";
+import { isLoopback } from "@dister/model";
 import { DisterError, type ErrorCode, isDisterError } from "@dister/types";
 import { CommanderError } from "commander";
 import { EXIT, type ExitCode } from "./exit-code.ts";
@@ -66,7 +67,7 @@ function usageFailure(message: string, { command = [] }: RequestContext): Failur
 }
 
 function unreachableFailure(error: DisterError, urls: readonly string[]): Failure {
-  const local = urls.every((url) => /^https?:\/\/(127\.\d+\.\d+\.\d+|localhost|\[::1\])(:|\/|$)/.test(url));
+  const local = urls.every((url) => isLoopback(URL.parse(url)?.hostname ?? ""));
   if (error.details["sent"] === true) {
     // A node was there, for example at the start of a backup.
     const message = `the connection to ${String(error.details["peer"])} ended before the reply was complete`;

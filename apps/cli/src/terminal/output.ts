@@ -1,9 +1,9 @@
 import type { ReplyMetadata } from "@dister/client";
+import { durationText } from "@dister/model";
 import { colored } from "./colors.ts";
 import type { ExitCode } from "./exit-code.ts";
 import type { Failure } from "./failure.ts";
 import type { Io } from "./io.ts";
-import { durationText } from "./units.ts";
 
 /** The result of a command. */
 export interface Reply {

@@ -1,12 +1,11 @@
 import type { CheckDefinition, Client, Registration } from "@dister/client";
-import { sleep } from "@dister/model";
+import { durationText, sleep } from "@dister/model";
 import { isDisterError, LIMITS } from "@dister/types";
 import { systemClock } from "@dister/types/system";
 import { type ProcessTree, startTree } from "../processes/process-tree.ts";
 import { EXIT } from "../terminal/exit-code.ts";
 import { CommandError } from "../terminal/failure.ts";
 import type { Io } from "../terminal/io.ts";
-import { durationText } from "../terminal/units.ts";
 import { claimPort } from "./ports.ts";
 import { type CheckOption, isInUse, probe, within } from "./probe.ts";
 import type { Target } from "./targets.ts";

@@ -1,7 +1,7 @@
 import type { NodeView } from "@dister/client";
+import { bytesText } from "@dister/model";
 import { client, denied, health } from "../live/session.ts";
 import { commandLine } from "../model/command-line.ts";
-import { bytesText } from "../model/format.ts";
 import type { Status } from "../model/status.ts";
 import type { Action } from "./action.ts";
 

@@ -1,9 +1,8 @@
 import type { Instance, Service } from "@dister/client";
-import { type Rollout, restartKey, rolloutKey, trialKey } from "@dister/model";
+import { countText, type Rollout, restartKey, rolloutKey, trialKey } from "@dister/model";
 import { isInUse } from "@dister/types";
 import { client, denied, prefixes } from "../live/session.ts";
 import { commandLine, quoted } from "../model/command-line.ts";
-import { countText } from "../model/format.ts";
 import type { Action } from "./action.ts";
 
 /** Drains an instance, or puts it back. */

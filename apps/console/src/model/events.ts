@@ -1,7 +1,7 @@
 import type { Instance, WatchEvent } from "@dister/client";
 import type { Rollout } from "@dister/model";
+import { countText } from "@dister/model";
 import { hrefOf } from "./address.ts";
-import { countText } from "./format.ts";
 import { refusalText, shownReports, usageText } from "./reports.ts";
 import { progressText, ROLLOUT_TONES, rolloutTitle, statusText } from "./rollouts.ts";
 import type { Leadership } from "./status.ts";

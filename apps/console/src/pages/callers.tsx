@@ -1,6 +1,7 @@
+import { countText } from "@dister/model";
 import { CLIENT_NAME, client } from "../live/session.ts";
 import { RARE_REFRESH_MS, useRead } from "../live/use-read.ts";
-import { countText, visible } from "../model/format.ts";
+import { visible } from "../model/format.ts";
 import { Badge } from "../parts/labels.tsx";
 import { Card, Loaded, Notice } from "../parts/layout.tsx";
 import { Table } from "../parts/table.tsx";

@@ -1,9 +1,9 @@
 import type { Instance, InstanceChecks, Service } from "@dister/client";
-import { isReportMeta } from "@dister/model";
+import { countText, isReportMeta } from "@dister/model";
 import { isInUse } from "@dister/types";
 import { removeInstance, toggleDrain } from "../actions/services.ts";
 import type { InstanceEvent } from "../model/events.ts";
-import { countText, numberText, visible } from "../model/format.ts";
+import { numberText, visible } from "../model/format.ts";
 import { refusalText, shownReports, usageText } from "../model/reports.ts";
 import { addressOf } from "../model/services.ts";
 import type { Status } from "../model/status.ts";

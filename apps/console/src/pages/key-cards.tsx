@@ -1,4 +1,5 @@
 import type { FollowerView, KeyHistory, KvRecord } from "@dister/client";
+import { bytesText, countText } from "@dister/model";
 import { useMemo, useState } from "preact/hooks";
 import { deleteKey, rollBack } from "../actions/keys.ts";
 import { editKey } from "../live/drafts.ts";
@@ -6,7 +7,7 @@ import { CLIENT_NAME, client, denied } from "../live/session.ts";
 import { RARE_REFRESH_MS, useRead } from "../live/use-read.ts";
 import { useTrialWarning } from "../live/use-trial.ts";
 import { useChanges } from "../live/use-watches.ts";
-import { bytesText, countText, visible } from "../model/format.ts";
+import { visible } from "../model/format.ts";
 import { detectFormat } from "../model/formats.ts";
 import { displayText, sizeOf } from "../model/value.ts";
 import { ActionButton, GuardedButton } from "../parts/action-dialog.tsx";

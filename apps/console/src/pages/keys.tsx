@@ -1,4 +1,5 @@
 import type { Page as KeyPage, KvRecord } from "@dister/client";
+import { countText } from "@dister/model";
 import { useEffect, useMemo } from "preact/hooks";
 import { createKey } from "../live/drafts.ts";
 import { hrefWith, route } from "../live/route.ts";
@@ -7,7 +8,7 @@ import type { Cluster } from "../live/use-cluster.ts";
 import { useRead } from "../live/use-read.ts";
 import { useChanges } from "../live/use-watches.ts";
 import { hrefOf } from "../model/address.ts";
-import { countText, visible } from "../model/format.ts";
+import { visible } from "../model/format.ts";
 import { searchKeys } from "../model/key-search.ts";
 import { sizeOf } from "../model/value.ts";
 import { GuardedButton } from "../parts/action-dialog.tsx";

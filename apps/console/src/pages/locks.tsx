@@ -1,9 +1,10 @@
+import { durationText } from "@dister/model";
 import { holderName, releaseLock } from "../actions/locks.ts";
 import { route } from "../live/route.ts";
 import { client, denied, prefixes } from "../live/session.ts";
 import { REFRESH_MS, useRead } from "../live/use-read.ts";
 import { useChanges } from "../live/use-watches.ts";
-import { durationText, visible } from "../model/format.ts";
+import { visible } from "../model/format.ts";
 import { ActionButton } from "../parts/action-dialog.tsx";
 import { Search } from "../parts/filters.tsx";
 import { Tags } from "../parts/labels.tsx";

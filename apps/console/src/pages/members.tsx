@@ -1,9 +1,10 @@
 import type { NodeView } from "@dister/client";
+import { countText, durationText } from "@dister/model";
 import { writtenAddress } from "@dister/types";
 import { removeMember, saveBackup, transferLeadership } from "../actions/members.ts";
 import { denied, health } from "../live/session.ts";
 import type { Cluster } from "../live/use-cluster.ts";
-import { countText, durationText, numberText, visible } from "../model/format.ts";
+import { numberText, visible } from "../model/format.ts";
 import { type Leadership, roleOf } from "../model/status.ts";
 import { ActionButton } from "../parts/action-dialog.tsx";
 import { Ago, Badge, MemberState, Tags } from "../parts/labels.tsx";

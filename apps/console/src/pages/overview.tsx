@@ -1,10 +1,11 @@
+import { countText } from "@dister/model";
 import { denied, health } from "../live/session.ts";
 import type { Cluster } from "../live/use-cluster.ts";
 import { useEvents } from "../live/use-events.ts";
 import { serviceTargets } from "../live/use-services.ts";
 import { hrefOf } from "../model/address.ts";
 import { clusterTimeline } from "../model/events.ts";
-import { countText, visible } from "../model/format.ts";
+import { visible } from "../model/format.ts";
 import { roleOf } from "../model/status.ts";
 import { Badge, MemberState } from "../parts/labels.tsx";
 import { Card, Loaded, Page } from "../parts/layout.tsx";

@@ -1,9 +1,16 @@
 import type { Instance } from "@dister/client";
-import { type ConfigReport, currentStage, type Rollout, type RolloutStatus } from "@dister/model";
+import {
+  type ConfigReport,
+  countText,
+  currentStage,
+  durationText,
+  type Rollout,
+  type RolloutStatus,
+} from "@dister/model";
 import { abortRollout } from "../actions/services.ts";
 import { hrefWith } from "../live/route.ts";
 import { hrefOf } from "../model/address.ts";
-import { countText, durationText, numberText, visible } from "../model/format.ts";
+import { numberText, visible } from "../model/format.ts";
 import { versionText } from "../model/reports.ts";
 import {
   isRecent,

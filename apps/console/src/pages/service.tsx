@@ -1,4 +1,5 @@
 import type { Instance, InstanceChecks, Service } from "@dister/client";
+import { countText, durationText } from "@dister/model";
 import { isInUse } from "@dister/types";
 import { useEffect, useRef } from "preact/hooks";
 import { register, removeService } from "../actions/services.ts";
@@ -7,7 +8,7 @@ import { client, denied } from "../live/session.ts";
 import type { Cluster } from "../live/use-cluster.ts";
 import { useEvents } from "../live/use-events.ts";
 import { useRead } from "../live/use-read.ts";
-import { countText, durationText, numberText, visible } from "../model/format.ts";
+import { numberText, visible } from "../model/format.ts";
 import { refusalText, shownReports } from "../model/reports.ts";
 import { addressOf, filterInstances, isDown, isProtected, STATES } from "../model/services.ts";
 import type { Status } from "../model/status.ts";

@@ -1,6 +1,7 @@
 import type { NodeView } from "@dister/client";
+import { durationText } from "@dister/model";
 import { signal } from "@preact/signals";
-import { durationText, visible } from "../model/format.ts";
+import { visible } from "../model/format.ts";
 
 const TAGS_MAX = 50;
 
@@ -34,9 +35,11 @@ export function Tags({ tags = [] }: { tags: readonly string[] | undefined }) {
 
 export function Ago({ time }: { time: string | undefined }) {
   if (time === undefined) return null;
+  // The text is updated while the page is open, so fractions of a second would only flicker.
+  const seconds = Math.max(1, Math.floor((nowMs.value - Date.parse(time)) / 1_000));
   return (
     <time class="muted" dateTime={time} title={new Date(time).toLocaleString()}>
-      {durationText(nowMs.value - Date.parse(time))} ago
+      {durationText(seconds * 1_000)} ago
     </time>
   );
 }

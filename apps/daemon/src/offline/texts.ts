@@ -1,4 +1,4 @@
-import { staleBackupText } from "@dister/model";
+import { countText, staleBackupText } from "@dister/model";
 import type { VerifiedBackup } from "@dister/store";
 import { logIdIndex, type Member } from "@dister/types";
 import type { BackupHead } from "@dister/types/schemas";
@@ -108,10 +108,6 @@ function clusterText(clusterId: string, accepted: string | undefined): string {
   if (clusterId !== "") return `member of cluster ${clusterId}`;
   if (accepted !== undefined) return `founding cluster ${accepted}`;
   return "no cluster yet";
-}
-
-function countText(count: number, noun: string, plural = `${noun}s`): string {
-  return `${count} ${count === 1 ? noun : plural}`;
 }
 
 function memberText({ id, name, address }: Member): string {

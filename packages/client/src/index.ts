@@ -1,19 +1,5 @@
-/**
- * The library for applications, in Node.js and browsers. docs/guides/applications.md introduces it, and packages/client/README.md
- * has its guarantees. Names that start with `LIMITS` are in docs/reference/limits.md.
- *
- * | for | see |
- * | --- | --- |
- * | connecting | {@link connect}, {@link ClientOptions}, {@link Client} |
- * | configuration | {@link Namespace.config}, {@link Config} |
- * | being a service | {@link Client.register}, {@link RegisterOptions}, {@link Registration} |
- * | calling a service | {@link Client.createFetch}, {@link Client.balancer}, {@link Client.balance} |
- * | locks, elections, and jobs | {@link Namespace.withLock}, {@link Namespace.campaign}, {@link Namespace.once} |
- * | keys | {@link KvClient}, {@link Namespace.txn}, {@link Client.watch}, {@link Client.lease} |
- * | operating | {@link ServicesClient}, {@link RolloutsClient}, {@link NodesClient}, {@link TokensClient} |
- * | errors | {@link DisterError}, {@link isDisterError} |
- * @module
- */
+// The library for applications, in Node.js and browsers. docs/guides/applications.md introduces it, docs/reference/client.md lists its
+// methods, and packages/client/README.md states its guarantees. Names that start with `LIMITS` are in docs/reference/limits.md.
 
 export type { ConfigReport, Rollout, RolloutFailure, RolloutStage, RolloutStatus } from "@dister/model";
 export type {

@@ -68,22 +68,24 @@ const DEFAULTS = Object.freeze({
   retries: Number.MAX_SAFE_INTEGER,
 });
 
+export const CLIENT_OPTIONS: readonly (keyof ClientOptions)[] = [
+  "urls",
+  "token",
+  "insecure",
+  "name",
+  "timeoutMs",
+  "retries",
+  "transport",
+  "fetch",
+  "cacheDir",
+  "onError",
+];
+
 const TIMER_MS_MAX = 2_147_483_647;
 
 /** @throws DisterError `DISTER_ERR_INVALID` with the name of the option. */
 export function resolveSettings(options: ClientOptions, platform: Platform): Settings {
-  assertOptions(options, [
-    "urls",
-    "token",
-    "insecure",
-    "name",
-    "timeoutMs",
-    "retries",
-    "transport",
-    "fetch",
-    "cacheDir",
-    "onError",
-  ]);
+  assertOptions(options, CLIENT_OPTIONS);
   const { fetch = platform.fetch, transport = options.fetch ? "http" : "websocket", onError } = options;
   if (transport !== "websocket" && transport !== "http") throw invalid("transport", transport, "websocket or http");
   const urls = checkedUrls(options.urls, platform);

@@ -169,7 +169,8 @@ class ClientRun {
       if (host.isAlive && first !== undefined) return [first.rule, `${first.what} of ${name} does not end`];
       if (host.isAlive && leases.size > 0) return ["time-limits", `${name} still has a lease`];
     }
-    return undefined;
+    const fetching = this.#requests.findUnfinished();
+    return fetching && ["time-limits", `a fetch of ${fetching.name} does not end`];
   }
 
   async #until(pending: () => readonly [Rule, string] | undefined): Promise<void> {

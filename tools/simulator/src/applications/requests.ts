@@ -48,6 +48,11 @@ export class Requests {
     }
   }
 
+  /** Returns a running application with a `fetch` that has not ended. Such a call can keep its process alive. */
+  findUnfinished(): Application | undefined {
+    return [...this.#open].find(({ application }) => application.host.isAlive)?.application;
+  }
+
   start(application: Application): void {
     const { client, random } = application;
     const method = random.pick(["GET", "PUT", "POST"]);

@@ -4,7 +4,6 @@ import { type Command, ENTRY_KIND, isDisterError, NO_LOGGER, type WatchEvent } f
 import { ServiceConfigSchema } from "@dister/types/schemas";
 import { expect, onTestFinished, test } from "vitest";
 
-
 import { FakeService } from "../../../../packages/client/test/fake-service.ts";
 import { ServiceBalancers } from "../../../../packages/server/src/features/services/service-balancers.ts";
 import {
@@ -12,7 +11,6 @@ import {
   serviceEvents,
   watchEventsOf,
 } from "../../../../packages/server/src/features/watches/watch-events.ts";
-
 
 const NAME = "orders";
 const IDS = ["a", "b", "c", "d", "e"];

@@ -11,3 +11,4 @@ export { NO_OBSERVER, type RaftObserver, type SnapshotTransfer } from "./observe
 export type { Applied } from "./proposals.ts";
 export { RaftNode } from "./raft-node.ts";
 export { SCRUB_DEFAULTS, type ScrubOptions } from "./scrubber.ts";
+export { openStateMachine, type StateFunctions } from "./simple-state-machine.ts";

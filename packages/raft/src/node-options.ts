@@ -32,6 +32,11 @@ export interface RaftNodeOptions<R> {
   readonly id: NodeId;
   /** Initial membership of a new cluster; empty on a node that joins. */
   readonly foundingMembership: Membership;
+  /**
+   * By default, the node tells the transport the address of every member. Set this to false if you find the addresses in
+   * another way, and call `transport.setPeer` yourself.
+   */
+  readonly connectsToMembers?: boolean;
   readonly raft?: Partial<RaftOptions>;
   readonly compaction?: Partial<CompactionOptions>;
   readonly scrub?: Partial<ScrubOptions>;

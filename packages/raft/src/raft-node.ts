@@ -1,6 +1,7 @@
 import {
   type ChunksFrom,
   DisterError,
+  ENTRY_KIND,
   type Freshness,
   isDisterError,
   type LogEntry,
@@ -57,6 +58,8 @@ export class RaftNode<R = unknown> {
   readonly #snapshotSender: SnapshotSender;
   readonly #scrubber: Scrubber;
   readonly #work = new PendingWork((error) => this.#fail(error));
+  /** The members whose addresses this node has given to the transport. */
+  readonly #peers = new Set<NodeId>();
   #writes: Promise<void> = Promise.resolve();
   #applying: Promise<void> = Promise.resolve();
   #scheduled = false;
@@ -137,6 +140,7 @@ export class RaftNode<R = unknown> {
       peerProgress: this.#peerProgress,
       snapshot: (from, offer, chunksFrom) => this.#receiveSnapshot(from, offer, chunksFrom),
     });
+    this.#connectToMembers();
     this.#scrubber.start();
     const { term, membership } = this.#status;
     // A new cluster has no leader to wait for, so its first member campaigns at once.
@@ -369,8 +373,25 @@ export class RaftNode<R = unknown> {
     this.#input(() => this.#core.repaired(this.#clock.nowMs()));
   }
 
+  /** Tells the transport the addresses of the members. A removed member stays a peer until its removal is applied. */
+  #connectToMembers(): void {
+    if (this.#options.connectsToMembers === false) return;
+    const { transport } = this.#components;
+    for (const { id, address } of this.#core.membership.members) {
+      if (id === this.id) continue;
+      transport.setPeer(id, address);
+      this.#peers.add(id);
+    }
+    for (const id of this.#peers) {
+      if (this.#core.isKnown(id)) continue;
+      transport.removePeer(id);
+      this.#peers.delete(id);
+    }
+  }
+
   #reportStatus(): void {
     this.#status = this.#clock.statusOf(this.#core.status());
+    this.#connectToMembers();
     if (this.#status.role !== "leader") {
       this.#proposals.rejectAll(() => new DisterError("DISTER_ERR_UNKNOWN_OUTCOME", { requestId: "of the proposal" }));
     }
@@ -389,6 +410,7 @@ export class RaftNode<R = unknown> {
     this.#observer.applied(entries.length, clock.nowMs() - sinceMs);
     const last = entries.at(-1)!.index;
     this.#core.applied(last);
+    if (entries.some(({ kind }) => kind === ENTRY_KIND.membership)) this.#connectToMembers();
     entries.forEach((entry, position) => {
       this.#proposals.resolve(entry, results[position]);
     });

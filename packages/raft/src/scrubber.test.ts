@@ -1,7 +1,7 @@
 import { ManualClock, MemoryLogStore } from "@dister/testing";
 import { DisterError, type LogCheck, NO_LOGGER } from "@dister/types";
 import { expect, test } from "vitest";
-import { KeyMap } from "../test/key-map.ts";
+import { openKeyMap } from "../test/key-map.ts";
 import { Scrubber } from "./scrubber.ts";
 
 /** A log of forty entries in files of ten, some of which can be damaged. */
@@ -35,9 +35,9 @@ class OldFiles extends MemoryLogStore {
   }
 }
 
-function scrubbing(durable: number) {
+async function scrubbing(durable: number) {
   const [clock, log, failures] = [new ManualClock(), new OldFiles(), [] as unknown[]];
-  const stateMachine = new KeyMap();
+  const stateMachine = await openKeyMap();
   stateMachine.checkpoint = () => Promise.resolve({ index: durable, term: 1 });
   const options = { scrubBytes: 100, scrubPauseMs: 10 };
   const fail = (error: unknown): void => void failures.push(error);
@@ -46,8 +46,8 @@ function scrubbing(durable: number) {
   return { clock, log, failures, scrubber, stateMachine };
 }
 
-test("the scrubber verifies the complete log in steps with a pause, and starts again", () => {
-  const { clock, log } = scrubbing(0);
+test("the scrubber verifies the complete log in steps with a pause, and starts again", async () => {
+  const { clock, log } = await scrubbing(0);
   clock.advance(9);
   expect(log.verified).toEqual([]);
   clock.advance(60);
@@ -55,7 +55,7 @@ test("the scrubber verifies the complete log in steps with a pause, and starts a
 });
 
 test("the scrubber removes a damaged file whose entries are all applied and durable, and continues", async () => {
-  const { clock, log, failures } = scrubbing(20);
+  const { clock, log, failures } = await scrubbing(20);
   log.damagedFrom = 11;
   clock.advance(20);
   await Promise.resolve();
@@ -67,7 +67,7 @@ test("the scrubber removes a damaged file whose entries are all applied and dura
 });
 
 test("the scrubber stops the node if entries of a damaged file are needed, after the log store has recorded the damage", async () => {
-  const { clock, log, failures } = scrubbing(19);
+  const { clock, log, failures } = await scrubbing(19);
   log.damagedFrom = 11;
   clock.advance(20);
   await new Promise((resolve) => setImmediate(resolve));
@@ -79,7 +79,7 @@ test("the scrubber stops the node if entries of a damaged file are needed, after
 });
 
 test("the scrubber waits while a snapshot delays the checkpoint of the applied state", async () => {
-  const { clock, log, failures, stateMachine } = scrubbing(19);
+  const { clock, log, failures, stateMachine } = await scrubbing(19);
   stateMachine.applied = () => ({ index: 40, term: 1 });
   log.damagedFrom = 11;
   clock.advance(20);
@@ -92,7 +92,7 @@ test("the scrubber waits while a snapshot delays the checkpoint of the applied s
 });
 
 test("the scrubber does nothing after its stop", async () => {
-  const { clock, log, scrubber } = scrubbing(20);
+  const { clock, log, scrubber } = await scrubbing(20);
   clock.advance(10);
   await scrubber.stop();
   clock.advance(100);

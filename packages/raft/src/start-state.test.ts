@@ -1,7 +1,7 @@
 import { MemoryLogStore } from "@dister/testing";
 import { ENTRY_KIND, type LogEntry, type LogPosition, NO_LOGGER } from "@dister/types";
 import { expect, test } from "vitest";
-import { KeyMap } from "../test/key-map.ts";
+import { openKeyMap } from "../test/key-map.ts";
 import { reconcileLogAndState } from "./start-state.ts";
 
 /** Returns one entry per term, from index 1 on. */
@@ -16,7 +16,7 @@ async function damaged(applied: number, left = 3) {
   const log = new MemoryLogStore();
   await log.append({ entries: NINE, hardState: { term: 1, vote: null, commit: 9 } });
   log.damageBehind(left);
-  const stateMachine = new KeyMap();
+  const stateMachine = await openKeyMap();
   if (applied > 0) await stateMachine.apply(NINE.slice(0, applied));
   const steps: string[] = [];
   const checkpoint = stateMachine.checkpoint.bind(stateMachine);
@@ -108,7 +108,7 @@ test.each([1, 3])("a damaged log with overwritten entries of term %i is reset to
   const left = entriesOf(1, term, term, term, term);
   await log.append({ entries: left, hardState: { term: 4, vote: null, commit: 1 } });
   log.damageBehind(5);
-  const stateMachine = new KeyMap();
+  const stateMachine = await openKeyMap();
   await stateMachine.apply(entriesOf(1, 2, 2));
   await reconcileLogAndState(log, stateMachine, NO_LOGGER);
   expect([log.base(), log.lastIndex()]).toEqual([{ index: 3, term: 2 }, 3]);
@@ -119,7 +119,7 @@ test("a state that was reset to a snapshot before the log is refused, and the lo
   const log = new MemoryLogStore();
   await log.append({ entries: NINE, hardState: { term: 1, vote: null, commit: 9 } });
   await log.compact(6);
-  const stateMachine = new KeyMap();
+  const stateMachine = await openKeyMap();
   await stateMachine.apply(NINE.slice(0, 3));
   stateMachine.restoredFrom = () => ({ index: 3, term: 1 });
   await expect(reconcileLogAndState(log, stateMachine, NO_LOGGER)).rejects.toMatchObject({

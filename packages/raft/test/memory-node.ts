@@ -1,4 +1,11 @@
-import { type ManualClock, MemoryLogStore, type MemoryNetwork, type MemoryPeer, SeededRng } from "@dister/testing";
+import {
+  type ManualClock,
+  MemoryFileSystem,
+  MemoryLogStore,
+  type MemoryNetwork,
+  type MemoryPeer,
+  SeededRng,
+} from "@dister/testing";
 import {
   type LogEntry,
   type Member,
@@ -11,7 +18,7 @@ import {
 } from "@dister/types";
 import { RaftNode, type RaftNodeOptions } from "../src/index.ts";
 import { nodeId } from "./core-cluster.ts";
-import { KeyMap } from "./key-map.ts";
+import { type KeyMap, openKeyMap } from "./key-map.ts";
 
 /** Returns a command that sets one key. */
 export function set(key: string, value: string): Uint8Array {
@@ -34,12 +41,13 @@ export class MemoryNode {
   readonly id: NodeId;
   readonly number: number;
   readonly log = new MemoryLogStore();
-  readonly stateMachine = new KeyMap();
   readonly fatal: unknown[] = [];
   readonly applied: LogEntry[] = [];
   readonly #network: MemoryNetwork;
   readonly #clock: ManualClock;
+  readonly #fileSystem = new MemoryFileSystem();
   #starts = 0;
+  stateMachine!: KeyMap;
   peer!: MemoryPeer;
   /** The receiver that the node has bound: a test can deliver messages or intercept them. */
   receiver!: TransportReceiver;
@@ -70,6 +78,7 @@ export class MemoryNode {
   }
 
   async start(peers: readonly number[], foundingMembership: Membership, options: Options = {}): Promise<void> {
+    this.stateMachine ??= await openKeyMap(this.#fileSystem);
     this.peer = this.#network.join(() => this.#info());
     for (const other of peers) {
       if (other !== this.number) this.peer.setPeer(nodeId(other), memberAt(other).address);
@@ -99,6 +108,12 @@ export class MemoryNode {
         ...options,
       },
     );
+  }
+
+  /** Opens the state machine again after a power loss, which leaves only its last snapshot. */
+  async crashStateMachine(): Promise<void> {
+    this.#fileSystem.crash();
+    this.stateMachine = await openKeyMap(this.#fileSystem);
   }
 
   get role(): string {

@@ -20,7 +20,7 @@ async function withOneDown(): Promise<{ t: Trial; down: MemoryNode }> {
 describe("a node with a damaged log", () => {
   it("does not vote until the leader has repaired its log", async () => {
     const { t, down } = await withOneDown();
-    down.stateMachine.crash();
+    await down.crashStateMachine();
     down.log.damageBehind(4);
     t.isolate(down);
     await down.start([1, 2, 3], membersAt(1, 2, 3));
@@ -48,7 +48,7 @@ describe("a node with a damaged log", () => {
   it("does not count until its log is repaired: with it alone the leader commits nothing", async () => {
     const { t, down } = await withOneDown();
     const other = t.followers.find((node) => node !== down)!;
-    down.stateMachine.crash();
+    await down.crashStateMachine();
     down.log.damageBehind(4);
     // Its writes do not complete, so its log remains damaged.
     down.log.hold();
@@ -123,7 +123,7 @@ describe("a node with a damaged log", () => {
     for (let write = 0; write < 10; write++) await t.propose(only!, `k${write}`);
     await only!.node.stop();
     await only!.peer.close();
-    only!.stateMachine.crash();
+    await only!.crashStateMachine();
     only!.log.damageBehind(4);
     await expect(only!.start([1], membersAt(1))).rejects.toMatchObject({ code: "DISTER_ERR_LOG_CORRUPT" });
     await settle();

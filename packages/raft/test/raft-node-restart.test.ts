@@ -1,7 +1,7 @@
 import { ManualClock, MemoryNetwork, SeededRng } from "@dister/testing";
 import { DisterError, HARD_STATE_START } from "@dister/types";
 import { describe, expect, it } from "vitest";
-import { KeyMap } from "./key-map.ts";
+import { openKeyMap } from "./key-map.ts";
 import { MemoryNode, membersAt, settle, watch } from "./memory-node.ts";
 import { deliver, type Trial, trial } from "./memory-trial.ts";
 import { at, entry, logOf } from "./messages.ts";
@@ -43,7 +43,7 @@ describe("snapshots", () => {
       expect(only!.log.base().index).toBeLessThanOrEqual(Math.max(0, only!.stateMachine.durable().index - 5));
     }
     expect(only!.log.base().index).toBeGreaterThan(70);
-    only!.stateMachine.crash();
+    await only!.crashStateMachine();
     only!.log.crash();
     await only!.peer.close();
     await only!.start([1], membersAt(1), SMALL);
@@ -67,7 +67,7 @@ describe("snapshots", () => {
     const restored = follower.stateMachine.restoredFrom();
     Reflect.deleteProperty(follower.log, "reset");
     follower.log.crash();
-    follower.stateMachine.crash();
+    await follower.crashStateMachine();
     await follower.start([1, 2, 3], membersAt(1, 2, 3), SMALL);
     expect(follower.log.base()).toEqual(restored);
     await t.propose(t.leader, "after");
@@ -146,6 +146,7 @@ describe("start of a node", () => {
     const entries = parts.terms.map((term, i) => ({ ...entry(first + i, term), kind: 1 as const }));
     await node.log.append({ entries, hardState: { ...HARD_STATE_START, term: parts.term ?? 9 } });
     const appliedEntries = parts.applied.map((term, i) => ({ ...entry(1 + i, term), kind: 1 as const }));
+    node.stateMachine = await openKeyMap();
     await node.stateMachine.apply(appliedEntries);
     await node.stateMachine.checkpoint();
     const started = watch(node.start([], membersAt(1, 2, 3)));
@@ -178,9 +179,10 @@ describe("start of a node", () => {
   it("P4: a lost log with a restored snapshot is not an interrupted installation", async () => {
     const clock = new ManualClock();
     const node = new MemoryNode(1, { clock, network: new MemoryNetwork({ clock, rng: new SeededRng(1) }) });
-    const source = new KeyMap();
+    const source = await openKeyMap();
     await source.apply(logOf(3, 3).map((each) => ({ ...each, kind: 1 as const })));
     const snapshot = await source.snapshot();
+    node.stateMachine = await openKeyMap();
     const sink = await node.stateMachine.restore(snapshot.position, snapshot.membership);
     for await (const chunk of snapshot.chunks) await sink.write(chunk);
     await sink.commit();

@@ -234,7 +234,7 @@ describe("stopping", () => {
     }
     for (const node of t.nodes) {
       node.log.crash();
-      node.stateMachine.crash();
+      await node.crashStateMachine();
       await node.start([1, 2, 3], membersAt(1, 2, 3));
     }
     await t.lead();

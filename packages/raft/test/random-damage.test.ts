@@ -3,7 +3,7 @@ import { type LogEntry, type Membership, NO_LOGGER, withMembers } from "@dister/
 import { describe, expect, it } from "vitest";
 import { reconcileLogAndState } from "../src/start-state.ts";
 import { CoreCluster, type SimNode } from "./core-cluster.ts";
-import { KeyMap } from "./key-map.ts";
+import { openKeyMap } from "./key-map.ts";
 
 /** Runs per size: a small part of the thousands that were run during development. */
 const SEEDS = 15;
@@ -176,7 +176,7 @@ class Run {
   }
 
   async start(node: SimNode): Promise<void> {
-    const state = new KeyMap();
+    const state = await openKeyMap();
     state.applied = () => node.appliedPosition;
     state.checkpoint = () => Promise.resolve(node.appliedPosition);
     node.log.crash();

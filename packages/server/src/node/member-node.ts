@@ -258,6 +258,8 @@ export class MemberNode {
       {
         id: self.id,
         foundingMembership: identity.foundingMembership,
+        // The peer directory chooses among the addresses of each member.
+        connectsToMembers: false,
         ...(this.#options.raft === undefined ? {} : { raft: this.#options.raft }),
         onStatus: (status) => this.#onStatus(status),
         observer: this.#events.observer,

@@ -46,7 +46,8 @@ export interface SnapshotSink {
 }
 
 /**
- * Applies the log. `R` is the result of a command entry.
+ * Applies the log. `R` is the result of a command entry. For a state that fits in memory, `openStateMachine` of
+ * `@dister/raft` builds this contract from three functions.
  *
  * Duties:
  * 1. Applying is deterministic: it depends only on the state and the entry, never on clocks, random numbers, hash
@@ -57,10 +58,10 @@ export interface SnapshotSink {
  * 5. An entry at or below `applied` and a gap are broken invariants. An undecodable entry stops the node with
  *    `DISTER_ERR_ENTRY`, as on every other node; a rejected command is a normal result.
  * 6. A snapshot has the state of one position, even if entries are applied during the read.
- * 7. Reading and building a snapshot happens in small steps that yield to the event loop.
- * 8. `outgoing` returns the same snapshot until it is discarded or older than requested; a persistent state machine
- *    keeps it across restarts.
- * 9. A suspended transfer keeps every intact chunk; a persistent state machine keeps them across restarts. A `restore`
+ * 7. Reading and building a large snapshot happens in small steps that yield to the event loop.
+ * 8. `outgoing` returns the same snapshot until it is discarded or older than requested. It may be kept across
+ *    restarts.
+ * 9. A suspended transfer keeps every intact chunk, and may keep them across restarts. A `restore`
  *    of different content removes them: there is at most one suspended transfer.
  */
 export interface StateMachine<R = unknown> {
@@ -84,7 +85,7 @@ export interface StateMachine<R = unknown> {
    * @throws DisterError `DISTER_ERR_DISK_FULL` if there is no space for a new snapshot; nothing else changes.
    */
   outgoing(from: number): Promise<OutgoingSnapshot>;
-  /** Removes the snapshot that is ready to send; its readers get an error. No effect if there is none. */
+  /** Removes the snapshot that is ready to send; its readers may get an error. No effect if there is none. */
   discardOutgoing(): void;
   /**
    * Starts to receive a snapshot; a second call ends the first transfer.

@@ -1,0 +1,102 @@
+/**
+ * The file in which a simple state machine keeps its newest snapshot:
+ *
+ *     SHA-256 of all that follows, 32 bytes | header, one line of JSON | state, as `snapshot()` returned it
+ */
+import { createHash } from "node:crypto";
+import { dirname, join } from "node:path";
+import { assertNotNewer, DisterError, type FileSystem, type LogPosition, type Membership } from "@dister/types";
+
+const FORMAT_VERSION = 1;
+const CHECKSUM_BYTES = 32;
+
+/** A state, and what Raft must know about it after a restart. */
+export interface Snapshot {
+  /** The last entry that the state includes. */
+  readonly position: LogPosition;
+  readonly membership: Membership | undefined;
+  /** Position of the last snapshot that came from a leader. */
+  readonly restoredFrom: LogPosition;
+  readonly state: Uint8Array;
+}
+
+/** Loads and replaces the file `snapshot` of a folder. Only one `save` may run at a time. */
+export class SnapshotFile {
+  readonly #fileSystem: FileSystem;
+  readonly #directory: string;
+  readonly #path: string;
+
+  /** Creates the folder if it is missing. */
+  constructor(fileSystem: FileSystem, directory: string) {
+    this.#fileSystem = fileSystem;
+    this.#directory = directory;
+    this.#path = join(directory, "snapshot");
+    makeDurableDirectory(fileSystem, directory);
+    // An earlier process may have ended between the rename of a snapshot and this sync.
+    fileSystem.syncDirectory(directory);
+  }
+
+  /**
+   * Returns the saved snapshot, or undefined if there is none yet.
+   * @throws DisterError `DISTER_ERR_DAMAGED`, `DISTER_ERR_NEWER`, `DISTER_ERR_DISK`.
+   */
+  load(): Snapshot | undefined {
+    if (!this.#fileSystem.exists(this.#path)) return undefined;
+    const bytes = this.#read();
+    const body = bytes.subarray(CHECKSUM_BYTES);
+    if (!checksumOf(body).equals(bytes.subarray(0, CHECKSUM_BYTES))) {
+      throw new DisterError("DISTER_ERR_DAMAGED", { path: this.#path, reason: "its checksum does not match" });
+    }
+    const headerEnd = body.indexOf("\n");
+    const { version, ...header } = JSON.parse(body.toString("utf8", 0, headerEnd));
+    assertNotNewer(this.#path, { got: version, supported: FORMAT_VERSION });
+    return { ...header, state: body.subarray(headerEnd + 1) };
+  }
+
+  /**
+   * Resolves when the snapshot survives a power loss. Until then, a power loss leaves either this or the previous snapshot.
+   * @throws DisterError `DISTER_ERR_DISK_FULL`, `DISTER_ERR_DISK`.
+   */
+  async save({ state, ...header }: Snapshot): Promise<void> {
+    const { background } = this.#fileSystem;
+    const temporary = `${this.#path}.new`;
+    const body = Buffer.concat([Buffer.from(`${JSON.stringify({ version: FORMAT_VERSION, ...header })}\n`), state]);
+    if (this.#fileSystem.exists(temporary)) await background.remove(temporary);
+    const file = await background.open(temporary, "create");
+    try {
+      await background.write(file, [
+        [0, checksumOf(body)],
+        [CHECKSUM_BYTES, body],
+      ]);
+      await file.datasync();
+    } finally {
+      file.close();
+    }
+    await background.rename(temporary, this.#path);
+    await background.syncDirectory(this.#directory);
+  }
+
+  #read(): Buffer {
+    const file = this.#fileSystem.open(this.#path, "read");
+    try {
+      const bytes = Buffer.alloc(file.size());
+      file.readAt(bytes, 0);
+      return bytes;
+    } finally {
+      file.close();
+    }
+  }
+}
+
+/** Returns the SHA-256 of the bytes. */
+export function checksumOf(bytes: Uint8Array): Buffer {
+  return createHash("sha256").update(bytes).digest();
+}
+
+/** Creates a folder and its missing parents so that they survive a power loss. */
+function makeDurableDirectory(fileSystem: FileSystem, directory: string): void {
+  const parent = dirname(directory);
+  if (!fileSystem.exists(parent)) makeDurableDirectory(fileSystem, parent);
+  fileSystem.makeDirectory(directory);
+  fileSystem.syncDirectory(parent);
+}

@@ -82,7 +82,7 @@ describe("completion", () => {
     ["help kv p", "put"],
     ["--json kv rm", "rm"],
     ["kv del --p", "--prefix"],
-    ["balance web --policy ", "weighted round-robin hash latency first"],
+    ["balance web --policy ", "weighted round-robin hash first"],
     ["completion ", "bash zsh fish"],
     ["kv put a --file ", ""],
     ["lock a -- k", ""],

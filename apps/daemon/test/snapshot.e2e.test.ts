@@ -68,7 +68,6 @@ async function start(id: string): Promise<Part> {
     { log, stateMachine: store, transport: peers, clock, rng, logger: NO_LOGGER },
     { id, foundingMembership: membership(), compaction: { checkpointEntries: 20, keepEntries: 10 } },
   );
-  for (const { id: other, address } of membership().members) if (other !== id) peers.setPeer(other, address);
   const close = async (): Promise<void> => {
     running.delete(id);
     await raft.stop();

@@ -1,5 +1,5 @@
 import { systemRng } from "@dister/types/system";
-import { type Balancer, type Candidate, createBalancer, POLICIES } from "../src/index.ts";
+import { BALANCE_POLICIES, type Balancer, type Candidate, createBalancer } from "../src/index.ts";
 
 /**
  * Picks per second among ten instances, beside a plain pick: one random number and one access to an array. The absolute
@@ -19,7 +19,6 @@ const candidates: Instance[] = Array.from({ length: 10 }, (_, position) => ({
   name: `10.0.0.${position}:8080`,
   weight: 100 + position * 10,
   alive: true,
-  latencyMs: 5 + position,
 }));
 const keys = Array.from({ length: 1_024 }, (_, nth) => `session-${nth}`);
 const idOf = ({ name }: Instance): string => name;
@@ -45,7 +44,7 @@ function loopOver(balancer: Pick<Balancer<Instance>, "pick">): (count: number) =
 }
 
 const promised = new Map<string, (count: number) => void>([
-  ...POLICIES.map((policy): [string, (count: number) => void] => [
+  ...BALANCE_POLICIES.map((policy): [string, (count: number) => void] => [
     policy,
     loopOver(createBalancer({ rng: systemRng }, { policy, idOf }, candidates)),
   ]),

@@ -1,4 +1,4 @@
-import type { Rng } from "@dister/types";
+import { BALANCE_POLICIES, type BalancePolicy, type Rng } from "@dister/types";
 import { type Candidate, invalid } from "./candidate.ts";
 import { CandidatePool } from "./candidate-pool.ts";
 import { buildExplanation, type Explanation } from "./explanation.ts";
@@ -9,19 +9,15 @@ import type { Entry, Strategy } from "./policies/strategy.ts";
 import { WeightedDraw } from "./policies/weighted-draw.ts";
 import { checkSlowStart, type SlowStart } from "./slow-start.ts";
 
-/** See {@link createBalancer}. */
-export const POLICIES = Object.freeze(["priority", "round-robin", "hash", "latency", "first"] as const);
-export type Policy = (typeof POLICIES)[number];
-
 export interface BalancerComponents {
-  /** One number per choice with `priority` and `latency`; unused by the other policies. */
+  /** One number per choice with `priority`; unused by the other policies. */
   readonly rng: Pick<Rng, "next">;
   /** Monotonic milliseconds, the clock of `healthySinceMs`; required for slow start only. */
   readonly nowMs?: (() => number) | undefined;
 }
 
 export interface BalancerOptions<T> {
-  readonly policy: Policy;
+  readonly policy: BalancePolicy;
   /**
    * Identifies a candidate across updates; distinct within a list. `hash` ranks by it, `round-robin` keeps turns by it.
    * Default: the position.
@@ -41,7 +37,7 @@ export interface BalancerOptions<T> {
  * Policy `hash` requires a non-empty `key`; the others ignore it.
  */
 export interface Balancer<T extends Candidate> {
-  readonly policy: Policy;
+  readonly policy: BalancePolicy;
   /** Number of eligible candidates. */
   readonly size: number;
   /**
@@ -71,16 +67,7 @@ export interface Balancer<T extends Candidate> {
 }
 
 /**
- * Creates a balancer.
- *
- * | policy | algorithm |
- * | --- | --- |
- * | `priority` | weighted random |
- * | `round-robin` | smooth weighted round robin |
- * | `hash` | consistent hash of the key |
- * | `latency` | random, in proportion to weight / `latencyMs` |
- * | `first` | the first eligible candidate |
- *
+ * Creates a balancer. The README of this package describes the policies.
  * @throws DisterError `DISTER_ERR_INVALID` naming the option or the candidate's field.
  */
 export function createBalancer<T extends Candidate>(
@@ -94,7 +81,7 @@ export function createBalancer<T extends Candidate>(
 }
 
 class ListBalancer<T extends Candidate> implements Balancer<T> {
-  readonly policy: Policy;
+  readonly policy: BalancePolicy;
   readonly #pool: CandidatePool<T>;
   readonly #strategy: Strategy<T>;
 
@@ -109,7 +96,6 @@ class ListBalancer<T extends Candidate> implements Balancer<T> {
     this.#pool = new CandidatePool(
       {
         idOf: idOf ?? ((_candidate, position) => String(position)),
-        byLatency: policy === "latency",
         slowStart,
         nowMs: components.nowMs ?? (() => 0),
       },
@@ -182,17 +168,12 @@ function strategyFor<T extends Candidate>({ rng }: BalancerComponents, options: 
   if (bound?.factor !== undefined && !(Number.isFinite(bound.factor) && bound.factor >= 1)) {
     throw invalid("bound.factor", bound.factor, "a finite number, 1 or more");
   }
-  switch (policy) {
-    case "priority":
-    case "latency":
-      return new WeightedDraw(rng);
-    case "round-robin":
-      return new SmoothRoundRobin();
-    case "hash":
-      return new BoundedHash(bound);
-    case "first":
-      return new FirstInOrder(tagOrder ?? []);
-    default:
-      throw invalid("policy", policy, `one of ${POLICIES.join(", ")}`);
-  }
+  if (!BALANCE_POLICIES.includes(policy)) throw invalid("policy", policy, `one of ${BALANCE_POLICIES.join(", ")}`);
+  const strategies: Record<BalancePolicy, () => Strategy<T>> = {
+    priority: () => new WeightedDraw(rng),
+    "round-robin": () => new SmoothRoundRobin(),
+    hash: () => new BoundedHash(bound),
+    first: () => new FirstInOrder(tagOrder ?? []),
+  };
+  return strategies[policy]();
 }

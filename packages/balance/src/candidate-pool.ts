@@ -3,12 +3,6 @@ import { type Candidate, checkCandidate, exclusionOf, invalid } from "./candidat
 import type { Entries, Entry, Strategy } from "./policies/strategy.ts";
 import { SLOW_START_STEPS, type SlowStart, slowStartShare } from "./slow-start.ts";
 
-/** Lower latencies count as this one: on one machine checks are much faster, and their difference is noise. */
-export const LATENCY_FLOOR_MS = 1;
-
-/** The slowest candidate keeps this share of its weight, so that latency never excludes one. */
-export const LATENCY_SHARE_MIN = 0.05;
-
 /** A candidate as it was at the last update; later changes of the object have no effect before the next one. */
 export interface Member<T> {
   readonly candidate: T;
@@ -17,23 +11,13 @@ export interface Member<T> {
   readonly weight: number;
   /** Why it is not eligible; null when it is. */
   readonly excluded: string | null;
-  readonly latencyMs: number | undefined;
   readonly healthySinceMs: number | undefined;
 }
 
 export interface CandidatePoolOptions<T> {
   readonly idOf: (candidate: T, position: number) => string;
-  /** True: latency reduces weights. */
-  readonly byLatency: boolean;
   readonly slowStart: SlowStart | undefined;
   readonly nowMs: () => number;
-}
-
-/** The latencies with which those of the candidates are compared. */
-interface Latencies {
-  readonly fastestMs: number;
-  /** Counts for candidates without a measurement. */
-  readonly medianMs: number;
 }
 
 /** The validated list of candidates, and the eligible ones with their current weights. It reports changes to a strategy. */
@@ -46,8 +30,6 @@ export class CandidatePool<T extends Candidate> {
   #positions = new Map<string, number>();
   #capacity = 0;
   #size = 0;
-  /** As of the last rebuild; undefined without measurements, and with policies that ignore them. */
-  #latencies: Latencies | undefined;
   /** Positions of the candidates in slow start. */
   readonly #warming = new Set<number>();
   /** When their weights must be computed again. */
@@ -101,9 +83,7 @@ export class CandidatePool<T extends Candidate> {
     const position = this.#positions.get(id) ?? this.#members.length;
     this.#positions.set(id, position);
     this.#members[position] = member;
-    const fastestMs = this.#latencies?.fastestMs ?? Number.POSITIVE_INFINITY;
-    const isFastest = this.#options.byLatency && (measuredMs(member) ?? fastestMs) < fastestMs;
-    if (position === this.#capacity || isFastest) this.#rebuild(this.#members);
+    if (position === this.#capacity) this.#rebuild(this.#members);
     else this.#weigh(position, this.#nowMs());
   }
 
@@ -131,7 +111,6 @@ export class CandidatePool<T extends Candidate> {
     this.#members = members;
     this.#positions = new Map(members.map(({ id }, position) => [id, position]));
     this.#capacity = 2 * members.length;
-    this.#latencies = this.#options.byLatency ? latenciesOf(members) : undefined;
     this.#warming.clear();
     const nowMs = this.#nowMs();
     this.#entries = members.map((_member, position) => this.#entryAt(position, nowMs));
@@ -155,8 +134,7 @@ export class CandidatePool<T extends Candidate> {
     const { slowStart } = this.#options;
     const warm = slowStart === undefined ? 1 : slowStartShare(healthySinceMs, nowMs, slowStart);
     if (warm < 1) this.#warming.add(position);
-    const fast = this.#latencies === undefined ? 1 : latencyShare(member, this.#latencies);
-    return { candidate, position, id, weight: weight * warm * fast, slowStartShare: warm, latencyShare: fast };
+    return { candidate, position, id, weight: weight * warm, slowStartShare: warm };
   }
 
   #nowMs(): number {
@@ -165,25 +143,6 @@ export class CandidatePool<T extends Candidate> {
 }
 
 function memberOf<T extends Candidate>(id: string, candidate: T): Member<T> {
-  const { weight, latencyMs, healthySinceMs } = candidate;
-  return { candidate, id, weight, excluded: exclusionOf(candidate), latencyMs, healthySinceMs };
-}
-
-/** Undefined for a candidate that has no measurement or is not eligible. */
-function measuredMs({ excluded, latencyMs }: Member<unknown>): number | undefined {
-  return excluded !== null || latencyMs === undefined ? undefined : Math.max(latencyMs, LATENCY_FLOOR_MS);
-}
-
-function latenciesOf(members: readonly Member<unknown>[]): Latencies | undefined {
-  const measured = members
-    .map(measuredMs)
-    .filter((ms) => ms !== undefined)
-    .sort((a, b) => a - b);
-  if (measured.length === 0) return undefined;
-  return { fastestMs: measured[0]!, medianMs: measured[Math.floor((measured.length - 1) / 2)]! };
-}
-
-/** The share of its weight that a candidate keeps: fastest latency / own latency, at least {@link LATENCY_SHARE_MIN}. */
-function latencyShare(member: Member<unknown>, { fastestMs, medianMs }: Latencies): number {
-  return Math.max(fastestMs / (measuredMs(member) ?? medianMs), LATENCY_SHARE_MIN);
+  const { weight, healthySinceMs } = candidate;
+  return { candidate, id, weight, excluded: exclusionOf(candidate), healthySinceMs };
 }

@@ -10,8 +10,6 @@ export interface Candidate {
   readonly excluded?: string | undefined;
   /** For slow start: when it became healthy, by the balancer's clock. Omitted: long ago. */
   readonly healthySinceMs?: number | undefined;
-  /** For policy `latency`: duration of its checks, 0 or more milliseconds. Omitted: not measured yet. */
-  readonly latencyMs?: number | undefined;
   /** For policy `first`: tags to match with `tagOrder`. */
   readonly tags?: readonly string[] | undefined;
 }
@@ -30,16 +28,10 @@ export function exclusionOf(candidate: Candidate): string | null {
  * Checks all fields, also those of excluded candidates, so that a wrong list fails at once.
  * @throws DisterError `DISTER_ERR_INVALID` naming the field, for example `candidates.2.weight`.
  */
-export function checkCandidate(
-  { weight, latencyMs, healthySinceMs, excluded }: Candidate,
-  place: number | string,
-): void {
+export function checkCandidate({ weight, healthySinceMs, excluded }: Candidate, place: number | string): void {
   const field = `candidates.${place}`;
   if (!Number.isSafeInteger(weight) || weight < 0 || weight > WEIGHT_MAX) {
     throw invalid(`${field}.weight`, weight, `an integer from 0 to ${WEIGHT_MAX}`);
-  }
-  if (latencyMs !== undefined && !(Number.isFinite(latencyMs) && latencyMs >= 0)) {
-    throw invalid(`${field}.latencyMs`, latencyMs, "a finite number of milliseconds, 0 or more");
   }
   if (healthySinceMs !== undefined && !Number.isFinite(healthySinceMs)) {
     throw invalid(`${field}.healthySinceMs`, healthySinceMs, "a finite number of milliseconds");

@@ -6,7 +6,7 @@ export interface CandidateReport<T> {
   readonly candidate: T;
   /** The configured weight; 0 or more. */
   readonly weight: number;
-  /** The weight after slow start and latency; 0 for an excluded candidate. */
+  /** The weight after slow start; 0 for an excluded candidate. */
   readonly effectiveWeight: number;
   /** Why the candidate is excluded: `dead`, `weight 0`, `overloaded`, or its own reason; null when it is eligible. */
   readonly excluded: string | null;
@@ -65,7 +65,7 @@ export function buildExplanation<T>(outcome: Outcome<T>): Explanation<T> {
 }
 
 function reportOf<T>(
-  { candidate, weight, latencyMs, excluded }: Member<T>,
+  { candidate, weight, excluded }: Member<T>,
   entry: Entry<T> | undefined,
   { chosen, overload }: { readonly chosen: number | null; readonly overload: string | undefined },
 ): CandidateReport<T> {
@@ -74,12 +74,7 @@ function reportOf<T>(
     return { ...facts, effectiveWeight: 0, excluded: "overloaded", summary: `excluded: overloaded (${overload})` };
   }
   if (entry === undefined) return { ...facts, effectiveWeight: 0, excluded, summary: `excluded: ${excluded}` };
-  const latency = latencyMs === undefined ? "median latency" : `latency ${formatNumber(latencyMs)} ms`;
-  const reductions = [
-    ...(entry.slowStartShare < 1 ? [`slow start: ${percent(entry.slowStartShare)}`] : []),
-    ...(entry.latencyShare < 1 ? [`${latency}: ${percent(entry.latencyShare)}`] : []),
-  ];
-  const reduced = reductions.length === 0 ? "" : ` of ${weight} (${reductions.join(", ")})`;
+  const reduced = entry.slowStartShare < 1 ? ` of ${weight} (slow start: ${percent(entry.slowStartShare)})` : "";
   const rank = chosen === null ? "" : chosen === 1 ? "; chosen" : `; chosen as number ${chosen}`;
   const summary = `eligible with weight ${formatNumber(entry.weight)}${reduced}${rank}`;
   return { ...facts, effectiveWeight: entry.weight, excluded: null, summary };

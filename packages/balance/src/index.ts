@@ -1,14 +1,12 @@
 /** Load balancing over any list. No I/O; the caller passes the clock and the random source. */
+export { BALANCE_POLICIES, type BalancePolicy } from "@dister/types";
 export {
   type Balancer,
   type BalancerComponents,
   type BalancerOptions,
   createBalancer,
-  POLICIES,
-  type Policy,
 } from "./balancer.ts";
 export { type Candidate, WEIGHT_MAX } from "./candidate.ts";
-export { LATENCY_FLOOR_MS, LATENCY_SHARE_MIN } from "./candidate-pool.ts";
 export type { CandidateReport, Explanation } from "./explanation.ts";
 export { BOUND_FACTOR, type LoadBound } from "./policies/bounded-hash.ts";
 export { rankByKey } from "./rendezvous.ts";

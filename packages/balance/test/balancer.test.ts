@@ -1,7 +1,7 @@
 import { isDisterError } from "@dister/types";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { type Candidate, createBalancer, POLICIES, type Policy, WEIGHT_MAX } from "../src/index.ts";
+import { BALANCE_POLICIES, type BalancePolicy, type Candidate, createBalancer, WEIGHT_MAX } from "../src/index.ts";
 import { balancer, counted, nameOf, servers } from "./scene.ts";
 
 function errorOf(action: () => unknown): string {
@@ -18,7 +18,6 @@ const anyCandidate = fc.record({
   weight: fc.oneof(fc.constant(0), fc.integer({ min: 1, max: 9 }), fc.integer({ min: 0, max: WEIGHT_MAX })),
   alive: fc.boolean(),
   excluded: fc.constantFrom(undefined, undefined, "draining" as const, "maintenance" as const),
-  latencyMs: fc.option(fc.oneof(fc.constant(0), fc.double({ min: 0, max: 1e308, noNaN: true })), { nil: undefined }),
   healthySinceMs: fc.option(fc.integer({ min: -50, max: 150 }), { nil: undefined }),
 });
 const anyList = fc
@@ -28,7 +27,7 @@ const isEligible = ({ alive, weight, excluded }: Candidate): boolean => alive &&
 const slowStart = { durationMs: 100 };
 const outside = { nowMs: () => 100 };
 
-describe.each(POLICIES)("policy %s", (policy) => {
+describe.each(BALANCE_POLICIES)("policy %s", (policy) => {
   test("a balancer chooses only eligible candidates, each once, and all of them if count permits", () => {
     fc.assert(
       fc.property(anyList, fc.integer({ min: 1, max: 25 }), fc.string({ minLength: 1 }), (list, count, key) => {
@@ -74,16 +73,6 @@ describe.each(POLICIES)("policy %s", (policy) => {
     }
   });
 
-  test("a slow candidate still gets picks, fewer with policy latency only", () => {
-    const chooser = balancer({ policy }, servers({ slow: { latencyMs: 1e300 }, fast: { latencyMs: 0.1 } }));
-    const counts = counted(10_000, (nth) => chooser.pick(`k${nth}`));
-    const slow = counts.get("slow") ?? 0;
-    // The slow candidate has 5 % of the weight of the other one: 0.05 / 1.05 of the picks.
-    if (policy === "latency") expect(Math.abs(slow - 476)).toBeLessThan(110);
-    else if (policy === "first") expect(slow).toBe(10_000);
-    else expect(Math.abs(slow - 5_000)).toBeLessThan(250);
-  });
-
   test("a random source that always returns 0, or wrongly 1, still leads to a choice", () => {
     for (const value of [0, 1 - 2 ** -53, 1]) {
       const chooser = createBalancer({ rng: { next: () => value } }, { policy }, servers({ a: 1, b: 2, none: 0 }));
@@ -115,10 +104,6 @@ describe.each(POLICIES)("policy %s", (policy) => {
     ["weight", Number.POSITIVE_INFINITY],
     ["weight", WEIGHT_MAX + 1],
     ["weight", "5"],
-    ["latencyMs", Number.NaN],
-    ["latencyMs", -0.1],
-    ["latencyMs", Number.POSITIVE_INFINITY],
-    ["latencyMs", "5"],
     ["healthySinceMs", Number.NaN],
     ["healthySinceMs", Number.NEGATIVE_INFINITY],
     ["excluded", 7],
@@ -139,9 +124,9 @@ describe.each(POLICIES)("policy %s", (policy) => {
 
 test("errors name the invalid option", () => {
   const a = servers({ a: 1 });
-  const wrongPolicy = "fastest" as Policy;
+  const wrongPolicy = "fastest" as BalancePolicy;
   expect(errorOf(() => balancer({ policy: wrongPolicy }, a))).toBe(
-    "invalid policy: got fastest, expected one of priority, round-robin, hash, latency, first",
+    "invalid policy: got fastest, expected one of priority, round-robin, hash, first",
   );
   expect(errorOf(() => balancer({ policy: "first" }, [...a, ...a]))).toBe(
     "invalid candidates.1: got the id of candidates.0, expected each id once",
@@ -234,15 +219,15 @@ describe("policy round-robin", () => {
   });
 });
 
-test.each(POLICIES)("policy %s ignores changes of candidate objects until the next update", (policy) => {
+test.each(BALANCE_POLICIES)("policy %s ignores changes of candidate objects until the next update", (policy) => {
   let nowMs = 0;
   const list = servers({
-    a: { healthySinceMs: 0, latencyMs: 5 },
-    b: { healthySinceMs: 0, latencyMs: 5 },
+    a: { healthySinceMs: 0 },
+    b: { healthySinceMs: 0 },
     c: { alive: false },
-  }) as (Candidate & { name: string; weight: number; alive: boolean; healthySinceMs: number; latencyMs: number })[];
+  }) as (Candidate & { name: string; weight: number; alive: boolean; healthySinceMs: number })[];
   const chooser = balancer({ policy, slowStart }, list, { nowMs: () => nowMs });
-  Object.assign(list[0]!, { weight: Number.NaN, healthySinceMs: Number.NaN, latencyMs: -1 });
+  Object.assign(list[0]!, { weight: Number.NaN, healthySinceMs: Number.NaN });
   Object.assign(list[1]!, { alive: false });
   Object.assign(list[2]!, { alive: true });
   nowMs = 50;

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
-import { POLICIES } from "../src/index.ts";
+import { BALANCE_POLICIES } from "../src/index.ts";
 import { BoundedHash } from "../src/policies/bounded-hash.ts";
 import { PositionTree } from "../src/policies/position-tree.ts";
 import { balancer, counted, nameOf, type Server, servers } from "./scene.ts";
@@ -25,7 +25,7 @@ function changed(chooser: ReturnType<typeof balancer>, changes: readonly (Server
   return [...list.values()];
 }
 
-describe.each(POLICIES)("policy %s", (policy) => {
+describe.each(BALANCE_POLICIES)("policy %s", (policy) => {
   test("set and delete lead to the same balancer as a list", () => {
     fc.assert(
       fc.property(anyChanges, (changes) => {
@@ -46,7 +46,7 @@ describe.each(POLICIES)("policy %s", (policy) => {
   });
 
   test("a change and the next pick weigh a few candidates on average, also during slow start", () => {
-    const at = (nth: number): Server => ({ name: `n${nth}`, weight: 1 + (nth % 7), alive: true, latencyMs: 5 });
+    const at = (nth: number): Server => ({ name: `n${nth}`, weight: 1 + (nth % 7), alive: true });
     let nowMs = 0;
     const list = Array.from({ length: 1_000 }, (_, nth) => at(nth));
     const chooser = balancer({ policy, slowStart: { durationMs: 2 } }, list, { nowMs: () => nowMs });
@@ -75,10 +75,10 @@ test("round-robin keeps its shares after any changes, over thousands of cycles",
   );
 });
 
-test("set rejects an invalid candidate, and a new fastest one changes the other weights", () => {
-  const chooser = balancer({ policy: "latency" }, servers({ a: { latencyMs: 20 }, b: { latencyMs: 40 } }));
+test("set rejects an invalid candidate, and appends a new one", () => {
+  const chooser = balancer({ policy: "priority" }, servers({ a: 50, b: 25 }));
   expect(() => chooser.set("a", servers({ a: -1 })[0]!)).toThrow("invalid candidates.a.weight");
-  chooser.set("c", servers({ c: { latencyMs: 10 } })[0]!);
+  chooser.set("c", servers({ c: 100 })[0]!);
   const { candidates } = chooser.explain();
   expect(candidates.map((one) => `${nameOf(one.candidate)} ${one.effectiveWeight}`)).toEqual(["a 50", "b 25", "c 100"]);
 });

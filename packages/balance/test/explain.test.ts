@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
-import { createBalancer, type Policy } from "../src/index.ts";
+import { type BalancePolicy, createBalancer } from "../src/index.ts";
 import { balancer, nameOf, type Server, servers } from "./scene.ts";
 
-const summaries = (policy: Policy, list: readonly Server[], value = 0.5, more: object = {}): string[] => {
+const summaries = (policy: BalancePolicy, list: readonly Server[], value = 0.5, more: object = {}): string[] => {
   const components = { rng: { next: () => value }, nowMs: () => 500 };
   const chooser = createBalancer(components, { policy, idOf: ({ name }: Server) => name, ...more }, list);
   const { candidates, draws } = chooser.explain(1, "some key");
@@ -38,20 +38,11 @@ test("an explanation of priority has the random number and the range of the chos
   ]);
 });
 
-test("an explanation shows how latency and slow start reduce the weight", () => {
-  const list = servers({
-    fast: { latencyMs: 10 },
-    slow: { latencyMs: 40 },
-    unknown: {},
-    crawling: { latencyMs: 4_000 },
-    back: { latencyMs: 20, healthySinceMs: 0 },
-  });
-  expect(summaries("latency", list, 0.99, { slowStart: { durationMs: 1_000 } }).slice(0, 5)).toEqual([
-    "fast eligible with weight 100",
-    "slow eligible with weight 25 of 100 (latency 40 ms: 25 %)",
-    "unknown eligible with weight 50 of 100 (median latency: 50 %)",
-    "crawling eligible with weight 5 of 100 (latency 4000 ms: 5 %)",
-    "back eligible with weight 27.5 of 100 (slow start: 55 %, latency 20 ms: 50 %); chosen",
+test("an explanation shows how slow start reduces the weight", () => {
+  const list = servers({ old: {}, back: { healthySinceMs: 0 } });
+  expect(summaries("priority", list, 0.99, { slowStart: { durationMs: 1_000 } }).slice(0, 2)).toEqual([
+    "old eligible with weight 100",
+    "back eligible with weight 55 of 100 (slow start: 55 %); chosen",
   ]);
 });
 

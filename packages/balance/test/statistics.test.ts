@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import type { Policy } from "../src/index.ts";
+import type { BalancePolicy } from "../src/index.ts";
 import { balancer, chiSquare, counted, servers } from "./scene.ts";
 
 /**
@@ -15,38 +15,17 @@ const TOTAL = 200;
 const shares = Object.fromEntries(Object.entries(WEIGHTS).map(([name, weight]) => [name, weight / TOTAL]));
 
 describe(`${PICKS.toLocaleString("en")} picks follow the weights (chi-square, 6 degrees of freedom, 0.1 %)`, () => {
-  test.each<Policy>(["priority", "latency", "hash", "round-robin"])(
-    "picks of policy %s follow the weights",
-    (policy) => {
-      const chooser = balancer({ policy }, servers({ ...EXCLUDED, ...WEIGHTS }));
-      const counts = counted(PICKS, (nth) => chooser.pick(`user/${nth}`));
-      expect([...counts.keys()].sort()).toEqual(Object.keys(WEIGHTS));
-      expect(chiSquare(counts, shares)).toBeLessThan(CRITICAL_6);
-    },
-  );
+  test.each<BalancePolicy>(["priority", "hash", "round-robin"])("picks of policy %s follow the weights", (policy) => {
+    const chooser = balancer({ policy }, servers({ ...EXCLUDED, ...WEIGHTS }));
+    const counts = counted(PICKS, (nth) => chooser.pick(`user/${nth}`));
+    expect([...counts.keys()].sort()).toEqual(Object.keys(WEIGHTS));
+    expect(chiSquare(counts, shares)).toBeLessThan(CRITICAL_6);
+  });
 
   test("picks of round-robin match the weights exactly", () => {
     const chooser = balancer({ policy: "round-robin" }, servers(WEIGHTS));
     const counts = counted(PICKS, () => chooser.pick());
     for (const [name, share] of Object.entries(shares)) expect(counts.get(name)).toBe(share * PICKS);
-  });
-
-  test("picks of policy latency follow weight / latency", () => {
-    const list = servers({
-      a: { latencyMs: 2 },
-      b: { latencyMs: 4 },
-      c: { latencyMs: 8 },
-      d: { latencyMs: 3 },
-      e: { weight: 300, latencyMs: 6 },
-      f: { weight: 50, latencyMs: 2 },
-      g: { weight: 10, latencyMs: 16 },
-    });
-    const speeds = list.map(({ weight, latencyMs }) => weight / latencyMs!);
-    const total = speeds.reduce((sum, speed) => sum + speed, 0);
-    const chooser = balancer({ policy: "latency" }, list);
-    const counts = counted(PICKS, () => chooser.pick());
-    const promised = Object.fromEntries(list.map(({ name }, at) => [name, speeds[at]! / total]));
-    expect(chiSquare(counts, promised)).toBeLessThan(CRITICAL_6);
   });
 
   test("picks during slow start follow the reduced weights", () => {

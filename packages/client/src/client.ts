@@ -38,10 +38,7 @@ import { type WatchedState, watchState } from "./watches/watch-state.ts";
 
 /** Options of a choice by a node. */
 export interface BalanceOptions extends InstanceFilters, MetadataOptions {
-  /**
-   * `weighted` (default): random, by weight. `round-robin`: weighted, in turns. `hash`: the same instance for the same
-   * `key`. `latency`: random, by weight / latency of the checks. `first`: the first eligible instance of the service.
-   */
+  /** Default: `weighted`. The policies are described in docs/guides/balancing.md. */
   readonly policy?: BalancePolicy;
   /** Required for policy `hash`, invalid for others. 1 to 1,024 characters. */
   readonly key?: string;

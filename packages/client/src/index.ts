@@ -68,6 +68,7 @@ export type { RolloutChange, RolloutsClient } from "./rollout/rollouts.ts";
 export type { Balancer, BalancerOptions, ChoiceOptions, InstanceFilters } from "./services/balancer.ts";
 export type { ChosenInstance } from "./services/followed-instance.ts";
 export {
+  BALANCE_POLICIES,
   type BalanceExplanation,
   type BalancePolicy,
   type CheckDefinition,

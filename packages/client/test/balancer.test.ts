@@ -55,7 +55,7 @@ test.each([
   [{ tag: "v2" }, "invalid option: got tag"],
   [{ tags: "v2" }, "invalid tags: got string"],
   [{ meta: { zone: 1 } }, "invalid meta"],
-  [{ policy: "latency" }, "invalid policy: got latency"],
+  [{ policy: "fastest" }, "invalid policy: got fastest"],
   [{ prefer: ["eu"] }, "invalid prefer"],
 ])("a balancer refuses the options %j", async (options: object, message) => {
   await expect(new FakeService().connect().balancer("orders", options)).rejects.toThrow(message);

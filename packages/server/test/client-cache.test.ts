@@ -15,7 +15,6 @@ const readsOf = (team: string): string[] => [
   `/balance?name=${team}`,
   `/balance?name=${team}&count=2`,
   `/balance?name=${team}&explain=1`,
-  `/balance?name=${team}&policy=latency`,
 ];
 const LISTS = ["/service", "/service?limit=10"];
 

@@ -83,7 +83,7 @@ describe("GET /balance", () => {
     expect(before).toContain(gone);
     expect(after).toEqual(before.map((port, at) => (port === gone ? after[at] : port)));
     expect(after).not.toContain(gone);
-    listeners.push(await webServer(0, Number(gone)));
+    listeners.push(await webServer(Number(gone)));
   });
 
   it("with policy=first selects the first healthy instance", async () => {
@@ -93,7 +93,7 @@ describe("GET /balance", () => {
 
   it("with count returns up to this number of distinct instances as a list", async () => {
     await registered("several", [{}, { up: false }, {}, {}]);
-    for (const policy of ["priority", "round-robin", "latency", "first", "hash&key=k"]) {
+    for (const policy of ["priority", "round-robin", "first", "hash&key=k"]) {
       const two = await balance<InstanceView[]>(`name=several&policy=${policy}&count=2`);
       expect(new Set(two.body.data.map(({ port }) => port)).size).toBe(2);
       const all = await balance<InstanceView[]>(`name=several&policy=${policy}&count=9`);
@@ -105,20 +105,13 @@ describe("GET /balance", () => {
 
   it("returns 503 without an eligible instance, with every policy", async () => {
     await registered("dead", [{ up: false }, { priority: 0 }]);
-    for (const more of [
-      "",
-      "&policy=first",
-      "&policy=hash&key=k",
-      "&policy=latency",
-      "&policy=round-robin",
-      "&count=2",
-    ]) {
+    for (const more of ["", "&policy=first", "&policy=hash&key=k", "&policy=round-robin", "&count=2"]) {
       const { status, body } = await balance(`name=dead${more}`);
       expect([status, body.code, body.data]).toEqual([503, "DISTER_ERR_NO_HEALTHY_NODE", null]);
     }
   });
 
-  it.each(["priority", "round-robin", "latency", "first", "hash&key=k"])(
+  it.each(["priority", "round-robin", "first", "hash&key=k"])(
     "with policy=%s returns only instances with all tags and meta values, on every node",
     async (policy) => {
       await registered("filtered", [
@@ -257,7 +250,7 @@ describe("GET /balance", () => {
   });
 
   it.each([
-    ["policy=fastest", /^invalid policy: got "fastest", expected .*priority.*round-robin.*hash.*latency.*first/],
+    ["policy=fastest", /^invalid policy: got "fastest", expected .*priority.*round-robin.*hash.*first/],
     ["policy=hash", /^invalid key: got nothing, expected text, required by policy=hash$/],
     ["policy=hash&key=", /^invalid key: got "", expected text of 1 to 1024 characters$/],
     ["key=a", /^invalid key: got "a", expected no value with policy=priority: only policy=hash uses a key$/],
@@ -286,36 +279,8 @@ it("GET /balance returns 400 for a key that is too long", async () => {
   expect(body.message).toMatch(/^invalid key: got "x+\.\.\., expected text of 1 to 1024 characters$/);
 });
 
-describe("GET /balance?policy=latency", () => {
-  it("uses the latencies of the leader on every node, including client nodes", async () => {
-    const servers = await Promise.all([0, 80].map((delayMs) => webServer(delayMs)));
-    const node = servers.map((server) => ({ url: `http://127.0.0.1:${portOfServer(server)}/`, interval: 100 }));
-    await request(follower, "POST", "/service", [{ name: "speeds", type: "web", node }]);
-    for (const any of [leader, follower, client]) {
-      await until(async () => {
-        const { candidates } = await explain("name=speeds&policy=latency", any);
-        const [fast, slow] = candidates.map(({ effectiveWeight }) => effectiveWeight);
-        return slow! > 0 && slow! < fast! / 2;
-      }, "less than half of the weight for the slow instance");
-      const { candidates } = await explain("name=speeds&policy=latency", any);
-      expect(candidates[1]!.summary).toMatch(/of 100 \(latency [\d.]+ ms: [\d.]+ %\)/);
-      expect(candidates[1]!.port).toBe(portOfServer(servers[1]!));
-    }
-    await request(follower, "DELETE", "/service", ["speeds"]);
-    await Promise.all(servers.map(closed));
-  });
-
-  it("uses only the weights if all latencies are equal", async () => {
-    await registered("unmeasured", [{ priority: 1 }, { priority: 0 }]);
-    expect(portOf(await balance("name=unmeasured&policy=latency"))).toBe(ports(0)[0]);
-    const { candidates } = await explain("name=unmeasured&policy=latency");
-    expect(candidates[0]!.summary).toMatch(/^eligible with weight 1; chosen/);
-  });
-});
-
-/** Starts a server that delays each response. */
-async function webServer(delayMs: number, port = 0): Promise<Server> {
-  const server = createServer((_question, answer) => void setTimeout(() => answer.end("ok"), delayMs));
+async function webServer(port: number): Promise<Server> {
+  const server = createServer((_question, answer) => answer.end("ok"));
   await new Promise<void>((resolve) => server.listen(port, "127.0.0.1", resolve));
   return server;
 }

@@ -164,7 +164,7 @@ describe("DELETE /node", () => {
           expect(await request(node, "GET", `${path}${and}consistency=${consistency}`)).toMatchObject(refused);
         }
       }
-      for (const path of ["/balance?name=web", "/balance?name=web&policy=latency", "/service/checks?name=web", "/node"])
+      for (const path of ["/balance?name=web", "/service/checks?name=web", "/node"])
         expect(await request(node, "GET", path)).toMatchObject(refused);
       expect(await request(node, "POST", "/kv", { k: "v" })).toMatchObject(refused);
       expect(await request(node, "GET", "/health")).toMatchObject(refused);

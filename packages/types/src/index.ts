@@ -162,7 +162,12 @@ export type {
 export type { Lease, LeaseDependency, LeaseOptions, Lock, LockClaim, LockView } from "./leases/records.ts";
 export { NO_CHECK } from "./leases/records.ts";
 export type { Consistency } from "./schema/query.ts";
-export type { BalanceCandidate, BalanceExplanation } from "./services/balance.ts";
+export {
+  BALANCE_POLICIES,
+  type BalanceCandidate,
+  type BalanceExplanation,
+  type BalancePolicy,
+} from "./services/balance.ts";
 export type { CheckResults, InstanceChecks, ObserverChecks, ServiceChecks } from "./services/checks.ts";
 export type {
   InstanceDeleteCommand,
@@ -203,7 +208,7 @@ export {
   type Writers,
 } from "./services/records.ts";
 export { registrationNeeds } from "./services/registration-needs.ts";
-export type { BalancePolicy, ServiceReport } from "./services/schemas.ts";
+export type { ServiceReport } from "./services/schemas.ts";
 export type { FileInstance, FolderContent } from "./services/service-folder.ts";
 export type { InstanceConfig, ServiceConfig } from "./services/service-schema.ts";
 export { hasSettings } from "./services/service-settings.ts";

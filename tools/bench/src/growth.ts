@@ -135,8 +135,7 @@ try {
   const balance = (policy: string) => (name: string) =>
     call("GET", `/balance?name=${name}&policy=${policy}${policy === "hash" ? "&key=k" : ""}`);
   for (const change of Object.keys(CHANGES)) await measureGrowth(change, "priority", balance("priority"));
-  for (const policy of ["round-robin", "first", "latency", "hash"])
-    await measureGrowth("register", policy, balance(policy));
+  for (const policy of ["round-robin", "first", "hash"]) await measureGrowth("register", policy, balance(policy));
   await measureGrowth("register", "DNS", resolve);
 } finally {
   await system.stop();

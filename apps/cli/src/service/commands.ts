@@ -1,4 +1,4 @@
-import type { CheckDefinition, InstanceDefinition } from "@dister/client";
+import { BALANCE_POLICIES, type CheckDefinition, type InstanceDefinition } from "@dister/client";
 import { type InstanceMode, joinMeta, LIMITS, splitMeta, splitTags } from "@dister/types";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { listFollowers } from "../kv/followers.ts";
@@ -226,15 +226,7 @@ function addBalance(program: Command, session: Session): void {
     .command("balance")
     .description("Choose a healthy instance of a service")
     .addArgument(filled("<name>"))
-    .addOption(
-      new Option("--policy <policy>", "Balancing policy").choices([
-        "weighted",
-        "round-robin",
-        "hash",
-        "latency",
-        "first",
-      ]),
-    )
+    .addOption(new Option("--policy <policy>", "Balancing policy").choices(BALANCE_POLICIES))
     .addOption(new Option("--key <key>", "Key for policy hash: equal keys get the same instance"))
     .option("--tag <tags>", "Only instances with all of these comma-separated tags", readTags)
     .option("--meta <name=value>", "Only instances with all of these comma-separated values in their meta", readMeta)

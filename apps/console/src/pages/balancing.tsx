@@ -1,4 +1,4 @@
-import type { BalancePolicy, Service } from "@dister/client";
+import { BALANCE_POLICIES, type BalancePolicy, type Service } from "@dister/client";
 import { isInUse } from "@dister/types";
 import { useEffect } from "preact/hooks";
 import { route } from "../live/route.ts";
@@ -27,7 +27,7 @@ export function Balancing({ service: { name, instances } }: { service: Service }
   const tools = (
     <>
       {policy === "hash" && <Search name="key" label="Key (default: example)" />}
-      <Choice name="policy" unset="weighted" options={["round-robin", "hash", "latency", "first"]} />
+      <Choice name="policy" unset="weighted" options={BALANCE_POLICIES.slice(1)} />
       <button type="button" onClick={explanation.refresh}>
         Choose again
       </button>

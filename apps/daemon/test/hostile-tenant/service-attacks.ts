@@ -145,7 +145,7 @@ export const SERVICE_ATTACKS = {
       expectRefusal(await writer.send(atConsul({}), "Consul"), refusal);
     }),
     "every read of the largest service": on(instances(LIMITS.serviceNodesMax), async ({ reader, stranger }) => {
-      const balancing = ["priority", "round-robin", "latency", "first", "hash&key=a"].flatMap((policy) =>
+      const balancing = ["priority", "round-robin", "first", "hash&key=a"].flatMap((policy) =>
         ["count=100", "explain=1"].map((more) => `/balance?name=shop&policy=${policy}&${more}`),
       );
       const paths = ["/service?name=shop", "/service?name=shop&format=prometheus-sd", "/service/checks?name=shop"];

@@ -227,7 +227,7 @@ export const SHARE_ATTACKS = {
       const services = (round: number) => times(10, (at) => ({ name: `shop${round}-${at}`, node: instances(200) }));
       await fill(LIMITS.ownerBytesMax, (round) => post("/service", services(round)), { count: 100, atOnce: 1 })(target);
       const names = Object.keys(await target.reader.must<object>(get("/service?prefix=shop"))).slice(1);
-      const policies = ["priority", "round-robin", "latency", "hash&key=a", ...times(8, (at) => `first&prefer=t${at}`)];
+      const policies = ["priority", "round-robin", "hash&key=a", ...times(9, (at) => `first&prefer=t${at}`)];
       const paths = names.flatMap((name) => policies.map((policy) => `/balance?name=${name}&policy=${policy}`));
       await sendAll((at) => target.stranger.send(get(paths[at]!)), { count: paths.length, atOnce: 8 });
       expect(await isRestarted()).toBe(true);

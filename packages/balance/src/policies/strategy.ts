@@ -5,12 +5,10 @@ export interface Entry<T> {
   readonly position: number;
   /** Identifies it across updates. */
   readonly id: string;
-  /** The effective weight, above 0: the candidate's weight times the two shares below. */
+  /** The effective weight, above 0: the candidate's weight times `slowStartShare`. */
   readonly weight: number;
   /** Above 0, at most 1; 1 without slow start. */
   readonly slowStartShare: number;
-  /** Above 0, at most 1; 1 with policies that ignore latency. */
-  readonly latencyShare: number;
 }
 
 /** By position; undefined where the candidate is not eligible or was removed. */

@@ -1,13 +1,13 @@
 import { isAvailable, redactField, SortedList, stateOf } from "@dister/model";
-import { DisterError, type InstanceChange, writtenAddress } from "@dister/types";
-import { type Balancer, type BalancerComponents, createBalancer, type Policy } from "../balancer.ts";
+import { type BalancePolicy, DisterError, type InstanceChange, writtenAddress } from "@dister/types";
+import { type Balancer, type BalancerComponents, createBalancer } from "../balancer.ts";
 import { type Candidate, exclusionOf } from "../candidate.ts";
 import type { Explanation } from "../explanation.ts";
 import type { BalancedInstance } from "./balanced-instance.ts";
 
 /** How a caller chooses among the instances of a service. */
 export interface Selection {
-  readonly policy: Policy;
+  readonly policy: BalancePolicy;
   /** Only instances with all of these tags. */
   readonly tags?: readonly string[] | undefined;
   /** Only instances with all of these values in their `meta`. */
@@ -18,7 +18,6 @@ export interface Selection {
 
 /** What one process has observed of the instances, by id. */
 export interface Measures {
-  readonly latenciesMs?: ReadonlyMap<string, number> | undefined;
   /** For slow start, see `RecoveryTimes`. */
   readonly backSinceMs?: ReadonlyMap<string, number> | undefined;
   /** Instances that the process avoids because its requests failed. */
@@ -126,14 +125,13 @@ export class ServiceBalancer<T extends BalancedInstance> {
     return new DisterError("DISTER_ERR_NO_HEALTHY_NODE", { name: this.service.name, reason });
   }
 
-  #evaluate(instance: T, { latenciesMs, backSinceMs, ejected }: Measures): Choice<T> {
+  #evaluate(instance: T, { backSinceMs, ejected }: Measures): Choice<T> {
     const { id, priority, tags } = instance;
     const choice = {
       weight: Number(priority),
       alive: true,
       excluded: this.#exclusion(instance) ?? (ejected?.has(id) ? "ejected" : undefined),
       healthySinceMs: backSinceMs?.get(id),
-      latencyMs: latenciesMs?.get(id),
       tags,
       instance,
     };

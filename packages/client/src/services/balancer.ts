@@ -2,7 +2,7 @@ import type { Selection } from "@dister/balance";
 import { assertOptions, checkedName, invalid } from "../connection/settings.ts";
 import { closedError } from "../connection/tasks.ts";
 import type { ChosenInstance } from "./followed-instance.ts";
-import type { BalancePolicy } from "./instances.ts";
+import { BALANCE_POLICIES, type BalancePolicy } from "./instances.ts";
 import type { ServiceTables } from "./service-table.ts";
 
 /** Which instances of a service a caller uses. */
@@ -17,8 +17,8 @@ export interface InstanceFilters {
 
 /** Filters, and the policy of a choice in this process. */
 export interface ChoiceOptions extends InstanceFilters {
-  /** Default: `weighted`. Only nodes have the measurements for `latency`. */
-  readonly policy?: Exclude<BalancePolicy, "latency"> | undefined;
+  /** Default: `weighted`. */
+  readonly policy?: BalancePolicy | undefined;
 }
 
 /** Options of `balancer`. */
@@ -42,8 +42,6 @@ export interface Balancer extends Disposable {
 }
 
 export const CHOICE_OPTIONS = ["policy", "tags", "meta", "prefer"] as const;
-
-const POLICIES = ["weighted", "round-robin", "hash", "first"];
 
 export async function openBalancer(
   tables: ServiceTables,
@@ -77,7 +75,7 @@ export async function openBalancer(
 
 /** @throws DisterError `DISTER_ERR_INVALID` with the name of the option. */
 export function selectionOf({ policy = "weighted", ...filters }: ChoiceOptions): Selection {
-  if (!POLICIES.includes(policy)) throw invalid("policy", policy, `one of ${POLICIES.join(", ")}`);
+  if (!BALANCE_POLICIES.includes(policy)) throw invalid("policy", policy, `one of ${BALANCE_POLICIES.join(", ")}`);
   if (filters.prefer !== undefined && policy !== "first") {
     throw invalid("prefer", `policy ${policy}`, "policy first; tags filters for every policy");
   }

@@ -1,6 +1,6 @@
 // The HTTP API keeps the names of the original. This file converts between them and those of the library.
 
-import type * as api from "@dister/types";
+import * as api from "@dister/types";
 
 /** The library's name for each field of the HTTP API that has another one. */
 const FIELDS = {
@@ -53,6 +53,11 @@ export interface BalanceExplanation extends FromApi<api.BalanceExplanation> {}
 
 /** How an instance is chosen; see docs/guides/balancing.md. */
 export type BalancePolicy = Renamed<api.BalancePolicy, typeof VALUES>;
+
+/** The names of all policies, with the default first. */
+export const BALANCE_POLICIES: readonly BalancePolicy[] = api.BALANCE_POLICIES.map((policy) =>
+  policy === "priority" ? VALUES[policy] : policy,
+);
 
 export type ServiceEvent = FromApi<Extract<api.WatchEvent, { type: "settings" | "instance" }>>;
 

@@ -26,10 +26,10 @@ const OF_SERVICES = /^(?:service|balance|follower)\./;
 
 type CachedQuery = WaitingRead & { consistency?: Consistency; maxStale?: number; prefix?: string };
 
-interface ClientParts extends Omit<BalanceParts, "latencies"> {
+interface ClientParts extends BalanceParts {
   readonly reads: ClientReads;
   readonly forwarder: Forwarder;
-  readonly heartbeat: Pick<Heartbeat, "hasTokens" | "following" | "isFresh" | "ageMs">;
+  readonly heartbeat: Pick<Heartbeat, "hasTokens" | "following" | "ageMs">;
   readonly operations: ClientOperations;
   readonly metrics: Pick<Metrics, "text">;
   readonly self: Pick<Self, "info">;
@@ -65,9 +65,7 @@ export function clientHandlers(parts: ClientParts) {
     found(call.accept(await reads.kv(k, call), maxStale), k);
   const readValue = async ({ query }: Pick<OperationInput<"kv.get">, "query">, call: Call) =>
     replyWithValue(await readKey(query, call), call);
-  // Only members have latencies. Without one, the weights decide.
-  const latencies = { of: async () => (heartbeat.isFresh ? Promise.reject(NOT_CACHED) : new Map()) };
-  const services = { ...serviceReadHandlers(reads), ...balanceHandlers({ ...parts, latencies }) };
+  const services = { ...serviceReadHandlers(reads), ...balanceHandlers(parts) };
   const watches = new ForwardedWatches(parts);
   const node = nodeHandlers({ ...parts, health: () => operations.health() });
 

@@ -26,7 +26,6 @@ import type { LeaseKeeper } from "../features/leases/lease-keeper.ts";
 import { LockClaims } from "../features/leases/lock-claims.ts";
 import { ownerHandlers } from "../features/owners/handlers.ts";
 import { serviceHandlers } from "../features/services/handlers.ts";
-import { MemberLatencies } from "../features/services/member-latencies.ts";
 import { memberServiceReads } from "../features/services/service-reads.ts";
 import { tokenHandlers } from "../features/tokens/handlers.ts";
 import { nodeTokenHandlers } from "../features/tokens/node-handlers.ts";
@@ -88,7 +87,6 @@ export function memberApi(components: NodeComponents, cluster: ClusterParts, opt
     ...{ self: self.id, member, peers, followers, scheduler, clock },
     isRestarted: log.lastIndex() > 0,
   });
-  const latencies = new MemberLatencies({ state, peers, clock });
   const claims = new LockClaims({ state, reads, writes, watches, member, clock });
   const { secrets = { Secret: [], ClientSecret: [] } } = options;
   const backups = new Backups({ state, reads, member, self, clock, rng, logger }, secrets.Secret[0]);
@@ -98,7 +96,7 @@ export function memberApi(components: NodeComponents, cluster: ClusterParts, opt
     ...watchHandlers((call, signal) => watches.of(call, signal), followers),
     ...followerHandlers({ followers, propagation, reads }),
     ...leaseHandlers({ state, reads, claims, member, peers, clock }),
-    ...serviceHandlers({ reads: memberServiceReads(state, reads), watches, latencies, propagation, rng, clock }),
+    ...serviceHandlers({ reads: memberServiceReads(state, reads), watches, propagation, rng, clock }),
     ...healthHandlers({ peers, reads, clock }),
     ...tokenHandlers({ members, state, reads, writes, recentAudit, rng, clock }),
     ...nodeTokenHandlers({ group: identity.current.group, secrets, members, state, reads, writes, rng, clock }),
@@ -141,7 +139,6 @@ export function memberApi(components: NodeComponents, cluster: ClusterParts, opt
     },
     "followers.acknowledged": (request) => propagation.acknowledgedHere(request),
     "followers.list": (target) => propagation.listHere(target),
-    "health.latencies": (call) => latencies.reply(call, (service) => member.services.health.latenciesOf(service)),
   } satisfies Partial<PeerHandlers>;
   const backend = new MemberBackend({ self, state, member, reads, control, writes, peers, clock });
 

@@ -24,14 +24,6 @@ export interface LeaderView extends Pick<CoreStatus, "term" | "reason" | "lastIn
   readonly ledForMs: number;
 }
 
-export const LatenciesCallSchema = z.object({ name: z.string() });
-export type LatenciesCall = z.output<typeof LatenciesCallSchema>;
-
-export interface LatenciesReply {
-  /** Of the instances that have one. */
-  readonly latenciesMs: readonly (readonly [id: string, latencyMs: number])[];
-}
-
 export const ObserverReportSchema = z.object({
   key: z.string(),
   /** `definedIndex` of the checked instance. */

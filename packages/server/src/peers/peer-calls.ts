@@ -24,8 +24,6 @@ import { CLIENT_ATTEMPT_MS, HEARTBEAT_MS, type HeartbeatReply } from "./client-m
 import {
   type Acknowledgments,
   type FounderState,
-  LatenciesCallSchema,
-  type LatenciesReply,
   type LeaderView,
   type MemberFollowers,
   type MembersView,
@@ -200,13 +198,6 @@ export const PEER_CALLS = Object.freeze({
     request: z.object({ name: z.string() }),
     reply: reply<ServiceChecks>(),
     timeoutMs: 2_000,
-  },
-  "health.latencies": {
-    from: "member",
-    at: "leader",
-    request: LatenciesCallSchema,
-    reply: reply<LatenciesReply>(),
-    timeoutMs: 300,
   },
 } as const satisfies Record<string, PeerCallKind>);
 

@@ -11,7 +11,6 @@ export { type JsonSchema, jsonSchemaOf } from "../schema/json-schema.ts";
 export { firstProblem, parseOrThrow } from "../schema/problem.ts";
 export { ServiceNodeSchema } from "../services/instance-schema.ts";
 export {
-  type BalancePolicy,
   BalanceQuerySchema,
   InstancesSchema,
   type ServiceReport,

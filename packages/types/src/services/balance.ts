@@ -1,5 +1,9 @@
 import type { InstanceView } from "./records.ts";
 
+/** The balancing policies, by their names in the HTTP API. `@dister/balance` implements them. */
+export const BALANCE_POLICIES = Object.freeze(["priority", "round-robin", "hash", "first"] as const);
+export type BalancePolicy = (typeof BALANCE_POLICIES)[number];
+
 /** The part of one instance of a service in a choice. */
 export interface BalanceCandidate {
   /** The instance's id. */
@@ -9,7 +13,7 @@ export interface BalanceCandidate {
   readonly port: number | null;
   /** The node's `priority`. */
   readonly weight: number;
-  /** The weight after slow start and latency; 0 for an excluded instance. */
+  /** The weight after slow start; 0 for an excluded instance. */
   readonly effectiveWeight: number;
   /** Why it is excluded, for example `critical` or `weight 0`; null when it is eligible. */
   readonly excluded: string | null;

@@ -2,6 +2,7 @@ import { z } from "zod";
 import { LIMITS } from "../base/limits.ts";
 import { chars } from "../schema/chars.ts";
 import { ConsistencySchema, integerText, maxStale, pageLimit, WAITING_READ } from "../schema/query.ts";
+import { BALANCE_POLICIES } from "./balance.ts";
 import { INSTANCE_MODES } from "./records.ts";
 import { ServiceConfigSchema } from "./service-schema.ts";
 import { splitMeta, splitTags } from "./tags.ts";
@@ -185,10 +186,6 @@ export const ServiceQuerySchema = z
     return { ...rest, format, consistency: consistency ?? usual } as const;
   });
 
-/** Load balancing policies, see `createBalancer` of `@dister/balance`. */
-const BalancePolicySchema = z.enum(["priority", "round-robin", "hash", "latency", "first"]);
-export type BalancePolicy = z.infer<typeof BalancePolicySchema>;
-
 const LIST_CHARS_MAX = 1_024;
 
 const commaSeparated = (items: string) =>
@@ -201,7 +198,7 @@ const commaSeparated = (items: string) =>
 export const BalanceQuerySchema = z
   .strictObject({
     name: z.string({ error: "the name of a service" }).min(1),
-    policy: BalancePolicySchema.default("priority"),
+    policy: z.enum(BALANCE_POLICIES).default("priority"),
     key: z
       .string()
       .refine((key) => key !== "" && key.length <= LIMITS.keyBytesMax, {

@@ -22,7 +22,6 @@ import { CONFIG_DEFAULTS } from "@dister/types/schemas";
 import type { LeaderGateway } from "../../gateway/leader-timers.ts";
 import type { PeerRequest } from "../../peers/peer-calls.ts";
 import type { Peers } from "../../peers/peers.ts";
-import type { LatenciesMs } from "../services/latency-cache.ts";
 import { CHECKER_DEFAULTS, Checker, type CheckerOptions } from "./checker.ts";
 import { HealthAggregator } from "./health-aggregator.ts";
 import { Instances, type KnownCheck } from "./instances.ts";
@@ -168,7 +167,7 @@ export class HealthMonitor {
   }
 
   /** Latency of the first probe of each instance of a service, as known by this node. */
-  latenciesOf(service: Service): LatenciesMs {
+  latenciesOf(service: Service): ReadonlyMap<string, number> {
     const aggregator = this.#aggregator;
     const latenciesMs = new Map<string, number>();
     if (aggregator === null) return latenciesMs;

@@ -5,18 +5,15 @@ import { expect, it } from "vitest";
 import { serviceOf } from "../../../test/service-of.ts";
 import type { Call, Handlers } from "../../dispatch/call.ts";
 import { balanceHandlers } from "./balance-handlers.ts";
-import type { LatenciesMs } from "./latency-cache.ts";
 import type { ServiceReads } from "./service-reads.ts";
 
 const node = ["a", "b", "c"].map((id, at) => ({ id, host: "h", port: at + 1 }));
 const alive = { status: STATUS.alive, checked: true } as const;
 
-/** The handlers with a controllable service and delayed latencies. */
+/** The handlers with a controllable service. */
 class Bench {
   service: Service | undefined = serviceOf({ name: "db", type: "tcp", node }, alive);
   readonly #handlers: Handlers<"balance">;
-  readonly requested = Promise.withResolvers<void>();
-  readonly latencies = Promise.withResolvers<LatenciesMs>();
 
   constructor() {
     const reads: ServiceReads = {
@@ -24,11 +21,7 @@ class Bench {
       service: async () => ({ value: this.service, logId: 1 }),
       onServiceChanged: () => undefined,
     };
-    const of = (): Promise<LatenciesMs> => {
-      this.requested.resolve();
-      return this.latencies.promise;
-    };
-    const parts = { reads, rng: new SeededRng(1), clock: new ManualClock(), latencies: { of } };
+    const parts = { reads, rng: new SeededRng(1), clock: new ManualClock() };
     this.#handlers = balanceHandlers(parts);
   }
 
@@ -44,38 +37,6 @@ class Bench {
     return { data: await handler({ query, body: undefined }, { accept: () => undefined } as Partial<Call> as Call) };
   }
 }
-
-it("GET /balance omits instances that were drained during the latency request", async () => {
-  const bench = new Bench();
-  const answer = bench.get("policy=latency&count=9");
-  await bench.requested.promise;
-  bench.change("b", { mode: "draining" });
-  bench.latencies.resolve(new Map(node.map(({ id }) => [id, 1])));
-  const ids = ((await answer).data as { id: string }[]).map(({ id }) => id).sort();
-  expect(ids).toEqual(["a", "c"]);
-});
-
-it("GET /balance applies latencies to reordered instances, and returns 404 if the service was deleted in the meantime", async () => {
-  const bench = new Bench();
-  const answer = bench.get("policy=latency&explain=1");
-  await bench.requested.promise;
-  const turned = [...node].reverse();
-  bench.service = serviceOf({ name: "db", type: "tcp", node: turned }, { ...alive, definedIndex: 2, modifyIndex: 2 });
-  bench.latencies.resolve(new Map(Object.entries({ a: 1, b: 1, c: 50 })));
-  const { candidates } = (await answer).data as { candidates: { id: string; effectiveWeight: number }[] };
-  expect(candidates.map(({ id, effectiveWeight }) => [id, effectiveWeight])).toEqual([
-    ["c", 5],
-    ["b", 100],
-    ["a", 100],
-  ]);
-
-  const other = new Bench();
-  const gone = other.get("policy=latency");
-  await other.requested.promise;
-  other.service = undefined;
-  other.latencies.resolve(new Map());
-  await expect(gone).rejects.toMatchObject({ code: "DISTER_ERR_SERVICE_NOT_FOUND" });
-});
 
 it("GET /balance explanations mark critical instances that a protection keeps in use, except those with weight 0", async () => {
   const bench = new Bench();

@@ -6,19 +6,14 @@ import {
   instanceAddress,
   type OperationInput,
   type Rng,
-  type Service,
   type ServiceInstance,
 } from "@dister/types";
 import type { Call, Handlers } from "../../dispatch/call.ts";
-import type { Answer } from "../../gateway/reads.ts";
-import type { LatenciesMs } from "./latency-cache.ts";
 import { ServiceBalancers } from "./service-balancers.ts";
 import { foundService, markProtection, type ServiceReads } from "./service-reads.ts";
 
 export interface BalanceParts {
   readonly reads: ServiceReads;
-  /** Returns the latencies of the instances of a service; unknown ones if the leader does not respond within a short time. */
-  readonly latencies: { of(service: Service): Promise<LatenciesMs> };
   readonly rng: Rng;
   readonly clock: Clock;
 }
@@ -26,29 +21,20 @@ export interface BalanceParts {
 type BalanceQuery = OperationInput<"balance.pick">["query"];
 
 /** Selects healthy instances of a service from the local state, which can be slightly stale. */
-export function balanceHandlers({ reads, rng, clock, latencies }: BalanceParts): Handlers<"balance"> {
+export function balanceHandlers({ reads, rng, clock }: BalanceParts): Handlers<"balance"> {
   const balancers = new ServiceBalancers(rng, clock);
   reads.onServiceChanged((name, service, change) => balancers.changed(name, service, change));
 
-  const read = async (name: string, call: Call): Promise<Measured> => ({
-    answer: await reads.service(name, "local", call),
-  });
-  const measured = async (name: string, call: Call): Promise<Measured> => {
-    const { value: before } = await reads.service(name, "local", call);
-    const latenciesMs = before === undefined ? undefined : await latencies.of(before);
-    // Read again: the call to the leader can take a while, and instances removed in the meantime must not be selected.
-    return { answer: await reads.service(name, "local", call), latenciesMs };
-  };
   const choose = async <T>(
     { name, policy, tag: tags, meta, prefer }: BalanceQuery,
     call: Call,
     use: (balancer: ServiceBalancer<ServiceInstance>) => T,
   ): Promise<T> => {
-    const { answer, latenciesMs } = await (policy === "latency" ? measured(name, call) : read(name, call));
+    const answer = await reads.service(name, "local", call);
     call.accept(answer);
     const service = foundService(name, answer);
     markProtection(call, [service]);
-    return use(balancers.of(service, { policy, tags, meta, prefer, latenciesMs }));
+    return use(balancers.of(service, { policy, tags, meta, prefer }));
   };
 
   return {
@@ -58,12 +44,6 @@ export function balanceHandlers({ reads, rng, clock, latencies }: BalanceParts):
     "balance.explain": ({ query }, call) =>
       choose(query, call, (balancer) => shown(balancer.explain(query.count, query.key))),
   };
-}
-
-/** The current service, with the check latencies if the policy needs them. */
-interface Measured {
-  readonly answer: Answer<Service | undefined>;
-  readonly latenciesMs?: LatenciesMs | undefined;
 }
 
 /** Excludes the credentials of candidates. */

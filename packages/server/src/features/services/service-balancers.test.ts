@@ -10,18 +10,6 @@ function service(ports: readonly number[], modifyIndex = 1): Service {
   const node = ports.map((port) => ({ host: "h", port }));
   return serviceOf({ name: "s", type: "tcp", node }, { status: STATUS.alive, checked: true, modifyIndex });
 }
-const weights = (balancers: ServiceBalancers, latenciesMs: readonly number[]): number[] =>
-  balancers
-    .of(service([1, 2]), { policy: "latency", latenciesMs: new Map(latenciesMs.map((ms, at) => [`h:${at + 1}`, ms])) })
-    .explain()
-    .candidates.map(({ effectiveWeight }) => effectiveWeight);
-
-it("changed latencies take effect without a change of the service", () => {
-  const balancers = new ServiceBalancers(new SeededRng(1), new ManualClock());
-  expect(weights(balancers, [10, 10])).toEqual([100, 100]);
-  expect(weights(balancers, [10, 40])).toEqual([100, 25]);
-  expect(weights(balancers, [])).toEqual([100, 100]);
-});
 
 it("round-robin continues after a change of the service and restarts after its deletion", () => {
   const balancers = new ServiceBalancers(new SeededRng(1), new ManualClock());
@@ -291,15 +279,14 @@ describe("a balancer that follows changes", () => {
     );
   });
 
-  it("reads the list of instances again only for new latencies", () => {
+  it("does not read the list of instances again after a change", () => {
     const balancers = new ServiceBalancers(new SeededRng(1), new ManualClock());
-    const request = { policy: "latency", latenciesMs: new Map([["h:1", 5]]) } as const;
+    const request = { policy: "priority" } as const;
     balancers.of(base, request);
     const next = after(base, { ...base.node[0]!, id: "new", port: "2" }, "set");
     const unlisted = Object.defineProperty({ ...next }, "node", { get: () => expect.fail("read all instances") });
     balancers.changed("s", unlisted, changeOf(base, next));
     expect(balancers.of(unlisted, request).size).toBe(2);
-    expect(() => balancers.of(unlisted, { ...request, latenciesMs: new Map() })).toThrow("read all instances");
   });
 });
 

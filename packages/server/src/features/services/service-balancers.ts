@@ -1,21 +1,9 @@
 import { RecoveryTimes, type Selection, ServiceBalancer, selectionKey } from "@dister/balance";
 import { ServiceCache } from "@dister/model";
 import type { Clock, Rng, Service, ServiceChange, ServiceInstance } from "@dister/types";
-import type { LatenciesMs } from "./latency-cache.ts";
-
-interface CachedBalancer {
-  readonly balancer: ServiceBalancer<ServiceInstance>;
-  /** Those of the current candidates. */
-  readonly latenciesMs: LatenciesMs | undefined;
-}
 
 /** Cached balancers of one service: each change of the service visits all of them. */
 const SELECTIONS_MAX = 64;
-
-export interface BalanceRequest extends Selection {
-  /** For policy `latency`. Changed latencies must be a new map. */
-  readonly latenciesMs?: LatenciesMs | undefined;
-}
 
 /**
  * Caches a balancer for each requested combination of service, policy, and filters. This preserves the state of
@@ -26,7 +14,7 @@ export class ServiceBalancers {
   readonly #clock: Pick<Clock, "nowMs" | "wallMs">;
   /** Of the services with slow start, with the version of the service that they include. */
   readonly #recoveries = new Map<string, { readonly times: RecoveryTimes; readonly modifyIndex: number }>();
-  readonly #cache = new ServiceCache<CachedBalancer>(({ balancer }) => balancer.count);
+  readonly #cache = new ServiceCache<ServiceBalancer<ServiceInstance>>((balancer) => balancer.count);
 
   constructor(rng: Rng, clock: Pick<Clock, "nowMs" | "wallMs">) {
     this.#rng = rng;
@@ -34,21 +22,19 @@ export class ServiceBalancers {
   }
 
   /** Returns a balancer with the current instances of a service. */
-  of(service: Service, request: BalanceRequest): ServiceBalancer<ServiceInstance> {
-    const { latenciesMs } = request;
+  of(service: Service, selection: Selection): ServiceBalancer<ServiceInstance> {
     this.#trackRecoveries(service.name, service);
-    const measures = { latenciesMs, backSinceMs: this.#recoveries.get(service.name)?.times.backSinceMs };
-    return this.#cache.use(service, selectionKey(request), (last, changes) => {
-      const isValid = last !== undefined && last.balancer.service.slowStartMs === slowStartMs(service);
-      // Latencies change without the service.
-      if (isValid && changes !== undefined && last.latenciesMs === latenciesMs) {
-        for (const change of changes) last.balancer.change(change, measures);
+    const measures = { backSinceMs: this.#recoveries.get(service.name)?.times.backSinceMs };
+    return this.#cache.use(service, selectionKey(selection), (last, changes) => {
+      const isValid = last !== undefined && last.service.slowStartMs === slowStartMs(service);
+      if (isValid && changes !== undefined) {
+        for (const change of changes) last.change(change, measures);
         return last;
       }
-      const balancer = isValid ? last.balancer : this.#create(service, request);
+      const balancer = isValid ? last : this.#create(service, selection);
       balancer.update(service.node, measures);
-      return { balancer, latenciesMs };
-    }).balancer;
+      return balancer;
+    });
   }
 
   /** Updates a service; null if it was deleted. */

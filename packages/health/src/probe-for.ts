@@ -1,4 +1,4 @@
-import { type Check, DisterError, type ServiceType } from "@dister/types";
+import { CHECK_TYPE_NAMES, type Check, DisterError, type ServiceType } from "@dister/types";
 import { type CustomChecks, customProbe } from "./custom-probe.ts";
 import { grpcProbe } from "./grpc-probe.ts";
 import { mysqlProbe } from "./mysql-probe.ts";
@@ -55,7 +55,7 @@ export function probeFor(type: ProbedType, node: Omit<Check, "id" | "type">, set
       );
     default: {
       const unknown: never = type;
-      const allowed = "tcp, web, mysql, pgsql, redis, grpc or custom";
+      const allowed = `one of ${CHECK_TYPE_NAMES.filter((name) => name !== "ttl").join(", ")}`;
       throw new DisterError("DISTER_ERR_INVALID", { field: "type", got: String(unknown), allowed });
     }
   }

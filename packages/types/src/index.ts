@@ -168,6 +168,7 @@ export {
   type BalanceExplanation,
   type BalancePolicy,
 } from "./services/balance.ts";
+export { CHECK_TYPE_NAMES, CHECK_TYPES, type ServiceType } from "./services/check-types.ts";
 export type { CheckResults, InstanceChecks, ObserverChecks, ServiceChecks } from "./services/checks.ts";
 export type {
   InstanceDeleteCommand,
@@ -183,7 +184,7 @@ export type {
 } from "./services/commands.ts";
 export { type Check, checksOf, INSTANCE_STATE_FIELDS } from "./services/instance-checks.ts";
 export { instanceAddress, instanceIds, SERVICE_NAME, writtenAddress } from "./services/instance-id.ts";
-export type { CheckConfig, ServiceNode, ServiceType } from "./services/instance-schema.ts";
+export type { CheckConfig, ServiceNode } from "./services/instance-schema.ts";
 export { isOwnMachine } from "./services/own-machine.ts";
 export {
   AGENT_CHECK,

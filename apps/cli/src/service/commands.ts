@@ -1,5 +1,13 @@
 import { BALANCE_POLICIES, type CheckDefinition, type InstanceDefinition } from "@dister/client";
-import { type InstanceMode, joinMeta, LIMITS, splitMeta, splitTags } from "@dister/types";
+import {
+  CHECK_TYPE_NAMES,
+  CHECK_TYPES,
+  type InstanceMode,
+  joinMeta,
+  LIMITS,
+  splitMeta,
+  splitTags,
+} from "@dister/types";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { listFollowers } from "../kv/followers.ts";
 import { addRestart } from "../rollout/commands.ts";
@@ -14,6 +22,11 @@ import { instanceTable } from "./instance-table.ts";
 import { addInstances, removeInstances, setMode } from "./instances.ts";
 import { serviceTable } from "./service-table.ts";
 import { getService, removeServices, replaceServices } from "./services.ts";
+
+/** The types of checks that need only the address of the instance. */
+const ADDRESS_CHECKS: readonly string[] = CHECK_TYPE_NAMES.filter((type) =>
+  CHECK_TYPES[type].needs.every((field) => field === "host" || field === "port"),
+);
 
 /** Default time that `service drain` waits for acknowledgements: long enough for a member to restart. */
 const WAIT_MS = 15_000;
@@ -64,7 +77,11 @@ function addAdd(service: Command, session: Session): void {
     .argument("[name]", "Name of the service; without an address, a file with a service or a list of services")
     .argument("[address]", "host:port or [IPv6]:port of the instance", readAddress)
     .option("--id <id>", "Id of the instance (default: its address)", readNonEmpty)
-    .option("--check <check>", "tcp (default), grpc, redis, none, or a path or URL for HTTP", readCheck)
+    .option(
+      "--check <check>",
+      `${ADDRESS_CHECKS.join(", ")}, none, or a path or URL for HTTP (default: tcp)`,
+      readCheck,
+    )
     .option("--method <method>", "Method of an HTTP check (default: GET)", readNonEmpty)
     .option("--body <text>", "Request body of an HTTP check")
     .option("--redirects <n>", "Redirects that an HTTP check follows (default: 0)", (text) => readInteger(text, 0, 10))
@@ -134,9 +151,9 @@ function readAddress(text: string): Address {
 
 function readCheck(text: string): readonly CheckDefinition[] {
   if (text === "none") return [];
-  if (text === "tcp" || text === "grpc" || text === "redis") return [{ type: text }];
+  if (ADDRESS_CHECKS.includes(text)) return [{ type: text as CheckDefinition["type"] }];
   if (/^(\/|https?:\/\/)/.test(text)) return [{ type: "http", url: text }];
-  throw new InvalidArgumentError("Expected tcp, grpc, redis, none, a path, or a URL.");
+  throw new InvalidArgumentError(`Expected ${ADDRESS_CHECKS.join(", ")}, none, a path, or a URL.`);
 }
 
 function addRegistration(service: Command, session: Session): void {

@@ -1,5 +1,5 @@
 import type { Status } from "../cluster/node-info.ts";
-import type { ServiceType } from "./instance-schema.ts";
+import type { ServiceType } from "./check-types.ts";
 import type { CheckStatus, InstanceState } from "./records.ts";
 
 /** Result of the checks that one observer runs for an instance. */

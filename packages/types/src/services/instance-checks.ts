@@ -1,4 +1,5 @@
-import type { CheckConfig, ServiceNode, ServiceType } from "./instance-schema.ts";
+import type { ServiceType } from "./check-types.ts";
+import type { CheckConfig, ServiceNode } from "./instance-schema.ts";
 
 /** A check with all defaults. Its target is `url` for `web`, `script` for `custom`, none for `ttl`, otherwise `host` and `port`. */
 export type Check = CheckConfig & Pick<ServiceNode, "interval" | "timeout" | "rise" | "fall"> & { id: string };

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { LIMITS } from "../base/limits.ts";
+import type { ServiceType } from "./check-types.ts";
 import { instanceAddress, instanceIds } from "./instance-id.ts";
-import type { ServiceType } from "./instance-schema.ts";
 import { ServiceConfigSchema } from "./service-schema.ts";
 
 const read = (type: ServiceType, node: object[]) => ServiceConfigSchema.safeParse({ name: "s", type, node });

@@ -2,6 +2,7 @@ import * as z from "zod";
 import { isHexId } from "../base/ids.ts";
 import { LIMITS } from "../base/limits.ts";
 import { chars } from "../schema/chars.ts";
+import { CHECK_TYPE_NAMES } from "./check-types.ts";
 import { instanceAddress, writtenAddress } from "./instance-id.ts";
 import { URL_CHARS_MAX, withLoginAsHeader } from "./web-check.ts";
 import { WEB_CHECK_FIELDS } from "./web-check-schema.ts";
@@ -33,8 +34,7 @@ const hostName = text(255)
   .refine(isHostAlone, { error: "a host name or address without port; IPv6 without brackets" });
 
 /** Service types; each has its own check. */
-export const ServiceTypeSchema = z.enum(["tcp", "web", "mysql", "pgsql", "redis", "grpc", "custom", "ttl"]);
-export type ServiceType = z.infer<typeof ServiceTypeSchema>;
+export const ServiceTypeSchema = z.enum(CHECK_TYPE_NAMES);
 
 /** Whether a check can request a URL. */
 function isCheckUrl(value: string): boolean {

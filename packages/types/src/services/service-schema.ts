@@ -1,5 +1,6 @@
 import * as z from "zod";
 import { LIMITS } from "../base/limits.ts";
+import { CHECK_TYPE_NAMES, CHECK_TYPES, type ServiceType } from "./check-types.ts";
 import { type Check, checksOf } from "./instance-checks.ts";
 import { instanceIds, SERVICE_NAME } from "./instance-id.ts";
 import {
@@ -7,27 +8,11 @@ import {
   numeric,
   type ServiceNode,
   ServiceNodeSchema,
-  type ServiceType,
   TARGET_FIELDS,
   text,
   typeName,
 } from "./instance-schema.ts";
 import { hasSettings } from "./service-settings.ts";
-
-/** Fields that each check requires. */
-const NEEDED = {
-  tcp: ["host", "port"],
-  web: ["url"],
-  mysql: ["host", "port", "user"],
-  pgsql: ["host", "port", "user"],
-  redis: ["host", "port"],
-  grpc: ["host", "port"],
-  custom: ["script"],
-  ttl: ["host", "ttl"],
-} as const satisfies Record<ServiceType, readonly string[]>;
-
-/** Types whose checks support `tls`. */
-const TLS_TYPES: ReadonlySet<ServiceType> = new Set(["tcp", "mysql", "pgsql", "redis", "grpc"]);
 
 type Reject = (path: (string | number)[], expected: string) => void;
 
@@ -39,12 +24,12 @@ function validateChecks(type: ServiceType | undefined, node: ServiceNode, reject
   if (node.draining && node.lease === undefined) reject(["draining"], "no value without a lease");
   checksOf({ type }, node).forEach((check, at, all) => {
     const path = node.checks === undefined ? [] : ["checks", at];
-    for (const field of NEEDED[check.type]) {
+    for (const field of CHECK_TYPES[check.type].needs) {
       if (!check[field]) reject([...path, field], `a value, required by type ${check.type}`);
     }
     if (check.url?.startsWith("/")) reject([...path, "url"], "a URL, or a path together with a valid host and port");
-    if (check.tls !== undefined && !TLS_TYPES.has(check.type)) {
-      const types = [...TLS_TYPES].join(", ");
+    if (check.tls !== undefined && !CHECK_TYPES[check.type].tls) {
+      const types = CHECK_TYPE_NAMES.filter((name) => CHECK_TYPES[name].tls).join(", ");
       reject([...path, "tls"], `for a service of type ${types}; a web check uses TLS with an https address`);
     }
     if (check.type === "web") validateWebCheck(check, (field, expected) => reject([...path, field], expected));

@@ -1,6 +1,6 @@
 import { DisterError, ERRORS, type ErrorCode, type ErrorDetails, isDisterError } from "@dister/types";
-import { ByteWriter, badMessage } from "./byte-writer.ts";
 import { allocateFrame, encodeFrame, FRAME_HEADER_BYTES, FRAME_KIND, sealFrame } from "./frame.ts";
+import { badMessage, MessageWriter } from "./message-writer.ts";
 
 const METHOD = /^[\x20-\x7e]{1,64}$/;
 const MESSAGE_CHARS_MAX = 4_096;
@@ -15,7 +15,7 @@ export function encodeCall(correlation: number, method: string, body: Uint8Array
     });
   }
   const frame = allocateFrame(1 + method.length + body.length);
-  const out = new ByteWriter(frame, FRAME_HEADER_BYTES);
+  const out = new MessageWriter(frame, FRAME_HEADER_BYTES);
   out.u8(method.length);
   out.raw(Buffer.from(method, "latin1"));
   out.raw(body);

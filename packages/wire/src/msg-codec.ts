@@ -1,6 +1,6 @@
 import type { Msg } from "@dister/types";
-import { ByteReader } from "./byte-reader.ts";
-import { ByteWriter, badMessage } from "./byte-writer.ts";
+import { MessageReader } from "./message-reader.ts";
+import { badMessage, MessageWriter } from "./message-writer.ts";
 import { packNodeInfo, readNodeInfo, writeNodeInfo } from "./node-info-codec.ts";
 
 /**
@@ -12,7 +12,7 @@ export function encodeMsg(msg: Msg): Uint8Array {
     throw badMessage(`${msg.head} is not a head from 0 to 65535`);
   }
   const packed = packNodeInfo(msg.info);
-  const out = new ByteWriter(Buffer.allocUnsafe(2 + packed.bytes + 4 + msg.body.length), 0);
+  const out = new MessageWriter(Buffer.allocUnsafe(2 + packed.bytes + 4 + msg.body.length), 0);
   out.u16(msg.head);
   writeNodeInfo(out, packed);
   out.u32(msg.body.length);
@@ -25,7 +25,7 @@ export function encodeMsg(msg: Msg): Uint8Array {
  * @throws DisterError `DISTER_ERR_MESSAGE` for anything that the encoder does not write.
  */
 export function decodeMsg(bytes: Uint8Array): Msg {
-  const input = new ByteReader(bytes);
+  const input = new MessageReader(bytes);
   const head = input.u16();
   const info = readNodeInfo(input);
   const body = input.raw(input.u32());

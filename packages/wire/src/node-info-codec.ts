@@ -1,6 +1,6 @@
 import { isHexId, type NodeInfo, type RaftRole, type Role, type Status } from "@dister/types";
-import type { ByteReader } from "./byte-reader.ts";
-import { type ByteWriter, badMessage } from "./byte-writer.ts";
+import type { MessageReader } from "./message-reader.ts";
+import { badMessage, type MessageWriter } from "./message-writer.ts";
 
 const ID_BYTES = 8;
 /** Longest text in a node info, in bytes of UTF-8: 128 characters of 4 bytes. */
@@ -31,7 +31,7 @@ export function packNodeInfo(info: NodeInfo): PackedNodeInfo {
 }
 
 /** Writes a node info in the order of docs/formats/message.md. */
-export function writeNodeInfo(out: ByteWriter, { info, texts }: PackedNodeInfo): void {
+export function writeNodeInfo(out: MessageWriter, { info, texts }: PackedNodeInfo): void {
   for (const text of texts) {
     out.u16(text.length);
     out.raw(text);
@@ -59,7 +59,7 @@ export function writeNodeInfo(out: ByteWriter, { info, texts }: PackedNodeInfo):
  * Reads a node info.
  * @throws DisterError `DISTER_ERR_MESSAGE`.
  */
-export function readNodeInfo(input: ByteReader): NodeInfo {
+export function readNodeInfo(input: MessageReader): NodeInfo {
   const name = readText(input);
   const group = readText(input);
   const ip = readText(input);
@@ -78,17 +78,17 @@ export function readNodeInfo(input: ByteReader): NodeInfo {
   return { name, group, id, ip, status, role, raft, logid, serviceid, version, ports, cluster, stateVersion, boot };
 }
 
-function readText(input: ByteReader): string {
+function readText(input: MessageReader): string {
   const length = input.u16();
   if (length > TEXT_BYTES_MAX) throw badMessage(`a text of ${length} bytes is too long`);
   return input.text(length);
 }
 
-function readId(input: ByteReader): string {
+function readId(input: MessageReader): string {
   return Buffer.from(input.raw(ID_BYTES)).toString("hex").toUpperCase();
 }
 
-function readUpTo(input: ByteReader, most: number, what: string): number {
+function readUpTo(input: MessageReader, most: number, what: string): number {
   const value = input.u8();
   if (value > most) throw badMessage(`${what} ${value} is unknown`);
   return value;

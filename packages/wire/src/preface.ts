@@ -1,6 +1,6 @@
 import { createHmac, timingSafeEqual } from "node:crypto";
-import { ByteReader } from "./byte-reader.ts";
-import { badMessage } from "./byte-writer.ts";
+import { MessageReader } from "./message-reader.ts";
+import { badMessage } from "./message-writer.ts";
 
 /** Oldest and newest supported protocol version. */
 export const PROTOCOL_VERSION_MIN = 3;
@@ -47,7 +47,7 @@ export function encodePreface(preface: Preface): Uint8Array {
 
 /** Decodes a preface. @throws DisterError `DISTER_ERR_MESSAGE`. */
 export function decodePreface(bytes: Uint8Array): Preface {
-  const input = new ByteReader(bytes);
+  const input = new MessageReader(bytes);
   const [versionMin, versionMax] = [input.u8(), input.u8()];
   if (versionMin === 0 || versionMin > versionMax) throw badMessage(`versions ${versionMin} to ${versionMax}`);
   const number = input.u8();

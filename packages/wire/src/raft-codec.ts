@@ -9,9 +9,9 @@ import {
   type RaftMessage,
   type RaftMessageType,
 } from "@dister/types";
-import { ByteReader } from "./byte-reader.ts";
-import { ByteWriter, badMessage } from "./byte-writer.ts";
 import { allocateFrame, FRAME_HEADER_BYTES, FRAME_KIND, sealFrame } from "./frame.ts";
+import { MessageReader } from "./message-reader.ts";
+import { badMessage, MessageWriter } from "./message-writer.ts";
 
 /*
  * Layout of a Raft message: TYPE (1 byte), BITS (1 byte, unused bits 0), TERM (8 bytes), then the fields listed in
@@ -61,7 +61,7 @@ const NUMBERS: Record<Exclude<RaftMessageType, "append">, number> = {
  */
 export function encodeRaftMessage(message: RaftMessage): Uint8Array {
   const bytes = Buffer.allocUnsafe(raftMessageBytes(message));
-  writeRaftMessage(new ByteWriter(bytes, 0), message);
+  writeRaftMessage(new MessageWriter(bytes, 0), message);
   return bytes;
 }
 
@@ -71,7 +71,7 @@ export function encodeRaftMessage(message: RaftMessage): Uint8Array {
  */
 export function encodeRaftFrame(message: RaftMessage): Uint8Array {
   const frame = allocateFrame(raftMessageBytes(message));
-  writeRaftMessage(new ByteWriter(frame, FRAME_HEADER_BYTES), message);
+  writeRaftMessage(new MessageWriter(frame, FRAME_HEADER_BYTES), message);
   return sealFrame(frame, { kind: FRAME_KIND.raft });
 }
 
@@ -83,7 +83,7 @@ export function raftMessageBytes(message: RaftMessage): number {
   return bytes;
 }
 
-function writeRaftMessage(out: ByteWriter, message: RaftMessage): void {
+function writeRaftMessage(out: MessageWriter, message: RaftMessage): void {
   switch (message.type) {
     case "vote":
       writeHead(out, message, bits(message.pre, message.transfer));
@@ -141,18 +141,18 @@ function bits(first: boolean, second = false): number {
   return (first ? 1 : 0) + (second ? 2 : 0);
 }
 
-function writeHead(out: ByteWriter, message: RaftMessage, flags = 0): void {
+function writeHead(out: MessageWriter, message: RaftMessage, flags = 0): void {
   out.u8(TYPE[message.type]);
   out.u8(flags);
   out.u53(message.term);
 }
 
-function writePosition(out: ByteWriter, position: LogPosition): void {
+function writePosition(out: MessageWriter, position: LogPosition): void {
   out.u53(position.index);
   out.u53(position.term);
 }
 
-function writeAppend(out: ByteWriter, message: AppendRequest): void {
+function writeAppend(out: MessageWriter, message: AppendRequest): void {
   writeHead(out, message);
   writePosition(out, message.prev);
   out.u53(message.commit);
@@ -174,7 +174,7 @@ function writeAppend(out: ByteWriter, message: AppendRequest): void {
  * @throws DisterError `DISTER_ERR_MESSAGE` for anything that the encoder does not write.
  */
 export function decodeRaftMessage(bytes: Uint8Array): RaftMessage {
-  const input = new ByteReader(bytes);
+  const input = new MessageReader(bytes);
   const type = input.u8();
   const flags = input.u8();
   const term = input.term();
@@ -189,7 +189,7 @@ interface Head {
   readonly term: number;
 }
 
-function readBody(input: ByteReader, { type, flags, term }: Head): RaftMessage {
+function readBody(input: MessageReader, { type, flags, term }: Head): RaftMessage {
   switch (type) {
     case TYPE.vote: {
       const [pre, transfer] = readBits(flags, 2);
@@ -241,11 +241,11 @@ function readBits(flags: number, used: number): [boolean, boolean] {
   return [(flags & 1) !== 0, (flags & 2) !== 0];
 }
 
-function readPosition(input: ByteReader): LogPosition {
+function readPosition(input: MessageReader): LogPosition {
   return { index: input.index(), term: input.term() };
 }
 
-function readReadIndexReply(input: ByteReader, flags: number, term: number): RaftMessage {
+function readReadIndexReply(input: MessageReader, flags: number, term: number): RaftMessage {
   const [notNow] = readBits(flags, 1);
   const id = input.u53();
   const index = input.index();
@@ -253,14 +253,14 @@ function readReadIndexReply(input: ByteReader, flags: number, term: number): Raf
   return { type: "readIndexReply", term, id, index: notNow ? -1 : index };
 }
 
-function readCompareReply(input: ByteReader, flags: number, term: number): RaftMessage {
+function readCompareReply(input: MessageReader, flags: number, term: number): RaftMessage {
   const [leaderAlive] = readBits(flags, 1);
   const round = input.u53();
   const last = readPosition(input);
   return { type: "compareReply", term, round, last, scoreCount: input.u53(), score: input.u53(), leaderAlive };
 }
 
-function readAppend(input: ByteReader, term: number): AppendRequest {
+function readAppend(input: MessageReader, term: number): AppendRequest {
   const prev = readPosition(input);
   const commit = input.index();
   const count = input.u32();
@@ -279,7 +279,7 @@ function readAppend(input: ByteReader, term: number): AppendRequest {
   return { type: "append", term, prev, entries, commit };
 }
 
-function readEntry(input: ByteReader, index: number): LogEntry {
+function readEntry(input: MessageReader, index: number): LogEntry {
   const term = input.term();
   const r = input.u16();
   const kind = input.u8();

@@ -6,8 +6,8 @@ import {
   type SnapshotOffer,
   type SnapshotReply,
 } from "@dister/types";
-import { ByteReader } from "./byte-reader.ts";
-import { ByteWriter, badMessage } from "./byte-writer.ts";
+import { MessageReader } from "./message-reader.ts";
+import { badMessage, MessageWriter } from "./message-writer.ts";
 
 const DIGEST_BYTES = 32;
 const HEADER_FIXED_BYTES = 28 + DIGEST_BYTES + 12;
@@ -28,7 +28,7 @@ export function encodeSnapshotHeader(offer: SnapshotOffer): Uint8Array {
   const membership = encodeMembership(offer.membership);
   const { digest, chunkCount, byteCount } = offer.content;
   if (!/^[0-9a-f]{64}$/.test(digest)) throw badMessage("a digest is invalid");
-  const out = new ByteWriter(Buffer.allocUnsafe(HEADER_FIXED_BYTES + membership.length), 0);
+  const out = new MessageWriter(Buffer.allocUnsafe(HEADER_FIXED_BYTES + membership.length), 0);
   out.u53(offer.term);
   out.u53(offer.position.index);
   out.u53(offer.position.term);
@@ -42,7 +42,7 @@ export function encodeSnapshotHeader(offer: SnapshotOffer): Uint8Array {
 
 /** Decodes the message before the chunks. @throws DisterError `DISTER_ERR_MESSAGE`. */
 export function decodeSnapshotHeader(bytes: Uint8Array): SnapshotOffer {
-  const input = new ByteReader(bytes);
+  const input = new MessageReader(bytes);
   const term = input.term();
   const position = { index: input.index(), term: input.term() };
   const digest = Buffer.from(input.raw(DIGEST_BYTES)).toString("hex");
@@ -55,14 +55,14 @@ export function decodeSnapshotHeader(bytes: Uint8Array): SnapshotOffer {
 
 /** Encodes the number of the first chunk that the receiver requests. */
 export function encodeSnapshotFrom(first: number): Uint8Array {
-  const out = new ByteWriter(Buffer.allocUnsafe(FROM_BYTES), 0);
+  const out = new MessageWriter(Buffer.allocUnsafe(FROM_BYTES), 0);
   out.u32(first);
   return out.bytes;
 }
 
 /** Decodes the number of the first chunk that the receiver requests. @throws DisterError `DISTER_ERR_MESSAGE`. */
 export function decodeSnapshotFrom(bytes: Uint8Array): number {
-  const input = new ByteReader(bytes);
+  const input = new MessageReader(bytes);
   const first = input.u32();
   input.end();
   return first;
@@ -81,7 +81,7 @@ function readMembership(bytes: Uint8Array): Membership {
 
 /** Encodes the message after the chunks. */
 export function encodeSnapshotEnd({ bytes, crc }: SnapshotEnd): Uint8Array {
-  const out = new ByteWriter(Buffer.allocUnsafe(END_BYTES), 0);
+  const out = new MessageWriter(Buffer.allocUnsafe(END_BYTES), 0);
   out.u53(bytes);
   out.u32(crc);
   return out.bytes;
@@ -89,7 +89,7 @@ export function encodeSnapshotEnd({ bytes, crc }: SnapshotEnd): Uint8Array {
 
 /** Decodes the message after the chunks. @throws DisterError `DISTER_ERR_MESSAGE`. */
 export function decodeSnapshotEnd(bytes: Uint8Array): SnapshotEnd {
-  const input = new ByteReader(bytes);
+  const input = new MessageReader(bytes);
   const end = { bytes: input.u53(), crc: input.u32() };
   input.end();
   return end;
@@ -97,7 +97,7 @@ export function decodeSnapshotEnd(bytes: Uint8Array): SnapshotEnd {
 
 /** Encodes the reply of the receiver. @throws DisterError `DISTER_ERR_MESSAGE`. */
 export function encodeSnapshotReply(reply: SnapshotReply): Uint8Array {
-  const out = new ByteWriter(Buffer.allocUnsafe(REPLY_BYTES), 0);
+  const out = new MessageWriter(Buffer.allocUnsafe(REPLY_BYTES), 0);
   out.u8(reply.ok ? 1 : 0);
   out.u53(reply.term);
   out.u53(reply.index);
@@ -106,7 +106,7 @@ export function encodeSnapshotReply(reply: SnapshotReply): Uint8Array {
 
 /** Decodes the reply of the receiver. @throws DisterError `DISTER_ERR_MESSAGE`. */
 export function decodeSnapshotReply(bytes: Uint8Array): SnapshotReply {
-  const input = new ByteReader(bytes);
+  const input = new MessageReader(bytes);
   const ok = input.u8();
   if (ok > 1) throw badMessage(`reply ${ok} is unknown`);
   const reply = { term: input.term(), ok: ok === 1, index: input.index() };

@@ -12,9 +12,9 @@ import {
   type Timer,
   type TransportReceiver,
 } from "@dister/types";
-import { badMessage } from "./byte-writer.ts";
 import type { Connection } from "./connection.ts";
 import { encodeFrame, FRAME_KIND, type Frame } from "./frame.ts";
+import { badMessage } from "./message-writer.ts";
 import {
   decodeSnapshotEnd,
   decodeSnapshotFrom,

@@ -21,13 +21,13 @@ import {
   type Transport,
   type TransportReceiver,
 } from "@dister/types";
-import { badMessage } from "./byte-writer.ts";
 import { CallServer } from "./call-server.ts";
 import { ClientConnections } from "./client-connections.ts";
 import type { Connection } from "./connection.ts";
 import { dial } from "./dial.ts";
 import { encodeFrame, FRAME_KIND, type Frame } from "./frame.ts";
 import { CLOSED, type HandshakeResult, type HandshakeSide, isOrdinary } from "./handshake.ts";
+import { badMessage } from "./message-writer.ts";
 import { Peer } from "./peer.ts";
 import { CONNECTIONS_MAX, PeerServer } from "./peer-server.ts";
 import type { PeerTls } from "./peer-tls.ts";

@@ -1,12 +1,12 @@
 import { LIMITS } from "@dister/types";
-import { badMessage } from "./byte-writer.ts";
+import { badMessage } from "./message-writer.ts";
 
 const U32_SIZE = 0x1_0000_0000;
 const HIGH_MAX = 0x1f_ffff;
 const UTF8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 
-/** Decodes what `ByteWriter` encodes; every method throws `DISTER_ERR_MESSAGE` for missing or invalid values. */
-export class ByteReader {
+/** Decodes what `MessageWriter` encodes; every method throws `DISTER_ERR_MESSAGE` for missing or invalid values. */
+export class MessageReader {
   readonly #bytes: Uint8Array;
   #offset = 0;
 

@@ -3,7 +3,7 @@ import { DisterError } from "@dister/types";
 const U32_SIZE = 0x1_0000_0000;
 
 /** Writes consecutive big-endian values into a buffer of the right size. */
-export class ByteWriter {
+export class MessageWriter {
   readonly bytes: Uint8Array;
   offset: number;
 

@@ -1,5 +1,5 @@
 import { spawnSync } from "node:child_process";
-import { type Client, connect } from "@dister/client";
+import { BALANCE_POLICIES, type Client, connect } from "@dister/client";
 import { startTestNode } from "@dister/daemon/testing";
 import { beforeAll, describe, expect, test } from "vitest";
 import { run } from "../src/index.ts";
@@ -82,7 +82,7 @@ describe("completion", () => {
     ["help kv p", "put"],
     ["--json kv rm", "rm"],
     ["kv del --p", "--prefix"],
-    ["balance web --policy ", "weighted round-robin hash first"],
+    ["balance web --policy ", BALANCE_POLICIES.join(" ")],
     ["completion ", "bash zsh fish"],
     ["kv put a --file ", ""],
     ["lock a -- k", ""],

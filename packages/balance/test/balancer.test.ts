@@ -126,7 +126,7 @@ test("errors name the invalid option", () => {
   const a = servers({ a: 1 });
   const wrongPolicy = "fastest" as BalancePolicy;
   expect(errorOf(() => balancer({ policy: wrongPolicy }, a))).toBe(
-    "invalid policy: got fastest, expected one of priority, round-robin, hash, first",
+    `invalid policy: got fastest, expected one of ${BALANCE_POLICIES.join(", ")}`,
   );
   expect(errorOf(() => balancer({ policy: "first" }, [...a, ...a]))).toBe(
     "invalid candidates.1: got the id of candidates.0, expected each id once",

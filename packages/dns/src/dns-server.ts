@@ -7,7 +7,8 @@ import { type Clock, isDisterError, LIMITS, type Logger, type Rng, type Schedule
 import { systemClock } from "@dister/types/system";
 import { decodeQuery, encodeReply, QUERY_BYTES_MAX, RCODE, TCP_BYTES, udpBytesOf } from "./message.ts";
 import { ReplyRates } from "./reply-rates.ts";
-import { type DnsBackend, Zone, type ZoneOptions } from "./zone.ts";
+import { Zone } from "./zone.ts";
+import type { DnsBackend, ZoneOptions } from "./zone-options.ts";
 
 type DnsLimit = "dnsBytesPerSecondMax" | "dnsPendingMax" | "dnsConnectionsMax" | "dnsIdleMs";
 

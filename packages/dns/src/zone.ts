@@ -1,31 +1,15 @@
 import { CatalogNodes, NODES_SERVICE, publicMeta, SERVERS_SERVICE, ServiceCache, ServiceIndex } from "@dister/model";
-import { type Backend, type BackendState, instanceAddress, logIdIndex, type Rng, type Service } from "@dister/types";
+import { instanceAddress, logIdIndex, type Rng, type Service } from "@dister/types";
 import type { Answer } from "dns-packet";
 import { Endpoints } from "./endpoints.ts";
 import { type Host, HostSet, hostOf, hostOfHex, isDnsName, reverseHex } from "./host.ts";
 import { type Item, RCODE, type Resolution } from "./message.ts";
 import { type Asked, addressItems, serviceItems, soaOf, textItems } from "./records.ts";
-
-/** The part of a backend that DNS reads. A client node has no `self` among its `members`. */
-export interface DnsBackend extends Pick<Backend, "members" | "sync" | "freshness" | "isPublic"> {
-  readonly self?: Backend["self"];
-  readonly state: Pick<BackendState, "appliedLogId" | "service" | "services" | "onChange" | "onReset">;
-}
+import type { DnsBackend, ZoneOptions } from "./zone-options.ts";
 
 export interface ZoneComponents {
   readonly backend: DnsBackend;
   readonly rng: Pick<Rng, "next">;
-}
-
-export interface ZoneOptions {
-  /** Default: `consul` and `dister`. Reverse lookups return the first. */
-  readonly domains?: readonly string[];
-  /** Optional label before the domain, in lower case; default: `dc1`. */
-  readonly datacenter?: string;
-  /** Seconds by service, such as `web=5`, `db-*=10`, `*=1`. The first match counts; without one, 0. */
-  readonly ttls?: readonly string[];
-  /** Weights as registered; by default the largest of a service is 65,535, as HAProxy needs it. */
-  readonly plainWeights?: boolean;
 }
 
 const MISSING: Resolution = { rcode: RCODE.nxDomain };

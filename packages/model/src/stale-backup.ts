@@ -1,4 +1,4 @@
-import type { BackupHead } from "@dister/types/schemas";
+import type { BackupHead } from "@dister/types";
 
 /** Describes what a local backup of a stale state can lack. */
 export function staleBackupText({ ageMs, unappliedEntries }: NonNullable<BackupHead["stale"]>): string {

@@ -64,6 +64,7 @@ export {
   SOCKET_PROTOCOL,
 } from "./base/routes.ts";
 export { BACKUP } from "./cluster/backup.ts";
+export type { BackupHead } from "./cluster/backup-schema.ts";
 export type { Freshness } from "./cluster/freshness.ts";
 export { groupUri } from "./cluster/group-uri.ts";
 export {

@@ -8,3 +8,11 @@ export function readmeExample(folder: string): string {
   if (block === undefined) throw new Error(`${folder}/README.md has no block of JavaScript`);
   return block;
 }
+
+/** The packages that a README tells its reader to install for the example. Lines with any other comment are optional. */
+export function readmePackages(folder: string): string[] {
+  const text = readFileSync(join(folder, "README.md"), "utf8");
+  const beforeExample = text.slice(0, text.indexOf("```js\n"));
+  const lines = beforeExample.matchAll(/^npm install (?:--save-dev )?([^#\n]+?)(?: +# only for this example)?$/gm);
+  return [...lines].flatMap(([, names]) => names!.split(" "));
+}

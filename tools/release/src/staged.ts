@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { basename, join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import { run } from "./run.ts";
@@ -19,14 +19,19 @@ export interface Staged {
 }
 
 interface Entry {
-  /** Its file in `dist`, without the extension. */
-  readonly name: string;
+  /** What a user imports, such as `@dister/types/system`. */
+  readonly specifier: string;
   readonly source: string;
-  /** Applications use it with any module system and any version of TypeScript; only such entries have CommonJS. */
+  /** Its declaration files: one for ESM, and one for CommonJS if the entry has that format. */
+  readonly typeFiles: readonly string[];
+  /**
+   * Its types are one file that needs no zod. That is so for the entries that applications use, which are the only ones with
+   * CommonJS, and for the main entry of `@dister/types`, which all other packages import.
+   */
   readonly isStandalone: boolean;
 }
 
-type Exports = Record<string, string | { "@dister/source": string; default: string; require?: unknown }>;
+type Exports = Record<string, string | { "@dister/source": string; types: string; require?: { types: string } }>;
 
 /** It has our other packages inside its bundle. */
 const CLIENT = "@dister/client";
@@ -63,47 +68,61 @@ export async function stage(into: string, repository: string): Promise<Staged[]>
     writeFileSync(join(folder, "package.json"), JSON.stringify({ ...manifest, ...common }, undefined, 2));
     const readme = readFileSync(join(folder, "README.md"), "utf8");
     writeFileSync(join(folder, "README.md"), withAbsoluteLinks(readme, `${repository}/blob/main/${source}/`));
-    return { name, folder, node: manifest.engines.node, source: path, entries: entriesOf(manifest.exports) };
+    return { name, folder, node: manifest.engines.node, source: path, entries: entriesOf(name, manifest.exports) };
   });
   return Promise.all(staged);
 }
 
-function entriesOf(exports: Exports): Entry[] {
-  return Object.values(exports)
-    .filter((target) => typeof target !== "string")
-    .map((target) => ({
-      name: target.default.replace(/^\.\/dist\/|\.js$/g, ""),
+function entriesOf(name: string, exports: Exports): Entry[] {
+  return Object.entries(exports).flatMap(([path, target]) => {
+    if (typeof target === "string") return [];
+    const specifier = name + path.slice(1);
+    return {
+      specifier,
       source: target["@dister/source"],
-      isStandalone: "require" in target,
-    }));
+      typeFiles: target.require === undefined ? [target.types] : [target.types, target.require.types],
+      isStandalone: target.require !== undefined || specifier === "@dister/types",
+    };
+  });
 }
 
 function withoutOurs(dependencies: Record<string, string>): Record<string, string> {
   return Object.fromEntries(Object.entries(dependencies).filter(([name]) => !name.startsWith("@dister/")));
 }
 
-/** Adds the types of the entries that applications use. */
-export async function addStandaloneTypes(packages: readonly Staged[]): Promise<void> {
-  const added = packages.flatMap(({ folder, source, entries }) =>
-    entries
-      .filter(({ isStandalone }) => isStandalone)
-      .map(async (entry) => {
-        const text = await standaloneTypes(join(source, entry.source));
-        for (const ending of ["d.ts", "d.cts"]) writeFileSync(join(folder, "dist", `${entry.name}.${ending}`), text);
-      }),
-  );
-  await Promise.all(added);
+/**
+ * Adds the types of all entries. The compiler writes a declaration file for each source file, and these files are
+ * published as they are. A standalone entry gets a single file instead.
+ */
+export async function addTypes(packages: readonly Staged[]): Promise<void> {
+  // The folder is inside the repository, so that TypeScript and the types of Node.js are found from there.
+  const dist = join(ROOT, "tools/release/dist");
+  mkdirSync(dist, { recursive: true });
+  const declarations = mkdtempSync(join(dist, "types-"));
+  try {
+    for (const one of packages) await writeDeclarations(one, declarations);
+    await Promise.all(packages.map((one) => copyTypes(one, declarations)));
+  } finally {
+    rmSync(declarations, { recursive: true });
+  }
 }
 
-/** Adds the types of all entries. */
-export async function addTypes(packages: readonly Staged[]): Promise<void> {
-  await addStandaloneTypes(packages);
-  for (const { folder, source, entries } of packages) {
-    const flags = entries
-      .filter(({ isStandalone }) => !isStandalone)
-      .map((entry) => `--entry.${entry.name}=${entry.source}`);
-    const output = ["--no-config", "--format=esm", "--dts-only", `--out-dir=${join(folder, "dist")}`];
-    if (flags.length > 0) await run("pnpm", ["exec", "tsup", ...flags, ...output], source);
+/** Compiles one package at a time: otherwise the compiler may name a type by any package that exports it again. */
+async function writeDeclarations({ source, entries }: Staged, declarations: string): Promise<void> {
+  const config = join(declarations, "tsconfig.json");
+  const compilerOptions = { noEmit: false, emitDeclarationOnly: true, noCheck: true, rootDir: ROOT, outDir: "." };
+  const files = entries.map((entry) => join(source, entry.source));
+  writeFileSync(config, JSON.stringify({ extends: join(ROOT, "tsconfig.base.json"), compilerOptions, files }));
+  await run(join(ROOT, "node_modules/.bin/tsc"), ["--project", config], ROOT);
+}
+
+async function copyTypes({ folder, source, entries }: Staged, declarations: string): Promise<void> {
+  const from = join(declarations, relative(ROOT, source));
+  const standalone = entries.filter(({ isStandalone }) => isStandalone);
+  if (standalone.length < entries.length) cpSync(join(from, "src"), join(folder, "dist"), { recursive: true });
+  for (const entry of standalone) {
+    const text = await standaloneTypes(join(from, entry.source.replace(/\.ts$/, ".d.ts")), declarations);
+    for (const file of entry.typeFiles) writeFileSync(join(folder, file), text);
   }
 }
 

@@ -1,10 +1,9 @@
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { mkdtempSync, readFileSync, writeFileSync } from "node:fs";
+import { basename, join } from "node:path";
 import ts from "typescript";
 import { run } from "./run.ts";
 
-const TOOL = join(import.meta.dirname, "..");
+const ROOT = join(import.meta.dirname, "../../..");
 
 /** What TypeScript lacks before 5.4, or without the library `esnext.disposable`, with which the global part merges. */
 const POLYFILLS = `type NoInfer<T> = [T][T extends unknown ? 0 : never];
@@ -21,17 +20,22 @@ const SPELLED =
 /**
  * Returns the declarations of an entry as one file that imports neither zod nor `@dister/types`. Types that are inferred from
  * schemas are spelled out, so that users need no zod, and no TypeScript that is new enough for it.
+ * @param entry - a declaration file in `declarations`, the folder with the declarations of all packages.
  */
-export async function standaloneTypes(entry: string): Promise<string> {
-  const folder = mkdtempSync(join(tmpdir(), "dister-types-"));
-  try {
-    // tsup bundles the `paths` of the configuration, unless they are dependencies of the package in which it runs.
-    const args = [`--entry.bundle=${entry}`, "--no-config", "--format=esm", "--dts-only", `--out-dir=${folder}`];
-    await run("pnpm", ["exec", "tsup", ...args, "--tsconfig=tsconfig.bundle.json", "--external=@dister/client"], TOOL);
-    return withoutZod(readFileSync(join(folder, "bundle.d.ts"), "utf8"));
-  } finally {
-    rmSync(folder, { recursive: true });
-  }
+export async function standaloneTypes(entry: string, declarations: string): Promise<string> {
+  const folder = mkdtempSync(join(declarations, "bundle-"));
+  const paths = {
+    "@dister/types/*": ["./packages/types/src/*/index.d.ts"],
+    "@dister/types": ["./packages/types/src/index.d.ts"],
+    "@dister/model": ["./packages/model/src/index.d.ts"],
+    "@dister/balance": ["./packages/balance/src/index.d.ts"],
+  };
+  // tsup bundles the `paths` of the configuration, and leaves all other packages as imports.
+  const config = join(declarations, `${basename(folder)}.json`);
+  writeFileSync(config, JSON.stringify({ compilerOptions: { module: "NodeNext", paths } }));
+  const args = [`--entry.bundle=${entry}`, "--no-config", "--format=esm", "--dts-only", `--out-dir=${folder}`];
+  await run(join(ROOT, "node_modules/.bin/tsup"), [...args, `--tsconfig=${config}`], declarations);
+  return withoutZod(readFileSync(join(folder, "bundle.d.mts"), "utf8"));
 }
 
 function withoutZod(text: string): string {
@@ -122,7 +126,7 @@ function replaceBodies(text: string, aliases: readonly ts.TypeAliasDeclaration[]
 
 function spell(declarations: string, types: readonly string[]): string[] {
   // It is never written. Only its place matters, from which zod is found.
-  const path = join(TOOL, "../../packages/types/spelled.d.ts");
+  const path = join(ROOT, "packages/types/spelled.d.ts");
   const text = [declarations, SPELLED, ...types.map((type, at) => `type Spelled${at} = Spelled<${type}>;`)].join("\n");
   const options = { strict: true, exactOptionalPropertyTypes: true, module: ts.ModuleKind.NodeNext, types: [] };
   const host = ts.createCompilerHost(options);

@@ -6,7 +6,7 @@ import { build } from "esbuild";
 import { afterAll, describe, expect, it } from "vitest";
 import { reservePorts, startTestNode } from "../../../apps/daemon/src/testing/index.ts";
 import { pathWith, run } from "../src/run.ts";
-import { addStandaloneTypes, pack, stage } from "../src/staged.ts";
+import { addTypes, pack, stage } from "../src/staged.ts";
 
 const TOOLS = [
   ...["jest@30.5.2", "jest-environment-jsdom@30.5.2", "vitest@5.1.2"],
@@ -20,7 +20,7 @@ const PAGE_GZIP_BYTES_MAX = 50_000;
 const work = mkdtempSync(join(tmpdir(), "dister-application-"));
 afterAll(() => rmSync(work, { recursive: true, force: true, maxRetries: 5 }));
 const packages = await stage(work, "https://example.invalid/dister");
-await addStandaloneTypes(packages);
+await addTypes(packages);
 const tarballs = await pack(packages, work);
 const [alone, project] = await Promise.all([
   install(

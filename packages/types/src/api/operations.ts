@@ -35,10 +35,10 @@ type Declared<Name extends OperationName> = (typeof OPERATIONS)[Name];
 type DeclaredBody<Name extends OperationName> = NonNullable<Declared<Name>["body"]>;
 
 /** What the handler of an operation gets. */
-export interface OperationInput<Name extends OperationName> {
+export type OperationInput<Name extends OperationName> = {
   readonly query: z.output<Declared<Name>["query"]>;
   readonly body: ReturnType<DeclaredBody<Name>["parse"]>;
-}
+};
 
 /** Parameters that a client sends; a number stands for its text. */
 export type OperationQuery<Name extends OperationName> = WithNumberTexts<z.input<Declared<Name>["query"]>>;

@@ -1,0 +1,19 @@
+// The public types of a zone. They are apart from zone.ts, so that users of the package need no types of dns-packet.
+import type { Backend, BackendState } from "@dister/types";
+
+/** The part of a backend that DNS reads. A client node has no `self` among its `members`. */
+export interface DnsBackend extends Pick<Backend, "members" | "sync" | "freshness" | "isPublic"> {
+  readonly self?: Backend["self"];
+  readonly state: Pick<BackendState, "appliedLogId" | "service" | "services" | "onChange" | "onReset">;
+}
+
+export interface ZoneOptions {
+  /** Default: `consul` and `dister`. Reverse lookups return the first. */
+  readonly domains?: readonly string[];
+  /** Optional label before the domain, in lower case; default: `dc1`. */
+  readonly datacenter?: string;
+  /** Seconds by service, such as `web=5`, `db-*=10`, `*=1`. The first match counts; without one, 0. */
+  readonly ttls?: readonly string[];
+  /** Weights as registered; by default the largest of a service is 65,535, as HAProxy needs it. */
+  readonly plainWeights?: boolean;
+}

@@ -23,7 +23,7 @@ async function release(isDryRun: boolean): Promise<number> {
   const found = isDryRun ? [] : await problems();
   for (const problem of found) console.error(problem);
   if (found.length > 0) return 1;
-  for (const args of [["build"], ["exec", "vitest", "run", "--project=full", "tools/release"]]) {
+  for (const args of [["build"], ["exec", "vitest", "run", "--mode=e2e", "--project=release"]]) {
     const { status } = spawnSync("pnpm", args, { cwd: ROOT, stdio: "inherit", shell: process.platform === "win32" });
     if (status !== 0) return 1;
   }

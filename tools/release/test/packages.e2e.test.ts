@@ -61,7 +61,7 @@ function projectOf(staged: Staged): Promise<string> {
 }
 
 describe.each(packages)("$name from a registry", (staged) => {
-  const { name, folder } = staged;
+  const { folder } = staged;
 
   it("has a valid manifest", async () => {
     const { messages, pkg } = await publint({ strict: true, pkgDir: folder, pack: false });

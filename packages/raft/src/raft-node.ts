@@ -1,7 +1,6 @@
 import {
   type ChunksFrom,
   DisterError,
-  ENTRY_KIND,
   type Freshness,
   isDisterError,
   type LogEntry,
@@ -21,6 +20,7 @@ import { assertCommands } from "./core/message-check.ts";
 import { raftOptions } from "./core/options.ts";
 import { byPeer, type Ready } from "./core/ready.ts";
 import type { CoreStatus } from "./core/status.ts";
+import { MemberPeers } from "./member-peers.ts";
 import type { RaftComponents, RaftNodeOptions } from "./node-options.ts";
 import { CountedChunks, logTransfer, NO_OBSERVER, type RaftObserver, type SnapshotTransfer } from "./observer.ts";
 import { PendingWork } from "./pending-work.ts";
@@ -58,8 +58,7 @@ export class RaftNode<R = unknown> {
   readonly #snapshotSender: SnapshotSender;
   readonly #scrubber: Scrubber;
   readonly #work = new PendingWork((error) => this.#fail(error));
-  /** The members whose addresses this node has given to the transport. */
-  readonly #peers = new Set<NodeId>();
+  readonly #peers: MemberPeers | undefined;
   #writes: Promise<void> = Promise.resolve();
   #applying: Promise<void> = Promise.resolve();
   #scheduled = false;
@@ -96,23 +95,21 @@ export class RaftNode<R = unknown> {
     this.#age = new StateAge({ clock, options: raft, barrier: () => this.readBarrier() });
     this.staleMs = this.#age.staleMs;
     const compaction = { ...COMPACTION_DEFAULTS, ...options.compaction };
-    const onTransfer = (transfer: SnapshotTransfer): void => this.#reportTransfer(transfer);
-    const sender = new SnapshotSender({
+    this.#snapshotSender = new SnapshotSender({
       log,
       stateMachine,
       transport,
       clock,
       logger,
-      onTransfer,
+      onTransfer: (transfer) => this.#reportTransfer(transfer),
       onChunk: this.#peerProgress,
     });
-    this.#snapshotSender = sender;
     this.#compactor = new Compactor({
       log,
       stateMachine,
       logger,
       options: compaction,
-      heldFrom: () => sender.heldFrom,
+      heldFrom: () => this.#snapshotSender.heldFrom,
     });
     const scrub = { ...SCRUB_DEFAULTS, ...options.scrub };
     const fail = (error: unknown): void => this.#fail(error);
@@ -140,7 +137,7 @@ export class RaftNode<R = unknown> {
       peerProgress: this.#peerProgress,
       snapshot: (from, offer, chunksFrom) => this.#receiveSnapshot(from, offer, chunksFrom),
     });
-    this.#connectToMembers();
+    if (options.connectsToMembers !== false) this.#peers = new MemberPeers(this.id, this.#core, transport);
     this.#scrubber.start();
     const { term, membership } = this.#status;
     // A new cluster has no leader to wait for, so its first member campaigns at once.
@@ -373,25 +370,9 @@ export class RaftNode<R = unknown> {
     this.#input(() => this.#core.repaired(this.#clock.nowMs()));
   }
 
-  /** Tells the transport the addresses of the members. A removed member stays a peer until its removal is applied. */
-  #connectToMembers(): void {
-    if (this.#options.connectsToMembers === false) return;
-    const { transport } = this.#components;
-    for (const { id, address } of this.#core.membership.members) {
-      if (id === this.id) continue;
-      transport.setPeer(id, address);
-      this.#peers.add(id);
-    }
-    for (const id of this.#peers) {
-      if (this.#core.isKnown(id)) continue;
-      transport.removePeer(id);
-      this.#peers.delete(id);
-    }
-  }
-
   #reportStatus(): void {
     this.#status = this.#clock.statusOf(this.#core.status());
-    this.#connectToMembers();
+    this.#peers?.update();
     if (this.#status.role !== "leader") {
       this.#proposals.rejectAll(() => new DisterError("DISTER_ERR_UNKNOWN_OUTCOME", { requestId: "of the proposal" }));
     }
@@ -410,7 +391,7 @@ export class RaftNode<R = unknown> {
     this.#observer.applied(entries.length, clock.nowMs() - sinceMs);
     const last = entries.at(-1)!.index;
     this.#core.applied(last);
-    if (entries.some(({ kind }) => kind === ENTRY_KIND.membership)) this.#connectToMembers();
+    this.#peers?.applied(entries);
     entries.forEach((entry, position) => {
       this.#proposals.resolve(entry, results[position]);
     });

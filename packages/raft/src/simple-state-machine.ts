@@ -108,8 +108,13 @@ class SimpleStateMachine<R> implements StateMachine<R> {
   }
 
   async snapshot(onTaken?: () => void): Promise<SnapshotSource> {
-    const { position, membership, chunksFrom } = offerOf(await this.#takeSnapshot(onTaken));
-    return { position, membership, chunks: chunksFrom(0), close: () => undefined };
+    const offer = offerOf(await this.#takeSnapshot(onTaken));
+    return {
+      position: offer.position,
+      membership: offer.membership,
+      chunks: offer.chunksFrom(0),
+      close: () => undefined,
+    };
   }
 
   async outgoing(from: number): Promise<OutgoingSnapshot> {

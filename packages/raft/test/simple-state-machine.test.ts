@@ -39,9 +39,9 @@ async function leaderWith(...texts: string[]): Promise<StateMachine> {
 }
 
 async function transfer(from: StateMachine, to: StateMachine): Promise<void> {
-  const { position, membership, content, chunksFrom } = await from.outgoing(0);
-  const sink = await to.restore(position, membership, content);
-  for await (const chunk of chunksFrom(sink.chunkCount)) await sink.write(chunk);
+  const offer = await from.outgoing(0);
+  const sink = await to.restore(offer.position, offer.membership, offer.content);
+  for await (const chunk of offer.chunksFrom(sink.chunkCount)) await sink.write(chunk);
   await sink.commit();
 }
 

@@ -1,0 +1,36 @@
+import { ENTRY_KIND, type LogEntry, type NodeId, type Transport } from "@dister/types";
+import type { RaftCore } from "./core/core.ts";
+
+/** Tells the transport the addresses of the members. A removed member stays a peer until its removal is applied. */
+export class MemberPeers {
+  readonly #self: NodeId;
+  readonly #core: RaftCore;
+  readonly #transport: Transport;
+  /** The members whose addresses the transport has been told. */
+  readonly #peers = new Set<NodeId>();
+
+  constructor(self: NodeId, core: RaftCore, transport: Transport) {
+    this.#self = self;
+    this.#core = core;
+    this.#transport = transport;
+  }
+
+  /** Call this at the start, and whenever the current membership may have changed. */
+  update(): void {
+    for (const { id, address } of this.#core.membership.members) {
+      if (id === this.#self) continue;
+      this.#transport.setPeer(id, address);
+      this.#peers.add(id);
+    }
+    for (const id of this.#peers) {
+      if (this.#core.isKnown(id)) continue;
+      this.#transport.removePeer(id);
+      this.#peers.delete(id);
+    }
+  }
+
+  /** Call this after the core has learned that these entries are applied. */
+  applied(entries: readonly LogEntry[]): void {
+    if (entries.some(({ kind }) => kind === ENTRY_KIND.membership)) this.update();
+  }
+}

@@ -27,6 +27,7 @@ export async function standaloneTypes(entry: string, declarations: string): Prom
   const paths = {
     "@dister/types/*": ["./packages/types/src/*/index.d.ts"],
     "@dister/types": ["./packages/types/src/index.d.ts"],
+    "@dister/testing/*": ["./packages/testing/src/*/index.d.ts"],
     "@dister/model": ["./packages/model/src/index.d.ts"],
     "@dister/balance": ["./packages/balance/src/index.d.ts"],
   };

@@ -35,7 +35,10 @@ it.each(globSync("{packages,apps}/*/package.json", { cwd: ROOT }))("%s declares 
   const declared = { ...manifest.dependencies, ...manifest.peerDependencies, ...manifest.optionalDependencies };
   // The console publishes its page as a finished bundle, so only its entry counts.
   const sources = manifest.name === "@dister/console" ? "src/index.ts" : "src/**/*.ts";
-  const used = [...importsOf(folder, [sources], ["**/*.test.ts"]), ...(INDIRECT[manifest.name] ?? [])];
+  // The daemon's entry for tests contains its part of @dister/testing.
+  const isBundled = (name: string) => manifest.name === "@dister/daemon" && name === "@dister/testing";
+  const imported = importsOf(folder, [sources], ["**/*.test.ts"]).filter((name) => !isBundled(name));
+  const used = [...imported, ...(INDIRECT[manifest.name] ?? [])];
   expect(Object.keys(declared).sort()).toEqual(used.sort());
 
   const importedAnywhere = importsOf(folder, ["{src,test,bench}/**/*.{ts,tsx,mjs}"]);

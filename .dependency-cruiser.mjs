@@ -83,6 +83,8 @@ const LAYERS = {
     ...["access", "keys", "services", "leases", "watches", "admin", "state", "api", "schemas"],
   ],
   "packages/model": ["basics", "access", "keys", "watches", "services"],
+  "packages/wire": ["codec", "tls", "connection", "peers"],
+  "packages/health": ["probes", "scheduler"],
   "packages/log": ["format", "file-system", "files", "checks", "recovery", "store", "dump"],
   "packages/consul": ["base", "definitions", "calls", "filter", "kv", "services"],
   "packages/client": [

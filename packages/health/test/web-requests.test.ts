@@ -5,7 +5,7 @@ import { text } from "node:stream/consumers";
 import { ServiceConfigSchema } from "@dister/types/schemas";
 import { expect, onTestFinished, test } from "vitest";
 import { type ProbeSettings, probeFor } from "../src/index.ts";
-import { redirected } from "../src/web-request.ts";
+import { redirected } from "../src/probes/web-request.ts";
 
 const REQUEST = { method: "POST", headers: "x-key: s3cret", body: "ä" };
 

@@ -7,12 +7,10 @@ export {
   type Frame,
   type FrameHead,
   type FrameKind,
-} from "./frame.ts";
-export { FrameDecoder } from "./frame-decoder.ts";
-export { decodeMsg, encodeMsg } from "./msg-codec.ts";
-export { type ReceiveOptions, receive, type SendOptions, send } from "./one-shot.ts";
-export type { PeerTls } from "./peer-tls.ts";
-export { decodeRaftMessage, encodeRaftFrame, encodeRaftMessage } from "./raft-codec.ts";
+} from "./codec/frame.ts";
+export { FrameDecoder } from "./codec/frame-decoder.ts";
+export { decodeMsg, encodeMsg } from "./codec/msg-codec.ts";
+export { decodeRaftMessage, encodeRaftFrame, encodeRaftMessage } from "./codec/raft-codec.ts";
 export {
   decodeSnapshotEnd,
   decodeSnapshotFrom,
@@ -23,6 +21,8 @@ export {
   encodeSnapshotHeader,
   encodeSnapshotReply,
   type SnapshotEnd,
-} from "./snapshot-codec.ts";
-export { TcpPeers, type TcpPeersComponents, type TcpPeersOptions } from "./tcp-peers.ts";
-export { TlsCredentials, type TlsPem, type TlsUse } from "./tls-credentials.ts";
+} from "./codec/snapshot-codec.ts";
+export { type ReceiveOptions, receive, type SendOptions, send } from "./connection/one-shot.ts";
+export { TcpPeers, type TcpPeersComponents, type TcpPeersOptions } from "./peers/tcp-peers.ts";
+export type { PeerTls } from "./tls/peer-tls.ts";
+export { TlsCredentials, type TlsPem, type TlsUse } from "./tls/tls-credentials.ts";

@@ -3,11 +3,11 @@ import { until } from "@dister/testing/system";
 import { MSG_HEAD, type RaftMessage, type TransportReceiver } from "@dister/types";
 import { systemRng } from "@dister/types/system";
 import { afterEach, describe, expect, test } from "vitest";
-import { encodeFrame, FRAME_KIND, type Frame } from "../src/frame.ts";
-import { FrameDecoder } from "../src/frame-decoder.ts";
-import { encodeMsg } from "../src/msg-codec.ts";
-import { encodeRaftFrame } from "../src/raft-codec.ts";
-import type { TcpPeers } from "../src/tcp-peers.ts";
+import { encodeFrame, FRAME_KIND, type Frame } from "../src/codec/frame.ts";
+import { FrameDecoder } from "../src/codec/frame-decoder.ts";
+import { encodeMsg } from "../src/codec/msg-codec.ts";
+import { encodeRaftFrame } from "../src/codec/raft-codec.ts";
+import type { TcpPeers } from "../src/peers/tcp-peers.ts";
 import { A, B, C, infoOf, Lines, open } from "./lab.ts";
 
 const SECRET = "a long and random secret of the group";

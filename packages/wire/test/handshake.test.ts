@@ -4,11 +4,11 @@ import { until } from "@dister/testing/system";
 import { LIMITS, MSG_HEAD, NO_LOGGER, type NodeInfo } from "@dister/types";
 import { systemClock, systemRng } from "@dister/types/system";
 import { afterEach, describe, expect, test } from "vitest";
-import { encodeFrame, FRAME_KIND } from "../src/frame.ts";
-import { FrameDecoder } from "../src/frame-decoder.ts";
-import { encodeMsg } from "../src/msg-codec.ts";
-import { encodeRaftFrame } from "../src/raft-codec.ts";
-import { TcpPeers } from "../src/tcp-peers.ts";
+import { encodeFrame, FRAME_KIND } from "../src/codec/frame.ts";
+import { FrameDecoder } from "../src/codec/frame-decoder.ts";
+import { encodeMsg } from "../src/codec/msg-codec.ts";
+import { encodeRaftFrame } from "../src/codec/raft-codec.ts";
+import { TcpPeers } from "../src/peers/tcp-peers.ts";
 import { A, at, B, C, infoOf, Lines, open, refusal } from "./lab.ts";
 
 const cleanups: (() => unknown)[] = [];

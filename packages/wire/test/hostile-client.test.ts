@@ -3,12 +3,12 @@ import { until } from "@dister/testing/system";
 import { LIMITS, NO_LOGGER, type NodeInfo, ROLE } from "@dister/types";
 import { systemClock, systemRng } from "@dister/types/system";
 import { expect, onTestFinished, test } from "vitest";
-import { encodeCall } from "../src/call-codec.ts";
-import type { Connection } from "../src/connection.ts";
-import { dial } from "../src/dial.ts";
-import { encodeFrame, FRAME_KIND } from "../src/frame.ts";
-import { type Purpose, Secret } from "../src/preface.ts";
-import type { TcpPeers, TcpPeersOptions } from "../src/tcp-peers.ts";
+import { encodeCall } from "../src/codec/call-codec.ts";
+import { encodeFrame, FRAME_KIND } from "../src/codec/frame.ts";
+import { type Purpose, Secret } from "../src/codec/preface.ts";
+import type { Connection } from "../src/connection/connection.ts";
+import { dial } from "../src/connection/dial.ts";
+import type { TcpPeers, TcpPeersOptions } from "../src/peers/tcp-peers.ts";
 import { A, B, C, infoOf, open } from "./lab.ts";
 
 const NONE = new Uint8Array(0);

@@ -2,8 +2,8 @@ import { connect, createServer, type Server, type Socket } from "node:net";
 import { until } from "@dister/testing/system";
 import { LIMITS } from "@dister/types";
 import { afterEach, expect, test, vi } from "vitest";
+import { encodeFrame, FRAME_KIND, type Frame } from "../codec/frame.ts";
 import { Connection } from "./connection.ts";
-import { encodeFrame, FRAME_KIND, type Frame } from "./frame.ts";
 
 const cleanups: (() => unknown)[] = [];
 afterEach(() => {

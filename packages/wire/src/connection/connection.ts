@@ -1,9 +1,9 @@
 import type { Socket } from "node:net";
 import { DisterError, invariant, isDisterError, LIMITS } from "@dister/types";
-import type { Frame } from "./frame.ts";
-import { FrameDecoder } from "./frame-decoder.ts";
-import { certificateNamesOf, channelOf } from "./peer-tls.ts";
-import { looksLikeTls, tlsReason } from "./tls-reason.ts";
+import type { Frame } from "../codec/frame.ts";
+import { FrameDecoder } from "../codec/frame-decoder.ts";
+import { certificateNamesOf, channelOf } from "../tls/peer-tls.ts";
+import { looksLikeTls, tlsReason } from "../tls/tls-reason.ts";
 
 /** Largest frame body during the handshake, in bytes; the largest hello is below 3 KiB. */
 export const HANDSHAKE_FRAME_BYTES_MAX = 4 * 1024;

@@ -1,6 +1,6 @@
 import { LIMITS, type Logger } from "@dister/types";
-import type { Connection } from "./connection.ts";
-import type { Frame } from "./frame.ts";
+import type { Frame } from "../codec/frame.ts";
+import type { Connection } from "../connection/connection.ts";
 
 /** Frames that the connections share in one turn of the event loop; each gets at least one. */
 const TURN_FRAMES = 128;

@@ -3,9 +3,9 @@ import { promisify } from "node:util";
 import { deflateRaw, inflateRaw } from "node:zlib";
 import { type Clock, DisterError, LIMITS, type Msg } from "@dister/types";
 import { systemClock } from "@dister/types/system";
-import { badFrame, encodeFrame, FRAME_FLAG, FRAME_KIND, type Frame } from "./frame.ts";
-import { FrameDecoder } from "./frame-decoder.ts";
-import { decodeMsg, encodeMsg } from "./msg-codec.ts";
+import { badFrame, encodeFrame, FRAME_FLAG, FRAME_KIND, type Frame } from "../codec/frame.ts";
+import { FrameDecoder } from "../codec/frame-decoder.ts";
+import { decodeMsg, encodeMsg } from "../codec/msg-codec.ts";
 
 const deflate = promisify(deflateRaw);
 const inflate = promisify(inflateRaw);

@@ -1,8 +1,8 @@
 import { type NodeId, type PeerAddress, ROLE } from "@dister/types";
-import { Calls } from "./calls.ts";
-import { FRAME_KIND, type Frame } from "./frame.ts";
-import type { HandshakeResult, HandshakeSide } from "./handshake.ts";
-import { badMessage } from "./message-writer.ts";
+import { FRAME_KIND, type Frame } from "../codec/frame.ts";
+import { badMessage } from "../codec/message-writer.ts";
+import { Calls } from "../connection/calls.ts";
+import type { HandshakeResult, HandshakeSide } from "../connection/handshake.ts";
 import { PeerLink } from "./peer-link.ts";
 
 /** Unanswered pings, one per second, before a connection is closed. On the repl port, bulk data can delay replies. */

@@ -1,10 +1,10 @@
 import { connect, type Socket } from "node:net";
 import { TLSSocket } from "node:tls";
 import { DisterError, LIMITS, type NodeId } from "@dister/types";
+import type { Purpose } from "../codec/preface.ts";
+import { connectTls } from "../tls/peer-tls.ts";
 import { Connection } from "./connection.ts";
 import { dialHandshake, type HandshakeResult, type HandshakeSide } from "./handshake.ts";
-import { connectTls } from "./peer-tls.ts";
-import type { Purpose } from "./preface.ts";
 
 /** Address and purpose of an outgoing connection. */
 export interface DialTarget {

@@ -1,7 +1,7 @@
 import { type Clock, DisterError, LIMITS, type NodeId, type Timer } from "@dister/types";
-import { decodeFailure, encodeCall } from "./call-codec.ts";
+import { decodeFailure, encodeCall } from "../codec/call-codec.ts";
+import { FRAME_KIND, type Frame } from "../codec/frame.ts";
 import type { Connection } from "./connection.ts";
-import { FRAME_KIND, type Frame } from "./frame.ts";
 
 const CORRELATION_MAX = 0xffff_ffff;
 

@@ -1,11 +1,11 @@
 import { type AddressInfo, createServer, type Server, type Socket } from "node:net";
 import { DisterError, isDisterError, LIMITS, ROLE } from "@dister/types";
+import type { Purpose } from "../codec/preface.ts";
+import { Connection } from "../connection/connection.ts";
+import { acceptHandshake, type HandshakeResult, type HandshakeSide, isOrdinary } from "../connection/handshake.ts";
+import { TlsAcceptor } from "../tls/tls-acceptor.ts";
 import { Admission, sourceOf } from "./admission.ts";
-import { Connection } from "./connection.ts";
-import { acceptHandshake, type HandshakeResult, type HandshakeSide, isOrdinary } from "./handshake.ts";
-import type { Purpose } from "./preface.ts";
 import { Refusals } from "./refusals.ts";
-import { TlsAcceptor } from "./tls-acceptor.ts";
 
 /** Configuration of a port for other nodes. */
 export interface PeerServerOptions {

@@ -21,20 +21,20 @@ import {
   type Transport,
   type TransportReceiver,
 } from "@dister/types";
-import { CallServer } from "./call-server.ts";
+import { encodeFrame, FRAME_KIND, type Frame } from "../codec/frame.ts";
+import { badMessage } from "../codec/message-writer.ts";
+import { type Purpose, Secret } from "../codec/preface.ts";
+import { decodeRaftMessage, encodeRaftFrame } from "../codec/raft-codec.ts";
+import { CallServer } from "../connection/call-server.ts";
+import type { Connection } from "../connection/connection.ts";
+import { dial } from "../connection/dial.ts";
+import { CLOSED, type HandshakeResult, type HandshakeSide, isOrdinary } from "../connection/handshake.ts";
+import { receiveSnapshotFrom, sendSnapshotOver } from "../connection/snapshot-stream.ts";
+import type { PeerTls } from "../tls/peer-tls.ts";
 import { ClientConnections } from "./client-connections.ts";
-import type { Connection } from "./connection.ts";
-import { dial } from "./dial.ts";
-import { encodeFrame, FRAME_KIND, type Frame } from "./frame.ts";
-import { CLOSED, type HandshakeResult, type HandshakeSide, isOrdinary } from "./handshake.ts";
-import { badMessage } from "./message-writer.ts";
 import { Peer } from "./peer.ts";
 import { CONNECTIONS_MAX, PeerServer } from "./peer-server.ts";
-import type { PeerTls } from "./peer-tls.ts";
-import { type Purpose, Secret } from "./preface.ts";
-import { decodeRaftMessage, encodeRaftFrame } from "./raft-codec.ts";
 import { Refusals } from "./refusals.ts";
-import { receiveSnapshotFrom, sendSnapshotOver } from "./snapshot-stream.ts";
 
 /** Runtime dependencies of {@link TcpPeers}. */
 export interface TcpPeersComponents {

@@ -1,8 +1,8 @@
 import { type DisterError, type NodeId, type Timer, untilTick } from "@dister/types";
-import type { Connection } from "./connection.ts";
-import { type DialTarget, dial } from "./dial.ts";
-import { encodeFrame, FRAME_KIND, type Frame } from "./frame.ts";
-import type { HandshakeResult, HandshakeSide } from "./handshake.ts";
+import { encodeFrame, FRAME_KIND, type Frame } from "../codec/frame.ts";
+import type { Connection } from "../connection/connection.ts";
+import { type DialTarget, dial } from "../connection/dial.ts";
+import type { HandshakeResult, HandshakeSide } from "../connection/handshake.ts";
 
 /** Range of the reconnect back-off, in milliseconds. It starts short, because a restarted process is back quickly. */
 const BACK_OFF_MS_MIN = 20;

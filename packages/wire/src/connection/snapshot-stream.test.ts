@@ -1,9 +1,9 @@
 import { Socket } from "node:net";
 import { systemClock } from "@dister/types/system";
 import { expect, test, vi } from "vitest";
+import { FRAME_KIND } from "../codec/frame.ts";
+import { encodeSnapshotFrom } from "../codec/snapshot-codec.ts";
 import { Connection } from "./connection.ts";
-import { FRAME_KIND } from "./frame.ts";
-import { encodeSnapshotFrom } from "./snapshot-codec.ts";
 import { sendSnapshotOver } from "./snapshot-stream.ts";
 
 const CHUNKS_MAX = 10_000;

@@ -12,11 +12,8 @@ import {
   type Rng,
   ROLE,
 } from "@dister/types";
-import type { Connection } from "./connection.ts";
-import { encodeFrame, FRAME_KIND, type FrameKind } from "./frame.ts";
-import { decodeMsg, encodeMsg } from "./msg-codec.ts";
-import { isClientCertificate } from "./peer-certificate.ts";
-import type { PeerTls } from "./peer-tls.ts";
+import { encodeFrame, FRAME_KIND, type FrameKind } from "../codec/frame.ts";
+import { decodeMsg, encodeMsg } from "../codec/msg-codec.ts";
 import {
   type Credential,
   commonVersion,
@@ -30,7 +27,10 @@ import {
   type Purpose,
   type Secret,
   type Transcript,
-} from "./preface.ts";
+} from "../codec/preface.ts";
+import { isClientCertificate } from "../tls/peer-certificate.ts";
+import type { PeerTls } from "../tls/peer-tls.ts";
+import type { Connection } from "./connection.ts";
 
 /** Configuration of this side of a handshake. */
 export interface HandshakeSide {

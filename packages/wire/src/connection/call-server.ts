@@ -1,8 +1,8 @@
 import { setMaxListeners } from "node:events";
 import { DisterError, isDisterError, LIMITS, type Logger, type NodeInfo, type RpcHandler } from "@dister/types";
-import { decodeCall, encodeFailureFrame } from "./call-codec.ts";
+import { decodeCall, encodeFailureFrame } from "../codec/call-codec.ts";
+import { encodeFrame, FRAME_KIND, type Frame } from "../codec/frame.ts";
 import type { Connection } from "./connection.ts";
-import { encodeFrame, FRAME_KIND, type Frame } from "./frame.ts";
 
 /** Estimated memory of a running call, without its body. */
 const CALL_BYTES = 2 * 1024;

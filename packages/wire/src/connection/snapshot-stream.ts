@@ -12,9 +12,8 @@ import {
   type Timer,
   type TransportReceiver,
 } from "@dister/types";
-import type { Connection } from "./connection.ts";
-import { encodeFrame, FRAME_KIND, type Frame } from "./frame.ts";
-import { badMessage } from "./message-writer.ts";
+import { encodeFrame, FRAME_KIND, type Frame } from "../codec/frame.ts";
+import { badMessage } from "../codec/message-writer.ts";
 import {
   decodeSnapshotEnd,
   decodeSnapshotFrom,
@@ -24,7 +23,8 @@ import {
   encodeSnapshotFrom,
   encodeSnapshotHeader,
   encodeSnapshotReply,
-} from "./snapshot-codec.ts";
+} from "../codec/snapshot-codec.ts";
+import type { Connection } from "./connection.ts";
 
 /** A transfer without progress fails after this time, in milliseconds; longer than any pause of a disk. */
 const STALL_MS = 60_000;

@@ -11,16 +11,16 @@ import {
 } from "@dister/types";
 import { systemClock, systemRng } from "@dister/types/system";
 import { afterEach, describe, expect, test } from "vitest";
-import { A, B, infoOf, Lines, open } from "../test/lab.ts";
-import { decodeFailure, encodeCall } from "./call-codec.ts";
-import type { Connection } from "./connection.ts";
-import { type DialTarget, dial } from "./dial.ts";
-import { encodeFrame, FRAME_KIND, type Frame } from "./frame.ts";
-import type { HandshakeSide } from "./handshake.ts";
+import { A, B, infoOf, Lines, open } from "../../test/lab.ts";
+import { decodeFailure, encodeCall } from "../codec/call-codec.ts";
+import { encodeFrame, FRAME_KIND, type Frame } from "../codec/frame.ts";
+import type { Purpose } from "../codec/preface.ts";
+import { encodeRaftFrame } from "../codec/raft-codec.ts";
+import { encodeSnapshotEnd, encodeSnapshotHeader } from "../codec/snapshot-codec.ts";
+import type { Connection } from "../connection/connection.ts";
+import { type DialTarget, dial } from "../connection/dial.ts";
+import type { HandshakeSide } from "../connection/handshake.ts";
 import { PeerServer } from "./peer-server.ts";
-import type { Purpose } from "./preface.ts";
-import { encodeRaftFrame } from "./raft-codec.ts";
-import { encodeSnapshotEnd, encodeSnapshotHeader } from "./snapshot-codec.ts";
 import type { TcpPeers } from "./tcp-peers.ts";
 
 const C = "00000000000000CC";

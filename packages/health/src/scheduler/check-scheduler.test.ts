@@ -1,7 +1,7 @@
 import { ManualClock, SeededRng } from "@dister/testing";
 import { NO_LOGGER, STATUS } from "@dister/types";
 import { describe, expect, test } from "vitest";
-import { down, scene, settled, targetOf, up } from "../test/scheduler-scene.ts";
+import { down, scene, settled, targetOf, up } from "../../test/scheduler-scene.ts";
 import { CheckScheduler } from "./check-scheduler.ts";
 
 const { alive, dead } = STATUS;

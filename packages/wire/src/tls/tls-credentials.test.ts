@@ -1,7 +1,7 @@
 import { inspect } from "node:util";
 import { isDisterError } from "@dister/types";
 import { describe, expect, test } from "vitest";
-import { authority, certificate, nodePem } from "../test/certificates.ts";
+import { authority, certificate, nodePem } from "../../test/certificates.ts";
 import { TlsCredentials, type TlsPem } from "./tls-credentials.ts";
 
 const USE = { group: "g", wallMs: Date.now() };

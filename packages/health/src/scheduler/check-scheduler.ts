@@ -1,4 +1,5 @@
 import { type Clock, DisterError, LIMITS, type Logger, type Rng, STATUS, type Status, type Timer } from "@dister/types";
+import type { ProbeResult } from "../probes/probe.ts";
 import { CheckQueue, type Slot } from "./check-queue.ts";
 import {
   assertTargets,
@@ -9,7 +10,6 @@ import {
   sameDefinition,
 } from "./check-target.ts";
 import { LatencyAverage } from "./latency-average.ts";
-import type { ProbeResult } from "./probe.ts";
 import { RiseFall } from "./rise-fall.ts";
 import { type CheckSchedulerOptions, schedulerOptions } from "./scheduler-options.ts";
 

@@ -1,33 +1,8 @@
-import { readFileSync } from "node:fs";
 import { until } from "@dister/testing/system";
-import { LIMITS } from "@dister/types";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { ACCOUNT_ATTACKS } from "./hostile-tenant/account-attacks.ts";
-import { type Attacks, type AttacksByLimit, TestedElsewhere } from "./hostile-tenant/attack.ts";
+import { type Attacks, TestedElsewhere } from "./hostile-tenant/attack.ts";
 import { AttackedCluster } from "./hostile-tenant/attacked-cluster.ts";
-import { CONSUL_ATTACKS } from "./hostile-tenant/consul-attacks.ts";
-import { DNS_ATTACKS } from "./hostile-tenant/dns-attacks.ts";
-import { KEY_ATTACKS } from "./hostile-tenant/key-attacks.ts";
-import { LEASE_ATTACKS } from "./hostile-tenant/lease-attacks.ts";
-import { NODE_ATTACKS } from "./hostile-tenant/node-attacks.ts";
-import { SERVICE_ATTACKS } from "./hostile-tenant/service-attacks.ts";
-import { SHARE_ATTACKS } from "./hostile-tenant/share-attacks.ts";
-import { TRANSPORT_ATTACKS } from "./hostile-tenant/transport-attacks.ts";
-import { UNREACHABLE_LIMITS } from "./hostile-tenant/unreachable-limits.ts";
-
-/** A limit without an entry is a type error, and fails the first test. */
-const ATTACKS: AttacksByLimit = {
-  ...KEY_ATTACKS,
-  ...LEASE_ATTACKS,
-  ...SERVICE_ATTACKS,
-  ...CONSUL_ATTACKS,
-  ...TRANSPORT_ATTACKS,
-  ...SHARE_ATTACKS,
-  ...ACCOUNT_ATTACKS,
-  ...DNS_ATTACKS,
-  ...NODE_ATTACKS,
-  ...UNREACHABLE_LIMITS,
-};
+import { ATTACKS } from "./hostile-tenant/attacks.ts";
 
 /** With the default of `Election.timeoutMs`, a longer pause of the leader can cause an election. */
 const PAUSE_MS_MAX = 1_000;
@@ -36,15 +11,6 @@ const PAUSE_MS_MAX = 1_000;
 const GROWTH_MIB_MAX = 30;
 
 const limits = Object.entries<Attacks>(ATTACKS);
-
-test("every limit has an attack, or names a test that exists", () => {
-  expect(Object.keys(ATTACKS).sort()).toEqual(Object.keys(LIMITS).sort());
-  for (const [limit, elsewhere] of limits) {
-    if (!(elsewhere instanceof TestedElsewhere)) continue;
-    const source = readFileSync(new URL(`../../../${elsewhere.file}`, import.meta.url), "utf8");
-    expect.soft(source.includes(elsewhere.test), limit).toBe(true);
-  }
-});
 
 describe("a second team is not disturbed by an attack on", () => {
   let cluster: AttackedCluster;

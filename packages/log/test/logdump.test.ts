@@ -24,7 +24,7 @@ beforeEach(async () => {
 afterEach(() => rmSync(folder, { recursive: true }));
 
 function dump(...args: string[]): { status: number | null; stdout: string; stderr: string } {
-  const script = join(import.meta.dirname, "..", "src", "logdump.ts");
+  const script = join(import.meta.dirname, "..", "src", "dump", "logdump.ts");
   const run = spawnSync(process.execPath, ["--conditions=@dister/source", script, ...args], { encoding: "utf8" });
   return { status: run.status, stdout: run.stdout, stderr: run.stderr };
 }

@@ -6,8 +6,8 @@ const requestIds = testsIn("store/src/requests/request-ids");
 const versions = testsIn("store/src/keys/key-versions");
 const cache = testsIn("server/src/client-node/watch-cache");
 const replication = testsIn("raft/test/paper-replication-leader");
-const codec = testsIn("wire/src/raft-codec");
-const admission = testsIn("wire/src/admission");
+const codec = testsIn("wire/src/codec/raft-codec");
+const admission = testsIn("wire/src/peers/admission");
 
 /** The limits that no single caller of the API can reach. */
 export const UNREACHABLE_LIMITS = {
@@ -22,9 +22,11 @@ export const UNREACHABLE_LIMITS = {
   checkOutputCharsMax: testsIn("server/src/features/health/status-publisher")("the largest write fits an entry"),
   entryPayloadBytesMax: replication("a payload above the maximum size is rejected without effect"),
   uncommittedBytesMax: replication("proposals beyond the uncommitted limit are rejected as busy"),
-  frameBytesMax: testsIn("wire/src/frame-decoder")("encoding a frame above the size limit is refused"),
-  sendQueueBytesMax: testsIn("wire/src/connection")("a connection drops frames beyond the limit of its send queue"),
-  peerCallsMax: testsIn("wire/src/tcp-peers")("a peer cannot run more simultaneous calls than the limit"),
+  frameBytesMax: testsIn("wire/src/codec/frame-decoder")("encoding a frame above the size limit is refused"),
+  sendQueueBytesMax: testsIn("wire/src/connection/connection")(
+    "a connection drops frames beyond the limit of its send queue",
+  ),
+  peerCallsMax: testsIn("wire/src/peers/tcp-peers")("a peer cannot run more simultaneous calls than the limit"),
 
   // It takes the right `admin`.
   accessBytesMax: testsIn("store/test/access")("roles beyond the size of all tokens and roles are rejected"),
@@ -36,7 +38,9 @@ export const UNREACHABLE_LIMITS = {
   cacheWatchesMax: cache("a token that reads many keys displaces only its own watches"),
   cacheIdleMs: cache("an idle watch is closed"),
   cacheStaleMsMax: cache("without a server, a watch answers until it is too old"),
-  checkSlotMs: testsIn("health/src/hanging-targets")("new targets that hang do not delay the checks of others"),
+  checkSlotMs: testsIn("health/src/scheduler/hanging-targets")(
+    "new targets that hang do not delay the checks of others",
+  ),
   appendEntriesMax: testsIn("raft/test/write-limits")("are sent to a follower in several messages"),
   appendBytesMax: replication("an append is limited by bytes but has at least one entry"),
   inflightAppendsMax: replication("the window limits the appends in flight"),

@@ -31,26 +31,28 @@ export class Progress {
   #waiting = new Map<string, { readonly majority: Majority; sinceMs: number }>();
   /** The longest wait of the current stall. */
   #current: Stall | undefined;
+  /** The time without what was excused. */
   #nowMs = 0;
+  #excusedMs = 0;
 
   /** Sets the majorities that are sound from now on. */
   observe(nowMs: number, majorities: readonly Majority[]): void {
     this.#advance(nowMs);
     const known = this.#waiting;
     this.#waiting = new Map(
-      majorities.map((majority) => [majority.join(), known.get(majority.join()) ?? { majority, sinceMs: nowMs }]),
+      majorities.map((majority) => [majority.join(), known.get(majority.join()) ?? { majority, sinceMs: this.#nowMs }]),
     );
   }
 
   /** Records that a node has acknowledged a write. */
   acknowledge(nowMs: number, node: number): void {
     this.#advance(nowMs);
-    for (const waiting of this.#waiting.values()) if (waiting.majority.includes(node)) waiting.sinceMs = nowMs;
+    for (const waiting of this.#waiting.values()) if (waiting.majority.includes(node)) waiting.sinceMs = this.#nowMs;
   }
 
-  /** Takes time out of every wait, because the nodes could not run during that time. */
+  /** Leaves some time out of all stalls, because the nodes could not run during that time. */
   excuse(durationMs: number): void {
-    for (const waiting of this.#waiting.values()) waiting.sinceMs = Math.min(waiting.sinceMs + durationMs, this.#nowMs);
+    this.#excusedMs += durationMs;
   }
 
   /** True during a stall that is longer than an election, and not yet a violation. */
@@ -70,7 +72,7 @@ export class Progress {
       this.#stalls.push(this.#current);
       this.#current = undefined;
     }
-    this.#nowMs = nowMs;
+    this.#nowMs = Math.max(this.#nowMs, nowMs - this.#excusedMs);
     const wait = this.#longestWait();
     if (wait.durationMs >= (this.#current?.durationMs ?? STALL_MS_MIN)) this.#current = wait;
   }

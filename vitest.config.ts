@@ -9,7 +9,7 @@ import { defineConfig, type TestProjectConfiguration } from "vitest/config";
 const TIERS = {
   test: { include: "*.test.ts", exclude: ["**/*.{e2e,deep}.test.ts"], limitMs: 300_000, maxWorkers: 6 },
   e2e: { include: "*.e2e.test.ts", exclude: [], limitMs: 600_000, maxWorkers: 4 },
-  deep: { include: "*.deep.test.ts", exclude: [], limitMs: 1_800_000, maxWorkers: 2 },
+  deep: { include: "*.deep.test.ts", exclude: [], limitMs: 1_800_000, maxWorkers: 3 },
 };
 
 /** Packages whose quick tests only compute. Those run first, with fewer workers than tests that wait for sockets and timers. */

@@ -165,7 +165,7 @@ const STATUS = {
 };
 const TABLE = [
   "Name   Id                Api            Role     Status  Lag    Contact  Version",
-  "alpha  00000000000000AA  10.0.0.1:4168  leader   alive     0   0 ms ago  1.2.3",
+  "alpha  00000000000000AA  10.0.0.1:4168  leader   alive     0    0 s ago  1.2.3",
   "beta   00000000000000BB  10.0.0.1:4168  voter    alive     3  40 ms ago  1.2.3",
   "gamma  00000000000000CC  10.0.0.1:4168  monitor  dead     20  1 min ago  1.2.3",
 ];

@@ -154,7 +154,7 @@ function stageProgress({ rollout, at, members }: StageProps): { tone: string; te
   }
   // An estimate: the rollout has another clock, and counts only the time in which all its instances pass.
   const soakedMs = Math.max(0, Math.min(soakMs, nowMs.value - Date.parse(updatedAt)));
-  const text = `soaking, ${durationText(soakedMs)} of ${durationText(soakMs)}`;
+  const text = `soaking, ${durationText(Math.floor(soakedMs / 1_000) * 1_000)} of ${durationText(soakMs)}`;
   return { tone: "trial", text, part: soakedMs / (soakMs || 1) };
 }
 

@@ -7,13 +7,15 @@ export function countText(count: number, noun: string, plural = `${noun}s`): str
 
 /** A duration in a suitable unit: `850 ms`, `5 s`, `12.3 s`, `5 min`, `3 h 20 min`, `2 d 4 h`. */
 export function durationText(ms: number): string {
-  if (ms < 1_000) return `${Math.max(0, Math.round(ms))} ms`;
+  if (ms <= 0) return "0 s";
+  if (ms < 1_000) return `${Math.round(ms)} ms`;
   if (ms < 60_000) return `${Math.round(ms / 100) / 10} s`;
   const minutes = Math.floor(ms / 60_000);
   if (minutes < 60) return `${minutes} min`;
   const hours = Math.floor(minutes / 60);
-  if (hours < 24) return `${hours} h ${minutes % 60} min`;
-  return `${Math.floor(hours / 24)} d ${hours % 24} h`;
+  if (hours < 24) return minutes % 60 === 0 ? `${hours} h` : `${hours} h ${minutes % 60} min`;
+  const days = Math.floor(hours / 24);
+  return hours % 24 === 0 ? `${days} d` : `${days} d ${hours % 24} h`;
 }
 
 const UNITS = ["B", "KiB", "MiB", "GiB", "TiB"] as const;

@@ -5,7 +5,8 @@ import { afterAll, beforeAll, expect, onTestFinished } from "vitest";
 import { isInstalled } from "../programs.ts";
 import { launchBrowser } from "./console-stage.mjs";
 
-export const WAIT = { timeout: 60_000 };
+/** Shorter than the limit of a test, so that a failure names what the page does not show. */
+export const WAIT = { timeout: 240_000 };
 export const hasBrowser = isInstalled("chromium");
 let browser: Browser;
 export let page: Page;

@@ -13,6 +13,7 @@ import { reset } from "../offline/reset.ts";
 import { addPendingToken } from "../offline/token-reset.ts";
 import { openMemberAdapters } from "./adapters.ts";
 import { BackupSchedule } from "./backup-schedule.ts";
+import type { Handshakes } from "./handshakes.ts";
 
 /** Time between two verifications of the database. */
 const SCRUB_MS = 3_600_000;
@@ -25,8 +26,7 @@ interface Start {
   /** The data folder. */
   readonly folder: string;
   readonly damagedStart: DamagedStart;
-  /** The receivers of handshakes. */
-  readonly observers: Set<Pick<MemberNode, "observe">>;
+  readonly handshakes: Handshakes;
   readonly adapters: Parameters<typeof openMemberAdapters>[1];
   /** Closes all parts of the node. */
   readonly close: () => Promise<void>;
@@ -36,7 +36,7 @@ interface Start {
 export async function startMember(
   parts: Parts,
   options: Omit<NodeOptions, "onFatal">,
-  { fileSystem, folder, damagedStart, observers, adapters, close }: Start,
+  { fileSystem, folder, damagedStart, handshakes, adapters, close }: Start,
 ): Promise<{ node: MemberNode; url: string; failed: Promise<never> }> {
   const { rpc, logger } = parts;
   const { closers } = adapters;
@@ -50,10 +50,10 @@ export async function startMember(
   let schedule: BackupSchedule | undefined;
   const host = parts.host && { ...parts.host, backups: () => schedule };
   const node = new MemberNode({ ...parts, host, log, state: store }, { ...options, onFatal: (error) => fail(error) });
-  observers.add(node);
+  handshakes.attach(node);
   closers.push(() => node.stop());
   const url = await node.start().catch(refuse);
-  observers.delete(damagedStart);
+  handshakes.started();
   const watch = await watchData(folder, store, (error) => {
     logger.error("the node stops itself", { error });
     fail(error);

@@ -27,6 +27,7 @@ import { assertFinished, dataFolders, LOCK_NAME } from "../offline/data-folders.
 import { VERSION } from "../version.ts";
 import { openClientAdapters } from "./adapters.ts";
 import { CertificateRenewal, type RenewedNode } from "./certificate-renewal.ts";
+import { Handshakes } from "./handshakes.ts";
 import type { KnownServer } from "./known-servers.ts";
 
 const HEAP_BYTES = lastingHeapBytes(getHeapStatistics().heap_size_limit);
@@ -130,7 +131,7 @@ async function compose(config: Config, { logger, audit }: Outputs, closers: (() 
   warnIfNoIpv4(config, machineNetwork, logger);
   const self = new Self({ identity, name, ip, role, version: VERSION, ports, stateVersion: STATE_VERSION, rng });
   const damagedStart = new DamagedStart(clusterId);
-  const observers = new Set<Pick<MemberNode, "observe">>([damagedStart]);
+  const handshakes = new Handshakes(damagedStart);
   const peers = await TcpPeers.listen({
     components: { clock, rng, logger: logger.child({ part: "peers" }) },
     options: {
@@ -138,9 +139,7 @@ async function compose(config: Config, { logger, audit }: Outputs, closers: (() 
       ports: config.Ports,
       ...peerCredentials(config, tls),
       self: () => self.info(),
-      onInfo: (info, address) => {
-        for (const observer of observers) observer.observe(info, address);
-      },
+      onInfo: (info, address) => handshakes.observe(info, address),
     },
   });
   closers.push(() => peers.close());
@@ -163,8 +162,8 @@ async function compose(config: Config, { logger, audit }: Outputs, closers: (() 
   };
   if (role === ROLE.client) {
     const node = clientNode({ ...config, Peers }, parts, api);
-    observers.delete(damagedStart);
-    observers.add(node);
+    handshakes.attach(node);
+    handshakes.started();
     closers.push(() => node.stop());
     const url = await node.start();
     await openClientAdapters(node, adapters);
@@ -174,7 +173,7 @@ async function compose(config: Config, { logger, audit }: Outputs, closers: (() 
 
   const { startMember } = await import("./member.ts");
   const options = { ...memberOptions({ ...config, Peers }, logger), api };
-  const start = { fileSystem, folder, damagedStart, observers, adapters, close: () => closeAll(closers) };
+  const start = { fileSystem, folder, damagedStart, handshakes, adapters, close: () => closeAll(closers) };
   const { node, url, failed } = await startMember(parts, options, start);
   const fields = { node: nodeId, name, group: config.Group, cluster: clusterId || null };
   logger.info("node started", { ...fields, api: url, ports: peers.ports() });

@@ -1,4 +1,4 @@
-import { type DisterError, invariant, type LogPosition } from "@dister/types";
+import { DisterError, invariant, type LogPosition } from "@dister/types";
 
 /** Position and result of an applied proposal. */
 export interface Applied<R> extends LogPosition {
@@ -39,4 +39,11 @@ export class Proposals<R> {
     this.#waiting.clear();
     for (const { reject } of waiting) reject(error());
   }
+}
+
+/** The error for a proposal whose entry may still be committed, although this node will not see the result. */
+export function unknownOutcome(): DisterError {
+  const message =
+    "the outcome of the proposal is unknown: this node has stopped or lost the leadership, and the entry may still be committed";
+  return new DisterError("DISTER_ERR_UNKNOWN_OUTCOME", { requestId: "of the proposal" }, { message });
 }

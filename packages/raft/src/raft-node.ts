@@ -24,7 +24,7 @@ import { MemberPeers } from "./member-peers.ts";
 import type { RaftComponents, RaftNodeOptions } from "./node-options.ts";
 import { CountedChunks, logTransfer, NO_OBSERVER, type RaftObserver, type SnapshotTransfer } from "./observer.ts";
 import { PendingWork } from "./pending-work.ts";
-import { type Applied, Proposals } from "./proposals.ts";
+import { type Applied, Proposals, unknownOutcome } from "./proposals.ts";
 import { ReadBatches } from "./read-batches.ts";
 import { RunningClock } from "./running-clock.ts";
 import { SCRUB_DEFAULTS, Scrubber } from "./scrubber.ts";
@@ -159,9 +159,9 @@ export class RaftNode<R = unknown> {
     return this.#age.freshness(this.#core);
   }
 
-  /** The known leader; null if there is none. */
+  /** The known leader; null if there is none, and after this node has stopped. */
   get leader(): NodeId | null {
-    return this.#core.leader;
+    return this.#stopped ? null : this.#core.leader;
   }
 
   /** The current membership: that of the newest membership entry in the log, committed or not. */
@@ -172,8 +172,8 @@ export class RaftNode<R = unknown> {
   /**
    * Proposes a command; resolves when it is applied on this node, the leader.
    * @throws DisterError if the command is not appended: `DISTER_ERR_NOT_LEADER`, `DISTER_ERR_NO_LEADER`,
-   *   `DISTER_ERR_TRANSFERRING`, `DISTER_ERR_BUSY`, `DISTER_ERR_TOO_LARGE`; if it may be committed:
-   *   `DISTER_ERR_UNKNOWN_OUTCOME`.
+   *   `DISTER_ERR_TRANSFERRING`, `DISTER_ERR_BUSY`, `DISTER_ERR_TOO_LARGE`, `DISTER_ERR_INVALID`; if it may be
+   *   committed: `DISTER_ERR_UNKNOWN_OUTCOME`.
    */
   propose(payload: Uint8Array): Promise<Applied<R>> {
     return this.#propose(() => this.#core.propose(payload));
@@ -281,7 +281,7 @@ export class RaftNode<R = unknown> {
     this.#snapshotSender.stop();
     void this.#scrubber.stop();
     const stopped = (): DisterError => new DisterError("DISTER_ERR_STOPPED", { what: "the node" });
-    this.#proposals.rejectAll(() => new DisterError("DISTER_ERR_UNKNOWN_OUTCOME", { requestId: "of the proposal" }));
+    this.#proposals.rejectAll(unknownOutcome);
     this.#appliedWaiters.rejectAll(stopped);
     this.#reads.rejectAll(stopped);
   }
@@ -374,7 +374,7 @@ export class RaftNode<R = unknown> {
     this.#status = this.#clock.statusOf(this.#core.status());
     this.#peers?.update();
     if (this.#status.role !== "leader") {
-      this.#proposals.rejectAll(() => new DisterError("DISTER_ERR_UNKNOWN_OUTCOME", { requestId: "of the proposal" }));
+      this.#proposals.rejectAll(unknownOutcome);
     }
     if (this.#status.leader !== null) this.#age.refresh();
     this.#options.onStatus?.(this.#status);

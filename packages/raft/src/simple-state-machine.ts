@@ -39,12 +39,18 @@ export interface StateFunctions<R> {
 /**
  * Returns a state machine for `RaftNode.start`, after it has restored the snapshot in the folder, if there is one.
  * @param storage - `directory` is created if it is missing, and belongs to this node alone.
- * @throws DisterError `DISTER_ERR_DAMAGED` for a damaged snapshot, `DISTER_ERR_NEWER`, `DISTER_ERR_DISK`.
+ * @throws DisterError `DISTER_ERR_INVALID` for a missing function, `DISTER_ERR_DAMAGED` for a damaged snapshot,
+ *   `DISTER_ERR_NEWER`, `DISTER_ERR_DISK`.
  */
 export async function openStateMachine<R>(
   functions: StateFunctions<R>,
   storage: { readonly fileSystem: FileSystem; readonly directory: string },
 ): Promise<StateMachine<R>> {
+  // A missing `restore` would otherwise be noticed only at the first restart.
+  for (const field of ["apply", "snapshot", "restore"] as const) {
+    const got = typeof functions[field];
+    if (got !== "function") throw new DisterError("DISTER_ERR_INVALID", { field, got, allowed: "a function" });
+  }
   const file = new SnapshotFile(storage.fileSystem, storage.directory);
   const stateMachine = new SimpleStateMachine(functions, file);
   const saved = file.load();

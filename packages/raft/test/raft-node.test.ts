@@ -17,6 +17,18 @@ describe("proposing", () => {
     await t.until(() => t.nodes.every((node) => node.stateMachine.get("a") === "1"));
   });
 
+  it.each(["text", { a: 1 }, undefined])("the payload %j is refused, and the node keeps working", async (payload) => {
+    const t = await trial(3);
+    await expect(t.leader.node.propose(payload as never)).rejects.toThrow("expected a Uint8Array or a Buffer");
+    await t.propose(t.leader, "a");
+  });
+
+  it("a leader that has stopped no longer names itself as the leader", async () => {
+    const { node } = (await trial(1)).leader;
+    await node.stop();
+    expect(node.leader).toBeNull();
+  });
+
   it("C1: a follower rejects proposals with the id of the leader, or with another error if there is none", async () => {
     const t = await trial(3);
     const [follower] = t.followers;

@@ -214,3 +214,7 @@ describe("a state machine of three functions", () => {
     expect(state.text).toBe("a");
   });
 });
+
+it.each(["apply", "snapshot", "restore"])("a state machine without %s is refused when it is opened", async (name) => {
+  await expect(open(undefined, { [name]: undefined })).rejects.toThrow(`invalid ${name}: got undefined`);
+});

@@ -1,14 +1,15 @@
 import { registerHooks } from "node:module";
 
-// Imported by every process of a run: a new cluster continues directly after its data.
-const CODE = "Math.max(known, byClock)";
+// Imported by every process of a run: a new cluster continues directly after its data. The code is that of the store's renumber.ts.
+// The bundler can append a number to the name of a variable.
+const CODE = /Math\.max\((known\d*), byClock\d*\)/;
 
 registerHooks({
   load(url, context, next) {
     const loaded = next(url, context);
-    if (!url.endsWith("/store/src/backup/renumber.ts")) return loaded;
+    if (!url.endsWith("/daemon/dist/bundled.js")) return loaded;
     const source = Buffer.from(loaded.source as Uint8Array).toString();
-    if (!source.includes(CODE)) throw new Error(`${url} does not contain ${CODE}`);
-    return { ...loaded, source: source.replace(CODE, "known") };
+    if (!CODE.test(source)) throw new Error(`${url} does not contain ${CODE}`);
+    return { ...loaded, source: source.replace(CODE, "$1") };
   },
 });

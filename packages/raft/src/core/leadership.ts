@@ -25,6 +25,14 @@ const BACK_OFF_TIMEOUTS_MAX = 12;
 
 /** Appends a proposal to the leader's log. If this throws, the proposal is not appended. */
 export function propose(s: CoreState, payload: Uint8Array): LogPosition {
+  // JavaScript callers have no compiler to stop them, and anything else would be written to the log as other bytes.
+  if (!(payload instanceof Uint8Array)) {
+    throw new DisterError("DISTER_ERR_INVALID", {
+      field: "payload",
+      got: typeof payload,
+      allowed: "a Uint8Array or a Buffer",
+    });
+  }
   requireLeader(s);
   const bytes = payload.length;
   if (bytes > LIMITS.entryPayloadBytesMax) {

@@ -26,10 +26,7 @@ export const SHELL_MUTATIONS: readonly Mutation[] = [
     name: "deposed-leader-reports-not-done",
     bug: "a leader that steps down reports pending writes as not applied",
     file: `${SHELL}/raft-node.ts`,
-    find: [
-      '    if (this.#status.role !== "leader") {',
-      '      this.#proposals.rejectAll(() => new DisterError("DISTER_ERR_UNKNOWN_OUTCOME", { requestId: "of the proposal" }));',
-    ].join("\n"),
+    find: ['    if (this.#status.role !== "leader") {', "      this.#proposals.rejectAll(unknownOutcome);"].join("\n"),
     replace: [
       '    if (this.#status.role !== "leader") {',
       '      this.#proposals.rejectAll(() => new DisterError("DISTER_ERR_NOT_LEADER"));',

@@ -105,16 +105,19 @@ interface Boundary extends Refusal {
   readonly entrances?: readonly Entrance[];
   /** Status of the request at the limit; default: 200. */
   readonly accepted?: number;
+  /** A read that succeeds once the request at the limit has been applied; see {@link Attacker.send}. */
+  readonly proof?: Request;
 }
 
 /** Sends a request at a limit, which the writer gets through, and one beyond it, which is refused to all. */
 export function largest(limit: number, requestOf: (size: number) => Request, boundary: Boundary = {}): Attack {
-  const { beyond = limit + 1, entrances, accepted = 200, ...refusal } = boundary;
+  const { beyond = limit + 1, entrances, accepted = 200, proof, ...refusal } = boundary;
   const expected: Refusal = { naming: limit, ...(!refusal.status && { code: "DISTER_ERR_INVALID" }), ...refusal };
   return async ({ stranger, impostor, reader, writer }) => {
     const [allowed, excessive] = [requestOf(limit), requestOf(beyond)];
+    const isApplied = proof && (async () => (await writer.send(proof)).status === 200);
     for (const entrance of entrances ?? entrancesFor(excessive)) {
-      const { status, message } = await writer.send(allowed, entrance);
+      const { status, message } = await writer.send(allowed, entrance, isApplied);
       expect(status, `${entrance}: ${message.slice(0, 300)}`).toBe(accepted);
       expectRefusal(await writer.send(excessive, entrance), expected, entrance);
       for (const other of [stranger, impostor, reader]) {

@@ -64,11 +64,15 @@ export class Attacker {
     this.token = token;
   }
 
-  /** Sends a request and reads its answer; again after a delay, which shows nothing about a limit. Never rejects. */
-  async send(request: Request, entrance: Entrance = "HTTP"): Promise<Answer> {
+  /**
+   * Sends a request and reads its answer; again after a delay, which shows nothing about a limit. Never rejects.
+   * @param isApplied - for a write whose answer is always late on a slow machine. If it has been applied, it counts as accepted.
+   */
+  async send(request: Request, entrance: Entrance = "HTTP", isApplied?: () => Promise<boolean>): Promise<Answer> {
     for (;;) {
       const answer = await this.#sendOnce(request, entrance);
       if (!isDelayed(answer)) return answer;
+      if (await isApplied?.()) return { status: 200, message: "applied after a delay" };
     }
   }
 

@@ -3,10 +3,11 @@ export const PATIENCE_MS = 60_000;
 
 /**
  * The errors of the time limits of nodes and of the client, which are seconds, and of the resolver of Node.js, which shortens its
- * limit after fast replies. A busy machine exceeds them without an attack.
+ * limit after fast replies. A busy machine exceeds them without an attack. Consul's API words a late answer of the leader
+ * as `No cluster leader`; a real election fails the test by its new term.
  */
 const DELAY =
-  /no reply for \d+ ms|took longer than|outcome of request .* is unknown|the write may still be applied|ETIMEOUT/;
+  /no reply for \d+ ms|took longer than|outcome of request .* is unknown|the write may still be applied|ETIMEOUT|No cluster leader/;
 
 export function isDelay(message: string): boolean {
   return DELAY.test(message);

@@ -134,7 +134,8 @@ export const SERVICE_ATTACKS = {
     "the most instances in a write": largest(
       LIMITS.serviceNodesPerWriteMax,
       (count) => services(100, instances(Math.ceil(count / 100))),
-      { entrances: ["HTTP at the client node"] },
+      // A client node waits only 1.5 s for a server, and a slow one needs longer for this write.
+      { entrances: ["HTTP at the client node"], proof: get("/service?name=shop99") },
     ),
   },
   serviceNodesMax: {

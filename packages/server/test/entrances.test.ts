@@ -173,6 +173,13 @@ async function openRequests(): Promise<number> {
   return (await openAt([client, ...cluster.nodes.values()])) - 2 * client.node.operations.view.client.cache.watches;
 }
 
+/** Waits until no node works on a request. A request that a client node has forwarded is open nowhere while it is in transit. */
+async function allEnded(what: string): Promise<void> {
+  await until(async () => (await openRequests()) === 0, what);
+  await cluster.network.delivered();
+  await until(async () => (await openRequests()) === 0, what);
+}
+
 /** Sends one call, and returns its reply and everything that it has left. */
 async function observe(entrance: Entrance, sent: Sent) {
   const [method, route] = ROUTES[sent.operation].routes[0].split(" ");
@@ -185,7 +192,7 @@ async function observe(entrance: Entrance, sent: Sent) {
   const call = await entrance.start(entrance.at.url, sent);
   const received = await call.received;
   call.leave();
-  await until(async () => (await openRequests()) === 0, `the end of ${sent.operation} over ${entrance.name}`);
+  await allEnded(`the end of ${sent.operation} over ${entrance.name}`);
   const statuses = [...(await counted())].flatMap(([status, count]) =>
     Array(count - (before.get(status) ?? 0)).fill(Number(status)),
   );

@@ -85,6 +85,12 @@ export class MemoryNetwork implements MemoryWires {
     this.#members.get(b)?.broken(a);
   }
 
+  /** Resolves when every message that is in transit now has arrived, or has been dropped by a cut. */
+  async delivered(): Promise<void> {
+    const lanes = [...this.#queues].filter(([, queue]) => queue.length > 0);
+    await Promise.all(lanes.map(([name]) => new Promise<void>((resolve) => this.#enqueue(name, 0, resolve))));
+  }
+
   isCut(from: NodeId, to: NodeId): boolean {
     return this.#cuts.has(`${from}>${to}`);
   }

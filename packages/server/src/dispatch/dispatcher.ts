@@ -251,7 +251,6 @@ function parseRequestId({ requestId, attemptId }: ApiRequest): string | undefine
   return id === undefined ? undefined : parseOrThrow(compiled(RequestIdSchema), id, "x-request-id");
 }
 
-/** Returns the JSON value of a body, or its bytes if the limits are those of any content. */
 /** Returns the JSON value of a body, or the bytes of a raw one. */
 export function decodeBody(sent: unknown, limits: BodyLimits): unknown {
   if (limits.valuesMax === undefined) return bodyBytes(sent, limits);

@@ -13,6 +13,7 @@ const MAY = {
   consul: ["types", "model"],
   dns: ["types", "model"],
   client: ["types", "model", "balance"],
+  supervisor: ["types", "model", "health", "client"],
   server: ["types", "model", "raft", "store", "balance", "health", "certificates"],
 };
 const APPS = {
@@ -30,7 +31,7 @@ const APPS = {
     "certificates",
     "testing",
   ],
-  cli: ["types", "model", "client", "consul", "certificates"],
+  cli: ["types", "model", "client", "supervisor", "consul", "certificates"],
   console: ["types", "model", "client"],
 };
 const folder = (names) => names.map((name) => (name in APPS ? `^apps/${name}/` : `^packages/${name}/`));
@@ -91,6 +92,7 @@ const LAYERS = {
     ...["connection", "kv", "services/instances\\.ts", "watches"],
     ...["coordination", "services", "config", "rollout", "admin"],
   ],
+  "packages/supervisor": ["core", "proxy", "processes", "instance"],
   "packages/server": [
     ...["metrics", "peers", "cluster/identity", "cluster/discovery", "cluster/founding", "cluster/membership"],
     ...["cluster/member-state\\.ts", "gateway", "dispatch", "transport"],

@@ -108,6 +108,9 @@ importers:
       '@dister/model':
         specifier: workspace:*
         version: link:../../packages/model
+      '@dister/supervisor':
+        specifier: workspace:*
+        version: link:../../packages/supervisor
       '@dister/types':
         specifier: workspace:*
         version: link:../../packages/types
@@ -474,6 +477,25 @@ importers:
         specifier: ^9.6.0
         version: 9.6.0
 
+  packages/supervisor:
+    dependencies:
+      '@dister/client':
+        specifier: workspace:*
+        version: link:../client
+      '@dister/health':
+        specifier: workspace:*
+        version: link:../health
+      '@dister/model':
+        specifier: workspace:*
+        version: link:../model
+      '@dister/types':
+        specifier: workspace:*
+        version: link:../types
+    devDependencies:
+      '@dister/testing':
+        specifier: workspace:*
+        version: link:../testing
+
   packages/testing:
     dependencies:
       '@dister/types':
@@ -567,6 +589,9 @@ importers:
       '@dister/store':
         specifier: workspace:*
         version: link:../../packages/store
+      '@dister/supervisor':
+        specifier: workspace:*
+        version: link:../../packages/supervisor
       '@dister/testing':
         specifier: workspace:*
         version: link:../../packages/testing
@@ -632,6 +657,9 @@ importers:
       '@dister/store':
         specifier: workspace:*
         version: link:../../packages/store
+      '@dister/supervisor':
+        specifier: workspace:*
+        version: link:../../packages/supervisor
       '@dister/testing':
         specifier: workspace:*
         version: link:../../packages/testing

@@ -14,6 +14,14 @@ export { bytesText, countText, durationText } from "./basics/units.ts";
 export { afterFolder, folderOf, type KvPage, type KvPageQuery, readPage } from "./keys/folder-page.ts";
 export { exportLine, isExported } from "./keys/key-export.ts";
 export {
+  CRASH_LOOP_META,
+  type InstanceReport,
+  type ProcessReport,
+  type ProcessState,
+  reportKey,
+  reportsPrefix,
+} from "./keys/process-report.ts";
+export {
   assertReportable,
   type ConfigReport,
   configReports,

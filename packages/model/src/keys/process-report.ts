@@ -1,0 +1,52 @@
+// What `dister run` reports about its processes, for `dister ps` and the console. A report is an ordinary key that ends with the
+// lease of its instance. It is not part of the instance's `meta`, where each change would wake all callers of the service.
+
+/**
+ * The life of a process under `dister run`.
+ * - `starting`: it runs, but has not passed its check yet.
+ * - `serving`: it passes its check, and gets requests.
+ * - `failing`: its check fails. It gets requests only while no other process passes.
+ * - `draining`: it gets no new requests, and finishes the open ones.
+ * - `stopping`: it has received its stop signal.
+ */
+export type ProcessState = "starting" | "serving" | "failing" | "draining" | "stopping";
+
+/** One process, or the place of one that has ended and will be started again. */
+export interface ProcessReport {
+  /** From 1 to `--count`. A process has the number of the process that it replaces, so two can have the same number for a moment. */
+  readonly number: number;
+  /** `waiting`: no process with this number runs at present. */
+  readonly state: ProcessState | "waiting";
+  readonly pid?: number | undefined;
+  /** For people, such as `v7` or `trial`. It contains no values of the environment. */
+  readonly version?: string | undefined;
+  /** The working directory, with links resolved. */
+  readonly folder?: string | undefined;
+  /** ISO 8601, by the clock of its machine. */
+  readonly startedAt?: string | undefined;
+  /** Why the check fails, for a `failing` process. */
+  readonly output?: string | undefined;
+  /** How often a process with this number has failed and was started again since the start of `dister run`. Changes do not count. */
+  readonly restarts: number;
+  /** The last failure of a process with this number. `reason` reads like `exited with code 1`; `at` is ISO 8601. */
+  readonly lastEnd?: { readonly reason: string; readonly at: string } | undefined;
+}
+
+/** The value of the key {@link reportKey}. */
+export interface InstanceReport {
+  /** Sorted by number, and the oldest first. */
+  readonly processes: readonly ProcessReport[];
+}
+
+/** The name in the `meta` of an instance that is present while one of its processes keeps failing soon after each start. */
+export const CRASH_LOOP_META = "dister.crashLoop";
+
+/** Returns the prefix of the keys and locks that the instances of a service can write. */
+export function reportsPrefix(service: string): string {
+  return `${service}/@reports/`;
+}
+
+/** Returns the key of the {@link InstanceReport} of an instance. */
+export function reportKey(service: string, instanceId: string): string {
+  return reportsPrefix(service) + instanceId;
+}

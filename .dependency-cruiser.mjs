@@ -103,7 +103,7 @@ const LAYERS = {
   ],
   "apps/daemon": ["version\\.ts", "machine", "logging", "config", "offline", "node", "testing"],
   "apps/cli": [
-    ...["version\\.ts", "terminal", "session", "files", "processes", "up", "kv", "wrapper", "rollout", "service"],
+    ...["version\\.ts", "terminal", "session", "files", "up", "kv", "run", "rollout", "service"],
     ...["lock", "watch", "backup", "access", "cluster", "setup", "migrate"],
   ],
 };

@@ -21,7 +21,7 @@ import { EXIT } from "./terminal/exit-code.ts";
 import { addUp } from "./up/commands.ts";
 import { VERSION } from "./version.ts";
 import { addWatch } from "./watch/commands.ts";
-import { addRun } from "./wrapper/commands.ts";
+import { addRun } from "./run/commands.ts";
 
 /** 24 days: a timer holds 31 bits. */
 const TIMEOUT_MS_MAX = 2_073_600_000;

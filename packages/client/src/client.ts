@@ -27,7 +27,7 @@ import {
   openBalancer,
 } from "./services/balancer.ts";
 import { type BalanceExplanation, type BalancePolicy, fromApi, type Instance } from "./services/instances.ts";
-import type { BoundAddress, ListeningServer } from "./services/own-address.ts";
+import { type BoundAddress, type ListeningServer, ownHost } from "./services/own-address.ts";
 import { type RegisterOptions, type Registration, register } from "./services/registration.ts";
 import { createFetch, type FetchOptions } from "./services/service-fetch.ts";
 import { ServiceTables } from "./services/service-table.ts";
@@ -82,6 +82,11 @@ export interface Client extends Namespace, AsyncDisposable {
    * @throws DisterError `DISTER_ERR_INVALID`, `DISTER_ERR_DENIED`. After the start, these go to `onError`.
    */
   register(name: string, server: ListeningServer | BoundAddress, options?: RegisterOptions): Promise<Registration>;
+  /**
+   * Returns the address at which the cluster reaches this machine, which is the default `host` of {@link register}. It asks the
+   * cluster only if all `urls` are at loopback.
+   */
+  ownAddress(options?: CallOptions): Promise<string>;
   /** Follows keys, services, locks, or the members: `for await (const event of client.watch({ prefix: "app/" }))`. */
   watch<Target extends Watched>(watched: Target, options?: WatchOptions): AsyncGenerator<WatchEvent<Target>, void>;
   /**
@@ -191,6 +196,7 @@ function clientMethods(core: Core): Omit<Client, "state" | "close" | typeof Symb
     watchState: (watched, options) => watchState(core, watched, options),
     followers: (followed, options) => listFollowers(caller, followed, options),
     register: (name, server, options) => register(core, name, server, options),
+    ownAddress: (options = {}) => ownHost(core, undefined, options),
     lease: (options) => createLease(core.leases, options),
     leases: (options) => caller.call("lease.list", {}, options),
     audit: (options) => caller.call("audit.list", {}, options),

@@ -11,6 +11,7 @@ export { sleep } from "./basics/sleep.ts";
 export { SortedList } from "./basics/sorted-list.ts";
 export { TurnScheduler } from "./basics/turn-scheduler.ts";
 export { bytesText, countText, durationText } from "./basics/units.ts";
+export { type Environment, layeredVariables, parseEnvironment, type Variables } from "./keys/environment.ts";
 export { afterFolder, folderOf, type KvPage, type KvPageQuery, readPage } from "./keys/folder-page.ts";
 export { exportLine, isExported } from "./keys/key-export.ts";
 export {
@@ -24,6 +25,7 @@ export {
 export {
   assertReportable,
   type ConfigReport,
+  chosenTrial,
   configReports,
   currentStage,
   isReportMeta,
@@ -40,7 +42,6 @@ export {
   rolloutKey,
   type Trial,
   trialKey,
-  trialStage,
 } from "./keys/rollout.ts";
 export {
   CATALOG_META,

@@ -1,5 +1,5 @@
 import type { Client, Lock } from "@dister/client";
-import { codeOfSignal, startTree } from "../processes/process-tree.ts";
+import { codeOfSignal, startTree } from "@dister/supervisor/processes";
 import { EXIT } from "../terminal/exit-code.ts";
 import { CommandError } from "../terminal/failure.ts";
 import type { Io } from "../terminal/io.ts";

@@ -55,7 +55,7 @@ export class RolloutDisplay {
     for (const [at, { title, state, detail }] of rows.entries()) {
       if (state === "" || this.#printed.get(title) === state) continue;
       this.#printed.set(title, state);
-      const added = state === "changing" ? ` ${countText(rollout.stages[at]!.slots!.length, "instance")}` : "";
+      const added = state === "changing" ? ` ${countText(rollout.stages[at]!.instances!.length, "instance")}` : "";
       this.#output.write(`${title}: ${state}${state === "partial" ? `, ${detail}` : added}\n`);
     }
   }

@@ -22,14 +22,14 @@ export function stageRows({ rollout, instances, soakedMs }: RolloutProgress): St
   const { id, status, phase, soakMs, stages } = rollout;
   const present = currentStage(rollout);
   const onTrial = instances.filter(({ report }) => report?.trial === id);
-  const rows = stages.map(({ size, slots }, at): StageRow => {
+  const rows = stages.map(({ size, instances: ids }, at): StageRow => {
     const title = `stage ${at + 1} of ${stages.length} (${size})`;
-    if (slots === undefined) return { title, state: "", detail: "" };
-    if (slots.length === 0) return { title, state: "skipped", detail: "it adds no instance" };
-    const added = countText(slots.length, "instance");
+    if (ids === undefined) return { title, state: "", detail: "" };
+    if (ids.length === 0) return { title, state: "skipped", detail: "it adds no instance" };
+    const added = countText(ids.length, "instance");
     if (at < present || status === "done") return { title, state: "passed", detail: added };
     if (status !== "running") return { title, state: status, detail: `${added}, while ${phase}` };
-    const ready = onTrial.filter(({ report, state }) => slots.includes(report!.slot) && state === "passing").length;
+    const ready = onTrial.filter((one) => ids.includes(one.id) && one.state === "passing").length;
     const cells = Math.round((BAR_CELLS * soakedMs) / Math.max(1, soakMs));
     const details = {
       changing: `${ready} of ${added}`,
@@ -38,7 +38,7 @@ export function stageRows({ rollout, instances, soakedMs }: RolloutProgress): St
     };
     return { title, state: phase, detail: details[phase] };
   });
-  if (status === "running" || status === "done" || rollout.key === undefined) return rows;
+  if (status === "running" || status === "done") return rows;
   return [...rows, undoRow({ rollout, instances })];
 }
 
@@ -46,15 +46,19 @@ function undoRow({ rollout, instances }: Omit<RolloutProgress, "soakedMs">): Sta
   const title = "undo";
   const returning = instances.filter(({ report }) => report?.trial === rollout.id).length;
   if (returning > 0) return { title, state: "returning", detail: `${countText(returning, "instance")} left` };
-  const registered = new Set(instances.map(({ report }) => report?.slot));
-  const missing = rollout.stages.flatMap(({ slots = [] }) => slots).filter((slot) => !registered.has(slot)).length;
+  const registered = new Set(instances.filter(({ state }) => state !== "absent").map(({ id }) => id));
+  const missing = chosenIds(rollout).filter((id) => !registered.has(id)).length;
   if (missing === 0) return { title, state: "done", detail: "" };
   return { title, state: "partial", detail: `${countText(missing, "instance")} missing` };
 }
 
+function chosenIds({ stages }: Pick<Rollout, "stages">): string[] {
+  return stages.flatMap(({ instances = [] }) => instances);
+}
+
 /** The last lines of a rollout. */
 export function outcomeText({ service, key, status, failure, stages, startedAt, updatedAt }: Rollout): string {
-  const instances = countText(stages.flatMap(({ slots = [] }) => slots).length, "instance");
+  const instances = countText(chosenIds({ stages }).length, "instance");
   const took = durationText(Date.parse(updatedAt) - Date.parse(startedAt));
   if (status === "running") return `running: ${instances} of ${service} so far`;
   if (status === "done") {
@@ -63,7 +67,7 @@ export function outcomeText({ service, key, status, failure, stages, startedAt, 
     );
   }
   const cause = [failure?.instance, failure?.reason].filter(Boolean).join(": ");
-  const effect = key === undefined ? "No further instance is restarted." : `The value was not stored in ${key}.`;
+  const effect = key === undefined ? "No further instance is restarted, and those whose folder has changed return to the old one." : `The value was not stored in ${key}.`;
   return `${printable(`${status}: ${cause}`)}\n${printable(effect)}`;
 }
 
@@ -87,8 +91,7 @@ export function statusText(rollout: Rollout, instances: readonly Instance[]): st
   const present = currentStage(rollout);
   const rows = instances.map(({ id, host, port, state, meta }) => {
     const reports = configReports(meta);
-    const report = reports.find((one) => one.key === (key ?? restartKey(service)));
-    const stage = stages.findIndex(({ slots }) => slots?.includes(report?.slot ?? ""));
+    const stage = stages.findIndex((one) => one.instances?.includes(id));
     return [
       id,
       writtenAddress(host ?? "", port ?? null),
@@ -112,6 +115,6 @@ function runsText({ key, version, trial, refused }: ConfigReport, service: strin
   const what = refused?.trial === undefined ? `version ${refused?.version}` : "the change";
   const refusal = refused === undefined ? [] : [`has refused ${what}: ${refused.reason}`];
   if (key === restartKey(service)) return trial === undefined ? refusal : ["restarted"];
-  const stored = version === undefined ? "the last good value" : `version ${version}`;
+  const stored = version === undefined ? "no stored version" : `version ${version}`;
   return [`${trial === undefined ? stored : "a trial"} of ${key}`, ...refusal];
 }

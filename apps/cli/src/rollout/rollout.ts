@@ -1,9 +1,9 @@
 import type { Client, Rollout, RolloutChange, RolloutOptions, VerifiedStage } from "@dister/client";
-import { configReports } from "@dister/model";
+import { type ConfigReport, configReports, parseEnvironment } from "@dister/model";
 import { isDisterError } from "@dister/types";
 import { coloredDifference, differenceText } from "../kv/difference.ts";
 import { readValue } from "../kv/value.ts";
-import { startTree } from "../processes/process-tree.ts";
+import { shellCommand, startTree } from "@dister/supervisor/processes";
 import type { Session } from "../session/session.ts";
 import { EXIT } from "../terminal/exit-code.ts";
 import { CommandError } from "../terminal/failure.ts";
@@ -44,7 +44,11 @@ export async function rollOut(client: Client, request: RolloutRequest, session: 
   const { io, json } = session;
   const change: RolloutChange = key === undefined ? { service } : { service, key, value: await readText(request, io) };
   const stored = key === undefined ? undefined : await client.kv.record(key);
-  if (key !== undefined && stored?.value === change.value && !(await isRefused(client, service, key))) {
+  const reports = key === undefined ? [] : await reportsOf(client, service, key);
+  // Only `dister run` reports a time for detection, and it reads its keys as environments.
+  if (reports.some(({ detectionMs }) => detectionMs !== undefined)) assertEnvironment(change.value!, request.file!);
+  // A stored value that instances have refused is tried again, so that a pipeline does not pass with it.
+  if (key !== undefined && stored?.value === change.value && reports.every(({ refused }) => refused === undefined)) {
     session.show({ data: { service, key, status: "unchanged" }, text: `unchanged: ${key} already has this value` });
     return EXIT.done;
   }
@@ -114,9 +118,8 @@ async function run(
 async function verify(command: string, { stage, instances, signal }: VerifiedStage, io: Io): Promise<void> {
   const addresses = instances.map(({ address }) => address).join(" ");
   const env = { ...io.env, DISTER_STAGE: String(stage), DISTER_INSTANCES: addresses };
-  const shell = process.platform === "win32" ? ["cmd.exe", "/d", "/c"] : ["/bin/sh", "-c"];
-  const options = { env, stdin: "ignore", stdout: "stderr", graceMs: VERIFY_GRACE_MS } as const;
-  const tree = await startTree([...shell, command], options);
+  const options = { env, stdin: "ignore", output: "stderr", graceMs: VERIFY_GRACE_MS } as const;
+  const tree = await startTree(shellCommand(command), options);
   signal.addEventListener("abort", () => void tree.stop());
   if (signal.aborted) void tree.stop();
   const code = await tree.ended;
@@ -132,11 +135,16 @@ async function readText({ file }: RolloutRequest, io: Io): Promise<string> {
   throw new CommandError("DISTER_ERR_INVALID", `invalid --file: got ${got} in ${file}, expected text`, EXIT.usage);
 }
 
-/** A stored value that instances have refused is tried again, so that a pipeline does not pass with it. */
-async function isRefused(client: Client, service: string, key: string): Promise<boolean> {
+/** Returns what the present instances of a service report about a key. */
+async function reportsOf(client: Client, service: string, key: string): Promise<ConfigReport[]> {
   const { instances = [] } = (await client.services.get(service, { consistency: "linearizable" })) ?? {};
-  const reports = instances.flatMap(({ meta }) => configReports(meta));
-  return reports.some((report) => report.key === key && report.refused !== undefined);
+  const present = instances.filter(({ state }) => state !== "absent");
+  return present.flatMap(({ meta }) => configReports(meta)).filter((report) => report.key === key);
+}
+
+function assertEnvironment(text: string, file: string): void {
+  const { problem } = parseEnvironment(text);
+  if (problem !== undefined) throw new CommandError("DISTER_ERR_INVALID", `${file}: ${problem}`, EXIT.usage);
 }
 
 function unknownOutcome(service: string, { message }: Error): CommandError {

@@ -1,5 +1,6 @@
 import { ReplyError } from "@dister/client";
 import { isLoopback } from "@dister/model";
+import { StartError } from "@dister/supervisor/processes";
 import { DisterError, type ErrorCode, isDisterError } from "@dister/types";
 import { CommanderError } from "commander";
 import { EXIT, type ExitCode } from "./exit-code.ts";
@@ -37,7 +38,7 @@ export interface RequestContext {
 export function describeError(error: unknown, request: RequestContext): Failure {
   if (error instanceof CommanderError)
     return usageFailure(error.message.replace(/^error: /, "").replaceAll("\n", " "), request);
-  if (error instanceof CommandError) {
+  if (error instanceof CommandError || error instanceof StartError) {
     return { message: error.message, code: error.code, exitCode: error.exitCode, text: error.message };
   }
   if (!isDisterError(error)) {

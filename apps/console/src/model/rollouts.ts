@@ -29,7 +29,7 @@ export function rolloutTitle({ key }: Rollout): string {
   return key === undefined ? "Restart" : `Rollout of ${key}`;
 }
 
-/** The status in a word. A restart cannot be undone. */
+/** The status in a word. A failed restart is not called undone, because files that were overwritten cannot be brought back. */
 export function statusText({ status, key }: Rollout): string {
   return status === "failed" && key !== undefined ? "undone" : status;
 }
@@ -48,12 +48,12 @@ export function progressText(rollout: Rollout): string {
 /** Returns the instances that follow the key of a rollout: those of each stage, and those that no stage has chosen. */
 export function participants(rollout: Rollout, instances: readonly Instance[]) {
   const key = rollout.key ?? restartKey(rollout.service);
-  const stageBySlot = new Map(rollout.stages.flatMap(({ slots = [] }, at) => slots.map((slot) => [slot, at])));
+  const stageById = new Map(rollout.stages.flatMap(({ instances: ids = [] }, at) => ids.map((id) => [id, at])));
   const all = instances.flatMap((instance): Participant[] => {
     const report = configReports(instance.meta).find((one) => one.key === key);
-    return report === undefined ? [] : [{ instance, report }];
+    return report === undefined || instance.state === "absent" ? [] : [{ instance, report }];
   });
-  const ofStage = (at: number | undefined) => all.filter(({ report }) => stageBySlot.get(report.slot) === at);
+  const ofStage = (at: number | undefined) => all.filter(({ instance }) => stageById.get(instance.id) === at);
   return { stages: rollout.stages.map((_, at) => ofStage(at)), others: ofStage(undefined) };
 }
 

@@ -118,9 +118,9 @@ interface StageProps {
 }
 
 function Stage({ rollout, at, members }: StageProps) {
-  const { size, slots } = rollout.stages[at]!;
+  const { size, instances: ids } = rollout.stages[at]!;
   const { tone, text, part } = stageProgress({ rollout, at, members });
-  const endedCount = (slots?.length ?? 0) - new Set(members.map(({ report }) => report.slot)).size;
+  const endedCount = (ids?.length ?? 0) - members.length;
   return (
     <li class={tone} aria-current={rollout.status === "running" && at === currentStage(rollout) && "step"}>
       <div class="row between">
@@ -135,7 +135,7 @@ function Stage({ rollout, at, members }: StageProps) {
       </div>
       <Members rollout={rollout} members={members} />
       {endedCount > 0 && <small class="muted">{countText(endedCount, "instance")} ended</small>}
-      {slots?.length === 0 && <small class="muted">No further instance</small>}
+      {ids?.length === 0 && <small class="muted">No further instance</small>}
     </li>
   );
 }
@@ -150,7 +150,7 @@ function stageProgress({ rollout, at, members }: StageProps): { tone: string; te
   if (phase === "verifying") return { tone: "trial", text: phase, part: 1 };
   if (phase === "changing") {
     const count = members.filter(({ report }) => report.trial === id).length;
-    return { tone: "trial", text: `changing, ${count} of ${stages[at]!.slots!.length}`, part: 0 };
+    return { tone: "trial", text: `changing, ${count} of ${stages[at]!.instances!.length}`, part: 0 };
   }
   // An estimate: the rollout has another clock, and counts only the time in which all its instances pass.
   const soakedMs = Math.max(0, Math.min(soakMs, nowMs.value - Date.parse(updatedAt)));

@@ -1,4 +1,4 @@
-import { parseTrial, type Refusal, trialKey, trialStage } from "@dister/model";
+import { chosenTrial, type Refusal, trialKey } from "@dister/model";
 import type { DisterError, LogId, WatchEvent } from "@dister/types";
 import type { Core } from "../connection/core.ts";
 import { Kv } from "../kv/kv.ts";
@@ -14,19 +14,18 @@ export interface TrialState<Output> {
   readonly untilIndex?: number | undefined;
 }
 
-/** Yields each change of the trial that has chosen a slot, until the signal aborts. */
+/** Yields each change of the trial that has chosen this instance, until the signal aborts. */
 export async function* followTrial<Output>(
   core: Core,
   { key, schema }: ConfigDefinition<Output>,
-  slot: string,
+  startId: string,
   signal: AbortSignal,
 ): AsyncGenerator<TrialState<Output>, void> {
   let id: LogId | undefined;
   let state: TrialState<Output> = {};
-  const trialOf = (event: WatchEvent) => (event.type === "put" ? parseTrial(event.value) : undefined);
+  const trialOf = (event: WatchEvent) => (event.type === "put" ? chosenTrial(event.value, startId) : undefined);
   for await (const { entries } of followState(core, { key: trialKey(key) }, { signal }, trialOf)) {
-    const found = entries.get(trialKey(key));
-    const trial = trialStage(found, slot) >= 0 && found?.value !== undefined ? found : undefined;
+    const trial = entries.get(trialKey(key));
     if (trial?.id === id) continue;
     id = trial?.id;
     if (trial === undefined) {
@@ -35,7 +34,7 @@ export async function* followTrial<Output>(
       const record = await core.tasks.retry(read, signal, () => true);
       state = { accepted: state.accepted, untilIndex: record?.modifyIndex ?? 0 };
     } else {
-      state = await parseVersion(schema, key, trial.value!).then(
+      state = await parseVersion(schema, key, trial.value).then(
         (version) => ({ accepted: { id: trial.id, version } }),
         (error: DisterError) => {
           core.tasks.report(error);

@@ -1,4 +1,4 @@
-import { type Rollout, type RolloutFailure, rolloutKey, sleep, type Trial, trialKey } from "@dister/model";
+import { durationText, type Rollout, type RolloutFailure, rolloutKey, sleep, type Trial, trialKey } from "@dister/model";
 import { DisterError, isDisterError, logIdIndex } from "@dister/types";
 import type { CallOptions } from "../connection/caller.ts";
 import type { Core } from "../connection/core.ts";
@@ -17,7 +17,6 @@ import {
   type RolloutInstance,
   rolloutInstances,
   SOAK_STEP_MS,
-  unsettled,
 } from "./rollout-stages.ts";
 
 /** Options of `rollouts.run` and `rollouts.plan`. */
@@ -93,9 +92,11 @@ export class RolloutRun {
   readonly #core: Core;
   readonly #request: RolloutRequest;
   readonly #lock: Lock;
+  /** For a restart, the id of this rollout. */
+  readonly #value: string;
   /** Ends with the signal of the caller, and with the lock. */
   readonly #scope: Scope;
-  /** The slots of the stages that have begun, each with the id of its last instance. */
+  /** The ids of the instances of the stages that have begun, by their start ids. */
   readonly #chosen = new Map<string, string>();
   /** The `modifyIndex` that each key must still have. */
   readonly #expected = new Map<string, number>();
@@ -109,6 +110,7 @@ export class RolloutRun {
     this.#core = core;
     this.#request = request;
     this.#lock = lock;
+    this.#value = value ?? String(lock.token);
     this.#scope = core.tasks.scope(AbortSignal.any([signal, lock.signal]));
     const startedAt = this.#now();
     this.#rollout = {
@@ -145,12 +147,12 @@ export class RolloutRun {
 
   /** Returns the flags of the key. */
   async #begin(): Promise<string | undefined> {
-    const { key, value, ifModifyIndex } = this.#request;
+    const { key, ifModifyIndex } = this.#request;
     const { signal } = this.#scope;
     const kv = new Kv(this.#core.caller, "");
     const conflict = (reason: string) => new DisterError("DISTER_ERR_CONFLICT", { reason });
-    const stored = value === undefined ? undefined : await kv.record(key, { signal });
-    if (value !== undefined) this.#expected.set(key, ifModifyIndex ?? stored?.modifyIndex ?? 0);
+    const stored = await kv.record(key, { signal });
+    this.#expected.set(key, ifModifyIndex ?? stored?.modifyIndex ?? 0);
     const trial = await kv.record(trialKey(key), { signal });
     // One without a lease is from no rollout, and is replaced.
     if (trial?.lease !== undefined) throw conflict(`another rollout is running, which has written ${trialKey(key)}`);
@@ -159,7 +161,7 @@ export class RolloutRun {
     await this.#settle();
     planRollout(this.#request, this.#instances);
     // An empty trial, which also fails if the value or the message is too large, or the token lacks a right.
-    await this.#write({}, [this.#putTrial(this.#rollout)]).catch((error: unknown) => {
+    await this.#write({}, [this.#putTrial()]).catch((error: unknown) => {
       throw error instanceof Ended ? conflict(error.message) : error;
     });
     return stored?.flags;
@@ -170,11 +172,11 @@ export class RolloutRun {
     await this.#read();
     const { size } = this.#rollout.stages[at]!;
     const added = chooseStage(this.#instances, size, this.#chosen);
-    for (const { id, report } of added) this.#chosen.set(report!.slot, id);
+    for (const { id, report } of added) this.#chosen.set(report!.startId, id);
     if (this.#chosen.size === 0) throw new Ended("failed", { reason: "no instance is in use" });
-    const stages = this.#rollout.stages.with(at, { size, slots: added.map(({ report }) => report!.slot) });
+    const stages = this.#rollout.stages.with(at, { size, instances: added.map(({ id }) => id) });
     this.#soakedMs = 0;
-    await this.#write({ stages, phase: "changing" }, [this.#putTrial({ stages })]);
+    await this.#write({ stages, phase: "changing" }, [this.#putTrial()]);
     await this.#passUntil(() => true);
     if (added.length === 0) return;
     await this.#write({ phase: "soaking" });
@@ -206,7 +208,7 @@ export class RolloutRun {
       throw new Ended("failed", { reason: `the verification fails: ${outcome!.error}` });
   }
 
-  /** @param isDone - called whenever all chosen slots pass, with the times of {@link passedAfter}. */
+  /** @param isDone - called whenever all chosen instances pass, with the times of {@link passedAfter}. */
   async #passUntil(isDone: (passedMs: number, silentMs: number) => boolean): Promise<void> {
     const { clock } = this.#core.platform;
     const { stageTimeoutMs } = this.#request;
@@ -224,8 +226,8 @@ export class RolloutRun {
       if (now.isPassing && isDone(passedMs, silentMs)) return;
       stalledMs = now.isPassing || waiting.length < fewestWaiting ? 0 : stalledMs + elapsedMs;
       if (stalledMs > stageTimeoutMs) {
-        const reason = `it does not pass with the change after ${stageTimeoutMs} ms`;
-        throw new Ended("failed", { instance: this.#chosen.get(waiting[0]!), reason });
+        const reason = `it did not become healthy with the change within ${durationText(stageTimeoutMs)}`;
+        throw new Ended("failed", { instance: waiting[0], reason });
       }
       [last, fewestWaiting] = [now, Math.min(fewestWaiting, waiting.length)];
       await sleep(clock, pauseMs, this.#scope.signal);
@@ -237,10 +239,10 @@ export class RolloutRun {
   }
 
   async #commit(flags: string | undefined): Promise<void> {
-    const { key, value, message } = this.#request;
-    const put: Operation[] = value === undefined ? [] : [{ op: "put", key, value, message, ...(flags && { flags }) }];
+    const { key, message } = this.#request;
+    const put: Operation = { op: "put", key, value: this.#value, message, ...(flags && { flags }) };
     this.#isCommitting = true;
-    await this.#write({ status: "done" }, [...put, { op: "delete", key: trialKey(key) }]);
+    await this.#write({ status: "done" }, [put, { op: "delete", key: trialKey(key) }]);
   }
 
   async #undo(error: unknown): Promise<void> {
@@ -272,7 +274,7 @@ export class RolloutRun {
     const deadlineMs = clock.nowMs() + this.#request.stageTimeoutMs;
     do {
       const pauseMs = await this.#readInstances();
-      if (unsettled(this.#instances).length === 0) return;
+      if (!this.#instances.some(({ isChanging, state }) => isChanging && state !== "maintenance")) return;
       await sleep(clock, pauseMs, this.#scope.signal);
     } while (clock.nowMs() < deadlineMs);
   }
@@ -295,17 +297,14 @@ export class RolloutRun {
       });
     };
     this.#instances = await tasks.retry(read, signal);
-    for (const { id, report } of this.#instances) {
-      if (report && this.#chosen.has(report.slot)) this.#chosen.set(report.slot, id);
-    }
     this.#showProgress();
     // A large service takes long to read, and must not keep a node busy.
     return Math.min(Math.max(POLL_MS, platform.clock.nowMs() - startMs), SOAK_STEP_MS / 2);
   }
 
-  #putTrial({ stages }: Pick<Rollout, "stages">): Operation {
-    const { key, value, message } = this.#request;
-    const trial: Trial = { id: this.#lock.token, value, stages: stages.flatMap(({ slots }) => (slots ? [slots] : [])) };
+  #putTrial(): Operation {
+    const { key, message } = this.#request;
+    const trial: Trial = { id: this.#lock.token, value: this.#value, startIds: [...this.#chosen.keys()] };
     return { op: "put", key: trialKey(key), value: JSON.stringify(trial), message, lease: this.#lock.id };
   }
 
@@ -330,11 +329,13 @@ export class RolloutRun {
       { lock: this.#lock.name, token: this.#lock.token },
       ...expected.map(([name, modifyIndex]) => ({ key: name, modifyIndex })),
     ];
-    const transaction = { compare, then, else: expected.map(([name]) => ({ op: "get", key: name }) as const) };
     const options = { signal, ...(then.length > 0 && { requestId: platform.uniqueId() }) };
-    const attempt = () => runTransaction({ caller, namespace: "" }, transaction, options);
-    const { succeeded, logid, results } = await tasks.retry(attempt, signal);
+    const attempt = () => runTransaction({ caller, namespace: "" }, { compare, then }, options);
+    const { succeeded, logid } = await tasks.retry(attempt, signal);
     if (succeeded) return logIdIndex(logid);
+    // These reads only find the reason. They are not part of the transaction, which cannot return large values.
+    const read = ([name]: [string, number]) => tasks.retry(() => new Kv(caller, "").record(name, { signal }), signal);
+    const results = await Promise.all(expected.map(read));
     const at = expected.findIndex(([, modifyIndex], one) => (results[one]?.modifyIndex ?? 0) !== modifyIndex);
     const name = expected[at]?.[0];
     const by = results[at]?.author === undefined ? "" : ` by ${results[at].author}`;

@@ -13,10 +13,10 @@ import {
 
 const TRIAL = 7;
 
-/** The first letter of the slot is its machine. */
-function instance(slot: string, more: Partial<RolloutInstance> = {}, report: Partial<ConfigReport> = {}) {
+/** The first letter of the id is its machine. */
+function instance(id: string, more: Partial<RolloutInstance> = {}, report: Partial<ConfigReport> = {}) {
   const passing = { state: "passing", health: "passing", silentMs: 0, detectionMs: 0, isChanging: false } as const;
-  return { id: slot, address: `${slot[0]}:80`, ...passing, report: { key: "k", slot, ...report }, ...more };
+  return { id, address: `${id[0]}:80`, ...passing, report: { key: "k", startId: id, ...report }, ...more };
 }
 
 function planned(stages: (number | string)[], instances: RolloutInstance[]): string[] {
@@ -25,7 +25,7 @@ function planned(stages: (number | string)[], instances: RolloutInstance[]): str
 }
 
 test("stages count all instances so far, round up, take machines in turn, and end with all", () => {
-  const instances = ["a1", "a2", "a3", "b1", "b2"].map((slot) => instance(slot));
+  const instances = ["a1", "a2", "a3", "b1", "b2"].map((id) => instance(id));
   expect(planned([2, "50%", 1], instances)).toEqual(["a1,b1", "a2", "", "a3,b2"]);
 });
 
@@ -46,12 +46,11 @@ test.each<[string, RolloutInstance[], object]>([
   ["passes with the trial", [changed(), instance("b", { health: "critical" })], PASSES],
   ["has another trial", [instance("a", {}, { trial: TRIAL - 1 })], WAITS],
   ["has no result of a new leader yet", [changed({ health: "unknown" })], WAITS],
-  ["still has its old process", [changed(), instance("a", { id: "old" })], WAITS],
   ["has refused an earlier trial", [instance("a", {}, { refused: { trial: TRIAL - 1, reason: "r" } })], WAITS],
   ["has refused the trial", [instance("a", {}, { refused: { trial: TRIAL, reason: "r" } })], FAILS],
   ["fails its check, which damping has not published", [changed({ health: "critical" })], FAILS],
-  ["is gone, and a newcomer has its id", [instance("a2", { id: "a" })], FAILS],
-])("the evaluation of a chosen slot that %s", (_name, instances, expected) => {
+  ["has restarted", [instance("a2", { id: "a" })], FAILS],
+])("the evaluation of a chosen instance that %s", (_name, instances, expected) => {
   expect(evaluate(instances, TRIAL, new Map([["a", "a"]]))).toMatchObject(expected);
 });
 
@@ -76,7 +75,7 @@ test.each<[string, [state: CheckStatus, silentMs?: number][], object]>([
 test.each([
   ["counts the time between two reads", true, { atMs: 200, isPassing: true }, 5_200],
   ["counts a second of a longer gap", true, { atMs: 9_000, isPassing: true }, 6_000],
-  ["does not count the time before a slot passes again", false, { atMs: 200, isPassing: true }, 5_000],
+  ["does not count the time before an instance passes again", false, { atMs: 200, isPassing: true }, 5_000],
   ["takes back the time that no observer has confirmed", true, { atMs: 200, isPassing: false }, 2_100],
 ])("a soak %s", (_name, isPassing, now, expected) => {
   expect(passedAfter(5_000, { atMs: 0, isPassing, silentMs: 2_900 }, { ...now, silentMs: 0 })).toBe(expected);

@@ -21,13 +21,12 @@ export interface RolloutInstance {
   readonly detectionMs: number;
   /** Absent if it does not follow the key of the rollout. */
   readonly report?: ConfigReport | undefined;
-  /** Whether it uses a trial of any key, or `dister run` is ending it. */
+  /** Whether it uses a trial of any key, or `dister run` is replacing its processes. */
   readonly isChanging: boolean;
 }
 
 export interface PlannedChange {
   readonly service: string;
-  /** For a restart: the name that stands for it. */
   readonly key: string;
   /** Undefined for a restart. */
   readonly value: string | undefined;
@@ -39,19 +38,19 @@ export interface PlannedChange {
 export interface RolloutPlan {
   /** The instances that each stage adds. */
   readonly stages: readonly { readonly size: string; readonly instances: readonly RolloutInstance[] }[];
-  /** Instances that are out of use. They get a new value at the end, and are not restarted. */
+  /** Instances that are out of use. They take the change when the rollout has stored it. */
   readonly skipped: readonly RolloutInstance[];
 }
 
-/** One read of the chosen slots. */
-export interface Sighting {
+/** One read of the chosen instances. */
+export interface Sample {
   readonly atMs: number;
   readonly isPassing: boolean;
   /** The longest of the changed instances. */
   readonly silentMs: number;
 }
 
-/** `waiting`: the chosen slots that do not pass with the trial yet. */
+/** `waiting`: the ids of the chosen instances that do not pass with the trial yet. */
 export type Evaluation = { readonly failure: RolloutFailure } | { readonly waiting: readonly string[] };
 
 const DEFAULT_STAGES = [1, "50%", "100%"] as const;
@@ -82,15 +81,20 @@ export function rolloutInstances(
   results: readonly InstanceChecks[],
 ): RolloutInstance[] {
   const resultsById = new Map(results.map((result) => [result.id, result]));
-  return instances.map((instance) => ({
-    id: instance.id,
-    address: writtenAddress(instance.host ?? "", instance.port ?? null),
-    state: instance.state,
-    ...health(instance, resultsById.get(instance.id)),
-    detectionMs: detectionMs(instance),
-    report: configReports(instance.meta).find((report) => report.key === key),
-    isChanging: configReports(instance.meta).some(({ trial, isStopping }) => trial !== undefined || isStopping),
-  }));
+  return instances.map((instance) => {
+    // An absent instance keeps the `meta` of its last start, which says nothing about the present.
+    const reports = instance.state === "absent" ? [] : configReports(instance.meta);
+    const report = reports.find((one) => one.key === key);
+    return {
+      id: instance.id,
+      address: writtenAddress(instance.host ?? "", instance.port ?? null),
+      state: instance.state,
+      ...health(instance, resultsById.get(instance.id), report),
+      detectionMs: report?.detectionMs ?? detectionMs(instance),
+      report,
+      isChanging: reports.some(({ trial, isChanging }) => trial !== undefined || isChanging),
+    };
+  });
 }
 
 /** @throws DisterError `DISTER_ERR_INVALID` if the instances would not show a failure. */
@@ -105,7 +109,7 @@ export function planRollout(
   if (blocking.length > 0) {
     const how =
       value === undefined
-        ? `cannot be restarted; start them with "dister run", and a token that can read ${trialKey(key)}`
+        ? `cannot be restarted; start them with "dister run", and a token that can read ${key} and ${trialKey(key)}`
         : `do not follow ${key}; start them with "dister run --env", or pass their registration to config()`;
     const listed = blocking.slice(0, 10).join(", ") + (blocking.length > 10 ? ", …" : "");
     throw refused(`${blocking.length} of ${serving.length} instances of ${service} ${how}: ${listed}`);
@@ -116,10 +120,10 @@ export function planRollout(
   return {
     stages: stages.map((size) => {
       const added = chooseStage(instances, size, chosen);
-      for (const { report } of added) chosen.set(report!.slot, true);
+      for (const { report } of added) chosen.set(report!.startId, true);
       return { size, instances: added };
     }),
-    skipped: instances.filter(({ report }) => !chosen.has(report?.slot ?? "")),
+    skipped: instances.filter(({ report }) => !chosen.has(report?.startId ?? "")),
   };
 }
 
@@ -128,27 +132,20 @@ function isServing({ state, health }: RolloutInstance): boolean {
   return (state === "passing" || state === "warning") && health !== "critical";
 }
 
-/** Returns the instances that still have a trial, or that are being replaced. */
-export function unsettled(instances: readonly RolloutInstance[]): RolloutInstance[] {
-  return [...bySlot(instances).values()]
-    .filter((own) => own.length > 1 || (own[0]!.isChanging && own[0]!.state !== "maintenance"))
-    .flat();
-}
-
-/** Returns one serving instance of each slot that a stage adds. Machines take turns, because each replaces one process at a time. */
+/** Returns the serving instances that a stage adds. Machines take turns, so that an early stage does not take all of one machine. */
 export function chooseStage(
   instances: readonly RolloutInstance[],
   size: string,
   chosen: ReadonlyMap<string, unknown>,
 ): RolloutInstance[] {
   const countsByHost = new Map<string, number>();
-  const candidates = [...bySlot(instances.filter(isServing))]
-    .filter(([slot]) => !chosen.has(slot))
-    .map(([, [instance]]) => {
-      const host = instance!.address.replace(/:\d+$/, "");
+  const candidates = instances
+    .filter((instance) => isServing(instance) && instance.report !== undefined && !chosen.has(instance.report.startId))
+    .map((instance) => {
+      const host = instance.address.replace(/:\d+$/, "");
       const turn = countsByHost.get(host) ?? 0;
       countsByHost.set(host, turn + 1);
-      return { instance: instance!, turn };
+      return { instance, turn };
     })
     .sort((a, b) => a.turn - b.turn);
   const number = Number.parseInt(size, 10);
@@ -156,53 +153,45 @@ export function chooseStage(
   return candidates.slice(0, Math.max(0, count - chosen.size)).map(({ instance }) => instance);
 }
 
-/** @param chosen - the slots of all stages that have begun, each with the id of its last instance. */
+/** @param chosen - the ids of the instances of all stages that have begun, by their start ids. */
 export function evaluate(
   instances: readonly RolloutInstance[],
   trial: LogId,
   chosen: ReadonlyMap<string, string>,
 ): Evaluation {
-  const slots = bySlot(instances);
+  const byStartId = new Map(instances.map((instance) => [instance.report?.startId, instance]));
   const waiting: string[] = [];
-  for (const [slot, lastId] of chosen) {
-    const own = slots.get(slot);
+  for (const [startId, id] of chosen) {
+    const failure = (reason: string): Evaluation => ({ failure: { instance: id, reason } });
+    const instance = byStartId.get(startId);
     // Also if it was stopped on purpose: a harmful value can look the same, and must not reach one instance after another.
-    if (own === undefined) return { failure: { instance: lastId, reason: "it has ended, or lost the cluster" } };
-    const refusing = own.find(({ report }) => report!.refused?.trial === trial);
-    if (refusing) return { failure: { instance: refusing.id, reason: refusing.report!.refused!.reason } };
-    const changed = own.find(({ report }) => report!.trial === trial);
-    if (changed?.health === "critical") {
-      return {
-        failure: { instance: changed.id, reason: `its check fails: ${changed.output ?? "no node reports a result"}` },
-      };
+    if (instance === undefined) return failure("it has ended, restarted, or lost the cluster");
+    const { refused, trial: used } = instance.report!;
+    if (refused?.trial === trial) return failure(refused.reason);
+    if (used === trial && instance.health === "critical") {
+      return failure(`its check fails: ${instance.output ?? "no node reports a result"}`);
     }
-    if (changed?.health !== "passing" || changed.state === "unknown" || own.length > 1) waiting.push(slot);
+    if (used !== trial || instance.health !== "passing" || instance.state === "unknown") waiting.push(id);
   }
   return { waiting };
 }
 
-/** Returns for how long the chosen slots have been seen to pass after one more read; its `silentMs` of that are unconfirmed. */
-export function passedAfter(passedMs: number, last: Sighting, now: Sighting): number {
+/** Returns for how long the chosen instances have been seen to pass after one more read; its `silentMs` of that are unconfirmed. */
+export function passedAfter(passedMs: number, last: Sample, now: Sample): number {
   if (!last.isPassing) return passedMs;
   if (!now.isPassing) return Math.max(0, passedMs - last.silentMs);
   return passedMs + Math.min(now.atMs - last.atMs, SOAK_STEP_MS);
 }
 
-function bySlot(instances: readonly RolloutInstance[]): Map<string, RolloutInstance[]> {
-  const slots = new Map<string, RolloutInstance[]>();
-  for (const instance of instances) {
-    const slot = instance.report?.slot;
-    if (slot !== undefined) slots.set(slot, [...(slots.get(slot) ?? []), instance]);
-  }
-  return slots;
-}
-
 function health(
   { state }: Instance,
-  results?: InstanceChecks,
+  results: InstanceChecks | undefined,
+  report: ConfigReport | undefined,
 ): Pick<RolloutInstance, "health" | "output" | "silentMs"> {
   const checks = results?.checks ?? [];
-  const silentMs = Math.max(0, ...checks.map(majoritySilentMs));
+  // `dister run` reports every second during a trial. Any other program may stay silent for the TTL of its check.
+  const frequent = checks.filter(({ type }) => type !== "ttl" || report?.detectionMs !== undefined);
+  const silentMs = Math.max(0, ...frequent.map(majoritySilentMs));
   const critical = checks.find((check) => check.state === "critical");
   if (critical !== undefined || state === "critical") {
     const output = critical?.observers.find((one) => one.state === "critical")?.output;

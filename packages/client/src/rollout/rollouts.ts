@@ -18,7 +18,7 @@ export type RolloutChange =
 export interface RolloutsClient {
   /**
    * Tries a change at more and more instances, and stores the value when all have passed. After a failure, it waits until they
-   * have returned to the stored value. A restart is stopped, and cannot be undone. An abort of the signal aborts the rollout.
+   * have returned to the stored value. After a failed restart, they return to their old folder. An abort of the signal aborts the rollout.
    * @throws DisterError `DISTER_ERR_ROLLOUT` with the `status` in `details`: the key is unchanged. `DISTER_ERR_LOCK_HELD` while the
    *   service has another rollout. `DISTER_ERR_UNKNOWN_OUTCOME` if the cluster was lost during the last step. And as {@link plan}.
    */

@@ -1,4 +1,5 @@
 import { DisterError, isOwnMachine } from "@dister/types";
+import type { CallOptions } from "../connection/caller.ts";
 import type { Core } from "../connection/core.ts";
 import { checkedInteger, invalid } from "../connection/settings.ts";
 
@@ -21,7 +22,8 @@ export interface ListeningServer {
 /** Where a server listens. Without `host`: at all addresses of this machine. */
 export interface BoundAddress {
   readonly host?: string | undefined;
-  readonly port: number;
+  /** Null for a worker, which listens nowhere. */
+  readonly port: number | null;
 }
 
 const LOOPBACK = "127.0.0.1";
@@ -37,7 +39,10 @@ export function isWildcard(host: string): boolean {
 /** Waits until a server listens. Its errors remain those of the application. */
 export async function boundAddress(target: ListeningServer | BoundAddress, signal: AbortSignal): Promise<BoundAddress> {
   if (typeof target === "function") throw invalid("server", "a function", "the server that its listen() returns");
-  if (!isServer(target)) return { host: target?.host, port: checkedInteger("server.port", target?.port, 1, 65_535) };
+  if (!isServer(target)) {
+    if (target?.port !== null) checkedInteger("server.port", target?.port, 1, 65_535);
+    return { host: target.host, port: target.port };
+  }
   if (target.address() === null) {
     await new Promise<void>((resolve) => {
       const end = (): void => {
@@ -58,9 +63,8 @@ export async function boundAddress(target: ListeningServer | BoundAddress, signa
 /**
  * Returns the host at which others reach a server: the one that it is bound to, or else the address of this machine on the route
  * to the cluster. A node at loopback reveals no such route, so the address of a member takes its place.
- * @param memberHost - requests that address.
  */
-export async function ownHost(core: Core, { host }: BoundAddress, memberHost: () => Promise<string>): Promise<string> {
+export async function ownHost(core: Core, host: string | undefined, options: CallOptions): Promise<string> {
   if (host !== undefined && !isWildcard(host)) return host;
   const route = async (to: string) =>
     isOwnMachine(to) ? LOOPBACK : core.platform.localAddress(to, host === "0.0.0.0");
@@ -68,7 +72,9 @@ export async function ownHost(core: Core, { host }: BoundAddress, memberHost: ()
     const local = await route(new URL(url).hostname.replace(/^\[|\]$/g, ""));
     if (local !== undefined && !isOwnMachine(local)) return local;
   }
-  const peer = await memberHost();
+  // Each address is tried once, so that a start does not wait for a cluster that is down.
+  const oneRound = { retries: core.settings.urls.length - 1, isBackground: true };
+  const { memberHost: peer } = await core.caller.call("token.self", oneRound, options);
   const local = await route(peer);
   if (local !== undefined) return local;
   throw new DisterError("DISTER_ERR_PEER_UNREACHABLE", { peer, reason: "no route to it; set the option host" });

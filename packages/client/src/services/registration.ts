@@ -4,14 +4,14 @@ import type { CallOptions } from "../connection/caller.ts";
 import { type Core, closeCore } from "../connection/core.ts";
 import { checkedTtl, type HeldLease } from "../connection/lease.ts";
 import { assertOptions, checkedInteger, checkedName, invalid } from "../connection/settings.ts";
-import { isRetryable, type Scope, type Task } from "../connection/tasks.ts";
+import { isRetryable, type Scope, type Task, whenAborted } from "../connection/tasks.ts";
 import { watch } from "../watches/watch.ts";
 import type { CheckDefinition, InstanceDefinition } from "./instances.ts";
 import { type BoundAddress, boundAddress, isServer, isWildcard, type ListeningServer, ownHost } from "./own-address.ts";
 import { apiDefinitions, servicesClient } from "./services.ts";
 
 /** Options of `register`. */
-export interface RegisterOptions extends Pick<InstanceDefinition, "tags" | "meta" | "weight"> {
+export interface RegisterOptions extends Pick<InstanceDefinition, "tags" | "meta" | "weight" | "local" | "installed"> {
   /**
    * A path or URL that must answer with a status of 2xx, or any checks. The instance is used when they pass. Default: only the
    * lease, and it is used at once.
@@ -60,6 +60,11 @@ export interface Registration extends AsyncDisposable {
   drain(options?: DrainLimits & CallOptions): Promise<Propagation>;
   /** Replaces the `meta` of the instance, in the background. */
   setMeta(meta: Readonly<Record<string, string>>): void;
+  /**
+   * Waits until the cluster has the instance with its latest `meta`. Returns the id of its lease, for keys that are to end with it.
+   * @throws the reason of the signal; DisterError `DISTER_ERR_CLOSED`.
+   */
+  written(options?: Pick<CallOptions, "signal">): Promise<LogId>;
   /** Removes the instance. Never rejects: without a cluster, the instance ends with its lease. */
   leave(): Promise<void>;
 }
@@ -68,9 +73,12 @@ export interface Registration extends AsyncDisposable {
 export interface OwnInstance {
   readonly id: string;
   readonly host: string;
-  readonly port: number;
+  /** Absent for a worker. */
+  readonly port?: number;
 }
 
+const DEFINITION_FIELDS = ["id", "host", "tags", "meta", "weight", "local", "installed"];
+const REGISTER_OPTIONS = ["check", ...DEFINITION_FIELDS, "ttlMs", "drainOnSignal"];
 /** Milliseconds for which a start waits for the cluster; longer than most elections. */
 const START_MS = 2_000;
 const DRAIN_WAIT_MS = 15_000;
@@ -86,7 +94,7 @@ export async function register(
   server: ListeningServer | BoundAddress,
   options: RegisterOptions = {},
 ): Promise<Registration> {
-  assertOptions(options, ["check", "tags", "meta", "weight", "id", "host", "ttlMs", "drainOnSignal"]);
+  assertOptions(options, REGISTER_OPTIONS);
   const { host, weight = 0, drainOnSignal } = options;
   if (host !== undefined && isWildcard(host)) throw invalid("host", host, "an address that callers can reach");
   checkedInteger("weight", weight, 0, Number.MAX_SAFE_INTEGER);
@@ -106,7 +114,9 @@ export class LeasedRegistration implements Registration {
   readonly #signalLimits: ReturnType<typeof checkedLimits> | undefined;
   /** Of the configurations that follow rollouts. */
   readonly #reports = new Map<object, ConfigReport>();
-  #slot: string | undefined;
+  /** Callers of `written`, each woken by the end of its scope. */
+  readonly #waiting = new Set<Scope>();
+  #startId: string | undefined;
   #ownMeta: RegisterOptions["meta"];
   /** With the reports; a new object after each change. */
   #meta: RegisterOptions["meta"];
@@ -146,9 +156,9 @@ export class LeasedRegistration implements Registration {
     return this.#isWritten && this.#lease?.signal.aborted === false;
   }
 
-  get slot(): string {
-    this.#slot ??= this.#core.platform.uniqueId();
-    return this.#slot;
+  get startId(): string {
+    this.#startId ??= this.#core.platform.uniqueId();
+    return this.#startId;
   }
 
   async start(signal: AbortSignal): Promise<void> {
@@ -181,6 +191,21 @@ export class LeasedRegistration implements Registration {
         if (instance !== null && instance.lease === this.#lease?.id && isInUse(instance)) return;
       }
       signal.throwIfAborted();
+    });
+  }
+
+  async written(options: Pick<CallOptions, "signal"> = {}): Promise<LogId> {
+    assertOptions(options, ["signal"]);
+    const { tasks } = this.#core;
+    return await tasks.runFor(options.signal, async (signal) => {
+      while (!this.isRegistered || this.#writtenMeta !== this.#meta) {
+        const waiting = tasks.scope(signal);
+        this.#waiting.add(waiting);
+        await whenAborted(waiting.signal);
+        this.#waiting.delete(waiting);
+        signal.throwIfAborted();
+      }
+      return this.#lease!.id;
     });
   }
 
@@ -217,9 +242,9 @@ export class LeasedRegistration implements Registration {
   }
 
   /** Sets or removes the report of a configuration. */
-  report(config: object, report: Omit<ConfigReport, "slot"> | undefined): void {
+  report(config: object, report: Omit<ConfigReport, "startId"> | undefined): void {
     if (report === undefined) this.#reports.delete(config);
-    else this.#reports.set(config, { ...report, slot: this.slot });
+    else this.#reports.set(config, { ...report, startId: this.startId });
     this.setMeta(this.#ownMeta);
   }
 
@@ -289,18 +314,17 @@ export class LeasedRegistration implements Registration {
   }
 
   async #findAddress(signal: AbortSignal): Promise<OwnInstance> {
-    const memberHost = async () =>
-      (await this.#core.caller.call("token.self", this.#oneRound(), { signal })).memberHost;
     const bound = await boundAddress(this.#server, signal);
-    const host = this.#options.host ?? (await ownHost(this.#core, bound, memberHost));
-    return { id: this.#options.id ?? writtenAddress(host, bound.port), host, port: bound.port };
+    const host = this.#options.host ?? (await ownHost(this.#core, bound.host, { signal }));
+    const { port } = bound;
+    return { id: this.#options.id ?? writtenAddress(host, port), host, ...(port !== null && { port }) };
   }
 
   /** Only the first write takes the id from another process, so that two processes with one id do not take turns. */
   async #write(lease: LogId, options: CallOptions): Promise<void> {
-    const [{ tags, weight }, meta] = [this.#options, this.#meta];
+    const [{ tags, weight, local, installed }, meta] = [this.#options, this.#meta];
     const draining = this.#isDraining || undefined;
-    const instance = { ...this.#instance, tags, meta, weight, checks: this.#checks, lease, draining };
+    const instance = { ...this.#instance, tags, meta, weight, local, installed, checks: this.#checks, lease, draining };
     const body = apiDefinitions({ name: this.#name, instances: [instance] });
     const ifLease = this.#writtenLease ?? (draining && lease);
     await this.#core.caller.call("instance.set", { query: { ifLease }, body }, options);
@@ -308,6 +332,7 @@ export class LeasedRegistration implements Registration {
     this.#writtenLease = lease;
     this.#writtenMeta = meta;
     if (draining || !this.#isDraining) this.#isWritten = true;
+    for (const waiting of this.#waiting) waiting.end();
   }
 
   /** Tries each address once, so that a start does not wait for a cluster that is down. */

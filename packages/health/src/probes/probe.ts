@@ -70,7 +70,9 @@ export async function runProbe(
   const clock = components.clock ?? systemClock;
   const startMs = clock.nowMs();
   let cleanUp = (): void => {};
-  const { promise, resolve } = Promise.withResolvers<ProbeResult>();
+  // Not Promise.withResolvers, which Node.js 20 lacks.
+  let resolve!: (result: ProbeResult) => void;
+  const promise = new Promise<ProbeResult>((settle) => (resolve = settle));
   const finish: Finish = (ok, output) =>
     resolve({
       ...(ok === "warning" ? { ok: true, warning: true } : { ok }),

@@ -7,9 +7,9 @@ test.each([
   "{",
   "null",
   "[]",
-  '{"id":"1","stages":[]}',
-  '{"id":1,"stages":[null]}',
-  '{"id":1,"stages":[[1]]}',
+  '{"id":"1","value":"v","startIds":[]}',
+  '{"id":1,"startIds":[]}',
+  '{"id":1,"value":"v","startIds":[1]}',
 ])("the value %j is no trial, no rollout, and no report", (text) => {
   const reports = configReports({ "dister.config.1": text! });
   expect([parseTrial(text), parseRollout(text), reports]).toEqual([undefined, undefined, []]);
@@ -17,7 +17,7 @@ test.each([
 
 test("a report of the longest key fits into meta with any reason", () => {
   const key = "k".repeat(512);
-  const meta = reportsMeta([{ key, slot: "s".repeat(100), refused: { trial: 1, reason: "\n".repeat(5_000) } }]);
+  const meta = reportsMeta([{ key, startId: "s".repeat(100), refused: { trial: 1, reason: "\n".repeat(5_000) } }]);
   expect(meta["dister.config.1"]!.length).toBeLessThanOrEqual(1_024);
   expect(configReports({ ...meta, other: "{}" })).toMatchObject([{ key, refused: { trial: 1 } }]);
   assertReportable(key);

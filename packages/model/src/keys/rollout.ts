@@ -7,25 +7,26 @@ import { DisterError, type LogId } from "@dister/types";
 export interface Trial {
   /** The id of the rollout. */
   readonly id: LogId;
-  /** Absent for a restart. */
-  readonly value?: string | undefined;
-  /** The slots that are to use it, for each stage that has begun. */
-  readonly stages: readonly (readonly string[])[];
+  readonly value: string;
+  /** The instances that are to use the value, by {@link ConfigReport.startId}. */
+  readonly startIds: readonly string[];
 }
 
 /** What an instance reports about a key that it follows. */
 export interface ConfigReport {
   readonly key: string;
-  /** Identifies a process and its replacements. It is never reused, unlike an address or the id of an instance. */
-  readonly slot: string;
+  /** A random id for this start of the instance. Unlike the id of the instance, it is never used again. */
+  readonly startId: string;
   /** The `version` of the stored value in use; absent for a trial, a missing key, and a value from a file. */
   readonly version?: number | undefined;
-  /** The id of the trial in use. */
+  /** The id of the trial in use. `dister run` reports it once all its processes pass with the trial. */
   readonly trial?: LogId | undefined;
   /** A trial or a stored version that it cannot use. */
   readonly refused?: Refusal | undefined;
-  /** `dister run` is ending the process, or has done so; unlike the drain of an operator, this is soon over. */
-  readonly isStopping?: true | undefined;
+  /** `dister run` is replacing its processes with another version. */
+  readonly isChanging?: true | undefined;
+  /** Milliseconds that `dister run` needs to notice a failure. It checks its processes itself, and reports the result at once. */
+  readonly detectionMs?: number | undefined;
 }
 
 export interface Refusal extends Pick<ConfigReport, "version" | "trial"> {
@@ -64,8 +65,8 @@ export interface Rollout {
 export interface RolloutStage {
   /** How many instances have the change after this stage: a number, or a percentage such as `50%`. */
   readonly size: string;
-  /** The slots that it adds; absent until it begins. */
-  readonly slots?: readonly string[] | undefined;
+  /** The ids of the instances that it adds; absent until it begins. */
+  readonly instances?: readonly string[] | undefined;
 }
 
 /** Why a rollout has not ended as `done`. */
@@ -77,6 +78,7 @@ export interface RolloutFailure {
 
 const TRIAL_SUFFIX = "@trial";
 const ROLLOUT_SUFFIX = "@rollout";
+const RESTART_SUFFIX = "@restart";
 /** Start of the names of reports in `meta`; a number follows. */
 const REPORT_META = "dister.config.";
 /** Of a value in `meta`. */
@@ -87,9 +89,9 @@ export function trialKey(key: string): string {
   return key + TRIAL_SUFFIX;
 }
 
-/** Returns the name that stands for the key in the trial and the reports of a restart. */
+/** A restart is a rollout of this key, which `dister run` follows. Its value is the id of the last restart that was completed. */
 export function restartKey(service: string): string {
-  return `${service}/`;
+  return `${service}/${RESTART_SUFFIX}`;
 }
 
 /** Returns the key of the {@link Rollout}, which is also the name of its lock. */
@@ -99,21 +101,27 @@ export function rolloutKey(service: string): string {
 
 /** Whether a key belongs to rollouts, and not to the configuration of its folder. */
 export function isRolloutKey(key: string): boolean {
-  return key.endsWith(TRIAL_SUFFIX) || key.endsWith(`/${ROLLOUT_SUFFIX}`);
+  return key.endsWith(TRIAL_SUFFIX) || key.endsWith(`/${ROLLOUT_SUFFIX}`) || key.endsWith(`/${RESTART_SUFFIX}`);
 }
 
 /** Returns undefined for anything else, because any writer can set these keys. */
 export function parseTrial(text: unknown): Trial | undefined {
   const trial = parseObject<Trial>(text);
-  const isValid = typeof trial.id === "number" && isOptional(trial.value, "string") && isListOf(trial.stages, isSlots);
+  const isValid = typeof trial.id === "number" && typeof trial.value === "string" && isIds(trial.startIds);
   return isValid ? (trial as Trial) : undefined;
+}
+
+/** Returns the trial in the text of a {@link trialKey} if it has chosen this start of an instance. */
+export function chosenTrial(text: unknown, startId: string): Trial | undefined {
+  const trial = parseTrial(text);
+  return trial?.startIds.includes(startId) ? trial : undefined;
 }
 
 /** Returns undefined for anything else. */
 export function parseRollout(text: unknown): Rollout | undefined {
   const rollout = parseObject<Rollout>(text);
   const { id, service, startedBy, startedAt, updatedAt, status, phase, stages, failure } = rollout;
-  const isStage = (stage?: RolloutStage) => typeof stage?.size === "string" && isSlots(stage.slots ?? []);
+  const isStage = (stage?: RolloutStage) => typeof stage?.size === "string" && isIds(stage.instances ?? []);
   const isValid =
     typeof id === "number" &&
     [service, startedBy, startedAt, updatedAt, status, phase].every((field) => typeof field === "string") &&
@@ -125,12 +133,7 @@ export function parseRollout(text: unknown): Rollout | undefined {
 
 /** Returns the last stage that has begun, from 0; -1 before the first. */
 export function currentStage({ stages }: Rollout): number {
-  return stages.findLastIndex(({ slots }) => slots !== undefined);
-}
-
-/** Returns the stage of a slot, from 0; -1 if it is not chosen. */
-export function trialStage(trial: Trial | undefined, slot: string): number {
-  return trial?.stages.findIndex((slots) => slots.includes(slot)) ?? -1;
+  return stages.findLastIndex(({ instances }) => instances !== undefined);
 }
 
 /** Returns the `meta` for reports. A reason is shortened to fit. */
@@ -144,9 +147,9 @@ export function configReports(meta: Readonly<Record<string, string>> = {}): Conf
     .filter(([name]) => isReportMeta(name))
     .map(([, text]) => parseObject<ConfigReport>(text))
     .filter((report): report is ConfigReport => {
-      const { key, slot, refused } = report;
+      const { key, startId, refused } = report;
       const hasReason = refused === undefined || typeof refused?.reason === "string";
-      return typeof key === "string" && typeof slot === "string" && hasReason;
+      return typeof key === "string" && typeof startId === "string" && hasReason;
     });
 }
 
@@ -184,8 +187,8 @@ function isOptional(value: unknown, type: "string"): boolean {
   return value === undefined || typeof value === type;
 }
 
-function isSlots(list: unknown): boolean {
-  return isListOf(list, (slot) => typeof slot === "string");
+function isIds(list: unknown): boolean {
+  return isListOf(list, (id) => typeof id === "string");
 }
 
 function isListOf(list: unknown, isItem: (item: never) => boolean): boolean {

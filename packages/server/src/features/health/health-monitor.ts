@@ -244,10 +244,11 @@ export class HealthMonitor {
   }
 
   /** The leader receives the reports, so it is shown as their observer. */
-  #reportedResults({ key, type, published: { id, status: state, output } }: KnownCheck): CheckResults {
-    const checks = this.#ttlChecks!.reportCount(key);
-    const observers = state === "unknown" ? [] : [{ node: this.#parts.self, state, output, latencyMs: null, checks }];
-    return { id, type, state, observers };
+  #reportedResults(known: KnownCheck): CheckResults {
+    const { id, status: state, output } = known.published;
+    const reports = { checks: this.#ttlChecks!.reportCount(known.key), silentMs: this.#ttlChecks!.silentMs(known) };
+    const observers = state === "unknown" ? [] : [{ node: this.#parts.self, state, output, latencyMs: null, ...reports }];
+    return { id, type: known.type, state, observers };
   }
 
   #agentResults({ checkStates }: ServiceInstance): CheckResults {

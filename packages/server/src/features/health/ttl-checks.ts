@@ -26,6 +26,8 @@ interface Countdown {
   timer: Timer;
   /** Reports in this term. */
   reportCount: number;
+  /** When the last report of this term arrived. */
+  reportedMs?: number;
   /** The last write, until it has succeeded: the state may not have it yet. */
   pending?: StatusChange | undefined;
 }
@@ -58,6 +60,12 @@ export class TtlChecks {
 
   reportCount(key: string): number {
     return this.#countdowns.get(key)?.reportCount ?? 0;
+  }
+
+  /** Milliseconds since the last report; the whole TTL if there has been none in this term. */
+  silentMs({ key, definition }: KnownCheck): number {
+    const reportedMs = this.#countdowns.get(key)?.reportedMs;
+    return reportedMs === undefined ? Number(definition.ttl) : Math.round(this.#parts.clock.nowMs() - reportedMs);
   }
 
   stop(): void {
@@ -94,6 +102,7 @@ export class TtlChecks {
     countdown.timer.cancel();
     countdown.timer = this.#expireIn(known.key, Number(known.definition.ttl));
     countdown.reportCount++;
+    countdown.reportedMs = this.#parts.clock.nowMs();
     const change = statusChange(known, decision);
     const { status, output, endsAtMs } = this.#stored(known);
     if (status === change.status && output === change.output && endsAtMs === undefined && !countdown.pending) return;

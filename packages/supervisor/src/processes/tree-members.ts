@@ -1,7 +1,11 @@
 import { readdirSync, readFileSync } from "node:fs";
+import { basename } from "node:path";
 
 /** Environment variable that marks the processes of a tree: `/ID`, or `/OUTER/INNER` for a tree within a tree. */
 export const TREE_VARIABLE = "DISTER_TREE";
+
+/** Programs that start the real program and wait for it. Many do not pass signals on, or end without waiting after a signal. */
+const LAUNCHER = /^(?:(?:ba|da|a|z|k)?sh|npm|npx|pnpm|yarn|corepack|cross-env|dotenv|uv|time)(?:-cli|-[\d.]+)?(?:\.[cm]?js)?$/;
 
 /** Fields of `/proc/PID/stat`. */
 interface ProcessStat {
@@ -37,10 +41,6 @@ export class TreeMembers {
 
   anyAlive(): boolean {
     if (this.#first === undefined) return send(this.target, 0);
-    const isAlive = ({ pid, startTicks }: ProcessStat): boolean => {
-      const stat = readStat(pid);
-      return stat?.startTicks === startTicks && !stat.isZombie;
-    };
     // Two scans, because one misses the child of a process that forks and ends meanwhile.
     return this.#known.some(isAlive) || this.#scan().length > 0 || this.#scan().length > 0;
   }
@@ -62,6 +62,25 @@ export class TreeMembers {
     }
   }
 
+  /**
+   * Sends a signal to the first processes of the tree that are not launchers. Without `/proc`, all processes get it.
+   * @returns a function that tells whether one of the receivers is still running.
+   */
+  signalProgram(signal: NodeJS.Signals): () => boolean {
+    if (this.#first === undefined) {
+      send(this.target, signal);
+      return () => send(this.target, 0);
+    }
+    const members = this.#scan();
+    const programsAt = (member: ProcessStat): ProcessStat[] => {
+      const children = isLauncher(member.pid) ? members.filter(({ parent }) => parent === member.pid) : [];
+      return children.length === 0 ? [member] : children.flatMap(programsAt);
+    };
+    const programs = programsAt(this.#first).filter(isAlive);
+    for (const { pid } of programs) send(pid, signal);
+    return () => programs.some(isAlive);
+  }
+
   #scan(): readonly ProcessStat[] {
     const candidates = readdirSync("/proc")
       .filter((name) => /^\d+$/.test(name))
@@ -81,6 +100,17 @@ export class TreeMembers {
     this.#known = [...members];
     return this.#known;
   }
+}
+
+function isAlive({ pid, startTicks }: ProcessStat): boolean {
+  const stat = readStat(pid);
+  return stat?.startTicks === startTicks && !stat.isZombie;
+}
+
+/** npm replaces its command line with a title such as `npm start`; the others appear as a script of Node.js. */
+function isLauncher(pid: number): boolean {
+  const [first = "", second = ""] = readProcessFile(pid, "cmdline").split(/[\0 ]/).map((word) => basename(word));
+  return LAUNCHER.test(first === "node" ? second : first) || (first === "bun" && second === "run");
 }
 
 /** Returns false if the target does not exist. */

@@ -4,18 +4,20 @@ import { once } from "node:events";
 import { constants } from "node:os";
 import { setTimeout as delay } from "node:timers/promises";
 import { isatty } from "node:tty";
-import { CommandError } from "../terminal/failure.ts";
-import type { Io } from "../terminal/io.ts";
+import { DisterError } from "@dister/types";
 import { startGuard } from "./tree-guard.ts";
 import { TREE_VARIABLE, TreeMembers } from "./tree-members.ts";
 
+/** Options of {@link startTree}. */
 export interface TreeOptions {
-  readonly env: Io["env"];
+  readonly env: Readonly<Record<string, string | undefined>>;
+  /** Default: the working directory of this process. */
+  readonly cwd?: string;
   /** With `ignore`, the tree has its own process group, so Ctrl-C at a terminal reaches only this process. */
   readonly stdin: "inherit" | "ignore";
-  /** Redirects the standard output of the tree to standard error. */
-  readonly stdout?: "stderr";
-  /** Time between SIGTERM and SIGKILL. */
+  /** `stderr` redirects the standard output of the tree to standard error; `ignore` discards both. Default: both are inherited. */
+  readonly output?: "stderr" | "ignore";
+  /** Milliseconds between the first signal of `stop` and SIGKILL. */
   readonly graceMs: number;
 }
 
@@ -28,12 +30,36 @@ export interface ProcessTree {
   readonly ended: Promise<number>;
   /** Sends a signal to all processes. */
   signal(signal: NodeJS.Signals): void;
-  /** Sends SIGTERM, and SIGKILL after `graceMs`. Resolves as `ended`; a second call sends nothing. */
-  stop(): Promise<number>;
+  /** Sends a signal to the program itself: neither to launchers above it, such as `npm` and `sh`, nor to its own workers. */
+  signalProgram(signal: NodeJS.Signals): void;
+  /**
+   * Sends SIGTERM to all processes, and SIGKILL after `graceMs`. Resolves as `ended`; a second call sends nothing.
+   * @param programSignal - is first sent to the program alone, so that it can stop its workers in its own way. SIGTERM follows
+   *   when the program has ended.
+   */
+  stop(programSignal?: NodeJS.Signals): Promise<number>;
   /** Kills all processes after this time, even if this process is paused. Replaces the time of an earlier call. */
   killAfter(ms: number): void;
 }
 
+/** A command that cannot be run. */
+export class StartError extends DisterError {
+  /** As a shell reports it: 127 if the command does not exist, otherwise 126. */
+  readonly exitCode: number;
+
+  constructor(file: string, code: string | undefined) {
+    const reason = START_PROBLEMS[code ?? ""];
+    const message = `cannot run ${JSON.stringify(file)}: ${reason === undefined ? code : `${reason} (${code})`}`;
+    super("DISTER_ERR_INVALID", {}, { message });
+    this.exitCode = code === "ENOENT" ? NOT_FOUND : NOT_EXECUTABLE;
+  }
+}
+
+const START_PROBLEMS: Readonly<Record<string, string>> = {
+  ENOENT: "there is no such program",
+  EACCES: "it is not executable",
+  E2BIG: "the environment is too large; Linux allows 128 kB for one variable",
+};
 /** Exit codes of a shell for a command that does not exist, and for one that cannot be executed. */
 const [NOT_FOUND, NOT_EXECUTABLE] = [127, 126];
 /** Only a parent is notified of the end of a process, so the others are polled. */
@@ -41,11 +67,11 @@ const POLL_MS = 25;
 
 /**
  * Starts a command.
- * @throws CommandError with exit code 127 or 126 if it cannot be run.
+ * @throws StartError if it cannot be run.
  */
 export async function startTree(command: readonly string[], options: TreeOptions): Promise<ProcessTree> {
   const [file = "", ...args] = command;
-  const { stdin, stdout, graceMs } = options;
+  const { cwd, stdin, output, graceMs } = options;
   // Only processes in the foreground group of a terminal can read from it.
   const onTerminal = stdin === "inherit" && [0, 1, 2].some((descriptor) => isatty(descriptor));
   const ownsGroup = !onTerminal && process.platform !== "win32";
@@ -53,7 +79,8 @@ export async function startTree(command: readonly string[], options: TreeOptions
   const env = { ...options.env, [TREE_VARIABLE]: `${options.env[TREE_VARIABLE] ?? ""}/${id}` };
   const guard = startGuard(id, graceMs);
   try {
-    const child = spawn(file, args, { env, stdio: [stdin, stdout === "stderr" ? 2 : 1, 2], detached: ownsGroup });
+    const outputs = output === "ignore" ? [output, output] : [output === "stderr" ? 2 : 1, 2];
+    const child = spawn(file, args, { env, cwd, stdio: [stdin, ...outputs], detached: ownsGroup });
     if (child.pid === undefined) throw (await once(child, "error"))[0];
     const members = new TreeMembers(id, child.pid, ownsGroup);
     guard.watch(members.target);
@@ -63,9 +90,7 @@ export async function startTree(command: readonly string[], options: TreeOptions
     return { pid: child.pid, exited, ...tree, killAfter: guard.killAfter };
   } catch (error) {
     guard.dismiss();
-    const { code } = error as NodeJS.ErrnoException;
-    const exitCode = code === "ENOENT" ? NOT_FOUND : NOT_EXECUTABLE;
-    throw new CommandError("DISTER_ERR_INVALID", `cannot run ${JSON.stringify(file)}: ${code}`, exitCode);
+    throw new StartError(file, (error as NodeJS.ErrnoException).code);
   }
 }
 
@@ -74,14 +99,21 @@ export function codeOfSignal(signal: NodeJS.Signals): number {
   return 128 + constants.signals[signal];
 }
 
+/** Returns the command that runs a line in the shell of this platform. */
+export function shellCommand(line: string): string[] {
+  return process.platform === "win32" ? ["cmd.exe", "/d", "/c", line] : ["/bin/sh", "-c", line];
+}
+
 function superviseTree(
   members: TreeMembers,
   exited: Promise<number>,
   graceMs: number,
-): Pick<ProcessTree, "ended" | "signal" | "stop"> {
+): Pick<ProcessTree, "ended" | "signal" | "signalProgram" | "stop"> {
+  let hasExited = false;
   let hasEnded = false;
   let killTimer: NodeJS.Timeout | undefined;
   const ended = exited.then(async (code) => {
+    hasExited = true;
     while (members.anyAlive()) await delay(POLL_MS);
     hasEnded = true;
     clearTimeout(killTimer);
@@ -96,12 +128,22 @@ function superviseTree(
     signal("SIGKILL");
     killTimer = setTimeout(kill, POLL_MS);
   };
-  const stop = (): Promise<number> => {
+  const signalProgram = (name: NodeJS.Signals): void => {
+    if (!hasExited) members.signalProgram(name);
+  };
+  const stopInOrder = async (programSignal: NodeJS.Signals | undefined): Promise<void> => {
+    if (programSignal !== undefined && !hasExited) {
+      const isRunning = members.signalProgram(programSignal);
+      while (isRunning()) await delay(POLL_MS);
+    }
+    signal("SIGTERM");
+  };
+  const stop = (programSignal?: NodeJS.Signals): Promise<number> => {
     if (!hasEnded && killTimer === undefined) {
-      signal("SIGTERM");
       killTimer = setTimeout(kill, graceMs);
+      void stopInOrder(programSignal);
     }
     return ended;
   };
-  return { ended, signal, stop };
+  return { ended, signal, signalProgram, stop };
 }

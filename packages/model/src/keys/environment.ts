@@ -1,0 +1,100 @@
+// Reads the value of a key as the environment of a program. Whatever would lose a part of the value is an error.
+
+import { compareText } from "../basics/compare-text.ts";
+
+/** Environment variables by name. */
+export type Variables = Readonly<Record<string, string>>;
+
+/** The variables in a value, sorted by name; or why the value is no environment. A problem never quotes a variable's value. */
+export type Environment =
+  | { readonly variables: Variables; readonly problem?: undefined }
+  | { readonly variables?: undefined; readonly problem: string };
+
+type Entry = readonly [name: string, value: string];
+
+const NAME = /^[A-Za-z_][\w.-]*$/;
+const BLANK_LINE = /[ \t]*(?:#[^\n]*)?(?:\n|$)/y;
+const ASSIGNMENT = /[ \t]*(?:export[ \t]+)?([A-Za-z_][\w.-]*)[ \t]*=([^\n]*)/y;
+const QUOTED = /[ \t]*(?:"((?:[^"\\]|\\[\s\S])*)"|'([^']*)'|`([^`]*)`)/y;
+const ESCAPES: Readonly<Record<string, string>> = { n: "\n", r: "\r", t: "\t", '"': '"', "\\": "\\" };
+/** A string with the colon that makes it a name, or a number. */
+const JSON_TOKEN = /"(?:[^"\\]|\\.)*"(\s*:)?|(-?\d[\d.eE+-]*)/g;
+
+/**
+ * Reads dotenv text, or a JSON object of strings, numbers, and booleans.
+ *
+ * In dotenv text, `#` starts a comment only after a space or at the start of a line. Quotes can enclose several lines. Double
+ * quotes understand `\n`, `\r`, `\t`, `\"`, and `\\`. `$NAME` is not expanded.
+ */
+export function parseEnvironment(value: string | Uint8Array): Environment {
+  if (typeof value !== "string") return invalid("it contains bytes that are not UTF-8 text");
+  const text = value.replace(/^\uFEFF/, "");
+  const entries = /^\s*[{[]/.test(text) ? jsonEntries(text) : dotenvEntries(text.replaceAll("\r\n", "\n"));
+  if (typeof entries === "string") return invalid(entries);
+  const variables = new Map<string, string>();
+  for (const [name, one] of entries) {
+    if (one.includes("\0")) return invalid(`${name} contains a NUL character`);
+    if ((variables.get(name) ?? one) !== one) return invalid(`${name} is set twice; remove one of the two lines`);
+    variables.set(name, one);
+  }
+  return { variables: sortedVariables(variables) };
+}
+
+/** Combines environments. A later one overrides the variables of an earlier one. */
+export function layeredVariables(layers: readonly Variables[]): Variables {
+  return sortedVariables(new Map(layers.flatMap((variables) => Object.entries(variables))));
+}
+
+function sortedVariables(variables: ReadonlyMap<string, string>): Variables {
+  return Object.fromEntries([...variables].sort(([a], [b]) => compareText(a, b)));
+}
+
+function invalid(reason: string): Environment {
+  return { problem: `invalid environment: ${reason}` };
+}
+
+/** Returns a string for a problem. */
+function dotenvEntries(text: string): Entry[] | string {
+  const entries: Entry[] = [];
+  let at = 0;
+  const take = (pattern: RegExp): RegExpExecArray | null => {
+    pattern.lastIndex = at;
+    const found = pattern.exec(text);
+    at += found?.[0].length ?? 0;
+    return found;
+  };
+  const line = (): number => text.slice(0, at).split("\n").length;
+  while (at < text.length) {
+    if (take(BLANK_LINE)) continue;
+    const [, name, rest = ""] = take(ASSIGNMENT) ?? [];
+    if (name === undefined) return `line ${line()} does not have the form NAME=value`;
+    if (!/^[ \t]*["'`]/.test(rest)) {
+      entries.push([name, rest.replace(/[ \t]#.*/s, "").trim()]);
+      continue;
+    }
+    at -= rest.length;
+    const [quoted, double, single, backticks] = take(QUOTED) ?? [];
+    if (quoted === undefined) return `the quote in line ${line()} is never closed`;
+    if (text[at] === "#" || !take(BLANK_LINE)) return `line ${line()} has more text after its closing quote`;
+    entries.push([name, double?.replace(/\\(.)/g, (all, char) => ESCAPES[char] ?? all) ?? single ?? backticks!]);
+  }
+  return entries;
+}
+
+/** Returns a string for a problem. */
+function jsonEntries(text: string): Entry[] | string {
+  let entries: [string, unknown][];
+  try {
+    entries = Object.entries(JSON.parse(text));
+  } catch {
+    return "it is malformed JSON";
+  }
+  if (entries.some(([name]) => !NAME.test(name))) return "it must be a JSON object whose keys are names of variables";
+  const [nested] = entries.find(([, one]) => typeof one === "object") ?? [];
+  if (nested !== undefined) return `${nested} must be a string, a number, or a boolean`;
+  // JSON.parse keeps only the last of two equal names, and rounds numbers.
+  const tokens = [...text.matchAll(JSON_TOKEN)];
+  if (tokens.filter(([, colon]) => colon).length > entries.length) return "a variable is set twice";
+  const isChanged = tokens.some(([, , number]) => number !== undefined && String(Number(number)) !== number);
+  return isChanged ? "a number would lose digits; put it in quotes" : entries.map(([name, one]) => [name, String(one)]);
+}

@@ -1,0 +1,40 @@
+import type { Variables } from "@dister/model";
+
+/** The result of one check. `output` says why it has not passed, such as `status 503`. */
+export interface CheckResult {
+  /** `failed`: the process has answered with an error. `unreachable`: it has refused or closed the connection. */
+  readonly outcome: "passed" | "failed" | "unreachable" | "timeout";
+  readonly output: string;
+}
+
+/** A started program, with all processes that it has started in turn. */
+export interface RunningProcess {
+  readonly pid: number;
+  /** Where it is to listen, at 127.0.0.1; undefined for a worker. */
+  readonly port: number | undefined;
+  /** Resolves when its main process has ended, with words such as `exited with code 1`. Never rejects. */
+  readonly exited: Promise<string>;
+  /** Checks it once, within a time limit. Resolves early if the signal aborts. Never rejects. */
+  check(signal: AbortSignal): Promise<CheckResult>;
+  /** Asks it to end, kills it after a time limit, and resolves when none of its processes is left. Never rejects. */
+  stop(): Promise<void>;
+}
+
+/** What a process is started with. */
+export interface Launch {
+  /** From 1 to the count of processes. */
+  readonly number: number;
+  readonly variables: Variables;
+  readonly folder: string;
+}
+
+/** Starts the processes of one program. The messages of its errors are shown to users, and contain no values of variables. */
+export interface Launcher {
+  /**
+   * Returns the working directory that the program would have now, with links resolved.
+   * @throws Error if there is no such folder.
+   */
+  resolveFolder(variables: Variables): string;
+  /** Rejects if the program cannot be run. */
+  start(launch: Launch): Promise<RunningProcess>;
+}

@@ -1,0 +1,260 @@
+import type { ProcessReport } from "@dister/model";
+import type { Timer } from "@dister/types";
+import { Child, type ChildParts, FAILED_CHECKS_MAX, type Failure, type Timing } from "./child.ts";
+import { CRASH_LOOP_FAILURES, isCrashLooping, processReports, routeOf, type Seat } from "./seats.ts";
+import { covers, type Proposal, type SavedVersion, type Version, Versions, type Wanted } from "./versions.ts";
+
+/** Everything outside of the supervisor. */
+export interface SupervisorComponents extends Pick<ChildParts, "clock" | "launcher" | "traffic" | "log"> {
+  /** Called after anything that can have changed {@link Supervisor.status}. */
+  readonly onChange?: () => void;
+  /** Called when another version has become the one to fall back on. */
+  readonly save?: (version: SavedVersion) => void;
+  /**
+   * For an exclusive program: resolves when its process may stop, for example because no other machine is replacing its process.
+   * The signal aborts when the turn is over, or no longer needed. Must not reject.
+   */
+  readonly takeTurn?: (signal: AbortSignal) => Promise<void>;
+}
+
+/** What to run. All times are in milliseconds. */
+export interface SupervisorOptions extends Timing {
+  /** Number of processes; 1 for an exclusive program. */
+  readonly count: number;
+  /** The program must not run twice, so the old process stops before the new one starts. */
+  readonly isExclusive: boolean;
+  /** The version that `save` got last, from an earlier run. */
+  readonly saved?: SavedVersion | undefined;
+}
+
+/** The state of all processes at one moment. */
+export interface SupervisorStatus {
+  readonly processes: readonly ProcessReport[];
+  /** A process passes its check, or an exclusive process that passed is being replaced. */
+  readonly isHealthy: boolean;
+  /** A process keeps failing soon after each start. */
+  readonly isCrashLooping: boolean;
+  /** Processes are being replaced with another version. */
+  readonly isChanging: boolean;
+  /** What the processes run; during a change, the old version. A running trial is listed only once all processes pass with it. */
+  readonly running: Proposal | undefined;
+  /** The trial and the stored version, if they have failed here. */
+  readonly refused: readonly { readonly proposal: Proposal; readonly reason: string }[];
+  /** The longest time in milliseconds between a failure of a check and its effect on this status. */
+  readonly detectionMs: number;
+}
+
+/** The delay before a process is started again. It doubles with each failure in a row. */
+const RESTART = { firstMs: 100, maxMs: 15_000 };
+/** Milliseconds of serving after which earlier failures of a seat are forgotten. */
+const STEADY_MS = 30_000;
+/** Milliseconds of serving after which a stored version becomes the one to fall back on. */
+const PROOF_MS = 60_000;
+
+/**
+ * Keeps a number of processes alive, and replaces them when another version is wanted. Each event is followed by one synchronous
+ * pass of `#advance`, which starts and retires processes until the seats match the target of {@link Versions}.
+ *
+ * Invariants:
+ * 1. A failure retires only the process that has failed.
+ * 2. A serving process is retired only when its successor serves, unless the program is exclusive or the supervisor stops.
+ * 3. At most one successor is starting. Processes that drain or stop hold up nothing, unless the program is exclusive.
+ * 4. Every process is in `#children` until nothing is left of it.
+ */
+export class Supervisor {
+  readonly #components: SupervisorComponents;
+  readonly #options: SupervisorOptions;
+  readonly #versions: Versions;
+  readonly #seats: readonly Seat[];
+  readonly #children = new Set<Child>();
+  #target: Version | undefined;
+  #saved: Version | undefined;
+  /** Successors that have failed in a row with the present target, and the end of the delay after the last one. */
+  #successors = { failureCount: 0, notBeforeMs: 0 };
+  /** The replacement of a serving exclusive process. */
+  #turn: { state: "waiting" | "taken"; readonly end: AbortController } | undefined;
+  #timer: Timer | undefined;
+  /** Present from the call of `stop`. */
+  #stopping: { readonly stopped: Promise<void>; readonly resolve: () => void } | undefined;
+
+  /** Starts nothing before the first call of {@link want}. */
+  constructor(components: SupervisorComponents, options: SupervisorOptions) {
+    this.#components = components;
+    this.#options = options;
+    this.#versions = new Versions(options.saved);
+    this.#saved = this.#versions.fallback;
+    const unused = { failureCount: 0, notBeforeMs: 0, restarts: 0 };
+    this.#seats = Array.from({ length: options.count }, (_, at) => ({ number: at + 1, ...unused }));
+  }
+
+  /** Sets what the processes are to run. Without an argument, they start with the saved version, if there is one. */
+  want(wanted?: Wanted): void {
+    if (wanted !== undefined) this.#versions.update(wanted);
+    this.#advance();
+  }
+
+  /** Drains and stops all processes, and resolves when none is left. */
+  stop(): Promise<void> {
+    if (this.#stopping === undefined) {
+      let resolve!: () => void;
+      const stopped = new Promise<void>((done) => (resolve = done));
+      this.#stopping = { stopped, resolve };
+      this.#advance();
+    }
+    return this.#stopping.stopped;
+  }
+
+  get status(): SupervisorStatus {
+    const { checkIntervalMs, checkTimeoutMs } = this.#options;
+    const target = this.#target;
+    const old = this.#seats.find((seat) => this.#isOutdated(seat))?.current?.version;
+    const isComplete = this.#seats.every(({ current }) => current?.state === "serving");
+    const isServing = this.#seats.some(({ current }) => current?.state === "serving");
+    return {
+      processes: processReports(this.#seats, [...this.#children]),
+      isHealthy: isServing || this.#turn?.state === "taken",
+      isCrashLooping: this.#seats.some(isCrashLooping),
+      isChanging: old !== undefined || this.#turn !== undefined,
+      running: (old ?? (target?.isTrial && !isComplete ? undefined : target))?.proposal,
+      refused: this.#versions.refused.map(({ proposal, refusal }) => ({ proposal, reason: refusal! })),
+      detectionMs: Math.max(FAILED_CHECKS_MAX * checkIntervalMs, checkIntervalMs + checkTimeoutMs),
+    };
+  }
+
+  #advance(): void {
+    const { clock, traffic, onChange } = this.#components;
+    const nowMs = clock.nowMs();
+    this.#setTarget(this.#stopping === undefined ? this.#versions.target(nowMs) : undefined);
+    for (const seat of this.#seats) this.#advanceSeat(seat, nowMs);
+    this.#replaceOne(nowMs);
+    this.#saveFallback();
+    traffic?.route(routeOf(this.#seats, this.#target !== undefined));
+    this.#setTimer(nowMs);
+    onChange?.();
+    if (this.#children.size === 0) this.#stopping?.resolve();
+  }
+
+  /** Another version starts without the delays that the failures of the last one have caused. */
+  #setTarget(target: Version | undefined): void {
+    const last = this.#target;
+    this.#target = target;
+    if (target === undefined || (last !== undefined && covers(last, target))) return;
+    this.#successors = { failureCount: 0, notBeforeMs: 0 };
+    for (const seat of this.#seats) Object.assign(seat, { failureCount: 0, notBeforeMs: 0 });
+  }
+
+  #advanceSeat(seat: Seat, nowMs: number): void {
+    const target = this.#target;
+    for (const child of [seat.current, seat.successor]) {
+      if (child === undefined) continue;
+      if (target !== undefined && covers(child.version, target)) child.version = target;
+      const isUseless = child.version !== target && (child === seat.successor || child.state === "starting");
+      if (isUseless || this.#stopping !== undefined) this.#retire(seat, child);
+    }
+    if (seat.successor?.state === "serving" && seat.current !== undefined) this.#retire(seat, seat.current);
+    if (seat.current === undefined) [seat.current, seat.successor] = [seat.successor, undefined];
+
+    const isBlocked = nowMs < seat.notBeforeMs || (this.#options.isExclusive && this.#children.size > 0);
+    if (seat.current === undefined && target !== undefined && !isBlocked) seat.current = this.#start(seat, target);
+    if (seat.current?.state !== "serving") return;
+    const { version, servingSinceMs } = seat.current;
+    if (version === target) this.#versions.pass(version);
+    if (nowMs - servingSinceMs >= STEADY_MS) seat.failureCount = 0;
+    if (nowMs - servingSinceMs >= PROOF_MS && version === target) this.#versions.prove(version);
+  }
+
+  /** Begins to replace one outdated process. A failing one goes first, because replacing it costs nothing. */
+  #replaceOne(nowMs: number): void {
+    const outdated = this.#seats.filter((seat) => this.#isOutdated(seat));
+    const seat = outdated.find(({ current }) => current!.state === "failing") ?? outdated[0];
+    if (this.#options.isExclusive) return this.#replaceExclusive(this.#seats[0]!);
+    const isAnyStarting = [...this.#children].some(({ state }) => state === "starting");
+    if (seat === undefined || isAnyStarting || nowMs < this.#successors.notBeforeMs) return;
+    seat.successor = this.#start(seat, this.#target!);
+  }
+
+  /** Retires the process when it has its turn. `#advanceSeat` starts the next one when nothing is left of it. */
+  #replaceExclusive(seat: Seat): void {
+    const { current } = seat;
+    if (this.#isOutdated(seat)) {
+      if (current!.state === "failing" || this.#turn?.state === "taken") this.#retire(seat, current!);
+      else this.#turn ??= this.#requestTurn();
+      return;
+    }
+    const isComing = (current?.state ?? "starting") === "starting" && !isCrashLooping(seat) && this.#target !== undefined;
+    if (this.#turn?.state === "taken" && isComing) return;
+    this.#turn?.end.abort();
+    this.#turn = undefined;
+  }
+
+  #requestTurn() {
+    const turn = { state: "waiting" as "waiting" | "taken", end: new AbortController() };
+    void Promise.resolve(this.#components.takeTurn?.(turn.end.signal)).then(() => {
+      turn.state = "taken";
+      this.#advance();
+    });
+    return turn;
+  }
+
+  #isOutdated({ current }: Seat): boolean {
+    return this.#target !== undefined && current !== undefined && current.version !== this.#target;
+  }
+
+  #start(seat: Seat, version: Version): Child {
+    const onEvent = (child: Child, failure?: Failure): void => {
+      if (failure !== undefined) this.#handleFailure(seat, child, failure);
+      if (child.hasEnded) this.#children.delete(child);
+      this.#advance();
+    };
+    const child = new Child({ ...this.#components, timing: this.#options, onEvent }, seat.number, version);
+    this.#children.add(child);
+    return child;
+  }
+
+  #retire(seat: Seat, child: Child): void {
+    child.retire();
+    if (seat.current === child) seat.current = undefined;
+    else seat.successor = undefined;
+  }
+
+  #handleFailure(seat: Seat, child: Child, { kind, reason }: Failure): void {
+    const { clock, log } = this.#components;
+    const { version } = child;
+    const nowMs = clock.nowMs();
+    log(`${child.name} ${reason}`);
+    // A check that begins to fail later usually says something about a database, and not about a stored version.
+    const isBlamed = kind !== "check" || version.isTrial;
+    if (isBlamed && this.#versions.fail(version, `a process ${reason}`, nowMs) && this.#versions.target(nowMs) !== version) {
+      log(`gives up ${version.proposal.label}${version.isTrial ? "" : " for now"}`);
+    }
+    const isSuccessor = child === seat.successor;
+    // A restart does not bring a database back, so a process that answers with errors keeps its seat.
+    if (!isSuccessor && (kind === "check" || kind === "never-passed")) return;
+
+    seat.lastEnd = { reason, at: new Date(clock.wallMs()).toISOString() };
+    const failures = isSuccessor ? this.#successors : seat;
+    // A process that has hung for its whole start time has already kept its callers waiting for too long.
+    failures.failureCount += kind === "hang" && !version.hasPassed ? CRASH_LOOP_FAILURES : 1;
+    failures.notBeforeMs = nowMs + Math.min(RESTART.firstMs * 2 ** (failures.failureCount - 1), RESTART.maxMs);
+    if (!isSuccessor) seat.restarts++;
+    this.#retire(seat, child);
+    // Whoever repairs a program that has never run may do so by moving its link.
+    const isInUse = [...this.#children].some((other) => other.version === version && !other.isRetired);
+    if (!version.hasPassed && !isInUse) version.folder = undefined;
+  }
+
+  #saveFallback(): void {
+    const { fallback } = this.#versions;
+    if (fallback === this.#saved) return;
+    this.#saved = fallback;
+    this.#components.save?.({ ...fallback!.proposal, folder: fallback!.folder! });
+  }
+
+  #setTimer(nowMs: number): void {
+    const times = [this.#versions.retryAtMs, this.#successors.notBeforeMs, ...this.#seats.map((one) => one.notBeforeMs)];
+    const nextMs = Math.min(...times.filter((ms) => ms > nowMs));
+    this.#timer?.cancel();
+    if (this.#stopping !== undefined || !Number.isFinite(nextMs)) return;
+    this.#timer = this.#components.clock.setTimer(nextMs - nowMs, () => this.#advance());
+  }
+}

@@ -1,0 +1,164 @@
+// Decides which version the processes are to run. A version is an environment and a folder.
+
+import type { ConfigReport, Variables } from "@dister/model";
+
+/** An environment that the processes are asked to run. */
+export interface Proposal {
+  /** Differs for everything that deserves a new attempt after a failure. */
+  readonly id: string;
+  /** For people, such as `v7`. */
+  readonly label: string;
+  /** Sorted by name. */
+  readonly variables: Variables;
+  /** Why it cannot be run, such as a malformed line. */
+  readonly problem?: string | undefined;
+  /**
+   * Ids of restarts, the newest first. The proposal asks for the first one, and a process that is started for it has done all of
+   * them. Default: none.
+   */
+  readonly restarts?: readonly string[] | undefined;
+  /** The keys that it comes from. The supervisor only passes them on. */
+  readonly origins?: readonly Pick<ConfigReport, "key" | "version" | "trial">[] | undefined;
+}
+
+/** What the processes are asked to run: the trial while there is one, and otherwise the stored proposal. */
+export interface Wanted {
+  readonly stored: Proposal;
+  readonly trial?: Proposal | undefined;
+}
+
+/** The version to fall back on, in a form that can be saved as JSON. */
+export interface SavedVersion extends Proposal {
+  readonly folder: string;
+}
+
+/** A proposal, with what this machine has learned about it. */
+export interface Version {
+  readonly proposal: Proposal;
+  readonly isTrial: boolean;
+  /** Resolved for the first process, so that all processes run the same code even if a link moves. */
+  folder: string | undefined;
+  hasPassed: boolean;
+  failureCount: number;
+  /** Why it was given up; removed when it passes again. */
+  refusal: string | undefined;
+  refusalCount: number;
+  /** It is not used before this time. */
+  retryAtMs: number;
+}
+
+/** Failures after which a stored version is given up although it has passed. One or two can have any cause, such as `kill`. */
+const FAILURES_MAX = 3;
+/** The delay until a stored version is tried again. It doubles with each refusal. */
+const RETRY = { firstMs: 15_000, maxMs: 600_000 };
+
+/**
+ * Knows up to four versions, and chooses the first one that is not refused:
+ * 1. the trial, which is refused for good at its first failure;
+ * 2. the stored version, which is tried again after a growing delay;
+ * 3. the last stored version that has passed but is not proven yet, so that a broken successor does not undo it;
+ * 4. the fallback, which is never refused.
+ *
+ * A version becomes the fallback when it is proven: a rollout has committed it, or it has served for a while. While there is no
+ * fallback, the first stored version that passes becomes the fallback at once. A trial never does.
+ */
+export class Versions {
+  #trial: Version | undefined;
+  #stored: Version | undefined;
+  #unproven: Version | undefined;
+  #fallback: Version | undefined;
+
+  constructor(saved: SavedVersion | undefined) {
+    // The cluster may have been restored since, and then uses the same id for something else.
+    const proposal = saved && { ...saved, id: "saved" };
+    this.#fallback = proposal && { ...newVersion(proposal, false), folder: proposal.folder, hasPassed: true };
+  }
+
+  get fallback(): Version | undefined {
+    return this.#fallback;
+  }
+
+  /** The trial and the stored version, if they are refused. */
+  get refused(): Version[] {
+    return [this.#trial, this.#stored].filter((version) => version?.refusal !== undefined) as Version[];
+  }
+
+  /** When {@link target} can change without an event; possibly in the past. */
+  get retryAtMs(): number {
+    return this.#stored?.retryAtMs ?? 0;
+  }
+
+  update({ stored, trial }: Wanted): void {
+    const lastTrial = this.#trial;
+    if (stored.id !== this.#stored?.proposal.id) {
+      const version = this.#versionOf(stored, false);
+      this.#stored = version;
+      const isCommitted = lastTrial?.hasPassed && lastTrial.refusal === undefined && covers(lastTrial, version);
+      if (isCommitted || (this.#fallback && covers(this.#fallback, version))) this.prove(version);
+    }
+    if (trial?.id !== lastTrial?.proposal.id) this.#trial = trial && this.#versionOf(trial, true);
+  }
+
+  /** Returns the version that all processes are to run. If there is no other one, that is a stored version even if it is refused. */
+  target(nowMs: number): Version | undefined {
+    const best = [this.#trial, this.#stored, this.#unproven].find((version) => version && version.retryAtMs <= nowMs);
+    return best ?? this.#fallback ?? (this.#stored?.proposal.problem === undefined ? this.#stored : undefined);
+  }
+
+  /** Records that a process of this version passes its check. */
+  pass(version: Version): void {
+    version.hasPassed = true;
+    version.refusal = undefined;
+    if (version !== this.#stored || version === this.#fallback) return;
+    if (this.#fallback === undefined) this.prove(version);
+    else this.#unproven = version;
+  }
+
+  /** Makes a version the fallback, unless it is a trial or outdated. */
+  prove(version: Version): void {
+    if (version !== this.#stored && version !== this.#unproven) return;
+    this.#fallback = Object.assign(version, { hasPassed: true, refusal: undefined, retryAtMs: 0 });
+    this.#unproven = undefined;
+  }
+
+  /** Records that a process of this version has failed. Returns whether the version is refused because of that. */
+  fail(version: Version, reason: string, nowMs: number): boolean {
+    const isCandidate = [this.#trial, this.#stored, this.#unproven].includes(version) && version !== this.#fallback;
+    if (!isCandidate || version.retryAtMs > nowMs) return false;
+    version.failureCount++;
+    if (!version.isTrial && version.hasPassed && version.failureCount < FAILURES_MAX) return false;
+    const delayMs = Math.min(RETRY.firstMs * 2 ** version.refusalCount++, RETRY.maxMs);
+    version.refusal = reason;
+    version.retryAtMs = version.isTrial ? Number.POSITIVE_INFINITY : nowMs + delayMs;
+    if (version === this.#unproven) this.#unproven = undefined;
+    return true;
+  }
+
+  /** A proposal that is already known under another id keeps its folder, so that the commit of a trial restarts nothing. */
+  #versionOf(proposal: Proposal, isTrial: boolean): Version {
+    const known = [this.#trial, this.#stored, this.#unproven, this.#fallback].find(
+      (one) => one?.hasPassed && hasVariablesOf(one, proposal) && one.proposal.restarts?.[0] === proposal.restarts?.[0],
+    );
+    return { ...newVersion(proposal, isTrial), folder: known?.folder };
+  }
+}
+
+/** Whether a process that was started with one version also serves as another one. */
+export function covers(running: Version, wanted: Version): boolean {
+  if (running === wanted) return true;
+  const [restart] = wanted.proposal.restarts ?? [];
+  const hasRestarted = restart === undefined || running.proposal.restarts?.includes(restart) === true;
+  const isRunnable = wanted.proposal.problem === undefined;
+  return isRunnable && hasRestarted && running.folder === wanted.folder && hasVariablesOf(running, wanted.proposal);
+}
+
+function hasVariablesOf({ proposal }: Version, { variables }: Proposal): boolean {
+  const [own, other] = [Object.entries(proposal.variables), Object.keys(variables)];
+  return own.length === other.length && own.every(([name, value]) => variables[name] === value);
+}
+
+function newVersion(proposal: Proposal, isTrial: boolean): Version {
+  const { problem: refusal } = proposal;
+  const retryAtMs = refusal === undefined ? 0 : Number.POSITIVE_INFINITY;
+  return { proposal, isTrial, folder: undefined, hasPassed: false, failureCount: 0, refusal, refusalCount: 0, retryAtMs };
+}

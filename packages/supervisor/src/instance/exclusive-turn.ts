@@ -1,0 +1,52 @@
+import type { Lock, ModeOptions } from "@dister/client";
+import { reportsPrefix, retry } from "@dister/model";
+import type { ClusterParts } from "./followed-keys.ts";
+
+export interface TurnOptions {
+  readonly service: string;
+  readonly id: string;
+  /** Null for a worker, which has no callers to drain. */
+  readonly port: number | null;
+  readonly ttlMs: number;
+  readonly startTimeoutMs: number;
+  readonly drain: ModeOptions;
+  /** Aborts when the new process serves, or the turn is no longer needed. */
+  readonly over: AbortSignal;
+  /** Aborts when the instance is drained for good, and must not return into use. */
+  readonly final: AbortSignal;
+  /** Called when the old process may stop. */
+  readonly begin: () => void;
+}
+
+/**
+ * Surrounds the replacement of an exclusive process, which leaves a gap. The instances of a service take turns through a lock, so
+ * that they never all stop at once, and an instance is drained for its turn if another one can take its callers. If the cluster
+ * does not answer, the replacement goes ahead anyway, because the proxy holds the requests. Never rejects.
+ */
+export async function holdTurn(parts: ClusterParts, options: TurnOptions): Promise<void> {
+  const { client, log } = parts;
+  const { service: name, id, ttlMs, over, final, drain } = options;
+  const call = { signal: over, timeoutMs: drain.timeoutMs };
+  const readInstances = async () => (await client.services.get(name, { ...call, consistency: "linearizable" }))?.instances ?? [];
+  let lock: Lock | undefined;
+  let lease: number | undefined;
+  try {
+    // Each instance before this one can need two starts: one that fails, and one of its old version.
+    const waitMs = 2 * options.startTimeoutMs * (await readInstances()).length;
+    lock = await client.lock(`${reportsPrefix(name)}@turn`, { ...call, value: id, ttlMs, waitMs });
+    const instances = await readInstances();
+    const isOtherServing = instances.some((one) => one.id !== id && one.state === "passing" && one.local === undefined);
+    if (options.port !== null && isOtherServing) lease = instances.find((one) => one.id === id)?.lease;
+    if (lease !== undefined) await client.services.setMode({ name, id, mode: "draining", lease }, { ...drain, ...call });
+  } catch (error) {
+    if (!over.aborted) log(`replaces its process without waiting for other instances: ${(error as Error).message}`);
+  }
+  options.begin();
+  await new Promise((resolve) => (over.aborted ? resolve(undefined) : over.addEventListener("abort", resolve)));
+  if (lease !== undefined) {
+    const change = { name, id, mode: "active", lease } as const;
+    const resume = () => client.services.setMode(change, { signal: final });
+    await retry(resume, { ...parts, signal: final }).catch(() => undefined);
+  }
+  await lock?.release({ timeoutMs: drain.timeoutMs }).catch(() => undefined);
+}

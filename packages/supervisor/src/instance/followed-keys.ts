@@ -1,0 +1,161 @@
+// Follows the keys that make up the versions of an instance: the layers of its environment, and the key of restarts.
+
+import type { Client, KvRecord } from "@dister/client";
+import {
+  backoffMs,
+  chosenTrial,
+  layeredVariables,
+  parseEnvironment,
+  restartKey,
+  sleep,
+  type Trial,
+  trialKey,
+} from "@dister/model";
+import { type Clock, DisterError, isDisterError, type Rng } from "@dister/types";
+import type { Proposal, Wanted } from "../core/versions.ts";
+
+/** What the parts of an instance share. */
+export interface ClusterParts {
+  readonly client: Client;
+  readonly clock: Clock;
+  readonly rng: Pick<Rng, "next">;
+  readonly log: (line: string) => void;
+}
+
+export interface FollowOptions {
+  readonly service: string;
+  /** Keys with environments, which must exist; a later one overrides an earlier one. Empty: `SERVICE/env`, which may be missing. */
+  readonly envKeys: readonly string[];
+  readonly startId: string;
+  readonly signal: AbortSignal;
+  /** Called when all keys have been read, and after each change. */
+  readonly onWanted: (wanted: Wanted) => void;
+  /** Called for an error that waiting does not cure, such as a refused token or a missing key. The follower keeps trying. */
+  readonly onRefusal: (error: Error) => void;
+}
+
+/** A key, and the trial of it that has chosen this instance. */
+interface Layer {
+  readonly key: string;
+  readonly record?: KvRecord | undefined;
+  readonly trial?: Trial | undefined;
+}
+
+/** Milliseconds between two attempts after a refusal. The token can be replaced, or get further rights. */
+const REFUSED_RETRY_MS = 30_000;
+
+/** While the cluster is unreachable, the last state of the keys remains in force. */
+export class FollowedKeys {
+  readonly #parts: ClusterParts;
+  readonly #options: FollowOptions;
+  readonly #envKeys: readonly string[];
+  readonly #restartKey: string;
+  readonly #layers = new Map<string, Layer>();
+  /** The keys whose last read has failed, so that an outage is one line of the log for each. */
+  readonly #failing = new Set<string>();
+  /** An instance whose token cannot read the key of restarts still runs, but cannot be restarted. */
+  #isRestartDenied = false;
+
+  constructor(parts: ClusterParts, options: FollowOptions) {
+    this.#parts = parts;
+    this.#options = options;
+    this.#envKeys = options.envKeys.length > 0 ? options.envKeys : [`${options.service}/env`];
+    this.#restartKey = restartKey(options.service);
+    for (const key of [...this.#envKeys, this.#restartKey]) void this.#follow(key);
+  }
+
+  /** The keys whose rollouts this instance takes part in. */
+  get keys(): readonly string[] {
+    return this.#isRestartDenied ? this.#envKeys : [...this.#envKeys, this.#restartKey];
+  }
+
+  /** Reads a key again whenever the key or its trial changes. */
+  async #follow(key: string): Promise<void> {
+    const { client, clock } = this.#parts;
+    const { signal } = this.#options;
+    let reading = this.#read(key);
+    const readAgain = (): Promise<void> => {
+      reading = reading.then(() => this.#read(key));
+      return reading;
+    };
+    const watch = async (watched: string): Promise<void> => {
+      while (!signal.aborted) {
+        try {
+          for await (const { changes } of client.watchState({ key: watched }, { signal })) {
+            if (changes?.length !== 0) await readAgain();
+          }
+        } catch {
+          // The read meets the same refusal, and reports it.
+          await readAgain();
+          await sleep(clock, REFUSED_RETRY_MS, signal);
+        }
+      }
+    };
+    await Promise.all([watch(key), watch(trialKey(key))]);
+  }
+
+  async #read(key: string): Promise<void> {
+    const { client, clock, rng } = this.#parts;
+    const { signal, startId } = this.#options;
+    for (let failures = 0; !signal.aborted; failures++) {
+      let layer: Layer;
+      try {
+        // The trial is read first. If it has ended with a commit, the key then has its value, and no process is replaced.
+        const trial = chosenTrial((await client.kv.record(trialKey(key), { signal }))?.value, startId);
+        layer = { key, trial, record: await client.kv.record(key, { signal }) };
+      } catch (error) {
+        if (signal.aborted || !this.#isWorthRepeating(key, error as Error)) return;
+        await sleep(clock, backoffMs(failures, rng), signal);
+        continue;
+      }
+      this.#failing.delete(key);
+      this.#layers.set(key, layer);
+      if (key === this.#restartKey) this.#isRestartDenied = false;
+      else if (this.#isMissing(layer)) this.#options.onRefusal(new DisterError("DISTER_ERR_KEY_NOT_FOUND", { key }));
+      return this.#publish();
+    }
+  }
+
+  #isWorthRepeating(key: string, error: Error): boolean {
+    const isRetryable = isDisterError(error) && error.retryable;
+    if (!isRetryable && key !== this.#restartKey) this.#options.onRefusal(error);
+    const isWorthALine = !this.#failing.has(key) && !this.#options.signal.aborted && (key !== this.#restartKey || !isRetryable);
+    if (isWorthALine) this.#parts.log(`cannot read ${key}: ${error.message}`);
+    this.#failing.add(key);
+    if (key === this.#restartKey && isDisterError(error, "DISTER_ERR_DENIED")) {
+      this.#isRestartDenied = true;
+      this.#publish();
+    }
+    return isRetryable;
+  }
+
+  #isMissing({ record, trial }: Layer): boolean {
+    return record === undefined && trial === undefined && this.#options.envKeys.length > 0;
+  }
+
+  #publish(): void {
+    if (this.#options.signal.aborted || this.keys.some((key) => !this.#layers.has(key))) return;
+    const layers = [...this.#envKeys, this.#restartKey].map((key) => this.#layers.get(key) ?? { key });
+    const stored = this.#proposal(layers.map(({ key, record }) => ({ key, record })));
+    this.#options.onWanted({ stored, trial: layers.some(({ trial }) => trial) ? this.#proposal(layers) : undefined });
+  }
+
+  /** @param layers - those of the environment, and then that of restarts. */
+  #proposal(layers: readonly Layer[]): Proposal {
+    const restart = layers.at(-1)!;
+    const environments = layers.slice(0, -1).map((layer) => {
+      const { variables = {}, problem } = parseEnvironment(layer.trial?.value ?? layer.record?.value ?? "");
+      if (this.#isMissing(layer)) return { variables, problem: `${layer.key} does not exist` };
+      return { variables, problem: problem && `${layer.key}: ${problem}` };
+    });
+    const versions = layers.slice(0, -1).map(({ record }) => `v${record?.version ?? 0}`);
+    return {
+      id: layers.map(({ record, trial }) => `${record?.modifyIndex ?? 0}:${trial?.id ?? ""}`).join(" "),
+      label: layers.some(({ trial }) => trial) ? "trial" : versions.join("+"),
+      variables: layeredVariables(environments.map(({ variables }) => variables)),
+      problem: environments.find(({ problem }) => problem)?.problem,
+      restarts: [restart.trial?.value, restart.record?.value].flatMap((id) => (id === undefined ? [] : String(id))),
+      origins: layers.map(({ key, record, trial }) => (trial ? { key, trial: trial.id } : { key, version: record?.version })),
+    };
+  }
+}

@@ -1,0 +1,257 @@
+import type { CheckDefinition, RegisterOptions, Registration } from "@dister/client";
+import { backoffMs, type InstanceReport, reportKey, retry, sleep } from "@dister/model";
+import { isDisterError, LIMITS, type LogId } from "@dister/types";
+import { Supervisor, type SupervisorComponents, type SupervisorOptions } from "../core/supervisor.ts";
+import { holdTurn } from "./exclusive-turn.ts";
+import { type ClusterParts, FollowedKeys, type FollowOptions } from "./followed-keys.ts";
+import { healthOf, metaOf } from "./reports.ts";
+
+/** Everything outside of an instance. The errors of the client's background work should go to the same log. */
+export interface InstanceComponents extends ClusterParts, Pick<SupervisorComponents, "launcher" | "traffic" | "save"> {}
+
+/** An instance of a service, and its processes. All times are in milliseconds. */
+export interface InstanceOptions
+  extends SupervisorOptions,
+    Pick<FollowOptions, "service" | "envKeys" | "startId">,
+    Pick<RegisterOptions, "tags" | "weight" | "local" | "installed"> {
+  readonly id: string;
+  /** The address of the proxy. A worker has the address of its machine, and no port. */
+  readonly host: string;
+  readonly port: number | null;
+  /** How the cluster checks that it can reach the proxy. */
+  readonly reachability?: CheckDefinition | undefined;
+  /** Of the lease. */
+  readonly ttlMs: number;
+  /** The least time of a drain, for callers that use DNS. */
+  readonly minWaitMs: number;
+}
+
+/** The id of the check whose result is the supervisor's knowledge of its processes. */
+const PROCESSES_CHECK = "processes";
+/** A start with a saved version waits this long for the cluster; longer than most elections. */
+const START_MS = 2_000;
+/** The time between two reports during a trial. A soak counts only time that a later report confirms. */
+const TRIAL_REPORT_MS = 1_000;
+/** How long a drain waits for callers, and how long for a cluster that does not answer. */
+const DRAIN = { waitMs: 15_000, timeoutMs: 3_000 };
+/** The time between two attempts after the cluster has refused something. */
+const REFUSED_RETRY_MS = 5_000;
+
+/**
+ * Connects a {@link Supervisor} to a cluster. It follows the keys, registers one instance, and keeps the cluster informed: `meta`
+ * for rollouts, the check `processes` for callers, and a report for `dister ps`. The processes depend on none of this.
+ */
+export class SupervisedInstance {
+  readonly supervisor: Supervisor;
+  /**
+   * Resolves with an error if the cluster refuses the instance before any process has run: a token without the rights, or a
+   * missing or malformed environment. With a saved version it never resolves, and such errors are only logged.
+   */
+  readonly refused: Promise<Error>;
+  readonly #parts: InstanceComponents;
+  readonly #options: InstanceOptions;
+  readonly #keys: FollowedKeys;
+  /** Aborts when the final drain begins. */
+  readonly #final = new AbortController();
+  /** Aborts when all processes have stopped. */
+  readonly #ending = new AbortController();
+  readonly #published: Promise<void>;
+  #refuse!: (error: Error) => void;
+  /** Aborts when something has changed that the cluster should know. */
+  #change = new AbortController();
+  #registration: Registration | undefined;
+  /** Whether the cluster has accepted this instance once. */
+  #isAccepted = false;
+  /** The last turn of an exclusive process; it ends when the instance is in use again. */
+  #turn: Promise<void> | undefined;
+  /** The last line of the log for each subject, so that a lasting problem is logged once. */
+  readonly #noted = new Map<string, string>();
+
+  constructor(parts: InstanceComponents, options: InstanceOptions) {
+    const { signal } = this.#ending;
+    this.#parts = parts;
+    this.#options = options;
+    this.refused = new Promise((resolve) => (this.#refuse = resolve));
+    const hooks = { onChange: () => this.#change.abort(), takeTurn: (over: AbortSignal) => this.#takeTurn(over) };
+    this.supervisor = new Supervisor({ ...parts, ...hooks }, options);
+    let hasWanted = false;
+    const refuseStart = (error: Error): void => void (hasWanted || options.saved || this.#refuse(error));
+    this.#keys = new FollowedKeys(parts, {
+      ...options,
+      signal,
+      onRefusal: refuseStart,
+      onWanted: (wanted) => {
+        const { problem } = wanted.stored;
+        if (problem !== undefined) refuseStart(new Error(problem));
+        if (hasWanted || options.saved) this.#note("environment", problem && `keeps the last version, because ${problem}`);
+        hasWanted = true;
+        this.supervisor.want(wanted);
+      },
+    });
+    void sleep(parts.clock, START_MS, signal).then(() => {
+      if (hasWanted || signal.aborted) return;
+      parts.log(options.saved ? "starts with the saved version" : "waits for the cluster, because no version is saved");
+      this.supervisor.want();
+    });
+    this.#published = this.#publish().catch(() => undefined);
+  }
+
+  /** Takes the instance out of use for good, and waits for its callers. The processes keep serving. Never rejects. */
+  async drain(): Promise<void> {
+    const { log } = this.#parts;
+    this.#final.abort();
+    try {
+      const { pending = [] } = (await this.#registration?.drain(this.#drainLimits())) ?? {};
+      if (pending.length > 0) log(`the drain was not acknowledged in time by ${pending.join(", ")}`);
+    } catch (error) {
+      log(`cannot drain this instance: ${(error as Error).message}`);
+    }
+  }
+
+  /** Stops all processes, and removes the instance from the cluster. An installed instance stays listed as absent. */
+  async stop(): Promise<void> {
+    this.#final.abort();
+    await this.supervisor.stop();
+    this.#ending.abort();
+    await Promise.all([this.#published, this.#turn]);
+    await this.#registration?.leave();
+  }
+
+  #drainLimits() {
+    const { minWaitMs } = this.#options;
+    const waitMs = Math.min(minWaitMs + DRAIN.waitMs, LIMITS.propagationWaitMsMax);
+    return { waitMs, minWaitMs, timeoutMs: DRAIN.timeoutMs };
+  }
+
+  #meta(): Record<string, string> {
+    const { status } = this.supervisor;
+    const isChanging = status.isChanging || this.#turn !== undefined;
+    return metaOf({ ...status, isChanging }, this.#keys.keys, this.#options.startId);
+  }
+
+  /** Registers the instance, and then brings the cluster up to date after each change. Rejects when the instance ends. */
+  async #publish(): Promise<never> {
+    const { clock, rng } = this.#parts;
+    const { signal } = this.#ending;
+    signal.addEventListener("abort", () => this.#change.abort());
+    const sent = { health: "", healthMs: 0, report: "" };
+    for (let failures = 0; ; ) {
+      signal.throwIfAborted();
+      const change = new AbortController();
+      this.#change = change;
+      try {
+        this.#registration ??= await this.#register();
+        const dueMs = await this.#send(this.#registration, sent);
+        this.#isAccepted = true;
+        failures = 0;
+        await sleep(clock, Math.max(0, dueMs - clock.nowMs()), change.signal);
+      } catch (error) {
+        signal.throwIfAborted();
+        const isRefusal = !isDisterError(error) || !(error.retryable || error.effect === "unknown");
+        if (isRefusal && !this.#isAccepted && !this.#options.saved && isDisterError(error)) this.#refuse(error);
+        else if (isRefusal) this.#note("publish", (error as Error).message);
+        await sleep(clock, isRefusal ? REFUSED_RETRY_MS : backoffMs(failures++, rng), signal);
+      }
+    }
+  }
+
+  async #register(): Promise<Registration> {
+    const { client } = this.#parts;
+    const { service, id, host, port, local, installed, tags, weight, ttlMs, reachability } = this.#options;
+    const { signal } = this.#ending;
+    // Cloned machines often have the same host name. They must not take the instance from each other.
+    const other = (await client.services.get(service, { signal }))?.instances.find((instance) => instance.id === id);
+    const address = other?.local ?? other?.host;
+    if (other?.lease !== undefined && address !== (local ?? host)) {
+      throw new Error(`cannot register, because ${address} already runs ${service} as ${id}. Give one of them a --name`);
+    }
+    // The lease normally ends first. The check expires only if renewals arrive and reports do not.
+    const processes = { id: PROCESSES_CHECK, type: "ttl", ttlMs: Math.min(2 * ttlMs, LIMITS.leaseTtlMsMax) } as const;
+    const check = [processes, ...(reachability ? [reachability] : [])];
+    const options = { id, host, local, installed, tags, weight, ttlMs, check, meta: this.#meta() };
+    const registration = await client.register(service, { port }, options);
+    void retry(() => this.#watchVerdict(), { ...this.#parts, signal }).catch(() => undefined);
+    return registration;
+  }
+
+  /** Sends what has changed, and the health also when it is due. Returns when it is due next. */
+  async #send(registration: Registration, sent: { health: string; healthMs: number; report: string }): Promise<number> {
+    const { client, clock } = this.#parts;
+    const { service: name, id, ttlMs } = this.#options;
+    const { signal } = this.#ending;
+    const { status } = this.supervisor;
+    // The `meta` goes first, so that a rollout never sees a failure without the refusal that explains it.
+    registration.setMeta(this.#meta());
+    const lease = await registration.written({ signal });
+
+    const isOnTrial = status.running?.origins?.some(({ trial }) => trial !== undefined);
+    const intervalMs = Math.min(isOnTrial ? TRIAL_REPORT_MS : ttlMs, ttlMs / 3);
+    const health = healthOf(status);
+    if (sent.health !== `${lease} ${health.output}` || clock.nowMs() >= sent.healthMs + intervalMs) {
+      const output = health.output.slice(0, LIMITS.reportOutputCharsMax);
+      Object.assign(sent, { health: "", healthMs: clock.nowMs() });
+      await client.services.report({ name, id, check: PROCESSES_CHECK, status: health.status, output }, { signal });
+      sent.health = `${lease} ${health.output}`;
+    }
+    await this.#sendReport({ processes: status.processes }, lease, sent);
+    return sent.healthMs + intervalMs;
+  }
+
+  /** The instance works without the right to write its report; only `dister ps` lacks it then. */
+  async #sendReport(report: InstanceReport, lease: LogId, sent: { report: string }): Promise<void> {
+    const key = reportKey(this.#options.service, this.#options.id);
+    const text = JSON.stringify(report);
+    if (sent.report === `${lease} ${text}`) return;
+    sent.report = "";
+    await this.#parts.client.kv.set(key, text, { lease, signal: this.#ending.signal }).catch((error: unknown) => {
+      if (!isDisterError(error, "DISTER_ERR_DENIED")) throw error;
+      this.#note("report", `"dister ps" cannot show this instance: ${error.message}`);
+    });
+    sent.report = `${lease} ${text}`;
+  }
+
+  /** Logs what the cluster thinks of this instance. A firewall can make that differ from what this machine sees. */
+  async #watchVerdict(): Promise<void> {
+    const { client } = this.#parts;
+    const { service, id } = this.#options;
+    const { signal } = this.#ending;
+    let lastState: string | undefined;
+    for await (const { entries } of client.watchState({ service }, { signal })) {
+      const event = entries.get(`${service}/${id}`);
+      const state = event?.type === "instance" ? event.instance?.state : undefined;
+      if (state === lastState) continue;
+      lastState = state;
+      // A new lease needs a new report.
+      this.#change.abort();
+      if (state === "critical") {
+        const { instances } = await client.services.checks(service, { signal });
+        const failed = instances.find((one) => one.id === id)?.checks?.findLast((check) => check.state === "critical");
+        const output = failed?.observers.find((observer) => observer.state === "critical")?.output;
+        if (failed === undefined || output === "starting") continue;
+        const cause = failed.id === PROCESSES_CHECK ? output : `it cannot reach the proxy (${output}). Is a firewall in the way?`;
+        this.#note("verdict", `the cluster lists ${id} as critical: ${cause}`);
+      } else if (state !== undefined && state !== "unknown" && state !== "absent") {
+        this.#note("verdict", `the cluster lists ${id} as ${state}`);
+      }
+    }
+  }
+
+  /** Resolves when the exclusive process may stop. An earlier turn first takes the instance back into use. */
+  #takeTurn(over: AbortSignal): Promise<void> {
+    return new Promise((begin) => {
+      const turn = (this.#turn ?? Promise.resolve())
+        .then(() => holdTurn(this.#parts, { ...this.#options, drain: this.#drainLimits(), over, final: this.#final.signal, begin }))
+        .finally(() => {
+          begin();
+          if (this.#turn === turn) this.#turn = undefined;
+          this.#change.abort();
+        });
+      this.#turn = turn;
+    });
+  }
+
+  #note(subject: string, line: string | undefined): void {
+    if (line !== undefined && line !== this.#noted.get(subject) && !this.#ending.signal.aborted) this.#parts.log(line);
+    this.#noted.set(subject, line ?? "");
+  }
+}

@@ -50,9 +50,9 @@ describe("service ls", () => {
     api.on("GET /service", { db: DB, web: WEB });
     expect(await dister("service", "ls")).toBe(0);
     expect(lines()).toEqual([
-      "Service  Type   Instances  Passing  Warning  Critical  Unknown  Draining  Maintenance  Protected",
-      "db       pgsql          2        1        0         1        0         0            0  -",
-      "web      http           6        1        0         2        1         1            1  since 2026-11-22T10:00:00Z",
+      "Service  Type   Instances  Passing  Warning  Critical  Unknown  Draining  Maintenance  Absent  Protected",
+      "db       pgsql          2        1        0         1        0         0            0       0  -",
+      "web      http           6        1        0         2        1         1            1       0  since 2026-11-22T10:00:00Z",
       "",
     ]);
   });

@@ -1,4 +1,12 @@
-import { CATALOG_META, type CatalogNodes, isAvailable, isHealthy, SortedList, weightsOf } from "@dister/model";
+import {
+  CATALOG_META,
+  type CatalogNodes,
+  isAdvertised,
+  isAvailable,
+  isHealthy,
+  SortedList,
+  weightsOf,
+} from "@dister/model";
 import { type InstanceChange, instanceAddress, type Service, type ServiceInstance } from "@dister/types";
 import { type Host, HostSet, hostOf } from "./host.ts";
 
@@ -113,6 +121,7 @@ export class Endpoints {
   }
 
   #endpointOf(instance: ServiceInstance): Endpoint | undefined {
+    if (!isAdvertised(instance)) return undefined;
     const address = instanceAddress(instance);
     const host = hostOf(address.host ?? "");
     const machine = this.#nodes.nodeOf(instance).entry?.instance;

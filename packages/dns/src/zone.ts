@@ -1,4 +1,12 @@
-import { CatalogNodes, NODES_SERVICE, publicMeta, SERVERS_SERVICE, ServiceCache, ServiceIndex } from "@dister/model";
+import {
+  CatalogNodes,
+  isAdvertised,
+  NODES_SERVICE,
+  publicMeta,
+  SERVERS_SERVICE,
+  ServiceCache,
+  ServiceIndex,
+} from "@dister/model";
 import { instanceAddress, logIdIndex, type Rng, type Service } from "@dister/types";
 import type { Answer } from "dns-packet";
 import { Endpoints } from "./endpoints.ts";
@@ -40,7 +48,7 @@ export class Zone {
       plainWeights,
     };
     this.#index = new ServiceIndex(backend.state, (name, instance) =>
-      name === NODES_SERVICE
+      name === NODES_SERVICE || !isAdvertised(instance)
         ? []
         : [`name ${name.toLowerCase()}`, `address ${hostOf(instanceAddress(instance).host ?? "")?.hex}`],
     );

@@ -66,6 +66,8 @@ export {
   definitionOf,
   forgets,
   instanceKey,
+  isAbsent,
+  isAdvertised,
   isAgentDown,
   isAvailable,
   isDependencyMet,

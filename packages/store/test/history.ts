@@ -56,6 +56,8 @@ const instance = fc
       checks: fc.array(check, { maxLength: 2 }),
       lease: fc.constantFrom("1", "2", "3"),
       draining: fc.constant(true),
+      installed: fc.constant("true"),
+      local: fc.constant("10.0.0.1"),
       meta: fc.constantFrom<Record<string, string>>({ a: "x" }, { b: "c" }),
     },
     { requiredKeys: ["id", "status", "host", "interval", "timeout", "rise", "fall"], noNullPrototype: true },

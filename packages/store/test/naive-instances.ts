@@ -18,8 +18,29 @@ export interface Moment {
   readonly wallMs: number;
 }
 
+/** Whether an instance is absent. */
+export function isMissing(instance: InstanceConfig | ServiceInstance): boolean {
+  return "installed" in instance && !("lease" in instance);
+}
+
+/** An installed instance after the end of its lease. */
+export function missing(at: Moment, old: ServiceInstance): ServiceInstance {
+  const { lease: _lease, warning: _warning, ...rest } = inModes(old, old.operatorMode ?? old.mode);
+  const checkStates = old.checkStates.map(({ id }) => ({ id, ...NO_RESULT }));
+  return { ...rest, ...unchecked(old), checkStates, status: 0, sinceMs: at.wallMs, definedIndex: at.index };
+}
+
 /** An instance after its registration, with the known state of its id. */
-export function registered(
+export function registered(...parts: Parameters<typeof withDefinition>): ServiceInstance {
+  const [at, service, , given] = parts;
+  const old = service?.node.find(({ id }) => id === given.id);
+  const next = withDefinition(...parts);
+  const wasMissing = old !== undefined && isMissing(old);
+  if (isMissing(given)) return { ...missing(at, next), ...(wasMissing && { sinceMs: old.sinceMs }) };
+  return wasMissing ? { ...next, definedIndex: at.index } : next;
+}
+
+function withDefinition(
   at: Moment,
   service: Service | undefined,
   { name, type, forget }: ServiceConfig,

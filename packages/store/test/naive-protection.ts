@@ -1,4 +1,5 @@
 import type { Service, ServiceInstance } from "@dister/types";
+import { isMissing } from "./naive-instances.ts";
 
 /** A service after its mass-failure protection was started, continued, or ended. */
 export function reviewed(service: Service, nowMs: number, wallMs: number): Service {
@@ -12,7 +13,7 @@ export function reviewed(service: Service, nowMs: number, wallMs: number): Servi
         node: node.map((one) => ({ ...one, retained: false, failedAtMs: 0 })),
       }
     : service;
-  if (protect === "off" || node.length < 3) return over;
+  if (protect === "off" || node.filter((one) => !isMissing(one)).length < 3) return over;
   const { percent = "50", window = "60000", limit = "300000" } = protect ?? {};
 
   // During protection, all instances count that failed within the window before its start, or later.

@@ -29,7 +29,16 @@ import {
   type TxnOperation,
 } from "@dister/types";
 import { decodeCommand } from "../src/index.ts";
-import { afterModeChange, assertInstances, derived, type Moment, refusal, registered } from "./naive-instances.ts";
+import {
+  afterModeChange,
+  assertInstances,
+  derived,
+  isMissing,
+  type Moment,
+  missing,
+  refusal,
+  registered,
+} from "./naive-instances.ts";
 import { reviewed } from "./naive-protection.ts";
 import { compareBytes, find, givenAttributes, holds, isUsed, NO_RESULT, recordOf, unchecked } from "./naive-records.ts";
 
@@ -190,7 +199,7 @@ export class NaiveState {
       started++;
     }
     for (const { name, node } of kind === "checks" ? this.services() : []) {
-      for (const { id, checks = [], checkStates } of node) {
+      for (const { id, checks = [], checkStates } of node.filter((one) => !isMissing(one))) {
         for (const [at, { type, ttl }] of checks.entries()) {
           const check = checkStates[at]!;
           if (type !== "ttl" || check.status === "critical" || "endsAtMs" in check) continue;
@@ -297,7 +306,12 @@ export class NaiveState {
     }
     for (const { name: service, node } of this.services()) {
       const leased = node.filter(({ lease }) => ended.includes(Number(lease)));
-      this.#instanceDelete(leased.map(({ id }) => ({ service, id })));
+      const kept = leased.filter(({ installed }) => installed);
+      const next = node.flatMap((one) =>
+        kept.includes(one) ? missing(this.#moment(), one) : leased.includes(one) ? [] : one,
+      );
+      if (kept.length > 0) this.#define({ ...this.#services.get(service)!, node: next });
+      else this.#instanceDelete(leased.map(({ id }) => ({ service, id })));
     }
     this.#publishServices(isExpiry);
     for (const id of ended) this.events.push({ type: "lease", logId: this.#appliedLogId, id, lease: null });
@@ -418,7 +432,8 @@ export class NaiveState {
       if (instance?.definedIndex === change.definedIndex) this.#setDeadline(change);
     }
     const changed = this.#change(changes, (old, { check, definedIndex, status, output = "", reachable }) => {
-      if (old.definedIndex !== definedIndex || !old.checkStates.some(({ id }) => id === check)) return old;
+      if (isMissing(old) || old.definedIndex !== definedIndex || !old.checkStates.some(({ id }) => id === check))
+        return old;
       const checkStates = old.checkStates.map((one) => {
         if (one.id !== check) return one;
         if (status === "unknown") return { id: check, ...NO_RESULT };

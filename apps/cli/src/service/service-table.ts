@@ -17,10 +17,19 @@ const COLUMNS: readonly Column[] = [
   { title: "Unknown", align: "right" },
   { title: "Draining", align: "right" },
   { title: "Maintenance", align: "right" },
+  { title: "Absent", align: "right" },
   { title: "Protected" },
 ];
 
-const COUNTED: readonly InstanceState[] = ["passing", "warning", "critical", "unknown", "draining", "maintenance"];
+const COUNTED: readonly InstanceState[] = [
+  "passing",
+  "warning",
+  "critical",
+  "unknown",
+  "draining",
+  "maintenance",
+  "absent",
+];
 
 /** All services, with the number of instances in each state and the start of the protection. */
 export async function serviceTable(client: Client, prefix: string): Promise<Reply> {

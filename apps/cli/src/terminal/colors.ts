@@ -16,6 +16,7 @@ const COLORS = {
   returning: "yellow",
   draining: "yellow",
   maintenance: "yellow",
+  absent: "red",
   leader: "cyan",
 } as const;
 /** At the start of a line or of a cell. */

@@ -2,7 +2,7 @@ import type { Instance, Service } from "@dister/client";
 import { instanceAddress, isInUse, writtenAddress } from "@dister/types";
 
 /** Most urgent first. */
-export const STATES = ["critical", "warning", "unknown", "draining", "maintenance", "passing"] as const;
+export const STATES = ["critical", "absent", "warning", "unknown", "draining", "maintenance", "passing"] as const;
 
 export interface Filter {
   readonly search?: string | undefined;

@@ -8,6 +8,10 @@ export interface BalancedInstance extends BalancingState, Timing {
   readonly host?: string | undefined;
   readonly port?: string | number | undefined;
   readonly url?: string | undefined;
+  /** The address of its machine, if it listens only on loopback. */
+  readonly local?: string | undefined;
+  readonly installed?: string | true | undefined;
+  readonly lease?: string | number | undefined;
   readonly priority: string | number;
   readonly tags?: readonly string[] | undefined;
   readonly meta?: Readonly<Record<string, string>> | undefined;

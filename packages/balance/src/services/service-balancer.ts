@@ -29,6 +29,11 @@ export interface Choice<T> extends Candidate {
   readonly instance: T;
 }
 
+interface ServiceBalancerComponents extends BalancerComponents {
+  /** Whether the machine of the caller has an address. Without this function, no local instance is eligible. */
+  readonly isCallerAt?: ((address: string) => boolean) | undefined;
+}
+
 interface BalancedService {
   readonly name: string;
   /** Duration of slow start; 0 for none. */
@@ -42,7 +47,8 @@ export function selectionKey({ policy, tags, meta, prefer }: Selection): string 
 
 /**
  * Chooses among the instances of one service, at a node and in the client library alike. Of the instances at one address, only
- * the last registered one is eligible, whatever the filters: the others describe a process that is gone.
+ * the last registered one is eligible, whatever the filters: the others describe a process that is gone. A local instance is
+ * eligible only for a caller on its machine.
  */
 export class ServiceBalancer<T extends BalancedInstance> {
   readonly service: BalancedService;
@@ -52,12 +58,20 @@ export class ServiceBalancer<T extends BalancedInstance> {
   readonly #choices = new Map<string, Choice<T>>();
   /** The instances that can be chosen, the newest first. */
   readonly #byAddress = new Map<string, SortedList<T>>();
+  /** The number of local instances by the address of their machine. */
+  readonly #localCounts = new Map<string, number>();
+  readonly #isCallerAt: ServiceBalancerComponents["isCallerAt"];
 
-  constructor(components: BalancerComponents, service: BalancedService, { policy, tags, meta, prefer }: Selection) {
+  constructor(
+    components: ServiceBalancerComponents,
+    service: BalancedService,
+    { policy, tags, meta, prefer }: Selection,
+  ) {
     const slowStart = service.slowStartMs > 0 ? { durationMs: service.slowStartMs } : undefined;
     const idOf = ({ instance }: Choice<T>): string => instance.id;
     this.service = service;
     this.#balancer = createBalancer(components, { policy, idOf, tagOrder: prefer, slowStart });
+    this.#isCallerAt = components.isCallerAt;
     this.#tags = new Set(tags);
     this.#meta = Object.entries(meta ?? {});
   }
@@ -72,9 +86,15 @@ export class ServiceBalancer<T extends BalancedInstance> {
     return this.#balancer.size;
   }
 
+  /** The addresses of the machines that have local instances. */
+  get localMachines(): Pick<ReadonlySet<string>, "has" | "size"> {
+    return this.#localCounts;
+  }
+
   /** Replaces all instances. @param instances - sorted by position. */
   update(instances: readonly T[], measures: Measures = {}): void {
     this.#byAddress.clear();
+    this.#localCounts.clear();
     this.#choices.clear();
     for (const instance of instances) this.#add(instance);
     this.#balancer.update(instances.map((instance) => this.#evaluate(instance, measures)));
@@ -142,6 +162,7 @@ export class ServiceBalancer<T extends BalancedInstance> {
   #exclusion(instance: T): string | undefined {
     if (!this.#matches(instance)) return "filtered out";
     if (!isAvailable(instance)) return stateOf(instance);
+    if (instance.local !== undefined && !this.#isCallerAt?.(instance.local)) return "loopback only";
     const isDuplicate = canBeChosen(instance) && (this.#atAddress(instance)?.first ?? instance) !== instance;
     return isDuplicate ? "duplicate" : undefined;
   }
@@ -156,7 +177,15 @@ export class ServiceBalancer<T extends BalancedInstance> {
     return this.#byAddress.get(addressKey(instance));
   }
 
+  #countLocal({ local }: T, step: 1 | -1): void {
+    if (local === undefined) return;
+    const count = (this.#localCounts.get(local) ?? 0) + step;
+    if (count > 0) this.#localCounts.set(local, count);
+    else this.#localCounts.delete(local);
+  }
+
   #add(instance: T): void {
+    this.#countLocal(instance, 1);
     const key = addressKey(instance);
     if (key === "" || !canBeChosen(instance)) return;
     const instances = this.#byAddress.get(key) ?? new SortedList<T>(newestFirst);
@@ -165,6 +194,7 @@ export class ServiceBalancer<T extends BalancedInstance> {
   }
 
   #remove(instance: T): void {
+    this.#countLocal(instance, -1);
     const instances = this.#atAddress(instance);
     instances?.delete(instance);
     if (instances?.first === undefined) this.#byAddress.delete(addressKey(instance));
@@ -175,6 +205,8 @@ export class ServiceBalancer<T extends BalancedInstance> {
 const REASONS: Readonly<Record<string, string>> = {
   unknown: "not checked yet",
   maintenance: "in maintenance",
+  "loopback only":
+    "listening only on the loopback address of another machine (start dister run with --listen cluster:PORT)",
   "weight 0": "with weight 0",
 };
 
@@ -187,7 +219,9 @@ function canBeChosen(instance: BalancedInstance): boolean {
 }
 
 /** With the URL as client nodes have it, because one server can have several; empty for an instance without an address. */
-function addressKey({ host, port, url }: BalancedInstance): string {
+function addressKey({ host, port, url, local }: BalancedInstance): string {
   const address = host !== undefined && port !== undefined ? writtenAddress(host, port) : "";
+  // Every machine has its own loopback addresses.
+  if (local !== undefined && address !== "") return `${local} ${address}`;
   return address + redactField("url", url ?? "");
 }

@@ -26,6 +26,7 @@ export const platform: Platform = {
   },
   writeFile: () => Promise.reject(new Error("a browser has no files")),
   localAddress: async () => undefined,
+  ownAddresses: () => [],
   onStopSignal: () => () => undefined,
   warn: (message) => console.warn(`dister: ${message}`),
 };

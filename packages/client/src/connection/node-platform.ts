@@ -2,7 +2,7 @@ import { randomUUID } from "node:crypto";
 import { createSocket, type SocketType } from "node:dgram";
 import { readFileSync } from "node:fs";
 import { mkdir, rename, rm, writeFile } from "node:fs/promises";
-import { hostname } from "node:os";
+import { hostname, networkInterfaces } from "node:os";
 import { basename, dirname } from "node:path";
 import { performance } from "node:perf_hooks";
 // Not the global timers, which the tests of an application can replace.
@@ -44,6 +44,14 @@ export const platform: Platform = {
   writeFile: replaceFile,
   localAddress: async (host, isIpv4Only) =>
     (await routeTo(host, "udp4")) ?? (isIpv4Only ? undefined : routeTo(host, "udp6")),
+  ownAddresses() {
+    try {
+      return Object.values(networkInterfaces()).flatMap((addresses = []) => addresses.map(({ address }) => address));
+    } catch {
+      // A sandbox can forbid listing the interfaces.
+      return [];
+    }
+  },
   onStopSignal(steps) {
     stopping.participants.add(steps);
     updateSignalListeners();

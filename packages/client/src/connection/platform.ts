@@ -26,6 +26,8 @@ export interface Platform {
   writeFile(path: string, text: string): Promise<void>;
   /** Returns the address of this machine on the route to a host, without sending to it; undefined without a route. */
   localAddress(host: string, isIpv4Only: boolean): Promise<string | undefined>;
+  /** Returns the present IP addresses of this machine, including loopback; none if the platform hides them. */
+  ownAddresses(): readonly string[];
   /** Takes part in the end of the process at SIGTERM and SIGINT, until the returned function is called. */
   onStopSignal(steps: StopSteps): () => void;
   /** Prints a warning for the user. */

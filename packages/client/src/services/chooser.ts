@@ -36,6 +36,8 @@ export class Chooser {
   #returnsMs = Number.POSITIVE_INFINITY;
   #balancer: Balancer;
   #isStale = true;
+  /** The addresses of this machine. They are read when a local instance needs them, and again after each change. */
+  #ownAddresses: readonly string[] | undefined;
   #ofExpired: { readonly instances: readonly FollowedInstance[]; readonly balancer: Balancer } | undefined;
 
   constructor(core: Core, table: Table, selection: Selection) {
@@ -79,6 +81,7 @@ export class Chooser {
 
   /** @param change - undefined if the order or the settings have changed. */
   changed(change: InstanceChange<FollowedInstance> | undefined): void {
+    this.#ownAddresses = undefined;
     if (change === undefined) {
       this.#isStale = true;
       this.#failures.clear();
@@ -145,6 +148,10 @@ export class Chooser {
   #create(): Balancer {
     const { clock, rng } = this.#core.platform;
     const { name, slowStartMs } = this.#table;
-    return new ServiceBalancer({ rng, nowMs: () => clock.nowMs() }, { name, slowStartMs }, this.#selection);
+    const isCallerAt = (address: string): boolean => {
+      this.#ownAddresses ??= this.#core.platform.ownAddresses();
+      return this.#ownAddresses.includes(address);
+    };
+    return new ServiceBalancer({ rng, nowMs: () => clock.nowMs(), isCallerAt }, { name, slowStartMs }, this.#selection);
   }
 }

@@ -1,4 +1,4 @@
-import { isAvailable } from "@dister/model";
+import { isAbsent, isAvailable } from "@dister/model";
 import type { Clock, InstanceChange } from "@dister/types";
 import type { FollowedInstance } from "./followed-instance.ts";
 
@@ -33,7 +33,7 @@ export class ExpiredInstances {
     const wasInUse = previous !== null && isAvailable(previous);
     if (isExpiry) {
       if (wasInUse) this.#add(previous);
-    } else if (instance?.mode !== "active" || (wasInUse && !isAvailable(instance))) this.clear();
+    } else if (instance?.mode !== "active" || isAbsent(instance) || (wasInUse && !isAvailable(instance))) this.clear();
     // An instance that registers again remains here until its first check has a result.
     else if (instance.checked || isAvailable(instance)) this.#delete(id);
   }

@@ -4,7 +4,7 @@ import { fromApi, type Instance } from "./instances.ts";
 
 /** An instance that a balancer returns. */
 export interface ChosenInstance extends Instance {
-  /** Present if it is no longer registered: the leases of all eligible instances have expired a short time ago. */
+  /** Present if it is no longer registered, or absent: the leases of all eligible instances have expired a short time ago. */
   readonly expired?: true;
 }
 

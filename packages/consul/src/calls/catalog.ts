@@ -1,6 +1,7 @@
 import {
   type CatalogNode,
   CatalogNodes,
+  isAdvertised,
   isAgentDown,
   isLoopback,
   NODES_SERVICE,
@@ -171,6 +172,7 @@ export class Catalog {
   }
 
   #keysOf(service: string, instance: ServiceInstance): readonly string[] {
+    if (!isAdvertised(instance)) return [];
     const known = this.#keys.get(instance);
     if (known !== undefined) return known;
     const keys = [nodeKey(nodeNameOf(instance)), ...allCheckIdsOf(instance).map((id) => `check ${id}`)];
@@ -180,8 +182,9 @@ export class Catalog {
   }
 }
 
+/** Omits local and absent instances, which do not exist for Consul's clients. */
 export function entriesOf(service: Service): Entry[] {
-  return service.node.map((instance) => ({ service, instance }));
+  return service.node.filter(isAdvertised).map((instance) => ({ service, instance }));
 }
 
 /** Finds the instances during each iteration, because 10,000 at once would stop the event loop. */

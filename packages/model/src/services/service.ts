@@ -27,11 +27,29 @@ export function instanceKey({ service, id }: InstanceName): string {
   return `${service}/${id}`;
 }
 
-type Checked = Pick<ServiceInstance, "mode" | "checked" | "status" | "warning"> & {
-  readonly checks?: readonly unknown[] | undefined;
-};
+/** An instance in the state machine or in a reply. The two forms have different types for these fields. */
+interface Installable {
+  readonly installed?: string | true | undefined;
+  readonly lease?: string | number | undefined;
+}
 
-export function stateOf({ mode, checked, status, checks, warning }: Checked): InstanceState {
+interface Checked extends Installable, Pick<ServiceInstance, "mode" | "checked" | "status" | "warning"> {
+  readonly checks?: readonly unknown[] | undefined;
+}
+
+/** Whether an instance is installed on a machine but does not run there. Such an instance has status 0 and is not checked. */
+export function isAbsent({ installed, lease }: Installable): boolean {
+  return installed !== undefined && lease === undefined;
+}
+
+/** Whether DNS, the Consul API, and the targets for Prometheus include an instance. Their answers are the same for all machines. */
+export function isAdvertised(instance: ServiceInstance): boolean {
+  return instance.local === undefined && !isAbsent(instance);
+}
+
+export function stateOf(instance: Checked): InstanceState {
+  const { mode, checked, status, checks, warning } = instance;
+  if (isAbsent(instance)) return "absent";
   if (mode !== "active") return mode;
   if (!checked && checks?.length !== 0) return "unknown";
   if (warning) return "warning";
@@ -63,7 +81,7 @@ export function isAgentDown({ checkStates }: Pick<ServiceInstance, "checkStates"
 
 /** Whether a lease can continue. A check without a result does not end it. */
 export function isDependencyMet({ check }: LeaseDependency, instance: ServiceInstance | undefined): boolean {
-  if (instance === undefined) return false;
+  if (instance === undefined || isAbsent(instance)) return false;
   if (check === undefined) return instance.status === 1;
   if (check === NO_CHECK) return true;
   if (check === AGENT_CHECK) return !isAgentDown(instance);
@@ -152,6 +170,7 @@ export function viewInstance(instance: ServiceInstance): InstanceView {
     owner: _owner,
     author: _author,
     checks,
+    installed,
     ...node
   } = redactNode(instance);
   // A spread with further fields is slower, and a listing has thousands.
@@ -161,6 +180,7 @@ export function viewInstance(instance: ServiceInstance): InstanceView {
     { status: isHealthy(instance) ? 1 : 0, state: stateOf(instance), ...(retained && { retained }) } as const,
     {
       ...(sinceMs !== 0 && { since: new Date(sinceMs).toISOString() }),
+      ...(installed !== undefined && { installed: true as const }),
       ...(operatorMode && { draining: true as const }),
     },
   );

@@ -34,7 +34,7 @@ export async function withOwnAgent(
   const addresses = new Set([self.info().ip, ...network.interfaces().map(({ address }) => address)]);
   const isOwn = (service: ServiceConfig, instance: InstanceConfig): boolean => {
     if ((instance.agent ?? instance.member) !== undefined) return false;
-    const { host } = instanceAddress(instance);
+    const host = instance.local ?? instanceAddress(instance).host;
     return (
       (host !== null && (addresses.has(host) || isOwnMachine(host))) || checkedLoopback(service, instance) !== undefined
     );

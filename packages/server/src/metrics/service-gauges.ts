@@ -35,6 +35,7 @@ const NO_INSTANCES: Readonly<Record<InstanceState, number>> = {
   unknown: 0,
   draining: 0,
   maintenance: 0,
+  absent: 0,
 };
 
 /** Gauges of each service, from the local state. */

@@ -154,7 +154,7 @@ export class ClientNode {
       options,
     );
     [this.agent, this.relay] = [agent, relay];
-    const parts = { reads, forwarder, heartbeat, operations, metrics, self, rng, clock };
+    const parts = { reads, forwarder, heartbeat, operations, metrics, self, network, rng, clock };
     const { handlers, forward } = clientHandlers(parts);
     this.catalog = (secret) =>
       new ClientCatalog({ cache, reads, servers, logger }, options.isUnencrypted ? undefined : secret);

@@ -72,7 +72,7 @@ export type MemberApi = ReturnType<typeof memberApi>;
 
 /** Joins the features of a member with the dispatcher and its entrances. */
 export function memberApi(components: NodeComponents, cluster: ClusterParts, options: NodeOptions) {
-  const { self, identity, log, state, transport, host, scheduler, clock, rng, logger } = components;
+  const { self, identity, log, state, transport, host, network, scheduler, clock, rng, logger } = components;
   const { member, peers, metrics, accounts } = cluster;
 
   const reads = new Reads({ state, member });
@@ -96,7 +96,7 @@ export function memberApi(components: NodeComponents, cluster: ClusterParts, opt
     ...watchHandlers((call, signal) => watches.of(call, signal), followers),
     ...followerHandlers({ followers, propagation, reads }),
     ...leaseHandlers({ state, reads, claims, member, peers, clock }),
-    ...serviceHandlers({ reads: memberServiceReads(state, reads), watches, propagation, rng, clock }),
+    ...serviceHandlers({ reads: memberServiceReads(state, reads), watches, propagation, network, rng, clock }),
     ...healthHandlers({ peers, reads, clock }),
     ...tokenHandlers({ members, state, reads, writes, recentAudit, rng, clock }),
     ...nodeTokenHandlers({ group: identity.current.group, secrets, members, state, reads, writes, rng, clock }),

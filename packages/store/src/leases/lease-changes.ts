@@ -68,7 +68,7 @@ export function endLeases(context: Context, leases: readonly Lease[], isExpiry: 
   deleteInstances(
     context,
     instances.sort((a, b) => compareText(a.service, b.service)),
-    isExpiry,
+    { isExpiry },
   );
   for (const lease of leases) {
     const { id } = lease;

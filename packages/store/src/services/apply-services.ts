@@ -8,7 +8,8 @@ import {
 } from "@dister/types";
 import { Rejection } from "../core/command.ts";
 import { clearCheckTimer } from "./check-deadlines.ts";
-import { withMode, withResult } from "./instance-changes.ts";
+import { stringifyDefinition } from "./definition.ts";
+import { asAbsent, withMode, withResult } from "./instance-changes.ts";
 import { evaluateProtection } from "./protection.ts";
 import { type Context, causeOf, ServiceEdit } from "./service-edit.ts";
 
@@ -20,16 +21,27 @@ export function deleteServices(context: Context, names: readonly string[]): numb
   return existing.length;
 }
 
-/** @param isExpiry - their leases have expired. */
-export function deleteInstances(context: Context, instances: readonly InstanceName[], isExpiry = false): number {
+/** @param leaseEnd - how their leases have ended, if that is the cause. Installed instances then become absent instead. */
+export function deleteInstances(
+  context: Context,
+  instances: readonly InstanceName[],
+  leaseEnd?: { readonly isExpiry: boolean },
+): number {
   const { services, applied } = context.state;
   let changed = 0;
   for (const [name, ofService] of Map.groupBy(instances, ({ service }) => service)) {
     const service = services.get(name);
     const ids = new Set(ofService.map(({ id }) => id).filter((id) => service?.instances.has(id)));
     if (service === undefined || ids.size === 0) continue;
-    const edit = new ServiceEdit(context, name, isExpiry);
-    for (const id of ids) edit.deleteInstance(id);
+    const edit = new ServiceEdit(context, name, leaseEnd?.isExpiry);
+    for (const id of ids) {
+      const instance = service.instances.get(id)!;
+      if (leaseEnd === undefined || instance.installed === undefined) edit.deleteInstance(id);
+      else {
+        const absent = asAbsent(instance, causeOf(context));
+        edit.setInstance(absent, Buffer.byteLength(stringifyDefinition(absent)));
+      }
+    }
     if (service.instances.size === 0 && !hasSettings(service.record)) edit.remove();
     else edit.finish({ definedIndex: applied.index });
     changed += ids.size;

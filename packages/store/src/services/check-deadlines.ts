@@ -1,5 +1,6 @@
 // The deadlines of `ttl` checks are in no reply, so a change of one has no event and wakes no watch.
 
+import { isAbsent } from "@dister/model";
 import { checksOf, type ServiceInstance, type StatusChange } from "@dister/types";
 import { withoutDeadline } from "./instance-changes.ts";
 import type { Context } from "./service-edit.ts";
@@ -10,6 +11,7 @@ export function startCheckTimers({ state: { services, logTimeMs } }: Context): n
   let started = 0;
   for (const { record, instances } of services.values()) {
     for (const instance of instances.values()) {
+      if (isAbsent(instance)) continue;
       if (record.type !== "ttl" && !instance.checks?.some(({ type }) => type === "ttl")) continue;
       const definitions = checksOf(record, instance);
       const checkStates = instance.checkStates.map((check, at) => {

@@ -1,4 +1,12 @@
-import { isAgentDown, isRedacted, nodeIdentity, SECRET_NODE_FIELDS, secretAudience, worstStatus } from "@dister/model";
+import {
+  isAbsent,
+  isAgentDown,
+  isRedacted,
+  nodeIdentity,
+  SECRET_NODE_FIELDS,
+  secretAudience,
+  worstStatus,
+} from "@dister/model";
 import {
   AGENT_CHECK,
   type Check,
@@ -49,7 +57,9 @@ export function registered(
     ({ id }) => old?.checkStates.find((check) => check.id === id) ?? unknownCheck(id),
   );
   if (old !== undefined && isAgentDown(old) && old.agent === config.agent) checkStates.push(old.checkStates.at(-1)!);
-  const isSame = old !== undefined && nodeIdentity(settings, config) === nodeIdentity({ type: oldType }, old);
+  const wasAbsent = old !== undefined && isAbsent(old);
+  const isSame =
+    old !== undefined && !wasAbsent && nodeIdentity(settings, config) === nodeIdentity({ type: oldType }, old);
   const keepsStatus = old?.checked && checkStates.length > 0;
   const isDrained = draining === true || (old?.operatorMode !== undefined && old.lease === config.lease);
   const instance: ServiceInstance = {
@@ -61,13 +71,32 @@ export function registered(
     ...modes(old?.operatorMode ?? old?.mode ?? "active", isDrained),
     ...writersAfter(old, cause),
   };
+  if (isAbsent(config)) return asAbsent(instance, wasAbsent ? { ...cause, wallMs: old.sinceMs } : cause);
   // An instance that registers again gets the time to pass its checks.
   const restartsForget = keepsStatus && old.status === 0 && (config.forget ?? settings.forget) !== undefined;
   return withDerivedStatus(restartsForget ? { ...instance, statusChangedAtMs: cause.timeMs } : instance, cause);
 }
 
+/**
+ * Returns an installed instance without its lease, the drain of that lease, and the results of its checks. The mode that an
+ * operator has set remains.
+ */
+export function asAbsent(old: ServiceInstance, { index, wallMs }: Cause): ServiceInstance {
+  const { lease: _lease, warning: _warning, operatorMode, ...instance } = old;
+  return {
+    ...instance,
+    ...unchecked(instance),
+    status: 0,
+    sinceMs: wallMs,
+    mode: operatorMode ?? old.mode,
+    definedIndex: index,
+    checkStates: old.checkStates.filter(({ id }) => id !== AGENT_CHECK).map(({ id }) => unknownCheck(id)),
+  };
+}
+
 /** Returns an instance after a result of one of its checks; the same object if nothing changes. */
 export function withResult(old: ServiceInstance, change: StatusChange, cause: Cause): ServiceInstance {
+  if (isAbsent(old)) return old;
   if (change.check === AGENT_CHECK) return withAgentResult(old, change, cause);
   const check = old.checkStates.find(({ id }) => id === change.check);
   if (check === undefined || old.definedIndex !== change.definedIndex) return old;

@@ -25,7 +25,7 @@ export function evaluateProtection(
 ): ProtectionState {
   const { record, passingCount } = service;
   const settings = protectionOf(record);
-  if (settings === null || service.instances.size < PROTECTED_INSTANCES_MIN) return ended(service);
+  if (settings === null || service.presentCount < PROTECTED_INSTANCES_MIN) return ended(service);
   const isOn = record.protectedMs > 0;
   const protectedMs = isOn ? record.protectedMs : timeMs;
   const fromMs = protectedMs - settings.windowMs;

@@ -1,3 +1,4 @@
+import { isAbsent } from "@dister/model";
 import {
   type InstanceSetCommand,
   LIMITS,
@@ -29,7 +30,7 @@ export function setInstances(context: Context, { services, ifLease }: Omit<Insta
 function assertReplaceable({ state }: Context, { name, node }: ServiceConfig, ifLease: number): void {
   for (const { id, lease, draining } of node) {
     const old = state.services.instance({ service: name, id });
-    if (old === undefined || old.lease === lease || old.lease === String(ifLease)) continue;
+    if (old === undefined || isAbsent(old) || old.lease === lease || old.lease === String(ifLease)) continue;
     // Its process is ending, or can no longer renew its lease.
     if ((old.operatorMode !== undefined && !draining) || state.leases.get(Number(old.lease))?.isInherited) continue;
     throw new Rejection("DISTER_ERR_CONFLICT", { reason: `another registration has taken instance ${id} of ${name}` });

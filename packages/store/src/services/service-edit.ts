@@ -15,7 +15,7 @@ export class ServiceEdit {
   readonly #changes = new Map<string, InstanceChange>();
   readonly #isExpiry: boolean;
 
-  /** @param isExpiry - the leases of the removed instances have expired. */
+  /** @param isExpiry - the leases of the instances that are removed or become absent have expired. */
   constructor(context: Context, name: string, isExpiry = false) {
     this.#isExpiry = isExpiry;
     this.#context = context;

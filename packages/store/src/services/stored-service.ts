@@ -1,4 +1,4 @@
-import { compareText, isHealthy, ServiceState, SortedList } from "@dister/model";
+import { compareText, isAbsent, isHealthy, ServiceState, SortedList } from "@dister/model";
 import type { ServiceInstance } from "@dister/types";
 
 /** A service with its instances, and the sums that let a change of one instance ignore the others. */
@@ -8,10 +8,16 @@ export class StoredService extends ServiceState {
   /** Sorted for counting: the active instances last, by the time of their failure. */
   readonly #failed = new SortedList<ServiceInstance>((a, b) => countedMs(a) - countedMs(b) || compareText(a.id, b.id));
   #passingCount = 0;
+  #presentCount = 0;
 
   /** The instances with a `failedAtMs`, which are all that a protection can retain. */
   get failed(): ServiceInstance[] {
     return this.#failed.values();
+  }
+
+  /** Number of instances that are not absent. */
+  get presentCount(): number {
+    return this.#presentCount;
   }
 
   /** Number of active instances with status 1. */
@@ -28,6 +34,7 @@ export class StoredService extends ServiceState {
     const old = this.instances.get(id);
     super.replace(id, instance);
     this.#passingCount += Number(isPassing(instance)) - Number(isPassing(old));
+    this.#presentCount += Number(isPresent(instance)) - Number(isPresent(old));
     if (old?.failedAtMs) this.#failed.delete(old);
     if (instance?.failedAtMs) this.#failed.set(instance);
   }
@@ -35,6 +42,10 @@ export class StoredService extends ServiceState {
 
 function countedMs({ mode, failedAtMs }: ServiceInstance): number {
   return mode === "active" ? failedAtMs : 0;
+}
+
+function isPresent(instance: ServiceInstance | undefined): boolean {
+  return instance !== undefined && !isAbsent(instance);
 }
 
 function isPassing(instance: ServiceInstance | undefined): boolean {

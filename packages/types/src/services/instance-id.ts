@@ -7,6 +7,7 @@ interface Addressed {
   readonly host?: string | undefined;
   readonly port?: string | number | undefined;
   readonly url?: string | undefined;
+  readonly local?: string | undefined;
 }
 
 /** Host and port of an instance: its own, otherwise those of its check URL; null if missing. */
@@ -27,6 +28,7 @@ export function writtenAddress(host: string, port: string | number | null): stri
 /**
  * Returns distinct ids for a list of instances, in order: the configured id, otherwise the address, otherwise the
  * position (`instance-0`). A repeated address, for example with a different URL path, becomes `address#2`.
+ * The id of a local instance contains the address of its machine, because all machines have the same loopback address.
  */
 export function instanceIds(instances: readonly Addressed[]): string[] {
   const taken = new Set(instances.map(({ id }) => id).filter((id) => id !== undefined));
@@ -35,7 +37,7 @@ export function instanceIds(instances: readonly Addressed[]): string[] {
   return instances.map((instance, position) => {
     if (instance.id !== undefined) return instance.id;
     const { host, port } = instanceAddress(instance);
-    const base = host === null ? `instance-${position}` : writtenAddress(host, port);
+    const base = host === null ? `instance-${position}` : writtenAddress(instance.local ?? host, port);
     let id = base;
     let nth = next.get(base) ?? 2;
     for (; taken.has(id); nth++) id = `${base}#${nth}`;

@@ -201,6 +201,10 @@ const InstanceFieldsSchema = z
       .describe("Custom metadata by name."),
     ...ADDRESS_FIELDS,
     ...TARGET_FIELDS,
+    local: z
+      .union([z.ipv4(), z.ipv6()], { error: "the IP address of its machine in the cluster" })
+      .optional()
+      .describe("For a `host` at loopback: the address of its machine. Only callers on that machine get the instance."),
     member: z
       .string()
       .refine(isHexId, { error: "the id of a member, 16 hexadecimal digits" })
@@ -217,6 +221,11 @@ const InstanceFieldsSchema = z
       .refine((id) => Number.isSafeInteger(Number(id)) && Number(id) > 0, { error: "the id of a lease" })
       .optional()
       .describe("Lease that removes the instance when it ends."),
+    installed: z
+      .literal([true, "true"], { error: "true" })
+      .transform(String)
+      .optional()
+      .describe("The instance stays listed when its lease ends. Without a lease, its state is `absent`."),
     draining: z
       .literal(true)
       .optional()

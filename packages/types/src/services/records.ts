@@ -12,8 +12,11 @@ export const CHECK_STATUSES = Object.freeze(["passing", "warning", "unknown", "c
 /** The result of a check; `unknown` before the first one. */
 export type CheckStatus = (typeof CHECK_STATUSES)[number];
 
-/** State of an instance for its users: the mode if it is not `active`, otherwise the status of its checks. */
-export type InstanceState = CheckStatus | "draining" | "maintenance";
+/**
+ * State of an instance for its users: `absent` if it is installed but has no lease, otherwise the mode if it is not `active`,
+ * otherwise the status of its checks.
+ */
+export type InstanceState = CheckStatus | "draining" | "maintenance" | "absent";
 
 /** Id of the critical check that an instance has while its agent is down. Ids of other checks have no spaces. */
 export const AGENT_CHECK = "agent lease";
@@ -58,7 +61,7 @@ export interface ServiceInstance extends Omit<InstanceConfig, "draining">, Write
    * again counts as a change.
    */
   readonly statusChangedAtMs: number;
-  /** The same time by the wall clock, milliseconds since 1970; 0 for none. */
+  /** The same time by the wall clock, milliseconds since 1970; 0 for none. For an absent instance, when it became absent. */
   readonly sinceMs: number;
   /** Log time at which the instance became critical while in use; 0 if it has not, or has recovered. */
   readonly failedAtMs: number;
@@ -121,14 +124,16 @@ export type WithNumbers<T> = {
 };
 
 /** An instance in replies: the definition without secrets, and the state. */
-export interface InstanceView extends WithNumbers<Omit<InstanceConfig, "checks">> {
+export interface InstanceView extends WithNumbers<Omit<InstanceConfig, "checks" | "installed">> {
+  /** Present if the instance stays listed, in the state `absent`, after its lease has ended. */
+  readonly installed?: true;
   readonly checks?: readonly WithNumbers<CheckConfig>[];
   /** 1: active and not critical. */
   readonly status: Status;
   readonly state: InstanceState;
   /** Present if it is critical but can be chosen, because its service is protected. */
   readonly retained?: true;
-  /** Time of the last status change by checks, ISO 8601 in UTC; absent before the first result. */
+  /** Time of the last status change by checks, or at which it became absent. ISO 8601 in UTC; missing before the first result. */
   readonly since?: string;
 }
 

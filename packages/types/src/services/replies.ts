@@ -34,7 +34,7 @@ export const ServiceChecksSchema: z.ZodType<ServiceChecks> = z.object({
   instances: listOf(
     z.object({
       id: name,
-      state: z.enum([...checkState.options, "draining", "maintenance"]),
+      state: z.enum([...checkState.options, "draining", "maintenance", "absent"]),
       since: z.string().exactOptional().describe("Time of the last status change by checks."),
       status: z.literal([0, 1]),
       retained: z.boolean(),

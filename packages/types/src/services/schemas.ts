@@ -122,7 +122,12 @@ export const ServiceReportsSchema = z
       name: serviceName.describe("Name of the service."),
       id: instanceId.optional().describe("Id of the instance; alternatively host and port."),
       check: instanceId.optional().describe("Id of the check; required if the instance has several of type `ttl`."),
-      host: z.string().min(1).max(255).optional().describe("Registered host of the instance."),
+      host: z
+        .string()
+        .min(1)
+        .max(255)
+        .optional()
+        .describe("Registered host of the instance, or its `local` if it has one."),
       port: z
         .union([z.string().max(5), z.int()], { error: "the registered port of the instance" })
         .transform((port) => String(port).trim())

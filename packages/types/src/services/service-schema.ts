@@ -12,6 +12,7 @@ import {
   text,
   typeName,
 } from "./instance-schema.ts";
+import { isOwnMachine } from "./own-machine.ts";
 import { hasSettings } from "./service-settings.ts";
 
 type Reject = (path: (string | number)[], expected: string) => void;
@@ -22,6 +23,7 @@ function validateChecks(type: ServiceType | undefined, node: ServiceNode, reject
   if (node.checks === undefined && type !== "ttl" && node.ttl !== undefined)
     reject(["ttl"], "no value unless the type is ttl");
   if (node.draining && node.lease === undefined) reject(["draining"], "no value without a lease");
+  if (node.local !== undefined) validateLocal(type, node, reject);
   checksOf({ type }, node).forEach((check, at, all) => {
     const path = node.checks === undefined ? [] : ["checks", at];
     for (const field of CHECK_TYPES[check.type].needs) {
@@ -35,6 +37,14 @@ function validateChecks(type: ServiceType | undefined, node: ServiceNode, reject
     if (check.type === "web") validateWebCheck(check, (field, expected) => reject([...path, field], expected));
     if (all.findIndex(({ id }) => id === check.id) < at) reject([...path, "id"], "a unique id");
   });
+}
+
+/** Other machines cannot reach a local instance, so the instance must report its health itself. */
+function validateLocal(type: ServiceType | undefined, node: ServiceNode, reject: Reject): void {
+  if (node.host === undefined || !isOwnMachine(node.host)) reject(["host"], "a loopback address, required by local");
+  if (checksOf({ type }, node).some((check) => check.type !== "ttl")) {
+    reject(["local"], "no value unless all checks have the type ttl");
+  }
 }
 
 /** Rejects fields with which the check could never pass. */

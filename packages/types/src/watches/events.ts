@@ -94,7 +94,7 @@ export type WatchEvent =
       readonly previous?: InstanceView | null;
       /** In a watch of one service, unless the instance was removed: what a follower needs to choose as a node does. */
       readonly balancing?: BalancingState;
-      /** Present if the instance was removed because its lease has expired. */
+      /** Present if the instance was removed, or has become absent, because its lease has expired. */
       readonly expired?: true;
       /** With `recent`: the time of the change, ISO 8601 in UTC. */
       readonly time?: string;

@@ -40,7 +40,10 @@ const EventSchema: z.ZodType<WatchEvent> = z
       instance,
       previous: instance.exactOptional(),
       balancing: balancing.exactOptional().describe("In a watch of one service: what a choice depends on."),
-      expired: z.literal(true).exactOptional().describe("The lease of the removed instance has expired."),
+      expired: z
+        .literal(true)
+        .exactOptional()
+        .describe("The instance was removed or is absent because its lease has expired."),
       time: z.string().exactOptional().describe("With `recent=1`: the time of the change."),
       output: z.string().exactOptional().describe("With `recent=1`: the output of a failing check."),
     }),

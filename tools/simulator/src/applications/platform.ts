@@ -58,6 +58,7 @@ export class SimulatedPlatform {
       readFile: () => "",
       writeFile: () => Promise.resolve(),
       localAddress: () => Promise.resolve(undefined),
+      ownAddresses: () => [],
       onStopSignal: () => () => undefined,
       warn: () => undefined,
     };

@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { CATALOG_META, instanceKey, NODES_SERVICE, nodeInstanceId, ServiceIndex } from "@dister/model";
+import { CATALOG_META, instanceKey, isAbsent, NODES_SERVICE, nodeInstanceId, ServiceIndex } from "@dister/model";
 import {
   hexIdOf,
   type InstanceName,
@@ -37,7 +37,10 @@ export class AgentRegistry {
 
   constructor(state: AgentState) {
     this.#state = state;
-    this.#index = new ServiceIndex(state, (_service, { agent }) => (agent === undefined ? [] : [agent]));
+    // An agent neither checks nor removes absent instances.
+    this.#index = new ServiceIndex(state, (_service, one) =>
+      one.agent === undefined || isAbsent(one) ? [] : [one.agent],
+    );
     this.#stopListening = [
       state.onChange((event) => {
         if (event.type === "service") for (const agent of agentsIn(event)) this.#checks.delete(agent);

@@ -1,4 +1,4 @@
-import { instanceKey, isAgentDown, NODES_SERVICE, nodeNameOf, viewInstance } from "@dister/model";
+import { instanceKey, isAbsent, isAgentDown, NODES_SERVICE, nodeNameOf, viewInstance } from "@dister/model";
 import type { CoreStatus } from "@dister/raft";
 import {
   type CheckResults,
@@ -320,7 +320,8 @@ export class HealthMonitor {
   #reportedCheck({ name, id, host, port, check }: ServiceReport, position: number): KnownCheck {
     const service = this.#parts.state.service(name);
     if (service === undefined) throw new DisterError("DISTER_ERR_SERVICE_NOT_FOUND", { name });
-    const hasAddress = (one: ServiceInstance): boolean => one.host === host && (one.port ?? "") === (port ?? "");
+    const hasAddress = (one: ServiceInstance): boolean =>
+      (one.local ?? one.host) === host && (one.port ?? "") === (port ?? "");
     // The default id of an instance is its address.
     const byId = this.#parts.state.instance({ service: name, id: id ?? writtenAddress(host ?? "", port ?? null) });
     const found = id !== undefined || (byId && hasAddress(byId)) ? byId : service.node.find(hasAddress);
@@ -333,7 +334,8 @@ export class HealthMonitor {
       throw new DisterError("DISTER_ERR_INVALID", { field: `${position}.check`, got: check ?? "nothing", allowed });
     }
     const field = `${position}.${id === undefined ? "host" : "id"}`;
-    const got = found === undefined ? `no instance of ${name}` : `an instance of type ${checks[0]?.type ?? "none"}`;
+    const kind = found && isAbsent(found) ? "an absent instance" : `an instance of type ${checks[0]?.type ?? "none"}`;
+    const got = found === undefined ? `no instance of ${name}` : kind;
     const allowed = "an instance with a check of type ttl, as registered";
     throw new DisterError("DISTER_ERR_INVALID", { field, got, allowed });
   }

@@ -1,4 +1,4 @@
-import { instanceKey } from "@dister/model";
+import { instanceKey, isAbsent } from "@dister/model";
 import {
   type Check,
   type CheckState,
@@ -116,8 +116,9 @@ export class Instances {
   }
 }
 
-/** @param key - of the instance. */
+/** Returns no checks for an absent instance. @param key - of the instance. */
 export function knownChecks(key: string, service: ServiceSettings, instance: ServiceInstance): KnownCheck[] {
+  if (isAbsent(instance)) return [];
   return checksOf(service, instance).map((definition, at) => ({
     key: instance.checks === undefined ? key : `${key} ${definition.id}`,
     service: service.name,

@@ -1,5 +1,5 @@
 import { ManualClock, SeededRng } from "@dister/testing";
-import { type Service, type ServiceInstance, STATUS } from "@dister/types";
+import { type Caller, type Service, type ServiceInstance, STATUS } from "@dister/types";
 import { BalanceQuerySchema } from "@dister/types/schemas";
 import { expect, it } from "vitest";
 import { serviceOf } from "../../../test/service-of.ts";
@@ -21,7 +21,7 @@ class Bench {
       service: async () => ({ value: this.service, logId: 1 }),
       onServiceChanged: () => undefined,
     };
-    const parts = { reads, rng: new SeededRng(1), clock: new ManualClock() };
+    const parts = { reads, network: { interfaces: () => [] }, rng: new SeededRng(1), clock: new ManualClock() };
     this.#handlers = balanceHandlers(parts);
   }
 
@@ -31,10 +31,11 @@ class Bench {
     this.service = { ...service, node: changed, modifyIndex: modifyIndex + 1 };
   }
 
-  async get(text: string): Promise<{ data: unknown }> {
+  async get(text: string, caller?: Partial<Caller>): Promise<{ data: unknown }> {
     const query = BalanceQuerySchema.parse(Object.fromEntries(new URLSearchParams(`name=db&${text}`)));
     const handler = this.#handlers[query.explain ? "balance.explain" : "balance.pickMany"];
-    return { data: await handler({ query, body: undefined }, { accept: () => undefined } as Partial<Call> as Call) };
+    const call = { accept: () => undefined, auth: { caller } } as unknown as Call;
+    return { data: await handler({ query, body: undefined }, call) };
   }
 }
 
@@ -49,3 +50,21 @@ it("GET /balance explanations mark critical instances that a protection keeps in
     "eligible with weight 100",
   ]);
 });
+
+it.each([
+  ["tls", "10.0.0.1", ["a", "c"]],
+  ["tls", "::ffff:10.0.0.2", ["b", "c"]],
+  ["plain", "10.0.0.3", ["c"]],
+  // The caller of a client node can be on any machine.
+  ["peer", "10.0.0.1", ["c"]],
+] as const)(
+  "GET /balance by %s from %s includes only the local instances of that machine",
+  async (channel, address, ids) => {
+    const bench = new Bench();
+    bench.change("a", { host: "127.0.0.1", port: "3000", local: "10.0.0.1" });
+    bench.change("b", { host: "127.0.0.1", port: "3000", local: "10.0.0.2" });
+    await bench.get("policy=first&count=9", { channel: "tls", address: "10.0.0.1" });
+    const { data } = await bench.get("policy=first&count=9", { channel, address });
+    expect(data).toMatchObject(ids.map((id) => ({ id })));
+  },
+);

@@ -2,18 +2,21 @@ import type { Choice, Explanation, ServiceBalancer } from "@dister/balance";
 import { viewInstance } from "@dister/model";
 import {
   type BalanceExplanation,
+  type Caller,
   type Clock,
   instanceAddress,
   type OperationInput,
   type Rng,
   type ServiceInstance,
 } from "@dister/types";
+import type { HostNetwork } from "../../cluster/discovery/host-network.ts";
 import type { Call, Handlers } from "../../dispatch/call.ts";
 import { ServiceBalancers } from "./service-balancers.ts";
 import { foundService, markProtection, type ServiceReads } from "./service-reads.ts";
 
 export interface BalanceParts {
   readonly reads: ServiceReads;
+  readonly network: Pick<HostNetwork, "interfaces">;
   readonly rng: Rng;
   readonly clock: Clock;
 }
@@ -21,7 +24,7 @@ export interface BalanceParts {
 type BalanceQuery = OperationInput<"balance.pick">["query"];
 
 /** Selects healthy instances of a service from the local state, which can be slightly stale. */
-export function balanceHandlers({ reads, rng, clock }: BalanceParts): Handlers<"balance"> {
+export function balanceHandlers({ reads, network, rng, clock }: BalanceParts): Handlers<"balance"> {
   const balancers = new ServiceBalancers(rng, clock);
   reads.onServiceChanged((name, service, change) => balancers.changed(name, service, change));
 
@@ -34,7 +37,12 @@ export function balanceHandlers({ reads, rng, clock }: BalanceParts): Handlers<"
     call.accept(answer);
     const service = foundService(name, answer);
     markProtection(call, [service]);
-    return use(balancers.of(service, { policy, tags, meta, prefer }));
+    const selection = { policy, tags, meta, prefer };
+    // All callers share one balancer, except those whose machine has a local instance.
+    const shared = balancers.of(service, selection);
+    if (shared.localMachines.size === 0) return use(shared);
+    const machine = machineAddresses(call.auth.caller, network).find((address) => shared.localMachines.has(address));
+    return use(machine === undefined ? shared : balancers.of(service, selection, machine));
   };
 
   return {
@@ -44,6 +52,12 @@ export function balanceHandlers({ reads, rng, clock }: BalanceParts): Handlers<"
     "balance.explain": ({ query }, call) =>
       choose(query, call, (balancer) => shown(balancer.explain(query.count, query.key))),
   };
+}
+
+/** Returns the known addresses of a caller's machine. A proxy, or a client node that forwards the request, hides them. */
+function machineAddresses({ channel, address }: Caller, network: BalanceParts["network"]): string[] {
+  if (channel === "proxy" || channel === "peer") return [];
+  return channel === "loopback" ? network.interfaces().map((one) => one.address) : [address.replace(/^::ffff:/, "")];
 }
 
 /** Excludes the credentials of candidates. */

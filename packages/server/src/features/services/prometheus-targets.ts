@@ -1,4 +1,4 @@
-import { viewInstance } from "@dister/model";
+import { isAdvertised, viewInstance } from "@dister/model";
 import { checksOf, instanceAddress, joinTags, type Service, type ServiceInstance, writtenAddress } from "@dister/types";
 
 /** One item of the Prometheus HTTP service discovery format. */
@@ -8,14 +8,15 @@ export interface TargetGroup {
 }
 
 /**
- * Lists the instances of services as Prometheus targets, one group per instance. Instances without an address are omitted.
- * Labels are selected one by one and never include secrets.
+ * Lists the instances of services as Prometheus targets, one group per instance. Local and absent instances, and those without an
+ * address, are omitted. Labels are selected one by one and never include secrets.
  */
 export function* prometheusTargets(services: readonly Service[]): Generator<TargetGroup> {
   for (const service of services) {
     for (const instance of service.node) {
       const { host, port } = instanceAddress(instance);
-      if (host !== null) yield { targets: [writtenAddress(host, port)], labels: labelsOf(service, instance) };
+      if (host === null || !isAdvertised(instance)) continue;
+      yield { targets: [writtenAddress(host, port)], labels: labelsOf(service, instance) };
     }
   }
 }

@@ -21,17 +21,20 @@ export class ServiceBalancers {
     this.#clock = clock;
   }
 
-  /** Returns a balancer with the current instances of a service. */
-  of(service: Service, selection: Selection): ServiceBalancer<ServiceInstance> {
+  /**
+   * Returns a balancer with the current instances of a service.
+   * @param machine - the address of the caller's machine, whose local instances are eligible too.
+   */
+  of(service: Service, selection: Selection, machine?: string): ServiceBalancer<ServiceInstance> {
     this.#trackRecoveries(service.name, service);
     const measures = { backSinceMs: this.#recoveries.get(service.name)?.times.backSinceMs };
-    return this.#cache.use(service, selectionKey(selection), (last, changes) => {
+    return this.#cache.use(service, variantOf(selection, machine), (last, changes) => {
       const isValid = last !== undefined && last.service.slowStartMs === slowStartMs(service);
       if (isValid && changes !== undefined) {
         for (const change of changes) last.change(change, measures);
         return last;
       }
-      const balancer = isValid ? last : this.#create(service, selection);
+      const balancer = isValid ? last : this.#create(service, selection, machine);
       balancer.update(service.node, measures);
       return balancer;
     });
@@ -59,13 +62,18 @@ export class ServiceBalancers {
     }
   }
 
-  #create(service: Service, selection: Selection): ServiceBalancer<ServiceInstance> {
+  #create(service: Service, selection: Selection, machine: string | undefined): ServiceBalancer<ServiceInstance> {
     const { name } = service;
-    const others = this.#cache.variants(name).filter((key) => key !== selectionKey(selection));
+    const others = this.#cache.variants(name).filter((key) => key !== variantOf(selection, machine));
     if (others.length >= SELECTIONS_MAX) this.#cache.delete(name, [others[0]!]);
-    const components = { rng: this.#rng, nowMs: () => this.#clock.nowMs() };
+    const isCallerAt = (address: string): boolean => address === machine;
+    const components = { rng: this.#rng, nowMs: () => this.#clock.nowMs(), isCallerAt };
     return new ServiceBalancer(components, { name, slowStartMs: slowStartMs(service) }, selection);
   }
+}
+
+function variantOf(selection: Selection, machine: string | undefined): string {
+  return machine === undefined ? selectionKey(selection) : `${machine} ${selectionKey(selection)}`;
 }
 
 function slowStartMs({ slowstart }: Service): number {

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import { redactNode, stateOf, viewInstance, viewSettings } from "@dister/model";
+import { isAbsent, redactNode, stateOf, viewInstance, viewSettings } from "@dister/model";
 import type {
   ChangeEvent,
   KvRecord,
@@ -90,7 +90,8 @@ function instanceEvents(change: ServiceChange, query: WatchQuery): WatchEvent[] 
   return instances.flatMap(({ id, instance, previous }): WatchEvent[] => {
     const [after, before] = [shown(instance, query), shown(previous, query)];
     if (isDeepStrictEqual(before, after)) return [];
-    const more = { ...(query.previous && { previous: before.instance }), ...(!instance && isExpiry && EXPIRED) };
+    const hasExpired = isExpiry && (instance === null || isAbsent(instance));
+    const more = { ...(query.previous && { previous: before.instance }), ...(hasExpired && EXPIRED) };
     return [
       { type: "instance", name, id, ...after, ...more, ...(query.recent && circumstances(change, instance)), logid },
     ];

@@ -1,0 +1,74 @@
+import { isDependencyMet, stateOf } from "@dister/model";
+import { type Command, type InstanceConfig, NO_CHECK } from "@dister/types";
+import { expect } from "vitest";
+import type { Store } from "../src/index.ts";
+import { check, type EntryMaker, result, someNode } from "./check.ts";
+
+const name = { service: "web", id: "1" };
+
+/** The commands of a process that registers the installed instance 1, with a new lease at each start. */
+function machine(store: Store, make: EntryMaker) {
+  const run = async (command: Command) => (await store.apply([make.command(command)]))[0]!;
+  const register = (node: InstanceConfig[], ifLease?: number) =>
+    run({ type: "instanceSet", services: [{ name: "web", type: "tcp", forget: "60000", node }], ifLease });
+  let lease = 0;
+  return {
+    run,
+    register,
+    async start(more: Partial<InstanceConfig> = {}) {
+      const former = lease || undefined;
+      lease = (await run({ type: "leaseAdd", lease: { ttlMs: 0 } })).logId;
+      return register([{ ...someNode(1), installed: "true", lease: String(lease), ...more }], former);
+    },
+    stop: () => run({ type: "leaseEnd", leases: [lease], isExpiry: true }),
+    report(status: 0 | 1, id = "1") {
+      const { definedIndex } = store.instance({ service: "web", id })!;
+      return run({ type: "serviceStatus", changes: [{ service: "web", id, definedIndex, ...result(status) }] });
+    },
+    state: () => stateOf(store.instance(name)!),
+  };
+}
+
+check("an absent instance ignores results, is not forgotten, and meets no dependency", async (store, make) => {
+  const { start, stop, report, state, run } = machine(store, make);
+  await start({ start: "passing" });
+  await report(0);
+  await stop();
+  await report(1);
+  make.timeMs += 3_600_000;
+  await run({ type: "serviceStatus", changes: [] });
+  expect([state(), store.instance(name)!.status]).toEqual(["absent", 0]);
+  expect(isDependencyMet({ ...name, check: NO_CHECK }, store.instance(name))).toBe(false);
+});
+
+check("a process that has lost its lease registers again, and its checks start from unknown", async (store, make) => {
+  const { start, stop, report, state } = machine(store, make);
+  await start();
+  await report(1);
+  await stop();
+  expect((await start()).error).toBeUndefined();
+  expect(state()).toBe("unknown");
+});
+
+check("the drain of a lease ends with the lease, and the mode of an operator outlasts it", async (store, make) => {
+  const { start, stop, state, run } = machine(store, make);
+  await start({ draining: true });
+  await stop();
+  await start();
+  expect(state()).toBe("unknown");
+  await run({ type: "instanceMode", changes: [{ ...name, mode: "maintenance" }] });
+  await stop();
+  expect(state()).toBe("absent");
+  await start();
+  expect(state()).toBe("maintenance");
+});
+
+check("an absent instance does not make a service large enough for protection", async (store, make) => {
+  const { start, stop, report, register } = machine(store, make);
+  await start();
+  await register([someNode(2), someNode(3)]);
+  for (const status of [1, 0] as const) for (const id of ["1", "2", "3"]) await report(status, id);
+  expect(store.service("web")!.protectedMs).toBeGreaterThan(0);
+  await stop();
+  expect(store.service("web")).toMatchObject({ protectedMs: 0, node: Array(3).fill({ retained: false }) });
+});

@@ -102,6 +102,20 @@ groups:
         annotations:
           summary: "Most of service {{ $labels.service }} failed at once; its instances stay in use"
           description: "Either the service or the network fails: see `GET /service/checks?name={{ $labels.service }}`."
+      - alert: DisterInstanceAbsent
+        expr: max by (cluster, service) (dister_service_instances{state="absent"} and on (instance) dister_raft_has_leader == 1) > 0
+        for: 5m
+        labels: { severity: ticket }
+        annotations:
+          summary: "Service {{ $labels.service }} is installed on a machine where it does not run"
+          description: "`dister ps {{ $labels.service }}` names the machine. Start the service there, or remove the instance."
+      - alert: DisterCrashLoop
+        expr: max by (cluster, service) (dister_service_crash_loops and on (instance) dister_raft_has_leader == 1) > 0
+        for: 1m
+        labels: { severity: ticket }
+        annotations:
+          summary: "A process of service {{ $labels.service }} keeps crashing"
+          description: "`dister ps {{ $labels.service }}` shows on which machine, and why the process ended."
       - alert: DisterChecksLate
         expr: rate(dister_checks_late_total[5m]) > 0.1 * rate(dister_checks_total[5m])
         for: 5m

@@ -171,6 +171,8 @@ const TABLE = [
 ];
 
 describe("status", () => {
+  beforeEach(() => void api.on("GET /token/self", { rules: ["service:read"] }).on("GET /service", {}));
+
   test("shows the current and previous leaders, the log, the disk, and the members", async () => {
     api.on("GET /cluster/status", STATUS);
     expect(await dister("status")).toBe(0);
@@ -303,7 +305,13 @@ describe("status", () => {
   test("--json prints the complete reply", async () => {
     api.on("GET /cluster/status", STATUS);
     expect(await dister("status", "--json")).toBe(0);
-    expect(document()).toEqual({ result: 1, message: "ok", data: STATUS });
+    expect(document()).toEqual({ result: 1, message: "ok", data: { ...STATUS, problems: [] } });
+  });
+
+  test("says so if it cannot read the services, and still shows the cluster", async () => {
+    api.on("GET /cluster/status", STATUS).fail("GET /service", 403, "DISTER_ERR_DENIED", "denied");
+    expect(await dister("status")).toBe(0);
+    expect(io.out).toMatch(/^cluster .*\nThe problems of services are unknown: denied\n$/s);
   });
 });
 

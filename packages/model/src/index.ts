@@ -1,7 +1,9 @@
 export { isExpired, rulesOf, storedRequestId } from "./access/access.ts";
+export { grantedPrefixes } from "./access/granted-prefixes.ts";
 export { type OpenRequest, parseRequestId, type RequestIdParts, RequestNumbers } from "./access/request-id.ts";
 export { fullestOwners, sharesByOwner } from "./access/shares.ts";
 export { fromBase64, toBase64 } from "./basics/base64.ts";
+export { commandLine, shellQuoted } from "./basics/command-line.ts";
 export { compareText } from "./basics/compare-text.ts";
 export { parseDuration, UNITS_MS } from "./basics/duration.ts";
 export { isLoopback } from "./basics/loopback.ts";
@@ -16,6 +18,7 @@ export { exportLine, isExported } from "./keys/key-export.ts";
 export {
   CRASH_LOOP_META,
   type InstanceReport,
+  PROCESSES_CHECK,
   type ProcessReport,
   type ProcessState,
   reportKey,
@@ -87,6 +90,13 @@ export {
 export { ServiceCache } from "./services/service-cache.ts";
 export { ServiceIndex } from "./services/service-index.ts";
 export { ServiceState } from "./services/service-state.ts";
+export {
+  hasCrashLoop,
+  type InstanceProblem,
+  instanceProblems,
+  isSupervised,
+  processesOf,
+} from "./services/supervised.ts";
 export { staleBackupText } from "./stale-backup.ts";
 export { changesAfter, contentChars, type QueueRoom, queueRoom, valueBytes } from "./watches/change-queue.ts";
 export { WaitingWatches, type WaitTarget } from "./watches/waiting-watches.ts";

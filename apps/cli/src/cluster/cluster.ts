@@ -1,9 +1,11 @@
 import type { Client, WriteOptions } from "@dister/client";
+import { type InstanceProblem, instanceProblems } from "@dister/model";
 import { DisterError, isHexId } from "@dister/types";
+import { readableServices } from "../service/services.ts";
 import { EXIT } from "../terminal/exit-code.ts";
 import type { Reply } from "../terminal/output.ts";
 import { printable } from "../terminal/table.ts";
-import { clientText, statusText } from "./status-text.ts";
+import { clientText, problemsText, statusText } from "./status-text.ts";
 
 /** Shows the leader, the members, and problems. The exit code is `EXIT.noLeader` if the node is not ready. */
 export async function showStatus(client: Client): Promise<Reply> {
@@ -11,10 +13,31 @@ export async function showStatus(client: Client): Promise<Reply> {
   const { node, raft, waitingFor } = report;
   const leader = "client" in report ? report.client.leader : (raft?.leader ?? null);
   const exitCode = leader === null || waitingFor !== null ? EXIT.noLeader : EXIT.done;
-  if ("client" in report) return { data: report, text: clientText(report), exitCode };
-  if (raft !== null) return { data: report, text: statusText(report), hasStates: true, exitCode };
-  const text = printable(`${node.name} (${node.id}) belongs to no cluster yet: ${waitingFor ?? "starting"}`);
-  return { data: report, text, exitCode };
+  if (!("client" in report) && raft === null) {
+    const text = printable(`${node.name} (${node.id}) belongs to no cluster yet: ${waitingFor ?? "starting"}`);
+    return { data: report, text, exitCode };
+  }
+  const reply = {
+    data: report,
+    text: "client" in report ? clientText(report) : statusText(report),
+    hasStates: true,
+    exitCode,
+  };
+  // A node that is not ready would show outdated instances, or keep the command waiting.
+  if (exitCode !== EXIT.done) return reply;
+  try {
+    const problems = await readProblems(client);
+    const text = problems.length === 0 ? reply.text : `${reply.text}\n\n${problemsText(problems)}`;
+    return { ...reply, data: { ...report, problems }, text };
+  } catch (error) {
+    if (!(error instanceof DisterError)) throw error;
+    return { ...reply, text: `${reply.text}\n\nThe problems of services are unknown: ${printable(error.message)}` };
+  }
+}
+
+async function readProblems(client: Client): Promise<InstanceProblem[]> {
+  const services = await readableServices(client, (await client.tokens.self()).rules);
+  return services.flatMap(({ name, instances }) => instanceProblems(name, instances));
 }
 
 /**

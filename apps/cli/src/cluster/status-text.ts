@@ -1,4 +1,4 @@
-import { bytesText, countText, durationText } from "@dister/model";
+import { bytesText, countText, durationText, type InstanceProblem } from "@dister/model";
 import { type ClientStatus, type MemberStatus, STATUS } from "@dister/types";
 import { callersTable, ownersTable } from "../access/usage-table.ts";
 import { type Column, formatTable, printable } from "../terminal/table.ts";
@@ -6,6 +6,8 @@ import { MEMBER_COLUMNS, memberRow } from "./members.ts";
 
 /** Number of previous leaders in the text; `--json` has more. */
 const PREVIOUS_SHOWN = 4;
+/** Number of problems in the text; `--json` has all. */
+const PROBLEMS_SHOWN = 20;
 const DAY_MS = 86_400_000;
 
 /** Formats the status of a member: facts, members, the largest owners and callers, and the last comparison round. */
@@ -42,6 +44,13 @@ export function clientText(report: ClientStatus): string {
   const members = report.members.map((member) => memberRow(member, leader));
   const table = members.length === 0 ? undefined : formatTable(MEMBER_COLUMNS, members);
   return [factLines(facts), table, callersTable(report.callers)].filter(Boolean).join("\n\n");
+}
+
+/** Formats the problems of instances, each with what to do about it. */
+export function problemsText(problems: readonly InstanceProblem[]): string {
+  const texts = problems.slice(0, PROBLEMS_SHOWN).map(({ title, advice }) => `${title}. ${advice}`);
+  if (problems.length > PROBLEMS_SHOWN) texts.push(`${problems.length - PROBLEMS_SHOWN} more; --json lists all`);
+  return factLines(texts.map((text) => ["problem", text]));
 }
 
 function certificateFact({ certificateExpires }: MemberStatus | ClientStatus): [string, string][] {

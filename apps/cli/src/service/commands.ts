@@ -20,6 +20,7 @@ import { checksTable } from "./checks-table.ts";
 import { type ImportOptions, importConsulServices } from "./consul-import.ts";
 import { instanceTable } from "./instance-table.ts";
 import { addInstances, removeInstances, setMode } from "./instances.ts";
+import { processTable } from "./process-table.ts";
 import { serviceTable } from "./service-table.ts";
 import { getService, removeServices, replaceServices } from "./services.ts";
 
@@ -31,7 +32,7 @@ const ADDRESS_CHECKS: readonly string[] = CHECK_TYPE_NAMES.filter((type) =>
 /** Default time that `service drain` waits for acknowledgements: long enough for a member to restart. */
 const WAIT_MS = 15_000;
 
-/** Adds `service` and `balance`. */
+/** Adds `service`, `balance`, and `ps`. */
 export function addService(program: Command, session: Session): void {
   const service = program.command("service").description("Manage services and their instances");
   addReadCommands(service, session);
@@ -40,6 +41,12 @@ export function addService(program: Command, session: Session): void {
   addDrain(service, session);
   addRestart(service, session);
   addBalance(program, session);
+  program
+    .command("ps")
+    .description("List the processes that dister run keeps alive, on all machines")
+    .argument("[service]", "Default: all services that the token can read", readNonEmpty)
+    .addHelpText("after", examples("dister ps", "dister ps shop --json"))
+    .action((name: string | undefined) => session.read(({ client }) => processTable(client, name)));
 }
 
 function addReadCommands(service: Command, session: Session): void {

@@ -60,5 +60,6 @@ function rowOf(instance: Instance): string[] {
   const { id, weight, tags = [], since } = instance;
   const { host, port } = instanceAddress(instance);
   const address = host === null ? "-" : writtenAddress(host, port);
-  return [id, address, stateText(instance), String(weight), tags.join(", ") || "-", sinceText(since)];
+  const machine = instance.local === undefined ? "" : ` on ${instance.local}`;
+  return [id, address + machine, stateText(instance), String(weight), tags.join(", ") || "-", sinceText(since)];
 }

@@ -17,6 +17,9 @@ const COLORS = {
   draining: "yellow",
   maintenance: "yellow",
   absent: "red",
+  failing: "red",
+  problem: "red",
+  serving: "green",
   leader: "cyan",
 } as const;
 /** At the start of a line or of a cell. */

@@ -1,7 +1,7 @@
 import type { KvRecord } from "@dister/client";
+import { commandLine, shellQuoted } from "@dister/model";
 import type { Draft } from "../live/drafts.ts";
 import { client, denied } from "../live/session.ts";
-import { commandLine, quoted } from "../model/command-line.ts";
 import { editedValue } from "../model/value.ts";
 import type { Action } from "./action.ts";
 
@@ -16,7 +16,7 @@ export function saveCommand({ key, text, message, initial = "", base }: Draft): 
   const put = `kv put ${base ? `--if-version ${base.version}` : "--if-absent"}${messageOption(message)}`;
   const value = editedValue(text, initial);
   if (typeof value === "string" && value !== "-") return commandLine(put, key, value);
-  return `printf %s ${quoted(text)} | ${value === "-" ? "" : "base64 -d | "}${commandLine(put, key, "-")}`;
+  return `printf %s ${shellQuoted(text)} | ${value === "-" ? "" : "base64 -d | "}${commandLine(put, key, "-")}`;
 }
 
 export function rollBack(earlier: KvRecord, current: KvRecord | null, warning?: string): Action {
@@ -58,5 +58,5 @@ function compareAndSet({ key, value, flags }: Content, current: KvRecord | null,
 }
 
 function messageOption(message = ""): string {
-  return message && ` --message=${quoted(message)}`;
+  return message && ` --message=${shellQuoted(message)}`;
 }

@@ -1,6 +1,6 @@
 import type { LockView } from "@dister/client";
+import { commandLine } from "@dister/model";
 import { client, denied } from "../live/session.ts";
-import { commandLine } from "../model/command-line.ts";
 import type { Action } from "./action.ts";
 
 type Holder = NonNullable<LockView["holder"]>;

@@ -1,7 +1,6 @@
 import type { NodeView } from "@dister/client";
-import { bytesText } from "@dister/model";
+import { bytesText, commandLine } from "@dister/model";
 import { client, denied, health } from "../live/session.ts";
-import { commandLine } from "../model/command-line.ts";
 import type { Status } from "../model/status.ts";
 import type { Action } from "./action.ts";
 

@@ -1,8 +1,7 @@
 import type { Instance, Service } from "@dister/client";
-import { countText, type Rollout, restartKey, rolloutKey, trialKey } from "@dister/model";
+import { commandLine, countText, type Rollout, restartKey, rolloutKey, shellQuoted, trialKey } from "@dister/model";
 import { isInUse } from "@dister/types";
 import { client, denied, prefixes } from "../live/session.ts";
-import { commandLine, quoted } from "../model/command-line.ts";
 import type { Action } from "./action.ts";
 
 /** Drains an instance, or puts it back. */
@@ -35,7 +34,7 @@ export function register(service?: Service): Action {
     effect: "Adds these instances, or replaces those with the same id. All others remain.",
     disabledReason: denied("service:write", service?.name),
     fields: [{ label: "Definition", initial: JSON.stringify(example, null, 2), isMultiline: true }],
-    command: ([json = ""]) => `printf %s ${quoted(json.replace(/\n\s*/g, ""))} | dister service add /dev/stdin`,
+    command: ([json = ""]) => `printf %s ${shellQuoted(json.replace(/\n\s*/g, ""))} | dister service add /dev/stdin`,
     async run([json = ""]) {
       const { changed } = await client.services.registerInstances(JSON.parse(json));
       return `Registered ${countText(changed, "instance")}`;
@@ -50,7 +49,7 @@ export function removeInstance({ name }: Service, { id }: Instance): Action {
     effect: "Its definition and checks are deleted. To take it out of use for a while, drain it.",
     disabledReason: denied("service:write", name),
     isDestructive: true,
-    command: () => commandLine(`service rm --instance=${quoted(id)}`, name),
+    command: () => commandLine(`service rm --instance=${shellQuoted(id)}`, name),
     run: () => client.services.removeInstances({ name, id }).then(() => `Removed ${id}`),
   };
 }

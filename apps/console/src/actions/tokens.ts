@@ -1,6 +1,6 @@
+import { commandLine, shellQuoted } from "@dister/model";
 import type { Rule, TokenView } from "@dister/types";
 import { caller, client, denied } from "../live/session.ts";
-import { commandLine, quoted } from "../model/command-line.ts";
 import type { Action } from "./action.ts";
 
 const DAY_MS = 86_400_000;
@@ -23,7 +23,7 @@ export function createToken(): Action {
       { label: "Days until it expires (optional)", isOptional: true },
     ],
     command: ([name = "", rules, days]) =>
-      commandLine(`token create${days ? ` --ttl ${quoted(`${days}d`)}` : ""}`, name, ...rulesOf(rules)),
+      commandLine(`token create${days ? ` --ttl ${shellQuoted(`${days}d`)}` : ""}`, name, ...rulesOf(rules)),
     run: ([name = "", rules, days]) =>
       client.tokens.create({ name, rules: rulesOf(rules), ...(days && { ttlMs: Number(days) * DAY_MS }) }),
   };

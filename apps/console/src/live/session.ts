@@ -1,7 +1,8 @@
 import { connect, type HealthReport } from "@dister/client";
+import { grantedPrefixes } from "@dister/model";
 import { ANONYMOUS, isDisterError, RIGHTS, type Right, type Rule } from "@dister/types";
 import { signal } from "@preact/signals";
-import { grantedPrefixes, missingRight } from "../model/rights.ts";
+import { missingRight } from "../model/rights.ts";
 
 const TOKEN_ITEM = "dister-token";
 let token = sessionStorage.getItem(TOKEN_ITEM) ?? "";

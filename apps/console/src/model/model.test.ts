@@ -1,15 +1,15 @@
 import { execFileSync } from "node:child_process";
 import type { Instance, NodeView } from "@dister/client";
+import { commandLine, grantedPrefixes } from "@dister/model";
 import { byResource } from "@dister/types";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { hrefOf, parseAddress } from "./address.ts";
-import { commandLine } from "./command-line.ts";
 import { clusterTimeline, instanceEvents } from "./events.ts";
 import { visible } from "./format.ts";
 import { ALL, mergeServices } from "./merge-services.ts";
 import { findProblems } from "./problems.ts";
-import { grantedPrefixes, missingRight } from "./rights.ts";
+import { missingRight } from "./rights.ts";
 import { filterServices } from "./services.ts";
 import type { Status } from "./status.ts";
 import { displayText } from "./value.ts";

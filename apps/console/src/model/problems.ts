@@ -1,5 +1,5 @@
 import type { HealthReport, NodeView, Service } from "@dister/client";
-import { bytesText, countText, durationText } from "@dister/model";
+import { bytesText, countText, durationText, instanceProblems } from "@dister/model";
 import { fullness, isInUse, type OwnerUsage } from "@dister/types";
 import { hrefOf } from "./address.ts";
 import { numberText } from "./format.ts";
@@ -32,6 +32,7 @@ export function findProblems(
     ...(status?.members ?? []).flatMap(memberProblems),
     ...(status?.owners ?? []).flatMap(shareProblems),
     ...services.flatMap(serviceProblems),
+    ...services.flatMap(problemsOfInstances),
   ].sort((a, b) => LEVELS.indexOf(a.level) - LEVELS.indexOf(b.level));
 }
 
@@ -69,10 +70,20 @@ function serviceProblems(service: Service): Problem[] {
   const detail = `${numberText(instances.filter(isInUse).length)} of ${countText(instances.length, "instance")} in use`;
   const href = hrefOf(`services/${name}`);
   if (isDown(service)) return [{ level: "down", title: `${name} is down`, detail, href }];
-  const [worst] = stateCounts(instances);
+  const worst = stateCounts(instances).find(({ state }) => state !== "absent");
   if (worst?.state !== "critical" && worst?.state !== "warning") return [];
   const title = isProtected(service)
     ? `${name} is protected after a mass failure`
     : `${name} has ${countText(worst.count, worst.state === "critical" ? "critical instance" : "warning")}`;
   return [{ level: worst.state, title, detail, href }];
+}
+
+function problemsOfInstances({ name, instances }: Service): Problem[] {
+  const href = hrefOf(`services/${name}`);
+  return instanceProblems(name, instances).map(({ title, advice }) => ({
+    level: "critical",
+    title,
+    detail: advice,
+    href,
+  }));
 }

@@ -1,10 +1,5 @@
+import { grantedPrefixes } from "@dister/model";
 import type { Right, Rule } from "@dister/types";
-
-/** Returns the prefixes for which rules grant a right, without those that another one covers. */
-export function grantedPrefixes(rules: readonly Rule[], right: Right): string[] {
-  const all = rules.filter((rule) => rule.split(" ")[0] === right).map((rule) => rule.slice(right.length + 1));
-  return [...new Set(all)].filter((one) => !all.some((other) => other !== one && one.startsWith(other))).sort();
-}
 
 /** Returns why rules do not grant a right for a name, or without one for any name; undefined if they do. */
 export function missingRight(rules: readonly Rule[], right: Right, name?: string): string | undefined {

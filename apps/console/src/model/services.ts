@@ -28,7 +28,8 @@ export function isProtected({ instances }: Service): boolean {
 
 export function addressOf(instance: Instance): string {
   const { host, port } = instanceAddress({ host: instance.host, url: instance.url, port: instance.port?.toString() });
-  return host === null ? "" : writtenAddress(host, port);
+  const address = host === null ? "" : writtenAddress(host, port);
+  return instance.local === undefined ? address : `${address} on ${instance.local}`;
 }
 
 export function tagsOf(instances: readonly Instance[]): string[] {

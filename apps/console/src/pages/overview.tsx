@@ -42,7 +42,7 @@ export function OverviewPage({ problems, rollouts, services, status }: Cluster) 
                   <a href={href}>
                     <Badge state={level} />
                     <strong>{visible(title)}</strong>
-                    <span class="muted">{detail}</span>
+                    <span class="muted">{visible(detail)}</span>
                   </a>
                 </li>
               ))}

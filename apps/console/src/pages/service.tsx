@@ -21,6 +21,7 @@ import { Table } from "../parts/table.tsx";
 import { Balancing } from "./balancing.tsx";
 import { Callers } from "./callers.tsx";
 import { InstanceCard } from "./instance-card.tsx";
+import { Processes } from "./processes.tsx";
 import { RolloutCard, Version } from "./rollout.tsx";
 
 /** Outputs, latencies, and counts of checks change without an event. */
@@ -78,6 +79,7 @@ function Instances({ service, status }: { service: Service; status: Status | und
       <div class="card">
         <InstanceTable name={name} rows={rows} results={results} selectedId={selected?.id} />
       </div>
+      <Processes service={service} />
       <div class="halves">
         {selected && (
           <Detail id={query["instance"]}>

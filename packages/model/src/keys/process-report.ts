@@ -41,6 +41,9 @@ export interface InstanceReport {
 /** The name in the `meta` of an instance that is present while one of its processes keeps failing soon after each start. */
 export const CRASH_LOOP_META = "dister.crashLoop";
 
+/** The id of the `ttl` check with which `dister run` reports the health of its processes. */
+export const PROCESSES_CHECK = "processes";
+
 /** Returns the prefix of the keys and locks that the instances of a service can write. */
 export function reportsPrefix(service: string): string {
   return `${service}/@reports/`;
@@ -49,4 +52,46 @@ export function reportsPrefix(service: string): string {
 /** Returns the key of the {@link InstanceReport} of an instance. */
 export function reportKey(service: string, instanceId: string): string {
   return reportsPrefix(service) + instanceId;
+}
+
+/** Returns undefined for anything that is not a valid report, because any writer can set these keys. Drops unknown fields. */
+export function parseReport(text: unknown): InstanceReport | undefined {
+  try {
+    const { processes } = JSON.parse(text as string) as InstanceReport;
+    return Array.isArray(processes) && processes.every(isProcess)
+      ? { processes: processes.map(knownFields) }
+      : undefined;
+  } catch {
+    // The text is not JSON, or contains null in the place of an object.
+    return undefined;
+  }
+}
+
+const STATES: readonly ProcessReport["state"][] = ["starting", "serving", "failing", "draining", "stopping", "waiting"];
+
+function isProcess({
+  number,
+  state,
+  pid = 0,
+  version,
+  folder,
+  startedAt,
+  output,
+  restarts,
+  lastEnd,
+}: ProcessReport): boolean {
+  const isTime = (time: unknown): boolean => typeof time === "string" && !Number.isNaN(Date.parse(time));
+  return (
+    STATES.includes(state) &&
+    [number, pid, restarts].every(Number.isSafeInteger) &&
+    [version, folder, output].every((field) => field === undefined || typeof field === "string") &&
+    (startedAt === undefined || isTime(startedAt)) &&
+    (lastEnd === undefined || (typeof lastEnd.reason === "string" && isTime(lastEnd.at)))
+  );
+}
+
+function knownFields(process: ProcessReport): ProcessReport {
+  const { number, state, pid, version, folder, startedAt, output, restarts } = process;
+  const lastEnd = process.lastEnd && { reason: process.lastEnd.reason, at: process.lastEnd.at };
+  return { number, state, pid, version, folder, startedAt, output, restarts, lastEnd };
 }

@@ -2,6 +2,7 @@
 // The servers have no part in it. See docs/internals/rollouts.md.
 
 import { DisterError, type LogId } from "@dister/types";
+import { reportsPrefix } from "./process-report.ts";
 
 /** A value on trial, in the key {@link trialKey}. It ends with the lease of its rollout. */
 export interface Trial {
@@ -99,7 +100,7 @@ export function rolloutKey(service: string): string {
 
 /** Whether a key belongs to rollouts, and not to the configuration of its folder. */
 export function isRolloutKey(key: string): boolean {
-  return key.endsWith(TRIAL_SUFFIX) || key.endsWith(`/${ROLLOUT_SUFFIX}`);
+  return key.endsWith(TRIAL_SUFFIX) || key.endsWith(`/${ROLLOUT_SUFFIX}`) || key.includes(reportsPrefix(""));
 }
 
 /** Returns undefined for anything else, because any writer can set these keys. */

@@ -28,7 +28,7 @@ export function instanceKey({ service, id }: InstanceName): string {
 }
 
 /** An instance in the state machine or in a reply. The two forms have different types for these fields. */
-interface Installable {
+export interface Installable {
   readonly installed?: string | true | undefined;
   readonly lease?: string | number | undefined;
 }

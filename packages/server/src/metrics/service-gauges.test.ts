@@ -1,3 +1,4 @@
+import { CRASH_LOOP_META } from "@dister/model";
 import { LIMITS, type Service } from "@dister/types";
 import { Registry } from "prom-client";
 import { describe, expect, it } from "vitest";
@@ -50,6 +51,15 @@ describe("service metrics", () => {
     expect(states.map((state) => count("db", state))).toEqual(["1", "0", "0", "0", "0"]);
     expect(exportedValue(text, 'dister_service_protected{service="web"}')).toBe("1");
     expect(exportedValue(text, 'dister_service_protected{service="db"}')).toBe("0");
+  });
+
+  it("count absent instances, and crash loops on those that are present", async () => {
+    const service = web(["a", "b", "c"]);
+    const meta = { [CRASH_LOOP_META]: "" };
+    const changes = [{ meta }, { meta, installed: "true" }, {}];
+    const text = await exported([{ ...service, node: service.node.map((one, at) => ({ ...one, ...changes[at] })) }]);
+    expect(exportedValue(text, 'dister_service_crash_loops{service="web"}')).toBe("1");
+    expect(exportedValue(text, 'dister_service_instances{service="web",state="absent"}')).toBe("1");
   });
 
   it("omit deleted services", async () => {

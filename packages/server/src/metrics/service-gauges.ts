@@ -1,4 +1,4 @@
-import { stateOf } from "@dister/model";
+import { hasCrashLoop, stateOf } from "@dister/model";
 import { type InstanceState, LIMITS, type Service } from "@dister/types";
 import { Counter, Gauge, type Registry } from "prom-client";
 
@@ -56,16 +56,28 @@ export function serviceGauges(registry: Registry, source: ServiceMetricsSource):
       }
     },
   });
-  new Gauge({
-    name: "dister_service_protected",
-    help: "1 while critical instances of a service stay in use during a mass failure.",
-    labelNames: ["service"],
-    registers,
-    collect() {
-      this.reset();
-      for (const { name, protectedMs } of shown()) this.set({ service: name }, protectedMs > 0 ? 1 : 0);
-    },
-  });
+  const gauge = (name: string, help: string, read: (service: Service) => number): void => {
+    new Gauge({
+      name,
+      help,
+      labelNames: ["service"],
+      registers,
+      collect() {
+        this.reset();
+        for (const service of shown()) this.set({ service: service.name }, read(service));
+      },
+    });
+  };
+  gauge(
+    "dister_service_protected",
+    "1 while critical instances of a service stay in use during a mass failure.",
+    ({ protectedMs }) => (protectedMs > 0 ? 1 : 0),
+  );
+  gauge(
+    "dister_service_crash_loops",
+    "Instances of a service in which a process keeps failing soon after each start.",
+    ({ node }) => node.filter(hasCrashLoop).length,
+  );
   new Gauge({
     name: "dister_services_left_out",
     help: "Services without metrics because of the limit.",

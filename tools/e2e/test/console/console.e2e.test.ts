@@ -1,8 +1,9 @@
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { connect } from "@dister/client";
+import { CRASH_LOOP_META, reportKey } from "@dister/model";
 import type { WebSocket } from "playwright-core";
-import { beforeAll, describe, expect, test } from "vitest";
+import { beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { PAGES, startCart, startCluster, startShop } from "./console-stage.mjs";
 import {
   act,
@@ -72,6 +73,38 @@ describe.runIf(hasBrowser)("the console of a cluster with tokens", () => {
     expect((await shop.client.services.get("search"))!.instances[0]!.state).toBe("draining");
     await act("Resume");
     expect((await shop.client.services.get("search"))!.instances[0]!.state).toBe("passing");
+  });
+
+  test("shows the processes of dister run as they change, and leads from a problem to its remedy", async () => {
+    const { services, kv } = shop.client;
+    await using lease = await shop.client.lease({ ttlMs: 3_600_000 });
+    const checks = [{ id: "processes", type: "ttl", ttlMs: 3_600_000 }] as const;
+    const instances = [{ lease: lease.id }, { lease: lease.id, meta: { [CRASH_LOOP_META]: "true" } }, {}].map(
+      (more, at) => ({ id: `vm${at + 1}`, host: "127.0.0.1", port: 3000, local: `10.0.0.${at + 1}`, checks, ...more }),
+    );
+    await services.register({ name: "blog", instances: instances.map((one) => ({ ...one, installed: true })) });
+    onTestFinished(async () => void (await services.remove("blog")));
+    await services.report(["vm1", "vm2"].map((id) => ({ name: "blog", id })));
+    const report = (id: string, ...processes: object[]) =>
+      kv.set(reportKey("blog", id), JSON.stringify({ processes }), { lease: lease.id });
+    const startedAt = new Date(Date.now() - 5_400_000).toISOString();
+    const serving = { number: 1, state: "serving", pid: 4_194_301, version: "v7", startedAt, restarts: 0 };
+    const lastEnd = { reason: "exited with code 1\u202E", at: new Date().toISOString() };
+    await report("vm1", { ...serving, version: { toString: 0 } });
+    await report("vm2", serving, { number: 2, state: "waiting", restarts: 12, lastEnd });
+
+    await openAsAdmin("");
+    await see("blog keeps crashing on vm2");
+    await page.getByText("blog is absent on vm3").click();
+    await see("2 of 3 instances in use");
+    await see("exited with code 1‹U+202E›");
+    await report("vm1", serving, { ...serving, number: 2, state: "failing", output: "status 500" });
+    await see("status 500");
+    await expectAccessible();
+    await page.setViewportSize({ width: 360, height: 720 });
+    expect(await page.evaluate("document.documentElement.scrollWidth")).toBe(360);
+    expect(await act("Remove")).toBe("dister service rm --instance=vm3 blog");
+    await see("2 of 2 instances in use");
   });
 
   test("registers, filters, and removes services", async () => {

@@ -1,0 +1,106 @@
+// `dister ps` and the problems in `dister status`, with instances and reports that the test writes itself.
+
+import { connect } from "@dister/client";
+import { startTestNode, type TestNode } from "@dister/daemon/testing";
+import { CRASH_LOOP_META, type InstanceReport, reportKey } from "@dister/model";
+import { afterAll, beforeAll, expect, test, vi } from "vitest";
+import { run } from "../src/index.ts";
+import { Capture } from "./capture.ts";
+
+const NOW_MS = Date.parse("2026-12-01T12:00:00Z");
+const minutesAgo = (minutes: number): string => new Date(NOW_MS - minutes * 60_000).toISOString();
+const ABSENT =
+  "shop is absent on vm3. Start it on that machine. If it is gone for good, run `dister service rm --instance=vm3 shop`.";
+const CRASHING =
+  "shop keeps crashing on vm2. Run `dister ps shop` to see why, and read the program's log on that machine.";
+
+const REPORTS: Readonly<Record<string, InstanceReport>> = {
+  vm1: { processes: [{ number: 1, state: "serving", pid: 41, version: "v7", startedAt: minutesAgo(90), restarts: 0 }] },
+  vm2: {
+    processes: [
+      { number: 1, state: "failing", pid: 7, version: "v7", startedAt: minutesAgo(5), output: "503\n", restarts: 0 },
+      { number: 2, state: "waiting", restarts: 4, lastEnd: { reason: "exited\u001b[2J", at: minutesAgo(1) } },
+    ],
+  },
+};
+
+let node: TestNode;
+const secrets = { root: "", team: "", observer: "" };
+
+beforeAll(async () => {
+  node = await startTestNode();
+  secrets.root = (await node.client.tokens.bootstrap()).secret;
+  const client = connect({ urls: [node.url], token: secrets.root });
+  const lease = (await client.lease({ ttlMs: 3_600_000 })).id;
+  const checks = [{ id: "processes", type: "ttl", ttlMs: 3_600_000 }] as const;
+  const supervised = { host: "127.0.0.1", installed: true, checks } as const;
+  const meta = { [CRASH_LOOP_META]: "true" };
+  const shop = [
+    { ...supervised, id: "vm1", lease },
+    { ...supervised, id: "vm2", lease, meta },
+    { ...supervised, id: "vm3", meta },
+  ];
+  await client.services.register([
+    { name: "db", instances: [{ id: "other", checks: [] }] },
+    { name: "mail", instances: [{ ...supervised, id: "vm1", lease, draining: true }] },
+    { name: "shop", instances: shop },
+  ]);
+  await client.services.report(["vm1", "vm2"].map((id) => ({ name: "shop", id })));
+  for (const [id, report] of Object.entries(REPORTS))
+    await client.kv.set(reportKey("shop", id), JSON.stringify(report));
+  await client.kv.set(reportKey("mail", "vm1"), '{"processes":[{"number":{"toString":0}}]}');
+  const teamRules = ["service:read mail", "service:read shop", "kv:read mail/"] as const;
+  secrets.team = (await client.tokens.create({ name: "team", rules: [...teamRules] })).secret;
+  secrets.observer = (await client.tokens.create({ name: "observer", rules: ["observe"] })).secret;
+  vi.spyOn(Date, "now").mockReturnValue(NOW_MS);
+  return () => client.close();
+});
+afterAll(() => node.stop());
+
+async function dister(token: keyof typeof secrets, ...argv: string[]) {
+  const io = new Capture({ DISTER_URL: node.url, DISTER_TOKEN: secrets[token] });
+  const code = await run(argv, io);
+  return { code, out: io.out, err: io.err };
+}
+
+test("ps lists the processes of all machines, escapes their reports, and says what to do about problems", async () => {
+  expect((await dister("root", "ps")).out.split("\n")).toEqual([
+    "Service  Instance  Health    Process  Pid  Version  State           Age  Restarts  Last end",
+    "mail     vm1       draining        -    -  -        -                 -         -  -",
+    "shop     vm1       passing         1   41  v7       serving  1 h 30 min         0  -",
+    "shop     vm2       passing         1    7  v7       failing       5 min         0  -",
+    "shop     vm2       passing         2    -  -        waiting           -         4  exited\\u001b[2J (1 min ago)",
+    "shop     vm3       absent          -    -  -        -                 -         -  -",
+    "",
+    "Process 1 of shop on vm2 fails its check: 503\\n",
+    CRASHING,
+    ABSENT,
+    "",
+  ]);
+});
+
+test("ps --json has the report of each instance of the named service", async () => {
+  expect(JSON.parse((await dister("root", "ps", "shop", "--json")).out).data).toMatchObject([
+    { service: "shop", id: "vm1", state: "passing", ...REPORTS["vm1"] },
+    { service: "shop", id: "vm2", state: "passing", ...REPORTS["vm2"] },
+    { service: "shop", id: "vm3", state: "absent", since: expect.any(String), processes: [] },
+  ]);
+});
+
+test("ps leaves out what the token cannot read, and fails only for a service that was named", async () => {
+  expect(JSON.parse((await dister("team", "ps", "--json")).out).data).toMatchObject([{ service: "mail" }]);
+  expect((await dister("team", "ps", "shop")).err).toContain("kv:read");
+  expect((await dister("root", "ps", "shpo")).err).toContain("no service named");
+  expect(await dister("root", "ps", "db")).toMatchObject({ code: 0, out: "no instances under dister run\n" });
+});
+
+test("status lists the problems that the token can see, and the command in the advice ends one", async () => {
+  const { code, out } = await dister("root", "status");
+  expect([code, out]).toEqual([0, expect.stringContaining(`\n\nproblem  ${CRASHING}\nproblem  ${ABSENT}\n`)]);
+  expect(await dister("observer", "status")).toMatchObject({ code: 0, out: expect.not.stringContaining("problem") });
+  expect((await dister("root", "service", "get", "shop", "--table")).out).toContain("shop: 2 of 3 eligible");
+
+  await dister("root", ...ABSENT.split("`")[1]!.split(" ").slice(1));
+  const { problems } = JSON.parse((await dister("root", "status", "--json")).out).data;
+  expect(problems).toMatchObject([{ type: "crashLoop", service: "shop", id: "vm2" }]);
+});

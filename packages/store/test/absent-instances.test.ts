@@ -15,13 +15,13 @@ function machine(store: Store, make: EntryMaker) {
   return {
     run,
     register,
-    async start(more: Partial<InstanceConfig> = {}) {
+    start: async (more: Partial<InstanceConfig> = {}) => {
       const former = lease || undefined;
       lease = (await run({ type: "leaseAdd", lease: { ttlMs: 0 } })).logId;
       return register([{ ...someNode(1), installed: "true", lease: String(lease), ...more }], former);
     },
     stop: () => run({ type: "leaseEnd", leases: [lease], isExpiry: true }),
-    report(status: 0 | 1, id = "1") {
+    report: (status: 0 | 1, id = "1") => {
       const { definedIndex } = store.instance({ service: "web", id })!;
       return run({ type: "serviceStatus", changes: [{ service: "web", id, definedIndex, ...result(status) }] });
     },

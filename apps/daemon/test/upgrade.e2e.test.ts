@@ -173,6 +173,15 @@ test("a cluster with a client node rolls under load from the pinned commit to th
     );
     await underLoad(cluster, () => roll(cluster, rest, program));
     expect((await ask(cluster, client, "GET /service?name=web")).status).toBe(200);
+    // Until the upgrade is finished, a member can go back to a release that would treat these instances differently.
+    for (const field of program === PRESENT ? [{ installed: true }, { local: "127.0.0.1" }] : []) {
+      const node = [{ host: "127.0.0.1", checks: [], ...field }];
+      for (const route of ["POST /service", "POST /service/instance"]) {
+        expect(await ask(cluster, 0, route, [{ name: "new", node }])).toMatchObject({
+          code: "DISTER_ERR_STATE_VERSION",
+        });
+      }
+    }
   }
 });
 

@@ -5,7 +5,7 @@ import { assertNotNewer, type Membership, stateVersionOf } from "@dister/types";
  * or a rule of `apply`. The active version of a cluster is `Membership.stateVersion`.
  * @see docs/formats/versions.md
  */
-export const STATE_VERSION = 1;
+export const STATE_VERSION = 2;
 
 /**
  * Refuses data with the membership of a newer state version, before any of its commands or rows is read.

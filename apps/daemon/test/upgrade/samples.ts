@@ -66,6 +66,8 @@ export const SAMPLES: {
   ],
   instanceSet: [
     { services: [{ name: "db", type: "mysql", node: [instance("a", { pass: "password", lease: String(LEASE) })] }] },
+    // The end of its lease leaves this instance absent.
+    { services: [{ name: "db", node: [instance("b", { installed: "true", lease: String(ENDED_LEASE) })] }] },
   ],
   serviceStatus: [
     { changes: [{ service: "web", id: "a", check: "1", definedIndex: 4, status: "passing", output: "ok" }] },

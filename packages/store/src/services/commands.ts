@@ -59,10 +59,16 @@ const STATUS_CHANGE = refine(
 
 const MODE_CHANGE = struct<ModeChange>({ ...INSTANCE_NAME, mode: choice(INSTANCE_MODES), lease: optional(uint()) });
 
+/** A member of state version 1 would remove an installed instance with its lease, and would give a local one to every caller. */
+function registrationVersion({ services }: { readonly services: readonly ServiceConfig[] }): number {
+  const isNew = ({ installed, local }: InstanceConfig): boolean => installed !== undefined || local !== undefined;
+  return services.some(({ node }) => node.some(isNew)) ? 2 : 1;
+}
+
 export const SERVICE_COMMANDS: CommandDefinitions<ServiceCommand["type"], ServicesState> = {
   serviceSet: {
     tag: 3,
-    since: 1,
+    since: registrationVersion,
     codec: struct({ services: SERVICES }),
     grows: "services",
     apply: ({ services }, context) => setServices(context, services),
@@ -83,7 +89,7 @@ export const SERVICE_COMMANDS: CommandDefinitions<ServiceCommand["type"], Servic
   },
   instanceSet: {
     tag: 6,
-    since: 1,
+    since: registrationVersion,
     codec: struct({ services: SERVICES, ifLease: optional(uint()) }),
     grows: "services",
     apply: (command, context) => setInstances(context, command),

@@ -16,6 +16,10 @@ const COLORS = {
   returning: "yellow",
   draining: "yellow",
   maintenance: "yellow",
+  absent: "red",
+  failing: "red",
+  problem: "red",
+  serving: "green",
   leader: "cyan",
 } as const;
 /** At the start of a line or of a cell. */

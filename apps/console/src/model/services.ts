@@ -2,7 +2,7 @@ import type { Instance, Service } from "@dister/client";
 import { instanceAddress, isInUse, writtenAddress } from "@dister/types";
 
 /** Most urgent first. */
-export const STATES = ["critical", "warning", "unknown", "draining", "maintenance", "passing"] as const;
+export const STATES = ["critical", "absent", "warning", "unknown", "draining", "maintenance", "passing"] as const;
 
 export interface Filter {
   readonly search?: string | undefined;
@@ -28,7 +28,8 @@ export function isProtected({ instances }: Service): boolean {
 
 export function addressOf(instance: Instance): string {
   const { host, port } = instanceAddress({ host: instance.host, url: instance.url, port: instance.port?.toString() });
-  return host === null ? "" : writtenAddress(host, port);
+  const address = host === null ? "" : writtenAddress(host, port);
+  return instance.local === undefined ? address : `${address} on ${instance.local}`;
 }
 
 export function tagsOf(instances: readonly Instance[]): string[] {

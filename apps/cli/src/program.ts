@@ -10,6 +10,7 @@ import { allPairs, deleteKeys, getValue, setValue } from "./kv/kv.ts";
 import { addLock } from "./lock/commands.ts";
 import { addMigrate } from "./migrate/migrate.ts";
 import { addRollout } from "./rollout/commands.ts";
+import { addRun } from "./run/commands.ts";
 import { addService } from "./service/commands.ts";
 import { getService, listServices, removeServices, replaceServices } from "./service/services.ts";
 import { durationOption, filled, readList } from "./session/arguments.ts";
@@ -21,7 +22,6 @@ import { EXIT } from "./terminal/exit-code.ts";
 import { addUp } from "./up/commands.ts";
 import { VERSION } from "./version.ts";
 import { addWatch } from "./watch/commands.ts";
-import { addRun } from "./run/commands.ts";
 
 /** 24 days: a timer holds 31 bits. */
 const TIMEOUT_MS_MAX = 2_073_600_000;

@@ -1,2 +1,17 @@
 /** Keeps the processes of a program alive behind one port. `dister run` is built on it. */
+export type { CheckResult, Launch, Launcher, RunningProcess } from "./core/launcher.ts";
+export {
+  Supervisor,
+  type SupervisorComponents,
+  type SupervisorOptions,
+  type SupervisorStatus,
+} from "./core/supervisor.ts";
 export type { Route, Traffic } from "./core/traffic.ts";
+export type { Proposal, SavedVersion, Wanted } from "./core/versions.ts";
+export {
+  type InstanceComponents,
+  type InstanceOptions,
+  SupervisedInstance,
+} from "./instance/supervised-instance.ts";
+export { claimPort, PROXY_PORTS } from "./processes/ports.ts";
+export { type ProcessCheck, type Program, SystemLauncher } from "./processes/system-launcher.ts";

@@ -67,7 +67,10 @@ export function outcomeText({ service, key, status, failure, stages, startedAt, 
     );
   }
   const cause = [failure?.instance, failure?.reason].filter(Boolean).join(": ");
-  const effect = key === undefined ? "No further instance is restarted, and those whose folder has changed return to the old one." : `The value was not stored in ${key}.`;
+  const effect =
+    key === undefined
+      ? "No further instance is restarted, and those whose folder has changed return to the old one."
+      : `The value was not stored in ${key}.`;
   return `${printable(`${status}: ${cause}`)}\n${printable(effect)}`;
 }
 

@@ -1,9 +1,9 @@
 import type { Client, Rollout, RolloutChange, RolloutOptions, VerifiedStage } from "@dister/client";
 import { type ConfigReport, configReports, parseEnvironment } from "@dister/model";
+import { shellCommand, startTree } from "@dister/supervisor/processes";
 import { isDisterError } from "@dister/types";
 import { coloredDifference, differenceText } from "../kv/difference.ts";
 import { readValue } from "../kv/value.ts";
-import { shellCommand, startTree } from "@dister/supervisor/processes";
 import type { Session } from "../session/session.ts";
 import { EXIT } from "../terminal/exit-code.ts";
 import { CommandError } from "../terminal/failure.ts";

@@ -148,7 +148,12 @@ class FollowedConfig<Output, Input> implements Config<Output, Input> {
   async followTrials(registration: LeasedRegistration): Promise<void> {
     this.#registration = registration;
     this.#apply();
-    for await (const trial of followTrial(this.#core, this.#source.definition, registration.startId, this.#scope.signal)) {
+    for await (const trial of followTrial(
+      this.#core,
+      this.#source.definition,
+      registration.startId,
+      this.#scope.signal,
+    )) {
       this.#trial = trial;
       this.#apply();
     }

@@ -1,4 +1,12 @@
-import { durationText, type Rollout, type RolloutFailure, rolloutKey, sleep, type Trial, trialKey } from "@dister/model";
+import {
+  durationText,
+  type Rollout,
+  type RolloutFailure,
+  rolloutKey,
+  sleep,
+  type Trial,
+  trialKey,
+} from "@dister/model";
 import { DisterError, isDisterError, logIdIndex } from "@dister/types";
 import type { CallOptions } from "../connection/caller.ts";
 import type { Core } from "../connection/core.ts";

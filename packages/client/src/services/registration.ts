@@ -77,8 +77,8 @@ export interface OwnInstance {
   readonly port?: number;
 }
 
-const DEFINITION_FIELDS = ["id", "host", "tags", "meta", "weight", "local", "installed"];
-const REGISTER_OPTIONS = ["check", ...DEFINITION_FIELDS, "ttlMs", "drainOnSignal"];
+const DEFINITION_FIELDS = ["id", "host", "tags", "meta", "weight", "local", "installed"] as const;
+const REGISTER_OPTIONS = ["check", ...DEFINITION_FIELDS, "ttlMs", "drainOnSignal"] as const;
 /** Milliseconds for which a start waits for the cluster; longer than most elections. */
 const START_MS = 2_000;
 const DRAIN_WAIT_MS = 15_000;

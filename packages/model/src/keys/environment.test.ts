@@ -7,7 +7,7 @@ test.each([
   ['A="x\ny" # note\r\n\r\nB=\r\nC = it\'s', { A: "x\ny", B: "", C: "it's" }],
   ['{"B":true,"A":1.5,"C":"x\\ny: 1.0"}', { A: "1.5", B: "true", C: "x\ny: 1.0" }],
   ['A="{\\"a\\":1}"', { A: '{"a":1}' }],
-  ['A="a\\nb\\\\n\\d"\nB=\'a\\n\'\nC=`"\'`', { A: "a\nb\\n\\d", B: "a\\n", C: "\"'" }],
+  ["A=\"a\\nb\\\\n\\d\"\nB='a\\n'\nC=`\"'`", { A: "a\nb\\n\\d", B: "a\\n", C: "\"'" }],
   ["A=p@ss#word\nB=#fff\nC=1 # note\nD= # note", { A: "p@ss#word", B: "#fff", C: "1", D: "" }],
   ["\uFEFFA=1", { A: "1" }],
   ['\uFEFF{"A":1}', { A: "1" }],
@@ -43,5 +43,12 @@ test("a quoted value of a megabyte is read", () => {
 });
 
 test("a later layer overrides an earlier one", () => {
-  expect(JSON.stringify(layeredVariables([{ B: "1", C: "1" }, { A: "2", B: "2" }]))).toBe('{"A":"2","B":"2","C":"1"}');
+  expect(
+    JSON.stringify(
+      layeredVariables([
+        { B: "1", C: "1" },
+        { A: "2", B: "2" },
+      ]),
+    ),
+  ).toBe('{"A":"2","B":"2","C":"1"}');
 });

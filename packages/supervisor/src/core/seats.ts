@@ -35,7 +35,8 @@ export function routeOf(seats: readonly Seat[], isStarting: boolean): Route {
     const ports = seats.flatMap(({ current }) => (current && isChosen(current) && current.process?.port) || []);
     return ports.length > 0 ? { kind: "forward", ports } : undefined;
   };
-  const isExpected = (seat: Seat): boolean => (seat.current?.state ?? "starting") === "starting" && !isCrashLooping(seat);
+  const isExpected = (seat: Seat): boolean =>
+    (seat.current?.state ?? "starting") === "starting" && !isCrashLooping(seat);
   return (
     forwardTo(({ state }) => state === "serving") ??
     forwardTo(({ state, result }) => state === "failing" && result?.outcome === "failed") ??

@@ -181,7 +181,8 @@ export class Supervisor {
       else this.#turn ??= this.#requestTurn();
       return;
     }
-    const isComing = (current?.state ?? "starting") === "starting" && !isCrashLooping(seat) && this.#target !== undefined;
+    const isComing =
+      (current?.state ?? "starting") === "starting" && !isCrashLooping(seat) && this.#target !== undefined;
     if (this.#turn?.state === "taken" && isComing) return;
     this.#turn?.end.abort();
     this.#turn = undefined;
@@ -224,7 +225,11 @@ export class Supervisor {
     log(`${child.name} ${reason}`);
     // A check that begins to fail later usually says something about a database, and not about a stored version.
     const isBlamed = kind !== "check" || version.isTrial;
-    if (isBlamed && this.#versions.fail(version, `a process ${reason}`, nowMs) && this.#versions.target(nowMs) !== version) {
+    if (
+      isBlamed &&
+      this.#versions.fail(version, `a process ${reason}`, nowMs) &&
+      this.#versions.target(nowMs) !== version
+    ) {
       log(`gives up ${version.proposal.label}${version.isTrial ? "" : " for now"}`);
     }
     const isSuccessor = child === seat.successor;
@@ -251,7 +256,11 @@ export class Supervisor {
   }
 
   #setTimer(nowMs: number): void {
-    const times = [this.#versions.retryAtMs, this.#successors.notBeforeMs, ...this.#seats.map((one) => one.notBeforeMs)];
+    const times = [
+      this.#versions.retryAtMs,
+      this.#successors.notBeforeMs,
+      ...this.#seats.map((one) => one.notBeforeMs),
+    ];
     const nextMs = Math.min(...times.filter((ms) => ms > nowMs));
     this.#timer?.cancel();
     if (this.#stopping !== undefined || !Number.isFinite(nextMs)) return;

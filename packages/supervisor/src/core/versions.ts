@@ -160,5 +160,14 @@ function hasVariablesOf({ proposal }: Version, { variables }: Proposal): boolean
 function newVersion(proposal: Proposal, isTrial: boolean): Version {
   const { problem: refusal } = proposal;
   const retryAtMs = refusal === undefined ? 0 : Number.POSITIVE_INFINITY;
-  return { proposal, isTrial, folder: undefined, hasPassed: false, failureCount: 0, refusal, refusalCount: 0, retryAtMs };
+  return {
+    proposal,
+    isTrial,
+    folder: undefined,
+    hasPassed: false,
+    failureCount: 0,
+    refusal,
+    refusalCount: 0,
+    retryAtMs,
+  };
 }

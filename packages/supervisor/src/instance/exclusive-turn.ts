@@ -27,7 +27,8 @@ export async function holdTurn(parts: ClusterParts, options: TurnOptions): Promi
   const { client, log } = parts;
   const { service: name, id, ttlMs, over, final, drain } = options;
   const call = { signal: over, timeoutMs: drain.timeoutMs };
-  const readInstances = async () => (await client.services.get(name, { ...call, consistency: "linearizable" }))?.instances ?? [];
+  const readInstances = async () =>
+    (await client.services.get(name, { ...call, consistency: "linearizable" }))?.instances ?? [];
   let lock: Lock | undefined;
   let lease: number | undefined;
   try {
@@ -37,7 +38,8 @@ export async function holdTurn(parts: ClusterParts, options: TurnOptions): Promi
     const instances = await readInstances();
     const isOtherServing = instances.some((one) => one.id !== id && one.state === "passing" && one.local === undefined);
     if (options.port !== null && isOtherServing) lease = instances.find((one) => one.id === id)?.lease;
-    if (lease !== undefined) await client.services.setMode({ name, id, mode: "draining", lease }, { ...drain, ...call });
+    if (lease !== undefined)
+      await client.services.setMode({ name, id, mode: "draining", lease }, { ...drain, ...call });
   } catch (error) {
     if (!over.aborted) log(`replaces its process without waiting for other instances: ${(error as Error).message}`);
   }

@@ -111,7 +111,7 @@ export class FollowedKeys {
       this.#failing.delete(key);
       this.#layers.set(key, layer);
       if (key === this.#restartKey) this.#isRestartDenied = false;
-      else if (this.#isMissing(layer)) this.#options.onRefusal(new DisterError("DISTER_ERR_KEY_NOT_FOUND", { key }));
+      else if (this.#isMissing(layer)) this.#options.onRefusal(keyNotFound(key));
       return this.#publish();
     }
   }
@@ -119,7 +119,8 @@ export class FollowedKeys {
   #isWorthRepeating(key: string, error: Error): boolean {
     const isRetryable = isDisterError(error) && error.retryable;
     if (!isRetryable && key !== this.#restartKey) this.#options.onRefusal(error);
-    const isWorthALine = !this.#failing.has(key) && !this.#options.signal.aborted && (key !== this.#restartKey || !isRetryable);
+    const isWorthALine =
+      !this.#failing.has(key) && !this.#options.signal.aborted && (key !== this.#restartKey || !isRetryable);
     if (isWorthALine) this.#parts.log(`cannot read ${key}: ${error.message}`);
     this.#failing.add(key);
     if (key === this.#restartKey && isDisterError(error, "DISTER_ERR_DENIED")) {
@@ -155,7 +156,13 @@ export class FollowedKeys {
       variables: layeredVariables(environments.map(({ variables }) => variables)),
       problem: environments.find(({ problem }) => problem)?.problem,
       restarts: [restart.trial?.value, restart.record?.value].flatMap((id) => (id === undefined ? [] : String(id))),
-      origins: layers.map(({ key, record, trial }) => (trial ? { key, trial: trial.id } : { key, version: record?.version })),
+      origins: layers.map(({ key, record, trial }) =>
+        trial ? { key, trial: trial.id } : { key, version: record?.version },
+      ),
     };
   }
+}
+
+function keyNotFound(key: string): DisterError {
+  return new DisterError("DISTER_ERR_KEY_NOT_FOUND", { key }, { message: `the key ${key} of --env does not exist` });
 }

@@ -1,6 +1,6 @@
 // Turns the status of a supervisor into what the cluster stores about its instance.
 
-import { CRASH_LOOP_META, type ConfigReport, reportsMeta } from "@dister/model";
+import { type ConfigReport, CRASH_LOOP_META, reportsMeta } from "@dister/model";
 import type { SupervisorStatus } from "../core/supervisor.ts";
 import type { Proposal } from "../core/versions.ts";
 
@@ -13,7 +13,9 @@ export function metaOf(status: SupervisorStatus, keys: readonly string[], startI
     const [refusal] = refused.flatMap(({ proposal, reason }) => {
       const origin = originOf(proposal, key);
       const isTrial = proposal.origins?.some((one) => one.trial !== undefined);
-      const isCause = isTrial ? origin.trial !== undefined : origin.version !== version || (proposal === running && key === keys[0]);
+      const isCause = isTrial
+        ? origin.trial !== undefined
+        : origin.version !== version || (proposal === running && key === keys[0]);
       return isCause ? [{ version: origin.version, trial: origin.trial, reason }] : [];
     });
     return { key, startId, version, trial, refused: refusal, isChanging: isChanging || undefined, detectionMs };

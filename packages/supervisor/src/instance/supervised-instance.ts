@@ -1,6 +1,6 @@
 import type { CheckDefinition, RegisterOptions, Registration } from "@dister/client";
 import { backoffMs, type InstanceReport, reportKey, retry, sleep } from "@dister/model";
-import { isDisterError, LIMITS, type LogId } from "@dister/types";
+import { DisterError, isDisterError, LIMITS, type LogId } from "@dister/types";
 import { Supervisor, type SupervisorComponents, type SupervisorOptions } from "../core/supervisor.ts";
 import { holdTurn } from "./exclusive-turn.ts";
 import { type ClusterParts, FollowedKeys, type FollowOptions } from "./followed-keys.ts";
@@ -82,8 +82,9 @@ export class SupervisedInstance {
       onRefusal: refuseStart,
       onWanted: (wanted) => {
         const { problem } = wanted.stored;
-        if (problem !== undefined) refuseStart(new Error(problem));
-        if (hasWanted || options.saved) this.#note("environment", problem && `keeps the last version, because ${problem}`);
+        if (problem !== undefined) refuseStart(new DisterError("DISTER_ERR_INVALID", {}, { message: problem }));
+        if (hasWanted || options.saved)
+          this.#note("environment", problem && `keeps the last version, because ${problem}`);
         hasWanted = true;
         this.supervisor.want(wanted);
       },
@@ -163,7 +164,9 @@ export class SupervisedInstance {
     const other = (await client.services.get(service, { signal }))?.instances.find((instance) => instance.id === id);
     const address = other?.local ?? other?.host;
     if (other?.lease !== undefined && address !== (local ?? host)) {
-      throw new Error(`cannot register, because ${address} already runs ${service} as ${id}. Give one of them a --name`);
+      throw new Error(
+        `cannot register, because ${address} already runs ${service} as ${id}. Give one of them a --name`,
+      );
     }
     // The lease normally ends first. The check expires only if renewals arrive and reports do not.
     const processes = { id: PROCESSES_CHECK, type: "ttl", ttlMs: Math.min(2 * ttlMs, LIMITS.leaseTtlMsMax) } as const;
@@ -228,7 +231,8 @@ export class SupervisedInstance {
         const failed = instances.find((one) => one.id === id)?.checks?.findLast((check) => check.state === "critical");
         const output = failed?.observers.find((observer) => observer.state === "critical")?.output;
         if (failed === undefined || output === "starting") continue;
-        const cause = failed.id === PROCESSES_CHECK ? output : `it cannot reach the proxy (${output}). Is a firewall in the way?`;
+        const cause =
+          failed.id === PROCESSES_CHECK ? output : `it cannot reach the proxy (${output}). Is a firewall in the way?`;
         this.#note("verdict", `the cluster lists ${id} as critical: ${cause}`);
       } else if (state !== undefined && state !== "unknown" && state !== "absent") {
         this.#note("verdict", `the cluster lists ${id} as ${state}`);
@@ -240,7 +244,15 @@ export class SupervisedInstance {
   #takeTurn(over: AbortSignal): Promise<void> {
     return new Promise((begin) => {
       const turn = (this.#turn ?? Promise.resolve())
-        .then(() => holdTurn(this.#parts, { ...this.#options, drain: this.#drainLimits(), over, final: this.#final.signal, begin }))
+        .then(() =>
+          holdTurn(this.#parts, {
+            ...this.#options,
+            drain: this.#drainLimits(),
+            over,
+            final: this.#final.signal,
+            begin,
+          }),
+        )
         .finally(() => {
           begin();
           if (this.#turn === turn) this.#turn = undefined;

@@ -42,7 +42,9 @@ export async function claimPort({ first, count } = PROCESS_PORTS): Promise<Claim
 
 /** Whether a program listens at this port on all addresses of the machine. False where `/proc` is missing. */
 export async function isOpenToAll(port: number): Promise<boolean> {
-  const tables = await Promise.all(["tcp", "tcp6"].map((name) => readFile(`/proc/net/${name}`, "utf8").catch(() => "")));
+  const tables = await Promise.all(
+    ["tcp", "tcp6"].map((name) => readFile(`/proc/net/${name}`, "utf8").catch(() => "")),
+  );
   // A local address of zeros, any remote address, and the state 0A, which is LISTEN.
   const listener = new RegExp(`: 0+:${port.toString(16).padStart(4, "0")} \\S+ 0A `, "i");
   return tables.some((table) => listener.test(table));

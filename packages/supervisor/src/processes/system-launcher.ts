@@ -86,7 +86,9 @@ export class SystemLauncher implements Launcher {
     }
     const options = { env: { ...inherited, PWD: cwd, ...variables, ...own }, cwd, stdin: "ignore", graceMs } as const;
     const expand = (word: string): string =>
-      word.replace(VARIABLE, (all, braced, plain) => (Object.hasOwn(address, braced ?? plain) ? address[braced ?? plain]! : all));
+      word.replace(VARIABLE, (all, braced, plain) =>
+        Object.hasOwn(address, braced ?? plain) ? address[braced ?? plain]! : all,
+      );
     const tree = await startTree(command.map(expand), options).catch((error: unknown) => {
       release();
       throw error;
@@ -121,7 +123,9 @@ export class SystemLauncher implements Launcher {
         const startMs = systemClock.nowMs();
         await tree.stop(stopSignal);
         if (systemClock.nowMs() - startMs < stopTimeoutMs) return;
-        this.#log(`pid ${tree.pid} did not end within ${durationText(stopTimeoutMs)} after ${stopSignal}, and was killed`);
+        this.#log(
+          `pid ${tree.pid} did not end within ${durationText(stopTimeoutMs)} after ${stopSignal}, and was killed`,
+        );
       },
     };
   }
@@ -194,7 +198,8 @@ async function runCheck(
   signal.removeEventListener("abort", end);
   end();
   await tree.stop();
-  if (code === undefined) return { outcome: "timeout", output: `the check command took more than ${durationText(timeoutMs)}` };
+  if (code === undefined)
+    return { outcome: "timeout", output: `the check command took more than ${durationText(timeoutMs)}` };
   return { outcome: code === 0 ? "passed" : "failed", output: `the check command ${endText(code)}` };
 }
 

@@ -5,7 +5,8 @@ import { basename } from "node:path";
 export const TREE_VARIABLE = "DISTER_TREE";
 
 /** Programs that start the real program and wait for it. Many do not pass signals on, or end without waiting after a signal. */
-const LAUNCHER = /^(?:(?:ba|da|a|z|k)?sh|npm|npx|pnpm|yarn|corepack|cross-env|dotenv|uv|time)(?:-cli|-[\d.]+)?(?:\.[cm]?js)?$/;
+const LAUNCHER =
+  /^(?:(?:ba|da|a|z|k)?sh|npm|npx|pnpm|yarn|corepack|cross-env|dotenv|uv|time)(?:-cli|-[\d.]+)?(?:\.[cm]?js)?$/;
 
 /** Fields of `/proc/PID/stat`. */
 interface ProcessStat {
@@ -109,7 +110,9 @@ function isAlive({ pid, startTicks }: ProcessStat): boolean {
 
 /** npm replaces its command line with a title such as `npm start`; the others appear as a script of Node.js. */
 function isLauncher(pid: number): boolean {
-  const [first = "", second = ""] = readProcessFile(pid, "cmdline").split(/[\0 ]/).map((word) => basename(word));
+  const [first = "", second = ""] = readProcessFile(pid, "cmdline")
+    .split(/[\0 ]/)
+    .map((word) => basename(word));
   return LAUNCHER.test(first === "node" ? second : first) || (first === "bun" && second === "run");
 }
 

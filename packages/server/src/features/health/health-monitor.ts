@@ -247,7 +247,8 @@ export class HealthMonitor {
   #reportedResults(known: KnownCheck): CheckResults {
     const { id, status: state, output } = known.published;
     const reports = { checks: this.#ttlChecks!.reportCount(known.key), silentMs: this.#ttlChecks!.silentMs(known) };
-    const observers = state === "unknown" ? [] : [{ node: this.#parts.self, state, output, latencyMs: null, ...reports }];
+    const observers =
+      state === "unknown" ? [] : [{ node: this.#parts.self, state, output, latencyMs: null, ...reports }];
     return { id, type: known.type, state, observers };
   }
 

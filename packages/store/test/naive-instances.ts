@@ -85,6 +85,12 @@ export function assertInstances(services: ReadonlyMap<string, Service>, changes:
   }
 }
 
+export function assertLeases(leases: ReadonlyMap<number, unknown>, node: readonly ServiceInstance[]): void {
+  for (const { lease: id } of node) {
+    if (id !== undefined && !leases.has(Number(id))) throw new DisterError("DISTER_ERR_LEASE_NOT_FOUND", { id });
+  }
+}
+
 export function afterModeChange(old: ServiceInstance, { mode, lease }: ModeChange): ServiceInstance {
   let next = old;
   if (lease === undefined) next = inModes(old, mode, "operatorMode" in old);

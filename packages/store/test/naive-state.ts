@@ -32,6 +32,7 @@ import { decodeCommand } from "../src/index.ts";
 import {
   afterModeChange,
   assertInstances,
+  assertLeases,
   derived,
   isMissing,
   type Moment,
@@ -133,7 +134,7 @@ export class NaiveState {
     this.#changed = new Set();
     try {
       const result = command.type === "txn" ? this.#txn(command) : { changed: this.#run(command) };
-      for (const name of this.#changed) this.#assertLeases(this.#services.get(name)?.node ?? []);
+      for (const name of this.#changed) assertLeases(this.#leases, this.#services.get(name)?.node ?? []);
       this.#publishServices();
       for (const { id } of this.leases().filter((lease) => lease.isImplicit && !isUsed(this, lease.id))) {
         this.#leases.delete(id);
@@ -483,13 +484,6 @@ export class NaiveState {
   #addVersion(previous: KvRecord): void {
     const version = { ...previous, untilIndex: this.#applied.index, untilMs: this.#wallMs };
     this.#versions.set(previous.key, [...this.kvVersions(previous.key), version].slice(-LIMITS.keyVersionsMax));
-  }
-
-  #assertLeases(node: readonly ServiceInstance[]): void {
-    for (const { lease: id } of node) {
-      if (id !== undefined && !this.#leases.has(Number(id)))
-        throw new DisterError("DISTER_ERR_LEASE_NOT_FOUND", { id });
-    }
   }
 
   #define(given: Omit<Service, `${"defined" | "modify"}Index` | `protected${string}`>, isLast = true): void {

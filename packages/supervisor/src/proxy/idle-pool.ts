@@ -1,0 +1,56 @@
+import type { Socket } from "node:net";
+import type { Clock, Timer } from "@dister/types";
+
+/**
+ * How long an unused connection to a process is kept. That is shorter than the limit of common programs (gunicorn has 2 s), and
+ * it soon frees a program that gives each connection a thread.
+ */
+export const POOL_IDLE_MS = 1_000;
+
+interface Idle {
+  readonly port: number;
+  readonly socket: Socket;
+  readonly timer: Timer;
+}
+
+/** The kept-alive connections to the processes that carry no request at present. */
+export class IdlePool {
+  readonly #clock: Clock;
+  /** Ordered by the time of their last use. */
+  readonly #idle: Idle[] = [];
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  put(port: number, socket: Socket): void {
+    const timer = this.#clock.setTimer(POOL_IDLE_MS, () => this.#remove(this.#idle.indexOf(idle)).destroy());
+    const idle = { port, socket, timer };
+    this.#idle.push(idle);
+    socket.on("data", destroy).on("end", destroy);
+  }
+
+  /** Returns the most recently used connection to a port, so that surplus connections expire. */
+  take(port: number): Socket | undefined {
+    const index = this.#idle.findLastIndex((idle) => idle.port === port && !idle.socket.destroyed);
+    return index < 0 ? undefined : this.#remove(index);
+  }
+
+  /** Closes the connections to one port, or to all. */
+  close(port?: number): void {
+    for (let index = this.#idle.length - 1; index >= 0; index--) {
+      if (port === undefined || this.#idle[index]!.port === port) this.#remove(index).destroy();
+    }
+  }
+
+  #remove(index: number): Socket {
+    const { socket, timer } = this.#idle.splice(index, 1)[0]!;
+    timer.cancel();
+    return socket.off("data", destroy).off("end", destroy);
+  }
+}
+
+/** Ends an idle connection on which the process has sent something. The next caller would otherwise get those bytes as its reply. */
+function destroy(this: Socket): void {
+  this.destroy();
+}

@@ -1,0 +1,105 @@
+/** The port of the proxy, which is closed and opened again as the route changes. */
+import { once } from "node:events";
+import { createServer, type Server, type Socket } from "node:net";
+import { setImmediate } from "node:timers/promises";
+import type { Clock, Timer } from "@dister/types";
+
+/** The pause before the next try to open the port again. */
+export const REOPEN_PAUSE_MS = 1_000;
+/** How long closing waits for a moment in which no connection arrives. */
+const QUIET_WAIT_MS_MAX = 1_000;
+/** A turn of the event loop that took longer may have missed a connection that arrived during it. */
+const QUIET_TURN_MS_MAX = 0.2;
+/** The errors of `listen` on a machine that lacks an address, or all of IPv6. */
+const MISSING_ADDRESS = ["EADDRNOTAVAIL", "EAFNOSUPPORT"];
+
+export interface ListenerOptions {
+  readonly hosts: readonly string[];
+  readonly port: number;
+  readonly log: (line: string) => void;
+}
+
+/** The port is open at all of its addresses, or at none. Changes run one after another, and each goes to the state last asked for. */
+export class Listener {
+  readonly #clock: Clock;
+  readonly #options: ListenerOptions;
+  readonly #accept: (socket: Socket) => void;
+  readonly #servers: Server[] = [];
+  #wanted: "open" | "closed" = "open";
+  #changes = Promise.resolve();
+  #nextTry: Timer | undefined;
+  #hasLoggedFailure = false;
+  #acceptCount = 0;
+
+  constructor(clock: Clock, options: ListenerOptions, accept: (socket: Socket) => void) {
+    this.#clock = clock;
+    this.#options = options;
+    this.#accept = accept;
+  }
+
+  /** Opens the port for the first time. Rejects with the system's error. */
+  async listen(): Promise<void> {
+    for (const [index, host] of this.#options.hosts.entries()) {
+      try {
+        this.#servers.push(await this.#listenAt(host));
+      } catch (error) {
+        if (index > 0 && MISSING_ADDRESS.includes((error as NodeJS.ErrnoException).code ?? "")) continue;
+        for (const server of this.#servers.splice(0)) server.close();
+        throw error;
+      }
+    }
+  }
+
+  /** Opens or closes the port. Never rejects: a failure to open is logged, and tried again. Accepted connections stay open. */
+  set(wanted: "open" | "closed"): Promise<void> {
+    this.#wanted = wanted;
+    this.#changes = this.#changes.then(() => {
+      this.#nextTry?.cancel();
+      return this.#wanted === "open" ? this.#reopen() : this.#close();
+    });
+    return this.#changes;
+  }
+
+  async #listenAt(host: string): Promise<Server> {
+    const { hosts, port, log } = this.#options;
+    // The probes of TCP keep-alive find a caller whose machine is gone, since a request has no time limit.
+    const server = createServer({ allowHalfOpen: true, noDelay: true, keepAlive: true, keepAliveInitialDelay: 60_000 });
+    server.on("connection", (socket) => {
+      this.#acceptCount++;
+      this.#accept(socket);
+    });
+    await once(server.listen({ host, port, backlog: 4_096, ipv6Only: hosts.length > 1 }), "listening");
+    return server.on("error", (error) => log(`Could not accept a connection at port ${port}: ${error.message}`));
+  }
+
+  async #reopen(): Promise<void> {
+    if (this.#servers.length > 0) return;
+    const { port, log } = this.#options;
+    try {
+      await this.listen();
+      if (this.#hasLoggedFailure) log(`Port ${port} is open again.`);
+      this.#hasLoggedFailure = false;
+    } catch (error) {
+      if (!this.#hasLoggedFailure)
+        log(`Could not open port ${port} again, and will keep trying: ${(error as Error).message}`);
+      this.#hasLoggedFailure = true;
+      this.#nextTry = this.#clock.setTimer(REOPEN_PAUSE_MS, () => void this.set(this.#wanted));
+    }
+  }
+
+  /**
+   * Closing a port resets the connections that wait to be accepted, and nginx does not repeat a POST that it has sent on one of
+   * them. Node.js accepts one connection in each turn of its event loop, so the port is closed after a short turn that accepted none.
+   */
+  async #close(): Promise<void> {
+    const endMs = performance.now() + QUIET_WAIT_MS_MAX;
+    // The rest of the present turn may not look for connections.
+    await setImmediate();
+    for (let isQuiet = false; !isQuiet && this.#servers.length > 0 && performance.now() < endMs; ) {
+      const [countBefore, startMs] = [this.#acceptCount, performance.now()];
+      await setImmediate();
+      isQuiet = this.#acceptCount === countBefore && performance.now() - startMs < QUIET_TURN_MS_MAX;
+    }
+    for (const server of this.#servers.splice(0)) server.close();
+  }
+}

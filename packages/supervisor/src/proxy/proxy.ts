@@ -1,0 +1,132 @@
+/** The local proxy of `dister run`. It holds the port of an instance while its processes come and go. See docs/internals/proxy.md. */
+import type { Socket } from "node:net";
+import type { Clock } from "@dister/types";
+import { systemClock } from "@dister/types/system";
+import type { Route, Traffic } from "../core/traffic.ts";
+import { trustedAddresses } from "./headers.ts";
+import { HttpFront } from "./http-front.ts";
+import { IdlePool } from "./idle-pool.ts";
+import { Listener } from "./listener.ts";
+import { Router } from "./router.ts";
+import { ignoreError } from "./sockets.ts";
+import { forwardConnection } from "./tcp-connection.ts";
+
+export { HEALTH_PATH } from "./http-front.ts";
+
+/** How long `close` waits for a request on a connection that has none. A balancer may be about to send one. */
+export const CLOSE_GRACE_MS = 2_000;
+
+export interface ProxyOptions {
+  readonly protocol: "http" | "tcp";
+  /** The first must be bound. Further ones (::1 beside 127.0.0.1) are skipped if the machine lacks that address, but not if it is in use. */
+  readonly hosts: readonly string[];
+  readonly port: number;
+  /** Addresses or CIDR ranges whose X-Forwarded-* headers are passed on, besides loopback. */
+  readonly trustedPeers: readonly string[];
+  /** The longest wait of a request for a process. Then it gets 503, or with tcp its connection is closed. */
+  readonly holdMs: number;
+  /** Decides whether `HEALTH_PATH` is answered with 200 or with 503. */
+  readonly isHealthy: () => boolean;
+  readonly log: (line: string) => void;
+}
+
+export interface LocalProxy extends Traffic {
+  /**
+   * Closes the port for good, and resolves when the callers' connections have ended. Never rejects. Until then, requests still
+   * follow the route, so stop the processes afterwards.
+   * @param limitMs - the time that open and held requests get. Then held ones are rejected, and open ones end as in `drain`.
+   */
+  close(limitMs: number): Promise<void>;
+}
+
+/** Resolves when the proxy listens, with the route "hold". Rejects with the system's error (EADDRINUSE, EACCES, EADDRNOTAVAIL). */
+export async function startProxy(options: ProxyOptions, clock: Clock = systemClock): Promise<LocalProxy> {
+  const proxy = new ListeningProxy(options, clock);
+  await proxy.listen();
+  return proxy;
+}
+
+/**
+ * The proxy is *running* until `close`, then *closing* while it waits for its callers, and then *closed*. Only a running proxy opens
+ * its port, and a closed one ignores routes.
+ */
+class ListeningProxy implements LocalProxy {
+  readonly #clock: Clock;
+  readonly #router: Router;
+  readonly #pool: IdlePool;
+  readonly #listener: Listener;
+  /** Undefined with the protocol tcp. */
+  readonly #http: HttpFront | undefined;
+  readonly #callers = new Set<Socket>();
+  /** For each waiting call of `close`, the function that ends its wait. */
+  readonly #waitsForCallers: (() => void)[] = [];
+  #state: "running" | "closing" | "closed" = "running";
+
+  constructor(options: ProxyOptions, clock: Clock) {
+    const { protocol, holdMs, isHealthy, log } = options;
+    const router = new Router(clock, { holdMs, atDrainLimit: protocol === "http" ? "cut" : "leave" });
+    const pool = new IdlePool(clock);
+    const isTrusted = trustedAddresses(options.trustedPeers);
+    this.#clock = clock;
+    this.#router = router;
+    this.#pool = pool;
+    this.#http = protocol === "http" ? new HttpFront({ clock, router, pool, isHealthy, isTrusted, log }) : undefined;
+    this.#listener = new Listener(clock, options, (socket) => this.#accept(socket));
+  }
+
+  listen(): Promise<void> {
+    return this.#listener.listen();
+  }
+
+  route(route: Route): void {
+    if (this.#state === "running") {
+      const isRefusing = route.kind === "refuse";
+      void this.#listener.set(isRefusing ? "closed" : "open");
+      // An idle connection gets no grace here, because a request on it could only get 503.
+      this.#http?.setClosing(isRefusing ? 0 : undefined);
+    }
+    if (this.#state !== "closed") this.#router.route(route);
+  }
+
+  async drain(port: number, limitMs: number): Promise<void> {
+    await this.#router.drain(port, limitMs);
+    this.#pool.close(port);
+  }
+
+  answerCount(port: number): number {
+    return this.#router.answerCount(port);
+  }
+
+  async close(limitMs: number): Promise<void> {
+    if (this.#state === "running") this.#state = "closing";
+    // The port closes first. Otherwise callers that are told to close their connections would open new ones at the worst moment.
+    await this.#listener.set("closed");
+    this.#http?.setClosing(CLOSE_GRACE_MS);
+    await this.#waitForCallers(limitMs);
+    this.#state = "closed";
+    await this.#router.stop();
+    this.#pool.close();
+    if (this.#http !== undefined) for (const socket of this.#callers) socket.destroy();
+  }
+
+  #accept(socket: Socket): void {
+    this.#callers.add(socket);
+    socket.on("error", ignoreError).on("close", () => {
+      this.#callers.delete(socket);
+      if (this.#callers.size === 0) for (const end of this.#waitsForCallers.splice(0)) end();
+    });
+    if (this.#http === undefined) forwardConnection(socket, this.#router);
+    else this.#http.accept(socket);
+  }
+
+  async #waitForCallers(limitMs: number): Promise<void> {
+    if (this.#callers.size === 0) return;
+    await new Promise<void>((resolve) => {
+      const timer = this.#clock.setTimer(limitMs, resolve);
+      this.#waitsForCallers.push(() => {
+        timer.cancel();
+        resolve();
+      });
+    });
+  }
+}

@@ -1,0 +1,214 @@
+import { once } from "node:events";
+import { createServer, type IncomingMessage, type RequestListener } from "node:http";
+import { type AddressInfo, connect, type Socket } from "node:net";
+import { ManualClock } from "@dister/testing";
+import { reservePort, until } from "@dister/testing/system";
+import { expect, onTestFinished, test } from "vitest";
+import { requestHeaders, trustedAddresses } from "./headers.ts";
+import { CALLER_IDLE_MS } from "./http-front.ts";
+import { HEALTH_PATH, type ProxyOptions, startProxy } from "./proxy.ts";
+
+const get = (path = "/", headers = "") => `GET ${path} HTTP/1.1\r\nHost: shop\r\n${headers}\r\n`;
+const post = (headers = "Content-Length: 4\r\n", body = "body") =>
+  `POST / HTTP/1.1\r\nHost: shop\r\n${headers}\r\n${body}`;
+const echo: RequestListener = (request, response) => void request.pipe(response);
+
+/** Starts a program, and a proxy that forwards to it. */
+async function setUp(handle: RequestListener = echo, protocol: ProxyOptions["protocol"] = "http") {
+  const requests: IncomingMessage[] = [];
+  const program = createServer({ keepAliveTimeout: 0 }, handle).on("request", (request) => requests.push(request));
+  await once(program.listen(0, "127.0.0.1"), "listening");
+  const programPort = (program.address() as AddressInfo).port;
+  const { port, release } = await reservePort();
+  const clock = new ManualClock();
+  const options = {
+    protocol,
+    hosts: ["127.0.0.1"],
+    port,
+    trustedPeers: [],
+    holdMs: 500,
+    isHealthy: () => true,
+    log() {},
+  };
+  const proxy = await startProxy(options, clock);
+  const forward = () => proxy.route({ kind: "forward", ports: [programPort] });
+  forward();
+  const sockets: Socket[] = [];
+  onTestFinished(async () => {
+    for (const socket of sockets) socket.destroy();
+    program.close().closeAllConnections();
+    await proxy.close(0);
+    release();
+  });
+  const call = (bytes: string) => {
+    const socket = connect(port, "127.0.0.1");
+    sockets.push(socket);
+    const caller = {
+      socket,
+      text: "",
+      errorCode: "",
+      gets: (part: string) =>
+        until(
+          () => caller.text.includes(part) && caller.text,
+          () => caller.text,
+        ),
+      closed: new Promise((resolve) => socket.on("close", resolve)),
+    };
+    socket.on("data", (chunk) => Object.assign(caller, { text: caller.text + chunk.toString("latin1") }));
+    socket.on("error", (error: NodeJS.ErrnoException) => Object.assign(caller, { errorCode: error.code }));
+    socket.write(bytes, "latin1");
+    return caller;
+  };
+  return { proxy, options, clock, program, programPort, requests, forward, call };
+}
+
+test("the path and the headers arrive as they were sent, without the hop-by-hop headers", async () => {
+  const { call, requests } = await setUp();
+  const headers =
+    "x-A: 1\r\nX-a: \xe9\r\nConnection: X-Hop, Host\r\nX-Hop: 1\r\nTE: trailers\r\nX-Forwarded-For: a\r\n";
+  await call(get("//a/../%2f?b", headers)).gets("200 OK");
+  expect(requests[0]!.url).toBe("//a/../%2f?b");
+  expect(requests[0]!.rawHeaders.join(" ")).toBe("Host shop x-A 1 X-a \xe9 X-Forwarded-For a Connection keep-alive");
+});
+
+test("the forwarding headers of a caller that is not trusted are replaced", async () => {
+  expect(["::1", "10.1.2.3", "11.0.0.1"].map(trustedAddresses(["10.0.0.0/8"]))).toEqual([true, true, false]);
+  const { call, requests } = await setUp();
+  await call(get("/", "X-Forwarded-For: lie\r\nX_Real_IP: lie\r\nForwarded: lie\r\nX-Forwarded-Ssl: lie\r\n")).gets(
+    "200",
+  );
+  const headers = requestHeaders(requests[0]!, "192.0.2.1").join(" ");
+  expect(headers).toContain("X-Forwarded-For 192.0.2.1");
+  expect(headers).not.toContain("lie");
+});
+
+test.each([
+  ["a length and chunks", post("Content-Length: 5\r\nTransfer-Encoding: chunked\r\n", "0\r\n\r\n"), 400],
+  ["an unknown coding", post("Transfer-Encoding: gzip, chunked\r\n", "0\r\n\r\n"), 501],
+  ["two hosts", get("/", "Host: other\r\n"), 400],
+  ["the method CONNECT", "CONNECT shop:443 HTTP/1.1\r\nHost: shop\r\n\r\n", 405],
+  ["the path of the health check", get(HEALTH_PATH), 200],
+])("the proxy itself answers a request with %s", async (_, bytes, status) => {
+  const { call, requests } = await setUp();
+  expect(await call(bytes).gets("\r\n")).toContain(`HTTP/1.1 ${status}`);
+  expect(requests).toEqual([]);
+});
+
+test("only a GET uses a kept-alive connection, and a drain closes that connection", async () => {
+  const { call, requests, proxy, programPort } = await setUp();
+  for (const bytes of [get(), post(), get()]) await call(bytes).gets("200 OK");
+  const [first, second, third] = requests.map(({ socket }) => socket);
+  expect([second === first, third === first, proxy.answerCount(programPort)]).toEqual([false, true, 3]);
+  proxy.route({ kind: "hold" });
+  await proxy.drain(programPort, 1_000);
+  await until(() => first!.destroyed);
+});
+
+test("a GET without a reply is repeated once, and a POST never", async () => {
+  const { call, requests } = await setUp((request) => request.socket.destroy());
+  for (const bytes of [get(), post()]) await call(bytes).gets("502");
+  expect(requests.map(({ method }) => method)).toEqual(["GET", "GET", "POST"]);
+});
+
+test.each(["http", "tcp"] as const)(
+  "with %s, a refused POST waits for a process and keeps its body",
+  async (protocol) => {
+    const { call, proxy, clock, forward } = await setUp(echo, protocol);
+    const dead = await reservePort();
+    onTestFinished(dead.release);
+    proxy.route({ kind: "forward", ports: [dead.port] });
+    const caller = call(post());
+    // With http, the connection has a timer of its own until its request arrives.
+    await until(() => clock.pending > 0);
+    forward();
+    await caller.gets("body");
+  },
+);
+
+test("interim replies, trailers, and pipelined requests pass in their order", async () => {
+  const { call } = await setUp((request, response) => {
+    response.writeEarlyHints({ link: "</a.css>; rel=preload" });
+    request.resume().on("end", () => {
+      response.addTrailers({ "X-Sum": request.trailers["x-sum"] ?? "none" });
+      response.write(request.method);
+      response.end();
+    });
+  });
+  const upload = post("Expect: 100-continue\r\nTransfer-Encoding: chunked\r\n", "1\r\na\r\n0\r\nX-Sum: 7\r\n\r\n");
+  expect(await call(upload + get()).gets("none")).toMatch(/100 Continue.*103 Early.*POST.*X-Sum: 7.*103 Early.*GET/s);
+});
+
+test("an early reply to an upload reaches the caller, without a reset", async () => {
+  const { call } = await setUp((request, response) => {
+    response.writeHead(413).end("too large", () => request.socket.destroy());
+  });
+  const caller = call(post("Connection: close\r\nContent-Length: 8000000\r\n", "x".repeat(8_000_000)));
+  await caller.closed;
+  expect([caller.text.slice(0, 12), caller.errorCode]).toEqual(["HTTP/1.1 413", ""]);
+});
+
+test("the headers of a stream leave at once, and each side sees when the other breaks off", async () => {
+  const { call, requests } = await setUp((_, response) => response.flushHeaders());
+  const leaving = call(get());
+  await leaving.gets("200 OK");
+  leaving.socket.destroy();
+  await until(() => requests[0]!.socket.destroyed);
+  const staying = call("GET / HTTP/1.0\r\n\r\n");
+  await staying.gets("200 OK");
+  requests[1]!.socket.resetAndDestroy();
+  await staying.closed;
+  expect(staying.errorCode).toBe("ECONNRESET");
+});
+
+test("a WebSocket gets a tunnel until a drain cuts it, but h2c and an upgrade with a body are ordinary requests", async () => {
+  const { call, program, proxy, programPort, clock } = await setUp();
+  program.on("upgrade", (_, socket) => {
+    socket.write("HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n\r\nhello ");
+    socket.on("error", () => {}).pipe(socket);
+  });
+  const upgrade = (protocol: string) => `Connection: Upgrade\r\nUpgrade: ${protocol}\r\n`;
+  await call(get("/", upgrade("h2c"))).gets("200 OK");
+  await call(post(`${upgrade("websocket")}Content-Length: 4\r\n`)).gets("body");
+  const caller = call(`${get("/", upgrade("websocket"))}early`);
+  await caller.gets("hello early");
+  proxy.route({ kind: "hold" });
+  const drained = proxy.drain(programPort, 1_000);
+  clock.advance(1_000);
+  await Promise.all([drained, caller.closed]);
+});
+
+test("a connection whose headers never end is closed", async () => {
+  const { call, clock } = await setUp();
+  const caller = call("GET / HTTP/1.1\r\n");
+  await until(() => clock.pending > 0);
+  clock.advance(CALLER_IDLE_MS);
+  await caller.closed;
+});
+
+test("the route refuse closes the port, and a later route opens it again", async () => {
+  const { call, proxy, forward, options } = await setUp();
+  await expect(startProxy(options)).rejects.toMatchObject({ code: "EADDRINUSE" });
+  const errorOfCall = async () => {
+    const caller = call(get("/", "Connection: close\r\n"));
+    await caller.closed;
+    return caller.errorCode;
+  };
+  proxy.route({ kind: "refuse" });
+  await expect.poll(errorOfCall).toBe("ECONNREFUSED");
+  forward();
+  await expect.poll(errorOfCall).toBe("");
+});
+
+test("closing serves the connections in the backlog, also those that send their request later", async () => {
+  const { call, proxy } = await setUp();
+  const callers = Array.from({ length: 30 }, () => call(""));
+  const closed = proxy.close(60_000);
+  await until(async () => {
+    const probe = call(get(HEALTH_PATH, "Connection: close\r\n"));
+    await probe.closed;
+    return probe.errorCode === "ECONNREFUSED";
+  });
+  for (const { socket } of callers) socket.write(post());
+  await Promise.all([closed, ...callers.map((caller) => caller.closed)]);
+  for (const { text } of callers) expect(text).toMatch(/200 OK.*Connection: close.*body/s);
+});

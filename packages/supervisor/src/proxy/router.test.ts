@@ -1,0 +1,104 @@
+import { ManualClock } from "@dister/testing";
+import { expect, test } from "vitest";
+import { CUT_SPREAD_MS, HELD_COUNT_MAX, REFUSED_PAUSE_MS, Router, type RouterOptions } from "./router.ts";
+
+const HOLD_MS = 10_000;
+
+function setUp(atDrainLimit: RouterOptions["atDrainLimit"] = "cut") {
+  const clock = new ManualClock();
+  const router = new Router(clock, { holdMs: HOLD_MS, atDrainLimit });
+  const forward = (...ports: number[]) => router.route({ kind: "forward", ports });
+  const submit = () => {
+    const events: (number | string)[] = [];
+    const record = (event: number | string) => void events.push(event);
+    const request = { events, start: record, reject: () => record("rejected"), cut: () => record("cut") };
+    router.submit(request);
+    return request;
+  };
+  return { clock, router, forward, submit };
+}
+
+test("a request goes to the process with the fewest open requests, and ties go in turn", () => {
+  const { router, forward, submit } = setUp();
+  forward(1, 2, 3);
+  submit();
+  const short = Array.from({ length: 4 }, () => {
+    const request = submit();
+    router.finish(request);
+    return request.events[0];
+  });
+  expect(short).toEqual([2, 3, 2, 3]);
+});
+
+test("a held request starts at the next route, unless its caller has left or its time has passed", () => {
+  const { clock, router, forward, submit } = setUp();
+  const late = submit();
+  clock.advance(HOLD_MS - 1);
+  const [left, waiting] = [submit(), submit()];
+  router.finish(left);
+  router.route({ kind: "hold" });
+  clock.advance(1);
+  forward(1);
+  expect([late.events, left.events, waiting.events, clock.pending]).toEqual([["rejected"], [], [1], 0]);
+});
+
+test("a request beyond the limit of held requests is rejected, and the route refuse rejects all", () => {
+  const { router, submit } = setUp();
+  const held = Array.from({ length: HELD_COUNT_MAX }, submit);
+  expect([held.at(-1)!.events, submit().events]).toEqual([[], ["rejected"]]);
+  router.route({ kind: "refuse" });
+  expect(held.filter(({ events }) => events[0] !== "rejected")).toEqual([]);
+});
+
+test("a refused request tries each process, and tries again after a pause", () => {
+  const { clock, router, forward, submit } = setUp();
+  forward(1, 2);
+  const request = submit();
+  router.retry(request, "refused");
+  router.retry(request, "refused");
+  expect(request.events).toEqual([1, 2]);
+  clock.advance(REFUSED_PAUSE_MS);
+  expect(request.events).toEqual([1, 2, 1]);
+});
+
+test("a drain ends with the last open request, and forgets the answers of its port", async () => {
+  const { clock, router, forward, submit } = setUp();
+  forward(1);
+  const request = submit();
+  router.answered(request);
+  forward(2);
+  const drained = router.drain(1, 1_000);
+  expect(router.answerCount(1)).toBe(1);
+  router.finish(request);
+  await drained;
+  expect([router.answerCount(1), clock.pending]).toEqual([0, 0]);
+});
+
+test("a drain cuts the requests that are open at its limit one by one", async () => {
+  const { clock, router, forward, submit } = setUp();
+  forward(1);
+  const requests = [submit(), submit(), submit()];
+  forward(2);
+  const drained = router.drain(1, 1_000);
+  const cutCounts = [999, 1, CUT_SPREAD_MS / 3, CUT_SPREAD_MS / 3].map((stepMs) => {
+    clock.advance(stepMs);
+    return requests.filter(({ events }) => events.includes("cut")).length;
+  });
+  expect(cutCounts).toEqual([0, 1, 2, 3]);
+  await drained;
+});
+
+test.each([
+  ["with tcp", "leave", 2],
+  ["of a process that is back in use", "cut", 1],
+] as const)("a drain %s ends without cutting a request", async (_, atDrainLimit, nextPort) => {
+  const { clock, router, forward, submit } = setUp(atDrainLimit);
+  forward(1);
+  const request = submit();
+  forward(2);
+  const drained = router.drain(1, 1_000);
+  forward(nextPort);
+  clock.advance(1_000 + CUT_SPREAD_MS);
+  await drained;
+  expect(request.events).toEqual([1]);
+});

@@ -111,17 +111,13 @@ test("a GET without a reply is repeated once, and a POST never", async () => {
 });
 
 test.each(["http", "tcp"] as const)(
-  "with %s, a refused POST waits for a process and keeps its body",
+  "with %s, a refused POST goes to another process with its body",
   async (protocol) => {
-    const { call, proxy, clock, forward } = await setUp(echo, protocol);
+    const { call, proxy, programPort } = await setUp(echo, protocol);
     const dead = await reservePort();
     onTestFinished(dead.release);
-    proxy.route({ kind: "forward", ports: [dead.port] });
-    const caller = call(post());
-    // With http, the connection has a timer of its own until its request arrives.
-    await until(() => clock.pending > 0);
-    forward();
-    await caller.gets("body");
+    proxy.route({ kind: "forward", ports: [dead.port, programPort] });
+    await call(post()).gets("body");
   },
 );
 

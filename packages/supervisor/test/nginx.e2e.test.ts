@@ -66,7 +66,8 @@ describe.skipIf(!existsSync(NGINX))("the proxy and nginx", () => {
   const program = createServer({ maxHeaderSize: 100_000 }, (request, response) => {
     const { method, url, headersDistinct } = request;
     // Each proxy chooses its own framing.
-    const { connection, "content-length": length, "transfer-encoding": coding, ...headers } = headersDistinct;
+    const framing = ["connection", "content-length", "transfer-encoding"];
+    const headers = Object.entries(headersDistinct).filter(([name]) => !framing.includes(name));
     const reply = (body: string): void => {
       received.push({ method, url, headers, body });
       response.end();

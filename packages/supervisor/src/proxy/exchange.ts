@@ -5,7 +5,7 @@ import { Attempt, type Outcome, relayBody } from "./attempt.ts";
 import { hasBody, interimReply, replyHeaders } from "./headers.ts";
 import type { IdlePool } from "./idle-pool.ts";
 import type { RoutedRequest, Router } from "./router.ts";
-import { breakOff, splice } from "./sockets.ts";
+import { breakOff, destroy, splice } from "./sockets.ts";
 
 /** What all exchanges of a proxy share. */
 export interface ExchangeContext {
@@ -86,7 +86,7 @@ export class Exchange implements RoutedRequest {
     router.answered(this);
     if (outcome.kind === "reply") return this.#deliver(port, outcome.reply);
     this.#caller.write(interimReply(outcome.reply));
-    this.#caller.off("end", this.#caller.destroy);
+    this.#caller.off("end", destroy);
     splice(this.#caller, outcome.socket);
   }
 

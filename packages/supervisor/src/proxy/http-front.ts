@@ -4,6 +4,7 @@ import type { Socket } from "node:net";
 import type { Clock, Timer } from "@dister/types";
 import { answer, Exchange, type ExchangeContext } from "./exchange.ts";
 import { HEADER_BYTES_MAX, hasBody, refusalOf, requestHeaders } from "./headers.ts";
+import { destroy } from "./sockets.ts";
 
 export const HEALTH_PATH = "/.dister/health";
 /**
@@ -12,7 +13,7 @@ export const HEALTH_PATH = "/.dister/health";
  */
 export const CALLER_IDLE_MS = 130_000;
 /** The most requests that a caller can send ahead on one connection. */
-export const PIPELINED_COUNT_MAX = 100;
+const PIPELINED_COUNT_MAX = 100;
 
 export interface FrontOptions extends Omit<ExchangeContext, "isClosing"> {
   readonly clock: Clock;
@@ -117,7 +118,7 @@ export class HttpFront {
     response.on("finish", () => socket.destroySoon());
     socket.unshift(head);
     // Until the tunnel is open, a half-close means that the caller has left, as it does for any other request.
-    socket.on("end", socket.destroy).on("drain", () => response.emit("drain"));
+    socket.on("end", destroy).on("drain", () => response.emit("drain"));
     this.#receive(response, true);
   }
 
@@ -139,7 +140,7 @@ export class HttpFront {
  */
 function discardUpload(request: IncomingMessage): void {
   request.unpipe().resume();
-  request.socket.destroySoon = request.socket.end;
+  request.socket.destroySoon = () => request.socket.end();
 }
 
 /**

@@ -1,11 +1,12 @@
 import type { Socket } from "node:net";
 import type { Clock, Timer } from "@dister/types";
+import { destroy } from "./sockets.ts";
 
 /**
  * How long an unused connection to a process is kept. That is shorter than the limit of common programs (gunicorn has 2 s), and
  * it soon frees a program that gives each connection a thread.
  */
-export const POOL_IDLE_MS = 1_000;
+const POOL_IDLE_MS = 1_000;
 
 interface Idle {
   readonly port: number;
@@ -27,6 +28,7 @@ export class IdlePool {
     const timer = this.#clock.setTimer(POOL_IDLE_MS, () => this.#remove(this.#idle.indexOf(idle)).destroy());
     const idle = { port, socket, timer };
     this.#idle.push(idle);
+    // Bytes on an idle connection would become the reply to the next request.
     socket.on("data", destroy).on("end", destroy);
   }
 
@@ -48,9 +50,4 @@ export class IdlePool {
     timer.cancel();
     return socket.off("data", destroy).off("end", destroy);
   }
-}
-
-/** Ends an idle connection on which the process has sent something. The next caller would otherwise get those bytes as its reply. */
-function destroy(this: Socket): void {
-  this.destroy();
 }

@@ -5,7 +5,7 @@ import { setImmediate } from "node:timers/promises";
 import type { Clock, Timer } from "@dister/types";
 
 /** The pause before the next try to open the port again. */
-export const REOPEN_PAUSE_MS = 1_000;
+const REOPEN_PAUSE_MS = 1_000;
 /** How long closing waits for a moment in which no connection arrives. */
 const QUIET_WAIT_MS_MAX = 1_000;
 /** A turn of the event loop that took longer may have missed a connection that arrived during it. */

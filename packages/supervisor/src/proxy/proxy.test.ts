@@ -19,7 +19,8 @@ async function setUp(handle: RequestListener = echo, protocol: ProxyOptions["pro
   const program = createServer({ keepAliveTimeout: 0 }, handle).on("request", (request) => requests.push(request));
   await once(program.listen(0, "127.0.0.1"), "listening");
   const programPort = (program.address() as AddressInfo).port;
-  const { port, release } = await reservePort();
+  const reserved = await reservePort();
+  const { port } = reserved;
   const clock = new ManualClock();
   const options = {
     protocol,
@@ -38,7 +39,7 @@ async function setUp(handle: RequestListener = echo, protocol: ProxyOptions["pro
     for (const socket of sockets) socket.destroy();
     program.close().closeAllConnections();
     await proxy.close(0);
-    release();
+    reserved.release();
   });
   const call = (bytes: string) => {
     const socket = connect(port, "127.0.0.1");
@@ -115,7 +116,7 @@ test.each(["http", "tcp"] as const)(
   async (protocol) => {
     const { call, proxy, programPort } = await setUp(echo, protocol);
     const dead = await reservePort();
-    onTestFinished(dead.release);
+    onTestFinished(() => dead.release());
     proxy.route({ kind: "forward", ports: [dead.port, programPort] });
     await call(post()).gets("body");
   },

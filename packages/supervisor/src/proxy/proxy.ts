@@ -14,7 +14,7 @@ import { forwardConnection } from "./tcp-connection.ts";
 export { HEALTH_PATH } from "./http-front.ts";
 
 /** How long `close` waits for a request on a connection that has none. A balancer may be about to send one. */
-export const CLOSE_GRACE_MS = 2_000;
+const CLOSE_GRACE_MS = 2_000;
 
 export interface ProxyOptions {
   readonly protocol: "http" | "tcp";

@@ -50,3 +50,8 @@ export function breakOff(socket: Socket): void {
 
 /** A listener for errors that are handled at the `close` event, which follows each of them. */
 export function ignoreError(): void {}
+
+/** A listener that destroys its socket. */
+export function destroy(this: Socket): void {
+  this.destroy();
+}

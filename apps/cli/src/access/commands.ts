@@ -1,14 +1,15 @@
-import type { NewToken } from "@dister/client";
+import type { Client, NewToken } from "@dister/client";
 import { type Amounts, DisterError, RESOURCE_NAMES, type Rule } from "@dister/types";
 import { type Command, InvalidArgumentError } from "commander";
 import { DAEMON_FLAGS, forDaemon } from "../backup/commands.ts";
-import { durationOption, readList } from "../session/arguments.ts";
+import { durationOption, readList, readNonEmpty } from "../session/arguments.ts";
 import { examples } from "../session/help.ts";
 import type { Session } from "../session/session.ts";
 import { done, type Reply } from "../terminal/output.ts";
 import { formatTable } from "../terminal/table.ts";
 import { sinceText } from "../terminal/units.ts";
 import { listAudit } from "./audit.ts";
+import { overlapWarning, runRules } from "./run-rules.ts";
 import { ownersTable } from "./usage-table.ts";
 
 const RULES =
@@ -18,6 +19,13 @@ const DAY_MS = 86_400_000;
 
 interface ShareOption {
   readonly share?: Partial<Amounts>;
+}
+
+interface CreateOptions extends ShareOption {
+  readonly roles?: readonly string[];
+  readonly ttl?: number;
+  readonly run?: string;
+  readonly env?: readonly string[];
 }
 
 export function addToken(program: Command, session: Session): void {
@@ -35,13 +43,19 @@ export function addToken(program: Command, session: Session): void {
     .option("--roles <names>", "Roles, comma-separated", readList)
     .addOption(durationOption("--ttl", "Time until it expires, such as 90d (default: never)", 1_000, 3_650 * DAY_MS))
     .option("--share <amounts>", SHARE, readShare)
-    .addHelpText("after", examples("dister token create shop 'kv:read shop/' 'kv:write shop/' > shop.token"))
-    .action(
-      (name: string, rules: Rule[], { roles = [], ttl, ...share }: ShareOption & { roles?: string[]; ttl?: number }) =>
-        session.write(async ({ client }) =>
-          created(await client.tokens.create({ name, rules, roles, ...share, ...(ttl && { ttlMs: ttl }) })),
-        ),
-    );
+    .option("--run <service>", "Add the least rules that dister run needs for this service", readNonEmpty)
+    .option("--env <key>", "With --run: a key of its environment; repeatable (default: SERVICE/env)", readKeys)
+    .addHelpText(
+      "after",
+      examples(
+        "dister token create shop 'kv:read shop/' 'kv:write shop/' > shop.token",
+        "dister token create shop-vm2 --run shop > shop.token",
+      ),
+    )
+    .action((name: string, rules: Rule[], options: CreateOptions) => {
+      if (options.env && !options.run) throw new InvalidArgumentError("--env requires --run");
+      return session.write(({ client }) => createToken(client, name, rules, options));
+    });
   token
     .command("ls")
     .description("List the tokens")
@@ -129,6 +143,19 @@ export function addAudit(program: Command, session: Session): void {
     .description("List the newest audit records of one server")
     .addHelpText("after", examples("dister audit --api http://10.0.0.2:4168"))
     .action(() => session.read(({ client }) => listAudit(client)));
+}
+
+async function createToken(client: Client, name: string, given: Rule[], options: CreateOptions): Promise<Reply> {
+  const { roles = [], ttl, run: service, env, ...share } = options;
+  const scope = service === undefined ? undefined : { service, keys: env ?? [`${service}/env`] };
+  const rules = scope === undefined ? given : [...runRules(scope), ...given];
+  const reply = created(await client.tokens.create({ name, rules, roles, ...share, ...(ttl && { ttlMs: ttl }) }));
+  const warning = scope && (await overlapWarning(client, scope));
+  return warning === undefined ? reply : { ...reply, note: `${reply.note}\n${warning}` };
+}
+
+function readKeys(key: string, earlier: readonly string[] = []): string[] {
+  return [...earlier, readNonEmpty(key)];
 }
 
 /** Adds to the amounts of earlier flags. The node validates the ranges. */

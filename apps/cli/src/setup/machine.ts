@@ -202,13 +202,23 @@ async function assertOwn(address: string): Promise<void> {
 }
 
 async function assertFree(host: string, port: number): Promise<void> {
+  const code = await listenFailure(host, port);
+  if (code === undefined) return;
+  throw setupError(
+    `cannot listen on ${writtenAddress(host, port)} (${code}): stop what uses it, or choose --base-port`,
+  );
+}
+
+/** Tries to listen on an address for a moment. Returns the code of the error, such as `EADDRINUSE`, or undefined if it works. */
+export async function listenFailure(host: string, port: number): Promise<string | undefined> {
   const server = createServer().listen(port, host);
-  await once(server, "listening").catch(({ code }: NodeJS.ErrnoException) => {
-    throw setupError(
-      `cannot listen on ${writtenAddress(host, port)} (${code}): stop what uses it, or choose --base-port`,
-    );
-  });
+  try {
+    await once(server, "listening");
+  } catch (error) {
+    return (error as NodeJS.ErrnoException).code;
+  }
   await once(server.close(), "close");
+  return undefined;
 }
 
 export function setupError(message: string): DisterError {

@@ -1,12 +1,12 @@
-import { execFile, spawn } from "node:child_process";
+import { spawn } from "node:child_process";
 import { closeSync, openSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
-import { promisify } from "node:util";
 import { fetchAuthority, fingerprintOf } from "@dister/certificates";
 import { type Client, connect } from "@dister/client";
 import { exists, onDisk, readText } from "../files/files.ts";
 import type { Io } from "../terminal/io.ts";
 import { type Machine, setupError } from "./machine.ts";
+import { type Account, hasSystemd, System } from "./system.ts";
 import { USER, unitText } from "./unit.ts";
 
 const UNIT_PATH = "/etc/systemd/system/disterd.service";
@@ -15,16 +15,11 @@ const READY_MS = 60_000;
 const REPORT_MS = 10_000;
 const POLL_MS = 100;
 
-interface Account {
-  readonly uid: number;
-  readonly gid: number;
-}
-
 /** The daemon of a machine: a unit of systemd, or else a process in the background. */
 export class Service {
   readonly #machine: Machine;
   readonly #script: string;
-  readonly #env: Io["env"];
+  readonly #system: System;
   readonly #hasSystemd: boolean;
   #account: Account | undefined;
   /** How the process in the background has ended. */
@@ -40,10 +35,8 @@ export class Service {
   private constructor(machine: Machine, script: string, env: Io["env"]) {
     this.#machine = machine;
     this.#script = script;
-    // They would override the configuration.
-    this.#env = Object.fromEntries(Object.entries(env).filter(([name]) => !name.startsWith("DISTER_")));
-    // As sd_booted(3).
-    this.#hasSystemd = machine.isSystem && exists("/run/systemd/system");
+    this.#system = new System(env);
+    this.#hasSystemd = machine.isSystem && hasSystemd();
   }
 
   /** Gives its data and secrets to the user of the service. The token with all rights remains that of root. */
@@ -51,7 +44,7 @@ export class Service {
     const { data, secret, clientSecret, nodeToken } = this.#machine.paths;
     if (this.#account === undefined) return;
     const { uid, gid } = this.#account;
-    await this.#run("chown", ["-R", `${uid}:${gid}`, ...[data, secret, clientSecret, nodeToken].filter(exists)]);
+    await this.#system.run("chown", ["-R", `${uid}:${gid}`, ...[data, secret, clientSecret, nodeToken].filter(exists)]);
   }
 
   /** Starts the node unless it runs, and resolves when it is ready. @throws DisterError `DISTER_ERR_CONFIG` with what it waits for. */
@@ -62,8 +55,8 @@ export class Service {
       await machine.write(UNIT_PATH, unitText(command), 0o644);
     }
     if (this.#hasSystemd) {
-      await this.#run("systemctl", ["daemon-reload"]);
-      await this.#run("systemctl", ["enable", "--now", "disterd"]);
+      await this.#system.run("systemctl", ["daemon-reload"]);
+      await this.#system.run("systemctl", ["enable", "--now", "disterd"]);
       machine.report("enabled and started disterd.service");
     } else if (await this.#answers()) machine.report("the node is running");
     else this.#startInBackground(command);
@@ -110,7 +103,7 @@ export class Service {
   #startInBackground(command: readonly string[]): void {
     const { log, data } = this.#machine.paths;
     const output = onDisk("write", log, () => openSync(log, "a", 0o600));
-    const options = { ...this.#account, env: { ...this.#env }, cwd: data, detached: true };
+    const options = { ...this.#account, env: this.#system.env, cwd: data, detached: true };
     const child = spawn(command[0]!, command.slice(1), { ...options, stdio: ["ignore", output, output] });
     closeSync(output);
     child.on("error", ({ message }) => (this.#end = message));
@@ -121,24 +114,11 @@ export class Service {
   }
 
   async #ensureUser(): Promise<void> {
-    const id = async (flag: string): Promise<number> => Number(await this.#run("id", [flag, USER]));
-    if ((await id("-u").catch(() => undefined)) === undefined) {
+    if ((await this.#system.account(USER)) === undefined) {
       const home = this.#machine.paths.data;
-      await this.#run("useradd", ["--system", "--home-dir", home, "--shell", "/usr/sbin/nologin", USER]);
+      await this.#system.run("useradd", ["--system", "--home-dir", home, "--shell", "/usr/sbin/nologin", USER]);
       this.#machine.report(`created the user ${USER}`);
     }
-    this.#account = { uid: await id("-u"), gid: await id("-g") };
-    await this.#run(process.execPath, [this.#script, "--version"], this.#account).catch(() => {
-      const programs = `${process.execPath} ${this.#script}`;
-      throw setupError(`the user ${USER} cannot run ${programs}: install Node.js and dister for all users`);
-    });
-  }
-
-  async #run(program: string, args: readonly string[], account?: Account): Promise<string> {
-    try {
-      return (await promisify(execFile)(program, args, { ...account, env: { ...this.#env }, cwd: "/" })).stdout;
-    } catch (error) {
-      throw setupError((error as Error).message.trim());
-    }
+    this.#account = await this.#system.accountThatRuns(USER, this.#script);
   }
 }

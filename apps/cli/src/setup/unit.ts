@@ -15,7 +15,7 @@ StartLimitIntervalSec=0
 
 [Service]
 Type=exec
-ExecStart=${command.map(quoted).join(" ")}
+ExecStart=${commandLine(command)}
 # Reads certificates and service files again; a node that has neither would end.
 ExecReload=/bin/kill -HUP $MAINPID
 User=${USER}
@@ -66,7 +66,12 @@ WantedBy=multi-user.target
 `;
 }
 
-/** See systemd.service(5), "Command lines". */
-function quoted(word: string): string {
-  return /^[\w@/.:=-]+$/.test(word) ? word : JSON.stringify(word).replaceAll(/[%$]/g, "$&$&");
+/** Returns the value of `ExecStart=` for a command and its arguments. See systemd.service(5), "Command lines". */
+export function commandLine(command: readonly string[]): string {
+  return command.map((word) => quoted(word).replaceAll("$", "$$$$")).join(" ");
+}
+
+/** Returns one word of a setting that systemd splits into words. The escapes of JSON are among those of systemd.syntax(7). */
+export function quoted(word: string): string {
+  return /^[\w@/.:=,-]+$/.test(word) ? word : JSON.stringify(word).replaceAll("%", "%%");
 }

@@ -1,0 +1,39 @@
+// The rights that `dister run` needs, for `dister token create --run` and `dister run --install`.
+
+import type { Client } from "@dister/client";
+import { isRolloutKey, reportsPrefix, restartKey } from "@dister/model";
+import type { Rule } from "@dister/types";
+
+/** What one `dister run` works with. */
+export interface RunScope {
+  readonly service: string;
+  /** The keys of its environment. */
+  readonly keys: readonly string[];
+}
+
+/** The number of names that a warning lists. */
+const NAMES_MAX = 5;
+
+/** Returns the least rules for `dister run`. They allow writing neither an environment nor a trial. */
+export function runRules({ service, keys }: RunScope): Rule[] {
+  const reports = reportsPrefix(service);
+  // The name of a trial starts with the name of its key, so the rule for a key also covers its trial.
+  const reads = [...new Set([...keys, restartKey(service), reports])].map((key): Rule => `kv:read ${key}`);
+  return [`service:read ${service}`, `service:write ${service}`, ...reads, `kv:write ${reports}`];
+}
+
+/**
+ * Rules match by prefix, so the rules for `shop` also cover `shop-admin`. Returns a warning if such services or keys exist now.
+ * Names that the client cannot read are left out.
+ */
+export async function overlapWarning(client: Client, { service, keys }: RunScope): Promise<string | undefined> {
+  const services = await client.services.list({ prefix: service }).catch(() => []);
+  const covered = services.filter(({ name }) => name !== service).map(({ name }) => `change the service ${name}`);
+  for (const prefix of keys) {
+    const page = await client.kv.page(prefix, { limit: 2 * NAMES_MAX }).catch(() => undefined);
+    const others = page?.items.filter(({ key }) => !keys.includes(key) && !isRolloutKey(key)) ?? [];
+    covered.push(...others.map(({ key }) => `read the key ${key}`));
+  }
+  if (covered.length === 0) return undefined;
+  return `warning: rules match by prefix, so this token can also ${covered.slice(0, NAMES_MAX).join(", and ")}`;
+}

@@ -1,0 +1,183 @@
+// `dister run --install` and `--uninstall`.
+
+import { realpathSync, statSync } from "node:fs";
+import { dirname, resolve } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import type { Client } from "@dister/client";
+import { durationText, type InstanceReport, reportKey } from "@dister/model";
+import { exists } from "../files/files.ts";
+import type { GlobalOptions } from "../session/connection.ts";
+import type { Io } from "../terminal/io.ts";
+import type { Reply } from "../terminal/output.ts";
+import { assertUsable, isInUnit, variableOf } from "./linux-process.ts";
+import { setupError } from "./machine.ts";
+import { RunService, type ServiceName } from "./run-service.ts";
+import { chooseToken } from "./run-token.ts";
+import { runUnitText } from "./run-unit.ts";
+
+/** What `--install` needs to know about the command line of `dister run`. Times are in milliseconds. */
+export interface InstallRequest extends ServiceName {
+  /** The options that the unit passes on as they were typed. */
+  readonly words: readonly string[];
+  readonly command: readonly string[];
+  readonly keys: readonly string[];
+  readonly user?: string | undefined;
+  readonly cwd?: string | undefined;
+  readonly stateDir?: string | undefined;
+  /** The fixed addresses of the proxy and the program. */
+  readonly addresses: readonly { readonly host: string; readonly port: number }[];
+  readonly startTimeout: number;
+  readonly drainTimeout: number;
+  readonly stopTimeout: number;
+}
+
+/** The time that `dister run` gets in addition to `--start-timeout`, to start and to register. */
+const REGISTER_MS = 15_000;
+/** The same processes must pass for this long, so that a program that ends right after its start is no success. */
+const STEADY_MS = 2_000;
+/** After this number of restarts, waiting for a process or for `dister run` is pointless. */
+const RESTARTS_MAX = 2;
+const POLL_MS = 250;
+
+/** Writes and starts the unit, and resolves when its instance passes. All checks come before the first change. */
+export async function install(request: InstallRequest, globals: GlobalOptions, io: Io): Promise<Reply> {
+  const installed = await RunService.open(request, globals, io);
+  const { unit, urls, machine, system } = installed;
+  const { service, instance } = request;
+
+  const script = process.argv[1]!;
+  if (script.includes("/_npx/")) throw setupError("a unit cannot rely on the cache of npx: install dister globally");
+  const here = currentFolder(io);
+  // A variable at the start can expand to a relative or an absolute path, so only `dister run` can complete such a folder.
+  const isOpen = request.cwd?.startsWith("$") === true;
+  const cwd = isOpen ? request.cwd! : resolve(here, request.cwd ?? ".");
+  const user = request.user ?? installed.earlier?.user ?? (await defaultUser(installed, resolve(here, cwd), io));
+  const { uid } = await system.accountThatRuns(user, script);
+  for (const address of request.addresses) await assertUsable(system, address, unit);
+  const token = await chooseToken(installed.tokens, request, (line) => machine.report(line));
+
+  const stateDir = request.stateDir === undefined ? [] : [`--state-dir=${resolve(here, request.stateDir)}`];
+  const options = [...request.words, `--cwd=${cwd}`, ...stateDir, "--installed"];
+  const ca = urls.some((url) => url.startsWith("https:")) && io.env["NODE_EXTRA_CA_CERTS"];
+  const text = runUnitText({
+    name: unit,
+    installation: { service, instance, user, urls, token: token && { id: token.id, isCreated: token.isCreated } },
+    command: [process.execPath, script, "run", service, ...options, "--", ...request.command],
+    folder: isOpen ? here : "/",
+    environment: environmentOf(urls, io),
+    credentials: {
+      ...(token && { DISTER_TOKEN_FILE: installed.paths.token }),
+      ...(ca && { NODE_EXTRA_CA_CERTS: resolve(here, ca) }),
+    },
+    stopMs: request.drainTimeout + request.stopTimeout,
+    ports: request.addresses.map(({ port }) => port),
+  });
+  if (uid === 0 && request.user === undefined)
+    machine.report("note: the program runs as root. Change that with --user");
+  await installed.start(text, token);
+  // Not earlier, because the previous `dister run` needed its token to drain.
+  if (token?.id !== installed.earlier?.token?.id) await installed.revokeEarlierToken();
+
+  await using client = installed.tokens.connect(token?.secret ?? "");
+  await waitUntilPassing(installed, request, client);
+  return {
+    data: { service, instance, unit: `${unit}.service`, user, folder: cwd },
+    text: `${service} is passing on ${instance}, as the user ${user} in ${cwd}\nIts log: journalctl -u ${unit}`,
+  };
+}
+
+/** Removes what `--install` wrote. What needs the cluster comes last, and is only reported if it fails. */
+export async function uninstall(name: ServiceName, globals: GlobalOptions, io: Io): Promise<Reply> {
+  const installed = await RunService.open(name, globals, io);
+  const { service } = name;
+  const { instance } = installed.earlier ?? name;
+  const data = { service, instance, unit: `${installed.unit}.service`, changed: installed.earlier !== undefined };
+  if (!data.changed) return { data, text: `${data.unit} is not installed` };
+
+  await installed.remove();
+  await installed.cleanUp(
+    (client) => client.services.removeInstances({ name: service, id: instance }),
+    `removed the instance ${instance} from the cluster`,
+    `dister service rm ${service} --instance ${instance}`,
+  );
+  await installed.revokeEarlierToken();
+  return { data, text: `${service} is no longer installed on ${instance}` };
+}
+
+/** Returns the current folder as the shell shows it, with a link such as `current` unresolved. */
+function currentFolder({ env }: Io): string {
+  // sudo does not pass PWD on, but has it in its own environment.
+  const candidates = [env["PWD"], variableOf(process.ppid, "PWD")];
+  return candidates.find((path) => path && exists(path) && realpathSync(path) === process.cwd()) ?? process.cwd();
+}
+
+/** Returns the user who called sudo, or else the owner of the folder. */
+async function defaultUser({ system }: RunService, cwd: string, { env }: Io): Promise<string> {
+  const caller = env["SUDO_USER"];
+  if (caller && caller !== "root") return caller;
+  // A folder with a variable in its name does not exist under that name.
+  let folder = cwd;
+  while (!exists(folder)) folder = dirname(folder);
+  return system.run("id", ["-nu", String(statSync(folder).uid)]).catch(() => {
+    throw setupError(`the owner of ${folder} is not a user of this machine. Choose a user with --user`);
+  });
+}
+
+function environmentOf(urls: readonly string[], { env }: Io): Record<string, string> {
+  // sudo replaces the PATH, which can then lack the folder of `node` and `npm`.
+  const folders = new Set([...(env["PATH"]?.split(":") ?? []), dirname(process.execPath)]);
+  const insecure = env["DISTER_INSECURE"];
+  return { PATH: [...folders].join(":"), DISTER_URL: urls.join(","), ...(insecure && { DISTER_INSECURE: insecure }) };
+}
+
+/** @throws DisterError `DISTER_ERR_CONFIG` with the reason why the instance does not pass. */
+async function waitUntilPassing(installed: RunService, request: InstallRequest, client: Client): Promise<void> {
+  const { unit, system, machine } = installed;
+  const limitMs = request.startTimeout + REGISTER_MS;
+  machine.report(`waiting up to ${durationText(limitMs)} for ${request.instance} to pass its check`);
+  const endMs = performance.now() + limitMs;
+  const restarts = async (): Promise<number> => Number(await system.unitProperty(unit, "NRestarts"));
+  const restartsBefore = await restarts();
+  let steady = { pids: "", sinceMs: 0 };
+  for (;;) {
+    let seen = await observe(client, request, unit).catch((error: Error): Observation => ({ problem: error.message }));
+    if ((await restarts()) - restartsBefore >= RESTARTS_MAX)
+      seen = { problem: "dister run keeps ending", isFinal: true };
+    const nowMs = performance.now();
+    const { pids = "", problem = "its processes keep changing" } = seen;
+    if (pids !== steady.pids) steady = { pids, sinceMs: nowMs };
+    if (pids !== "" && nowMs - steady.sinceMs >= STEADY_MS) return;
+    if (seen.isFinal || nowMs > endMs + STEADY_MS) {
+      const help = `The unit stays installed, and keeps trying. See its log: journalctl -u ${unit} -n 50`;
+      throw setupError(`${request.service} does not pass on ${request.instance}: ${problem}\n${help}`);
+    }
+    await sleep(POLL_MS);
+  }
+}
+
+/** Either the ids of the processes of an instance that passes, or why it does not pass. */
+interface Observation {
+  readonly pids?: string;
+  readonly problem?: string;
+  /** True if waiting will not solve the problem. */
+  readonly isFinal?: boolean;
+}
+
+async function observe(client: Client, { service, instance }: ServiceName, unit: string): Promise<Observation> {
+  const { processes = [] } = ((await client.kv.getJson(reportKey(service, instance))) ?? {}) as Partial<InstanceReport>;
+  const unready = processes.find(({ state }) => state !== "serving");
+  if (unready !== undefined) {
+    const { number, state, output, lastEnd, restarts } = unready;
+    const problem = `process ${number}: ${output ?? lastEnd?.reason ?? `still ${state}`}`;
+    return { problem, isFinal: state === "waiting" && restarts >= RESTARTS_MAX };
+  }
+  // The cluster may still show an earlier `dister run`, or one that was started by hand, under the same id.
+  if (processes.length === 0 || !processes.every(({ pid }) => isInUnit(pid, unit))) {
+    return { problem: "the unit has not reported its processes to the cluster" };
+  }
+  const checks = (await client.services.checks(service)).instances.find(({ id }) => id === instance);
+  if (checks?.state === "passing") return { pids: processes.map(({ pid }) => pid).join() };
+  const observers = [checks, ...(checks?.checks ?? [])].flatMap((one) => one?.observers ?? []);
+  const output = observers.find(({ state }) => state !== "passing")?.output;
+  return { problem: `its state in the cluster is ${checks?.state ?? "unknown"}${output ? ` (${output})` : ""}` };
+}

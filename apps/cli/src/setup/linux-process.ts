@@ -1,0 +1,58 @@
+// What `dister run --install` reads about the other processes of a Linux machine.
+
+import { readFileSync } from "node:fs";
+import { writtenAddress } from "@dister/types";
+import { listenFailure, setupError } from "./machine.ts";
+import type { System } from "./system.ts";
+
+/** True if the process is running, and belongs to the systemd unit with this name. */
+export function isInUnit(pid: number | undefined, unit: string): boolean {
+  return procFile(pid, "cgroup").split(/[/\n]/).includes(`${unit}.service`);
+}
+
+/** Returns a variable of the environment with which a process was started. */
+export function variableOf(pid: number, name: string): string | undefined {
+  const entries = procFile(pid, "environ").split("\0");
+  return entries.find((entry) => entry.startsWith(`${name}=`))?.slice(name.length + 1);
+}
+
+/** @throws DisterError `DISTER_ERR_CONFIG` unless the address is free, or is used by the unit itself. */
+export async function assertUsable(system: System, { host, port }: { host: string; port: number }, unit: string) {
+  const code = await listenFailure(host, port);
+  if (code === undefined) return;
+  const address = writtenAddress(host, port);
+  if (code !== "EADDRINUSE") throw setupError(`cannot listen on ${address} (${code}); nothing was changed`);
+
+  const sockets = await system.run("ss", ["--no-header", "-ltnp", `sport = :${port}`]).catch(() => "");
+  const pids = [...sockets.matchAll(/\bpid=(\d+)/g)].map(([, pid]) => Number(pid));
+  // Without the program ss, the holder is unknown. If the unit is running, it is the most likely one.
+  const candidates = pids.length > 0 ? pids : [Number(await system.unitProperty(unit, "MainPID"))];
+  if (candidates.some((pid) => isInUnit(pid, unit))) return;
+  if (!pids.some(isUnderPm2)) {
+    const holder = pids[0] === undefined ? "another program" : `${procFile(pids[0], "comm").trim()} (pid ${pids[0]})`;
+    throw setupError(`${holder} already listens on ${address}; nothing was changed. Stop it, or choose another port`);
+  }
+  const lines = [
+    `a program under PM2 already listens on ${address}; nothing was changed.`,
+    "To hand the port over, run this as the user of PM2, and then repeat this command:",
+    "  pm2 delete NAME && pm2 save --force",
+    "To avoid the gap, install on another port, point your web server to that port, and delete the program in PM2 last.",
+  ];
+  throw setupError(lines.join("\n"));
+}
+
+/** True for the daemon of PM2, which holds the port in its cluster mode, and for all processes below it. */
+function isUnderPm2(pid: number): boolean {
+  if (/^PM2 |\bpm2-runtime\b/.test(procFile(pid, "cmdline"))) return true;
+  const parent = Number(/^PPid:\s*(\d+)/m.exec(procFile(pid, "status"))?.[1]);
+  return parent > 0 && isUnderPm2(parent);
+}
+
+/** Returns an empty text if the process has ended. */
+function procFile(pid: number | undefined, name: string): string {
+  try {
+    return readFileSync(`/proc/${pid}/${name}`, "utf8");
+  } catch {
+    return "";
+  }
+}

@@ -1,0 +1,87 @@
+// Decides which token the unit of `dister run --install` gets. It never gets a token with the right `admin`.
+
+import type { Client } from "@dister/client";
+import { isDisterError, LIMITS } from "@dister/types";
+import { overlapWarning, type RunScope, runRules } from "../access/run-rules.ts";
+import { EXIT } from "../terminal/exit-code.ts";
+import { CommandError } from "../terminal/failure.ts";
+
+export interface UnitToken {
+  readonly id: string;
+  readonly secret: string;
+  /** True if `--install` created the token, and therefore revokes it when it is no longer needed. */
+  readonly isCreated: boolean;
+}
+
+/** The tokens that a command can find on this machine. */
+export interface TokenSources {
+  /** From `DISTER_TOKEN_FILE` or `DISTER_TOKEN`. */
+  readonly given?: string | undefined;
+  /** From `dister init`. */
+  readonly root?: string | undefined;
+  /** From an earlier `--install`. */
+  readonly stored?: UnitToken | undefined;
+  /** Returns a client that uses a token, or no token for an empty text. */
+  connect(secret: string): Client;
+}
+
+/**
+ * Returns the first of these: a given token without `admin`; the stored token, if its rules still fit; a new token, if the given
+ * token or the root token can create it; undefined, if the cluster needs no token.
+ * @throws CommandError if there is no token with the rules that `dister run` needs.
+ */
+export async function chooseToken(
+  sources: TokenSources,
+  scope: RunScope & { readonly instance: string },
+  report: (line: string) => void,
+): Promise<UnitToken | undefined> {
+  const { given, root, stored } = sources;
+  const needed = runRules(scope);
+  const missingIn = (rules: readonly string[]) => needed.filter((one) => !rules.some((rule) => one.startsWith(rule)));
+
+  const secret = given ?? root ?? "";
+  await using client = sources.connect(secret);
+  const own = given === undefined ? await selfIfValid(client) : await client.tokens.self();
+  if (own?.id === null && missingIn(own.rules).length === 0) return undefined;
+  const canCreate = own?.rules.includes("admin") === true;
+  if (given !== undefined && own?.id && !canCreate) {
+    const missing = missingIn(own.rules);
+    if (missing.length > 0) throw noToken(`the token ${own.name} lacks the rules ${missing.join(", ")}`, scope);
+    return stored?.id === own.id ? stored : { id: own.id, secret, isCreated: false };
+  }
+
+  if (stored !== undefined) {
+    await using storedClient = sources.connect(stored.secret);
+    const rules = (await selfIfValid(storedClient))?.rules ?? [];
+    const hasTooMany = stored.isCreated && rules.some((rule) => !needed.includes(rule));
+    if (missingIn(rules).length === 0 && !(hasTooMany && canCreate)) return stored;
+  }
+  if (!canCreate) throw noToken(`this machine has no token with the rules for ${scope.service}`, scope);
+
+  // A lease belongs to the name of its token, so with a name for each instance, no instance can end the lease of another.
+  const name = `run:${scope.service}@${scope.instance}`.replace(/[^\w.:@-]/g, "_").slice(0, LIMITS.nameCharsMax);
+  const created = await client.tokens.create({ name, rules: needed });
+  report(`created token ${created.id} for ${name}`);
+  const warning = await overlapWarning(client, scope);
+  if (warning !== undefined) report(warning);
+  return { id: created.id, secret: created.secret, isCreated: true };
+}
+
+/** Returns undefined if the cluster does not accept the token of the client. */
+function selfIfValid(client: Client) {
+  return client.tokens.self().catch((error: unknown) => {
+    if (isDisterError(error, "DISTER_ERR_TOKEN")) return undefined;
+    throw error;
+  });
+}
+
+function noToken(problem: string, { service, keys }: RunScope): CommandError {
+  const env = keys.map((key) => ` --env ${key}`).join("");
+  const lines = [
+    `${problem}; nothing was changed. Create a token on the machine that has the root token:`,
+    `  dister token create NAME --run ${service}${env} > run.token`,
+    "Copy the file to this machine, and repeat this command like this:",
+    "  sudo DISTER_TOKEN_FILE=run.token dister run …",
+  ];
+  return new CommandError("DISTER_ERR_TOKEN", lines.join("\n"), EXIT.denied);
+}

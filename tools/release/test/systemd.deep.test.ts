@@ -1,0 +1,251 @@
+// `dister run --install` from the packed packages, on three machines with a real systemd. All three are servers of the cluster.
+// vm1 has the root token, vm1 and vm2 run the shop, and vm3 runs nginx and the callers. Each test continues from the one before.
+
+import { cpSync, mkdirSync, mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { eventually, until } from "@dister/testing/system";
+import { afterAll, beforeAll, describe, expect, onTestFailed, onTestFinished, test } from "vitest";
+import { run } from "../src/run.ts";
+import { pack, stage } from "../src/staged.ts";
+import { canBootMachines, Network, type SystemdMachine } from "./systemd-machines.ts";
+
+/** Answers each request with a description of its process. A POST takes a moment, so that a stop always meets open requests. */
+const SHOP = `require("node:http").createServer((request, response) => {
+  const { pid, env, argv } = process;
+  const about = { pid, env, args: argv.slice(2), cwd: process.cwd(), uid: process.getuid(), host: require("node:os").hostname() };
+  request.resume().on("end", () => setTimeout(() => response.end(JSON.stringify(about)), request.method === "POST" ? 100 : 0));
+}).listen(process.env.PORT, process.env.HOST);`;
+
+/** Sends POSTs to nginx without retries, until the file /tmp/stop exists. Prints one line for each. */
+const LOAD = `const endMs = Date.now() + 600_000;
+for (let caller = 0; caller < 4; caller++) (async () => {
+  while (!require("node:fs").existsSync("/tmp/stop") && Date.now() < endMs) {
+    try {
+      const reply = await fetch("http://127.0.0.1:8080", { method: "POST", body: "order" });
+      const text = await reply.text();
+      console.log(reply.ok ? JSON.parse(text).host : "failed: " + reply.status);
+    } catch (error) {
+      console.log("failed: " + error.cause);
+    }
+  }
+})();`;
+
+const ODD_ARGUMENTS = ["100%", "%h", "a$", 'say "hi"', "a\\b", "two\nlines", "", ";", "é"];
+const UNIT = "/etc/systemd/system/dister-shop.service";
+const ADMIN = "DISTER_TOKEN_FILE=/etc/dister/root.token dister";
+
+interface About {
+  readonly pid: number;
+  readonly uid: number;
+  readonly cwd: string;
+  readonly args: readonly string[];
+  readonly env: Readonly<Record<string, string>>;
+}
+
+describe.skipIf(!canBootMachines())("dister run --install under systemd", () => {
+  let work: string;
+  let network: Network;
+  let vm1: SystemdMachine;
+  let vm2: SystemdMachine;
+  let vm3: SystemdMachine;
+
+  beforeAll(async () => {
+    work = mkdtempSync(join(tmpdir(), "dister-systemd-"));
+    network = new Network(work);
+    const machines = await network.boot(["vm1", "vm2", "vm3"], await installPackages(work));
+    [vm1, vm2, vm3] = machines as [SystemdMachine, SystemdMachine, SystemdMachine];
+    const [second, third] = (await vm1.sh("dister init")).match(/dister join \S+/g)!;
+    await vm2.sh(second);
+    await vm3.sh(third!);
+    await vm1.sh(`${ADMIN} kv put shop/env COLOR=blue`);
+    for (const machine of [vm1, vm2]) {
+      machine.write("/srv/shop/v1/server.js", SHOP);
+      machine.write("/etc/sudoers.d/deploy", "deploy ALL=(ALL) NOPASSWD: ALL");
+      await machine.sh("useradd shop; useradd deploy; ln -s v1 /srv/shop/current; chown -R shop /srv/shop");
+    }
+    // nginx sends a POST to the next server only if it could not connect, so every cut request shows as a failure.
+    const servers = [vm1, vm2].map(({ address }) => `server ${address}:81 max_fails=0;`).join(" ");
+    const site = `upstream shop { ${servers} } server { listen 8080; location / { proxy_pass http://shop; } }`;
+    vm3.write("/etc/nginx/conf.d/shop.conf", site);
+    vm3.write("/srv/load.js", LOAD);
+    await vm3.sh("systemctl restart nginx");
+  });
+
+  afterAll(async () => {
+    await network.close();
+    rmSync(work, { recursive: true });
+  });
+
+  const install = (options = "") =>
+    `dister run shop --install --listen cluster:81 --check /up --count 2 ${options} -- node server.js ` +
+    ODD_ARGUMENTS.map((word) => `'${word}'`).join(" ");
+  const about = async ({ address }: SystemdMachine): Promise<About> =>
+    JSON.parse(await vm3.sh(`node -e 'fetch("http://${address}:81").then((reply) => reply.text()).then(console.log)'`));
+  const mainPid = (machine: SystemdMachine) => machine.sh("systemctl show --value -p MainPID dister-shop");
+  const tokens = () => vm1.sh(`${ADMIN} token ls`);
+
+  async function instances(): Promise<Record<string, string>> {
+    const { data } = JSON.parse(await vm1.sh(`${ADMIN} service checks shop --json`));
+    return Object.fromEntries(data.instances.map(({ id, state }: { id: string; state: string }) => [id, state]));
+  }
+
+  const bothPass = () => eventually(async () => expect(await instances()).toEqual({ vm1: "passing", vm2: "passing" }));
+
+  /** Makes a change under load, and expects that no request fails until the machine answers again. */
+  async function expectNoFailure(changed: SystemdMachine, change: () => Promise<unknown>): Promise<void> {
+    const load = vm3.start("rm -f /tmp/stop; exec node /srv/load.js");
+    onTestFinished(async () => void (await vm3.sh("touch /tmp/stop")));
+    onTestFailed(async () => console.error(await changed.sh("journalctl -u dister-shop -n 60")));
+    await load.prints(new RegExp(changed.name));
+    await change();
+    const before = load.output.length;
+    await bothPass();
+    await until(() => load.output.includes(changed.name, before));
+    await vm3.sh("touch /tmp/stop");
+    expect((await load.ended).stdout.match(/^failed.*/gm)).toBeNull();
+  }
+
+  test("it changes nothing without root, without a token, or while another program has the port", async () => {
+    const refusal = async (script: string) => (await vm2.attempt(`cd /srv/shop/current; ${script}`)).stderr;
+    expect(await refusal(`sudo -u shop ${install()}`)).toContain("need root");
+    expect(await refusal(install())).toContain("dister token create NAME --run shop");
+    expect(await refusal(install("--user nemo"))).toContain("the user nemo does not exist");
+    expect(await refusal("dister run shop --install --listen 80 -- node server.js")).toMatch(
+      /nginx \(pid \d+\) already/,
+    );
+
+    // The daemon of PM2 is known by its title.
+    const daemon = 'process.title = "PM2 v6.0.0: God Daemon"; require("child_process").fork("server.js")';
+    await vm2.sh(`systemd-run -u pm2 -E PORT=81 --working-directory=/srv/shop/v1 node -e '${daemon}'`);
+    await eventually(() => about(vm2));
+    expect(await refusal(install())).toContain("pm2 delete NAME");
+    await vm2.sh(`systemctl stop pm2; test ! -e ${UNIT}; test ! -e /etc/credstore/dister-shop.token`);
+  });
+
+  test("with the root token, it creates a token, and runs the same command as the owner of the folder", async () => {
+    expect(await vm1.sh(`cd /srv/shop/current; ${install()}`)).toContain("shop is passing on vm1, as the user shop");
+    expect(await instances()).toEqual({ vm1: "passing" });
+    const { args, uid, cwd, env } = await about(vm1);
+    expect({ args, uid: String(uid), cwd }).toEqual({
+      args: ODD_ARGUMENTS,
+      uid: await vm1.sh("id -u shop"),
+      cwd: "/srv/shop/v1",
+    });
+    expect(env["COLOR"]).toBe("blue");
+    expect(Object.keys(env).filter((name) => name.startsWith("DISTER_TOKEN"))).toEqual([]);
+
+    const withToken = "DISTER_TOKEN_FILE=/etc/credstore/dister-shop.token dister";
+    expect(await vm1.sh(`${withToken} token self`)).toContain("run:shop@vm1");
+    expect((await vm1.attempt(`${withToken} kv put shop/env A=1`)).code).toBe(9);
+    expect(await vm1.sh(`cat ${UNIT}`)).not.toMatch(/dister_[\dA-F]{16}_/);
+    for (const path of ["/etc/credstore/dister-shop.token", "/run/credentials/dister-shop.service/DISTER_TOKEN_FILE"]) {
+      expect((await vm1.attempt(`sudo -u deploy cat ${path}`)).stderr).toContain("Permission denied");
+    }
+  });
+
+  test("with a given token and sudo, it runs as the caller of sudo, and keeps the link to the folder", async () => {
+    vm2.write("/root/run.token", await vm1.sh(`${ADMIN} token create vm2 --run shop`));
+    vm2.write("/srv/install.sh", `cd /srv/shop/current; sudo DISTER_TOKEN_FILE=/root/run.token ${install()}`);
+    expect(await vm2.sh("sudo -u deploy bash /srv/install.sh")).toContain("as the user deploy in /srv/shop/current");
+    expect(await vm2.sh(`rm /root/run.token; cat ${UNIT}`)).toContain(" --cwd=/srv/shop/current ");
+    expect(await instances()).toEqual({ vm1: "passing", vm2: "passing" });
+  });
+
+  test.each([1, 2])(
+    "on vm%i, the same command restarts nothing, and a changed one restarts the unit",
+    async (number) => {
+      const machine = number === 1 ? vm1 : vm2;
+      const [pid, before] = [await mainPid(machine), await tokens()];
+      await machine.sh(`cd /srv/shop/current; ${install()}`);
+      expect(await mainPid(machine)).toBe(pid);
+      await machine.sh(`cd /srv/shop/current; ${install("--stop-timeout 10s")}`);
+      expect(await mainPid(machine)).not.toBe(pid);
+      expect(await tokens()).toBe(before);
+    },
+  );
+
+  test("a program that crashes is reported with its reason, and is no success", async () => {
+    const { code, stderr } = await vm1.attempt("cd /srv/shop; dister run broken --install -- sh -c 'exit 7'");
+    expect(code).toBe(1);
+    expect(stderr).toMatch(/broken does not pass on vm1: .*code 7\n.*journalctl -u dister-broken/);
+    await vm1.sh("dister run broken --uninstall");
+  });
+
+  test("a process that is killed is replaced alone", async () => {
+    const pids = async () =>
+      (await vm1.sh("grep -las '^node.server.js' /proc/[0-9]*/cmdline || true")).match(/\d+/g) ?? [];
+    const [killed, sibling] = await pids();
+    const runPid = await mainPid(vm1);
+    await vm1.sh(`kill -9 ${killed}`);
+    await until(async () => (await pids()).filter((pid) => pid !== killed).length === 2);
+    expect(await pids()).toContain(sibling);
+    expect(await mainPid(vm1)).toBe(runPid);
+  });
+
+  test("a dister run that is killed while npm replaces dister leaves no process behind, and comes back", async () => {
+    const { pid } = await about(vm1);
+    await vm1.sh(`mv /usr/local/bin/dister /root; kill -9 ${await mainPid(vm1)}`);
+    // By default, systemd gives up after five starts.
+    await until(async () => Number(await vm1.sh("systemctl show --value -p NRestarts dister-shop")) > 5);
+    await vm1.sh(`test ! -e /proc/${pid}; mv /root/dister /usr/local/bin`);
+    await eventually(() => about(vm1));
+    await bothPass();
+  });
+
+  test("no request fails while the unit restarts three times", async () => {
+    for (let round = 0; round < 3; round++) await expectNoFailure(vm1, () => vm1.sh("systemctl restart dister-shop"));
+  });
+
+  test("the instance is absent while its unit is stopped", async () => {
+    await vm2.sh("systemctl stop dister-shop");
+    await expect.poll(instances).toEqual({ vm1: "passing", vm2: "absent" });
+    await vm2.sh("systemctl start dister-shop");
+    await bothPass();
+  });
+
+  test("no request fails while a machine reboots, and the unit stops before the node", async () => {
+    await expectNoFailure(vm2, () => vm2.reboot());
+    const stops = await vm2.sh("journalctl --boot=-1 -o cat -u dister-shop -u disterd | grep ^Stopp");
+    expect(stops).toMatch(/Stopped dister-shop.*\nStopping disterd/);
+  });
+
+  test("after a reboot without the cluster, the saved version answers at the same address", async () => {
+    await vm1.sh(`echo COLOR=green > /root/env; ${ADMIN} rollout shop/env --service shop --file /root/env --soak 1s`);
+    for (const machine of [vm1, vm2, vm3]) await machine.sh("systemctl disable --now disterd");
+    await vm2.reboot();
+    expect((await eventually(() => about(vm2))).env["COLOR"]).toBe("green");
+    for (const machine of [vm1, vm2, vm3]) await machine.sh("systemctl enable --now disterd");
+    await bothPass();
+  });
+
+  const leftovers = (machine: SystemdMachine) => machine.sh("find /etc /var/lib /run/credentials -name 'dister-shop*'");
+
+  test("--uninstall removes the unit, its files, its instance, and the token that --install created", async () => {
+    await vm1.sh("dister run shop --uninstall");
+    expect(await leftovers(vm1)).toBe("");
+    expect(await instances()).toEqual({ vm2: "passing" });
+    expect(await tokens()).not.toContain("run:");
+    expect(await vm1.sh("dister run shop --uninstall")).toContain("is not installed");
+  });
+
+  test("without the cluster, --uninstall removes the unit, and prints the command that removes the instance", async () => {
+    const { code, stderr } = await vm2.attempt("systemctl stop disterd; dister run shop --uninstall");
+    expect({ code, leftovers: await leftovers(vm2) }).toEqual({ code: 0, leftovers: "" });
+    const [, command] = /dister (service rm shop --instance vm2)/.exec(stderr) ?? [];
+    expect(command, stderr).toBeDefined();
+    await eventually(() => vm1.sh(`${ADMIN} ${command}`));
+    expect(await vm1.sh(`${ADMIN} service ls`)).not.toContain("shop");
+  });
+});
+
+/** Returns a folder with Node.js and the packed packages, which becomes the `/usr/local` of each machine. */
+async function installPackages(work: string): Promise<string> {
+  const [tarballs, local] = [join(work, "tarballs"), join(work, "local")];
+  mkdirSync(tarballs);
+  const files = await pack(await stage(work, "https://example.invalid/dister"), tarballs);
+  const options = ["--global", `--prefix=${local}`, "--no-audit", "--no-fund", "--prefer-offline"];
+  await run("npm", ["install", ...options, ...files, "zod@4"], work);
+  cpSync(process.execPath, join(local, "bin/node"), { dereference: true });
+  return local;
+}

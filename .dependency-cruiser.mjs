@@ -103,8 +103,8 @@ const LAYERS = {
   ],
   "apps/daemon": ["version\\.ts", "machine", "logging", "config", "offline", "node", "testing"],
   "apps/cli": [
-    ...["version\\.ts", "terminal", "session", "files", "up", "kv", "run", "rollout", "service"],
-    ...["lock", "watch", "backup", "access", "cluster", "setup", "migrate"],
+    ...["version\\.ts", "terminal", "session", "files", "up", "kv", "rollout", "service"],
+    ...["lock", "watch", "backup", "access", "cluster", "setup", "run", "migrate"],
   ],
 };
 const layers = (names) => Object.fromEntries(names.map((name, at) => [name, names.slice(0, at)]));

@@ -15,3 +15,5 @@ export {
 } from "./instance/supervised-instance.ts";
 export { claimPort, PROXY_PORTS } from "./processes/ports.ts";
 export { type ProcessCheck, type Program, SystemLauncher } from "./processes/system-launcher.ts";
+export { HEALTH_PATH, type LocalProxy, type ProxyOptions, startProxy } from "./proxy/proxy.ts";
+export { type RoutedRequest, Router, type RouterOptions } from "./proxy/router.ts";

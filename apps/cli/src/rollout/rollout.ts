@@ -1,3 +1,4 @@
+import { networkInterfaces } from "node:os";
 import type { Client, Rollout, RolloutChange, RolloutOptions, VerifiedStage } from "@dister/client";
 import { type ConfigReport, configReports, parseEnvironment } from "@dister/model";
 import { shellCommand, startTree } from "@dister/supervisor/processes";
@@ -9,6 +10,7 @@ import { EXIT } from "../terminal/exit-code.ts";
 import { CommandError } from "../terminal/failure.ts";
 import type { Io } from "../terminal/io.ts";
 import type { Reply } from "../terminal/output.ts";
+import { printable } from "../terminal/table.ts";
 import { RolloutDisplay } from "./display.ts";
 import { outcomeText, planText, statusText } from "./rollout-text.ts";
 
@@ -116,7 +118,13 @@ async function run(
 
 /** Its output goes to standard error, so that `--json` has one document. */
 async function verify(command: string, { stage, instances, signal }: VerifiedStage, io: Io): Promise<void> {
-  const addresses = instances.map(({ address }) => address).join(" ");
+  // The loopback address of another machine would lead to a program of this one.
+  const own = Object.values(networkInterfaces()).flatMap((list = []) => list.map(({ address }) => address));
+  const reachable = instances.filter(({ local }) => local === undefined || own.includes(local));
+  const others = instances.filter((one) => !reachable.includes(one)).map(({ id }) => printable(id));
+  if (others.length > 0)
+    io.stderr.write(`warning: DISTER_INSTANCES lacks ${others.join(", ")}, which only their own machines can reach\n`);
+  const addresses = reachable.map(({ address }) => address).join(" ");
   const env = { ...io.env, DISTER_STAGE: String(stage), DISTER_INSTANCES: addresses };
   const options = { env, stdin: "ignore", output: "stderr", graceMs: VERIFY_GRACE_MS } as const;
   const tree = await startTree(shellCommand(command), options);

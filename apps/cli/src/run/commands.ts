@@ -1,50 +1,110 @@
+import { isIP } from "node:net";
+import { constants } from "node:os";
 import { LIMITS, SERVICE_NAME } from "@dister/types";
-import { type Command, InvalidArgumentError } from "commander";
-import { DAY_MS, durationWithDefault as duration, readInteger, readList, readNonEmpty } from "../session/arguments.ts";
+import { type Command, InvalidArgumentError, Option } from "commander";
+import {
+  DAY_MS,
+  durationWithDefault as duration,
+  durationOption,
+  readInteger,
+  readList,
+  readNonEmpty,
+} from "../session/arguments.ts";
 import { clientName } from "../session/connection.ts";
 import { examples } from "../session/help.ts";
 import type { CallDefaults, Session } from "../session/session.ts";
-import type { RunRequest } from "./instance-process.ts";
-import { runService } from "./wrapper.ts";
+import { addInstallOptions } from "../setup/install-options.ts";
+import { fixedAddresses, instanceId, type Listen, OWN_ADDRESS, type RunOptions, runRequest } from "./request.ts";
 
 const COUNT_MAX = 256;
+const WEIGHT_MAX = 1_000_000;
 
 /** Adds `run`. */
 export function addRun(program: Command, session: Session): void {
-  const { leaseTtlMsMin, leaseTtlMsMax, checkIntervalMsMin, propagationWaitMsMax } = LIMITS;
-  program
+  const run = program
     .command("run")
-    .description("Run a program as an instance of a service, and replace it without a gap when its environment changes")
-    .argument("<service>", "Name of the service", readService)
-    .argument("<command...>", "Command and its arguments, after --; it must listen at $PORT")
-    .option("--env <key>", "Key with its environment, as dotenv text or JSON", readNonEmpty)
-    .option("--check <path>", "Path that must answer with a status of 2xx; or tcp, or none", readCheck, "tcp")
-    .option("--count <n>", "Number of processes", (text) => readInteger(text, 1, COUNT_MAX), 1)
-    .option("--port <port>", "Fixed port, which leaves a gap at each replacement", (text) =>
-      readInteger(text, 1, 65_535),
+    .description("Keep a program running behind one port, and replace its processes without a failed request")
+    .argument("<service>", "Name of the service", readName)
+    .argument("[command...]", "Command and its arguments, after --; it must listen at $PORT");
+  addProgramOptions(run.optionsGroup("Program:"));
+  addProxyOptions(run.optionsGroup("Port:"));
+  addCheckOptions(run.optionsGroup("Health check:"));
+  addInstanceOptions(run.optionsGroup("Instance in the cluster:"));
+  const installer = addInstallOptions(run.optionsGroup("systemd:"), session);
+  run
+    .addHelpText(
+      "after",
+      examples(
+        "dister run shop --listen 3000 --check /up --count 2 -- node server.js",
+        "dister run shop --install --listen 3000 -- npm start",
+        "dister run mailer --protocol none -- celery -A tasks worker",
+      ),
     )
-    .option("--host <address>", "Address for callers (default: that on the route to the cluster)", readNonEmpty)
-    .option("--tag <tags>", "Comma-separated tags", readList)
-    .option("--weight <n>", "Weight for balancing (default: 100)", (text) => readInteger(text, 0, 1_000_000))
-    .addOption(duration("--check-interval", "Time between two checks", [1_000, checkIntervalMsMin, 60_000]))
+    .action(async (service: string, command: string[], options: RunOptions) => {
+      if (options.uninstall) return installer.uninstall({ ...options, service, instance: instanceId(options.name) });
+      const request = runRequest(service, command, options);
+      if (options.install) return installer.install({ ...request, addresses: fixedAddresses(request) });
+      const { supervise } = await import("./supervise.ts");
+      return session.run((connection) => supervise(request, connection, session.io), lasting(session, service));
+    });
+}
+
+function addProgramOptions(run: Command): void {
+  run
+    .option("--env <key>", "Key with its environment; repeat it for layers (default: SERVICE/env)", each(readNonEmpty))
+    .option("--count <n>", "Number of processes", (text) => readInteger(text, 1, COUNT_MAX), 1)
+    .option("--cwd <folder>", "Working directory; a link is resolved once for each version", readNonEmpty)
+    .option("--exclusive", "Stop the old process before the new one starts, and hold requests meanwhile")
+    .option("--stop-signal <signal>", "Signal that asks the program to stop", readSignal, "SIGTERM")
+    .addOption(duration("--stop-timeout", "Time between the stop signal and SIGKILL", [30_000, 0, DAY_MS]))
+    .option("--pass-token", "Give the token of this command to the program")
+    .option("--state-dir <folder>", "Folder for the saved version (default: ~/.local/state/dister)", readNonEmpty);
+}
+
+function addProxyOptions(run: Command): void {
+  const listen = `PORT on loopback, HOST:PORT, or ${OWN_ADDRESS}:PORT (default: a free port at this machine's address)`;
+  const drain = "Time for the open requests of an old process (default: 30s, or 5s if exclusive)";
+  run
+    .option("--listen <address>", listen, readListen)
+    .addOption(
+      new Option("--protocol <name>", "none is for workers without a port")
+        .choices(["http", "tcp", "none"])
+        .default("http"),
+    )
+    .option("--port <port>", "The fixed port of a program that ignores $PORT; implies --exclusive", readPort)
+    .option("--extra-port <name>", "Variable that gets a further free port; repeatable", each(readVariable))
+    .option("--trust-proxy <addresses>", "Addresses or ranges whose X-Forwarded-* headers are kept", readRanges)
+    .addOption(durationOption("--drain-timeout", drain, 0, DAY_MS));
+}
+
+function addCheckOptions(run: Command): void {
+  const [interval, timeout] = ["Time between two checks", "Time limit of one check"];
+  run
+    .option("--check <path>", "Path that must answer with a status of 2xx; or tcp, or none (default: tcp)", readCheck)
+    .option("--check-header <header>", "Header for that path, such as 'Host: shop.example'", each(readHeader))
+    .addOption(
+      new Option("--check-command <command>", "Shell command that must exit with 0")
+        .argParser(readNonEmpty)
+        .conflicts("check"),
+    )
+    .addOption(durationOption("--check-interval", `${interval} (default: 1s; 10s for a command)`, 100, 60_000))
+    .addOption(durationOption("--check-timeout", `${timeout} (default: 5s; 20s for a command)`, 100, 600_000))
     .addOption(duration("--start-timeout", "Time for a new process to pass its check", [60_000, 1_000, DAY_MS]))
+    .addOption(duration("--hang-timeout", "Time without an answer until it is replaced", [30_000, 1_000, DAY_MS]));
+}
+
+function addInstanceOptions(run: Command): void {
+  const { leaseTtlMsMin, leaseTtlMsMax, propagationWaitMsMax } = LIMITS;
+  run
+    .option("--name <name>", "Tells a second instance of the service on this machine apart", readName)
+    .option("--host <address>", "Address of this machine (default: that on the route to the cluster)", readNonEmpty)
+    .option("--tag <tags>", "Comma-separated tags", readList)
+    .option("--weight <n>", "Weight of each process for balancing", (text) => readInteger(text, 0, WEIGHT_MAX), 100)
     .addOption(
       duration("--min-wait", "Least time of a drain, for callers that use DNS", [1_000, 0, propagationWaitMsMax]),
     )
-    .addOption(duration("--stop-timeout", "Time between SIGTERM and SIGKILL", [30_000, 0, DAY_MS]))
-    .addOption(
-      duration("--ttl", "Time until the instances are removed after a crash", [15_000, leaseTtlMsMin, leaseTtlMsMax]),
-    )
-    .option("--cache-dir <folder>", "Folder for the last environment that has passed (default: ~/.local/state/dister)")
-    .addHelpText("after", examples("dister run shop --env shop/env --check /up --count 2 -- node server.js"))
-    .action((service: string, command: string[], options: Omit<RunRequest, "service" | "command">) => {
-      if (options.port !== undefined && options.count > 1) throw new InvalidArgumentError("--port requires --count 1");
-      const request = { service, command, ...options };
-      return session.run(
-        ({ client, urls }) => runService(client, request, session.io, urls),
-        lasting(session, service),
-      );
-    });
+    .addOption(duration("--ttl", "Time until a lost instance is out of use", [15_000, leaseTtlMsMin, leaseTtlMsMax]))
+    .addOption(new Option("--installed", "Stay listed as absent after the end").hideHelp());
 }
 
 /** A client that outlasts outages, and notes each problem at most once a minute. */
@@ -54,13 +114,54 @@ function lasting({ io }: Session, service: string): CallDefaults {
   return { client: { transport: "websocket", retries: undefined, onError: undefined, name }, warn };
 }
 
-/** Before the program starts, and without the cluster. */
-function readService(text: string): string {
+/** Makes an option repeatable. */
+function each(read: (text: string) => string): (text: string, before?: readonly string[]) => string[] {
+  return (text, before = []) => [...before, read(text)];
+}
+
+/** A wrong name is refused here, because the program starts even if the cluster cannot be asked. */
+function readName(text: string): string {
   if (SERVICE_NAME.test(text) && text.length <= LIMITS.nameCharsMax) return text;
   throw new InvalidArgumentError(`Expected up to ${LIMITS.nameCharsMax} letters, digits and _ . : @ % -.`);
+}
+
+function readPort(text: string): number {
+  return readInteger(text, 1, 65_535);
+}
+
+function readListen(text: string): Listen {
+  const [, ipv6, host = ipv6, port] = /^(?:(?:\[([^\]]+)\]|([\w.-]+)):)?(\d+)$/.exec(text) ?? [];
+  if (port !== undefined) return { host: host === "localhost" ? undefined : host, port: readPort(port) };
+  throw new InvalidArgumentError(`Expected an address such as 3000, 0.0.0.0:3000, [::1]:3000, or ${OWN_ADDRESS}:3000.`);
+}
+
+function readRanges(text: string, before: readonly string[] = []): string[] {
+  const isRange = (range: string): boolean => {
+    const [, address = "", bits = "0"] = /^([^/]+)(?:\/(\d+))?$/.exec(range) ?? [];
+    return isIP(address) !== 0 && Number(bits) <= (isIP(address) === 4 ? 32 : 128);
+  };
+  const ranges = readList(text);
+  if (ranges.every(isRange)) return [...before, ...ranges];
+  throw new InvalidArgumentError("Expected IP addresses or ranges, such as 10.0.0.5,10.1.0.0/16.");
+}
+
+function readSignal(text: string): NodeJS.Signals {
+  const name = `SIG${text.toUpperCase().replace(/^SIG/, "")}`;
+  if (name in constants.signals) return name as NodeJS.Signals;
+  throw new InvalidArgumentError("Expected the name of a signal, such as SIGINT or QUIT.");
+}
+
+function readVariable(text: string): string {
+  if (/^[A-Za-z_]\w*$/.test(text) && !["PORT", "HOST"].includes(text)) return text;
+  throw new InvalidArgumentError("Expected the name of a variable other than PORT and HOST, such as METRICS_PORT.");
 }
 
 function readCheck(text: string): string {
   if (/^(\/(?!\/)[!-~]*|tcp|none)$/.test(text)) return text;
   throw new InvalidArgumentError("Expected a path that starts with /, or tcp, or none.");
+}
+
+function readHeader(text: string): string {
+  if (/^[\w-]+:[ -~]*$/.test(text)) return text;
+  throw new InvalidArgumentError("Expected a name, a colon, and a value, such as 'Host: shop.example'.");
 }

@@ -1,6 +1,6 @@
 // `dister run --install` and `--uninstall`.
 
-import { realpathSync, statSync } from "node:fs";
+import { statSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Client } from "@dister/client";
@@ -9,7 +9,7 @@ import { exists } from "../files/files.ts";
 import type { GlobalOptions } from "../session/connection.ts";
 import type { Io } from "../terminal/io.ts";
 import type { Reply } from "../terminal/output.ts";
-import { assertUsable, isInUnit, variableOf } from "./linux-process.ts";
+import { assertUsable, currentFolder, isInUnit } from "./linux-process.ts";
 import { setupError } from "./machine.ts";
 import { RunService, type ServiceName } from "./run-service.ts";
 import { chooseToken } from "./run-token.ts";
@@ -102,13 +102,6 @@ export async function uninstall(name: ServiceName, globals: GlobalOptions, io: I
   );
   await installed.revokeEarlierToken();
   return { data, text: `${service} is no longer installed on ${instance}` };
-}
-
-/** Returns the current folder as the shell shows it, with a link such as `current` unresolved. */
-function currentFolder({ env }: Io): string {
-  // sudo does not pass PWD on, but has it in its own environment.
-  const candidates = [env["PWD"], variableOf(process.ppid, "PWD")];
-  return candidates.find((path) => path && exists(path) && realpathSync(path) === process.cwd()) ?? process.cwd();
 }
 
 /** Returns the user who called sudo, or else the owner of the folder. */

@@ -1,7 +1,9 @@
-// What `dister run --install` reads about the other processes of a Linux machine.
+// What `dister run` reads about the other processes of a Linux machine.
 
-import { readFileSync } from "node:fs";
+import { readFileSync, realpathSync } from "node:fs";
 import { writtenAddress } from "@dister/types";
+import { exists } from "../files/files.ts";
+import type { Io } from "../terminal/io.ts";
 import { listenFailure, setupError } from "./machine.ts";
 import type { System } from "./system.ts";
 
@@ -11,7 +13,7 @@ export function isInUnit(pid: number | undefined, unit: string): boolean {
 }
 
 /** Returns a variable of the environment with which a process was started. */
-export function variableOf(pid: number, name: string): string | undefined {
+function variableOf(pid: number, name: string): string | undefined {
   const entries = procFile(pid, "environ").split("\0");
   return entries.find((entry) => entry.startsWith(`${name}=`))?.slice(name.length + 1);
 }
@@ -55,4 +57,11 @@ function procFile(pid: number | undefined, name: string): string {
   } catch {
     return "";
   }
+}
+
+/** Returns the current folder as the shell shows it, with a link such as `current` unresolved. */
+export function currentFolder({ env }: Io): string {
+  // sudo does not pass PWD on, but has it in its own environment.
+  const candidates = [env["PWD"], variableOf(process.ppid, "PWD")];
+  return candidates.find((path) => path && exists(path) && realpathSync(path) === process.cwd()) ?? process.cwd();
 }

@@ -10,6 +10,8 @@ export interface RolloutInstance {
   readonly id: string;
   /** `host:port`. */
   readonly address: string;
+  /** If `address` is on loopback: the address of the only machine that can reach it. */
+  readonly local?: string | undefined;
   readonly state: InstanceState;
   /** The latest results of its checks, which `state` can lag behind. `unknown` while one is missing, as after an election. */
   readonly health: "passing" | "unknown" | "critical";
@@ -88,6 +90,7 @@ export function rolloutInstances(
     return {
       id: instance.id,
       address: writtenAddress(instance.host ?? "", instance.port ?? null),
+      local: instance.local,
       state: instance.state,
       ...health(instance, resultsById.get(instance.id), report),
       detectionMs: report?.detectionMs ?? detectionMs(instance),
@@ -142,7 +145,7 @@ export function chooseStage(
   const candidates = instances
     .filter((instance) => isServing(instance) && instance.report !== undefined && !chosen.has(instance.report.startId))
     .map((instance) => {
-      const host = instance.address.replace(/:\d+$/, "");
+      const host = instance.local ?? instance.address.replace(/:\d+$/, "");
       const turn = countsByHost.get(host) ?? 0;
       countsByHost.set(host, turn + 1);
       return { instance, turn };

@@ -1,5 +1,5 @@
 import type { CheckDefinition, RegisterOptions, Registration } from "@dister/client";
-import { backoffMs, type InstanceReport, reportKey, retry, sleep } from "@dister/model";
+import { backoffMs, type InstanceReport, PROCESSES_CHECK, reportKey, retry, sleep } from "@dister/model";
 import { DisterError, isDisterError, LIMITS, type LogId } from "@dister/types";
 import { Supervisor, type SupervisorComponents, type SupervisorOptions } from "../core/supervisor.ts";
 import { holdTurn } from "./exclusive-turn.ts";
@@ -26,8 +26,6 @@ export interface InstanceOptions
   readonly minWaitMs: number;
 }
 
-/** The id of the check whose result is the supervisor's knowledge of its processes. */
-const PROCESSES_CHECK = "processes";
 /** A start with a saved version waits this long for the cluster; longer than most elections. */
 const START_MS = 2_000;
 /** The time between two reports during a trial. A soak counts only time that a later report confirms. */
@@ -229,7 +227,8 @@ export class SupervisedInstance {
       if (state === "critical") {
         const { instances } = await client.services.checks(service, { signal });
         const failed = instances.find((one) => one.id === id)?.checks?.findLast((check) => check.state === "critical");
-        const output = failed?.observers.find((observer) => observer.state === "critical")?.output;
+        const observer = failed?.observers.find((one) => one.state === "critical");
+        const output = observer?.output?.replace(/^reported dead: /, "");
         if (failed === undefined || output === "starting") continue;
         const cause =
           failed.id === PROCESSES_CHECK ? output : `it cannot reach the proxy (${output}). Is a firewall in the way?`;

@@ -1,0 +1,168 @@
+// Assembles `dister run` from the parts of `@dister/supervisor`, and takes it down in the right order.
+
+import { createHash, randomUUID } from "node:crypto";
+import { once } from "node:events";
+import { createServer } from "node:net";
+import { resolve } from "node:path";
+import { durationText } from "@dister/model";
+import {
+  type InstanceOptions,
+  type Launcher,
+  type Program,
+  SupervisedInstance,
+  SystemLauncher,
+} from "@dister/supervisor";
+import { codeOfSignal, StartError } from "@dister/supervisor/processes";
+import { systemClock } from "@dister/types/system";
+import { DAY_MS } from "../session/arguments.ts";
+import type { Connection } from "../session/connection.ts";
+import { currentFolder } from "../setup/linux-process.ts";
+import { EXIT } from "../terminal/exit-code.ts";
+import { CommandError } from "../terminal/failure.ts";
+import type { Io } from "../terminal/io.ts";
+import { printable } from "../terminal/table.ts";
+import { openAddress } from "./address.ts";
+import type { RunRequest } from "./request.ts";
+import { StateFile, statePath } from "./state-file.ts";
+
+const PASSED_SIGNALS: readonly NodeJS.Signals[] = ["SIGHUP", "SIGQUIT", "SIGUSR1", "SIGUSR2"];
+/** A second SIGINT within this time is the same Ctrl-C, which `npm` or `sudo` has passed on. */
+const ECHO_MS = 1_000;
+/** Variables of the unit, which point to the files of `dister run` itself. */
+const UNIT_VARIABLES = ["STATE_DIRECTORY", "CREDENTIALS_DIRECTORY"];
+const TOKEN_VARIABLES = ["DISTER_TOKEN", "DISTER_TOKEN_FILE"];
+
+/**
+ * Runs a program as an instance of a service until a signal arrives.
+ * @throws if the very first start shows a mistake of the user, such as a wrong token, key, or command.
+ */
+export async function supervise(request: RunRequest, { client, urls }: Connection, io: Io): Promise<number> {
+  const log = (line: string): void => void io.stderr.write(`dister: ${printable(line)}\n`);
+  const program = programOf(request, io);
+  const launcher = new SystemLauncher(program, log);
+  const ending = new AbortController();
+  const { signal } = ending;
+  const ended = once(signal, "abort");
+  // Neither the client nor a signal handler keeps Node.js running while there is no process and no port.
+  using _alive = setInterval(() => {}, DAY_MS);
+  using _signals = handleSignals(io, ending, launcher);
+  using _claim = await claimInstance(request, urls);
+
+  const file = await StateFile.open(statePath(request, io.env), log);
+  const source = JSON.stringify([urls.toSorted(), request.keys, program.cwd]);
+  const saved = file.state.source === source ? file.state.version : undefined;
+  let instance: SupervisedInstance | undefined;
+  const isHealthy = (): boolean => instance?.supervisor.status.isHealthy === true;
+  const address = await openAddress(request, { client, file, signal, log, isHealthy }).catch((error: unknown) => {
+    if (!signal.aborted) throw error;
+  });
+  if (address === undefined) return EXIT.done;
+
+  const { proxy } = address;
+  const first = watchFirstStart(launcher);
+  instance = new SupervisedInstance(
+    {
+      ...{ client, clock: systemClock, rng: { next: Math.random }, log, launcher: first.launcher, traffic: proxy },
+      save: (version) => void file.update({ version, source }),
+    },
+    { ...instanceOptions(request), ...address, saved },
+  );
+  // A unit keeps trying instead, so that `dister ps` shows the reason.
+  const mistakes = saved || request.installed ? [] : [first.failed];
+  const error = await Promise.race([ended.then(() => undefined), instance.refused, ...mistakes]);
+
+  if (error === undefined) {
+    if (proxy) log(`stops when the open requests have ended, or after ${durationText(request.drainTimeout)}`);
+    await instance.drain();
+  }
+  await proxy?.close(error === undefined ? request.drainTimeout : 0);
+  await instance.stop();
+  await file.update({});
+  if (error !== undefined) throw error;
+  return EXIT.done;
+}
+
+function programOf(request: RunRequest, io: Io): Program {
+  const { command, cwd = ".", protocol, port = "free", extraPort: extraPorts = [], check, stopSignal } = request;
+  const withheld = request.passToken ? UNIT_VARIABLES : [...UNIT_VARIABLES, ...TOKEN_VARIABLES];
+  const inherited = Object.entries(io.env).filter(([name]) => !withheld.includes(name));
+  return {
+    ...{ command, extraPorts, check, stopSignal },
+    // A variable at the start can expand to an absolute path.
+    cwd: cwd.startsWith("$") ? cwd : resolve(currentFolder(io), cwd),
+    env: { ...Object.fromEntries(inherited), DISTER_INSTANCE: request.instance },
+    port: protocol === "none" ? "none" : port,
+    checkTimeoutMs: request.checkTimeout,
+    stopTimeoutMs: request.stopTimeout,
+  };
+}
+
+function instanceOptions(request: RunRequest): Omit<InstanceOptions, "host" | "port"> {
+  const { service, count, installed } = request;
+  return {
+    ...{ service, count, installed },
+    id: request.instance,
+    startId: randomUUID(),
+    envKeys: request.env ?? [],
+    tags: request.tag,
+    weight: request.weight * count,
+    isExclusive: request.exclusive,
+    ttlMs: request.ttl,
+    minWaitMs: request.minWait,
+    checkIntervalMs: request.checkInterval,
+    checkTimeoutMs: request.checkTimeout,
+    startTimeoutMs: request.startTimeout,
+    hangTimeoutMs: request.hangTimeout,
+    drainTimeoutMs: request.drainTimeout,
+  };
+}
+
+/** SIGTERM and SIGINT end `dister run`, and so does the SIGHUP of its terminal. Other signals go to the program. */
+function handleSignals(io: Io, ending: AbortController, launcher: SystemLauncher): Disposable {
+  let firstMs: number | undefined;
+  const onSignal = (name: NodeJS.Signals): void => {
+    if (PASSED_SIGNALS.includes(name) && !(name === "SIGHUP" && io.stderr.isTTY)) return launcher.signal(name);
+    firstMs ??= performance.now();
+    ending.abort();
+    // The guard of each process then stops it.
+    if (name === "SIGINT" && performance.now() - firstMs > ECHO_MS) process.exit(codeOfSignal(name));
+  };
+  return { [Symbol.dispose]: io.onSignal(onSignal, ["SIGTERM", "SIGINT", ...PASSED_SIGNALS]) };
+}
+
+/** Keeps a second `dister run` on this machine from using the same id. Linux frees such a socket when its process ends. */
+async function claimInstance({ service, instance }: RunRequest, urls: readonly string[]): Promise<Disposable | null> {
+  if (process.platform !== "linux") return null;
+  const hash = createHash("sha256").update(JSON.stringify([urls.toSorted(), service, instance]));
+  const server = createServer((socket) => socket.destroy()).unref();
+  await once(server.listen(`\0dister-run-${hash.digest("hex")}`), "listening").catch(() => {
+    const message = `${service} already runs on this machine as ${instance}. For a second instance, use --name; for more processes, --count`;
+    throw new CommandError("DISTER_ERR_CONFLICT", message, EXIT.conflict);
+  });
+  return { [Symbol.dispose]: () => void server.close() };
+}
+
+/** Wraps a launcher. `failed` resolves if it cannot even start its first process. */
+function watchFirstStart(inner: Launcher): { launcher: Launcher; failed: Promise<Error> } {
+  let report: ((error: Error) => void) | undefined;
+  const failed = new Promise<Error>((resolve) => (report = resolve));
+  const fail = (error: Error): never => {
+    report?.(error instanceof StartError ? error : new CommandError("DISTER_ERR_INVALID", error.message, EXIT.failed));
+    throw error;
+  };
+  const launcher: Launcher = {
+    resolveFolder(variables) {
+      try {
+        return inner.resolveFolder(variables);
+      } catch (error) {
+        return fail(error as Error);
+      }
+    },
+    async start(launch) {
+      const started = await inner.start(launch).catch(fail);
+      report = undefined;
+      return started;
+    },
+  };
+  return { launcher, failed };
+}

@@ -1,230 +1,255 @@
-import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { rmSync, statSync, writeFileSync } from "node:fs";
+import { connect, createServer } from "node:net";
 import { join } from "node:path";
-import { Readable } from "node:stream";
-import { fileURLToPath } from "node:url";
-import { reservePorts, startTestNode } from "@dister/daemon/testing";
-import { configReports } from "@dister/model";
-import { until } from "@dister/testing/system";
-import { afterAll, describe, test } from "vitest";
-import { run } from "../src/index.ts";
-import { Capture } from "./capture.ts";
+import { reservePorts } from "@dister/daemon/testing";
+import { eventually, until } from "@dister/testing/system";
+import { describe, test } from "vitest";
+import { ask, isRunning, supervisedServices } from "./supervised.ts";
 
-const MAIN = fileURLToPath(new URL("../dist/bundled.js", import.meta.url));
-/** Logs its start and its end. It fails at once, or at a request, as its environment demands. */
-const PROGRAM = `
-const { NAME, FAILS, PORT } = process.env;
-console.log("start", NAME);
-if (FAILS === "start") process.exit(3);
-for (const signal of ["SIGTERM", "SIGUSR2"]) process.on(signal, () => (console.log(signal, NAME), process.exit()));
-require("node:http").createServer(({ url }, response) => (url === "/exit" ? process.exit(4) : response.end(NAME))).listen(PORT);`;
-const QUICK = ["--check-interval", "500ms", "--min-wait", "0"];
-
-const node = await startTestNode();
+const { node, folder, program, startRun, startService, instancesOf, processesOf, settled, dister, savedText } =
+  await supervisedServices();
 const { kv, services } = node.client;
-const folder = mkdtempSync(join(tmpdir(), "dister-run-"));
-const children: ChildProcess[] = [];
-writeFileSync(join(folder, "program.cjs"), PROGRAM);
-afterAll(async () => {
-  for (const child of children) child.kill("SIGKILL");
-  await node.stop();
-  rmSync(folder, { recursive: true });
-});
+const post = (port: number, path: string) => fetch(`http://127.0.0.1:${port}${path}`, { method: "POST" });
 
-function startRun(service: string, options: readonly string[] = []) {
-  const args = ["run", service, "--env", `${service}/env`, "--cache-dir", join(folder, service), ...QUICK, ...options];
-  const env = { ...process.env, DISTER_URL: node.url };
-  const child = spawn(process.execPath, [MAIN, ...args, "--", process.execPath, "program.cjs"], { cwd: folder, env });
-  children.push(child);
-  const output = new Capture();
-  child.stdout.setEncoding("utf8").on("data", (text: string) => output.stdout.write(text));
-  child.stderr.setEncoding("utf8").on("data", (text: string) => output.stderr.write(text));
-  const ended = once(child, "close").then(([code]) => code as number);
-  return { child, output, ended, lines: () => output.out.trimEnd().split("\n") };
-}
-
-async function instancesOf(service: string) {
-  const { instances = [] } = (await services.get(service)) ?? {};
-  return instances.map((instance) => ({ ...instance, report: configReports(instance.meta)[0] }));
-}
-
-/** Waits until the service has only these instances, which pass with a version. */
-async function settled(service: string, count: number, version: number) {
-  await until(async () => {
-    const instances = await instancesOf(service);
-    const isDone = instances.every(({ state, report }) => state === "passing" && report?.version === version);
-    return isDone && instances.length === count;
-  });
-  return await instancesOf(service);
-}
-
-async function startService(service: string, count: number, ...options: string[]) {
-  await kv.set(`${service}/env`, "NAME=a");
-  const started = startRun(service, ["--count", String(count), ...options]);
-  const instances = await settled(service, count, 1).catch((cause: unknown) => {
-    throw new Error(`${service} has not started:\n${started.output.err}`, { cause });
-  });
-  return { ...started, instances };
-}
-
-function dister(argv: readonly string[], input = "") {
-  const io = new Capture({ ...process.env, DISTER_URL: node.url });
-  io.stdin = Readable.from([Buffer.from(input)]);
-  return Object.assign(io, { ended: run(argv, io) });
-}
-
-const rollOut = (service: string, value: string, ...options: string[]) =>
-  dister(["rollout", `${service}/env`, "--file", "-", "--service", service, "--soak", "2s", ...options], value);
-
-describe.concurrent("run", () => {
-  test("starts a new process before it ends the old one, one at a time, and only if a variable changes", async ({
-    expect,
-  }) => {
-    const { child, ended, lines } = await startService("replaced", 2);
+describe.concurrent("a change", () => {
+  test("starts a new process before it ends the old one, and only if a variable changes", async ({ expect }) => {
+    const { stop, lines, id, port } = await startService("replaced", 1);
     await kv.set("replaced/env", '{"NAME":"b"}');
-    await settled("replaced", 2, 2);
+    await settled("replaced", 1, "v2");
     await kv.set("replaced/env", "# the same\nNAME=b");
-    await settled("replaced", 2, 3);
-    expect(lines()).toEqual(["start a", "start a", "start b", "SIGTERM a", "start b", "SIGTERM a"]);
-    child.kill("SIGTERM");
-    expect([await ended, await instancesOf("replaced")]).toEqual([0, []]);
+    await settled("replaced", 1, "v3");
+    expect(lines()).toEqual(["start a", "start b", "SIGTERM a"]);
+    expect(await instancesOf("replaced")).toMatchObject([{ id, port }]);
+    expect([await stop(), await instancesOf("replaced")]).toEqual([0, []]);
   });
 
-  test("keeps its processes after a bad value, tries it only once, and does not save it", async ({ expect }) => {
-    const { child, ended, lines } = await startService("refused", 2);
+  test("waits for the open requests of the old process, and so does the end of dister run", async ({ expect }) => {
+    const { stop, lines, port, pids } = await startService("patient", 1, "--drain-timeout", "1h");
+    const first = ask(port, "/open");
+    await until(() => lines().includes("open a"));
+    await kv.set("patient/env", "NAME=b");
+    await until(async () => (await processesOf("patient"))[0]?.state === "draining");
+    const { pid } = await ask(port);
+    process.kill(pids[0]!, "SIGHUP");
+    expect((await first).env["NAME"]).toBe("a");
+
+    const second = ask(port, "/open");
+    await until(() => lines().includes("open b"));
+    const stopped = stop();
+    await eventually(() => expect(once(connect(port, "127.0.0.1").end(), "connect")).rejects.toThrow());
+    process.kill(pid, "SIGHUP");
+    expect([(await second).env["NAME"], await stopped]).toEqual(["b", 0]);
+  });
+
+  test("to a bad value leaves the processes alone, and is not saved", async ({ expect }) => {
+    const { pids, lines } = await startService("refused", 2);
     for (const [value, reason] of [
-      ["NAME=b\nFAILS=start", "the new process has ended with code 3"],
-      ['{"NAME":', "invalid environment: got malformed JSON"],
+      ["NAME=b\nFAILS=start", /^a process exited with code 3$/],
+      ['{"NAME":', /^refused\/env: .*JSON/],
     ] as const) {
       await kv.set("refused/env", value);
-      await until(async () => (await instancesOf("refused")).every(({ report }) => report?.refused?.reason === reason));
+      await until(async () => reason.test((await instancesOf("refused"))[0]!.report?.refused?.reason ?? ""));
     }
-    expect(lines()).toEqual(["start a", "start a", "start b"]);
-    child.kill("SIGUSR2");
-    await ended;
-    expect(lines()).toContain("SIGUSR2 a");
-    const [file] = readdirSync(join(folder, "refused")).map((name) => join(folder, "refused", name));
-    expect(readFileSync(file!, "utf8")).toBe('{"NAME":"a"}');
-    if (process.platform !== "win32") expect(statSync(file!).mode & 0o777).toBe(0o600);
+    expect([pids.every(isRunning), lines().includes("SIGTERM a")]).toEqual([true, false]);
+    expect(savedText("refused")).toContain('{"NAME":"a"}');
+    if (process.platform !== "win32") expect(statSync(join(folder, "state", "refused.json")).mode & 0o777).toBe(0o600);
   });
 
-  test("starts with the last environment that has passed if the stored one fails, and a rollout of that fails", async ({
-    expect,
-  }) => {
-    const first = await startService("rebooted", 1);
-    first.child.kill("SIGTERM");
-    await first.ended;
-    await kv.set("rebooted/env", "NAME=b\nFAILS=start");
-    const { lines } = startRun("rebooted");
-    await until(async () => (await instancesOf("rebooted"))[0]?.state === "passing");
-    expect(lines()).toEqual(["start b", "start a"]);
-    expect(await instancesOf("rebooted")).toMatchObject([{ report: { refused: { version: 2 } } }]);
-    expect([await rollOut("rebooted", "NAME=b\nFAILS=start").ended, await rollOut("rebooted", "").ended]).toEqual([
-      10, 2,
+  test("that passes its check and then keeps crashing is given up, and is not saved", async ({ expect }) => {
+    const { port } = await startService("unproven", 1);
+    await kv.set("unproven/env", "NAME=b");
+    await settled("unproven", 1, "v2");
+    await until(async () => {
+      const isBack = (await ask(port)).env["NAME"] === "a";
+      if (!isBack) await post(port, "/exit");
+      return isBack;
+    });
+    expect(savedText("unproven")).toContain('{"NAME":"a"}');
+  });
+
+  test("keeps the maintenance that an operator has set", async ({ expect }) => {
+    const { id, lines } = await startService("held", 1);
+    await services.setMode({ name: "held", id, mode: "maintenance" });
+    await kv.set("held/env", "NAME=b");
+    await until(() => lines().includes("SIGTERM a"));
+    expect(await instancesOf("held")).toMatchObject([{ id, state: "maintenance" }]);
+  });
+});
+
+describe.concurrent("a process", () => {
+  test("that is killed is replaced alone, and dister ps says why", async ({ expect }) => {
+    const { pids } = await startService("killed", 3);
+    process.kill(pids[1]!, "SIGKILL");
+    await until(async () => (await processesOf("killed"))[1]?.restarts === 1);
+    expect(await settled("killed", 3, "v1")).toMatchObject([{ pid: pids[0] }, { restarts: 1 }, { pid: pids[2] }]);
+    const ps = dister(["ps", "killed"]);
+    expect([await ps.ended, ps.out]).toEqual([
+      0,
+      expect.stringMatching(/ 2 +\d+ +v1 +serving .* 1 +was ended by SIGKILL/),
     ]);
   });
 
-  test("starts nothing with a port that is in use, or with an invalid name", async ({ expect }) => {
-    await kv.set("taken/env", "NAME=a");
-    const [taken, invalid] = [startRun("taken", ["--port", new URL(node.url).port]), startRun("a/b")];
-    expect([await taken.ended, await invalid.ended, taken.output.out + invalid.output.out]).toEqual([1, 2, ""]);
+  test("has ended when its main process has, and what it left behind is stopped", async ({ expect }) => {
+    const { port, pids } = await startService("parent", 1);
+    const orphan = Number(await (await post(port, "/child")).text());
+    expect((await post(port, "/exit")).status).toBe(502);
+    expect((await ask(port)).pid).not.toBe(pids[0]);
+    await until(() => !isRunning(orphan));
   });
 
-  test("ends with the code of a process that ends by itself, and with 4 for a missing key", async ({ expect }) => {
-    const { ended, lines, instances } = await startService("ending", 2);
-    await fetch(`http://127.0.0.1:${instances[0]!.port}/exit`).catch(() => undefined);
-    expect([await ended, lines().at(-1), await instancesOf("ending")]).toEqual([4, "SIGTERM a", []]);
-    const missing = startRun("missing");
-    expect([await missing.ended, missing.output.out]).toEqual([4, ""]);
+  test("that hangs is replaced", async ({ expect }) => {
+    const options = ["--check", "/up", "--hang-timeout", "1s", "--stop-timeout", "0"];
+    const { port, pids } = await startService("hanging", 1, ...options);
+    await expect(post(port, "/hang")).rejects.toThrow();
+    await until(() => !isRunning(pids[0]!));
+    expect((await settled("hanging", 1, "v1"))[0]!.lastEnd?.reason).toMatch(/^did not answer for 1 s/);
   });
 
-  test("leaves a process alone while an operator has taken it out of use", async ({ expect }) => {
-    const { instances } = await startService("held", 2);
-    const held = { name: "held", id: instances[0]!.id };
-    await services.setMode({ ...held, mode: "maintenance" });
-    await kv.set("held/env", "NAME=b");
-    await until(async () => !(await instancesOf("held")).some(({ id }) => id === instances[1]!.id));
-    expect(await instancesOf("held")).toMatchObject([{ id: held.id, state: "maintenance" }, { state: "passing" }]);
-    await services.setMode({ ...held, mode: "active" });
-    await settled("held", 2, 2);
+  test("that answers its check with an error is critical, but keeps running and answering", async ({ expect }) => {
+    const { port, pids, output } = await startService("ill", 1, "--check", "/up");
+    await ask(port, "/ill");
+    await until(() => /the cluster lists \S+ as critical: no process passes its check: status 503/.test(output.err));
+    expect((await ask(port)).pid).toBe(pids[0]);
   });
 
-  test("with a fixed port, ends the old process first, and starts it again after a failure", async ({ expect }) => {
-    const { lines } = await startService("fixed", 1, "--port", String((await reservePorts(1))[0]));
-    expect(await rollOut("fixed", "NAME=b\nFAILS=start").ended).toBe(10);
-    await settled("fixed", 1, 1);
-    expect(lines()).toEqual(["start a", "SIGTERM a", "start b", "start a"]);
+  test("that keeps crashing is a problem in dister status, and the port closes", async ({ expect }) => {
+    const [port] = await reservePorts(1);
+    await kv.set("looping/env", "FAILS=start");
+    startRun("looping", ["--listen", String(port)]);
+    await eventually(async () => {
+      const status = dister(["status"]);
+      await status.ended;
+      expect(status.out).toContain("looping keeps crashing on ");
+    });
+    await eventually(() => expect(ask(port)).rejects.toMatchObject({ cause: { code: "ECONNREFUSED" } }));
+    await kv.set("looping/env", "NAME=repaired");
+    await settled("looping", 1, "v2");
+    expect((await ask(port)).env["NAME"]).toBe("repaired");
+  });
+
+  test("does not outlive a dister run that is killed", async () => {
+    const { child, pids } = await startService("orphaned", 2);
+    child.kill("SIGKILL");
+    await until(() => !pids.some(isRunning));
   });
 });
 
-describe.concurrent("rollout", () => {
-  test("prints the difference and each step, and its end restarts nothing", async ({ expect }) => {
-    const { lines } = await startService("good", 2);
-    const dryRun = rollOut("good", "NAME=b", "--dry-run");
-    expect([await dryRun.ended, lines()]).toEqual([0, ["start a", "start a"]]);
-    const io = rollOut("good", "NAME=b", "-m", "why");
-    expect(await io.ended).toBe(0);
-    expect(io.out).toMatch(
-      /-NAME=a\n\+NAME=b\n\nstage 1 of 3 \(1\): changing 1 instance\n.*\ndone: good\/env is stored/s,
-    );
-    await settled("good", 2, 2);
-    expect(lines().filter((line) => line === "start b")).toHaveLength(2);
-    expect(await kv.record("good/env")).toMatchObject({ value: "NAME=b", message: "why" });
-    const again = rollOut("good", "NAME=b");
-    expect([await again.ended, again.out]).toEqual([0, "unchanged: good/env already has this value\n"]);
+describe.concurrent("a program", () => {
+  test("gets its stop signal and other signals below a shell", async ({ expect }) => {
+    const command = ["sh", "-c", '"$0" "$1"; true', ...program];
+    const { child, stop, lines } = await startService("signals", 1, "--stop-signal", "int", "--", ...command);
+    child.kill("SIGUSR2");
+    await until(() => lines().includes("SIGUSR2 a"));
+    expect([await stop(), lines()]).toEqual([0, ["start a", "SIGUSR2 a", "SIGINT a"]]);
   });
 
-  test("is undone if a changed process ends, and run goes on with the stored value", async ({ expect }) => {
-    const { lines } = await startService("crashing", 2);
-    const io = rollOut("crashing", "NAME=b", "--soak", "1h", "--json");
-    await until(() => io.err.includes("soaking"));
-    const changed = (await instancesOf("crashing")).find(({ report }) => report?.trial !== undefined)!;
-    await fetch(`http://127.0.0.1:${changed.port}/exit`).catch(() => undefined);
-    expect(await io.ended).toBe(10);
-    expect(JSON.parse(io.out)).toMatchObject({ result: 0, code: "DISTER_ERR_ROLLOUT", data: { status: "failed" } });
-    await settled("crashing", 2, 1);
-    expect(lines()).toEqual(["start a", "start a", "start b", "SIGTERM a", "start a"]);
-  });
-
-  test("exits with 11 after Ctrl-C or an abort, and with 10 if its verification fails", async ({ expect }) => {
-    await startService("ended", 1);
-    for (const abort of [async (io: Capture) => io.signal(), () => dister(["rollout", "abort", "ended"]).ended]) {
-      const io = rollOut("ended", "NAME=b", "--soak", "1h");
-      await io.seen(/soaking/);
-      await abort(io);
-      expect(await io.ended).toBe(11);
-    }
-    expect(await rollOut("ended", "NAME=b", "--verify", "exit 7").ended).toBe(10);
-    const status = dister(["rollout", "status", "ended"]);
-    await status.ended;
-    expect(status.out).toMatch(/failed: the verification fails: .* code 7\n.*passing +1 +version 1 of ended\/env/s);
-    expect(readFileSync(join(folder, "ended", readdirSync(join(folder, "ended"))[0]!), "utf8")).toBe('{"NAME":"a"}');
-  });
-
-  test("with fixed ports, an earlier stage returns only after one that has stopped for the trial", async ({
-    expect,
-  }) => {
-    await kv.set("staged/env", "NAME=a");
-    for (const port of await reservePorts(2)) startRun("staged", ["--port", String(port), "--min-wait", "3s"]);
-    await settled("staged", 2, 1);
-    const io = rollOut("staged", "NAME=b", "--stages", "1");
-    await io.seen(/stage 2 of 2 .*changing/);
-    await until(async () => (await instancesOf("staged")).some(({ state }) => state === "draining"));
-    await node.client.rollouts.abort("staged");
-    let servingCountMin = 2;
-    await until(async () => {
-      const serving = (await instancesOf("staged")).filter(({ state }) => state === "passing");
-      servingCountMin = Math.min(servingCountMin, serving.length);
-      return serving.filter(({ report }) => report?.version === 1).length === 2;
+  test("gets layered keys, its ports as arguments, and its own Host in the check, but no token", async ({ expect }) => {
+    await kv.set({
+      "common/env": "\uFEFFA=common\nB=p@ss#word",
+      "fit/eu": 'A="{\\"a\\":1}"\nALLOWED_HOST=shop.invalid',
     });
-    expect([await io.ended, servingCountMin]).toEqual([11, 1]);
+    const keys = ["--env", "common/env", "--env", "fit/eu"];
+    const options = ["--check", "/up", "--check-header", "Host: shop.invalid", "--extra-port", "ADMIN"];
+    startRun("fit", [...keys, ...options, "--", ...program, "$HOST:$PORT", "--admin=$ADMIN", "$B"], {
+      DISTER_TOKEN: "",
+    });
+    await settled("fit", 1, "v1+v1");
+    const { env, args } = await ask((await instancesOf("fit"))[0]!.port);
+    expect(env).toMatchObject({ A: '{"a":1}', B: "p@ss#word", DISTER_PROCESS: "1" });
+    expect(args).toEqual([`127.0.0.1:${env["PORT"]}`, `--admin=${Number(env["ADMIN"])}`, "$B"]);
+    expect(Object.keys(env).filter((name) => /TOKEN|STATE_DIRECTORY/.test(name) && !process.env[name])).toEqual([]);
   });
 
-  test("service restart replaces each process once", async ({ expect }) => {
-    const { lines } = await startService("restarted", 2);
-    expect(await dister(["service", "restart", "restarted", "--soak", "2s"]).ended).toBe(0);
-    expect(lines()).toEqual(["start a", "start a", "start a", "SIGTERM a", "start a", "SIGTERM a"]);
+  test("without a port is checked by a command, and needs no key", async ({ expect }) => {
+    const mark = join(folder, "worker-is-well");
+    writeFileSync(mark, "");
+    startRun("worker", ["--protocol", "none", "--check-command", "test -e worker-is-well"]);
+    await settled("worker", 1, "v0");
+    expect((await instancesOf("worker"))[0]!.port).toBeUndefined();
+    rmSync(mark);
+    await until(async () => (await instancesOf("worker"))[0]!.state === "critical");
+  });
+
+  test("with the protocol tcp keeps its open connections through a change", async ({ expect }) => {
+    const { port, pids, lines } = await startService("bytes", 1, "--protocol", "tcp", "--drain-timeout", "1h");
+    const open = ask(port, "/open");
+    await until(() => lines().includes("open a"));
+    await kv.set("bytes/env", "NAME=b");
+    await until(async () => (await processesOf("bytes"))[0]?.state === "draining");
+    expect((await ask(port)).env["NAME"]).toBe("b");
+    process.kill(pids[0]!, "SIGHUP");
+    expect((await open).env["NAME"]).toBe("a");
+  });
+});
+
+describe.concurrent("a start", () => {
+  test("uses the saved version if the stored one fails", async ({ expect }) => {
+    await (await startService("rebooted", 1)).stop();
+    await kv.set("rebooted/env", "NAME=b\nFAILS=start");
+    const { lines } = startRun("rebooted");
+    await settled("rebooted", 1, "v1");
+    expect(lines().at(-1)).toBe("start a");
+    await eventually(async () =>
+      expect(await instancesOf("rebooted")).toMatchObject([{ report: { refused: { version: 2 } } }]),
+    );
+  });
+
+  test("without the cluster has the same address and version as before, and registers later", async ({ expect }) => {
+    let isCut = false;
+    const relay = createServer((socket) => {
+      const upstream = isCut ? socket.destroy() : connect(Number(new URL(node.url).port), "127.0.0.1");
+      for (const one of [socket, upstream]) one.on("error", () => {});
+      if (!isCut) socket.pipe(upstream).pipe(socket);
+    }).unref();
+    const [relayPort] = await reservePorts(1);
+    await once(relay.listen(relayPort, "127.0.0.1"), "listening");
+    const api = ["--api", `127.0.0.1:${relayPort}`];
+    const { stop, id, port } = await startService("alone", 1, ...api);
+    await stop();
+
+    isCut = true;
+    startRun("alone", api);
+    await eventually(async () => expect((await ask(port)).env["NAME"]).toBe("a"));
+    const { pid } = await ask(port);
+    isCut = false;
+    expect([await settled("alone", 1, "v1"), await instancesOf("alone")]).toMatchObject([[{ pid }], [{ id, port }]]);
+  });
+
+  test("works with a damaged state file, and with a state folder that cannot be written", async ({ expect }) => {
+    await (await startService("damaged", 1)).stop();
+    writeFileSync(join(folder, "state", "damaged.json"), savedText("damaged").slice(0, -9));
+    const runs = [startRun("damaged"), startRun("damaged", ["--name", "b", "--state-dir", program[1]!])];
+    await settled("damaged", 2, "v1");
+    expect(runs.map(({ output }) => output.err)).toEqual([
+      expect.stringMatching(/ignores .*damaged\.json: it is damaged/),
+      expect.stringContaining("cannot save its state"),
+    ]);
+  });
+
+  test("is refused for an instance that already runs, which is not disturbed", async ({ expect }) => {
+    const { pids } = await startService("twice", 1);
+    const second = startRun("twice");
+    expect([await second.ended, second.output.err]).toEqual([8, expect.stringContaining("use --name")]);
+    expect(await settled("twice", 1, "v1")).toMatchObject([{ pid: pids[0] }]);
+  });
+
+  const taken = new URL(node.url).port;
+  test.for([
+    { options: ["--listen", taken], code: 1, message: "another program listens there" },
+    { options: ["--port", taken], code: 1, message: `another program listens at port ${taken}` },
+    { options: ["--port", "3000", "--listen", "3000"], code: 2, message: "Give --listen another port" },
+    { options: ["--exclusive", "--count", "2"], code: 2, message: "only one process" },
+    { options: ["--protocol", "none", "--check", "/up"], code: 2, message: "use --check-command" },
+    { options: ["--name", "a/b"], code: 2, message: "letters, digits" },
+    { options: ["--env", "missing/env"], code: 4, message: "missing/env of --env does not exist" },
+    { options: ["--cwd", "missing"], code: 1, message: "missing does not exist" },
+    { options: ["--", "no-such-program"], code: 127, message: "there is no such program" },
+    { options: ["--"], code: 2, message: "the command is missing" },
+  ])("with $options ends with $code, and leaves nothing", async ({ options, code, message }, { expect, task }) => {
+    const service = `mistake${task.id}`;
+    const { ended, output } = startRun(service, options);
+    expect([await ended, output.out, output.err]).toEqual([code, "", expect.stringContaining(message)]);
+    expect(await instancesOf(service)).toEqual([]);
   });
 });

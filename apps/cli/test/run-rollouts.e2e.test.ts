@@ -1,0 +1,165 @@
+import { mkdirSync, renameSync, symlinkSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { reservePorts } from "@dister/daemon/testing";
+import { until } from "@dister/testing/system";
+import { describe, test } from "vitest";
+import type { Capture } from "./capture.ts";
+import { ask, SOAK, supervisedServices } from "./supervised.ts";
+
+const { node, folder, program, startRun, startService, instancesOf, settled, dister, rollOut, savedText } =
+  await supervisedServices();
+const { kv, services } = node.client;
+
+describe.concurrent("rollout", () => {
+  test("prints the difference and each step, and its end restarts nothing", async ({ expect }) => {
+    const { lines } = await startService("good", 2);
+    const dryRun = rollOut("good", "NAME=b", "--dry-run");
+    expect([await dryRun.ended, lines()]).toEqual([0, ["start a", "start a"]]);
+    const io = rollOut("good", "NAME=b", "-m", "why");
+    expect(await io.ended).toBe(0);
+    expect(io.out).toMatch(
+      /-NAME=a\n\+NAME=b\n\nstage 1 of 3 \(1\): changing 1 instance\n.*\ndone: good\/env is stored/s,
+    );
+    await settled("good", 2, "v2");
+    expect(lines().filter((line) => line === "start b")).toHaveLength(2);
+    expect(await kv.record("good/env")).toMatchObject({ value: "NAME=b", message: "why" });
+    await until(() => savedText("good").includes('{"NAME":"b"}'));
+    const again = rollOut("good", "NAME=b");
+    expect([await again.ended, again.out]).toEqual([0, "unchanged: good/env already has this value\n"]);
+  });
+
+  test("is undone if a changed process ends, and run goes on with the stored value", async ({ expect }) => {
+    const { lines, port } = await startService("crashing", 1);
+    const io = rollOut("crashing", "NAME=b", "--soak", "1h", "--json");
+    await until(() => io.err.includes("soaking") && lines().includes("SIGTERM a"));
+    await fetch(`http://127.0.0.1:${port}/exit`, { method: "POST" });
+    expect(await io.ended).toBe(10);
+    expect(JSON.parse(io.out)).toMatchObject({ result: 0, code: "DISTER_ERR_ROLLOUT", data: { status: "failed" } });
+    await settled("crashing", 1, "v1");
+    expect(lines()).toEqual(["start a", "start b", "SIGTERM a", "start a"]);
+  });
+
+  test("fails if dister run restarts during the trial", async ({ expect }) => {
+    const { child, ended } = await startService("interrupted", 1);
+    const io = rollOut("interrupted", "NAME=b", "--soak", "1h");
+    await io.seen(/soaking/);
+    child.kill("SIGKILL");
+    await ended;
+    const { lines } = startRun("interrupted");
+    expect(await io.ended).toBe(10);
+    await settled("interrupted", 1, "v1");
+    expect(lines()).toEqual(["start a"]);
+  });
+
+  test("exits with 11 after Ctrl-C or an abort, and with 10 if its verification fails", async ({ expect }) => {
+    await startService("ended", 1);
+    for (const abort of [async (io: Capture) => io.signal(), () => dister(["rollout", "abort", "ended"]).ended]) {
+      const io = rollOut("ended", "NAME=b", "--soak", "1h");
+      await io.seen(/soaking/);
+      await abort(io);
+      expect(await io.ended).toBe(11);
+    }
+    expect(await rollOut("ended", "NAME=b", "--verify", "exit 7").ended).toBe(10);
+    const status = dister(["rollout", "status", "ended"]);
+    await status.ended;
+    expect(status.out).toMatch(/failed: the verification fails: .* code 7\n.*passing +1 +version 1 of ended\/env/s);
+    expect(savedText("ended")).toContain('{"NAME":"a"}');
+  });
+
+  test("does not give --verify the loopback address of another machine", async ({ expect }) => {
+    const [port] = await reservePorts(1);
+    await kv.set("remote/env", "NAME=a");
+    // Nothing connects to this address, which is reserved for documentation.
+    startRun("remote", ["--listen", String(port), "--host", "192.0.2.1"]);
+    await settled("remote", 1, "v1");
+    const io = rollOut("remote", "NAME=b", "--verify", 'test -z "$DISTER_INSTANCES"');
+    expect([await io.ended, io.err]).toEqual([0, expect.stringContaining("warning: DISTER_INSTANCES lacks ")]);
+  });
+
+  test("works with certificates of 70 kB, and refuses a malformed file even in a dry run", async ({ expect }) => {
+    const { port } = await startService("large", 1);
+    const pem = `${"A".repeat(63)}\n`.repeat(1_100);
+    expect(await rollOut("large", `NAME=b\nPEM="${pem}"`).ended).toBe(0);
+    expect((await ask(port)).env["PEM"]).toBe(pem);
+    const malformed = rollOut("large", 'NAME="b', "--dry-run");
+    expect([await malformed.ended, malformed.err]).toEqual([2, expect.stringContaining("line 1")]);
+  });
+});
+
+describe.concurrent("an exclusive program", () => {
+  test("ends its old process first, and starts it again after a failure, while requests wait", async ({ expect }) => {
+    const { lines, port } = await startService("fixed", 1, "--port", String((await reservePorts(1))[0]));
+    let isOver = false;
+    const rollout = rollOut("fixed", "NAME=b\nFAILS=start").ended.finally(() => (isOver = true));
+    while (!isOver) expect((await ask(port, "/", { method: "POST" })).env["NAME"]).toBe("a");
+    expect(await rollout).toBe(10);
+    await settled("fixed", 1, "v1");
+    expect(lines()).toEqual(["start a", "SIGTERM a", "start b", "start a"]);
+  });
+
+  test("never has all its instances out of use, not even when a trial is aborted", async ({ expect }) => {
+    await kv.set("staged/env", "NAME=a");
+    for (const name of ["one", "two"]) startRun("staged", ["--name", name, "--exclusive", "--min-wait", "3s"]);
+    await settled("staged", 2, "v1");
+    const io = rollOut("staged", "NAME=b", "--stages", "1");
+    await io.seen(/stage 2 of 2 .*changing/);
+    await until(async () => (await instancesOf("staged")).some(({ state }) => state === "draining"));
+    await node.client.rollouts.abort("staged");
+    let servingCountMin = 2;
+    await until(async () => {
+      const serving = (await instancesOf("staged")).filter(({ state }) => state === "passing");
+      servingCountMin = Math.min(servingCountMin, serving.length);
+      return serving.filter(({ report }) => report?.version === 1).length === 2;
+    });
+    expect([await io.ended, servingCountMin]).toEqual([11, 1]);
+  });
+
+  test.for(["maintenance", "draining"] as const)(
+    "keeps the mode %s that an operator has set",
+    async (mode, { expect }) => {
+      const name = `held-${mode}`;
+      const { id } = await startService(name, 1, "--name", "a", "--exclusive");
+      startRun(name, ["--name", "b", "--exclusive"]);
+      await settled(name, 2, "v1");
+      await services.setMode({ name, id, mode });
+      await kv.set(`${name}/env`, "NAME=b");
+      await until(async () =>
+        (await instancesOf(name)).every(({ report }) => report?.version === 2 && !report.isChanging),
+      );
+      expect((await instancesOf(name)).find((one) => one.id === id)).toMatchObject({ state: mode });
+    },
+  );
+});
+
+describe.concurrent("service restart", () => {
+  test("replaces each process once", async ({ expect }) => {
+    const { lines } = await startService("restarted", 2);
+    expect(await dister(["service", "restart", "restarted", ...SOAK]).ended).toBe(0);
+    await settled("restarted", 2, "v1");
+    expect(lines().toSorted()).toEqual(["SIGTERM a", "SIGTERM a", "start a", "start a", "start a", "start a"]);
+  });
+
+  test("follows a link that has moved, which a crash does not, and goes back if the new code fails", async ({
+    expect,
+  }) => {
+    const current = join(folder, "current");
+    const release = (name: string, code: string): string => {
+      const path = join(folder, name);
+      mkdirSync(path);
+      writeFileSync(join(path, "main.cjs"), code);
+      symlinkSync(path, `${current}.next`);
+      renameSync(`${current}.next`, current);
+      return path;
+    };
+    const good = `require(${JSON.stringify(program[1])})`;
+    const first = release("first", good);
+    const { port, pids } = await startService("linked", 1, "--cwd", "current", "--", process.execPath, "main.cjs");
+    release("broken", "process.exit(1)");
+    process.kill(pids[0]!, "SIGKILL");
+    expect((await ask(port)).cwd).toBe(first);
+    await settled("linked", 1, "v1");
+    expect([await dister(["service", "restart", "linked", ...SOAK]).ended, (await ask(port)).cwd]).toEqual([10, first]);
+    const second = release("second", good);
+    expect([await dister(["service", "restart", "linked", ...SOAK]).ended, (await ask(port)).cwd]).toEqual([0, second]);
+  });
+});

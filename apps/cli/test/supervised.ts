@@ -1,0 +1,157 @@
+// Starts `dister run` as a real process against a test node, with a program whose faults a test can order.
+
+import { type ChildProcess, spawn } from "node:child_process";
+import { once } from "node:events";
+import { mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { Readable } from "node:stream";
+import { fileURLToPath } from "node:url";
+import { startTestNode } from "@dister/daemon/testing";
+import { configReports, type InstanceReport, type ProcessReport, reportKey } from "@dister/model";
+import { until } from "@dister/testing/system";
+import { afterAll } from "vitest";
+import { run } from "../src/index.ts";
+import { Capture } from "./capture.ts";
+
+const MAIN = fileURLToPath(new URL("../dist/bundled.js", import.meta.url));
+/** Logs its start and its signals, and describes itself in each reply. */
+const PROGRAM = `
+const { NAME, FAILS, PORT, HOST } = process.env;
+console.log("start", NAME);
+if (FAILS === "start") process.exit(3);
+for (const signal of ["SIGTERM", "SIGINT"]) process.on(signal, () => (console.log(signal, NAME), process.exit()));
+process.on("SIGUSR2", () => console.log("SIGUSR2", NAME));
+const describe = () => JSON.stringify({ pid: process.pid, env: process.env, args: process.argv.slice(2), cwd: process.cwd() });
+let health = 200;
+const open = [];
+const server = require("node:http").createServer(({ url, headers }, response) => {
+  if (url === "/up") return response.writeHead(headers.host === process.env.ALLOWED_HOST || !process.env.ALLOWED_HOST ? health : 400).end();
+  if (url === "/child") return response.end(String(require("node:child_process").spawn("sleep", ["600"]).pid));
+  if (url === "/open") return open.push(response), console.log("open", NAME);
+  if (url === "/exit") process.exit(4);
+  if (url === "/hang") Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);
+  if (url === "/ill") health = 503;
+  response.end(describe());
+});
+process.on("SIGHUP", () => open.splice(0).forEach((response) => response.end(describe())));
+if (PORT) server.listen(PORT, HOST);
+else setInterval(() => {}, 1000);`;
+/** A rollout needs a soak of at least the sum of the first two times. */
+const QUICK = ["--check-interval", "250ms", "--check-timeout", "2750ms", "--min-wait", "0"];
+export const SOAK = ["--soak", "3s"];
+
+/** What the program says about itself. */
+export interface Described {
+  readonly pid: number;
+  readonly env: Readonly<Record<string, string>>;
+  readonly args: readonly string[];
+  readonly cwd: string;
+}
+
+export async function ask(port: number | undefined, path = "/", init?: RequestInit): Promise<Described> {
+  return (await (await fetch(`http://127.0.0.1:${port}${path}`, init)).json()) as Described;
+}
+
+export function isRunning(pid: number): boolean {
+  try {
+    // A zombie has ended, even if nobody has collected it yet.
+    return process.platform === "linux"
+      ? !/\) Z /.test(readFileSync(`/proc/${pid}/stat`, "utf8"))
+      : process.kill(pid, 0);
+  } catch {
+    return false;
+  }
+}
+
+/** Starts a node. The node and all commands end after the tests of the file. */
+export async function supervisedServices() {
+  const node = await startTestNode();
+  const { kv, services } = node.client;
+  const folder = realpathSync(mkdtempSync(join(tmpdir(), "dister-run-")));
+  const children: ChildProcess[] = [];
+  const program = [process.execPath, join(folder, "program.cjs")];
+  writeFileSync(program[1]!, PROGRAM);
+  afterAll(async () => {
+    for (const child of children) child.kill("SIGKILL");
+    await node.stop();
+    rmSync(folder, { recursive: true });
+  });
+
+  /** @param options - may end with `--` and a command. */
+  function startRun(service: string, options: readonly string[] = [], variables: Record<string, string> = {}) {
+    const args = ["run", service, ...QUICK, ...options, ...(options.includes("--") ? [] : ["--", ...program])];
+    const env = { ...process.env, DISTER_URL: node.url, STATE_DIRECTORY: join(folder, "state"), ...variables };
+    const child = spawn(process.execPath, [MAIN, ...args], { cwd: folder, env });
+    children.push(child);
+    const output = new Capture();
+    child.stdout.setEncoding("utf8").on("data", (text: string) => output.stdout.write(text));
+    child.stderr.setEncoding("utf8").on("data", (text: string) => output.stderr.write(text));
+    const ended = once(child, "close").then(([code]) => code as number);
+    const stop = (): Promise<number> => {
+      child.kill("SIGTERM");
+      return ended;
+    };
+    return { child, output, ended, stop, lines: () => output.out.trimEnd().split("\n") };
+  }
+
+  async function instancesOf(service: string) {
+    const { instances = [] } = (await services.get(service)) ?? {};
+    return instances.map((instance) => ({ ...instance, report: configReports(instance.meta)[0] }));
+  }
+
+  /** Returns the processes of all instances, as `dister ps` gets them. */
+  async function processesOf(service: string): Promise<ProcessReport[]> {
+    const reports = await Promise.all((await instancesOf(service)).map(({ id }) => kv.getJson(reportKey(service, id))));
+    return reports.flatMap((report) => (report as InstanceReport | undefined)?.processes ?? []);
+  }
+
+  /** Waits until the service passes, and has exactly this number of processes, which all serve a version such as `v1`. */
+  async function settled(service: string, count: number, version: string) {
+    let processes: ProcessReport[] = [];
+    await until(async () => {
+      processes = await processesOf(service);
+      const isServing = processes.every((one) => one.state === "serving" && one.version === version);
+      const isPassing = (await instancesOf(service)).every(
+        ({ state, report }) => state === "passing" && !report?.isChanging,
+      );
+      return isServing && isPassing && processes.length === count;
+    });
+    return processes;
+  }
+
+  /** Stores `NAME=a`, and waits until one instance serves it. */
+  async function startService(service: string, count: number, ...options: string[]) {
+    await kv.set(`${service}/env`, "NAME=a");
+    const started = startRun(service, ["--count", String(count), ...options]);
+    const processes = await settled(service, count, "v1").catch((cause: unknown) => {
+      throw new Error(`${service} has not started:\n${started.output.err}`, { cause });
+    });
+    const [instance] = await instancesOf(service);
+    return { ...started, pids: processes.map(({ pid }) => pid!), id: instance!.id, port: instance!.port! };
+  }
+
+  function dister(argv: readonly string[], input = "") {
+    const io = new Capture({ ...process.env, DISTER_URL: node.url });
+    io.stdin = Readable.from([Buffer.from(input)]);
+    return Object.assign(io, { ended: run(argv, io) });
+  }
+
+  const rollOut = (service: string, value: string, ...options: string[]) =>
+    dister(["rollout", `${service}/env`, "--file", "-", "--service", service, ...SOAK, ...options], value);
+  const savedText = (service: string): string => readFileSync(join(folder, "state", `${service}.json`), "utf8");
+
+  return {
+    node,
+    folder,
+    program,
+    startRun,
+    startService,
+    instancesOf,
+    processesOf,
+    settled,
+    dister,
+    rollOut,
+    savedText,
+  };
+}

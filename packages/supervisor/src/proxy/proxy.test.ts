@@ -1,6 +1,6 @@
 import { once } from "node:events";
 import { createServer, type IncomingMessage, type RequestListener } from "node:http";
-import { type AddressInfo, connect, type Socket } from "node:net";
+import { type AddressInfo, connect, createServer as createTcpServer, type Socket } from "node:net";
 import { ManualClock } from "@dister/testing";
 import { reservePort, until } from "@dister/testing/system";
 import { expect, onTestFinished, test } from "vitest";
@@ -155,6 +155,55 @@ test("the headers of a stream leave at once, and each side sees when the other b
   requests[1]!.socket.resetAndDestroy();
   await staying.closed;
   expect(staying.errorCode).toBe("ECONNRESET");
+});
+
+test.each(["http", "tcp"] as const)("with %s, a caller that does not read slows the program down", async (protocol) => {
+  const [chunk, chunkCount] = [Buffer.alloc(1_000_000), 100];
+  let writtenCount = 0;
+  const { call } = await setUp(async (request, response) => {
+    if (request.url !== "/large") return void response.end();
+    for (; writtenCount < chunkCount; writtenCount++) if (!response.write(chunk)) await once(response, "drain");
+    response.end();
+  }, protocol);
+  const { socket } = call(get("/large", "Connection: close\r\n"));
+  socket.removeAllListeners("data").pause();
+  // Without backpressure, the program would write more during each of these requests.
+  for (let before = -1; writtenCount > before || before === 0; ) {
+    before = writtenCount;
+    for (let count = 0; count < 5; count++) await call(get()).gets("200 OK");
+  }
+  expect(writtenCount).toBeLessThan(chunkCount / 2);
+  await once(socket.resume(), "close");
+  expect(socket.bytesRead).toBeGreaterThan(chunk.length * chunkCount);
+});
+
+test("with tcp, a caller that has finished sending still gets its reply", async () => {
+  const { call, proxy } = await setUp(echo, "tcp");
+  const program = createTcpServer({ allowHalfOpen: true }, (socket) =>
+    socket.resume().on("end", () => socket.end("all")),
+  );
+  await once(program.listen(0, "127.0.0.1"), "listening");
+  onTestFinished(() => void program.close());
+  proxy.route({ kind: "forward", ports: [(program.address() as AddressInfo).port] });
+  const caller = call("question");
+  caller.socket.end();
+  await caller.gets("all");
+});
+
+test("a held POST reaches the next process with its body, or gets 503 at the time limit", async () => {
+  const { call, proxy, forward, clock, options } = await setUp();
+  const hold = async () => {
+    proxy.route({ kind: "hold" });
+    const caller = call(post("Expect: 100-continue\r\nContent-Length: 4\r\n"));
+    await caller.gets("100 Continue");
+    return caller;
+  };
+  const served = await hold();
+  forward();
+  await served.gets("body");
+  const late = await hold();
+  clock.advance(options.holdMs);
+  await late.gets("503 Service Unavailable");
 });
 
 test("a WebSocket gets a tunnel until a drain cuts it, but h2c and an upgrade with a body are ordinary requests", async () => {

@@ -3,8 +3,10 @@
  * or in CADDY_PROGRAM. The optional argument is the number of requests for each row.
  */
 import { once } from "node:events";
-import { readFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { Agent, createServer, request } from "node:http";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { Child, eventually, reservePorts } from "@dister/testing/system";
 
 const REQUEST_COUNT = Number(process.argv[2] ?? 20_000);
@@ -18,12 +20,14 @@ interface Load {
   readonly keepAlive: boolean;
 }
 
-const [programPort, httpPort, tcpPort, caddyPort] = (await reservePorts(4)) as [number, number, number, number];
+const [programPort = 0, httpPort = 0, tcpPort = 0, caddyPort = 0, closingPort = 0] = await reservePorts(5);
+const folder = mkdtempSync(join(tmpdir(), "dister-bench-"));
 const program = createServer((incoming, response) => incoming.resume().on("end", () => response.end(BODY)));
 await once(program.listen(programPort, "127.0.0.1"), "listening");
-const caddy = [process.env["CADDY_PROGRAM"] ?? "caddy", "reverse-proxy", "--to", `127.0.0.1:${programPort}`];
 const subjects = [
-  { name: "Caddy", port: caddyPort, child: new Child([...caddy, "--from", `http://127.0.0.1:${caddyPort}`]) },
+  { name: "Caddy", port: caddyPort, child: startCaddy(caddyPort, "2m") },
+  // Our proxy opens a connection to the program for each POST. This row shows what that costs Caddy.
+  { name: "Caddy, new connections", port: closingPort, child: startCaddy(closingPort, "off") },
   { name: "http", port: httpPort, child: startOurs("http", httpPort) },
   { name: "tcp", port: tcpPort, child: startOurs("tcp", tcpPort) },
 ];
@@ -40,6 +44,14 @@ try {
 } finally {
   await Promise.all(subjects.map(({ child }) => child.signal("SIGKILL")));
   program.close();
+  rmSync(folder, { recursive: true });
+}
+
+function startCaddy(port: number, keepAlive: string): Child {
+  const file = join(folder, `${port}.caddy`);
+  const proxy = `reverse_proxy 127.0.0.1:${programPort} {\n transport http {\n keepalive ${keepAlive}\n }\n}`;
+  writeFileSync(file, `{\n admin off\n persist_config off\n}\nhttp://:${port} {\n bind 127.0.0.1\n ${proxy}\n}\n`);
+  return new Child([process.env["CADDY_PROGRAM"] ?? "caddy", "run", "--adapter", "caddyfile", "--config", file]);
 }
 
 function startOurs(protocol: string, port: number): Child {

@@ -116,7 +116,7 @@ test("a soak does not end with the last result of an observer that has died", as
     { service, key, value: '"new"' },
     { soakMs: 1_000, stageTimeoutMs: 3_000, onProgress },
   );
-  await expect(rolled).rejects.toThrow("it does not pass with the change");
+  await expect(rolled).rejects.toThrow("it did not become healthy with the change within 3");
   expect(histories().filter((history) => history.includes("new"))).toHaveLength(1);
 });
 
@@ -167,10 +167,10 @@ test("a newcomer has the stored value until the end, and a trial is never saved 
 
 test.each([
   ["uses the trial of another key", { key: "other", trial: 1 }],
-  ["is being replaced", { key: "other", isStopping: true }],
+  ["is being replaced", { key: "other", isChanging: true }],
 ] as const)("a rollout does not begin while an instance %s", async (_name, other) => {
   const { service, key, roll } = await startService(0);
-  const meta = reportsMeta([{ key }, other].map((report) => ({ ...report, slot: "slot" })));
+  const meta = reportsMeta([{ key }, other].map((report) => ({ ...report, startId: "start" })));
   await using _changing = await node.client.register(service, { host: "127.0.0.1", port: 1 }, { meta });
   const controller = new AbortController();
   let readCount = 0;

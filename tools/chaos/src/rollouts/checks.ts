@@ -1,6 +1,18 @@
-import { type Evidence, type InstanceEvent, type ProgramEvent, slotName } from "./evidence.ts";
+import { type Evidence, type InstanceEvent, type ProgramEvent, seatName } from "./evidence.ts";
 
-/** A time in which no process of a slot serves. */
+/** A process or an instance begins or ceases to serve. */
+interface Change {
+  /** What must keep serving: a seat, or the instance of a member. */
+  readonly place: string;
+  /** The process, or the instance. */
+  readonly id: string;
+  readonly type: (ProgramEvent | InstanceEvent)["type"];
+  readonly atMs: number;
+  /** The first event of the process. */
+  readonly start: ProgramEvent;
+}
+
+/** A time in which a seat or an instance does not serve. */
 interface Gap {
   /** The first event of the last process that has served. */
   readonly last: ProgramEvent;
@@ -13,57 +25,65 @@ const UNKNOWN_OUTCOME = 5;
 export function rolloutViolations(evidence: Evidence): string[] {
   return [
     ...harmViolations(evidence),
-    ...boundViolations(evidence, "by their own logs", evidence.programs),
-    ...boundViolations(evidence, "by a watch", evidence.instances),
+    ...boundViolations(evidence, "by their own logs", processChanges(evidence)),
+    ...boundViolations(evidence, "by a watch", instanceChanges(evidence)),
     ...exitViolations(evidence),
   ];
 }
 
-/** The first stage of each rollout has one slot. */
+/** The first stage of each rollout has one instance. */
 function harmViolations({ programs, stored }: Evidence): string[] {
   const harmed = programs.filter(({ setting }) => setting?.HARM !== undefined);
   return [...Map.groupBy(harmed, ({ setting }) => setting!.NAME)].flatMap(([name, events]) => {
-    const slots = [...new Set(events.map(({ id }) => slotName(id)))];
+    const members = [...new Set(events.map(({ member }) => member))];
     return [
-      ...(slots.length > 1 ? [`the harmful ${name} has passed its stage: ${slots.join(", ")}`] : []),
+      ...(members.length > 1 ? [`the harmful ${name} has passed its stage: ${members.join(", ")}`] : []),
       ...(stored.some((value) => value.name === name) ? [`the harmful ${name} is stored`] : []),
     ];
   });
 }
 
 /** Free ports allow no gap, and fixed ports one at a time, because each of their stages adds one instance. */
-function boundViolations(
-  evidence: Evidence,
-  source: string,
-  events: readonly (ProgramEvent | InstanceEvent)[],
-): string[] {
-  const gaps = findGaps(evidence, events).filter((gap) => !isExcused(evidence, gap));
-  const text = ({ last, fromMs, toMs }: Gap) => `${last.id} of ${last.member} from ${fromMs} to ${toMs}`;
+function boundViolations(evidence: Evidence, source: string, changes: readonly Change[]): string[] {
+  const gaps = findGaps(changes).filter((gap) => !isExcused(evidence, gap));
+  const text = ({ last, fromMs, toMs }: Gap) => `${last.id} from ${fromMs} to ${toMs}`;
   return gaps.flatMap((gap, at) => {
-    if (gap.last.service === "free") return [`a slot with free ports does not serve, ${source}: ${text(gap)}`];
+    if (gap.last.service === "free") return [`a gap with free ports, ${source}: ${text(gap)}`];
     const other = gaps.slice(0, at).find(({ last, toMs }) => last.service === "fixed" && toMs > gap.fromMs);
     return other ? [`more than one stage does not serve, ${source}: ${text(other)}, and ${text(gap)}`] : [];
   });
 }
 
-/** Returns the gaps of the slots of `dister run`, in the order of their starts. */
-function findGaps({ programs }: Evidence, events: readonly (ProgramEvent | InstanceEvent)[]): Gap[] {
-  const wrapped = programs.filter(({ type, service }) => type === "value" && service !== "library");
-  const starts = new Map(wrapped.map((event) => [event.id, event]));
-  const slots = new Map<string, { readonly serving: Set<string>; last: ProgramEvent; gap: Gap | undefined }>();
+/** Returns the changes of the seats of `dister run`, by the logs of their processes. */
+function processChanges({ programs }: Evidence): Change[] {
+  const supervised = programs.filter(({ service }) => service !== "library");
+  const starts = new Map(supervised.filter(({ type }) => type === "value").map((event) => [event.id, event]));
+  return supervised.map(({ id, type, atMs }) => ({ place: seatName(id), id, type, atMs, start: starts.get(id)! }));
+}
+
+/** Returns the changes of the instances, each with the last process that its member had started by then. */
+function instanceChanges({ programs, instances }: Evidence): Change[] {
+  const starts = programs.filter(({ type }) => type === "value");
+  return instances.flatMap(({ member, type, atMs }) => {
+    const start = starts.findLast((event) => event.member === member && event.atMs <= atMs);
+    return start === undefined ? [] : [{ place: member, id: member, type, atMs, start }];
+  });
+}
+
+/** Returns the gaps in the order of their starts. */
+function findGaps(changes: readonly Change[]): Gap[] {
+  const places = new Map<string, { readonly serving: Set<string>; last: ProgramEvent; gap: Gap | undefined }>();
   const gaps: Gap[] = [];
-  for (const { id, type, atMs } of events) {
-    const start = starts.get(id);
-    if (start === undefined) continue;
-    const slot = slots.get(slotName(id)) ?? { serving: new Set(), last: start, gap: undefined };
-    slots.set(slotName(id), slot);
+  for (const { place: name, id, type, atMs, start } of changes) {
+    const place = places.get(name) ?? { serving: new Set(), last: start, gap: undefined };
+    places.set(name, place);
     if (type === "serving") {
-      slot.serving.add(id);
-      if (slot.gap !== undefined) slot.gap.toMs = atMs;
-      [slot.last, slot.gap] = [start, undefined];
-    } else if (type === "ending" && slot.serving.delete(id) && slot.serving.size === 0) {
-      slot.gap = { last: slot.last, fromMs: atMs, toMs: Number.POSITIVE_INFINITY };
-      gaps.push(slot.gap);
+      place.serving.add(id);
+      if (place.gap !== undefined) place.gap.toMs = atMs;
+      [place.last, place.gap] = [start, undefined];
+    } else if (type === "ending" && place.serving.delete(id) && place.serving.size === 0) {
+      place.gap = { last: place.last, fromMs: atMs, toMs: Number.POSITIVE_INFINITY };
+      gaps.push(place.gap);
     }
   }
   return gaps;
@@ -73,8 +93,11 @@ function isExcused({ outages, stored, instances }: Evidence, { last, fromMs, toM
   const own = outages.filter(({ member }) => member === last.member);
   if (own.some((outage) => outage.fromMs < toMs && fromMs < outage.toMs)) return true;
   if (last.service === "free") return last.setting!.HARM !== undefined;
-  // Callers had already stopped using it.
-  if (instances.findLast(({ id, type }) => id === last.id && type !== "ending")?.type === "failed") return true;
+  // Callers had already stopped using the instance.
+  const states = instances.filter(
+    ({ member, type, atMs }) => member === last.member && type !== "ending" && atMs < toMs,
+  );
+  if (states.at(-1)?.type === "failed") return true;
   // A value that is stored without having been on trial at a fixed port stops it at once.
   const names = stored.filter(({ key, atMs }) => key === last.key && atMs <= fromMs).map(({ name }) => name);
   return names.slice(0, -1).includes(last.setting!.NAME);

@@ -16,7 +16,9 @@ export interface ProgramEvent {
   /** The `dister run` that has started it, or the program itself. */
   readonly member: string;
   readonly service: string;
-  /** Id of its instance: its slot, a dot, and a number. */
+  /** The id of its instance in the cluster. */
+  readonly instance: string;
+  /** Identifies the process: its seat, a dot, and its pid. A process and its replacements under one member share a seat. */
   readonly id: string;
   readonly type: "value" | "serving" | "ending";
   /** For `value`. */
@@ -27,7 +29,8 @@ export interface ProgramEvent {
 /** A change of an instance, from a watch of the services. */
 export interface InstanceEvent {
   readonly atMs: number;
-  readonly id: string;
+  /** The `dister run` that has registered the instance. Its successor uses the same id, so the id would not tell them apart. */
+  readonly member: string;
   /** `failed`: it is critical, and callers do not use it. */
   readonly type: "serving" | "ending" | "failed";
 }
@@ -68,6 +71,6 @@ export function readProgramEvents(path: string): ProgramEvent[] {
   return lines.map((line) => JSON.parse(line) as ProgramEvent);
 }
 
-export function slotName(id: string): string {
+export function seatName(id: string): string {
   return id.replace(/\.\d+$/, "");
 }

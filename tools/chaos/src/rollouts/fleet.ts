@@ -18,6 +18,8 @@ export type Service = keyof typeof SERVICE_KEYS;
 /** A machine, which runs one member after the other. */
 export interface Machine {
   readonly service: Service;
+  /** All machines have the same host name, so each needs a `--name`. */
+  readonly name: string;
   readonly count: number;
   readonly port?: number;
 }
@@ -29,7 +31,6 @@ interface Member {
   isEnding: boolean;
 }
 
-const FIXED_PORTS = [4171, 4172, 4173];
 const LEASE_MS = 4_000;
 /** Milliseconds in which a member that was paused still acts on what it had read before. */
 const CATCH_UP_MS = 5_000;
@@ -48,16 +49,19 @@ export class Fleet {
   #startCount = 0;
   #isStopping = false;
 
-  /** @param host - a loopback address that only this run uses. */
-  constructor(children: Children, host: string) {
+  /**
+   * @param host - a loopback address that only this run uses.
+   * @param fixedPorts - a free port of 127.0.0.1 for each machine of the service `fixed`.
+   */
+  constructor(children: Children, host: string, fixedPorts: readonly number[]) {
     this.#host = host;
     this.#children = children;
     this.#log = join(children.folder, "programs.log");
     this.machines = [
-      ...[2, 1].map((count) => ({ service: "free", count }) as const),
-      ...FIXED_PORTS.map((port) => ({ service: "fixed", count: 1, port }) as const),
+      ...[2, 1, 1].map((count) => ({ service: "free", count }) as const),
+      ...fixedPorts.map((port) => ({ service: "fixed", count: 1, port }) as const),
       ...[1, 1].map((count) => ({ service: "library", count }) as const),
-    ];
+    ].map((machine, at) => ({ ...machine, name: `machine${at + 1}` }));
     this.#loops = this.machines.map((machine) => this.#supervise(machine));
   }
 
@@ -121,7 +125,14 @@ export class Fleet {
       const code = await member.child.ended;
       if (service === "library") {
         // After SIGKILL, it cannot log its end.
-        const event: ProgramEvent = { atMs: Date.now(), member: name, service, id: `${name}.1`, type: "ending" };
+        const event: ProgramEvent = {
+          atMs: Date.now(),
+          member: name,
+          service,
+          instance: name,
+          id: name,
+          type: "ending",
+        };
         appendFileSync(this.#log, `${JSON.stringify(event)}\n`);
       } else if (!member.isEnding) this.violations.push(`${name} has ended by itself with code ${code}`);
       const left = () => this.running(this.events().filter((event) => event.member === name)).join(", ");
@@ -129,14 +140,14 @@ export class Fleet {
     }
   }
 
-  #start(name: string, { service, count, port }: Machine): Child {
+  #start(name: string, { service, name: machine, count, port }: Machine): Child {
     const keys = SERVICE_KEYS[service];
     const variables = { CHAOS_LOG: this.#log, CHAOS_MEMBER: name, CHAOS_SERVICE: service, CHAOS_HOST: this.#host };
     if (service === "library") return this.#children.start(name, [PROGRAM, ...keys], variables);
     const options = [
       ...[`--env=${keys[0]}`, `--host=${this.#host}`, port === undefined ? `--count=${count}` : `--port=${port}`],
-      ...["--check=/", "--check-interval=400ms", "--min-wait=200ms", `--ttl=${LEASE_MS}ms`],
-      `--cache-dir=${join(this.#children.folder, "saved", String(port ?? count))}`,
+      ...["--check=/", "--check-interval=400ms", "--check-timeout=1200ms", "--min-wait=200ms", `--ttl=${LEASE_MS}ms`],
+      ...[`--name=${machine}`, `--tag=${name}`, `--state-dir=${join(this.#children.folder, "saved")}`],
     ];
     const args = [CLI, "run", service, ...options, "--", process.execPath, PROGRAM];
     return this.#children.start(name, args, { ...variables, CHAOS_KEY: keys[0] });

@@ -38,14 +38,15 @@ export class Observer {
     }
     const events = fleet.events();
     for (const [service, keys] of Object.entries(SERVICE_KEYS)) {
-      const ids = fleet.running(events.filter((event) => event.service === service)).sort();
+      const ids = fleet.running(events.filter((event) => event.service === service));
       const count = fleet.machines.reduce((sum, machine) => sum + (machine.service === service ? machine.count : 0), 0);
       if (ids.length !== count) found.push(`${service} has ${ids.length} processes, expected ${count}`);
       const { instances = [] } = (await this.#client.services.get(service)) ?? {};
       const listed = instances.map((instance) =>
         isInUse(instance) ? instance.id : `${instance.id} ${instance.state}`,
       );
-      const [got, expected] = [listed.sort().join(), ids.join()];
+      const running = new Set(events.filter(({ id }) => ids.includes(id)).map(({ instance }) => instance));
+      const [got, expected] = [listed.sort().join(), [...running].sort().join()];
       if (got !== expected) found.push(`${service} has the instances ${got}, expected ${expected}`);
       for (const [id, key] of ids.flatMap((one) => keys.map((name) => [one, name] as const))) {
         const used = events.findLast((event) => event.id === id && event.key === key)?.setting?.NAME;
@@ -74,12 +75,13 @@ export class Observer {
     let atMs = 0;
     for await (const event of this.#client.watch({ service }, { signal })) {
       if (event.type !== "instance" || event.instance === null) continue;
-      const { id, state } = event.instance;
+      const { tags, state } = event.instance;
+      const member = tags![0]!;
       // Increasing, because the order is exact.
       atMs = Math.max(Date.now(), atMs + 1);
-      if (state === "draining") this.instances.push({ atMs, id, type: "ending" });
-      else if (isInUse(event.instance)) this.instances.push({ atMs, id, type: "serving" });
-      else if (state === "critical") this.instances.push({ atMs, id, type: "failed" });
+      if (state === "draining") this.instances.push({ atMs, member, type: "ending" });
+      else if (isInUse(event.instance)) this.instances.push({ atMs, member, type: "serving" });
+      else if (state === "critical") this.instances.push({ atMs, member, type: "failed" });
     }
   }
 }

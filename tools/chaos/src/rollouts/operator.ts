@@ -77,7 +77,7 @@ export class Operator {
     const isReached = async (): Promise<boolean> => {
       await sleep(systemClock, POLL_MS);
       const rollout = await client.rollouts.get(this.#service, { signal }).catch(ignore);
-      if (rollout?.message !== name || rollout.stages[stage]!.slots === undefined) return false;
+      if (rollout?.message !== name || rollout.stages[stage]!.instances === undefined) return false;
       return !isSoaking || rollout.phase === "soaking";
     };
     await waitFor(isReached, Number.POSITIVE_INFINITY, signal);

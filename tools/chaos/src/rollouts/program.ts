@@ -6,12 +6,13 @@ import { createServer } from "node:http";
 import { FAILS_AFTER_MS, type ProgramEvent, type Setting } from "./evidence.ts";
 
 const { CHAOS_LOG, CHAOS_MEMBER: member, CHAOS_SERVICE: service, CHAOS_KEY, NAME, HARM, PORT } = process.env;
-const id = process.env["DISTER_INSTANCE"] ?? `${member}.1`;
+const { DISTER_INSTANCE: instance = member!, DISTER_PROCESS: number } = process.env;
+const id = number === undefined ? member : `${member}/${number}.${process.pid}`;
 const timers = new Map<string, NodeJS.Timeout>();
 const failingKeys = new Set<string>();
 
 function log(event: Pick<ProgramEvent, "type" | "key" | "setting">): void {
-  appendFileSync(CHAOS_LOG!, `${JSON.stringify({ atMs: Date.now(), member, service, id, ...event })}\n`);
+  appendFileSync(CHAOS_LOG!, `${JSON.stringify({ atMs: Date.now(), member, service, instance, id, ...event })}\n`);
 }
 
 function use(key: string, setting: Setting): void {
@@ -28,7 +29,7 @@ async function follow(keys: readonly string[]): Promise<void> {
   const { connect } = await import("@dister/client");
   const client = connect({ urls: process.env["DISTER_URL"]!.split(","), timeoutMs: 60_000 });
   const check = { type: "http", url: "/", expect: "2xx", intervalMs: 400, timeoutMs: 800, fall: 2 } as const;
-  const registration = await client.register(service!, server, { id, check, ttlMs: 4_000 });
+  const registration = await client.register(service!, server, { id: instance, check, ttlMs: 4_000 });
   const validate = (value: unknown) => ({ value: value as Setting });
   for (const key of keys) {
     const schema = { "~standard": { version: 1, vendor: "chaos", validate } } as const;
@@ -42,6 +43,6 @@ process.on("exit", () => log({ type: "ending" }));
 process.on("SIGTERM", () => process.exit(0));
 if (CHAOS_KEY !== undefined) use(CHAOS_KEY, { NAME, HARM } as Setting);
 const server = createServer((_request, response) => response.writeHead(failingKeys.size > 0 ? 500 : 200).end());
-await once(server.listen(Number(PORT ?? 0), process.env["CHAOS_HOST"]), "listening");
+await once(server.listen(Number(PORT ?? 0), process.env[CHAOS_KEY === undefined ? "CHAOS_HOST" : "HOST"]), "listening");
 log({ type: "serving" });
 if (CHAOS_KEY === undefined) await follow(process.argv.slice(2));

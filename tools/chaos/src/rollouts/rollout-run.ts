@@ -2,6 +2,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Client, connect } from "@dister/client";
 import { sleep } from "@dister/model";
+import { reservePorts } from "@dister/testing/system";
 import { systemClock } from "@dister/types/system";
 import { Chance } from "../chance.ts";
 import { logViolations, readNodeLogs } from "../check/node-logs.ts";
@@ -46,7 +47,7 @@ export async function runRollouts(options: RolloutRunOptions): Promise<string[]>
   try {
     for (const key of new Set(Object.values(SERVICE_KEYS).flat())) await client.kv.setJson(key, { NAME: key });
     const [children, observer] = [new Children(options.folder, urls), new Observer(client)];
-    fleet = new Fleet(children, cluster.network.real(0));
+    fleet = new Fleet(children, cluster.network.real(0), await reservePorts(3));
     const testing = test({ cluster, client, children, fleet, observer }, options);
     return await Promise.race([testing, observer.run(ending.signal).then(() => testing)]);
   } finally {

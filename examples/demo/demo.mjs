@@ -28,8 +28,9 @@ try {
   step("A shop of four instances, under load");
   writeFileSync(join(folder, "shop.cjs"), `require(${JSON.stringify(join(import.meta.dirname, "shop.cjs"))});`);
   await cluster.client.kv.set("shop/env", "CURRENCY=USD\nPOOL_SIZE=20\n");
-  // Each stands for a machine.
-  for (const _ of [1, 2]) void dister("run shop --env shop/env --check /up --count 2 -- node shop.cjs", "ignore");
+  // Each command stands for a machine. Only instances that share a machine need a name.
+  for (const name of ["a", "b", "c", "d"])
+    void dister(`run shop --name ${name} --check /up -- node shop.cjs`, "ignore");
   while (!ending.signal.aborted && (await passingCount()) < 4) await delay(100);
   void sendRequests();
 
@@ -75,7 +76,7 @@ function dister(line, output) {
 
 async function rollOut(file, value, expectedCode) {
   writeFileSync(join(folder, file), value);
-  const code = await dister(`rollout shop/env --file ${file} --service shop --soak 5s`, "inherit");
+  const code = await dister(`rollout shop/env --file ${file} --service shop --soak 6s`, "inherit");
   if (code !== expectedCode) throw new Error(`the rollout has exited with ${code}, and not with ${expectedCode}`);
   summarize();
 }

@@ -197,11 +197,14 @@ describe.skipIf(!canBootMachines())("dister run --install under systemd", () => 
     for (let round = 0; round < 3; round++) await expectNoFailure(vm1, () => vm1.sh("systemctl restart dister-shop"));
   });
 
-  test("the instance is absent while its unit is stopped", async () => {
+  test("while its unit is stopped, the instance is absent, and dister status lists that as a problem", async () => {
     await vm2.sh("systemctl stop dister-shop");
     await expect.poll(instances).toEqual({ vm1: "passing", vm2: "absent" });
+    const status = async () => (await vm1.attempt(`${ADMIN} status`)).stdout;
+    await expect.poll(status).toContain("shop is absent on vm2");
     await vm2.sh("systemctl start dister-shop");
     await bothPass();
+    await expect.poll(status).not.toContain("absent");
   });
 
   test("no request fails while a machine reboots, and the unit stops before the node", async () => {
@@ -211,7 +214,7 @@ describe.skipIf(!canBootMachines())("dister run --install under systemd", () => 
   });
 
   test("after a reboot without the cluster, the saved version answers at the same address", async () => {
-    await vm1.sh(`echo COLOR=green > /root/env; ${ADMIN} rollout shop/env --service shop --file /root/env --soak 1s`);
+    await vm1.sh(`echo COLOR=green > /root/env; ${ADMIN} rollout shop/env --service shop --file /root/env --soak 6s`);
     for (const machine of [vm1, vm2, vm3]) await machine.sh("systemctl disable --now disterd");
     await vm2.reboot();
     expect((await eventually(() => about(vm2))).env["COLOR"]).toBe("green");

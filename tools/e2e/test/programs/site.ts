@@ -1,0 +1,151 @@
+import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import type { TestCluster } from "@dister/daemon/testing";
+import { type InstanceReport, type ProcessReport, reportKey } from "@dister/model";
+import { type Child, eventually, reservePorts, until } from "@dister/testing/system";
+import { expect, onTestFailed, onTestFinished } from "vitest";
+import { DISTER, start } from "../programs.ts";
+
+/** The commands that replace the processes of a service. */
+export type Change = "kv put" | "rollout" | "service restart" | "kv rollback";
+
+/** The shortest soak that the default check allows. */
+const SOAK = ["--soak", "6s"];
+
+/** One machine of a test: a folder with a program, its `dister run`, and the nginx before it. It ends with the test. */
+export class Site {
+  readonly folder = mkdtempSync(join(tmpdir(), "dister-site-"));
+  /** The values that the variable VERSION has had; the last one is stored. */
+  readonly #versions: string[] = [];
+  readonly #cluster: TestCluster;
+  readonly #service: string;
+  readonly #variables: string;
+  readonly #children: Child[] = [];
+  #run: Child | undefined;
+
+  /** @param variables - further lines of the environment. */
+  constructor(cluster: TestCluster, service: string, variables = "") {
+    this.#cluster = cluster;
+    this.#service = service;
+    this.#variables = variables;
+    onTestFailed(() => console.error(this.#children.map(({ output }) => output.slice(-10_000)).join("\n")));
+    onTestFinished(async () => {
+      // After a failure, a stream may still be open. Without `dister run`, the guard of each process ends it.
+      for (const child of this.#children) child.process.kill("SIGKILL");
+      rmSync(this.folder, { recursive: true, force: true });
+    });
+  }
+
+  get version(): string {
+    return this.#versions.at(-1)!;
+  }
+
+  /** What `dister run` and its program have printed. */
+  get log(): string {
+    return this.#run!.output;
+  }
+
+  /** Copies a file of apps/ into the folder. */
+  copy(file: string, to = file): void {
+    cpSync(join(import.meta.dirname, "apps", file), join(this.folder, to));
+  }
+
+  write(file: string, content: string | Uint8Array = ""): void {
+    writeFileSync(join(this.folder, file), content);
+  }
+
+  remove(file: string): void {
+    rmSync(join(this.folder, file));
+  }
+
+  lines(file: string): string[] {
+    const path = join(this.folder, file);
+    return existsSync(path) ? readFileSync(path, "utf8").split("\n").slice(0, -1) : [];
+  }
+
+  /** Runs a command in the folder, and expects that it succeeds. */
+  async execute(command: readonly string[]): Promise<void> {
+    const child = this.#start(command);
+    expect((await child.ended).code, child.output).toBe(0);
+  }
+
+  /** Starts `dister run` with these arguments, and waits until all its processes serve. */
+  async run(args: readonly string[]): Promise<void> {
+    await this.change("kv put");
+    this.#run = this.#start([...DISTER, "run", this.#service, "--state-dir", "state", "--host", "127.0.0.1", ...args]);
+    this.#children.push(this.#run);
+    await this.#run.prints(/the cluster lists \S+ as passing/);
+    await this.settled();
+  }
+
+  /** Starts `dister run --listen`, and an nginx that never repeats a request. Returns the address of nginx. */
+  async serve(args: readonly string[]): Promise<string> {
+    const [port, nginxPort] = await reservePorts(2);
+    await this.run(["--listen", String(port), ...args]);
+    const paths = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"].map((kind) => `${kind}_temp_path ${kind};`);
+    // With its buffers, nginx would hide slow callers from the proxy.
+    this.write(
+      "front.conf",
+      `daemon off; master_process off; pid front.pid; error_log stderr; events {}
+      http { access_log off; ${paths.join(" ")}
+        server { listen 127.0.0.1:${nginxPort}; proxy_next_upstream off; proxy_set_header Host shop.example;
+          location / { proxy_pass http://127.0.0.1:${port}; }
+          location ~ ^/(upload|stream|download) {
+            proxy_pass http://127.0.0.1:${port}; proxy_buffering off; proxy_request_buffering off; } } }`,
+    );
+    this.#children.push(this.#start(["nginx", "-p", this.folder, "-c", "front.conf"]));
+    const url = `http://127.0.0.1:${nginxPort}`;
+    expect(await eventually(async () => (await fetch(`${url}/up`)).text())).toBe("up");
+    return url;
+  }
+
+  /** Makes a change, and resolves when its command has ended. */
+  async change(change: Change): Promise<void> {
+    const [service, key] = [this.#service, `${this.#service}/env`];
+    if (change === "service restart") return this.execute([...DISTER, "service", "restart", service, ...SOAK]);
+    this.#versions.push(change === "kv rollback" ? this.#versions.at(-2)! : `v${this.#versions.length + 1}`);
+    if (change === "kv rollback") return this.execute([...DISTER, "kv", "rollback", key]);
+    const value = `VERSION=${this.version}\n${this.#variables}`;
+    if (change === "kv put") return void (await this.#cluster.client.kv.set(key, value));
+    this.write("next.env", value);
+    await this.execute([...DISTER, "rollout", key, "--file", "next.env", "--service", service, ...SOAK]);
+  }
+
+  /** The processes that `dister ps` shows. */
+  async processes(): Promise<readonly ProcessReport[]> {
+    const { client } = this.#cluster;
+    const [instance] = (await client.services.get(this.#service))!.instances;
+    const report = (await client.kv.getJson(reportKey(this.#service, instance!.id))) as InstanceReport | undefined;
+    return report?.processes ?? [];
+  }
+
+  /** Waits until only serving processes are left, and returns them. */
+  settled(): Promise<readonly ProcessReport[]> {
+    return this.reports((all) => all.length > 0 && all.every(({ state }) => state === "serving"));
+  }
+
+  /** Waits until the processes meet a condition, and returns them. */
+  reports(isExpected: (processes: readonly ProcessReport[]) => boolean): Promise<readonly ProcessReport[]> {
+    return until(
+      async () => {
+        const processes = await this.processes();
+        return isExpected(processes) && processes;
+      },
+      () => `${String(isExpected)}\n${this.log}`,
+    );
+  }
+
+  /** Ends `dister run`, and expects that no process has ever failed or needed SIGKILL. */
+  async stop(): Promise<void> {
+    expect((await this.settled()).flatMap(({ lastEnd }) => lastEnd ?? [])).toEqual([]);
+    // The output ends only when every process that has inherited it is gone.
+    expect((await this.#run!.signal("SIGTERM")).code).toBe(0);
+    expect(this.log).not.toContain("was killed");
+  }
+
+  #start(command: readonly string[]): Child {
+    const quiet = { NEXT_TELEMETRY_DISABLED: "1", npm_config_update_notifier: "false" };
+    return start(command, { cwd: this.folder, env: { ...quiet, DISTER_URL: this.#cluster.urls.join(",") } });
+  }
+}

@@ -1,7 +1,8 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { RULES } from "../src/applications/rules.ts";
+import { DEPLOYMENT_RULES, RULES } from "../src/applications/rules.ts";
 import { CLIENT_MUTATIONS } from "../src/mutations/client-mutations.ts";
+import { DEPLOYMENT_MUTATIONS } from "../src/mutations/deployment-mutations.ts";
 
 const README = new URL("../../../packages/client/README.md", import.meta.url);
 
@@ -17,4 +18,8 @@ test("each guarantee of the client has one rule, and each rule one guarantee", (
 
 test("each rule has a planted bug", () => {
   expect(new Set(CLIENT_MUTATIONS.flatMap(({ detectedBy }) => detectedBy))).toEqual(new Set(Object.keys(RULES)));
+});
+
+test("each rule of deployments has a planted bug", () => {
+  expect(new Set(DEPLOYMENT_MUTATIONS.flatMap(({ detectedBy }) => detectedBy))).toEqual(new Set(DEPLOYMENT_RULES));
 });

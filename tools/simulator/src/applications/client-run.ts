@@ -1,3 +1,4 @@
+import { Deployments } from "../deployments/deployments.ts";
 import { Simulation } from "../simulation/simulation.ts";
 import { Trace } from "../simulation/trace.ts";
 import { Violation } from "../simulation/violation.ts";
@@ -22,7 +23,7 @@ const RECOVERY_MS = 90_000;
 const CHECK_MS = 100;
 const MACHINES = 3;
 
-export const WORKLOADS = ["calls", "watches", "locks", "services", "registrations", "configs"] as const;
+export const WORKLOADS = ["calls", "watches", "locks", "services", "registrations", "configs", "deployments"] as const;
 export type WorkloadName = (typeof WORKLOADS)[number];
 
 export interface ClientRunOptions {
@@ -95,6 +96,7 @@ class ClientRun {
       services: new Services(world, this.#requests),
       registrations: new Registrations(world),
       configs: new Configs(world),
+      deployments: new Deployments(world, () => this.#machines),
     } satisfies Record<WorkloadName, Workload>);
     const [first] = random.pick(workloads);
     const isChosen = (name: string): boolean =>
@@ -108,12 +110,13 @@ class ClientRun {
     const [world, { cluster, simulation }] = [this.#world, this.#world];
     this.#check();
     for (const server of cluster.servers) await server.start();
-    await runFaults(world, this.#machines, FAULTS_MS, faults);
+    const faultsMs = Math.max(...this.#workloads.map((workload) => workload.faultsMs ?? FAULTS_MS));
+    await runFaults(world, this.#machines, faultsMs, faults);
     world.isRecovering = true;
     await this.#until(() => this.#workloads.map((workload) => workload.pending?.()).find(Boolean));
 
     world.log("the applications end their activities");
-    await this.#until(() => this.#unfinished());
+    await this.#until(() => this.#workloads.map((one) => one.finish?.()).find(Boolean) ?? this.#unfinished());
     // Stands in for the pings and time limits of the nodes.
     for (const { connections } of this.#machines.flatMap(({ routes }) => routes)) {
       for (const connection of connections)

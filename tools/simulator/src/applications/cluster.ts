@@ -1,4 +1,4 @@
-import { type Store, startIndex } from "@dister/store";
+import { STATE_VERSION, type Store, startIndex } from "@dister/store";
 import { MemoryLogStore, MemoryNetwork } from "@dister/testing";
 import {
   type ChangeEvent,
@@ -9,9 +9,8 @@ import {
   type LogId,
   type Member,
   type Membership,
-  NO_MEMBERSHIP,
+  membershipOf,
   ROLE,
-  withMembers,
 } from "@dister/types";
 import { type Backup, fromBackup, openReplica, saveBackup } from "../restores/replica.ts";
 import type { Random } from "../simulation/random.ts";
@@ -77,7 +76,7 @@ export class Cluster {
   async create(backup?: Backup): Promise<void> {
     const state = backup === undefined ? await openReplica() : await fromBackup(backup);
     const members = Array.from({ length: this.size }, (_, position) => this.#newMember(position));
-    const membership = withMembers(state.membership() ?? NO_MEMBERSHIP, members);
+    const membership = membershipOf(members, STATE_VERSION);
     if (backup !== undefined) {
       state.renumber(startIndex({ index: state.applied().index, dataMs: backup.timeMs, nowMs: this.#wallMs }));
     }

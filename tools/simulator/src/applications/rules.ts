@@ -29,4 +29,18 @@ export const RULES = {
   close: "After `close()`",
 } as const;
 
-export type Rule = keyof typeof RULES;
+/** The rules of the workload `deployments`. docs/internals/simulator.md explains them. */
+export const DEPLOYMENT_RULES = [
+  "healthy-processes",
+  "serving-count",
+  "exclusive-programs",
+  "no-request-lost",
+  "no-process-left",
+  "trial-not-saved",
+  "saved-version",
+  "stored-version",
+  "broken-rollouts",
+  "good-rollouts",
+] as const;
+
+export type Rule = keyof typeof RULES | (typeof DEPLOYMENT_RULES)[number];

@@ -1,5 +1,6 @@
 import { CLIENT_MUTATIONS } from "./client-mutations.ts";
 import { CORE_MUTATIONS } from "./core-mutations.ts";
+import { DEPLOYMENT_MUTATIONS } from "./deployment-mutations.ts";
 import { LOG_MUTATIONS } from "./log-mutations.ts";
 import type { Mutation } from "./mutation.ts";
 import { RESTORE_MUTATIONS } from "./restore-mutations.ts";
@@ -17,4 +18,5 @@ export const MUTATIONS: readonly Mutation[] = [
   ...TOKEN_MUTATIONS,
   ...RESTORE_MUTATIONS,
   ...CLIENT_MUTATIONS,
+  ...DEPLOYMENT_MUTATIONS,
 ];

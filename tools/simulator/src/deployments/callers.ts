@@ -1,0 +1,71 @@
+import { type RoutedRequest, Router } from "@dister/supervisor";
+import type { Application } from "../applications/application.ts";
+import type { World } from "../applications/world.ts";
+import { type SimulatedProcess, TIMING } from "./process.ts";
+
+/** The callers of one instance. Their requests go through the real router, in place of the proxy and its sockets. */
+export class Callers {
+  readonly router: Router;
+  isClosed = false;
+  readonly #world: World;
+  readonly #application: Application;
+  readonly #processes: readonly SimulatedProcess[];
+  /** The requests that a process is answering, and that are short enough for a drain. */
+  readonly #short = new Map<RoutedRequest, SimulatedProcess>();
+
+  constructor(world: World, application: Application, processes: readonly SimulatedProcess[]) {
+    const { host, random } = application;
+    this.#world = world;
+    this.#application = application;
+    this.#processes = processes;
+    this.router = new Router(host.clock, { holdMs: TIMING.startTimeoutMs, atDrainLimit: "cut" });
+    application.spawn(async () => {
+      while (!this.isClosed) {
+        this.#submit(random.chance(0.03) ? 5 * TIMING.drainTimeoutMs : (random.next() * TIMING.drainTimeoutMs) / 2);
+        await host.sleep(random.next() * 600);
+      }
+    });
+  }
+
+  /** Called when a process is told to stop. */
+  checkIdle(process: SimulatedProcess): void {
+    if (!process.isAtFault && [...this.#short.values()].includes(process))
+      this.#world.fail("no-request-lost", `${process.name} is told to stop during a request`);
+  }
+
+  #submit(durationMs: number): void {
+    const startMs = this.#world.nowMs;
+    const request: RoutedRequest = {
+      start: (port) => this.#attempt(request, port, durationMs),
+      reject: () => this.#rejected(this.#world.nowMs - startMs),
+      cut: () => this.#world.count("requests that were cut"),
+    };
+    this.router.submit(request);
+  }
+
+  /** An instance that has served, and whose processes have had no defect, must hold a request for its whole time limit. */
+  #rejected(waitedMs: number): void {
+    const [world, processes] = [this.#world, this.#processes];
+    const isSound = processes.some(({ hasPassed }) => hasPassed) && processes.every((one) => one.defectEndMs === 0);
+    if (isSound && !this.isClosed && waitedMs < TIMING.startTimeoutMs - 1)
+      world.fail("no-request-lost", `${this.#application.name} rejects a request after ${waitedMs.toFixed(0)} ms`);
+    world.count("rejected requests");
+  }
+
+  #attempt(request: RoutedRequest, port: number, durationMs: number): void {
+    const [world, { host }] = [this.#world, this.#application];
+    const process = this.#processes.find((one) => one.port === port)!;
+    if (process.isToldToStop) world.fail("no-request-lost", `${process.name} gets a request after it was told to stop`);
+    if (process.state === "starting" || process.state === "exited")
+      return host.defer(() => this.router.retry(request, "refused"));
+    if (durationMs < TIMING.drainTimeoutMs) this.#short.set(request, process);
+    host.clock.setTimer(durationMs, () => {
+      this.#short.delete(request);
+      // A request at a hanging process stays open until a drain cuts it.
+      if (process.state === "hanging") return;
+      if (process.state !== "exited") this.router.answered(request);
+      world.count(process.state === "exited" ? "broken requests" : "answered requests");
+      this.router.finish(request);
+    });
+  }
+}

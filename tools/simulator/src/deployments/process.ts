@@ -1,0 +1,135 @@
+// The program that `dister run` supervises. What a process does follows from its variables, its folder, and the seed.
+
+import { sleep } from "@dister/model";
+import type { CheckResult, Launch, RunningProcess } from "@dister/supervisor";
+import type { Application } from "../applications/application.ts";
+import type { World } from "../applications/world.ts";
+
+/** The options of every simulated `dister run`, in milliseconds. They are shorter than the defaults, so that a run reaches them. */
+export const TIMING = {
+  checkIntervalMs: 1_000,
+  checkTimeoutMs: 1_000,
+  startTimeoutMs: 8_000,
+  hangTimeoutMs: 4_000,
+  drainTimeoutMs: 2_000,
+  stopTimeoutMs: 2_000,
+};
+
+/** `failing`: it answers its check with an error. `exited`: its main process has ended, but may have left others behind. */
+export const DEFECTS = ["exited", "hanging", "failing"] as const;
+export type Defect = (typeof DEFECTS)[number];
+
+/** The variables that the program understands. Times are in milliseconds. */
+export type Environment = {
+  /** Makes each value unique. */
+  readonly NUMBER: string;
+  /** The longest time until a process listens. */
+  readonly START_MS: string;
+  readonly IGNORES_STOP?: string;
+  readonly DEFECT?: Defect;
+  /** For how long a process works before its defect shows. Default: it never works. */
+  readonly WORKS_MS?: string;
+};
+
+const RESULTS: Readonly<Record<SimulatedProcess["state"], CheckResult>> = {
+  starting: { outcome: "unreachable", output: "nothing listens" },
+  working: { outcome: "passed", output: "" },
+  failing: { outcome: "failed", output: "status 503" },
+  hanging: { outcome: "timeout", output: "timed out" },
+  exited: { outcome: "unreachable", output: "nothing listens" },
+};
+
+export interface ProcessParts {
+  readonly world: World;
+  /** The `dister run` that has started the process. It learns nothing while it is paused. */
+  readonly parent: Application;
+  /** Called when the process is told to stop. */
+  readonly onStop: (process: SimulatedProcess) => void;
+}
+
+/** One process. It records what the supervisor has done with it and has heard from it, for the rules. */
+export class SimulatedProcess implements RunningProcess {
+  readonly pid: number;
+  readonly port: number | undefined;
+  readonly launch: Launch;
+  readonly startedMs: number;
+  readonly exited: Promise<string>;
+  state: "starting" | "working" | Defect = "starting";
+  /** Whether the last result that the supervisor has got is `passed`, and whether any result was. */
+  isPassing = false;
+  hasPassed = false;
+  /** Whether it has exited or hung by itself, which allows the supervisor to stop it. */
+  isAtFault = false;
+  /** Whether the supervisor has taken it out of use for good. */
+  isRetired = false;
+  isToldToStop = false;
+  /** Nothing is left of it. */
+  isGone = false;
+  /** The end of its last defect, which is infinite while that lasts. */
+  defectEndMs = 0;
+  readonly #parts: ProcessParts;
+  readonly #exit = Promise.withResolvers<string>();
+
+  constructor(parts: ProcessParts, launch: Launch, { pid, hasPort }: { pid: number; hasPort: boolean }) {
+    const { world, parent } = parts;
+    this.#parts = parts;
+    this.pid = pid;
+    this.port = hasPort ? pid : undefined;
+    this.launch = launch;
+    this.startedMs = world.nowMs;
+    this.exited = this.#exit.promise;
+    const { START_MS = "100", DEFECT, WORKS_MS } = this.environment;
+    world.simulation.after(parent.random.between(0.2, 1) * Number(START_MS), `${this.name} is up`, () => {
+      if (this.state !== "starting") return;
+      if (launch.folder.endsWith("broken")) return this.suffer("exited");
+      this.state = "working";
+      if (DEFECT !== undefined && WORKS_MS === undefined) this.suffer(DEFECT);
+      else if (DEFECT !== undefined) world.simulation.after(Number(WORKS_MS), "a defect", () => this.suffer(DEFECT));
+    });
+  }
+
+  get name(): string {
+    return `pid ${this.pid} of ${this.#parts.parent.name}`;
+  }
+
+  get environment(): Partial<Environment> {
+    return this.launch.variables;
+  }
+
+  /** @param durationMs - after which it works again; default: never. */
+  suffer(defect: Defect, durationMs?: number): void {
+    const { world, parent } = this.#parts;
+    if (this.state === "exited" || this.isToldToStop) return;
+    world.log(`${this.name} is ${defect}`);
+    this.state = defect;
+    this.defectEndMs = world.nowMs + (durationMs ?? Number.POSITIVE_INFINITY);
+    this.isAtFault ||= defect !== "failing";
+    if (defect === "exited") return parent.host.defer(() => this.#exit.resolve("exited with code 1"));
+    if (durationMs === undefined) return;
+    world.simulation.after(durationMs, `${this.name} recovers`, () => {
+      if (this.state === defect) this.state = "working";
+    });
+  }
+
+  async check(signal: AbortSignal): Promise<CheckResult> {
+    const { host, random } = this.#parts.parent;
+    const { state } = this;
+    await sleep(host.clock, state === "hanging" ? TIMING.checkTimeoutMs : random.between(0.5, 5), signal);
+    if (signal.aborted) return RESULTS.exited;
+    this.isPassing = state === "working";
+    this.hasPassed ||= this.isPassing;
+    return RESULTS[state];
+  }
+
+  async stop(): Promise<void> {
+    const { world, parent, onStop } = this.#parts;
+    onStop(this);
+    this.isToldToStop = true;
+    const mustBeKilled = this.state === "hanging" || (this.state !== "exited" && this.environment.IGNORES_STOP);
+    await parent.host.sleep(mustBeKilled ? TIMING.stopTimeoutMs : parent.random.between(1, 200));
+    this.state = "exited";
+    this.isGone = true;
+    this.defectEndMs = Math.min(this.defectEndMs, world.nowMs);
+    this.#exit.resolve("was ended by SIGTERM");
+  }
+}

@@ -1,8 +1,8 @@
+// Programs that know nothing of dister, under `dister run`, with callers that repeat no request.
 import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { reservePorts } from "@dister/daemon/testing";
 import type { Child } from "@dister/testing/system";
-// Programs that know nothing of dister, under `dister run`, with callers that repeat no request.
 import { eventually } from "@dister/testing/system";
 import type { Rule } from "@dister/types";
 import { beforeAll, describe, expect, it, type TestContext } from "vitest";
@@ -13,18 +13,19 @@ const EXPRESS: Program = { name: "Express", command: [process.execPath, "shop.mj
 const PROGRAMS: Program[] = [EXPRESS, { name: "Python", command: ["python3", "shop.py"] }];
 const CHANGES = 20;
 const MACHINES = 3;
-/** The shortest times that leave a check a second for its answer. `--min-wait` is that of the guide. */
-const RUN = ["--check-interval", "500ms", "--min-wait", /`--min-wait (\w+)`/.exec(guide("haproxy.md"))![1]!];
-const SHORT_SOAK = ["--soak", "2s"];
+const MIN_WAIT = /`--min-wait (\w+)`/.exec(guide("haproxy.md"))![1]!;
+/** A soak must be at least as long as the interval and the time limit of a check together. */
+const RUN = ["--check-interval", "500ms", "--check-timeout", "2500ms", "--min-wait", MIN_WAIT];
+const SHORT_SOAK = ["--soak", "3s"];
 /** A failure ends it. */
 const LONG_SOAK = ["--soak", "1m"];
 /** Milliseconds from the first failed request to the last: two checks and HAProxy's interval, and reserve for a slow machine. */
 const HARM_MS = 15_000;
 const FAULTS = [
-  { fault: "FAULT=exit", reason: "has ended with code 3", isLate: false },
+  { fault: "FAULT=exit", reason: "exited with code 3", isLate: false },
   { fault: "FAULT=500", reason: "status 500", isLate: false },
-  { fault: "FAULT=exit FAULT_AFTER=2", reason: /has ended with code 3|its check fails/, isLate: true },
-  { fault: "FAULT=500 FAULT_AFTER=2", reason: /its check fails.*500/, isLate: true },
+  { fault: "FAULT=exit FAULT_AFTER=2", reason: /exited with code 3|its check fails/, isLate: true },
+  { fault: "FAULT=500 FAULT_AFTER=2", reason: /its check.*500/, isLate: true },
 ];
 const canRun = isInstalled("haproxy") && isInstalled("python3") && existsSync("/proc/self/environ");
 
@@ -71,10 +72,11 @@ describe.skipIf(!canRun)("unchanged programs", { concurrent: true }, () => {
     await startUnderLoad(stage);
     for (let change = 1; change <= CHANGES; change++) {
       const value = `GREETING=v${change}`;
-      // A plain write is the harder case for callers: all ports change at once.
+      // A plain write is the harder case for callers: all instances change at once.
       if (change % 2 === 0) await stage.client.kv.set(stage.key, value);
       else await expectExit(stage.rollout(value, ["--stages", "1", ...SHORT_SOAK]), 0);
-      for (const wrapper of stage.wrappers) await wrapper.prints(new RegExp(`\\.${change} has stopped`));
+      for (const run of stage.runs)
+        await eventually(() => expect(run.output.match(/has stopped$/gm)).toHaveLength(change));
       await stage.reaches(`first v${change}`, MACHINES);
       expect(stage.failures, `change ${change}`).toEqual([]);
     }
@@ -113,24 +115,27 @@ describe.skipIf(!canRun)("unchanged programs", { concurrent: true }, () => {
     stage.deploy((code) => code.replace('"first"', '"second"'));
     await expectExit(restart(), 0);
     await stage.reaches("second v0", MACHINES);
-    const ports = await stage.serving(MACHINES);
+    const pids = () => stage.processes().flatMap(({ pid, instance }) => (instance ? [pid] : []));
+    await eventually(() => expect(pids()).toHaveLength(MACHINES));
+    const before = pids();
     stage.deploy((code) => `${code})`);
-    await expectFirstStageFails(restart(), "has ended with code 1");
-    expect(await stage.serving(MACHINES)).toEqual(ports);
+    await expectFirstStageFails(restart(), "exited with code 1");
+    expect(pids()).toEqual(before);
     await stage.reaches("second v0", MACHINES);
-    expect(stage.log.match(/has failed for a restart/g)).toHaveLength(1);
+    expect(stage.log.match(/gives up trial/g)).toHaveLength(1);
     expect(stage.failures).toEqual([]);
   });
 
   it.for(PROGRAMS)("$name: with --port, neither a good value nor a crash fails a request", async (program, context) => {
     const stage = await newStage(context, program);
-    const ports = (await reservePorts(MACHINES)).toSorted((a, b) => a - b);
+    const ports = await reservePorts(MACHINES);
     await startUnderLoad(stage, (machine) => ["--port", String(ports[machine])]);
+    const instances = await stage.serving(MACHINES);
     await expectExit(stage.rollout("GREETING=v1", SHORT_SOAK), 0);
     await stage.reaches("first v1", MACHINES);
-    await expectFirstStageFails(stage.rollout("GREETING=bad\nFAULT=exit", LONG_SOAK), "has ended with code 3");
+    await expectFirstStageFails(stage.rollout("GREETING=bad\nFAULT=exit", LONG_SOAK), "exited with code 3");
     await stage.reaches("first v1", MACHINES);
-    expect(await stage.serving(MACHINES)).toEqual(ports);
+    expect(await stage.serving(MACHINES)).toEqual(instances);
     expect(stage.failures).toEqual([]);
   });
 
@@ -140,28 +145,29 @@ describe.skipIf(!canRun)("unchanged programs", { concurrent: true }, () => {
       const cluster = await startDnsCluster(3);
       context.onTestFinished(() => cluster.nodes.stop());
       const stage = await newStage(context, program, cluster);
-      const before = stage.run(RUN);
-      await stage.serving(1);
+      const options = [...RUN, "--name", "same"];
+      const before = stage.run(options);
+      const [instance] = await stage.serving(1);
       await expectExit(stage.rollout("GREETING=good", SHORT_SOAK), 0);
       await stage.client.kv.set(stage.key, "GREETING=bad\nFAULT=exit");
-      await before.prints(/has failed with version 3/);
+      await before.prints(/gives up v3/);
       const trial = stage.rollout("GREETING=trial", LONG_SOAK);
       await trial.prints(/soaking/);
       await Promise.all([0, 1, 2].map((node) => cluster.nodes.kill(node)));
       for (const command of [before, trial]) command.process.kill("SIGKILL");
       await before.ended;
 
-      const after = stage.run(RUN);
-      const [, port] = await after.prints(/starts at port (\d+)/);
-      const order = () => fetch(`http://127.0.0.1:${port}/orders`, { method: "POST", body: "one book" });
-      expect(await (await eventually(order)).text()).toBe(`first good ${port}`);
+      const after = stage.run(options);
+      const order = () => fetch(`http://127.0.0.1:${instance!.port}/orders`, { method: "POST", body: "one book" });
+      expect(await (await eventually(order)).text()).toBe(`first good ${instance!.id}`);
 
       await cluster.nodes.restart(0, 1, 2);
-      await after.prints(/has failed with version 3/);
-      await eventually(async () => expect(await stage.serving(1)).toEqual([Number(port)]));
+      await after.prints(/gives up v3/);
+      await eventually(async () => expect(await stage.serving(1)).toEqual([instance]));
       await stage.startCallers();
       await stage.reaches("first good", 1);
-      expect(after.output.match(/(?<=^starting with ).*/gm)).toEqual(["good", "bad"]);
+      // The stored version is tried again from time to time.
+      expect(after.output.match(/(?<=^starting with ).*/gm)!.join()).toMatch(/^good(,bad)+$/);
       expect(stage.failures).toEqual([]);
     },
   );
@@ -172,20 +178,20 @@ describe.skipIf(!canRun)("unchanged programs", { concurrent: true }, () => {
     const scripts = { start: `${program.command.join(" ")} && echo done` };
     writeFileSync(join(stage.folder, "package.json"), JSON.stringify({ scripts }));
     const [stopped, killed] = [stage.run(RUN, ["npm", "start"]), stage.run(RUN, ["npm", "start"])];
-    const running = () => stage.processes().flatMap(({ instance }) => instance ?? []);
-    await stage.serving(2);
+    const running = () =>
+      stage.processes().flatMap(({ instance, greeting }) => (instance ? [`${instance} ${greeting}`] : []));
+    const [stoppedV1, killedV1] = (await stage.serving(2)).map(({ id }) => `${id} v1`);
     await stage.startCallers();
     expect(running().length, "npm, a shell, and the program").toBeGreaterThanOrEqual(2 * 3);
 
     await expectExit(stage.rollout("GREETING=v1", ["--stages", "100%", ...SHORT_SOAK]), 0);
     await stage.reaches("first v1", 2);
-    const [, stoppedId] = await stopped.prints(/(\S+\.2) passes/);
-    const [, killedId] = await killed.prints(/(\S+\.2) passes/);
-    expect(new Set(running())).toEqual(new Set([stoppedId, killedId]));
+    for (const run of stage.runs) await run.prints(/has stopped/);
+    expect(new Set(running())).toEqual(new Set([stoppedV1, killedV1]));
 
     stopped.process.kill("SIGTERM");
     await expectExit(stopped, 0);
-    expect(new Set(running())).toEqual(new Set([killedId]));
+    expect(new Set(running())).toEqual(new Set([killedV1]));
     await stage.reaches("first v1", 1);
     expect(stage.failures).toEqual([]);
 
@@ -204,28 +210,31 @@ describe.skipIf(!canRun)("unchanged programs", { concurrent: true }, () => {
     await expectExit(stage.dister(["role", "set", "anonymous", "service:read shop"], secret), 0);
     const tokenWith = async (rules: Rule[]) => (await stage.client.tokens.create({ name: "shop", rules })).secret;
     const without = (rules: Rule[], missing: Rule) => tokenWith(rules.filter((rule) => rule !== missing));
-    const [forRun, forPipeline] = [[...rulesOf("shop"), "checks" as const], rulesOf("pipeline")];
+    await expectExit(stage.dister(["token", "create", "run", "--run", "shop"], secret), 0);
+    const forRun = [...(await stage.client.tokens.list()).find(({ name }) => name === "run")!.rules];
+    const forPipeline = rulesOf("pipeline");
 
-    const wrapper = stage.run([...RUN, "--count", "2"], EXPRESS.command, await tokenWith(forRun));
+    const run = stage.run([...RUN, "--count", "2"], EXPRESS.command, await tokenWith(forRun));
     const pipeline = await tokenWith(forPipeline);
-    await stage.serving(2);
+    await stage.serving(1);
     await stage.startCallers();
     await expectExit(stage.rollout("GREETING=v1", ["--stages", "100%", ...SHORT_SOAK], pipeline), 0);
-    await expectFirstStageFails(stage.rollout("FAULT=exit", LONG_SOAK, pipeline), "has ended with code 3");
+    await expectFirstStageFails(stage.rollout("FAULT=exit", LONG_SOAK, pipeline), "exited with code 3");
     const restart = stage.dister(["service", "restart", "shop", ...LONG_SOAK], pipeline);
     await restart.prints(/soaking/);
     await expectExit(stage.dister(["rollout", "status", "shop"], pipeline), 0);
     await expectExit(stage.dister(["rollout", "abort", "shop"], pipeline), 0);
     await expectExit(restart, 11);
-    await stage.reaches("first v1", 2);
+    await stage.reaches("first v1", 1);
     expect(stage.failures).toEqual([]);
-    expect(wrapper.output).not.toContain("cannot");
+    expect(run.output).not.toContain("cannot");
 
     for (const missing of forPipeline) {
       const rollout = stage.rollout("GREETING=v2", SHORT_SOAK, await without(forPipeline, missing));
       expect(await expectExit(rollout, 9)).toContain(missing.split(" ")[0]);
     }
-    for (const missing of forRun) {
+    // Only --install and the lock of exclusive programs read the reports.
+    for (const missing of forRun.filter((rule) => rule !== "kv:read shop/@reports/")) {
       const denied = stage.run(RUN, EXPRESS.command, await without(forRun, missing));
       // After a slow answer, a refused registration is only logged.
       await denied.prints(new RegExp(`lacks .*${missing.split(" ")[0]}`));

@@ -1,7 +1,7 @@
 // An Express program without code for dister or for signals. FAULT is `exit` or `500`, at once or FAULT_AFTER seconds after the first order.
 import express from "express";
 
-const { PORT, GREETING, FAULT, FAULT_AFTER } = process.env;
+const { PORT, DISTER_INSTANCE, GREETING, FAULT, FAULT_AFTER } = process.env;
 const EDITION = "first";
 const WORK_MS = 100;
 let status = 200;
@@ -15,7 +15,7 @@ const app = express();
 app.get("/up", (_request, response) => response.sendStatus(status));
 app.post("/orders", express.text(), (_request, response) => {
   if (FAULT_AFTER) setTimeout(fail, 1_000 * Number(FAULT_AFTER));
-  setTimeout(() => response.status(status).send(`${EDITION} ${GREETING} ${PORT}`), WORK_MS);
+  setTimeout(() => response.status(status).send(`${EDITION} ${GREETING} ${DISTER_INSTANCE}`), WORK_MS);
 });
 
 console.log(`starting with ${GREETING}`);

@@ -5,6 +5,7 @@ import time
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
 PORT, GREETING, FAULT, FAULT_AFTER = map(os.environ.get, ["PORT", "GREETING", "FAULT", "FAULT_AFTER"])
+INSTANCE = os.environ["DISTER_INSTANCE"]
 EDITION = "first"
 WORK_SECONDS = 0.1
 status = 200
@@ -27,7 +28,7 @@ class Shop(BaseHTTPRequestHandler):
         if FAULT_AFTER:
             threading.Timer(float(FAULT_AFTER), fail).start()
         time.sleep(WORK_SECONDS)
-        self.reply(f"{EDITION} {GREETING} {PORT}".encode())
+        self.reply(f"{EDITION} {GREETING} {INSTANCE}".encode())
 
     def reply(self, body):
         self.send_response(status)

@@ -45,7 +45,7 @@ export class Stage {
   readonly key: string;
   readonly program: Program;
   readonly client: Client;
-  readonly wrappers: Child[] = [];
+  readonly runs: Child[] = [];
   readonly loads: Load[] = [];
   readonly #cluster: DnsCluster;
 
@@ -71,12 +71,12 @@ export class Stage {
     return this.#start([...DISTER, ...args], env);
   }
 
-  /** Starts a `dister run`, as on one more machine. */
+  /** Starts a `dister run`, as on one more machine, unless the options contain the `--name` of an earlier one. */
   run(options: readonly string[], command: readonly string[] = this.program.command, token = ""): Child {
-    const own = ["--env", this.key, "--check", "/up", "--cache-dir", this.folder];
-    const wrapper = this.dister(["run", this.service, ...own, ...options, "--", ...command], token);
-    this.wrappers.push(wrapper);
-    return wrapper;
+    const own = ["--name", `m${this.runs.length}`, "--env", this.key, "--check", "/up", "--state-dir", this.folder];
+    const run = this.dister(["run", this.service, ...own, ...options, "--", ...command], token);
+    this.runs.push(run);
+    return run;
   }
 
   rollout(value: string, options: readonly string[], token = ""): Child {
@@ -84,15 +84,15 @@ export class Stage {
     return this.dister(["rollout", this.key, "--file", "next.env", "--service", this.service, ...options], token);
   }
 
-  /** Waits until the service has this many instances, all in use, and returns their ports. */
-  async serving(count: number): Promise<number[]> {
+  /** Waits until the service has this many instances, all in use, and returns them in the order of their ids. */
+  async serving(count: number): Promise<{ id: string; port: number }[]> {
     return await eventually(async () => {
       const { instances = [] } = (await this.client.services.get(this.service)) ?? {};
       const states = instances.map(({ state }) => state);
       if (states.length !== count || states.some((state) => state !== "passing")) {
         throw new Error(`${this.service} has instances that are: ${states.join(", ")}`);
       }
-      return instances.map(({ port }) => port!).sort((a, b) => a - b);
+      return instances.map(({ id, port }) => ({ id, port: port! })).sort((a, b) => a.id.localeCompare(b.id));
     });
   }
 
@@ -118,7 +118,7 @@ export class Stage {
 
   /** Waits until the service has `count` instances, and each caller gets this answer from each of them once more. */
   async reaches(answer: string, count: number): Promise<void> {
-    const expected = (await this.serving(count)).map((port) => `${answer} ${port}`);
+    const expected = (await this.serving(count)).map(({ id }) => `${answer} ${id}`);
     const starts = this.loads.map(({ answers }) => answers.length);
     await eventually(() => {
       for (const [at, { name, answers }] of this.loads.entries()) {
@@ -133,15 +133,16 @@ export class Stage {
   }
 
   get log(): string {
-    return this.wrappers.map(({ output }) => output).join("\n");
+    return this.runs.map(({ output }) => output).join("\n");
   }
 
-  /** The processes that were started here, also those that have lost their parent, each with its instance if it has one. */
-  processes(): { pid: number; instance: string | undefined }[] {
+  /** The processes that were started here, also those that have lost their parent, with the instance and greeting of a program. */
+  processes(): { pid: number; instance: string | undefined; greeting: string | undefined }[] {
     return readdirSync("/proc").flatMap((pid) => {
       const variables = environmentOf(pid);
-      const instance = variables.find((one) => one.startsWith("DISTER_INSTANCE="))?.split("=")[1];
-      return variables.includes(`${MARK}=${basename(this.folder)}`) ? [{ pid: Number(pid), instance }] : [];
+      const read = (name: string) => variables.find((one) => one.startsWith(`${name}=`))?.split("=")[1];
+      if (read(MARK) !== basename(this.folder)) return [];
+      return [{ pid: Number(pid), instance: read("DISTER_INSTANCE"), greeting: read("GREETING") }];
     });
   }
 

@@ -60,6 +60,7 @@ const ARGUMENTS: Record<string, readonly unknown[] | null> = {
   "roles.set": [{ name: "r", rules: [] }],
   "roles.remove": [[]],
   register: ["s", { port: 80 }],
+  ownAddress: [],
   lease: [],
   leases: [],
   audit: [],

@@ -1,9 +1,12 @@
 import { createHash } from "node:crypto";
-import { readFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { connect } from "@dister/client";
 import { CRASH_LOOP_META, reportKey } from "@dister/model";
 import type { WebSocket } from "playwright-core";
 import { beforeAll, describe, expect, onTestFinished, test } from "vitest";
+import { DISTER, start } from "../programs.ts";
 import { PAGES, startCart, startCluster, startShop } from "./console-stage.mjs";
 import {
   act,
@@ -75,7 +78,7 @@ describe.runIf(hasBrowser)("the console of a cluster with tokens", () => {
     expect((await shop.client.services.get("search"))!.instances[0]!.state).toBe("passing");
   });
 
-  test("shows the processes of dister run as they change, and leads from a problem to its remedy", async () => {
+  test("shows reports of processes as they change, and leads from a problem to its remedy", async () => {
     const { services, kv } = shop.client;
     await using lease = await shop.client.lease({ ttlMs: 3_600_000 });
     const checks = [{ id: "processes", type: "ttl", ttlMs: 3_600_000 }] as const;
@@ -228,6 +231,35 @@ describe.runIf(hasBrowser)("the console of a cluster with tokens", () => {
   });
 });
 
+test.runIf(hasBrowser)("the console shows the same processes of a real dister run as dister ps", async () => {
+  const cluster = await startCluster(1);
+  const folder = mkdtempSync(join(tmpdir(), "dister-console-"));
+  const env = { DISTER_URL: cluster.url(0), XDG_STATE_HOME: folder };
+  const server = 'require("node:http").createServer().listen(process.env.PORT, process.env.HOST)';
+  await using client = connect({ urls: cluster.url(0), timeoutMs: WAIT.timeout });
+  await client.kv.set("wiki/env", "TITLE=Wiki");
+  const run = start([...DISTER, "run", "wiki", "--count", "2", "--", process.execPath, "-e", server], { env });
+  onTestFinished(async () => {
+    await run.signal("SIGTERM");
+    await cluster.end();
+    rmSync(folder, { recursive: true });
+  });
+  const pidOf = async (number: number) => (await run.prints(new RegExp(`process ${number} .pid (\\d+). passes`)))[1]!;
+  const [killed, sibling] = [await pidOf(1), await pidOf(2)];
+  await open(cluster.url(0), "#/services/wiki");
+  const rows = page.getByLabel("Processes").getByRole("row");
+  const rowOf = (pid: string) => rows.filter({ hasText: pid }).filter({ hasText: /passing.*v1.*serving/ });
+  for (const pid of [killed, sibling]) await rowOf(pid).waitFor();
+
+  process.kill(Number(killed), "SIGKILL");
+  const [, next] = await run.prints(new RegExp(`process 1 .pid (?!${killed}\\b)(\\d+). passes`));
+  await rowOf(next!).filter({ hasText: "was ended by SIGKILL" }).waitFor();
+  await rowOf(sibling).waitFor();
+  await rows.filter({ hasText: killed }).waitFor({ state: "detached" });
+  const { stdout } = await start([...DISTER, "ps", "wiki"], { env }).ended;
+  expect(stdout).toMatch(new RegExp(` ${next} .*serving.*was ended by SIGKILL.*\\n.* ${sibling} .*serving`));
+});
+
 describe.runIf(hasBrowser)("a rollout in the console", () => {
   const HOUR_MS = 3_600_000;
   let cluster: Awaited<ReturnType<typeof startCluster>>;
@@ -294,7 +326,7 @@ describe.runIf(hasBrowser)("a rollout in the console", () => {
   test("is interrupted when its lock ends, and shows the instances that are still returning", async () => {
     await open(cluster.url(0), "#/services/stuck", secret);
     const lock = await admin.lock("stuck/@rollout");
-    const report = JSON.stringify({ key: "stuck/env", slot: "a", trial: lock.token });
+    const report = JSON.stringify({ key: "stuck/env", startId: "a", trial: lock.token });
     await admin.services.register({
       name: "stuck",
       instances: [{ id: "s1", checks: [], meta: { "dister.config.1": report } }],
@@ -302,7 +334,7 @@ describe.runIf(hasBrowser)("a rollout in the console", () => {
     const time = new Date().toISOString();
     await admin.kv.setJson("stuck/@rollout", {
       ...{ id: lock.token, service: "stuck", key: "stuck/env", startedBy: "ci", startedAt: time, updatedAt: time },
-      ...{ status: "running", phase: "verifying", soakMs: 1, stages: [{ size: "100%", slots: ["a"] }] },
+      ...{ status: "running", phase: "verifying", soakMs: 1, stages: [{ size: "100%", instances: ["s1"] }] },
     });
     await stage(1, "verifying");
     await lock.release();

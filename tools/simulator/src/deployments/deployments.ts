@@ -195,6 +195,8 @@ export class Deployments implements Workload {
 function hasFallenBack({ run, saved, options }: Site): boolean {
   if (saved === undefined || saved.variables["DEFECT"] !== undefined) return true;
   // A version whose check begins to fail is kept on purpose.
-  const up = run!.remaining.filter(({ hasPassed, isAtFault, isRetired }) => hasPassed && !isAtFault && !isRetired);
+  const up = run!.remaining.filter(
+    ({ hasPassed, state, isRetired }) => hasPassed && !isRetired && (state === "working" || state === "failing"),
+  );
   return run!.state === "running" && up.length >= options.count;
 }

@@ -81,7 +81,7 @@ export class Supervisor {
   constructor(components: SupervisorComponents, options: SupervisorOptions) {
     this.#components = components;
     this.#options = options;
-    this.#versions = new Versions(options.saved);
+    this.#versions = new Versions(options);
     this.#saved = this.#versions.fallback;
     const unused = { failureCount: 0, notBeforeMs: 0, restarts: 0 };
     this.#seats = Array.from({ length: options.count }, (_, at) => ({ number: at + 1, ...unused }));

@@ -49,8 +49,11 @@ export interface Version {
 
 /** Failures after which a stored version is given up although it has passed. One or two can have any cause, such as `kill`. */
 const FAILURES_MAX = 3;
-/** The delay until a stored version is tried again. It doubles with each refusal. */
-const RETRY = { firstMs: 15_000, maxMs: 600_000 };
+/**
+ * The delay until a stored version is tried again. It doubles with each refusal. For an exclusive program it grows much further,
+ * because each attempt stops the healthy process.
+ */
+const RETRY = { firstMs: 15_000, maxMs: 600_000, exclusiveMaxMs: 86_400_000 };
 
 /**
  * Knows up to four versions, and chooses the first one that is not refused:
@@ -63,12 +66,14 @@ const RETRY = { firstMs: 15_000, maxMs: 600_000 };
  * fallback, the first stored version that passes becomes the fallback at once. A trial never does.
  */
 export class Versions {
+  readonly #retryMaxMs: number;
   #trial: Version | undefined;
   #stored: Version | undefined;
   #unproven: Version | undefined;
   #fallback: Version | undefined;
 
-  constructor(saved: SavedVersion | undefined) {
+  constructor({ saved, isExclusive }: { readonly saved?: SavedVersion | undefined; readonly isExclusive: boolean }) {
+    this.#retryMaxMs = isExclusive ? RETRY.exclusiveMaxMs : RETRY.maxMs;
     // The cluster may have been restored since, and then uses the same id for something else.
     const proposal = saved && { ...saved, id: "saved" };
     this.#fallback = proposal && { ...newVersion(proposal, false), folder: proposal.folder, hasPassed: true };
@@ -127,7 +132,7 @@ export class Versions {
     if (!isCandidate || version.retryAtMs > nowMs) return false;
     version.failureCount++;
     if (!version.isTrial && version.hasPassed && version.failureCount < FAILURES_MAX) return false;
-    const delayMs = Math.min(RETRY.firstMs * 2 ** version.refusalCount++, RETRY.maxMs);
+    const delayMs = Math.min(RETRY.firstMs * 2 ** version.refusalCount++, this.#retryMaxMs);
     version.refusal = reason;
     version.retryAtMs = version.isTrial ? Number.POSITIVE_INFINITY : nowMs + delayMs;
     if (version === this.#unproven) this.#unproven = undefined;

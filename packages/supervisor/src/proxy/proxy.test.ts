@@ -1,5 +1,5 @@
 import { once } from "node:events";
-import { createServer, type IncomingMessage, type RequestListener } from "node:http";
+import { createServer, type IncomingMessage, type RequestListener, type ServerResponse } from "node:http";
 import { type AddressInfo, connect, createServer as createTcpServer, type Socket } from "node:net";
 import { ManualClock } from "@dister/testing";
 import { reservePort, until } from "@dister/testing/system";
@@ -160,11 +160,14 @@ test("the headers of a stream leave at once, and each side sees when the other b
 test.each(["http", "tcp"] as const)("with %s, a caller that does not read slows the program down", async (protocol) => {
   const [chunk, chunkCount] = [Buffer.alloc(1_000_000), 100];
   let writtenCount = 0;
-  const { call } = await setUp(async (request, response) => {
-    if (request.url !== "/large") return void response.end();
+  const writeAll = async (response: ServerResponse): Promise<void> => {
     for (; writtenCount < chunkCount; writtenCount++) if (!response.write(chunk)) await once(response, "drain");
     response.end();
-  }, protocol);
+  };
+  const { call } = await setUp(
+    ({ url }, response) => void (url === "/large" ? writeAll(response) : response.end()),
+    protocol,
+  );
   const { socket } = call(get("/large", "Connection: close\r\n"));
   socket.removeAllListeners("data").pause();
   // Without backpressure, the program would write more during each of these requests.

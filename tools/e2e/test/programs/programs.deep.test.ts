@@ -9,7 +9,7 @@ import { reservePort, until } from "@dister/testing/system";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { installed, startServer } from "../../../../packages/health/test/real/process.ts";
 import { redis } from "../../../../packages/health/test/real/recipes.ts";
-import { isInstalled, ROOT } from "../programs.ts";
+import { isInstalled, outcomeOf, ROOT } from "../programs.ts";
 import { Callers, sha256 } from "./callers.ts";
 import { type Change, Site } from "./site.ts";
 
@@ -162,6 +162,10 @@ test.skipIf(!hasCelery)(
 
     await site.change("kv put");
     await until(() => site.log.includes("Warm shutdown"));
+    // After any SIGTERM, Celery 5.2 leaves its last BRPOP unread, and loses a job that Redis hands to it within that second.
+    // See https://github.com/celery/kombu/pull/1733.
+    const clients = async () => (await outcomeOf("redis-cli", ["-p", String(broker.port), "client", "list"])).output;
+    await expect.poll(clients).toMatch(/ idle=(?![01] )\d+ flags=N .* cmd=brpop /);
     await submit("short");
     await until(() => site.lines("jobs").length === 3);
     site.remove("long");

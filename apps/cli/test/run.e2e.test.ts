@@ -3,7 +3,9 @@ import { rmSync, statSync, writeFileSync } from "node:fs";
 import { connect, createServer } from "node:net";
 import { join } from "node:path";
 import { reservePorts } from "@dister/daemon/testing";
+import { type CheckResult, SupervisedInstance } from "@dister/supervisor";
 import { eventually, until } from "@dister/testing/system";
+import { systemClock } from "@dister/types/system";
 import { describe, test } from "vitest";
 import { ask, isRunning, supervisedServices } from "./supervised.ts";
 
@@ -252,4 +254,32 @@ describe.concurrent("a start", () => {
     expect([await ended, output.out, output.err]).toEqual([code, "", expect.stringContaining(message)]);
     expect(await instancesOf(service)).toEqual([]);
   });
+});
+
+test("the log says so when the cluster cannot reach the proxy, although the processes pass", async ({ expect }) => {
+  const [closedPort = 0] = await reservePorts(1);
+  const lines: string[] = [];
+  const check = Promise.withResolvers<CheckResult>();
+  const started = {
+    pid: 1,
+    port: 1,
+    exited: new Promise<string>(() => {}),
+    check: () => check.promise,
+    async stop() {},
+  };
+  const launcher = { resolveFolder: () => "/", start: async () => started };
+  const times = { checkIntervalMs: 1_000, checkTimeoutMs: 1_000, startTimeoutMs: 600_000, hangTimeoutMs: 600_000 };
+  const instance = new SupervisedInstance(
+    { client: node.client, clock: systemClock, rng: { next: Math.random }, launcher, log: (line) => lines.push(line) },
+    {
+      ...{ ...times, drainTimeoutMs: 0, ttlMs: 600_000, minWaitMs: 0, count: 1, isExclusive: false },
+      ...{ service: "walled", envKeys: [], startId: "1", id: "vm1", host: "127.0.0.1", port: closedPort },
+      reachability: { id: "proxy", type: "tcp" },
+    },
+  );
+  // The instance is already critical while it starts, so its state never changes.
+  await until(async () => (await instancesOf("walled"))[0]?.state === "critical");
+  check.resolve({ outcome: "passed", output: "" });
+  await eventually(() => expect(lines.at(-1)).toMatch(/^the cluster lists vm1 as critical: it cannot reach the proxy/));
+  await instance.stop();
 });

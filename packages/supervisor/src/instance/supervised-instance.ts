@@ -220,10 +220,10 @@ export class SupervisedInstance {
     for await (const { entries } of client.watchState({ service }, { signal })) {
       const event = entries.get(`${service}/${id}`);
       const state = event?.type === "instance" ? event.instance?.state : undefined;
-      if (state === lastState) continue;
-      lastState = state;
       // A new lease needs a new report.
-      this.#change.abort();
+      if (state !== lastState) this.#change.abort();
+      lastState = state;
+      // The cause can change while the state stays the same. The watch yields about every ten seconds, so it is read again.
       if (state === "critical") {
         const { instances } = await client.services.checks(service, { signal });
         const failed = instances.find((one) => one.id === id)?.checks?.findLast((check) => check.state === "critical");

@@ -70,6 +70,20 @@ describe.concurrent("a change", () => {
     expect(savedText("unproven")).toContain('{"NAME":"a"}');
   });
 
+  test("that deletes the key leaves the program its variables, also after a restart", async ({ expect }) => {
+    const { stop, output, port } = await startService("deleted", 1);
+    await kv.delete("deleted/env");
+    await until(() => output.err.includes("keeps the last version, because deleted/env does not exist"));
+    await eventually(async () => {
+      const ps = dister(["ps", "deleted"]);
+      await ps.ended;
+      expect(ps.out).toMatch(/^deleted on \S+ does not use the stored version: deleted\/env does not exist$/m);
+    });
+    await stop();
+    startRun("deleted");
+    await eventually(async () => expect((await ask(port)).env["NAME"]).toBe("a"));
+  });
+
   test("keeps the maintenance that an operator has set", async ({ expect }) => {
     const { id, lines } = await startService("held", 1);
     await services.setMode({ name: "held", id, mode: "maintenance" });
@@ -227,6 +241,12 @@ describe.concurrent("a start", () => {
       expect.stringMatching(/ignores .*damaged\.json: it is damaged/),
       expect.stringContaining("cannot save its state"),
     ]);
+  });
+
+  test("with a mistyped command ends, even if the service has run before", async ({ expect }) => {
+    await (await startService("mistyped", 1)).stop();
+    const { ended, output } = startRun("mistyped", ["--", "node program.cjs"]);
+    expect([await ended, output.err]).toEqual([127, expect.stringContaining("put sh -c before it")]);
   });
 
   test("is refused for an instance that already runs, which is not disturbed", async ({ expect }) => {

@@ -11,10 +11,8 @@ import {
   type ProxyOptions,
   startProxy,
 } from "@dister/supervisor";
-import { isDisterError, writtenAddress } from "@dister/types";
+import { DisterError, isDisterError, writtenAddress } from "@dister/types";
 import { systemClock } from "@dister/types/system";
-import { EXIT } from "../terminal/exit-code.ts";
-import { CommandError } from "../terminal/failure.ts";
 import { LOOPBACK, OWN_ADDRESS, type RunRequest } from "./request.ts";
 import type { StateFile } from "./state-file.ts";
 
@@ -39,7 +37,7 @@ const LISTEN_PROBLEMS: Readonly<Record<string, string>> = {
   EADDRNOTAVAIL: "this machine does not have that address",
 };
 
-/** @throws CommandError if the proxy cannot listen; DisterError if the cluster refuses the token and no address is remembered. */
+/** @throws DisterError if the proxy cannot listen, or if the cluster refuses the token and no address is remembered. */
 export async function openAddress(request: RunRequest, parts: AddressParts): Promise<OpenAddress> {
   const { protocol, listen, trustProxy: trustedPeers = [], startTimeout: holdMs } = request;
   const machine = request.host ?? (await machineAddress(parts));
@@ -51,11 +49,8 @@ export async function openAddress(request: RunRequest, parts: AddressParts): Pro
   const open = (port: number): Promise<LocalProxy> =>
     startProxy({ protocol, hosts, port, trustedPeers, holdMs, ...parts }).catch((error: NodeJS.ErrnoException) => {
       const reason = LISTEN_PROBLEMS[error.code ?? ""] ?? error.message;
-      throw new CommandError(
-        "DISTER_ERR_INVALID",
-        `cannot listen on ${writtenAddress(bound, port)}: ${reason}`,
-        EXIT.failed,
-      );
+      const message = `cannot listen on ${writtenAddress(bound, port)}: ${reason}`;
+      throw new DisterError("DISTER_ERR_INVALID", {}, { message });
     });
   const { proxy, port } = listen
     ? { proxy: await open(listen.port), port: listen.port }

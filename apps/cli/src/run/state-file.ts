@@ -13,7 +13,7 @@ export interface RunState {
   /** The port that was chosen for the proxy. */
   readonly port?: number | undefined;
   readonly version?: SavedVersion | undefined;
-  /** Describes where the version came from. It is not used with another cluster, other keys, or another folder. */
+  /** Describes where the version came from. It is not used with another cluster, key, folder, or command. */
   readonly source?: string | undefined;
 }
 

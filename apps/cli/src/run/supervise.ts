@@ -13,12 +13,12 @@ import {
   SystemLauncher,
 } from "@dister/supervisor";
 import { codeOfSignal, StartError } from "@dister/supervisor/processes";
+import { DisterError } from "@dister/types";
 import { systemClock } from "@dister/types/system";
 import { DAY_MS } from "../session/arguments.ts";
 import type { Connection } from "../session/connection.ts";
 import { currentFolder } from "../setup/linux-process.ts";
 import { EXIT } from "../terminal/exit-code.ts";
-import { CommandError } from "../terminal/failure.ts";
 import type { Io } from "../terminal/io.ts";
 import { printable } from "../terminal/table.ts";
 import { openAddress } from "./address.ts";
@@ -49,7 +49,7 @@ export async function supervise(request: RunRequest, { client, urls }: Connectio
   using _claim = await claimInstance(request, urls);
 
   const file = await StateFile.open(statePath(request, io.env), log);
-  const source = JSON.stringify([urls.toSorted(), request.keys, program.cwd]);
+  const source = JSON.stringify([urls.toSorted(), request.keys, program.cwd, program.command]);
   const saved = file.state.source === source ? file.state.version : undefined;
   let instance: SupervisedInstance | undefined;
   const isHealthy = (): boolean => instance?.supervisor.status.isHealthy === true;
@@ -137,7 +137,7 @@ async function claimInstance({ service, instance }: RunRequest, urls: readonly s
   const server = createServer((socket) => socket.destroy()).unref();
   await once(server.listen(`\0dister-run-${hash.digest("hex")}`), "listening").catch(() => {
     const message = `${service} already runs on this machine as ${instance}. For a second instance, use --name; for more processes, --count`;
-    throw new CommandError("DISTER_ERR_CONFLICT", message, EXIT.conflict);
+    throw new DisterError("DISTER_ERR_CONFLICT", {}, { message });
   });
   return { [Symbol.dispose]: () => void server.close() };
 }
@@ -147,7 +147,9 @@ function watchFirstStart(inner: Launcher): { launcher: Launcher; failed: Promise
   let report: ((error: Error) => void) | undefined;
   const failed = new Promise<Error>((resolve) => (report = resolve));
   const fail = (error: Error): never => {
-    report?.(error instanceof StartError ? error : new CommandError("DISTER_ERR_INVALID", error.message, EXIT.failed));
+    report?.(
+      error instanceof StartError ? error : new DisterError("DISTER_ERR_INVALID", {}, { message: error.message }),
+    );
     throw error;
   };
   const launcher: Launcher = {

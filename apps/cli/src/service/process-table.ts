@@ -2,6 +2,7 @@
 
 import type { Client, Instance, Service } from "@dister/client";
 import {
+  configReports,
   durationText,
   grantedPrefixes,
   instanceProblems,
@@ -49,7 +50,11 @@ export async function processTable(client: Client, name: string | undefined): Pr
     data,
     columns: COLUMNS,
     rows: data.flatMap(rowsOf),
-    below: [...data.flatMap(failingLines), ...problems.map(({ title, advice }) => `${title}. ${advice}`)],
+    below: [
+      ...data.flatMap(failingLines),
+      ...services.flatMap(refusalLines),
+      ...problems.map(({ title, advice }) => `${title}. ${advice}`),
+    ],
     metadata: named?.metadata ?? {},
     empty: "no instances under dister run",
   });
@@ -92,6 +97,18 @@ function processCells({ number, pid, version, state, startedAt, restarts, lastEn
 function failingLines({ service, id, processes }: InstanceProcesses): string[] {
   const failing = processes.filter(({ state, output }) => state === "failing" && output);
   return failing.map(({ number, output }) => `Process ${number} of ${service} on ${id} fails its check: ${output}`);
+}
+
+function refusalLines({ name, instances }: Service): string[] {
+  return instances
+    .filter((instance) => isSupervised(instance) && instance.state !== "absent")
+    .flatMap(({ id, meta }) =>
+      configReports(meta).flatMap(({ refused }) =>
+        refused === undefined || refused.trial !== undefined
+          ? []
+          : `${name} on ${id} does not use the stored version: ${refused.reason}`,
+      ),
+    );
 }
 
 /** The time since a moment, in whole seconds. */

@@ -12,7 +12,7 @@ import {
   trialKey,
 } from "@dister/model";
 import { type Clock, DisterError, isDisterError, type Rng } from "@dister/types";
-import type { Proposal, Wanted } from "../core/versions.ts";
+import type { Proposal, SavedVersion, Wanted } from "../core/versions.ts";
 
 /** What the parts of an instance share. */
 export interface ClusterParts {
@@ -24,8 +24,9 @@ export interface ClusterParts {
 
 export interface FollowOptions {
   readonly service: string;
-  /** Keys with environments, which must exist; a later one overrides an earlier one. Empty: `SERVICE/env`, which may be missing. */
+  /** Keys with environments, which must exist; a later one overrides an earlier one. Empty: `SERVICE/env`, which need not exist yet. */
   readonly envKeys: readonly string[];
+  readonly saved?: SavedVersion | undefined;
   readonly startId: string;
   readonly signal: AbortSignal;
   /** Called when all keys have been read, and after each change. */
@@ -55,11 +56,14 @@ export class FollowedKeys {
   readonly #failing = new Set<string>();
   /** An instance whose token cannot read the key of restarts still runs, but cannot be restarted. */
   #isRestartDenied = false;
+  /** Once the default key has existed, its deletion is taken for a mistake, and not for a wish to run without any variable. */
+  #areKeysRequired: boolean;
 
   constructor(parts: ClusterParts, options: FollowOptions) {
     this.#parts = parts;
     this.#options = options;
     this.#envKeys = options.envKeys.length > 0 ? options.envKeys : [`${options.service}/env`];
+    this.#areKeysRequired = options.envKeys.length > 0 || options.saved?.origins?.[0]?.version !== undefined;
     this.#restartKey = restartKey(options.service);
     for (const key of [...this.#envKeys, this.#restartKey]) void this.#follow(key);
   }
@@ -111,6 +115,7 @@ export class FollowedKeys {
       this.#failing.delete(key);
       this.#layers.set(key, layer);
       if (key === this.#restartKey) this.#isRestartDenied = false;
+      else if (layer.record !== undefined) this.#areKeysRequired = true;
       else if (this.#isMissing(layer)) this.#options.onRefusal(keyNotFound(key));
       return this.#publish();
     }
@@ -131,7 +136,7 @@ export class FollowedKeys {
   }
 
   #isMissing({ record, trial }: Layer): boolean {
-    return record === undefined && trial === undefined && this.#options.envKeys.length > 0;
+    return record === undefined && trial === undefined && this.#areKeysRequired;
   }
 
   #publish(): void {

@@ -1,3 +1,4 @@
+import { setMaxListeners } from "node:events";
 import type { CheckDefinition, RegisterOptions, Registration } from "@dister/client";
 import { backoffMs, type InstanceReport, PROCESSES_CHECK, reportKey, retry, sleep } from "@dister/model";
 import { DisterError, isDisterError, LIMITS, type LogId } from "@dister/types";
@@ -34,6 +35,8 @@ const TRIAL_REPORT_MS = 1_000;
 const DRAIN = { waitMs: 15_000, timeoutMs: 3_000 };
 /** The time between two attempts after the cluster has refused something. */
 const REFUSED_RETRY_MS = 5_000;
+/** Each watch and each call listens for the end of the instance. Node.js 20 would report a leak from the eleventh on. */
+const LISTENERS_MAX = 200;
 
 /**
  * Connects a {@link Supervisor} to a cluster. It follows the keys, registers one instance, and keeps the cluster informed: `meta`
@@ -67,6 +70,7 @@ export class SupervisedInstance {
 
   constructor(parts: InstanceComponents, options: InstanceOptions) {
     const { signal } = this.#ending;
+    setMaxListeners(LISTENERS_MAX, signal);
     this.#parts = parts;
     this.#options = options;
     this.refused = new Promise((resolve) => (this.#refuse = resolve));
@@ -147,7 +151,9 @@ export class SupervisedInstance {
       } catch (error) {
         signal.throwIfAborted();
         const isRefusal = !isDisterError(error) || !(error.retryable || error.effect === "unknown");
-        if (isRefusal && !this.#isAccepted && !this.#options.saved && isDisterError(error)) this.#refuse(error);
+        const isRemoved = isDisterError(error, "DISTER_ERR_SERVICE_NOT_FOUND");
+        if (isRemoved) this.#note("verdict", "the service was removed, and is registered again while dister run runs");
+        else if (isRefusal && !this.#isAccepted && !this.#options.saved && isDisterError(error)) this.#refuse(error);
         else if (isRefusal) this.#note("publish", (error as Error).message);
         await sleep(clock, isRefusal ? REFUSED_RETRY_MS : backoffMs(failures++, rng), signal);
       }

@@ -208,7 +208,10 @@ function resultOf({ ok, output }: ProbeResult): CheckResult {
   if (output.startsWith("status")) return { outcome: "failed", output };
   if (output.startsWith("timed out")) return { outcome: "timeout", output };
   const isRefused = output.endsWith("ECONNREFUSED");
-  return { outcome: "unreachable", output: isRefused ? `nothing listens at ${HOST}:$PORT` : output };
+  return {
+    outcome: "unreachable",
+    output: isRefused ? `the program does not listen on ${HOST} at the port in $PORT` : output,
+  };
 }
 
 /** Shells and npm report the signal that has ended their program as an exit code above 128, so both cases read the same. */

@@ -77,7 +77,7 @@ describe.concurrent("a change", () => {
     await eventually(async () => {
       const ps = dister(["ps", "deleted"]);
       await ps.ended;
-      expect(ps.out).toMatch(/^deleted on \S+ does not use the stored version: deleted\/env does not exist$/m);
+      expect(ps.out).toMatch(/^deleted on \S+ cannot run the stored version: deleted\/env does not exist$/m);
     });
     await stop();
     startRun("deleted");

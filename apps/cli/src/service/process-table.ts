@@ -106,7 +106,7 @@ function refusalLines({ name, instances }: Service): string[] {
       configReports(meta).flatMap(({ refused }) =>
         refused === undefined || refused.trial !== undefined
           ? []
-          : `${name} on ${id} does not use the stored version: ${refused.reason}`,
+          : `${name} on ${id} cannot run the stored version: ${refused.reason}`,
       ),
     );
 }

@@ -33,8 +33,10 @@ const START_MS = 2_000;
 const TRIAL_REPORT_MS = 1_000;
 /** How long a drain waits for callers, and how long for a cluster that does not answer. */
 const DRAIN = { waitMs: 15_000, timeoutMs: 3_000 };
-/** The time between two attempts after the cluster has refused something. */
-const REFUSED_RETRY_MS = 5_000;
+/** After a refusal, the delay grows longer than usual, because each denied call is an entry in the audit trail. */
+const REFUSED_BACKOFF = { firstMs: 50, maxMs: 10_000 };
+/** What a report meets after the lease has expired, or an operator has removed the service. */
+const REMOVED = ["DISTER_ERR_SERVICE_NOT_FOUND", "DISTER_ERR_LEASE_NOT_FOUND"];
 /** Each watch and each call listens for the end of the instance. Node.js 20 would report a leak from the eleventh on. */
 const LISTENERS_MAX = 200;
 
@@ -151,11 +153,11 @@ export class SupervisedInstance {
       } catch (error) {
         signal.throwIfAborted();
         const isRefusal = !isDisterError(error) || !(error.retryable || error.effect === "unknown");
-        const isRemoved = isDisterError(error, "DISTER_ERR_SERVICE_NOT_FOUND");
-        if (isRemoved) this.#note("verdict", "the service was removed, and is registered again while dister run runs");
+        const isRemoved = isDisterError(error) && REMOVED.includes(error.code);
+        if (isRemoved) this.#note("verdict", "the cluster no longer lists this instance, so it registers again");
         else if (isRefusal && !this.#isAccepted && !this.#options.saved && isDisterError(error)) this.#refuse(error);
         else if (isRefusal) this.#note("publish", (error as Error).message);
-        await sleep(clock, isRefusal ? REFUSED_RETRY_MS : backoffMs(failures++, rng), signal);
+        await sleep(clock, backoffMs(failures++, rng, isRefusal ? REFUSED_BACKOFF : undefined), signal);
       }
     }
   }

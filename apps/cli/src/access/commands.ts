@@ -2,7 +2,7 @@ import type { Client, NewToken } from "@dister/client";
 import { type Amounts, DisterError, RESOURCE_NAMES, type Rule } from "@dister/types";
 import { type Command, InvalidArgumentError } from "commander";
 import { DAEMON_FLAGS, forDaemon } from "../backup/commands.ts";
-import { durationOption, readList, readNonEmpty } from "../session/arguments.ts";
+import { durationOption, readList, readNonEmpty, repeatable } from "../session/arguments.ts";
 import { examples } from "../session/help.ts";
 import type { Session } from "../session/session.ts";
 import { done, type Reply } from "../terminal/output.ts";
@@ -44,7 +44,11 @@ export function addToken(program: Command, session: Session): void {
     .addOption(durationOption("--ttl", "Time until it expires, such as 90d (default: never)", 1_000, 3_650 * DAY_MS))
     .option("--share <amounts>", SHARE, readShare)
     .option("--run <service>", "Add the least rules that dister run needs for this service", readNonEmpty)
-    .option("--env <key>", "With --run: a key of its environment; repeatable (default: SERVICE/env)", readKeys)
+    .option(
+      "--env <key>",
+      "With --run: a key of its environment; repeatable (default: SERVICE/env)",
+      repeatable(readNonEmpty),
+    )
     .addHelpText(
       "after",
       examples(
@@ -152,10 +156,6 @@ async function createToken(client: Client, name: string, given: Rule[], options:
   const reply = created(await client.tokens.create({ name, rules, roles, ...share, ...(ttl && { ttlMs: ttl }) }));
   const warning = scope && (await overlapWarning(client, scope));
   return warning === undefined ? reply : { ...reply, note: `${reply.note}\n${warning}` };
-}
-
-function readKeys(key: string, earlier: readonly string[] = []): string[] {
-  return [...earlier, readNonEmpty(key)];
 }
 
 /** Adds to the amounts of earlier flags. The node validates the ranges. */

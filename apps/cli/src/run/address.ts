@@ -12,7 +12,7 @@ import {
   startProxy,
 } from "@dister/supervisor";
 import { DisterError, isDisterError, writtenAddress } from "@dister/types";
-import { systemClock } from "@dister/types/system";
+import { systemClock, systemRng } from "@dister/types/system";
 import { LOOPBACK, OWN_ADDRESS, type RunRequest } from "./request.ts";
 import type { StateFile } from "./state-file.ts";
 
@@ -73,7 +73,7 @@ async function machineAddress({ client, file, signal, log }: AddressParts): Prom
     if (file.state.host !== undefined) return file.state.host;
     if (!isDisterError(error) || !error.retryable) throw error;
     log(`waits for the cluster, because this is the first start: ${error.message}`);
-    return retry(lookUp, { clock: systemClock, rng: { next: Math.random }, signal });
+    return retry(lookUp, { clock: systemClock, rng: systemRng, signal });
   });
   await file.update({ host });
   return host;

@@ -9,6 +9,7 @@ import {
   readInteger,
   readList,
   readNonEmpty,
+  repeatable,
 } from "../session/arguments.ts";
 import { clientName } from "../session/connection.ts";
 import { examples } from "../session/help.ts";
@@ -51,7 +52,11 @@ export function addRun(program: Command, session: Session): void {
 
 function addProgramOptions(run: Command): void {
   run
-    .option("--env <key>", "Key with its environment; repeat it for layers (default: SERVICE/env)", each(readNonEmpty))
+    .option(
+      "--env <key>",
+      "Key with its environment; repeat it for layers (default: SERVICE/env)",
+      repeatable(readNonEmpty),
+    )
     .option("--count <n>", "Number of processes", (text) => readInteger(text, 1, COUNT_MAX), 1)
     .option("--cwd <folder>", "Working directory; a link is resolved once for each version", readNonEmpty)
     .option("--exclusive", "Stop the old process before the new one starts, and hold requests meanwhile")
@@ -72,7 +77,7 @@ function addProxyOptions(run: Command): void {
         .default("http"),
     )
     .option("--port <port>", "The fixed port of a program that ignores $PORT; implies --exclusive", readPort)
-    .option("--extra-port <name>", "Variable that gets a further free port; repeatable", each(readVariable))
+    .option("--extra-port <name>", "Variable that gets a further free port; repeatable", repeatable(readVariable))
     .option("--trust-proxy <addresses>", "Addresses or ranges whose X-Forwarded-* headers are kept", readRanges)
     .addOption(durationOption("--drain-timeout", drain, 0, DAY_MS));
 }
@@ -81,7 +86,7 @@ function addCheckOptions(run: Command): void {
   const [interval, timeout] = ["Time between two checks", "Time limit of one check"];
   run
     .option("--check <path>", "Path that must answer with a status of 2xx; or tcp, or none (default: tcp)", readCheck)
-    .option("--check-header <header>", "Header for that path, such as 'Host: shop.example'", each(readHeader))
+    .option("--check-header <header>", "Header for that path, such as 'Host: shop.example'", repeatable(readHeader))
     .addOption(
       new Option("--check-command <command>", "Shell command that must exit with 0")
         .argParser(readNonEmpty)
@@ -112,11 +117,6 @@ function lasting({ io }: Session, service: string): CallDefaults {
   const warn = (message: string): void => void io.stderr.write(`dister: ${message}\n`);
   const name = clientName(`run:${service}`);
   return { client: { transport: "websocket", retries: undefined, onError: undefined, name }, warn };
-}
-
-/** Makes an option repeatable. */
-function each(read: (text: string) => string): (text: string, before?: readonly string[]) => string[] {
-  return (text, before = []) => [...before, read(text)];
 }
 
 /** A wrong name is refused here, because the program starts even if the cluster cannot be asked. */

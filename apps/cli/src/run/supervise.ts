@@ -14,7 +14,7 @@ import {
 } from "@dister/supervisor";
 import { codeOfSignal, StartError } from "@dister/supervisor/processes";
 import { DisterError } from "@dister/types";
-import { systemClock } from "@dister/types/system";
+import { systemClock, systemRng } from "@dister/types/system";
 import { DAY_MS } from "../session/arguments.ts";
 import type { Connection } from "../session/connection.ts";
 import { currentFolder } from "../setup/linux-process.ts";
@@ -62,7 +62,7 @@ export async function supervise(request: RunRequest, { client, urls }: Connectio
   const first = watchFirstStart(launcher);
   instance = new SupervisedInstance(
     {
-      ...{ client, clock: systemClock, rng: { next: Math.random }, log, launcher: first.launcher, traffic: proxy },
+      ...{ client, clock: systemClock, rng: systemRng, log, launcher: first.launcher, traffic: proxy },
       save: (version) => void file.update({ version, source }),
     },
     { ...instanceOptions(request), ...address, saved },

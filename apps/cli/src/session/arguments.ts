@@ -75,3 +75,8 @@ export function durationWithDefault(
 ): Option {
   return durationOption(flag, description, minMs, maxMs).default(defaultMs, formatDuration(defaultMs));
 }
+
+/** Makes an option repeatable. */
+export function repeatable(read: (text: string) => string): (text: string, before?: readonly string[]) => string[] {
+  return (text, before = []) => [...before, read(text)];
+}

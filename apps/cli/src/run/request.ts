@@ -8,7 +8,7 @@ import { InvalidArgumentError } from "commander";
 /** The word in `--listen` that stands for the address of this machine in the cluster. */
 export const OWN_ADDRESS = "cluster";
 export const LOOPBACK = "127.0.0.1";
-/** Each key needs a report in the `meta` of the instance, whose size is limited. */
+/** The most `--env` keys. The instance reports its version of each key in its `meta`, which has a size limit. */
 const ENV_KEYS_MAX = 16;
 
 export interface Listen {

@@ -66,7 +66,7 @@ export interface Rollout {
 export interface RolloutStage {
   /** How many instances have the change after this stage: a number, or a percentage such as `50%`. */
   readonly size: string;
-  /** The ids of the instances that it adds; absent until it begins. */
+  /** The ids of the instances that get the change in this stage. The field is missing until the stage begins. */
   readonly instances?: readonly string[] | undefined;
 }
 

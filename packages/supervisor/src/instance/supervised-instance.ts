@@ -206,7 +206,7 @@ export class SupervisedInstance {
     return sent.healthMs + intervalMs;
   }
 
-  /** The instance works without the right to write its report; only `dister ps` lacks it then. */
+  /** Writes the list of processes for `dister ps`. If the token may not write that key, this is logged and the instance keeps running. */
   async #sendReport(report: InstanceReport, lease: LogId, sent: { report: string }): Promise<void> {
     const key = reportKey(this.#options.service, this.#options.id);
     const text = JSON.stringify(report);

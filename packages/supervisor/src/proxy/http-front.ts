@@ -24,7 +24,7 @@ export interface FrontOptions extends Omit<ExchangeContext, "isClosing"> {
 /** A connection either has open requests, or a timer that closes it. */
 interface Caller {
   readonly socket: Socket;
-  /** The address of the caller, unless the caller is trusted. */
+  /** The address that the proxy puts into the forwarding headers. Undefined for a trusted caller, whose own headers are kept. */
   readonly untrustedPeer: string | undefined;
   openCount: number;
   idleTimer: Timer | undefined;

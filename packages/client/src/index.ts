@@ -1,7 +1,15 @@
 // The library for applications, in Node.js and browsers. docs/guides/applications.md introduces it, docs/reference/client.md lists its
 // methods, and packages/client/README.md states its guarantees. Names that start with `LIMITS` are in docs/reference/limits.md.
 
-export type { ConfigReport, Rollout, RolloutFailure, RolloutStage, RolloutStatus } from "@dister/model";
+export type {
+  CanaryComparison,
+  ConfigReport,
+  Rollout,
+  RolloutFailure,
+  RolloutStage,
+  RolloutStatus,
+  Tally,
+} from "@dister/model";
 export type {
   AccessRole,
   Amounts,

@@ -13,20 +13,48 @@ export { sleep } from "./basics/sleep.ts";
 export { SortedList } from "./basics/sorted-list.ts";
 export { TurnScheduler } from "./basics/turn-scheduler.ts";
 export { bytesText, countText, durationText } from "./basics/units.ts";
-export { type Environment, layeredVariables, parseEnvironment, type Variables } from "./keys/environment.ts";
+export {
+  type CanaryComparison,
+  type CanaryLimits,
+  doubtText,
+  evidenceOf,
+  judge,
+  latencyBucket,
+  latencyMs,
+  latencyText,
+  SOAK_EXTENSION_MS,
+  sumComparisons,
+  sumsAfterFailure,
+  type Tally,
+} from "./keys/comparison.ts";
+export {
+  type Environment,
+  type EnvironmentChanges,
+  environmentChanges,
+  environmentKey,
+  layeredVariables,
+  parseEnvironment,
+  RELEASE_VARIABLE,
+  releaseProblem,
+  type Variables,
+} from "./keys/environment.ts";
 export { afterFolder, folderOf, type KvPage, type KvPageQuery, readPage } from "./keys/folder-page.ts";
 export { exportLine, isExported } from "./keys/key-export.ts";
 export {
   CRASH_LOOP_META,
   type InstanceReport,
+  OUTPUT_LIMITS,
   PROCESSES_CHECK,
   type ProcessReport,
   type ProcessState,
+  parseReport,
   reportKey,
   reportsPrefix,
+  type TrialReport,
 } from "./keys/process-report.ts";
 export {
   assertReportable,
+  type CanaryRules,
   type ConfigReport,
   chosenTrial,
   configReports,
@@ -42,9 +70,14 @@ export {
   type RolloutStatus,
   reportsMeta,
   restartKey,
+  rolloutHistoryKey,
   rolloutKey,
+  servicesFollowing,
+  TRIAL_STEPS,
   type Trial,
+  type TrialStep,
   trialKey,
+  trialStep,
 } from "./keys/rollout.ts";
 export {
   CATALOG_META,

@@ -1,5 +1,5 @@
 /** Keeps the processes of a program alive behind one port. `dister run` is built on it. */
-export type { CheckResult, Launch, Launcher, RunningProcess } from "./core/launcher.ts";
+export type { CheckResult, FetchFailure, Launch, Launcher, RunningProcess } from "./core/launcher.ts";
 export {
   Supervisor,
   type SupervisorComponents,

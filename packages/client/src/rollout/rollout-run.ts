@@ -1,4 +1,5 @@
 import {
+  type CanaryLimits,
   durationText,
   type Rollout,
   type RolloutFailure,
@@ -28,13 +29,19 @@ import {
 } from "./rollout-stages.ts";
 
 /** Options of `rollouts.run` and `rollouts.plan`. */
-export interface RolloutOptions extends Pick<CallOptions, "signal"> {
+export interface RolloutOptions extends Pick<CallOptions, "signal">, CanaryLimits {
   /** How many instances have the change after each stage: numbers and percentages. Default: `[1, "50%", "100%"]`. The last is always all. */
   readonly stages?: readonly (number | string)[] | undefined;
   /** Milliseconds for which all changed instances must pass after each stage: at least what their checks need to fail, default 30,000. */
   readonly soakMs?: number | undefined;
   /** Called after each soak with the changed instances. If it throws or returns false, the rollout fails. */
   readonly verify?: ((stage: VerifiedStage) => unknown) | undefined;
+  /** False: no canaries, for programs whose versions must not serve the same browser. Default: true. */
+  readonly canary?: boolean | undefined;
+  /** Statuses below 500 that also count as failures of a request, such as `[429]` or `["4xx"]`. */
+  readonly failOn?: readonly (number | string)[] | undefined;
+  /** Milliseconds without a reply after which a request counts as failed, default 10,000. More is allowed if the old version needs more. */
+  readonly replyTimeoutMs?: number | undefined;
   /** Milliseconds without progress after which a stage fails, default 120,000. Also the limit of `verify`. */
   readonly stageTimeoutMs?: number | undefined;
   /** Milliseconds after the death of this process until all instances return to the stored value, default 10,000. */
@@ -58,10 +65,13 @@ export interface VerifiedStage {
 
 /** A running rollout, with the state of its instances. */
 export interface RolloutProgress {
+  /** With the live counts in `comparison`. */
   readonly rollout: Rollout;
   readonly instances: readonly RolloutInstance[];
-  /** Milliseconds of the present soak that have passed. */
+  /** Milliseconds of the present soak that have passed. More than `soakMs` while a doubtful comparison extends the soak. */
   readonly soakedMs: number;
+  /** After a failure: the ids of the instances that were not yet seen to return. If the last call lists any, they may still run the change. */
+  readonly returning?: readonly string[] | undefined;
 }
 
 /** The validated change and options. */

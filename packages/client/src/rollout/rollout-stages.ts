@@ -1,6 +1,6 @@
 // The decisions of a rollout, as functions of the instances of its service.
 
-import { type ConfigReport, configReports, type RolloutFailure, trialKey } from "@dister/model";
+import { type ConfigReport, configReports, type RolloutFailure, type RolloutStage, trialKey } from "@dister/model";
 import { type CheckResults, DisterError, type InstanceState, type LogId, writtenAddress } from "@dister/types";
 import { invalid } from "../connection/settings.ts";
 import type { Instance, InstanceChecks } from "../services/instances.ts";
@@ -39,7 +39,7 @@ export interface PlannedChange {
 /** What a rollout would do with the instances of this moment. */
 export interface RolloutPlan {
   /** The instances that each stage adds. */
-  readonly stages: readonly { readonly size: string; readonly instances: readonly RolloutInstance[] }[];
+  readonly stages: readonly (Omit<RolloutStage, "instances"> & { readonly instances: readonly RolloutInstance[] })[];
   /** Instances that are out of use. They take the change when the rollout has stored it. */
   readonly skipped: readonly RolloutInstance[];
 }
@@ -118,7 +118,8 @@ export function planRollout(
     throw refused(`${blocking.length} of ${serving.length} instances of ${service} ${how}: ${listed}`);
   }
   const neededMs = Math.max(...serving.map(({ detectionMs }) => detectionMs));
-  if (soakMs < neededMs) throw invalid("soak", `${soakMs} ms`, `at least ${neededMs} ms, which a check needs to fail`);
+  if (soakMs > 0 && soakMs < neededMs)
+    throw invalid("soak", `${soakMs} ms`, `at least ${neededMs} ms, which a check needs to fail`);
   const chosen = new Map<string, unknown>();
   return {
     stages: stages.map((size) => {

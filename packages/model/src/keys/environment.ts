@@ -10,6 +10,16 @@ export type Environment =
   | { readonly variables: Variables; readonly problem?: undefined }
   | { readonly variables?: undefined; readonly problem: string };
 
+/** The names of the variables in which two environments differ, each list sorted. */
+export interface EnvironmentChanges {
+  readonly added: readonly string[];
+  readonly changed: readonly string[];
+  readonly removed: readonly string[];
+}
+
+/** The variable that names the code of a version. Unlike the values of other variables, its value is shown everywhere. */
+export const RELEASE_VARIABLE = "RELEASE";
+
 type Entry = readonly [name: string, value: string];
 
 const NAME = /^[A-Za-z_][\w.-]*$/;
@@ -43,6 +53,25 @@ export function parseEnvironment(value: string | Uint8Array): Environment {
 /** Combines environments. A later one overrides the variables of an earlier one. */
 export function layeredVariables(layers: readonly Variables[]): Variables {
   return sortedVariables(new Map(layers.flatMap((variables) => Object.entries(variables))));
+}
+
+/** Returns the key that `dister run` and `dister env` use for the environment of a service by default. */
+export function environmentKey(service: string): string {
+  return `${service}/env`;
+}
+
+export function environmentChanges(before: Variables, after: Variables): EnvironmentChanges {
+  return {
+    added: Object.keys(after).filter((name) => !Object.hasOwn(before, name)),
+    changed: Object.keys(after).filter((name) => Object.hasOwn(before, name) && before[name] !== after[name]),
+    removed: Object.keys(before).filter((name) => !Object.hasOwn(after, name)),
+  };
+}
+
+/** Says why a text cannot name a release, or returns undefined. A valid name is safe as the name of a folder and as an argument. */
+export function releaseProblem(name: string): string | undefined {
+  if (/^[A-Za-z0-9][\w.-]{0,127}$/.test(name)) return undefined;
+  return 'the name of a release must start with a letter or digit, and consist of up to 128 letters, digits, ".", "_", and "-"';
 }
 
 function sortedVariables(variables: ReadonlyMap<string, string>): Variables {

@@ -1,6 +1,9 @@
 // What `dister run` reports about its processes, for `dister ps` and the console. A report is an ordinary key that ends with the
 // lease of its instance. It is not part of the instance's `meta`, where each change would wake all callers of the service.
 
+import type { LogId } from "@dister/types";
+import { type CanaryComparison, isComparison } from "./comparison.ts";
+
 /**
  * The life of a process under `dister run`.
  * - `starting`: it runs, but has not passed its check yet.
@@ -17,9 +20,13 @@ export interface ProcessReport {
   readonly number: number;
   /** `waiting`: no process with this number runs at present. */
   readonly state: ProcessState | "waiting";
+  /** During a rollout: a `canary` runs the trial beside the old processes, and a `standby` is an old process that is kept for an undo. */
+  readonly role?: "canary" | "standby" | undefined;
   readonly pid?: number | undefined;
   /** For people, such as `v7` or `trial`. It contains no values of the environment. */
   readonly version?: string | undefined;
+  /** The value of the variable `RELEASE`. */
+  readonly release?: string | undefined;
   /** The working directory, with links resolved. */
   readonly folder?: string | undefined;
   /** ISO 8601, by the clock of its machine. */
@@ -36,7 +43,24 @@ export interface ProcessReport {
 export interface InstanceReport {
   /** Sorted by number, and the oldest first. */
   readonly processes: readonly ProcessReport[];
+  /** Present while the instance takes part in a rollout. */
+  readonly trial?: TrialReport | undefined;
 }
+
+/** What an instance has seen of a trial. */
+export interface TrialReport {
+  /** The id of the rollout. */
+  readonly id: LogId;
+  /** Present from the start of the canary, and updated about once a second. */
+  readonly comparison?: CanaryComparison | undefined;
+  /** A second port of the proxy, which reaches only the processes of the trial. It is open only if the trial asks for it. */
+  readonly previewPort?: number | undefined;
+  /** After a failure: the last lines of a process of the trial, or of its fetch, with the values of the environment masked. */
+  readonly output?: readonly string[] | undefined;
+}
+
+/** The most lines in {@link TrialReport.output}, and the most characters of each line. */
+export const OUTPUT_LIMITS = { lineCount: 20, lineChars: 300 } as const;
 
 /** The name in the `meta` of an instance that is present while one of its processes keeps failing soon after each start. */
 export const CRASH_LOOP_META = "dister.crashLoop";
@@ -57,10 +81,9 @@ export function reportKey(service: string, instanceId: string): string {
 /** Returns undefined for anything that is not a valid report, because any writer can set these keys. Drops unknown fields. */
 export function parseReport(text: unknown): InstanceReport | undefined {
   try {
-    const { processes } = JSON.parse(text as string) as InstanceReport;
-    return Array.isArray(processes) && processes.every(isProcess)
-      ? { processes: processes.map(knownFields) }
-      : undefined;
+    const { processes, trial } = JSON.parse(text as string) as InstanceReport;
+    if (!Array.isArray(processes) || !processes.every(isProcess)) return undefined;
+    return { processes: processes.map(knownFields), ...(trial && isTrialReport(trial) && { trial }) };
   } catch {
     // The text is not JSON, or contains null in the place of an object.
     return undefined;
@@ -69,9 +92,19 @@ export function parseReport(text: unknown): InstanceReport | undefined {
 
 const STATES: readonly ProcessReport["state"][] = ["starting", "serving", "failing", "draining", "stopping", "waiting"];
 
+function isTrialReport({ id, comparison, previewPort = 0, output = [] }: TrialReport): boolean {
+  const isLine = (line: unknown): boolean => typeof line === "string" && line.length <= OUTPUT_LIMITS.lineChars;
+  const isOutput = Array.isArray(output) && output.length <= OUTPUT_LIMITS.lineCount && output.every(isLine);
+  return (
+    [id, previewPort].every(Number.isSafeInteger) && isOutput && (comparison === undefined || isComparison(comparison))
+  );
+}
+
 function isProcess({
   number,
   state,
+  role,
+  release,
   pid = 0,
   version,
   folder,
@@ -84,14 +117,14 @@ function isProcess({
   return (
     STATES.includes(state) &&
     [number, pid, restarts].every(Number.isSafeInteger) &&
-    [version, folder, output].every((field) => field === undefined || typeof field === "string") &&
+    [role, version, release, folder, output].every((field) => field === undefined || typeof field === "string") &&
     (startedAt === undefined || isTime(startedAt)) &&
     (lastEnd === undefined || (typeof lastEnd.reason === "string" && isTime(lastEnd.at)))
   );
 }
 
 function knownFields(process: ProcessReport): ProcessReport {
-  const { number, state, pid, version, folder, startedAt, output, restarts } = process;
+  const { number, state, role, pid, version, release, folder, startedAt, output, restarts } = process;
   const lastEnd = process.lastEnd && { reason: process.lastEnd.reason, at: process.lastEnd.at };
-  return { number, state, pid, version, folder, startedAt, output, restarts, lastEnd };
+  return { number, state, role, pid, version, release, folder, startedAt, output, restarts, lastEnd };
 }

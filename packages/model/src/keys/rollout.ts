@@ -2,6 +2,8 @@
 // The servers have no part in it. See docs/internals/rollouts.md.
 
 import { DisterError, type LogId } from "@dister/types";
+import { type CanaryComparison, isComparison } from "./comparison.ts";
+import type { EnvironmentChanges } from "./environment.ts";
 import { reportsPrefix } from "./process-report.ts";
 
 /** A value on trial, in the key {@link trialKey}. It ends with the lease of its rollout. */
@@ -11,6 +13,30 @@ export interface Trial {
   readonly value: string;
   /** The instances that are to use the value, by {@link ConfigReport.startId}. */
   readonly startIds: readonly string[];
+  /** The steps of the instances under `dister run` that have not switched yet, by their start ids. */
+  readonly steps?: Readonly<Record<string, TrialStep>> | undefined;
+  /** Absent if the rollout has no canaries. */
+  readonly canary?: CanaryRules | undefined;
+}
+
+/**
+ * How far an instance is to go with a trial. Each step includes the steps before it.
+ * - `fetch`: it fetches the release.
+ * - `start`: it starts a canary beside its old processes.
+ * - `compare`: the canary gets a share of the requests.
+ * - `switch`: all its processes run the trial.
+ */
+export type TrialStep = (typeof TRIAL_STEPS)[number];
+export const TRIAL_STEPS = ["fetch", "start", "compare", "switch"] as const;
+
+/** What a proxy needs to know to compare a canary with the old version. */
+export interface CanaryRules {
+  /** Milliseconds without the headers of a reply after which a request hangs. A proxy allows more if the old version needs more. */
+  readonly replyTimeoutMs: number;
+  /** Further statuses that count as failures, such as `429` or `4xx`. */
+  readonly failOn: readonly string[];
+  /** The proxy is to open a second port that reaches only the new version. */
+  readonly hasPreview: boolean;
 }
 
 /** What an instance reports about a key that it follows. */
@@ -22,6 +48,12 @@ export interface ConfigReport {
   readonly version?: number | undefined;
   /** The id of the trial in use. `dister run` reports it once all its processes pass with the trial. */
   readonly trial?: LogId | undefined;
+  /** A trial that the instance has not switched to, and the last step that it has completed. It has none while it fetches. */
+  readonly prepared?: { readonly trial: LogId; readonly step?: TrialStep | undefined } | undefined;
+  /** `dister run` reads the key as an environment, or as its restarts. Absent for `config()`. */
+  readonly isSupervised?: true | undefined;
+  /** The instance can run a canary: its program speaks HTTP, and may run twice. */
+  readonly canCompare?: true | undefined;
   /** A trial or a stored version that it cannot use. */
   readonly refused?: Refusal | undefined;
   /** `dister run` is replacing its processes with another version. */
@@ -40,7 +72,7 @@ export interface Refusal extends Pick<ConfigReport, "version" | "trial"> {
  */
 export type RolloutStatus = "running" | "done" | "failed" | "aborted" | "conflict" | "interrupted";
 
-/** The latest rollout of a service, in the key `<service>/@rollout`. It has no values. */
+/** The latest rollout of a service, in the key `<service>/@rollout`. It contains no values except the release. */
 export interface Rollout {
   /** The fencing token of its lock. */
   readonly id: LogId;
@@ -60,13 +92,27 @@ export interface Rollout {
   readonly stages: readonly RolloutStage[];
   /** Why it has not ended as `done`. */
   readonly failure?: RolloutFailure | undefined;
+  /** For an environment: the names of the variables that change, and the release of the new value. */
+  readonly changes?: EnvironmentChanges | undefined;
+  readonly release?: string | undefined;
+  /** After `done`: the `version` of the key that it has stored. */
+  readonly version?: number | undefined;
+  /** What all canaries had seen when this record was written. The reports of the instances have the live counts. */
+  readonly comparison?: CanaryComparison | undefined;
+  /** What the user should know although it did not fail the rollout, such as too little traffic, or a machine that was skipped. */
+  readonly warnings?: readonly string[] | undefined;
 }
 
 /** One stage of a rollout. */
 export interface RolloutStage {
+  /** `prepare`: the instances fetch the release and start their canaries. `compare`: their canaries get requests. Absent: they switch. */
+  readonly step?: "prepare" | "compare" | undefined;
   /** How many instances have the change after this stage: a number, or a percentage such as `50%`. */
   readonly size: string;
-  /** The ids of the instances that get the change in this stage. The field is missing until the stage begins. */
+  /**
+   * The ids of the instances that this stage adds. The field is missing until the stage begins. An instance of another service that
+   * follows the same key has the form `SERVICE/ID`.
+   */
   readonly instances?: readonly string[] | undefined;
 }
 
@@ -75,10 +121,21 @@ export interface RolloutFailure {
   /** Id of the instance, if one is the cause. */
   readonly instance?: string | undefined;
   readonly reason: string;
+  /** The last lines that the failing process or fetch has printed, with the values of the environment masked. */
+  readonly output?: readonly string[] | undefined;
+}
+
+interface ReportingService {
+  readonly name: string;
+  readonly instances: readonly {
+    readonly state: string;
+    readonly meta?: Readonly<Record<string, string>> | undefined;
+  }[];
 }
 
 const TRIAL_SUFFIX = "@trial";
 const ROLLOUT_SUFFIX = "@rollout";
+const HISTORY_SUFFIX = "@history";
 const RESTART_SUFFIX = "@restart";
 /** Start of the names of reports in `meta`; a number follows. */
 const REPORT_META = "dister.config.";
@@ -100,17 +157,29 @@ export function rolloutKey(service: string): string {
   return `${service}/${ROLLOUT_SUFFIX}`;
 }
 
+/** Each {@link Rollout} is written to this key once, when it has ended. The versions of the key are therefore the latest rollouts. */
+export function rolloutHistoryKey(service: string): string {
+  return `${service}/${HISTORY_SUFFIX}`;
+}
+
 /** Whether a key belongs to rollouts, and not to the configuration of its folder. */
 export function isRolloutKey(key: string): boolean {
-  const isNamed = [ROLLOUT_SUFFIX, RESTART_SUFFIX].some((name) => key.endsWith(`/${name}`));
+  const isNamed = [ROLLOUT_SUFFIX, HISTORY_SUFFIX, RESTART_SUFFIX].some((name) => key.endsWith(`/${name}`));
   return isNamed || key.endsWith(TRIAL_SUFFIX) || key.includes(reportsPrefix(""));
 }
 
 /** Returns undefined for anything else, because any writer can set these keys. */
 export function parseTrial(text: unknown): Trial | undefined {
   const trial = parseObject<Trial>(text);
-  const isValid = typeof trial.id === "number" && typeof trial.value === "string" && isIds(trial.startIds);
+  const { id, value, startIds, canary } = trial;
+  const hasRules = canary === undefined || (canary?.replyTimeoutMs > 0 && isTexts(canary.failOn));
+  const isValid = typeof id === "number" && typeof value === "string" && isTexts(startIds) && hasRules;
   return isValid ? (trial as Trial) : undefined;
+}
+
+/** Returns how far one start of an instance is to go with a trial, or undefined if it takes no part yet. */
+export function trialStep({ startIds, steps }: Trial, startId: string): TrialStep | undefined {
+  return startIds.includes(startId) ? "switch" : TRIAL_STEPS.find((step) => step === steps?.[startId]);
 }
 
 /** Returns the trial in the text of a {@link trialKey} if it has chosen this start of an instance. */
@@ -122,13 +191,18 @@ export function chosenTrial(text: unknown, startId: string): Trial | undefined {
 /** Returns undefined for anything else. */
 export function parseRollout(text: unknown): Rollout | undefined {
   const rollout = parseObject<Rollout>(text);
-  const { id, service, startedBy, startedAt, updatedAt, status, phase, stages, failure } = rollout;
-  const isStage = (stage?: RolloutStage) => typeof stage?.size === "string" && isIds(stage.instances ?? []);
+  const { id, service, startedBy, startedAt, updatedAt, status, phase, stages, failure, changes, comparison } = rollout;
+  const isStage = (stage?: RolloutStage) =>
+    typeof stage?.size === "string" && isOptional(stage.step, "string") && isTexts(stage.instances ?? []);
   const isValid =
     typeof id === "number" &&
     [service, startedBy, startedAt, updatedAt, status, phase].every((field) => typeof field === "string") &&
-    [rollout.key, rollout.message, failure?.instance].every((field) => isOptional(field, "string")) &&
+    [rollout.key, rollout.message, rollout.release, failure?.instance].every((field) => isOptional(field, "string")) &&
     (failure === undefined || typeof failure?.reason === "string") &&
+    isOptional(rollout.version, "number") &&
+    [rollout.warnings ?? [], failure?.output ?? []].every(isTexts) &&
+    (changes === undefined || [changes?.added, changes?.changed, changes?.removed].every(isTexts)) &&
+    (comparison === undefined || isComparison(comparison)) &&
     isListOf(stages, isStage);
   return isValid ? (rollout as Rollout) : undefined;
 }
@@ -153,6 +227,13 @@ export function configReports(meta: Readonly<Record<string, string>> = {}): Conf
       const hasReason = refused === undefined || typeof refused?.reason === "string";
       return typeof key === "string" && typeof startId === "string" && hasReason;
     });
+}
+
+/** Returns the names of the services with a present instance that takes part in the rollouts of a key. */
+export function servicesFollowing(key: string, services: readonly ReportingService[]): string[] {
+  const isFollowing = ({ state, meta }: ReportingService["instances"][number]): boolean =>
+    state !== "absent" && configReports(meta).some((report) => report.key === key);
+  return services.filter(({ instances }) => instances.some(isFollowing)).map(({ name }) => name);
 }
 
 /** @throws DisterError `DISTER_ERR_INVALID` for a key that leaves no room in a report. */
@@ -185,12 +266,12 @@ function parseObject<T>(text: unknown): Partial<T> {
   }
 }
 
-function isOptional(value: unknown, type: "string"): boolean {
+function isOptional(value: unknown, type: "string" | "number"): boolean {
   return value === undefined || typeof value === type;
 }
 
-function isIds(list: unknown): boolean {
-  return isListOf(list, (id) => typeof id === "string");
+function isTexts(list: unknown): boolean {
+  return isListOf(list, (text) => typeof text === "string");
 }
 
 function isListOf(list: unknown, isItem: (item: never) => boolean): boolean {

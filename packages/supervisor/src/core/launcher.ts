@@ -16,6 +16,8 @@ export interface RunningProcess {
   readonly exited: Promise<string>;
   /** Checks it once, within a time limit. Resolves early if the signal aborts. Never rejects. */
   check(signal: AbortSignal): Promise<CheckResult>;
+  /** Returns the last lines that it has printed, within `OUTPUT_LIMITS`, and with the values of its environment masked. */
+  lastLines?(): readonly string[];
   /** Asks it to end, kills it after a time limit, and resolves when none of its processes is left. Never rejects. */
   stop(): Promise<void>;
 }
@@ -28,8 +30,22 @@ export interface Launch {
   readonly folder: string;
 }
 
+/** Why the code of a version could not be fetched. */
+export interface FetchFailure {
+  /** Such as `the fetch of v18 exited with code 1`. */
+  readonly reason: string;
+  /** The last lines of the command, as in {@link RunningProcess.lastLines}. */
+  readonly output: readonly string[];
+}
+
 /** Starts the processes of one program. The messages of its errors are shown to users, and contain no values of variables. */
 export interface Launcher {
+  /**
+   * Brings the code of a version to this machine, within a time limit. Several calls may run at once, also for the same release.
+   * @param signal - aborts when the version is no longer wanted. The promise then resolves as soon as no process of the fetch is left.
+   * @returns undefined if the code is already here. Otherwise a promise that never rejects, and resolves with undefined after a success.
+   */
+  fetch?(variables: Variables, signal: AbortSignal): Promise<FetchFailure | undefined> | undefined;
   /**
    * Returns the working directory that the program would have now, with links resolved.
    * @throws Error if there is no such folder.

@@ -1,0 +1,199 @@
+// Canary analysis: what the proxies count while a canary and the old version share the requests, and what follows from the counts.
+// Everything here is a pure function. docs/internals/canary.md explains the test and its rules.
+
+import { countText } from "../basics/units.ts";
+
+/** What one version did with its requests. Only first attempts count. */
+export interface Tally {
+  readonly requests: number;
+  /** Requests with a status of 500 or more, a broken connection, or no reply in time. */
+  readonly failures: number;
+  /** Replies with a status from 400 to 499 that do not count as failures. */
+  readonly clientErrors: number;
+  /** A histogram of the times until the headers of a reply, without failures. Read it with {@link latencyMs}. */
+  readonly latencies: readonly number[];
+}
+
+/** The counts of one proxy since its canary began to get requests, or the sum of several proxies. */
+export interface CanaryComparison {
+  readonly canary: Tally;
+  readonly old: Tally;
+  /** For each factor by which the canary may fail more often, the logarithm of its likelihood ratio. */
+  readonly sums: readonly number[];
+  /** Failed GET and HEAD requests of the canary that were repeated at an old process. */
+  readonly repeated: number;
+  /** Requests that are waiting at the canary for unusually long, and may still turn out to hang. */
+  readonly overdue: number;
+}
+
+/** What the user demands of a change beyond the defaults. */
+export interface CanaryLimits {
+  /** The change fails if the median latency of the canaries is more than this many times that of the old version. Above 1. */
+  readonly maxSlowdown?: number | undefined;
+  /** The change fails if the canaries get fewer requests, even in an extended soak. */
+  readonly minRequests?: number | undefined;
+}
+
+/** `doubtful`: the soak goes on. */
+export type Verdict =
+  | { readonly kind: "harmful"; readonly reason: string }
+  | { readonly kind: "doubtful" | "harmless" };
+
+/** The most milliseconds by which a soak is extended while its verdict is `doubtful`. */
+export const SOAK_EXTENSION_MS = 120_000;
+
+/** The alternatives to a harmless change: the canary fails this many times more often than the old version. */
+const FACTORS = [2, 5, 20, 1_000];
+/** If failures are independent, a harmless change ever reaches an evidence of N with a probability of at most 1 / N. */
+const EVIDENCE = { doubt: 2, strong: 20, proof: 5_000 };
+/** Replies of 4xx at the canary that prove that a change has lost its routes or credentials: at any time, and after an extended soak. */
+const CLIENT_ERRORS = { proof: 10, strong: 5 };
+/** Replies that each version needs before their median latencies are compared. */
+const LATENCY_REPLIES_MIN = 20;
+/** The first bucket of the histogram ends at `firstMs`, and each further bucket is `growth` times as wide. */
+const BUCKETS = { firstMs: 0.25, growth: 2 ** 0.25, count: 80 };
+/** About this many failures at a canary with a quarter of the requests are proof. */
+const FAILURES_FOR_PROOF = 7;
+
+const NO_REQUESTS: Tally = { requests: 0, failures: 0, clientErrors: 0, latencies: [] };
+
+/** Adds up the comparisons of several proxies. The sum of none is empty. */
+export function sumComparisons(comparisons: readonly CanaryComparison[]): CanaryComparison {
+  return comparisons.reduce(
+    (sum, one) => ({
+      canary: addTallies(sum.canary, one.canary),
+      old: addTallies(sum.old, one.old),
+      sums: addLists(sum.sums, one.sums),
+      repeated: sum.repeated + one.repeated,
+      overdue: sum.overdue + one.overdue,
+    }),
+    { canary: NO_REQUESTS, old: NO_REQUESTS, sums: FACTORS.map(() => 0), repeated: 0, overdue: 0 },
+  );
+}
+
+/**
+ * Returns {@link CanaryComparison.sums} after one more failure. If the change is harmless, a failure is at the canary with the probability
+ * of its share, whatever the traffic and the dependencies do.
+ * @param share - the probability with which the failed request could go to the canary.
+ * @see Lindon and Malek, Anytime-Valid Inference for Multinomial Count Data, NeurIPS 2022.
+ */
+export function sumsAfterFailure(sums: readonly number[], isAtCanary: boolean, share: number): number[] {
+  return FACTORS.map((factor, at) => sums[at]! + Math.log((isAtCanary ? factor : 1) / (share * factor + 1 - share)));
+}
+
+/** Returns how much better a harmful change explains the failures than a harmless change. It may be read at any moment. */
+export function evidenceOf({ sums }: CanaryComparison): number {
+  return sums.reduce((total, sum) => total + Math.exp(sum), 0) / FACTORS.length;
+}
+
+/**
+ * Decides about a change.
+ * @param overtimeMs - the time since the planned end of the soak. While it is negative, the verdict is never `harmless`.
+ */
+export function judge(comparison: CanaryComparison, overtimeMs: number, limits: CanaryLimits = {}): Verdict {
+  const { canary, old, overdue } = comparison;
+  const { maxSlowdown = Number.POSITIVE_INFINITY, minRequests = 0 } = limits;
+  const harmful = (reason: string): Verdict => ({ kind: "harmful", reason });
+  const evidence = evidenceOf(comparison);
+  const isLastChance = overtimeMs >= SOAK_EXTENSION_MS;
+  const isFailing = isMostlyAtCanary(comparison, ({ failures, requests }) => failures / requests);
+  const isRejecting = isMostlyAtCanary(comparison, (tally) => tally.clientErrors / repliesOf(tally));
+
+  if (evidence >= (isLastChance && isFailing ? EVIDENCE.strong : EVIDENCE.proof)) {
+    return harmful(contrastText(comparison, "failures", "failed"));
+  }
+  const clientErrorsMin = isLastChance ? CLIENT_ERRORS.strong : CLIENT_ERRORS.proof;
+  if (isRejecting && Math.min(canary.clientErrors, repliesOf(old)) >= clientErrorsMin) {
+    return harmful(contrastText(comparison, "clientErrors", "got a status of 4xx"));
+  }
+  if (overtimeMs < 0) return { kind: "doubtful" };
+
+  const isSlow = (latencyMs(canary, 0.5) ?? 0) > maxSlowdown * (latencyMs(old, 0.5) ?? Number.POSITIVE_INFINITY);
+  if (isSlow && Math.min(repliesOf(canary), repliesOf(old)) >= LATENCY_REPLIES_MIN) {
+    const [slow, fast] = [latencyText(canary, 0.5), latencyText(old, 0.5)];
+    return harmful(`the median latency is ${slow} with the change, and ${fast} without it`);
+  }
+  const isTooFew = canary.requests < minRequests;
+  const isDoubtful = evidence > EVIDENCE.doubt || overdue > 0 || isFailing || isRejecting || isSlow || isTooFew;
+  if (isDoubtful && !isLastChance) return { kind: "doubtful" };
+  if (!isTooFew) return { kind: "harmless" };
+  return harmful(
+    `the change got only ${countText(canary.requests, "request")}, and at least ${minRequests} are required`,
+  );
+}
+
+/** Says why a comparison that has passed proves little, or returns undefined if it had enough requests and left no doubt. */
+export function doubtText(comparison: CanaryComparison): string | undefined {
+  const { requests } = comparison.canary;
+  if (evidenceOf(comparison) > EVIDENCE.strong) {
+    return `${contrastText(comparison, "failures", "failed")}; that is suspicious, but too few failures to be sure`;
+  }
+  if (requests === 0) return "the change got no requests, so only its health check has passed";
+  const percent = Math.ceil((100 * FAILURES_FOR_PROOF) / requests);
+  if (percent <= 5) return undefined;
+  const blindSpot = percent >= 100 ? "to judge it" : `to find fewer than ${percent}% errors reliably`;
+  return `the change passed with ${countText(requests, "request")}, too few ${blindSpot}`;
+}
+
+/** Returns the index in {@link Tally.latencies} for a time. */
+export function latencyBucket(ms: number): number {
+  const bucket = Math.ceil(Math.log(Math.max(1, ms / BUCKETS.firstMs)) / Math.log(BUCKETS.growth));
+  return Math.min(bucket, BUCKETS.count - 1);
+}
+
+/** Returns a quantile of the latency, such as 0.5 for the median, exact to about a tenth. Undefined without replies. */
+export function latencyMs({ latencies }: Tally, quantile: number): number | undefined {
+  let rank = quantile * latencies.reduce((total, count) => total + count, 0);
+  for (const [bucket, count] of latencies.entries()) {
+    if (count > 0 && rank <= count) return BUCKETS.firstMs * BUCKETS.growth ** (bucket - 1 + rank / count);
+    rank -= count;
+  }
+  return undefined;
+}
+
+/** Returns {@link latencyMs} for people, such as `4.2 ms`, or `-` without replies. */
+export function latencyText(tally: Tally, quantile: number): string {
+  const ms = latencyMs(tally, quantile);
+  return ms === undefined ? "-" : `${Number(ms.toPrecision(2)).toLocaleString("en-US")} ms`;
+}
+
+/** Whether a value from another machine has the shape of a comparison. */
+export function isComparison(value: unknown): value is CanaryComparison {
+  const { canary, old, sums, repeated, overdue } = { ...(value as CanaryComparison) };
+  const isCount = (count: number): boolean => Number.isSafeInteger(count) && count >= 0;
+  const isTally = ({ requests, failures, clientErrors, latencies }: Tally): boolean =>
+    Array.isArray(latencies) &&
+    latencies.length <= BUCKETS.count &&
+    [requests, failures, clientErrors, ...latencies].every(isCount);
+  const hasSums = Array.isArray(sums) && sums.length === FACTORS.length && sums.every(Number.isFinite);
+  return hasSums && isTally({ ...canary }) && isTally({ ...old }) && [repeated, overdue].every(isCount);
+}
+
+/** Whether something happens to most requests of the canary, and less than a quarter as often at the old version. */
+function isMostlyAtCanary({ canary, old }: CanaryComparison, rateOf: (tally: Tally) => number): boolean {
+  return rateOf(canary) > 0.5 && (rateOf(old) || 0) < rateOf(canary) / 4;
+}
+
+function contrastText({ canary, old }: CanaryComparison, field: "failures" | "clientErrors", verb: string): string {
+  const part = (tally: Tally): string =>
+    [tally[field], tally.requests].map((one) => one.toLocaleString("en-US")).join(" of ");
+  return `${part(canary)} requests ${verb} with the change, ${part(old)} without it`;
+}
+
+function repliesOf({ requests, failures }: Tally): number {
+  return requests - failures;
+}
+
+function addTallies(a: Tally, b: Tally): Tally {
+  return {
+    requests: a.requests + b.requests,
+    failures: a.failures + b.failures,
+    clientErrors: a.clientErrors + b.clientErrors,
+    latencies: addLists(a.latencies, b.latencies),
+  };
+}
+
+function addLists(a: readonly number[], b: readonly number[]): number[] {
+  const [longer, shorter] = a.length < b.length ? [b, a] : [a, b];
+  return longer.map((number, at) => number + (shorter[at] ?? 0));
+}

@@ -5,8 +5,9 @@ export {
   type SupervisorComponents,
   type SupervisorOptions,
   type SupervisorStatus,
+  type TrialStatus,
 } from "./core/supervisor.ts";
-export type { Route, Traffic } from "./core/traffic.ts";
+export type { Route, Traffic, TrialRoute } from "./core/traffic.ts";
 export type { Proposal, SavedVersion, Wanted } from "./core/versions.ts";
 export {
   type InstanceComponents,

@@ -106,6 +106,7 @@ function instanceOptions(request: RunRequest): Omit<InstanceOptions, "host" | "p
     envKeys: request.env ?? [],
     tags: request.tag,
     weight: request.weight * count,
+    isHttp: request.protocol === "http",
     isExclusive: request.exclusive,
     ttlMs: request.ttl,
     minWaitMs: request.minWait,

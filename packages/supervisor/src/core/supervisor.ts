@@ -1,4 +1,4 @@
-import type { ProcessReport } from "@dister/model";
+import type { ProcessReport, TrialReport, TrialStep } from "@dister/model";
 import type { Timer } from "@dister/types";
 import { Child, type ChildParts, FAILED_CHECKS_MAX, type Failure, type Timing } from "./child.ts";
 import { CRASH_LOOP_FAILURES, isCrashLooping, processReports, routeOf, type Seat } from "./seats.ts";
@@ -38,10 +38,21 @@ export interface SupervisorStatus {
   readonly isChanging: boolean;
   /** What the processes run; during a change, the old version. A running trial is listed only once all processes pass with it. */
   readonly running: Proposal | undefined;
+  /** The trial, from its arrival until its end. */
+  readonly trial: TrialStatus | undefined;
+  /** The code of a version is being fetched. */
+  readonly isFetching: boolean;
   /** The trial and the stored version, if they have failed here. */
   readonly refused: readonly { readonly proposal: Proposal; readonly reason: string }[];
   /** The longest time in milliseconds between a failure of a check and its effect on this status. */
   readonly detectionMs: number;
+}
+
+/** How far a trial has come on this machine, and what it has shown. */
+export interface TrialStatus extends Omit<TrialReport, "id"> {
+  readonly proposal: Proposal;
+  /** The last step before the switch that is complete. Undefined during the fetch. */
+  readonly step: TrialStep | undefined;
 }
 
 /** The delay before a process is started again. It doubles with each failure in a row. */
@@ -60,6 +71,7 @@ const PROOF_MS = 60_000;
  * 2. A serving process is retired only when its successor serves, unless the program is exclusive or the supervisor stops.
  * 3. At most one successor is starting. Processes that drain or stop hold up nothing, unless the program is exclusive.
  * 4. Every process is in `#children` until nothing is left of it.
+ * 5. There is at most one canary and one standby, and neither outlasts the trial.
  */
 export class Supervisor {
   readonly #components: SupervisorComponents;
@@ -67,6 +79,8 @@ export class Supervisor {
   readonly #versions: Versions;
   readonly #seats: readonly Seat[];
   readonly #children = new Set<Child>();
+  /** The running fetches, each with the controller that ends it. */
+  readonly #fetches = new Map<Version, AbortController>();
   #target: Version | undefined;
   #saved: Version | undefined;
   /** Successors that have failed in a row with the present target, and the end of the delay after the last one. */
@@ -93,6 +107,15 @@ export class Supervisor {
     this.#advance();
   }
 
+  /** Gives up a trial that has not switched yet, which stops its canary and its fetch. */
+  abandonCanary(reason: string): void {
+    const { trial } = this.#versions;
+    if (trial === undefined || trial.step === "switch" || trial.version.refusal !== undefined) return;
+    this.#components.log(`gives up the trial, because ${reason}`);
+    this.#versions.refuse(trial.version, { reason }, this.#components.clock.nowMs());
+    this.#advance();
+  }
+
   /** Drains and stops all processes, and resolves when none is left. */
   stop(): Promise<void> {
     if (this.#stopping === undefined) {
@@ -116,22 +139,101 @@ export class Supervisor {
       isCrashLooping: this.#seats.some(isCrashLooping),
       isChanging: old !== undefined || this.#turn !== undefined,
       running: (old ?? (target?.isTrial && !isComplete ? undefined : target))?.proposal,
+      trial: this.#trialStatus(),
+      isFetching: this.#fetches.size > 0,
       refused: this.#versions.refused.map(({ proposal, refusal }) => ({ proposal, reason: refusal! })),
       detectionMs: Math.max(FAILED_CHECKS_MAX * checkIntervalMs, checkIntervalMs + checkTimeoutMs),
+    };
+  }
+
+  #trialStatus(): TrialStatus | undefined {
+    const { trial } = this.#versions;
+    if (trial === undefined) return undefined;
+    const { proposal, isFetched, output } = trial.version;
+    const { canary } = this.#seats.at(-1)!;
+    const observed = this.#components.traffic?.observed(proposal.id);
+    // The output of a canary leaves this machine only when it may have to explain a failure.
+    const { failures = 0, clientErrors = 0, requests = 0 } = observed?.comparison?.canary ?? {};
+    const isSuspect = failures > 0 || clientErrors > requests / 2;
+    return {
+      ...observed,
+      proposal,
+      step: canary?.state === "serving" ? trial.step : isFetched ? "fetch" : undefined,
+      output: output ?? (isSuspect ? canary?.process?.lastLines?.() : undefined),
     };
   }
 
   #advance(): void {
     const { clock, traffic, onChange } = this.#components;
     const nowMs = clock.nowMs();
+    this.#advanceFetches(nowMs);
     this.#setTarget(this.#stopping === undefined ? this.#versions.target(nowMs) : undefined);
+    this.#advanceCanary(this.#seats.at(-1)!);
     for (const seat of this.#seats) this.#advanceSeat(seat, nowMs);
     this.#replaceOne(nowMs);
     this.#saveFallback();
-    traffic?.route(routeOf(this.#seats, this.#target !== undefined));
+    traffic?.route(routeOf(this.#seats, this.#target, this.#versions.trial));
     this.#setTimer(nowMs);
     onChange?.();
-    if (this.#children.size === 0) this.#stopping?.resolve();
+    if (this.#children.size + this.#fetches.size === 0) this.#stopping?.resolve();
+  }
+
+  /** Fetches the versions that are wanted, while the processes keep serving, and ends all other fetches. */
+  #advanceFetches(nowMs: number): void {
+    const { clock, launcher, log } = this.#components;
+    const wanted = this.#stopping === undefined ? this.#versions.unfetched(nowMs) : [];
+    for (const [version, end] of this.#fetches) if (!wanted.includes(version)) end.abort();
+    for (const version of wanted.filter((one) => !this.#fetches.has(one))) {
+      const end = new AbortController();
+      const fetching = launcher.fetch?.(version.proposal.variables, end.signal);
+      version.isFetched = fetching === undefined;
+      if (fetching !== undefined) this.#fetches.set(version, end);
+      void fetching?.then((failure) => {
+        this.#fetches.delete(version);
+        if (end.signal.aborted) return this.#advance();
+        version.isFetched = failure === undefined;
+        if (failure !== undefined) {
+          log(`gives up ${version.proposal.label}${version.isTrial ? "" : " for now"}: ${failure.reason}`);
+          this.#versions.refuse(version, failure, clock.nowMs());
+        }
+        this.#advance();
+      });
+    }
+  }
+
+  /** Starts the canary, and retires it when its trial ends. At the switch, it becomes the successor in its seat. */
+  #advanceCanary(seat: Seat): void {
+    const { version, step, canary: rules } = this.#versions.trial ?? {};
+    const isAsked = rules !== undefined && (step === "start" || step === "compare") && this.#stopping === undefined;
+    const wanted = isAsked && version!.isFetched && version!.refusal === undefined ? version : undefined;
+    const { canary, current, successor } = seat;
+    if (canary !== undefined && canary.version !== wanted) {
+      const isNeeded = canary.version === this.#target && !(current && covers(current.version, canary.version));
+      if (isNeeded && successor !== undefined) this.#retire(seat, successor);
+      if (isNeeded) [seat.successor, seat.canary] = [canary, undefined];
+      else this.#retire(seat, canary);
+    }
+    if (wanted !== undefined) seat.canary ??= this.#start(seat, wanted);
+  }
+
+  /** When a trial ends, the standby is retired after a commit, and takes its seat back after an undo. */
+  #advanceStandby(seat: Seat, standby: Child): void {
+    const [{ current }, target] = [seat, this.#target];
+    if (target === undefined) return this.#retire(seat, standby);
+    // After a restart that was undone, both processes fit the target, but only the standby is known to be good.
+    const isStaying = current !== undefined && covers(current.version, target) && !covers(standby.version, target);
+    if (isStaying && target.isTrial) return;
+    if (isStaying || (current?.state === "serving" && standby.state !== "serving")) return this.#retire(seat, standby);
+    if (current !== undefined) this.#retire(seat, current);
+    [seat.current, seat.standby] = [standby, undefined];
+    this.#components.log(`${standby.name} gets the requests again`);
+  }
+
+  /** Takes a process out of its seat for its successor. A worker cannot be a standby, because it would keep taking jobs. */
+  #makeWay(seat: Seat, old: Child): void {
+    const isWanted = this.#target!.isTrial && this.#components.traffic && this.#seats.every(({ standby }) => !standby);
+    if (isWanted && old.state === "serving" && !old.version.isTrial) [seat.standby, seat.current] = [old, undefined];
+    else this.#retire(seat, old);
   }
 
   /** Another version starts without the delays that the failures of the last one have caused. */
@@ -145,13 +247,14 @@ export class Supervisor {
 
   #advanceSeat(seat: Seat, nowMs: number): void {
     const target = this.#target;
+    if (seat.standby !== undefined) this.#advanceStandby(seat, seat.standby);
     for (const child of [seat.current, seat.successor]) {
       if (child === undefined) continue;
       if (target !== undefined && covers(child.version, target)) child.version = target;
       const isUseless = child.version !== target && (child === seat.successor || child.state === "starting");
       if (isUseless || this.#stopping !== undefined) this.#retire(seat, child);
     }
-    if (seat.successor?.state === "serving" && seat.current !== undefined) this.#retire(seat, seat.current);
+    if (seat.successor?.state === "serving" && seat.current !== undefined) this.#makeWay(seat, seat.current);
     if (seat.current === undefined) [seat.current, seat.successor] = [seat.successor, undefined];
 
     const isBlocked = nowMs < seat.notBeforeMs || (this.#options.isExclusive && this.#children.size > 0);
@@ -214,8 +317,9 @@ export class Supervisor {
 
   #retire(seat: Seat, child: Child): void {
     child.retire();
-    if (seat.current === child) seat.current = undefined;
-    else seat.successor = undefined;
+    for (const place of ["current", "successor", "canary", "standby"] as const) {
+      if (seat[place] === child) seat[place] = undefined;
+    }
   }
 
   #handleFailure(seat: Seat, child: Child, { kind, reason }: Failure): void {
@@ -225,11 +329,8 @@ export class Supervisor {
     log(`${child.name} ${reason}`);
     // A check that begins to fail later usually says something about a database, and not about a stored version.
     const isBlamed = kind !== "check" || version.isTrial;
-    if (
-      isBlamed &&
-      this.#versions.fail(version, `a process ${reason}`, nowMs) &&
-      this.#versions.target(nowMs) !== version
-    ) {
+    const cause = { reason: `a process ${reason}`, output: child.process?.lastLines?.() };
+    if (isBlamed && this.#versions.fail(version, cause, nowMs) && this.#versions.target(nowMs) !== version) {
       log(`gives up ${version.proposal.label}${version.isTrial ? "" : " for now"}`);
     }
     const isSuccessor = child === seat.successor;
@@ -237,6 +338,7 @@ export class Supervisor {
     if (!isSuccessor && (kind === "check" || kind === "never-passed")) return;
 
     seat.lastEnd = { reason, at: new Date(clock.wallMs()).toISOString() };
+    if (child === seat.canary || child === seat.standby) return this.#retire(seat, child);
     const failures = isSuccessor ? this.#successors : seat;
     // A process that has hung for its whole start time has already kept its callers waiting for too long.
     failures.failureCount += kind === "hang" && !version.hasPassed ? CRASH_LOOP_FAILURES : 1;

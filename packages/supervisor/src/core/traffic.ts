@@ -1,7 +1,15 @@
+import type { CanaryRules, TrialReport } from "@dister/model";
+
 /** Where the proxy sends new requests. */
 export type Route =
-  /** To the processes at these ports of 127.0.0.1. The list is never empty. */
-  | { readonly kind: "forward"; readonly ports: readonly number[] }
+  | {
+      readonly kind: "forward";
+      /** The ports of the processes, at 127.0.0.1. The list is never empty. */
+      readonly ports: readonly number[];
+      /** The processes of a trial that was undone. They get requests only while those in `ports` cannot carry the load. */
+      readonly overflow?: readonly number[] | undefined;
+      readonly trial?: TrialRoute | undefined;
+    }
   /** Nowhere yet: a process is starting, and the requests wait for it. */
   | { readonly kind: "hold" }
   /**
@@ -9,6 +17,16 @@ export type Route =
    * after a refused connection, but not after a status of 503.
    */
   | { readonly kind: "refuse" };
+
+/** The two versions of a rollout with canaries. Both lists may contain processes that are not in `ports` of the route. */
+export interface TrialRoute extends CanaryRules {
+  /** Another id begins another comparison. */
+  readonly id: string;
+  readonly newPorts: readonly number[];
+  readonly oldPorts: readonly number[];
+  /** The part of the requests that goes to the canary. It is 0 before the comparison, and after the switch. */
+  readonly share: number;
+}
 
 /**
  * What the supervisor needs of the proxy. With `--protocol tcp`, a "request" is a connection.
@@ -26,4 +44,6 @@ export interface Traffic {
   drain(port: number, limitMs: number): Promise<void>;
   /** Returns how many requests the process at a port has answered. A process that still answers is busy, and does not hang. */
   answerCount(port: number): number;
+  /** Returns what the proxy knows about the trial with this {@link TrialRoute.id}. */
+  observed(trialId: string): Pick<TrialReport, "comparison" | "previewPort">;
 }

@@ -1,6 +1,6 @@
 // Decides which version the processes are to run. A version is an environment and a folder.
 
-import type { ConfigReport, Variables } from "@dister/model";
+import type { CanaryRules, ConfigReport, TrialStep, Variables } from "@dister/model";
 
 /** An environment that the processes are asked to run. */
 export interface Proposal {
@@ -25,6 +25,10 @@ export interface Proposal {
 export interface Wanted {
   readonly stored: Proposal;
   readonly trial?: Proposal | undefined;
+  /** How far to go with the trial. Default: `switch`. */
+  readonly step?: TrialStep | undefined;
+  /** Absent if the trial has no canary. */
+  readonly canary?: CanaryRules | undefined;
 }
 
 /** The version to fall back on, in a form that can be saved as JSON. */
@@ -38,13 +42,26 @@ export interface Version {
   readonly isTrial: boolean;
   /** Resolved for the first process, so that all processes run the same code even if a link moves. */
   folder: string | undefined;
+  /** Its code is on this machine. No process starts before that. */
+  isFetched: boolean;
   hasPassed: boolean;
   failureCount: number;
   /** Why it was given up; removed when it passes again. */
   refusal: string | undefined;
+  /** The last lines of the process or fetch that has caused the refusal. */
+  output?: readonly string[] | undefined;
   refusalCount: number;
   /** It is not used before this time. */
   retryAtMs: number;
+}
+
+/** Why a version is given up. */
+type Cause = { readonly reason: string } & Pick<Version, "output">;
+
+/** A trial, and what its rollout asks for at present. */
+export interface RunningTrial extends Pick<Wanted, "canary"> {
+  readonly version: Version;
+  readonly step: TrialStep;
 }
 
 /** Failures after which a stored version is given up although it has passed. One or two can have any cause, such as `kill`. */
@@ -56,8 +73,8 @@ const FAILURES_MAX = 3;
 const RETRY = { firstMs: 15_000, maxMs: 600_000, exclusiveMaxMs: 86_400_000 };
 
 /**
- * Knows up to four versions, and chooses the first one that is not refused:
- * 1. the trial, which is refused for good at its first failure;
+ * Knows up to four versions, and chooses the first one that is fetched and not refused:
+ * 1. the trial, from its step `switch` on. It is refused for good at its first failure;
  * 2. the stored version, which is tried again after a growing delay;
  * 3. the last stored version that has passed but is not proven yet, so that a broken successor does not undo it;
  * 4. the fallback, which is never refused.
@@ -68,6 +85,8 @@ const RETRY = { firstMs: 15_000, maxMs: 600_000, exclusiveMaxMs: 86_400_000 };
 export class Versions {
   readonly #retryMaxMs: number;
   #trial: Version | undefined;
+  #step: TrialStep = "switch";
+  #canary: CanaryRules | undefined;
   #stored: Version | undefined;
   #unproven: Version | undefined;
   #fallback: Version | undefined;
@@ -76,11 +95,20 @@ export class Versions {
     this.#retryMaxMs = isExclusive ? RETRY.exclusiveMaxMs : RETRY.maxMs;
     // The cluster may have been restored since, and then uses the same id for something else.
     const proposal = saved && { ...saved, id: "saved" };
-    this.#fallback = proposal && { ...newVersion(proposal, false), folder: proposal.folder, hasPassed: true };
+    this.#fallback = proposal && {
+      ...newVersion(proposal, false),
+      folder: proposal.folder,
+      isFetched: true,
+      hasPassed: true,
+    };
   }
 
   get fallback(): Version | undefined {
     return this.#fallback;
+  }
+
+  get trial(): RunningTrial | undefined {
+    return this.#trial && { version: this.#trial, step: this.#step, canary: this.#canary };
   }
 
   /** The trial and the stored version, if they are refused. */
@@ -93,7 +121,9 @@ export class Versions {
     return this.#stored?.retryAtMs ?? 0;
   }
 
-  update({ stored, trial }: Wanted): void {
+  update({ stored, trial, step = "switch", canary }: Wanted): void {
+    this.#step = step;
+    this.#canary = canary;
     const lastTrial = this.#trial;
     if (stored.id !== this.#stored?.proposal.id) {
       const version = this.#versionOf(stored, false);
@@ -106,8 +136,16 @@ export class Versions {
 
   /** Returns the version that all processes are to run. If there is no other one, that is a stored version even if it is refused. */
   target(nowMs: number): Version | undefined {
-    const best = [this.#trial, this.#stored, this.#unproven].find((version) => version && version.retryAtMs <= nowMs);
-    return best ?? this.#fallback ?? (this.#stored?.proposal.problem === undefined ? this.#stored : undefined);
+    const stored = this.#stored;
+    const candidates = [this.#step === "switch" ? this.#trial : undefined, stored, this.#unproven];
+    const best = candidates.find((version) => version?.isFetched && version.retryAtMs <= nowMs);
+    return best ?? this.#fallback ?? (stored?.isFetched ? stored : undefined);
+  }
+
+  /** Returns the versions whose code is to be fetched now. */
+  unfetched(nowMs: number): Version[] {
+    const isDue = (version?: Version): version is Version => version?.isFetched === false && version.retryAtMs <= nowMs;
+    return [this.#trial, this.#stored].filter(isDue);
   }
 
   /** Records that a process of this version passes its check. */
@@ -127,16 +165,22 @@ export class Versions {
   }
 
   /** Records that a process of this version has failed. Returns whether the version is refused because of that. */
-  fail(version: Version, reason: string, nowMs: number): boolean {
+  fail(version: Version, failure: Cause, nowMs: number): boolean {
     const isCandidate = [this.#trial, this.#stored, this.#unproven].includes(version) && version !== this.#fallback;
     if (!isCandidate || version.retryAtMs > nowMs) return false;
     version.failureCount++;
     if (!version.isTrial && version.hasPassed && version.failureCount < FAILURES_MAX) return false;
+    this.refuse(version, failure, nowMs);
+    return true;
+  }
+
+  /** Gives a version up: a trial for good, and a stored version until its next attempt. */
+  refuse(version: Version, { reason, output }: Cause, nowMs: number): void {
     const delayMs = Math.min(RETRY.firstMs * 2 ** version.refusalCount++, this.#retryMaxMs);
     version.refusal = reason;
+    version.output = output;
     version.retryAtMs = version.isTrial ? Number.POSITIVE_INFINITY : nowMs + delayMs;
     if (version === this.#unproven) this.#unproven = undefined;
-    return true;
   }
 
   /** A proposal that is already known under another id keeps its folder, so that the commit of a trial restarts nothing. */
@@ -169,6 +213,7 @@ function newVersion(proposal: Proposal, isTrial: boolean): Version {
     proposal,
     isTrial,
     folder: undefined,
+    isFetched: false,
     hasPassed: false,
     failureCount: 0,
     refusal,

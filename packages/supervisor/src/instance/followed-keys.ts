@@ -3,13 +3,16 @@
 import type { Client, KvRecord } from "@dister/client";
 import {
   backoffMs,
-  chosenTrial,
+  environmentKey,
   layeredVariables,
   parseEnvironment,
+  parseTrial,
+  RELEASE_VARIABLE,
   restartKey,
   sleep,
   type Trial,
   trialKey,
+  trialStep,
 } from "@dister/model";
 import { type Clock, DisterError, isDisterError, type Rng } from "@dister/types";
 import type { Proposal, SavedVersion, Wanted } from "../core/versions.ts";
@@ -26,6 +29,8 @@ export interface FollowOptions {
   readonly service: string;
   /** Keys with environments, which must exist; a later one overrides an earlier one. Empty: `SERVICE/env`, which need not exist yet. */
   readonly envKeys: readonly string[];
+  /** The folder of the program depends on the variable `RELEASE`, so no process can start before the first deploy. */
+  readonly needsRelease?: boolean | undefined;
   readonly saved?: SavedVersion | undefined;
   readonly startId: string;
   readonly signal: AbortSignal;
@@ -41,6 +46,9 @@ interface Layer {
   readonly record?: KvRecord | undefined;
   readonly trial?: Trial | undefined;
 }
+
+/** The problem of a version whose folder needs a release. */
+export const NO_RELEASE = 'RELEASE is not set. Deploy a release with "dister deploy"';
 
 /** Milliseconds between two attempts after a refusal. The token can be replaced, or get further rights. */
 const REFUSED_RETRY_MS = 30_000;
@@ -62,7 +70,7 @@ export class FollowedKeys {
   constructor(parts: ClusterParts, options: FollowOptions) {
     this.#parts = parts;
     this.#options = options;
-    this.#envKeys = options.envKeys.length > 0 ? options.envKeys : [`${options.service}/env`];
+    this.#envKeys = options.envKeys.length > 0 ? options.envKeys : [environmentKey(options.service)];
     this.#areKeysRequired = options.envKeys.length > 0 || options.saved?.origins?.[0]?.version !== undefined;
     this.#restartKey = restartKey(options.service);
     for (const key of [...this.#envKeys, this.#restartKey]) void this.#follow(key);
@@ -105,8 +113,9 @@ export class FollowedKeys {
       let layer: Layer;
       try {
         // The trial is read first. If it has ended with a commit, the key then has its value, and no process is replaced.
-        const trial = chosenTrial((await client.kv.record(trialKey(key), { signal }))?.value, startId);
-        layer = { key, trial, record: await client.kv.record(key, { signal }) };
+        const trial = parseTrial((await client.kv.record(trialKey(key), { signal }))?.value);
+        const isChosen = trial !== undefined && trialStep(trial, startId) !== undefined;
+        layer = { key, trial: isChosen ? trial : undefined, record: await client.kv.record(key, { signal }) };
       } catch (error) {
         if (signal.aborted || !this.#isWorthRepeating(key, error as Error)) return;
         await sleep(clock, backoffMs(failures, rng), signal);
@@ -142,8 +151,16 @@ export class FollowedKeys {
   #publish(): void {
     if (this.#options.signal.aborted || this.keys.some((key) => !this.#layers.has(key))) return;
     const layers = [...this.#envKeys, this.#restartKey].map((key) => this.#layers.get(key) ?? { key });
-    const stored = this.#proposal(layers.map(({ key, record }) => ({ key, record })));
-    this.#options.onWanted({ stored, trial: layers.some(({ trial }) => trial) ? this.#proposal(layers) : undefined });
+    const proposalWith = (chosen: Trial | undefined): Proposal =>
+      this.#proposal(layers.map((layer) => (layer.trial === chosen ? layer : { ...layer, trial: undefined })));
+    // If the rollouts of two services reach this instance through different keys, the later rollout waits.
+    const [trial] = layers.flatMap((layer) => layer.trial ?? []).sort((a, b) => a.id - b.id);
+    this.#options.onWanted({
+      stored: proposalWith(undefined),
+      trial: trial && proposalWith(trial),
+      step: trial && trialStep(trial, this.#options.startId),
+      canary: trial?.canary,
+    });
   }
 
   /** @param layers - those of the environment, and then that of restarts. */
@@ -155,11 +172,13 @@ export class FollowedKeys {
       return { variables, problem: problem && `${layer.key}: ${problem}` };
     });
     const versions = layers.slice(0, -1).map(({ record }) => `v${record?.version ?? 0}`);
+    const variables = layeredVariables(environments.map((environment) => environment.variables));
+    const lacksRelease = this.#options.needsRelease && !variables[RELEASE_VARIABLE];
     return {
       id: layers.map(({ record, trial }) => `${record?.modifyIndex ?? 0}:${trial?.id ?? ""}`).join(" "),
       label: layers.some(({ trial }) => trial) ? "trial" : versions.join("+"),
-      variables: layeredVariables(environments.map(({ variables }) => variables)),
-      problem: environments.find(({ problem }) => problem)?.problem,
+      variables,
+      problem: environments.find(({ problem }) => problem)?.problem ?? (lacksRelease ? NO_RELEASE : undefined),
       restarts: [restart.trial?.value, restart.record?.value].flatMap((id) => (id === undefined ? [] : String(id))),
       origins: layers.map(({ key, record, trial }) =>
         trial ? { key, trial: trial.id } : { key, version: record?.version },

@@ -1,11 +1,15 @@
 // Turns the status of a supervisor into what the cluster stores about its instance.
 
-import { type ConfigReport, CRASH_LOOP_META, reportsMeta } from "@dister/model";
+import { type ConfigReport, CRASH_LOOP_META, type InstanceReport, reportsMeta } from "@dister/model";
 import type { SupervisorStatus } from "../core/supervisor.ts";
 import type { Proposal } from "../core/versions.ts";
 
 /** Returns the `meta` of the instance, with one report for each key that it follows. */
-export function metaOf(status: SupervisorStatus, keys: readonly string[], startId: string): Record<string, string> {
+export function metaOf(
+  status: SupervisorStatus,
+  keys: readonly string[],
+  instance: Pick<ConfigReport, "startId" | "canCompare">,
+): Record<string, string> {
   const { running, refused, isChanging, isCrashLooping, detectionMs } = status;
   const reports = keys.map((key): ConfigReport => {
     const { version, trial } = originOf(running, key);
@@ -18,18 +22,37 @@ export function metaOf(status: SupervisorStatus, keys: readonly string[], startI
         : origin.version !== version || (proposal === running && key === keys[0]);
       return isCause ? [{ version: origin.version, trial: origin.trial, reason }] : [];
     });
-    return { key, startId, version, trial, refused: refusal, isChanging: isChanging || undefined, detectionMs };
+    const offered = originOf(status.trial?.proposal, key).trial;
+    const prepared =
+      offered === undefined || offered === trial ? undefined : { trial: offered, step: status.trial!.step };
+    const state = { version, trial, prepared, refused: refusal, isChanging: isChanging || undefined };
+    return { key, ...instance, ...state, isSupervised: true, detectionMs };
   });
   return { ...reportsMeta(reports), ...(isCrashLooping && { [CRASH_LOOP_META]: "true" }) };
 }
 
+/** Returns the report for `dister ps` and for rollouts. */
+export function reportOf({ processes, trial }: SupervisorStatus): InstanceReport {
+  const id = trial?.proposal.origins?.find((origin) => origin.trial !== undefined)?.trial;
+  if (trial === undefined || id === undefined) return { processes };
+  return {
+    processes,
+    trial: { id, comparison: trial.comparison, previewPort: trial.previewPort, output: trial.output },
+  };
+}
+
 /** Returns the result of the check `processes`. Its text changes rarely, because each change is a write that wakes all callers. */
-export function healthOf({ isHealthy, processes }: SupervisorStatus): { status: 0 | 1; output: string } {
+export function healthOf({ isHealthy, isFetching, processes, refused }: SupervisorStatus): {
+  status: 0 | 1;
+  output: string;
+} {
   if (isHealthy) return { status: 1, output: "a process passes its check" };
   const failing = processes.find(({ state }) => state === "failing");
   if (failing !== undefined) return { status: 0, output: `no process passes its check: ${failing.output}` };
   const reason = processes.find(({ lastEnd }) => lastEnd)?.lastEnd?.reason;
-  return { status: 0, output: reason === undefined ? "starting" : `no process is running; the last one ${reason}` };
+  if (reason !== undefined) return { status: 0, output: `no process is running; the last one ${reason}` };
+  const isWaiting = processes.every(({ state }) => state === "waiting");
+  return { status: 0, output: (isWaiting && (isFetching ? "fetching a release" : refused[0]?.reason)) || "starting" };
 }
 
 function originOf(proposal: Proposal | undefined, key: string): Pick<ConfigReport, "version" | "trial"> {

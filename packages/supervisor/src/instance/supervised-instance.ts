@@ -1,11 +1,11 @@
 import { setMaxListeners } from "node:events";
 import type { CheckDefinition, RegisterOptions, Registration } from "@dister/client";
 import { backoffMs, type InstanceReport, PROCESSES_CHECK, reportKey, retry, sleep } from "@dister/model";
-import { DisterError, isDisterError, LIMITS, type LogId } from "@dister/types";
+import { DisterError, isDisterError, LIMITS, type LogId, type Timer } from "@dister/types";
 import { Supervisor, type SupervisorComponents, type SupervisorOptions } from "../core/supervisor.ts";
 import { holdTurn } from "./exclusive-turn.ts";
-import { type ClusterParts, FollowedKeys, type FollowOptions } from "./followed-keys.ts";
-import { healthOf, metaOf } from "./reports.ts";
+import { type ClusterParts, FollowedKeys, type FollowOptions, NO_RELEASE } from "./followed-keys.ts";
+import { healthOf, metaOf, reportOf } from "./reports.ts";
 
 /** Everything outside of an instance. The errors of the client's background work should go to the same log. */
 export interface InstanceComponents extends ClusterParts, Pick<SupervisorComponents, "launcher" | "traffic" | "save"> {}
@@ -13,12 +13,14 @@ export interface InstanceComponents extends ClusterParts, Pick<SupervisorCompone
 /** An instance of a service, and its processes. All times are in milliseconds. */
 export interface InstanceOptions
   extends SupervisorOptions,
-    Pick<FollowOptions, "service" | "envKeys" | "startId">,
+    Pick<FollowOptions, "service" | "envKeys" | "needsRelease" | "startId">,
     Pick<RegisterOptions, "tags" | "weight" | "local" | "installed"> {
   readonly id: string;
   /** The address of the proxy. A worker has the address of its machine, and no port. */
   readonly host: string;
   readonly port: number | null;
+  /** The proxy speaks HTTP, and can therefore compare a canary with the old version. */
+  readonly isHttp?: boolean | undefined;
   /** How the cluster checks that it can reach the proxy. */
   readonly reachability?: CheckDefinition | undefined;
   /** Of the lease. */
@@ -67,6 +69,8 @@ export class SupervisedInstance {
   #isAccepted = false;
   /** The last turn of an exclusive process; it ends when the instance is in use again. */
   #turn: Promise<void> | undefined;
+  /** Fires when the cluster has accepted no report for the time of one lease. */
+  #silence: Timer | undefined;
   /** The last line of the log for each subject, so that a lasting problem is logged once. */
   readonly #noted = new Map<string, string>();
 
@@ -86,11 +90,14 @@ export class SupervisedInstance {
       onRefusal: refuseStart,
       onWanted: (wanted) => {
         const { problem } = wanted.stored;
-        if (problem !== undefined) refuseStart(new DisterError("DISTER_ERR_INVALID", {}, { message: problem }));
-        if (hasWanted || options.saved)
+        if (problem === NO_RELEASE && !options.saved && !hasWanted) {
+          parts.log(`waits for its first release: dister deploy ${options.service} RELEASE`);
+        } else if (problem !== undefined) refuseStart(new DisterError("DISTER_ERR_INVALID", {}, { message: problem }));
+        if (options.saved || this.supervisor.status.running)
           this.#note("environment", problem && `keeps the last version, because ${problem}`);
         hasWanted = true;
-        this.supervisor.want(wanted);
+        if (wanted.trial !== undefined) this.#restartSilence();
+        this.supervisor.want({ ...wanted, canary: this.#canCompare ? wanted.canary : undefined });
       },
     });
     void sleep(parts.clock, START_MS, signal).then(() => {
@@ -119,7 +126,19 @@ export class SupervisedInstance {
     await this.supervisor.stop();
     this.#ending.abort();
     await Promise.all([this.#published, this.#turn]);
+    this.#silence?.cancel();
     await this.#registration?.leave();
+  }
+
+  get #canCompare(): boolean {
+    return this.#options.isHttp === true && !this.#options.isExclusive;
+  }
+
+  /** Nobody judges a canary whose instance has lost the cluster, and nobody can end it. So the instance ends the canary by itself. */
+  #restartSilence(): void {
+    const abandon = (): void => this.supervisor.abandonCanary("it has lost the cluster");
+    this.#silence?.cancel();
+    this.#silence = this.#parts.clock.setTimer(this.#options.ttlMs, abandon);
   }
 
   #drainLimits() {
@@ -131,7 +150,8 @@ export class SupervisedInstance {
   #meta(): Record<string, string> {
     const { status } = this.supervisor;
     const isChanging = status.isChanging || this.#turn !== undefined;
-    return metaOf({ ...status, isChanging }, this.#keys.keys, this.#options.startId);
+    const instance = { startId: this.#options.startId, canCompare: this.#canCompare || undefined } as const;
+    return metaOf({ ...status, isChanging }, this.#keys.keys, instance);
   }
 
   /** Registers the instance, and then brings the cluster up to date after each change. Rejects when the instance ends. */
@@ -152,12 +172,12 @@ export class SupervisedInstance {
         await sleep(clock, Math.max(0, dueMs - clock.nowMs()), change.signal);
       } catch (error) {
         signal.throwIfAborted();
-        const isRefusal = !isDisterError(error) || !(error.retryable || error.effect === "unknown");
         const isRemoved = isDisterError(error) && REMOVED.includes(error.code);
         if (isRemoved) this.#note("verdict", "the cluster no longer lists this instance, so it registers again");
-        else if (isRefusal && !this.#isAccepted && !this.#options.saved && isDisterError(error)) this.#refuse(error);
-        else if (isRefusal) this.#note("publish", (error as Error).message);
-        await sleep(clock, backoffMs(failures++, rng, isRefusal ? REFUSED_BACKOFF : undefined), signal);
+        else if (isRefusal(error) && !this.#isAccepted && !this.#options.saved && isDisterError(error))
+          this.#refuse(error);
+        else if (isRefusal(error)) this.#note("publish", (error as Error).message);
+        await sleep(clock, backoffMs(failures++, rng, isRefusal(error) ? REFUSED_BACKOFF : undefined), signal);
       }
     }
   }
@@ -188,12 +208,14 @@ export class SupervisedInstance {
     const { client, clock } = this.#parts;
     const { service: name, id, ttlMs } = this.#options;
     const { signal } = this.#ending;
-    const { status } = this.supervisor;
-    // The `meta` goes first, so that a rollout never sees a failure without the refusal that explains it.
-    registration.setMeta(this.#meta());
+    const [{ status }, meta] = [this.supervisor, this.#meta()];
+    // The order matters to a rollout: the output in the report explains a refusal in `meta`, which in turn explains a failed check.
+    // Each result of the check also confirms that the counts in the report are current.
+    await this.#sendReport(reportOf(status), await registration.written({ signal }), sent);
+    registration.setMeta(meta);
     const lease = await registration.written({ signal });
 
-    const isOnTrial = status.running?.origins?.some(({ trial }) => trial !== undefined);
+    const isOnTrial = status.trial !== undefined;
     const intervalMs = Math.min(isOnTrial ? TRIAL_REPORT_MS : ttlMs, ttlMs / 3);
     const health = healthOf(status);
     if (sent.health !== `${lease} ${health.output}` || clock.nowMs() >= sent.healthMs + intervalMs) {
@@ -201,19 +223,20 @@ export class SupervisedInstance {
       Object.assign(sent, { health: "", healthMs: clock.nowMs() });
       await client.services.report({ name, id, check: PROCESSES_CHECK, status: health.status, output }, { signal });
       sent.health = `${lease} ${health.output}`;
+      this.#restartSilence();
     }
-    await this.#sendReport({ processes: status.processes }, lease, sent);
     return sent.healthMs + intervalMs;
   }
 
-  /** Writes the list of processes for `dister ps`. If the token may not write that key, this is logged and the instance keeps running. */
+  /** Writes the report for `dister ps` and for rollouts. If the cluster refuses that key, this is logged and the instance keeps running. */
   async #sendReport(report: InstanceReport, lease: LogId, sent: { report: string }): Promise<void> {
     const key = reportKey(this.#options.service, this.#options.id);
     const text = JSON.stringify(report);
     if (sent.report === `${lease} ${text}`) return;
     sent.report = "";
     await this.#parts.client.kv.set(key, text, { lease, signal: this.#ending.signal }).catch((error: unknown) => {
-      if (!isDisterError(error, "DISTER_ERR_DENIED")) throw error;
+      if (!isDisterError(error) || !isRefusal(error) || REMOVED.includes(error.code)) throw error;
+      if (report.trial?.comparison) this.supervisor.abandonCanary(`it cannot report its requests: ${error.message}`);
       this.#note("report", `"dister ps" cannot show this instance: ${error.message}`);
     });
     sent.report = `${lease} ${text}`;
@@ -273,4 +296,9 @@ export class SupervisedInstance {
     if (line !== undefined && line !== this.#noted.get(subject) && !this.#ending.signal.aborted) this.#parts.log(line);
     this.#noted.set(subject, line ?? "");
   }
+}
+
+/** Whether repeating the call soon would only meet the same error. */
+function isRefusal(error: unknown): boolean {
+  return !isDisterError(error) || !(error.retryable || error.effect === "unknown");
 }

@@ -16,6 +16,10 @@ export interface ExchangeContext {
   readonly isClosing: () => boolean;
 }
 
+/** The path of a script, style, font, image, or data file, whose name may contain a hash of its content or of its build. */
+const ASSET_PATH =
+  /^[^?]*\.(?:m?js|css|map|json|wasm|woff2?|[ot]tf|eot|svg|png|jpe?g|gif|webp|avif|ico|mp[34]|webm)(?:\?|$)/i;
+
 /**
  * An exchange has at most one attempt at a time, and ends when its response closes.
  *
@@ -23,6 +27,7 @@ export interface ExchangeContext {
  * request. So only a request that can safely be repeated uses such a connection, and its one repetition gets a fresh connection.
  */
 export class Exchange implements RoutedRequest {
+  readonly kind: RoutedRequest["kind"];
   readonly #context: ExchangeContext;
   readonly #response: ServerResponse;
   readonly #caller: Socket;
@@ -43,9 +48,11 @@ export class Exchange implements RoutedRequest {
     this.#headers = forwarded.headers;
     const isRepeatable = (request.method === "GET" || request.method === "HEAD") && !hasBody(request);
     this.#connection = forwarded.isUpgrade ? "upgrade" : isRepeatable ? "pooled" : "fresh";
+    if (!forwarded.isUpgrade)
+      this.kind = !isRepeatable ? "single" : ASSET_PATH.test(request.url!) ? "asset" : "repeatable";
     response.on("close", () => {
       context.router.finish(this);
-      this.#attempt?.cancel();
+      this.cancel();
     });
   }
 
@@ -59,6 +66,10 @@ export class Exchange implements RoutedRequest {
       inform: (information) => this.#inform(information),
       settle: (outcome) => this.#settle(port, outcome),
     });
+  }
+
+  cancel(): void {
+    this.#attempt?.cancel();
   }
 
   reject(): void {
@@ -83,8 +94,8 @@ export class Exchange implements RoutedRequest {
       this.#connection = "fresh";
       return router.retry(this, "broken");
     }
-    router.answered(this);
     if (outcome.kind === "reply") return this.#deliver(port, outcome.reply);
+    router.answered(this);
     this.#caller.write(interimReply(outcome.reply));
     this.#caller.off("end", destroy);
     splice(this.#caller, outcome.socket);
@@ -93,6 +104,7 @@ export class Exchange implements RoutedRequest {
   #deliver(port: number, reply: IncomingMessage): void {
     const response = this.#response;
     if (reply.destroyed && !reply.complete) return this.#fail(port, "the reply is not complete");
+    if (!this.#context.router.answered(this, reply.statusCode)) return;
     if (this.#context.isClosing()) response.shouldKeepAlive = false;
     try {
       response.writeHead(reply.statusCode!, reply.statusMessage, replyHeaders(reply, response.req));
@@ -101,7 +113,9 @@ export class Exchange implements RoutedRequest {
     }
     if (!reply.complete) {
       reply.on("close", () => {
-        if (!reply.readableEnded) breakOff(this.#caller);
+        if (reply.readableEnded) return;
+        this.#context.router.failed(this);
+        breakOff(this.#caller);
       });
     }
     relayBody(reply, response);
@@ -109,7 +123,7 @@ export class Exchange implements RoutedRequest {
 
   #fail(port: number, reason: string): void {
     this.#context.log(`The process at port ${port} did not answer a ${this.#response.req.method} request: ${reason}`);
-    answer(this.#response, 502, this.#context.isClosing());
+    if (!this.#context.router.failed(this)) answer(this.#response, 502, this.#context.isClosing());
   }
 }
 

@@ -1,6 +1,6 @@
 /** The port of the proxy, which is closed and opened again as the route changes. */
 import { once } from "node:events";
-import { createServer, type Server, type Socket } from "node:net";
+import { type AddressInfo, createServer, type Server, type Socket } from "node:net";
 import { setImmediate } from "node:timers/promises";
 import type { Clock, Timer } from "@dister/types";
 
@@ -35,6 +35,11 @@ export class Listener {
     this.#clock = clock;
     this.#options = options;
     this.#accept = accept;
+  }
+
+  /** The port while it is open. The system chooses it if the option is 0. */
+  get port(): number | undefined {
+    return (this.#servers[0]?.address() as AddressInfo | undefined)?.port;
   }
 
   /** Opens the port for the first time. Rejects with the system's error. */

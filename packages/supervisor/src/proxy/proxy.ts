@@ -1,8 +1,8 @@
 /** The local proxy of `dister run`. It holds the port of an instance while its processes come and go. See docs/internals/proxy.md. */
 import type { Socket } from "node:net";
 import type { Clock } from "@dister/types";
-import { systemClock } from "@dister/types/system";
-import type { Route, Traffic } from "../core/traffic.ts";
+import { systemClock, systemRng } from "@dister/types/system";
+import type { Route, Traffic, TrialRoute } from "../core/traffic.ts";
 import { trustedAddresses } from "./headers.ts";
 import { HttpFront } from "./http-front.ts";
 import { IdlePool } from "./idle-pool.ts";
@@ -52,6 +52,7 @@ export async function startProxy(options: ProxyOptions, clock: Clock = systemClo
  */
 class ListeningProxy implements LocalProxy {
   readonly #clock: Clock;
+  readonly #options: ProxyOptions;
   readonly #router: Router;
   readonly #pool: IdlePool;
   readonly #listener: Listener;
@@ -60,14 +61,17 @@ class ListeningProxy implements LocalProxy {
   readonly #callers = new Set<Socket>();
   /** For each waiting call of `close`, the function that ends its wait. */
   readonly #waitsForCallers: (() => void)[] = [];
+  /** A second proxy that reaches only the processes of a trial, for the verification of a rollout. */
+  #preview: ListeningProxy | undefined;
   #state: "running" | "closing" | "closed" = "running";
 
   constructor(options: ProxyOptions, clock: Clock) {
     const { protocol, holdMs, isHealthy, log } = options;
-    const router = new Router(clock, { holdMs, atDrainLimit: protocol === "http" ? "cut" : "leave" });
+    const router = new Router(clock, { holdMs, rng: systemRng, atDrainLimit: protocol === "http" ? "cut" : "leave" });
     const pool = new IdlePool(clock);
     const isTrusted = trustedAddresses(options.trustedPeers);
     this.#clock = clock;
+    this.#options = options;
     this.#router = router;
     this.#pool = pool;
     this.#http = protocol === "http" ? new HttpFront({ clock, router, pool, isHealthy, isTrusted, log }) : undefined;
@@ -84,6 +88,8 @@ class ListeningProxy implements LocalProxy {
       void this.#listener.set(isRefusing ? "closed" : "open");
       // An idle connection gets no grace here, because a request on it could only get 503.
       this.#http?.setClosing(isRefusing ? 0 : undefined);
+      // The preview keeps its port while requests are held, because an old process that restarts is no fault of the trial.
+      if (route.kind !== "hold") this.#routePreview(isRefusing ? undefined : route.trial);
     }
     if (this.#state !== "closed") this.#router.route(route);
   }
@@ -97,7 +103,13 @@ class ListeningProxy implements LocalProxy {
     return this.#router.answerCount(port);
   }
 
+  observed(trialId: string): ReturnType<Traffic["observed"]> {
+    const previewPort = this.#preview === undefined ? undefined : this.#preview.#listener.port;
+    return { ...this.#router.observed(trialId), previewPort };
+  }
+
   async close(limitMs: number): Promise<void> {
+    this.#routePreview(undefined);
     if (this.#state === "running") this.#state = "closing";
     // The port closes first. Otherwise callers that are told to close their connections would open new ones at the worst moment.
     await this.#listener.set("closed");
@@ -107,6 +119,18 @@ class ListeningProxy implements LocalProxy {
     await this.#router.stop();
     this.#pool.close();
     if (this.#http !== undefined) for (const socket of this.#callers) socket.destroy();
+  }
+
+  /** The first route of the preview opens its port. */
+  #routePreview(trial: TrialRoute | undefined): void {
+    if (trial?.hasPreview && trial.newPorts.length > 0) {
+      const options = { ...this.#options, hosts: this.#options.hosts.slice(0, 1), port: 0 };
+      this.#preview ??= new ListeningProxy(options, this.#clock);
+      this.#preview.route({ kind: "forward", ports: trial.newPorts });
+    } else {
+      void this.#preview?.close(0);
+      this.#preview = undefined;
+    }
   }
 
   #accept(socket: Socket): void {

@@ -1,4 +1,4 @@
-import { ManualClock } from "@dister/testing";
+import { ManualClock, SeededRng } from "@dister/testing";
 import { expect, test } from "vitest";
 import { CUT_SPREAD_MS, HELD_COUNT_MAX, REFUSED_PAUSE_MS, Router, type RouterOptions } from "./router.ts";
 
@@ -6,7 +6,7 @@ const HOLD_MS = 10_000;
 
 function setUp(atDrainLimit: RouterOptions["atDrainLimit"] = "cut") {
   const clock = new ManualClock();
-  const router = new Router(clock, { holdMs: HOLD_MS, atDrainLimit });
+  const router = new Router(clock, { holdMs: HOLD_MS, atDrainLimit, rng: new SeededRng(1) });
   const forward = (...ports: number[]) => router.route({ kind: "forward", ports });
   const submit = () => {
     const events: (number | string)[] = [];

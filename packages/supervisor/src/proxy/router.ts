@@ -1,6 +1,7 @@
 /** Decides which process gets a request. It knows no socket, so both protocols and the simulator use it. */
-import type { Clock, Timer } from "@dister/types";
-import type { Route, Traffic } from "../core/traffic.ts";
+import type { Clock, Rng, Timer } from "@dister/types";
+import type { Route, Traffic, TrialRoute } from "../core/traffic.ts";
+import { CanarySplit, type Draw } from "./canary-split.ts";
 
 /** The most requests that wait for a process. Each of them occupies a socket and its buffers. */
 export const HELD_COUNT_MAX = 1_000;
@@ -8,11 +9,22 @@ export const HELD_COUNT_MAX = 1_000;
 export const REFUSED_PAUSE_MS = 250;
 /** The time over which a drain closes its remaining requests, so that their callers do not all reconnect at once. */
 export const CUT_SPREAD_MS = 3_000;
+/** A process cannot carry more load when this many of its requests wait for a reply. */
+export const OVERLOAD_COUNT = 16;
+/** A request may take `factor` times as long as the slowest recent reply of the old version, up to `maxMs`, before it hangs. */
+const SLOW_REPLY = { factor: 1.5, maxMs: 90_000, periodMs: 300_000 };
 
 /** A request, or with tcp a connection. The router may call these methods before `submit`, `retry`, or `route` returns. */
 export interface RoutedRequest {
+  /**
+   * `repeatable`: a GET or HEAD without a body. `asset`: such a request for a static file. `single`: any other HTTP request.
+   * Upgrades and connections have no kind, and never go to a canary.
+   */
+  readonly kind?: "asset" | "repeatable" | "single" | undefined;
   /** Starts one attempt at the process with this port. */
   start(port: number): void;
+  /** Ends the present attempt, because the request is repeated at another process. */
+  cancel?(): void;
   /** No process takes the request. The router has already forgotten it. */
   reject(): void;
   /** The time limit of a drain has passed, so the request must be closed. The router has already forgotten it. */
@@ -24,6 +36,8 @@ export interface RouterOptions {
   readonly holdMs: number;
   /** What a drain does with the requests that are open at its time limit: close them, or leave them to the program. */
   readonly atDrainLimit: "cut" | "leave";
+  /** Chooses the requests of a canary. */
+  readonly rng: Pick<Rng, "next">;
 }
 
 /** What the router knows about the process at one port. */
@@ -33,6 +47,8 @@ interface Backend {
   /** For each running drain, the function that ends it. */
   readonly drains: Set<() => void>;
   answerCount: number;
+  /** The open requests that have no reply yet. */
+  waitingCount: number;
   /** The number of the last attempt that went here. It decides ties. */
   lastTurn: number;
 }
@@ -44,11 +60,23 @@ interface Progress {
   refusedBy: Backend[];
   /** Set when the request first has to wait. */
   deadlineMs: number | undefined;
+  /** The start of the present attempt, until its reply begins. */
+  waitingSinceMs?: number | undefined;
+  /** The process is not in `ports` of the route: it is a canary, a standby, or an overflow. */
+  isDetour?: boolean;
+  /** An asset has already been tried at the other version. */
+  hasCrossed?: boolean;
+  /** Set while the outcome of the request counts in a comparison. */
+  sample?: { readonly split: CanarySplit; readonly draw: Draw } | undefined;
+  hangTimer?: Timer | undefined;
 }
 
 /**
  * From `submit` until `finish`, `reject`, or `cut`, a request is in exactly one of two states. It is *open* at one process, or it is
  * *held*, with a timer for its next try. Held requests get their processes in the order in which they began to wait.
+ *
+ * During a rollout, a request can take a *detour* to a process of the other version. If it fails there and can be repeated, it returns
+ * to the ordinary processes.
  */
 export class Router implements Traffic {
   readonly #clock: Clock;
@@ -58,6 +86,11 @@ export class Router implements Traffic {
   readonly #held = new Map<RoutedRequest, Timer>();
   #kind: Route["kind"] = "hold";
   #listed: readonly Backend[] = [];
+  #overflow: readonly number[] = [];
+  #trial: TrialRoute | undefined;
+  /** The latest comparison. It outlasts its route, because the last counts are reported afterwards. */
+  #compared: { readonly id: string; readonly split: CanarySplit } | undefined;
+  #slowest = { presentMs: 0, beforeMs: 0, sinceMs: 0 };
   #turn = 0;
 
   constructor(clock: Clock, options: RouterOptions) {
@@ -69,6 +102,12 @@ export class Router implements Traffic {
     const before = this.#listed;
     this.#kind = route.kind;
     this.#listed = route.kind === "forward" ? route.ports.map((port) => this.#backendAt(port)) : [];
+    const { overflow = [], trial } = route.kind === "forward" ? route : {};
+    this.#overflow = overflow;
+    this.#trial = trial;
+    if (trial !== undefined && trial.share > 0 && trial.id !== this.#compared?.id) {
+      this.#compared = { id: trial.id, split: new CanarySplit(this.#options.rng, this.#clock.nowMs()) };
+    }
     // A process that is back in use must not lose its requests to an earlier drain.
     for (const backend of this.#listed) if (!before.includes(backend)) endDrains(backend);
     for (const request of [...this.#held.keys()]) this.#wake(request);
@@ -107,17 +146,58 @@ export class Router implements Traffic {
     return this.#backends.get(port)?.answerCount ?? 0;
   }
 
-  /** Starts a new request at the process with the fewest open requests, or holds it, or rejects it. */
+  observed(trialId: string): ReturnType<Traffic["observed"]> {
+    return this.#compared?.id === trialId ? { comparison: this.#compared.split.comparison(this.#clock.nowMs()) } : {};
+  }
+
+  /** Starts a new request at the canary or at the process with the fewest open requests, or holds it, or rejects it. */
   submit(request: RoutedRequest): void {
     const progress: Progress = { backend: undefined, refusedBy: [], deadlineMs: undefined };
     this.#requests.set(request, progress);
-    this.#place(request, progress, this.#choose([]));
+    const trial = this.#trial;
+    if (trial !== undefined && trial.share > 0 && request.kind !== undefined) {
+      const { split } = this.#compared!;
+      progress.sample = { split, draw: split.draw(trial.share, this.#clock.nowMs()) };
+    }
+    const ordinary = this.#choose([]);
+    const isOverloaded = ordinary !== undefined && ordinary.waitingCount >= OVERLOAD_COUNT;
+    const detour =
+      progress.sample?.draw.side === "canary" ? trial!.newPorts : isOverloaded ? this.#overflow : undefined;
+    this.#place(request, progress, (detour && this.#chooseAt(detour)) ?? ordinary);
   }
 
-  /** Records that the process has begun to answer an open request. */
-  answered(request: RoutedRequest): void {
-    const backend = this.#requests.get(request)?.backend;
-    if (backend !== undefined) backend.answerCount++;
+  /**
+   * Records that the process has begun to answer an open request.
+   * @returns false if the reply must be dropped, because the request is repeated at another process.
+   */
+  answered(request: RoutedRequest, status = 200): boolean {
+    const progress = this.#requests.get(request);
+    if (progress?.backend === undefined) return true;
+    const { backend, sample } = progress;
+    const nowMs = this.#clock.nowMs();
+    const tookMs = nowMs - (progress.waitingSinceMs ?? nowMs);
+    backend.answerCount++;
+    if (status === 404 && request.kind === "asset") {
+      if (this.#tryOtherVersion(request, progress)) return false;
+    } else if (status >= 500 || this.#trial?.failOn.some((pattern) => isStatus(status, pattern))) {
+      if (this.failed(request)) return false;
+    } else {
+      sample?.split.replied(sample.draw, status, nowMs);
+      if (!progress.isDetour) this.#noteReply(tookMs, nowMs);
+    }
+    endWait(progress);
+    return true;
+  }
+
+  /** Records that an open request has failed at its process. Returns true if it is repeated at another process. */
+  failed(request: RoutedRequest, kind: "error" | "hang" = "error"): boolean {
+    const progress = this.#requests.get(request);
+    if (progress?.backend === undefined) return false;
+    const isRepeatable = request.kind === "repeatable" || request.kind === "asset";
+    const isRepeated = isRepeatable && progress.isDetour === true && progress.waitingSinceMs !== undefined;
+    this.#countFailure(progress, kind, isRepeated);
+    if (isRepeated) this.#move(request, progress, this.#choose([]));
+    return isRepeated;
   }
 
   /**
@@ -128,6 +208,10 @@ export class Router implements Traffic {
     const progress = this.#requests.get(request);
     const failed = progress?.backend;
     if (progress === undefined || failed === undefined) return;
+    // A kept-alive connection can break without any fault, so the process of a detour gets its second attempt too.
+    const isOnTrial = [this.#trial?.newPorts, this.#trial?.oldPorts].some((ports) => ports?.includes(failed.port));
+    if (cause === "broken" && progress.isDetour && isOnTrial) return this.#move(request, progress, failed);
+    if (cause === "refused" || progress.isDetour) this.#countFailure(progress, "error", progress.isDetour === true);
     this.#release(request, progress);
     if (cause === "refused") progress.refusedBy.push(failed);
     this.#place(request, progress, this.#choose([...progress.refusedBy, failed]) ?? this.#choose(progress.refusedBy));
@@ -137,8 +221,46 @@ export class Router implements Traffic {
   finish(request: RoutedRequest): void {
     const progress = this.#requests.get(request);
     if (progress === undefined) return;
+    const { sample, backend, waitingSinceMs } = progress;
+    if (backend === undefined || waitingSinceMs !== undefined)
+      sample?.split.abandoned(sample.draw, this.#clock.nowMs());
     this.#requests.delete(request);
     this.#release(request, progress);
+  }
+
+  #countFailure(progress: Progress, kind: "error" | "hang", isRepeated: boolean): void {
+    const { sample } = progress;
+    progress.sample = undefined;
+    sample?.split.failed(sample.draw, kind, this.#clock.nowMs());
+    if (isRepeated) sample?.split.repeated();
+  }
+
+  /** A file with a hash in its name exists in only one version, so its 404 says nothing. Returns whether the request has moved. */
+  #tryOtherVersion(request: RoutedRequest, progress: Progress): boolean {
+    const { newPorts = [], oldPorts = [] } = this.#trial ?? {};
+    // The process may have been replaced since the request began, and is then in neither list.
+    const ports = newPorts.includes(progress.backend!.port) ? oldPorts : newPorts;
+    const other = this.#chooseAt(ports) ?? (progress.isDetour ? this.#choose([]) : undefined);
+    progress.sample?.split.discard(progress.sample.draw);
+    progress.sample = undefined;
+    if (other === undefined || progress.hasCrossed) return false;
+    progress.hasCrossed = true;
+    this.#move(request, progress, other);
+    return true;
+  }
+
+  /** Remembers the slowest reply of the present period, and that of the period before. */
+  #noteReply(tookMs: number, nowMs: number): void {
+    const { presentMs, sinceMs } = this.#slowest;
+    if (nowMs - sinceMs > SLOW_REPLY.periodMs)
+      this.#slowest = { presentMs: tookMs, beforeMs: presentMs, sinceMs: nowMs };
+    else this.#slowest.presentMs = Math.max(presentMs, tookMs);
+  }
+
+  /** Returns the milliseconds after which a request hangs. They leave room for the long polls of the old version. */
+  #hangLimitMs({ replyTimeoutMs }: TrialRoute): number {
+    const slowestMs = Math.max(this.#slowest.presentMs, this.#slowest.beforeMs);
+    return Math.max(replyTimeoutMs, Math.min(slowestMs * SLOW_REPLY.factor, SLOW_REPLY.maxMs));
   }
 
   #backendAt(port: number): Backend {
@@ -147,15 +269,21 @@ export class Router implements Traffic {
       open: new Set(),
       drains: new Set(),
       answerCount: 0,
+      waitingCount: 0,
       lastTurn: 0,
     };
     this.#backends.set(port, backend);
     return backend;
   }
 
-  #choose(excluded: readonly Backend[]): Backend | undefined {
+  #chooseAt(ports: readonly number[]): Backend | undefined {
+    const backends = ports.map((port) => this.#backendAt(port));
+    return this.#choose([], backends);
+  }
+
+  #choose(excluded: readonly Backend[], backends = this.#listed): Backend | undefined {
     let best: Backend | undefined;
-    for (const backend of this.#listed) {
+    for (const backend of backends) {
       if (excluded.includes(backend)) continue;
       if (best === undefined || (backend.open.size - best.open.size || backend.lastTurn - best.lastTurn) < 0)
         best = backend;
@@ -168,7 +296,19 @@ export class Router implements Traffic {
     progress.backend = backend;
     backend.open.add(request);
     backend.lastTurn = ++this.#turn;
+    backend.waitingCount++;
+    progress.waitingSinceMs = this.#clock.nowMs();
+    progress.isDetour = !this.#listed.includes(backend);
+    if (this.#trial !== undefined && (progress.sample !== undefined || progress.isDetour)) {
+      progress.hangTimer = this.#clock.setTimer(this.#hangLimitMs(this.#trial), () => this.failed(request, "hang"));
+    }
     request.start(backend.port);
+  }
+
+  #move(request: RoutedRequest, progress: Progress, backend: Backend | undefined): void {
+    request.cancel?.();
+    this.#release(request, progress);
+    this.#place(request, progress, backend);
   }
 
   #hold(request: RoutedRequest, progress: Progress): void {
@@ -196,16 +336,28 @@ export class Router implements Traffic {
   #release(request: RoutedRequest, progress: Progress): void {
     this.#held.get(request)?.cancel();
     this.#held.delete(request);
+    endWait(progress);
     const { backend } = progress;
     progress.backend = undefined;
     if (backend?.open.delete(request) && backend.open.size === 0) endDrains(backend);
   }
 
   #cut(backend: Backend, request: RoutedRequest): void {
-    if (!backend.open.has(request)) return;
+    if (!backend.open.has(request) || this.failed(request)) return;
     this.finish(request);
     request.cut();
   }
+}
+
+function endWait(progress: Progress): void {
+  if (progress.waitingSinceMs !== undefined) progress.backend!.waitingCount--;
+  progress.waitingSinceMs = undefined;
+  progress.hangTimer?.cancel();
+}
+
+/** @param pattern - such as `429` or `4xx`. */
+function isStatus(status: number, pattern: string): boolean {
+  return String(status).startsWith(pattern.replaceAll("x", ""));
 }
 
 function endDrains(backend: Backend): void {

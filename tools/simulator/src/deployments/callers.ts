@@ -18,7 +18,7 @@ export class Callers {
     this.#world = world;
     this.#application = application;
     this.#processes = processes;
-    this.router = new Router(host.clock, { holdMs: TIMING.startTimeoutMs, atDrainLimit: "cut" });
+    this.router = new Router(host.clock, { holdMs: TIMING.startTimeoutMs, atDrainLimit: "cut", rng: random });
     application.spawn(async () => {
       while (!this.isClosed) {
         this.#submit(random.chance(0.03) ? 5 * TIMING.drainTimeoutMs : (random.next() * TIMING.drainTimeoutMs) / 2);

@@ -147,6 +147,7 @@ export class Run {
         this.#retire(this.processes.find((one) => one.port === port)!);
         return router.drain(port, limitMs);
       },
+      observed: (id) => router.observed(id),
       answerCount: (port) => router.answerCount(port),
     };
   }

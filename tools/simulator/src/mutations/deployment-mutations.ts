@@ -77,7 +77,7 @@ const BUGS: readonly (Pick<Mutation, "name" | "bug" | "file" | "find" | "replace
     bug: "the supervisor ends while its processes are still stopping",
     rule: "no-process-left",
     file: "supervisor/src/core/supervisor.ts",
-    find: "if (this.#children.size === 0) this.#stopping",
+    find: "if (this.#children.size + this.#fetches.size === 0) this.#stopping",
     replace: "this.#stopping",
   },
   {
@@ -133,8 +133,8 @@ const BUGS: readonly (Pick<Mutation, "name" | "bug" | "file" | "find" | "replace
     bug: "a stage ends as soon as its instances pass",
     rule: "broken-rollouts",
     file: "client/src/rollout/rollout-run.ts",
-    find: "return passedMs - silentMs >= soakMs;",
-    replace: "return true;",
+    find: "const overtimeMs = passedMs - silentMs - soakMs;",
+    replace: "const overtimeMs = passedMs;",
   },
   {
     name: "slow-trial-refused",

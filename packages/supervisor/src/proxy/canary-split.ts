@@ -1,0 +1,122 @@
+// Splits the requests of one proxy between a canary and the old version, and counts what becomes of them.
+// It has no clock and no socket. docs/internals/canary.md explains the rules, and what goes wrong without each of them.
+
+import { type CanaryComparison, latencyBucket, sumComparisons, sumsAfterFailure } from "@dister/model";
+import type { Rng } from "@dister/types";
+
+/** The first attempt of one request. */
+export interface Draw {
+  readonly side: "canary" | "old";
+  /** The probability with which it could go to the canary. With 0, its failure is no evidence. */
+  readonly share: number;
+  readonly startMs: number;
+  /** The number of rests of the canary before this request. */
+  readonly restCount: number;
+}
+
+/** Failures in the first milliseconds of a comparison are no evidence, because a new process has cold caches and pools. */
+const WARM_UP_MS = 3_000;
+/** After a failure the canary gets no requests for this long, so that one short burst counts once. It doubles until a request succeeds. */
+const REST = { firstMs: 1_000, maxMs: 8_000 };
+/** How many more requests may wait at the canary than at all old processes. It bounds the harm of a canary that hangs. */
+const WAITING_EXCESS_MAX = 8;
+/** Milliseconds after which a waiting request is overdue. */
+const OVERDUE_MS = 1_000;
+/** A caller that leaves sooner has changed its mind. One that leaves later without a reply has given up, which is a failure. */
+const GIVE_UP_MS = 200;
+
+/**
+ * The canary is *open*, *resting* after a failure, or *on probation* from the end of a rest until a request succeeds. On probation it
+ * gets one request at a time. Whether a request can go to the canary depends only on earlier requests, which keeps the test valid.
+ */
+export class CanarySplit {
+  readonly #rng: Pick<Rng, "next">;
+  readonly #warmMs: number;
+  readonly #tallies = { canary: newTally(), old: newTally() };
+  /** The requests that have no outcome yet. */
+  readonly #waiting = { canary: new Set<Draw>(), old: new Set<Draw>() };
+  #sums = sumComparisons([]).sums;
+  #repeated = 0;
+  #restCount = 0;
+  #restEndMs = 0;
+  /** Rests since the last request that has succeeded at the canary. */
+  #streak = 0;
+
+  constructor(rng: Pick<Rng, "next">, nowMs: number) {
+    this.#rng = rng;
+    this.#warmMs = nowMs + WARM_UP_MS;
+  }
+
+  /** Chooses the side of a new request. Its outcome must follow through `replied`, `failed`, `abandoned`, or `discard`. */
+  draw(wantedShare: number, nowMs: number): Draw {
+    const excess = this.#waiting.canary.size - this.#waiting.old.size;
+    const isOpen = nowMs >= this.#restEndMs && excess < (this.#streak > 0 ? 1 : WAITING_EXCESS_MAX);
+    const share = isOpen ? wantedShare : 0;
+    const side = this.#rng.next() < share ? "canary" : "old";
+    const draw = { side, share, startMs: nowMs, restCount: this.#restCount } as const;
+    this.#waiting[side].add(draw);
+    return draw;
+  }
+
+  /** Records the headers of a reply that is no failure. */
+  replied(draw: Draw, status: number, nowMs: number): void {
+    const tally = this.#count(draw);
+    if (status >= 400) tally.clientErrors++;
+    const bucket = latencyBucket(nowMs - draw.startMs);
+    while (tally.latencies.length <= bucket) tally.latencies.push(0);
+    tally.latencies[bucket]!++;
+    if (draw.side === "canary" && draw.restCount === this.#restCount) this.#streak = 0;
+  }
+
+  /**
+   * Records a failure, also after `replied` if the body breaks off. An `error` is no evidence during the warm-up, or if its request was
+   * in flight when a rest began. A `hang` always is, because it has outlasted any cold start or short burst.
+   */
+  failed(draw: Draw, kind: "error" | "hang", nowMs: number): void {
+    const isAtCanary = draw.side === "canary";
+    const isFresh = draw.restCount === this.#restCount;
+    this.#count(draw).failures++;
+    if (kind === "hang" || (isFresh && draw.startMs >= this.#warmMs)) {
+      this.#sums = sumsAfterFailure(this.#sums, isAtCanary, draw.share);
+    }
+    if (!isAtCanary || !isFresh) return;
+    this.#restCount++;
+    this.#restEndMs = nowMs + Math.min(REST.firstMs * 2 ** this.#streak++, REST.maxMs);
+  }
+
+  /** Records that the caller has left before a reply. */
+  abandoned(draw: Draw, nowMs: number): void {
+    if (nowMs - draw.startMs >= GIVE_UP_MS) this.failed(draw, "error", nowMs);
+    else this.discard(draw);
+  }
+
+  /** Forgets a request that says nothing about its version. */
+  discard(draw: Draw): void {
+    this.#waiting[draw.side].delete(draw);
+  }
+
+  /** Records that a failed request of the canary is repeated at an old process. */
+  repeated(): void {
+    this.#repeated++;
+  }
+
+  comparison(nowMs: number): CanaryComparison {
+    const copy = (side: Draw["side"]) => ({ ...this.#tallies[side], latencies: [...this.#tallies[side].latencies] });
+    const overdueAt = (side: Draw["side"]): number =>
+      [...this.#waiting[side]].filter(({ startMs }) => nowMs - startMs > OVERDUE_MS).length;
+    // Long polls also wait at the old version, which gets more of them.
+    const overdue = Math.max(0, overdueAt("canary") - overdueAt("old"));
+    return { canary: copy("canary"), old: copy("old"), sums: this.#sums, repeated: this.#repeated, overdue };
+  }
+
+  /** Counts a request at its first outcome, and returns the tally of its side. */
+  #count(draw: Draw) {
+    const tally = this.#tallies[draw.side];
+    if (this.#waiting[draw.side].delete(draw)) tally.requests++;
+    return tally;
+  }
+}
+
+function newTally() {
+  return { requests: 0, failures: 0, clientErrors: 0, latencies: [] as number[] };
+}

@@ -70,7 +70,7 @@ export type {
 } from "./kv/kv.ts";
 export type { Condition, Operation, Transaction, TransactionResult } from "./kv/txn.ts";
 export type { Namespace } from "./namespace.ts";
-export type { RolloutOptions, RolloutProgress, VerifiedStage } from "./rollout/rollout-run.ts";
+export type { RolloutOptions, RolloutProgress, VerifiedStage } from "./rollout/rollout-options.ts";
 export type { RolloutInstance, RolloutPlan } from "./rollout/rollout-stages.ts";
 export type { RolloutChange, RolloutsClient } from "./rollout/rollouts.ts";
 export type { Balancer, BalancerOptions, ChoiceOptions, InstanceFilters } from "./services/balancer.ts";

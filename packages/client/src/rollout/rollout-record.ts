@@ -1,15 +1,39 @@
-import { parseRollout, parseTrial, type Rollout, restartKey, rolloutKey, trialKey } from "@dister/model";
+import {
+  parseRollout,
+  parseTrial,
+  type Rollout,
+  type RolloutFailure,
+  restartKey,
+  rolloutHistoryKey,
+  rolloutKey,
+  trialKey,
+} from "@dister/model";
 import type { CallOptions } from "../connection/caller.ts";
 import type { Core } from "../connection/core.ts";
 import { Kv } from "../kv/kv.ts";
 import { type Condition, type Operation, runTransaction } from "../kv/txn.ts";
 
-export type Ending = Required<Pick<Rollout, "status" | "failure">>;
+export type Ending = Required<Pick<Rollout, "status" | "failure">> & Pick<Rollout, "comparison">;
 
 export const INTERRUPTED: Ending = {
   status: "interrupted",
   failure: { reason: "its process has died, or lost the cluster" },
 };
+
+/** Ends the stages of a rollout. */
+export class Ended extends Error {
+  readonly ending: Ending;
+
+  constructor(status: Ending["status"], failure: RolloutFailure) {
+    super(failure.reason);
+    this.ending = { status, failure };
+  }
+}
+
+/** Returns the write that adds a rollout to the history of its service. */
+export function archived(rollout: Rollout): Operation {
+  return { op: "put", key: rolloutHistoryKey(rollout.service), value: JSON.stringify(rollout) };
+}
 
 /** Returns the latest rollout of a service. One that is stored as running, but has lost its lock, is interrupted. */
 export async function readRollout(
@@ -50,7 +74,7 @@ export async function endRollout(
       { key: recordKey, modifyIndex: record!.modifyIndex },
       { key: trialKey(key), modifyIndex: trial?.modifyIndex ?? 0 },
     ];
-    const then: Operation[] = [{ op: "put", key: recordKey, value: JSON.stringify(ended) }];
+    const then: Operation[] = [{ op: "put", key: recordKey, value: JSON.stringify(ended) }, archived(ended)];
     // The trial can be that of another service with the same key.
     if (parseTrial(trial?.value)?.id === id) then.push({ op: "delete", key: trialKey(key) });
     if ((await runTransaction({ caller, namespace: "" }, { compare, then }, options)).succeeded) return ended;

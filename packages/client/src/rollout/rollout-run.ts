@@ -1,135 +1,86 @@
 import {
-  type CanaryLimits,
+  type CanaryComparison,
+  doubtText,
   durationText,
+  environmentChanges,
+  judge,
+  parseEnvironment,
+  parseRollout,
+  RELEASE_VARIABLE,
   type Rollout,
   type RolloutFailure,
+  releaseProblem,
   rolloutKey,
   sleep,
+  sumComparisons,
   type Trial,
+  type TrialStep,
   trialKey,
 } from "@dister/model";
-import { DisterError, isDisterError, logIdIndex } from "@dister/types";
-import type { CallOptions } from "../connection/caller.ts";
+import { DisterError } from "@dister/types";
 import type { Core } from "../connection/core.ts";
 import { type Scope, textOf } from "../connection/tasks.ts";
+import type { KvRecord, Value } from "../connection/values.ts";
 import type { Lock } from "../coordination/lock.ts";
 import { Kv } from "../kv/kv.ts";
-import { type Condition, type Operation, runTransaction } from "../kv/txn.ts";
-import { servicesClient } from "../services/services.ts";
-import { type Ending, endRollout, INTERRUPTED } from "./rollout-record.ts";
+import type { Operation } from "../kv/txn.ts";
+import { Participants } from "./participants.ts";
+import { RolloutGuard } from "./rollout-guard.ts";
+import type { RolloutRequest } from "./rollout-options.ts";
+import { archived, Ended, type Ending, endRollout, INTERRUPTED, readRollout } from "./rollout-record.ts";
 import {
-  chooseStage,
+  addToStep,
+  type Choice,
   evaluate,
-  type PlannedChange,
+  hasReached,
+  instanceWarnings,
+  listText,
   passedAfter,
   planRollout,
   type RolloutInstance,
-  rolloutInstances,
   SOAK_STEP_MS,
 } from "./rollout-stages.ts";
-
-/** Options of `rollouts.run` and `rollouts.plan`. */
-export interface RolloutOptions extends Pick<CallOptions, "signal">, CanaryLimits {
-  /** How many instances have the change after each stage: numbers and percentages. Default: `[1, "50%", "100%"]`. The last is always all. */
-  readonly stages?: readonly (number | string)[] | undefined;
-  /** Milliseconds for which all changed instances must pass after each stage: at least what their checks need to fail, default 30,000. */
-  readonly soakMs?: number | undefined;
-  /** Called after each soak with the changed instances. If it throws or returns false, the rollout fails. */
-  readonly verify?: ((stage: VerifiedStage) => unknown) | undefined;
-  /** False: no canaries, for programs whose versions must not serve the same browser. Default: true. */
-  readonly canary?: boolean | undefined;
-  /** Statuses below 500 that also count as failures of a request, such as `[429]` or `["4xx"]`. */
-  readonly failOn?: readonly (number | string)[] | undefined;
-  /** Milliseconds without a reply after which a request counts as failed, default 10,000. More is allowed if the old version needs more. */
-  readonly replyTimeoutMs?: number | undefined;
-  /** Milliseconds without progress after which a stage fails, default 120,000. Also the limit of `verify`. */
-  readonly stageTimeoutMs?: number | undefined;
-  /** Milliseconds after the death of this process until all instances return to the stored value, default 10,000. */
-  readonly ttlMs?: number | undefined;
-  /** The key must have this `modifyIndex`; 0: it must be missing. */
-  readonly ifModifyIndex?: number | undefined;
-  /** For the history of the key. */
-  readonly message?: string | undefined;
-  /** Called several times a second. */
-  readonly onProgress?: ((progress: RolloutProgress) => void) | undefined;
-}
-
-/** The stage that `verify` is called for. */
-export interface VerifiedStage {
-  /** From 1. */
-  readonly stage: number;
-  readonly instances: readonly RolloutInstance[];
-  /** Aborts when the rollout has ended. */
-  readonly signal: AbortSignal;
-}
-
-/** A running rollout, with the state of its instances. */
-export interface RolloutProgress {
-  /** With the live counts in `comparison`. */
-  readonly rollout: Rollout;
-  readonly instances: readonly RolloutInstance[];
-  /** Milliseconds of the present soak that have passed. More than `soakMs` while a doubtful comparison extends the soak. */
-  readonly soakedMs: number;
-  /** After a failure: the ids of the instances that were not yet seen to return. If the last call lists any, they may still run the change. */
-  readonly returning?: readonly string[] | undefined;
-}
-
-/** The validated change and options. */
-export interface RolloutRequest extends PlannedChange, Omit<RolloutOptions, keyof PlannedChange> {
-  readonly stageTimeoutMs: number;
-}
+import { Verification } from "./verification.ts";
 
 /** Least milliseconds between two reads of the instances. */
 const POLL_MS = 200;
+/** Milliseconds of a soak between two verifications. */
+const VERIFY_PAUSE_MS = 5_000;
 
-/** Ends the stages of a rollout. */
-class Ended extends Error {
-  readonly ending: Ending;
-
-  constructor(status: Ending["status"], failure: RolloutFailure) {
-    super(failure.reason);
-    this.ending = { status, failure };
-  }
-}
-
-/** @throws DisterError `DISTER_ERR_SERVICE_NOT_FOUND`. */
-export async function readInstances(
-  { caller }: Core,
-  { service, key }: PlannedChange,
-  signal: AbortSignal | undefined,
-): Promise<RolloutInstance[]> {
-  const services = servicesClient(caller);
-  const call = signal === undefined ? {} : { signal };
-  const found = await services.get(service, { ...call, consistency: "linearizable" });
-  const results = await services.checks(service, call);
-  return rolloutInstances(key, found?.instances ?? [], results.instances);
-}
-
-/** A rollout that has the lock of its service. */
+/**
+ * A rollout that has the lock of its service. It runs its stages in order, and then commits; any failure on the way leads to the undo.
+ * An instance that was chosen only ever moves to a later step, and is watched until the end.
+ */
 export class RolloutRun {
   readonly #core: Core;
   readonly #request: RolloutRequest;
   readonly #lock: Lock;
+  readonly #guard: RolloutGuard;
   /** For a restart, the id of this rollout. */
   readonly #value: string;
+  readonly #callerSignal: AbortSignal;
   /** Ends with the signal of the caller, and with the lock. */
   readonly #scope: Scope;
-  /** The ids of the instances of the stages that have begun, by their start ids. */
-  readonly #chosen = new Map<string, string>();
-  /** The `modifyIndex` that each key must still have. */
-  readonly #expected = new Map<string, number>();
+  /** The instances of the stages that have begun, by their start ids. */
+  readonly #chosen = new Map<string, Choice>();
+  /** The latest counts of each instance, by its id. They remain when the instance disappears. */
+  readonly #comparisons = new Map<string, CanaryComparison>();
+  #participants!: Participants;
   #rollout: Rollout;
   #instances: readonly RolloutInstance[] = [];
   #soakedMs = 0;
+  #returning: readonly string[] | undefined;
   #isCommitting = false;
 
   constructor(core: Core, request: RolloutRequest, lock: Lock, signal: AbortSignal) {
-    const { service, key, value, message, soakMs, stages } = request;
+    const { service, key, value, message, soakMs } = request;
     this.#core = core;
     this.#request = request;
     this.#lock = lock;
     this.#value = value ?? String(lock.token);
+    this.#callerSignal = signal;
     this.#scope = core.tasks.scope(AbortSignal.any([signal, lock.signal]));
+    this.#guard = new RolloutGuard(core, lock, key, this.#scope.signal);
     const startedAt = this.#now();
     this.#rollout = {
       id: lock.token,
@@ -142,17 +93,17 @@ export class RolloutRun {
       status: "running",
       phase: "changing",
       soakMs,
-      stages: stages.map((size) => ({ size })),
+      stages: [],
     };
   }
 
   /** Returns how it has ended. Rejects if it could not begin, or its outcome is unknown. */
   async run(): Promise<Rollout> {
     try {
-      const flags = await this.#begin();
+      const stored = await this.#begin();
       try {
-        for (const at of this.#request.stages.keys()) await this.#runStage(at);
-        await this.#commit(flags);
+        for (const at of this.#rollout.stages.keys()) await this.#runStage(at);
+        await this.#commit(stored);
       } catch (error) {
         await this.#undo(error);
       }
@@ -163,70 +114,142 @@ export class RolloutRun {
     }
   }
 
-  /** Returns the flags of the key. */
-  async #begin(): Promise<string | undefined> {
-    const { key, ifModifyIndex } = this.#request;
-    const { signal } = this.#scope;
+  get #hasCanaries(): boolean {
+    return this.#rollout.stages.some(({ step }) => step === "compare");
+  }
+
+  /** Returns the stored value. */
+  async #begin(): Promise<KvRecord | undefined> {
+    const { service, key, value, ifModifyIndex } = this.#request;
+    const call = { signal: this.#scope.signal };
     const kv = new Kv(this.#core.caller, "");
     const conflict = (reason: string) => new DisterError("DISTER_ERR_CONFLICT", { reason });
-    const stored = await kv.record(key, { signal });
-    this.#expected.set(key, ifModifyIndex ?? stored?.modifyIndex ?? 0);
-    const trial = await kv.record(trialKey(key), { signal });
+    const stored = await kv.record(key, call);
+    this.#guard.expect(key, ifModifyIndex ?? stored?.modifyIndex ?? 0);
+    const trial = await kv.record(trialKey(key), call);
     // One without a lease is from no rollout, and is replaced.
     if (trial?.lease !== undefined) throw conflict(`another rollout is running, which has written ${trialKey(key)}`);
-    this.#expected.set(trialKey(key), trial?.modifyIndex ?? 0);
-    this.#instances = await readInstances(this.#core, this.#request, signal);
-    await this.#settle();
-    planRollout(this.#request, this.#instances);
+    this.#guard.expect(trialKey(key), trial?.modifyIndex ?? 0);
+    this.#participants = await Participants.find(this.#core.caller, this.#request, call);
+    await this.#awaitEarlierChanges();
+    const stages = planRollout(this.#request, this.#instances).stages.map(({ instances: _, ...stage }) => stage);
+    const isEnvironment = value !== undefined && this.#instances.some(({ report }) => report?.isSupervised);
+    this.#rollout = { ...this.#rollout, stages, ...(isEnvironment && describeChange(stored?.value, value)) };
+    // A rollout that was killed could not add itself to the history.
+    const last = parseRollout((await kv.record(rolloutKey(service), call))?.value);
+    const killed = last?.status === "running" ? [archived({ ...last, ...INTERRUPTED, service })] : [];
     // An empty trial, which also fails if the value or the message is too large, or the token lacks a right.
-    await this.#write({}, [this.#putTrial()]).catch((error: unknown) => {
+    await this.#write({}, [this.#putTrial(), ...killed]).catch((error: unknown) => {
       throw error instanceof Ended ? conflict(error.message) : error;
     });
-    return stored?.flags;
+    return stored;
+  }
+
+  /**
+   * Waits until the instances have finished earlier changes, at most for the time limit of a stage. A broken instance may never finish.
+   * A rollout without a soak is urgent, and waits only for exclusive instances that are drained for their turn.
+   */
+  async #awaitEarlierChanges(): Promise<void> {
+    const { clock } = this.#core.platform;
+    const { soakMs, stageTimeoutMs } = this.#request;
+    const awaited = soakMs === 0 ? ["draining"] : ["draining", "passing", "warning", "unknown"];
+    for (const deadlineMs = clock.nowMs() + stageTimeoutMs; clock.nowMs() < deadlineMs; ) {
+      const pauseMs = await this.#readInstances();
+      if (!this.#instances.some(({ isChanging, state }) => isChanging && awaited.includes(state))) return;
+      await sleep(clock, pauseMs, this.#scope.signal);
+    }
   }
 
   async #runStage(at: number): Promise<void> {
-    const { soakMs, verify } = this.#request;
-    await this.#read();
-    const { size } = this.#rollout.stages[at]!;
-    const added = chooseStage(this.#instances, size, this.#chosen);
-    for (const { id, report } of added) this.#chosen.set(report!.startId, id);
-    if (this.#chosen.size === 0) throw new Ended("failed", { reason: "no instance is in use" });
-    const stages = this.#rollout.stages.with(at, { size, instances: added.map(({ id }) => id) });
+    const { step = "switch", size } = this.#rollout.stages[at]!;
     this.#soakedMs = 0;
-    await this.#write({ stages, phase: "changing" }, [this.#putTrial()]);
-    await this.#passUntil(() => true);
-    if (added.length === 0) return;
-    await this.#write({ phase: "soaking" });
-    await this.#passUntil((passedMs, silentMs) => {
-      this.#soakedMs = Math.min(passedMs, soakMs);
-      return passedMs - silentMs >= soakMs;
-    });
-    if (verify !== undefined) await this.#verify(at, verify);
-  }
-
-  /** The checks of the instances count during the verification too. */
-  async #verify(at: number, verify: (stage: VerifiedStage) => unknown): Promise<void> {
-    const { platform, tasks } = this.#core;
+    const addedCount = await this.#advance(at, step === "prepare" ? "fetch" : step, size);
+    if (step === "prepare") {
+      if (!this.#hasCanaries) return;
+      // A version that takes its machine down does so on one machine only.
+      for (const part of ["1", "100%"]) await this.#advance(at, "start", part);
+    } else {
+      // A change that was meant to be compared must not slip through without that.
+      if (this.#instancesAt(step).length === 0) throw new Ended("failed", { reason: "no instance is in use" });
+      if (addedCount === 0) return;
+      if (this.#request.soakMs > 0) await this.#soak(at);
+    }
+    if (this.#request.verify === undefined) return;
     await this.#write({ phase: "verifying" });
-    const instances = this.#changed();
-    const { signal, end } = tasks.scope(this.#scope.signal);
-    const limitMs = this.#request.stageTimeoutMs;
-    const deadlineMs = platform.clock.nowMs() + limitMs;
-    let outcome: { readonly error?: string } | undefined;
-    new Promise((resolve) => resolve(verify({ stage: at + 1, instances, signal }))).then(
-      (result) => (outcome = result === false ? { error: "it has returned false" } : {}),
-      (error: unknown) => (outcome = { error: textOf(error) }),
-    );
-    await this.#passUntil(() => {
-      if (platform.clock.nowMs() > deadlineMs) outcome ??= { error: `no result within ${limitMs} ms` };
-      return outcome !== undefined;
-    }).finally(end);
-    if (outcome!.error !== undefined)
-      throw new Ended("failed", { reason: `the verification fails: ${outcome!.error}` });
+    const verification = this.#startVerification(at);
+    await this.#passUntil(() => verification.hasPassed());
   }
 
-  /** @param isDone - called whenever all chosen instances pass, with the times of {@link passedAfter}. */
+  /** Moves further instances to a step, lists them in a stage, and waits until they have completed it. Returns their number. */
+  async #advance(at: number, step: TrialStep, size: string): Promise<number> {
+    await this.#read();
+    const added = addToStep(this.#instances, step, size, this.#chosen);
+    const stage = this.#rollout.stages[at]!;
+    if (added.length > 0 || stage.instances === undefined) {
+      const instances = [...new Set([...(stage.instances ?? []), ...added.map(({ id }) => id)])];
+      const stages = this.#rollout.stages.with(at, { ...stage, instances });
+      await this.#write({ stages, phase: "changing" }, [this.#putTrial()]);
+    }
+    await this.#passUntil(() => true);
+    return added.length;
+  }
+
+  async #soak(at: number): Promise<void> {
+    const { soakMs, verify } = this.#request;
+    const isComparing = this.#rollout.stages[at]!.step === "compare";
+    await this.#write({ phase: "soaking" });
+    let verification: Verification | undefined;
+    let verifiedMs = 0;
+    await this.#passUntil((passedMs, silentMs) => {
+      const overtimeMs = passedMs - silentMs - soakMs;
+      const isOver = isComparing ? this.#judge(overtimeMs) === "harmless" : overtimeMs >= 0;
+      this.#soakedMs = overtimeMs >= 0 && !isOver ? passedMs : Math.max(this.#soakedMs, Math.min(passedMs, soakMs));
+      if (verification?.hasPassed() === false) {
+        verifiedMs = passedMs;
+        return false;
+      }
+      if (verify !== undefined && !isOver && passedMs >= verifiedMs + VERIFY_PAUSE_MS) {
+        [verification, verifiedMs] = [this.#startVerification(at), passedMs];
+      }
+      return isOver;
+    });
+  }
+
+  /** @throws Ended if the requests show that the change is harmful. */
+  #judge(overtimeMs: number): "doubtful" | "harmless" {
+    const { maxSlowdown, minRequests } = this.#request;
+    // The least number of requests is demanded only in the last comparison.
+    const hasIdleCanary =
+      this.#rollout.stages.some(({ step, instances }) => step === "compare" && !instances) &&
+      [...this.#chosen.values()].some(({ step }) => step === "start");
+    const limits = { maxSlowdown, minRequests: hasIdleCanary ? 0 : minRequests };
+    const verdict = judge(this.#rollout.comparison ?? sumComparisons([]), overtimeMs, limits);
+    if (verdict.kind !== "harmful") return verdict.kind;
+    const failuresOf = ({ seen }: RolloutInstance): number => seen?.comparison?.canary.failures ?? 0;
+    const witnesses = this.#instancesAt("compare").filter(({ seen }) => seen?.output !== undefined);
+    const [worst] = witnesses.sort((a, b) => failuresOf(b) - failuresOf(a));
+    throw new Ended("failed", { reason: verdict.reason, output: worst?.seen?.output });
+  }
+
+  #startVerification(at: number): Verification {
+    const { verify, stageTimeoutMs } = this.#request;
+    const { signal } = this.#scope;
+    const lacksPreview = ({ report, seen }: RolloutInstance) => report!.canCompare && seen?.previewPort === undefined;
+    return new Verification(this.#core, stageTimeoutMs, async () => {
+      // The port of a preview arrives with the next report.
+      while (this.#hasCanaries && this.#instancesAt("start").some(lacksPreview)) {
+        await sleep(this.#core.platform.clock, POLL_MS, signal);
+        signal.throwIfAborted();
+      }
+      const instances = this.#instancesAt("start").map((instance) => {
+        const port = instance.seen?.previewPort;
+        return port === undefined ? instance : { ...instance, address: instance.address.replace(/\d+$/, String(port)) };
+      });
+      return await verify!({ stage: at + 1, instances, signal });
+    });
+  }
+
+  /** @param isDone - called whenever all chosen instances have completed their steps, with the times of {@link passedAfter}. */
   async #passUntil(isDone: (passedMs: number, silentMs: number) => boolean): Promise<void> {
     const { clock } = this.#core.platform;
     const { stageTimeoutMs } = this.#request;
@@ -234,37 +257,90 @@ export class RolloutRun {
     let last = { atMs: clock.nowMs(), isPassing: false, silentMs: 0 };
     for (;;) {
       const pauseMs = await this.#read();
-      const evaluation = evaluate(this.#instances, this.#rollout.id, this.#chosen);
-      if ("failure" in evaluation) throw new Ended("failed", evaluation.failure);
-      const { waiting } = evaluation;
-      const silentMs = Math.max(0, ...this.#changed().map((instance) => instance.silentMs));
+      const waiting = this.#evaluate();
+      const silentMs = Math.max(0, ...this.#instancesAt("compare").map((instance) => instance.silentMs));
       const now = { atMs: clock.nowMs(), isPassing: waiting.length === 0, silentMs };
-      const elapsedMs = now.atMs - last.atMs;
       passedMs = passedAfter(passedMs, last, now);
       if (now.isPassing && isDone(passedMs, silentMs)) return;
-      stalledMs = now.isPassing || waiting.length < fewestWaiting ? 0 : stalledMs + elapsedMs;
+      // A fetch has its own time limit.
+      const stalled = waiting.find(
+        ({ report }) => report!.prepared?.trial !== this.#rollout.id || report!.prepared.step,
+      );
+      stalledMs = stalled === undefined || waiting.length < fewestWaiting ? 0 : stalledMs + now.atMs - last.atMs;
       if (stalledMs > stageTimeoutMs) {
         const reason = `it did not become healthy with the change within ${durationText(stageTimeoutMs)}`;
-        throw new Ended("failed", { instance: waiting[0], reason });
+        const cause = stalled!.output === undefined ? "" : `: ${stalled!.output}`;
+        throw this.#instanceFailure({ instance: stalled!.id, reason: reason + cause });
       }
       [last, fewestWaiting] = [now, Math.min(fewestWaiting, waiting.length)];
       await sleep(clock, pauseMs, this.#scope.signal);
     }
   }
 
-  #changed(): RolloutInstance[] {
-    return this.#instances.filter(({ report }) => report?.trial === this.#rollout.id);
+  /** Returns the chosen instances that have not completed their steps. @throws Ended if an instance or the requests show a failure. */
+  #evaluate(): RolloutInstance[] {
+    const evaluation = evaluate(this.#instances, this.#rollout.id, this.#chosen);
+    if ("failure" in evaluation) throw this.#instanceFailure(evaluation.failure);
+    // Proof of harm counts at any moment, not only during a soak.
+    this.#judge(Number.NEGATIVE_INFINITY);
+    const waiting = new Set(evaluation.waiting);
+    for (const [startId, { id, step }] of this.#chosen) {
+      // An instance that passes with the trial no longer counts as broken.
+      if (step === "switch" && !waiting.has(id)) this.#chosen.set(startId, { id, step });
+    }
+    return this.#instances.filter(({ id }) => waiting.has(id));
   }
 
-  async #commit(flags: string | undefined): Promise<void> {
+  /** A machine that is broken for its own reasons fails every rollout, so the user is told how to leave it out. */
+  #instanceFailure(failure: RolloutFailure): Ended {
+    const choices = [...this.#chosen.values()];
+    const wasBroken = choices.some(({ id, isBroken }) => id === failure.instance && isBroken);
+    const advice = ". It was already unhealthy before the change; to leave it out, put it into maintenance";
+    const isExceptional = wasBroken && choices.some(({ isBroken }) => !isBroken);
+    return new Ended("failed", isExceptional ? { ...failure, reason: failure.reason + advice } : failure);
+  }
+
+  /** Returns the instances that were moved to this step or a later one. */
+  #instancesAt(step: TrialStep): RolloutInstance[] {
+    return this.#instances.filter(({ report }) => hasReached(this.#chosen.get(report?.startId ?? "")?.step, step));
+  }
+
+  async #commit(stored: KvRecord | undefined): Promise<void> {
     const { key, message } = this.#request;
-    const put: Operation = { op: "put", key, value: this.#value, message, ...(flags && { flags }) };
+    const { signal } = this.#scope;
+    const harmed = await this.#core.tasks.retry(() => this.#participants.harmedBystanders({ signal }), signal);
+    // Instances that have started during the last stage must run the change too before the rollout is done.
+    await this.#advance(this.#rollout.stages.length - 1, "switch", "100%");
+    const warnings = [
+      this.#trafficWarning(),
+      ...instanceWarnings(this.#instances, this.#chosen),
+      harmed.length > 0
+        ? `${listText(harmed)} became critical during the rollout; the change may be the cause`
+        : undefined,
+    ].filter((warning) => warning !== undefined);
+    const put: Operation = {
+      op: "put",
+      key,
+      value: this.#value,
+      message,
+      ...(stored?.flags && { flags: stored.flags }),
+    };
     this.#isCommitting = true;
-    await this.#write({ status: "done" }, [put, { op: "delete", key: trialKey(key) }]);
+    const done = { status: "done", version: (stored?.version ?? 0) + 1, warnings } as const;
+    await this.#write(done, [put, { op: "delete", key: trialKey(key) }]);
+  }
+
+  #trafficWarning(): string | undefined {
+    const { canary, soakMs } = this.#request;
+    if (this.#rollout.comparison !== undefined) return doubtText(this.#rollout.comparison);
+    const wasExpected = canary && soakMs > 0 && this.#instances.some(({ report }) => report?.canCompare);
+    return wasExpected
+      ? "no instance was healthy before, so the change was judged only by its health check"
+      : undefined;
   }
 
   async #undo(error: unknown): Promise<void> {
-    const ending = this.#endingOf(error);
+    const ending = { ...this.#endingOf(error), comparison: this.#rollout.comparison };
     const ended = await endRollout(this.#core, this.#rollout, ending, {}).catch((failed: unknown) => {
       // The trial also ends with the lease.
       this.#core.tasks.report(failed);
@@ -275,8 +351,12 @@ export class RolloutRun {
       throw new DisterError("DISTER_ERR_UNKNOWN_OUTCOME", {}, { message, cause: error });
     }
     this.#rollout = ended ?? { ...this.#rollout, ...ending };
+    if (this.#rollout.status === "done") return;
+    this.#returning = [...this.#chosen.values()].filter(({ step }) => step !== "fetch").map(({ id }) => id);
+    // A repair must not have to wait for this rollout.
+    await this.#core.leases.release(this.#lock);
     // The outcome is final, whatever happens while the instances return.
-    await this.#settle().catch(() => undefined);
+    await this.#awaitReturn().catch(() => undefined);
   }
 
   #endingOf(error: unknown): Ending {
@@ -286,20 +366,31 @@ export class RolloutRun {
     return { status: "failed", failure: { reason: textOf(error) } };
   }
 
-  /** Waits until no instance has a trial, at most for the time limit of a stage. */
-  async #settle(): Promise<void> {
+  /** Waits until no instance has the trial, at most for the time limit of a stage. Rejects if the cluster is lost. */
+  async #awaitReturn(): Promise<void> {
     const { clock } = this.#core.platform;
-    const deadlineMs = clock.nowMs() + this.#request.stageTimeoutMs;
-    do {
-      const pauseMs = await this.#readInstances();
-      if (!this.#instances.some(({ isChanging, state }) => isChanging && state !== "maintenance")) return;
-      await sleep(clock, pauseMs, this.#scope.signal);
-    } while (clock.nowMs() < deadlineMs);
+    const { id, service } = this.#rollout;
+    const call = { signal: this.#callerSignal };
+    for (const deadlineMs = clock.nowMs() + this.#request.stageTimeoutMs; clock.nowMs() < deadlineMs; ) {
+      this.#instances = await this.#participants.read(call);
+      const onTrial = this.#instances.filter(({ report }) => report?.trial === id || report?.prepared?.trial === id);
+      // An instance that has switched and then lost the cluster keeps the trial.
+      const present = new Set(this.#instances.filter(({ report }) => report).map((instance) => instance.id));
+      const lost = [...this.#chosen.values()].filter((choice) => choice.step === "switch" && !present.has(choice.id));
+      this.#returning = [...onTrial, ...lost].map((instance) => instance.id);
+      this.#showProgress();
+      const isReplacing = this.#instancesAt("switch").some(
+        ({ isChanging, state }) => isChanging && state !== "critical",
+      );
+      // After a later rollout has begun, the changes of the instances belong to that rollout.
+      if (onTrial.length === 0 && !(isReplacing && (await readRollout(this.#core, service, call))?.id === id)) return;
+      await sleep(clock, POLL_MS, call.signal);
+    }
   }
 
   /** Verifies that the rollout can go on, and reads the instances. Returns the pause until the next read. */
   async #read(): Promise<number> {
-    await this.#transact([]);
+    await this.#guard.transact([]);
     return await this.#readInstances();
   }
 
@@ -309,63 +400,44 @@ export class RolloutRun {
     let startMs = 0;
     const read = () => {
       startMs = platform.clock.nowMs();
-      return readInstances(this.#core, this.#request, signal).catch((error: unknown) => {
-        if (!isDisterError(error, "DISTER_ERR_SERVICE_NOT_FOUND")) throw error;
-        return [];
-      });
+      return this.#participants.read({ signal });
     };
     this.#instances = await tasks.retry(read, signal);
+    for (const { id, seen } of this.#instancesAt("compare")) {
+      if (seen?.id === this.#rollout.id && seen.comparison !== undefined) this.#comparisons.set(id, seen.comparison);
+    }
+    if (this.#comparisons.size > 0) {
+      this.#rollout = { ...this.#rollout, comparison: sumComparisons([...this.#comparisons.values()]) };
+    }
     this.#showProgress();
     // A large service takes long to read, and must not keep a node busy.
     return Math.min(Math.max(POLL_MS, platform.clock.nowMs() - startMs), SOAK_STEP_MS / 2);
   }
 
   #putTrial(): Operation {
-    const { key, message } = this.#request;
-    const trial: Trial = { id: this.#lock.token, value: this.#value, startIds: [...this.#chosen.keys()] };
+    const { key, message, rules } = this.#request;
+    const steps = [...this.#chosen].map(([startId, { step }]) => [startId, step] as const);
+    const trial: Trial = {
+      id: this.#lock.token,
+      value: this.#value,
+      startIds: steps.filter(([, step]) => step === "switch").map(([startId]) => startId),
+      steps: Object.fromEntries(steps.filter(([, step]) => step !== "switch")),
+      canary: this.#hasCanaries ? rules : undefined,
+    };
     return { op: "put", key: trialKey(key), value: JSON.stringify(trial), message, lease: this.#lock.id };
   }
 
   async #write(change: Partial<Rollout>, operations: readonly Operation[] = []): Promise<void> {
     const next = { ...this.#rollout, ...change, updatedAt: this.#now() };
-    const all = [...operations, { op: "put", key: rolloutKey(next.service), value: JSON.stringify(next) } as const];
-    const index = await this.#transact(all);
-    for (const operation of all) if ("key" in operation) this.#expected.set(operation.key, index);
+    const record: Operation = { op: "put", key: rolloutKey(next.service), value: JSON.stringify(next) };
+    await this.#guard.transact([...operations, record, ...(next.status === "done" ? [archived(next)] : [])]);
     this.#rollout = next;
   }
 
-  /**
-   * Runs operations if no other client has written the keys of the rollout, and returns the log index.
-   * @throws Ended otherwise.
-   */
-  async #transact(then: readonly Operation[]): Promise<number> {
-    const { caller, platform, tasks } = this.#core;
-    const { key } = this.#request;
-    const { signal } = this.#scope;
-    const expected = [...this.#expected];
-    const compare: Condition[] = [
-      { lock: this.#lock.name, token: this.#lock.token },
-      ...expected.map(([name, modifyIndex]) => ({ key: name, modifyIndex })),
-    ];
-    const options = { signal, ...(then.length > 0 && { requestId: platform.uniqueId() }) };
-    const attempt = () => runTransaction({ caller, namespace: "" }, { compare, then }, options);
-    const { succeeded, logid } = await tasks.retry(attempt, signal);
-    if (succeeded) return logIdIndex(logid);
-    // These reads only find the reason. They are not part of the transaction, which cannot return large values.
-    const read = ([name]: [string, number]) => tasks.retry(() => new Kv(caller, "").record(name, { signal }), signal);
-    const results = await Promise.all(expected.map(read));
-    const at = expected.findIndex(([, modifyIndex], one) => (results[one]?.modifyIndex ?? 0) !== modifyIndex);
-    const name = expected[at]?.[0];
-    const by = results[at]?.author === undefined ? "" : ` by ${results[at].author}`;
-    if (name === key) throw new Ended("conflict", { reason: `${key} was changed${by} in the meantime` });
-    const holder = await caller.call("lock.get", { query: { name: this.#lock.name } }, { signal });
-    if (holder.holder?.token !== this.#lock.token) throw new Ended(INTERRUPTED.status, INTERRUPTED.failure!);
-    throw new Ended("aborted", { reason: `${name} was changed${by}` });
-  }
-
   #showProgress(): void {
+    const progress = { rollout: this.#rollout, instances: this.#instances, soakedMs: this.#soakedMs };
     try {
-      this.#request.onProgress?.({ rollout: this.#rollout, instances: this.#instances, soakedMs: this.#soakedMs });
+      this.#request.onProgress?.({ ...progress, returning: this.#returning });
     } catch (error) {
       this.#core.tasks.report(error);
     }
@@ -374,4 +446,11 @@ export class RolloutRun {
   #now(): string {
     return new Date(this.#core.platform.clock.wallMs()).toISOString();
   }
+}
+
+/** Describes the change of an environment without its values. */
+function describeChange(stored: Value | undefined, value: string): Pick<Rollout, "changes" | "release"> {
+  const [before = {}, after = {}] = [stored ?? "", value].map((text) => parseEnvironment(text).variables);
+  const release = after[RELEASE_VARIABLE] ?? "";
+  return { changes: environmentChanges(before, after), release: releaseProblem(release) ? undefined : release };
 }

@@ -1,4 +1,4 @@
-import type { ConfigReport } from "@dister/model";
+import { type ConfigReport, sumComparisons, type TrialStep } from "@dister/model";
 import type { CheckStatus } from "@dister/types";
 import { expect, test } from "vitest";
 import type { Instance, InstanceChecks } from "../services/instances.ts";
@@ -16,11 +16,18 @@ const TRIAL = 7;
 /** The first letter of the id is its machine. */
 function instance(id: string, more: Partial<RolloutInstance> = {}, report: Partial<ConfigReport> = {}) {
   const passing = { state: "passing", health: "passing", silentMs: 0, detectionMs: 0, isChanging: false } as const;
-  return { id, address: `${id[0]}:80`, ...passing, report: { key: "k", startId: id, ...report }, ...more };
+  return {
+    service: "s",
+    id,
+    address: `${id[0]}:80`,
+    ...passing,
+    report: { key: "k", startId: id, ...report },
+    ...more,
+  };
 }
 
 function planned(stages: (number | string)[], instances: RolloutInstance[]): string[] {
-  const change = { service: "s", key: "k", value: "v", stages: checkedStages(stages), soakMs: 0 };
+  const change = { service: "s", key: "k", value: "v", stages: checkedStages(stages), soakMs: 1, canary: true };
   return planRollout(change, instances).stages.map((stage) => stage.instances.map(({ id }) => id).join());
 }
 
@@ -29,10 +36,18 @@ test("stages count all instances so far, round up, take machines in turn, and en
   expect(planned([2, "50%", 1], instances)).toEqual(["a1,b1", "a2", "", "a3,b2"]);
 });
 
-test("a stage does not choose an instance that is critical, also if its state does not show that yet", () => {
-  const instances = [instance("a", { state: "critical" }), instance("b", { health: "critical" }), instance("c")];
-  expect(planned([], instances)).toEqual(["c"]);
-  expect(() => planned([], instances.slice(0, 2))).toThrow("no instance of s is in use");
+test("all critical instances switch first, also if their state does not show that yet", () => {
+  const instances = [instance("a"), instance("b", { state: "critical" }), instance("c", { health: "critical" })];
+  expect(planned([1], instances)).toEqual(["b,c", "a"]);
+  expect(planned([1], instances.slice(1))).toEqual(["b,c", ""]);
+  expect(() => planned([], [instance("a", { state: "maintenance" })])).toThrow("no instance of s is in use");
+});
+
+test("all instances of dister run prepare, the healthy ones with HTTP compare, and each service has its own stages", () => {
+  const web = (id: string, more = {}) => instance(id, more, { isSupervised: true, canCompare: true });
+  const worker = (id: string) => instance(id, { service: "mailer" }, { isSupervised: true });
+  const instances = [web("a", { state: "critical" }), web("b"), web("c"), worker("x"), worker("y")];
+  expect(planned([1], instances)).toEqual(["a,b,c,x,y", "b", "c", "a,x", "b,c,y"]);
 });
 
 test.each([0, -1, 1.5, "0%", "101%", "half", ""])("the stage %j is refused", (size) => {
@@ -51,7 +66,24 @@ test.each<[string, RolloutInstance[], object]>([
   ["fails its check, which damping has not published", [changed({ health: "critical" })], FAILS],
   ["has restarted", [instance("a2", { id: "a" })], FAILS],
 ])("the evaluation of a chosen instance that %s", (_name, instances, expected) => {
-  expect(evaluate(instances, TRIAL, new Map([["a", "a"]]))).toMatchObject(expected);
+  expect(evaluate(instances, TRIAL, new Map([["a", { id: "a", step: "switch" }]]))).toMatchObject(expected);
+});
+
+const comparing = (more: Partial<RolloutInstance> = {}, step: TrialStep = "compare") =>
+  instance("a", { seen: { id: TRIAL, comparison: sumComparisons([]) }, ...more }, { prepared: { trial: TRIAL, step } });
+
+test.each<[string, RolloutInstance, object]>([
+  ["reports its counts", comparing(), PASSES],
+  ["has only started its canary", comparing({}, "start"), WAITS],
+  ["reports the counts of an earlier trial", comparing({ seen: { id: 1, comparison: sumComparisons([]) } }), WAITS],
+  ["has become silent", comparing({ health: "unknown" }), WAITS],
+])("the evaluation of a comparing instance that %s", (_name, one, expected) => {
+  expect(evaluate([one], TRIAL, new Map([["a", { id: "a", step: "compare" }]]))).toMatchObject(expected);
+});
+
+test("the critical check of an instance that is being repaired does not fail the trial", () => {
+  const chosen = new Map([["a", { id: "a", step: "switch", isBroken: true } as const]]);
+  expect(evaluate([changed({ health: "critical" })], TRIAL, chosen)).toEqual(WAITS);
 });
 
 test.each<[string, [state: CheckStatus, silentMs?: number][], object]>([
@@ -69,7 +101,9 @@ test.each<[string, [state: CheckStatus, silentMs?: number][], object]>([
   const observers = reports.map(([state, silentMs]) => ({ ...observer, state, silentMs }));
   const checks = [{ id: "1", type: "http", state: "passing", observers }] as const;
   const results: InstanceChecks = { id: "a", state: "passing", status: 1, retained: false, observers: [], checks };
-  expect(rolloutInstances("k", [{ id: "a", state: "passing" } as Instance], [results])).toMatchObject([expected]);
+  expect(
+    rolloutInstances({ service: "s", key: "k" }, [{ id: "a", state: "passing" } as Instance], [results]),
+  ).toMatchObject([expected]);
 });
 
 test.each([

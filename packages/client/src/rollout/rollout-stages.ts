@@ -1,12 +1,23 @@
 // The decisions of a rollout, as functions of the instances of its service.
 
-import { type ConfigReport, configReports, type RolloutFailure, type RolloutStage, trialKey } from "@dister/model";
+import {
+  type ConfigReport,
+  configReports,
+  type RolloutFailure,
+  type RolloutStage,
+  TRIAL_STEPS,
+  type TrialReport,
+  type TrialStep,
+  trialKey,
+} from "@dister/model";
 import { type CheckResults, DisterError, type InstanceState, type LogId, writtenAddress } from "@dister/types";
 import { invalid } from "../connection/settings.ts";
 import type { Instance, InstanceChecks } from "../services/instances.ts";
 
 /** An instance as a rollout evaluates it. */
 export interface RolloutInstance {
+  readonly service: string;
+  /** `SERVICE/ID` for an instance of another service that follows the same key. */
   readonly id: string;
   /** `host:port`. */
   readonly address: string;
@@ -23,6 +34,8 @@ export interface RolloutInstance {
   readonly detectionMs: number;
   /** Absent if it does not follow the key of the rollout. */
   readonly report?: ConfigReport | undefined;
+  /** What `dister run` has seen of its latest trial. */
+  readonly seen?: TrialReport | undefined;
   /** Whether it uses a trial of any key, or `dister run` is replacing its processes. */
   readonly isChanging: boolean;
 }
@@ -34,13 +47,27 @@ export interface PlannedChange {
   readonly value: string | undefined;
   readonly stages: readonly string[];
   readonly soakMs: number;
+  readonly canary: boolean;
+  readonly minRequests?: number | undefined;
+  readonly maxSlowdown?: number | undefined;
 }
+
+/** An instance that has been given the trial. */
+export interface Choice {
+  readonly id: string;
+  readonly step: TrialStep;
+  /** It was broken when it switched, and has not passed with the trial yet. Until it does, a critical check is not held against the trial. */
+  readonly isBroken?: boolean;
+}
+
+/** The instances of all stages that have begun, by their start ids. */
+export type Chosen = ReadonlyMap<string, Choice>;
 
 /** What a rollout would do with the instances of this moment. */
 export interface RolloutPlan {
   /** The instances that each stage adds. */
   readonly stages: readonly (Omit<RolloutStage, "instances"> & { readonly instances: readonly RolloutInstance[] })[];
-  /** Instances that are out of use. They take the change when the rollout has stored it. */
+  /** Instances that are absent, drained, or in maintenance. They take the change after the rollout has stored it. */
   readonly skipped: readonly RolloutInstance[];
 }
 
@@ -52,11 +79,12 @@ export interface Sample {
   readonly silentMs: number;
 }
 
-/** `waiting`: the ids of the chosen instances that do not pass with the trial yet. */
+/** `waiting`: the ids of the chosen instances that have not completed their step yet. */
 export type Evaluation = { readonly failure: RolloutFailure } | { readonly waiting: readonly string[] };
 
 const DEFAULT_STAGES = [1, "50%", "100%"] as const;
 const STAGES_MAX = 20;
+const NAMES_MAX = 10;
 /** Milliseconds after which the results of an observer are outdated: it has missed a report. */
 const SILENT_MS_MAX = 3_000;
 /** Most milliseconds of a soak that count between two reads, because a longer gap can hide a failure. */
@@ -78,7 +106,7 @@ export function checkedStages(stages: readonly (number | string)[] = DEFAULT_STA
 }
 
 export function rolloutInstances(
-  key: string,
+  { service, key }: Pick<PlannedChange, "service" | "key">,
   instances: readonly Instance[],
   results: readonly InstanceChecks[],
 ): RolloutInstance[] {
@@ -88,6 +116,7 @@ export function rolloutInstances(
     const reports = instance.state === "absent" ? [] : configReports(instance.meta);
     const report = reports.find((one) => one.key === key);
     return {
+      service,
       id: instance.id,
       address: writtenAddress(instance.host ?? "", instance.port ?? null),
       local: instance.local,
@@ -101,33 +130,42 @@ export function rolloutInstances(
 }
 
 /** @throws DisterError `DISTER_ERR_INVALID` if the instances would not show a failure. */
-export function planRollout(
-  { service, key, value, stages, soakMs }: PlannedChange,
-  instances: readonly RolloutInstance[],
-): RolloutPlan {
+export function planRollout(change: PlannedChange, instances: readonly RolloutInstance[]): RolloutPlan {
+  const { service, key, value, soakMs } = change;
   const refused = (message: string) => new DisterError("DISTER_ERR_INVALID", { service }, { message });
   const serving = instances.filter(isServing);
-  if (serving.length === 0) throw refused(`no instance of ${service} is in use, so none can show a failure`);
   const blocking = serving.filter(({ report }) => report === undefined).map(({ id }) => id);
   if (blocking.length > 0) {
     const how =
       value === undefined
         ? `cannot be restarted; start them with "dister run", and a token that can read ${key} and ${trialKey(key)}`
         : `do not follow ${key}; start them with "dister run --env", or pass their registration to config()`;
-    const listed = blocking.slice(0, 10).join(", ") + (blocking.length > 10 ? ", …" : "");
-    throw refused(`${blocking.length} of ${serving.length} instances of ${service} ${how}: ${listed}`);
+    throw refused(`${blocking.length} of ${serving.length} instances of ${service} ${how}: ${listText(blocking)}`);
   }
-  const neededMs = Math.max(...serving.map(({ detectionMs }) => detectionMs));
-  if (soakMs > 0 && soakMs < neededMs)
+  const active = instances.filter(isActive);
+  if (active.length === 0) throw refused(`no instance of ${service} is in use, so none can show a failure`);
+  const neededMs = Math.max(...active.map(({ detectionMs }) => detectionMs));
+  if (soakMs > 0 && soakMs < neededMs) {
     throw invalid("soak", `${soakMs} ms`, `at least ${neededMs} ms, which a check needs to fail`);
-  const chosen = new Map<string, unknown>();
+  }
+  const hasCanaries = change.canary && soakMs > 0 && active.some(canRunCanary);
+  if (!hasCanaries && (change.minRequests || change.maxSlowdown)) {
+    throw refused(`a limit on requests or latency needs canaries, and this rollout of ${service} has none`);
+  }
+  const stages: RolloutStage[] = [
+    ...(active.some(({ report }) => report!.isSupervised) ? [{ step: "prepare", size: "100%" } as const] : []),
+    ...(hasCanaries ? ["1", "100%"].map((size) => ({ step: "compare", size }) as const) : []),
+    ...change.stages.map((size) => ({ size })),
+  ];
+  const chosen = new Map<string, Choice>();
+  const choose = (step: TrialStep, size: string): RolloutInstance[] => addToStep(instances, step, size, chosen);
   return {
-    stages: stages.map((size) => {
-      const added = chooseStage(instances, size, chosen);
-      for (const { report } of added) chosen.set(report!.startId, true);
-      return { size, instances: added };
+    stages: stages.map((stage) => {
+      const added = choose(stage.step === "prepare" ? "fetch" : (stage.step ?? "switch"), stage.size);
+      if (stage.step === "prepare" && hasCanaries) choose("start", "100%");
+      return { ...stage, instances: added };
     }),
-    skipped: instances.filter(({ report }) => !chosen.has(report?.startId ?? "")),
+    skipped: instances.filter((instance) => !isActive(instance)),
   };
 }
 
@@ -136,48 +174,99 @@ function isServing({ state, health }: RolloutInstance): boolean {
   return (state === "passing" || state === "warning") && health !== "critical";
 }
 
-/** Returns the serving instances that a stage adds. Machines take turns, so that an early stage does not take all of one machine. */
-export function chooseStage(
-  instances: readonly RolloutInstance[],
-  size: string,
-  chosen: ReadonlyMap<string, unknown>,
-): RolloutInstance[] {
-  const countsByHost = new Map<string, number>();
-  const candidates = instances
-    .filter((instance) => isServing(instance) && instance.report !== undefined && !chosen.has(instance.report.startId))
-    .map((instance) => {
-      const host = instance.local ?? instance.address.replace(/:\d+$/, "");
-      const turn = countsByHost.get(host) ?? 0;
-      countsByHost.set(host, turn + 1);
-      return { instance, turn };
-    })
-    .sort((a, b) => a.turn - b.turn);
-  const number = Number.parseInt(size, 10);
-  const count = size.endsWith("%") ? Math.ceil(((chosen.size + candidates.length) * number) / 100) : number;
-  return candidates.slice(0, Math.max(0, count - chosen.size)).map(({ instance }) => instance);
+/** Whether it takes part. A broken instance does, so that a rollout can repair it. */
+function isActive({ state, report }: RolloutInstance): boolean {
+  return report !== undefined && state !== "draining" && state !== "maintenance";
 }
 
-/** @param chosen - the ids of the instances of all stages that have begun, by their start ids. */
-export function evaluate(
+function canRunCanary(instance: RolloutInstance): boolean {
+  return isServing(instance) && instance.report?.canCompare === true;
+}
+
+/**
+ * Moves further instances to a step, until `size` of each service have reached it. Returns those that it has added to `chosen`.
+ * All broken instances switch at once, because replacing them costs nothing.
+ */
+export function addToStep(
   instances: readonly RolloutInstance[],
-  trial: LogId,
-  chosen: ReadonlyMap<string, string>,
-): Evaluation {
+  step: TrialStep,
+  size: string,
+  chosen: Map<string, Choice>,
+): RolloutInstance[] {
+  const stepOf = ({ report }: RolloutInstance) => chosen.get(report?.startId ?? "")?.step;
+  const isEligible = {
+    fetch: (one: RolloutInstance) => isActive(one) && one.report!.isSupervised === true,
+    start: canRunCanary,
+    compare: (one: RolloutInstance) => isActive(one) && stepOf(one) === "start",
+    switch: isActive,
+  }[step];
+  const added = [...new Set(instances.map(({ service }) => service))].flatMap((service) => {
+    const own = instances.filter((one) => one.service === service);
+    const reachedCount = own.filter((one) => hasReached(stepOf(one), step)).length;
+    const candidates = own.filter((one) => isEligible(one) && !hasReached(stepOf(one), step));
+    const broken = step === "switch" ? candidates.filter((one) => !isServing(one)) : [];
+    const number = Number.parseInt(size, 10);
+    const count = size.endsWith("%") ? Math.ceil(((reachedCount + candidates.length) * number) / 100) : number;
+    const others = byTurnOfMachines(candidates.filter((one) => !broken.includes(one)));
+    return [...broken, ...others.slice(0, Math.max(0, count - reachedCount - broken.length))];
+  });
+  for (const one of added) chosen.set(one.report!.startId, { id: one.id, step, isBroken: !isServing(one) });
+  return added;
+}
+
+/** Machines take turns, so that an early stage does not take all instances of one machine. */
+function byTurnOfMachines(instances: readonly RolloutInstance[]): RolloutInstance[] {
+  const countsByHost = new Map<string, number>();
+  const turns = instances.map((instance) => {
+    const host = instance.local ?? instance.address.replace(/:\d+$/, "");
+    const turn = countsByHost.get(host) ?? 0;
+    countsByHost.set(host, turn + 1);
+    return { instance, turn };
+  });
+  return turns.sort((a, b) => a.turn - b.turn).map(({ instance }) => instance);
+}
+
+export function hasReached(present: TrialStep | undefined, step: TrialStep): boolean {
+  return TRIAL_STEPS.indexOf(present!) >= TRIAL_STEPS.indexOf(step);
+}
+
+/** Decides from the reports and checks of the chosen instances. Their requests are judged separately. */
+export function evaluate(instances: readonly RolloutInstance[], trial: LogId, chosen: Chosen): Evaluation {
   const byStartId = new Map(instances.map((instance) => [instance.report?.startId, instance]));
   const waiting: string[] = [];
-  for (const [startId, id] of chosen) {
-    const failure = (reason: string): Evaluation => ({ failure: { instance: id, reason } });
+  for (const [startId, { id, step, isBroken }] of chosen) {
     const instance = byStartId.get(startId);
+    const seen = instance?.seen?.id === trial ? instance.seen : undefined;
+    const failure = (reason: string): Evaluation => ({ failure: { instance: id, reason, output: seen?.output } });
     // Also if it was stopped on purpose: a harmful value can look the same, and must not reach one instance after another.
     if (instance === undefined) return failure("it has ended, restarted, or lost the cluster");
-    const { refused, trial: used } = instance.report!;
+    const { refused, prepared, trial: used } = instance.report!;
     if (refused?.trial === trial) return failure(refused.reason);
-    if (used === trial && instance.health === "critical") {
+    if (used === trial && instance.health === "critical" && !isBroken) {
       return failure(`its check fails: ${instance.output ?? "no node reports a result"}`);
     }
-    if (used !== trial || instance.health !== "passing" || instance.state === "unknown") waiting.push(id);
+    const isPrepared = prepared?.trial === trial && hasReached(prepared.step, step);
+    const isComplete = {
+      fetch: isPrepared,
+      start: isPrepared,
+      compare: isPrepared && seen?.comparison !== undefined && instance.health !== "unknown",
+      switch: used === trial && instance.health === "passing" && instance.state !== "unknown",
+    }[step];
+    if (!isComplete) waiting.push(id);
   }
   return { waiting };
+}
+
+/** Returns what the user should know about the instances of a rollout that is about to store its value. */
+export function instanceWarnings(instances: readonly RolloutInstance[], chosen: Chosen): string[] {
+  const skipped = instances.filter(({ report }) => chosen.get(report?.startId ?? "")?.step !== "switch");
+  const names = listText(skipped.map(({ id, state }) => `${id} (${state})`));
+  return skipped.length === 0 ? [] : [`skipped ${names}; a skipped instance takes the stored value as soon as it can`];
+}
+
+/** Lists the first few names. */
+export function listText(names: readonly string[]): string {
+  return names.slice(0, NAMES_MAX).join(", ") + (names.length > NAMES_MAX ? ", …" : "");
 }
 
 /** Returns for how long the chosen instances have been seen to pass after one more read; its `silentMs` of that are unconfirmed. */

@@ -1,12 +1,14 @@
-import { type Rollout, restartKey, rolloutKey } from "@dister/model";
+import { type Rollout, restartKey, rolloutKey, SOAK_EXTENSION_MS } from "@dister/model";
 import { DisterError, isDisterError, LIMITS } from "@dister/types";
 import { CALL_OPTIONS, type CallOptions } from "../connection/caller.ts";
 import type { Core } from "../connection/core.ts";
 import { checkedTtl } from "../connection/lease.ts";
 import { assertFunction, assertOptions, checkedInteger, checkedName, invalid } from "../connection/settings.ts";
 import { lock } from "../coordination/lock.ts";
+import { Participants } from "./participants.ts";
+import type { RolloutOptions, RolloutRequest } from "./rollout-options.ts";
 import { endRollout, INTERRUPTED, readRollout } from "./rollout-record.ts";
-import { type RolloutOptions, type RolloutRequest, RolloutRun, readInstances } from "./rollout-run.ts";
+import { RolloutRun } from "./rollout-run.ts";
 import { checkedStages, planRollout, type RolloutPlan } from "./rollout-stages.ts";
 
 /** A new value for a key that the instances of a service follow. Without both, the instances restart. */
@@ -64,7 +66,9 @@ export function rolloutsClient(core: Core): RolloutsClient {
     },
     async plan(change, options = {}) {
       const request = rolloutRequest(change, options);
-      return planRollout(request, await readInstances(core, request, options.signal));
+      const call = { signal: options.signal };
+      const participants = await Participants.find(core.caller, request, call);
+      return planRollout(request, await participants.read(call));
     },
     async get(service, options = {}) {
       assertOptions(options, CALL_OPTIONS);
@@ -106,7 +110,22 @@ function rolloutRequest(change: RolloutChange, options: RolloutOptions): Rollout
     soakMs: checkedInteger("soakMs", soakMs, 0, DAY_MS),
     stageTimeoutMs: checkedInteger("stageTimeoutMs", stageTimeoutMs, 1_000, DAY_MS),
     ttlMs: checkedTtl(ttlMs),
+    ...canaryRequest(options),
   };
+}
+
+function canaryRequest(options: RolloutOptions): Pick<RolloutRequest, "canary" | "rules"> {
+  const { canary = true, failOn = [], replyTimeoutMs = 10_000, maxSlowdown, minRequests = 0, verify } = options;
+  const statuses = [failOn].flat().map(String);
+  const wrong = statuses.find((status) => !/^[2-5](\d\d|xx)$/.test(status));
+  if (wrong !== undefined) throw invalid("failOn", wrong, "a status such as 429, or a class such as 4xx");
+  if (typeof canary !== "boolean") throw invalid("canary", typeof canary, "true or false");
+  if (maxSlowdown !== undefined && !(maxSlowdown > 1))
+    throw invalid("maxSlowdown", String(maxSlowdown), "a factor above 1");
+  checkedInteger("minRequests", minRequests, 0, Number.MAX_SAFE_INTEGER);
+  // With a longer limit, even an extended soak could end before a hang is noticed.
+  checkedInteger("replyTimeoutMs", replyTimeoutMs, 100, (options.soakMs ?? 0) + SOAK_EXTENSION_MS);
+  return { canary, rules: { failOn: statuses, replyTimeoutMs, hasPreview: verify !== undefined } };
 }
 
 async function run(core: Core, request: RolloutRequest, signal: AbortSignal): Promise<Rollout> {

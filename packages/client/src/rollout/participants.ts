@@ -1,0 +1,89 @@
+// Reads who takes part in a rollout: the instances of its service, and those of other services that follow the same key.
+
+import { parseReport, reportKey, reportsPrefix, servicesFollowing, type TrialReport, trialKey } from "@dister/model";
+import { DisterError, isDisterError } from "@dister/types";
+import { listFollowers } from "../admin/followers.ts";
+import type { Caller, CallOptions } from "../connection/caller.ts";
+import { Kv } from "../kv/kv.ts";
+import type { Service } from "../services/instances.ts";
+import { servicesClient } from "../services/services.ts";
+import { type PlannedChange, type RolloutInstance, rolloutInstances } from "./rollout-stages.ts";
+
+/** The services of one rollout, as they were found at its start. */
+export class Participants {
+  readonly #caller: Caller;
+  readonly #key: string;
+  /** The service of the rollout, and then the others that follow its key. */
+  readonly #names: readonly string[];
+  /** All services that the token can read. */
+  readonly #atStart: readonly Service[];
+
+  /** @throws DisterError `DISTER_ERR_SERVICE_NOT_FOUND`; `DISTER_ERR_DENIED` if the token cannot read a service that follows the key. */
+  static async find(caller: Caller, { service, key }: PlannedChange, call: CallOptions): Promise<Participants> {
+    const services = servicesClient(caller);
+    await services.checks(service, call);
+    const all = await services.list({ ...call, consistency: "linearizable" });
+    // A service that the token cannot read still shows in the name of the client of its `dister run`.
+    const { followers } = await listFollowers(caller, { key: trialKey(key) }, call);
+    const named = new Set(followers.flatMap(({ name }) => /^run:(.+)@[^@]*$/.exec(name)?.[1] ?? []));
+    for (const name of named) {
+      await services.get(name, call).catch((error: unknown) => {
+        if (!isDisterError(error, "DISTER_ERR_DENIED")) return;
+        const message = `${name} also follows ${key} and must take part in its rollout. Give this token the rule "service:read ${name}"`;
+        throw new DisterError(error.code, error.details, { message });
+      });
+    }
+    return new Participants(caller, key, [...new Set([service, ...servicesFollowing(key, all)])], all);
+  }
+
+  private constructor(caller: Caller, key: string, names: readonly string[], atStart: readonly Service[]) {
+    this.#caller = caller;
+    this.#key = key;
+    this.#names = names;
+    this.#atStart = atStart;
+  }
+
+  /** Returns the present state of all instances. Those of another service have ids of the form `SERVICE/ID`. */
+  async read(call: CallOptions): Promise<RolloutInstance[]> {
+    const [own, ...others] = await Promise.all(this.#names.map((name) => this.#readService(name, call)));
+    const following = others.flat().filter(({ report }) => report !== undefined);
+    return [...own!, ...following.map((instance) => ({ ...instance, id: `${instance.service}/${instance.id}` }))];
+  }
+
+  /** Returns the instances of all other services that have become critical since the start, as `SERVICE/ID`. They may be callers. */
+  async harmedBystanders(call: CallOptions): Promise<string[]> {
+    const idsIn = (services: readonly Service[], wanted: string): string[] =>
+      services
+        .filter(({ name }) => !this.#names.includes(name))
+        .flatMap(({ name, instances }) =>
+          instances.flatMap(({ id, state }) => (state === wanted ? `${name}/${id}` : [])),
+        );
+    const passed = new Set(idsIn(this.#atStart, "passing"));
+    return idsIn(await servicesClient(this.#caller).list(call), "critical").filter((id) => passed.has(id));
+  }
+
+  /** `dister run` writes its report before its `meta` and its check, so the report is read last. */
+  async #readService(name: string, call: CallOptions): Promise<RolloutInstance[]> {
+    const services = servicesClient(this.#caller);
+    const found = await services.get(name, { ...call, consistency: "linearizable" });
+    const results = await services.checks(name, call).catch((error: unknown) => {
+      if (!isDisterError(error, "DISTER_ERR_SERVICE_NOT_FOUND")) throw error;
+    });
+    const instances = rolloutInstances(
+      { service: name, key: this.#key },
+      found?.instances ?? [],
+      results?.instances ?? [],
+    );
+    if (!instances.some(({ report }) => report?.isSupervised)) return instances;
+    const seen = new Map<string, TrialReport | undefined>();
+    try {
+      for await (const { key, value } of new Kv(this.#caller, "").list(reportsPrefix(name), call)) {
+        seen.set(key, parseReport(value)?.trial);
+      }
+    } catch (error) {
+      // The report of a worker only adds its last lines.
+      if (!isDisterError(error, "DISTER_ERR_DENIED") || instances.some(({ report }) => report?.canCompare)) throw error;
+    }
+    return instances.map((instance) => ({ ...instance, seen: seen.get(reportKey(name, instance.id)) }));
+  }
+}

@@ -70,6 +70,8 @@ export type {
 } from "./kv/kv.ts";
 export type { Condition, Operation, Transaction, TransactionResult } from "./kv/txn.ts";
 export type { Namespace } from "./namespace.ts";
+export type { RollbackPlan, RollbackPlanOptions } from "./rollout/rollback.ts";
+export type { HistoryEntry, HistoryOptions } from "./rollout/rollout-history.ts";
 export type { RolloutOptions, RolloutProgress, VerifiedStage } from "./rollout/rollout-options.ts";
 export type { RolloutInstance, RolloutPlan } from "./rollout/rollout-stages.ts";
 export type { RolloutChange, RolloutsClient } from "./rollout/rollouts.ts";

@@ -19,7 +19,11 @@ export class Participants {
   readonly #atStart: readonly Service[];
 
   /** @throws DisterError `DISTER_ERR_SERVICE_NOT_FOUND`; `DISTER_ERR_DENIED` if the token cannot read a service that follows the key. */
-  static async find(caller: Caller, { service, key }: PlannedChange, call: CallOptions): Promise<Participants> {
+  static async find(
+    caller: Caller,
+    { service, key }: Pick<PlannedChange, "service" | "key">,
+    call: CallOptions,
+  ): Promise<Participants> {
     const services = servicesClient(caller);
     await services.checks(service, call);
     const all = await services.list({ ...call, consistency: "linearizable" });

@@ -1,4 +1,4 @@
-import { type Rollout, restartKey, rolloutKey, SOAK_EXTENSION_MS } from "@dister/model";
+import { environmentKey, type Rollout, restartKey, rolloutKey, SOAK_EXTENSION_MS } from "@dister/model";
 import { DisterError, isDisterError, LIMITS } from "@dister/types";
 import { CALL_OPTIONS, type CallOptions } from "../connection/caller.ts";
 import type { Core } from "../connection/core.ts";
@@ -6,6 +6,8 @@ import { checkedTtl } from "../connection/lease.ts";
 import { assertFunction, assertOptions, checkedInteger, checkedName, invalid } from "../connection/settings.ts";
 import { lock } from "../coordination/lock.ts";
 import { Participants } from "./participants.ts";
+import { planRollback, type RollbackPlan, type RollbackPlanOptions, rollBack } from "./rollback.ts";
+import { type HistoryEntry, type HistoryOptions, readHistory } from "./rollout-history.ts";
 import type { RolloutOptions, RolloutRequest } from "./rollout-options.ts";
 import { endRollout, INTERRUPTED, readRollout } from "./rollout-record.ts";
 import { RolloutRun } from "./rollout-run.ts";
@@ -38,6 +40,20 @@ export interface RolloutsClient {
    * @throws DisterError `DISTER_ERR_CONFLICT` if none is running.
    */
   abort(service: string, options?: CallOptions): Promise<Rollout>;
+  /** Returns the versions of the environment of a service and its rollouts in one list, newest first. */
+  history(service: string, options?: HistoryOptions): Promise<HistoryEntry[]>;
+  /**
+   * Finds the version that a rollback would return to, and changes nothing. After a rollback, it goes further back.
+   * @throws DisterError `DISTER_ERR_INVALID` if there is no such version, or if none is named and the latest change was a restart.
+   */
+  planRollback(service: string, options?: RollbackPlanOptions): Promise<RollbackPlan>;
+  /**
+   * Aborts the running rollout of a plan, and rolls out its target: by default to all instances at once, without a canary or a soak.
+   * @returns the new rollout. Without a target: the aborted rollout, once its instances have returned. Undefined if no instance runs,
+   *   so that the value was simply written.
+   * @throws DisterError `DISTER_ERR_CONFLICT` if the key has changed since the plan was made. And as {@link run}.
+   */
+  rollback(plan: RollbackPlan, options?: Omit<RolloutOptions, "ifModifyIndex">): Promise<Rollout | undefined>;
 }
 
 const ROLLOUT_OPTIONS = [
@@ -59,7 +75,7 @@ const ROLLOUT_OPTIONS = [
 const DAY_MS = 86_400_000;
 
 export function rolloutsClient(core: Core): RolloutsClient {
-  return {
+  const rollouts: RolloutsClient = {
     async run(change, options = {}) {
       const request = rolloutRequest(change, options);
       return await core.tasks.runFor(options.signal, (signal) => run(core, request, signal));
@@ -83,7 +99,24 @@ export function rolloutsClient(core: Core): RolloutsClient {
       if (ended && ended.status === "aborted") return ended;
       throw new DisterError("DISTER_ERR_CONFLICT", { reason: `no rollout for ${service} is running` });
     },
+    async history(service, options = {}) {
+      assertOptions(options, ["key", ...CALL_OPTIONS]);
+      const { key = environmentKey(service), ...call } = options;
+      return await readHistory(core, checkedName(service, "service"), key, call);
+    },
+    async planRollback(service, options = {}) {
+      assertOptions(options, ["key", "version", ...CALL_OPTIONS]);
+      return await planRollback(core, checkedName(service, "service"), options);
+    },
+    async rollback(plan, options = {}) {
+      // Invalid options must fail before anything is aborted.
+      rolloutRequest({ service: plan.service }, options);
+      return await core.tasks.runFor(options.signal, (signal) =>
+        rollBack({ core, rollouts }, plan, { ...options, signal }),
+      );
+    },
   };
+  return rollouts;
 }
 
 function rolloutRequest(change: RolloutChange, options: RolloutOptions): RolloutRequest {

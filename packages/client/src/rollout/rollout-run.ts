@@ -33,12 +33,14 @@ import {
   type Choice,
   evaluate,
   hasReached,
+  hasTrial,
   instanceWarnings,
   listText,
   passedAfter,
   planRollout,
   type RolloutInstance,
   SOAK_STEP_MS,
+  updateChoices,
 } from "./rollout-stages.ts";
 import { Verification } from "./verification.ts";
 
@@ -169,7 +171,7 @@ export class RolloutRun {
       // A version that takes its machine down does so on one machine only.
       for (const part of ["1", "100%"]) await this.#advance(at, "start", part);
     } else {
-      // A change that was meant to be compared must not slip through without that.
+      // A stage cannot pass if no instance has tried the change.
       if (this.#instancesAt(step).length === 0) throw new Ended("failed", { reason: "no instance is in use" });
       if (addedCount === 0) return;
       if (this.#request.soakMs > 0) await this.#soak(at);
@@ -279,15 +281,12 @@ export class RolloutRun {
 
   /** Returns the chosen instances that have not completed their steps. @throws Ended if an instance or the requests show a failure. */
   #evaluate(): RolloutInstance[] {
+    updateChoices(this.#instances, this.#rollout.id, this.#chosen);
     const evaluation = evaluate(this.#instances, this.#rollout.id, this.#chosen);
     if ("failure" in evaluation) throw this.#instanceFailure(evaluation.failure);
     // Proof of harm counts at any moment, not only during a soak.
     this.#judge(Number.NEGATIVE_INFINITY);
     const waiting = new Set(evaluation.waiting);
-    for (const [startId, { id, step }] of this.#chosen) {
-      // An instance that passes with the trial no longer counts as broken.
-      if (step === "switch" && !waiting.has(id)) this.#chosen.set(startId, { id, step });
-    }
     return this.#instances.filter(({ id }) => waiting.has(id));
   }
 
@@ -373,7 +372,7 @@ export class RolloutRun {
     const call = { signal: this.#callerSignal };
     for (const deadlineMs = clock.nowMs() + this.#request.stageTimeoutMs; clock.nowMs() < deadlineMs; ) {
       this.#instances = await this.#participants.read(call);
-      const onTrial = this.#instances.filter(({ report }) => report?.trial === id || report?.prepared?.trial === id);
+      const onTrial = this.#instances.filter((instance) => hasTrial(instance, id));
       // An instance that has switched and then lost the cluster keeps the trial.
       const present = new Set(this.#instances.filter(({ report }) => report).map((instance) => instance.id));
       const lost = [...this.#chosen.values()].filter((choice) => choice.step === "switch" && !present.has(choice.id));

@@ -3,12 +3,15 @@ import type { CheckStatus } from "@dister/types";
 import { expect, test } from "vitest";
 import type { Instance, InstanceChecks } from "../services/instances.ts";
 import {
+  addToStep,
+  type Choice,
   checkedStages,
   evaluate,
   passedAfter,
   planRollout,
   type RolloutInstance,
   rolloutInstances,
+  updateChoices,
 } from "./rollout-stages.ts";
 
 const TRIAL = 7;
@@ -79,6 +82,15 @@ test.each<[string, RolloutInstance, object]>([
   ["has become silent", comparing({ health: "unknown" }), WAITS],
 ])("the evaluation of a comparing instance that %s", (_name, one, expected) => {
   expect(evaluate([one], TRIAL, new Map([["a", { id: "a", step: "compare" }]]))).toMatchObject(expected);
+});
+
+test("an instance that disappears fails the rollout only if it has reacted to the trial", () => {
+  const [dead, alive] = ["b", "a"].map((id) => instance(id, {}, { isSupervised: true }));
+  const chosen = new Map<string, Choice>();
+  addToStep([dead!, alive!], "fetch", "100%", chosen);
+  updateChoices([dead!, comparing({}, "fetch")], TRIAL, chosen);
+  updateChoices([], TRIAL, chosen);
+  expect(evaluate([], TRIAL, chosen)).toMatchObject(FAILS);
 });
 
 test("the critical check of an instance that is being repaired does not fail the trial", () => {

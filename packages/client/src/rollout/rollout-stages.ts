@@ -56,8 +56,10 @@ export interface PlannedChange {
 export interface Choice {
   readonly id: string;
   readonly step: TrialStep;
-  /** It was broken when it switched, and has not passed with the trial yet. Until it does, a critical check is not held against the trial. */
+  /** It was broken when it was chosen, and has not passed with the trial yet. Until it does, a critical check is not held against the trial. */
   readonly isBroken?: boolean;
+  /** It has not reacted to the trial yet, and may have died before the rollout. If it disappears, the rollout goes on without it. */
+  readonly mayBeDead?: boolean;
 }
 
 /** The instances of all stages that have begun, by their start ids. */
@@ -210,8 +212,29 @@ export function addToStep(
     const others = byTurnOfMachines(candidates.filter((one) => !broken.includes(one)));
     return [...broken, ...others.slice(0, Math.max(0, count - reachedCount - broken.length))];
   });
-  for (const one of added) chosen.set(one.report!.startId, { id: one.id, step, isBroken: !isServing(one) });
+  for (const one of added) {
+    const isBroken = !isServing(one);
+    const mayBeDead = stepOf(one) === undefined && (step === "fetch" || isBroken);
+    chosen.set(one.report!.startId, { id: one.id, step, isBroken, mayBeDead });
+  }
   return added;
+}
+
+/** Records which of the chosen instances have reacted to the trial or were repaired by it, and removes those that were already dead. */
+export function updateChoices(instances: readonly RolloutInstance[], trial: LogId, chosen: Map<string, Choice>): void {
+  const byStartId = new Map(instances.map((instance) => [instance.report?.startId, instance]));
+  for (const [startId, choice] of chosen) {
+    const instance = byStartId.get(startId);
+    if (instance === undefined && choice.mayBeDead) chosen.delete(startId);
+    if (instance === undefined || !hasTrial(instance, trial)) continue;
+    const isRepaired = instance.report!.trial === trial && instance.health === "passing";
+    chosen.set(startId, { id: choice.id, step: choice.step, isBroken: choice.isBroken === true && !isRepaired });
+  }
+}
+
+/** Whether an instance runs a trial, or prepares it. */
+export function hasTrial({ report }: RolloutInstance, trial: LogId): boolean {
+  return report?.trial === trial || report?.prepared?.trial === trial;
 }
 
 /** Machines take turns, so that an early stage does not take all instances of one machine. */

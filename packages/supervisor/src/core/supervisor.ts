@@ -254,7 +254,7 @@ export class Supervisor {
       const isUseless = child.version !== target && (child === seat.successor || child.state === "starting");
       if (isUseless || this.#stopping !== undefined) this.#retire(seat, child);
     }
-    if (seat.successor?.state === "serving" && seat.current !== undefined) this.#makeWay(seat, seat.current);
+    if (seat.successor?.result?.outcome === "passed" && seat.current !== undefined) this.#makeWay(seat, seat.current);
     if (seat.current === undefined) [seat.current, seat.successor] = [seat.successor, undefined];
 
     const isBlocked = nowMs < seat.notBeforeMs || (this.#options.isExclusive && this.#children.size > 0);

@@ -261,3 +261,38 @@ test("closing serves the connections in the backlog, also those that send their 
   await Promise.all([closed, ...callers.map((caller) => caller.closed)]);
   for (const { text } of callers) expect(text).toMatch(/200 OK.*Connection: close.*body/s);
 });
+
+/** Adds a canary that gets all requests while it does not rest. */
+async function setUpCanary(handle: RequestListener) {
+  const parts = await setUp((_request, response) => response.end("from the old version"));
+  const canary = await setUp(handle);
+  const [oldPorts, newPorts] = [[parts.programPort], [canary.programPort]];
+  const trial = { id: "t", oldPorts, newPorts, share: 1, replyTimeoutMs: 1_000, failOn: [], hasPreview: true };
+  parts.proxy.route({ kind: "forward", ports: oldPorts, trial });
+  return { ...parts, canary };
+}
+
+test.each<[string, RequestListener]>([
+  ["answers with 500", (_request, response) => response.writeHead(500).end("broken")],
+  ["streams an error without an end", (_request, response) => response.writeHead(503).write("broken")],
+  ["closes the connection", (request) => request.socket.destroy()],
+  ["does not speak HTTP", (request) => request.socket.end("broken\r\n\r\n")],
+  ["lacks the asset", (_request, response) => response.writeHead(404).end("broken")],
+  ["hangs", () => {}],
+])("an old process answers a GET whose canary %s", async (name, handle) => {
+  const { call, clock, canary } = await setUpCanary(handle);
+  const caller = call(get("/app.3f9a.js?v=1"));
+  await until(() => canary.requests.length > 0);
+  if (name === "hangs") clock.advance(1_000);
+  expect(await caller.gets("from the old version")).not.toContain("broken");
+  await until(() => canary.requests.every(({ socket }) => socket.destroyed));
+});
+
+test("the preview port reaches only the canary, counts nothing, and closes with the trial", async () => {
+  const { proxy, forward } = await setUpCanary((_request, response) => response.writeHead(500).end());
+  const url = `http://127.0.0.1:${await until(() => proxy.observed("t").previewPort)}`;
+  expect((await fetch(url, { headers: { connection: "close" } })).status).toBe(500);
+  expect(proxy.observed("t").comparison!.canary.requests).toBe(0);
+  forward();
+  await expect.poll(() => fetch(url, { headers: { connection: "close" } }).catch(() => "refused")).toBe("refused");
+});

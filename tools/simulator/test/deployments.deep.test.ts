@@ -11,7 +11,14 @@ test("20 runs of dister run violate no rule, and have every kind of change", asy
     for (const name of Object.keys(counts)) happened.add(name);
   }
   const rollouts = ["completed rollouts", "failed rollouts", "killed rollouts", "completed restarts"];
-  const others = ["plain writes of broken values", "replaced processes", "answered requests", "saved versions"];
+  const others = [
+    "plain writes of broken values",
+    "replaced processes",
+    "answered requests",
+    "saved versions",
+    "fetches",
+    "repeated requests",
+  ];
   expect([...rollouts, ...others].filter((name) => !happened.has(name))).toEqual([]);
 });
 

@@ -41,6 +41,8 @@ export const DEPLOYMENT_RULES = [
   "stored-version",
   "broken-rollouts",
   "good-rollouts",
+  "undone-trials",
+  "fetched-code",
 ] as const;
 
 export type Rule = keyof typeof RULES | (typeof DEPLOYMENT_RULES)[number];

@@ -1,4 +1,5 @@
 import { type RoutedRequest, Router } from "@dister/supervisor";
+import type { Timer } from "@dister/types";
 import type { Application } from "../applications/application.ts";
 import type { World } from "../applications/world.ts";
 import { type SimulatedProcess, TIMING } from "./process.ts";
@@ -13,7 +14,17 @@ export class Callers {
   /** The requests that a process is answering, and that are short enough for a drain. */
   readonly #short = new Map<RoutedRequest, SimulatedProcess>();
 
-  constructor(world: World, application: Application, processes: readonly SimulatedProcess[]) {
+  /** The present attempt of each request. */
+  readonly #attempts = new WeakMap<RoutedRequest, Timer>();
+  readonly #onRequest: (process: SimulatedProcess) => void;
+
+  constructor(
+    world: World,
+    application: Application,
+    processes: readonly SimulatedProcess[],
+    onRequest: (process: SimulatedProcess) => void,
+  ) {
+    this.#onRequest = onRequest;
     const { host, random } = application;
     this.#world = world;
     this.#application = application;
@@ -36,9 +47,17 @@ export class Callers {
   #submit(durationMs: number): void {
     const startMs = this.#world.nowMs;
     const request: RoutedRequest = {
+      kind: this.#application.random.pick(["repeatable", "single"] as const),
+      cancel: () => {
+        this.#attempts.get(request)?.cancel();
+        this.#short.delete(request);
+      },
       start: (port) => this.#attempt(request, port, durationMs),
       reject: () => this.#rejected(this.#world.nowMs - startMs),
-      cut: () => this.#world.count("requests that were cut"),
+      cut: () => {
+        request.cancel!();
+        this.#world.count("requests that were cut");
+      },
     };
     this.router.submit(request);
   }
@@ -56,16 +75,24 @@ export class Callers {
     const [world, { host }] = [this.#world, this.#application];
     const process = this.#processes.find((one) => one.port === port)!;
     if (process.isToldToStop) world.fail("no-request-lost", `${process.name} gets a request after it was told to stop`);
+    this.#onRequest(process);
+    const isAtCanary = !process.isInUse;
     if (process.state === "starting" || process.state === "exited")
       return host.defer(() => this.router.retry(request, "refused"));
     if (durationMs < TIMING.drainTimeoutMs) this.#short.set(request, process);
-    host.clock.setTimer(durationMs, () => {
+    const timer = host.clock.setTimer(durationMs, () => {
       this.#short.delete(request);
       // A request at a hanging process stays open until a drain cuts it.
       if (process.state === "hanging") return;
-      if (process.state !== "exited") this.router.answered(request);
+      const status = process.environment.HARM === "requests" ? 500 : 200;
+      const isRepeated =
+        process.state === "exited" ? this.router.failed(request) : !this.router.answered(request, status);
+      if (isRepeated) return world.count("repeated requests");
+      if (status === 500 && isAtCanary && request.kind === "repeatable")
+        world.fail("no-request-lost", `a GET has failed at the canary ${process.name}, and is not repeated`);
       world.count(process.state === "exited" ? "broken requests" : "answered requests");
       this.router.finish(request);
     });
+    this.#attempts.set(request, timer);
   }
 }

@@ -32,6 +32,8 @@ export class Deployments implements Workload {
   readonly #faultShare: number;
   /** How often the operators disturb a rollout, by a write or by killing it. */
   readonly #meddlingShare: number;
+  /** How often the operators do nothing because a rollout is running. Without that, few rollouts would reach their late stages. */
+  readonly #patience: number;
   readonly #intervalMs: number;
   #sites: readonly Site[] = [];
   #nextActionMs = 3_000;
@@ -46,6 +48,7 @@ export class Deployments implements Workload {
     this.#operator = new Operator(world, (sinceMs) => this.#isCalmSince(sinceMs));
     this.#faultShare = this.#random.pick([0, 0.3, 0.7]);
     this.#meddlingShare = this.#random.pick([0, 0.1]);
+    this.#patience = this.#random.pick([0, 0.9, 0.9]);
     this.#intervalMs = this.#random.pick([2_000, 6_000, 6_000, 20_000]);
   }
 
@@ -55,6 +58,7 @@ export class Deployments implements Workload {
     if (nowMs < this.#nextActionMs) return;
     this.#nextActionMs = nowMs + random.next() * this.#intervalMs;
     const { roller } = operator;
+    if (roller !== undefined && random.chance(this.#patience)) return;
     if (random.chance(this.#faultShare)) this.#causeFault();
     else if (random.chance(roller ? this.#meddlingShare : 0.3))
       application.spawn(() => operator.write(application, true));
@@ -105,7 +109,8 @@ export class Deployments implements Workload {
     const instance = this.#world.cluster.history.state.instance({ service: SERVICE, id: options.id });
     const reports = configReports(instance?.meta);
     const isSettled = reports.every(
-      ({ startId, trial, isChanging }) => startId === application.name && trial === undefined && !isChanging,
+      ({ startId, trial, prepared, isChanging }) =>
+        startId === application.name && trial === undefined && !prepared && !isChanging,
     );
     if (instance?.mode === "active" && instance.status === 1 && reports.length > 0 && isSettled) return undefined;
     return ["stored-version", `the cluster lists ${application.name} as ${JSON.stringify(instance)}`];
@@ -114,12 +119,17 @@ export class Deployments implements Workload {
   #install(): void {
     const [world, random, operator] = [this.#world, this.#random, this.#operator];
     const [isExclusive, isWorker, isLocal] = [random.chance(0.35), random.chance(0.2), random.chance(0.25)];
+    const isHttp = !isWorker && random.chance(0.8);
     const machines = this.#machines().slice(0, random.pick([1, 2, 3, 3]));
     this.#sites = machines.map((machine, at) => {
       const address = `192.0.2.${at + 1}`;
       const where = isLocal && !isWorker ? { host: "127.0.0.1", local: address } : { host: address };
-      const kind = { port: isWorker ? null : 3_000, count: isExclusive ? 1 : 1 + random.below(3), isExclusive };
-      return { machine, options: { id: `vm${at + 1}`, ...where, ...kind, installed: random.chance(0.5) || undefined } };
+      const kind = { port: isWorker ? null : 3_000, count: isExclusive ? 1 : 1 + random.below(3), isExclusive, isHttp };
+      return {
+        machine,
+        fetched: new Set(),
+        options: { id: `vm${at + 1}`, ...where, ...kind, installed: random.chance(0.5) || undefined },
+      };
     });
     const parts: RunParts = { world, operator, onGap: (run) => this.#checkTurns(run) };
     for (const site of this.#sites) {

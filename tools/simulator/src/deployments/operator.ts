@@ -1,5 +1,5 @@
 import type { RolloutChange } from "@dister/client";
-import { restartKey } from "@dister/model";
+import { parseTrial, restartKey, trialKey } from "@dister/model";
 import type { SavedVersion } from "@dister/supervisor";
 import { isDisterError } from "@dister/types";
 import type { Application } from "../applications/application.ts";
@@ -33,6 +33,9 @@ export class Operator {
   readonly #storedRestarts = new Set<string | undefined>([undefined]);
   /** The values that a rollout has tried, by `NUMBER`. */
   readonly #triedNumbers = new Set<string | undefined>();
+  /** When the trial of each value was deleted, by `NUMBER`. The value on trial has no entry. */
+  readonly #trialEndsMs = new Map<string | undefined, number>();
+  #trialNumber: string | undefined;
   readonly #isCalmSince: (sinceMs: number) => boolean;
   /** The application that runs a rollout. */
   #roller: Application | undefined;
@@ -45,6 +48,7 @@ export class Operator {
     this.hasRestarts = this.#random.chance(0.4);
     this.#brokenShare = this.#random.pick([0, 0.3, 0.6]);
     world.cluster.listeners.add((event) => {
+      if (event.type === "kv" && event.key === trialKey(ENV_KEY)) this.#noteTrial(event.record?.value);
       if (event.type !== "kv" || event.record === null) return;
       if (event.key === RESTART_KEY) this.#storedRestarts.add(event.record.value);
       if (event.key === ENV_KEY) this.#storedNumbers.add(this.#environments.get(event.record.value)?.NUMBER);
@@ -62,7 +66,16 @@ export class Operator {
     const text = state.kv(ENV_KEY)?.value ?? "";
     const variables: Partial<Environment> = this.#environments.get(text) ?? {};
     const release = this.#releases.get(state.kv(RESTART_KEY)?.value ?? "") ?? 0;
-    return { variables, isBroken: text === MALFORMED || variables.DEFECT !== undefined, release };
+    // A restore can remove the key, and the instances then keep their last version.
+    const isLost = text === "" && this.#storedNumbers.size > 1;
+    return { variables, isBroken: isLost || text === MALFORMED || variables.DEFECT !== undefined, release };
+  }
+
+  /** Returns when the trial of a value has ended, unless that value was ever stored. */
+  undoneAtMs(number: string | undefined): number | undefined {
+    // A restore can bring a trial back, or remove it, without an event.
+    this.#noteTrial(this.#world.cluster.history.state.kv(trialKey(ENV_KEY))?.value);
+    return this.#storedNumbers.has(number) ? undefined : this.#trialEndsMs.get(number);
   }
 
   wasStored({ variables, restarts }: SavedVersion): boolean {
@@ -92,10 +105,16 @@ export class Operator {
       if (isBroken) this.#world.simulation.after(10_000, "the link is repaired", () => this.#release(false));
       return await this.#run(application, { service: SERVICE }, false);
     }
-    const value = this.#chooseValue(isBroken);
+    const harm =
+      !isBroken && this.#random.chance(0.3) ? this.#random.pick(["requests", "requests", "fetch"] as const) : undefined;
+    const value = this.#chooseValue(isBroken, harm);
     const { NUMBER, WORKS_MS = 0 } = this.#environments.get(value)!;
     this.#triedNumbers.add(NUMBER);
-    await this.#run(application, { service: SERVICE, key: ENV_KEY, value }, isBroken && Number(WORKS_MS) <= EARLY_MS);
+    await this.#run(
+      application,
+      { service: SERVICE, key: ENV_KEY, value },
+      harm === "fetch" || (isBroken && Number(WORKS_MS) <= EARLY_MS),
+    );
   }
 
   async #run(application: Application, change: RolloutChange, mustFail: boolean): Promise<void> {
@@ -104,9 +123,13 @@ export class Operator {
     world.log(`${application.name} rolls out ${JSON.stringify(change.value ?? this.folder)}`);
     this.#roller = application;
     const [startMs, isUndisturbed] = [world.nowMs, application.undisturbed()];
+    const [harm, storedHarm] = [this.#environments.get(change.value ?? "")?.HARM, this.stored.variables.HARM];
     const running = application.client.rollouts.run(change, {
       stages: random.pick([[1, "100%"], ["100%"], undefined]),
       soakMs: SOAK_MS,
+      // Without requests, a change passes with a warning.
+      ...(harm === "requests" ? { minRequests: 1 } : { canary: random.chance(0.7) }),
+      replyTimeoutMs: 15_000,
       stageTimeoutMs: 20_000,
       ttlMs: random.pick([3_000, 10_000]),
       signal: random.chance(0.15) ? application.signal() : undefined,
@@ -115,11 +138,21 @@ export class Operator {
     const result = await application.await("a rollout", "time-limits", running);
     if (this.#roller === application) this.#roller = undefined;
     world.count("value" in result ? `completed ${what}` : `failed ${what}`);
-    if ("value" in result && mustFail)
+    const isCalm = isUndisturbed() && this.#isCalmSince(startMs - CALM_MS);
+    // Failures of the old version can hide those of a canary.
+    const isOldSound = "value" in result && storedHarm === undefined && !result.value.comparison?.old.failures;
+    if ("value" in result && (mustFail || (harm !== undefined && isOldSound)))
       world.fail("broken-rollouts", `a rollout has stored ${JSON.stringify(change.value)}`);
     if ("value" in result || !isDisterError(result.error, "DISTER_ERR_ROLLOUT")) return;
-    if (result.error.details["status"] !== "conflict" && isUndisturbed() && this.#isCalmSince(startMs - CALM_MS))
+    if (result.error.message.includes("requests failed with the change")) world.count("rollouts undone by requests");
+    if (result.error.details["status"] !== "conflict" && harm === undefined && isCalm)
       world.fail("good-rollouts", `without any fault, ${result.error.message}`);
+  }
+
+  #noteTrial(text: string | undefined): void {
+    this.#trialEndsMs.set(this.#trialNumber, this.#world.nowMs);
+    this.#trialNumber = this.#environments.get(parseTrial(text)?.value ?? "")?.NUMBER;
+    this.#trialEndsMs.delete(this.#trialNumber);
   }
 
   #release(isBroken: boolean): void {
@@ -127,14 +160,18 @@ export class Operator {
   }
 
   /** Returns a new value, or sometimes an earlier one, as a rollback would. */
-  #chooseValue(isBroken: boolean): string {
+  #chooseValue(isBroken: boolean, harm?: Environment["HARM"]): string {
     const random = this.#random;
-    const earlier = [...this.#environments].filter(([, { DEFECT }]) => (DEFECT !== undefined) === isBroken);
+    const earlier = [...this.#environments].filter(
+      ([, { DEFECT, HARM }]) => HARM === harm && (DEFECT !== undefined) === isBroken,
+    );
     if (earlier.length > 0 && random.chance(0.2)) return random.pick(earlier)[0];
     const environment: Environment = {
       NUMBER: String(this.#environments.size + 1),
       START_MS: String(random.pick([100, 100, 1_000, 5_000])),
       ...(random.chance(0.2) && { IGNORES_STOP: "1" }),
+      ...((harm === "fetch" || random.chance(0.3)) && { FETCH_MS: String(random.pick([500, 5_000, 30_000])) }),
+      ...(harm && { HARM: harm }),
       ...(isBroken && { DEFECT: random.pick(DEFECTS) }),
       ...(isBroken && random.chance(0.5) && { WORKS_MS: String(random.pick([200, EARLY_MS, 6_000])) }),
     };

@@ -26,6 +26,10 @@ export type Environment = {
   /** The longest time until a process listens. */
   readonly START_MS: string;
   readonly IGNORES_STOP?: string;
+  /** The time that the fetch of its code takes. Default: there is nothing to fetch. */
+  readonly FETCH_MS?: string;
+  /** A harm that no check shows. Only rollouts try such values. */
+  readonly HARM?: "requests" | "fetch";
   readonly DEFECT?: Defect;
   /** For how long a process works before its defect shows. Default: it never works. */
   readonly WORKS_MS?: string;
@@ -62,6 +66,8 @@ export class SimulatedProcess implements RunningProcess {
   isAtFault = false;
   /** Whether the supervisor has taken it out of use for good. */
   isRetired = false;
+  /** Whether it gets ordinary requests, or would if it passed its check. A canary and a standby do not. */
+  isInUse: boolean;
   isToldToStop = false;
   /** Nothing is left of it. */
   isGone = false;
@@ -75,6 +81,7 @@ export class SimulatedProcess implements RunningProcess {
     this.#parts = parts;
     this.pid = pid;
     this.port = hasPort ? pid : undefined;
+    this.isInUse = !hasPort;
     this.launch = launch;
     this.startedMs = world.nowMs;
     this.exited = this.#exit.promise;

@@ -1,5 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
+import { sleep, type Variables } from "@dister/model";
 import {
+  type FetchFailure,
   type InstanceOptions,
   type Launch,
   type SavedVersion,
@@ -14,10 +16,18 @@ import { SimulatedProcess, TIMING } from "./process.ts";
 
 /** A start with a saved version waits two seconds for the cluster. */
 const SAVED_START_MS = 2_100;
+const TTL_MS = 10_000;
+/** An instance that has the cluster learns within this time that a trial has ended. */
+const UNDO_MS = 1_500;
 
 /** What stays the same on a machine when its `dister run` is started again. */
 export interface Unit {
-  readonly options: Pick<InstanceOptions, "id" | "host" | "port" | "count" | "isExclusive" | "local" | "installed">;
+  readonly options: Pick<
+    InstanceOptions,
+    "id" | "host" | "port" | "count" | "isExclusive" | "isHttp" | "local" | "installed"
+  >;
+  /** The releases on its disk, by `NUMBER`. */
+  readonly fetched: Set<string | undefined>;
   saved?: SavedVersion;
 }
 
@@ -38,6 +48,7 @@ export class Run {
   readonly processes: SimulatedProcess[] = [];
   state: "running" | "stopping" | "ended" = "running";
   #pausedUntilMs = 0;
+  #fetchCount = 0;
   readonly #parts: RunParts;
   readonly #unit: Unit;
   readonly #callers: Callers | undefined;
@@ -52,15 +63,22 @@ export class Run {
     this.application = application;
     this.#parts = parts;
     this.#unit = unit;
-    this.#callers = options.port === null ? undefined : new Callers(world, application, this.processes);
+    this.#callers =
+      options.port === null
+        ? undefined
+        : new Callers(world, application, this.processes, (process) => this.#checkUndone(process));
     this.#instance = new SupervisedInstance(
       {
         ...{ client, clock: host.clock, rng: random, log: (line) => world.log(`${name}: ${line}`) },
-        launcher: { resolveFolder: () => operator.folder, start: (launch) => this.#start(launch) },
+        launcher: {
+          resolveFolder: () => operator.folder,
+          start: (launch) => this.#start(launch),
+          fetch: (variables, signal) => (this.#lacks(variables) ? this.#fetch(variables, signal) : undefined),
+        },
         traffic: this.#callers && this.#observed(this.#callers.router),
         save: (version) => this.#save(version),
       },
-      { ...TIMING, ...options, saved, service: SERVICE, envKeys: [], startId: name, ttlMs: 10_000, minWaitMs: 200 },
+      { ...TIMING, ...options, saved, service: SERVICE, envKeys: [], startId: name, ttlMs: TTL_MS, minWaitMs: 200 },
     );
     void this.#instance.refused.then((error) => {
       world.log(`${name} is refused: ${textOf(error)}`);
@@ -107,6 +125,7 @@ export class Run {
       await this.#instance.stop();
       const [left] = this.remaining;
       if (left !== undefined) world.fail("no-process-left", `${left.name} remains after the end of its supervisor`);
+      if (this.#fetchCount > 0) world.fail("no-process-left", `a fetch remains after the end of ${application.name}`);
       await application.close();
       this.crash(true);
     });
@@ -118,8 +137,42 @@ export class Run {
     this.state = "ended";
   }
 
+  #lacks({ FETCH_MS, NUMBER }: Variables): boolean {
+    return FETCH_MS !== undefined && !this.#unit.fetched.has(NUMBER);
+  }
+
+  async #fetch({ FETCH_MS, NUMBER, HARM }: Variables, signal: AbortSignal): Promise<FetchFailure | undefined> {
+    const { host, random } = this.application;
+    this.#parts.world.count("fetches");
+    this.#fetchCount++;
+    await sleep(host.clock, random.between(0.5, 1) * Number(FETCH_MS), signal);
+    await host.sleep(random.between(1, 500));
+    this.#fetchCount--;
+    if (signal.aborted || HARM === "fetch") return { reason: "the fetch exited with code 1", output: [] };
+    this.#unit.fetched.add(NUMBER);
+    return undefined;
+  }
+
+  /** Called for each request. A trial that was undone must lose its requests soon. */
+  #checkUndone({ environment, name, isInUse, startedMs }: SimulatedProcess): void {
+    const { world, operator } = this.#parts;
+    const undoneMs = operator.undoneAtMs(environment.NUMBER);
+    if (undoneMs === undefined || this.#unit.options.isExclusive || this.state !== "running") return;
+    const others = this.processes.filter((one) => one.environment.NUMBER !== environment.NUMBER);
+    const hasStandby =
+      others.some((one) => one.hasPassed && one.startedMs < startedMs) && others.every((one) => one.defectEndMs === 0);
+    const isInformed = this.hasClusterSince(undoneMs - TTL_MS);
+    // Without the cluster, a canary ends after one lease, and an instance that has switched keeps its version.
+    const limitMs = isInformed && hasStandby ? UNDO_MS : isInUse ? Number.POSITIVE_INFINITY : TTL_MS + UNDO_MS;
+    const lateMs = world.nowMs - Math.max(undoneMs, this.#pausedUntilMs);
+    if (lateMs > limitMs)
+      world.fail("undone-trials", `${name} gets a request ${lateMs.toFixed(0)} ms after its trial was undone`);
+  }
+
   async #start(launch: Launch): Promise<SimulatedProcess> {
     const [{ world }, parent, { options }] = [this.#parts, this.application, this.#unit];
+    if (this.#lacks(launch.variables))
+      world.fail("fetched-code", `${parent.name} starts a release that it has not fetched`);
     const [other] = this.remaining;
     if (options.isExclusive && other !== undefined)
       world.fail("exclusive-programs", `a process starts while ${other.name} still exists`);
@@ -138,9 +191,10 @@ export class Run {
   #observed(router: Traffic): Traffic {
     return {
       route: (route) => {
-        const ports = route.kind === "forward" ? route.ports : [];
+        const ports = route.kind === "forward" ? [...route.ports, ...(route.overflow ?? [])] : [];
+        for (const process of this.remaining) process.isInUse ||= ports.includes(process.port!);
         for (const process of this.remaining)
-          if (process.isPassing && !ports.includes(process.port!)) this.#retire(process);
+          if (process.isPassing && !ports.includes(process.port!)) this.#takeOutOfUse(process);
         router.route(route);
       },
       drain: (port, limitMs) => {
@@ -152,11 +206,16 @@ export class Run {
     };
   }
 
-  /** Called whenever the supervisor takes a process out of use. It needs a reason for one that has served and still answers. */
   #retire(process: SimulatedProcess): void {
-    const { world, operator, onGap } = this.#parts;
-    if (process.isRetired) return;
     process.isRetired = true;
+    this.#takeOutOfUse(process);
+  }
+
+  /** Called whenever the supervisor takes a process out of use. It needs a reason for one that has served and still answers. */
+  #takeOutOfUse(process: SimulatedProcess): void {
+    const { world, operator, onGap } = this.#parts;
+    if (!process.isInUse) return;
+    process.isInUse = false;
     if (this.state !== "running" || !process.hasPassed || process.isAtFault) return;
     world.count("replaced processes");
     if (this.#unit.options.isExclusive) {
@@ -165,8 +224,12 @@ export class Run {
       return onGap(this);
     }
     const { launch, pid, name } = process;
-    const later = this.processes.slice(pid).filter(({ startedMs }) => startedMs < world.nowMs);
-    const successor = later.find((one) => one.launch.number === launch.number && !one.isRetired);
+    // A standby or a canary can be older than the process whose place it takes.
+    const later = this.processes.filter(
+      (one) => (one.pid > pid || (one.pid < pid && !one.isRetired)) && one.startedMs < world.nowMs,
+    );
+    const candidates = later.filter((one) => one.launch.number === launch.number && !one.isRetired);
+    const successor = candidates.find(({ isInUse }) => isInUse) ?? candidates[0];
     // A restart, or a change that is taken back halfway, can replace a process with an equal one.
     const hasChanged = later.some((one) => !isDeepStrictEqual({ ...one.launch, number: launch.number }, launch));
     if (successor === undefined || !(hasChanged || operator.hasRestarts))
@@ -174,7 +237,7 @@ export class Run {
         "healthy-processes",
         `${name} is stopped, although it is healthy and no other version takes its place`,
       );
-    else if (!successor.isPassing)
+    else if (process.isPassing ? !(successor.isPassing && successor.isInUse) : !successor.hasPassed)
       world.fail("serving-count", `${name} is taken out of use before ${successor.name} passes its check`);
   }
 

@@ -92,7 +92,17 @@ export async function supervisedServices() {
       child.kill("SIGTERM");
       return ended;
     };
-    return { child, output, ended, stop, lines: () => output.out.trimEnd().split("\n") };
+    return {
+      child,
+      output,
+      ended,
+      stop,
+      lines: () =>
+        output.out
+          .replace(/^\[\d+:\d+\] /gm, "")
+          .trimEnd()
+          .split("\n"),
+    };
   }
 
   async function instancesOf(service: string) {

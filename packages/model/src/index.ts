@@ -33,8 +33,10 @@ export {
   environmentChanges,
   environmentKey,
   layeredVariables,
+  NO_RELEASE,
   parseEnvironment,
   RELEASE_VARIABLE,
+  releasePart,
   releaseProblem,
   type Variables,
 } from "./keys/environment.ts";

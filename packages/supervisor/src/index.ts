@@ -14,7 +14,9 @@ export {
   type InstanceOptions,
   SupervisedInstance,
 } from "./instance/supervised-instance.ts";
+export { type LineSink, lossySink } from "./processes/output.ts";
 export { claimPort, PROXY_PORTS } from "./processes/ports.ts";
+export type { ReleaseOptions } from "./processes/releases.ts";
 export { type ProcessCheck, type Program, SystemLauncher } from "./processes/system-launcher.ts";
 export { HEALTH_PATH, type LocalProxy, type ProxyOptions, startProxy } from "./proxy/proxy.ts";
 export { type RoutedRequest, Router, type RouterOptions } from "./proxy/router.ts";

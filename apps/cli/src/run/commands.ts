@@ -18,6 +18,7 @@ import { addInstallOptions } from "../setup/install-options.ts";
 import { fixedAddresses, instanceId, type Listen, OWN_ADDRESS, type RunOptions, runRequest } from "./request.ts";
 
 const COUNT_MAX = 256;
+const KEEP_MAX = 1_000;
 const WEIGHT_MAX = 1_000_000;
 
 /** Adds `run`. */
@@ -28,6 +29,7 @@ export function addRun(program: Command, session: Session): void {
     .argument("<service>", "Name of the service", readName)
     .argument("[command...]", "Command and its arguments, after --; it must listen at $PORT");
   addProgramOptions(run.optionsGroup("Program:"));
+  addReleaseOptions(run.optionsGroup("Releases, with $RELEASE in --cwd:"));
   addProxyOptions(run.optionsGroup("Port:"));
   addCheckOptions(run.optionsGroup("Health check:"));
   addInstanceOptions(run.optionsGroup("Instance in the cluster:"));
@@ -64,6 +66,14 @@ function addProgramOptions(run: Command): void {
     .addOption(duration("--stop-timeout", "Time between the stop signal and SIGKILL", [30_000, 0, DAY_MS]))
     .option("--pass-token", "Give the token of this command to the program")
     .option("--state-dir <folder>", "Folder for the saved version (default: ~/.local/state/dister)", readNonEmpty);
+}
+
+function addReleaseOptions(run: Command): void {
+  const readKeep = (text: string): number => readInteger(text, 2, KEEP_MAX);
+  run
+    .option("--fetch <command>", "Shell command that fills the empty folder of a release", readNonEmpty)
+    .addOption(duration("--fetch-timeout", "Time limit of that command", [600_000, 1_000, DAY_MS]))
+    .option("--keep-releases <n>", "Number of deployed releases whose folders are kept", readKeep, 5);
 }
 
 function addProxyOptions(run: Command): void {

@@ -1,7 +1,7 @@
 // Turns the options of `dister run` into one request: checks that they fit together, and fills in the defaults that depend on others.
 
 import { hostname } from "node:os";
-import { assertReportable } from "@dister/model";
+import { assertReportable, environmentKey, releasePart } from "@dister/model";
 import type { ProcessCheck } from "@dister/supervisor";
 import { InvalidArgumentError } from "commander";
 
@@ -22,6 +22,9 @@ export interface RunOptions {
   readonly env?: readonly string[];
   readonly count: number;
   readonly cwd?: string;
+  readonly fetch?: string;
+  readonly fetchTimeout: number;
+  readonly keepReleases: number;
   readonly exclusive?: boolean;
   readonly stopSignal: NodeJS.Signals;
   readonly stopTimeout: number;
@@ -66,7 +69,7 @@ export interface RunRequest extends Omit<RunOptions, Defaulted | "check">, Requi
 export function runRequest(service: string, command: readonly string[], options: RunOptions): RunRequest {
   const problem = command.length === 0 ? "the command is missing. Put it after --" : contradictionIn(options);
   if (problem !== undefined) throw new InvalidArgumentError(problem);
-  const keys = options.env ?? [`${service}/env`];
+  const keys = options.env ?? [environmentKey(service)];
   for (const key of keys) assertReportable(key);
   const check = checkOf(options);
   const exclusive = options.exclusive === true || options.port !== undefined;
@@ -108,6 +111,8 @@ function contradictionIn(options: RunOptions): string | undefined {
   if (protocol === "none" && check !== "none") return "--check needs a port. For a worker, use --check-command";
   if (protocol !== "http" && options.trustProxy) return "--trust-proxy needs --protocol http";
   if (options.checkHeader && !check.startsWith("/")) return "--check-header needs a path in --check";
+  if (options.fetch !== undefined && releasePart(options.cwd ?? "") === undefined)
+    return "--fetch needs $RELEASE in --cwd. Use single quotes, so that your shell keeps it: --cwd '/srv/shop/$RELEASE'";
   if (env.length > ENV_KEYS_MAX) return `--env can be given at most ${ENV_KEYS_MAX} times`;
   if (new Set(env).size < env.length) return "--env names the same key twice";
   return undefined;

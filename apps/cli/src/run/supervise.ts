@@ -4,10 +4,11 @@ import { createHash, randomUUID } from "node:crypto";
 import { once } from "node:events";
 import { createServer } from "node:net";
 import { resolve } from "node:path";
-import { durationText } from "@dister/model";
+import { durationText, releasePart } from "@dister/model";
 import {
   type InstanceOptions,
   type Launcher,
+  lossySink,
   type Program,
   SupervisedInstance,
   SystemLauncher,
@@ -37,9 +38,10 @@ const TOKEN_VARIABLES = ["DISTER_TOKEN", "DISTER_TOKEN_FILE"];
  * @throws if the very first start shows a mistake of the user, such as a wrong token, key, or command.
  */
 export async function supervise(request: RunRequest, { client, urls }: Connection, io: Io): Promise<number> {
-  const log = (line: string): void => void io.stderr.write(`dister: ${printable(line)}\n`);
+  const sinks = [lossySink(io.stdout), lossySink(io.stderr)] as const;
+  const log = (line: string): void => sinks[1](Buffer.from(`dister: ${printable(line)}\n`));
   const program = programOf(request, io);
-  const launcher = new SystemLauncher(program, log);
+  const launcher = new SystemLauncher({ ...program, sinks }, log);
   const ending = new AbortController();
   const { signal } = ending;
   const ended = once(signal, "abort");
@@ -63,12 +65,16 @@ export async function supervise(request: RunRequest, { client, urls }: Connectio
   instance = new SupervisedInstance(
     {
       ...{ client, clock: systemClock, rng: systemRng, log, launcher: first.launcher, traffic: proxy },
-      save: (version) => void file.update({ version, source }),
+      save: (version) =>
+        void file
+          .update({ version, source })
+          .then(() => launcher.keepRelease(version.variables))
+          .catch(({ message }: Error) => log(message)),
     },
     { ...instanceOptions(request), ...address, saved },
   );
-  // A unit keeps trying instead, so that `dister ps` shows the reason.
-  const mistakes = saved || request.installed ? [] : [first.failed];
+  // A unit keeps trying instead, so that `dister ps` shows the reason. With releases, the next deploy can be the repair.
+  const mistakes = saved || request.installed || releasePart(program.cwd) ? [] : [first.failed];
   const error = await Promise.race([ended.then(() => undefined), instance.refused, ...mistakes]);
 
   if (error === undefined) {
@@ -94,6 +100,12 @@ function programOf(request: RunRequest, io: Io): Program {
     port: protocol === "none" ? "none" : port,
     checkTimeoutMs: request.checkTimeout,
     stopTimeoutMs: request.stopTimeout,
+    releases: {
+      owner: request.name === undefined ? request.service : `${request.service}+${request.name}`,
+      fetch: request.fetch,
+      fetchTimeoutMs: request.fetchTimeout,
+      keepCount: request.keepReleases,
+    },
   };
 }
 
@@ -104,6 +116,7 @@ function instanceOptions(request: RunRequest): Omit<InstanceOptions, "host" | "p
     id: request.instance,
     startId: randomUUID(),
     envKeys: request.env ?? [],
+    needsRelease: releasePart(request.cwd ?? "") !== undefined,
     tags: request.tag,
     weight: request.weight * count,
     isHttp: request.protocol === "http",
@@ -154,6 +167,7 @@ function watchFirstStart(inner: Launcher): { launcher: Launcher; failed: Promise
     throw error;
   };
   const launcher: Launcher = {
+    fetch: (variables, signal) => inner.fetch?.(variables, signal),
     resolveFolder(variables) {
       try {
         return inner.resolveFolder(variables);

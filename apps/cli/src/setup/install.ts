@@ -1,10 +1,10 @@
 // `dister run --install` and `--uninstall`.
 
-import { statSync } from "node:fs";
+import { chownSync, mkdirSync, statSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Client } from "@dister/client";
-import { durationText, type InstanceReport, reportKey } from "@dister/model";
+import { configReports, durationText, type InstanceReport, NO_RELEASE, releasePart, reportKey } from "@dister/model";
 import { exists } from "../files/files.ts";
 import type { GlobalOptions } from "../session/connection.ts";
 import type { Io } from "../terminal/io.ts";
@@ -14,6 +14,7 @@ import { setupError } from "./machine.ts";
 import { RunService, type ServiceName } from "./run-service.ts";
 import { chooseToken } from "./run-token.ts";
 import { runUnitText } from "./run-unit.ts";
+import type { Account } from "./system.ts";
 
 /** What `--install` needs to know about the command line of `dister run`. Times are in milliseconds. */
 export interface InstallRequest extends ServiceName {
@@ -23,6 +24,8 @@ export interface InstallRequest extends ServiceName {
   readonly keys: readonly string[];
   readonly user?: string | undefined;
   readonly cwd?: string | undefined;
+  readonly fetch?: string | undefined;
+  readonly fetchTimeout: number;
   readonly stateDir?: string | undefined;
   /** The fixed addresses of the proxy and the program. */
   readonly addresses: readonly { readonly host: string; readonly port: number }[];
@@ -52,9 +55,16 @@ export async function install(request: InstallRequest, globals: GlobalOptions, i
   const isOpen = request.cwd?.startsWith("$") === true;
   const cwd = isOpen ? request.cwd! : resolve(here, request.cwd ?? ".");
   const user = request.user ?? installed.earlier?.user ?? (await defaultUser(installed, resolve(here, cwd), io));
-  const { uid } = await system.accountThatRuns(user, script);
+  const account = await system.accountThatRuns(user, script);
   for (const address of request.addresses) await assertUsable(system, address, unit);
+  const releases = request.fetch === undefined ? undefined : resolve(here, dirname(releasePart(cwd)!));
+  if (releases !== undefined && exists(releases)) {
+    await system.run("runuser", ["-u", user, "--", "test", "-w", releases]).catch(() => {
+      throw setupError(`the user ${user} cannot create releases in ${releases}. Run: chown ${user} ${releases}`);
+    });
+  }
   const token = await chooseToken(installed.tokens, request, (line) => machine.report(line));
+  if (releases !== undefined && createFolder(releases, account)) machine.report(`created ${releases} for ${user}`);
 
   const stateDir = request.stateDir === undefined ? [] : [`--state-dir=${resolve(here, request.stateDir)}`];
   const options = [...request.words, `--cwd=${cwd}`, ...stateDir, "--installed"];
@@ -72,17 +82,18 @@ export async function install(request: InstallRequest, globals: GlobalOptions, i
     stopMs: request.drainTimeout + request.stopTimeout,
     ports: request.addresses.map(({ port }) => port),
   });
-  if (uid === 0 && request.user === undefined)
+  if (account.uid === 0 && request.user === undefined)
     machine.report("note: the program runs as root. Change that with --user");
   await installed.start(text, token);
   // Not earlier, because the previous `dister run` needed its token to drain.
   if (token?.id !== installed.earlier?.token?.id) await installed.revokeEarlierToken();
 
   await using client = installed.tokens.connect(token?.secret ?? "");
-  await waitUntilPassing(installed, request, client);
+  const state = await waitUntilPassing(installed, request, client);
+  const next = state === "passing" ? "" : `\nDeploy it with: dister deploy ${service} RELEASE`;
   return {
     data: { service, instance, unit: `${unit}.service`, user, folder: cwd },
-    text: `${service} is passing on ${instance}, as the user ${user} in ${cwd}\nIts log: journalctl -u ${unit}`,
+    text: `${service} is ${state} on ${instance}, as the user ${user} in ${cwd}${next}\nIts log: journalctl -u ${unit}`,
   };
 }
 
@@ -102,6 +113,14 @@ export async function uninstall(name: ServiceName, globals: GlobalOptions, io: I
   );
   await installed.revokeEarlierToken();
   return { data, text: `${service} is no longer installed on ${instance}` };
+}
+
+/** Creates a folder for a user, unless it exists or its path depends on a variable. Returns whether it has. */
+function createFolder(path: string, { uid, gid }: Account): boolean {
+  if (path.includes("$") || exists(path)) return false;
+  mkdirSync(path, { recursive: true });
+  chownSync(path, uid, gid);
+  return true;
 }
 
 /** Returns the user who called sudo, or else the owner of the folder. */
@@ -124,9 +143,13 @@ function environmentOf(urls: readonly string[], { env }: Io): Record<string, str
 }
 
 /** @throws DisterError `DISTER_ERR_CONFIG` with the reason why the instance does not pass. */
-async function waitUntilPassing(installed: RunService, request: InstallRequest, client: Client): Promise<void> {
+async function waitUntilPassing(
+  installed: RunService,
+  request: InstallRequest,
+  client: Client,
+): Promise<"passing" | "waiting for its first release"> {
   const { unit, system, machine } = installed;
-  const limitMs = request.startTimeout + REGISTER_MS;
+  const limitMs = request.startTimeout + REGISTER_MS + (request.fetch === undefined ? 0 : request.fetchTimeout);
   machine.report(`waiting up to ${durationText(limitMs)} for ${request.instance} to pass its check`);
   const endMs = performance.now() + limitMs;
   const restarts = async (): Promise<number> => Number(await system.unitProperty(unit, "NRestarts"));
@@ -136,10 +159,11 @@ async function waitUntilPassing(installed: RunService, request: InstallRequest, 
     let seen = await observe(client, request, unit).catch((error: Error): Observation => ({ problem: error.message }));
     if ((await restarts()) - restartsBefore >= RESTARTS_MAX)
       seen = { problem: "dister run keeps ending", isFinal: true };
+    if (seen.problem === NO_RELEASE) return "waiting for its first release";
     const nowMs = performance.now();
     const { pids = "", problem = "its processes keep changing" } = seen;
     if (pids !== steady.pids) steady = { pids, sinceMs: nowMs };
-    if (pids !== "" && nowMs - steady.sinceMs >= STEADY_MS) return;
+    if (pids !== "" && nowMs - steady.sinceMs >= STEADY_MS) return "passing";
     if (seen.isFinal || nowMs > endMs + STEADY_MS) {
       const help = `The unit stays installed, and keeps trying. See its log: journalctl -u ${unit} -n 50`;
       throw setupError(`${request.service} does not pass on ${request.instance}: ${problem}\n${help}`);
@@ -159,6 +183,12 @@ interface Observation {
 async function observe(client: Client, { service, instance }: ServiceName, unit: string): Promise<Observation> {
   const { processes = [] } = ((await client.kv.getJson(reportKey(service, instance))) ?? {}) as Partial<InstanceReport>;
   const unready = processes.find(({ state }) => state !== "serving");
+  if (unready?.state === "waiting" && unready.lastEnd === undefined) {
+    // No process has been started yet. A refusal then means that there is no release, or that its fetch has failed.
+    const own = (await client.services.get(service))?.instances.find(({ id }) => id === instance);
+    const refused = configReports(own?.meta).find((report) => report.refused)?.refused;
+    if (refused !== undefined) return { problem: refused.reason, isFinal: true };
+  }
   if (unready !== undefined) {
     const { number, state, output, lastEnd, restarts } = unready;
     const problem = `process ${number}: ${output ?? lastEnd?.reason ?? `still ${state}`}`;

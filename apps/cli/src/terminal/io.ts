@@ -8,7 +8,7 @@ export interface Io {
   /** Aborts when standard output fails, so that a command that only prints can end. */
   readonly outputLost?: AbortSignal;
   /** Receives errors and notes. */
-  readonly stderr: TextOutput;
+  readonly stderr: Output;
   /** Read only if a command needs it. */
   readonly stdin: Input;
   readonly env: Readonly<Record<string, string | undefined>>;
@@ -44,8 +44,8 @@ export interface TextOutput {
   readonly isTTY?: boolean;
 }
 
-/** Standard output, which also takes bytes. */
+/** An output that also takes bytes. */
 export interface Output extends TextOutput {
-  /** Receives bytes only from `kv get --raw`. */
+  /** Receives bytes only from `kv get --raw` and `run`. */
   write(text: string | Uint8Array): unknown;
 }

@@ -20,6 +20,9 @@ export interface EnvironmentChanges {
 /** The variable that names the code of a version. Unlike the values of other variables, its value is shown everywhere. */
 export const RELEASE_VARIABLE = "RELEASE";
 
+/** The problem of a version whose folder needs a release. */
+export const NO_RELEASE = 'RELEASE is not set. Deploy a release with "dister deploy"';
+
 type Entry = readonly [name: string, value: string];
 
 const NAME = /^[A-Za-z_][\w.-]*$/;
@@ -72,6 +75,11 @@ export function environmentChanges(before: Variables, after: Variables): Environ
 export function releaseProblem(name: string): string | undefined {
   if (/^[A-Za-z0-9][\w.-]{0,127}$/.test(name)) return undefined;
   return 'the name of a release must start with a letter or digit, and consist of up to 128 letters, digits, ".", "_", and "-"';
+}
+
+/** Returns the start of a path, up to the end of the first name that contains `$RELEASE`; undefined if no name does. */
+export function releasePart(cwd: string): string | undefined {
+  return /^.*?\$(?:RELEASE\b|\{RELEASE\})[^/]*/s.exec(cwd)?.[0];
 }
 
 function sortedVariables(variables: ReadonlyMap<string, string>): Variables {

@@ -5,6 +5,7 @@ import {
   backoffMs,
   environmentKey,
   layeredVariables,
+  NO_RELEASE,
   parseEnvironment,
   parseTrial,
   RELEASE_VARIABLE,
@@ -46,9 +47,6 @@ interface Layer {
   readonly record?: KvRecord | undefined;
   readonly trial?: Trial | undefined;
 }
-
-/** The problem of a version whose folder needs a release. */
-export const NO_RELEASE = 'RELEASE is not set. Deploy a release with "dister deploy"';
 
 /** Milliseconds between two attempts after a refusal. The token can be replaced, or get further rights. */
 const REFUSED_RETRY_MS = 30_000;

@@ -19,7 +19,7 @@ export function metaOf(
       const isTrial = proposal.origins?.some((one) => one.trial !== undefined);
       const isCause = isTrial
         ? origin.trial !== undefined
-        : origin.version !== version || (proposal === running && key === keys[0]);
+        : origin.version !== version || ((running === undefined || proposal === running) && key === keys[0]);
       return isCause ? [{ version: origin.version, trial: origin.trial, reason }] : [];
     });
     const offered = originOf(status.trial?.proposal, key).trial;

@@ -1,10 +1,10 @@
 import { setMaxListeners } from "node:events";
 import type { CheckDefinition, RegisterOptions, Registration } from "@dister/client";
-import { backoffMs, type InstanceReport, PROCESSES_CHECK, reportKey, retry, sleep } from "@dister/model";
+import { backoffMs, type InstanceReport, NO_RELEASE, PROCESSES_CHECK, reportKey, retry, sleep } from "@dister/model";
 import { DisterError, isDisterError, LIMITS, type LogId, type Timer } from "@dister/types";
 import { Supervisor, type SupervisorComponents, type SupervisorOptions } from "../core/supervisor.ts";
 import { holdTurn } from "./exclusive-turn.ts";
-import { type ClusterParts, FollowedKeys, type FollowOptions, NO_RELEASE } from "./followed-keys.ts";
+import { type ClusterParts, FollowedKeys, type FollowOptions } from "./followed-keys.ts";
 import { healthOf, metaOf, reportOf } from "./reports.ts";
 
 /** Everything outside of an instance. The errors of the client's background work should go to the same log. */

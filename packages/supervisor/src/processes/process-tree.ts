@@ -1,10 +1,14 @@
 import { spawn } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { once } from "node:events";
+import { closeSync } from "node:fs";
+import { Socket } from "node:net";
 import { constants } from "node:os";
+import type { Readable } from "node:stream";
 import { setTimeout as delay } from "node:timers/promises";
 import { isatty } from "node:tty";
 import { DisterError } from "@dister/types";
+import { openOutputPipes } from "./output-pipes.ts";
 import { startGuard } from "./tree-guard.ts";
 import { TREE_VARIABLE, TreeMembers } from "./tree-members.ts";
 
@@ -15,8 +19,11 @@ export interface TreeOptions {
   readonly cwd?: string;
   /** With `ignore`, the tree has its own process group, so Ctrl-C at a terminal reaches only this process. */
   readonly stdin: "inherit" | "ignore";
-  /** `stderr` redirects the standard output of the tree to standard error; `ignore` discards both. Default: both are inherited. */
-  readonly output?: "stderr" | "ignore";
+  /**
+   * `stderr` redirects the standard output of the tree to standard error; `ignore` discards both; `capture` provides both in
+   * {@link ProcessTree.outputs}. Default: both are inherited.
+   */
+  readonly output?: "stderr" | "ignore" | "capture";
   /** Milliseconds between the first signal of `stop` and SIGKILL. */
   readonly graceMs: number;
 }
@@ -24,6 +31,8 @@ export interface TreeOptions {
 /** A command and all processes that it has started. It ends even if this process is killed. */
 export interface ProcessTree {
   readonly pid: number;
+  /** Standard output and standard error if they are captured, and otherwise empty. The caller must read both. */
+  readonly outputs: readonly Readable[];
   /** Resolves when the first process has ended: with its exit code, or 128 and the number of its signal. */
   readonly exited: Promise<number>;
   /** Resolves with the same code when the last process has ended. */
@@ -63,6 +72,12 @@ const START_PROBLEMS: Readonly<Record<string, string>> = {
 };
 /** Exit codes of a shell for a command that does not exist, and for one that cannot be executed. */
 const [NOT_FOUND, NOT_EXECUTABLE] = [127, 126];
+const OUTPUT_TARGETS = {
+  inherit: [1, 2],
+  stderr: [2, 2],
+  ignore: ["ignore", "ignore"],
+  capture: ["pipe", "pipe"],
+} as const;
 /** Only a parent is notified of the end of a process, so the others are polled. */
 const POLL_MS = 25;
 
@@ -78,20 +93,33 @@ export async function startTree(command: readonly string[], options: TreeOptions
   const ownsGroup = !onTerminal && process.platform !== "win32";
   const id = randomUUID();
   const env = { ...options.env, [TREE_VARIABLE]: `${options.env[TREE_VARIABLE] ?? ""}/${id}` };
-  const guard = startGuard(id, graceMs);
+  const pipes = output === "capture" ? await openOutputPipes() : undefined;
+  const readers = pipes?.map(({ reader }) => new Socket({ fd: reader, writable: false }));
+  const guard = startGuard(
+    id,
+    graceMs,
+    pipes?.map(({ spareReader }) => spareReader),
+  );
   try {
-    const outputs = output === "ignore" ? [output, output] : [output === "stderr" ? 2 : 1, 2];
-    const child = spawn(file, args, { env, cwd, stdio: [stdin, ...outputs], detached: ownsGroup });
+    const targets = pipes?.map(({ writer }) => writer) ?? OUTPUT_TARGETS[output ?? "inherit"];
+    const child = spawn(file, args, { env, cwd, stdio: [stdin, ...targets], detached: ownsGroup });
     if (child.pid === undefined) throw (await once(child, "error"))[0];
     const members = new TreeMembers(id, child.pid, ownsGroup);
     guard.watch(members.target);
     const exited = once(child, "exit").then(([code, signal]) => (code as number | null) ?? codeOfSignal(signal));
     const tree = superviseTree(members, exited, graceMs);
     void tree.ended.then(() => guard.dismiss());
-    return { pid: child.pid, exited, ...tree, killAfter: guard.killAfter };
+    const outputs = readers ?? [child.stdout, child.stderr].filter((stream) => stream instanceof Socket);
+    // A process that has escaped from the tree may hold a pipe open, and must not keep this process alive.
+    for (const stream of outputs) stream.unref();
+    return { pid: child.pid, outputs, exited, ...tree, killAfter: guard.killAfter };
   } catch (error) {
     guard.dismiss();
+    for (const reader of readers ?? []) reader.destroy();
     throw new StartError(file, (error as NodeJS.ErrnoException).code);
+  } finally {
+    for (const descriptor of pipes?.flatMap(({ writer, spareReader }) => [writer, spareReader]) ?? [])
+      closeSync(descriptor);
   }
 }
 

@@ -2,13 +2,18 @@
 
 import { realpathSync, statSync } from "node:fs";
 import { constants } from "node:os";
+import { resolve } from "node:path";
 import { type ProbeResult, tcpProbe, webProbe } from "@dister/health";
-import { durationText, sleep, type Variables } from "@dister/model";
+import { durationText, RELEASE_VARIABLE, releasePart, releaseProblem, sleep, type Variables } from "@dister/model";
 import { writtenAddress } from "@dister/types";
 import { systemClock } from "@dister/types/system";
-import type { CheckResult, Launch, Launcher, RunningProcess } from "../core/launcher.ts";
+import type { CheckResult, FetchFailure, Launch, Launcher, RunningProcess } from "../core/launcher.ts";
+import { maskedLines } from "./masking.ts";
+import { CapturedOutput, type CaptureOptions } from "./output.ts";
 import { type ClaimedPort, claimPort, isOpenToAll } from "./ports.ts";
 import { codeOfSignal, type ProcessTree, shellCommand, startTree, type TreeOptions } from "./process-tree.ts";
+import { ReleaseFolder } from "./release-folder.ts";
+import { type ReleaseOptions, Releases } from "./releases.ts";
 
 /** How a process shows that it works. */
 export type ProcessCheck =
@@ -38,6 +43,10 @@ export interface Program {
   readonly stopSignal: NodeJS.Signals;
   /** Milliseconds between the stop signal and SIGKILL. */
   readonly stopTimeoutMs: number;
+  /** Receive the lines of standard output and standard error, marked with `[NUMBER:PID]` or `[fetch RELEASE]`. */
+  readonly sinks?: CaptureOptions["sinks"];
+  /** Used only if `cwd` contains `$RELEASE`. */
+  readonly releases?: ReleaseOptions | undefined;
 }
 
 const HOST = "127.0.0.1";
@@ -48,6 +57,8 @@ const UNCHECKED_MS = 1_000;
 const PORT_REST_MS = 5_000;
 /** Names of variables whose values only this launcher can choose. */
 const OWN_VARIABLES = ["PORT", "DISTER_PROCESS"];
+/** A fetch runs the install scripts of other people's packages, so it gets no access to the cluster. */
+const WITHHELD_FROM_FETCH = { DISTER_TOKEN: undefined, DISTER_TOKEN_FILE: undefined };
 
 /** The launcher for real processes. Each gets `PORT`, its number in `DISTER_PROCESS`, and `HOST` unless its version sets that. */
 export class SystemLauncher implements Launcher {
@@ -55,26 +66,41 @@ export class SystemLauncher implements Launcher {
   readonly #log: (line: string) => void;
   readonly #trees = new Set<ProcessTree>();
   readonly #noted = new Set<string>();
+  readonly #releases: Releases | undefined;
 
   constructor(program: Program, log: (line: string) => void) {
     this.#program = program;
     this.#log = log;
+    this.#releases = program.releases && new Releases(program.releases, log);
+  }
+
+  fetch(variables: Variables, signal: AbortSignal): Promise<FetchFailure | undefined> | undefined {
+    try {
+      const folder = this.#releaseFolder(variables);
+      if (folder === undefined || this.#releases!.takeIfReady(folder)) return undefined;
+      return this.#fetch(folder, variables, signal);
+    } catch (error) {
+      return Promise.resolve({ reason: (error as Error).message, output: [] });
+    }
+  }
+
+  /** Keeps the release of a version that has been saved, and removes old releases. */
+  async keepRelease(variables: Variables): Promise<void> {
+    const folder = this.#releaseFolder(variables);
+    if (folder !== undefined) await this.#releases!.keepSaved(folder);
   }
 
   resolveFolder(variables: Variables): string {
-    const { cwd, env } = this.#program;
-    const path = cwd.replace(VARIABLE, (_all, braced, plain) => {
-      const name: string = braced ?? plain;
-      const value = variables[name] ?? env[name];
-      if (!value) throw new Error(`the folder ${cwd} needs the variable ${name}`);
-      return value;
-    });
-    if (!isFolder(path)) throw new Error(`the folder ${cwd} does not exist`);
+    const { cwd } = this.#program;
+    const path = this.#expand(cwd, variables);
+    if (!isFolder(path)) throw new Error(`the folder ${maskedLines([path], variables)[0]} does not exist`);
     return realpathSync(path);
   }
 
   async start({ number, variables, folder }: Launch): Promise<RunningProcess> {
     const { command, env: inherited, stopTimeoutMs: graceMs } = this.#program;
+    const releaseFolder = this.#releaseFolder(variables);
+    if (releaseFolder?.state === "partial") throw new Error(`${variables[RELEASE_VARIABLE]} is not completely fetched`);
     const cwd = isFolder(folder) ? folder : this.resolveFolder(variables);
     if (cwd !== folder) this.#note(`${folder} no longer exists, so processes start in ${cwd}`);
     const { ports, release } = await this.#claimPorts();
@@ -89,16 +115,18 @@ export class SystemLauncher implements Launcher {
       word.replace(VARIABLE, (all, braced, plain) =>
         Object.hasOwn(address, braced ?? plain) ? address[braced ?? plain]! : all,
       );
-    const tree = await startTree(command.map(expand), options).catch((error: unknown) => {
+    const tree = await startTree(command.map(expand), { ...options, output: "capture" }).catch((error: unknown) => {
       release();
       throw error;
     });
+    const output = this.#capture(tree, `${number}:${tree.pid}`, variables);
+    if (releaseFolder !== undefined) this.#releases!.keepUntil(releaseFolder, tree.ended);
     this.#trees.add(tree);
     void tree.ended.then(() => {
       this.#trees.delete(tree);
       setTimeout(release, PORT_REST_MS).unref();
     });
-    return this.#running(tree, ports["PORT"] === undefined ? undefined : Number(ports["PORT"]), options);
+    return this.#running({ tree, output }, ports["PORT"] === undefined ? undefined : Number(ports["PORT"]), options);
   }
 
   /** Passes a signal on to the program of each process. */
@@ -106,13 +134,68 @@ export class SystemLauncher implements Launcher {
     for (const tree of this.#trees) tree.signalProgram(signal);
   }
 
-  #running(tree: ProcessTree, port: number | undefined, options: TreeOptions): RunningProcess {
+  #expand(path: string, variables: Variables): string {
+    const { cwd, env } = this.#program;
+    return path.replace(VARIABLE, (_all, braced, plain) => {
+      const name: string = braced ?? plain;
+      const value = variables[name] ?? env[name];
+      if (!value) throw new Error(`the folder ${cwd} needs the variable ${name}`);
+      const problem = name === RELEASE_VARIABLE ? releaseProblem(value) : undefined;
+      if (problem !== undefined) throw new Error(problem);
+      return value;
+    });
+  }
+
+  /** Returns undefined if the program has no releases. */
+  #releaseFolder(variables: Variables): ReleaseFolder | undefined {
+    const part = this.#releases && releasePart(this.#program.cwd);
+    return part === undefined ? undefined : new ReleaseFolder(resolve(this.#expand(part, variables)));
+  }
+
+  async #fetch(folder: ReleaseFolder, variables: Variables, signal: AbortSignal): Promise<FetchFailure | undefined> {
+    const release = variables[RELEASE_VARIABLE];
+    const { fetchTimeoutMs } = this.#program.releases!;
+    const env = { ...this.#program.env, ...variables, PWD: folder.path, ...WITHHELD_FROM_FETCH };
+    const options = { env, cwd: folder.path, stdin: "ignore", output: "capture", graceMs: 0 } as const;
+    const fill = async (command: string): Promise<FetchFailure | undefined> => {
+      this.#log(`fetches ${release} into ${folder.path}`);
+      // The low priority leaves the CPU to the old version, which serves meanwhile.
+      const tree = await startTree(["nice", ...shellCommand(command)], options);
+      const output = this.#capture(tree, `fetch ${release}`, variables);
+      const code = await finish(tree, fetchTimeoutMs, signal);
+      await output.exited;
+      if (code === 0) return undefined;
+      const end =
+        code === undefined ? `took more than ${durationText(fetchTimeoutMs)} (--fetch-timeout)` : endText(code);
+      return { reason: `the fetch of ${release} ${end}`, output: output.lastLines() };
+    };
+    return await this.#releases!.fetch(folder, fill, signal).catch(({ message }: Error) => ({
+      reason: `cannot fetch ${release}: ${maskedLines([message], variables)[0]}`,
+      output: [],
+    }));
+  }
+
+  #capture(tree: ProcessTree, mark: string, variables: Variables): CapturedOutput {
+    const { sinks, env } = this.#program;
+    return new CapturedOutput(tree, {
+      mark,
+      sinks,
+      variables: { DISTER_TOKEN: env["DISTER_TOKEN"] ?? "", ...variables },
+    });
+  }
+
+  #running(
+    { tree, output }: { tree: ProcessTree; output: CapturedOutput },
+    port: number | undefined,
+    options: TreeOptions,
+  ): RunningProcess {
     const { stopSignal, stopTimeoutMs } = this.#program;
     let hasPassed = false;
     return {
       pid: tree.pid,
       port,
-      exited: tree.exited.then(endText),
+      exited: output.exited.then(endText),
+      lastLines: () => output.lastLines(),
       check: async (signal) => {
         const result = await this.#check({ port, options, hasPassed }, signal);
         if (!hasPassed && result.outcome === "passed" && port !== undefined) void this.#warnIfOpen(port);
@@ -191,6 +274,14 @@ async function runCheck(
     (error: Error) => error,
   );
   if (tree instanceof Error) return { outcome: "failed", output: tree.message };
+  const code = await finish(tree, timeoutMs, signal);
+  if (code === undefined)
+    return { outcome: "timeout", output: `the check command took more than ${durationText(timeoutMs)}` };
+  return { outcome: code === 0 ? "passed" : "failed", output: `the check command ${endText(code)}` };
+}
+
+/** Waits for a command, and stops whatever is left of it. Returns its exit code, or undefined after the time limit or an abort. */
+async function finish(tree: ProcessTree, timeoutMs: number, signal: AbortSignal): Promise<number | undefined> {
   const over = new AbortController();
   const end = (): void => over.abort();
   signal.addEventListener("abort", end);
@@ -198,9 +289,7 @@ async function runCheck(
   signal.removeEventListener("abort", end);
   end();
   await tree.stop();
-  if (code === undefined)
-    return { outcome: "timeout", output: `the check command took more than ${durationText(timeoutMs)}` };
-  return { outcome: code === 0 ? "passed" : "failed", output: `the check command ${endText(code)}` };
+  return code ?? undefined;
 }
 
 function resultOf({ ok, output }: ProbeResult): CheckResult {

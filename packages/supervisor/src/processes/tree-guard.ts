@@ -12,10 +12,13 @@ export interface Guard {
  * The first line of the input is the target. Each further one is the time until SIGKILL in seconds, or empty to end the guard.
  * The input ends when this process does. `send` signals the target, and then once each marked process outside of it: a shell
  * whose child is killed first would go on with its next command.
+ *
+ * Descriptors 3 and 4 are the pipes of a captured output. The guard copies them to 5 and 6 after this process has ended, so that a
+ * program that logs while it stops does not die of SIGPIPE.
  */
 const SCRIPT = `# guard of dister
 trap '' HUP INT QUIT TERM USR1 USR2
-id=$1 grace=$2 timer=
+id=$1 grace=$2 captured=$3 timer=
 send() {
   signal=$1 found=false files=$(grep -ls "$id" /proc/[0-9]*/environ)
   kill -s "$signal" -- "$target" && found=true
@@ -33,21 +36,31 @@ while read -r seconds; do
   { sleep "$seconds" & trap "kill -s KILL $!; wait; exit" ALRM; wait $! && send KILL && send KILL; } &
   timer=$!
 done
+if $captured; then
+  { cat >&5; cat; } <&3 &
+  { cat >&6; cat; } <&4 &
+  exec 5>&- 6>&-
+fi
 send TERM && sleep "$grace" && send KILL && send KILL
 kill -s KILL 0`;
 
-/** @param id - the mark in the environment of the processes. */
-export function startGuard(id: string, graceMs: number): Guard {
+/**
+ * @param id - the mark in the environment of the processes.
+ * @param readers - the descriptors from which their standard output and standard error can be read, if those are captured.
+ */
+export function startGuard(id: string, graceMs: number, readers?: readonly number[]): Guard {
   if (process.platform === "win32") return { watch() {}, killAfter() {}, dismiss() {} };
-  const args = ["-c", SCRIPT, "dister-guard", id, String(graceMs / 1_000)];
+  const args = ["-c", SCRIPT, "dister-guard", id, String(graceMs / 1_000), String(readers !== undefined)];
+  const outputs = readers === undefined ? [] : [...readers, 1, 2];
   // Its own group: signals for the group of this process must not end it, and `kill 0` must reach only its timers.
-  const guard = spawn("/bin/sh", args, { detached: true, stdio: ["pipe", "ignore", "ignore"] });
+  const guard = spawn("/bin/sh", args, { detached: true, stdio: ["pipe", "ignore", "ignore", ...outputs] });
+  const input = guard.stdin!;
   guard.on("error", () => {});
-  guard.stdin.on("error", () => {});
+  input.on("error", () => {});
   guard.unref();
   return {
-    watch: (target) => void guard.stdin.write(`${target}\n`),
-    killAfter: (ms) => void guard.stdin.write(`${(ms / 1_000).toFixed(3)}\n`),
-    dismiss: () => void guard.stdin.end("\n\n"),
+    watch: (target) => void input.write(`${target}\n`),
+    killAfter: (ms) => void input.write(`${(ms / 1_000).toFixed(3)}\n`),
+    dismiss: () => void input.end("\n\n"),
   };
 }

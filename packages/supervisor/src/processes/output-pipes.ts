@@ -1,0 +1,43 @@
+// Real pipes for the output of a program. What Node.js calls a pipe is a socket, on which `open("/dev/stdout")` fails.
+
+import { execFile } from "node:child_process";
+import { closeSync, constants, openSync } from "node:fs";
+import { mkdtemp, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { promisify } from "node:util";
+
+/** The file descriptors of one pipe. The caller must close all three. */
+export interface OutputPipe {
+  /** Does not block, and is meant for this process. */
+  readonly reader: number;
+  readonly writer: number;
+  /** Blocks, and is meant for the guard. */
+  readonly spareReader: number;
+}
+
+/** Returns pipes for standard output and standard error, or undefined without `mkfifo` or a writable temporary folder. */
+export async function openOutputPipes(): Promise<OutputPipe[] | undefined> {
+  const folder = await mkdtemp(join(tmpdir(), "dister-output-")).catch(() => undefined);
+  if (folder === undefined) return undefined;
+  const opened: number[] = [];
+  const open = (path: string, flags: number): number => {
+    opened.push(openSync(path, flags));
+    return opened.at(-1)!;
+  };
+  try {
+    const paths = ["stdout", "stderr"].map((name) => join(folder, name));
+    await promisify(execFile)("mkfifo", paths);
+    // In this order, no call waits for the other end of its pipe.
+    return paths.map((path) => ({
+      reader: open(path, constants.O_RDONLY | constants.O_NONBLOCK),
+      writer: open(path, constants.O_WRONLY),
+      spareReader: open(path, constants.O_RDONLY),
+    }));
+  } catch {
+    for (const descriptor of opened) closeSync(descriptor);
+    return undefined;
+  } finally {
+    await rm(folder, { recursive: true, force: true });
+  }
+}

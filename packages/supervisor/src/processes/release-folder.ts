@@ -1,0 +1,108 @@
+// The folder of one release, and the records about it. Several `dister run` of one machine can share both.
+
+import { execFile } from "node:child_process";
+import { createHash } from "node:crypto";
+import { once } from "node:events";
+import { existsSync } from "node:fs";
+import { lstat, mkdir, open, readFile, realpath, rename, rm, writeFile } from "node:fs/promises";
+import { createServer } from "node:net";
+import { basename, dirname, join } from "node:path";
+import { promisify } from "node:util";
+
+const run = promisify(execFile);
+/** Outside of Linux, a lock is one of these ports on loopback. */
+const LOCK_PORTS = { first: 28_000, count: 1_000 };
+
+/**
+ * The records lie beside the releases, in the folder `.dister`. `NAME.made` is on disk before the folder exists, and identifies the
+ * folder that dister has made. `NAME.done` is written after all files of the release are on disk, and is removed before them.
+ * `create`, `complete`, and `remove` need the lock.
+ */
+export class ReleaseFolder {
+  readonly path: string;
+  readonly name: string;
+  /** The path of `.dister`. */
+  readonly records: string;
+  readonly #made: string;
+  readonly #done: string;
+
+  constructor(path: string) {
+    this.path = path;
+    this.name = basename(path);
+    this.records = join(dirname(path), ".dister");
+    this.#made = join(this.records, `${this.name}.made`);
+    this.#done = join(this.records, `${this.name}.done`);
+  }
+
+  /** `unknown`: dister has no record of the folder. `partial`: a fetch or a removal is running, or was interrupted. */
+  get state(): "unknown" | "partial" | "complete" {
+    if (!existsSync(this.#made)) return "unknown";
+    return existsSync(this.#done) && existsSync(this.path) ? "complete" : "partial";
+  }
+
+  /** Returns undefined if the lock is taken. The lock is a socket, so the system frees it when its process is killed. */
+  async tryLock(): Promise<Disposable | undefined> {
+    const hash = createHash("sha256")
+      .update(join(await realpath(this.records), this.name))
+      .digest();
+    const address =
+      process.platform === "linux"
+        ? { path: `\0dister-release-${hash.toString("hex")}` }
+        : { host: "127.0.0.1", port: LOCK_PORTS.first + (hash.readUInt32BE() % LOCK_PORTS.count) };
+    const server = createServer((socket) => socket.destroy());
+    try {
+      await once(server.listen(address), "listening");
+      return { [Symbol.dispose]: () => void server.close() };
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code === "EADDRINUSE") return undefined;
+      throw error;
+    }
+  }
+
+  /** Makes an empty folder, in place of what an earlier fetch has left. @throws Error if somebody else has made the folder. */
+  async create(): Promise<void> {
+    await this.remove();
+    if ((await identityOf(this.path)) !== undefined) {
+      throw new Error(`${this.path} exists, but dister has not fetched it. Move it away, or deploy another name`);
+    }
+    const fresh = join(this.records, `${this.name}.new`);
+    await mkdir(fresh, { recursive: true });
+    await writeDurably(this.#made, (await identityOf(fresh))!);
+    await rename(fresh, this.path);
+  }
+
+  async complete(): Promise<void> {
+    // One call flushes the whole file system, which is much faster than one call for each file.
+    await run("sync", ["-f", this.path]);
+    await writeDurably(this.#done, "");
+  }
+
+  /** Removes the records, and also the folder if it is the one that dister has made. Returns whether it was. */
+  async remove(): Promise<boolean> {
+    await rm(this.#done, { force: true });
+    await syncFolder(this.records);
+    const isOwn = (await readFile(this.#made, "utf8").catch(() => "")) === (await identityOf(this.path));
+    // Another process does the work, because removing many thousand files here would delay the proxy.
+    if (isOwn) await run("rm", ["-rf", this.path]);
+    await rm(this.#made, { force: true });
+    return isOwn;
+  }
+}
+
+/** Replaces a file atomically, and resolves when the new file would survive a power loss. */
+export async function writeDurably(path: string, text: string): Promise<void> {
+  await writeFile(`${path}.tmp`, text, { flush: true });
+  await rename(`${path}.tmp`, path);
+  await syncFolder(dirname(path));
+}
+
+async function syncFolder(path: string): Promise<void> {
+  const folder = await open(path);
+  await folder.sync().finally(() => folder.close());
+}
+
+/** Tells a folder from a later folder with the same name. Returns undefined if nothing exists at the path. */
+async function identityOf(path: string): Promise<string | undefined> {
+  const stats = await lstat(path, { bigint: true }).catch(() => undefined);
+  return stats && `${stats.ino} ${stats.birthtimeNs}`;
+}

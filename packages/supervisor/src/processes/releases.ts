@@ -1,0 +1,153 @@
+// Fetches each release once for all `dister run` of a machine, and removes the releases that none of them needs.
+
+import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { mkdir } from "node:fs/promises";
+import { basename, dirname, join } from "node:path";
+import { setTimeout as delay } from "node:timers/promises";
+import type { FetchFailure } from "../core/launcher.ts";
+import { ReleaseFolder, writeDurably } from "./release-folder.ts";
+
+/** How a program whose folder contains `$RELEASE` gets and keeps its releases. */
+export interface ReleaseOptions {
+  /** Tells this instance from the others that share the folders, and stays the same across restarts. */
+  readonly owner: string;
+  /** A shell command that fills the empty folder of a release. Without it, somebody else provides and removes the folders. */
+  readonly fetch?: string | undefined;
+  readonly fetchTimeoutMs: number;
+  /** How many of the last saved releases are kept. */
+  readonly keepCount: number;
+}
+
+/** The names of the folders that one instance needs, the newest first. They are stored in `.dister/OWNER.uses`. */
+type Uses = Readonly<Record<"saved" | "wanted" | "running", readonly string[]>>;
+
+/** The stored version and a trial can be wanted at the same time. */
+const WANTED_COUNT = 2;
+const LOCK_POLL_MS = 100;
+/** The time that the guard of a killed `dister run` gets to end its fetch, before the folder is used again. */
+const ORPHAN_MS = 1_000;
+
+/**
+ * An instance records that it uses a folder before it takes the folder's lock to see whether the release is complete. A folder is
+ * removed only under its lock, and only if no record lists it. So no instance loses a release that it has found complete.
+ */
+export class Releases {
+  readonly #options: ReleaseOptions;
+  readonly #log: (line: string) => void;
+  /** One entry for each process. */
+  readonly #running = new Set<ReleaseFolder>();
+  #writes: Promise<unknown> = Promise.resolve();
+
+  constructor(options: ReleaseOptions, log: (line: string) => void) {
+    this.#options = options;
+    this.#log = log;
+  }
+
+  /** Whether the release can be used without {@link fetch}. If so, it is recorded as wanted. */
+  takeIfReady(folder: ReleaseFolder): boolean {
+    const { state } = folder;
+    const isHeld = state === "complete" && Object.values(this.#ownUses(folder)).flat().includes(folder.name);
+    const isReady = isHeld || (state === "unknown" && this.#options.fetch === undefined);
+    if (isReady) this.#record(folder, "wanted").catch(this.#warn);
+    return isReady;
+  }
+
+  /**
+   * Waits for any other fetch of the release, and calls `fill` with an empty folder unless that fetch has succeeded.
+   * @throws the errors of the file system, and when the signal aborts during a wait.
+   */
+  async fetch(
+    folder: ReleaseFolder,
+    fill: (command: string) => Promise<FetchFailure | undefined>,
+    signal: AbortSignal,
+  ): Promise<FetchFailure | undefined> {
+    await mkdir(folder.records, { recursive: true });
+    await this.#record(folder, "wanted");
+    using _lock = await waitForLock(folder, signal);
+    const { state } = folder;
+    if (state === "complete") return undefined;
+    if (this.#options.fetch === undefined)
+      throw new Error("another instance has not completed it. Add --fetch here too");
+    if (state === "partial") await delay(ORPHAN_MS, undefined, { signal });
+    await this.#removeUnused(folder).catch(this.#warn);
+    await folder.create();
+    const failure = await fill(this.#options.fetch);
+    if (failure === undefined) await folder.complete();
+    else await folder.remove().catch(this.#warn);
+    return failure;
+  }
+
+  /** Keeps a release for as long as a process runs in it. */
+  keepUntil(folder: ReleaseFolder, ended: Promise<unknown>): void {
+    this.#running.add(folder);
+    this.#record(folder).catch(this.#warn);
+    void ended.then(() => {
+      this.#running.delete(folder);
+      this.#record(folder).catch(this.#warn);
+    });
+  }
+
+  /** Keeps a release as one of the last saved ones, and removes the releases that are no longer needed. Never rejects. */
+  async keepSaved(folder: ReleaseFolder): Promise<void> {
+    await this.#record(folder, "saved")
+      .then(() => this.#removeUnused(folder))
+      .catch(this.#warn);
+  }
+
+  /** Writes which releases have processes, and moves a folder to the front of a list. */
+  #record(folder: ReleaseFolder, list?: "saved" | "wanted"): Promise<void> {
+    const write = async (): Promise<void> => {
+      // Without records, no instance fetches or removes anything here.
+      if (!existsSync(folder.records)) return;
+      const before = this.#ownUses(folder);
+      const uses = { ...before, running: [...new Set([...this.#running].map(({ name }) => name))] };
+      const count = list === "saved" ? this.#options.keepCount : WANTED_COUNT;
+      if (list !== undefined) uses[list] = [...new Set([folder.name, ...before[list]])].slice(0, count);
+      const text = JSON.stringify(uses);
+      if (text !== JSON.stringify(before)) await writeDurably(this.#usesPath(folder), text);
+    };
+    const written = this.#writes.then(write, write);
+    this.#writes = written;
+    return written;
+  }
+
+  /** Goes through the siblings of a folder. Removes nothing if the record of any instance cannot be read. */
+  async #removeUnused({ records }: ReleaseFolder): Promise<void> {
+    if (this.#options.fetch === undefined) return;
+    const filesOf = (suffix: string): string[] => readdirSync(records).filter((name) => name.endsWith(suffix));
+    for (const marker of filesOf(".made")) {
+      const folder = new ReleaseFolder(join(dirname(records), basename(marker, ".made")));
+      using lock = await folder.tryLock();
+      const used = filesOf(".uses").flatMap((name) => Object.values(readUses(join(records, name))).flat());
+      if (lock === undefined || used.includes(folder.name)) continue;
+      if (await folder.remove().catch(this.#warn)) this.#log(`has removed the old release ${folder.path}`);
+    }
+  }
+
+  #ownUses(folder: ReleaseFolder): Uses {
+    const none = { saved: [], wanted: [], running: [] };
+    try {
+      return { ...none, ...readUses(this.#usesPath(folder)) };
+    } catch {
+      return none;
+    }
+  }
+
+  #usesPath({ records }: ReleaseFolder): string {
+    return join(records, `${encodeURIComponent(this.#options.owner)}.uses`);
+  }
+
+  readonly #warn = ({ message }: Error): void => this.#log(`cannot record or remove releases: ${message}`);
+}
+
+function readUses(path: string): Uses {
+  return JSON.parse(readFileSync(path, "utf8")) as Uses;
+}
+
+async function waitForLock(folder: ReleaseFolder, signal: AbortSignal): Promise<Disposable> {
+  for (;;) {
+    const lock = await folder.tryLock();
+    if (lock !== undefined) return lock;
+    await delay(LOCK_POLL_MS, undefined, { signal });
+  }
+}

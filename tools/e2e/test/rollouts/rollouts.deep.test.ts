@@ -167,7 +167,7 @@ describe.skipIf(!canRun)("unchanged programs", { concurrent: true }, () => {
       await stage.startCallers();
       await stage.reaches("first good", 1);
       // The stored version is tried again from time to time.
-      expect(after.output.match(/(?<=^starting with ).*/gm)!.join()).toMatch(/^good(,bad)+$/);
+      expect(after.output.match(/(?<=\] starting with ).*/gm)!.join()).toMatch(/^good(,bad)+$/);
       expect(stage.failures).toEqual([]);
     },
   );

@@ -81,7 +81,9 @@ export async function supervisedServices() {
   /** @param options - may end with `--` and a command. */
   function startRun(service: string, options: readonly string[] = [], variables: Record<string, string> = {}) {
     const args = ["run", service, ...QUICK, ...options, ...(options.includes("--") ? [] : ["--", ...program])];
-    const env = { ...process.env, DISTER_URL: node.url, STATE_DIRECTORY: join(folder, "state"), ...variables };
+    // A `dister run` that is killed leaves the folder of its socket behind, so TMPDIR is removed with the rest.
+    const own = { DISTER_URL: node.url, STATE_DIRECTORY: join(folder, "state"), TMPDIR: folder };
+    const env = { ...process.env, ...own, ...variables };
     const child = spawn(process.execPath, [MAIN, ...args], { cwd: folder, env });
     children.push(child);
     const output = new Capture();

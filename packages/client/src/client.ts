@@ -78,7 +78,8 @@ export interface Client extends Namespace, AsyncDisposable {
   /**
    * Registers a server of this process as an instance, and again whenever the cluster has lost it. Resolves when it is registered,
    * or after at most two seconds without a cluster; it then goes on in the background. Needs `service:write` for the name, and `checks`
-   * for a check at loopback or at another address than that of the instance.
+   * for a check at loopback or at another address than that of the instance. Under `dister run` of the same service, it
+   * registers nothing, and the result stands for the instance of `dister run`.
    * @throws DisterError `DISTER_ERR_INVALID`, `DISTER_ERR_DENIED`. After the start, these go to `onError`.
    */
   register(name: string, server: ListeningServer | BoundAddress, options?: RegisterOptions): Promise<Registration>;

@@ -81,6 +81,7 @@ export {
   trialKey,
   trialStep,
 } from "./keys/rollout.ts";
+export { type ConfigUse, parseConfigUse, RUN_VARIABLE, type RunInstance } from "./keys/run-channel.ts";
 export {
   CATALOG_META,
   type CatalogNode,

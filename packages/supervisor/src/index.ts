@@ -14,6 +14,7 @@ export {
   type InstanceOptions,
   SupervisedInstance,
 } from "./instance/supervised-instance.ts";
+export { openConfigChannel } from "./processes/config-channel.ts";
 export { type LineSink, lossySink } from "./processes/output.ts";
 export { claimPort, PROXY_PORTS } from "./processes/ports.ts";
 export type { ReleaseOptions } from "./processes/releases.ts";

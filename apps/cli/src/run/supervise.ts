@@ -4,11 +4,12 @@ import { createHash, randomUUID } from "node:crypto";
 import { once } from "node:events";
 import { createServer } from "node:net";
 import { resolve } from "node:path";
-import { durationText, releasePart } from "@dister/model";
+import { durationText, RUN_VARIABLE, type RunInstance, releasePart } from "@dister/model";
 import {
   type InstanceOptions,
   type Launcher,
   lossySink,
+  openConfigChannel,
   type Program,
   SupervisedInstance,
   SystemLauncher,
@@ -29,6 +30,8 @@ import { StateFile, statePath } from "./state-file.ts";
 const PASSED_SIGNALS: readonly NodeJS.Signals[] = ["SIGHUP", "SIGQUIT", "SIGUSR1", "SIGUSR2"];
 /** A second SIGINT within this time is the same Ctrl-C, which `npm` or `sudo` has passed on. */
 const ECHO_MS = 1_000;
+/** At the end, the reader of the output gets this long to take the rest. */
+const FLUSH_MS = 5_000;
 /** Variables of the unit, which point to the files of `dister run` itself. */
 const UNIT_VARIABLES = ["STATE_DIRECTORY", "CREDENTIALS_DIRECTORY"];
 const TOKEN_VARIABLES = ["DISTER_TOKEN", "DISTER_TOKEN_FILE"];
@@ -41,7 +44,9 @@ export async function supervise(request: RunRequest, { client, urls }: Connectio
   const sinks = [lossySink(io.stdout), lossySink(io.stderr)] as const;
   const log = (line: string): void => sinks[1](Buffer.from(`dister: ${printable(line)}\n`));
   const program = programOf(request, io);
-  const launcher = new SystemLauncher({ ...program, sinks }, log);
+  // It gets one more variable when the address of the instance is known.
+  const env = { ...program.env };
+  const launcher = new SystemLauncher({ ...program, env, sinks }, log);
   const ending = new AbortController();
   const { signal } = ending;
   const ended = once(signal, "abort");
@@ -61,6 +66,12 @@ export async function supervise(request: RunRequest, { client, urls }: Connectio
   if (address === undefined) return EXIT.done;
 
   const { proxy } = address;
+  await using channel = await openConfigChannel((connection, use) => instance?.reportConfig(connection, use)).catch(
+    ({ message }: Error) => void log(`config() of the program cannot take part in rollouts: ${message}`),
+  );
+  const options = { ...instanceOptions(request), ...address, saved };
+  const { service, id, host, port, startId } = options;
+  env[RUN_VARIABLE] = JSON.stringify({ service, id, host, port, startId, socket: channel?.path } satisfies RunInstance);
   const first = watchFirstStart(launcher);
   instance = new SupervisedInstance(
     {
@@ -71,7 +82,7 @@ export async function supervise(request: RunRequest, { client, urls }: Connectio
           .then(() => launcher.keepRelease(version.variables))
           .catch(({ message }: Error) => log(message)),
     },
-    { ...instanceOptions(request), ...address, saved },
+    options,
   );
   // A unit keeps trying instead, so that `dister ps` shows the reason. With releases, the next deploy can be the repair.
   const mistakes = saved || request.installed || releasePart(program.cwd) ? [] : [first.failed];
@@ -84,6 +95,9 @@ export async function supervise(request: RunRequest, { client, urls }: Connectio
   await proxy?.close(error === undefined ? request.drainTimeout : 0);
   await instance.stop();
   await file.update({});
+  // Output that waits for a reader that is stuck would keep this process alive.
+  if (process.stdout.writableLength + process.stderr.writableLength > 0)
+    setTimeout(() => process.exit(), FLUSH_MS).unref();
   if (error !== undefined) throw error;
   return EXIT.done;
 }

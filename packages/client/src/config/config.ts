@@ -2,11 +2,12 @@ import { assertReportable, sleep } from "@dister/model";
 import { isDisterError, type LogId, logIdIndex } from "@dister/types";
 import { CALL_OPTIONS, type CallOptions } from "../connection/caller.ts";
 import type { Core } from "../connection/core.ts";
+import type { ConfigReporter } from "../connection/platform.ts";
 import { assertFunction, assertOptions, checkedTimeout, invalid } from "../connection/settings.ts";
 import type { Scope } from "../connection/tasks.ts";
 import { decodeJson, encodeJson } from "../connection/values.ts";
 import { Kv } from "../kv/kv.ts";
-import { LeasedRegistration, type Registration } from "../services/registration.ts";
+import { LeasedRegistration, type Registration, SupervisedRegistration } from "../services/registration.ts";
 import { parseVersion, type StandardSchema, type Version } from "./config-schema.ts";
 import { ConfigSource, type ConfigState } from "./config-source.ts";
 import { followTrial, type TrialState } from "./config-trial.ts";
@@ -15,7 +16,10 @@ import { followTrial, type TrialState } from "./config-trial.ts";
 export interface ConfigOptions<Input> extends CallOptions {
   /** The JSON of the key while it does not exist, as input of the schema. */
   readonly initial?: Input | undefined;
-  /** Makes this instance take part in rollouts of the key: it uses a value on trial, and reports which version it has. */
+  /**
+   * Makes this instance take part in rollouts of the key: it uses a value on trial, and reports which version it has. Under
+   * `dister run`, the default is the instance of `dister run`.
+   */
   readonly registration?: Registration | undefined;
 }
 
@@ -65,7 +69,8 @@ export async function openConfig<Output, Input>(
         if (!scope.signal.aborted) throw error;
       }
     });
-    if (registration !== undefined) core.tasks.run(() => config.followTrials(registration));
+    const reporter = registration ?? core.platform.supervision?.()?.openReporter((error) => core.tasks.report(error));
+    if (reporter !== undefined) core.tasks.run(() => config.followTrials(reporter));
     return config;
   } catch (error) {
     scope.end();
@@ -74,7 +79,7 @@ export async function openConfig<Output, Input>(
 }
 
 function checkedRegistration(registration: unknown, key: string): LeasedRegistration | undefined {
-  if (registration === undefined) return undefined;
+  if (registration === undefined || registration instanceof SupervisedRegistration) return undefined;
   if (!(registration instanceof LeasedRegistration)) {
     throw invalid("registration", typeof registration, "the awaited result of register()");
   }
@@ -91,7 +96,7 @@ class FollowedConfig<Output, Input> implements Config<Output, Input> {
   readonly #updates = new Map<Scope, LogId>();
   #state: ConfigState<Output>;
   #trial: TrialState<Output> = {};
-  #registration: LeasedRegistration | undefined;
+  #reporter: ConfigReporter | undefined;
   /** That of the trial, or else that of the state. */
   #version: Version<Output>;
 
@@ -145,19 +150,19 @@ class FollowedConfig<Output, Input> implements Config<Output, Input> {
     this.#apply();
   }
 
-  async followTrials(registration: LeasedRegistration): Promise<void> {
-    this.#registration = registration;
+  async followTrials(reporter: ConfigReporter): Promise<void> {
+    const { signal } = this.#scope;
+    this.#reporter = reporter;
     this.#apply();
-    for await (const trial of followTrial(
-      this.#core,
-      this.#source.definition,
-      registration.startId,
-      this.#scope.signal,
-    )) {
-      this.#trial = trial;
-      this.#apply();
+    try {
+      for await (const trial of followTrial(this.#core, this.#source.definition, reporter.startId, signal)) {
+        this.#trial = trial;
+        this.#apply();
+      }
+    } finally {
+      this.#reporter = undefined;
+      reporter.report(this, undefined);
     }
-    registration.report(this, undefined);
   }
 
   #apply(): void {
@@ -165,7 +170,7 @@ class FollowedConfig<Output, Input> implements Config<Output, Input> {
     if (logIdIndex(state.logid ?? 0) >= (this.#trial.untilIndex ?? Number.POSITIVE_INFINITY)) this.#trial = {};
     const { accepted, refused = state.refused } = this.#trial;
     const used = accepted ? { trial: accepted.id } : { version: state.number };
-    this.#registration?.report(this, { key: this.#source.definition.key, ...used, refused });
+    this.#reporter?.report(this, { key: this.#source.definition.key, ...used, refused });
     const { version } = accepted ?? state;
     // Outputs cannot be compared: a Set or a class has no JSON of its own.
     if (version.text === this.#version.text) return;

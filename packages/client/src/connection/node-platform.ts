@@ -9,6 +9,7 @@ import { performance } from "node:perf_hooks";
 import { clearInterval, clearTimeout, setImmediate, setInterval, setTimeout } from "node:timers";
 import WebSocket from "ws";
 import type { Platform, Socket, SocketListener, StopSteps } from "./platform.ts";
+import { findSupervision } from "./supervision.ts";
 
 const DAY_MS = 86_400_000;
 const STOP_SIGNALS = ["SIGTERM", "SIGINT"] as const;
@@ -61,6 +62,7 @@ export const platform: Platform = {
     };
   },
   warn: (message) => process.emitWarning(message, "DisterWarning"),
+  supervision: findSupervision,
 };
 
 async function replaceFile(path: string, text: string): Promise<void> {

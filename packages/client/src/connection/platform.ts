@@ -1,3 +1,4 @@
+import type { ConfigUse, RunInstance } from "@dister/model";
 import type { Clock, Rng } from "@dister/types";
 
 /** Everything that differs between Node.js, browsers, and the simulator. The rest of the client uses nothing else. */
@@ -32,6 +33,21 @@ export interface Platform {
   onStopSignal(steps: StopSteps): () => void;
   /** Prints a warning for the user. */
   warn(message: string): void;
+  /** Returns the `dister run` that has started this process, if there is one. */
+  supervision?(): Supervision | undefined;
+}
+
+/** The instance of the `dister run` that has started this process. */
+export interface Supervision extends RunInstance {
+  /** Opens a connection for one configuration, which does not keep the process alive. Undefined if `dister run` has no socket. */
+  openReporter(onError: (error: Error) => void): ConfigReporter | undefined;
+}
+
+/** The instance through which a configuration takes part in rollouts. */
+export interface ConfigReporter {
+  readonly startId: string;
+  /** Sets the report of a configuration, or removes it for good. */
+  report(config: object, use: ConfigUse | undefined): void;
 }
 
 /** All participants of a process finish one step before any starts the next. None rejects. */

@@ -78,7 +78,7 @@ export class Participants {
       found?.instances ?? [],
       results?.instances ?? [],
     );
-    if (!instances.some(({ report }) => report?.isSupervised)) return instances;
+    if (!instances.some(({ report }) => report?.detectionMs !== undefined)) return instances;
     const seen = new Map<string, TrialReport | undefined>();
     try {
       for await (const { key, value } of new Kv(this.#caller, "").list(reportsPrefix(name), call)) {

@@ -1,4 +1,4 @@
-import type { ProcessReport, TrialReport, TrialStep } from "@dister/model";
+import type { ProcessReport, RolloutFailure, TrialReport, TrialStep } from "@dister/model";
 import type { Timer } from "@dister/types";
 import { Child, type ChildParts, FAILED_CHECKS_MAX, type Failure, type Timing } from "./child.ts";
 import { CRASH_LOOP_FAILURES, isCrashLooping, processReports, routeOf, type Seat } from "./seats.ts";
@@ -8,6 +8,8 @@ import { covers, type Proposal, type SavedVersion, type Version, Versions, type 
 export interface SupervisorComponents extends Pick<ChildParts, "clock" | "launcher" | "traffic" | "log"> {
   /** Called after anything that can have changed {@link Supervisor.status}. */
   readonly onChange?: () => void;
+  /** Called when a process has ended by itself, hangs, or begins to fail its check. */
+  readonly onFailure?: (failure: RolloutFailure) => void;
   /** Called when another version has become the one to fall back on. */
   readonly save?: (version: SavedVersion) => void;
   /**
@@ -330,6 +332,7 @@ export class Supervisor {
     // A check that begins to fail later usually says something about a database, and not about a stored version.
     const isBlamed = kind !== "check" || version.isTrial;
     const cause = { reason: `a process ${reason}`, output: child.process?.lastLines?.() };
+    this.#components.onFailure?.(cause);
     if (isBlamed && this.#versions.fail(version, cause, nowMs) && this.#versions.target(nowMs) !== version) {
       log(`gives up ${version.proposal.label}${version.isTrial ? "" : " for now"}`);
     }

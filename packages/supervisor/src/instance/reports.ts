@@ -4,11 +4,12 @@ import { type ConfigReport, CRASH_LOOP_META, type InstanceReport, reportsMeta } 
 import type { SupervisorStatus } from "../core/supervisor.ts";
 import type { Proposal } from "../core/versions.ts";
 
-/** Returns the `meta` of the instance, with one report for each key that it follows. */
+/** Returns the `meta` of the instance, with one report for each key that it or its program follows. */
 export function metaOf(
   status: SupervisorStatus,
   keys: readonly string[],
   instance: Pick<ConfigReport, "startId" | "canCompare">,
+  configs: readonly Omit<ConfigReport, "startId">[] = [],
 ): Record<string, string> {
   const { running, refused, isChanging, isCrashLooping, detectionMs } = status;
   const reports = keys.map((key): ConfigReport => {
@@ -28,6 +29,9 @@ export function metaOf(
     const state = { version, trial, prepared, refused: refusal, isChanging: isChanging || undefined };
     return { key, ...instance, ...state, isSupervised: true, detectionMs };
   });
+  for (const config of configs) {
+    if (!keys.includes(config.key)) reports.push({ ...config, startId: instance.startId, detectionMs });
+  }
   return { ...reportsMeta(reports), ...(isCrashLooping && { [CRASH_LOOP_META]: "true" }) };
 }
 

@@ -1,10 +1,20 @@
 import { setMaxListeners } from "node:events";
 import type { CheckDefinition, RegisterOptions, Registration } from "@dister/client";
-import { backoffMs, type InstanceReport, NO_RELEASE, PROCESSES_CHECK, reportKey, retry, sleep } from "@dister/model";
+import {
+  backoffMs,
+  type ConfigUse,
+  type InstanceReport,
+  NO_RELEASE,
+  PROCESSES_CHECK,
+  reportKey,
+  retry,
+  sleep,
+} from "@dister/model";
 import { DisterError, isDisterError, LIMITS, type LogId, type Timer } from "@dister/types";
 import { Supervisor, type SupervisorComponents, type SupervisorOptions } from "../core/supervisor.ts";
 import { holdTurn } from "./exclusive-turn.ts";
 import { type ClusterParts, FollowedKeys, type FollowOptions } from "./followed-keys.ts";
+import { ProgramConfigs } from "./program-configs.ts";
 import { healthOf, metaOf, reportOf } from "./reports.ts";
 
 /** Everything outside of an instance. The errors of the client's background work should go to the same log. */
@@ -56,6 +66,7 @@ export class SupervisedInstance {
   readonly #parts: InstanceComponents;
   readonly #options: InstanceOptions;
   readonly #keys: FollowedKeys;
+  readonly #configs: ProgramConfigs;
   /** Aborts when the final drain begins. */
   readonly #final = new AbortController();
   /** Aborts when all processes have stopped. */
@@ -80,8 +91,9 @@ export class SupervisedInstance {
     this.#parts = parts;
     this.#options = options;
     this.refused = new Promise((resolve) => (this.#refuse = resolve));
+    this.#configs = new ProgramConfigs(parts.clock);
     const hooks = { onChange: () => this.#change.abort(), takeTurn: (over: AbortSignal) => this.#takeTurn(over) };
-    this.supervisor = new Supervisor({ ...parts, ...hooks }, options);
+    this.supervisor = new Supervisor({ ...parts, ...hooks, onFailure: (cause) => this.#configs.fail(cause) }, options);
     let hasWanted = false;
     const refuseStart = (error: Error): void => void (hasWanted || options.saved || this.#refuse(error));
     this.#keys = new FollowedKeys(parts, {
@@ -106,6 +118,12 @@ export class SupervisedInstance {
       this.supervisor.want();
     });
     this.#published = this.#publish().catch(() => undefined);
+  }
+
+  /** Takes the report of one `config()` of a process; undefined when its connection has closed. */
+  reportConfig(connection: object, use: ConfigUse | undefined): void {
+    this.#configs.update(connection, use);
+    this.#change.abort();
   }
 
   /** Takes the instance out of use for good, and waits for its callers. The processes keep serving. Never rejects. */
@@ -151,7 +169,7 @@ export class SupervisedInstance {
     const { status } = this.supervisor;
     const isChanging = status.isChanging || this.#turn !== undefined;
     const instance = { startId: this.#options.startId, canCompare: this.#canCompare || undefined } as const;
-    return metaOf({ ...status, isChanging }, this.#keys.keys, instance);
+    return metaOf({ ...status, isChanging }, this.#keys.keys, instance, this.#configs.reports);
   }
 
   /** Registers the instance, and then brings the cluster up to date after each change. Rejects when the instance ends. */
@@ -209,13 +227,14 @@ export class SupervisedInstance {
     const { service: name, id, ttlMs } = this.#options;
     const { signal } = this.#ending;
     const [{ status }, meta] = [this.supervisor, this.#meta()];
+    const report = { trial: this.#configs.trial, ...reportOf(status) };
     // The order matters to a rollout: the output in the report explains a refusal in `meta`, which in turn explains a failed check.
     // Each result of the check also confirms that the counts in the report are current.
-    await this.#sendReport(reportOf(status), await registration.written({ signal }), sent);
+    await this.#sendReport(report, await registration.written({ signal }), sent);
     registration.setMeta(meta);
     const lease = await registration.written({ signal });
 
-    const isOnTrial = status.trial !== undefined;
+    const isOnTrial = report.trial !== undefined;
     const intervalMs = Math.min(isOnTrial ? TRIAL_REPORT_MS : ttlMs, ttlMs / 3);
     const health = healthOf(status);
     if (sent.health !== `${lease} ${health.output}` || clock.nowMs() >= sent.healthMs + intervalMs) {

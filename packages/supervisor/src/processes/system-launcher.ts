@@ -4,7 +4,15 @@ import { realpathSync, statSync } from "node:fs";
 import { constants } from "node:os";
 import { resolve } from "node:path";
 import { type ProbeResult, tcpProbe, webProbe } from "@dister/health";
-import { durationText, RELEASE_VARIABLE, releasePart, releaseProblem, sleep, type Variables } from "@dister/model";
+import {
+  durationText,
+  RELEASE_VARIABLE,
+  RUN_VARIABLE,
+  releasePart,
+  releaseProblem,
+  sleep,
+  type Variables,
+} from "@dister/model";
 import { writtenAddress } from "@dister/types";
 import { systemClock } from "@dister/types/system";
 import type { CheckResult, FetchFailure, Launch, Launcher, RunningProcess } from "../core/launcher.ts";
@@ -58,7 +66,7 @@ const PORT_REST_MS = 5_000;
 /** Names of variables whose values only this launcher can choose. */
 const OWN_VARIABLES = ["PORT", "DISTER_PROCESS"];
 /** A fetch runs the install scripts of other people's packages, so it gets no access to the cluster. */
-const WITHHELD_FROM_FETCH = { DISTER_TOKEN: undefined, DISTER_TOKEN_FILE: undefined };
+const WITHHELD_FROM_FETCH = { DISTER_TOKEN: undefined, DISTER_TOKEN_FILE: undefined, [RUN_VARIABLE]: undefined };
 
 /** The launcher for real processes. Each gets `PORT`, its number in `DISTER_PROCESS`, and `HOST` unless its version sets that. */
 export class SystemLauncher implements Launcher {

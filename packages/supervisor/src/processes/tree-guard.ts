@@ -14,7 +14,7 @@ export interface Guard {
  * whose child is killed first would go on with its next command.
  *
  * Descriptors 3 and 4 are the pipes of a captured output. The guard copies them to 5 and 6 after this process has ended, so that a
- * program that logs while it stops does not die of SIGPIPE.
+ * program that logs while it stops does not die of SIGPIPE. If that copy fails or falls behind, the rest is discarded.
  */
 const SCRIPT = `# guard of dister
 trap '' HUP INT QUIT TERM USR1 USR2

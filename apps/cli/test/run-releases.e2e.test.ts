@@ -1,0 +1,147 @@
+// `dister run` with releases from a real Git repository, with a program that uses `config()`, and with troubled output.
+
+import { execFileSync } from "node:child_process";
+import { once } from "node:events";
+import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { configReports } from "@dister/model";
+import { until } from "@dister/testing/system";
+import { describe, test } from "vitest";
+import { ask, isRunning, supervisedServices } from "./supervised.ts";
+
+const { node, folder, program, startRun, startService, instancesOf, settled } = await supervisedServices();
+const { kv, rollouts } = node.client;
+const HOUR_MS = 3_600_000;
+
+/** Returns the record of the rollout, also if it has failed. */
+async function rollOut(key: string, value: string, soakMs = 0) {
+  const service = key.split("/")[0]!;
+  await rollouts.run({ service, key, value }, { soakMs, canary: false }).catch((error) => {
+    if (error.code !== "DISTER_ERR_ROLLOUT") throw error;
+  });
+  return await kv.getJson(`${service}/@rollout`);
+}
+
+describe.concurrent("a release", () => {
+  const REPO = join(folder, "repository");
+  const git = (...args: string[]) =>
+    execFileSync("git", ["-C", REPO, "-c", "user.name=test", "-c", "user.email=test@dister.invalid", ...args], {
+      stdio: "pipe",
+    });
+  mkdirSync(REPO);
+  git("init");
+  const good = `require(${JSON.stringify(program[1])})`;
+  const crashing = 'throw new Error("cannot log in with " + process.env.PASSWORD)';
+  for (const [tag, code] of Object.entries({ r1: good, r2: good, r3: good, crashing })) {
+    writeFileSync(join(REPO, "main.cjs"), `${code} // ${tag}`);
+    git("add", ".");
+    git("commit", "-m", tag);
+    git("tag", tag);
+  }
+
+  /** The variable `BUILD` is the second half of the fetch. */
+  function startFetching(service: string) {
+    const fetch = 'git clone --quiet --branch "$RELEASE" "$REPO" . && eval "$BUILD"';
+    const options = ["--cwd", `${service}/$RELEASE`, "--fetch", fetch, "--keep-releases", "2"];
+    return startRun(service, [...options, "--", process.execPath, "main.cjs"], { REPO });
+  }
+  const served = async (service: string) => (await ask((await instancesOf(service))[0]!.port!)).cwd;
+
+  test("is awaited, fetched by a rollout, shown for each process, and removed when it is old", async ({ expect }) => {
+    const { output } = startFetching("shop");
+    await until(async () => /RELEASE is not set/.test((await instancesOf("shop"))[0]?.report?.refused?.reason ?? ""));
+    expect(output.err).toContain("waits for its first release");
+    for (const release of ["r1", "r2", "r3"]) {
+      expect(await rollOut("shop/env", `RELEASE=${release}`)).toMatchObject({ status: "done" });
+      expect(await served("shop")).toBe(join(folder, "shop", release));
+    }
+    expect(await settled("shop", 1, "v3")).toMatchObject([{ release: "r3" }]);
+    await until(() => readdirSync(join(folder, "shop")).join() === ".dister,r2,r3");
+  });
+
+  test("that fails halfway through its fetch, or crashes, is undone with its last lines", async ({ expect }) => {
+    await kv.set("half/env", "RELEASE=r1");
+    startFetching("half");
+    const [before] = await settled("half", 1, "v1");
+    expect(await rollOut("half/env", "RELEASE=r2\nBUILD=echo disk full; exit 9")).toMatchObject({
+      failure: { reason: "the fetch of r2 exited with code 9", output: expect.arrayContaining(["disk full"]) },
+    });
+    expect(await rollOut("half/env", "RELEASE=crashing\nPASSWORD=hunter2")).toMatchObject({
+      failure: { output: expect.arrayContaining(["Error: cannot log in with [PASSWORD]"]) },
+    });
+    expect(await settled("half", 1, "v1")).toMatchObject([{ pid: before!.pid }]);
+    expect(await rollOut("half/env", "RELEASE=r2")).toMatchObject({ status: "done" });
+  });
+
+  test("is fetched again in an empty folder after kill -9 during its fetch", async ({ expect }) => {
+    const slow = join(folder, "slow");
+    writeFileSync(slow, "");
+    await kv.set("killed/env", `RELEASE=r1\nBUILD=if [ -e ${slow} ]; then touch half; echo pid $$; sleep 600; fi`);
+    const { child, output, ended } = startFetching("killed");
+    const [, pid] = await output.seen(/^\[fetch r1\] pid (\d+)/m);
+    child.kill("SIGKILL");
+    await ended;
+    await until(() => !isRunning(Number(pid)));
+    rmSync(slow);
+    startFetching("killed");
+    await settled("killed", 1, "v1");
+    expect(readdirSync(await served("killed"))).toEqual([".git", "main.cjs"]);
+  });
+});
+
+describe.concurrent("config() of a program", () => {
+  async function startWithFlags(service: string, ...args: string[]) {
+    await kv.set(`${service}/flags`, '"old"');
+    const script = fileURLToPath(new URL("flags-program.ts", import.meta.url));
+    const command = ["sh", "-c", '"$@"; exit $?', "sh", process.execPath, "--conditions=@dister/source", script];
+    const started = await startService(service, 2, "--check", "/", "--", ...command, service, ...args);
+    const keys = async () => configReports((await instancesOf(service))[0]!.meta).map(({ key }) => key);
+    await until(async () => (await keys()).includes(`${service}/flags`));
+    return started;
+  }
+
+  test("takes part in a rollout without a restart, and register() adds no instance", async ({ expect }) => {
+    const { port, pids } = await startWithFlags("flagged", "registers");
+    expect(await rollOut("flagged/flags", '"new"', 3_000)).toMatchObject({ status: "done" });
+    expect([await ask(port), (await settled("flagged", 2, "v1")).map(({ pid }) => pid)]).toEqual(["new", pids]);
+    expect(await rollOut("flagged/env", "NAME=b")).toMatchObject({ status: "done" });
+    expect(await instancesOf("flagged")).toHaveLength(1);
+  });
+
+  test.for([
+    ["refuse", { reason: /schema|not here|invalid/ }],
+    ["ill", { reason: /fails its check: status 503/ }],
+    ["crash", { reason: /exited with code 5/, output: ["the flag is crash"] }],
+  ] as const)(
+    "fails the rollout of the flag %s, which harms one of two processes",
+    async ([word, failure], { expect }) => {
+      const { port } = await startWithFlags(word);
+      expect(await rollOut(`${word}/flags`, `"${word}"`, HOUR_MS)).toMatchObject({
+        failure: { ...failure, reason: expect.stringMatching(failure.reason) },
+      });
+      await settled(word, 2, "v1");
+      await expect.poll(() => ask(port)).toBe("old");
+    },
+  );
+});
+
+describe.concurrent("the output of a program", () => {
+  test.for(["pause", "destroy"] as const)("holds nothing up after its reader calls %s()", async (fault, { expect }) => {
+    const script = `seq 2000000 && seq 100000 >&2 && exec ${program.join(" ")}`;
+    const { child } = startRun(fault, ["--", "sh", "-c", script]);
+    for (const stream of [child.stdout, child.stderr]) stream[fault]();
+    const [serving] = await settled(fault, 1, "v0");
+    expect([(await ask((await instancesOf(fault))[0]!.port!)).pid, serving!.restarts]).toEqual([serving!.pid, 0]);
+    child.kill("SIGTERM");
+    await once(child, "exit");
+  });
+
+  test("is still passed on while the program stops after kill -9 of dister run", async ({ expect }) => {
+    const script = "trap 'echo stopping && seq 50000 && touch stopped; exit' TERM; sleep 600 & wait";
+    const { child, ended, lines } = await startService("last", 1, "--protocol", "none", "--", "sh", "-c", script);
+    child.kill("SIGKILL");
+    await ended;
+    expect([lines()[0], existsSync(join(folder, "stopped"))]).toEqual(["stopping", true]);
+  });
+});

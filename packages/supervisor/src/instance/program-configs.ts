@@ -1,0 +1,81 @@
+// Merges what the `config()` of all processes use into one report for each key, so that the instance takes part in its rollouts.
+
+import type { ConfigReport, ConfigUse, RolloutFailure, TrialReport } from "@dister/model";
+import type { Clock, LogId } from "@dister/types";
+
+interface KeyTrial {
+  readonly id: LogId;
+  /** The first failure of any process during the trial. */
+  failure?: RolloutFailure;
+  /** When the trial is forgotten; infinite while a process uses it. */
+  untilMs: number;
+}
+
+/** Further keys take no part in rollouts, because the `meta` of an instance has a size limit. */
+const KEYS_MAX = 32;
+/** How long a trial is remembered after the last process that used it has ended, so that its rollout learns the reason. */
+const MEMORY_MS = 60_000;
+
+/** It knows of a trial only from the processes, because the token of `dister run` need not be able to read their keys. */
+export class ProgramConfigs {
+  readonly #clock: Pick<Clock, "nowMs">;
+  readonly #uses = new Map<object, ConfigUse>();
+  readonly #trials = new Map<string, KeyTrial>();
+
+  constructor(clock: Pick<Clock, "nowMs">) {
+    this.#clock = clock;
+  }
+
+  /** The newest trial of any key, with the last lines of a process that has failed during it. */
+  get trial(): TrialReport | undefined {
+    const [newest] = [...this.#currentTrials().values()].sort((a, b) => b.id - a.id);
+    return newest && { id: newest.id, output: newest.failure?.output };
+  }
+
+  /** A version or a trial is reported only if all processes that follow the key use it. One refusal is enough to refuse. */
+  get reports(): Omit<ConfigReport, "startId">[] {
+    return this.#keys().map((key) => {
+      const uses = [...this.#uses.values()].filter((use) => use.key === key);
+      const { version, trial } = uses[0] ?? {};
+      const isAgreed = uses.every((use) => use.version === version && use.trial === trial);
+      const { id, failure } = this.#trials.get(key) ?? {};
+      const refusals = [
+        ...uses.flatMap((use) => use.refused ?? []),
+        ...(failure ? [{ trial: id, reason: failure.reason }] : []),
+      ];
+      const [refused] = refusals.sort((a, b) => (b.trial ?? 0) - (a.trial ?? 0));
+      return { key, ...(isAgreed && { version, trial }), refused };
+    });
+  }
+
+  /** @param use - undefined when the connection has closed. */
+  update(connection: object, use: ConfigUse | undefined): void {
+    const keys = this.#keys();
+    if (use !== undefined && keys.length >= KEYS_MAX && !keys.includes(use.key)) return;
+    if (use === undefined) this.#uses.delete(connection);
+    else this.#uses.set(connection, use);
+    if (use?.trial !== undefined && use.trial > (this.#trials.get(use.key)?.id ?? 0)) {
+      this.#trials.set(use.key, { id: use.trial, untilMs: Infinity });
+    }
+    for (const trial of this.#trials.values()) {
+      const isUsed = [...this.#uses.values()].some((one) => one.trial === trial.id);
+      // A process that has moved on has seen the end of the trial. A process that is gone may have died of the trial.
+      if (isUsed) trial.untilMs = Infinity;
+      else if (trial.untilMs === Infinity) trial.untilMs = this.#clock.nowMs() + (use === undefined ? MEMORY_MS : 0);
+    }
+  }
+
+  /** Refuses all running trials, because a process has ended, hangs, or has begun to fail its check. */
+  fail(failure: RolloutFailure): void {
+    for (const trial of this.#currentTrials().values()) trial.failure ??= failure;
+  }
+
+  #keys(): string[] {
+    return [...new Set([...this.#currentTrials().keys(), ...[...this.#uses.values()].map(({ key }) => key)])].sort();
+  }
+
+  #currentTrials(): ReadonlyMap<string, KeyTrial> {
+    for (const [key, { untilMs }] of this.#trials) if (untilMs <= this.#clock.nowMs()) this.#trials.delete(key);
+    return this.#trials;
+  }
+}

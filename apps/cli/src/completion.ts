@@ -51,6 +51,8 @@ const KINDS: Readonly<Record<string, NameKind>> = {
   key: "key",
   prefix: "key",
   env: "key",
+  deploy: "service",
+  "token run": "service",
   service: "service",
   lock: "lock",
   "service name": "service",
@@ -75,7 +77,7 @@ export function completeLine(program: Command, line: string): Completion {
   let option: Option | undefined;
   for (const word of before) {
     if (word.startsWith("-")) {
-      option = optionsOf(command).find((one) => !one.isBoolean() && [one.long, one.short].includes(word));
+      option = optionsOf(command).find((one) => one.required && [one.long, one.short].includes(word));
     } else if (option !== undefined) option = undefined;
     else {
       const next = command.commands.find((one) => one.name() === word || one.aliases().includes(word));

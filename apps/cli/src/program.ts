@@ -10,8 +10,9 @@ import { allPairs, deleteKeys, getValue, setValue } from "./kv/kv.ts";
 import { addLock } from "./lock/commands.ts";
 import { addMigrate } from "./migrate/migrate.ts";
 import { addRollout } from "./rollout/commands.ts";
+import { addDeploy } from "./rollout/deploy-commands.ts";
 import { addRun } from "./run/commands.ts";
-import { addService } from "./service/commands.ts";
+import { addPs, addService } from "./service/commands.ts";
 import { getService, listServices, removeServices, replaceServices } from "./service/services.ts";
 import { durationOption, filled, readList } from "./session/arguments.ts";
 import { type Connection, readApi } from "./session/connection.ts";
@@ -38,7 +39,7 @@ export function buildProgram(session: Session, prepare: (program: Command) => vo
   prepare(program);
   program
     .description(
-      "Manages a dister cluster.\n\nRun `dister up` to start a cluster on this machine.\nRun `dister help COMMAND` for help with a command.",
+      "Deploys and configures services, and manages a dister cluster.\n\nRun `dister up` to start a cluster on this machine.\nRun `dister help COMMAND` for help with a command.",
     )
     .version(VERSION, "--version", "Show the version")
     .helpOption("-h, --help", "Show help")
@@ -51,11 +52,14 @@ export function buildProgram(session: Session, prepare: (program: Command) => vo
     )
     .addOption(durationOption("--timeout", "Time limit of a call, including retries (default: 10s)", 1, TIMEOUT_MS_MAX))
     .option("--request-id <id>", "Id of a write; repeating the write with this id applies it once");
+  program.commandsGroup("Run and deploy:");
+  addDeploy(program, session);
+  addPs(program, session);
+  addRun(program, session);
+  addRollout(program, session);
   program.commandsGroup("Keys and services:");
   addKv(program, session);
   addService(program, session);
-  addRun(program, session);
-  addRollout(program, session);
   addLock(program, session);
   addWatch(program, session);
   program.commandsGroup("Cluster:");
@@ -159,11 +163,11 @@ function addOriginal(program: Command, session: Session): void {
     .addArgument(filled("<key>"))
     .argument("<value>")
     .action((key: string, value: string) =>
-      session.write(({ client, write }) => setValue(client, { key, value }, write)),
+      session.write(({ client, write }) => setValue(client, { key, value, ...write }, session)),
     );
   add("delkv color,size", "Same as kv del")
     .addArgument(list("<keys>", "KEY,..."))
-    .action((names: string[]) => session.write(({ client, write }) => deleteKeys(client, names, write)));
+    .action((names: string[]) => session.write((connection) => deleteKeys(connection, names, session)));
   add("services", "Same as service ls, as JSON").action(() => session.read(({ client }) => listServices(client)));
   add("getservice web", "Same as service get")
     .addArgument(filled("<name>"))

@@ -2,6 +2,7 @@ import { systemClock } from "@dister/types/system";
 import { type Command, CommanderError } from "commander";
 import { runDaemonCommand } from "./backup/daemon-command.ts";
 import { buildProgram } from "./program.ts";
+import { beforeWrite } from "./rollout/plain-writes.ts";
 import { apiUrls, connect, type GlobalOptions } from "./session/connection.ts";
 import { EXIT } from "./terminal/exit-code.ts";
 import { describeError } from "./terminal/failure.ts";
@@ -58,6 +59,9 @@ export async function run(argv: readonly string[], io: Io, options: RunOptions =
       write(work) {
         request.change = true;
         return this.read(work);
+      },
+      beforeWrite(client, write) {
+        return beforeWrite(client, write, this);
       },
       follow(watched) {
         return this.run(

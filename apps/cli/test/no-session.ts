@@ -8,5 +8,6 @@ export const noSession: Session = {
   ...{ io: new Capture(), argv: [], json: false },
   ...{ read: nothing, write: nothing, run: nothing, follow: nothing, up: nothing, daemon: nothing },
   daemonScript: async () => "",
+  beforeWrite: async () => undefined,
   show: () => {},
 };

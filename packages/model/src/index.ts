@@ -30,6 +30,7 @@ export {
 export {
   type Environment,
   type EnvironmentChanges,
+  editEnvironment,
   environmentChanges,
   environmentKey,
   layeredVariables,
@@ -39,6 +40,7 @@ export {
   releasePart,
   releaseProblem,
   type Variables,
+  variableProblem,
 } from "./keys/environment.ts";
 export { afterFolder, folderOf, type KvPage, type KvPageQuery, readPage } from "./keys/folder-page.ts";
 export { exportLine, isExported } from "./keys/key-export.ts";

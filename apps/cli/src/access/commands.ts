@@ -1,4 +1,5 @@
 import type { Client, NewToken } from "@dister/client";
+import { environmentKey } from "@dister/model";
 import { type Amounts, DisterError, RESOURCE_NAMES, type Rule } from "@dister/types";
 import { type Command, InvalidArgumentError } from "commander";
 import { DAEMON_FLAGS, forDaemon } from "../backup/commands.ts";
@@ -9,7 +10,7 @@ import { done, type Reply } from "../terminal/output.ts";
 import { formatTable } from "../terminal/table.ts";
 import { sinceText } from "../terminal/units.ts";
 import { listAudit } from "./audit.ts";
-import { overlapWarning, runRules } from "./run-rules.ts";
+import { deployRules, overlapWarning, runRules } from "./run-rules.ts";
 import { ownersTable } from "./usage-table.ts";
 
 const RULES =
@@ -25,6 +26,7 @@ interface CreateOptions extends ShareOption {
   readonly roles?: readonly string[];
   readonly ttl?: number;
   readonly run?: string;
+  readonly deploy?: string;
   readonly env?: readonly string[];
 }
 
@@ -44,9 +46,10 @@ export function addToken(program: Command, session: Session): void {
     .addOption(durationOption("--ttl", "Time until it expires, such as 90d (default: never)", 1_000, 3_650 * DAY_MS))
     .option("--share <amounts>", SHARE, readShare)
     .option("--run <service>", "Add the least rules that dister run needs for this service", readNonEmpty)
+    .option("--deploy <service>", "Add the least rules with which a pipeline can deploy this service", readNonEmpty)
     .option(
       "--env <key>",
-      "With --run: a key of its environment; repeatable (default: SERVICE/env)",
+      "With --run or --deploy: a key of its environment; repeatable (default: SERVICE/env)",
       repeatable(readNonEmpty),
     )
     .addHelpText(
@@ -54,10 +57,13 @@ export function addToken(program: Command, session: Session): void {
       examples(
         "dister token create shop 'kv:read shop/' 'kv:write shop/' > shop.token",
         "dister token create shop-vm2 --run shop > shop.token",
+        "dister token create pipeline --deploy shop",
       ),
     )
     .action((name: string, rules: Rule[], options: CreateOptions) => {
-      if (options.env && !options.run) throw new InvalidArgumentError("--env requires --run");
+      if (options.env && !options.run && !options.deploy)
+        throw new InvalidArgumentError("--env requires --run or --deploy");
+      if (options.run && options.deploy) throw new InvalidArgumentError("--run and --deploy need separate tokens");
       return session.write(({ client }) => createToken(client, name, rules, options));
     });
   token
@@ -150,11 +156,12 @@ export function addAudit(program: Command, session: Session): void {
 }
 
 async function createToken(client: Client, name: string, given: Rule[], options: CreateOptions): Promise<Reply> {
-  const { roles = [], ttl, run: service, env, ...share } = options;
-  const scope = service === undefined ? undefined : { service, keys: env ?? [`${service}/env`] };
-  const rules = scope === undefined ? given : [...runRules(scope), ...given];
+  const { roles = [], ttl, run, deploy, env, ...share } = options;
+  const service = run ?? deploy;
+  const scope = service === undefined ? undefined : { service, keys: env ?? [environmentKey(service)] };
+  const rules = scope === undefined ? given : [...(run ? runRules : deployRules)(scope), ...given];
   const reply = created(await client.tokens.create({ name, rules, roles, ...share, ...(ttl && { ttlMs: ttl }) }));
-  const warning = scope && (await overlapWarning(client, scope));
+  const warning = scope && (await overlapWarning(client, scope, run ? "run" : "deploy"));
   return warning === undefined ? reply : { ...reply, note: `${reply.note}\n${warning}` };
 }
 

@@ -1,7 +1,7 @@
-// The rights that `dister run` needs, for `dister token create --run` and `dister run --install`.
+// The rights that `dister run` and a pipeline need, for `dister token create` and `dister run --install`.
 
 import type { Client } from "@dister/client";
-import { isRolloutKey, reportsPrefix, restartKey } from "@dister/model";
+import { isRolloutKey, reportsPrefix, restartKey, rolloutHistoryKey, rolloutKey } from "@dister/model";
 import type { Rule } from "@dister/types";
 
 /** What one `dister run` works with. */
@@ -23,16 +23,30 @@ export function runRules({ service, keys }: RunScope): Rule[] {
 }
 
 /**
+ * Returns the least rules for deploys, rollbacks, and restarts. They allow reading all services, because any service may follow the
+ * keys. They allow writing neither instances nor their reports.
+ */
+export function deployRules({ service, keys }: RunScope): Rule[] {
+  const written = [...keys, rolloutKey(service), rolloutHistoryKey(service), restartKey(service)];
+  const reads = [...keys, `${service}/@`].map((key): Rule => `kv:read ${key}`);
+  return ["service:read", ...reads, ...written.map((key): Rule => `kv:write ${key}`)];
+}
+
+/**
  * Rules match by prefix, so the rules for `shop` also cover `shop-admin`. Returns a warning if such services or keys exist now.
  * Names that the client cannot read are left out.
  */
-export async function overlapWarning(client: Client, { service, keys }: RunScope): Promise<string | undefined> {
-  const services = await client.services.list({ prefix: service }).catch(() => []);
+export async function overlapWarning(
+  client: Client,
+  { service, keys }: RunScope,
+  use: "run" | "deploy" = "run",
+): Promise<string | undefined> {
+  const services = use === "deploy" ? [] : await client.services.list({ prefix: service }).catch(() => []);
   const covered = services.filter(({ name }) => name !== service).map(({ name }) => `change the service ${name}`);
   for (const prefix of keys) {
     const page = await client.kv.page(prefix, { limit: 2 * NAMES_MAX }).catch(() => undefined);
     const others = page?.items.filter(({ key }) => !keys.includes(key) && !isRolloutKey(key)) ?? [];
-    covered.push(...others.map(({ key }) => `read the key ${key}`));
+    covered.push(...others.map(({ key }) => `${use === "run" ? "read" : "change"} the key ${key}`));
   }
   if (covered.length === 0) return undefined;
   return `warning: rules match by prefix, so this token can also ${covered.slice(0, NAMES_MAX).join(", and ")}`;

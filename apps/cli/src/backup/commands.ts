@@ -1,6 +1,7 @@
 import { type Command, Option } from "commander";
 import { examples } from "../session/help.ts";
 import type { Session } from "../session/session.ts";
+import { warn } from "../terminal/output.ts";
 import { type SaveOptions, saveSnapshot } from "./snapshot.ts";
 
 /** Further arguments of commands on stopped nodes are passed to `disterd`. */
@@ -10,6 +11,11 @@ const ABOVE = [
   "--above <logid>",
   "Start above this log id, if the old cluster wrote over 1,000 entries per second",
 ] as const;
+
+/** No node runs during a restore, so the command cannot know which services follow which keys. */
+const RESTORE_WARNING =
+  "services that still run will take the variables and releases of the backup at once, without a rollout. " +
+  'Check "dister history SERVICE" afterward, and repeat newer changes with "dister deploy" or "dister rollout"';
 
 interface RestoreFlags {
   readonly force?: boolean;
@@ -74,6 +80,7 @@ export function addBackups(program: Command, node: Command, session: Session): v
         ...(options.force === true ? ["--force"] : []),
         ...(options.above === undefined ? [] : ["--above", options.above]),
       ];
+      warn(session.io, RESTORE_WARNING);
       return session.daemon(["restore", "--from", file, ...own, ...flags]);
     });
   forDaemon(

@@ -24,6 +24,8 @@ import {
 import { runTransaction } from "./txn.ts";
 import { readValue } from "./value.ts";
 
+const YES = ["--yes", "Write at once; otherwise a terminal offers a rollout if a service follows the key"] as const;
+
 /** Adds `kv` and `txn`. */
 export function addKv(program: Command, session: Session): void {
   const kv = program.command("kv").description("Read and write keys");
@@ -93,6 +95,7 @@ function addPut(kv: Command, session: Session): void {
     )
     .addOption(new Option("--if-absent", "Only if the key does not exist").conflicts("ifVersion"))
     .option("--fence <lock:token>", "Only while this lock is held with this token")
+    .option(...YES)
     .addOption(messageOption())
     .addHelpText(
       "after",
@@ -113,7 +116,7 @@ function addPut(kv: Command, session: Session): void {
       return session.write(async ({ client, write }) => {
         const value = await (file === undefined ? valueOfArgument(argument!, session.io) : readValue(file, session.io));
         const options = { ...write, ...conditions, ...(ttl === undefined ? {} : { ttlMs: ttl }) };
-        return setValue(client, { key, value }, options);
+        return setValue(client, { key, value, ...options }, session);
       });
     });
 }
@@ -137,6 +140,7 @@ function addIncrement(kv: Command, session: Session): void {
     .addHelpText("after", examples("dister kv incr builds", "dister kv incr stock -5"))
     .action((key: string, by: number) =>
       session.write(async ({ client, write }) => {
+        await session.beforeWrite(client, { keys: [key] });
         const data = await client.kv.increment(key, by, write);
         return { data, text: String(data.value) };
       }),
@@ -155,9 +159,10 @@ function addRemove(kv: Command, session: Session): void {
       if ((keys.length === 0) === (prefix === undefined)) {
         throw new InvalidArgumentError(`expected either keys or --prefix, got ${keys.length === 0 ? "none" : "both"}`);
       }
-      if (prefix === undefined) return session.write(({ client, write }) => deleteKeys(client, keys, write));
-      return session.write(({ client, write }) => {
+      if (prefix === undefined) return session.write((connection) => deleteKeys(connection, keys, session));
+      return session.write(async ({ client, write }) => {
         assertNoRequestId(write);
+        await session.beforeWrite(client, { prefixes: [prefix] });
         return deletePrefix(client, { prefix, yes: yes === true }, session.io);
       });
     });
@@ -203,10 +208,11 @@ function addHistory(kv: Command, session: Session): void {
     .description("Set a key to an earlier value, unless it has changed in the meantime")
     .addArgument(filled("<key>"))
     .addArgument(index())
+    .option(...YES)
     .addOption(messageOption())
     .addHelpText("after", examples("dister kv rollback app/config", "dister kv rollback app/config 4821"))
-    .action((key: string, at: number | undefined, { message }: MessageFlag) =>
-      session.write(({ client, write }) => rollBack(client, { key, index: at }, { ...write, message })),
+    .action((key: string, at: number | undefined, flags: MessageFlag) =>
+      session.write(({ client, write }) => rollBack(client, { key, index: at, ...write, ...flags }, session)),
     );
 }
 
@@ -257,7 +263,7 @@ function addEdit(kv: Command, session: Session): void {
     .action((key: string, options: Omit<EditOptions, "key">) =>
       session.write(({ client, write }) => {
         assertNoRequestId(write);
-        return editKey(client, { key, ...options }, session.io);
+        return editKey(client, { key, ...options }, session);
       }),
     );
 }
@@ -274,9 +280,7 @@ function addTxn(program: Command, session: Session): void {
         `echo '{"compare":[{"key":"a","version":3}],"then":[{"op":"delete","key":"a"}]}' | dister txn`,
       ),
     )
-    .action((path: string) =>
-      session.write(({ client, write }) => runTransaction(client, { path, stdin: session.io.stdin }, write)),
-    );
+    .action((path: string) => session.write((connection) => runTransaction(connection, path, session)));
 }
 
 /** Output other than one JSON document. */

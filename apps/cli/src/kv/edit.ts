@@ -6,6 +6,7 @@ import { basename, dirname, join, resolve } from "node:path";
 import type { Client, KvRecord, Value } from "@dister/client";
 import { isDisterError } from "@dister/types";
 import { repeatable } from "../session/repeatable.ts";
+import type { Session } from "../session/session.ts";
 import { confirm } from "../terminal/confirm.ts";
 import { EXIT } from "../terminal/exit-code.ts";
 import { CommandError } from "../terminal/failure.ts";
@@ -25,8 +26,9 @@ export interface EditOptions {
 }
 
 /** Opens a value in the editor of the user, and writes it unless the key has changed. After a failure, the edit remains in its file. */
-export async function editKey(client: Client, options: EditOptions, io: Io): Promise<Reply> {
-  const { key, file, message } = options;
+export async function editKey(client: Client, options: EditOptions, session: Session): Promise<Reply> {
+  const { key, file, message, yes } = options;
+  const { io } = session;
   const before = await client.kv.record(key);
   const old = before?.value ?? "";
   if (typeof old !== "string") throw failed("the key holds bytes; use kv get --raw and kv put --file");
@@ -44,13 +46,15 @@ export async function editKey(client: Client, options: EditOptions, io: Io): Pro
     const value = typeof edited === "string" && !old.endsWith("\n") ? edited.replace(/\r?\n$/, "") : edited;
     if (isSameValue(old, value)) return { data: { changed: 0 }, text: "no changes" };
     await review({ before, value }, options, io);
-    return await save(client, { before, value }, options, io);
+    const rolledOut = await session.beforeWrite(client, { keys: [key], value, stored: before, message, yes });
+    isKept = Boolean(rolledOut?.exitCode);
+    return rolledOut ?? (await save(client, { before, value }, options, io));
   } catch (error) {
     isKept = !isSameValue(old, await readFile(path).catch(() => old));
-    const words = ["kv", "edit", key, "--file", path, ...(message === undefined ? [] : ["-m", message])].map(quoted);
-    if (isKept) io.stderr.write(`Your edit is kept. Continue with:\n  ${io.command} ${words.join(" ")}\n`);
     throw error;
   } finally {
+    const words = ["kv", "edit", key, "--file", path, ...(message === undefined ? [] : ["-m", message])].map(quoted);
+    if (isKept) io.stderr.write(`Your edit is kept. Continue with:\n  ${io.command} ${words.join(" ")}\n`);
     const folder = dirname(path);
     const isTemporary = folder.startsWith(start) && dirname(folder) === dirname(start);
     if (isTemporary && !isKept) await rm(folder, { recursive: true, force: true });

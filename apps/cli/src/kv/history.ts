@@ -1,5 +1,6 @@
 import type { Client, KeyHistory, KvRecord, SetOptions } from "@dister/client";
 import { DisterError } from "@dister/types";
+import type { Session } from "../session/session.ts";
 import type { Io } from "../terminal/io.ts";
 import { done, type Reply } from "../terminal/output.ts";
 import { firstCharacters, formatTable } from "../terminal/table.ts";
@@ -50,12 +51,23 @@ export async function showDifference(client: Client, { key, index }: Version, io
 }
 
 /** Writes an earlier value again, unless the key has changed in the meantime. */
-export async function rollBack(client: Client, { key, index }: Version, write: SetOptions): Promise<Reply> {
+export async function rollBack(
+  client: Client,
+  { key, index, yes, ...write }: Version & SetOptions & { readonly yes?: boolean },
+  session: Session,
+): Promise<Reply> {
   const { current, versions } = await readHistory(client, key);
   const { value, flags, modifyIndex } = versionAt(versions, key, index);
   const { message = `rollback to index ${modifyIndex}` } = write;
   const condition = current === null ? { ifAbsent: true } : { ifModifyIndex: current.modifyIndex };
-  return done(await client.kv.set(key, value, { ...write, ...condition, flags, message }));
+  const rolledOut = await session.beforeWrite(client, {
+    keys: [key],
+    value,
+    stored: current ?? undefined,
+    message,
+    yes,
+  });
+  return rolledOut ?? done(await client.kv.set(key, value, { ...write, ...condition, flags, message }));
 }
 
 async function readHistory(client: Client, key: string): Promise<KeyHistory> {

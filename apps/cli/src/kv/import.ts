@@ -55,7 +55,8 @@ const CHANGE_BYTES_MAX = LIMITS.httpBodyBytesMax - 1024;
  * Shows how the cluster differs from a folder or an export, and writes that difference. Repeating an import is safe.
  * @throws DisterError `DISTER_ERR_INVALID` before the first write; `DISTER_ERR_CONFLICT` for a concurrent one.
  */
-export async function importKeys(client: Client, options: ImportOptions, { io, json }: Session): Promise<Reply> {
+export async function importKeys(client: Client, options: ImportOptions, session: Session): Promise<Reply> {
+  const { io, json } = session;
   const { changes, unchanged } = await planImport(client, await readSource(options, io), options);
   const batches = batchesOf({ changes, unchanged }, options);
   if (!json) for (const change of changes) io.stdout.write(changeText(change, io));
@@ -77,6 +78,10 @@ export async function importKeys(client: Client, options: ImportOptions, { io, j
       EXIT.failed,
     );
   }
+  const only = changes.length === 1 && !options.dryRun ? changes[0] : undefined;
+  const offer = { value: only?.after?.value, stored: only?.before, message: options.message, yes: options.yes };
+  const rolledOut = await session.beforeWrite(client, { keys: changes.map(({ key }) => key), ...offer });
+  if (rolledOut !== undefined) return rolledOut;
   if (options.dryRun) return dryRun;
   if (!options.yes && changes.length > added.length) await confirm(`${summary}. Write this?`, io);
   await writeBatches(client, batches, io);

@@ -1,5 +1,7 @@
-import type { Client, Conditions, KvRecord, Page, SetOptions, Value } from "@dister/client";
+import type { Client, KvRecord, Page, SetOptions, Value } from "@dister/client";
 import { DisterError } from "@dister/types";
+import type { Connection } from "../session/connection.ts";
+import type { Session } from "../session/session.ts";
 import { withMetadata } from "../session/with-metadata.ts";
 import { EXIT, type ExitCode } from "../terminal/exit-code.ts";
 import type { Io } from "../terminal/io.ts";
@@ -32,12 +34,25 @@ export async function writeRawValue(client: Client, key: string, { stdout }: Pic
   return EXIT.done;
 }
 
-export async function setValue(client: Client, { key, value }: Pair, options: SetOptions): Promise<Reply> {
-  return done(await client.kv.set(key, value, options));
+export async function setValue(
+  client: Client,
+  { key, value, yes, ...options }: Pair & SetOptions & { readonly yes?: boolean },
+  session: Session,
+): Promise<Reply> {
+  // A rollout has no conditions, lease, or request id.
+  const { message, ...demands } = options;
+  const offered = Object.keys(demands).length === 0 ? value : undefined;
+  const rolledOut = await session.beforeWrite(client, { keys: [key], value: offered, message, yes });
+  return rolledOut ?? done(await client.kv.set(key, value, options));
 }
 
-export async function deleteKeys(client: Client, keys: readonly string[], options: Conditions): Promise<Reply> {
-  return done(await client.kv.delete(keys, options));
+export async function deleteKeys(
+  { client, write }: Connection,
+  keys: readonly string[],
+  session: Session,
+): Promise<Reply> {
+  await session.beforeWrite(client, { keys });
+  return done(await client.kv.delete(keys, write));
 }
 
 /** All pairs as one object, as in `GET /kv`. */

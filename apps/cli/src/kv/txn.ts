@@ -1,8 +1,8 @@
-import type { Client, WriteOptions } from "@dister/client";
 import { DisterError, LIMITS, type OperationBody } from "@dister/types";
 import { parseOrThrow, TxnSchema } from "@dister/types/schemas";
+import type { Connection } from "../session/connection.ts";
+import type { Session } from "../session/session.ts";
 import { EXIT } from "../terminal/exit-code.ts";
-import type { Io } from "../terminal/io.ts";
 import { readJson } from "../terminal/json-text.ts";
 import { indented, type Reply } from "../terminal/output.ts";
 import { decodedValue, encoded, readInput } from "./value.ts";
@@ -11,12 +11,8 @@ import { decodedValue, encoded, readInput } from "./value.ts";
  * Sends a transaction. The exit code is `EXIT.conflict` if a comparison is false.
  * @param path - JSON file, or `-` for standard input.
  */
-export async function runTransaction(
-  client: Client,
-  { path, stdin }: { readonly path: string } & Pick<Io, "stdin">,
-  options: WriteOptions,
-): Promise<Reply> {
-  const limits = { stdin, field: "transaction", bytesMax: LIMITS.httpBodyBytesMax };
+export async function runTransaction({ client, write }: Connection, path: string, session: Session): Promise<Reply> {
+  const limits = { stdin: session.io.stdin, field: "transaction", bytesMax: LIMITS.httpBodyBytesMax };
   const read = readJson((await readInput(path, limits)).toString("utf8"));
   if ("error" in read) {
     const got = `invalid JSON (${read.error})`;
@@ -25,7 +21,13 @@ export async function runTransaction(
   parseOrThrow(TxnSchema, read.value, "transaction");
   const { ttl: ttlMs, ...lists } = read.value as OperationBody<"txn.run">;
   const decoded = Object.entries(lists).map(([name, steps]) => [name, steps?.map(decodedStep)]);
-  const result = await client.txn({ ...Object.fromEntries(decoded), ttlMs }, options);
+  const writes = [...(lists.then ?? []), ...(lists.else ?? [])].filter(({ op }) => !op.startsWith("get"));
+  const keys = writes.flatMap((step) => ("key" in step ? step.key : []));
+  await session.beforeWrite(client, {
+    keys,
+    prefixes: writes.flatMap((step) => ("prefix" in step ? step.prefix : [])),
+  });
+  const result = await client.txn({ ...Object.fromEntries(decoded), ttlMs }, write);
   const results = result.results.map((record) => record && encoded(record));
   return { ...indented({ ...result, results }), exitCode: result.succeeded ? EXIT.done : EXIT.conflict };
 }

@@ -2,7 +2,7 @@ import type { Client, Lock } from "@dister/client";
 import { codeOfSignal, startTree } from "@dister/supervisor/processes";
 import { EXIT } from "../terminal/exit-code.ts";
 import { CommandError } from "../terminal/failure.ts";
-import type { Io } from "../terminal/io.ts";
+import { type Io, PASSED_SIGNALS } from "../terminal/io.ts";
 import type { Reply } from "../terminal/output.ts";
 
 export interface LockRequest {
@@ -24,7 +24,6 @@ const DELAY_MS = GRACE_MS + 1_000;
 const EXTEND_MS = 1_000;
 /** Time after the end of the first process until a note explains the wait. */
 const NOTE_MS = 1_000;
-const PASSED_SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP", "SIGQUIT", "SIGUSR1", "SIGUSR2"] as const;
 
 /**
  * Runs a command, and holds a lock until its last process has ended.

@@ -30,12 +30,15 @@ export function addMigrate(program: Command, session: Session): void {
 }
 
 /** Prints the report before the first write, and then writes the difference. */
-async function migrate(client: Client, options: MigrateOptions, { io, json }: Session): Promise<Reply> {
+async function migrate(client: Client, options: MigrateOptions, session: Session): Promise<Reply> {
+  const { io, json } = session;
   const source = new ConsulSource(options.fromConsul, await consulToken(options, io));
   const { keys, ...others } = await source.read();
   const { difference, refused, locked, batches } = await planKeys(client, keys);
   const report: Report = { keys: difference, refused, notCopied: { ...others, lockedKeys: locked } };
   if (!json) io.stdout.write(`${reportText(report)}\n\n`);
+  const written = batches.flatMap(({ then }) => then.flatMap((step) => ("key" in step ? step.key : [])));
+  await session.beforeWrite(client, { keys: written });
   if (!options.dryRun) await writeBatches(client, batches, io);
   const text = options.dryRun ? "dry run: nothing was written" : "copied";
   if (refused.length === 0) return { data: report, text };

@@ -1,27 +1,45 @@
+import type { Client } from "@dister/client";
 import type { Command } from "commander";
-import { DAY_MS, durationWithDefault, filled, readList, readNonEmpty } from "../session/arguments.ts";
-import { clientName } from "../session/connection.ts";
+import {
+  DAY_MS,
+  durationWithDefault as duration,
+  filled,
+  readInteger,
+  readList,
+  readNonEmpty,
+} from "../session/arguments.ts";
 import { examples } from "../session/help.ts";
 import type { Session } from "../session/session.ts";
-import { abortRollout, type RolloutRequest, rollOut, showRollout } from "./rollout.ts";
+import type { Reply } from "../terminal/output.ts";
+import {
+  abortRollout,
+  type RolloutFlags,
+  readText,
+  rollOut,
+  runChange,
+  showRollout,
+  withRolloutClient,
+} from "./rollout.ts";
+
+export const SHOW_VALUES = ["--show-values", "Also print the values of variables, which may be passwords"] as const;
 
 /** Adds `rollout`. */
 export function addRollout(program: Command, session: Session): void {
-  const rollout = program
-    .command("rollout")
-    .description("Change a key for more and more instances of a service, and undo it if one fails");
+  const rollout = program.command("rollout").description("Roll out any key, such as flags; show or abort a rollout");
   const start = rollout
     .command("start", { isDefault: true })
     .description("Roll out a value; the word start is optional")
     .addArgument(filled("<key>"))
     .requiredOption("--file <file>", "The new value; - for standard input", readNonEmpty)
-    .requiredOption("--service <name>", "The service whose instances follow the key", readNonEmpty)
-    .option("--no-diff", "Do not print the difference, which can have secrets")
-    .addHelpText(
-      "after",
-      examples("dister rollout start shop/env --file new.env --service shop --verify ./smoke-test"),
-    );
-  withStages(start).action((key: string, options: RolloutRequest) => runRollout(session, { ...options, key }));
+    .option("--service <name>", "The service whose history gets the rollout, if several follow the key", readNonEmpty)
+    .option(...SHOW_VALUES)
+    .addHelpText("after", examples("dister rollout start shop/flags --file flags.json --verify ./smoke-test"));
+  withStages(start).action((key: string, flags: RolloutFlags & { file: string }) =>
+    showRolledOut(session, async (client) => {
+      const value = await readText(flags.file, session.io);
+      return await rollOut(client, { ...flags, key, value, stored: await client.kv.record(key) }, session);
+    }),
+  );
   rollout
     .command("status")
     .description("Show the latest rollout of a service, and what each instance runs")
@@ -43,39 +61,29 @@ export function addRestart(service: Command, session: Session): void {
     .description("Replace the processes of dister run in stages, for example with new code; stop if one fails")
     .addArgument(filled("<name>"))
     .addHelpText("after", examples("dister service restart shop --soak 10s"));
-  withStages(restart).action((name: string, options: RolloutRequest) =>
-    runRollout(session, { ...options, service: name }),
+  withStages(restart).action((name: string, flags: RolloutFlags) =>
+    showRolledOut(session, (client) => runChange(client, { ...flags, change: { service: name } }, session)),
   );
 }
 
-function withStages(command: Command): Command {
+/** Adds the options of a rollout. A quick rollout has by default one stage and no soak, and therefore no canaries. */
+export function withStages(command: Command, { isQuick } = { isQuick: false }): Command {
+  const [stages, soakMs] = isQuick ? ["100%", 0] : ["1,50%,100%", 30_000];
+  const readCount = (text: string): number => readInteger(text, 0, Number.MAX_SAFE_INTEGER);
   return command
-    .option("--stages <sizes>", "Instances that have the change after each stage (default: 1,50%,100%)", readList)
-    .addOption(
-      durationWithDefault("--soak", "Time for which the changed instances must pass after each stage", [
-        30_000,
-        0,
-        DAY_MS,
-      ]),
-    )
-    .option("--verify <command>", "Shell command that must succeed after each soak", readNonEmpty)
-    .addOption(
-      durationWithDefault("--stage-timeout", "Time without progress after which a stage fails", [
-        120_000,
-        1_000,
-        DAY_MS,
-      ]),
-    )
     .option("-m, --message <text>", "Reason for the change", readNonEmpty)
-    .option("--dry-run", "Only print what would happen");
+    .option("--dry-run", "Only print what would happen")
+    .option("--stages <sizes>", `Instances that have switched after each stage (default: ${stages})`, readList)
+    .addOption(duration("--soak", "Time for which the change must pass in each stage", [soakMs, 0, DAY_MS]))
+    .option("--verify <command>", "Shell command that must succeed during and after each soak", readNonEmpty)
+    .addOption(duration("--stage-timeout", "Time without progress until a stage fails", [120_000, 1_000, DAY_MS]))
+    .option("--no-canary", "Switch without comparing the change with the old version")
+    .option("--min-requests <count>", "Fail if the canaries get fewer requests", readCount)
+    .option("--max-slowdown <factor>", "Fail if the median latency grows by more than this factor", Number)
+    .option("--fail-on <statuses>", "Statuses below 500 that also count as failures, such as 429 or 4xx", readList)
+    .addOption(duration("--reply-timeout", "Time without a reply until a request has failed", [10_000, 100, DAY_MS]));
 }
 
-function runRollout(session: Session, request: RolloutRequest): Promise<void> {
-  const { USER, USERNAME } = session.io.env;
-  const client = {
-    transport: "websocket",
-    retries: undefined,
-    name: clientName(USER || USERNAME || "dister"),
-  } as const;
-  return session.run((connection) => rollOut(connection.client, request, session), { client });
+export async function showRolledOut(session: Session, work: (client: Client) => Promise<Reply>): Promise<void> {
+  session.show(await withRolloutClient(session, work));
 }

@@ -1,62 +1,78 @@
 import type { RolloutProgress } from "@dister/client";
-import { countText } from "@dister/model";
 import { colored } from "../terminal/colors.ts";
 import type { Io, TextOutput } from "../terminal/io.ts";
-import { type StageRow, stageRows } from "./rollout-text.ts";
+import { printable } from "../terminal/table.ts";
+import { comparisonTable, countsText, type StageRow, stageRows } from "./rollout-text.ts";
 
 /** Erases the terminal from the cursor to its end. */
 const TO_SCREEN_END = "\u001b[J";
 /** Disable and enable the wrapping of long lines. */
 const [CUT, WRAP] = ["\u001b[?7l", "\u001b[?7h"];
+/** Milliseconds of a comparison between two lines with its counts in a log. */
+const COUNTS_MS = 10_000;
 
 /** The progress of a rollout: on a terminal a block that is redrawn, elsewhere a line for each step. */
 export class RolloutDisplay {
-  readonly #env: Io["env"];
+  readonly #io: Pick<Io, "env" | "stderr">;
   readonly #output: TextOutput;
-  /** The state that was last printed for each title. */
-  readonly #printed = new Map<string, string>();
+  /** The notes, and the steps of a log, that were printed. */
+  readonly #printed = new Set<string>();
   #block: readonly string[] = [];
-  #isPaused = false;
 
-  constructor({ env }: Pick<Io, "env">, output: TextOutput) {
-    this.#env = env;
+  constructor(io: Pick<Io, "env" | "stderr">, output: TextOutput) {
+    this.#io = io;
     this.#output = output;
   }
 
   show(progress: RolloutProgress): void {
     const rows = stageRows(progress);
-    if (this.#output.isTTY && (this.#env["TERM"] ?? "dumb") !== "dumb") this.#draw(rows);
+    if (this.#output.isTTY && (this.#io.env["TERM"] ?? "dumb") !== "dumb") this.#draw(blockOf(rows, progress));
     else this.#print(rows, progress);
   }
 
-  /** Leaves the terminal to a command, and continues below its output. */
-  pauseFor<T>(work: Promise<T>): Promise<T> {
+  /** Prints lines on standard error, above the block. The same lines are printed only once. */
+  note(lines: readonly string[]): void {
+    const text = lines.map((line) => `${printable(line)}\n`).join("");
+    if (!this.#isNew(text)) return;
+    const block = this.#block;
     this.#draw([]);
-    this.#isPaused = true;
-    return work.finally(() => {
-      this.#isPaused = false;
-    });
+    this.#io.stderr.write(text);
+    this.#draw(block);
   }
 
-  #draw(rows: readonly StageRow[]): void {
-    const width = Math.max(...rows.map(({ title }) => title.length));
-    const block = rows.map(({ title, state, detail }) =>
-      `${title.padEnd(width)}  ${state.padEnd(9)}  ${detail}`.trimEnd(),
-    );
-    if (this.#isPaused || block.join() === this.#block.join()) return;
+  #draw(block: readonly string[]): void {
+    if (block.join() === this.#block.join()) return;
     const up = this.#block.length === 0 ? "" : `\r\u001b[${this.#block.length}A`;
-    const text = colored(block.map((line) => `${line}\n`).join(""), this.#output, this.#env);
+    const text = colored(block.map((line) => `${line}\n`).join(""), this.#output, this.#io.env);
     // Wrapped lines would change the height of the block.
     this.#output.write(`${up}${TO_SCREEN_END}${CUT}${text}${WRAP}`);
     this.#block = block;
   }
 
-  #print(rows: readonly StageRow[], { rollout }: RolloutProgress): void {
-    for (const [at, { title, state, detail }] of rows.entries()) {
-      if (state === "" || this.#printed.get(title) === state) continue;
-      this.#printed.set(title, state);
-      const added = state === "changing" ? ` ${countText(rollout.stages[at]!.instances!.length, "instance")}` : "";
-      this.#output.write(`${title}: ${state}${state === "partial" ? `, ${detail}` : added}\n`);
+  #print(rows: readonly StageRow[], { rollout: { stages, comparison }, soakedMs }: RolloutProgress): void {
+    for (const [at, { title, state, logged = "" }] of rows.entries()) {
+      if (state === "" || state === "skipped") continue;
+      if (this.#isNew(`${at} ${state}`)) this.#output.write(`${title}: ${state}${logged}\n`);
+      const isComparing = stages[at]?.step === "compare" && (state === "soaking" || state === "extended");
+      const period = Math.floor(soakedMs / COUNTS_MS);
+      if (isComparing && comparison && period > 0 && this.#isNew(`${at} ${period}`)) {
+        this.#output.write(`${title}: ${countsText(comparison)}\n`);
+      }
     }
   }
+
+  #isNew(text: string): boolean {
+    const isNew = !this.#printed.has(text);
+    this.#printed.add(text);
+    return isNew;
+  }
+}
+
+function blockOf(rows: readonly StageRow[], { rollout: { status, comparison } }: RolloutProgress): string[] {
+  const width = Math.max(...rows.map(({ title }) => title.length));
+  const lines = rows.map(({ title, state, detail }) =>
+    `${title.padEnd(width)}  ${state.padEnd(9)}  ${detail}`.trimEnd(),
+  );
+  // The outcome has the final counts.
+  return status === "running" && comparison ? [...lines, "", ...comparisonTable(comparison).split("\n")] : lines;
 }

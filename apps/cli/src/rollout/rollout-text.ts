@@ -1,8 +1,34 @@
-import type { ConfigReport, Instance, Rollout, RolloutPlan, RolloutProgress } from "@dister/client";
-import { configReports, countText, currentStage, durationText, restartKey } from "@dister/model";
+// The texts of a rollout: its change, its stages, its counts, and its outcome.
+
+import { stripVTControlCharacters } from "node:util";
+import type {
+  CanaryComparison,
+  ConfigReport,
+  Instance,
+  Rollout,
+  RolloutPlan,
+  RolloutProgress,
+  RolloutStage,
+} from "@dister/client";
+import {
+  configReports,
+  countText,
+  currentStage,
+  durationText,
+  environmentChanges,
+  latencyText,
+  type ProcessReport,
+  parseReport,
+  RELEASE_VARIABLE,
+  reportKey,
+  restartKey,
+  sumComparisons,
+  type Tally,
+  type Variables,
+} from "@dister/model";
 import { writtenAddress } from "@dister/types";
 import { formatDuration } from "../session/arguments.ts";
-import { formatTable, printable } from "../terminal/table.ts";
+import { formatTable, printable, simpleTable } from "../terminal/table.ts";
 import { timeText } from "../terminal/units.ts";
 
 /** A stage for people. */
@@ -12,66 +38,113 @@ export interface StageRow {
   readonly state: string;
   /** Progress within the state; changes several times a second. */
   readonly detail: string;
+  /** What a log adds to the state. */
+  readonly logged?: string;
 }
 
 const IDS_SHOWN = 3;
 const BAR_CELLS = 12;
 
-/** Returns a row for each stage, and one for instances that are returning after the end. */
-export function stageRows({ rollout, instances, soakedMs }: RolloutProgress): StageRow[] {
-  const { id, status, phase, soakMs, stages } = rollout;
-  const present = currentStage(rollout);
-  const onTrial = instances.filter(({ report }) => report?.trial === id);
-  const rows = stages.map(({ size, instances: ids }, at): StageRow => {
-    const title = `stage ${at + 1} of ${stages.length} (${size})`;
-    if (ids === undefined) return { title, state: "", detail: "" };
-    if (ids.length === 0) return { title, state: "skipped", detail: "it adds no instance" };
-    const added = countText(ids.length, "instance");
-    if (at < present || status === "done") return { title, state: "passed", detail: added };
-    if (status !== "running") return { title, state: status, detail: `${added}, while ${phase}` };
-    const ready = onTrial.filter((one) => ids.includes(one.id) && one.state === "passing").length;
-    const cells = Math.round((BAR_CELLS * soakedMs) / Math.max(1, soakMs));
-    const details = {
-      changing: `${ready} of ${added}`,
-      soaking: `${"█".repeat(cells).padEnd(BAR_CELLS, "░")} ${Math.floor(soakedMs / 1_000)}s of ${formatDuration(soakMs)}`,
-      verifying: added,
-    };
-    return { title, state: phase, detail: details[phase] };
+/** Lists the variables that differ. Only the release is shown with its value. */
+export function changesText(before: Variables, after: Variables): string {
+  const releases = [before, after].flatMap((variables) => variables[RELEASE_VARIABLE] ?? []).join(" -> ");
+  const nameText = (name: string): string => (name === RELEASE_VARIABLE ? `${name} (${printable(releases)})` : name);
+  return Object.entries(environmentChanges(before, after))
+    .flatMap(([kind, names]) => (names.length > 0 ? `${kind}: ${names.map(nameText).join(", ")}` : []))
+    .join("\n");
+}
+
+/** Returns a row for each stage, and after a failure a row for the undo. */
+export function stageRows(progress: RolloutProgress): StageRow[] {
+  const { rollout, returning } = progress;
+  const { status, stages } = rollout;
+  const rows = stages.map((stage, at): StageRow => {
+    const title = stageTitle(stage);
+    if (stage.instances === undefined) return { title, state: "", detail: "" };
+    if (stage.instances.length === 0) return { title, state: "skipped", detail: "it adds no instance" };
+    const detail = countText(stage.instances.length, "instance");
+    if (at < currentStage(rollout) || status === "done") return { title, state: "passed", detail };
+    return status === "running" ? { title, ...runningState(progress, stage) } : { title, state: status, detail };
   });
-  if (status === "running" || status === "done") return rows;
-  return [...rows, undoRow({ rollout, instances })];
+  if (returning === undefined) return rows;
+  const left = { state: "returning", detail: `${countText(returning.length, "instance")} left` };
+  return [...rows, { title: "undo", ...(returning.length > 0 ? left : { state: "done", detail: "" }) }];
 }
 
-function undoRow({ rollout, instances }: Omit<RolloutProgress, "soakedMs">): StageRow {
-  const title = "undo";
-  const returning = instances.filter(({ report }) => report?.trial === rollout.id).length;
-  if (returning > 0) return { title, state: "returning", detail: `${countText(returning, "instance")} left` };
-  const registered = new Set(instances.filter(({ state }) => state !== "absent").map(({ id }) => id));
-  const missing = chosenIds(rollout).filter((id) => !registered.has(id)).length;
-  if (missing === 0) return { title, state: "done", detail: "" };
-  return { title, state: "partial", detail: `${countText(missing, "instance")} missing` };
-}
-
-function chosenIds({ stages }: Pick<Rollout, "stages">): string[] {
-  return stages.flatMap(({ instances = [] }) => instances);
-}
-
-/** The last lines of a rollout. */
-export function outcomeText({ service, key, status, failure, stages, startedAt, updatedAt }: Rollout): string {
-  const instances = countText(chosenIds({ stages }).length, "instance");
-  const took = durationText(Date.parse(updatedAt) - Date.parse(startedAt));
-  if (status === "running") return `running: ${instances} of ${service} so far`;
-  if (status === "done") {
-    return printable(
-      `done: ${key === undefined ? "restarted" : `${key} is stored, and has passed at`} ${instances} in ${took}`,
-    );
+function runningState(
+  { rollout, instances, soakedMs }: RolloutProgress,
+  { step, instances: ids = [] }: RolloutStage,
+): Omit<StageRow, "title"> {
+  const { id, phase, soakMs } = rollout;
+  const [added, soaked] = [countText(ids.length, "instance"), `${Math.floor(soakedMs / 1_000)}s`];
+  if (phase === "verifying") return { state: phase, detail: added };
+  if (phase === "soaking") {
+    const why = ", because the requests allow no verdict yet";
+    if (soakedMs > soakMs) return { state: "extended", detail: `to ${soaked}${why}`, logged: why };
+    const bar = "█".repeat(Math.round((BAR_CELLS * soakedMs) / soakMs)).padEnd(BAR_CELLS, "░");
+    return { state: phase, detail: `${bar} ${soaked} of ${formatDuration(soakMs)}` };
   }
-  const cause = [failure?.instance, failure?.reason].filter(Boolean).join(": ");
-  const effect =
-    key === undefined
-      ? "No further instance is restarted, and those whose folder has changed return to the old one."
-      : `The value was not stored in ${key}.`;
-  return `${printable(`${status}: ${cause}`)}\n${printable(effect)}`;
+  const reports = instances.filter((one) => ids.includes(one.id)).map(({ report }) => report);
+  const logged = ` on ${added}`;
+  if (step === undefined) {
+    const readyCount = reports.filter((report) => report?.trial === id).length;
+    return { state: phase, detail: `${readyCount} of ${added}`, logged: ` ${added}` };
+  }
+  const isFetching = reports.some((report) => report?.prepared?.trial === id && !report.prepared.step);
+  return { state: isFetching ? "fetching" : "starting", detail: added, logged };
+}
+
+function stageTitle({ step, size }: Omit<RolloutStage, "instances">): string {
+  return step === "prepare" ? step : `${step ?? "switch"} (${size})`;
+}
+
+/** Shows what the canaries and the old version did with their requests. */
+export function comparisonTable({ canary, old, repeated }: CanaryComparison): string {
+  const row = (name: string, tally: Tally): string[] => [
+    name,
+    ...[tally.requests, tally.failures, tally.clientErrors].map((count) => count.toLocaleString("en-US")),
+    ...[0.5, 0.95].map((quantile) => latencyText(tally, quantile)),
+  ];
+  const columns = ["REQUESTS", "FAILED", "4XX", "MEDIAN", "P95"].map((title) => ({ title, align: "right" as const }));
+  const table = formatTable([{ title: "" }, ...columns], [row("canary", canary), row("old", old)]);
+  return repeated === 0 ? table : `${table}\nThe old version took over ${countText(repeated, "failed GET request")}.`;
+}
+
+export function countsText({ canary, old }: CanaryComparison): string {
+  return `so far ${canary.failures} of ${canary.requests} requests failed with the change, ${old.failures} of ${old.requests} without it`;
+}
+
+/** Says in one line how a rollout has ended, or where it is. */
+export function verdictText(rollout: Rollout): string {
+  const { key, status, phase, failure, stages, version, release, startedAt, updatedAt } = rollout;
+  const stage = stages[Math.max(0, currentStage(rollout))];
+  if (status === "running") return `running: ${stage ? `${stageTitle(stage)}, ` : ""}${phase}`;
+  if (status !== "done") return [status, failure?.instance, failure?.reason].filter(Boolean).join(": ");
+  const switched = new Set(stages.flatMap(({ step, instances = [] }) => (step === undefined ? instances : [])));
+  const stored = `${key} is stored${version ? ` as v${version}` : ""}, and ${release ? `release ${release} ` : ""}runs on`;
+  const took = durationText(Date.parse(updatedAt) - Date.parse(startedAt));
+  return `done: ${key === undefined ? "restarted" : stored} ${countText(switched.size, "instance")} (took ${took})`;
+}
+
+/** The last lines of a rollout. `returning` lists the instances that were not seen to return after a failure. */
+export function outcomeText(rollout: Rollout, returning: readonly string[] = []): string {
+  const { service, key, status, failure, comparison, warnings = [] } = rollout;
+  const output = failure?.output?.map((line) => `  | ${plainLine(line)}`) ?? [];
+  const effect = key ? `The value was not stored in ${key}.` : "Restarted instances return to their old folder.";
+  const unconfirmed = `the change may still run on ${returning.join(", ")}. An instance returns to the stored version once it reaches the cluster; check with "dister ps ${service}"`;
+  const lines = [
+    ...(comparison ? [...comparisonTable(comparison).split("\n"), ""] : []),
+    ...(output.length > 0 ? ["The last lines of the new version:", ...output, ""] : []),
+    verdictText(rollout),
+    ...(status === "done" || status === "running" ? [] : [effect]),
+    ...[...warnings, ...(returning.length > 0 ? [unconfirmed] : [])].map((warning) => `warning: ${warning}`),
+  ];
+  return lines.map(printable).join("\n");
+}
+
+/** Removes the colors and tabs from a line of a program, which would otherwise be printed as escapes. */
+export function plainLine(line: string): string {
+  return stripVTControlCharacters(line).replaceAll("\t", "    ");
 }
 
 export function planText({ stages, skipped }: RolloutPlan, soakMs: number): string {
@@ -79,39 +152,48 @@ export function planText({ stages, skipped }: RolloutPlan, soakMs: number): stri
     const shown = instances.slice(0, IDS_SHOWN).map(({ id }) => id);
     return [...shown, ...(instances.length > IDS_SHOWN ? [`${instances.length - IDS_SHOWN} more`] : [])].join(", ");
   };
-  const rows = stages.map(({ size, instances }, at) => [String(at + 1), size, ids(instances) || "-"]);
-  const soakCount = stages.filter(({ instances }) => instances.length > 0).length;
+  const rows = stages.map((stage) => [stageTitle(stage), ids(stage.instances)]);
+  const soakCount = stages.filter(({ step, instances }) => step !== "prepare" && instances.length > 0).length;
   return [
-    formatTable([{ title: "STAGE" }, { title: "SIZE" }, { title: "ADDS" }], rows),
+    simpleTable(["STAGE", "ADDS"], rows),
     ...(skipped.length > 0 ? [printable(`Skipped, because they are not in use: ${ids(skipped)}`)] : []),
-    `Dry run: nothing was changed. The soaks take ${formatDuration(soakCount * soakMs)}.`,
+    `The soaks take ${formatDuration(soakCount * soakMs)}.`,
   ].join("\n");
 }
 
-export function statusText(rollout: Rollout, instances: readonly Instance[]): string {
-  const { service, key, message, startedBy, startedAt, status, phase, stages } = rollout;
+/** @param reports - the values of the keys in which the instances report their processes. */
+export function statusText(
+  rollout: Rollout,
+  instances: readonly Instance[],
+  reports: ReadonlyMap<string, unknown>,
+): string {
+  const { service, key, message, startedBy, startedAt, status, stages } = rollout;
   const what = key === undefined ? `restart of ${service}` : `rollout of ${key} to ${service}`;
-  const present = currentStage(rollout);
+  const reportOf = (id: string) => parseReport(reports.get(reportKey(service, id)));
+  const trials = instances.map(({ id }) => reportOf(id)?.trial);
+  const live = trials.flatMap((trial) => (status === "running" && trial?.id === rollout.id && trial.comparison) || []);
   const rows = instances.map(({ id, host, port, state, meta }) => {
-    const reports = configReports(meta);
-    const stage = stages.findIndex((one) => one.instances?.includes(id));
+    const stage = stages.findLast((one) => one.instances?.includes(id));
+    const runs = configReports(meta).flatMap((one) => runsText(one, service));
+    const processes = [...new Set(reportOf(id)?.processes.map(processText))].join(", ");
     return [
       id,
       writtenAddress(host ?? "", port ?? null),
       state,
-      stage < 0 ? "-" : String(stage + 1),
-      reports.flatMap((one) => runsText(one, service)).join("; ") || "-",
+      stage && stageTitle(stage),
+      processes,
+      runs.join("; "),
     ];
   });
-  const columns = ["INSTANCE", "ADDRESS", "STATE", "STAGE", "RUNS"].map((title) => ({ title }));
   return [
     printable(`${what}, started ${timeText(startedAt)} by ${startedBy}${message === undefined ? "" : `: ${message}`}`),
-    status === "running"
-      ? `running: stage ${Math.max(1, present + 1)} of ${stages.length}, ${phase}`
-      : outcomeText(rollout),
-    "",
-    formatTable(columns, rows),
-  ].join("\n");
+    outcomeText(live.length > 0 ? { ...rollout, comparison: sumComparisons(live) } : rollout),
+    simpleTable(["INSTANCE", "ADDRESS", "STATE", "STAGE", "PROCESSES", "RUNS"], rows) ?? "no instances",
+  ].join("\n\n");
+}
+
+function processText({ role, state, release }: ProcessReport): string {
+  return [role ?? state, release].filter(Boolean).join(" ");
 }
 
 function runsText({ key, version, trial, refused }: ConfigReport, service: string): string[] {

@@ -1,10 +1,35 @@
+// Runs a rollout for a command: shows the change, the progress, and the outcome.
+
 import { networkInterfaces } from "node:os";
-import type { Client, Rollout, RolloutChange, RolloutOptions, VerifiedStage } from "@dister/client";
-import { type ConfigReport, configReports, parseEnvironment } from "@dister/model";
+import type {
+  Client,
+  KvRecord,
+  Rollout,
+  RolloutChange,
+  RolloutOptions,
+  RolloutProgress,
+  Service,
+  Value,
+  VerifiedStage,
+} from "@dister/client";
+import {
+  configReports,
+  environmentChanges,
+  environmentKey,
+  parseEnvironment,
+  RELEASE_VARIABLE,
+  reportsPrefix,
+  servicesFollowing,
+  type Variables,
+  variableProblem,
+} from "@dister/model";
 import { shellCommand, startTree } from "@dister/supervisor/processes";
 import { isDisterError } from "@dister/types";
 import { coloredDifference, differenceText } from "../kv/difference.ts";
 import { readValue } from "../kv/value.ts";
+import { clientName } from "../session/connection.ts";
+import { readableServices } from "../session/readable-services.ts";
+import { repeatable } from "../session/repeatable.ts";
 import type { Session } from "../session/session.ts";
 import { EXIT } from "../terminal/exit-code.ts";
 import { CommandError } from "../terminal/failure.ts";
@@ -12,22 +37,32 @@ import type { Io } from "../terminal/io.ts";
 import type { Reply } from "../terminal/output.ts";
 import { printable } from "../terminal/table.ts";
 import { RolloutDisplay } from "./display.ts";
-import { outcomeText, planText, statusText } from "./rollout-text.ts";
+import { changesText, outcomeText, planText, statusText, verdictText } from "./rollout-text.ts";
 
-/** The arguments and options of `rollout` and `service restart`. Durations are in milliseconds. */
-export interface RolloutRequest {
-  readonly service: string;
-  /** Both are absent for a restart. */
-  readonly key?: string;
-  readonly file?: string;
-  readonly stages?: readonly string[];
-  readonly soak: number;
+/** The options of all commands that run a rollout. Durations are in milliseconds. */
+export interface RolloutFlags
+  extends Pick<RolloutOptions, "stages" | "canary" | "minRequests" | "maxSlowdown" | "failOn" | "message"> {
+  readonly soak?: number;
   readonly verify?: string;
-  readonly stageTimeout: number;
-  readonly message?: string;
-  readonly diff?: boolean;
+  readonly stageTimeout?: number;
+  readonly replyTimeout?: number;
+  readonly showValues?: boolean;
   readonly dryRun?: boolean;
 }
+
+/** A new value for a key. */
+interface KeyChange extends RolloutFlags {
+  /** Default: a service that follows the key. */
+  readonly service?: string;
+  readonly key: string;
+  readonly value: string;
+  /** What the new value is based on. The rollout fails if the key was written since. */
+  readonly stored: KvRecord | undefined;
+  /** The command is meant for an environment, which is simply written while no instance runs. */
+  readonly isEnvironment?: boolean;
+}
+
+export const DRY_RUN = "Dry run: nothing was changed.";
 
 const EXIT_CODES = {
   running: EXIT.unknown,
@@ -40,27 +75,74 @@ const EXIT_CODES = {
 /** Milliseconds between SIGTERM and SIGKILL for a verification that is no longer needed. */
 const VERIFY_GRACE_MS = 2_000;
 
-/** Shows the difference, runs the rollout, and returns the exit code. */
-export async function rollOut(client: Client, request: RolloutRequest, session: Session): Promise<number> {
-  const { service, key, stages, soak: soakMs, stageTimeout: stageTimeoutMs, message } = request;
-  const { io, json } = session;
-  const change: RolloutChange = key === undefined ? { service } : { service, key, value: await readText(request, io) };
-  const stored = key === undefined ? undefined : await client.kv.record(key);
-  const reports = key === undefined ? [] : await reportsOf(client, service, key);
-  // Only `dister run` reports a time for detection, and it reads its keys as environments.
-  if (reports.some(({ detectionMs }) => detectionMs !== undefined)) assertEnvironment(change.value!, request.file!);
-  // A stored value that instances have refused is tried again, so that a pipeline does not pass with it.
-  if (key !== undefined && stored?.value === change.value && reports.every(({ refused }) => refused === undefined)) {
-    session.show({ data: { service, key, status: "unchanged" }, text: `unchanged: ${key} already has this value` });
-    return EXIT.done;
+/** Runs work with a client that outlasts outages, and whose name tells others who started the rollout. */
+export async function withRolloutClient(session: Session, work: (client: Client) => Promise<Reply>): Promise<Reply> {
+  const { USER, USERNAME } = session.io.env;
+  const name = clientName(USER || USERNAME || "dister");
+  let reply!: Reply;
+  await session.run(
+    async ({ client }) => {
+      reply = await work(client);
+      return reply.exitCode ?? EXIT.done;
+    },
+    { client: { transport: "websocket", retries: undefined, name } },
+  );
+  return reply;
+}
+
+/** Shows the change of a key, and rolls it out. */
+export async function rollOut(client: Client, request: KeyChange, session: Session): Promise<Reply> {
+  const { key, value, stored, message } = request;
+  const services = await readableServices(client, { consistency: "linearizable" });
+  const { service, instances } = participantsOf(request, services);
+  const isEnvironment = request.isEnvironment === true || instances.some(({ report }) => report?.isSupervised);
+  const problem =
+    isEnvironment && variableProblem(RELEASE_VARIABLE, variablesIn(value, "the new value")[RELEASE_VARIABLE]);
+  if (problem) throw new CommandError("DISTER_ERR_INVALID", problem, EXIT.usage);
+  const isStored = value === (stored?.value ?? "");
+  // A stored value that an instance does not run is tried again, so that a pipeline does not pass with it.
+  if (isStored && instances.length > 0 && runStoredValue(instances, stored, await client.rollouts.get(service))) {
+    return { data: { service, key, status: "unchanged" }, text: printable(`unchanged: ${key} already has this value`) };
   }
-  const difference = key === undefined || !request.diff ? "" : differenceText(key, stored?.value, change.value);
-  if (!json && difference !== "") io.stdout.write(`${coloredDifference(difference, io.stdout, io.env)}\n\n`);
-  const options = { stages, soakMs, stageTimeoutMs, message, ...(key && { ifModifyIndex: stored?.modifyIndex ?? 0 }) };
-  if (request.dryRun !== true) return await run(client, change, { ...options, verify: request.verify }, session);
-  const plan = await client.rollouts.plan(change, options);
-  session.show({ data: { ...plan, difference }, text: planText(plan, soakMs) });
-  return EXIT.done;
+  const shown = showChange({ ...request, isEnvironment: isEnvironment || key.endsWith(environmentKey("")) }, session);
+  const ifModifyIndex = stored?.modifyIndex ?? 0;
+  if (instances.length > 0 || !request.isEnvironment) {
+    const reply = await runChange(client, { ...request, change: { service, key, value }, ifModifyIndex }, session);
+    return { ...reply, data: { ...(reply.data as object), ...shown } };
+  }
+  if (request.dryRun) return { data: { service, key, ...shown }, text: `${DRY_RUN} No instance is running.` };
+  if (!isStored) await repeatable(client.kv.set(key, value, { ifModifyIndex, message, flags: stored?.flags }));
+  return writtenReply({ service, key, ...shown });
+}
+
+/** Runs a rollout or a restart, or only plans it. */
+export async function runChange(
+  client: Client,
+  {
+    change,
+    ifModifyIndex,
+    ...flags
+  }: RolloutFlags & { readonly change: RolloutChange; readonly ifModifyIndex?: number },
+  session: Session,
+): Promise<Reply> {
+  const start = (options: RolloutOptions) => client.rollouts.run(change, { ...options, ifModifyIndex });
+  if (!flags.dryRun) return (await watchRollout(start, { ...flags, service: change.service }, session))!;
+  const plan = await client.rollouts.plan(change, optionsOf(flags));
+  return { data: plan, text: `${planText(plan, flags.soak!)}\n${DRY_RUN}` };
+}
+
+/** Prints what changes, and returns the same for `--json`. The values of an environment are left out unless the user asks for them. */
+export function showChange({ key, stored, value, isEnvironment, showValues }: KeyChange, { io, json }: Session) {
+  const [before = {}, after = {}] = [stored?.value ?? "", value].map((text) => parseEnvironment(text).variables);
+  const difference = isEnvironment && !showValues ? undefined : differenceText(key, stored?.value, value);
+  const text = difference === undefined ? changesText(before, after) : coloredDifference(difference, io.stdout, io.env);
+  if (!json && text !== "") io.stdout.write(`${text}\n\n`);
+  return { difference, changes: isEnvironment ? environmentChanges(before, after) : undefined };
+}
+
+export function writtenReply(data: { readonly service: string; readonly key: string }): Reply {
+  const text = `stored in ${data.key}, but not tried: no instance of ${data.service} is running`;
+  return { data: { ...data, status: "written" }, text: printable(text) };
 }
 
 export async function showRollout(client: Client, service: string): Promise<Reply> {
@@ -69,7 +151,11 @@ export async function showRollout(client: Client, service: string): Promise<Repl
     throw new CommandError("DISTER_ERR_KEY_NOT_FOUND", `${service} has had no rollout`, EXIT.notFound);
   }
   const { instances = [] } = (await client.services.get(service)) ?? {};
-  return { data: rollout, text: statusText(rollout, instances), hasStates: true };
+  const reports = new Map<string, Value>();
+  if (instances.some(({ meta }) => configReports(meta).some(({ isSupervised }) => isSupervised))) {
+    for await (const { key, value } of client.kv.list(reportsPrefix(service))) reports.set(key, value);
+  }
+  return { data: rollout, text: statusText(rollout, instances, reports), hasStates: true };
 }
 
 export async function abortRollout(client: Client, service: string): Promise<Reply> {
@@ -77,82 +163,131 @@ export async function abortRollout(client: Client, service: string): Promise<Rep
   return { data: rollout, text: outcomeText(rollout) };
 }
 
-async function run(
-  client: Client,
-  change: RolloutChange,
-  { verify: command, ...options }: Omit<RolloutOptions, "verify"> & { readonly verify: string | undefined },
-  session: Session,
-): Promise<number> {
-  const { io, json } = session;
+/** Shows the progress of the rollout that `start` runs, and returns its outcome. Returns undefined if `start` needed no rollout. */
+export async function watchRollout(
+  start: (options: RolloutOptions) => Promise<unknown>,
+  { service, verify: command, ...flags }: RolloutFlags & { readonly service: string },
+  { io, json }: Session,
+): Promise<Reply | undefined> {
   const display = new RolloutDisplay(io, json ? io.stderr : io.stdout);
   const ending = new AbortController();
   const endListening = io.onSignal(() => ending.abort());
   let verifying: Promise<unknown> = Promise.resolve();
-  let rollout: Rollout | undefined;
+  let last: RolloutProgress | undefined;
   try {
-    await client.rollouts.run(change, {
-      ...options,
+    await start({
+      ...optionsOf(flags),
       signal: ending.signal,
-      verify: command === undefined ? undefined : (stage) => (verifying = display.pauseFor(verify(command, stage, io))),
+      verify: command === undefined ? undefined : (stage) => (verifying = verify(command, stage, { io, display })),
       onProgress(progress) {
-        rollout = progress.rollout;
+        last = progress;
         display.show(progress);
       },
     });
   } catch (error) {
     // Other errors are from before the first stage, or leave the outcome unknown.
-    const hasEnded = rollout !== undefined && rollout.status !== "running";
-    if (!hasEnded && ending.signal.aborted && !isDisterError(error)) return EXIT.rolloutAborted;
-    if (isDisterError(error, "DISTER_ERR_UNKNOWN_OUTCOME")) throw unknownOutcome(change.service, error);
+    const hasEnded = last !== undefined && last.rollout.status !== "running";
+    if (!hasEnded && ending.signal.aborted && !isDisterError(error)) {
+      throw new CommandError("DISTER_ERR_ROLLOUT", "aborted before the first stage", EXIT.rolloutAborted);
+    }
+    if (isDisterError(error, "DISTER_ERR_UNKNOWN_OUTCOME")) throw unknownOutcome(service, error);
     if (!hasEnded) throw error;
   } finally {
     await verifying.catch(() => undefined);
     endListening();
   }
-  const text = outcomeText(rollout!);
-  if (json && rollout!.status !== "done") {
-    io.stdout.write(`${JSON.stringify({ result: 0, message: text, code: "DISTER_ERR_ROLLOUT", data: rollout })}\n`);
-  } else session.show({ data: rollout, text, hasStates: true });
-  return EXIT_CODES[rollout!.status];
+  if (last === undefined) return undefined;
+  const { rollout, returning } = last;
+  return {
+    data: { ...rollout, returning },
+    text: `\n${outcomeText(rollout, returning)}`,
+    hasStates: true,
+    exitCode: EXIT_CODES[rollout.status],
+    ...(rollout.status !== "done" && { failure: { code: "DISTER_ERR_ROLLOUT", message: verdictText(rollout) } }),
+  };
+}
+
+export async function readText(file: string, io: Io): Promise<string> {
+  const value = await readValue(file, io);
+  if (typeof value === "string" && value.trim() !== "") return value;
+  // An empty file is usually from a step of a pipeline that has failed.
+  const problem = typeof value === "string" ? "is empty" : "does not contain text";
+  throw new CommandError("DISTER_ERR_INVALID", `${file === "-" ? "standard input" : file} ${problem}`, EXIT.usage);
+}
+
+/** @param source - names the value in the error for an invalid environment. */
+export function variablesIn(value: Value, source: string): Variables {
+  const { variables, problem } = parseEnvironment(value);
+  if (problem === undefined) return variables;
+  throw new CommandError("DISTER_ERR_INVALID", printable(`${source}: ${problem}`), EXIT.usage);
+}
+
+function optionsOf(flags: RolloutFlags): RolloutOptions {
+  const { stages, canary, minRequests, maxSlowdown, failOn, message } = flags;
+  const times = { soakMs: flags.soak, stageTimeoutMs: flags.stageTimeout, replyTimeoutMs: flags.replyTimeout };
+  return { stages, canary, minRequests, maxSlowdown, failOn, message, ...times };
+}
+
+/** Returns the service that the rollout is recorded for, and the present instances that the change concerns. */
+function participantsOf({ key, service: named, isEnvironment }: KeyChange, services: readonly Service[]) {
+  const present = services.flatMap(({ name, instances }) =>
+    instances
+      .filter(({ state }) => state !== "absent")
+      .map(({ state, meta }) => ({ name, state, report: configReports(meta).find((report) => report.key === key) })),
+  );
+  const following = servicesFollowing(key, services);
+  const evident = following.length === 1 ? following[0] : following.find((name) => name === key.split("/")[0]);
+  // A worker may run with the environment of a service that has no instance itself.
+  const isIdle = isEnvironment && !present.some(({ name }) => name === named);
+  const service = isIdle ? (following[0] ?? named) : (named ?? evident);
+  if (service !== undefined)
+    return { service, instances: present.filter(({ name, report }) => name === service || report) };
+  const message =
+    following.length > 0
+      ? `${following.join(" and ")} follow ${key}, and all take part. Add --service to say whose history gets the rollout`
+      : `no running service that this token can read follows ${key}. To write the key without a rollout, use "dister kv put"`;
+  throw new CommandError("DISTER_ERR_INVALID", printable(message), EXIT.failed);
+}
+
+function runStoredValue(
+  instances: ReturnType<typeof participantsOf>["instances"],
+  stored: KvRecord | undefined,
+  latest: Rollout | undefined,
+): boolean {
+  if (latest?.status === "running") return false;
+  return instances.every(({ state, report }) => {
+    if (report === undefined || state === "critical" || state === "unknown") return false;
+    const { version, trial, refused } = report;
+    // Right after a rollout, an instance still reports the trial that was stored.
+    if (trial !== undefined)
+      return trial === latest?.id && latest.status === "done" && latest.version === stored?.version;
+    return version === stored?.version && (refused === undefined || refused.trial !== undefined);
+  });
 }
 
 /** Its output goes to standard error, so that `--json` has one document. */
-async function verify(command: string, { stage, instances, signal }: VerifiedStage, io: Io): Promise<void> {
+async function verify(
+  command: string,
+  { stage, instances, signal }: VerifiedStage,
+  { io, display }: { readonly io: Io; readonly display: RolloutDisplay },
+): Promise<void> {
   // The loopback address of another machine would lead to a program of this one.
   const own = Object.values(networkInterfaces()).flatMap((list = []) => list.map(({ address }) => address));
   const reachable = instances.filter(({ local }) => local === undefined || own.includes(local));
-  const others = instances.filter((one) => !reachable.includes(one)).map(({ id }) => printable(id));
+  const others = instances.filter((one) => !reachable.includes(one)).map(({ id }) => id);
   if (others.length > 0)
-    io.stderr.write(`warning: DISTER_INSTANCES lacks ${others.join(", ")}, which only their own machines can reach\n`);
+    display.note([`warning: DISTER_INSTANCES lacks ${others.join(", ")}, which only their own machines can reach`]);
   const addresses = reachable.map(({ address }) => address).join(" ");
   const env = { ...io.env, DISTER_STAGE: String(stage), DISTER_INSTANCES: addresses };
   const options = { env, stdin: "ignore", output: "stderr", graceMs: VERIFY_GRACE_MS } as const;
   const tree = await startTree(shellCommand(command), options);
-  signal.addEventListener("abort", () => void tree.stop());
-  if (signal.aborted) void tree.stop();
+  const stop = (): void => void tree.stop();
+  signal.addEventListener("abort", stop);
+  if (signal.aborted) stop();
   const code = await tree.ended;
+  signal.removeEventListener("abort", stop);
   // The command line can have secrets, and the reason is stored.
   if (code !== 0) throw new Error(`its command has ended with code ${code}`);
-}
-
-async function readText({ file }: RolloutRequest, io: Io): Promise<string> {
-  const value = await readValue(file!, io);
-  if (typeof value === "string" && value !== "") return value;
-  // An empty file is usually from a step of a pipeline that has failed.
-  const got = value === "" ? "nothing" : "bytes";
-  throw new CommandError("DISTER_ERR_INVALID", `invalid --file: got ${got} in ${file}, expected text`, EXIT.usage);
-}
-
-/** Returns what the present instances of a service report about a key. */
-async function reportsOf(client: Client, service: string, key: string): Promise<ConfigReport[]> {
-  const { instances = [] } = (await client.services.get(service, { consistency: "linearizable" })) ?? {};
-  const present = instances.filter(({ state }) => state !== "absent");
-  return present.flatMap(({ meta }) => configReports(meta)).filter((report) => report.key === key);
-}
-
-function assertEnvironment(text: string, file: string): void {
-  const { problem } = parseEnvironment(text);
-  if (problem !== undefined) throw new CommandError("DISTER_ERR_INVALID", `${file}: ${problem}`, EXIT.usage);
 }
 
 function unknownOutcome(service: string, { message }: Error): CommandError {

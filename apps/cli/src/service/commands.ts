@@ -32,7 +32,7 @@ const ADDRESS_CHECKS: readonly string[] = CHECK_TYPE_NAMES.filter((type) =>
 /** Default time that `service drain` waits for acknowledgements: long enough for a member to restart. */
 const WAIT_MS = 15_000;
 
-/** Adds `service`, `balance`, and `ps`. */
+/** Adds `service` and `balance`. */
 export function addService(program: Command, session: Session): void {
   const service = program.command("service").description("Manage services and their instances");
   addReadCommands(service, session);
@@ -41,6 +41,9 @@ export function addService(program: Command, session: Session): void {
   addDrain(service, session);
   addRestart(service, session);
   addBalance(program, session);
+}
+
+export function addPs(program: Command, session: Session): void {
   program
     .command("ps")
     .description("List the processes that dister run keeps alive, on all machines")

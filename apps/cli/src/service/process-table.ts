@@ -1,5 +1,6 @@
 // `dister ps`: the processes that `dister run` reports for its instances.
 
+import { basename } from "node:path";
 import type { Client, Instance, Service } from "@dister/client";
 import {
   configReports,
@@ -11,10 +12,11 @@ import {
   processesOf,
   reportsPrefix,
 } from "@dister/model";
+import { readableServices } from "../session/readable-services.ts";
 import type { Reply } from "../terminal/output.ts";
 import type { Column } from "../terminal/table.ts";
 import { tableReply } from "../terminal/table-reply.ts";
-import { readableServices, serviceNamed } from "./services.ts";
+import { serviceNamed } from "./services.ts";
 
 const COLUMNS: readonly Column[] = [
   { title: "Service" },
@@ -23,6 +25,7 @@ const COLUMNS: readonly Column[] = [
   { title: "Process", align: "right" },
   { title: "Pid", align: "right" },
   { title: "Version" },
+  { title: "Release" },
   { title: "State" },
   { title: "Age", align: "right" },
   { title: "Restarts", align: "right" },
@@ -63,7 +66,7 @@ export async function processTable(client: Client, name: string | undefined): Pr
 async function servicesWithReadableReports(client: Client): Promise<Service[]> {
   const { rules } = await client.tokens.self();
   const keyPrefixes = grantedPrefixes(rules, "kv:read");
-  const services = await readableServices(client, rules);
+  const services = await readableServices(client);
   return services.filter(({ name }) => keyPrefixes.some((prefix) => reportsPrefix(name).startsWith(prefix)));
 }
 
@@ -89,9 +92,31 @@ function rowsOf({ service, id, state, processes }: InstanceProcesses): string[][
   });
 }
 
-function processCells({ number, pid, version, state, startedAt, restarts, lastEnd }: ProcessReport) {
+function processCells({
+  number,
+  pid,
+  version,
+  release,
+  folder,
+  role,
+  state,
+  startedAt,
+  restarts,
+  lastEnd,
+}: ProcessReport) {
   const end = lastEnd && `${lastEnd.reason} (${ageText(lastEnd.at)} ago)`;
-  return [number, pid, version, state, startedAt && ageText(startedAt), restarts, end];
+  // With a link such as `current`, the name of the folder tells the releases apart.
+  const code = release ?? (folder && `${basename(folder)}/`);
+  return [
+    number,
+    pid,
+    version,
+    code,
+    role ? `${state} (${role})` : state,
+    startedAt && ageText(startedAt),
+    restarts,
+    end,
+  ];
 }
 
 function failingLines({ service, id, processes }: InstanceProcesses): string[] {

@@ -1,8 +1,7 @@
 import { readFile } from "node:fs/promises";
 import type { Client, Service, ServiceDefinition, WriteOptions } from "@dister/client";
 import { toApi } from "@dister/client";
-import { grantedPrefixes } from "@dister/model";
-import { DisterError, type Rule } from "@dister/types";
+import { DisterError } from "@dister/types";
 import { type WithMetadata, withMetadata } from "../session/with-metadata.ts";
 import { EXIT } from "../terminal/exit-code.ts";
 import { CommandError } from "../terminal/failure.ts";
@@ -18,12 +17,6 @@ export async function listServices(client: Client): Promise<Reply> {
 export async function getService(client: Client, name: string): Promise<Reply> {
   const { value: service, metadata } = await serviceNamed(client, name);
   return withMetadataText(indented(toApi(service)), metadata);
-}
-
-/** Returns the services that a token with these rules can read. */
-export async function readableServices(client: Client, rules: readonly Rule[]): Promise<Service[]> {
-  const lists = grantedPrefixes(rules, "service:read").map((prefix) => client.services.list({ prefix }));
-  return (await Promise.all(lists)).flat();
 }
 
 /** Services by name, as in `GET /service`. */

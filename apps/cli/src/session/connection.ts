@@ -20,6 +20,9 @@ export interface Connection {
   readonly write: WriteOptions;
 }
 
+/** The variables that carry the token. A program gets them only with `--pass-token`. */
+export const TOKEN_VARIABLES = ["DISTER_TOKEN", "DISTER_TOKEN_FILE"];
+
 /** Attempts per address: enough to bridge a restart of a node, few enough to fail fast without one. */
 const ROUNDS = 4;
 

@@ -1,4 +1,4 @@
-import type { ClientOptions, Watched } from "@dister/client";
+import type { Client, ClientOptions, KvRecord, Value, Watched } from "@dister/client";
 import type { Io } from "../terminal/io.ts";
 import type { Reply } from "../terminal/output.ts";
 import type { Connection } from "./connection.ts";
@@ -24,6 +24,21 @@ export interface UpOptions {
   readonly json?: boolean;
 }
 
+/** Keys that a command is about to write or delete without a rollout. */
+export interface PlainWrite {
+  readonly keys?: readonly string[];
+  readonly prefixes?: readonly string[];
+  /** All keys of this owner. */
+  readonly owner?: string;
+  /** The new value of the only key, if a rollout could store it instead. */
+  readonly value?: Value | undefined;
+  /** The record that the new value is based on. Default: the present record. */
+  readonly stored?: KvRecord | undefined;
+  readonly message?: string | undefined;
+  /** The user does not want to be asked. */
+  readonly yes?: boolean | undefined;
+}
+
 /** The functions of a run that commands use. */
 export interface Session {
   readonly io: Io;
@@ -35,6 +50,11 @@ export interface Session {
   read(work: (connection: Connection) => Promise<Reply>): Promise<void>;
   /** Runs a write and prints the result. */
   write(work: (connection: Connection) => Promise<Reply>): Promise<void>;
+  /**
+   * Warns if a service follows one of the keys, and offers a rollout on a terminal. Every command that writes keys calls it first.
+   * @returns the outcome of that rollout, or undefined if the command is to write.
+   */
+  beforeWrite(client: Client, write: PlainWrite): Promise<Reply | undefined>;
   /** Runs a command that prints its output itself, and returns its exit code. */
   run(work: (connection: Connection) => Promise<number>, defaults?: CallDefaults): Promise<void>;
   /** Prints the current state of a target, and then each change until a signal arrives. */

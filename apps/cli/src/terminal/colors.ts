@@ -13,6 +13,8 @@ const COLORS = {
   damaged: "red",
   "ERROR:": "red",
   warning: "yellow",
+  "warning:": "yellow",
+  extended: "yellow",
   returning: "yellow",
   draining: "yellow",
   maintenance: "yellow",

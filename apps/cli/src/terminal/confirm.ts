@@ -6,14 +6,23 @@ import type { Io } from "./io.ts";
  * Asks a question on a terminal. Scripts are not asked.
  * @throws CommandError for any answer but yes.
  */
-export async function confirm(question: string, { stdin, stderr }: Pick<Io, "stdin" | "stderr">): Promise<void> {
-  if (stdin.isTTY !== true) return;
-  stderr.write(`${question} [y/N] `);
-  let answer = "";
-  for await (const chunk of stdin) {
-    answer += Buffer.from(chunk).toString();
-    if (answer.includes("\n")) break;
-  }
-  if (/^y(es)?\s*$/i.test(answer)) return;
-  throw new CommandError("DISTER_ERR_INVALID", "not confirmed, no changes made", EXIT.failed);
+export async function confirm(question: string, io: Pick<Io, "stdin" | "stderr">): Promise<void> {
+  if (io.stdin.isTTY && !/^y(es)?$/.test((await ask(`${question} [y/N]`, io)) ?? "")) throw notConfirmed();
+}
+
+/** Returns the line that the user types at a terminal, in lower case. Returns undefined after Ctrl-D. */
+export async function ask(
+  question: string,
+  { stdin, stderr }: Pick<Io, "stdin" | "stderr">,
+): Promise<string | undefined> {
+  stderr.write(`${question} `);
+  // The input stays open for a further question, but must not keep this process alive.
+  stdin.ref?.();
+  const { value } = await stdin[Symbol.asyncIterator]().next();
+  stdin.unref?.();
+  return value && Buffer.from(value).toString().trim().toLowerCase();
+}
+
+export function notConfirmed(): CommandError {
+  return new CommandError("DISTER_ERR_INVALID", "not confirmed, no changes made", EXIT.failed);
 }

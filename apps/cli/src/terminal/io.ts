@@ -1,5 +1,7 @@
 /** The signals that request the end of a command. */
 export const ENDING_SIGNALS: readonly NodeJS.Signals[] = ["SIGINT", "SIGTERM", "SIGHUP"];
+/** The signals that are passed on to a command that runs in the foreground. */
+export const PASSED_SIGNALS: readonly NodeJS.Signals[] = [...ENDING_SIGNALS, "SIGQUIT", "SIGUSR1", "SIGUSR2"];
 
 /** The environment of one run. */
 export interface Io {
@@ -37,6 +39,8 @@ export function onEnding(io: Io, end: () => void): () => void {
 
 export interface Input extends AsyncIterable<Uint8Array> {
   readonly isTTY?: boolean;
+  ref?(): void;
+  unref?(): void;
 }
 
 export interface TextOutput {

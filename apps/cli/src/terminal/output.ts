@@ -4,6 +4,7 @@ import { colored } from "./colors.ts";
 import type { ExitCode } from "./exit-code.ts";
 import type { Failure } from "./failure.ts";
 import type { Io } from "./io.ts";
+import { printable } from "./table.ts";
 
 /** The result of a command. */
 export interface Reply {
@@ -19,6 +20,8 @@ export interface Reply {
   readonly note?: string;
   /** Default: `EXIT.done`. */
   readonly exitCode?: ExitCode;
+  /** Makes the JSON document an error that still has `data`. */
+  readonly failure?: Pick<Failure, "code" | "message">;
 }
 
 /** The result of a command without output. */
@@ -39,10 +42,21 @@ export function withMetadataText(reply: Reply, metadata: ReplyMetadata): Reply {
 
 /** Prints a result: with `json`, exactly one document in one line. */
 export function showReply(io: Io, json: boolean, reply: Reply): void {
-  const document = { result: 1, message: "ok", data: reply.data, ...reply.metadata };
+  const document = {
+    result: reply.failure ? 0 : 1,
+    message: "ok",
+    ...reply.failure,
+    data: reply.data,
+    ...reply.metadata,
+  };
   const text = reply.hasStates ? colored(reply.text, io.stdout, io.env) : reply.text;
   io.stdout.write(json ? `${JSON.stringify(document)}\n` : `${text}\n`);
   if (!json && reply.note !== undefined) io.stderr.write(`${reply.note}\n`);
+}
+
+/** Prints a warning on standard error. */
+export function warn({ stderr, env }: Io, text: string): void {
+  stderr.write(`${colored(`warning: ${printable(text)}`, stderr, env)}\n`);
 }
 
 /** A warning with the age of stale data; undefined for fresh data. */

@@ -23,9 +23,11 @@ export const RELEASE_VARIABLE = "RELEASE";
 /** The problem of a version whose folder needs a release. */
 export const NO_RELEASE = 'RELEASE is not set. Deploy a release with "dister deploy"';
 
-type Entry = readonly [name: string, value: string];
+/** In dotenv text, `place` has the offsets at which the line starts, and between which the value is written. */
+type Entry = readonly [name: string, value: string, place?: readonly [line: number, from: number, to: number]];
 
 const NAME = /^[A-Za-z_][\w.-]*$/;
+const JSON_START = /^\s*[{[]/;
 const BLANK_LINE = /[ \t]*(?:#[^\n]*)?(?:\n|$)/y;
 const ASSIGNMENT = /[ \t]*(?:export[ \t]+)?([A-Za-z_][\w.-]*)[ \t]*=([^\n]*)/y;
 const QUOTED = /[ \t]*(?:"((?:[^"\\]|\\[\s\S])*)"|'([^']*)'|`([^`]*)`)/y;
@@ -42,7 +44,7 @@ const JSON_TOKEN = /"(?:[^"\\]|\\.)*"(\s*:)?|(-?\d[\d.eE+-]*)/g;
 export function parseEnvironment(value: string | Uint8Array): Environment {
   if (typeof value !== "string") return invalid("it contains bytes that are not UTF-8 text");
   const text = value.replace(/^\uFEFF/, "");
-  const entries = /^\s*[{[]/.test(text) ? jsonEntries(text) : dotenvEntries(text.replaceAll("\r\n", "\n"));
+  const entries = JSON_START.test(text) ? jsonEntries(text) : dotenvEntries(text.replaceAll("\r\n", "\n"));
   if (typeof entries === "string") return invalid(entries);
   const variables = new Map<string, string>();
   for (const [name, one] of entries) {
@@ -51,6 +53,37 @@ export function parseEnvironment(value: string | Uint8Array): Environment {
     variables.set(name, one);
   }
   return { variables: sortedVariables(variables) };
+}
+
+/**
+ * Sets variables in a valid environment, and removes those without a value. Comments, order, and the JSON form are kept.
+ * @param edits - must pass {@link variableProblem}.
+ */
+export function editEnvironment(original: string, edits: ReadonlyMap<string, string | undefined>): string {
+  const before = new Map(Object.entries(parseEnvironment(original).variables!));
+  const changes = new Map([...edits].filter(([name, value]) => before.get(name) !== value));
+  if (changes.size === 0) return original;
+  let text = original.replace(/^\uFEFF/, "").replaceAll("\r\n", "\n");
+  if (JSON_START.test(text))
+    return `${JSON.stringify({ ...JSON.parse(text), ...Object.fromEntries(changes) }, null, 2)}\n`;
+  // Editing from the end keeps the earlier offsets valid.
+  for (const [name, , place] of (dotenvEntries(text) as Entry[]).filter(([name]) => changes.has(name)).reverse()) {
+    const [[line, from, to], value] = [place!, changes.get(name)];
+    if (value === undefined) text = text.slice(0, line) + text.slice(to).replace(/^[^\n]*\n?/, "");
+    else
+      text =
+        text.slice(0, from) + dotenvValue(value) + text.slice(to).replace(/^[^#\n]*/, (gap) => gap.replace(/\s/g, " "));
+  }
+  if (text !== "" && !text.endsWith("\n")) text += "\n";
+  for (const [name, value] of changes) if (!before.has(name)) text += `${name}=${dotenvValue(value!)}\n`;
+  return original.includes("\r\n") ? text.replaceAll("\n", "\r\n") : text;
+}
+
+/** Says why a variable cannot be set, without quoting it, or returns undefined. */
+export function variableProblem(name: string, value: string | undefined): string | undefined {
+  if (!NAME.test(name))
+    return 'the name of a variable must start with a letter or "_", and consist of letters, digits, "_", ".", and "-"';
+  return name === RELEASE_VARIABLE && value !== undefined ? releaseProblem(value) : undefined;
 }
 
 /** Combines environments. A later one overrides the variables of an earlier one. */
@@ -82,6 +115,11 @@ export function releasePart(cwd: string): string | undefined {
   return /^.*?\$(?:RELEASE\b|\{RELEASE\})[^/]*/s.exec(cwd)?.[0];
 }
 
+function dotenvValue(value: string): string {
+  if (/^[\w.,:/@%+=-]*$/.test(value)) return value;
+  return `"${value.replace(/["\\\n\r\t]/g, (char) => JSON.stringify(char).slice(1, -1))}"`;
+}
+
 function sortedVariables(variables: ReadonlyMap<string, string>): Variables {
   return Object.fromEntries([...variables].sort(([a], [b]) => compareText(a, b)));
 }
@@ -103,17 +141,21 @@ function dotenvEntries(text: string): Entry[] | string {
   const line = (): number => text.slice(0, at).split("\n").length;
   while (at < text.length) {
     if (take(BLANK_LINE)) continue;
+    const start = at;
     const [, name, rest = ""] = take(ASSIGNMENT) ?? [];
     if (name === undefined) return `line ${line()} does not have the form NAME=value`;
+    const from = at - rest.length;
     if (!/^[ \t]*["'`]/.test(rest)) {
-      entries.push([name, rest.replace(/[ \t]#.*/s, "").trim()]);
+      const plain = rest.replace(/[ \t]#.*/s, "").trimEnd();
+      entries.push([name, plain.trim(), [start, from, from + plain.length]]);
       continue;
     }
-    at -= rest.length;
+    at = from;
     const [quoted, double, single, backticks] = take(QUOTED) ?? [];
     if (quoted === undefined) return `the quote in line ${line()} is never closed`;
     if (text[at] === "#" || !take(BLANK_LINE)) return `line ${line()} has more text after its closing quote`;
-    entries.push([name, double?.replace(/\\(.)/g, (all, char) => ESCAPES[char] ?? all) ?? single ?? backticks!]);
+    const value = double?.replace(/\\(.)/g, (all, char) => ESCAPES[char] ?? all) ?? single ?? backticks!;
+    entries.push([name, value, [start, from, from + quoted.length]]);
   }
   return entries;
 }

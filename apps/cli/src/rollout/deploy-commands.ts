@@ -1,0 +1,135 @@
+// The everyday commands that change the environment of a service, or show it.
+
+import { RELEASE_VARIABLE, variableProblem } from "@dister/model";
+import { type Command, InvalidArgumentError } from "commander";
+import { filled, readNonEmpty, repeatable } from "../session/arguments.ts";
+import { examples } from "../session/help.ts";
+import type { Session } from "../session/session.ts";
+import { SHOW_VALUES, showRolledOut, withStages } from "./commands.ts";
+import {
+  getVariable,
+  importVariables,
+  type LayerNames,
+  listVariables,
+  readVariables,
+  setVariables,
+} from "./environment.ts";
+import { execute } from "./exec.ts";
+import { rollBack, showHistory } from "./history.ts";
+import type { RolloutFlags } from "./rollout.ts";
+
+type Edit = readonly [name: string, value: string | undefined];
+type LayerFlags = Omit<LayerNames, "service">;
+
+const KEY = ["--key <key>", "The key of the environment (default: SERVICE/env)", readNonEmpty] as const;
+
+/** Adds `deploy`, `env`, `rollback`, and `history`. */
+export function addDeploy(program: Command, session: Session): void {
+  changing(program.command("deploy"))
+    .description("Roll out a release, and undo it if it does harm")
+    .addArgument(filled("<release>", "The new value of RELEASE, such as a Git tag"))
+    .argument("[variable...]", "NAME=VALUE to set together with the release")
+    .addHelpText("after", examples("dister deploy shop v18", "dister deploy shop v19 SEARCH=on -m 'new search'"))
+    .action((service: string, release: string, words: string[], flags: RolloutFlags) =>
+      edit(session, { ...flags, service }, [[RELEASE_VARIABLE, release], ...words.map(readAssignment)]),
+    );
+  const env = program.command("env").description("Show and change the variables of a service");
+  addEnvReads(env, session);
+  addEnvChanges(env, session);
+  changing(program.command("rollback"), { isQuick: true })
+    .description("Return to an earlier version at once")
+    .argument("[version]", "VERSION of dister history, such as v7 or 7 (default: the previous version)")
+    .addHelpText("after", examples("dister rollback shop", "dister rollback shop 7 --dry-run"))
+    .action((service: string, version: string | undefined, flags: RolloutFlags) =>
+      showRolledOut(session, (client) => rollBack(client, { ...flags, service, version }, session)),
+    );
+  program
+    .command("history")
+    .description("List who changed what, and how it went")
+    .addArgument(filled("<service>"))
+    .option(...KEY)
+    .addHelpText("after", examples("dister history shop"))
+    .action((service: string, { key }: { key?: string }) =>
+      session.read(({ client }) => showHistory(client, { service, key })),
+    );
+}
+
+function addEnvReads(env: Command, session: Session): void {
+  const keys = "A key to read; repeat it for layers (default: the keys that the instances read)";
+  const reading = (name: string): Command =>
+    env.command(name).addArgument(filled("<service>")).option("--key <key>", keys, repeatable(readNonEmpty));
+  reading("ls")
+    .description("List the names of the variables")
+    .option(...SHOW_VALUES)
+    .addHelpText("after", examples("dister env ls shop"))
+    .action((service: string, flags: LayerFlags) =>
+      session.read(({ client }) => listVariables(client, { ...flags, service })),
+    );
+  reading("get")
+    .description("Print the value of a variable")
+    .addArgument(filled("<name>"))
+    .addHelpText("after", examples("dister env get shop DATABASE_URL"))
+    .action((service: string, name: string, flags: LayerFlags) =>
+      session.read(({ client }) => getVariable(client, { ...flags, service }, name)),
+    );
+  reading("exec")
+    .description("Run a command here with the variables, such as a migration or a cron job")
+    .argument("<command...>", "The command and its arguments, after --")
+    .option("--pass-token", "Give the token of dister to the command")
+    .addHelpText("after", examples("dister env exec shop -- npm run migrate"))
+    .action((service: string, command: string[], flags: LayerFlags) =>
+      session.run(async ({ client }) => {
+        const { variables } = await readVariables(client, { ...flags, service });
+        return await execute(command, { ...flags, variables }, session.io);
+      }),
+    );
+}
+
+function addEnvChanges(env: Command, session: Session): void {
+  changing(env.command("set"))
+    .description("Set variables with a rollout")
+    .argument("<variable...>", "NAME=VALUE")
+    .addHelpText("after", examples("dister env set shop POOL_SIZE=40 'GREETING=good morning'"))
+    .action((service: string, words: string[], flags: RolloutFlags) =>
+      edit(session, { ...flags, service }, words.map(readAssignment)),
+    );
+  changing(env.command("unset"))
+    .description("Remove variables with a rollout")
+    .argument("<name...>")
+    .addHelpText("after", examples("dister env unset shop DEBUG"))
+    .action((service: string, names: string[], flags: RolloutFlags) => {
+      const removals = names.map((name): Edit => [name, undefined]);
+      return edit(session, { ...flags, service }, removals);
+    });
+  changing(env.command("import"))
+    .description("Set the variables of a file with a rollout; the release stays")
+    .argument("[file]", "Dotenv text or a JSON object, or - for standard input", "-")
+    .option("--prune", "Remove the variables that are not in the file")
+    .addHelpText("after", examples("dister env import shop .env", "dister env import shop .env --prune --dry-run"))
+    .action((service: string, file: string, flags: RolloutFlags) =>
+      showRolledOut(session, (client) => importVariables(client, { ...flags, service, file }, session)),
+    );
+}
+
+/** Adds the first argument and the options of a command that changes an environment. */
+function changing(command: Command, kind?: { readonly isQuick: boolean }): Command {
+  command.addArgument(filled("<service>"));
+  return withStages(command.option(...KEY).option(...SHOW_VALUES), kind);
+}
+
+function edit(session: Session, request: RolloutFlags & { service: string }, list: readonly Edit[]): Promise<void> {
+  const edits = new Map(list);
+  for (const [name, value] of list) {
+    const problem = variableProblem(name, value);
+    if (problem !== undefined) throw new InvalidArgumentError(problem);
+    if (edits.get(name) !== value) throw new InvalidArgumentError(`${name} is given twice`);
+  }
+  return showRolledOut(session, (client) => setVariables(client, { ...request, edits }, session));
+}
+
+/** The error does not quote the word, which may be a part of a password. */
+function readAssignment(word: string, at: number): Edit {
+  const [, name, value] = /^(.*?)=(.*)$/s.exec(word) ?? [];
+  if (name !== undefined) return [name, value];
+  throw new InvalidArgumentError(`variable ${at + 1} does not have the form NAME=VALUE`);
+}

@@ -1,0 +1,158 @@
+// `dister env` and `dister deploy`: read and change the variables of a service.
+
+import type { Client, Service, Value } from "@dister/client";
+import {
+  configReports,
+  editEnvironment,
+  environmentKey,
+  isRolloutKey,
+  layeredVariables,
+  RELEASE_VARIABLE,
+  type Variables,
+} from "@dister/model";
+import { isDisterError } from "@dister/types";
+import type { Session } from "../session/session.ts";
+import { EXIT } from "../terminal/exit-code.ts";
+import { CommandError } from "../terminal/failure.ts";
+import { type Reply, warn } from "../terminal/output.ts";
+import { printable, simpleTable } from "../terminal/table.ts";
+import { type RolloutFlags, readText, rollOut, variablesIn } from "./rollout.ts";
+
+/** The environment that a command changes: by default `SERVICE/env`. */
+export interface EnvironmentName {
+  readonly service: string;
+  readonly key?: string | undefined;
+}
+
+/** The environment that a command reads: by default all keys that the instances of the service read. */
+export interface LayerNames {
+  readonly service: string;
+  readonly key?: readonly string[];
+}
+
+/** Changes variables with a rollout. A variable without a value is removed. */
+export async function setVariables(
+  client: Client,
+  request: EnvironmentName & RolloutFlags & { readonly edits: ReadonlyMap<string, string | undefined> },
+  session: Session,
+): Promise<Reply> {
+  const { key, stored, text, layers } = await openEnvironment(client, request);
+  // Only a valid environment can be edited.
+  variablesIn(text, key);
+  for (const warning of await overrides(client, { key, layers }, request.edits)) warn(session.io, warning);
+  const value = editEnvironment(text as string, request.edits);
+  return await rollOut(client, { ...request, key, stored, value, isEnvironment: true }, session);
+}
+
+/** Sets the variables of a file. With `prune`, the file replaces the environment. The release always stays. */
+export async function importVariables(
+  client: Client,
+  request: EnvironmentName & RolloutFlags & { readonly file: string; readonly prune?: boolean },
+  session: Session,
+): Promise<Reply> {
+  const file = await readText(request.file, session.io);
+  const edits = new Map(Object.entries(variablesIn(file, request.file)));
+  const { key, stored, text, layers } = await openEnvironment(client, request);
+  const { [RELEASE_VARIABLE]: release, ...before } = variablesIn(text, key);
+  if (release !== undefined && (edits.get(RELEASE_VARIABLE) ?? release) !== release) {
+    warn(session.io, `${RELEASE_VARIABLE} in the file is ignored; "dister deploy" changes the release`);
+  }
+  const kept = request.prune ? [] : Object.keys(before).filter((name) => !edits.has(name));
+  if (kept.length > 0) warn(session.io, `${kept.join(", ")}: not in the file, but kept; add --prune to remove`);
+  for (const warning of await overrides(client, { key, layers }, edits)) warn(session.io, warning);
+  if (release !== undefined) edits.set(RELEASE_VARIABLE, release);
+  const value = editEnvironment(request.prune || stored === undefined ? file : (text as string), edits);
+  return await rollOut(client, { ...request, key, stored, value, isEnvironment: true }, session);
+}
+
+export async function listVariables(
+  client: Client,
+  request: LayerNames & Pick<RolloutFlags, "showValues">,
+): Promise<Reply> {
+  const { layers, variables } = await readVariables(client, request);
+  const data = Object.entries(variables).map(([name, value]) => ({
+    name,
+    key: layers.findLast((layer) => Object.hasOwn(layer.variables, name))!.key,
+    value: request.showValues || name === RELEASE_VARIABLE ? value : undefined,
+  }));
+  const rows = data.map(({ name, key, value = "(hidden)" }) => [name, key, value || '""']);
+  return { data, text: simpleTable(["NAME", "KEY", "VALUE"], rows) ?? "no variables" };
+}
+
+export async function getVariable(client: Client, request: LayerNames, name: string): Promise<Reply> {
+  const { variables } = await readVariables(client, request);
+  if (Object.hasOwn(variables, name)) return { data: variables[name], text: variables[name]! };
+  throw notFound(`${request.service} has no variable ${name}`);
+}
+
+/** Returns the variables that `dister run` gives the program, and the keys that they come from. */
+export async function readVariables(client: Client, { service, key: named }: LayerNames) {
+  const lists = named ? [named] : layersOf(await client.services.get(service));
+  if (lists.length > 1) {
+    const choices = lists.map((keys) => keys.map((key) => `--key ${key}`).join(" ")).join('" or "');
+    throw refused(`the instances of ${service} read different keys; add "${choices}"`);
+  }
+  const layers: { key: string; variables: Variables }[] = [];
+  for (const key of lists[0] ?? [environmentKey(service)]) {
+    const text = await client.kv.get(key);
+    // A migration must not run without its variables because of a mistyped name.
+    const mayBeMissing = lists.length > 0 && !named && key === environmentKey(service);
+    if (text === undefined && !mayBeMissing) throw notFound(`${service} has no environment: ${key} does not exist`);
+    layers.push({ key, variables: variablesIn(text ?? "", key) });
+  }
+  return { layers, variables: layeredVariables(layers.map(({ variables }) => variables)) };
+}
+
+/** Returns the key to change, with its value. @throws CommandError if the service runs with other keys only. */
+export async function openEnvironment(client: Client, { service, key = environmentKey(service) }: EnvironmentName) {
+  const found = await client.services.get(service, { consistency: "linearizable" });
+  const reports = found?.instances.flatMap(({ meta }) => configReports(meta)) ?? [];
+  const followed = new Set(reports.map((report) => report.key).filter((name) => !isRolloutKey(name)));
+  if (followed.size > 0 && !followed.has(key)) {
+    throw refused(`${service} does not read ${key}, but ${[...followed].join(" and ")}; choose the key with --key`);
+  }
+  const stored = await client.kv.record(key);
+  const text: Value = stored?.value ?? "";
+  return { key, stored, text, layers: layersOf(found) };
+}
+
+/** Returns the different lists of `--env` keys among the instances. Absent instances count only if no other instance exists. */
+function layersOf(service: Service | undefined): string[][] {
+  const { instances = [] } = service ?? {};
+  const present = instances.filter(({ state }) => state !== "absent");
+  const lists = (present.length > 0 ? present : instances).map(({ meta }) =>
+    configReports(meta).flatMap(({ key, isSupervised }) => (isSupervised && !isRolloutKey(key) ? key : [])),
+  );
+  return [...new Map(lists.filter((keys) => keys.length > 0).map((keys) => [keys.join(), keys])).values()];
+}
+
+/** Returns a warning for each edit that another key makes ineffective. @throws CommandError if that edit is a deploy. */
+async function overrides(
+  client: Client,
+  { key, layers }: { readonly key: string; readonly layers: readonly string[][] },
+  edits: ReadonlyMap<string, string | undefined>,
+): Promise<string[]> {
+  const warnings: string[] = [];
+  const later = layers.flatMap((keys) => keys.slice(keys.indexOf(key) + 1));
+  for (const other of new Set(layers.flat().filter((name) => name !== key))) {
+    const text = await client.kv.get(other).catch((error: unknown) => {
+      if (!isDisterError(error, "DISTER_ERR_DENIED")) throw error;
+      if (later.includes(other)) warnings.push(`${other} may override this change; the token cannot read that key`);
+    });
+    for (const name of Object.keys(variablesIn(text ?? "", other))) {
+      if (!edits.has(name) || (edits.get(name) !== undefined && !later.includes(other))) continue;
+      const warning = `the program gets ${name} from ${other}; to change it there, add --key ${other}`;
+      if (name === RELEASE_VARIABLE && edits.get(name) !== undefined) throw refused(warning);
+      warnings.push(warning);
+    }
+  }
+  return warnings;
+}
+
+function refused(message: string): CommandError {
+  return new CommandError("DISTER_ERR_INVALID", printable(message), EXIT.failed);
+}
+
+function notFound(message: string): CommandError {
+  return new CommandError("DISTER_ERR_KEY_NOT_FOUND", printable(message), EXIT.notFound);
+}

@@ -77,7 +77,7 @@ export function completeLine(program: Command, line: string): Completion {
   let option: Option | undefined;
   for (const word of before) {
     if (word.startsWith("-")) {
-      option = optionsOf(command).find((one) => one.required && [one.long, one.short].includes(word));
+      option = optionsOf(command).find((one) => (one.required || one.optional) && [one.long, one.short].includes(word));
     } else if (option !== undefined) option = undefined;
     else {
       const next = command.commands.find((one) => one.name() === word || one.aliases().includes(word));

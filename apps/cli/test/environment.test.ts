@@ -72,15 +72,25 @@ describe("env and deploy", () => {
     },
   );
 
-  const CHANGES = ["env set S A=secret3", "env unset S A", "env import S", "deploy S r1", "rollback S", "rollout S/env --file -"];
-  test.for(["env ls S", ...CHANGES.map((line) => `${line} --dry-run`)])("%s shows values only on request", async (line) => {
-    await store("A=secret1", "A=secret2");
-    await register([key]);
-    for (const form of [line, `${line} --json`]) {
-      expect(await dister(form, "A=secret3")).toEqual({ code: 0, text: expect.not.stringContaining("secret") });
-      expect(await dister(`${form} --show-values`, "A=secret3")).toEqual(ends(0, "secret2"));
-    }
-  });
+  const CHANGES = [
+    "env set S A=secret3",
+    "env unset S A",
+    "env import S",
+    "deploy S r1",
+    "rollback S",
+    "rollout S/env --file -",
+  ];
+  test.for(["env ls S", ...CHANGES.map((line) => `${line} --dry-run`)])(
+    "%s shows values only on request",
+    async (line) => {
+      await store("A=secret1", "A=secret2");
+      await register([key]);
+      for (const form of [line, `${line} --json`]) {
+        expect(await dister(form, "A=secret3")).toEqual({ code: 0, text: expect.not.stringContaining("secret") });
+        expect(await dister(`${form} --show-values`, "A=secret3")).toEqual(ends(0, "secret2"));
+      }
+    },
+  );
 
   test("a value is unchanged only if the instances run it", async () => {
     await store("RELEASE=r1", "RELEASE=r2");

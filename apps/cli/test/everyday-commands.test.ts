@@ -92,6 +92,8 @@ describe("completion", () => {
     ["kv rm x app/p", "app/port"],
     ["kv get odd:", "\\$\\(a\\ b\\)"],
     ["service drain ", "web"],
+    ["env set --no-canary w", "web"],
+    ["token create ci --deploy w", "web"],
     ["watch --service w", "web"],
     ["lock n", "nightly"],
     ["--api 127.0.0.1:1 --timeout 1s balance ", ""],

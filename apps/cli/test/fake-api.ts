@@ -39,7 +39,8 @@ export class FakeApi {
         const { method = "", url = "" } = request;
         const requestId = request.headers["x-request-id"] as string | undefined;
         // Before it writes keys, a command asks for its rights, to find the services that follow them. plain-writes.test.ts covers that.
-        if (url !== "/token/self") api.requests.push({ method, url, body: text === "" ? undefined : JSON.parse(text), requestId });
+        if (url !== "/token/self")
+          api.requests.push({ method, url, body: text === "" ? undefined : JSON.parse(text), requestId });
         const answer = api.answers.get(`${method} ${url}`) ?? api.answers.get(`${method} ${url.split("?")[0]}`);
         if (answer === "silence") return;
         if (answer === "hang up") return void request.socket.destroy();

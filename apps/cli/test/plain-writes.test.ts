@@ -23,6 +23,7 @@ afterAll(async () => {
 const KEY = "shop/limit";
 const meta = reportsMeta([{ key: KEY, startId: "a" }]);
 await admin.services.registerInstances({ name: "shop", instances: [{ id: "vm1", checks: [], meta }] });
+for (const path of ["catalog/services", "session/list", "query"]) consul.answers.set(`GET /v1/${path}`, { body: [] });
 consul.answers.set("GET /v1/kv/", { body: [{ Key: KEY, Value: btoa("3"), Flags: 0 }] });
 
 beforeEach(async () => {

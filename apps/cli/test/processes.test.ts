@@ -65,12 +65,12 @@ async function dister(token: keyof typeof secrets, ...argv: string[]) {
 
 test("ps lists the processes of all machines, escapes their reports, and says what to do about problems", async () => {
   expect((await dister("root", "ps")).out.split("\n")).toEqual([
-    "Service  Instance  Health    Process  Pid  Version  State           Age  Restarts  Last end",
-    "mail     vm1       draining        -    -  -        -                 -         -  -",
-    "shop     vm1       passing         1   41  v7       serving  1 h 30 min         0  -",
-    "shop     vm2       passing         1    7  v7       failing       5 min         0  -",
-    "shop     vm2       passing         2    -  -        waiting           -         4  exited\\u001b[2J (1 min ago)",
-    "shop     vm3       absent          -    -  -        -                 -         -  -",
+    "Service  Instance  Health    Process  Pid  Version  Release  State           Age  Restarts  Last end",
+    "mail     vm1       draining        -    -  -        -        -                 -         -  -",
+    "shop     vm1       passing         1   41  v7       -        serving  1 h 30 min         0  -",
+    "shop     vm2       passing         1    7  v7       -        failing       5 min         0  -",
+    "shop     vm2       passing         2    -  -        -        waiting           -         4  exited\\u001b[2J (1 min ago)",
+    "shop     vm3       absent          -    -  -        -        -                 -         -  -",
     "",
     "Process 1 of shop on vm2 fails its check: 503\\n",
     CRASHING,

@@ -123,3 +123,17 @@ describe("the token that --install stores", () => {
     expect(await open.client.tokens.list()).toEqual([]);
   });
 });
+
+test("token create --deploy allows changing the environment, but no instance, report, or other key", async () => {
+  const secret = (await dister("token", "create", "pipeline", "--deploy", "blog")).out;
+  for (const line of ["deploy blog r1", "env set blog A=1", "rollback blog", "history blog", "env ls blog"]) {
+    expect(await run(line.split(" "), new Capture({ DISTER_URL: node.url, DISTER_TOKEN: secret })), line).toBe(0);
+  }
+  await using client = connectWith(secret);
+  const attempts = [
+    ...["blog/@reports/vm1", "blog/flags", "blog-admin/env"].map((key) => () => client.kv.set(key, "x")),
+    ...["blog/flags", "bank/env"].map((key) => () => client.kv.get(key)),
+    () => client.services.remove("blog"),
+  ];
+  for (const attempt of attempts) await expect(attempt()).rejects.toMatchObject({ code: "DISTER_ERR_DENIED" });
+});

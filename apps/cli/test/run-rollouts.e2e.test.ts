@@ -11,14 +11,14 @@ const { node, folder, program, startRun, startService, instancesOf, settled, dis
 const { kv, services } = node.client;
 
 describe.concurrent("rollout", () => {
-  test("prints the difference and each step, and its end restarts nothing", async ({ expect }) => {
+  test("prints the changed names and each step, and its end restarts nothing", async ({ expect }) => {
     const { lines } = await startService("good", 2);
     const dryRun = rollOut("good", "NAME=b", "--dry-run");
     expect([await dryRun.ended, lines()]).toEqual([0, ["start a", "start a"]]);
     const io = rollOut("good", "NAME=b", "-m", "why");
     expect(await io.ended).toBe(0);
     expect(io.out).toMatch(
-      /-NAME=a\n\+NAME=b\n\nstage 1 of 3 \(1\): changing 1 instance\n.*\ndone: good\/env is stored/s,
+      /^changed: NAME\n\nprepare: .*\ncompare \(1\): passed\nswitch \(1\): changing 1 instance\n.*\ndone: good\/env is stored/s,
     );
     await settled("good", 2, "v2");
     expect(lines().filter((line) => line === "start b")).toHaveLength(2);
@@ -30,7 +30,7 @@ describe.concurrent("rollout", () => {
 
   test("is undone if a changed process ends, and run goes on with the stored value", async ({ expect }) => {
     const { lines, port } = await startService("crashing", 1);
-    const io = rollOut("crashing", "NAME=b", "--soak", "1h", "--json");
+    const io = rollOut("crashing", "NAME=b", "--soak", "1h", "--no-canary", "--json");
     await until(() => io.err.includes("soaking") && lines().includes("SIGTERM a"));
     await fetch(`http://127.0.0.1:${port}/exit`, { method: "POST" });
     expect(await io.ended).toBe(10);
@@ -62,7 +62,9 @@ describe.concurrent("rollout", () => {
     expect(await rollOut("ended", "NAME=b", "--verify", "exit 7").ended).toBe(10);
     const status = dister(["rollout", "status", "ended"]);
     await status.ended;
-    expect(status.out).toMatch(/failed: the verification fails: .* code 7\n.*passing +1 +version 1 of ended\/env/s);
+    expect(status.out).toMatch(
+      /failed: the verification fails: .* code 7\n.*passing +prepare .* version 1 of ended\/env/s,
+    );
     expect(savedText("ended")).toContain('{"NAME":"a"}');
   });
 
@@ -102,7 +104,7 @@ describe.concurrent("an exclusive program", () => {
     for (const name of ["one", "two"]) startRun("staged", ["--name", name, "--exclusive", "--min-wait", "3s"]);
     await settled("staged", 2, "v1");
     const io = rollOut("staged", "NAME=b", "--stages", "1");
-    await io.seen(/stage 2 of 2 .*changing/);
+    await io.seen(/switch \(100%\): changing/);
     await until(async () => (await instancesOf("staged")).some(({ state }) => state === "draining"));
     await node.client.rollouts.abort("staged");
     let servingCountMin = 2;

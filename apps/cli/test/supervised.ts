@@ -14,7 +14,7 @@ import { afterAll } from "vitest";
 import { run } from "../src/index.ts";
 import { Capture } from "./capture.ts";
 
-const MAIN = fileURLToPath(new URL("../dist/bundled.js", import.meta.url));
+export const MAIN = fileURLToPath(new URL("../dist/bundled.js", import.meta.url));
 /** Logs its start and its signals, and describes itself in each reply. */
 const PROGRAM = `
 const { NAME, FAILS, PORT, HOST } = process.env;
@@ -27,6 +27,7 @@ let health = 200;
 const open = [];
 const server = require("node:http").createServer(({ url, headers }, response) => {
   if (url === "/up") return response.writeHead(headers.host === process.env.ALLOWED_HOST || !process.env.ALLOWED_HOST ? health : 400).end();
+  if (FAILS === "requests") return console.error("\\x1b[31mno database\\x07"), response.writeHead(500).end();
   if (url === "/child") return response.end(String(require("node:child_process").spawn("sleep", ["600"]).pid));
   if (url === "/open") return open.push(response), console.log("open", NAME);
   if (url === "/exit") process.exit(4);
@@ -150,7 +151,7 @@ export async function supervisedServices() {
   }
 
   const rollOut = (service: string, value: string, ...options: string[]) =>
-    dister(["rollout", `${service}/env`, "--file", "-", "--service", service, ...SOAK, ...options], value);
+    dister(["rollout", `${service}/env`, "--file", "-", ...SOAK, ...options], value);
   const savedText = (service: string): string => readFileSync(join(folder, "state", `${service}.json`), "utf8");
 
   return {

@@ -31,12 +31,13 @@ describe.concurrent("rollout", () => {
   test("is undone if a changed process ends, and run goes on with the stored value", async ({ expect }) => {
     const { lines, port } = await startService("crashing", 1);
     const io = rollOut("crashing", "NAME=b", "--soak", "1h", "--no-canary", "--json");
-    await until(() => io.err.includes("soaking") && lines().includes("SIGTERM a"));
+    await until(() => io.err.includes("soaking"));
     await fetch(`http://127.0.0.1:${port}/exit`, { method: "POST" });
     expect(await io.ended).toBe(10);
     expect(JSON.parse(io.out)).toMatchObject({ result: 0, code: "DISTER_ERR_ROLLOUT", data: { status: "failed" } });
     await settled("crashing", 1, "v1");
-    expect(lines()).toEqual(["start a", "start b", "SIGTERM a", "start a"]);
+    // The old process was kept as a standby.
+    expect(lines()).toEqual(["start a", "start b"]);
   });
 
   test("fails if dister run restarts during the trial", async ({ expect }) => {

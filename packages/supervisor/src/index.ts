@@ -15,7 +15,7 @@ export {
   SupervisedInstance,
 } from "./instance/supervised-instance.ts";
 export { openConfigChannel } from "./processes/config-channel.ts";
-export { type LineSink, lossySink } from "./processes/output.ts";
+export { CapturedOutput, type LineSink, lossySink } from "./processes/output.ts";
 export { claimPort, PROXY_PORTS } from "./processes/ports.ts";
 export type { ReleaseOptions } from "./processes/releases.ts";
 export { type ProcessCheck, type Program, SystemLauncher } from "./processes/system-launcher.ts";

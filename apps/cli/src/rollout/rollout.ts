@@ -37,7 +37,7 @@ import type { Io } from "../terminal/io.ts";
 import type { Reply } from "../terminal/output.ts";
 import { printable } from "../terminal/table.ts";
 import { RolloutDisplay } from "./display.ts";
-import { changesText, outcomeText, planText, statusText, verdictText } from "./rollout-text.ts";
+import { changesText, outcomeText, plainLine, planText, statusText, verdictText } from "./rollout-text.ts";
 
 /** The options of all commands that run a rollout. Durations are in milliseconds. */
 export interface RolloutFlags
@@ -265,7 +265,7 @@ function runStoredValue(
   });
 }
 
-/** Its output goes to standard error, so that `--json` has one document. */
+/** The command runs every few seconds, so its output is shown only if it fails. */
 async function verify(
   command: string,
   { stage, instances, signal }: VerifiedStage,
@@ -279,15 +279,19 @@ async function verify(
     display.note([`warning: DISTER_INSTANCES lacks ${others.join(", ")}, which only their own machines can reach`]);
   const addresses = reachable.map(({ address }) => address).join(" ");
   const env = { ...io.env, DISTER_STAGE: String(stage), DISTER_INSTANCES: addresses };
-  const options = { env, stdin: "ignore", output: "stderr", graceMs: VERIFY_GRACE_MS } as const;
+  const options = { env, stdin: "ignore", output: "capture", graceMs: VERIFY_GRACE_MS } as const;
+  const { CapturedOutput } = await import("@dister/supervisor");
   const tree = await startTree(shellCommand(command), options);
+  const output = new CapturedOutput(tree, { mark: "verify", sinks: undefined, variables: {} });
   const stop = (): void => void tree.stop();
   signal.addEventListener("abort", stop);
   if (signal.aborted) stop();
-  const code = await tree.ended;
+  const [code] = await Promise.all([tree.ended, output.exited]);
   signal.removeEventListener("abort", stop);
+  if (code === 0) return;
+  display.note(output.lastLines().map((line) => `verify: ${plainLine(line)}`));
   // The command line can have secrets, and the reason is stored.
-  if (code !== 0) throw new Error(`its command has ended with code ${code}`);
+  throw new Error(`its command has ended with code ${code}`);
 }
 
 function unknownOutcome(service: string, { message }: Error): CommandError {

@@ -18,7 +18,7 @@ import { codeOfSignal, StartError } from "@dister/supervisor/processes";
 import { DisterError } from "@dister/types";
 import { systemClock, systemRng } from "@dister/types/system";
 import { DAY_MS } from "../session/arguments.ts";
-import type { Connection } from "../session/connection.ts";
+import { type Connection, TOKEN_VARIABLES } from "../session/connection.ts";
 import { currentFolder } from "../setup/linux-process.ts";
 import { EXIT } from "../terminal/exit-code.ts";
 import type { Io } from "../terminal/io.ts";
@@ -34,7 +34,6 @@ const ECHO_MS = 1_000;
 const FLUSH_MS = 5_000;
 /** Variables of the unit, which point to the files of `dister run` itself. */
 const UNIT_VARIABLES = ["STATE_DIRECTORY", "CREDENTIALS_DIRECTORY"];
-const TOKEN_VARIABLES = ["DISTER_TOKEN", "DISTER_TOKEN_FILE"];
 
 /**
  * Runs a program as an instance of a service until a signal arrives.

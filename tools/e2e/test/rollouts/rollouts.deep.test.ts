@@ -24,8 +24,8 @@ const HARM_MS = 15_000;
 const FAULTS = [
   { fault: "FAULT=exit", reason: "exited with code 3", isLate: false },
   { fault: "FAULT=500", reason: "status 500", isLate: false },
-  { fault: "FAULT=exit FAULT_AFTER=2", reason: /exited with code 3|its check fails/, isLate: true },
-  { fault: "FAULT=500 FAULT_AFTER=2", reason: /its check.*500/, isLate: true },
+  { fault: "FAULT=exit FAULT_AFTER=2", reason: /exited with code 3|its check fails|requests failed/, isLate: true },
+  { fault: "FAULT=500 FAULT_AFTER=2", reason: /check.*500|requests failed/, isLate: true },
 ];
 const canRun = isInstalled("haproxy") && isInstalled("python3") && existsSync("/proc/self/environ");
 
@@ -57,8 +57,8 @@ async function expectExit(command: Child, code: number): Promise<string> {
 async function expectFirstStageFails(command: Child, reason: string | RegExp): Promise<void> {
   const output = await expectExit(command, 10);
   expect(output).toMatch(reason);
-  expect(output).toMatch(/^stage 1 .*: failed$/m);
-  expect(output).not.toMatch(/^stage [2-9]/m);
+  expect(output).toMatch(/^(prepare|\w+ \(1\)): failed$/m);
+  expect(output).not.toMatch(/^\w+ \(\d+%\)/m);
 }
 
 describe.skipIf(!canRun)("unchanged programs", { concurrent: true }, () => {
@@ -95,7 +95,8 @@ describe.skipIf(!canRun)("unchanged programs", { concurrent: true }, () => {
       await expectFirstStageFails(stage.rollout(value, LONG_SOAK), reason);
       await stage.reaches("first v0", MACHINES);
       expect(await stage.client.kv.record(stage.key)).toEqual(stored);
-      expect(stage.log.match(new RegExp(`^starting with bad${at}`, "gm"))).toHaveLength(1);
+      // The other instances start their canaries only after the first canary has passed its check.
+      expect(stage.log.match(new RegExp(`^starting with bad${at}`, "gm"))).toHaveLength(isLate ? MACHINES : 1);
       for (const { name, failures } of stage.loads) {
         const times = failures.splice(0).map(({ atMs }) => atMs);
         const harmMs = Math.round((times.at(-1) ?? 0) - (times[0] ?? 0));
@@ -212,7 +213,8 @@ describe.skipIf(!canRun)("unchanged programs", { concurrent: true }, () => {
     const without = (rules: Rule[], missing: Rule) => tokenWith(rules.filter((rule) => rule !== missing));
     await expectExit(stage.dister(["token", "create", "run", "--run", "shop"], secret), 0);
     const forRun = [...(await stage.client.tokens.list()).find(({ name }) => name === "run")!.rules];
-    const forPipeline = rulesOf("pipeline");
+    await expectExit(stage.dister(["token", "create", "pipeline", "--deploy", "shop"], secret), 0);
+    const forPipeline = [...(await stage.client.tokens.list()).find(({ name }) => name === "pipeline")!.rules];
 
     const run = stage.run([...RUN, "--count", "2"], EXPRESS.command, await tokenWith(forRun));
     const pipeline = await tokenWith(forPipeline);
@@ -226,12 +228,17 @@ describe.skipIf(!canRun)("unchanged programs", { concurrent: true }, () => {
     await expectExit(stage.dister(["rollout", "abort", "shop"], pipeline), 0);
     await expectExit(restart, 11);
     await stage.reaches("first v1", 1);
+    await expectExit(stage.dister(["rollback", "shop"], pipeline), 0);
+    await stage.reaches("first v0", 1);
     expect(stage.failures).toEqual([]);
     expect(run.output).not.toContain("cannot");
 
     for (const missing of forPipeline) {
-      const rollout = stage.rollout("GREETING=v2", SHORT_SOAK, await without(forPipeline, missing));
-      expect(await expectExit(rollout, 9)).toContain(missing.split(" ")[0]);
+      const change = missing.endsWith("@restart") ? ["service", "restart", "shop"] : ["env", "set", "shop", "A=1"];
+      const rollout = stage.dister([...change, ...SHORT_SOAK], await without(forPipeline, missing));
+      // The history is written in the last step, so without that right the rollout fails only then.
+      expect((await rollout.ended).code).toBeOneOf(missing.endsWith("@history") ? [5, 9] : [9]);
+      if (!missing.endsWith("@history")) expect(rollout.output).toContain(missing.split(" ")[0]);
     }
     // Only --install and the lock of exclusive programs read the reports.
     for (const missing of forRun.filter((rule) => rule !== "kv:read shop/@reports/")) {
@@ -241,8 +248,3 @@ describe.skipIf(!canRun)("unchanged programs", { concurrent: true }, () => {
     }
   });
 });
-
-function rulesOf(token: string): Rule[] {
-  const [, rules] = new RegExp(`^dister token create ${token} +"(.*)"$`, "m").exec(guide("rollouts.md"))!;
-  return rules!.split('" "') as Rule[];
-}

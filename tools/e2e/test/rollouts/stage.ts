@@ -81,7 +81,7 @@ export class Stage {
 
   rollout(value: string, options: readonly string[], token = ""): Child {
     writeFileSync(join(this.folder, "next.env"), value);
-    return this.dister(["rollout", this.key, "--file", "next.env", "--service", this.service, ...options], token);
+    return this.dister(["rollout", this.key, "--file", "next.env", ...options], token);
   }
 
   /** Waits until the service has this many instances, all in use, and returns them in the order of their ids. */

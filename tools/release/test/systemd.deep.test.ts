@@ -172,6 +172,18 @@ describe.skipIf(!canBootMachines())("dister run --install under systemd", () => 
     await vm1.sh("dister run broken --uninstall");
   });
 
+  test("a service with --fetch gets a folder for its releases, and waits for its first deploy", async () => {
+    const fetch = `printf "%s" "$RELEASE" > name && cp /srv/shop/v1/server.js .`;
+    const installIn = (parent: string) =>
+      `dister run blog --install --user shop --cwd '${parent}/$RELEASE' --fetch '${fetch}' -- node server.js`;
+    expect((await vm1.attempt(installIn("/opt"))).stderr).toContain("the user shop cannot create releases in /opt");
+    expect(await vm1.sh(installIn("/srv/blog"))).toContain("blog is waiting for its first release");
+    await vm1.sh(`${ADMIN} deploy blog r1 --soak 6s`);
+    expect(await vm1.sh("stat -c %U /srv/blog/r1; cat /srv/blog/r1/name")).toBe("shop\nr1");
+    expect(await vm1.sh(installIn("/srv/blog"))).toContain("blog is passing");
+    await vm1.sh("dister run blog --uninstall");
+  });
+
   test("a process that is killed is replaced alone", async () => {
     const pids = async () =>
       (await vm1.sh("grep -las '^node.server.js' /proc/[0-9]*/cmdline || true")).match(/\d+/g) ?? [];
